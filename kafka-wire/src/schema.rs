@@ -1,4 +1,4 @@
-//! Schemas: everything that the attributes say about a message, as data.
+//! Static schemas, which expose a message's attributes as data.
 //!
 //! The derive generates one [`MessageSchema`] for each message. Tools off the hot path (trees,
 //! samples, JSON, schema export) need only the schema and the bytes.
@@ -40,7 +40,8 @@ pub struct MessageSchema {
     pub listeners: &'static [Listener],
     /// Whether the highest version of this request may still change.
     pub latest_version_unstable: bool,
-    /// The topic that has these records; only for record messages.
+    /// The topic that stores this record type; `None` if unspecified or if the message is not a
+    /// record.
     pub log: Option<&'static str>,
     /// The header version for each version, if the schema lists them; empty if they follow from the
     /// flexible versions. [`header_version`](Self::header_version) covers both cases.
@@ -55,9 +56,9 @@ pub struct MessageSchema {
 pub struct StructSchema {
     /// The name in the schema.
     pub name: &'static str,
-    /// The versions that have the struct.
+    /// The versions in which the struct exists.
     pub versions: VersionRange,
-    /// The fields, in the order of their bytes.
+    /// The fields, in wire order.
     pub fields: &'static [FieldSchema],
     /// The struct's doc comment; empty without the `inspect` feature.
     pub docs: &'static str,
@@ -73,14 +74,14 @@ pub struct FieldSchema {
     pub schema_name: &'static str,
     /// The field's type.
     pub ty: FieldType,
-    /// The versions that have the field. They may extend beyond the message's.
+    /// The versions in which the field exists. They may extend beyond the message's versions.
     pub versions: VersionRange,
     /// The tag, if the field is tagged in some version.
     pub tag: Option<u32>,
-    /// The versions in which the field is tagged; none without a tag.
+    /// The versions in which the field is tagged; empty if it has no tag.
     pub tagged_versions: VersionRange,
-    /// Whether the attribute repeats `versions` as `tagged_versions`. This affects only error
-    /// messages.
+    /// Whether `tagged_versions` was explicitly set to the same range as `versions`. This affects
+    /// only error messages.
     pub(crate) repeats_versions: bool,
     /// Whether the field has `optional`, so that its `None` is written as the default.
     pub(crate) optional: bool,
@@ -94,13 +95,14 @@ pub struct FieldSchema {
     /// Overrides the versions in which this string or bytes field has a compact length. `None` uses
     /// the message's flexible versions.
     pub flexible_versions: Option<VersionRange>,
-    /// The value if the bytes do not contain the field.
+    /// The value to use when the field is absent from the encoded message.
     pub default: DefaultValue,
-    /// Whether versions without the field drop its value instead of failing.
+    /// Whether encoding silently drops the value in versions without the field, instead of failing.
     pub ignorable: bool,
-    /// Whether the field is the key, or part of the key, of the array that holds its struct.
+    /// Whether the field is part of the key that identifies its struct within an array (Kafka's
+    /// `mapKey`).
     pub map_key: bool,
-    /// What the value identifies.
+    /// The kind of entity that the value identifies, such as a topic or broker.
     pub entity_type: Option<EntityType>,
     /// The field's doc comment; empty without the `inspect` feature.
     pub docs: &'static str,
@@ -122,7 +124,7 @@ macro_rules! field_type {
         }
 
         impl FieldType {
-            /// The primitive type, without the struct or element that it holds.
+            /// The wire type category, ignoring struct fields and array element types.
             pub(crate) const fn primitive(&self) -> Primitive {
                 match self {
                     $(Self::$name => Primitive::$name,)+
@@ -140,11 +142,12 @@ kafka_types!(field_type);
 #[derive(Debug, Clone, Copy)]
 #[non_exhaustive]
 pub enum DefaultValue {
-    /// No default: zero, `false` or empty, and null for an `Option`.
+    /// No explicit default. The field defaults to zero, `false` or empty, or to null if it is an
+    /// `Option`.
     Unset,
     /// `true` or `false`.
     Bool(bool),
-    /// A whole number.
+    /// An integer.
     Int(i64),
     /// A float64 number.
     Float(f64),
@@ -187,9 +190,11 @@ impl MessageSchema {
         self.root.name
     }
 
-    /// The header version for a request or response of `version`: the one that the schema lists, or
-    /// else the one that follows from the API key and the flexible versions. `None` for other kinds
-    /// of message, which have no header.
+    /// Returns the header version for this message `version`, or `None` if the message is not a
+    /// request or response.
+    ///
+    /// Uses the schema's explicit header versions if it has any. Otherwise, derives the header
+    /// version from the API key and the flexible versions.
     #[must_use]
     pub const fn header_version(&self, version: ApiVersion) -> Option<ApiVersion> {
         match self.kind {
@@ -239,7 +244,7 @@ impl StructSchema {
     /// A struct without fields.
     pub(crate) const EMPTY: Self = Self::new("", &[]);
 
-    /// The field that has `tag` in `version`, or else in another version.
+    /// Returns the field with this tag, regardless of the versions in which it is tagged.
     #[must_use]
     pub fn tagged(&self, tag: u32) -> Option<&'static FieldSchema> {
         self.fields.iter().find(|field| field.tag == Some(tag))
@@ -292,7 +297,7 @@ impl FieldType {
         }
     }
 
-    /// The schema of the struct, or of the struct in the array.
+    /// The struct's schema, if this type is a struct or an array of structs.
     #[must_use]
     pub const fn nested(&self) -> Option<&'static StructSchema> {
         match self {

@@ -52,7 +52,7 @@ pub struct Schemas {
     notes: Vec<Error>,
 }
 
-/// What is checked across schemas.
+/// Whether a set of schemas is complete, which determines whether cross-schema checks run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Together {
     /// The schemas form a complete Kafka module.

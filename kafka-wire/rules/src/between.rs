@@ -37,7 +37,7 @@ pub(crate) const RULES: &[Rule<()>] = &[
 /// A field that holds a struct.
 #[derive(Debug, Clone, Copy)]
 pub struct Use<'a> {
-    /// How the schema is written.
+    /// The schema syntax to use in error messages.
     pub syntax: Syntax,
     /// The versions of the field.
     pub field: VersionRange,
@@ -45,23 +45,24 @@ pub struct Use<'a> {
     pub is_tagged: bool,
     /// The versions in which the struct that contains the field can occur.
     pub within: VersionRange,
-    /// The struct in the field.
+    /// The name of the nested struct.
     pub name: &'a str,
-    /// The versions in which that struct exists.
+    /// The versions in which the nested struct exists.
     pub exists: VersionRange,
     /// Where to apply the fix, if the error is reported elsewhere.
     pub place: Place<'a>,
 }
 
 impl Use<'_> {
-    /// The versions in which the struct occurs in this field.
+    /// The versions in which both the field and its parent exist.
     #[must_use]
     #[inline]
     pub const fn here(&self) -> VersionRange {
         self.field.intersect(self.within)
     }
 
-    /// Checks that the field and its struct exist in the same versions.
+    /// Checks that the field exists in at least one version, and that the nested struct exists in
+    /// all of them.
     #[must_use]
     #[inline]
     pub const fn check(&self) -> Option<Verdict> {

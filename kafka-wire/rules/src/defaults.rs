@@ -10,7 +10,7 @@ use crate::{Key, Primitive, Syntax, Text, uuid};
 /// The maximum length of a string on the wire, in bytes.
 const MAX_STRING: usize = i16::MAX as usize;
 
-/// The rules of a field's default.
+/// Rules for a field's default.
 pub(crate) const OF_FIELD: Group<FieldRule> = Group {
     subject: Subject::Default,
     rules: rules! {
@@ -56,7 +56,8 @@ pub const fn a_default_null_is_legal_everywhere(
         true => text.push("in none of its versions ").range(versions),
         false => text.push("only in ").range(legal).push(" of its versions ").range(versions),
     };
-    // Without `versions`, a field has all versions, even those that the message lacks.
+    // A field without `versions` covers all versions, including ones that the message does not
+    // have.
     if let (Some(reached), Syntax::Attribute) = (parent.versions, parent.syntax)
         && !reached.is_empty()
         && nullable.contains_range(reached.intersect(versions))
@@ -201,7 +202,7 @@ pub const fn example(ty: Primitive, syntax: Syntax) -> &'static str {
     }
 }
 
-/// For callers outside const evaluation.
+/// Converts an error message to a `String`, for use outside const evaluation.
 impl From<Text> for String {
     #[inline]
     fn from(text: Text) -> Self {

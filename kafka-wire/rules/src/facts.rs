@@ -4,19 +4,19 @@
 use crate::header::HeaderVersion;
 use crate::{EntityType, MessageKind, Syntax, Type, VersionRange};
 
-/// The value of a key, as far as it is known.
+/// The state of a schema property: absent, invalid, or set to a value.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub enum Fact<T> {
-    /// The key is not given.
+    /// The property is not set.
     Absent,
-    /// The key is given, but its value is wrong.
+    /// The property is set, but its value is invalid or unavailable.
     Unknown,
-    /// The key is given with this value.
+    /// The property is set to this value.
     Is(T),
 }
 
 impl<T: Copy> Fact<T> {
-    /// Whether the key is given.
+    /// Whether the property is set, even to an invalid value.
     #[must_use]
     #[inline]
     pub const fn is_given(&self) -> bool {
@@ -44,13 +44,14 @@ impl<T: Copy> Fact<T> {
     }
 }
 
-/// The names of a field and its struct, for an error that is reported elsewhere.
+/// The names of a field and its struct. An error includes them when it cannot point at the field
+/// itself.
 pub type Place<'a> = Option<(&'a str, &'a str)>;
 
-/// A message or struct with fields.
+/// What the field rules need to know about the enclosing message or struct.
 #[derive(Debug, Clone, Copy)]
 pub struct Parent<'a> {
-    /// How the schema is written.
+    /// The schema syntax to use in error messages.
     pub syntax: Syntax,
     /// Whether the parent is a message rather than a nested struct.
     pub is_message: bool,
@@ -68,16 +69,16 @@ pub struct Parent<'a> {
     pub place: Place<'a>,
 }
 
-/// A field.
+/// The properties of a field that the rules check.
 #[derive(Debug, Clone, Copy)]
 pub struct Field<'a> {
-    /// The type.
+    /// The field's wire type.
     pub ty: Type,
     /// The versions in which the field exists.
     pub versions: Option<VersionRange>,
     /// The field's versions, as written.
     pub written_versions: Fact<VersionRange>,
-    /// The tag.
+    /// The field's tag number.
     pub tag: Fact<i64>,
     /// The tagged versions, as written.
     pub tagged_versions: Fact<VersionRange>,
@@ -85,7 +86,7 @@ pub struct Field<'a> {
     pub is_nullable: bool,
     /// The nullable versions, as written.
     pub nullable: Fact<VersionRange>,
-    /// The versions in which its length is compact, as written.
+    /// The field's flexible versions override, as written.
     pub flexible: Fact<VersionRange>,
     /// The default, as written.
     pub default: Fact<Value<'a>>,
@@ -96,7 +97,7 @@ pub struct Field<'a> {
 }
 
 impl Field<'_> {
-    /// A field with a type and no other facts.
+    /// Creates a field of type `ty` that exists in all versions and has no other properties.
     #[must_use]
     #[inline]
     pub const fn new(ty: Type) -> Self {
@@ -156,16 +157,16 @@ pub enum Value<'a> {
     Text(&'a str),
 }
 
-/// A message.
+/// The properties of a message that the rules check.
 #[derive(Debug, Clone, Copy)]
 pub struct Message<'a> {
-    /// How the schema is written.
+    /// The schema syntax to use in error messages.
     pub syntax: Syntax,
-    /// The kind.
+    /// The message kind.
     pub kind: MessageKind,
-    /// The schema name; `None` if it is wrong.
+    /// The schema name; `None` if it is invalid.
     pub name: Option<&'a str>,
-    /// The api key.
+    /// The API key.
     pub api_key: Fact<i64>,
     /// The valid versions.
     pub versions: Fact<VersionRange>,

@@ -7,7 +7,7 @@ use crate::text::Part;
 use crate::types::Type;
 use crate::{EntityType, Key, Primitive, Syntax, Text, defaults, tags};
 
-/// All rules of one field.
+/// All per-field rules, in the order in which they are checked.
 pub const OF_FIELD: &[Group<FieldRule>] = &[
     TYPE,
     Group {
@@ -37,7 +37,7 @@ pub const OF_FIELD: &[Group<FieldRule>] = &[
     defaults::OF_FIELD,
 ];
 
-/// The rules of a field's type.
+/// Rules for a field's type.
 pub const TYPE: Group<FieldRule> = Group {
     subject: Subject::Type,
     rules: rules! {
@@ -55,7 +55,7 @@ pub struct Refused {
     pub advice: &'static str,
 }
 
-/// Checks that an array can have this element.
+/// Returns an error if `element` is not a valid array element type.
 #[must_use]
 #[inline]
 pub const fn element(element: Type) -> Option<Refused> {
@@ -72,7 +72,7 @@ pub const fn element(element: Type) -> Option<Refused> {
     }
 }
 
-/// Kafka's arrays have one dimension.
+/// Rejects nested arrays, which Kafka does not support.
 #[must_use]
 #[inline]
 pub const fn an_array_has_no_arrays(field: &Field<'_>, _: &Parent<'_>) -> Option<Verdict> {
@@ -118,7 +118,7 @@ pub const fn a_message_is_no_element(field: &Field<'_>, parent: &Parent<'_>) -> 
     Some(Verdict::key(Key::MapKey, text))
 }
 
-/// A map key is present in every element.
+/// A map key cannot be tagged, because it must be present in every array element.
 #[must_use]
 #[inline]
 pub const fn a_map_key_is_not_tagged(field: &Field<'_>, parent: &Parent<'_>) -> Option<Verdict> {
@@ -142,7 +142,7 @@ pub const fn a_map_key_is_not_tagged(field: &Field<'_>, parent: &Parent<'_>) -> 
     Some(Verdict::change(Key::Tag, text, Change::Remove(Key::Tag)))
 }
 
-/// An entity type fits only one type of field, or an array of that type.
+/// Checks that the field's type, or its array element type, matches its entity type.
 #[must_use]
 #[inline]
 pub const fn an_entity_has_its_type(field: &Field<'_>, parent: &Parent<'_>) -> Option<Verdict> {
@@ -225,7 +225,7 @@ pub const fn of_entity(entity: EntityType) -> [Primitive; 2] {
     }
 }
 
-/// Only types with a length or fields can be null.
+/// Only strings, bytes, records, arrays and structs can be nullable.
 #[must_use]
 #[inline]
 pub const fn the_type_can_be_null(field: &Field<'_>, parent: &Parent<'_>) -> Option<Verdict> {

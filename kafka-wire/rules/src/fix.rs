@@ -19,12 +19,12 @@ pub struct Fix<'a> {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Edit<'a> {
-    /// Adds a key, or replaces its value.
+    /// Adds a property or replaces its value.
     Set(Key, &'a str),
-    /// Removes a key.
+    /// Removes a property.
     Remove(Key),
     /// Replaces the field's type.
     ChangeType(&'a str),
-    /// Lets the tags of the enclosing struct leave gaps.
+    /// Allows gaps in the enclosing struct's tag numbers.
     AllowPrivateTags,
 }

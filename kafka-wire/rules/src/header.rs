@@ -30,11 +30,12 @@ pub const fn response_version(key: i16, version: ApiVersion, flexible: VersionRa
     }
 }
 
-/// The header version for some versions of a message: an entry of Kafka's `headerVersions`.
+/// An entry in Kafka's `headerVersions`, which maps a range of message versions to a header
+/// version.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct HeaderVersion {
-    /// The message's versions.
+    /// The message versions that this entry covers.
     pub versions: VersionRange,
     /// The header version that those message versions use.
     pub header: ApiVersion,

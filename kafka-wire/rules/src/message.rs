@@ -12,7 +12,7 @@ mod header_versions;
 
 pub use header_versions::follow_from_flexible;
 
-/// A rule of a message.
+/// A check that returns a violation if a message breaks a rule.
 pub type MessageRule = fn(&Message<'_>) -> Option<Verdict>;
 
 /// Rules that apply even to a message with no valid versions, for which Kafka's generator checks
@@ -29,7 +29,7 @@ pub const OF_NAME_AND_KEY: &[Group<MessageRule>] = &[
     }),
 ];
 
-/// The other rules of a message.
+/// All message rules other than the name and API key rules.
 pub const OF_MESSAGE: &[Group<MessageRule>] = &[
     alone(rules! {
         versions_are_given: "a message without `versions`" => "`versions = \"<first>-<last>\"`",
@@ -66,7 +66,7 @@ const fn alone(rules: &'static [Rule<MessageRule>]) -> Group<MessageRule> {
     Group { subject: Subject::Message, rules }
 }
 
-/// Kafka's generator derives the API's name from the name of its request.
+/// A request's name must end in `Request`, because Kafka's generator derives the API name from it.
 #[must_use]
 #[inline]
 pub fn a_request_is_called_so(message: &Message<'_>) -> Option<Verdict> {
@@ -80,7 +80,8 @@ pub fn a_request_is_called_so(message: &Message<'_>) -> Option<Verdict> {
     Some(Verdict::value(Key::Name, text.text_setting(message.syntax, Key::Name, &meant)))
 }
 
-/// The API in the name of a request: `Fetch` for `FetchRequest`, `FetchRequestRef` and `FetchReq`.
+/// Extracts the API name from a request name: `Fetch` from `FetchRequest`, `FetchRequestRef` or
+/// `FetchReq`.
 #[must_use]
 #[inline]
 pub fn api_name(request: &str) -> &str {
@@ -90,7 +91,8 @@ pub fn api_name(request: &str) -> &str {
     }
 }
 
-/// Frames and logs identify messages by api key. Messages inside other messages have none.
+/// Rejects an API key on a `header` or `data` message. Only requests, responses and log records
+/// have one.
 #[must_use]
 #[inline]
 pub fn the_kind_has_an_api_key(message: &Message<'_>) -> Option<Verdict> {
@@ -125,7 +127,7 @@ fn an_api_key_is_an_int16(message: &Message<'_>) -> Option<Verdict> {
     needs_api_key(message.kind).then(|| Verdict::value(Key::ApiKey, text))
 }
 
-/// Returns the error if the number is not a valid api key.
+/// Returns an error if the number is not a valid API key.
 #[must_use]
 #[inline]
 pub fn not_an_api_key(number: i128, syntax: Syntax) -> Option<Text> {
@@ -307,7 +309,7 @@ pub const fn topic(kind: Option<MessageKind>) -> &'static str {
     }
 }
 
-/// Whether a topic can have this name.
+/// Whether `name` is a valid topic name.
 #[must_use]
 #[inline]
 pub fn is_topic(name: &str) -> bool {
@@ -332,21 +334,21 @@ fn missing(message: &Message<'_>, key: Key, write: impl FnOnce(Text) -> Text) ->
     Verdict::key(Key::Kind, write(text.fix("add ")))
 }
 
-/// The word for the message's kind, in the message's syntax.
+/// The keyword for the message's kind, in the message's syntax.
 #[inline]
 fn word(message: &Message<'_>) -> &'static str {
     message.kind.word(message.syntax)
 }
 
 impl MessageKind {
-    /// Whether a log's records contain messages of this kind.
+    /// Whether messages of this kind are stored as log records.
     #[must_use]
     #[inline]
     pub const fn is_record(self) -> bool {
         matches!(self, Self::Metadata | Self::CoordinatorKey | Self::CoordinatorValue)
     }
 
-    /// The word for the kind in attributes or in Kafka's schemas.
+    /// The keyword for this kind in the given syntax.
     #[doc(hidden)]
     #[must_use]
     #[inline]

@@ -1,4 +1,4 @@
-//! Rules of schema names.
+//! Rules for schema names, and case conversions.
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -106,8 +106,8 @@ pub fn pascal_case(snake: &str) -> String {
     words.flatten().collect()
 }
 
-/// Converts a name like Kafka's generator, which does not split after a capital: `LeaderId` into
-/// `leader_id`, `ISRLeader` into `isrleader`.
+/// Converts a name to snake case as Kafka's generator does. Consecutive capitals are not split, so
+/// `LeaderId` becomes `leader_id` but `ISRLeader` becomes `isrleader`.
 #[must_use]
 #[inline]
 pub fn snake_case(name: &str) -> String {

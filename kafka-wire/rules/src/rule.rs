@@ -6,7 +6,7 @@ use crate::{Key, Primitive, Text, VersionRange};
 /// A validation rule for schemas.
 #[derive(Debug)]
 pub struct Rule<Check> {
-    /// The name.
+    /// The rule's identifier, such as `tags_are_distinct`.
     pub name: &'static str,
     /// The "Mistake" column in `ERRORS.md`.
     pub mistake: &'static str,
@@ -16,10 +16,11 @@ pub struct Rule<Check> {
     pub check: Check,
 }
 
-/// A rule of one field.
+/// A check that returns a violation if a field breaks a rule.
 pub type FieldRule = fn(&Field<'_>, &Parent<'_>) -> Option<Verdict>;
 
-/// Rules that build on each other: only the first broken one is reported.
+/// A sequence of related rules. Only the first violation is reported, because later rules assume
+/// that earlier ones hold.
 #[derive(Debug)]
 pub struct Group<Check: 'static> {
     /// The part of a schema that the rules check.
@@ -47,10 +48,10 @@ pub enum Subject {
     Note,
 }
 
-/// A rule violation: the part that must change, and the error message.
+/// A rule violation, with its location and error message.
 #[derive(Debug, Clone, Copy)]
 pub struct Verdict {
-    /// The part that must change.
+    /// Where to report the violation.
     pub at: At,
     /// The error: its [problem](Text::problem) and its [fixes](Text::fixes).
     pub text: Text,
@@ -61,29 +62,29 @@ pub struct Verdict {
 /// The effect of an error's first suggested fix.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Change {
-    /// Anything else, on which no other rule depends.
+    /// A change that no other rule depends on.
     Other,
-    /// A key gets a range.
+    /// Sets a property to a version range.
     Write(Key, VersionRange),
-    /// A tag is added.
+    /// Adds this tag to the field.
     AddTag(u32),
-    /// A key is removed.
+    /// Removes a property.
     Remove(Key),
-    /// A key is removed, or the message becomes flexible.
+    /// Either removes a property or makes the message flexible.
     RemoveOrMakeFlexible(Key),
 }
 
-/// The smallest part that must change.
+/// Where to report a rule violation: at a property's name or at its value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum At {
-    /// A key, or the key that requires a missing one.
+    /// At the property's name. A missing property is reported at the property that requires it.
     Key(Key),
-    /// The value of a key.
+    /// At the property's value.
     Value(Key),
 }
 
 impl At {
-    /// The key.
+    /// The property that the violation is reported at.
     #[must_use]
     #[inline]
     pub const fn key(self) -> Key {
@@ -104,20 +105,21 @@ impl Verdict {
         Self { at: At::Value(key), text, change: Change::Other }
     }
 
-    /// Creates a violation at `key` whose fix makes `change`.
+    /// Creates a violation reported at `key`. `change` is the effect of the suggested fix.
     #[inline]
     pub(crate) const fn change(key: Key, text: Text, change: Change) -> Self {
         Self { at: At::Key(key), text, change }
     }
 
-    /// Creates a violation at the value of `at` whose fix sets `key` to the range `meant`.
+    /// Creates a violation reported at the value of `at`. The suggested fix sets `key` to the range
+    /// `meant`.
     #[inline]
     pub(crate) const fn range(at: Key, text: Text, key: Key, meant: VersionRange) -> Self {
         Self { at: At::Value(at), text, change: Change::Write(key, meant) }
     }
 }
 
-/// Begins an error: `an int32 cannot be null`. The caller appends the advice.
+/// Starts an error such as `an int32 cannot be null`. The caller appends the suggestion.
 #[must_use]
 #[inline]
 pub const fn never_null(ty: Primitive) -> Text {

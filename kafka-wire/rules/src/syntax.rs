@@ -3,9 +3,9 @@
 /// The syntax of a schema.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Syntax {
-    /// `#[kafka(versions = "2+")]`
+    /// Rust attributes, such as `#[kafka(versions = "2+")]`.
     Attribute,
-    /// `"versions": "2+"`
+    /// Kafka's JSON, such as `"versions": "2+"`.
     Json,
 }
 
@@ -18,7 +18,7 @@ macro_rules! keys {
         }
 
         impl Key {
-            /// The name of the key in a syntax.
+            /// The property's name in the given syntax.
             #[must_use]
             #[inline]
             pub const fn name(self, syntax: Syntax) -> &'static str {
@@ -35,7 +35,7 @@ keys! {
     Name "name" "name";
     /// The message kind. In Rust, each kind is a separate attribute.
     Kind "" "type";
-    /// The api key of an API or record.
+    /// The API key or record type number.
     ApiKey "api_key" "apiKey";
     /// The versions of a message.
     ValidVersions "versions" "validVersions";
@@ -55,16 +55,16 @@ keys! {
     Log "log" "log";
     /// The type of a field. With attributes, it is the Rust type.
     Type "type" "type";
-    /// The tag.
+    /// A field's tag number.
     Tag "tagged" "tag";
     /// The versions in which a field is tagged.
     TaggedVersions "tagged_versions" "taggedVersions";
     /// The versions in which a field can be null.
     Nullable "nullable" "nullableVersions";
-    /// The default.
+    /// A field's default value.
     Default "default" "default";
     /// Whether a field is the key of an array's elements.
     MapKey "map_key" "mapKey";
-    /// What a value identifies.
+    /// A field's entity type, such as `topicName`.
     Entity "entity" "entityType";
 }

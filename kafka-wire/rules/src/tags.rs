@@ -1,4 +1,4 @@
-//! Rules of tags: their numbers, and the versions in which a field is tagged.
+//! Rules for tag numbers and tagged versions.
 
 use crate::facts::{Fact, Field, Parent, Value};
 use crate::rule::{Change, FieldRule, Group, Subject, Verdict, rules};
@@ -11,7 +11,7 @@ use advice::{decisive, from_later, has_none, reached, tagged_later, without_its_
 pub(crate) use numbers::OF_STRUCT;
 pub use numbers::{are_distinct, first_gap, of_struct};
 
-/// The rules of a single field's tag.
+/// Rules for a single field's tag.
 pub(crate) const OF_FIELD: Group<FieldRule> = Group {
     subject: Subject::Tag,
     rules: rules! {
@@ -33,7 +33,7 @@ pub(crate) const OF_FIELD: Group<FieldRule> = Group {
 const NEVER_RETIRED: &str =
     " (a tag cannot be retired: later versions send the field unless it has its default)";
 
-/// `tagged_versions` has no effect without a tag.
+/// Rejects `tagged_versions` on a field without a tag.
 #[must_use]
 #[inline]
 pub const fn tagged_versions_need_a_tag(field: &Field<'_>, parent: &Parent<'_>) -> Option<Verdict> {
@@ -84,7 +84,7 @@ const fn whose(field: &Field<'_>, parent: &Parent<'_>) -> &'static str {
     }
 }
 
-/// Tags are the nonnegative int32 numbers.
+/// A tag must be a non-negative int32.
 #[must_use]
 #[inline]
 pub const fn a_tag_is_an_int31(field: &Field<'_>, parent: &Parent<'_>) -> Option<Verdict> {
@@ -109,7 +109,8 @@ pub const fn not_a_tag(number: i128, free: u32, syntax: Syntax) -> Option<Text> 
     Some(text.tag_placeholder(syntax, free as i128))
 }
 
-/// Records cannot be tagged. Like Kafka, this accepts a tag that no version of the message reaches.
+/// Records cannot be tagged. As in Kafka, a tag is allowed if its versions are all outside the
+/// message's versions.
 #[must_use]
 #[inline]
 pub const fn records_are_not_tagged(field: &Field<'_>, parent: &Parent<'_>) -> Option<Verdict> {
@@ -132,7 +133,7 @@ pub const fn records_are_not_tagged(field: &Field<'_>, parent: &Parent<'_>) -> O
     Some(Verdict::change(Key::Tag, text.place(parent.place), Change::Remove(Key::Tag)))
 }
 
-/// A tag needs versions.
+/// A field with a tag must be tagged in at least one version.
 #[must_use]
 #[inline]
 pub const fn a_tag_is_tagged_somewhere(field: &Field<'_>, parent: &Parent<'_>) -> Option<Verdict> {
@@ -180,7 +181,7 @@ pub const fn tagged_versions_have_no_end(
         return Some(Verdict::range(key, text, Key::TaggedVersions, meant));
     }
     let text = text.setting(parent.syntax, key, meant);
-    // The field's own versions must not end either.
+    // The field's `versions` must be open-ended too.
     let text = match (key, field.written_versions) {
         (Key::TaggedVersions, Fact::Is(versions)) if !versions.is_open_ended() => {
             let open = VersionRange::from(versions.min());
@@ -220,7 +221,7 @@ pub const fn tagged_versions_lie_within_versions(
         (false, _) => (Key::TaggedVersions, VersionRange::from(versions.min())),
     };
     let text = text.setting(parent.syntax, key, meant);
-    // The field's own versions must not end either.
+    // The field's `versions` must be open-ended too.
     let text = match (key, versions.is_open_ended()) {
         (Key::TaggedVersions, false) => {
             let open = VersionRange::from(versions.min());
@@ -233,7 +234,7 @@ pub const fn tagged_versions_lie_within_versions(
     Some(Verdict::range(Key::TaggedVersions, text, key, meant))
 }
 
-/// Only flexible versions have tags.
+/// A field can only be tagged in flexible versions.
 #[must_use]
 #[inline]
 pub const fn tagged_versions_are_flexible(
@@ -323,7 +324,7 @@ pub const fn tagged_versions_are_nullable_or_not(
     Some(Verdict::range(Key::Nullable, text, Key::Nullable, meant))
 }
 
-/// The versions in which the field's tag is legal.
+/// The field's effective flexible versions: its override if it has one, otherwise the message's.
 #[inline]
 const fn flexible_in(field: &Field<'_>, parent: &Parent<'_>) -> Option<VersionRange> {
     match field.flexible {

@@ -27,7 +27,8 @@ struct Mark {
     end: u16,
 }
 
-/// A part of the advice. The parts after a `Fix` belong to it.
+/// The meaning of an annotated range in an error message. Each `Fix` starts a suggestion, and the
+/// parts that follow describe its edits.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Part {
     /// The separator before a fix.
@@ -42,14 +43,14 @@ pub(crate) enum Part {
 }
 
 impl Text {
-    /// Starts a text.
+    /// Creates a message that starts with `text`.
     #[must_use]
     #[inline]
     pub const fn new(text: &str) -> Self {
         Self { bytes: [0; CAPACITY], len: 0, is_cut: false, marks: [None; 8] }.push(text)
     }
 
-    /// The text so far.
+    /// The full message, including any suggested fixes.
     #[must_use]
     #[inline]
     pub const fn as_str(&self) -> &str {
@@ -106,7 +107,7 @@ impl Text {
         self.as_str().get(start.into()..end.map_or(self.len, usize::from)).unwrap_or_default()
     }
 
-    /// Marks what was appended since the text had the length `start`.
+    /// Annotates the text from byte offset `start` to the current end as `part`.
     #[inline]
     #[allow(clippy::cast_possible_truncation, reason = "the capacity fits")]
     pub(crate) const fn mark_since(mut self, start: usize, part: Part) -> Self {
@@ -132,31 +133,31 @@ impl Text {
         self.len
     }
 
-    /// Ends the problem, and begins the first fix with `words`.
+    /// Ends the problem description and starts the first suggestion with `words`.
     #[inline]
     pub(crate) const fn fix(self, words: &str) -> Self {
         self.push("; ").mark_since(self.len, Part::Fix).push(words)
     }
 
-    /// Begins another fix with `words`.
+    /// Starts an alternative suggestion with `words`.
     #[inline]
     pub(crate) const fn or(self, words: &str) -> Self {
         self.push(", or ").mark_since(self.len, Part::Fix).push(words)
     }
 
-    /// Appends a key that the current fix removes.
+    /// Appends the name of `key`, and records that the current fix removes it.
     #[inline]
     pub(crate) const fn removed(self, syntax: Syntax, key: Key) -> Self {
         self.key(syntax, key).mark(Part::Removal(key))
     }
 
-    /// Appends the range that the current fix gives to `key`.
+    /// Appends `range`, and records that the current fix sets `key` to it.
     #[inline]
     pub(crate) const fn new_range(self, key: Key, range: VersionRange) -> Self {
         self.range(range).mark_since(self.len, Part::Value(key))
     }
 
-    /// Appends the string that the current fix gives to `key`.
+    /// Appends `text` in quotes, and records that the current fix sets `key` to it.
     #[inline]
     pub(crate) const fn new_text(self, key: Key, text: &str) -> Self {
         self.quoted(text).mark_since(self.len, Part::Value(key))
@@ -238,7 +239,7 @@ impl Text {
         self.push("`").push(key.name(syntax)).push("`")
     }
 
-    /// Appends a key with a value in backticks: `` `versions = "2+"` ``.
+    /// Appends a version range assignment in backticks, such as `versions = "2+"`.
     #[must_use]
     #[inline]
     pub const fn setting(self, syntax: Syntax, key: Key, value: VersionRange) -> Self {
@@ -251,7 +252,8 @@ impl Text {
         self.begin_setting(syntax, key).push(form).push("`")
     }
 
-    /// Appends the placeholder for a tag. `unused` is only right for a new field, so it is not suggested.
+    /// Appends a `<tag>` placeholder. The next unused tag, `unused`, appears only as a hint,
+    /// because an existing field must use the tag from its schema.
     #[inline]
     pub(crate) const fn tag_placeholder(self, syntax: Syntax, unused: i128) -> Self {
         let text = self.placeholder(syntax, Key::Tag, "<tag>");
@@ -260,7 +262,7 @@ impl Text {
             .push(")")
     }
 
-    /// Appends two keys with their values in one pair of backticks.
+    /// Appends two version range assignments in one pair of backticks.
     #[must_use]
     #[inline]
     pub const fn settings(
@@ -274,7 +276,7 @@ impl Text {
         text.assignment(syntax, second.0).new_range(second.0, second.1).push("`")
     }
 
-    /// Appends a key with a number in backticks.
+    /// Appends a number assignment in backticks, such as `tagged = 0`.
     #[must_use]
     #[inline]
     pub const fn number_setting(self, syntax: Syntax, key: Key, value: i128) -> Self {
@@ -282,14 +284,14 @@ impl Text {
         text.number(value).mark_since(text.len, Part::Value(key)).push("`")
     }
 
-    /// Appends a key with a string in backticks.
+    /// Appends a string assignment in backticks, such as `name = "Topic"`.
     #[must_use]
     #[inline]
     pub const fn text_setting(self, syntax: Syntax, key: Key, value: &str) -> Self {
         self.begin_setting(syntax, key).new_text(key, value).push("`")
     }
 
-    /// Appends the field and struct where the advice applies, if the error is reported elsewhere.
+    /// Appends the names of the field and struct that the suggestion applies to, if `place` is set.
     #[must_use]
     #[inline]
     pub const fn place(self, place: Place<'_>) -> Self {

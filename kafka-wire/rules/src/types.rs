@@ -2,14 +2,15 @@
 
 use crate::Syntax;
 
-/// The encoding of null, outside the tag section.
+/// How a type encodes null in an untagged field.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Null {
     /// The type is never null.
     Never,
     /// The length or count is -1, or 0 if it is compact.
     Length,
-    /// A byte before the value is -1; decoding treats every negative byte as null.
+    /// A marker byte precedes the value, and is -1 for null. Decoding treats any negative marker as
+    /// null.
     Marker,
 }
 
@@ -36,7 +37,7 @@ pub enum Json {
 
 macro_rules! types {
     ($($name:ident $word:literal { rust $rust:literal, width $width:literal, prefix $prefix:literal, null $null:ident, json $json:ident } $doc:literal)+) => {
-        /// One of Kafka's types, without the struct or element type that it contains.
+        /// A Kafka wire type. `Struct` and `Array` do not describe their contents.
         #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
         pub enum Primitive {
             $(#[doc = concat!("`", $word, "`: ", $doc)] $name,)+
@@ -46,7 +47,8 @@ macro_rules! types {
             /// All types.
             pub const ALL: &[Self] = &[$(Self::$name),+];
 
-            /// Kafka's word for the type. Schemas write a struct's name instead, and `[]` for arrays.
+            /// The type's name in Kafka, such as `int32`. Schema files do not use the names
+            /// `struct` and `array`; they write the struct's name and `[]`.
             #[must_use]
             #[inline]
             pub const fn name(self) -> &'static str {
@@ -60,29 +62,29 @@ macro_rules! types {
                 match self { $(Self::$name => $rust,)+ }
             }
 
-            /// The size of every value in bytes; 0 if sizes differ.
+            /// The encoded size in bytes; 0 for a variable-width type.
             #[must_use]
             #[inline]
             pub const fn width(self) -> usize {
                 match self { $(Self::$name => $width,)+ }
             }
 
-            /// The size of the length or count before a value, in bytes. A compact one is a uvarint
-            /// instead. It is 0 for types without a length.
+            /// The size of the non-compact length prefix in bytes; 0 for types without one. A
+            /// compact prefix is a uvarint instead.
             #[must_use]
             #[inline]
             pub const fn prefix(self) -> usize {
                 match self { $(Self::$name => $prefix,)+ }
             }
 
-            /// The encoding of null.
+            /// How this type encodes null.
             #[must_use]
             #[inline]
             pub const fn null(self) -> Null {
                 match self { $(Self::$name => Null::$null,)+ }
             }
 
-            /// The form in Kafka's JSON.
+            /// How this type is represented in Kafka's JSON.
             #[must_use]
             #[inline]
             pub const fn json(self) -> Json {
@@ -141,8 +143,8 @@ macro_rules! with_nested_types {
 kafka_types!(with_nested_types);
 
 impl Primitive {
-    /// The smallest size of a value that is not null, in bytes, with `compact` lengths or without. It
-    /// is 0 for a struct, whose size depends on its fields.
+    /// The minimum encoded size of a non-null value, in bytes. `compact` selects compact length
+    /// prefixes. Returns 0 for a struct, whose size depends on its fields.
     #[must_use]
     #[inline]
     pub const fn min_size(self, compact: bool) -> usize {
@@ -175,7 +177,7 @@ impl Primitive {
         })
     }
 
-    /// The type with this name in Kafka's schemas, which is neither a struct nor an array.
+    /// Looks up a scalar type by its name in Kafka's schemas.
     #[must_use]
     #[inline]
     pub fn named(name: &str) -> Option<Self> {
@@ -195,7 +197,8 @@ impl Primitive {
         }
     }
 
-    /// The article of the name, with a space: `an ` for `int32`, none for `bytes`.
+    /// The indefinite article for the type's name, with a trailing space: `an ` for `int32`, and
+    /// empty for `bytes`.
     #[inline]
     pub const fn article(self) -> &'static str {
         match (self, self.name().as_bytes()) {
@@ -210,7 +213,7 @@ impl Primitive {
 /// The type of a field, as far as it is known.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Type {
-    /// The number of nested arrays around the element.
+    /// The array nesting depth; 0 if the type is not an array.
     pub arrays: usize,
     /// The element, or the type itself if it is not an array; `None` if it is unknown.
     pub element: Option<Primitive>,
@@ -237,7 +240,7 @@ impl Type {
         }
     }
 
-    /// Whether it is one of `types`, or can be if it is unknown.
+    /// Whether the outermost type is one of `types`. An unknown type always matches.
     #[inline]
     pub const fn can_be(self, types: &[Primitive]) -> bool {
         let Some(outer) = self.outer() else { return true };

@@ -1,10 +1,10 @@
-//! Kafka's text for a UUID: its 16 bytes in URL-safe base64, with or without padding.
+//! Kafka's UUID string format: 16 bytes in URL-safe base64, with or without padding.
 
 use crate::{Key, Syntax, Text};
 
 const DIGITS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
-/// The number of digits for 16 bytes.
+/// The length of a UUID in base64, without padding.
 const LENGTH: usize = 22;
 
 /// Returns the error if the text is not a UUID.
@@ -38,7 +38,8 @@ const fn with(text: Text, digits: &[u8; LENGTH], syntax: Syntax) -> Text {
     }
 }
 
-/// Whether it is 22 digits with or without padding. `other` also accepts + and / as digits.
+/// Whether `text` is 22 URL-safe base64 digits, with optional padding. If `other` is set, `+` and
+/// `/` are accepted too.
 #[inline]
 const fn is_base64(text: &str, other: bool) -> bool {
     let mut rest = text.as_bytes();
@@ -72,7 +73,7 @@ const fn in_urls(text: &str) -> [u8; LENGTH] {
     digits
 }
 
-/// Parses the usual form, `01234567-89ab-cdef-0123-456789abcdef`.
+/// Parses a hexadecimal UUID such as `01234567-89ab-cdef-0123-456789abcdef`.
 #[inline]
 const fn from_hex(text: &str) -> Option<u128> {
     let mut rest = text.as_bytes();

@@ -8,7 +8,8 @@ pub type ApiVersion = i16;
 
 /// A contiguous range of versions, including both ends, or an empty range.
 ///
-/// The text form is Kafka's: `3`, `0-4`, `2+`, `none`. `2+` reaches to 32767.
+/// Ranges parse and display in Kafka's syntax: `3`, `0-4`, `2+` or `none`. An open-ended range
+/// extends to 32767.
 ///
 /// ```
 /// # use kafka_rules as kafka_wire;
@@ -26,19 +27,19 @@ pub struct VersionRange {
 }
 
 impl VersionRange {
-    /// No version.
+    /// The empty range, `none`.
     pub const NONE: Self = Self { min: 0, max: -1 };
     /// Every version, `0+`.
     pub const ALL: Self = Self { min: 0, max: ApiVersion::MAX };
 
-    /// `min` to `max`, or [`NONE`](Self::NONE) if `max` is smaller.
+    /// Creates the range `min..=max`. Returns [`NONE`](Self::NONE) if `max` is less than `min`.
     #[must_use]
     #[inline]
     pub const fn new(min: ApiVersion, max: ApiVersion) -> Self {
         if min > max { Self::NONE } else { Self { min, max } }
     }
 
-    /// `min` and all versions above it.
+    /// Creates an open-ended range that starts at `min`.
     #[must_use]
     #[inline]
     pub const fn from(min: ApiVersion) -> Self {
@@ -66,7 +67,7 @@ impl VersionRange {
         self.max < self.min
     }
 
-    /// Whether the range has no end, like `2+`.
+    /// Whether the range has no upper bound, like `2+`.
     #[must_use]
     #[inline]
     pub const fn is_open_ended(self) -> bool {
@@ -87,7 +88,7 @@ impl VersionRange {
         other.is_empty() || (self.min <= other.min && other.max <= self.max)
     }
 
-    /// The versions in both ranges: those that two peers can use.
+    /// Returns the versions that are in both ranges, such as those that two peers both support.
     #[must_use]
     #[inline]
     pub const fn intersect(self, other: Self) -> Self {
@@ -97,7 +98,7 @@ impl VersionRange {
         )
     }
 
-    /// All versions, from the lowest.
+    /// Iterates over the versions in ascending order.
     #[inline]
     pub fn iter(self) -> impl DoubleEndedIterator<Item = ApiVersion> {
         self.min..=self.max

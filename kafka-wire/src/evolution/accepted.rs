@@ -23,7 +23,7 @@ use crate::version::VersionRange;
 /// ```
 #[derive(Debug, Clone, Default)]
 pub struct Accepted {
-    /// The key of a difference and the reason.
+    /// Each accepted difference's key, with the reason for accepting it.
     lines: Vec<(String, String)>,
     /// The index of the first line with each key.
     by_key: HashMap<String, usize>,

@@ -206,7 +206,7 @@ mod tests {
         }
     }
 
-    /// A separate folder for each test.
+    /// Returns a fresh temporary directory path for the test `name`.
     fn folder(name: &str) -> PathBuf {
         let folder = env::temp_dir().join(format!("kafka-wire-{name}-{}", std::process::id()));
         let _ = fs::remove_dir_all(&folder);

@@ -18,10 +18,10 @@ pub enum Level {
 }
 
 impl Level {
-    /// All levels, starting with the wire.
+    /// All levels, from least to most strict.
     pub const ALL: [Self; 3] = [Self::Wire, Self::Json, Self::Source];
 
-    /// `wire`, `json` or `source`.
+    /// The level's name: `wire`, `json` or `source`.
     #[must_use]
     pub fn as_str(self) -> &'static str {
         match self {
@@ -44,16 +44,16 @@ impl FromStr for Level {
 /// Which programs a change breaks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Affected {
-    /// Programs with the old schema that read what programs with the new one write.
+    /// Readers with the old schema, when the data was written with the new one.
     Old,
-    /// Programs with the new schema that read what programs with the old one write or stored.
+    /// Readers with the new schema, when the data was sent or stored with the old one.
     New,
-    /// Both.
+    /// Readers with either schema.
     Both,
 }
 
 impl Affected {
-    /// `old`, `new` or `both`.
+    /// The variant's name: `old`, `new` or `both`.
     #[must_use]
     pub fn as_str(self) -> &'static str {
         match self {
@@ -117,9 +117,9 @@ rules! {
     Listeners = "listeners",
     /// The newest version became stable, or stopped being stable.
     Stability = "stability",
-    /// A field was removed from versions.
+    /// A field was removed from one or more versions.
     FieldGone = "field-gone",
-    /// A field was added to versions.
+    /// A field was added to one or more versions.
     FieldNew = "field-new",
     /// A field moved to a different position.
     FieldMoved = "field-moved",
@@ -145,7 +145,7 @@ rules! {
     Ignorable = "ignorable",
     /// A field became a map key, or stopped being one.
     MapKey = "map-key",
-    /// A field's entity changed.
+    /// A field's entity type changed.
     EntityType = "entity-type",
 }
 
@@ -163,8 +163,8 @@ impl Rule {
 pub struct Difference {
     /// The message's name; the new one if it changed.
     pub message: String,
-    /// The path to the field in schema names, `Topics.Partitions.LeaderEpoch`; empty if the
-    /// difference is about the message.
+    /// The field's path using schema names, such as `Topics.Partitions.LeaderEpoch`; empty for a
+    /// message-level difference.
     pub field: String,
     /// The affected versions.
     pub versions: VersionRange,
@@ -185,7 +185,7 @@ impl Difference {
         self.breaks.is_some_and(|breaks| breaks <= level)
     }
 
-    /// The message and field: `FetchRequest.Topics.Partitions`.
+    /// The full path, including the message name, such as `FetchRequest.Topics.Partitions`.
     #[must_use]
     pub fn place(&self) -> String {
         match self.field.is_empty() {
@@ -202,7 +202,7 @@ impl Difference {
 }
 
 impl fmt::Display for Difference {
-    /// Writes one line that ends with the rule.
+    /// Formats the difference as one line that ends with the rule's name.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}", self.place())?;
         match self.versions {

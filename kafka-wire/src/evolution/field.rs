@@ -76,7 +76,7 @@ impl Comparison<'_> {
             return;
         }
         let newer = |range: VersionRange| !range.intersect(within.newer).is_empty();
-        // Versions that are not valid do not matter.
+        // Ignore changes outside the message's valid versions.
         match (newer(old.versions), newer(new.versions)) {
             (true, false) => self.fine(Rule::FieldGone, place, new.versions, text()),
             (false, true) => self.fine(Rule::FieldNew, place, new.versions, text()),
@@ -142,7 +142,8 @@ impl Comparison<'_> {
         }
     }
 
-    /// This changes source code only if the field had no `Option` before.
+    /// Records a wire-compatible nullability change. It breaks source code only if the field gains
+    /// or loses its `Option`.
     fn nullable_now(&mut self, was: VersionRange, run: VersionRange, text: &str, place: &str) {
         let is_option_now = was.is_empty() || run.is_empty();
         let breaks = is_option_now.then_some(Level::Source);
@@ -213,7 +214,7 @@ impl Comparison<'_> {
     }
 }
 
-/// The meaning of a default, however it is written.
+/// A normalized default, so that equivalent spellings compare equal.
 #[derive(Clone, Copy, PartialEq)]
 enum Meaning<'f> {
     Zero,

@@ -9,12 +9,12 @@ use crate::schema::Listener;
 use crate::schemas::{OwnedMessage, OwnedStruct};
 use crate::version::{ApiVersion, VersionRange};
 
-/// The versions that contain a struct.
+/// The message versions in which the struct being compared can occur.
 #[derive(Clone, Copy)]
 pub(super) struct Within {
-    /// The versions in both messages.
+    /// The versions that the old and new messages share.
     pub(super) both: VersionRange,
-    /// The versions of the new message above those of the old one.
+    /// The versions that are newer than any version of the old message.
     pub(super) newer: VersionRange,
 }
 
@@ -22,7 +22,7 @@ pub(super) struct Within {
 pub(super) struct Comparison<'m> {
     pub(super) old: &'m OwnedMessage,
     pub(super) new: &'m OwnedMessage,
-    /// The version that was allowed to change.
+    /// The old message's unstable version, in which wire changes are allowed.
     unstable: Option<ApiVersion>,
     /// The structs compared so far, with their versions, because several fields can share a struct.
     seen: HashSet<(*const OwnedStruct, *const OwnedStruct, VersionRange)>,
@@ -105,7 +105,8 @@ impl Comparison<'_> {
         self.structs(&old.root, &new.root, within, "");
     }
 
-    /// Compares header versions, unless flexibility changed: that difference is reported already.
+    /// Compares header versions. Skips versions whose flexibility changed, because those are
+    /// already reported.
     fn headers(&mut self, common: VersionRange) {
         let old = self.old;
         let new = self.new;
@@ -165,7 +166,7 @@ impl Comparison<'_> {
         common
     }
 
-    /// Whether these structs have not been compared in these versions before.
+    /// Marks this pair of structs as visited in `versions`. Returns `true` on the first visit.
     pub(super) fn is_first(
         &mut self,
         old: &Arc<OwnedStruct>,
@@ -175,7 +176,8 @@ impl Comparison<'_> {
         self.seen.insert((Arc::as_ptr(old), Arc::as_ptr(new), versions))
     }
 
-    /// Adds a difference that breaks peers. In an unstable version, it breaks only source code.
+    /// Records a wire-breaking change. A field change limited to the unstable version counts only
+    /// as source-breaking.
     pub(super) fn wire(
         &mut self,
         rule: Rule,
@@ -197,7 +199,7 @@ impl Comparison<'_> {
         }
     }
 
-    /// Adds a difference that breaks nothing.
+    /// Records a compatible change.
     pub(super) fn fine(&mut self, rule: Rule, field: &str, versions: VersionRange, text: String) {
         self.push(None, rule, field, versions, text);
     }

@@ -1,10 +1,10 @@
-//! Finds the fields that moved to a different place.
+//! Detects reordered fields.
 
-/// Takes each field's old index, in the new order. Returns the smallest set of positions that must
-/// have moved for all other fields to keep their relative order.
+/// Returns the new positions of the fewest fields whose moves explain the new order. `old_numbers`
+/// holds each field's old index, in the new order.
 pub(super) fn moved(old_numbers: &[usize]) -> Vec<usize> {
-    // The longest increasing subsequence stays. `ends[n]` is the place at which the best one of
-    // length n + 1 ends.
+    // Fields in the longest increasing subsequence count as unmoved. `ends[n]` is the position
+    // where the best subsequence of length n + 1 ends.
     let mut ends: Vec<usize> = Vec::new();
     let mut before: Vec<Option<usize>> = Vec::new();
     for (place, number) in old_numbers.iter().enumerate() {
@@ -52,7 +52,7 @@ impl<'n> Inversions<'n> {
         Self { old_numbers, highest, lowest }
     }
 
-    /// The places of the fields that were on the other side of the field at `place`.
+    /// Returns the positions of the fields whose order relative to the field at `place` changed.
     pub(super) fn of(&self, place: usize) -> impl Iterator<Item = usize> {
         let own = self.old_numbers.get(place);
         let before = (0..place).rev().take_while(move |&other| self.highest.get(other) > own);

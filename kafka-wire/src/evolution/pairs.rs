@@ -18,9 +18,8 @@ pub(super) struct Pair<'m> {
 
 /// Matches fields by name, and renamed fields by position.
 ///
-/// A name can move: Kafka 4.3 renamed a field in the version that had it, and gave its name to a
-/// new field of the next version. So fields with equal names but no common version match only if no
-/// other field took the old field's place.
+/// Fields with the same name but no common version are matched last, because a name can be reused.
+/// For example, Kafka 4.3 renamed a field and gave its old name to a new field in the next version.
 pub(super) fn pairs<'m>(
     old: &'m OwnedStruct,
     new: &'m OwnedStruct,
@@ -121,7 +120,7 @@ pub(super) fn positional(field: &OwnedField, versions: VersionRange) -> VersionR
     without(here, field.tagged_versions).next().unwrap_or(VersionRange::NONE)
 }
 
-/// Whether both have the same name in JSON, where the first letter is lower case.
+/// Whether two field names are equal in Kafka's JSON, which lowercases the first letter.
 pub(super) fn same_name(one: &str, other: &str) -> bool {
     json_name(one) == json_name(other)
 }
@@ -132,7 +131,7 @@ fn json_name(name: &str) -> String {
     first.into_iter().chain(letters).collect()
 }
 
-/// Whether values have the same encoding, whatever the names and fields of structs.
+/// Whether two types have the same encoding. Struct names and contents are not compared.
 pub(super) fn same_type(one: &OwnedType, other: &OwnedType) -> bool {
     match (one, other) {
         (OwnedType::Array(one), OwnedType::Array(other)) => same_type(one, other),

@@ -90,14 +90,15 @@ impl<'m> Index<'m> {
     }
 }
 
-/// Whether the API keys match; they are unique only among requests, responses and metadata records.
+/// Whether two messages have the same kind and API key. Only requests, responses and metadata
+/// records can match, because other kinds have no unique key.
 fn same_key(one: &OwnedMessage, other: &OwnedMessage) -> bool {
     one.kind == other.kind
         && one.api_key == other.api_key
         && matches!(one.kind, MessageKind::Request | MessageKind::Response | MessageKind::Metadata)
 }
 
-/// Whether the newest version was allowed to change. A response follows its request.
+/// Whether the message's newest version is unstable. A response inherits this from its request.
 fn is_unstable(message: &OwnedMessage, index: &Index<'_>) -> bool {
     let is_its_request = |other: &&OwnedMessage| {
         other.kind == MessageKind::Request && other.versions.max() == message.versions.max()

@@ -12,7 +12,8 @@ use crate::schemas::{OwnedField, OwnedStruct};
 use crate::version::VersionRange;
 
 impl Comparison<'_> {
-    /// Compares two structs in the versions that both have, below the field at `place`.
+    /// Compares two structs in their common versions. `place` is the path of the field that holds
+    /// them.
     pub(super) fn structs(
         &mut self,
         old: &Arc<OwnedStruct>,
@@ -96,7 +97,7 @@ impl Comparison<'_> {
         }
     }
 
-    /// Reports that a field took the tag of `owner`.
+    /// Reports that `field` reuses the tag that belonged to `owner`.
     fn tag_of_another(
         &mut self,
         field: &OwnedField,
@@ -162,7 +163,7 @@ fn by_tag(schema: &OwnedStruct) -> HashMap<u32, &OwnedField> {
     schema.fields.iter().filter_map(|field| Some((field.tag?, field))).collect()
 }
 
-/// The field among `others` that has the tag of `field` in some version.
+/// Finds the field in `others` that shares a tag with `field` in any of `versions`.
 fn with_its_tag<'m>(
     field: &OwnedField,
     others: &HashMap<u32, &'m OwnedField>,

@@ -1,6 +1,6 @@
-//! The builder functions with which the derive writes a schema. Each call states one attribute.
+//! Const builder methods that generated code uses to construct schemas. Each sets one attribute.
 //!
-//! They assign to `self`: with `..self`, const evaluation would copy each of the other fields by itself.
+//! They mutate `self` instead of using `..self`, which const evaluation would copy field by field.
 
 use super::{
     DefaultValue, EntityType, FieldSchema, FieldType, HeaderVersion, Listener, MessageKind,

@@ -1,6 +1,7 @@
 //! Checks rules between types by const evaluation, because the derive sees only one struct.
 //!
-//! All of it is `#[inline]`: only constants call it, so the library has no object code for it.
+//! The functions are `#[inline]` and called only from constants, so they add no object code to the
+//! library.
 
 use kafka_rules::between::{Use, no_common_version};
 use kafka_rules::facts::{Fact, Field, Parent, Place};
@@ -38,7 +39,8 @@ pub const fn check_field(message: &MessageSchema, index: usize) {
 /// The maximum length of a field's error list, in bytes.
 const ROOM: usize = 1240;
 
-/// A rule that a field of a nested struct breaks. Several fields of a message can lead to it.
+/// Identifies a rule violation in a nested struct, so that it is reported once even if several
+/// fields use the struct.
 struct Mistake {
     rule: &'static str,
     of: &'static str,
@@ -58,9 +60,9 @@ impl Mistake {
 struct Walk<'w> {
     /// The index of the field in the message.
     index: usize,
-    /// How many mistakes of the field were found, including this one.
+    /// The number of errors found so far for this field, including the current one.
     ordinal: usize,
-    /// The mistakes, a line for each.
+    /// The error messages, one per line.
     mistakes: Option<Text>,
     /// The number of errors that did not fit in the list.
     more: usize,
@@ -94,9 +96,9 @@ const fn walk_field(message: &MessageSchema, index: usize, walk: &mut Walk<'_>) 
 struct Context<'m> {
     message: &'m MessageSchema,
     field: &'static str,
-    /// The struct that contains the field.
+    /// The name of the struct that contains the field.
     of: &'static str,
-    /// The field that holds the struct. Its text is built only for an error.
+    /// The context of the enclosing field, used to build the path in an error.
     outer: Option<&'m Self>,
 }
 
@@ -177,7 +179,8 @@ const fn check_struct(
         exists: nested.versions,
         place: context.place(),
     };
-    // Each argument of a generic struct can have its own mistake here.
+    // Key the error by struct name, because each instantiation of a generic struct can fail
+    // separately.
     context.report(nested.name, held.check(), walk);
     // The versions that remain after applying the suggested fix.
     let here = held.here().intersect(nested.versions);
@@ -193,7 +196,8 @@ const fn check_struct(
     }
 }
 
-/// The facts for the rules. Ranges are cut to the versions that can occur.
+/// Converts a field schema into input for `kafka-rules`, clipping its ranges to the parent's
+/// `versions`.
 #[inline]
 const fn facts(
     schema: &FieldSchema,
@@ -220,7 +224,7 @@ const fn facts(
             _ => Fact::Absent,
         },
         flexible: match schema.flexible_versions {
-            // If the range is wrong, it is passed uncut, so that the error can say what to write.
+            // Do not clip an invalid range, because the suggestion is based on the original.
             Some(own) if !flexible.contains_range(own.intersect(versions)) => Fact::Is(own),
             Some(own) => Fact::Is(own.intersect(versions)),
             None => Fact::Absent,
@@ -235,7 +239,7 @@ const fn is_same(one: VersionRange, other: VersionRange) -> bool {
     one.contains_range(other) && other.contains_range(one)
 }
 
-/// The type behind tuple structs and aliases; unknown if its own derive has failed.
+/// Converts a field type for `kafka-rules`. A struct whose derive failed becomes the unknown type.
 #[inline]
 const fn kafka_type(ty: FieldType) -> Type {
     match ty {
@@ -248,7 +252,7 @@ const fn kafka_type(ty: FieldType) -> Type {
     }
 }
 
-/// Checks that a request and its response have the same api key and a version in common. If
+/// Checks that a request and its response have the same API key and a version in common. If
 /// `R::Response` is not a response, rustc already reports it at the attribute.
 #[track_caller]
 pub const fn check_pair<R: Request>() {
@@ -334,8 +338,8 @@ impl<'m> Context<'m> {
         }
     }
 
-    /// Where to apply the advice; `None` for the message's own field, because rustc shows the error
-    /// there.
+    /// The field and struct to name in a suggestion. Returns `None` for a top-level field, because
+    /// the error already points at it.
     #[inline]
     const fn place(&self) -> Place<'m> {
         match self.outer {

@@ -23,7 +23,7 @@ pub(crate) struct RustField {
     /// For a field with an adapter, tests whether a default survives a round trip through it.
     #[cfg(any(feature = "values", feature = "evolution"))]
     pub(crate) holds: Option<fn(DefaultValue) -> bool>,
-    /// Whether the field has `none`, so that its default is `None`.
+    /// Whether the field has `none = …`, so that its wire default decodes to `None`.
     pub(crate) has_sentinel: bool,
     /// Whether the field is tagged in a struct with `private_tags`.
     pub(crate) has_private_tag: bool,
@@ -39,7 +39,7 @@ impl RustField {
         has_private_tag: false,
     };
 
-    /// Whether the field can hold the value of this default.
+    /// Whether the field's Rust type can represent `default`.
     #[cfg(any(feature = "values", feature = "evolution"))]
     pub(crate) fn can_hold(&self, default: DefaultValue) -> bool {
         self.holds.is_none_or(|holds| holds(default))

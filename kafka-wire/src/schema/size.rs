@@ -1,9 +1,9 @@
-//! The smallest size of a struct.
+//! Computes minimum encoded sizes.
 
 use super::{FieldSchema, FieldType, StructSchema};
 
-/// The smallest size of a struct in `version` of a message. `flexible` says whether that version is
-/// flexible.
+/// The minimum encoded size of a struct in `version`, in bytes. `flexible` says whether that
+/// version is flexible.
 #[must_use]
 pub(crate) const fn min_size(schema: &StructSchema, version: i16, flexible: bool) -> usize {
     // The byte for the number of tagged fields.
@@ -56,7 +56,7 @@ pub(crate) const fn largest_min_size(schema: &StructSchema, flexible: bool) -> (
 }
 
 impl FieldType {
-    /// The smallest size of a value that is not null.
+    /// The minimum encoded size of a non-null value, in bytes.
     #[must_use]
     pub(crate) const fn min_size(&self, version: i16, flexible: bool) -> usize {
         match self {

@@ -28,7 +28,7 @@ pub fn entries(folder: &Path) -> io::Result<Vec<PathBuf>> {
     Ok(paths)
 }
 
-/// Whether the name ends in `.json`, in any case.
+/// Whether the path has a `.json` extension, ignoring case.
 #[must_use]
 pub fn is_schema(path: &Path) -> bool {
     path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("json"))
@@ -57,7 +57,8 @@ pub fn texts(
     files.into_iter().map(text).collect()
 }
 
-/// Visits each directory once, even if several symlinks lead to it.
+/// Recursively collects schema files. Visits each directory once, even if several symlinks lead to
+/// it.
 fn find(folder: &Path, seen: &mut HashSet<PathBuf>, files: &mut Vec<PathBuf>) -> io::Result<()> {
     if !seen.insert(folder.canonicalize().map_err(about(folder))?) {
         return Ok(());

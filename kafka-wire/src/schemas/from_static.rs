@@ -1,4 +1,4 @@
-//! Converts a schema from the derive.
+//! Converts a derived `'static` schema into an owned one.
 
 use alloc::collections::BTreeMap;
 use alloc::sync::Arc;

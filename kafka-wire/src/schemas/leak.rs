@@ -13,8 +13,7 @@ impl OwnedMessage {
     /// Leaks the schema to get the `'static` form that byte trees, samples, values and JSON need.
     /// The memory is never freed, so call this once per schema and keep the result.
     ///
-    /// Errors refer to a field of the schema and outlive the call, so the schema must outlive it
-    /// too.
+    /// The schema must be `'static` because errors hold references to its fields.
     #[must_use]
     pub fn leak(&self) -> &'static MessageSchema {
         let mut structs = Structs::default();

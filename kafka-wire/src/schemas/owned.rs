@@ -1,4 +1,4 @@
-//! Schemas that own their parts.
+//! Owned counterparts of the static schema types.
 
 use alloc::boxed::Box;
 use alloc::string::String;
@@ -39,9 +39,9 @@ pub struct OwnedMessage {
 pub struct OwnedStruct {
     /// The name in the schema.
     pub name: String,
-    /// The versions that have the struct.
+    /// The versions in which the struct exists.
     pub versions: VersionRange,
-    /// The fields, in the order of their bytes.
+    /// The fields, in wire order.
     pub fields: Vec<OwnedField>,
     /// The description in the schema.
     pub docs: String,
@@ -57,24 +57,25 @@ pub struct OwnedField {
     pub schema_name: String,
     /// The field's type.
     pub ty: OwnedType,
-    /// The versions that have the field. They may extend beyond the message's.
+    /// The versions in which the field exists. They may extend beyond the message's versions.
     pub versions: VersionRange,
     /// The tag, if the field is tagged in some version.
     pub tag: Option<u32>,
-    /// The versions in which the field is tagged; none without a tag.
+    /// The versions in which the field is tagged; empty if it has no tag.
     pub tagged_versions: VersionRange,
     /// The versions in which the field can be null. They may extend beyond `versions`.
     pub nullable_versions: VersionRange,
     /// Overrides the versions in which this string or bytes field has a compact length. `None` uses
     /// the message's flexible versions.
     pub flexible_versions: Option<VersionRange>,
-    /// The value if the bytes do not contain the field.
+    /// The value to use when the field is absent from the encoded message.
     pub default: OwnedDefault,
-    /// Whether versions without the field drop its value instead of failing.
+    /// Whether encoding silently drops the value in versions without the field, instead of failing.
     pub ignorable: bool,
-    /// Whether the field is the key, or part of the key, of the array that holds its struct.
+    /// Whether the field is part of the key that identifies its struct within an array (Kafka's
+    /// `mapKey`).
     pub map_key: bool,
-    /// What the value identifies.
+    /// The kind of entity that the value identifies, such as a topic or broker.
     pub entity_type: Option<EntityType>,
     /// The description in the schema.
     pub docs: String,
@@ -88,13 +89,13 @@ macro_rules! owned_type {
         #[allow(missing_docs, reason = "as `FieldType`")]
         pub enum OwnedType {
             $($name,)+
-            /// Several fields can share a struct.
+            /// A nested struct, which several fields may share.
             Struct(Arc<OwnedStruct>),
             Array(Box<Self>),
         }
 
         impl OwnedType {
-            /// A type that contains no other type; `None` for a struct or array.
+            /// Converts a scalar type; `None` for a struct or array.
             pub(super) fn of(primitive: Primitive) -> Option<Self> {
                 match primitive {
                     $(Primitive::$name => Some(Self::$name),)+
@@ -102,7 +103,7 @@ macro_rules! owned_type {
                 }
             }
 
-            /// Converts a type from the derive. `own` converts the struct in it.
+            /// Converts a `'static` type, using `own` for any nested struct.
             pub(super) fn from_static(
                 ty: &FieldType,
                 own: &mut impl FnMut(&'static StructSchema) -> Arc<OwnedStruct>,
@@ -148,7 +149,8 @@ kafka_types!(owned_type);
 #[non_exhaustive]
 #[allow(missing_docs, reason = "as `DefaultValue`")]
 pub enum OwnedDefault {
-    /// No default: zero, `false` or empty, and null if the field can be null.
+    /// No explicit default. The field defaults to zero, `false` or empty, or to null if it is
+    /// nullable.
     Unset,
     Bool(bool),
     Int(i64),
@@ -180,7 +182,7 @@ impl OwnedMessage {
 }
 
 impl OwnedType {
-    /// The schema of the struct, or of the struct in the array.
+    /// The struct's schema, if this type is a struct or an array of structs.
     #[must_use]
     pub fn nested(&self) -> Option<&Arc<OwnedStruct>> {
         match self {

@@ -13,7 +13,8 @@ use super::owned::{OwnedDefault, OwnedField, OwnedMessage, OwnedStruct, OwnedTyp
 use crate::schema::{EntityType, Listener};
 use crate::version::VersionRange;
 
-/// The message in a file that passed the checks, which also limit the depth of this recursion.
+/// Converts a validated message to its owned form. Validation limits the nesting depth, which
+/// bounds the recursion here.
 pub(super) fn message(message: &Message) -> Option<OwnedMessage> {
     let mut structs = Structs { common: message.common_by_name(), known: HashMap::new() };
     let fields = structs.fields(&message.fields)?;

@@ -8,7 +8,7 @@ use core::{fmt, ptr};
 /// Maximum item size for [`Buffer::append_each`], in bytes.
 pub const MOST_OF_ITEM: usize = 128;
 
-/// The memory of a `Vec<u8>`, which is appended to within its capacity.
+/// The raw parts of a `Vec<u8>`, with append methods that never reallocate.
 ///
 /// It has no destructor, so that it can live in registers. Convert it back into a vector, or its
 /// memory leaks.
@@ -17,7 +17,7 @@ pub const MOST_OF_ITEM: usize = 128;
 /// with one 16-byte load, which causes a store-forwarding stall.
 #[repr(C)]
 pub struct Buffer {
-    /// From a `Vec`, like the other fields, and nothing else refers to its memory.
+    /// Points to the `Vec`'s allocation, which this buffer owns exclusively.
     start: *mut u8,
     capacity: usize,
     /// The number of initialized bytes; at most `capacity`.
@@ -63,7 +63,7 @@ impl Buffer {
         self.capacity - self.length
     }
 
-    /// The capacity.
+    /// The total capacity in bytes.
     #[must_use]
     #[inline(always)]
     pub fn capacity(&self) -> usize {
@@ -76,7 +76,8 @@ impl Buffer {
         self.length = self.length.min(length);
     }
 
-    /// Appends `bytes` if the capacity suffices, and returns whether it does.
+    /// Appends `bytes`. Returns `false` and appends nothing if they do not fit in the spare
+    /// capacity.
     ///
     /// Unlike [`Vec::extend_from_slice`], this has no path on which the buffer grows, so its address
     /// does not escape, and a buffer on the stack can live in registers.
@@ -144,10 +145,12 @@ impl Buffer {
     /// A pointer to the spare capacity, if it holds at least `length` bytes.
     #[inline(always)]
     pub(crate) fn first_room(&mut self, length: usize) -> Option<*mut u8> {
-        // SAFETY: the content ends within the memory.
+        // SAFETY: `self.length` is at most the capacity, so the offset stays within the allocation.
         (length <= self.room()).then(|| unsafe { self.start.add(self.length) })
     }
 
+    /// Extends the buffer's length by `length` bytes.
+    ///
     /// # Safety
     /// The first `length` bytes of spare capacity must exist and be initialized.
     #[inline(always)]
@@ -183,7 +186,7 @@ pub fn lend<R, E>(
             Ok(value)
         }
         Err(error) => {
-            // SAFETY: same.
+            // SAFETY: `place` comes from a reference, and its allocation moved into the buffer.
             unsafe { shorten(place, buffer.start, buffer.capacity, buffer.length) };
             Err(error)
         }
@@ -195,7 +198,7 @@ pub fn lend<R, E>(
 /// save another register.
 ///
 /// # Safety
-/// `place` must be valid, and have given its memory to the buffer.
+/// `place` must be valid, and its allocation must have been moved into the buffer.
 #[cold]
 #[inline(never)]
 unsafe fn shorten(place: *mut Vec<u8>, start: *mut u8, capacity: usize, length: usize) {
@@ -252,7 +255,7 @@ impl DerefMut for Buffer {
     }
 }
 
-/// Leaves out the bytes, which may contain a secret.
+/// Omits the contents, which may include secrets.
 impl fmt::Debug for Buffer {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Buffer").field("length", &self.length).finish_non_exhaustive()

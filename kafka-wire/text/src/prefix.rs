@@ -12,11 +12,11 @@ pub fn ascii_prefix(bytes: &[u8], length: usize) -> Option<&str> {
         return None;
     }
     let text = bytes.get(..length)?;
-    // SAFETY: no byte has its top bit set, so each one is a character.
+    // SAFETY: the bytes are ASCII, which is valid UTF-8.
     Some(unsafe { str::from_utf8_unchecked(text) })
 }
 
-/// `bytes`, if all of them are ASCII.
+/// Returns `bytes` as a string if they are all ASCII.
 #[must_use]
 #[inline]
 pub fn ascii(bytes: &[u8]) -> Option<&str> {

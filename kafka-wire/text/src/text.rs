@@ -20,9 +20,8 @@ pub const INLINE: usize = 23;
 ///
 /// Both `Text` and `Option<Text>` are 24 bytes.
 ///
-/// If it is inline, all bytes of the struct before the tag hold the text, followed by zeros. If it is
-/// shared, `head` is the pointer from an `Arc<str>`, and `middle` is the length of the text. Static text
-/// is the same, with the pointer of a `&'static str`.
+/// Inline text occupies the first 23 bytes of the struct, padded with zeros. Otherwise, `head`
+/// holds the pointer from an `Arc<str>` or a `&'static str`, and `middle` holds the length.
 #[repr(C)]
 pub struct Text {
     head: Head,
@@ -38,10 +37,10 @@ union Head {
     shared: *const u8,
 }
 
-/// Seven bytes and the tag, which is last in memory: the length of inline text plus 1, or [`SHARED`]. The
-/// tag is never 0, which leaves a niche for `None`.
+/// The last word of a `Text`: seven data bytes followed by a tag byte. The tag is the inline length
+/// plus 1, or [`SHARED`]. It is never 0, which leaves a niche for `None`.
 ///
-/// It is one integer, because LLVM stores an array and a byte in four pieces.
+/// This is a single integer because LLVM would need four stores for an array and a byte.
 #[derive(Clone, Copy, PartialEq)]
 #[repr(transparent)]
 struct Tail(NonZero<u64>);
@@ -50,7 +49,8 @@ const SHARED: u8 = u8::MAX;
 
 impl Tail {
     const EMPTY: Self = Self::of_tag(1);
-    /// Static text has the tag of shared text, so that one comparison finds text that is not inline.
+    /// Marks static text. It uses the `SHARED` tag too, so that one comparison detects any text
+    /// that is not inline.
     const STATIC: Self = Self(NonZero::<u64>::MAX);
     const SHARED: Self = Self::of_tag(SHARED);
 
@@ -58,7 +58,7 @@ impl Tail {
         Self(NonZero::new(u64::from_ne_bytes([0, 0, 0, 0, 0, 0, 0, tag])).expect("a tag is not 0"))
     }
 
-    /// Loads only the byte, which is cheaper than loading the word and shifting it.
+    /// Returns the tag. A byte load is cheaper than loading the word and shifting it.
     #[inline(always)]
     fn tag(&self) -> u8 {
         // SAFETY: the integer consists of eight initialized bytes.
@@ -92,7 +92,7 @@ impl Text {
             return None;
         }
         let words = prefix(bytes, length)?;
-        // SAFETY: `prefix` keeps `length` bytes, at most `INLINE`, and each one is a character.
+        // SAFETY: `prefix` zero-pads after `length` bytes, which are ASCII and at most `INLINE`.
         is_ascii(words).then(|| unsafe { Self::inline(words, length) })
     }
 
@@ -112,7 +112,7 @@ impl Text {
     /// Appends the length prefix that `size` builds, then the text. Returns `false` unless the text
     /// is inline and there is capacity to copy all 24 bytes of it.
     ///
-    /// A copy of 24 bytes takes a few instructions, and a copy of another length takes a call.
+    /// A fixed 24-byte copy takes a few instructions, while a variable-length copy calls `memcpy`.
     #[must_use]
     #[inline(always)]
     pub fn append_inline<const SIZE: usize>(
@@ -136,6 +136,8 @@ impl Text {
         true
     }
 
+    /// Creates inline text from three words.
+    ///
     /// # Safety
     /// The first `length` bytes of the words in little-endian order must be UTF-8, the others zeros,
     /// and `length` at most [`INLINE`].
@@ -150,7 +152,8 @@ impl Text {
         }
     }
 
-    /// Out of line, so that short text saves no registers for it.
+    /// Validates and allocates text that is too long to store inline. This is a separate function
+    /// so that the short path does not have to save registers.
     #[inline(never)]
     fn from_long_utf8(bytes: &[u8]) -> Option<Self> {
         let text = ascii(bytes).or_else(|| str::from_utf8(bytes).ok())?;
@@ -164,7 +167,7 @@ impl Text {
         Self { head: Head { shared }, middle, tail: Tail::SHARED }
     }
 
-    /// The text.
+    /// Returns the text as a string slice.
     #[must_use]
     #[inline]
     pub fn as_str(&self) -> &str {
@@ -176,11 +179,13 @@ impl Text {
                 slice_from_raw_parts(from_ref(self).cast::<u8>(), length) as *const str
             }
         };
-        // SAFETY: this is static text, the content of an `Arc` of which `self` owns a count, or the first
-        // bytes of `self`, which are UTF-8 because `inline` requires it.
+        // SAFETY: `text` points to a static string, to an `Arc<str>` that `self` keeps alive, or to
+        // the inline bytes, which `inline` requires to be UTF-8.
         unsafe { &*text }
     }
 
+    /// Returns the pointer to static or shared text.
+    ///
     /// # Safety
     /// The text must be static or shared.
     #[inline(always)]
@@ -198,29 +203,34 @@ unsafe impl Send for Text {}
 // SAFETY: same as for `Send`.
 unsafe impl Sync for Text {}
 
-/// Inline, so that the check for inline text costs no call; releasing a count is out of line.
+/// Dropping inline text costs only a tag check. Other text calls an out-of-line function to release
+/// its reference.
 impl Drop for Text {
     #[inline(always)]
     fn drop(&mut self) {
         if self.tail.tag() == SHARED {
             // SAFETY: the tag says that the text is not inline.
             let text = unsafe { self.pointer() };
-            // SAFETY: this gives up the count that `self` owns unless the text is static.
+            // SAFETY: unless the text is static, `self` owns the strong reference that this
+            // releases.
             unsafe { release(text, self.tail) };
         }
     }
 }
 
+/// Releases one reference to shared text. Does nothing for static text.
+///
 /// `extern "C"` tells other crates that this cannot unwind. Otherwise, every struct's destructor
 /// would need an unwind cleanup path after each string field.
 ///
 /// # Safety
-/// Unless `tail` is that of static text, same as [`Arc::decrement_strong_count`].
+/// Unless `tail` is `Tail::STATIC`, `text` must meet the requirements of
+/// [`Arc::decrement_strong_count`].
 #[inline(never)]
 #[allow(improper_ctypes_definitions, reason = "only Rust calls it")]
 unsafe extern "C" fn release(text: *const str, tail: Tail) {
     if tail != Tail::STATIC {
-        // SAFETY: the caller guarantees it.
+        // SAFETY: the caller owns a strong reference to `text`.
         unsafe { Arc::decrement_strong_count(text) };
     }
 }
@@ -231,8 +241,8 @@ impl Clone for Text {
         if self.tail.tag() == SHARED && self.tail != Tail::STATIC {
             // SAFETY: the tag says that the text is not inline.
             let text = unsafe { self.pointer() };
-            // SAFETY: the pointer is from `Arc::into_raw`, and `self` owns a count of it. The clone
-            // owns the new one.
+            // SAFETY: the pointer is from `Arc::into_raw`, and `self` holds a strong reference. The
+            // clone owns the new reference.
             unsafe { Arc::increment_strong_count(text) };
         }
         Self { ..*self }

@@ -3,7 +3,8 @@
 /// The size of the three words in bytes.
 pub(crate) const BLOCK: usize = 24;
 
-/// Equal numbers of 0xff and zero bytes: a window from `BLOCK - length` on masks `length` bytes.
+/// `BLOCK` bytes of 0xff followed by `BLOCK` zeros. The slice starting at `BLOCK - length` is a
+/// mask that keeps the first `length` bytes.
 static MASKS: [u8; 2 * BLOCK] = {
     let mut masks = [0; 2 * BLOCK];
     let (ones, _) = masks.split_at_mut(BLOCK);
@@ -19,8 +20,8 @@ static MASKS: [u8; 2 * BLOCK] = {
     masks
 };
 
-/// The first `length` bytes of `bytes`, followed by zeros. `None` if `bytes` has less than a block or
-/// `length` exceeds one.
+/// Loads the first `length` bytes into three zero-padded words. Returns `None` if `bytes` is
+/// shorter than `BLOCK` or `length` exceeds `BLOCK`.
 #[inline(always)]
 pub(crate) fn prefix(bytes: &[u8], length: usize) -> Option<[u64; 3]> {
     let [a, b, c] = split(bytes.first_chunk()?);
@@ -34,7 +35,8 @@ pub(crate) fn is_ascii([a, b, c]: [u64; 3]) -> bool {
     (a | b | c) & 0x8080_8080_8080_8080 == 0
 }
 
-/// All of `bytes`, followed by zeros. The result is meaningless if they exceed a block.
+/// Loads `bytes` into three zero-padded words. The result is meaningless for more than `BLOCK`
+/// bytes.
 pub(crate) fn all(bytes: &[u8]) -> [u64; 3] {
     // The last word overlaps the word before it; the shift removes the common bytes.
     let last = bytes.last_chunk().map_or(0, |word| u64::from_le_bytes(*word));
@@ -55,7 +57,7 @@ pub(crate) fn all(bytes: &[u8]) -> [u64; 3] {
     }
 }
 
-/// Four to seven bytes, from two overlapping halves of a word.
+/// Loads four to seven bytes into a word, using two overlapping 32-bit reads.
 fn below_word(bytes: &[u8]) -> u64 {
     match (bytes.first_chunk(), bytes.last_chunk()) {
         (Some(first), Some(last)) => {

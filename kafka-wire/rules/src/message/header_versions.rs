@@ -1,4 +1,4 @@
-//! Rules of header versions, which assign a header version to each version of a message.
+//! Rules for `header_versions`, which maps each message version to a header version.
 
 use alloc::vec::Vec;
 
@@ -10,7 +10,7 @@ use crate::{ApiVersion, Key, MessageKind, Syntax, Text, VersionRange};
 
 use super::MessageRule;
 
-/// These rules, in the order in which Kafka's generator checks them.
+/// The header version rules, in the order in which Kafka's generator checks them.
 pub(super) const OF_HEADERS: Group<MessageRule> = Group {
     subject: Subject::Message,
     rules: rules! {
@@ -123,7 +123,7 @@ fn a_flexible_version_has_a_flexible_header(message: &Message<'_>) -> Option<Ver
     Some(wrong(message, text))
 }
 
-/// The entries, if the message is of a kind that has a header.
+/// The declared header versions, if the message is a request or response.
 fn ranges<'a>(message: &Message<'a>) -> Option<&'a [HeaderVersion]> {
     message.header_versions.known().filter(|_| is_framed(message.kind))
 }
@@ -146,7 +146,8 @@ const fn least_flexible(kind: MessageKind) -> ApiVersion {
     if matches!(kind, MessageKind::Request) { 2 } else { 1 }
 }
 
-/// Completes an error. Only the author knows which entry is wrong, except in the ApiVersions response.
+/// Appends a suggestion to the error `text` and returns the violation. The suggestion gives exact
+/// values only for the ApiVersions response, whose header version is fixed.
 fn wrong(message: &Message<'_>, text: Text) -> Verdict {
     let text = match is_pinned(message) {
         true => follow_from_flexible(message, text),
@@ -172,7 +173,7 @@ fn usual_headers(message: &Message<'_>) -> Vec<HeaderVersion> {
         message.versions.known().is_none_or(|valid| flexible.min() <= valid.max())
     };
     let flexible = match (message.flexible, message.first_tagged) {
-        // These headers are legal whatever the flexible versions will be.
+        // Assume flexible headers, which are valid for any choice of flexible versions.
         (Fact::Absent, None) => VersionRange::ALL,
         (Fact::Absent, Some(first)) => VersionRange::from(first),
         (flexible, _) => flexible.known().unwrap_or(VersionRange::NONE),
@@ -192,7 +193,7 @@ fn usual_headers(message: &Message<'_>) -> Vec<HeaderVersion> {
     headers.map(|(versions, header)| HeaderVersion::new(versions, header)).collect()
 }
 
-/// Appends these header versions to `text`, as the advice.
+/// Appends a suggestion to use `headers` as the header versions.
 fn write(message: &Message<'_>, text: Text, headers: &[HeaderVersion]) -> Text {
     let text = text.fix("write `");
     let (key, open, close) = match message.syntax {

@@ -3,8 +3,8 @@
 use crate::facts::{Fact, Field, Parent};
 use crate::{Key, Text, VersionRange};
 
-/// The flexible versions that a field tagged in `tagged` reaches. The message's versions may end before
-/// the first flexible one.
+/// Returns the flexible versions available to a field tagged in `tagged`. They are clipped to the
+/// parent's versions if the tag applies to any of those, so the result may be empty.
 #[inline]
 pub(super) const fn reached(
     flexible: VersionRange,
@@ -65,8 +65,8 @@ pub(super) const fn tagged_later(
     text.push(" if older versions do not have the field")
 }
 
-/// Appends the keys of a field that is tagged in `meant` and stays in all its versions. Without
-/// `versions`, it would exist only in its tagged versions.
+/// Appends the attributes that make a field tagged in `meant` and inline in earlier versions. This
+/// includes `versions` if needed, because it would otherwise default to the tagged versions.
 #[inline]
 pub(super) const fn inline_before(
     text: Text,
@@ -89,7 +89,7 @@ pub(super) const fn inline_before(
     }
 }
 
-/// Says that no version is flexible.
+/// Appends an explanation of why no flexible version is available.
 #[inline]
 pub(super) const fn has_none(text: Text, flexible: VersionRange, parent: &Parent<'_>) -> Text {
     if flexible.is_empty() {

@@ -7,7 +7,7 @@ use crate::rule::{Rule, Verdict};
 use crate::text::Part;
 use crate::{Key, Syntax, Text};
 
-/// The rules of a struct's tags.
+/// The `ERRORS.md` rows for the rules that compare a struct's tags.
 pub(crate) const OF_STRUCT: &[Rule<()>] = &[
     Rule {
         name: "tags_are_distinct",
@@ -80,14 +80,14 @@ pub fn are_distinct<'n>(
     report_duplicates(syntax, tags, name, free_tag, report);
 }
 
-/// The lowest tag that is missing below the highest one.
+/// Returns the first gap in the tag sequence 0, 1, 2, …, or `None` if there is no gap.
 #[inline]
 pub fn first_gap(tags: impl IntoIterator<Item = i64>) -> Option<i64> {
     let tags: BTreeSet<i64> = tags.into_iter().collect();
     (0..*tags.last()?).find(|tag| !tags.contains(tag))
 }
 
-/// The known tags, each with the index of its field.
+/// Returns the valid tags as `(tag, field index)` pairs, sorted by tag.
 #[inline]
 fn sorted_by_tag(tags: &[(usize, Option<i64>)]) -> Vec<(i64, usize)> {
     let mut known: Vec<_> =
@@ -96,7 +96,8 @@ fn sorted_by_tag(tags: &[(usize, Option<i64>)]) -> Vec<(i64, usize)> {
     known
 }
 
-/// Returns each reported field with the unused tag that its error mentions.
+/// Reports duplicate tags. Returns the index of each reported field, with the unused tag mentioned
+/// in its error.
 #[inline]
 fn report_duplicates<'n>(
     syntax: Syntax,

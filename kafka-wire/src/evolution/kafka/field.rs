@@ -22,7 +22,7 @@ pub(super) fn other_type(own: &FieldSchema, kafka: &FieldSchema) -> String {
     format!("is {}, but Kafka's {name} is {}; write `{rust}` as the wire type", own.ty, kafka.ty)
 }
 
-/// Compares the versions and tags.
+/// Reports a difference in the field's versions or tag.
 pub(super) fn placement(
     own: &FieldSchema,
     kafka: &FieldSchema,
@@ -139,8 +139,8 @@ pub(super) fn default_counts(
     is_written && within.iter().any(is_filled_in)
 }
 
-/// Checks that the field's adapter accepts Kafka's default, if the schema states it or if it
-/// `counts`. Any other default is just the type's zero value, which peers may never send.
+/// Checks that the field's adapter accepts Kafka's default. An implicit zero default is checked
+/// only if the field can be absent (`counts`), because peers may otherwise never send that value.
 pub(super) fn refused_default(
     own: &FieldSchema,
     kafka: &FieldSchema,
@@ -213,7 +213,7 @@ pub(super) fn default(
         ),
         false => format!("write `default = {theirs}`"),
         true if is_stated(kafka) => format!("write `none = {theirs}`"),
-        // Zero is a value like any other, so `Some` must still be able to hold it.
+        // Do not suggest `none = 0`, because `Some(0)` must remain representable.
         true => format!("write `optional, default = {theirs}` in place of `none`"),
     };
     Some(format!(
@@ -222,7 +222,7 @@ pub(super) fn default(
     ))
 }
 
-/// Whether the schema gives the field a default other than null and the zero of its type.
+/// Whether Kafka's schema gives the field a non-null, non-zero default.
 pub(super) fn is_stated(kafka: &FieldSchema) -> bool {
     let default = Value::default_of(kafka);
     !matches!(default, Value::Null | Value::Struct(_)) && default != Value::zero(&kafka.ty)

@@ -10,11 +10,11 @@ pub(super) struct Comparison {
     /// The flexible versions of Kafka's message.
     pub(super) flexible: VersionRange,
     pub(super) is_response: bool,
-    /// The place and the text of each difference.
+    /// The field path and description of each difference found so far.
     pub(super) found: Vec<(String, String)>,
 }
 
-/// A struct's position in its message.
+/// The context in which a struct is compared, including its path and versions.
 #[derive(Clone, Copy)]
 pub(super) struct Scope<'p> {
     pub(super) place: &'p str,
@@ -51,7 +51,8 @@ impl Comparison {
         }
     }
 
-    /// Explains why the fields differ from Kafka's in some version.
+    /// Reports the missing, extra, reordered and mistyped fields of a struct whose layout differs
+    /// from Kafka's.
     fn different_structs(&mut self, own: &[Member], kafka: &[Member], scope: Scope<'_>) {
         let Guess { in_order, elsewhere } = pairs::guess(own, kafka, scope.versions);
         let all = [in_order.as_slice(), &elsewhere].concat();
@@ -93,7 +94,8 @@ impl Comparison {
         }
     }
 
-    /// Compares two fields that occupy the same bytes in `versions`.
+    /// Compares the nullability, defaults, length prefixes and nested fields of two fields with the
+    /// same wire position.
     fn values(
         &mut self,
         own: &Member,
@@ -145,14 +147,16 @@ fn is_inline(field: &FieldSchema, versions: VersionRange) -> bool {
     versions.iter().any(|version| field.is_positional(version))
 }
 
-/// Whether Kafka skips the field as an unknown tag, and `private_tags` says that this is intended.
+/// Whether the field is a fork's extension: a tag that Kafka does not define, in a struct with
+/// `private_tags`.
 fn is_of_a_fork(field: &FieldSchema, kafka: &[Member], versions: VersionRange) -> bool {
     field.rust.has_private_tag
         && !is_inline(field, versions)
         && kafka.iter().all(|kafkas| kafkas.tag != field.tag)
 }
 
-/// Where Kafka's field `partner` belongs among the fields that are in order.
+/// Describes where Kafka's field at index `partner` belongs in the user's struct: first, or after a
+/// named field.
 fn position(own: &[Member], in_order: &[Pair], partner: usize) -> String {
     let before = in_order.iter().rfind(|pair| pair.1 < partner);
     match before.and_then(|pair| own.get(pair.0)) {

@@ -13,7 +13,7 @@ use crate::version::VersionRange;
 pub(super) struct Member {
     /// The field, restricted to the versions of its enclosing struct.
     field: FieldSchema,
-    /// The path from the struct: `leader.epoch`. It is empty for the element of an array of values.
+    /// The path relative to the struct, such as `leader.epoch`; empty for a scalar array element.
     pub(super) path: String,
     /// Whether a `None`, in this field or in an enclosing struct field, is encoded as this field's default.
     pub(super) encodes_none: bool,
@@ -27,8 +27,8 @@ impl Deref for Member {
     }
 }
 
-/// Flattens a struct that exists `within` these versions of a message with the given `flexible`
-/// versions.
+/// Flattens a struct into its wire fields. `within` is the struct's version range, and `flexible`
+/// is the message's flexible range.
 pub(super) fn of_struct(
     schema: &StructSchema,
     within: VersionRange,
@@ -54,7 +54,7 @@ pub(super) fn of_struct(
     members
 }
 
-/// The members of the struct or array element in `field`. A scalar has itself as its only member.
+/// Flattens the struct or array element type of `field`. A scalar yields a single member.
 pub(super) fn inside(
     field: &FieldSchema,
     within: VersionRange,

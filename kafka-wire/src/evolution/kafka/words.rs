@@ -4,7 +4,7 @@ use crate::evolution::range::merged;
 use crate::schema::{DefaultValue, FieldSchema, FieldType};
 use crate::version::VersionRange;
 
-/// `version 3` or `versions 0-2, 5`; `None` if there are none.
+/// Formats ranges as `version 3` or `versions 0-2, 5`; `None` if they are all empty.
 pub(super) fn versions(ranges: impl Iterator<Item = VersionRange>) -> Option<String> {
     let ranges = merged(ranges.collect());
     let texts: Vec<_> = ranges.iter().map(ToString::to_string).collect();
@@ -15,7 +15,7 @@ pub(super) fn versions(ranges: impl Iterator<Item = VersionRange>) -> Option<Str
     }
 }
 
-/// The type in Rust, with Kafka's name for a struct.
+/// Formats a wire type as a Rust type. Structs use their schema name.
 pub(super) fn rust(ty: &FieldType) -> String {
     match ty {
         FieldType::Struct(schema) => schema.name.to_owned(),
@@ -41,7 +41,7 @@ pub(super) fn default(field: &FieldSchema) -> String {
     }
 }
 
-/// The attributes for the versions and tag of `field`: `versions = "12+", tagged = 0`.
+/// Formats the field's version and tag attributes, such as `versions = "12+", tagged = 0`.
 pub(super) fn placement(field: &FieldSchema) -> String {
     let versions = format!("versions = \"{}\"", field.versions);
     match field.tag {
@@ -55,7 +55,8 @@ pub(super) fn placement(field: &FieldSchema) -> String {
     }
 }
 
-/// The declaration of an inline field in a struct that exists `within` these versions.
+/// Formats the Rust declaration of an inline field, including its attributes. `within` is the
+/// enclosing struct's version range.
 pub(super) fn declaration(field: &FieldSchema, within: VersionRange) -> String {
     let mut keys = Vec::new();
     if !field.versions.contains_range(within) {

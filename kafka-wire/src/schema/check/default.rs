@@ -27,7 +27,7 @@ pub const fn check_default(schema: &StructSchema, index: usize, also: &str) {
                 DefaultValue::Empty => Value::Empty,
             };
             let Some(ty) = kafka_type(field.ty).outer() else { return };
-            // A struct that can be null has a byte before it, which this field would not write.
+            // A nullable struct needs a marker byte, which this field would not encode.
             if field.null_as_empty && (matches!(ty, Primitive::Struct) || !ty.can_be_null()) {
                 panic(&Text::new(
                     "only arrays, strings, bytes and records can decode null as empty; remove `nullable`",
@@ -51,7 +51,8 @@ pub const fn check_default(schema: &StructSchema, index: usize, also: &str) {
     }
 }
 
-/// The number that a default stands for in Kafka's JSON, where a leading 0 makes it octal.
+/// Parses an integer default as in Kafka's JSON schemas: `0x` means hexadecimal and a leading 0
+/// means octal.
 #[inline]
 const fn in_kafkas_json(text: &str) -> Result<i128, ParseIntError> {
     match text.as_bytes() {

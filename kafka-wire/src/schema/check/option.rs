@@ -1,4 +1,4 @@
-//! Checks that a field whose attributes mention null is an `Option`.
+//! Checks that a field with `nullable` or `default = null` is an `Option`.
 
 use kafka_rules::{Text, field};
 

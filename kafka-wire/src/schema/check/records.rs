@@ -58,7 +58,8 @@ const fn check_value(types: &[RecordType], variants: &[&str], index: usize) {
     );
 }
 
-/// The first message that names its log. All others are compared with it, so that one run reports each.
+/// Finds the first message with a `log` attribute. Every other message is compared with it, so that
+/// one build reports all mismatches.
 #[inline]
 const fn first_with_a_log(mut types: &[RecordType]) -> Option<&'static MessageSchema> {
     while let [row, rest @ ..] = types {
@@ -71,7 +72,7 @@ const fn first_with_a_log(mut types: &[RecordType]) -> Option<&'static MessageSc
     None
 }
 
-/// The earlier variant with the record type of variant `index`.
+/// Returns the name of an earlier variant with the same record type as variant `index`.
 #[inline]
 const fn taken_by<'v>(types: &[RecordType], variants: &[&'v str], index: usize) -> Option<&'v str> {
     let (mut before, [row, ..]) = types.split_at(index) else { return None };
@@ -89,7 +90,8 @@ const fn taken_by<'v>(types: &[RecordType], variants: &[&'v str], index: usize) 
     None
 }
 
-/// Checks the key message of variant `index`: its kind, and that it is in the log of the value.
+/// Checks that the key of variant `index` is a `coordinator_key` and belongs to the same log as its
+/// value.
 #[track_caller]
 #[inline]
 const fn check_key(types: &[RecordType], variants: &[&str], index: usize) {
@@ -115,7 +117,7 @@ const fn is_of_kind(
     variant: &str,
     other: Option<&MessageSchema>,
 ) {
-    // A message without a record type is wrong, and its own derive has reported why.
+    // The message's derive has already reported the missing record type.
     if is_kind(schema, kind) || schema.api_key.is_none() {
         return;
     }
@@ -138,7 +140,7 @@ const fn is_of_kind(
         (_, Some(other)) if is_kind(other, kind) => {
             panic(&text.push("; write `").push(other.root.name).push("`"))
         }
-        // Only the kind may be wrong.
+        // This may be the intended struct, declared with the wrong kind.
         (MessageKind::CoordinatorValue, Some(key))
             if is_kind(key, MessageKind::CoordinatorKey)
                 && is_kind(schema, MessageKind::Metadata) =>
@@ -182,7 +184,7 @@ const fn is_kind(schema: &MessageSchema, kind: MessageKind) -> bool {
     )
 }
 
-/// Checks that a key and its value are of one record type.
+/// Checks that a key and its value have the same record type.
 #[inline]
 const fn type_of_key(key: &MessageSchema, value: &MessageSchema) -> Option<Text> {
     let (Some(here), Some(there)) = (value.api_key, key.api_key) else { return None };
@@ -212,14 +214,14 @@ const fn type_of_key(key: &MessageSchema, value: &MessageSchema) -> Option<Text>
     })
 }
 
-/// The name without its ending.
+/// A const version of `name.strip_suffix(end)`.
 const fn stem<'a>(name: &'a str, end: &str) -> Option<&'a str> {
     let Some(length) = name.len().checked_sub(end.len()) else { return None };
     let (stem, rest) = name.split_at(length);
     if is_same_name(rest, end) { Some(stem) } else { None }
 }
 
-/// Checks that a key and its value are in one log.
+/// Checks that a key and its value belong to the same log.
 #[inline]
 const fn log_of_key(
     types: &[RecordType],
@@ -279,7 +281,7 @@ const fn lacks_log(name: &str, log: &str, lacking: &str) -> Text {
     text.text_setting(Syntax::Attribute, Key::Log, log).push(" to `").push(lacking).push("`")
 }
 
-/// Whether the log's name is wrong, which the record's own derive has reported.
+/// Whether `log` is the placeholder that the derive emits after reporting an invalid log name.
 #[inline]
 const fn is_unknown(log: &str) -> bool {
     log.is_empty()

@@ -6,8 +6,8 @@ use super::{is_same_name, panic};
 use crate::requests::RequestApi;
 use crate::version::VersionRange;
 
-/// Checks that no earlier variant has the api key of variant `index`. `open` says for each variant
-/// whether its versions have no end; it is empty if no variant has `versions`.
+/// Checks that no earlier variant has the same API key as variant `index`. `open` marks the
+/// variants with open-ended versions, and is empty if no variant sets `versions`.
 #[track_caller]
 #[inline]
 pub const fn check_api_key(apis: &[RequestApi], variants: &[&str], index: usize, open: &[bool]) {
@@ -15,7 +15,7 @@ pub const fn check_api_key(apis: &[RequestApi], variants: &[&str], index: usize,
         return;
     };
     if api.schema.api_key.is_none() {
-        // Its own derive has reported this, or rustc reports that it is not a request.
+        // Already reported: the request has no API key, or the type is not a request.
         return;
     }
     let mut before = apis.split_at(index).0;
@@ -44,7 +44,7 @@ pub const fn check_api_key(apis: &[RequestApi], variants: &[&str], index: usize,
     }
 }
 
-/// Checks that a request and its response have all versions of variant `index`.
+/// Checks that the request and response support every version that variant `index` serves.
 #[track_caller]
 #[inline]
 pub const fn check_served(
@@ -85,7 +85,8 @@ pub const fn check_served(
     }
 }
 
-/// The smallest range with the versions of all variants that hold the request of `api`.
+/// Returns the smallest version range that covers every variant with the same request type as
+/// `api`.
 #[inline]
 const fn served_by_all(mut apis: &[RequestApi], api: &RequestApi) -> VersionRange {
     let mut all = VersionRange::NONE;
@@ -101,7 +102,8 @@ const fn served_by_all(mut apis: &[RequestApi], api: &RequestApi) -> VersionRang
     all
 }
 
-/// Makes `all` open-ended if an open-ended variant serves its highest version of `api`.
+/// Makes the range `all` open-ended if its highest version comes from an open-ended variant for
+/// `api`.
 #[inline]
 const fn with_open_end(
     all: VersionRange,

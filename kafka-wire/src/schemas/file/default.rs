@@ -7,10 +7,10 @@ use kafka_rules::{Primitive, Syntax};
 use super::literal::{Parsed, Written};
 use super::written::Field;
 
-/// A default as the derive's attribute states it.
+/// A field's default, in the form used by the derive's `default` attribute.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Default {
-    /// The type's own default.
+    /// The type's implicit default: zero, `false` or empty.
     Zero,
     Null,
     Empty,
@@ -22,7 +22,7 @@ pub enum Default {
     Text(String),
 }
 
-/// The default of a field; `None` if it is wrong.
+/// Returns the field's default, or `None` if it is invalid.
 pub fn of(field: &Field) -> Option<Default> {
     // Kafka ignores the declared default of a records field; a nullable one defaults to null.
     let is_records = field.ty.is(Primitive::Records);
@@ -49,7 +49,8 @@ pub fn of(field: &Field) -> Option<Default> {
         Parsed::Null => Default::Null,
         Parsed::Bool(true) => Default::Bool(true),
         Parsed::Bool(false) | Parsed::Int(0, _) => Default::Zero,
-        // Always hexadecimal, so that an export imports to the same file.
+        // Always write `i32::MAX` in hexadecimal, so that exporting and reimporting gives the same
+        // file.
         Parsed::Int(0x7fff_ffff, _) => Default::Int(String::from("0x7fffffff")),
         Parsed::Int(value, _) => Default::Int(value.to_string()),
         Parsed::Float(value) if value.to_bits() == 0 => Default::Zero,
@@ -58,7 +59,7 @@ pub fn of(field: &Field) -> Option<Default> {
     })
 }
 
-/// The default as a fact for the shared rules.
+/// Converts the field's default for `kafka-rules`.
 pub fn fact(field: &Field) -> Fact<Value<'_>> {
     match &field.default {
         Some(_) if field.ty.is(Primitive::Records) => Fact::Unknown,
@@ -68,7 +69,8 @@ pub fn fact(field: &Field) -> Fact<Value<'_>> {
     }
 }
 
-/// The error, if Java would interpret the default differently from how it looks.
+/// Returns an error if Kafka's generated Java would misinterpret the default, for example by
+/// reading `010` as octal.
 pub fn misread(field: &Field) -> Option<&str> {
     field.default.as_ref()?.value.as_ref().err().map(String::as_str)
 }

@@ -8,7 +8,7 @@ use std::rc::Rc;
 /// A location in a schema file.
 #[derive(Debug, Clone)]
 pub struct At {
-    /// The file.
+    /// The path of the schema file.
     pub file: Rc<Path>,
     /// The line number, starting at 1.
     pub line: usize,
@@ -19,11 +19,12 @@ pub struct At {
 /// An error in a schema: file, line, field and reason.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Error {
-    /// The file.
+    /// The path of the schema file.
     pub file: PathBuf,
     /// The line number, starting at 1.
     pub line: usize,
-    /// The message and field, `FetchRequest.Topics.Partitions`; empty before the name is known.
+    /// The message or field path, such as `FetchRequest.Topics.Partitions`; empty if the message
+    /// name is unknown.
     pub place: String,
     /// What is wrong, and what to write instead.
     pub reason: String,
@@ -52,7 +53,8 @@ impl fmt::Display for Error {
 
 impl std::error::Error for Error {}
 
-/// Escapes characters that would break the line or control a terminal; a schema can contain them.
+/// Escapes newlines and control characters, so that text from a schema is safe to print on one
+/// line.
 fn one_line(text: &str) -> String {
     let mut line = String::new();
     for c in text.chars() {

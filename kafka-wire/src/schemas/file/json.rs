@@ -24,7 +24,8 @@ const OPTIONS: ParseOptions = ParseOptions {
     allow_extended_string_escapes: false,
 };
 
-/// Calls `read` with the object in the file.
+/// Parses `text` as a JSON object and passes it to `read`. Reports an error and returns `None` if
+/// parsing fails.
 pub fn parse<T>(
     file: &Rc<Path>,
     text: &str,
@@ -34,7 +35,7 @@ pub fn parse<T>(
     parse_line(file, 0, text, errors, read)
 }
 
-/// Calls `read` with the object that starts at the given line offset in the file.
+/// Like `parse`, for text that is preceded by `lines` lines in the file.
 pub fn parse_line<T>(
     file: &Rc<Path>,
     lines: usize,
@@ -47,7 +48,7 @@ pub fn parse_line<T>(
         errors.push(Error { file: file.to_path_buf(), line, place: String::new(), reason });
         None
     };
-    // The byte order mark that some editors write.
+    // Skip the byte order mark that some editors write.
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     match jsonc_parser::parse_to_ast(text, &CollectOptions::default(), &OPTIONS) {
         // Before 3.0, Kafka's generator ignored what follows the object.
@@ -79,9 +80,9 @@ pub fn parse_line<T>(
 #[derive(Debug, Clone, Copy)]
 struct Source<'s> {
     file: &'s Rc<Path>,
-    /// The number of lines before the text.
+    /// The number of lines in the file before the parsed text.
     lines: usize,
-    /// The offsets at which the text's lines end.
+    /// The byte offset of each newline in the parsed text.
     ends: &'s [usize],
     errors: &'s Errors,
 }
@@ -93,7 +94,7 @@ impl Source<'_> {
     }
 }
 
-/// An object, and the location of its message or field.
+/// A JSON object, with its location for error messages.
 #[derive(Debug)]
 pub struct Object<'s> {
     source: Source<'s>,
@@ -118,7 +119,7 @@ impl<'s> Object<'s> {
         self.source.errors
     }
 
-    /// The start of the object.
+    /// The location of the object's opening brace.
     pub fn here(&self) -> At {
         self.source.at(self.ast.range.start, &self.place)
     }
@@ -149,7 +150,8 @@ impl<'s> Object<'s> {
         self.value(key).is_some()
     }
 
-    /// The value; `None` for JSON's `null`. If a key occurs twice, the last one counts.
+    /// Returns the value of `key`, or `None` if it is missing or `null`. The last duplicate key
+    /// wins.
     fn value(&self, key: &str) -> Option<&'s Value<'s>> {
         let property =
             self.ast.properties.iter().rfind(|property| property.name.as_str() == key)?;
@@ -197,7 +199,7 @@ impl<'s> Object<'s> {
         texts
     }
 
-    /// The keys and values of an object whose values are texts.
+    /// Reads the value of `key` as an object with string values, and returns its entries.
     pub fn pairs(&self, key: &str) -> Option<Vec<(String, String)>> {
         let pairs = match self.value(key)? {
             Value::Object(ast) => ast

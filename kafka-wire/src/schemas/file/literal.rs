@@ -5,7 +5,7 @@ use kafka_rules::facts::Value;
 
 use super::types::{Type, java_trim};
 
-/// A default as the file states it.
+/// A default's source text and parsed value.
 #[derive(Debug, Clone)]
 pub struct Written {
     pub text: String,
@@ -18,7 +18,7 @@ pub struct Written {
 pub(super) enum Parsed {
     Null,
     Bool(bool),
-    /// With the digits, if hexadecimal.
+    /// An integer, with its original digits if it was written in hexadecimal.
     Int(i128, Option<String>),
     Float(f64),
     Text(String),
@@ -87,8 +87,8 @@ fn int(text: &str) -> Parsed {
     value.unwrap_or_else(|| Parsed::Text(text.to_owned()))
 }
 
-/// Kafka's generator parses the number as decimal, but pastes it into Java, where a leading zero
-/// makes it octal.
+/// Returns an error for a number with a leading zero. Kafka's generator parses it as decimal but
+/// pastes it into Java, which reads it as octal.
 fn octal(text: &str) -> Option<String> {
     let digits = text.trim_start_matches(['+', '-']);
     let rest = digits.strip_prefix('0').filter(|rest| !rest.is_empty())?;
@@ -104,7 +104,7 @@ fn octal(text: &str) -> Option<String> {
     })
 }
 
-/// Java reads a hex literal with bit 31 set as negative, so it never equals a uint32 value.
+/// Parses a uint32 default. Rejects hex literals with bit 31 set, which Java reads as negative.
 fn uint32(text: &str) -> Result<Parsed, String> {
     match int(text) {
         Parsed::Int(number, Some(_))
@@ -118,7 +118,8 @@ fn uint32(text: &str) -> Result<Parsed, String> {
     }
 }
 
-/// Kafka's generator pastes the text into a Java string, where a backslash starts an escape.
+/// Parses a string default. Backslash escapes apply, because Kafka's generator pastes the text into
+/// a Java string literal.
 fn string(text: &str) -> Result<Parsed, String> {
     let wrong = || {
         format!(

@@ -1,9 +1,10 @@
-//! Matches messages that belong together: request and response, a coordinator's key and value.
+//! Pairs requests with responses, and coordinator keys with values.
 
 use super::written::Message;
 use crate::schema::MessageKind;
 
-/// Whether the second message belongs to the first, a request or a coordinator's key.
+/// Whether `second` is the response to the request `first`, or the value for the coordinator key
+/// `first`.
 #[must_use]
 pub fn pairs(first: &Message, second: &Message) -> bool {
     let kinds = matches!(
@@ -14,8 +15,7 @@ pub fn pairs(first: &Message, second: &Message) -> bool {
     kinds && first.api_key == second.api_key && first.folder() == second.folder()
 }
 
-/// The name of an API or of a coordinator's record: the message's name without the suffix for its
-/// kind.
+/// Returns the message name without its `Request`, `Response`, `Key` or `Value` suffix.
 #[must_use]
 pub fn base(message: &Message) -> &str {
     let suffix = match message.kind.value {

@@ -44,7 +44,7 @@ const FIELD_KEYS: &[&str] = &[
     "zeroCopy",
 ];
 
-/// The message in a file; `None` if the file has no object, or one without a name.
+/// Parses a schema file. Returns `None` unless it contains a JSON object with a `name`.
 pub fn message(file: &Rc<Path>, text: &str, errors: &Errors) -> Option<Message> {
     json::parse(file, text, errors, |object| read(&object))?
 }
@@ -56,7 +56,7 @@ fn read(object: &Object<'_>) -> Option<Message> {
     if versions.is_none() {
         missing(object, "validVersions");
     }
-    // A message that Kafka dropped needs none.
+    // A removed message does not need `flexibleVersions`.
     let is_gone = versions.as_ref().is_some_and(Range::is_none);
     let mut flexible =
         object.has("flexibleVersions").then(|| range_or_none(object, "flexibleVersions"));
@@ -185,7 +185,7 @@ fn field(object: &Object<'_>) -> Option<Field> {
     })
 }
 
-/// The listeners, without those that only Kafka before 4.0 had.
+/// Reads the listeners. Outside strict mode, drops `zkBroker`, which Kafka 4.0 removed.
 fn listeners(object: &Object<'_>) -> Vec<String> {
     const GONE: &str = "zkBroker";
     let mut listeners = object.texts("listeners").unwrap_or_default();
@@ -197,7 +197,8 @@ fn listeners(object: &Object<'_>) -> Vec<String> {
     listeners
 }
 
-/// The entity type, unless a fork added it.
+/// Reads the entity type. Outside strict mode, an unknown type from a fork is ignored with a
+/// warning.
 fn entity(object: &Object<'_>) -> Option<String> {
     let entity = object.text("entityType").filter(|text| text != "unknown")?;
     if object.errors().is_strict() || EntityType::named(&entity).is_some() {
@@ -224,13 +225,13 @@ fn range_or_none(object: &Object<'_>, key: &str) -> Range {
     given_range(object, key).unwrap_or_else(|| Range::of(VersionRange::NONE))
 }
 
-/// `None` if the text is blank.
+/// Reads the version range at `key`; `None` if it is missing or blank.
 fn given_range(object: &Object<'_>, key: &str) -> Option<Range> {
     let text = object.text(key).filter(|text| !java_trim(text).is_empty())?;
     Some(range(object, key, text))
 }
 
-/// Reads keys that are not written out again, because Kafka's generator checks them too.
+/// Validates `deprecatedVersions`, as Kafka's generator does, and discards the value.
 fn check_ignored_keys(object: &Object<'_>) {
     let _ = given_range(object, "deprecatedVersions");
 }

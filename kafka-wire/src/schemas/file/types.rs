@@ -1,4 +1,4 @@
-//! The types of fields in a schema's file.
+//! Field types as written in schema files.
 
 use kafka_rules::Primitive;
 
@@ -10,10 +10,10 @@ pub struct Type {
     pub element: Element,
 }
 
-/// A type, or the type of an array's elements.
+/// A field's type without its `[]` prefixes.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Element {
-    /// A type that contains no other type.
+    /// Any built-in type other than a struct or array.
     Scalar(Primitive),
     Struct(String),
     Unknown(String),
@@ -38,7 +38,7 @@ impl Type {
         self.arrays > 0
     }
 
-    /// The name of the struct, or of the struct in the array.
+    /// The struct's name, if this type is a struct or an array of structs.
     pub fn nested(&self) -> Option<&str> {
         match &self.element {
             Element::Struct(name) => Some(name),
@@ -58,7 +58,7 @@ impl Element {
         }
     }
 
-    /// The row in the table of Kafka's types; `None` if the type is unknown.
+    /// The corresponding Kafka type; `None` if the type is unknown.
     pub(crate) fn primitive(&self) -> Option<Primitive> {
         Some(match self {
             Self::Scalar(scalar) => *scalar,

@@ -34,7 +34,7 @@ impl Message {
         self.place.at.file.parent()
     }
 
-    /// Whether Kafka dropped the message: no version of it is valid.
+    /// Whether the message was removed from Kafka, meaning that it has no valid versions.
     pub fn is_gone(&self) -> bool {
         self.versions.as_ref().is_some_and(Range::is_none)
     }
@@ -49,12 +49,12 @@ impl Message {
         self.flexible.as_ref()?.value
     }
 
-    /// The structs that several fields can share. If two have the same name, the first counts.
+    /// Indexes the `commonStructs` by name. The first of any duplicates wins.
     pub fn common_by_name(&self) -> Common<'_> {
         self.common.iter().rev().map(|common| (common.name.as_str(), common)).collect()
     }
 
-    /// Whether some version has tags.
+    /// Whether the message has flexible versions, and so supports tagged fields.
     pub fn has_tags(&self) -> bool {
         self.flexible.as_ref().is_some_and(|flexible| !flexible.is_none())
     }
@@ -78,10 +78,10 @@ pub struct Kind {
     pub value: Option<MessageKind>,
 }
 
-/// The structs that several fields can share.
+/// A message's `commonStructs`, by name.
 pub type Common<'m> = HashMap<&'m str, &'m Struct>;
 
-/// A struct that several fields can share.
+/// An entry in `commonStructs`, which several fields can share.
 #[derive(Debug, Clone)]
 pub struct Struct {
     pub place: Place,
@@ -90,7 +90,7 @@ pub struct Struct {
     pub fields: Vec<Field>,
 }
 
-/// A field.
+/// A field as declared in a schema file.
 #[derive(Debug, Clone)]
 pub struct Field {
     pub place: Place,
@@ -101,14 +101,14 @@ pub struct Field {
     pub tagged_versions: Range,
     pub nullable_versions: Range,
     pub flexible_versions: Option<Range>,
-    /// An empty text counts as missing.
+    /// The declared default; `None` if it is missing or an empty string.
     pub default: Option<Written>,
     pub ignorable: bool,
     pub map_key: bool,
     pub entity_type: Option<String>,
     pub zero_copy: bool,
     pub about: Option<String>,
-    /// The struct's fields, if they are declared here.
+    /// The nested struct's fields, if it is declared inline.
     pub fields: Option<Vec<Self>>,
 }
 
@@ -124,7 +124,7 @@ impl Range {
         Self { text: versions.to_string(), value: Some(versions) }
     }
 
-    /// The range; all versions if the text is not a range.
+    /// The parsed range, falling back to all versions if it is malformed.
     pub fn versions(&self) -> VersionRange {
         self.value.unwrap_or(VersionRange::ALL)
     }
@@ -134,8 +134,7 @@ impl Range {
     }
 }
 
-/// The header version for each version, in ascending order; without a value if the text is
-/// malformed.
+/// The `headerVersions` entries, in ascending order. `value` is `None` if they are malformed.
 #[derive(Debug, Clone)]
 pub struct HeaderVersions {
     /// The text in attribute syntax: `0: 1, 1+: 2`.

@@ -1,4 +1,4 @@
-//! Turns schema files into facts for the shared rules.
+//! Converts parsed schema files into input for `kafka-rules`.
 
 use std::collections::HashSet;
 
@@ -16,7 +16,7 @@ pub(super) fn report(verdict: &Verdict, place: &Place, errors: &Errors) {
     errors.at(&place.of(key.name(Syntax::Json)), verdict.text.as_str());
 }
 
-/// The facts of the message, if its kind is known.
+/// Converts a message for `kafka-rules`; `None` if its kind is unknown.
 pub(super) fn message(message: &Message) -> Option<facts::Message<'_>> {
     let kind = message.kind.value?;
     let has_key = !matches!(kind, MessageKind::Header | MessageKind::Data);
@@ -48,7 +48,7 @@ pub(super) fn message(message: &Message) -> Option<facts::Message<'_>> {
     })
 }
 
-/// The facts of the message or struct that contains `fields`.
+/// Describes the message or struct that contains `fields`, for the field rules.
 pub(super) fn parent(message: &Message, is_message: bool, fields: &[Field]) -> Parent<'static> {
     let tagged = fields.iter().filter(|it| it.tag.is_some()).filter_map(|it| field(it).tagged_in());
     Parent {
@@ -63,7 +63,7 @@ pub(super) fn parent(message: &Message, is_message: bool, fields: &[Field]) -> P
     }
 }
 
-/// The tags that none of `fields` has, in ascending order.
+/// The tags that are unused in `fields`, in ascending order.
 pub(super) fn free_tags(fields: &[Field]) -> impl Iterator<Item = u32> {
     let taken: HashSet<i64> = fields.iter().filter_map(|field| field.tag).collect();
     (0..).filter(move |tag| !taken.contains(&i64::from(*tag)))

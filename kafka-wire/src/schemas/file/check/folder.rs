@@ -13,13 +13,14 @@ use super::super::names::first_upper;
 use super::super::pairs;
 use super::super::written::Message;
 
-/// Dropped messages keep their `apiKey`, but not their name.
+/// Checks for duplicate names, duplicate API keys and missing counterparts. A removed message still
+/// reserves its `apiKey`, but not its name.
 pub(super) fn check(messages: &[Message], broken: &[Rc<Path>], errors: &Errors) {
     let mut by_key: HashMap<_, Vec<&Message>> = HashMap::new();
     for message in messages {
         by_key.entry((message.folder(), message.api_key)).or_default().push(message);
     }
-    // Names that differ only in case would get the same file.
+    // Names that differ only in case would map to the same generated file.
     let mut by_name = HashMap::new();
     for message in messages {
         let with_its_key =
@@ -51,7 +52,7 @@ fn collide(one: &Message, other: &Message) -> bool {
     with_key && one.kind.value == other.kind.value
 }
 
-/// Checks that a request has its response, and a coordinator's key its value.
+/// Checks that requests and responses come in pairs, as do coordinator keys and values.
 fn pair(
     message: &Message,
     with_its_key: &[&Message],
@@ -92,7 +93,8 @@ fn pair(
     }
 }
 
-/// Whether the message's partner exists by name but is malformed. Then only that is reported.
+/// Whether the message's counterpart exists but is malformed, in which case it should not also be
+/// reported as missing.
 fn is_broken(message: &Message, wanted: &str, messages: &[Message], broken: &[Rc<Path>]) -> bool {
     let suffix = wanted.rsplit('-').next().unwrap_or(wanted);
     let name = pairs::base(message).to_owned() + &first_upper(suffix);

@@ -10,7 +10,7 @@ use super::facts;
 
 const LISTENERS: [&str; 2] = ["broker", "controller"];
 
-/// Rules that also apply to dropped messages.
+/// Checks the name and API key rules, which apply even to removed messages.
 pub(super) fn api(message: &Message, errors: &Errors) {
     shared(OF_NAME_AND_KEY, message, errors);
 }

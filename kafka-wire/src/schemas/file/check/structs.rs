@@ -29,7 +29,7 @@ struct Checker<'m> {
     message: &'m Message,
     errors: &'m Errors,
     common: Common<'m>,
-    /// Structs that are declared where they are used, with the line.
+    /// The line on which each inline struct is declared, by name.
     inline: HashMap<&'m str, usize>,
 }
 
@@ -53,7 +53,8 @@ impl<'m> Checker<'m> {
         }
     }
 
-    /// The message's class in Kafka has the message's name, or that name followed by `Data`.
+    /// Rejects a struct name that collides with the message's Java class, such as
+    /// `FetchRequestData`.
     fn own_name(&self, at: &At, name: &str) {
         let class = match self.message.kind.value {
             Some(MessageKind::Request | MessageKind::Response | MessageKind::Header) => {
@@ -66,7 +67,7 @@ impl<'m> Checker<'m> {
         }
     }
 
-    /// Collects inline structs. Each is used once, where it is declared.
+    /// Collects inline struct declarations and reports duplicate names.
     fn collect(&mut self, fields: &'m [Field]) {
         for field in fields {
             let (Some(name), Some(nested)) = (field.ty.nested(), &field.fields) else { continue };

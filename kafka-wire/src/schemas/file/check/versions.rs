@@ -34,7 +34,8 @@ pub(super) fn check(message: &Message, errors: &Errors) {
     }
 }
 
-/// The fields of a field's struct, and the versions in which they can occur.
+/// Checks a nested struct's versions. If they are valid, returns its fields and the versions in
+/// which they can occur.
 fn inside<'m>(
     field: &'m Field,
     name: &str,
