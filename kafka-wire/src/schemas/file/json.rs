@@ -65,7 +65,7 @@ pub fn parse_line<T>(
             errors.note(&at, "text after the schema is ignored");
             parse_line(file, lines, text.get(..error.range().start)?, errors, read)
         }
-        Err(error) => fail(error.line_display(), format!("no JSON: {}", error.kind())),
+        Err(error) => fail(error.line_display(), format!("invalid JSON: {}", error.kind())),
         Ok(result) => match result.value {
             Some(Value::Object(ast)) => {
                 let ends: Vec<usize> = text.match_indices('\n').map(|(offset, _)| offset).collect();

@@ -154,7 +154,7 @@ fn wide_and_deep_schemas_end_with_a_result() {
 
     let deep = format!("{}{}", "[".repeat(1_000_000), "]".repeat(1_000_000));
     let deep = message("Report", json!([])).to_string().replace("[]", &deep);
-    assert_eq!(errors(&deep), ["m.json:1: no JSON: Maximum nesting depth exceeded"]);
+    assert_eq!(errors(&deep), ["m.json:1: invalid JSON: Maximum nesting depth exceeded"]);
     let arrays = format!("{}int32", "[]".repeat(1_000_000));
     let arrays = json!([{"name": "Deep", "type": arrays, "versions": "0+"}]);
     assert_eq!(

@@ -129,7 +129,7 @@ fn mistakes_are_reported_and_nothing_is_written() {
     assert_eq!(output.status.code(), Some(1));
     let b = folder.path.join("schemas").join("b");
     let expected = [
-        format!("{}:2: no JSON: Unexpected word", b.join("Broken.json").display()),
+        format!("{}:2: invalid JSON: Unexpected word", b.join("Broken.json").display()),
         format!(
             "{}:5: OtherReport.BrokerId: 2147483648 does not fit an int32; write a number from \
              -2147483648 to 2147483647, or choose another type",

@@ -38,7 +38,7 @@ fn listeners(message: &Message, errors: &Errors) {
         if !LISTENERS.contains(&listener.as_str()) {
             error(format!("there is no listener \"{listener}\"; write {}", LISTENERS.join(" or ")));
         } else if message.listeners.iter().take(i).any(|other| other == listener) {
-            error(format!("\"{listener}\" stands twice; remove one"));
+            error(format!("\"{listener}\" is listed twice; remove one"));
         }
     }
 }
