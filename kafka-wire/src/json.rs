@@ -176,7 +176,8 @@ fn of_own_bytes(error: Error) -> Error {
     }
 }
 
-/// Options for bytes that this module encoded: their values already fit in memory.
+/// Decode options with no memory limit. They are safe for this module's own output, whose values
+/// were already in memory.
 fn unlimited() -> DecodeOptions {
     DecodeOptions::new().with_memory_limit(usize::MAX)
 }

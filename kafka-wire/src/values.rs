@@ -64,23 +64,23 @@ pub use versioned::Versioned;
 
 /// The maximum number of array elements in a value, so that nested arrays stay small.
 const ELEMENTS: usize = 64;
-/// The maximum number of bytes of text and other data in a value.
+/// The maximum total size of the strings and byte strings in a generated value.
 const BYTES: usize = 1 << 17;
 
-/// An endless stream of values, determined by the seed or the given data.
+/// A deterministic generator of message values, driven by a seed or by fuzzer input.
 ///
 /// Another release may generate different values from the same seed.
 #[derive(Debug, Clone)]
 pub struct Values {
     random: Random,
-    /// What is left of these limits for the current value.
+    /// The remaining array element budget for the value being generated.
     elements: usize,
     bytes: usize,
     /// Whether structs get unknown tagged fields.
     has_unknown_tags: bool,
 }
 
-/// The place that a value is generated for.
+/// The message version that a value is generated for.
 #[derive(Clone, Copy)]
 struct At {
     version: ApiVersion,
@@ -88,7 +88,7 @@ struct At {
 }
 
 impl Values {
-    /// Creates the stream of values for a seed.
+    /// Creates a generator from a seed.
     #[must_use]
     pub fn new(seed: u64) -> Self {
         Self { random: Random::Seed(seed), elements: 0, bytes: 0, has_unknown_tags: true }
@@ -112,8 +112,8 @@ impl Values {
         Self { random: Random::from_data(data), elements: 0, bytes: 0, has_unknown_tags: true }
     }
 
-    /// Returns the next value of a message that `version` can carry. A field that the version lacks
-    /// has its default, unless its value can be dropped.
+    /// Generates a message value that can be encoded in `version`. Fields that do not exist in that
+    /// version keep their defaults, unless they are ignorable.
     pub fn value(&mut self, schema: &'static MessageSchema, version: ApiVersion) -> StructValue {
         (self.elements, self.bytes) = (ELEMENTS, BYTES);
         self.structure(&schema.root, At { version, flexible: schema.is_flexible(version) })
@@ -146,7 +146,7 @@ impl Values {
         crate::json::write(schema, &value, version)
     }
 
-    /// Returns the next value as the message's own type, including yours.
+    /// Returns the next value as the message type `M`, which may be a custom message.
     ///
     /// # Errors
     /// If the message does not have the version.
@@ -154,7 +154,7 @@ impl Values {
         &mut self,
         version: ApiVersion,
     ) -> Result<M, DecodeError> {
-        // An invalid version has no bytes, and decoding reports it.
+        // For an unsupported version, use empty bytes and let decoding report the error.
         let bytes = self.bytes(M::SCHEMA, version).unwrap_or_default();
         M::from_slice(&bytes, version)
     }
@@ -193,7 +193,8 @@ impl Values {
             FieldType::Bytes => Value::Bytes(self.some_bytes()),
             FieldType::Records => Value::Bytes(self.records()),
             FieldType::Struct(schema) => Value::Struct(self.structure(schema, at)),
-            // Decoding rejects any count of elements that take no bytes.
+            // Keep arrays of zero-size elements empty, because decoding rejects a count that
+            // exceeds the remaining bytes.
             FieldType::Array(element) if element.min_size(at.version, at.flexible) == 0 => {
                 Value::Array(Vec::new())
             }
@@ -216,7 +217,7 @@ impl Values {
         }
     }
 
-    /// Characters of one to four bytes, with a total of `length` bytes.
+    /// Generates a string of random length that mixes one- to four-byte UTF-8 characters.
     fn text(&mut self) -> String {
         const LETTERS: [char; 6] = ['a', '"', '\0', 'é', '漢', '😀'];
         let length = self.length();
@@ -234,7 +235,7 @@ impl Values {
         (0..length).map(|_| self.random.byte()).collect()
     }
 
-    /// No batch, some empty batches, or bytes that are not a batch.
+    /// Generates a records field: empty, one or two empty batches, or random bytes.
     fn records(&mut self) -> Vec<u8> {
         match self.random.below(4) {
             0 => Vec::new(),
@@ -249,7 +250,7 @@ impl Values {
         length
     }
 
-    /// One or two tagged fields with tags that no version of the struct has.
+    /// Generates one or two tagged fields whose tags the struct does not declare in any version.
     fn unknown_tagged_fields(&mut self, schema: &StructSchema) -> TaggedFields {
         let free = |tag: &u32| schema.tagged(*tag).is_none();
         let mut tags: Vec<u32> = (0..).filter(free).take(2).collect();

@@ -1,4 +1,4 @@
-//! The rows of a records field: batches, their fields, records and their parts.
+//! Builds the tree rows for a records field: batches, records and their fields.
 //!
 //! Decoding a message does not parse its records, so malformed records do not fail the tree. They
 //! get a single row with the reason.
@@ -30,7 +30,7 @@ const BATCH: [Role; 13] = [
 ];
 
 impl<'a> Walker<'a> {
-    /// Walks the batches in `bytes`, which come next in `reader`.
+    /// Adds rows for the batches in `bytes`, which must be the next bytes in `reader`.
     pub(super) fn batches(
         &mut self,
         reader: &mut Reader<'a>,
@@ -100,7 +100,7 @@ impl<'a> Walker<'a> {
                 Ok(record) => record,
                 Err(kind) => return self.unread(reader, reader.remaining(), kind),
             };
-            // One row for the record, one for each part, and one for each header of two parts.
+            // One row for the record, one per field, and one to group each header's key and value.
             let rows = 2 + parts.parts.len() + parts.parts.len() / 2;
             if let Err(error) = self.room(reader, rows) {
                 return self.unread(reader, reader.remaining(), error.kind());
@@ -137,7 +137,7 @@ impl<'a> Walker<'a> {
         Ok(())
     }
 
-    /// Walks a record of this many bytes with these parts.
+    /// Adds rows for a record of `size` bytes, using the field boundaries in `parts`.
     fn record(
         &mut self,
         reader: &mut Reader<'a>,
@@ -189,7 +189,7 @@ impl<'a> Walker<'a> {
         }
     }
 
-    /// Walks a number of the role's type.
+    /// Adds a row for an integer whose encoding is determined by `role`.
     fn number(&mut self, reader: &mut Reader<'a>, role: Role) -> Result<(), DecodeError> {
         let ty = match role {
             Role::RecordsField(_, ty) => ty,
@@ -211,7 +211,8 @@ impl<'a> Walker<'a> {
         .map(drop)
     }
 
-    /// Walks bytes of this size, including their length.
+    /// Adds a row for a length-prefixed byte string. `size` includes the prefix, which is a varint
+    /// if `varint` is set and an int32 otherwise.
     fn bytes(
         &mut self,
         reader: &mut Reader<'a>,
@@ -258,7 +259,7 @@ impl<'a> Walker<'a> {
     }
 }
 
-/// The role of a part of a message of magic 0 or 1.
+/// Maps a field of a legacy (magic 0 or 1) message to its row's role.
 fn message_role(part: Part, batch: &RecordBatch<'_>) -> Role {
     match part {
         Part::Offset => Role::RecordsField("Offset", "int64"),
@@ -272,7 +273,7 @@ fn message_role(part: Part, batch: &RecordBatch<'_>) -> Role {
     }
 }
 
-/// Adds the batch's checksum if the role is a checksum.
+/// Fills in the computed checksum if `role` is `RecordsCrc`. Other roles are returned unchanged.
 fn with_crc(role: Role, batch: &RecordBatch<'_>) -> Role {
     match role {
         Role::RecordsCrc { .. } => Role::RecordsCrc { computed: batch.computed_crc() },
@@ -280,10 +281,11 @@ fn with_crc(role: Role, batch: &RecordBatch<'_>) -> Role {
     }
 }
 
-/// The parts of a record, each with the number of input bytes remaining at its start.
+/// The field boundaries of a record. Each field is stored with the number of input bytes remaining
+/// at its start.
 struct Parts {
     parts: Vec<(Part, usize)>,
-    /// One more than the number of parts that can have a row.
+    /// Maximum length of `parts`: the number of rows that the memory limit allows, plus one.
     most: usize,
 }
 
@@ -300,7 +302,7 @@ impl Parts {
         Self { parts: Vec::new(), most: rows.saturating_add(1) }
     }
 
-    /// The parts with their bytes, up to the start of the next part.
+    /// Iterates over the fields with their encoded sizes in bytes.
     fn sized(&self) -> impl Iterator<Item = (Part, usize)> {
         let next = self.parts.iter().skip(1);
         self.parts.iter().zip(next).map(|(&(part, start), &(_, end))| (part, start - end))

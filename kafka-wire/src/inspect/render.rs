@@ -13,8 +13,8 @@ use crate::schema::{DefaultValue, FieldSchema, FieldType, MessageSchema};
 use crate::version::VersionRange;
 
 impl Node<'_> {
-    /// The row's name: the schema's name in the body, snake case elsewhere, and `TopicData[0]` or
-    /// `int32[0]` for elements.
+    /// The row's display name. Body fields use their schema names, and header fields and length
+    /// prefixes use snake case. Array elements look like `TopicData[0]` or `int32[0]`.
     #[must_use]
     pub fn name(&self) -> Cow<'static, str> {
         Cow::Borrowed(match self.role {
@@ -44,7 +44,7 @@ impl Node<'_> {
         })
     }
 
-    /// The type as the schema writes it, or the encoding of a length or count.
+    /// The row's type in schema notation. For a length or count, this is its wire encoding.
     #[must_use]
     pub fn type_name(&self) -> Option<Cow<'static, str>> {
         Some(Cow::Borrowed(match self.role {
@@ -75,7 +75,8 @@ impl Node<'_> {
         }))
     }
 
-    /// The value: a number, a quoted string with its length, `2 elements`, `struct`, `null`.
+    /// The row's value as text, such as a number, a quoted string with its length, `2 elements` or
+    /// `null`.
     #[must_use]
     pub fn value(&self) -> Option<String> {
         Some(match (self.content, self.role) {
@@ -124,8 +125,8 @@ impl Node<'_> {
         })
     }
 
-    /// A short note: the first sentence of the field's docs or the rest of its schema, the name of
-    /// an error code, or the purpose of other rows.
+    /// A short note that explains the row. For a field, this is the first sentence of its docs, or
+    /// its schema attributes if it has none. For an error code, it is the error's name.
     #[must_use]
     pub fn note(&self) -> Option<Cow<'static, str>> {
         let text = match self.role {
@@ -155,7 +156,7 @@ impl Node<'_> {
         Some(text).filter(|text| !text.is_empty())
     }
 
-    /// The name of the error that an error code stands for.
+    /// The error's name, if this row is an error code field that holds a known error.
     fn error_name(&self, field: &FieldSchema) -> Option<&'static str> {
         let (Content::Int(code), FieldType::Int16) = (self.content, field.ty) else {
             return None;
@@ -174,7 +175,7 @@ impl Node<'_> {
         }
     }
 
-    /// The encoding of the length before a string or bytes.
+    /// Describes the length prefix of a string or byte string, such as `int16 len=5`.
     fn prefix(&self, length: Option<usize>) -> String {
         let width = if matches!(self.ty(), Some(FieldType::String)) { "int16" } else { "int32" };
         match (self.compact, length) {
@@ -221,7 +222,7 @@ fn what(schema: &MessageSchema) -> String {
     }
 }
 
-/// The parts of a field's schema besides name and type.
+/// Summarizes a field's schema attributes, such as `tag 0, versions 2+, ignorable`.
 fn says(field: &FieldSchema) -> String {
     let mut says: Vec<String> = Vec::new();
     if let Some(tag) = field.tag {
@@ -274,12 +275,12 @@ fn first_sentence(docs: &'static str) -> Cow<'static, str> {
     text.into()
 }
 
-/// `3 bytes 01ab02`; long bytes are cut.
+/// Formats bytes like `3 bytes 01ab02`, truncating long values.
 fn hex(bytes: &[u8]) -> String {
     Brief(bytes).to_string()
 }
 
-/// `1 element`, `2 elements`.
+/// Formats a count with a singular or plural noun: `1 element`, `2 elements`.
 pub(super) fn counted(count: usize, word: &str) -> String {
     format!("{count} {word}{}", if count == 1 { "" } else { "s" })
 }

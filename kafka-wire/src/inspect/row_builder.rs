@@ -8,24 +8,24 @@ use crate::codec::Reader;
 use crate::error::DecodeError;
 use crate::schema::MessageSchema;
 
-/// The memory of a row.
+/// The in-memory size of one row, in bytes.
 pub(super) const ROW: usize = size_of::<Node<'_>>();
 
-/// Builds rows while reading. After an error, the rows before it remain.
+/// Builds tree rows while decoding. On error, the rows built so far are kept.
 pub(super) struct Walker<'a> {
     pub(super) nodes: Vec<Node<'a>>,
-    /// The indices of the incomplete rows.
+    /// The stack of parent rows still being decoded, as indices into `nodes`.
     open: Vec<usize>,
     pub(super) part: Part,
     /// The message that follows the header being read.
     pub(super) header_of: Option<&'static MessageSchema>,
-    /// The end of the last complete row.
+    /// The input offset at which the last complete row ends.
     pub(super) read: usize,
-    /// The purpose of the rows.
+    /// What the rows will be used for.
     pub(super) purpose: Purpose,
 }
 
-/// The purpose of rows.
+/// What the rows will be used for. This determines their level of detail and the memory charged.
 #[derive(Debug, Clone, Copy)]
 #[cfg_attr(not(feature = "json"), allow(dead_code, reason = "only JSON is made of values"))]
 pub(super) enum Purpose {
@@ -49,7 +49,7 @@ impl<'a> Walker<'a> {
         }
     }
 
-    /// The number of bytes in the names of the open fields, with the separators.
+    /// An upper bound on the length of the current field path as text, in bytes.
     pub(super) fn names_in_path(&self) -> usize {
         let roles = self.open.iter().filter_map(|&at| self.nodes.get(at)).map(|node| node.role);
         roles
@@ -62,18 +62,18 @@ impl<'a> Walker<'a> {
             .sum()
     }
 
-    /// Whether records and values that are cut short get rows.
+    /// Whether the rows are for display, in which case records and truncated values get rows too.
     pub(super) fn is_tree(&self) -> bool {
         matches!(self.purpose, Purpose::Tree)
     }
 
-    /// The number of rows that the limit allows.
+    /// The number of additional rows that fit within the memory limit.
     pub(super) fn most_rows(&self, reader: &Reader<'a>) -> usize {
         self.nodes.capacity() - self.nodes.len() + reader.memory() / ROW
     }
 
-    /// Reserves `rows` more rows and charges them to the limit. If the limit allows, it doubles the
-    /// capacity.
+    /// Reserves capacity for `rows` more rows and charges it against the memory limit. Grows by
+    /// doubling if the limit allows.
     pub(super) fn room(&mut self, reader: &mut Reader<'a>, rows: usize) -> Result<(), DecodeError> {
         let spare = self.nodes.capacity() - self.nodes.len();
         if spare >= rows {
@@ -86,12 +86,12 @@ impl<'a> Walker<'a> {
         Ok(())
     }
 
-    /// The number of rows that were incomplete at the error.
+    /// The current nesting depth, which is the number of open parent rows.
     pub(super) fn depth(&self) -> usize {
         self.open.len()
     }
 
-    /// Adds a row, and everything that `rows` builds below it.
+    /// Adds a parent row, and calls `rows` to add its children.
     pub(super) fn group(
         &mut self,
         reader: &mut Reader<'a>,
@@ -109,7 +109,7 @@ impl<'a> Walker<'a> {
         Ok(())
     }
 
-    /// Adds a row without rows below it.
+    /// Adds a leaf row whose content is decoded by `read`.
     pub(super) fn leaf(
         &mut self,
         reader: &mut Reader<'a>,
@@ -124,8 +124,8 @@ impl<'a> Walker<'a> {
         Ok(content)
     }
 
-    /// Closes the rows that an error left open, except the outer `depth`, at the end of the last
-    /// complete row.
+    /// Unwinds to `depth` after an error. Each row that this closes ends where the last complete
+    /// row ended.
     pub(super) fn close_to(&mut self, depth: usize) {
         while self.open.len() > depth
             && let Some(at) = self.open.pop()
@@ -134,7 +134,7 @@ impl<'a> Walker<'a> {
         }
     }
 
-    /// Removes the rows from index `rows`, and the open ones below `depth`.
+    /// Rolls back to an earlier row count, nesting depth and input offset.
     pub(super) fn take_back(&mut self, rows: usize, depth: usize, read: usize) {
         self.nodes.truncate(rows);
         self.open.truncate(depth);

@@ -9,7 +9,7 @@ use crate::error::{EncodeError, EncodeErrorKind};
 use crate::schema::{FieldType, MessageSchema, StructSchema};
 use crate::version::ApiVersion;
 
-/// A record batch of magic 2 without records: a header of 61 bytes.
+/// An empty record batch (magic 2), consisting of only the 61-byte header.
 pub const EMPTY_BATCH: [u8; 61] = *b"\
     \0\0\0\0\0\0\0\0\
     \0\0\0\x31\
@@ -36,7 +36,7 @@ pub fn sample(schema: &'static MessageSchema, version: ApiVersion) -> Result<Vec
     write(schema, &sample_value(schema, version), version)
 }
 
-/// Returns the value of [`sample`].
+/// Returns the [`sample`] message as a value, without encoding it.
 #[must_use]
 pub fn sample_value(schema: &'static MessageSchema, version: ApiVersion) -> StructValue {
     structure(&schema.root, version, schema.is_flexible(version))

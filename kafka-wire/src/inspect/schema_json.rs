@@ -1,4 +1,4 @@
-//! Writes a schema in the JSON of Kafka's own files.
+//! Exports a schema in Kafka's JSON message definition format.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -10,16 +10,16 @@ use crate::schema::{
 };
 use crate::version::VersionRange;
 
-/// The longest line that includes a field's `about`; longer ones put it on the next line.
+/// The line width beyond which a field's `about` key moves to a separate line.
 const COLUMNS: usize = 100;
 
 /// Returns the schema as Kafka's generator reads it, formatted like Kafka's own files: one field
 /// per line, with a struct's fields below it.
 ///
-/// It leaves out what is implied: defaults that are the type's own, and versions of a nested field
-/// beyond those in which it can occur. A struct that several fields share is in `commonStructs`.
-/// Different structs can have the same name, because of Rust's modules and type parameters; the
-/// later ones are numbered: `Row`, `Row2`. Docs of fields become `about`.
+/// Redundant information is omitted: a default that equals the type's default, and a nested field's
+/// versions outside its parent's range. A struct that several fields share goes in `commonStructs`.
+/// If different structs have the same name, for example in different modules or with different type
+/// parameters, the later ones are numbered: `Row`, `Row2`. Field docs become `about`.
 ///
 /// The importer turns the result into the same Rust as the original schema. Three things that
 /// Kafka's files can express are lost: `zeroCopy`, which selects a Java type; a struct in
@@ -63,8 +63,8 @@ pub fn schema_json(schema: &MessageSchema) -> String {
     format!("{{\n  {}\n}}\n", keys.join(",\n  "))
 }
 
-/// Writes the fields of a struct in `versions`, in brackets. The closing bracket is at column
-/// `indent`.
+/// Formats a struct's fields as a JSON array, with the closing bracket at column `indent`.
+/// `versions` is the range in which the struct occurs.
 fn fields(
     schema: &StructSchema,
     versions: VersionRange,
@@ -108,7 +108,7 @@ fn field(field: &FieldSchema, within: VersionRange, structs: &Structs, indent: u
     if field.map_key {
         keys.push(String::from("\"mapKey\": true"));
     }
-    // Kafka's generator rejects our own entities.
+    // Kafka's generator rejects the entity types that this crate adds.
     let entity = field.entity_type.filter(|entity| entity.is_kafkas());
     keys.extend(entity.map(|entity| key("entityType", entity.as_str())));
     let mut line = format!("{{{}", keys.join(", "));
@@ -141,7 +141,7 @@ fn occurring(field: &FieldSchema, within: VersionRange) -> VersionRange {
     narrowed(field.versions, within)
 }
 
-/// The part of `versions` in `within`, or all of it if they do not overlap.
+/// Intersects `versions` with `within`. Returns `versions` unchanged if they do not overlap.
 fn narrowed(versions: VersionRange, within: VersionRange) -> VersionRange {
     match versions.intersect(within) {
         none if none.is_empty() => versions,
@@ -149,7 +149,7 @@ fn narrowed(versions: VersionRange, within: VersionRange) -> VersionRange {
     }
 }
 
-/// The default, if it differs from the type's own.
+/// The value of the field's `default` key; `None` if the type's default applies.
 fn default(field: &FieldSchema) -> Option<String> {
     let nullable = !field.nullable_versions.is_empty();
     match field.default {
@@ -171,12 +171,12 @@ fn default(field: &FieldSchema) -> Option<String> {
     }
 }
 
-/// The structs of a message.
+/// The structs nested in a message, and the names under which they are exported.
 struct Structs {
     /// Structs used by several fields, and the structs nested in them. Kafka allows an inline
     /// struct to be defined only once, and never inside a common struct.
     common: Vec<&'static StructSchema>,
-    /// Each struct with a unique name.
+    /// The unique exported name of each struct.
     names: Vec<(&'static StructSchema, String)>,
 }
 
@@ -204,7 +204,7 @@ impl Structs {
         }
     }
 
-    /// `name`, or `name` with a number if the message or another struct has that name.
+    /// Returns `name`, adding a numeric suffix if the message or another struct already uses it.
     fn free_name(&self, name: &str, message: &str) -> String {
         let is_free =
             |name: &String| name != message && self.names.iter().all(|(_, taken)| taken != name);

@@ -30,6 +30,7 @@ impl Tree<'_> {
         facts
     }
 
+    /// Describes the header version of each message version, such as
     /// `1 in version 0, 2 in version 1`.
     fn header_versions(&self) -> Option<String> {
         let mut runs: Vec<(i16, VersionRange)> = Vec::new();
@@ -52,7 +53,7 @@ impl Tree<'_> {
         Some(runs.join(", "))
     }
 
-    /// `62 bytes: size 4, header 11, body 47`.
+    /// Formats the size breakdown, such as `62 bytes: size 4, header 11, body 47`.
     fn sizes(&self) -> String {
         let total = counted(self.bytes().len(), "byte");
         let parts = self.nodes().iter().filter_map(|node| {

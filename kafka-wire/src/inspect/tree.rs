@@ -22,8 +22,9 @@ use crate::version::ApiVersion;
 /// [`error`](Self::error) returns the decoding error. A truncated array has rows for its complete
 /// elements.
 ///
-/// The rows, and the value that can be built from them, respect [`DecodeOptions::memory_limit`].
-/// Rows inside of records take at most half of it; if they need more, one row says so.
+/// The rows, and the value that can be built from them, count against
+/// [`DecodeOptions::memory_limit`]. Rows for record batches use at most half of that limit; records
+/// that do not fit are reported in a single row.
 #[derive(Clone)]
 pub struct Tree<'a> {
     schema: &'static MessageSchema,
@@ -47,7 +48,7 @@ impl fmt::Debug for Tree<'_> {
 }
 
 impl<'a> Tree<'a> {
-    /// Splits a message without header or frame.
+    /// Builds a tree from a message body, without a header or size prefix.
     #[must_use]
     pub fn body(
         schema: &'static MessageSchema,
@@ -70,7 +71,8 @@ impl<'a> Tree<'a> {
         })
     }
 
-    /// Splits a request with its size prefix and header. The header contains the version.
+    /// Builds a tree from a request frame, including its size prefix. The version is read from the
+    /// header.
     #[must_use]
     pub fn request_frame(
         schema: &'static MessageSchema,
@@ -83,8 +85,8 @@ impl<'a> Tree<'a> {
         })
     }
 
-    /// Splits a request with its header and without a size prefix, as an Envelope holds it. The header
-    /// contains the version.
+    /// Builds a tree from a request that has a header but no size prefix, as found in an Envelope
+    /// request. The version is read from the header.
     #[must_use]
     pub fn request(
         schema: &'static MessageSchema,
@@ -97,7 +99,8 @@ impl<'a> Tree<'a> {
         })
     }
 
-    /// Splits a response that has a header but no size prefix, as found in an Envelope response.
+    /// Builds a tree from a response that has a header but no size prefix, as found in an Envelope
+    /// response.
     #[must_use]
     pub fn response(
         schema: &'static MessageSchema,
@@ -108,8 +111,8 @@ impl<'a> Tree<'a> {
         Self::unsized_frame(schema, Some(version), bytes, options, |_| Ok(()))
     }
 
-    /// Splits record batches without a message around them, as in a log segment. Bytes that are not a
-    /// batch get one row with the reason, and are not an error of the tree.
+    /// Builds a tree from bare record batches, such as a log segment. Malformed bytes get one row
+    /// with the reason, and do not set the tree's error.
     ///
     /// The tree's schema is called `RecordBatches` and has no fields.
     #[must_use]
@@ -122,8 +125,8 @@ impl<'a> Tree<'a> {
         })
     }
 
-    /// Splits a response with its size prefix and header. A response does not contain its version;
-    /// pass the request's.
+    /// Builds a tree from a response frame, including its size prefix. A response does not contain
+    /// its version, so pass the request's version.
     #[must_use]
     pub fn response_frame(
         schema: &'static MessageSchema,
@@ -146,13 +149,13 @@ impl<'a> Tree<'a> {
         self.version
     }
 
-    /// The bytes that were split.
+    /// The input that the tree was built from.
     #[must_use]
     pub fn bytes(&self) -> &'a [u8] {
         self.bytes
     }
 
-    /// The rows. The first one represents all bytes.
+    /// All rows in wire order, starting with the root.
     #[must_use]
     pub fn nodes(&self) -> &[Node<'a>] {
         &self.nodes
@@ -166,7 +169,8 @@ impl<'a> Tree<'a> {
         leaves.map(|(node, _)| node)
     }
 
-    /// The number of bytes that the rows cover; all of them if there is no error.
+    /// The number of input bytes that the rows cover. This is the whole input unless decoding
+    /// failed.
     #[must_use]
     pub fn read(&self) -> usize {
         self.read
@@ -184,7 +188,8 @@ impl<'a> Tree<'a> {
         self.error.as_ref().map(|(_, depth)| *depth)
     }
 
-    /// The same rows and error over other bytes of the same length.
+    /// Copies the tree, replacing its input with `bytes` and mapping each row's content with
+    /// `content`. `bytes` must be as long as the original input.
     #[cfg(feature = "explain")]
     pub(crate) fn map_contents<'b>(
         &self,
@@ -199,7 +204,7 @@ impl<'a> Tree<'a> {
         Tree { schema, version, bytes, nodes: nodes.collect(), read, error: self.error.clone() }
     }
 
-    /// Builds the rows below a row for all bytes, and returns the error that ended them.
+    /// Builds a tree by running `rows` over `bytes`. Any error is stored in the tree.
     fn walk(
         purpose: Purpose,
         schema: &'static MessageSchema,
@@ -234,7 +239,8 @@ impl<'a> Tree<'a> {
         })
     }
 
-    /// Same as `walk`, for a frame. `check` checks the header's contents, if the bytes have them.
+    /// Same as `walk`, for a size-prefixed frame. `check` validates the header if the version is
+    /// known.
     fn frame(
         schema: &'static MessageSchema,
         version: Option<ApiVersion>,
@@ -265,12 +271,13 @@ impl<'a> Tree<'a> {
     }
 }
 
-/// Record batches without a message around them.
+/// The placeholder schema for a tree of bare record batches.
 #[derive(Debug, KafkaMessage)]
 #[kafka(data, versions = "0", flexible = "none")]
 struct RecordBatches;
 
-/// The api key and version of a request, which are at the start of every header version.
+/// Reads the API key and version from the request header at offset `header`. Every header version
+/// starts with these two fields.
 fn key_and_version(bytes: &[u8], header: usize) -> (Option<i16>, Option<ApiVersion>) {
     let int16 = |at| bytes.get(at..)?.first_chunk().copied().map(i16::from_be_bytes);
     (int16(header), int16(header + 2))
@@ -294,7 +301,7 @@ fn check_request(
     Err(DecodeError::new(kind, offset).in_message(schema, version))
 }
 
-/// Walks header and body. `check` checks the version, if the bytes contain it.
+/// Adds the rows for the header and body. `check` validates the version if it is known.
 fn header_and_body<'a>(
     walker: &mut Walker<'a>,
     reader: &mut Reader<'a>,

@@ -35,7 +35,8 @@ pub enum Value {
     Struct(StructValue),
 }
 
-/// The value of a struct, with all its fields, whatever the version.
+/// A dynamically typed struct. It holds a value for every field in the schema, regardless of
+/// version.
 #[derive(Clone)]
 pub struct StructValue {
     schema: &'static StructSchema,
@@ -67,18 +68,18 @@ impl StructValue {
         self.schema.fields.iter().zip(&self.fields)
     }
 
-    /// Same as [`fields`](Self::fields), for changing values.
+    /// The mutable version of [`fields`](Self::fields).
     pub fn fields_mut(&mut self) -> impl Iterator<Item = (&'static FieldSchema, &mut Value)> {
         self.schema.fields.iter().zip(&mut self.fields)
     }
 
-    /// The value of the field with this schema name, or else this Rust name.
+    /// Looks up a field's value by schema name, falling back to its Rust name.
     #[must_use]
     pub fn get(&self, name: &str) -> Option<&Value> {
         self.fields.get(self.place(name)?)
     }
 
-    /// Same as [`get`](Self::get), for changing the value.
+    /// The mutable version of [`get`](Self::get).
     pub fn get_mut(&mut self, name: &str) -> Option<&mut Value> {
         let place = self.place(name)?;
         self.fields.get_mut(place)
@@ -143,7 +144,7 @@ impl Value {
         }
     }
 
-    /// Zero, empty, or a struct of defaults.
+    /// Returns the zero or empty value of `ty`. For a struct, every field has its default.
     #[must_use]
     pub fn zero(ty: &FieldType) -> Self {
         match ty {
@@ -158,7 +159,8 @@ impl Value {
         }
     }
 
-    /// Whether this is the field's default. As in Kafka, NaN never is, unless it represents `None`.
+    /// Whether this equals the field's default. As in Kafka, NaN never equals the default, except
+    /// where it represents `None`.
     pub(crate) fn is_default_of(&self, field: &FieldSchema) -> bool {
         match (self, Self::default_of(field)) {
             (Self::Float(value), Self::Float(default)) if default.is_nan() => {

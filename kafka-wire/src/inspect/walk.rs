@@ -1,4 +1,4 @@
-//! Walks over bytes by a schema and builds the rows of a tree.
+//! Schema-driven decoding that builds the rows of a tree.
 
 use super::cost::{self, Made};
 use super::min_rows::fewest_rows;
@@ -10,7 +10,8 @@ use crate::error::{DecodeError, DecodeErrorKind, PathSegment};
 use crate::schema::{FieldSchema, FieldType, MessageSchema, StructSchema};
 
 impl<'a> Walker<'a> {
-    /// Walks the fields of `message`: a body, or the header of `header_of`.
+    /// Adds rows for the fields of `message`. If `message` is a header, `header_of` is the request
+    /// or response that it belongs to.
     pub(super) fn message(
         &mut self,
         reader: &mut Reader<'a>,
@@ -35,7 +36,7 @@ impl<'a> Walker<'a> {
         }
     }
 
-    /// Adds the row of a value without nested values.
+    /// Decodes a scalar and adds its row.
     fn scalar(
         &mut self,
         reader: &mut Reader<'a>,
@@ -128,7 +129,7 @@ impl<'a> Walker<'a> {
         })
     }
 
-    /// Walks a records field, and its batches if a tree is being built.
+    /// Adds a row for a records field. In a tree for display, also adds rows for its batches.
     fn records_field(
         &mut self,
         reader: &mut Reader<'a>,
@@ -140,7 +141,7 @@ impl<'a> Walker<'a> {
             _ if !self.is_tree() => (&[][..], None),
             Ok(Scalar::Bytes(bytes)) => (bytes, None),
             Ok(_) => (&[][..], None),
-            // The length is complete, but the bytes are not.
+            // The length prefix is complete, but the records are truncated.
             Err(error) if ahead.offset() > reader.offset() => (ahead.peek(), Some(error)),
             Err(error) => return Err(error),
         };
@@ -228,8 +229,7 @@ impl<'a> Walker<'a> {
         self.value(reader, Role::Element(element, index), element, Null::Never)
     }
 
-    /// Walks the complete elements of an array whose count is too large, and then returns the
-    /// error.
+    /// Adds rows for the complete elements of a truncated array, and then returns `error`.
     fn cut_array(
         &mut self,
         reader: &mut Reader<'a>,
@@ -289,7 +289,7 @@ impl<'a> Walker<'a> {
         })
     }
 
-    /// Walks the next tagged field. Returns `false` after the last one.
+    /// Adds rows for the next tagged field. Returns `false` if none remains.
     fn tagged_field(
         &mut self,
         reader: &mut Reader<'a>,
@@ -298,7 +298,7 @@ impl<'a> Walker<'a> {
     ) -> Result<bool, DecodeError> {
         let Some(tag) = reader.clone().next_tag(tags, schema)? else { return Ok(false) };
         let names = self.names_in_path();
-        // This was read before, so it cannot fail.
+        // `next_tag` already validated the tag and size, so rereading them cannot fail.
         let uvarint = |reader: &mut Reader<'a>| Ok(Content::Int(reader.uvarint()?.into()));
         self.group(reader, Role::TaggedField(tag.tag), Content::Rows, |walker, reader| {
             walker.leaf(reader, Role::Tag, uvarint)?;

@@ -23,7 +23,7 @@ pub fn write(
     Ok(bytes)
 }
 
-/// A struct that writes its fields as the derive's code does.
+/// Adapts a dynamic struct value to the encoder interface that derived structs use.
 struct Struct<'v> {
     schema: &'static StructSchema,
     value: &'v StructValue,
@@ -61,7 +61,8 @@ impl WriteFields<'_> for Struct<'_> {
     }
 }
 
-/// Writes field `index` of a struct. `null` is the form of null, if the version allows it.
+/// Writes field `index` of a struct. `null` selects the null encoding if the field is nullable in
+/// this version.
 fn write_field(
     fields: &mut FieldWriter,
     field: &FieldSchema,
@@ -82,7 +83,7 @@ fn write_field(
     }
 }
 
-/// Writes a value, which is in field `index` of a struct.
+/// Writes a field value or array element. Errors are attributed to field `index`.
 fn write_value(fields: &mut FieldWriter, ty: &FieldType, value: &Value, index: u16, null: Null) {
     if fields.failed.is_some() {
         return;
@@ -120,7 +121,7 @@ fn write_value(fields: &mut FieldWriter, ty: &FieldType, value: &Value, index: u
     }
 }
 
-/// Writes a value that contains no other value.
+/// Writes a value other than a struct, an array or null.
 fn write_scalar(
     fields: &mut FieldWriter,
     ty: &FieldType,

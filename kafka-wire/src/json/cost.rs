@@ -8,10 +8,11 @@ use super::UnknownTaggedField;
 use crate::inspect::{Content, Made};
 use crate::schema::{FieldSchema, FieldType};
 
-/// The memory of a node of a `BTreeMap`, which has room for eleven keys.
+/// The estimated size in bytes of a `BTreeMap` node, which holds up to eleven keys.
 const NODE: usize = 12 * (size_of::<String>() + size_of::<Json>()) + 64;
 
-/// The memory of a part's JSON, in addition to the [`Json`] that holds it.
+/// Estimates the heap memory needed to represent `made` as JSON, excluding the [`Json`] value
+/// itself.
 pub(super) fn cost(made: Made<'_>) -> usize {
     match made {
         Made::Struct(schema, version) => {
@@ -28,7 +29,7 @@ pub(super) fn cost(made: Made<'_>) -> usize {
         Made::Scalar(_, Content::Bytes(bytes)) => bytes.len().div_ceil(3).saturating_mul(4),
         Made::Scalar(_, Content::Float(value)) if !value.is_finite() => "-Infinity".len(),
         Made::Scalar(..) => 0,
-        // Doubled, because a `Vec` grows like that.
+        // Allow for the `Vec` doubling its capacity.
         Made::UnknownTag(path) => 4 * size_of::<UnknownTaggedField>() + path,
     }
 }

@@ -12,7 +12,7 @@ use crate::version::ApiVersion;
 
 /// A JSON error: what is wrong, and in which field.
 ///
-/// In the error's text, the path consists of JSON keys, whatever the Rust names are.
+/// The error message shows the path as JSON keys, not Rust field names.
 #[derive(Clone, PartialEq)]
 pub struct Error(Box<Inner>);
 
@@ -23,18 +23,18 @@ struct Inner {
     version: Option<ApiVersion>,
 }
 
-/// What is wrong.
+/// The cause of a JSON conversion error.
 #[derive(Debug, Clone, PartialEq)]
 #[non_exhaustive]
 pub enum ErrorKind {
     /// JSON that does not match the schema.
     Unexpected {
-        /// What the schema allows: `an int16, -32768 to 32767`.
+        /// What the schema allows, such as `an int16, -32768 to 32767`.
         expected: String,
-        /// What was found: `70000`.
+        /// What the JSON contained, such as `70000`.
         found: String,
     },
-    /// A value that the version cannot carry.
+    /// A value that cannot be encoded in this version.
     Encode(EncodeErrorKind),
     /// The bytes could not be decoded.
     Decode(DecodeError),
@@ -49,8 +49,8 @@ impl Error {
         Self(Box::new(Inner { kind, path: Path::default(), version: None }))
     }
 
-    /// Creates the error for an array of `count` elements that take no bytes, at the location of
-    /// `error`.
+    /// Creates the error for an array with too many zero-size elements, using the path and version
+    /// of `error`.
     #[cold]
     pub(super) fn unreadable_array(error: &DecodeError, count: usize) -> Self {
         let expected = "fewer elements, because they take no bytes in this version";
@@ -60,7 +60,7 @@ impl Error {
         wrong
     }
 
-    /// What is wrong.
+    /// The cause of the error.
     #[must_use]
     pub fn kind(&self) -> &ErrorKind {
         &self.0.kind
@@ -78,7 +78,7 @@ impl Error {
         self.0.version
     }
 
-    /// Prepends `segment` to the path, because the error is inside of it.
+    /// Prepends the enclosing `segment` to the error's path.
     #[cold]
     pub(super) fn inside(mut self, segment: PathSegment) -> Self {
         self.0.path.push_outer(segment);

@@ -13,7 +13,7 @@ use crate::options::DecodeOptions;
 use crate::records::{ControlRecord, Record};
 use crate::version::ApiVersion;
 
-/// A record of one of Kafka's logs, in Kafka's JSON.
+/// A record from one of Kafka's internal logs, converted to JSON.
 #[derive(Debug, Clone, PartialEq)]
 #[non_exhaustive]
 pub struct LogRecordJson {
@@ -21,9 +21,9 @@ pub struct LogRecordJson {
     pub name: &'static str,
     /// The version of the message in the value; `None` if the record has no value.
     pub version: Option<ApiVersion>,
-    /// The message in the key; `None` if the value is the whole record.
+    /// The decoded key; `None` for metadata and control records, whose data is all in the value.
     pub key: Option<Json>,
-    /// The message in the value; `None` for a tombstone.
+    /// The decoded value; `None` for a tombstone.
     pub value: Option<Json>,
 }
 
@@ -47,7 +47,8 @@ pub struct LogRecordJson {
 /// ```
 ///
 /// # Errors
-/// If the key or value is malformed, or if the part with the type is missing.
+/// If the key or value is malformed, if a metadata record has no value, or if a coordinator record
+/// has no key.
 pub fn log_record(
     log: &str,
     key: Option<&[u8]>,

@@ -15,7 +15,7 @@ use crate::version::ApiVersion;
 /// missing.
 ///
 /// # Errors
-/// If the message does not have `version`, or if `json` is not such a message.
+/// If the message does not have `version`, or if `json` does not match the schema.
 pub fn read(
     schema: &'static MessageSchema,
     json: &super::Json,
@@ -81,7 +81,7 @@ fn value(ty: &FieldType, json: &Json, version: ApiVersion, nullable: bool) -> Re
     }
 }
 
-/// Whether some version allows null. Encoding checks the version.
+/// Whether the field is nullable in any version. The encoder later checks the specific version.
 fn is_ever_nullable(field: &FieldSchema) -> bool {
     !field.nullable_versions.is_empty()
 }

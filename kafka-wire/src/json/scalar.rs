@@ -16,7 +16,7 @@ use crate::schema::{FieldSchema, FieldType};
 /// How many characters of a value an error shows.
 const SHOWN: usize = 40;
 
-/// The key of a field: the schema's name with a lower-case first letter.
+/// A field's JSON key: its schema name with a lower-case first letter.
 pub(crate) fn key(field: &FieldSchema) -> String {
     let mut key = String::from(field.schema_name);
     if let Some(first) = key.get_mut(..1) {
@@ -25,7 +25,7 @@ pub(crate) fn key(field: &FieldSchema) -> String {
     key
 }
 
-/// Whether `name` is the key of the field.
+/// Whether `name` is the field's JSON key.
 pub(super) fn is_key(field: &FieldSchema, name: &str) -> bool {
     match (field.schema_name.as_bytes(), name.as_bytes()) {
         ([a, schema @ ..], [b, name @ ..]) => a.to_ascii_lowercase() == *b && schema == name,
@@ -33,7 +33,7 @@ pub(super) fn is_key(field: &FieldSchema, name: &str) -> bool {
     }
 }
 
-/// Bytes and records.
+/// Converts bytes or records to a padded base64 string.
 pub(super) fn bytes(value: &[u8]) -> Json {
     STANDARD.encode(value).into()
 }
@@ -51,7 +51,7 @@ pub(super) fn float(value: f64) -> Json {
     }
 }
 
-/// A value of a type without nested values; `None` if `json` does not match.
+/// Parses `json` as a scalar of type `ty`. Returns `None` if it does not match.
 pub(super) fn scalar(ty: &FieldType, json: &Json) -> Option<Value> {
     Some(match (ty, json) {
         (FieldType::Bool, Json::Bool(value)) => Value::Bool(*value),
@@ -79,7 +79,7 @@ pub(super) fn fits(ty: &FieldType, value: i64) -> bool {
     ty.primitive().range().is_some_and(|(least, most)| (least..=most).contains(&value))
 }
 
-/// Describes the values of this type, for an error.
+/// Describes the JSON that `ty` accepts, for an error message.
 pub(super) fn expected(ty: &FieldType, nullable: bool) -> String {
     let words = match ty {
         FieldType::Bool => "true or false".into(),
@@ -102,7 +102,7 @@ pub(super) fn expected(ty: &FieldType, nullable: bool) -> String {
     if nullable { words + ", or null" } else { words }
 }
 
-/// Describes what was found, for an error.
+/// Summarizes a JSON value for an error message.
 pub(super) fn found(json: &Json) -> String {
     match json {
         Json::Array(elements) => format!("an array of {}", elements.len()),
@@ -112,7 +112,8 @@ pub(super) fn found(json: &Json) -> String {
     }
 }
 
-/// Quotes a text so that no control character reaches a terminal, and cuts a long one.
+/// Quotes `text` for an error message, truncating it if it is long. Control characters are escaped
+/// so that they cannot reach a terminal.
 pub(super) fn found_text(text: &str) -> String {
     match text.char_indices().nth(SHOWN) {
         Some((end, _)) => {
@@ -123,7 +124,7 @@ pub(super) fn found_text(text: &str) -> String {
     }
 }
 
-/// Keys, each in quotes.
+/// Lists the JSON keys of `fields` for an error message.
 pub(super) fn keys(fields: &[FieldSchema]) -> String {
     let keys: Vec<String> = fields.iter().map(|field| format!("`{}`", key(field))).collect();
     match keys.is_empty() {

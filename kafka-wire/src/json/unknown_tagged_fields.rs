@@ -13,11 +13,11 @@ use crate::debug::Brief;
 use crate::inspect::{StructValue, Value};
 use crate::version::ApiVersion;
 
-/// A tagged field that its struct's schema does not have.
+/// A tagged field that is not declared in the schema.
 #[derive(Clone, PartialEq, Eq)]
 pub struct UnknownTaggedField {
-    /// The path to the struct in JSON keys, `topics[0].partitions[2]`; empty for the message
-    /// itself.
+    /// The JSON path of the containing struct, such as `topics[0].partitions[2]`; empty for the
+    /// message itself.
     pub path: String,
     /// The tag.
     pub tag: u32,
@@ -35,7 +35,8 @@ impl fmt::Debug for UnknownTaggedField {
     }
 }
 
-/// Collects the fields of a struct, and then of its nested structs in `version`.
+/// Recursively collects the unknown tagged fields of `value`, skipping nested structs that do not
+/// exist in `version`.
 pub(super) fn collect(value: &StructValue, version: ApiVersion) -> Vec<UnknownTaggedField> {
     let mut all = Vec::new();
     of_struct(value, version, &mut String::new(), &mut all);
@@ -83,7 +84,7 @@ fn of_value(
     }
 }
 
-/// Puts `fields` into the structs at their paths.
+/// Inserts each unknown tagged field into the struct that its path names.
 pub(super) fn put(fields: &[UnknownTaggedField], value: &mut StructValue) -> Result<(), Error> {
     for UnknownTaggedField { path, tag, value: bytes } in fields {
         let Some(place) = at(value, path) else {

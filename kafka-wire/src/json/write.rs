@@ -11,7 +11,7 @@ use crate::inspect::{StructValue, Value};
 use crate::schema::{FieldSchema, FieldType, MessageSchema, StructSchema};
 use crate::version::{ApiVersion, VersionRange};
 
-/// Converts a value of the message in `version` into JSON.
+/// Converts a dynamic message value to JSON for `version`.
 ///
 /// ```
 /// use kafka_wire::inspect::sample_value;
@@ -65,7 +65,8 @@ fn structure(
     Ok(Json::Object(object))
 }
 
-/// Whether the field has a key in `version`.
+/// Whether the field appears in the JSON for `version`. Fails if a non-ignorable value would be
+/// lost.
 fn is_written(field: &FieldSchema, value: &Value, version: ApiVersion) -> Result<bool, Error> {
     if field.is_positional(version) {
         return Ok(true);

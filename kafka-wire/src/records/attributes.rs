@@ -23,7 +23,7 @@ impl Compression {
     pub const NONE: Self = Self(0);
     /// gzip, RFC 1952.
     pub const GZIP: Self = Self(1);
-    /// Snappy, in the blocks of snappy-java's `SnappyOutputStream`.
+    /// Snappy, in the block format of snappy-java's `SnappyOutputStream`.
     pub const SNAPPY: Self = Self(2);
     /// LZ4 frames.
     pub const LZ4: Self = Self(3);
@@ -43,13 +43,13 @@ impl Compression {
         })
     }
 
-    /// The codec with Kafka's `name`; `None` for any other text.
+    /// Parses Kafka's name for a codec, such as `zstd`. Returns `None` for an unknown name.
     #[must_use]
     pub fn from_name(name: &str) -> Option<Self> {
         (0..8).map(Self).find(|codec| codec.name() == Some(name))
     }
 
-    /// Whether this build can decompress and compress with it. Each codec is a feature of the same
+    /// Whether this build supports the codec. Each codec is enabled by a Cargo feature of the same
     /// name.
     #[must_use]
     pub const fn is_built_in(self) -> bool {
@@ -98,7 +98,7 @@ impl TimestampType {
         }
     }
 
-    /// The type that Kafka's configuration calls `name`; `None` for any other text.
+    /// Parses `CreateTime` or `LogAppendTime`. Returns `None` for any other name.
     #[must_use]
     pub fn from_name(name: &str) -> Option<Self> {
         [Self::CreateTime, Self::LogAppendTime].into_iter().find(|known| known.as_str() == name)

@@ -10,11 +10,11 @@ use super::header::{Header, Split, at, in_batch, part, partial, split};
 use crate::checksum::{crc32, crc32c};
 use crate::error::{DecodeError, DecodeErrorKind};
 
-/// A record batch, or a message of magic 0 or 1, which may contain other messages in compressed
-/// form.
+/// A record batch (magic 2) or a legacy message (magic 0 or 1). A compressed legacy message wraps
+/// other messages.
 ///
-/// It is a view of bytes. Creating one looks at the 61 bytes of the header, and checks only what is
-/// needed to find the batch's end. [`records`](Self::records) checks the rest.
+/// This is a zero-copy view. Creating it reads the 61-byte header and validates only enough to find
+/// the batch's end. [`records`](Self::records) validates the rest.
 ///
 /// The encoding of magic 2, with the offset of each field:
 ///
@@ -41,7 +41,7 @@ pub struct RecordBatch<'a> {
     pub(super) shared: Option<&'a Bytes>,
     pub(super) header: Header,
     pub(super) index: usize,
-    /// The number of bytes before this batch.
+    /// The batch's byte offset in the input.
     pub(super) offset: usize,
     pub(super) check_crc: bool,
 }
@@ -118,7 +118,8 @@ impl<'a> RecordBatch<'a> {
         self.index
     }
 
-    /// The format: 2 since Kafka 0.11 (KIP-98), 1 since 0.10 (KIP-32), 0 before.
+    /// The record format version: 2 since Kafka 0.11 (KIP-98), 1 since 0.10 (KIP-32), 0 before
+    /// that.
     #[must_use]
     pub fn magic(&self) -> i8 {
         self.header.magic
@@ -160,7 +161,7 @@ impl<'a> RecordBatch<'a> {
         self.header.attributes.0
     }
 
-    /// The codec of the records.
+    /// The compression codec.
     #[must_use]
     pub fn compression(&self) -> Compression {
         self.header.attributes.compression()
@@ -179,8 +180,8 @@ impl<'a> RecordBatch<'a> {
         self.header.base_timestamp
     }
 
-    /// The highest timestamp of the records, or the timestamp of all records for
-    /// [`LogAppendTime`](TimestampType::LogAppendTime); -1 if there is none.
+    /// The highest record timestamp, or -1 if there is none. With
+    /// [`LogAppendTime`](TimestampType::LogAppendTime), every record has this timestamp.
     #[must_use]
     pub fn max_timestamp(&self) -> i64 {
         self.header.max_timestamp
@@ -206,14 +207,15 @@ impl<'a> RecordBatch<'a> {
         self.header.producer_epoch
     }
 
-    /// The sequence number of the first record among the producer's records for this partition, or
-    /// -1.
+    /// The first record's producer sequence number, or -1 if there is none. Sequence numbers are
+    /// per producer and partition.
     #[must_use]
     pub fn base_sequence(&self) -> i32 {
         self.header.base_sequence
     }
 
-    /// The sequence number of the last record, which wraps from 2147483647 to 0; or -1.
+    /// The last record's sequence number, or -1 if there is none. Sequence numbers wrap from
+    /// 2147483647 to 0.
     #[must_use]
     pub fn last_sequence(&self) -> i32 {
         self.header.last_sequence()
@@ -269,7 +271,7 @@ impl<'a> RecordBatch<'a> {
         self.magic() < 2 && self.compression() != Compression::NONE
     }
 
-    /// Creates an error in the field at `at`.
+    /// Creates an error for the header field `name`, at byte offset `at` within the batch.
     #[cold]
     pub(super) fn error(
         &self,

@@ -50,7 +50,7 @@ pub struct BatchIndex {
 struct Entry {
     last_offset: i64,
     max_timestamp: i64,
-    /// The end of the batch.
+    /// The byte position at which the batch ends.
     end: usize,
 }
 
@@ -64,7 +64,7 @@ impl BatchIndex {
         Self::default()
     }
 
-    /// Adds a batch after the others, with its assigned offsets.
+    /// Appends a batch to the index. Its offsets must already be assigned.
     pub fn push(&mut self, batch: &ValidatedBatch) {
         let last_offset = batch.last_offset();
         let max_timestamp = batch.max_timestamp();
@@ -122,8 +122,9 @@ impl BatchIndex {
         self.max_timestamp
     }
 
-    /// The range of whole batches starting with the one that has `offset`, up to `max_bytes`. With
-    /// `at_least_one`, the first batch is included whatever its size (KIP-74).
+    /// Returns the byte range to fetch: whole batches totaling at most `max_bytes`, starting with
+    /// the batch that contains `offset`. With `at_least_one`, the first batch is included even if
+    /// it is larger (KIP-74).
     #[must_use]
     pub fn read(&self, offset: i64, max_bytes: usize, at_least_one: bool) -> Range<usize> {
         let first = self.position(offset);
@@ -151,7 +152,7 @@ impl BatchIndex {
         self.entries.partition_point(|entry| entry.last_offset < offset)
     }
 
-    /// The start of batch `at`, or the end after the last one.
+    /// The byte position of the batch at index `at`, or the total size if `at` is past the end.
     fn start(&self, at: usize) -> usize {
         let before = at.checked_sub(1).map(|before| self.entries.get(before));
         match before {

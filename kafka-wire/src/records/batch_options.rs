@@ -111,22 +111,25 @@ impl BatchOptions {
         Self { partition_leader_epoch, ..self }
     }
 
-    /// Sets the codec.
+    /// Sets the compression codec.
     #[must_use]
     pub const fn with_compression(self, compression: Compression) -> Self {
         Self { compression, ..self }
     }
 
-    /// Sets the compression level, as in Kafka's `compression.gzip.level` (1 to 9, default 6),
-    /// `compression.lz4.level` (1 to 17, default 9, which is the fast algorithm; all other levels
-    /// compress better), and `compression.zstd.level` (-131072 to 22, default 3).
+    /// Sets the compression level. The ranges match Kafka's settings:
+    ///
+    /// - `compression.gzip.level`: 1 to 9, default 6.
+    /// - `compression.lz4.level`: 1 to 17, default 9. Level 9 selects the fast algorithm; all other
+    ///   levels compress better.
+    /// - `compression.zstd.level`: -131072 to 22, default 3.
     #[must_use]
     pub const fn with_level(self, level: i32) -> Self {
         Self { level: Some(level), ..self }
     }
 
-    /// Gives all records the broker's time instead of their own
-    /// ([`LogAppendTime`](TimestampType::LogAppendTime)).
+    /// Sets the timestamp type to [`LogAppendTime`](TimestampType::LogAppendTime), so that
+    /// `timestamp` overrides every record's timestamp.
     #[must_use]
     pub const fn with_log_append_time(self, timestamp: i64) -> Self {
         Self { append_time: Some(timestamp), ..self }
@@ -158,8 +161,9 @@ impl BatchOptions {
         Self { control, ..self }
     }
 
-    /// Sets the size in bytes up to which [`has_room_for`](super::RecordBatchBuilder::has_room_for)
-    /// returns true: a producer's `batch.size`.
+    /// Sets the batch size limit in bytes that
+    /// [`has_room_for`](super::RecordBatchBuilder::has_room_for) checks, like a producer's
+    /// `batch.size`.
     #[must_use]
     pub const fn with_max_size(self, bytes: usize) -> Self {
         Self { max_size: bytes, ..self }
@@ -268,7 +272,7 @@ impl BatchOptions {
     }
 }
 
-/// The fields that come from the records.
+/// The batch header fields that are computed from the records.
 #[derive(Debug)]
 pub(super) struct Fields {
     pub(super) last_offset_delta: i32,
@@ -277,7 +281,7 @@ pub(super) struct Fields {
     pub(super) records_count: i32,
 }
 
-/// Sets the checksum of a batch of magic 2.
+/// Computes and stores the CRC of a magic 2 batch.
 pub(super) fn seal(batch: &mut [u8]) {
     if let Some((head, covered)) = batch.split_at_mut_checked(at::ATTRIBUTES)
         && let Some(place) = head.last_chunk_mut()

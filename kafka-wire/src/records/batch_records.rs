@@ -43,7 +43,7 @@ pub struct BatchRecords<'a> {
     /// The remaining records.
     rest: RecordIter<'a>,
     bytes: &'a [u8],
-    /// The buffer of the bytes, if it can be shared.
+    /// The buffer that backs `bytes`, if zero-copy slicing is possible.
     shared: Option<&'a Bytes>,
     decompressed: bool,
     layout: Layout,
@@ -82,7 +82,7 @@ impl<'a> RecordBatch<'a> {
         BatchRecords::new(*self, decompressed, shared, true)
     }
 
-    /// The messages inside a compressed message.
+    /// Returns the compressed payload of a legacy wrapper message.
     fn wrapped(&self) -> Result<&'a [u8], DecodeError> {
         wrapped(self.bytes, &mut ()).map_err(|_| {
             let end = self.offset + self.bytes.len();
@@ -138,7 +138,7 @@ impl<'a> BatchRecords<'a> {
         Ok(records)
     }
 
-    /// Checks that the bytes can contain as many records as a batch of magic 2 claims.
+    /// Checks that a magic 2 batch has enough bytes for the record count in its header.
     fn check_count(&mut self) -> Result<(), DecodeError> {
         let count = self.batch.header.records_count;
         let remaining = self.bytes.len();
@@ -171,7 +171,7 @@ impl<'a> BatchRecords<'a> {
         Ok(())
     }
 
-    /// The batch.
+    /// The batch that these records belong to.
     #[must_use]
     pub fn batch(&self) -> &RecordBatch<'a> {
         &self.batch
@@ -184,8 +184,8 @@ impl<'a> BatchRecords<'a> {
         self.count
     }
 
-    /// Whether there are no records, as in a batch that compaction keeps for its offset and
-    /// sequence.
+    /// Whether there are no records. Compaction can leave an empty batch to preserve its offset and
+    /// sequence number.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.count == 0
@@ -210,8 +210,8 @@ impl<'a> BatchRecords<'a> {
         self.bytes
     }
 
-    /// The offset of the first record, or of the record that was first before compaction, in every
-    /// format.
+    /// The offset of the batch's original first record, which compaction may have removed. This is
+    /// correct in every format, including compressed legacy messages.
     #[must_use]
     pub fn base_offset(&self) -> i64 {
         match self.layout {

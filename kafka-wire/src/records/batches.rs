@@ -48,7 +48,7 @@ impl<'a> RecordsRef<'a> {
 pub struct Batches<'a> {
     rest: &'a [u8],
     shared: Option<&'a Bytes>,
-    /// The number of bytes, and of batches, before `rest`.
+    /// The byte offset of `rest` in the input.
     offset: usize,
     index: usize,
     whole: bool,
@@ -57,7 +57,7 @@ pub struct Batches<'a> {
 /// An incomplete batch at the end of a fetch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct PartialBatch {
-    /// The batch's start, counted from the first byte of the first batch.
+    /// The byte offset of the partial batch in the input.
     pub offset: usize,
     /// The number of bytes that are present.
     pub available: usize,

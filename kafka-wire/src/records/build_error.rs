@@ -4,19 +4,19 @@ use core::fmt;
 
 use super::attributes::Compression;
 
-/// Why a batch cannot be built: the kinds of [`EncodeErrorKind::Records`](crate::EncodeErrorKind::Records).
+/// Why a batch cannot be built. Wrapped in
+/// [`EncodeErrorKind::Records`](crate::EncodeErrorKind::Records).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum BuildErrorKind {
-    /// A record's offset that is not greater than the previous one.
+    /// A record's offset is not greater than the previous record's.
     OffsetOrder {
         /// The offset.
         offset: i64,
         /// The previous offset.
         last: i64,
     },
-    /// An offset that a batch with this base cannot contain: below the base, or 2^31 or more above
-    /// it.
+    /// An offset is below the batch's base offset, or at least 2^31 above it.
     OffsetRange {
         /// The offset.
         offset: i64,
@@ -42,26 +42,26 @@ pub enum BuildErrorKind {
     },
     /// A transactional batch without a producer id.
     NoProducerId,
-    /// A producer's batch with a negative epoch.
+    /// The batch has a producer id but a negative producer epoch.
     ProducerEpoch {
         /// The epoch.
         epoch: i16,
     },
-    /// A producer's batch with a negative sequence number.
+    /// The batch has a producer id but a negative base sequence.
     BaseSequence {
         /// The sequence.
         sequence: i32,
     },
-    /// An unknown format.
+    /// An unknown record format version.
     Magic {
         /// The magic; 0, 1 and 2 are known.
         magic: i8,
     },
-    /// A feature that this format lacks.
+    /// A feature, such as headers, that the selected record format does not support.
     NotInMagic {
         /// The feature.
         what: &'static str,
-        /// The batch's format.
+        /// The batch's record format version.
         magic: i8,
     },
     /// An unknown codec.
@@ -74,7 +74,7 @@ pub enum BuildErrorKind {
         /// The codec; its feature has the same name.
         compression: Compression,
     },
-    /// A level that the codec does not have.
+    /// A compression level outside the codec's range.
     Level {
         /// The codec.
         compression: Compression,
@@ -85,11 +85,11 @@ pub enum BuildErrorKind {
         /// The highest level.
         most: i32,
     },
-    /// An error of the codec.
+    /// The codec failed to compress the records.
     Compress {
         /// The codec.
         compression: Compression,
-        /// The codec's reason.
+        /// The codec's error message.
         reason: &'static str,
     },
 }

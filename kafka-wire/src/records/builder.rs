@@ -19,10 +19,10 @@ use crate::error::{EncodeError, PathSegment};
 /// Initial capacity in bytes. It doubles as the buffer fills.
 const FIRST_ROOM: usize = 1 << 10;
 
-/// The safety factor of Kafka's producers for an estimated compression ratio.
+/// The safety margin applied to the estimated compression ratio, as in Kafka's producer.
 const ESTIMATION_FACTOR: f32 = 1.05;
 
-/// Writes records straight into a batch.
+/// Builds a record batch, encoding each record as it is appended.
 ///
 /// ```
 /// use kafka_wire::records::{BatchOptions, RecordBatch, RecordBatchBuilder, RecordHeader};
@@ -49,9 +49,10 @@ pub struct RecordBatchBuilder {
     start: usize,
     at: usize,
     count: i32,
-    /// The delta of the last offset; -1 before the first record.
+    /// The last record's offset relative to the base offset; -1 while the batch is empty.
     last_offset_delta: i32,
-    /// The first timestamp, or the delete horizon.
+    /// The base for timestamp deltas: the delete horizon if set, otherwise the first record's
+    /// timestamp.
     base_timestamp: i64,
     max_timestamp: i64,
 }
@@ -77,8 +78,8 @@ impl RecordBatchBuilder {
     /// Creates a builder with these options.
     ///
     /// # Errors
-    /// If the options contradict each other, or if the codec is not built in or does not have the
-    /// level.
+    /// If the options conflict, the codec is not built in, or the compression level is out of
+    /// range.
     pub fn new(options: BatchOptions) -> Result<Self, EncodeError> {
         Self::with_buffer(options, Vec::new())
     }
@@ -128,12 +129,12 @@ impl RecordBatchBuilder {
         Ok(offset)
     }
 
-    /// Appends a record with its own offset, which may be any offset above the last one.
+    /// Appends a record at `record.offset`, which must exceed the previous offset. Gaps are
+    /// allowed.
     ///
     /// # Errors
-    /// If its offset or timestamp is not possible in this batch, if it makes the batch 2 GiB or
-    /// larger, if it has headers in magic 0 or 1, or if the batch is a control batch. The batch is
-    /// then unchanged.
+    /// If the offset or timestamp is out of range, the batch would reach 2 GiB, the record has
+    /// headers in magic 0 or 1, or the batch is a control batch. On error, the batch is unchanged.
     #[inline]
     pub fn append_record(&mut self, record: &Record<'_>) -> Result<(), EncodeError> {
         self.put(record, false)
@@ -179,7 +180,7 @@ impl RecordBatchBuilder {
         }
     }
 
-    /// Writes a record, and returns its offset relative to the batch's.
+    /// Writes a record and returns its offset delta.
     #[inline(always)]
     fn put_record(&mut self, record: &Record<'_>) -> Result<i32, EncodeError> {
         if self.count == 0 && self.options.delete_horizon.is_none() {
@@ -191,7 +192,7 @@ impl RecordBatchBuilder {
         Ok(deltas.offset)
     }
 
-    /// A record's offset and timestamp, relative to the batch's.
+    /// Computes a record's offset and timestamp deltas from the batch's base values.
     #[inline]
     fn deltas(&self, record: &Record<'_>) -> Result<Deltas, BuildErrorKind> {
         let offset = self.checked_offset_delta(record)?;
@@ -239,7 +240,8 @@ impl RecordBatchBuilder {
         Ok(())
     }
 
-    /// Grows the buffer to hold `end` bytes, doubling it, but uses existing capacity first.
+    /// Grows the buffer to twice `end` bytes. If `end` fits in the current capacity, growth is
+    /// capped there to avoid reallocating.
     fn make_room(&mut self, end: usize) {
         let doubled = end.saturating_mul(2).max(FIRST_ROOM);
         let capacity = self.buf.capacity();
@@ -276,7 +278,7 @@ impl RecordBatchBuilder {
             })
     }
 
-    /// Whether there is no room for another record.
+    /// Whether the batch's estimated size has reached the limit. An empty batch is never full.
     #[must_use]
     pub fn is_full(&self) -> bool {
         self.count > 0 && self.estimated_size() >= self.options.max_size
@@ -317,7 +319,7 @@ impl RecordBatchBuilder {
         self.count == 0
     }
 
-    /// The offset of the next record, unless it sets its own.
+    /// The offset that `append` will assign to the next record.
     #[must_use]
     #[inline]
     pub fn next_offset(&self) -> i64 {
@@ -332,7 +334,7 @@ impl RecordBatchBuilder {
     /// Overrides the batch's last offset. Use it when compaction has removed the trailing records.
     ///
     /// # Errors
-    /// If `offset` is below the last record's, or impossible in this batch.
+    /// If `offset` is below the last record's offset or out of range, or if the magic is 0 or 1.
     pub fn set_last_offset(&mut self, offset: i64) -> Result<(), EncodeError> {
         let magic = self.options.magic;
         let what = "an explicit last offset";

@@ -29,7 +29,7 @@ pub(super) use custom::Custom;
 pub use custom::{CompressionCodec, Decompressed};
 use fault::Fault;
 
-/// How a decompressed stream ends, as Kafka's broker sees it.
+/// How Kafka's decompression stream would end for a given input.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[cfg_attr(
     not(any(feature = "gzip", feature = "snappy", feature = "lz4", feature = "zstd")),
@@ -38,7 +38,7 @@ use fault::Fault;
 pub(super) enum End {
     /// The stream ended normally.
     Reached,
-    /// The stream failed.
+    /// Decompression failed for the given reason.
     Broken(&'static str),
     /// The input ended inside an LZ4 checksum, a case that Kafka's stream does not handle.
     ChecksumCut,
@@ -72,20 +72,21 @@ impl Decompressor {
         Ok((self.keep(buffer), end))
     }
 
-    /// The limit for the next batch in bytes.
+    /// The maximum decompressed size of the next batch in bytes, given the per-batch and total
+    /// limits.
     fn limit(&self) -> usize {
         let total_left = self.options.total_limit().saturating_sub(self.total);
         self.options.batch_limit().min(total_left)
     }
 
-    /// Decompresses `records`, a part of `batch`, into memory that is kept for reuse.
+    /// Decompresses `records`, the payload of `batch`, into the reusable buffer.
     pub(super) fn decompress(
         &mut self,
         batch: &RecordBatch<'_>,
         records: &[u8],
     ) -> Result<&Bytes, DecodeError> {
         let limit = self.limit();
-        // After an error, nothing is kept, because the output of a decompression bomb is large.
+        // On error, the buffer is dropped, because a decompression bomb leaves it large.
         let mut buffer = self.reclaim();
         match self.decompress_into(batch, records, &mut buffer, limit)? {
             Ok(()) => Ok(self.keep(buffer)),
@@ -140,7 +141,8 @@ impl Decompressor {
         self.codecs.iter().copied().find(|codec| codec.compression() == compression)
     }
 
-    /// The previous batch's memory, or a new vector if a part of it is still shared.
+    /// Takes the previous batch's buffer for reuse. Returns a new vector if that buffer is still
+    /// shared.
     fn reclaim(&mut self) -> Vec<u8> {
         let mut buffer = core::mem::take(&mut self.buffer);
         if !buffer.is_unique() {
@@ -161,8 +163,9 @@ impl Decompressor {
         &self.buffer
     }
 
-    /// Charges the output of a failed decompression and returns the error. A bomb counts in full;
-    /// otherwise a peer could send one after another.
+    /// Charges a failed decompression's output against the total limit, and returns the error. A
+    /// decompression bomb is charged the full `limit`, so that a peer cannot send bombs
+    /// indefinitely.
     fn failed(
         &mut self,
         fault: Fault,
@@ -279,7 +282,7 @@ pub(super) fn compress(
     }
 }
 
-/// The compression level, by default Kafka's.
+/// Returns the validated compression level, or Kafka's default if none is set.
 fn level(options: &BatchOptions) -> Result<i32, BuildErrorKind> {
     let compression = options.compression;
     let (least, most, default) = match compression {

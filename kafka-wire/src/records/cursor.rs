@@ -1,7 +1,7 @@
-//! Reads the bytes of records from front to back.
+//! A lightweight cursor for decoding records.
 //!
-//! A cursor is nothing but the remaining bytes, so that it stays in registers. Its errors have no
-//! location; if reading fails, a [`Trace`](super::trace::Trace) finds the location.
+//! The cursor holds only a slice, so that it stays in registers. Its errors have no location; after
+//! a failure, the record is decoded again with a [`Trace`](super::trace::Trace) to find it.
 
 use crate::codec::varint;
 use crate::debug::Brief;
@@ -56,7 +56,7 @@ impl<'a> Cursor<'a> {
         }
     }
 
-    /// A varint of one or two bytes; `None` if it is longer or incomplete.
+    /// Reads a one- or two-byte uvarint. Returns `None` if it is longer or truncated.
     #[inline(always)]
     fn short_uvarint(&mut self) -> Option<u32> {
         let (value, rest) = match *self.rest {
@@ -68,7 +68,7 @@ impl<'a> Cursor<'a> {
         Some(value)
     }
 
-    /// A zig-zag varint of up to 32 bits.
+    /// Reads a zig-zag varint of up to 32 bits.
     #[inline(always)]
     pub(super) fn varint(&mut self) -> Result<i32, DecodeErrorKind> {
         if let Some(value) = self.short_uvarint() {
@@ -79,7 +79,7 @@ impl<'a> Cursor<'a> {
         Ok(varint::unzigzag32(value))
     }
 
-    /// A zig-zag varint of up to 64 bits.
+    /// Reads a zig-zag varint of up to 64 bits.
     #[inline(always)]
     pub(super) fn varlong(&mut self) -> Result<i64, DecodeErrorKind> {
         if let Some(value) = self.short_uvarint() {

@@ -13,10 +13,10 @@ use crate::error::{DecodeError, DecodeErrorKind};
 /// lengths of key and value, and the header count.
 pub(super) const SMALLEST_RECORD: usize = 7;
 
-/// The smallest size of a header: the lengths of key and value.
+/// The minimum size of a record header: one byte each for the key length and value length.
 const SMALLEST_HEADER: usize = 2;
 
-/// A record as encoded in its batch.
+/// A decoded record whose offset and timestamp are still relative to its batch.
 pub(crate) struct Deltas<'a> {
     pub(crate) timestamp: i64,
     pub(crate) offset: i32,
@@ -61,7 +61,7 @@ pub(crate) fn record<'a>(
         }
     };
     trace.at(Part::End, cursor.remaining());
-    // If one of these reads beyond the record, the record's length is wrong.
+    // The fields must end exactly where the record's length prefix says.
     match cursor.remaining().checked_sub(after) {
         Some(0) => Ok((Deltas { timestamp, offset, key, value, headers }, cursor.rest())),
         Some(remaining) => Err(DecodeErrorKind::TrailingBytes { remaining }),
@@ -71,11 +71,12 @@ pub(crate) fn record<'a>(
     }
 }
 
-/// The error of the record at the start of `bytes`, which end at the offset `end`.
+/// Decodes the malformed record at the start of `bytes` again to build an error with a location.
+/// `end` is the input offset at which `bytes` ends.
 #[cold]
 #[inline(never)]
 pub(super) fn explain_record(bytes: &[u8], end: usize) -> DecodeError {
-    // Bytes after the record do not belong to it.
+    // Exclude the bytes after the record's declared length.
     let mut cursor = Cursor::new(bytes);
     let length = cursor.varint().map(usize::try_from);
     let behind = match length {
@@ -86,7 +87,7 @@ pub(super) fn explain_record(bytes: &[u8], end: usize) -> DecodeError {
     explain(own, end - behind, |bytes, trace| record(bytes, trace))
 }
 
-/// Checks the headers without decoding them, and returns the rest.
+/// Validates `count` record headers. Returns a lazy view of them and the cursor after them.
 fn headers<'a>(
     mut cursor: Cursor<'a>,
     count: i32,

@@ -11,7 +11,7 @@ pub(super) struct Deltas {
     pub(super) timestamp: i64,
 }
 
-/// The size of a record, without and with its length.
+/// A record's encoded size. `body` excludes the length prefix, and `total` includes it.
 pub(super) struct Size {
     body: i32,
     pub(super) total: usize,
@@ -31,7 +31,7 @@ pub(super) fn record_size(deltas: &Deltas, record: &Record<'_>) -> Result<Size, 
     }
 }
 
-/// Most take one or two bytes.
+/// The encoded size of a uvarint, with a fast path for one or two bytes.
 #[inline(always)]
 fn size_of_uvarint(value: u64) -> usize {
     match value {
@@ -61,12 +61,12 @@ fn list_size(list: &[RecordHeader<'_>]) -> usize {
     sizes.fold(size_of_uvarint((list.len() as u64) << 1), usize::saturating_add)
 }
 
-/// Writes a record into a buffer of its size.
+/// Writes a record into `room`, which must be `size.total` bytes long.
 #[inline(always)]
 pub(super) fn put_record(deltas: &Deltas, record: &Record<'_>, size: &Size, room: &mut [u8]) {
     let mut block = BlockMut::new(room);
     block.put_uvarint(zigzag32(size.body).into());
-    // The attributes, which have no meaning yet.
+    // The record attributes byte, which Kafka does not use.
     block.put_array([0]);
     block.put_uvarint(zigzag64(deltas.timestamp));
     block.put_uvarint(zigzag32(deltas.offset).into());

@@ -5,7 +5,7 @@ use core::fmt;
 use super::attributes::Compression;
 use crate::error::{DecodeError, DecodeErrorKind};
 
-/// What is wrong with a record batch: the kinds of [`DecodeErrorKind::Records`].
+/// Why a record batch cannot be decoded. Wrapped in [`DecodeErrorKind::Records`].
 ///
 /// The error's path contains the indices of batch and record, `batches[2].records[7].key`, and its
 /// offset counts from the first byte of the first batch. For a compressed batch, the path is
@@ -21,7 +21,7 @@ pub enum RecordsErrorKind {
         /// The smallest valid length.
         least: i32,
     },
-    /// An unknown format.
+    /// An unknown record format version.
     Magic {
         /// The magic; 0, 1 and 2 are known.
         magic: i8,
@@ -43,21 +43,21 @@ pub enum RecordsErrorKind {
         /// The length.
         length: i32,
     },
-    /// A record's offset that does not fit in an int64.
+    /// A record's offset overflows an int64.
     OffsetOverflow {
-        /// The batch's base value.
+        /// The batch's base offset.
         base_offset: i64,
-        /// The record's delta.
+        /// The record's offset delta.
         offset_delta: i64,
     },
-    /// A record's timestamp that does not fit in an int64.
+    /// A record's timestamp overflows an int64.
     TimestampOverflow {
-        /// The batch's base value.
+        /// The batch's base timestamp.
         base_timestamp: i64,
-        /// The record's delta.
+        /// The record's timestamp delta.
         timestamp_delta: i64,
     },
-    /// A record's offset that is not greater than the previous one, or not in the batch's range.
+    /// A record's offset is out of order or outside the batch's range.
     OffsetOrder {
         /// The offset.
         offset: i64,
@@ -66,11 +66,11 @@ pub enum RecordsErrorKind {
         /// The largest valid offset.
         most: i64,
     },
-    /// An unknown codec, or one that batches of this magic cannot have.
+    /// The codec is unknown, or is not allowed in this record format version.
     UnknownCodec {
         /// The codec.
         compression: Compression,
-        /// The batch's format.
+        /// The batch's record format version.
         magic: i8,
     },
     /// A codec whose Cargo feature is disabled.
@@ -82,7 +82,7 @@ pub enum RecordsErrorKind {
     Decompress {
         /// The codec.
         compression: Compression,
-        /// The codec's reason.
+        /// The codec's error message.
         reason: &'static str,
     },
     /// More decompressed bytes than allowed for one batch.
@@ -99,7 +99,7 @@ pub enum RecordsErrorKind {
     NoInnerMessage,
     /// A compressed message inside a compressed message.
     NestedCompression,
-    /// A message inside a compressed message whose magic is neither 0 nor 1.
+    /// A compressed legacy message wraps a message whose magic is neither 0 nor 1.
     InnerMagic {
         /// The magic.
         magic: i8,

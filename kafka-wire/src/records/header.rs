@@ -9,14 +9,14 @@ use crate::error::{DecodeError, DecodeErrorKind, PathSegment};
 pub(crate) mod at {
     pub(crate) const BATCH_LENGTH: usize = 8;
     pub(crate) const PARTITION_LEADER_EPOCH: usize = 12;
-    /// The magic, in every format.
+    /// The magic byte, which has the same position in every format.
     pub(crate) const MAGIC: usize = 16;
     pub(crate) const CRC: usize = 17;
     /// The attributes, where the checksummed part starts.
     pub(crate) const ATTRIBUTES: usize = 21;
     pub(crate) const MAX_TIMESTAMP: usize = 35;
     pub(crate) const RECORDS_COUNT: usize = 57;
-    /// The records.
+    /// The start of the records, which is also the header size.
     pub(crate) const RECORDS: usize = 61;
     /// The checksum of a message of magic 0 or 1.
     pub(crate) const LEGACY_CRC: usize = 12;
@@ -24,13 +24,14 @@ pub(crate) mod at {
     pub(crate) const LEGACY_ATTRIBUTES: usize = 17;
 }
 
-/// The bytes that a batch's length does not count: offset and length.
+/// The size of the base offset and length fields, which the batch length excludes.
 pub(crate) const LOG_OVERHEAD: usize = 12;
 
-/// The smallest length of a batch of any magic: a message of magic 0 without key and value.
+/// The minimum valid batch length in any format, reached by a magic 0 message with no key or value.
 pub(super) const LEAST_LENGTH: i32 = 14;
 
-/// The header fields. Those missing from magic 0 and 1 hold their "none" sentinel.
+/// A batch's header fields. Fields that do not exist in magic 0 and 1 hold placeholders, usually
+/// -1.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Header {
     pub(super) base_offset: i64,
@@ -48,12 +49,12 @@ pub(super) struct Header {
 }
 
 impl Header {
-    /// Reads the header of a batch from [`split`].
+    /// Reads the header of a batch that [`split`] has validated.
     pub(super) fn read(batch: &[u8]) -> Self {
         let block = &mut Block::new(batch);
         let base_offset = i64(block);
         let _length = i32(block);
-        // Messages have their checksum here.
+        // Legacy messages store their CRC where magic 2 stores the leader epoch.
         let epoch_or_crc = i32(block);
         let magic = i8::from_be_bytes(block.take_array());
         if magic < 2 {
@@ -111,15 +112,16 @@ fn i64(block: &mut Block<'_>) -> i64 {
     i64::from_be_bytes(block.take_array())
 }
 
-/// What a byte slice starts with.
+/// Whether a byte slice starts with a complete or a partial batch.
 pub(super) enum Split {
-    /// A batch of this size, with a complete header.
+    /// A complete batch, with its size in bytes.
     Batch(usize),
     /// A partial batch, with its full size if enough bytes are present.
     Partial(Option<usize>),
 }
 
-/// Finds the end of the batch at the start of `bytes`, which come after `offset` other bytes.
+/// Finds the end of the batch at the start of `bytes`. `offset` is the position of `bytes` in the
+/// input, used in errors.
 pub(super) fn split(bytes: &[u8], offset: usize) -> Result<Split, DecodeError> {
     let Some((head, rest)) = bytes.split_at_checked(LOG_OVERHEAD) else {
         return Ok(Split::Partial(None));
@@ -131,7 +133,7 @@ pub(super) fn split(bytes: &[u8], offset: usize) -> Result<Split, DecodeError> {
         Ok(size) if length >= least => Ok(size),
         _ => Err(part("batch_length", RecordsErrorKind::BatchLength { length, least }, offset + 8)),
     };
-    // Kafka checks the length first, then the magic, then what is missing.
+    // Check in Kafka's order: length, magic, then truncation.
     let size = LOG_OVERHEAD + at_least(LEAST_LENGTH)?;
     let Some(&[magic]) = rest.get(at::MAGIC - LOG_OVERHEAD..).and_then(<[u8]>::first_chunk) else {
         return Ok(Split::Partial(Some(size)));
@@ -160,7 +162,7 @@ pub(super) fn partial(size: Option<usize>, remaining: usize, offset: usize) -> D
     }
 }
 
-/// Creates an error in a part of a batch.
+/// Creates an error for the batch field `name`.
 #[cold]
 pub(super) fn part(name: &'static str, kind: RecordsErrorKind, offset: usize) -> DecodeError {
     kind.at(offset).inside(PathSegment::Part(name))

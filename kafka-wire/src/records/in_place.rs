@@ -7,10 +7,10 @@ use super::header::{Header, Split, at, in_batch, part, split};
 use crate::checksum::crc32c_of_two;
 use crate::error::DecodeError;
 
-/// A batch of magic 2 in mutable bytes.
+/// A mutable view of a magic 2 batch, for updating its header in place.
 ///
-/// A broker assigns a batch's offsets and leader epoch. The checksum does not cover them, so this
-/// costs nothing and changes nothing else.
+/// A broker uses this to assign offsets and the leader epoch. The checksum does not cover those
+/// fields, so it does not need to be recomputed.
 ///
 /// ```
 /// use kafka_wire::records::{BatchOptions, RecordBatchMut};
@@ -59,7 +59,7 @@ impl<'a> RecordBatchMut<'a> {
         }
     }
 
-    /// The current state of the batch.
+    /// Returns a read-only view of the batch.
     #[must_use]
     pub fn as_batch(&self) -> RecordBatch<'_> {
         RecordBatch::at(self.bytes, None, 0, 0)
@@ -75,16 +75,17 @@ impl<'a> RecordBatchMut<'a> {
         put(self.bytes, at::PARTITION_LEADER_EPOCH, epoch.to_be_bytes());
     }
 
-    /// Gives all records the broker's time, for topics whose `message.timestamp.type` is
-    /// `LogAppendTime`. The checksum covers it and is computed again, so verify the checksum first.
+    /// Sets the log append time, for topics whose `message.timestamp.type` is `LogAppendTime`. This
+    /// recomputes the checksum, so verify the old checksum first.
     pub fn set_log_append_time(&mut self, timestamp: i64) {
         self.set_max_timestamp(TimestampType::LogAppendTime, timestamp);
     }
 
-    /// Sets the timestamp type and the highest timestamp: the records' for `CreateTime`, the
-    /// broker's clock for `LogAppendTime`. As in Kafka, a change clears the attributes that Kafka
-    /// does not define. The checksum covers both fields and is computed again, so verify the
-    /// checksum first.
+    /// Sets the timestamp type and the maximum timestamp. Pass the highest record timestamp for
+    /// `CreateTime`, or the broker's time for `LogAppendTime`.
+    ///
+    /// As in Kafka, a change clears undefined attribute bits. It also recomputes the checksum, so
+    /// verify the old checksum first.
     ///
     /// ```
     /// use kafka_wire::records::{RecordBatchBuilder, RecordBatchMut, TimestampType};
@@ -107,8 +108,8 @@ impl<'a> RecordBatchMut<'a> {
     }
 }
 
-/// Sets the timestamp type, the highest timestamp and the checksum in the header of a batch with
-/// these records, like Kafka's `DefaultRecordBatch.setMaxTimestamp`.
+/// Updates the timestamp type, maximum timestamp and checksum in `header`, like Kafka's
+/// `DefaultRecordBatch.setMaxTimestamp`. `records` is needed to compute the checksum.
 pub(super) fn set_max_timestamp(
     header: &mut [u8; at::RECORDS],
     records: &[u8],

@@ -13,23 +13,24 @@ use crate::error::{DecodeError, DecodeErrorKind, PathSegment};
 /// The encoding of a batch's records.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Layout {
-    /// Magic 2.
+    /// Magic 2 records, with delta-encoded offsets and timestamps.
     Deltas(Base),
     /// Messages of magic 0 or 1.
     Legacy(Inner),
 }
 
-/// The base values of a batch of magic 2.
+/// The batch offset and timestamp that magic 2 record deltas are added to.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Base {
     offset: i64,
     timestamp: i64,
-    /// The timestamp of all records, if it is the broker's.
+    /// The log append time, if set. It overrides every record's timestamp.
     append_time: Option<i64>,
 }
 
 impl Layout {
-    /// The layout of a batch. For a compressed message of magic 0 or 1, it is not yet known.
+    /// Determines the layout from the batch header. For a compressed legacy message, the result is
+    /// a placeholder until the message is decompressed.
     pub(super) fn of(batch: &RecordBatch<'_>) -> Self {
         let is_broker_time = batch.timestamp_type() == Some(TimestampType::LogAppendTime);
         let append_time = is_broker_time.then(|| batch.max_timestamp());
@@ -78,7 +79,7 @@ impl Inner {
     }
 }
 
-/// An iterator over the records of a batch, which decodes each one when it reaches it.
+/// An iterator that lazily decodes the records of a batch.
 ///
 /// It ends after an error. Bytes after the last record are an error.
 #[derive(Debug, Clone)]
@@ -92,7 +93,7 @@ pub struct RecordIter<'r> {
 /// The location of the records, for errors.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Place {
-    /// The offset of the records' end.
+    /// The byte offset at which the records end.
     pub(super) end: usize,
     pub(super) batch: usize,
     pub(super) count: usize,
@@ -104,7 +105,8 @@ impl<'r> RecordIter<'r> {
         Self { rest: bytes, left: place.count, layout, place }
     }
 
-    /// Decodes a message of magic 0 or 1, or explains what is wrong with a record of magic 2.
+    /// Slow path of `next`: decodes a legacy message, or builds the error for a malformed magic 2
+    /// record.
     #[inline(never)]
     fn message_or_error(&mut self) -> Result<Record<'r>, DecodeError> {
         let inner = match self.layout {
@@ -133,7 +135,7 @@ impl<'r> RecordIter<'r> {
         }
     }
 
-    /// The offset of the next record.
+    /// The byte offset of the next record in the input.
     pub(super) fn byte_offset(&self) -> usize {
         self.place.end - self.rest.len()
     }
@@ -147,7 +149,7 @@ impl<'r> RecordIter<'r> {
         self.in_batch(error.inside(PathSegment::Part(name)))
     }
 
-    /// Adds the last record's index to an error's path, and ends the iteration.
+    /// Adds the current record's index to the error's path, and ends the iteration.
     #[cold]
     pub(super) fn fail(&mut self, error: DecodeError) -> DecodeError {
         let index = self.place.count - self.left - 1;

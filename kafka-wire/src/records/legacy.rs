@@ -1,4 +1,4 @@
-//! Messages of magic 0 and 1, including compressed ones that contain others.
+//! Decodes legacy (magic 0 and 1) messages, including compressed wrapper messages.
 
 use super::attributes::{Attributes, Compression, TimestampType};
 use super::batch::RecordBatch;
@@ -9,7 +9,7 @@ use super::trace::{Part, Trace, explain};
 use crate::checksum::crc32;
 use crate::error::{DecodeError, DecodeErrorKind};
 
-/// A message with its offset.
+/// A decoded legacy message.
 pub(crate) struct Message<'a> {
     pub(crate) offset: i64,
     pub(crate) magic: i8,
@@ -18,12 +18,13 @@ pub(crate) struct Message<'a> {
     pub(crate) value: Option<&'a [u8]>,
 }
 
-/// How to read the messages inside a compressed one.
+/// The settings that inner messages inherit from their compressed wrapper message.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Inner {
-    /// The base of their offsets. In magic 0, offsets are absolute; in magic 1, they may be.
+    /// The value added to each inner offset. It is 0 if they are absolute, as they always are in
+    /// magic 0.
     pub(super) base: i64,
-    /// The timestamp of all messages of magic 1, if it is the broker's.
+    /// The log append time, if set. It overrides the timestamps of magic 1 messages.
     pub(super) append_time: Option<i64>,
     pub(super) check_crc: bool,
 }
@@ -54,7 +55,8 @@ pub(crate) fn message<'a>(
     }
     at(Part::Magic, cursor);
     let magic = i8::from_be_bytes(cursor.array()?);
-    // Either magic can occur inside the other: Kafka's log cleaner once wrote such messages.
+    // The inner magic may differ from the wrapper's, because Kafka's log cleaner once wrote such
+    // messages.
     if inner.is_some() && !matches!(magic, 0 | 1) {
         return Err(RecordsErrorKind::InnerMagic { magic }.into());
     }
@@ -81,7 +83,7 @@ pub(crate) fn message<'a>(
     }
 }
 
-/// A message's size, which counts the bytes after it.
+/// Reads and validates a message's size field, which counts the bytes that follow it.
 fn size(cursor: &mut Cursor<'_>) -> Result<usize, DecodeErrorKind> {
     let length = i32::from_be_bytes(cursor.array()?);
     let least = LEAST_LENGTH;
@@ -91,9 +93,10 @@ fn size(cursor: &mut Cursor<'_>) -> Result<usize, DecodeErrorKind> {
     }
 }
 
-/// The contents of a compressed message.
+/// A summary of the message set inside a compressed wrapper message.
 pub(super) struct InnerSet {
-    /// The size of the complete messages. Like Kafka, this skips a last message that is cut short.
+    /// The total size of the complete messages in bytes. As in Kafka, a truncated last message is
+    /// ignored.
     pub(super) size: usize,
     pub(super) count: usize,
     /// The offset of the last message, relative or absolute.
@@ -128,12 +131,12 @@ impl InnerSet {
         }
     }
 
-    /// How to read the messages inside `wrapper`.
+    /// Computes the base offset and timestamp that the inner messages inherit from `wrapper`.
     pub(super) fn layout(&self, wrapper: &RecordBatch<'_>) -> Result<Inner, RecordsErrorKind> {
         let offset = wrapper.last_offset();
         let base = match (wrapper.magic(), offset) {
             (0, _) => 0,
-            // A producer's message, from librdkafka: no offsets are assigned yet.
+            // librdkafka producers send wrapper offset 0, because offsets are not assigned yet.
             (_, 0) => 0,
             _ if offset < self.last => {
                 return Err(RecordsErrorKind::WrapperOffset { offset, last: self.last });
@@ -149,14 +152,14 @@ impl InnerSet {
     }
 }
 
-/// The value of a compressed message, which contains other messages.
+/// Returns a wrapper message's value, which holds the compressed inner messages.
 pub(super) fn wrapped<'a>(
     wrapper: &'a [u8],
     trace: &mut (impl Trace + ?Sized),
 ) -> Result<&'a [u8], DecodeErrorKind> {
     let (message, _) = message(wrapper, None, trace)?;
     message.value.ok_or_else(|| {
-        // The length -1 of a null value is the last int32.
+        // Point the error at the null value's length prefix, the message's last four bytes.
         trace.at(Part::Value, size_of::<i32>());
         DecodeErrorKind::UnexpectedNull
     })

@@ -1,11 +1,11 @@
-//! The idempotent producers of a partition.
+//! Per-partition sequence tracking for idempotent producers.
 
 use alloc::collections::{BTreeMap, VecDeque};
 
 use super::validate::ValidatedBatch;
 use crate::error_code::ErrorCode;
 
-/// How many batches a producer may have in flight, any of which it may send again.
+/// The number of batches kept per producer to detect retries. It matches the in-flight limit.
 const BATCHES: usize = 5;
 
 /// The idempotent producer state of a partition (KIP-98). It keeps the sequence numbers of each
@@ -72,19 +72,19 @@ pub enum Sequence {
 }
 
 impl ProducerSequences {
-    /// Remembers at most `limit` producers.
+    /// Creates an empty state that tracks at most `limit` producers.
     #[must_use]
     pub const fn new(limit: usize) -> Self {
         Self { by_id: BTreeMap::new(), by_offset: BTreeMap::new(), limit }
     }
 
-    /// The number of remembered producers.
+    /// The number of tracked producers.
     #[must_use]
     pub fn len(&self) -> usize {
         self.by_id.len()
     }
 
-    /// Whether no producer is remembered.
+    /// Whether no producers are tracked.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.by_id.is_empty()
@@ -124,7 +124,7 @@ impl ProducerSequences {
                 return Ok(Sequence::Repeated { base_offset: known.base_offset });
             }
         }
-        // A new epoch starts with 0, and 2147483647 is followed by 0.
+        // Sequence numbers restart at 0 in a new epoch, and wrap to 0 after 2147483647.
         let before = newest.filter(|_| epoch == producer.epoch);
         let next = before.map_or(0, |before| before.last_sequence.wrapping_add(1) & i32::MAX);
         if !is_new && base_sequence != next {

@@ -8,8 +8,7 @@ use super::control::ControlRecordType;
 use super::options::Decompressor;
 use crate::error::DecodeError;
 
-/// Selects the batches of a fetch that a consumer with the isolation level `READ_COMMITTED` reads
-/// (KIP-98).
+/// Filters fetched batches for a consumer with the `READ_COMMITTED` isolation level (KIP-98).
 ///
 /// A fetch response includes the records of aborted transactions, along with a list of those
 /// transactions. The consumer must skip their batches, and also control batches, which are not
@@ -40,9 +39,9 @@ use crate::error::DecodeError;
 /// ```
 #[derive(Debug, Clone, Default)]
 pub struct ReadCommitted {
-    /// Producer ids by descending first offset, for transactions that have not started yet.
+    /// Aborted transactions not yet reached, as `(first offset, producer id)` in descending order.
     pending: Vec<(i64, i64)>,
-    /// The producers inside an aborted transaction.
+    /// The ids of producers whose current transaction is known to be aborted.
     aborting: BTreeSet<i64>,
 }
 
@@ -57,8 +56,8 @@ impl ReadCommitted {
         Self { pending, aborting: BTreeSet::new() }
     }
 
-    /// Whether the consumer reads the records of `batch`. Call it for every batch of the response,
-    /// in order.
+    /// Whether the consumer should deliver the records in `batch`. Call this for every batch in the
+    /// response, in order.
     ///
     /// # Errors
     /// If the record of a control batch cannot be read.
@@ -85,7 +84,7 @@ impl ReadCommitted {
     }
 }
 
-/// Whether the first record of a control batch ends an aborted transaction.
+/// Whether a control batch starts with an abort marker.
 fn is_abort(batch: &RecordBatch<'_>, decompressor: &mut Decompressor) -> Result<bool, DecodeError> {
     match batch.records(decompressor)?.iter().next() {
         Some(record) => Ok(ControlRecordType::of(&record?)? == ControlRecordType::ABORT),

@@ -110,7 +110,7 @@ impl RecordBatch<'_> {
 
 /// Builds a batch of the same records with the same options.
 fn rebuild(batch: &RecordBatch<'_>, records: &BatchRecords<'_>) -> Result<Vec<u8>, RoundTripError> {
-    // A compressed message has the offset of its last record.
+    // Take the base offset from `records`, because a legacy wrapper stores only its last offset.
     let options = BatchOptions::from(batch).with_base_offset(records.base_offset());
     let mut builder = RecordBatchBuilder::new(options)?;
     for record in records {

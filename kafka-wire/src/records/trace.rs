@@ -1,8 +1,8 @@
-//! The position of each part of a record, for errors and byte trees.
+//! Tracks the position of each record field, for error locations and byte trees.
 
 use crate::error::{DecodeError, DecodeErrorKind, PathSegment};
 
-/// A part of a record.
+/// A field of an encoded record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Part {
     Length,
@@ -15,7 +15,7 @@ pub(crate) enum Part {
     /// The key of a header, with the header's index.
     HeaderKey(usize),
     HeaderValue(usize),
-    /// What comes after the last part.
+    /// The position after the record's last field.
     End,
     // The parts of a message of magic 0 or 1.
     Offset,
@@ -44,18 +44,19 @@ impl Part {
     }
 }
 
-/// Receives the start of each part, as the number of bytes before the end.
+/// An observer that the decoder calls at the start of each record field, with the number of input
+/// bytes remaining.
 pub(crate) trait Trace {
     fn at(&mut self, part: Part, remaining: usize);
 }
 
-/// Ignores the parts.
+/// The no-op trace used for normal decoding.
 impl Trace for () {
     #[inline(always)]
     fn at(&mut self, _: Part, _: usize) {}
 }
 
-/// Remembers the last part, which is where the error is.
+/// A trace that keeps the most recent field, which is where decoding failed.
 struct Last {
     part: Part,
     remaining: usize,
@@ -67,7 +68,8 @@ impl Trace for Last {
     }
 }
 
-/// Locates the error in `bytes`, which `read` failed to decode. `end` is the offset of their end.
+/// Reruns a failed `read` with a trace to find the error's field and offset. `end` is the input
+/// offset at which `bytes` ends.
 #[cold]
 #[inline(never)]
 pub(super) fn explain<'a, T>(

@@ -11,7 +11,8 @@ use super::legacy::message;
 pub(crate) use super::trace::{Part, Trace};
 use crate::error::DecodeErrorKind;
 
-/// Decodes the record at the start of `bytes` in `batch`: its offset, timestamp and size.
+/// Decodes the record at the start of `bytes`, reporting its fields to `trace`. Returns its offset,
+/// timestamp and encoded size.
 pub(crate) fn record_parts(
     batch: &RecordBatch<'_>,
     bytes: &[u8],
@@ -27,12 +28,12 @@ pub(crate) fn record_parts(
     Ok((record.offset, record.timestamp, bytes.len() - rest.len()))
 }
 
-/// Decodes `bytes` as a message.
+/// Decodes a legacy message, reporting its fields to `trace`.
 pub(crate) fn message_parts(bytes: &[u8], trace: &mut impl Trace) -> Result<(), DecodeErrorKind> {
     message(bytes, None, trace).map(drop)
 }
 
-/// `zstd, LogAppendTime, transactional`.
+/// Formats batch attributes, such as `zstd, LogAppendTime, transactional`.
 pub(crate) fn attributes_text(bits: i64, magic: i8) -> String {
     let attributes = Attributes(bits.try_into().unwrap_or_default());
     let compression = attributes.compression();

@@ -1,8 +1,9 @@
 //! Broker-side validation of produced batches.
 //!
-//! The order of the checks is Kafka's, since it decides which code a batch with several flaws gets:
-//! `ProduceRequest.validateRecords`, the size and the checksum in `UnifiedLog`, then `LogValidator`
-//! with `DefaultRecordBatch`, `DefaultRecord` and the streams of its codecs.
+//! The checks run in Kafka's order, because the order determines the error code for a batch with
+//! several problems: `ProduceRequest.validateRecords`, the size and checksum checks in
+//! `UnifiedLog`, then `LogValidator` with `DefaultRecordBatch`, `DefaultRecord` and the
+//! decompression streams.
 
 mod batch;
 mod error;
@@ -213,7 +214,7 @@ fn split(bytes: &[u8]) -> Result<Option<(usize, i8)>, ValidationError> {
     }
     let size = LOG_OVERHEAD.saturating_add(size);
     if i32::try_from(size).is_err() {
-        // In Kafka, the size overflows.
+        // Kafka's int32 size computation overflows here, so it has no specific error code.
         return Err(ValidationError::with_code(kind, ErrorCode::UNKNOWN_SERVER_ERROR));
     }
     Ok((size <= bytes.len()).then_some((size, magic)))
@@ -226,7 +227,7 @@ fn check_known(compression: Compression) -> Result<(), ValidationErrorKind> {
     }
 }
 
-/// Checks what `LogValidator.validateBatch` checks in a client's batch.
+/// Applies the header checks of Kafka's `LogValidator.validateBatch` to a client's batch.
 fn check_header(header: &Header) -> Result<(), ValidationErrorKind> {
     let Header { records_count: count, last_offset_delta, producer_id, base_sequence, .. } =
         *header;
@@ -248,7 +249,8 @@ fn check_header(header: &Header) -> Result<(), ValidationErrorKind> {
     Ok(())
 }
 
-/// Decompresses as far as Kafka's streams do, and says how they end.
+/// Returns the bytes that Kafka's decompression stream would produce, and how that stream would
+/// end.
 fn decompress<'d>(
     compression: Compression,
     records: &[u8],
@@ -262,17 +264,17 @@ fn decompress<'d>(
     })
 }
 
-/// One pass over the records.
+/// The state of a single validation pass over a batch's records.
 struct Scan<'a> {
     rules: &'a ValidationOptions,
     header: &'a Header,
     now: i64,
     max_timestamp: i64,
-    /// The first record whose offset is not its index.
+    /// The index and offset of the first record that breaks the offset sequence 0, 1, 2, …
     gap: Option<(i32, i64)>,
     invalid: Vec<InvalidRecord>,
     invalid_count: i32,
-    /// Whether a record is invalid because of its timestamp.
+    /// Whether any record was rejected because of its timestamp.
     invalid_timestamp: bool,
     rebuild: Option<Rebuild>,
 }
@@ -388,7 +390,8 @@ impl Scan<'_> {
         }
     }
 
-    /// The rewritten records, if any, and the highest timestamp.
+    /// Ends the pass. If all records are valid, returns the re-encoded records (if any) and the
+    /// highest timestamp.
     fn finish(self) -> Result<(Option<Rebuild>, i64), ValidationError> {
         if self.invalid_count > 0 {
             let Self { invalid, invalid_count, invalid_timestamp, .. } = self;

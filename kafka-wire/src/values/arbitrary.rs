@@ -17,7 +17,7 @@ impl<'a, M: KafkaMessage + for<'de> Codec<'de>> Arbitrary<'a> for Versioned<M> {
     }
 }
 
-/// The first byte of `data` chooses the version: 0 is the newest.
+/// Generates a message from fuzzer input. The first byte selects the version; 0 is the newest.
 fn made<M: KafkaMessage + for<'de> Codec<'de>>(data: &[u8]) -> Result<Versioned<M>> {
     let (first, data) = data.split_first().unwrap_or((&0, &[]));
     let versions = M::SCHEMA.versions;

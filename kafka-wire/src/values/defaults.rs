@@ -10,7 +10,8 @@ use crate::codec::bytes_of_default;
 use crate::schema::{FieldSchema, FieldType, StructSchema};
 use crate::version::{ApiVersion, VersionRange};
 
-/// Checks each field of a struct that exists in `versions`, and the structs in it. `place` is its path.
+/// Recursively checks the default of every field that exists in `versions`. `place` is the struct's
+/// path, for error messages.
 pub(super) fn check(
     schema: &StructSchema,
     versions: VersionRange,

@@ -11,13 +11,14 @@ use alloc::vec::Vec;
 use crate::schema::StructSchema;
 use crate::version::ApiVersion;
 
-/// A line, and the lines that are indented below it.
+/// A line of `{:#?}` output, with its indented child lines.
 struct Node<'t> {
     line: &'t str,
     children: Vec<Self>,
 }
 
-/// Describes the first change from `before` to `after` that `version` does not explain.
+/// Describes the first difference between `before` and `after`, ignoring those expected from a
+/// round trip in `version`.
 pub(super) fn change(
     before: &str,
     after: &str,
@@ -45,7 +46,8 @@ fn nodes<'t>(mut lines: &[&'t str]) -> Vec<Node<'t>> {
     nodes_here
 }
 
-/// `schema` is the innermost struct around the nodes, and `place` is the path to them.
+/// Recursively finds the first unexpected difference between two node lists. `schema` is their
+/// enclosing struct, and `place` is their path.
 fn change_in(
     before: &[Node<'_>],
     after: &[Node<'_>],

@@ -2,21 +2,21 @@
 
 use alloc::vec::Vec;
 
-/// A source of numbers: a seed, or given bytes.
+/// A source of random numbers, backed by a seeded generator or by caller-provided bytes.
 ///
 /// A draw of 0 always leads to the simplest value: zero, an empty text, a default. So values get simpler as
 /// the data gets shorter, which lets fuzzers and `proptest` shrink them.
 #[derive(Debug, Clone)]
 pub(super) enum Random {
-    /// SplitMix64.
+    /// The state of a SplitMix64 generator.
     Seed(u64),
-    /// The given bytes in reverse order. After the last one, all bytes are zero.
+    /// The remaining input bytes, reversed so that they can be popped. Yields zeros once exhausted.
     Data(Vec<u8>),
 }
 
-/// Lengths at which a uvarint becomes longer, for a length and for a length plus 1.
+/// Lengths around the uvarint size boundaries, for both plain and compact (length + 1) prefixes.
 const STEPS: [usize; 6] = [126, 127, 128, 16_382, 16_383, 16_384];
-/// The longest text that Kafka accepts.
+/// The maximum string length that Kafka accepts, in bytes.
 const LONGEST: usize = 32_767;
 
 impl Random {
@@ -39,7 +39,7 @@ impl Random {
         }
     }
 
-    /// Draws a number below `end`, which is 1 to 256.
+    /// Draws a number in `0..end`. `end` must be between 1 and 256.
     pub(super) fn below(&mut self, end: usize) -> usize {
         match self {
             Self::Seed(seed) => usize::try_from(mix(seed) >> 33).unwrap_or_default() % end.max(1),

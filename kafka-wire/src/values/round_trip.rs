@@ -66,7 +66,8 @@ pub fn assert_round_trip<M: KafkaMessage + Codec<'static>>() {
     }
 }
 
-/// Same as [`assert_round_trip`], for your own values, each in every version that can carry it.
+/// Same as [`assert_round_trip`], but tests the given `values`. Each is tested in every version
+/// that can encode it.
 ///
 /// It compares only bytes, so it cannot detect a codec that loses data during encoding.
 /// [`assert_round_trip_keeps`] compares the values too.

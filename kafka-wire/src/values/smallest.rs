@@ -1,4 +1,4 @@
-//! The value that takes the fewest bytes.
+//! Builds the message value with the shortest encoding.
 
 use alloc::vec::Vec;
 
@@ -45,7 +45,7 @@ pub fn smallest_bytes(
 pub fn smallest_message<M: KafkaMessage + for<'de> Codec<'de>>(
     version: ApiVersion,
 ) -> Result<M, DecodeError> {
-    // An invalid version has no bytes, and decoding reports it.
+    // For an unsupported version, use empty bytes and let decoding report the error.
     let bytes = smallest_bytes(M::SCHEMA, version).unwrap_or_default();
     M::from_slice(&bytes, version)
 }

@@ -44,13 +44,15 @@ use crate::message::KafkaMessage;
 use crate::schema::MessageSchema;
 use crate::version::ApiVersion;
 
-/// The maximum number of bytes from which a value is generated; later fields hold their defaults.
+/// Maximum random input per generated value, in bytes. Once it runs out, the remaining fields get
+/// their defaults.
 const DATA: usize = 1024;
 
-/// Messages in `version`. A failing one shrinks towards its defaults.
+/// Returns a strategy that generates messages valid in `version`. Failing cases shrink towards the
+/// default message.
 ///
 /// # Panics
-/// If `M` lacks the version.
+/// If `M` does not support `version`.
 pub fn message<M>(version: ApiVersion) -> impl Strategy<Value = M> + Clone
 where
     M: KafkaMessage + for<'de> Codec<'de> + fmt::Debug,
@@ -59,10 +61,11 @@ where
     data().prop_map(move |data| made(&data, version))
 }
 
-/// Values of a schema in `version`, which [`write`](crate::inspect::write) can encode.
+/// Returns a strategy that generates dynamic values of `schema`, which
+/// [`write`](crate::inspect::write) can encode in `version`.
 ///
 /// # Panics
-/// If the message lacks the version.
+/// If the message does not support `version`.
 pub fn value(
     schema: &'static MessageSchema,
     version: ApiVersion,
@@ -71,7 +74,7 @@ pub fn value(
     data().prop_map(move |data| Values::from_data(&data).value(schema, version))
 }
 
-/// Messages in any of their versions, newer ones first.
+/// Generates messages in any supported version, shrinking towards the newest version.
 impl<M> Arbitrary for Versioned<M>
 where
     M: KafkaMessage + for<'de> Codec<'de> + fmt::Debug + 'static,
@@ -82,7 +85,7 @@ where
     fn arbitrary_with((): ()) -> Self::Strategy {
         let oldest = M::SCHEMA.versions.min();
         let newest = M::SCHEMA.versions.max();
-        // Integers shrink towards the first end of their range.
+        // Integers shrink towards 0, so count back from the newest version.
         let versions = (0..=newest.saturating_sub(oldest)).prop_map(move |back| newest - back);
         (versions, data())
             .prop_map(|(version, data)| Self { version, message: made(&data, version) })

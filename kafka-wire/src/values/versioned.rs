@@ -2,7 +2,7 @@
 
 use crate::version::ApiVersion;
 
-/// A message, and a version that can carry it.
+/// A message paired with a version in which it can be encoded.
 ///
 /// With the `arbitrary` feature a fuzz target takes it as its input:
 ///

@@ -1,4 +1,4 @@
-//! Writes messages of magic 0 and 1, and the compressed message that contains them.
+//! Writes legacy (magic 0 and 1) messages, including compressed wrapper messages.
 
 use alloc::vec::Vec;
 
@@ -40,7 +40,7 @@ impl RecordBatchBuilder {
         if size > i32::MAX as usize { Err(too_large(size)) } else { Ok(size) }
     }
 
-    /// The size of a compressed message before its contents.
+    /// The wrapper message's overhead in bytes; 0 if there is no compression.
     pub(super) fn wrapper_size(&self) -> usize {
         match self.options.compression {
             Compression::NONE => 0,
@@ -82,7 +82,7 @@ struct Message<'a> {
 }
 
 impl Message<'_> {
-    /// Writes the message into a buffer of its size.
+    /// Writes the message into `room`, which must have exactly the message's encoded size.
     fn put(&self, offset: i64, value: Option<&[u8]>, room: &mut [u8]) -> Result<(), EncodeError> {
         let int32 = |length: usize| {
             i32::try_from(length)

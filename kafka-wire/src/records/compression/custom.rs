@@ -9,8 +9,9 @@ use crate::records::attributes::Compression;
 /// A custom compression codec. Use it to replace a built-in library, or for a codec id that Kafka
 /// does not use.
 ///
-/// [`Decompressor::with_codec`] reads with it, and [`BatchOptions::with_codec`] compresses with it. It takes
-/// precedence over the built-in codec with the same number, whose feature is then not needed.
+/// Register it with [`Decompressor::with_codec`] for reading and [`BatchOptions::with_codec`] for
+/// writing. It overrides the built-in codec with the same id, so that codec's Cargo feature is not
+/// needed.
 ///
 /// ```
 /// use kafka_wire::Records;
@@ -61,7 +62,7 @@ use crate::records::attributes::Compression;
 /// [`Decompressor::with_codec`]: crate::records::Decompressor::with_codec
 /// [`BatchOptions::with_codec`]: crate::records::BatchOptions::with_codec
 pub trait CompressionCodec: fmt::Debug + Send + Sync {
-    /// The codec's number in the attributes of a batch, from 1 to 7.
+    /// The codec id stored in the batch attributes, from 1 to 7.
     fn compression(&self) -> Compression;
 
     /// Compresses `bytes` and appends the result to `out`. `level` comes from
@@ -83,8 +84,9 @@ pub trait CompressionCodec: fmt::Debug + Send + Sync {
     fn decompress(&self, bytes: &[u8], out: &mut Decompressed<'_>) -> Result<(), &'static str>;
 }
 
-/// Decompressed bytes, up to the limit of a [`Decompressor`](crate::records::Decompressor). With
-/// the `std` feature, it implements `std::io::Write`.
+/// A custom codec's output buffer, which enforces the
+/// [`Decompressor`](crate::records::Decompressor)'s size limit. With the `std` feature, it
+/// implements `std::io::Write`.
 #[derive(Debug)]
 pub struct Decompressed<'a> {
     buffer: &'a mut Vec<u8>,
@@ -160,7 +162,7 @@ impl Custom {
     }
 }
 
-/// Two are equal if they are the same value.
+/// Compares codecs by address and codec id.
 impl PartialEq for Custom {
     fn eq(&self, other: &Self) -> bool {
         core::ptr::addr_eq(self.0, other.0) && self.compression() == other.compression()

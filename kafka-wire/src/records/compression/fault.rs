@@ -3,8 +3,8 @@
 /// Why records cannot be decompressed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(in crate::records) enum Fault {
-    /// They exceed the limit.
+    /// The decompressed size exceeds the limit.
     Limit,
-    /// They are not valid for the codec.
+    /// The compressed data is invalid.
     Malformed(&'static str),
 }

@@ -8,7 +8,7 @@ use flate2::{Crc, Decompress, FlushDecompress, Status};
 
 use super::{End, Fault};
 
-/// The start of every member; deflate is the only method.
+/// The first bytes of every gzip member: the magic number and the compression method (deflate).
 const MEMBER: [u8; 3] = [0x1f, 0x8b, 8];
 
 /// Initial capacity. It doubles as the buffer fills.
@@ -56,7 +56,7 @@ fn read_all(decoder: &mut impl Read, out: &mut Vec<u8>, limit: usize) -> Result<
 /// How many bytes Java's `GZIPInputStream` reads at a time in Kafka.
 const INPUT: usize = 8 << 10;
 
-/// How many bytes Kafka's `ChunkedBytesStream` requests from it at a time.
+/// How many decompressed bytes Kafka's `ChunkedBytesStream` requests per read.
 const READ: usize = 16 << 10;
 
 /// The size of the checksum and length after a member.
@@ -90,8 +90,8 @@ pub(super) fn delivered(input: &[u8], out: &mut Vec<u8>, limit: usize) -> End {
     }
 }
 
-/// Inflates from `at` on, where the stream has read up to `filled`. Returns the required trailer,
-/// or `None` if the data is malformed.
+/// Inflates one gzip member starting at `at`. `filled` tracks how much input Java's stream would
+/// have buffered. Returns the expected trailer, or `None` if the data is malformed.
 fn member(
     input: &[u8],
     at: &mut usize,
@@ -164,7 +164,7 @@ fn header_size(input: &[u8]) -> Option<usize> {
     Some(input.len() - rest.len())
 }
 
-/// Compresses into one member.
+/// Compresses `input` as a single gzip member.
 pub(super) fn compress(input: &[u8], out: &mut Vec<u8>, level: i32) -> Result<(), &'static str> {
     let level = flate2::Compression::new(level.unsigned_abs());
     let mut encoder = GzEncoder::new(out, level);

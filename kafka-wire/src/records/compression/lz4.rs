@@ -1,31 +1,31 @@
 //! LZ4 frames as Kafka writes and reads them: one frame of independent blocks.
 //!
-//! The frame is parsed here, because Kafka reads it in its own way. It ignores the content's
-//! checksum and size, and skips what follows the frame. Its first clients computed the header
-//! checksum wrong, and batches of magic 0 still contain that value.
+//! This module parses the frame itself, because Kafka deviates from the LZ4 specification. Kafka
+//! ignores the content checksum, the content size and any bytes after the frame. Early clients also
+//! computed the header checksum incorrectly, and magic 0 batches still use that value.
 
 use lz4::block::{CompressionMode, compress_bound, compress_to_buffer, decompress_to_buffer};
 use twox_hash::XxHash32;
 
 use super::{End, Fault};
 
-/// The start of a frame. The header says: version 1, independent blocks, no checksums, blocks of 64
-/// KiB.
+/// The LZ4 frame magic number. `HEADER` follows it and selects version 1, independent 64 KiB blocks
+/// and no checksums.
 const MAGIC: [u8; 4] = [0x04, 0x22, 0x4d, 0x18];
 const HEADER: [u8; 2] = [0x60, 0x40];
 const BLOCK_SIZE: usize = 64 << 10;
 
-/// The correct checksum of that header, and the incorrect one used by magic 0.
+/// The checksum of `HEADER`. Magic 0 batches use `BROKEN_HEADER_CHECKSUM` instead.
 const HEADER_CHECKSUM: u8 = 0x82;
 const BROKEN_HEADER_CHECKSUM: u8 = 0x1a;
 
-/// The top bit of a block's size if the block is not compressed.
+/// The flag in a block's size field that marks the block as uncompressed.
 const STORED: u32 = 1 << 31;
 
 /// Maximum expansion ratio of a block: each length byte adds 255 output bytes.
 const MOST_RATIO: usize = 255;
 
-/// The flags of a header.
+/// The flag bits in an LZ4 frame header.
 mod flag {
     pub(super) const VERSION: u8 = 0b1100_0000;
     pub(super) const VERSION_1: u8 = 0b0100_0000;
@@ -45,12 +45,12 @@ struct Blocks {
     content_checksum: bool,
 }
 
-/// The error for a missing checksum of a block or the content. Kafka does not check for it before
-/// reading.
+/// The error for input that ends inside a block or content checksum. It is a separate case because
+/// Kafka reads these checksums without a length check.
 const CHECKSUM_CUT: Fault = Fault::Malformed("truncated checksum");
 
-/// Decompresses a frame in a batch of `magic`. One block, at most 4 MiB, can exceed the limit
-/// before it is detected.
+/// Decompresses one frame; `magic` is the batch's format version. The limit is checked after each
+/// block, so the output can exceed it by up to 4 MiB.
 pub(super) fn decompress(
     input: &[u8],
     out: &mut Vec<u8>,
@@ -83,7 +83,7 @@ pub(super) fn decompress(
             true => out.extend_from_slice(block),
             false => decompress_block(block, out, room)?,
         }
-        // After the block, as in Kafka.
+        // Verify the checksum after decompressing the block, as Kafka does.
         if blocks.checksums {
             let checked =
                 take(&mut rest).map_err(|_| CHECKSUM_CUT).and_then(
@@ -103,7 +103,7 @@ pub(super) fn decompress(
     }
 }
 
-/// Reserves `room` more bytes, and doubles the memory, but not beyond the limit plus `room`.
+/// Reserves `room` more bytes. Capacity grows by doubling, capped at `limit + room`.
 fn make_room(out: &mut Vec<u8>, room: usize, limit: usize) {
     if out.capacity() - out.len() < room {
         out.reserve_exact(out.len().min(limit.saturating_sub(out.len())).max(room));
@@ -166,7 +166,7 @@ fn header(input: &[u8], magic: i8) -> Result<(Blocks, &[u8]), Fault> {
     }
     let checked = checked.get(..checked.len() - rest.len()).unwrap_or_default();
     let [checksum] = take(&mut rest)?;
-    // The second byte of the hash.
+    // The header checksum is the hash's second-lowest byte.
     let [_, _, computed, _] = XxHash32::oneshot(0, checked).to_be_bytes();
     if magic > 0 && checksum != computed {
         return Err(Fault::Malformed("a header with a wrong checksum"));

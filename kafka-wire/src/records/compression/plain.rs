@@ -28,7 +28,7 @@ impl Compression {
     /// ```
     ///
     /// # Errors
-    /// If the codec is unknown or not built in, or does not have the level.
+    /// If the codec is unknown or not built in, or if `level` is out of range.
     pub fn compress(self, bytes: &[u8], level: Option<i32>) -> Result<Vec<u8>, EncodeError> {
         let options = BatchOptions { compression: self, level, ..BatchOptions::new() };
         check_codec(&options)?;

@@ -6,13 +6,13 @@ use snap::raw::{Decoder, Encoder, decompress_len, max_compress_len};
 
 use super::{End, Fault};
 
-/// `\x82SNAPPY\0`, version 1, compatible with version 1.
+/// The stream header: the magic `\x82SNAPPY\0`, version 1, and minimum compatible version 1.
 const HEADER: [u8; 16] = *b"\x82SNAPPY\0\0\0\0\x01\0\0\0\x01";
 
 /// The length of the header's magic; the versions follow.
 const MAGIC_LENGTH: usize = 8;
 
-/// The size of a block, the default of snappy-java and Kafka.
+/// The uncompressed block size. This is the default in snappy-java and Kafka.
 const BLOCK_SIZE: usize = 32 << 10;
 
 /// Maximum expansion ratio: a three-byte element copies up to 64 bytes.
@@ -42,8 +42,8 @@ pub(super) fn decompress(input: &[u8], out: &mut Vec<u8>, limit: usize) -> Resul
     Ok(())
 }
 
-/// How many bytes Kafka's `ChunkedBytesStream` requests from `SnappyInputStream` at a time. It gets
-/// all of them, or none if a block in them is malformed.
+/// How many bytes Kafka's `ChunkedBytesStream` requests from `SnappyInputStream` per read. A read
+/// that hits a malformed block returns no bytes at all.
 const READ: usize = 2 << 10;
 
 /// Reproduces the output of snappy-java's `SnappyInputStream` for malformed input.
@@ -129,7 +129,7 @@ fn block(compressed: &[u8], out: &mut Vec<u8>, limit: usize) -> Result<(), Fault
     }
 }
 
-/// Compresses into blocks after a header.
+/// Writes the stream header, followed by `input` as compressed blocks.
 pub(super) fn compress(input: &[u8], out: &mut Vec<u8>) -> Result<(), &'static str> {
     out.extend_from_slice(&HEADER);
     let mut encoder = Encoder::new();

@@ -11,10 +11,10 @@ use zstd_safe::{compress_bound, decompress_bound, get_error_name};
 use super::{End, Fault};
 use context::{with_compression_context, with_decompression_context};
 
-/// Decompresses all frames in one pass. This needs no window besides the output, although frames
-/// may request one of 128 MiB.
+/// Decompresses all frames in one pass. The output doubles as the window, so no window buffer is
+/// allocated even if a frame requests 128 MiB.
 pub(super) fn decompress(input: &[u8], out: &mut Vec<u8>, limit: usize) -> Result<(), Fault> {
-    // An upper bound for the content, known without decompressing.
+    // An upper bound on the decompressed size, computed without decompressing.
     let bound = decompress_bound(input).map_err(|_| Fault::Malformed("corrupt frame"))?;
     let bound = usize::try_from(bound).unwrap_or(usize::MAX);
     out.reserve_exact(bound.min(limit));
@@ -35,7 +35,7 @@ const INPUT: usize = (128 << 10) + 3;
 /// How many bytes Kafka's `ChunkedBytesStream` requests from the stream at a time.
 const READ: usize = 16 << 10;
 
-/// The logarithm of the largest window that zstd, and so Kafka, accepts by default.
+/// The base-2 logarithm of the largest window size that zstd and Kafka accept by default.
 const MOST_WINDOW_LOG: u32 = 27;
 
 /// Reproduces the output of zstd-jni's `ZstdInputStreamNoFinalizer` for malformed frames. `reason`
@@ -62,10 +62,10 @@ pub(super) fn delivered(
     End::Broken(reason)
 }
 
-/// The state of `ZstdInputStreamNoFinalizer`.
+/// An emulation of zstd-jni's `ZstdInputStreamNoFinalizer`.
 struct Stream<'a> {
     context: DCtx<'static>,
-    /// The bytes read so far, and how many of them are consumed.
+    /// The current input chunk, of which `at` bytes have been consumed.
     source: &'a [u8],
     at: usize,
     rest: &'a [u8],
@@ -124,7 +124,8 @@ impl<'a> Stream<'a> {
     }
 }
 
-/// zstd returns an error as the negated number of its code.
+/// Whether `code` is zstd's "destination buffer is too small" error. zstd returns error codes
+/// negated.
 fn is_too_small(code: usize) -> bool {
     code.wrapping_neg() == ZSTD_ErrorCode::ZSTD_error_dstSize_tooSmall as usize
 }

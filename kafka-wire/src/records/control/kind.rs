@@ -41,8 +41,8 @@ impl ControlRecordType {
     /// The type of `record`, which must be from a control batch.
     ///
     /// # Errors
-    /// If the key is null or has fewer than four bytes, or if its version is negative. A key of an
-    /// unknown version starts with these four bytes too.
+    /// If the key is null, is shorter than four bytes, or has a negative version. Unknown key
+    /// versions are accepted, because they start with the same two fields.
     pub fn of(record: &Record<'_>) -> Result<Self, DecodeError> {
         let read = |key: &[u8]| {
             let mut reader = Reader::new(key, &DecodeOptions::new());

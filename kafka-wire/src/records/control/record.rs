@@ -1,4 +1,4 @@
-//! The contents of control records, as Kafka's messages.
+//! Encodes and decodes control record values.
 
 use alloc::vec::Vec;
 
@@ -13,10 +13,10 @@ use crate::messages::{
 use crate::options::DecodeOptions;
 use crate::records::{Record, RecordBatchBuilder};
 
-/// A record of a control batch, by its [type](ControlRecordType).
+/// A decoded control record, with one variant per [type](ControlRecordType).
 ///
-/// For the end of a transaction, the value is a version, an int16, followed by the message. For all
-/// other types, it is only the message, whose first field is its version.
+/// A transaction marker's value is an int16 version followed by the message. For all other types,
+/// the value is only the message, whose first field is its version.
 ///
 /// ```
 /// use kafka_wire::messages::LeaderChangeMessage;
@@ -150,7 +150,8 @@ fn message<M: KafkaMessage + for<'de> Codec<'de>>(value: &[u8]) -> Result<M, Dec
     at_version(reader, version)
 }
 
-/// Decodes a message of this version, or the known part of a newer one.
+/// Decodes a message in `version`. For a newer version than this crate supports, decodes the known
+/// fields and ignores the rest.
 fn at_version<'de, M: KafkaMessage + Codec<'de>>(
     mut reader: Reader<'de>,
     version: i16,

@@ -1,4 +1,4 @@
-//! A batch that passed the checks.
+//! A validated batch that is ready to be stored.
 
 use core::fmt;
 
@@ -9,8 +9,8 @@ use crate::records::header::{Header, at};
 use crate::records::in_place::put;
 
 /// A produced batch that passed [`validate`](super::ValidationOptions::validate) and is ready to be
-/// stored. It has its own header. It shares the records with the request, unless the topic's codec
-/// required new ones.
+/// stored. It owns a copy of the header. The records share the request's buffer, unless they were
+/// re-encoded with the topic's codec.
 ///
 /// Only the offsets are missing, and the checksum does not cover them. A broker validates before it
 /// locks the partition, and assigns offsets while it holds the lock:
@@ -53,7 +53,7 @@ impl ValidatedBatch {
         put(&mut self.header, at::PARTITION_LEADER_EPOCH, epoch.to_be_bytes());
     }
 
-    /// The bytes before the records.
+    /// The encoded batch header.
     #[must_use]
     pub fn header(&self) -> &[u8; 61] {
         &self.header
@@ -110,8 +110,8 @@ impl ValidatedBatch {
         fields.base_offset.wrapping_add(fields.last_offset_delta.into())
     }
 
-    /// The highest timestamp of the records, computed from them, or the broker's clock for
-    /// [`LogAppendTime`](TimestampType::LogAppendTime); -1 if no record has a timestamp.
+    /// The highest record timestamp found during validation, or -1 if no record has one. With
+    /// [`LogAppendTime`](TimestampType::LogAppendTime), this is the broker's time.
     #[must_use]
     pub fn max_timestamp(&self) -> i64 {
         self.fields().max_timestamp
@@ -123,7 +123,7 @@ impl ValidatedBatch {
         self.fields().attributes.timestamp_type()
     }
 
-    /// The codec of the records.
+    /// The compression codec.
     #[must_use]
     pub fn compression(&self) -> Compression {
         self.fields().attributes.compression()
@@ -153,7 +153,8 @@ impl ValidatedBatch {
         self.fields().base_sequence
     }
 
-    /// The sequence number of the last record, which wraps from 2147483647 to 0; or -1.
+    /// The last record's sequence number, or -1 if there is none. Sequence numbers wrap from
+    /// 2147483647 to 0.
     #[must_use]
     pub fn last_sequence(&self) -> i32 {
         self.fields().last_sequence()

@@ -37,7 +37,7 @@ pub struct ValidationError {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum ValidationErrorKind {
-    /// No complete batch.
+    /// The request contains no complete batch for the partition.
     NoBatch,
     /// An invalid batch length.
     BatchLength {
@@ -54,7 +54,7 @@ pub enum ValidationErrorKind {
         /// The version of the request.
         version: ApiVersion,
     },
-    /// More than one batch.
+    /// The request contains more than one batch for the partition.
     SeveralBatches,
     /// A batch that is smaller than its header.
     HeaderCut {
@@ -65,7 +65,7 @@ pub enum ValidationErrorKind {
     Checksum {
         /// The checksum in the batch.
         stored: u32,
-        /// The checksum of its bytes.
+        /// The checksum computed from the batch's bytes.
         computed: u32,
     },
     /// A codec number that Kafka does not define.
@@ -105,7 +105,7 @@ pub enum ValidationErrorKind {
     CountOfOffsets {
         /// The count.
         count: i32,
-        /// The last offset delta, which must be one less.
+        /// The last offset delta, which must equal `count - 1`.
         last_offset_delta: i32,
     },
     /// A control batch, which only a broker may write.
@@ -127,19 +127,19 @@ pub enum ValidationErrorKind {
     Decompress {
         /// The codec.
         compression: Compression,
-        /// What is wrong.
+        /// The codec's error message.
         reason: &'static str,
     },
     /// A record that cannot be read.
     MalformedRecord {
         /// Zero-based index of the record in the batch.
         index: i32,
-        /// What is wrong.
+        /// Why the record is malformed.
         reason: &'static str,
     },
     /// Bytes after the last record.
     TrailingBytes {
-        /// The number of these bytes.
+        /// The number of trailing bytes.
         remaining: usize,
     },
     /// Records that the topic does not accept; [`ValidationError::records`] lists them.
@@ -154,7 +154,7 @@ pub enum ValidationErrorKind {
         /// The record's offset.
         offset: i64,
     },
-    /// A batch that cannot be written in the topic's codec.
+    /// The batch cannot be re-encoded with the topic's codec.
     Rebuild(BuildErrorKind),
 }
 
@@ -172,7 +172,7 @@ pub struct InvalidRecord {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum InvalidRecordKind {
-    /// No key, in a compacted topic.
+    /// The record has no key, but the topic is compacted.
     NoKey,
     /// A timestamp too far from the broker's clock.
     Timestamp {
@@ -200,14 +200,15 @@ impl ValidationError {
         self.code
     }
 
-    /// The records that the topic does not accept, in order; the first 1000 of them. Empty unless
-    /// the kind is [`InvalidRecords`](ValidationErrorKind::InvalidRecords).
+    /// The first 1000 invalid records, in batch order. Empty unless the kind is
+    /// [`InvalidRecords`](ValidationErrorKind::InvalidRecords).
     #[must_use]
     pub fn records(&self) -> &[InvalidRecord] {
         &self.records
     }
 
-    /// The response for the partition `index`: the code, the text, and the invalid records (KIP-467).
+    /// Builds the Produce response for partition `index`, with the error code, error message and
+    /// invalid records (KIP-467).
     #[cfg(feature = "messages")]
     #[must_use]
     pub fn to_response(&self, index: i32) -> PartitionProduceResponse {
@@ -227,7 +228,8 @@ impl ValidationError {
         }
     }
 
-    /// Creates the error for a batch with these invalid records, of which there are `count`.
+    /// Creates the error for a batch with `count` invalid records; `records` may list only some of
+    /// them. `timestamp` says whether any was rejected for its timestamp.
     #[cold]
     pub(super) fn of_records(records: Vec<InvalidRecord>, count: i32, timestamp: bool) -> Self {
         let code = if timestamp { ErrorCode::INVALID_TIMESTAMP } else { ErrorCode::INVALID_RECORD };

@@ -34,8 +34,8 @@ impl Default for ValidationOptions {
 }
 
 impl ValidationOptions {
-    /// A topic that keeps the producer's timestamps and codec, is not compacted, and sets no limit.
-    /// [`kafka_defaults`](Self::kafka_defaults) has Kafka's limits.
+    /// Creates options for a non-compacted topic that keeps the producer's timestamps and codec and
+    /// has no limits. For Kafka's limits, use [`kafka_defaults`](Self::kafka_defaults).
     #[must_use]
     pub const fn new() -> Self {
         Self {
@@ -51,8 +51,9 @@ impl ValidationOptions {
         }
     }
 
-    /// A topic with the default configuration of Kafka 4.4. A batch has at most 1,048,588 bytes and
-    /// the base offset 0, and no timestamp is more than an hour ahead of the broker's clock.
+    /// Creates options that match Kafka 4.4's default topic configuration. A batch must have base
+    /// offset 0 and at most 1,048,588 bytes. Timestamps may be at most an hour ahead of the
+    /// broker's clock.
     #[must_use]
     pub const fn kafka_defaults() -> Self {
         Self::new()
@@ -75,14 +76,14 @@ impl ValidationOptions {
         Self { compression: Some(compression), ..self }
     }
 
-    /// Sets the level for batches that are compressed again (KIP-390); see
+    /// Sets the compression level for recompressed batches (KIP-390); see
     /// [`BatchOptions::with_level`](super::super::BatchOptions::with_level).
     #[must_use]
     pub const fn with_level(self, level: i32) -> Self {
         Self { level: Some(level), ..self }
     }
 
-    /// Sets whether the topic is compacted, so that every record needs a key: `cleanup.policy`.
+    /// Sets whether the topic is compacted (`cleanup.policy`). If so, every record must have a key.
     #[must_use]
     pub const fn with_compacted(self, compacted: bool) -> Self {
         Self { compacted, ..self }
@@ -95,14 +96,14 @@ impl ValidationOptions {
         Self { zero_base_offset, ..self }
     }
 
-    /// Sets the largest batch in bytes, both as produced and as stored: `max.message.bytes`. A
-    /// larger batch is rejected with `MESSAGE_TOO_LARGE`.
+    /// Sets `max.message.bytes`: the maximum batch size in bytes, both before and after
+    /// recompression. A larger batch is rejected with `MESSAGE_TOO_LARGE`.
     #[must_use]
     pub const fn with_max_batch_size(self, bytes: usize) -> Self {
         Self { max_batch_size: bytes, ..self }
     }
 
-    /// The largest batch, in bytes; no limit by default.
+    /// The maximum batch size in bytes; unlimited by default.
     #[must_use]
     pub const fn max_batch_size(&self) -> usize {
         self.max_batch_size

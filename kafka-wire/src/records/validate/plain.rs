@@ -18,7 +18,7 @@ use crate::version::ApiVersion;
 /// The decompressed records of a batch. All of them are well-formed.
 #[derive(Clone)]
 pub struct PlainRecords {
-    /// An incomplete batch may follow the records.
+    /// The encoded records, possibly followed by a partial batch that is ignored.
     bytes: Bytes,
     count: i32,
     base_timestamp: i64,
@@ -74,7 +74,8 @@ impl PlainRecords {
         self.bytes.len()
     }
 
-    /// The records, with their indexes as offsets, and with the timestamps that will be stored.
+    /// Iterates over the records. Each has its index in the batch as its offset, and the timestamp
+    /// that will be stored.
     pub fn iter(&self) -> impl Iterator<Item = Record<'_>> + Clone + Send {
         let mut rest = &self.bytes[..];
         (0..self.count.into()).map_while(move |offset| {

@@ -25,14 +25,15 @@ const REPLACEMENT: &[u8] = "\u{fffd}".as_bytes();
 /// Re-encodes records, as Kafka's `LogValidator` does when the topic uses a different codec.
 pub(super) struct Rebuild {
     options: BatchOptions,
-    /// Space for the header, then the records.
+    /// The output buffer: space for the batch header, followed by the records.
     batch: Vec<u8>,
-    /// The headers of a record.
+    /// A scratch buffer for the current record's encoded headers.
     headers: Vec<u8>,
     count: i32,
     base_timestamp: i64,
     max_timestamp: i64,
-    /// An error that Kafka detects only while writing.
+    /// The first encoding error. It is deferred until `build`, because Kafka detects it only when
+    /// writing the batch.
     fault: Option<ValidationErrorKind>,
 }
 

@@ -1,4 +1,4 @@
-//! Records of magic 2 as Kafka's broker reads them before it stores them.
+//! Parses magic 2 records the way Kafka's broker does during validation.
 //!
 //! Kafka's broker is more lenient than [`decode`](crate::records::decode), and validation must
 //! match it. It reads every negative length as null and drops overflowing varint bits. When it
@@ -14,15 +14,16 @@ use crate::records::record::Repr;
 /// How Kafka reads the records of a batch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Mode {
-    /// From the uncompressed batch: `DefaultRecord.readFrom(ByteBuffer)`.
+    /// Reads an uncompressed batch, like `DefaultRecord.readFrom(ByteBuffer)`.
     Buffer,
-    /// From a decompressed stream, to write them again: `DefaultRecord.readFrom(InputStream)`.
+    /// Fully reads compressed records for re-encoding, like `DefaultRecord.readFrom(InputStream)`.
     Stream,
-    /// From a decompressed stream, to check some fields: `DefaultRecord.readPartiallyFrom`.
+    /// Partially reads compressed records that will be stored unchanged, like
+    /// `DefaultRecord.readPartiallyFrom`.
     Skip,
 }
 
-/// The fields of a record that the broker checks or writes again.
+/// The record fields that the broker validates or re-encodes.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Fields<'a> {
     pub(super) timestamp_delta: i64,
@@ -30,11 +31,11 @@ pub(super) struct Fields<'a> {
     pub(super) key: Option<&'a [u8]>,
     pub(super) value: Option<&'a [u8]>,
     pub(super) headers_count: usize,
-    /// The headers in the lax form that [`header`] reads.
+    /// The encoded headers, which may be valid only under Kafka's lenient parsing rules.
     pub(super) headers: &'a [u8],
 }
 
-/// What is wrong with the bytes of a record.
+/// Why a record cannot be parsed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Flaw {
     /// Kafka's `InvalidRecordException`.
@@ -48,13 +49,13 @@ pub(super) enum Flaw {
 const CUT: Flaw = Flaw::Invalid("the record is truncated");
 const VARINT: Flaw = Flaw::Invalid("a varint is longer than its type");
 
-/// The remaining records of a batch.
+/// A cursor over the records of the batch being validated.
 #[derive(Debug)]
 pub(super) struct Source<'a> {
     pub(super) rest: &'a [u8],
     pub(super) end: End,
     pub(super) mode: Mode,
-    /// The largest record in a stream, without its length.
+    /// Maximum decompressed record size in bytes, excluding the length prefix.
     pub(super) max_size: usize,
 }
 
@@ -135,7 +136,7 @@ impl<'a> Source<'a> {
         Ok(fields)
     }
 
-    /// The length of a record in a stream.
+    /// Reads a decompressed record's length prefix and checks it against the size limit.
     fn size(&self, cursor: &mut Lax<'_>) -> Result<usize, Flaw> {
         match usize::try_from(cursor.varint()?) {
             Err(_) => Err(Flaw::Invalid("its length is negative")),
@@ -170,7 +171,7 @@ struct Lax<'a> {
 }
 
 impl<'a> Lax<'a> {
-    /// Reads a record after its length.
+    /// Reads the record fields that follow the length prefix.
     fn fields(&mut self) -> Result<Fields<'a>, Flaw> {
         let _attributes = self.byte()?;
         let timestamp_delta = self.varlong()?;

@@ -1,15 +1,16 @@
 //! Reuses zstd contexts, because creating one takes longer than processing a small batch.
 //!
-//! Each thread keeps one of each kind, and all builders and decompressors on that thread share it.
-//! A builder lives for one batch only, and a context in each decompressor would cost a server about
-//! 100 KiB for each connection. Without `std`, each batch gets a new context.
+//! Each thread caches one compression context and one decompression context. They are thread-local
+//! because a builder lives for only one batch, and a context per decompressor would cost a server
+//! about 100 KiB per connection. Without `std`, each batch gets a new context.
 
 #[cfg(feature = "std")]
 use core::cell::Cell;
 
 use zstd_safe::{CCtx, DCtx};
 
-/// The largest context that a thread keeps, in bytes. High levels need far more for large batches.
+/// Maximum size of a cached context, in bytes. High compression levels need far more for large
+/// batches; those contexts are freed after use.
 #[cfg(feature = "std")]
 const KEPT: usize = 8 << 20;
 
