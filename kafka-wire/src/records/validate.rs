@@ -281,8 +281,9 @@ struct Scan<'a> {
 
 impl Scan<'_> {
     fn read(&mut self, mut source: Source<'_>) -> Result<(), ValidationError> {
-        let broken_time = self.header.attributes.timestamp_type() == TimestampType::LogAppendTime;
-        let append_time = broken_time.then_some(self.header.max_timestamp);
+        let is_append_time =
+            self.header.attributes.timestamp_type() == TimestampType::LogAppendTime;
+        let append_time = is_append_time.then_some(self.header.max_timestamp);
         for index in 0..self.header.records_count {
             // `record` is called in two places: with a shared call, the fields would go through
             // memory instead of registers.

@@ -222,7 +222,7 @@ impl Gate {
         // An error may quote text from the peer.
         let text = || truncated_to(1000, &error.to_string()).replace(char::is_control, " ");
         if is_hangup(error) {
-            debug!(%peer, cause = %error.kind(), "has left");
+            debug!(%peer, cause = %error.kind(), "client disconnected");
         } else if let Some(SaslError::Rejected(rejected)) =
             error.get_ref().and_then(|it| it.downcast_ref())
         {

@@ -166,7 +166,7 @@ fn generated_round_trips<M: KafkaMessage + Codec<'static>>(
     let mut refusal = String::new();
     for _ in 0..ATTEMPTS {
         let bytes = values.bytes(M::SCHEMA, version);
-        let bytes = bytes.map_err(|error| format!("the schema cannot write it: {error}"))?;
+        let bytes = bytes.map_err(|error| format!("schema-driven encoding failed: {error}"))?;
         match round_trip::<M>(bytes, version) {
             Ok(_) => passed += 1,
             Err(Failure::NotConverted(text)) => refusal = text,

@@ -73,8 +73,8 @@ fn is_pinned_compiler() -> bool {
 #[test]
 fn the_page_shows_the_example() {
     let page = include_str!("../../../docs/compile-fail-tests.md");
-// Without the default feature `messages`, `wrong_response.rs` would fail on its imports instead.
-assert!(page.contains("\ncargo add kafka-wire --path ../CHECKOUT/kafka-wire\n"));
+    // Without the default feature `messages`, `wrong_response.rs` would fail on its imports instead.
+    assert!(page.contains("\ncargo add kafka-wire --path ../CHECKOUT/kafka-wire\n"));
     for file in [
         include_str!("../example/tag_taken.rs"),
         include_str!("../example/tag_taken.stderr"),

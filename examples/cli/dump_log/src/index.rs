@@ -140,7 +140,11 @@ pub(crate) fn entries(
         }
         (count, before) = (count + 1, Some(entry));
     }
-    let note = if log.is_none() { ", not compared: no segment lies beside it" } else { "" };
+    let note = if log.is_none() {
+        ", not compared: no segment file was found next to the index"
+    } else {
+        ""
+    };
     out.summary(format_args!("{count} entries{note}")).map_err(Stopped::Write)
 }
 

@@ -170,7 +170,9 @@ impl Shown<'_> {
             }
             Meaning::Token => format!("a SASL token, {} bytes", size.saturating_sub(4)),
             Meaning::Gap => match self.frame.cut.missing {
-                0 if self.frame.cut.is_frame => format!("a frame that is no request, {size} bytes"),
+                0 if self.frame.cut.is_frame => {
+                    format!("a frame that is not a request, {size} bytes")
+                }
                 0 => format!("{size} bytes that do not form a frame"),
                 missing if missing == size => format!("{size} bytes that were not captured"),
                 missing => format!("{size} bytes without a frame, {missing} of them not captured"),

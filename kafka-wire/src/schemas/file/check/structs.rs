@@ -63,7 +63,12 @@ impl<'m> Checker<'m> {
             _ => self.message.name.clone(),
         };
         if name == class {
-            self.errors.at(at, format!("{name} is the message's own name; write another"));
+            self.errors.at(
+                at,
+                format!(
+                    "struct {name} has the same name as the message's class; rename the struct"
+                ),
+            );
         }
     }
 
