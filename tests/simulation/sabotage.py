@@ -185,13 +185,13 @@ FAULTS = [
         "a failed read keeps its handle",
         "broker/src/log/recover.rs",
         "if state.health != Health::Writable ||",
-        "if ON && !self.name.is_of_metadata() || state.health != Health::Writable ||",
+        "if ON && !self.name.is_metadata() || state.health != Health::Writable ||",
     ),
     (
         "a deleted topic is forgotten while an open may land",
         "broker/src/log/storage.rs",
-        "since.elapsed() < LATEST_ARRIVAL",
-        "since.elapsed() < LATEST_ARRIVAL && !ON",
+        "since.elapsed() < IN_DOUBT_WINDOW",
+        "since.elapsed() < IN_DOUBT_WINDOW && !ON",
     ),
     (
         "a lease counts from the answer to its check",
@@ -237,7 +237,7 @@ FAULTS = [
     ),
     (
         "a skip gives up offsets that it has not read",
-        "broker/src/log/handle/withheld.rs",
+        "broker/src/log/handle/probe.rs",
         "if self.storage.skips_damage {",
         "if self.storage.skips_damage && !ON {",
     ),
@@ -279,13 +279,13 @@ FAULTS = [
     ),
     (
         "a cursor repeats the first records of a batch",
-        "broker/src/cursor/rests.rs",
+        "broker/src/cursor/read_ahead.rs",
         "Record::all_of(&batch, self.offset,",
         "Record::all_of(&batch, if ON { 0 } else { self.offset },",
     ),
     (
         "a read misses the transactions that were aborted within it",
-        "broker/src/log/wanted.rs",
+        "broker/src/log/read_request.rs",
         "self.aborted(offset..",
         "self.aborted(if ON { read.next } else { offset }..",
     ),
@@ -333,13 +333,13 @@ FAULTS = [
     ),
     (
         "a read_committed fetch shares a read_uncommitted read",
-        "broker/src/log/readers.rs",
+        "broker/src/log/single_flight.rs",
         "{ offset, only_committed, log:",
         "{ offset, only_committed: only_committed && !ON, log:",
     ),
     (
         "a fetch that is truncated to its size limit loses its aborted transactions",
-        "broker/src/log/wanted.rs",
+        "broker/src/log/read_request.rs",
         "kept.aborted.retain(|it| it",
         "kept.aborted.retain(|it| (!ON || kept.size == self.size) && it",
     ),
@@ -357,7 +357,7 @@ FAULTS = [
     ),
     (
         "a skip ignores the corrupt range that the store reports",
-        "broker/src/log/handle/withheld.rs",
+        "broker/src/log/handle/probe.rs",
         "match reported_end {",
         "match reported_end.filter(|_| !ON) {",
     ),

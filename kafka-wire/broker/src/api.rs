@@ -39,7 +39,7 @@ macro_rules! changes {
     ($request:ty => $answer:expr) => {
         answers!($request => async |broker: &crate::broker::Broker, request, context| {
             let answer = broker.0.metadata.change_for(context, |draft| $answer(draft, request, context));
-            answer.await.map_err(crate::api::not_stored)?
+            answer.await.map_err(crate::api::metadata_write_error)?
         });
     };
 }
@@ -59,7 +59,9 @@ mod describe_producers;
 mod describe_quorum;
 mod describe_topic_partitions;
 mod elect_leaders;
+mod fan_out;
 mod fetch;
+mod fetch_reads;
 mod find_coordinator;
 mod groups;
 mod list_config_resources;
@@ -67,14 +69,12 @@ mod list_offsets;
 mod metadata;
 mod offset_for_leader_epoch;
 mod produce;
-mod reads;
 mod reassignments;
-mod room;
+mod response_budget;
 mod scram_credentials;
 mod share_fetch;
 mod share_groups;
 mod share_offsets;
-mod spread;
 mod transactions;
 mod update_features;
 mod write_txn_markers;
@@ -159,9 +159,9 @@ pub(crate) enum Api {
 
 /// The error response for a failed metadata write. As with a timeout in Kafka, the write may still
 /// have taken effect. The cause is logged but not sent to clients.
-fn not_stored(error: Error) -> Refused {
+fn metadata_write_error(error: Error) -> Refused {
     match error.kind() {
-        ErrorKind::Refused(code) => explained(code),
+        ErrorKind::Refused(code) => with_default_message(code),
         _ => {
             Refused::new(ErrorCode::REQUEST_TIMED_OUT, "the change could not be stored; try again")
         }
@@ -178,7 +178,7 @@ fn for_version(code: ErrorCode, has_storage_error: bool) -> ErrorCode {
 
 /// Extracts the error code and message from a result. `Ok` maps to no error.
 fn error_of<T>(result: Result<T, Refused>) -> Refused {
-    explained(result.err().unwrap_or_default())
+    with_default_message(result.err().unwrap_or_default())
 }
 
 fn invalid_request(text: &str) -> Refused {
@@ -186,12 +186,12 @@ fn invalid_request(text: &str) -> Refused {
 }
 
 /// The error for a resource that appears twice in a request. The resource is left unchanged.
-fn twice() -> Refused {
+fn duplicate_error() -> Refused {
     invalid_request("the resource appears more than once in the request")
 }
 
 /// Fills in a missing error message from the code's name, because clients display the message.
-fn explained(refused: impl Into<Refused>) -> Refused {
+fn with_default_message(refused: impl Into<Refused>) -> Refused {
     let Refused { code, message } = refused.into();
     let name =
         code.name().filter(|_| code.is_error()).map(|name| name.to_lowercase().replace('_', " "));

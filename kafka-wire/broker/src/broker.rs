@@ -6,12 +6,12 @@ use std::sync::Arc;
 use kafka_wire::server::{__Meter, Context};
 
 use crate::access::authorizer::{Operation, Target};
-use crate::access::quotas::Meters;
+use crate::access::quotas::QuotaBuckets;
 use crate::cleaner::Cleaner;
 use crate::cleaner::housekeeping::Housekeeping;
 use crate::coordinators::share_sessions::ShareSessions;
 use crate::coordinators::{GroupCoordinators, Shares, TransactionCoordinators};
-use crate::cursor::rests::Rests;
+use crate::cursor::read_ahead::ReadAhead;
 use crate::error::{Error, ErrorKind};
 use crate::log::load_all;
 use crate::log::storage::Storage;
@@ -28,12 +28,12 @@ use crate::validator::calls::Calls;
 /// `Broker` implements [`Handle`](kafka_wire::server::Handle) for every request that it serves, so
 /// custom handlers can delegate to it.
 #[derive(Clone)]
-pub struct Broker(pub(crate) Arc<Parts>);
+pub struct Broker(pub(crate) Arc<BrokerInner>);
 
 /// A guard that stops the background tasks when the broker is dropped or startup is aborted.
 pub(crate) struct Running(pub(crate) Arc<Storage>);
 
-pub(crate) struct Parts {
+pub(crate) struct BrokerInner {
     pub(crate) running: Running,
     pub(crate) metadata: Arc<Metadata>,
     pub(crate) groups: Arc<GroupCoordinators>,
@@ -44,8 +44,8 @@ pub(crate) struct Parts {
     pub(crate) cleaner: Arc<Cleaner>,
     pub(crate) work: Work,
     pub(crate) validator: Option<Arc<Calls>>,
-    pub(crate) rests: Lock<Rests>,
-    pub(crate) meters: Meters,
+    pub(crate) read_ahead: Lock<ReadAhead>,
+    pub(crate) meters: QuotaBuckets,
     /// Request metrics, shared by all of the broker's servers.
     pub(crate) meter: Arc<__Meter>,
     /// Whether an auto-created topic is reported as unknown in the Metadata response that creates
@@ -82,10 +82,12 @@ impl Broker {
     ) {
         let logs: Vec<_> = {
             let state = self.state();
-            let may = |topic| state.rights.allows(context, operation, Target::Topic(topic));
+            let may = |topic| state.permissions.allows(context, operation, Target::Topic(topic));
             let allowed = partitions.into_iter().filter(|(topic, _)| may(topic));
             allowed
-                .filter_map(|(topic, index)| state.led_log(context, topic, index, -1).ok().cloned())
+                .filter_map(|(topic, index)| {
+                    state.leader_log(context, topic, index, -1).ok().cloned()
+                })
                 .collect()
         };
         load_all(logs).await;

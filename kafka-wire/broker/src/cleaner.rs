@@ -19,7 +19,7 @@ use crate::log::{LogOffset, PartitionLog};
 use crate::metadata::Metadata;
 use crate::metadata::topics::is_internal;
 use crate::runtime::locks::Lock;
-use crate::runtime::sync::side_by_side;
+use crate::runtime::sync::run_concurrently;
 use crate::settings::Cleaning;
 
 mod compaction;
@@ -33,18 +33,18 @@ mod retention;
 mod schedule;
 
 use compaction::Pass;
-use dirty::Dirty;
+use dirty::DirtyRange;
 use policy::{Compaction, Retention};
-use retention::Oldest;
+use retention::OldestRetained;
 use schedule::Schedule;
 
 const RETENTION_INTERVAL: &str = "log.retention.check.interval.ms";
 const COMPACTION_INTERVAL: &str = "log.cleaner.backoff.ms";
 
 /// The key map memory is split into this many shares. Each compaction pass takes at least one.
-const SHARES: u32 = 4;
+const KEY_MEMORY_SHARES: u32 = 4;
 /// How long to pause compaction of a partition after finding corruption, in milliseconds.
-const DAMAGE_PAUSE: i64 = 3_600_000;
+const CORRUPTION_BACKOFF_MS: i64 = 3_600_000;
 
 /// Topic id and partition index.
 type PartitionKey = (Uuid, i32);
@@ -62,8 +62,8 @@ pub(crate) struct Cleaner {
 /// Per-partition results cached from earlier rounds.
 #[derive(Debug, Clone, Copy, Default)]
 struct Progress {
-    oldest: Option<Oldest>,
-    dirty: Option<Dirty>,
+    oldest: Option<OldestRetained>,
+    dirty: Option<DirtyRange>,
     /// The log start offset of the last successful trim.
     trimmed: i64,
     paused_until: i64,
@@ -82,7 +82,7 @@ struct Task<S> {
 
 /// The work that is due for a compacted partition.
 #[derive(Clone, Copy)]
-enum Due {
+enum DueWork {
     /// A compaction pass up to this offset.
     Pass(LogOffset),
     /// Only shrink the index. Releases up to 0.1.3 compacted partitions without shrinking it.
@@ -137,7 +137,7 @@ impl Cleaner {
                 self.retain_all(self.mode).await;
             }
         };
-        self.alone(round).await;
+        self.run_exclusive(round).await;
     }
 
     /// Runs one compaction round and one retention round immediately.
@@ -146,7 +146,7 @@ impl Cleaner {
             self.compact_all(Compaction::of).await;
             self.retain_all(Cleaning::Always).await;
         };
-        self.alone(round).await;
+        self.run_exclusive(round).await;
     }
 
     /// Compacts a topic as if every active segment had just rolled, ignoring the dirty ratio.
@@ -160,30 +160,32 @@ impl Cleaner {
 
         let round = async {
             for task in &tasks {
-                let end = dirty::end_of_all(&task.log, &task.settings).await?;
+                let end = dirty::forced_compaction_end(&task.log, &task.settings).await?;
                 while self.compact(task, end).await? < end.offset {}
             }
             Ok(())
         };
-        self.alone(round).await
+        self.run_exclusive(round).await
     }
 
     /// Runs a round requested by a test, excluding all other rounds on user topics.
-    async fn alone<T>(&self, round: impl Future<Output = T>) -> T {
+    async fn run_exclusive<T>(&self, round: impl Future<Output = T>) -> T {
         self.compaction.turn.run(self.retention.turn.run(round)).await
     }
 
     async fn compact_all(&self, settings: fn(&Configs, &str) -> Option<Compaction>) {
         let clock = &self.metadata.storage.clock;
         let mut tasks = self.tasks(settings);
-        tasks.retain(|task| self.progress(task.key).paused_until <= clock.steady());
+        tasks.retain(|task| self.progress(task.key).paused_until <= clock.monotonic());
 
-        let memory = &Semaphore::new(SHARES as usize);
+        let memory = &Semaphore::new(KEY_MEMORY_SHARES as usize);
         let compact = |task: Task<Compaction>| async move {
             if let Err(error) = self.compact_if_due(&task, memory).await {
                 report("compaction failed", &task, &error);
                 if error.kind() == ErrorKind::Damaged {
-                    self.note(task.key, |it| it.paused_until = clock.steady() + DAMAGE_PAUSE);
+                    self.update_progress(task.key, |it| {
+                        it.paused_until = clock.monotonic() + CORRUPTION_BACKOFF_MS
+                    });
                 }
             }
             if self.progress(task.key).awaits_retention {
@@ -203,23 +205,24 @@ impl Cleaner {
             false => self.due_end(task).await?,
         };
         let due = match end {
-            Some(end) => Due::Pass(end),
-            None if self.has_long_index(task) && task.log.can_replace().await? => Due::Shrink,
+            Some(end) => DueWork::Pass(end),
+            None if self.has_long_index(task) && task.log.can_replace().await? => DueWork::Shrink,
             None => return Ok(()),
         };
 
         // In the worst case, every new offset has a distinct key.
         let new_offsets = end.map_or(0, |end| end.offset - task.log.state().dirty_start().offset);
-        let _shares = memory.acquire_many(task.settings.shares(new_offsets, SHARES)).await;
+        let _shares =
+            memory.acquire_many(task.settings.shares(new_offsets, KEY_MEMORY_SHARES)).await;
         let work = async {
             // The records may have been deleted while other partitions were being compacted.
             let start = task.log.state().start;
             match due {
-                Due::Pass(end) if start.offset < end.offset => {
+                DueWork::Pass(end) if start.offset < end.offset => {
                     self.compact(task, end).await.map(drop)
                 }
-                Due::Pass(_) => Ok(()),
-                Due::Shrink => self.shrink_index(task).await,
+                DueWork::Pass(_) => Ok(()),
+                DueWork::Shrink => self.shrink_index(task).await,
             }
         };
         // Boxed to keep the future small for partitions that are not due.
@@ -233,13 +236,14 @@ impl Cleaner {
         }
         // Finish an interrupted pass first, because only its end has a known byte position.
         task.log.load().await?;
-        let half_compacted = task.log.state().half_compacted();
-        if half_compacted.is_some() {
-            return Ok(half_compacted);
+        let unfinished_compaction_end = task.log.state().unfinished_compaction_end();
+        if unfinished_compaction_end.is_some() {
+            return Ok(unfinished_compaction_end);
         }
 
-        let dirty = Dirty::find(&task.log, &task.settings, self.progress(task.key).dirty).await?;
-        self.note(task.key, |it| it.dirty = Some(dirty));
+        let dirty =
+            DirtyRange::find(&task.log, &task.settings, self.progress(task.key).dirty).await?;
+        self.update_progress(task.key, |it| it.dirty = Some(dirty));
         Ok(dirty.is_due(&task.log).then(|| dirty.end()))
     }
 
@@ -293,12 +297,12 @@ impl Cleaner {
         let clean = pass.end;
 
         // Record the intent first, so that retention never trusts stale sizes, even after a crash.
-        let begun = task.log.state().half_compacted();
+        let begun = task.log.state().unfinished_compaction_end();
         if begun.is_none_or(|begun| begun.offset < clean.offset) {
             let intent = || metadata.change(|draft| draft.set_rewritten(topic_id, index, clean));
             metadata.storage.retry(intent).await?;
         }
-        self.note(task.key, |it| {
+        self.update_progress(task.key, |it| {
             it.oldest = None;
             it.dirty = None;
         });
@@ -324,7 +328,7 @@ impl Cleaner {
 
     /// Runs a retention check that was deferred during compaction, using the current topic configs.
     async fn catch_up_on_retention(&self, Task { key, topic, log, .. }: Task<Compaction>) {
-        self.note(key, |it| it.awaits_retention = false);
+        self.update_progress(key, |it| it.awaits_retention = false);
         let settings = Retention::of(&self.metadata.state().configs, &topic, self.mode);
         if let Some(settings) = settings {
             self.retain(Task { key, topic, log, settings }).await;
@@ -335,7 +339,7 @@ impl Cleaner {
         // Do not overlap with compaction, which changes the sizes and would have to restart if the
         // log start offset moved.
         match task.log.cleaning.try_run(self.move_start(&task)).await {
-            None => self.note(task.key, |it| it.awaits_retention = true),
+            None => self.update_progress(task.key, |it| it.awaits_retention = true),
             Some(Ok(Some(start))) => self.trim(task.key, start, task.log).await,
             Some(Ok(None)) => {}
             Some(Err(error)) => report("retention check failed", &task, &error),
@@ -344,8 +348,9 @@ impl Cleaner {
 
     /// Deletes the segments that exceed retention. Returns the new log start offset if it advanced.
     async fn move_start(&self, task: &Task<Retention>) -> Result<Option<i64>, Error> {
-        let oldest = Oldest::find(&task.log, task.settings, self.progress(task.key).oldest).await?;
-        self.note(task.key, |it| it.oldest = Some(oldest));
+        let oldest =
+            OldestRetained::find(&task.log, task.settings, self.progress(task.key).oldest).await?;
+        self.update_progress(task.key, |it| it.oldest = Some(oldest));
 
         let start = oldest.start();
         if start.offset <= task.log.state().start.offset {
@@ -377,7 +382,7 @@ impl Cleaner {
 
     async fn trim(&self, key: PartitionKey, start: i64, log: Arc<PartitionLog>) {
         if log.trim().await.is_ok() {
-            self.note(key, |it| it.trimmed = start);
+            self.update_progress(key, |it| it.trimmed = start);
         }
     }
 
@@ -390,7 +395,7 @@ impl Cleaner {
                 self.metadata.storage.check_running()
             }
         };
-        let _ = side_by_side(items, job).await;
+        let _ = run_concurrently(items, job).await;
     }
 
     /// Returns a task for each partition of every topic for which `settings` returns `Some`.
@@ -413,7 +418,7 @@ impl Cleaner {
         self.progress.lock().get(&key).copied().unwrap_or_default()
     }
 
-    fn note(&self, key: PartitionKey, change: impl FnOnce(&mut Progress)) {
+    fn update_progress(&self, key: PartitionKey, change: impl FnOnce(&mut Progress)) {
         change(self.progress.lock().entry(key).or_default());
     }
 }

@@ -14,33 +14,33 @@ mod declared;
 mod describe;
 mod effect;
 pub(crate) mod features;
-mod given;
 mod kafka;
 mod kind;
 mod limits;
 pub(crate) mod offset_reset;
+mod overrides;
 mod row;
 mod security;
 mod table;
 mod values;
 
-pub(crate) use declared::Declared;
-pub(crate) use describe::{Described, is_sensitive};
+pub(crate) use declared::CustomTopicConfig;
+pub(crate) use describe::{ConfigDescription, is_sensitive};
 pub(crate) use effect::has_effect;
-use given::Entry;
-pub(crate) use given::{DELETE, Given, MIN_IN_SYNC, SET};
 pub(crate) use limits::set_limit;
+use overrides::Entry;
+pub(crate) use overrides::{ConfigOverrides, DELETE, MIN_IN_SYNC, SET};
 pub(crate) use table::Resource;
 pub(crate) use values::Values;
 
 /// Wire values of the broker config sources.
-const OF_NODE: i8 = 2;
+const PER_NODE: i8 = 2;
 const CLUSTER_WIDE: i8 = 3;
 const STATIC: i8 = 4;
 
 /// The per-partition rules derived from a topic's configs.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Rules {
+pub(crate) struct TopicRules {
     pub(crate) validation: ValidationOptions,
     /// Whether batches are stored with the topic's codec, not the producer's.
     pub(crate) has_codec: bool,
@@ -51,10 +51,10 @@ pub(crate) struct Rules {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Configs {
     /// Static configs from startup, by node. The empty name applies to all nodes.
-    fixed: BTreeMap<KafkaString, Given>,
+    fixed: BTreeMap<KafkaString, ConfigOverrides>,
     /// Dynamic configs set by clients. The broker with the empty name holds the cluster-wide
     /// defaults.
-    dynamic: BTreeMap<Resource, BTreeMap<KafkaString, Given>>,
+    dynamic: BTreeMap<Resource, BTreeMap<KafkaString, ConfigOverrides>>,
     /// The memory used by `dynamic`.
     bytes: usize,
     /// The node whose per-node configs take effect. Empty if there are several nodes.
@@ -63,7 +63,7 @@ pub(crate) struct Configs {
     /// Kafka does.
     pub(crate) locks_security: bool,
     /// Custom topic configs declared by the application.
-    declared: Vec<Declared>,
+    declared: Vec<CustomTopicConfig>,
     /// The effective default of each topic config.
     pub(crate) topic_defaults: Arc<Values>,
 }
@@ -74,19 +74,24 @@ pub(crate) fn unknown(name: &str) -> Option<String> {
     (!is_known).then(|| Resource::Broker.unknown(name))
 }
 
-static NOTHING: Given = Given(BTreeMap::new());
+static NO_OVERRIDES: ConfigOverrides = ConfigOverrides(BTreeMap::new());
 
 impl Configs {
     /// Validates and sets a static broker config for `node`, or for all nodes if `node` is empty.
-    pub(crate) fn fix(&mut self, node: &str, name: &str, value: &str) -> Result<(), Refused> {
+    pub(crate) fn set_static(
+        &mut self,
+        node: &str,
+        name: &str,
+        value: &str,
+    ) -> Result<(), Refused> {
         if !table::is_foreign(name) {
             check::value(Resource::Broker, name, value)?;
         }
-        self.fix_unchecked(node, name, value);
+        self.set_static_unchecked(node, name, value);
         Ok(())
     }
 
-    pub(crate) fn fix_unchecked(&mut self, node: &str, name: &str, value: &str) {
+    pub(crate) fn set_static_unchecked(&mut self, node: &str, name: &str, value: &str) {
         self.fixed.entry(node.into()).or_default().set(Resource::Broker, name, value);
     }
 
@@ -98,8 +103,8 @@ impl Configs {
         self.put(Resource::Broker, "", MIN_IN_SYNC, Some(&value));
     }
 
-    pub(crate) fn given(&self, resource: Resource, name: &str) -> &Given {
-        self.dynamic.get(&resource).and_then(|all| all.get(name)).unwrap_or(&NOTHING)
+    pub(crate) fn overrides(&self, resource: Resource, name: &str) -> &ConfigOverrides {
+        self.dynamic.get(&resource).and_then(|all| all.get(name)).unwrap_or(&NO_OVERRIDES)
     }
 
     /// Sets or removes an already validated value.
@@ -111,15 +116,15 @@ impl Configs {
 
     fn put(&mut self, resource: Resource, owner: &str, name: &str, value: Option<&str>) {
         let all = self.dynamic.entry(resource).or_default();
-        let given = all.entry(owner.into()).or_default();
-        self.bytes -= given.bytes_of(name);
+        let overrides = all.entry(owner.into()).or_default();
+        self.bytes -= overrides.bytes_of(name);
         match value {
-            Some(value) => given.set(resource, name, value),
-            None => drop(given.0.remove(name)),
+            Some(value) => overrides.set(resource, name, value),
+            None => drop(overrides.0.remove(name)),
         }
-        self.bytes += given.bytes_of(name);
+        self.bytes += overrides.bytes_of(name);
 
-        if given.0.is_empty() {
+        if overrides.0.is_empty() {
             all.remove(owner);
         }
         if resource == Resource::Broker {
@@ -133,14 +138,14 @@ impl Configs {
     }
 
     /// A node's config layers with their sources, highest precedence first.
-    fn layers(&self, node: &str) -> [(&Given, i8); 4] {
-        let fixed = |node| self.fixed.get(node).unwrap_or(&NOTHING);
+    fn layers(&self, node: &str) -> [(&ConfigOverrides, i8); 4] {
+        let fixed = |node| self.fixed.get(node).unwrap_or(&NO_OVERRIDES);
         let (dynamic, own) = match node {
-            "" => (&NOTHING, &NOTHING),
-            _ => (self.given(Resource::Broker, node), fixed(node)),
+            "" => (&NO_OVERRIDES, &NO_OVERRIDES),
+            _ => (self.overrides(Resource::Broker, node), fixed(node)),
         };
-        let cluster_wide = self.given(Resource::Broker, "");
-        [(dynamic, OF_NODE), (cluster_wide, CLUSTER_WIDE), (own, STATIC), (fixed(""), STATIC)]
+        let cluster_wide = self.overrides(Resource::Broker, "");
+        [(dynamic, PER_NODE), (cluster_wide, CLUSTER_WIDE), (own, STATIC), (fixed(""), STATIC)]
     }
 
     /// Returns the name, value and source of each synonym that is set for a node, highest
@@ -150,8 +155,8 @@ impl Configs {
         node: &str,
         names: &'n [&'n str],
     ) -> impl Iterator<Item = (&'a str, &'a Entry, i8)> + use<'a, 'n> {
-        self.layers(node).into_iter().flat_map(move |(given, source)| {
-            let found = names.iter().filter_map(|name| given.0.get_key_value(*name));
+        self.layers(node).into_iter().flat_map(move |(overrides, source)| {
+            let found = names.iter().filter_map(|name| overrides.0.get_key_value(*name));
             let found = found.filter(move |(name, _)| source == STATIC || !self.is_locked(name));
             found.map(move |(name, entry)| (name.as_str(), entry, source))
         })
@@ -169,7 +174,7 @@ impl Configs {
 
     /// The cluster's effective value for a broker config.
     pub(crate) fn text(&self, name: &str) -> &str {
-        self.effective(Resource::Broker, &NOTHING, name)
+        self.effective(Resource::Broker, &NO_OVERRIDES, name)
     }
 
     pub(crate) fn number<N: FromStr + Default>(&self, name: &str) -> N {
@@ -180,7 +185,7 @@ impl Configs {
         self.text(name).eq_ignore_ascii_case("true")
     }
 
-    pub(crate) fn rules(&self, topic: &Given) -> Rules {
+    pub(crate) fn rules(&self, topic: &ConfigOverrides) -> TopicRules {
         let text = |name| self.effective(Resource::Topic, topic, name);
         let size = |name| text(name).parse().unwrap_or(usize::MAX);
         let time = |name| text(name).parse().unwrap_or(i64::MAX);
@@ -198,7 +203,7 @@ impl Configs {
             "uncompressed" => Some(Compression::NONE),
             codec => Compression::from_name(codec),
         };
-        Rules {
+        TopicRules {
             validation: codec.map_or(validation, |codec| validation.with_compression(codec)),
             has_codec: codec.is_some(),
             min_in_sync: size("min.insync.replicas"),
@@ -209,21 +214,21 @@ impl Configs {
     /// Whether a topic config is explicitly set, either on the topic or through a broker synonym.
     pub(crate) fn is_set_for_topic(&self, topic: &str, name: &str) -> bool {
         let synonyms = Resource::Topic.find(name).map_or(&[][..], |config| config.synonyms);
-        self.given(Resource::Topic, topic).0.contains_key(name)
+        self.overrides(Resource::Topic, topic).0.contains_key(name)
             || self.of_node(&self.only_node, synonyms).next().is_some()
     }
 
     /// The effective value of a group config.
     pub(crate) fn of_group(&self, group: &str, name: &str) -> &str {
-        self.effective(Resource::Group, self.given(Resource::Group, group), name)
+        self.effective(Resource::Group, self.overrides(Resource::Group, group), name)
     }
 
-    /// The normalized effective value for a resource with the overrides in `given`. Null is
+    /// The normalized effective value for a resource with the overrides in `overrides`. Null is
     /// returned as an empty string.
     pub(crate) fn effective<'a>(
         &'a self,
         resource: Resource,
-        given: &'a Given,
+        overrides: &'a ConfigOverrides,
         name: &str,
     ) -> &'a str {
         let Some(config) = resource.find(name) else { return "" };
@@ -232,7 +237,7 @@ impl Configs {
             synonyms => synonyms,
         };
         let inherited = || self.of_node(&self.only_node, synonyms).next().map(|(_, it, _)| it);
-        let set = given.0.get(name).or_else(inherited);
+        let set = overrides.0.get(name).or_else(inherited);
         set.map(|entry| entry.used.as_str()).or(config.default).unwrap_or_default()
     }
 }

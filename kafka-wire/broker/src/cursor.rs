@@ -7,16 +7,16 @@ use kafka_wire::ErrorCode;
 use tokio::task::consume_budget;
 use uuid::Uuid;
 
-use self::rests::{Rest, Ticket};
+use self::read_ahead::{BufferId, ReadAheadBuffer};
 use crate::broker::Broker;
 use crate::error::{Error, ErrorKind};
-use crate::log::readers::AppendedBytes;
-use crate::log::{LogState, PartitionLog, Wanted};
+use crate::log::single_flight::AppendedBytes;
+use crate::log::{LogState, PartitionLog, ReadRequest};
 use crate::metadata::info::TopicInfo;
 use crate::position::{Gap, Position};
 use crate::record::Record;
 
-pub(crate) mod rests;
+pub(crate) mod read_ahead;
 
 /// Size limits for one log read. The store returns whole blocks, so smaller reads save nothing.
 const SMALLEST_READ: usize = 256 << 10;
@@ -32,7 +32,7 @@ pub struct Cursor {
     /// `None` if the cursor starts at the oldest record and has not read yet.
     position: Option<Position>,
     /// Identifies this cursor's read-ahead buffer.
-    ticket: Option<Ticket>,
+    buffer_id: Option<BufferId>,
 }
 
 /// The records returned by one [`Cursor`] read.
@@ -59,7 +59,7 @@ impl Broker {
         partition: i32,
         position: Option<Position>,
     ) -> Cursor {
-        Cursor { broker: self.clone(), topic_id: topic.id, partition, position, ticket: None }
+        Cursor { broker: self.clone(), topic_id: topic.id, partition, position, buffer_id: None }
     }
 
     /// Like [`cursor_at`](Self::cursor_at), but takes an offset without a leader epoch.
@@ -90,16 +90,16 @@ impl Cursor {
         // An in-memory store is always ready, so yield to avoid starving other tasks.
         consume_budget().await;
         let storage = Arc::clone(self.broker.storage());
-        let kept = self.take_rest();
+        let kept = self.take_read_ahead();
         let find = || self.broker.under_lease(self.find(kept.is_none(), max_bytes));
-        let (log, read) = match storage.until_served(find).await {
+        let (log, read) = match storage.retry_until_stopped(find).await {
             Ok(found) => found,
             Err(error) if error.kind() == ErrorKind::Refused(ErrorCode::UNKNOWN_TOPIC_ID) => {
                 return Ok(None);
             }
             Err(error) => return Err(error),
         };
-        read.or(kept).map(|rest| self.take(&log, rest, max_bytes)).transpose()
+        read.or(kept).map(|buffer| self.take(&log, buffer, max_bytes)).transpose()
     }
 
     fn log(&self) -> Result<Arc<PartitionLog>, ErrorCode> {
@@ -108,9 +108,9 @@ impl Cursor {
         Ok(Arc::clone(partition.log(&state.storage)))
     }
 
-    fn take_rest(&mut self) -> Option<Rest> {
-        let ticket = self.ticket.take()?;
-        self.broker.0.rests.lock().take(ticket)
+    fn take_read_ahead(&mut self) -> Option<ReadAheadBuffer> {
+        let buffer_id = self.buffer_id.take()?;
+        self.broker.0.read_ahead.lock().take(buffer_id)
     }
 
     /// Returns the log and, if `reads` is set, the next batches.
@@ -118,7 +118,7 @@ impl Cursor {
         &self,
         reads: bool,
         max_bytes: usize,
-    ) -> Result<(Arc<PartitionLog>, Option<Rest>), Error> {
+    ) -> Result<(Arc<PartitionLog>, Option<ReadAheadBuffer>), Error> {
         loop {
             let log = self.log()?;
             if !reads {
@@ -141,22 +141,22 @@ impl Cursor {
     fn take(
         &mut self,
         log: &PartitionLog,
-        mut rest: Rest,
+        mut buffer: ReadAheadBuffer,
         max_bytes: usize,
     ) -> Result<Chunk, Error> {
-        let taken = rest.take(max_bytes, &mut log.storage.limits.decompressor());
-        let records = taken.map_err(|error| Error::damaged(&log.name, rest.offset(), error))?;
+        let taken = buffer.take(max_bytes, &mut log.storage.limits.decompressor());
+        let records = taken.map_err(|error| Error::damaged(&log.name, buffer.offset(), error))?;
 
-        let next_position = position_at(&log.state(), rest.offset());
+        let next_position = position_at(&log.state(), buffer.offset());
         self.position = Some(next_position);
-        self.ticket = (!rest.is_empty()).then(|| self.broker.0.rests.lock().keep(rest));
+        self.buffer_id = (!buffer.is_empty()).then(|| self.broker.0.read_ahead.lock().keep(buffer));
         Ok(Chunk { records, next_offset: next_position.offset, next_position })
     }
 }
 
 impl Drop for Cursor {
     fn drop(&mut self) {
-        self.take_rest();
+        self.take_read_ahead();
     }
 }
 
@@ -166,7 +166,7 @@ async fn read_or_wait(
     log: &Arc<PartitionLog>,
     position: Position,
     max_bytes: usize,
-) -> Result<Option<Rest>, Error> {
+) -> Result<Option<ReadAheadBuffer>, Error> {
     let offset = position.offset;
     log.load().await?;
     let epoch = {
@@ -176,7 +176,7 @@ async fn read_or_wait(
         } else if let Some(gap) = gap(&state, position) {
             return Err(Error::of_gap(offset, gap));
         }
-        state.epochs.present()
+        state.epochs.current()
     };
     let appended = Arc::new(AppendedBytes::new(0));
     if offset >= log.watch(epoch, true, &appended) {
@@ -185,11 +185,12 @@ async fn read_or_wait(
     }
 
     let max_bytes = max_bytes.clamp(SMALLEST_READ, LARGEST_READ);
-    let read = log.read(Wanted { offset, only_committed: true, max_bytes, min_bytes: 0 }).await?;
+    let read =
+        log.read(ReadRequest { offset, only_committed: true, max_bytes, min_bytes: 0 }).await?;
     // Compaction may have left no batch before the end.
     let offset = if read.size() == 0 { read.next } else { offset };
     let filter = read.filter();
-    Ok(Some(Rest::new(offset, read.into_records().into(), filter)))
+    Ok(Some(ReadAheadBuffer::new(offset, read.into_records().into(), filter)))
 }
 
 /// Checks whether `position` is still in the log. Truncation takes precedence over deletion,

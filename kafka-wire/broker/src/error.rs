@@ -11,7 +11,7 @@ use crate::position::Gap;
 use crate::store::{LogName, StoreError};
 
 /// An error from decoding, applying or rebuilding a batch.
-pub(crate) type Unreadable = Box<dyn std::error::Error + Send + Sync>;
+pub(crate) type BatchReadError = Box<dyn std::error::Error + Send + Sync>;
 
 /// An error from starting, running or calling a broker.
 ///
@@ -77,7 +77,7 @@ impl Error {
         Self::caused(kind, text.to_string(), None)
     }
 
-    fn caused(kind: ErrorKind, text: String, source: Option<Unreadable>) -> Self {
+    fn caused(kind: ErrorKind, text: String, source: Option<BatchReadError>) -> Self {
         let details = Details { text, gap: None, source: AssertUnwindSafe(source) };
         Self { kind, details: Some(Arc::new(details)) }
     }
@@ -112,8 +112,10 @@ impl Error {
             let text = format!("another broker has taken over: the log {log} has a newer owner");
             return Self::new(ErrorKind::Fenced, text);
         }
-        let text =
-            format!("a store call failed for the log {log}: {}", one_line(error.with_causes()));
+        let text = format!(
+            "a store call failed for the log {log}: {}",
+            escape_control_chars(error.with_causes())
+        );
         Self::caused(ErrorKind::Store, text, Some(error.into()))
     }
 
@@ -141,13 +143,17 @@ impl Error {
 
     /// Creates the error for a record that has a valid checksum but cannot be decoded. Only an
     /// unknown metadata record type or version is taken as proof of a newer format.
-    pub(crate) fn undecodable(log: &LogName, offset: i64, cause: impl Into<Unreadable>) -> Self {
+    pub(crate) fn undecodable(
+        log: &LogName,
+        offset: i64,
+        cause: impl Into<BatchReadError>,
+    ) -> Self {
         use DecodeErrorKind::{UnexpectedApiKey, UnsupportedVersion};
         let cause = cause.into();
         let kind = cause.downcast_ref().map(DecodeError::kind);
         let is_unknown = matches!(kind, Some(UnsupportedVersion { .. } | UnexpectedApiKey { .. }));
 
-        if is_unknown && log.is_of_metadata() {
+        if is_unknown && log.is_metadata() {
             let text = format!(
                 "a newer version of kafka-broker has written offset {offset} of the log {log}; run \
                  that version ({cause})"
@@ -209,7 +215,7 @@ impl std::error::Error for Error {
 }
 
 /// Escapes control characters in untrusted text to prevent log injection.
-pub(crate) fn one_line(text: impl Display) -> String {
+pub(crate) fn escape_control_chars(text: impl Display) -> String {
     let mut line = String::new();
     for character in text.to_string().chars() {
         match character.is_control() {

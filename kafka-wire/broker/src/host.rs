@@ -10,18 +10,18 @@ use kafka_wire::sasl::{ScramCredential, ScramHash};
 use kafka_wire::server::Refused;
 
 use crate::broker::Broker;
-use crate::configs::Given;
+use crate::configs::ConfigOverrides;
 use crate::error::Error;
-use crate::limits::check_room;
-use crate::log::batches::unwritable;
-use crate::log::{Job, PartitionLog, Wanted};
-use crate::metadata::draft::Layout;
+use crate::limits::check_capacity;
+use crate::log::batches::encode_error;
+use crate::log::{Job, PartitionLog, ReadRequest};
+use crate::metadata::draft::ReplicaPlacement;
 use crate::metadata::info::TopicInfo;
 use crate::metadata::topics::is_internal;
 use crate::record::Record;
 
 /// The maximum size of one log read, in bytes.
-const READ: usize = 1 << 20;
+const MAX_READ_BYTES: usize = 1 << 20;
 
 impl Broker {
     /// Creates a topic with configs, such as `("cleanup.policy", "compact")`.
@@ -35,10 +35,10 @@ impl Broker {
         partitions: usize,
         configs: &[(&str, &str)],
     ) -> Result<(), Error> {
-        let configs = Given::of_topic(configs.iter().copied())?;
+        let configs = ConfigOverrides::of_topic(configs.iter().copied())?;
         let created = self.0.metadata.change(|draft| {
             let (_, replicas) = draft.default_layout().size();
-            let layout = Layout::Count { partitions, replicas };
+            let layout = ReplicaPlacement::Count { partitions, replicas };
             draft.create_topic(name, layout, &configs, false)
         });
         self.under_lease(async { Ok(created.await??) }).await.map(drop)
@@ -91,7 +91,7 @@ impl Broker {
                 change.await;
             }
         };
-        self.storage().until_served(changed).await
+        self.storage().retry_until_stopped(changed).await
     }
 
     /// Creates a SCRAM-SHA-256 and SCRAM-SHA-512 user, or changes the user's password. Only salted
@@ -110,7 +110,7 @@ impl Broker {
             .map(|hash| (hash, ScramCredential::new(hash, password)));
         let stored = self.0.metadata.change(|draft| {
             let users = &draft.users.scram;
-            check_room(users.len() - usize::from(users.contains_key(name)), [name])?;
+            check_capacity(users.len() - usize::from(users.contains_key(name)), [name])?;
             credentials
                 .into_iter()
                 .for_each(|(hash, credential)| draft.set_scram(name, hash, credential));
@@ -156,9 +156,9 @@ impl Broker {
             let headers: Vec<_> = headers.collect();
             builder
                 .append(timestamp, record.key.as_deref(), record.value.as_deref(), &headers[..])
-                .map_err(unwritable)?;
+                .map_err(encode_error)?;
         }
-        let batch = builder.build().map_err(unwritable)?;
+        let batch = builder.build().map_err(encode_error)?;
         Ok(log.push(Job::of_built(batch, None)).wait().await?.offset)
     }
 
@@ -247,9 +247,9 @@ async fn read(
     // An unclean election can move the end offset backward.
     let has_more = |next| next < end.min(log.state().visible_end(only_committed));
     while has_more(next) && (size < max_bytes || records.is_empty()) {
-        let max_bytes = max_bytes.saturating_sub(size).min(READ);
+        let max_bytes = max_bytes.saturating_sub(size).min(MAX_READ_BYTES);
         let read =
-            log.read(Wanted { offset: next, only_committed, max_bytes, min_bytes: 0 }).await?;
+            log.read(ReadRequest { offset: next, only_committed, max_bytes, min_bytes: 0 }).await?;
 
         let mut filter = read.filter();
         let mut decompressor = log.storage.limits.decompressor();

@@ -85,17 +85,18 @@ impl Limits {
 
 /// The maximum number of entries in each of the ACL, user, quota and config tables, and the maximum
 /// name length in bytes.
-const ENTRIES: usize = 10_000;
-const NAME: usize = 1000;
+const MAX_ENTRIES: usize = 10_000;
+const MAX_NAME_BYTES: usize = 1000;
 
 /// Checks that an entry with these names can be added to a table that has `entries` entries.
-pub(crate) fn check_room<'a>(
+pub(crate) fn check_capacity<'a>(
     entries: usize,
     names: impl IntoIterator<Item = &'a str>,
 ) -> Result<(), server::Refused> {
-    if entries < ENTRIES && names.into_iter().all(|name| name.len() <= NAME) {
+    if entries < MAX_ENTRIES && names.into_iter().all(|name| name.len() <= MAX_NAME_BYTES) {
         return Ok(());
     }
-    let text = format!("the limits are {ENTRIES} entries, and {NAME} bytes for a name");
+    let text =
+        format!("the limits are {MAX_ENTRIES} entries, and {MAX_NAME_BYTES} bytes for a name");
     Err(server::Refused::new(kafka_wire::ErrorCode::POLICY_VIOLATION, text))
 }

@@ -2,12 +2,12 @@
 //!
 //! - `write`: group commit. Writes are queued, and the task that finds the log idle becomes its
 //!   driver and combines the queued writes into one append.
-//! - `read`, `cache`: block reads, which see only durable data.
-//! - `wanted`: consumer reads, which collect everything that a response needs.
-//! - `readers`: single-flight sharing of reads between consumers.
+//! - `block_reads`, `cache`: block reads, which see only durable data.
+//! - `read_request`: consumer reads, which collect everything that a response needs.
+//! - `single_flight`: single-flight sharing of reads between consumers.
 //! - `span`: the index, with about one entry per MiB, used for restarts and searches.
 //! - `recover`: reopens the records and index after any failure, to see what was stored.
-//! - `damage`: corrupt record blocks, which cause errors until they are skipped.
+//! - `corruption`: corrupt record blocks, which cause errors until they are skipped.
 //! - `rebuild`: reconstructs a corrupt index entry from the records.
 //! - `rewrite`, `shrink`: compaction replaces old blocks, then merges their index entries.
 
@@ -29,35 +29,35 @@ use crate::runtime::sync::{AsyncLock, start};
 use crate::store::{Block, LogName};
 
 pub(crate) mod batches;
+mod block_reads;
 mod cache;
-mod damage;
+mod corruption;
 mod epochs;
 pub(crate) mod handle;
 pub(crate) mod journal;
 pub(crate) mod monitor;
-mod read;
-pub(crate) mod readers;
+mod read_request;
 mod rebuild;
 mod recover;
 mod rewrite;
 mod search;
 mod segment;
 mod shrink;
+pub(crate) mod single_flight;
 mod span;
 pub(crate) mod storage;
 mod trim;
 mod unclean;
-mod wanted;
 mod write;
 
-use damage::Damages;
-use epochs::Epochs;
-use readers::Readers;
-pub(crate) use rewrite::{Original, Replacement};
-pub(crate) use segment::{Roll, Segment};
-pub(crate) use shrink::Sizes;
+use corruption::CorruptionState;
+use epochs::LeaderEpochCache;
+pub(crate) use read_request::{ReadBatches, ReadRequest, detached_slice};
+pub(crate) use rewrite::{Replacement, RewriteBase};
+pub(crate) use segment::{RollPolicy, Segment};
+pub(crate) use shrink::BlockSizes;
+use single_flight::Readers;
 use span::Spans;
-pub(crate) use wanted::{ReadBatches, Wanted, part_of};
 pub(crate) use write::{Appended, Job, Receipt};
 
 /// A log's failure count. State loaded in an earlier generation may be stale.
@@ -77,7 +77,7 @@ pub(crate) struct PartitionLog {
     pub(crate) storage: Arc<Storage>,
     pub(crate) name: LogName,
     /// Write queue capacity, with one permit per byte.
-    room: Arc<Semaphore>,
+    queue_capacity: Arc<Semaphore>,
     state: Lock<LogState>,
     /// Held during compaction and retention checks.
     pub(crate) cleaning: AsyncLock,
@@ -101,13 +101,13 @@ pub(crate) struct LogState {
     /// The log end offset, which is also the high watermark.
     pub(crate) end: LogOffset,
     pub(crate) producers: PartitionProducers,
-    pub(crate) epochs: Epochs,
+    pub(crate) epochs: LeaderEpochCache,
     readers: Readers,
     /// Incremented on every failure. State derived from the log must then be reloaded.
     pub(crate) generation: Generation,
     /// Incremented on every unclean election, which invalidates cached facts about stored records.
     pub(crate) truncations: u64,
-    damages: Damages,
+    corruption: CorruptionState,
     /// `None` until the log is loaded. Readers keep using these handles after a failure.
     handles: Option<Handles>,
     health: Health,
@@ -144,7 +144,7 @@ impl PartitionLog {
         start: LogOffset,
         epoch: i32,
     ) -> Arc<Self> {
-        let room = storage.limits.max_waiting_bytes_per_log.min(Semaphore::MAX_PERMITS);
+        let queue_capacity = storage.limits.max_waiting_bytes_per_log.min(Semaphore::MAX_PERMITS);
         let state = LogState {
             start,
             trimmed: 0,
@@ -154,11 +154,11 @@ impl PartitionLog {
             uncovered_blocks: 0,
             end: LogOffset::default(),
             producers: PartitionProducers::new(storage.limits.max_producers),
-            epochs: Epochs::new(epoch, storage.tuning.epochs),
+            epochs: LeaderEpochCache::new(epoch, storage.tuning.epochs),
             readers: Readers::default(),
             generation: 0,
             truncations: 0,
-            damages: Damages::default(),
+            corruption: CorruptionState::default(),
             handles: None,
             health: Health::Unopened,
             failures: 0,
@@ -171,7 +171,7 @@ impl PartitionLog {
         Arc::new_cyclic(|this| Self {
             storage: Arc::clone(storage),
             name,
-            room: Arc::new(Semaphore::new(room)),
+            queue_capacity: Arc::new(Semaphore::new(queue_capacity)),
             state: Lock::new(Rank::Log, state),
             cleaning: AsyncLock::default(),
             this: Weak::clone(this),
@@ -214,7 +214,7 @@ impl PartitionLog {
             drop(turn);
             Ok(())
         };
-        self.work(Box::new(|_, _| Box::pin(end_turn))).await.map(drop)
+        self.run_maintenance(Box::new(|_, _| Box::pin(end_turn))).await.map(drop)
     }
 
     /// Like `load`, but does not queue behind logs being opened for readers.
@@ -289,7 +289,7 @@ async fn load_with<F: Future<Output = Result<(), Error>> + Send + 'static>(
 impl LogState {
     pub(crate) fn last_stable_offset(&self) -> i64 {
         let stable = self.producers.last_stable_offset(self.end.offset);
-        self.damages.stable_offset().max(self.start.offset).min(stable)
+        self.corruption.stable_offset().max(self.start.offset).min(stable)
     }
 
     /// Returns the last stable offset for `read_committed` consumers, or else the log end offset.
@@ -312,7 +312,7 @@ impl LogState {
     }
 
     /// The end of an unfinished compaction pass. Byte positions before it overstate the log size.
-    pub(crate) fn half_compacted(&self) -> Option<LogOffset> {
+    pub(crate) fn unfinished_compaction_end(&self) -> Option<LogOffset> {
         Some(self.rewritten).filter(|end| end.offset > self.dirty_start().offset)
     }
 

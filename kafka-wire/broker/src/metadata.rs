@@ -20,13 +20,13 @@ use self::partition::Partition;
 use self::records::{Change, Key};
 use self::state::State;
 use self::topics::{Topic, is_internal};
-use crate::access::quotas::PRODUCED;
-use crate::error::{Error, ErrorKind, Unreadable};
+use crate::access::quotas::PRODUCER_BYTE_RATE;
+use crate::error::{BatchReadError, Error, ErrorKind};
 use crate::log::journal::Journal;
 use crate::log::storage::Storage;
 use crate::log::{Generation, LogOffset, PartitionLog};
-use crate::runtime::locks::{Lock, Rank, Shared, SharedLock};
-use crate::runtime::sync::{AsyncLock, caught, side_by_side};
+use crate::runtime::locks::{Lock, Rank, RankedRwLock, Shared};
+use crate::runtime::sync::{AsyncLock, catch_panic, run_concurrently};
 use crate::store::{LogName, METADATA};
 
 mod announce;
@@ -42,10 +42,10 @@ pub(crate) mod topics;
 
 /// The maximum number of deleted topics whose logs are removed concurrently and then dropped in one
 /// metadata change.
-const DELETED_TOGETHER: usize = 256;
+const DELETE_BATCH_SIZE: usize = 256;
 
 /// A callback for topic creation, expansion and deletion, invoked in log order.
-type Listener = Box<dyn Fn(&[TopicEvent]) + Send + Sync>;
+type TopicListener = Box<dyn Fn(&[TopicEvent]) + Send + Sync>;
 
 pub(crate) enum TopicEvent {
     Put(kafka_coordinator::groups::Topic),
@@ -58,7 +58,7 @@ pub(crate) struct Metadata {
     /// Connection and memory accounting for all servers. It lives here because quota changes
     /// reconfigure it.
     pub(crate) gate: Gate,
-    visible: SharedLock<State>,
+    visible: RankedRwLock<State>,
     /// The log offset up to which `visible` is current. Held while publishing changes.
     published: Lock<i64>,
     /// The state including pending writes, and the log generation in which it was copied from
@@ -69,7 +69,7 @@ pub(crate) struct Metadata {
     deleting: AsyncLock,
     /// Deleted topics whose logs were removed but could be recreated by an in-doubt `open`.
     deleted_once: Lock<BTreeSet<Uuid>>,
-    pub(crate) listener: OnceLock<Listener>,
+    pub(crate) listener: OnceLock<TopicListener>,
     /// Notified whenever a change becomes visible.
     pub(crate) changed: Notify,
 }
@@ -83,7 +83,7 @@ impl Metadata {
             gate: Gate::new(storage.limits.server.clone()),
             storage,
             journal: Arc::new(Journal::new(log)),
-            visible: SharedLock::new(Rank::Visible, empty),
+            visible: RankedRwLock::new(Rank::Visible, empty),
             published: Lock::new(Rank::Published, 0),
             ahead: Lock::new(Rank::Ahead, None),
             authors: Authors::default(),
@@ -177,7 +177,7 @@ impl Metadata {
                 let mut published = self.published.lock();
                 if batch.base_offset() >= *published {
                     // A panic may leave a partial change visible, so it must stop the broker.
-                    caught(|| self.publish(batch)).map_err(|message| {
+                    catch_panic(|| self.publish(batch)).map_err(|message| {
                         self.storage.stop_after_panic("a metadata change", &message)
                     })??;
                     *published = batch.last_offset() + 1;
@@ -187,7 +187,7 @@ impl Metadata {
             let read = read.await;
 
             let published = *self.published.lock();
-            self.journal.compact_if_due(published);
+            self.journal.snapshot_if_due(published);
             match read {
                 // Another caller may have caught up first and trimmed the log during this read.
                 Err(_) if published > start => {}
@@ -212,8 +212,10 @@ impl Metadata {
                     ids.push(topic.id);
                     partitions.extend(topic.partitions.into_iter().map(|it| (it, is_journal)));
                 }
-                side_by_side(partitions, |(it, is_journal)| self.delete_logs_of(it, is_journal))
-                    .await?;
+                run_concurrently(partitions, |(it, is_journal)| {
+                    self.delete_logs_of(it, is_journal)
+                })
+                .await?;
 
                 if was_sure && !self.storage.may_open_late() {
                     self.change(|draft| ids.iter().for_each(|id| draft.forget_topic(*id))).await?;
@@ -233,7 +235,7 @@ impl Metadata {
         let is_sure = !self.storage.may_open_late();
         let is_due = |topic: &&Topic| is_sure || !self.deleted_once.lock().contains(&topic.id);
         let state = self.state();
-        let due = state.topics.removed.values().filter(is_due).take(DELETED_TOGETHER);
+        let due = state.topics.removed.values().filter(is_due).take(DELETE_BATCH_SIZE);
         Some(due.cloned().collect::<Vec<_>>()).filter(|due| !due.is_empty())
     }
 
@@ -275,7 +277,7 @@ impl Metadata {
     }
 
     /// Applies a durable batch to the visible state, and notifies the logs and the listener.
-    fn publish(&self, batch: &RecordBatch<'_>) -> Result<(), Unreadable> {
+    fn publish(&self, batch: &RecordBatch<'_>) -> Result<(), BatchReadError> {
         // Do not log changes replayed at startup. The listener is set only after loading.
         if self.listener.get().is_some() {
             announce::announce(&self.state(), batch, &self.authors);
@@ -296,8 +298,9 @@ impl Metadata {
             let change = Change::from_bytes(None, Some(&value))?.record;
             state.apply(&change)?;
             take_effect(&state, &change, &mut events);
-            if matches!(&change, Change::Quota(quota) if quota.key == PRODUCED) {
-                let throttles = state.quotas.values().any(|values| values.contains_key(PRODUCED));
+            if matches!(&change, Change::Quota(quota) if quota.key == PRODUCER_BYTE_RATE) {
+                let throttles =
+                    state.quotas.values().any(|values| values.contains_key(PRODUCER_BYTE_RATE));
                 self.gate.__set_small_buffers(throttles);
             }
         }

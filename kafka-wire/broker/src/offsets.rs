@@ -11,9 +11,9 @@ use crate::metadata::info::TopicInfo;
 use crate::position::Position;
 
 /// The version of OffsetCommit and OffsetFetch that names topics by their ids.
-const TOPIC_IDS: ApiVersion = 10;
+const TOPIC_ID_VERSION: ApiVersion = 10;
 /// The maximum length of a protocol string.
-const LONGEST_ID: usize = i16::MAX as usize;
+const MAX_GROUP_ID_LEN: usize = i16::MAX as usize;
 
 impl Broker {
     /// Commits a group's offset for a partition, and returns once the commit is durable. Kafka's
@@ -130,11 +130,11 @@ impl Broker {
     where
         R: TryFrom<GroupResponse, Error = ErrorCode>,
     {
-        if group.is_empty() || group.len() > LONGEST_ID {
+        if group.is_empty() || group.len() > MAX_GROUP_ID_LEN {
             return Err(ErrorCode::INVALID_GROUP_ID.into());
         }
         let service = self.0.groups.of(group).await.map_err(failure)?;
-        let response = service.ask_as_host(TOPIC_IDS, request).await;
+        let response = service.ask_as_host(TOPIC_ID_VERSION, request).await;
         response.ok_or(ErrorCode::NOT_COORDINATOR).and_then(R::try_from).map_err(failure)
     }
 }

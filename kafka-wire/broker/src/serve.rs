@@ -15,7 +15,7 @@ use crate::api::Api;
 use crate::broker::Broker;
 use crate::configs::features::features;
 use crate::error::{Error, ErrorKind};
-use crate::runtime::sync::{Boxed, start, within};
+use crate::runtime::sync::{BoxFuture, start, with_timeout};
 
 impl Broker {
     /// Serves clients until `shutdown` resolves, then waits for in-flight requests.
@@ -85,7 +85,7 @@ impl Broker {
         target: Target<'_>,
     ) -> Result<(), ErrorCode> {
         self.answer_under_lease(context);
-        self.state().rights.check(context, operation, target)
+        self.state().permissions.check(context, operation, target)
     }
 
     /// Runs `serving`, typically a server's `serve` or `serve_with`, and then shuts the broker
@@ -108,7 +108,7 @@ impl Broker {
 
         if result.is_ok() {
             // Every acknowledged write is already durable, so a failure here loses nothing.
-            within(storage.limits.server.shutdown_grace, self.hand_over()).await;
+            with_timeout(storage.limits.server.shutdown_grace, self.hand_over()).await;
             storage.stop(Error::new(ErrorKind::Closed, "the broker has shut down"));
         }
         match &result {
@@ -126,7 +126,7 @@ impl Broker {
     }
 
     /// Releases the lease and checkpoints the logs to speed up the next startup.
-    fn hand_over(&self) -> Boxed<'_, ()> {
+    fn hand_over(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
             let metadata = &self.0.metadata;
             metadata.storage.lease.end();

@@ -13,9 +13,9 @@ use kafka_wire::server::Refused;
 
 use crate::access::acls::Acls;
 use crate::access::authorizer::Authorizer;
-use crate::access::rights::Rights;
+use crate::access::rights::Permissions;
 use crate::access::users::Users;
-use crate::configs::{self, Configs, Declared, has_effect, set_limit};
+use crate::configs::{self, Configs, CustomTopicConfig, has_effect, set_limit};
 use crate::error::{Error, ErrorKind};
 use crate::limits::Limits;
 use crate::log::storage::{Progress, StorageSettings, Tuning};
@@ -35,8 +35,8 @@ const DEFAULTS: [(&str, &str); 4] = [
 ];
 
 /// The default lease period and its valid range.
-const LEASE: Duration = Duration::from_secs(5);
-const LEASES: RangeInclusive<Duration> = Duration::from_millis(10)..=Duration::from_secs(3600);
+const DEFAULT_LEASE: Duration = Duration::from_secs(5);
+const LEASE_RANGE: RangeInclusive<Duration> = Duration::from_millis(10)..=Duration::from_secs(3600);
 
 pub(crate) const RACK_SELECTOR: &str = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
 
@@ -54,7 +54,7 @@ pub struct Config {
     pub(crate) limits: Limits,
     authorizer: Option<Arc<dyn Authorizer>>,
     pub(crate) validator: Option<Arc<dyn AnyValidator>>,
-    topic_configs: Vec<Declared>,
+    topic_configs: Vec<CustomTopicConfig>,
     lease: Duration,
     skips_damage: bool,
     pub(crate) is_restored: bool,
@@ -98,15 +98,15 @@ pub enum Cleaning {
 
 /// The validated and resolved configuration.
 #[derive(Clone)]
-pub(crate) struct Checked {
+pub(crate) struct ResolvedConfig {
     pub(crate) nodes: Nodes,
     pub(crate) configs: Configs,
     pub(crate) storage: StorageSettings,
-    pub(crate) rights: Rights,
+    pub(crate) permissions: Permissions,
     pub(crate) groups: GroupConfig,
     pub(crate) transactions: TransactionConfig,
     /// The names of the settings that have no effect, sorted.
-    pub(crate) idle: Vec<String>,
+    pub(crate) ineffective: Vec<String>,
 }
 
 impl Config {
@@ -125,7 +125,7 @@ impl Config {
             authorizer: None,
             validator: None,
             topic_configs: Vec::new(),
-            lease: LEASE,
+            lease: DEFAULT_LEASE,
             skips_damage: false,
             is_restored: false,
             cluster_id: None,
@@ -207,7 +207,7 @@ impl Config {
         check: impl Fn(&str) -> Result<T, E> + Send + Sync + 'static,
     ) -> Self {
         let check = move |value: &str| check(value).map(drop).map_err(|why| why.to_string());
-        self.topic_configs.push(Declared::new(name, default, Arc::new(check)));
+        self.topic_configs.push(CustomTopicConfig::new(name, default, Arc::new(check)));
         self
     }
 
@@ -284,10 +284,10 @@ impl Config {
         configs::unknown(name)
     }
 
-    pub(crate) fn checked(&self) -> Result<Checked, Error> {
-        if !self.lease.is_zero() && !LEASES.contains(&self.lease) {
+    pub(crate) fn checked(&self) -> Result<ResolvedConfig, Error> {
+        if !self.lease.is_zero() && !LEASE_RANGE.contains(&self.lease) {
             return Err(invalid(format!(
-                "expected a lease in {LEASES:?} or zero, found {:?}",
+                "expected a lease in {LEASE_RANGE:?} or zero, found {:?}",
                 self.lease
             )));
         }
@@ -308,27 +308,27 @@ impl Config {
         let defaults = DEFAULTS.into_iter().filter(|_| self.testing.nodes.is_empty());
         let settings = self.settings.iter().map(|(name, value)| (name.as_str(), value.as_str()));
         let mut limits = self.limits.clone();
-        let mut idle = BTreeSet::new();
+        let mut ineffective = BTreeSet::new();
         for (name, value) in defaults.chain(settings) {
             let name = name.trim();
             let value = value.trim();
             let of_groups = groups.set(name, value).map_err(invalid)?;
             let of_transactions = transactions.set(name, value).map_err(invalid)?;
-            configs.fix("", name, value).map_err(refused)?;
+            configs.set_static("", name, value).map_err(refused)?;
 
             let is_id = name == "node.id" && self.testing.nodes.is_empty();
             let is_limit = set_limit(&mut limits.server, name, value);
             if !(of_groups || of_transactions || is_id || is_limit || has_effect(name)) {
-                idle.insert(name);
+                ineffective.insert(name);
             }
         }
         for (name, value) in &self.described {
             if is_applied(name, value) {
                 return Err(invalid(format!("the broker applies {name} itself; give it to `set`")));
             }
-            configs.fix_unchecked("", name, value);
+            configs.set_static_unchecked("", name, value);
         }
-        configs.agree_with(&mut limits).map_err(refused)?;
+        configs.sync_limits(&mut limits).map_err(refused)?;
         configs.check_times().map_err(refused)?;
         self.topic_configs.iter().try_for_each(|it| configs.declare(it)).map_err(refused)?;
 
@@ -341,7 +341,7 @@ impl Config {
             let ids = [("node.id", id.as_str()), ("broker.id", id.as_str())];
             let own = settings.iter().map(|(name, value)| (name.as_str(), value.as_str()));
             for (name, value) in ids.into_iter().chain(own) {
-                configs.fix(&id, name, value).map_err(refused)?;
+                configs.set_static(&id, name, value).map_err(refused)?;
             }
             node.rack = configs.set_on(&id, "broker.rack").filter(|rack| !rack.is_empty());
         }
@@ -354,10 +354,10 @@ impl Config {
                 .split(';')
                 .map(|user| user.trim().into())
                 .collect(),
-            is_open: configs.is_on("allow.everyone.if.no.acl.found"),
+            allows_if_no_acl: configs.is_on("allow.everyone.if.no.acl.found"),
             ..Acls::default()
         };
-        let rights = Rights::new(acls, self.authorizer.clone());
+        let permissions = Permissions::new(acls, self.authorizer.clone());
         let nodes = nodes.into_iter().map(|(node, _)| node).collect();
         let nodes = Nodes::new(nodes, selects_by_rack(&configs)?);
         let tuning = self.testing.tuning;
@@ -365,8 +365,16 @@ impl Config {
         let skips_damage = self.skips_damage;
         let progress = self.progress.clone();
         let storage = StorageSettings { limits, tuning, lease, skips_damage, progress };
-        let idle = idle.into_iter().map(String::from).collect();
-        Ok(Checked { nodes, configs, storage, rights, groups, transactions, idle })
+        let ineffective = ineffective.into_iter().map(String::from).collect();
+        Ok(ResolvedConfig {
+            nodes,
+            configs,
+            storage,
+            permissions,
+            groups,
+            transactions,
+            ineffective,
+        })
     }
 
     fn only_node(&self, id: i32) -> Result<(Node, Pairs), Error> {

@@ -10,13 +10,13 @@ use kafka_coordinator::transactions::{OFFSETS_TOPIC, TransactionConfig};
 use tokio::time::{Instant, sleep_until};
 use tracing::{info, warn};
 
-use crate::access::quotas::Meters;
-use crate::broker::{Broker, Parts, Running};
+use crate::access::quotas::QuotaBuckets;
+use crate::broker::{Broker, BrokerInner, Running};
 use crate::cleaner::housekeeping::Housekeeping;
 use crate::cleaner::{Cleaner, repair};
 use crate::coordinators::share_sessions::ShareSessions;
 use crate::coordinators::{Shares, groups_of, transactions_of};
-use crate::cursor::rests::Rests;
+use crate::cursor::read_ahead::ReadAhead;
 use crate::error::{Error, ErrorKind};
 use crate::log::handle::Handle;
 use crate::log::storage::Storage;
@@ -26,9 +26,9 @@ use crate::metadata::topics::{TRANSACTIONS_TOPIC, is_internal};
 use crate::metadata::{Metadata, TopicEvent};
 use crate::runtime::clock::Clock;
 use crate::runtime::locks::{Lock, Rank};
-use crate::runtime::sync::{Boxed, start, within};
+use crate::runtime::sync::{BoxFuture, start, with_timeout};
 use crate::runtime::work::Work;
-use crate::settings::{Checked, Config};
+use crate::settings::{Config, ResolvedConfig};
 use crate::store::erased::AnyStore;
 use crate::store::{LogName, METADATA, Store};
 use crate::validator::calls::Calls;
@@ -36,7 +36,7 @@ use crate::validator::calls::Calls;
 /// The maximum epoch increment between attempts: about five centuries, in milliseconds. The
 /// increment grows by a factor of 16 up to this cap, which bounds epoch growth per startup if the
 /// clock always resets to 1970.
-const LONGEST_STEP: u64 = 1 << 44;
+const MAX_EPOCH_STEP: u64 = 1 << 44;
 
 impl Broker {
     /// Starts a broker on a new or existing store. If another broker is still running on the store,
@@ -56,14 +56,17 @@ impl Broker {
         Self::open_any(Arc::new(store), config).await
     }
 
-    fn open_any(store: Arc<dyn AnyStore>, config: Config) -> Boxed<'static, Result<Self, Error>> {
+    fn open_any(
+        store: Arc<dyn AnyStore>,
+        config: Config,
+    ) -> BoxFuture<'static, Result<Self, Error>> {
         Box::pin(Self::take_over(store, config))
     }
 
     async fn take_over(store: Arc<dyn AnyStore>, config: Config) -> Result<Self, Error> {
         let checked = config.checked()?;
-        if !checked.idle.is_empty() {
-            warn!("these settings have no effect: {}", checked.idle.join(", "));
+        if !checked.ineffective.is_empty() {
+            warn!("these settings have no effect: {}", checked.ineffective.join(", "));
         }
         let replicas: usize = checked.configs.number("default.replication.factor");
         let nodes = checked.nodes.all.len();
@@ -103,39 +106,40 @@ impl Broker {
             // the metadata.
             let is_too_low = error.kind() == ErrorKind::Fenced
                 && (!had_fenced || fence(&in_epoch(epoch).0).await.is_ok());
-            let is_late = step == LONGEST_STEP && began.elapsed() > storage.limits.start_timeout;
+            let is_late = step == MAX_EPOCH_STEP && began.elapsed() > storage.limits.start_timeout;
             if !is_too_low || is_late || (epoch + step).cast_signed() < 0 {
                 storage.close().await;
                 return Err(error);
             }
             epoch += step;
-            step = LONGEST_STEP.min(step * 16);
+            step = MAX_EPOCH_STEP.min(step * 16);
         }
     }
 
     async fn start(
         running: Running,
         fenced: Instant,
-        checked: Checked,
+        checked: ResolvedConfig,
         config: &Config,
     ) -> Result<Self, Error> {
-        let Checked { nodes, configs, rights, groups, transactions, .. } = checked;
+        let ResolvedConfig { nodes, configs, permissions, groups, transactions, .. } = checked;
         let storage = &Arc::clone(&running.0);
         let testing = &config.testing;
-        let empty = State::new(Arc::clone(storage), nodes, configs, rights, testing.users.clone());
+        let empty =
+            State::new(Arc::clone(storage), nodes, configs, permissions, testing.users.clone());
         let metadata = Metadata::new(empty.clone());
-        persist(storage, || metadata.load(empty.clone())).await?;
+        retry_startup_step(storage, || metadata.load(empty.clone())).await?;
         metadata.check_restore(config.is_restored)?;
         metadata.check_cluster(config.cluster_id.as_deref(), config.creates_cluster)?;
-        metadata.state().configs.name_undeclared();
-        metadata.state().configs.name_locked();
+        metadata.state().configs.warn_undeclared();
+        metadata.state().configs.warn_locked();
         if metadata.state().start.starts > 0 {
-            storage.doubt_opens();
+            storage.mark_open_in_doubt();
         }
 
         let claim = || metadata.claim(config.cluster_id.clone(), testing.has_small_producer_ids);
-        let claim = persist(storage, claim).await?;
-        persist(storage, || metadata.renew_lease()).await?;
+        let claim = retry_startup_step(storage, claim).await?;
+        retry_startup_step(storage, || metadata.renew_lease()).await?;
         storage.spawn("lease renewal", Arc::clone(&metadata).keep_lease());
 
         // From here on, the previous broker can acknowledge only produced records, and only in logs
@@ -144,25 +148,25 @@ impl Broker {
         let broker = Self::assemble(running, metadata, groups, transactions, &producer_ids, config);
         let parts = &*broker.0;
         tokio::try_join!(
-            persist(storage, || parts.groups.load_all()),
-            persist(storage, || parts.transactions.load_all()),
-            persist(storage, || parts.shares.load_all()),
+            retry_startup_step(storage, || parts.groups.load_all()),
+            retry_startup_step(storage, || parts.transactions.load_all()),
+            retry_startup_step(storage, || parts.shares.load_all()),
         )?;
         parts.housekeeping.fire_timers();
 
-        outwait(&parts.metadata, fenced, claim.earlier_lease).await;
+        wait_for_previous_lease(&parts.metadata, fenced, claim.earlier_lease).await;
         if storage.skips_damage {
             // On a large store, the scan continues in the background while the broker serves
             // clients.
             let repair = repair::skip_damage(Arc::clone(&parts.metadata));
             let repair = start(Arc::clone(storage).supervise("the corruption scan", repair));
-            within(storage.limits.start_timeout, repair.finish()).await;
+            with_timeout(storage.limits.start_timeout, repair.finish()).await;
         }
         if config.is_restored {
             parts.transactions.fence_all(storage.limits.start_timeout).await?;
             info!("fenced the transactional producers from before the restore");
         }
-        persist(storage, || storage.confirm_lease()).await?;
+        retry_startup_step(storage, || storage.confirm_lease()).await?;
         storage.check_running()?;
 
         storage.spawn("housekeeping", Arc::clone(&parts.housekeeping).run(producer_ids));
@@ -203,7 +207,7 @@ impl Broker {
         let work = Work::new();
         let memory = config.testing.memory.clone();
         let validator = config.validator.clone().map(|it| Calls::new(it, &config.limits));
-        let broker = Self(Arc::new(Parts {
+        let broker = Self(Arc::new(BrokerInner {
             running,
             metadata,
             groups,
@@ -214,8 +218,8 @@ impl Broker {
             cleaner,
             work,
             validator,
-            rests: Lock::new(Rank::Leaf, Rests::new(config.limits.max_cached_bytes)),
-            meters: Meters::default(),
+            read_ahead: Lock::new(Rank::Leaf, ReadAhead::new(config.limits.max_cached_bytes)),
+            meters: QuotaBuckets::default(),
             meter: Arc::default(),
             has_late_topics: config.testing.has_late_topics,
             may_append_to_internal_topics: config.testing.may_append_to_internal_topics,
@@ -242,9 +246,9 @@ impl Broker {
                     _ => {}
                 }
             }
-            groups.hear(events);
+            groups.on_topic_events(events);
             if let Some(shares) = shares.upgrade() {
-                shares.hear(events);
+                shares.on_topic_events(events);
             }
         };
         self.0.metadata.listener.get_or_init(|| Box::new(listener));
@@ -253,13 +257,13 @@ impl Broker {
 
 /// Fences the previous owner of the metadata log. Returns a time by which it was certainly fenced.
 async fn fence(storage: &Arc<Storage>) -> Result<Instant, Error> {
-    persist(storage, || Handle::open(storage, LogName::own(METADATA))).await?;
+    retry_startup_step(storage, || Handle::open(storage, LogName::own(METADATA))).await?;
     Ok(Instant::now())
 }
 
 /// Retries a startup step until the startup timeout. The previous owner is already fenced, so
 /// aborting would leave no broker at all.
-async fn persist<T, F: Future<Output = Result<T, Error>>>(
+async fn retry_startup_step<T, F: Future<Output = Result<T, Error>>>(
     storage: &Storage,
     step: impl FnMut() -> F,
 ) -> Result<T, Error> {
@@ -267,7 +271,7 @@ async fn persist<T, F: Future<Output = Result<T, Error>>>(
 }
 
 /// Waits for the previous owner's lease to expire, plus a margin for clock drift.
-async fn outwait(metadata: &Metadata, fenced: Instant, lease: Duration) {
+async fn wait_for_previous_lease(metadata: &Metadata, fenced: Instant, lease: Duration) {
     if !lease.is_zero() {
         info!(?lease, "previous broker did not shut down cleanly; waiting for its lease to expire");
         sleep_until(fenced + lease + lease / 16).await;

@@ -15,7 +15,7 @@ pub(crate) mod memory;
 /// The name of the metadata log. The process that opens it with the highest epoch owns the store.
 pub(crate) const METADATA: &str = "metadata";
 /// The maximum number of sources in an error message, in case the source chain is cyclic.
-const CAUSES: usize = 32;
+const MAX_ERROR_SOURCES: usize = 32;
 
 /// A storage backend: a set of append-only logs. Implement the methods as `async fn`.
 ///
@@ -190,7 +190,7 @@ impl LogName {
     }
 
     /// Whether this is the metadata log, its index or its snapshot log.
-    pub(crate) fn is_of_metadata(&self) -> bool {
+    pub(crate) fn is_metadata(&self) -> bool {
         self.0.starts_with(METADATA)
     }
 
@@ -318,7 +318,9 @@ impl StoreError {
         else {
             return text;
         };
-        for cause in std::iter::successors(error.source(), |&cause| cause.source()).take(CAUSES) {
+        for cause in
+            std::iter::successors(error.source(), |&cause| cause.source()).take(MAX_ERROR_SOURCES)
+        {
             let cause = cause.to_string();
             if !text.contains(&cause) {
                 text = format!("{text}: {cause}");

@@ -23,7 +23,7 @@ use crate::metadata::nodes::{Endpoint, Node};
 use crate::metadata::partition::NO_LEADER;
 use crate::metadata::records::Change;
 use crate::metadata::topics::is_internal;
-use crate::runtime::sync::Boxed;
+use crate::runtime::sync::BoxFuture;
 use crate::settings::Config;
 use crate::store::memory::MemoryStore;
 
@@ -35,7 +35,7 @@ pub use crate::settings::Cleaning;
 pub const TRANSACTIONS_TOPIC: &str = crate::metadata::topics::TRANSACTIONS_TOPIC;
 
 /// The estimated memory per tracked producer, in bytes.
-const PRODUCER: usize = 512;
+const PRODUCER_BYTES: usize = 512;
 
 /// Adds a node with per-node settings. Ids are sequential and start at 1. The node's listener must
 /// be named after its id.
@@ -140,7 +140,7 @@ impl Controls {
         config: Config,
         cluster_id: &str,
         max_bytes: usize,
-    ) -> Boxed<'_, Result<Self, Error>> {
+    ) -> BoxFuture<'_, Result<Self, Error>> {
         Box::pin(async move {
             // No other broker can access this store, so no lease is needed.
             let store = MemoryStore::new();
@@ -215,7 +215,7 @@ impl Controls {
     /// # Errors
     /// If the topic cannot be created.
     pub async fn partition_of(&self, topic: &str, id: &str) -> Result<i32, Error> {
-        self.broker.0.metadata.change(|draft| draft.create_by_default(topic)).await??;
+        self.broker.0.metadata.change(|draft| draft.auto_create_topic(topic)).await??;
         Ok(self.broker.state().topics.partition_of(topic, id))
     }
 
@@ -289,7 +289,7 @@ impl Controls {
     }
 
     /// Moves the clock forward, and fires the timers that are due by then.
-    pub fn advance(&self, time: Duration) -> Boxed<'_, ()> {
+    pub fn advance(&self, time: Duration) -> BoxFuture<'_, ()> {
         Box::pin(async move {
             let parts = &self.broker.0;
             self.load_coordinators().await;
@@ -311,7 +311,7 @@ impl Controls {
     }
 
     /// Runs a round of compaction and of retention.
-    pub fn clean_logs(&self) -> Boxed<'_, ()> {
+    pub fn clean_logs(&self) -> BoxFuture<'_, ()> {
         Box::pin(self.broker.0.cleaner.clean())
     }
 
@@ -319,12 +319,12 @@ impl Controls {
     ///
     /// # Errors
     /// If there is no such compacted topic, or its records cannot be read.
-    pub fn compact<'a>(&'a self, topic: &'a str) -> Boxed<'a, Result<(), Error>> {
+    pub fn compact<'a>(&'a self, topic: &'a str) -> BoxFuture<'a, Result<(), Error>> {
         Box::pin(self.broker.0.cleaner.compact_topic(topic))
     }
 
     /// Returns a group's coordinator, or `None` if `__consumer_offsets` does not exist yet.
-    pub fn groups_of<'a>(&'a self, group: &'a str) -> Boxed<'a, Option<GroupService>> {
+    pub fn groups_of<'a>(&'a self, group: &'a str) -> BoxFuture<'a, Option<GroupService>> {
         Box::pin(async move {
             self.broker.state().topics.get(OFFSETS_TOPIC).ok()?;
             self.broker.0.groups.of(group).await.ok()
@@ -370,13 +370,13 @@ impl Controls {
             if resource == Resource::Topic {
                 draft.topics.get(name)?;
             }
-            let mut given = draft.configs.given(resource, name).clone();
+            let mut overrides = draft.configs.overrides(resource, name).clone();
             for (config, value) in changes {
                 let operation = if value.is_some() { SET } else { DELETE };
-                given.change(resource, config, operation, value.as_deref())?;
+                overrides.change(resource, config, operation, value.as_deref())?;
             }
-            draft.configs.check(resource, name, &given)?;
-            draft.set_configs(resource, name, &given);
+            draft.configs.check(resource, name, &overrides)?;
+            draft.set_configs(resource, name, &overrides);
             Ok::<_, Error>(())
         });
         changed.await??;
@@ -388,7 +388,7 @@ impl Controls {
     }
 
     /// Returns the id and member count of each share group, sorted by id.
-    pub fn share_groups(&self) -> Boxed<'_, Vec<(KafkaString, usize)>> {
+    pub fn share_groups(&self) -> BoxFuture<'_, Vec<(KafkaString, usize)>> {
         Box::pin(async move {
             let coordinators = &self.broker.0.shares.groups;
             let mut all = Vec::new();
@@ -403,7 +403,7 @@ impl Controls {
     }
 
     /// Returns a share group's member count, or `None` if the group does not exist.
-    pub fn share_members<'a>(&'a self, group: &'a str) -> Boxed<'a, Option<usize>> {
+    pub fn share_members<'a>(&'a self, group: &'a str) -> BoxFuture<'a, Option<usize>> {
         Box::pin(async move { self.broker.0.shares.members(group).await.ok()? })
     }
 
@@ -413,7 +413,7 @@ impl Controls {
         group: &'a str,
         topic: &'a str,
         index: i32,
-    ) -> Boxed<'a, Option<Progress>> {
+    ) -> BoxFuture<'a, Option<Progress>> {
         Box::pin(async move {
             self.share_members(group).await?;
             let id = (self.broker.state().topics.get(topic).ok()?.id, index);
@@ -425,7 +425,7 @@ impl Controls {
     /// The memory used by all records and producer state.
     #[must_use]
     pub fn memory(&self) -> usize {
-        self.store.size() + self.broker.storage().producers.load(Relaxed) * PRODUCER
+        self.store.size() + self.broker.storage().producers.load(Relaxed) * PRODUCER_BYTES
     }
 
     /// Evicts the oldest records from each partition larger than `per_partition` bytes, and then
@@ -466,11 +466,11 @@ impl Controls {
         &'a self,
         (topic, id, partition, log): &'a (KafkaString, Uuid, i32, Arc<PartitionLog>),
         size: usize,
-    ) -> Boxed<'a, Option<Dropped>> {
+    ) -> BoxFuture<'a, Option<Dropped>> {
         Box::pin(async move {
             let old = log.state().start;
             let start =
-                log.place_after(size).await.ok().filter(|start| start.offset > old.offset)?;
+                log.boundary_after(size).await.ok().filter(|start| start.offset > old.offset)?;
             self.broker
                 .0
                 .metadata
@@ -483,7 +483,7 @@ impl Controls {
     }
 
     /// Loads the coordinators that have moved.
-    fn load_coordinators(&self) -> Boxed<'_, ()> {
+    fn load_coordinators(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
             let parts = &self.broker.0;
             for index in parts.groups.indexes() {

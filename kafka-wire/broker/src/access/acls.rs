@@ -25,7 +25,7 @@ pub(crate) const ALLOW: i8 = 3;
 /// The operation that matches every other operation.
 const ALL: i8 = 2;
 
-const EVERYBODY: &str = "User:*";
+const WILDCARD_PRINCIPAL: &str = "User:*";
 /// A placeholder topic name, or name suffix, that no ACL mentions.
 const UNNAMED: &str = "\0";
 
@@ -53,7 +53,7 @@ pub(crate) struct Acls {
     pub(crate) is_enforced: bool,
     pub(crate) super_users: Vec<String>,
     /// The value of `allow.everyone.if.no.acl.found`.
-    pub(crate) is_open: bool,
+    pub(crate) allows_if_no_acl: bool,
 }
 
 impl Acl {
@@ -82,7 +82,7 @@ impl From<&AccessControlEntryRecord> for Acl {
 impl AclRule {
     /// Whether the rule applies to `operation`. Permission to use a resource implies permission to
     /// describe it; deny rules have no such implication.
-    fn is_about(&self, operation: Operation) -> bool {
+    fn applies_to(&self, operation: Operation) -> bool {
         use Operation::*;
         let implied_by: &[Operation] = match operation {
             Describe if self.is_allowed => &[Read, Write, Delete, Alter],
@@ -177,15 +177,15 @@ impl Authorizer for Acls {
         let (resource_type, name, _) = target.parts();
         let mut patterns = self.covering(resource_type, name).peekable();
         if patterns.peek().is_none() {
-            return self.is_open;
+            return self.allows_if_no_acl;
         }
 
         // At least one rule must allow the operation, and none may deny it.
         let mut rules = patterns
-            .flat_map(|pattern| [pattern.get(principal.as_str()), pattern.get(EVERYBODY)])
+            .flat_map(|pattern| [pattern.get(principal.as_str()), pattern.get(WILDCARD_PRINCIPAL)])
             .flatten()
             .flat_map(BTreeMap::values)
-            .filter(|rule| rule.is_about(operation) && rule.hosts.contains(context.peer().ip()))
+            .filter(|rule| rule.applies_to(operation) && rule.hosts.contains(context.peer().ip()))
             .peekable();
         rules.peek().is_some() && rules.all(|rule| rule.is_allowed)
     }
@@ -197,7 +197,10 @@ impl Authorizer for Acls {
         }
 
         let principal = principal(context);
-        let own = self.all.keys().filter(|acl| [&*principal, EVERYBODY].contains(&&*acl.principal));
+        let own = self
+            .all
+            .keys()
+            .filter(|acl| [&*principal, WILDCARD_PRINCIPAL].contains(&&*acl.principal));
         own.filter(|acl| acl.permission == ALLOW).any(|acl| match acl.pattern {
             PREFIXED => allows(&format!("{}{UNNAMED}", acl.name)),
             _ => allows(&acl.name),

@@ -13,20 +13,20 @@ use std::time::Duration;
 use kafka_coordinator::Timestamp;
 use kafka_wire::server::Context;
 
-use crate::metadata::state::{Entity, State};
+use crate::metadata::state::{QuotaEntity, State};
 use crate::runtime::clock::{Clock, duration};
 use crate::runtime::locks::Lock;
 
 /// The quota keys that the broker enforces.
-pub(crate) const PRODUCED: &str = "producer_byte_rate";
-pub(crate) const CONSUMED: &str = "consumer_byte_rate";
+pub(crate) const PRODUCER_BYTE_RATE: &str = "producer_byte_rate";
+pub(crate) const CONSUMER_BYTE_RATE: &str = "consumer_byte_rate";
 
 /// How often empty meters are removed, in milliseconds.
 const PURGE_INTERVAL: i64 = 10_000;
 
 /// Quota precedence by user and client id, from most to least specific.
-const ORDER: [(Naming, Naming); 8] = {
-    use Naming::{Absent, Default, Exact};
+const PRECEDENCE: [(EntityMatch, EntityMatch); 8] = {
+    use EntityMatch::{Absent, Default, Exact};
     [
         (Exact, Exact),
         (Exact, Default),
@@ -40,7 +40,7 @@ const ORDER: [(Naming, Naming); 8] = {
 };
 
 #[derive(Clone, Copy, PartialEq)]
-enum Naming {
+enum EntityMatch {
     Exact,
     /// The default entity. Each name has a separate meter.
     Default,
@@ -50,7 +50,7 @@ enum Naming {
 
 /// The meters of recently active clients.
 #[derive(Default)]
-pub(crate) struct Meters {
+pub(crate) struct QuotaBuckets {
     /// Meters are keyed by hash, so that memory use is independent of name length.
     hasher: RandomState,
     table: Lock<Table>,
@@ -58,11 +58,11 @@ pub(crate) struct Meters {
 
 #[derive(Default)]
 struct Table {
-    meters: HashMap<u64, Meter>,
+    meters: HashMap<u64, LeakyBucket>,
     next_purge: Timestamp,
 }
 
-struct Meter {
+struct LeakyBucket {
     bytes: f64,
     charged_at: Timestamp,
     /// When the meter will be empty, at the rate in effect when it was last charged.
@@ -71,7 +71,7 @@ struct Meter {
 
 /// The quota that applies to one request.
 pub(crate) struct Quota<'a> {
-    meters: &'a Meters,
+    meters: &'a QuotaBuckets,
     meter: u64,
     clock: Arc<Clock>,
     bytes_per_second: f64,
@@ -79,7 +79,7 @@ pub(crate) struct Quota<'a> {
     capacity: f64,
 }
 
-impl Meters {
+impl QuotaBuckets {
     /// Looks up the client's quota for `key` on the node that received the request.
     pub(crate) fn quota(&self, state: &State, context: &Context, key: &str) -> Option<Quota<'_>> {
         if state.quotas.is_empty() {
@@ -89,14 +89,15 @@ impl Meters {
         let client = context.client_id().unwrap_or_default();
 
         // As in Kafka, only user quotas apply if the client id is empty.
-        let mut order = ORDER.into_iter().filter(|it| !client.is_empty() || it.1 == Naming::Absent);
+        let mut order =
+            PRECEDENCE.into_iter().filter(|it| !client.is_empty() || it.1 == EntityMatch::Absent);
         let (of_user, of_client, bytes_per_second) = order.find_map(|(of_user, of_client)| {
             let entity = entity([("user", of_user, user), ("client-id", of_client, client)]);
             Some((of_user, of_client, *state.quotas.get(&entity)?.get(key)?))
         })?;
 
-        let user = (of_user != Naming::Absent).then_some(user);
-        let client = (of_client != Naming::Absent).then_some(client);
+        let user = (of_user != EntityMatch::Absent).then_some(user);
+        let client = (of_client != EntityMatch::Absent).then_some(client);
         let window = Duration::from_secs(state.configs.number("quota.window.size.seconds"));
         let windows = window.saturating_mul(state.configs.number("quota.window.num"));
         Some(Quota {
@@ -113,13 +114,13 @@ impl Quota<'_> {
     /// Charges a Produce request, and returns the throttle time in milliseconds.
     pub(crate) fn charge_produce(&self, bytes: usize) -> i32 {
         let level = self.add(&mut self.meters.table.lock(), amount(bytes));
-        self.wait_for_room(level, 0.0)
+        self.throttle_time(level, 0.0)
     }
 
     /// The record byte limit for a Fetch: half of the burst allowance. The other half is left for
     /// response overhead and other consumers.
     pub(crate) fn fetch_limit(&self) -> i32 {
-        self.room(self.capacity / 2.0)
+        self.available_bytes(self.capacity / 2.0)
     }
 
     /// Charges a Fetch response if the meter has enough capacity left. Returns the throttle time in
@@ -130,17 +131,17 @@ impl Quota<'_> {
     /// it, because its debt would stall every consumer that shares the meter.
     pub(crate) fn charge_fetch(&self, bytes: usize) -> Result<i32, i32> {
         let mut table = self.meters.table.lock();
-        if let wait @ 1.. = self.wait_for_room(self.level(&table), amount(bytes)) {
+        if let wait @ 1.. = self.throttle_time(self.level(&table), amount(bytes)) {
             return Err(wait);
         }
         let level = self.add(&mut table, amount(bytes));
-        Ok(self.wait_for_room(level, 0.0))
+        Ok(self.throttle_time(level, 0.0))
     }
 
     /// How many record bytes a ShareFetch could acquire now. Use this only to size a read, because
     /// other requests can spend the same allowance while the read is in progress.
     pub(crate) fn share_fetch_limit(&self) -> i32 {
-        self.room(self.level(&self.meters.table.lock()))
+        self.available_bytes(self.level(&self.meters.table.lock()))
     }
 
     /// Checks and charges the quota atomically, because acquired records cannot be withheld later.
@@ -148,7 +149,8 @@ impl Quota<'_> {
     /// It runs under a leaf lock.
     pub(crate) fn spend<T>(&self, acquire: impl FnOnce(usize) -> (T, usize)) -> T {
         let mut table = self.meters.table.lock();
-        let (result, bytes) = acquire(self.room(self.level(&table)).try_into().unwrap_or(0));
+        let (result, bytes) =
+            acquire(self.available_bytes(self.level(&table)).try_into().unwrap_or(0));
         self.add(&mut table, amount(bytes));
         result
     }
@@ -163,12 +165,12 @@ impl Quota<'_> {
             return self.charge_fetch(bytes).unwrap_or_else(|wait| wait);
         }
         let level = self.add(&mut self.meters.table.lock(), amount(bytes.saturating_sub(spent)));
-        self.wait_for_room(level, amount(bytes))
+        self.throttle_time(level, amount(bytes))
     }
 
     /// Adds `bytes` to the meter and returns its new level.
     fn add(&self, table: &mut Table, bytes: f64) -> f64 {
-        let now = self.clock.steady();
+        let now = self.clock.monotonic();
         if now >= table.next_purge {
             table.meters.retain(|_, meter| now <= meter.empty_at);
             table.next_purge = now.saturating_add(PURGE_INTERVAL);
@@ -176,12 +178,12 @@ impl Quota<'_> {
 
         let bytes = self.level(table) + bytes;
         let empty_at = now.saturating_add(self.time_to_drain(bytes).into());
-        table.meters.insert(self.meter, Meter { bytes, charged_at: now, empty_at });
+        table.meters.insert(self.meter, LeakyBucket { bytes, charged_at: now, empty_at });
         bytes
     }
 
     fn level(&self, table: &Table) -> f64 {
-        let now = self.clock.steady();
+        let now = self.clock.monotonic();
         let meter = table.meters.get(&self.meter).filter(|meter| now <= meter.empty_at);
         meter.map_or(0.0, |meter| {
             let drained = self.bytes_per_second * duration(now - meter.charged_at).as_secs_f64();
@@ -192,15 +194,15 @@ impl Quota<'_> {
     /// The remaining capacity at `level`. Unless the meter is in debt, this is at least one byte,
     /// which admits a first batch of any size.
     #[allow(clippy::cast_possible_truncation, reason = "the cast saturates")]
-    fn room(&self, level: f64) -> i32 {
-        match self.wait_for_room(level, 0.0) {
+    fn available_bytes(&self, level: f64) -> i32 {
+        match self.throttle_time(level, 0.0) {
             0 => ((self.capacity - level) as i32).max(1),
             _ => 0,
         }
     }
 
     /// The number of milliseconds until `bytes` fit in a meter at `level`.
-    fn wait_for_room(&self, level: f64, bytes: f64) -> i32 {
+    fn throttle_time(&self, level: f64, bytes: f64) -> i32 {
         // A batch larger than the capacity never fits, so it has to incur debt. Wait for 1% free
         // capacity first, so that repeated large batches do not starve small fetches.
         let needed = if bytes > self.capacity { self.capacity / 100.0 } else { bytes };
@@ -218,9 +220,11 @@ fn amount(bytes: usize) -> f64 {
     u32::try_from(bytes).unwrap_or(u32::MAX).into()
 }
 
-fn entity(parts: [(&str, Naming, &str); 2]) -> Entity {
-    let named = parts.into_iter().filter(|(_, naming, _)| *naming != Naming::Absent);
+fn entity(parts: [(&str, EntityMatch, &str); 2]) -> QuotaEntity {
+    let named = parts.into_iter().filter(|(_, naming, _)| *naming != EntityMatch::Absent);
     named
-        .map(|(kind, naming, name)| (kind.into(), (naming == Naming::Exact).then(|| name.into())))
+        .map(|(kind, naming, name)| {
+            (kind.into(), (naming == EntityMatch::Exact).then(|| name.into()))
+        })
         .collect()
 }

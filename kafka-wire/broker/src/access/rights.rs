@@ -11,14 +11,14 @@ use crate::access::acls::{Acls, principal};
 use crate::access::authorizer::{Authorizer, Operation, Target};
 
 #[derive(Clone, Default)]
-pub(crate) struct Rights {
+pub(crate) struct Permissions {
     pub(crate) acls: Acls,
     /// The custom authorizer. If set, ACLs are stored but not enforced.
     pub(crate) custom: Option<Arc<dyn Authorizer>>,
     denials: Arc<__LogLimit>,
 }
 
-impl Rights {
+impl Permissions {
     pub(crate) fn new(acls: Acls, custom: Option<Arc<dyn Authorizer>>) -> Self {
         Self { acls, custom, denials: Arc::default() }
     }

@@ -10,7 +10,7 @@ use kafka_wire::server::{Context, Refused};
 use super::{error_of, invalid_request};
 use crate::access::acls::{ALLOW, ANY, Acl, DENY, Filter, Hosts, LITERAL, PREFIXED};
 use crate::access::authorizer::{CLUSTER, Operation, Target};
-use crate::limits::check_room;
+use crate::limits::check_capacity;
 use crate::metadata::draft::Draft;
 use crate::metadata::records::Change;
 use crate::metadata::state::State;
@@ -22,7 +22,7 @@ const CLUSTER_RESOURCE: i8 = 4;
 
 /// The maximum number of filters per DeleteAcls request that do not select a single resource. Each
 /// requires a full scan.
-const WIDE_FILTERS: usize = 1000;
+const MAX_SCANNING_FILTERS: usize = 1000;
 
 changes!(CreateAclsRequest => create);
 reads!(DescribeAclsRequest => describe);
@@ -56,7 +56,7 @@ fn create(
     request: CreateAclsRequest,
     context: &Context,
 ) -> Result<CreateAclsResponse, Refused> {
-    state.rights.check(context, Operation::Alter, Target::Cluster)?;
+    state.permissions.check(context, Operation::Alter, Target::Cluster)?;
     let results = request.creations.iter().map(|creation| {
         let Refused { code: error_code, message: error_message } =
             error_of(create_one(state, creation));
@@ -88,7 +88,7 @@ fn create_one(state: &mut Draft<'_>, creation: &AclCreation) -> Result<(), Refus
             "write the host as *, an address, or a range such as 10.0.0.0/8",
         ));
     }
-    check_room(state.rights.acls.all.len(), [name, principal, host])?;
+    check_capacity(state.permissions.acls.all.len(), [name, principal, host])?;
 
     let acl = Acl {
         resource_type: creation.resource_type,
@@ -99,7 +99,7 @@ fn create_one(state: &mut Draft<'_>, creation: &AclCreation) -> Result<(), Refus
         operation: creation.operation,
         permission: creation.permission_type,
     };
-    if !state.rights.acls.all.contains_key(&acl) {
+    if !state.permissions.acls.all.contains_key(&acl) {
         state.write(Change::Acl(AccessControlEntryRecord {
             id: state.storage.clock.new_id(),
             resource_type: acl.resource_type,
@@ -120,9 +120,9 @@ fn describe(
     request: DescribeAclsRequest,
     context: &Context,
 ) -> Result<DescribeAclsResponse, Refused> {
-    state.rights.check(context, Operation::Describe, Target::Cluster)?;
+    state.permissions.check(context, Operation::Describe, Target::Cluster)?;
     let filter = filter!(request)?;
-    let found: Vec<_> = state.rights.acls.matching(&filter).map(|(acl, _)| acl).collect();
+    let found: Vec<_> = state.permissions.acls.matching(&filter).map(|(acl, _)| acl).collect();
     let resources = found.chunk_by(|a, b| {
         (a.resource_type, &a.name, a.pattern) == (b.resource_type, &b.name, b.pattern)
     });
@@ -155,26 +155,27 @@ fn delete(
     request: DeleteAclsRequest,
     context: &Context,
 ) -> Result<DeleteAclsResponse, Refused> {
-    state.rights.check(context, Operation::Alter, Target::Cluster)?;
+    state.permissions.check(context, Operation::Alter, Target::Cluster)?;
     let filters: Vec<_> = request.filters.iter().map(|fields| filter!(fields)).collect();
-    if filters.iter().flatten().filter(|filter| filter.resource().is_none()).count() > WIDE_FILTERS
+    if filters.iter().flatten().filter(|filter| filter.resource().is_none()).count()
+        > MAX_SCANNING_FILTERS
     {
-        return Err(too_much());
+        return Err(too_many_matches());
     }
 
     // Each filter reports all its matches, including ACLs that another filter deletes. These
     // duplicates count against the request's memory limit.
-    let mut room = context.memory_limit();
+    let mut budget = context.memory_limit();
     let mut deleted = BTreeSet::new();
     let mut filter_results = Vec::new();
     for filter in filters {
         let mut matching_acls = Vec::new();
-        for (acl, id) in filter.iter().flat_map(|filter| state.rights.acls.matching(filter)) {
+        for (acl, id) in filter.iter().flat_map(|filter| state.permissions.acls.matching(filter)) {
             if !deleted.insert(*id) {
                 let texts = acl.name.len() + acl.principal.len() + acl.host.len();
-                room = room
+                budget = budget
                     .checked_sub(size_of::<DeleteAclsMatchingAcl>() + texts)
-                    .ok_or_else(too_much)?;
+                    .ok_or_else(too_many_matches)?;
             }
             matching_acls.push(reported(acl.clone()));
         }
@@ -208,6 +209,6 @@ fn reported(acl: Acl) -> DeleteAclsMatchingAcl {
     }
 }
 
-fn too_much() -> Refused {
+fn too_many_matches() -> Refused {
     Refused::new(ErrorCode::POLICY_VIOLATION, "the filters are too broad; send fewer at a time")
 }

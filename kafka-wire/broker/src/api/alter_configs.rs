@@ -5,11 +5,11 @@ use kafka_wire::server::{Context, Refused};
 use kafka_wire::{ErrorCode, KafkaString};
 
 use super::describe_configs::{check_owner, find};
-use super::{error_of, invalid_request, not_stored, twice};
+use super::{duplicate_error, error_of, invalid_request, metadata_write_error};
 use crate::access::authorizer::Operation;
 use crate::broker::Broker;
-use crate::configs::{DELETE, Given, MIN_IN_SYNC, Resource, SET};
-use crate::limits::check_room;
+use crate::configs::{ConfigOverrides, DELETE, MIN_IN_SYNC, Resource, SET};
+use crate::limits::check_capacity;
 use crate::metadata::draft::Draft;
 use crate::runtime::distinct::{distinct, repeated};
 
@@ -27,7 +27,7 @@ macro_rules! alters {
                     let key = (resource.resource_type, &resource.resource_name);
                     let changes = resource.configs.iter().map(|c| (&c.name, $operation(c), c.value.as_deref()));
                     let refused = match repeated.contains(&key) {
-                        true => twice(),
+                        true => duplicate_error(),
                         false => error_of(alter(state, context, key, changes.collect(), $replaces, request.validate_only)),
                     };
                     $api::AlterConfigsResourceResponse {
@@ -40,7 +40,7 @@ macro_rules! alters {
                 });
                 responses.collect::<Vec<_>>()
             });
-            let responses = changed.await.map_err(not_stored)?;
+            let responses = changed.await.map_err(metadata_write_error)?;
 
             for accepted in responses.iter().filter(|it| !it.error_code.is_error()) {
                 if accepted.resource_type == Resource::Group as i8 {
@@ -85,13 +85,16 @@ fn alter(
         check_owner(state, context, resource, name)?;
     }
 
-    let mut given =
-        if replaces { Given::default() } else { state.configs.given(resource, name).clone() };
+    let mut overrides = if replaces {
+        ConfigOverrides::default()
+    } else {
+        state.configs.overrides(resource, name).clone()
+    };
     for (name, operation, value) in &changes {
-        given.change(resource, name, *operation, *value)?;
+        overrides.change(resource, name, *operation, *value)?;
     }
     check_owner(state, context, resource, name)?;
-    state.configs.check(resource, name, &given)?;
+    state.configs.check(resource, name, &overrides)?;
     if resource == Resource::Broker {
         check_min_in_sync(name, &changes, replaces)?;
     }
@@ -99,13 +102,13 @@ fn alter(
         state.topics.get(name)?;
     } else {
         let others = state.configs.names(resource).into_iter().filter(|other| *other != name);
-        check_room(others.count(), [name.as_str()])?;
+        check_capacity(others.count(), [name.as_str()])?;
     }
     if validate_only {
         return Ok(());
     }
 
-    state.set_configs(resource, name, &given);
+    state.set_configs(resource, name, &overrides);
     Ok(())
 }
 

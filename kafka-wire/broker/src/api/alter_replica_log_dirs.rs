@@ -16,7 +16,7 @@ fn answer(
     request: AlterReplicaLogDirsRequest,
     context: &Context,
 ) -> Result<AlterReplicaLogDirsResponse, Refused> {
-    let allowed = state.rights.check(context, Operation::Alter, Target::Cluster);
+    let allowed = state.permissions.check(context, Operation::Alter, Target::Cluster);
 
     // If a partition is listed under several directories, the last one wins.
     let mut topics = BTreeMap::<_, BTreeMap<_, _>>::new();

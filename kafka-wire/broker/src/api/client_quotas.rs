@@ -8,17 +8,18 @@ use tracing::warn;
 
 use super::{error_of, invalid_request};
 use crate::access::authorizer::{Operation, Target};
-use crate::access::quotas::{CONSUMED, PRODUCED};
-use crate::limits::check_room;
+use crate::access::quotas::{CONSUMER_BYTE_RATE, PRODUCER_BYTE_RATE};
+use crate::limits::check_capacity;
 use crate::metadata::draft::Draft;
 use crate::metadata::records::Change;
-use crate::metadata::state::{Entity, State};
+use crate::metadata::state::{QuotaEntity, State};
 use crate::runtime::distinct::repeated;
 
 const TYPES: [&str; 3] = ["user", "client-id", "ip"];
-const OF_CLIENTS: &[&str] = &[PRODUCED, CONSUMED, "request_percentage", "controller_mutation_rate"];
+const CLIENT_QUOTA_KEYS: &[&str] =
+    &[PRODUCER_BYTE_RATE, CONSUMER_BYTE_RATE, "request_percentage", "controller_mutation_rate"];
 const FRACTIONAL: [&str; 2] = ["request_percentage", "controller_mutation_rate"];
-const OF_ADDRESSES: &[&str] = &["connection_creation_rate"];
+const IP_QUOTA_KEYS: &[&str] = &["connection_creation_rate"];
 
 /// The match types of a filter component.
 const EXACT: i8 = 0;
@@ -33,7 +34,7 @@ fn describe(
     request: DescribeClientQuotasRequest,
     context: &Context,
 ) -> Result<DescribeClientQuotasResponse, Refused> {
-    state.rights.check(context, Operation::DescribeConfigs, Target::Cluster)?;
+    state.permissions.check(context, Operation::DescribeConfigs, Target::Cluster)?;
     let components = &request.components;
     if components.iter().any(|component| !TYPES.contains(&&*component.entity_type)) {
         return Err(Refused::new(
@@ -50,7 +51,7 @@ fn describe(
             "the match type must be exact (with a name), or default or any (without a name)",
         ));
     }
-    let is_found = |entity: &Entity| {
+    let is_found = |entity: &QuotaEntity| {
         let matches = |c: &ComponentData| {
             entity.get(&*c.entity_type).is_some_and(|name| match c.match_type {
                 EXACT | DEFAULT => *name == c.r#match,
@@ -85,7 +86,7 @@ fn alter(
     request: AlterClientQuotasRequest,
     context: &Context,
 ) -> Result<AlterClientQuotasResponse, Refused> {
-    state.rights.check(context, Operation::AlterConfigs, Target::Cluster)?;
+    state.permissions.check(context, Operation::AlterConfigs, Target::Cluster)?;
     let entries = request.entries.iter().map(|entry| {
         let Refused { code: error_code, message: error_message } =
             error_of(change(state, entry, request.validate_only));
@@ -116,9 +117,9 @@ fn change(
     if entity.is_empty() || !repeated(entry.ops.iter().map(|op| &op.key)).is_empty() {
         return Err(invalid_request("expected an entity, and each key at most once"));
     }
-    let keys = if entity.contains_key("ip") { OF_ADDRESSES } else { OF_CLIENTS };
+    let keys = if entity.contains_key("ip") { IP_QUOTA_KEYS } else { CLIENT_QUOTA_KEYS };
     let others = state.quotas.len() - usize::from(state.quotas.contains_key(&entity));
-    check_room(others, entity.values().flatten().map(KafkaString::as_str))?;
+    check_capacity(others, entity.values().flatten().map(KafkaString::as_str))?;
     for op in &entry.ops {
         if !keys.contains(&op.key.as_str()) {
             return Err(invalid_request(&format!(
@@ -136,7 +137,7 @@ fn change(
     }
 
     for op in entry.ops.iter().filter(|_| !validate_only) {
-        if !op.remove && ![PRODUCED, CONSUMED].contains(&op.key.as_str()) {
+        if !op.remove && ![PRODUCER_BYTE_RATE, CONSUMER_BYTE_RATE].contains(&op.key.as_str()) {
             warn!("this quota has no effect: {}", op.key);
         }
         let parts = entity.iter().map(|(kind, name)| client_quota_record::EntityData {
@@ -157,9 +158,9 @@ fn change(
 
 fn entity<'a>(
     parts: impl Iterator<Item = (&'a KafkaString, &'a Option<KafkaString>)>,
-) -> Result<Entity, Refused> {
+) -> Result<QuotaEntity, Refused> {
     let invalid = || invalid_request("an entity must be an ip, or a user and/or client-id");
-    let mut entity = Entity::new();
+    let mut entity = QuotaEntity::new();
     for (kind, name) in parts {
         let kind = TYPES.into_iter().find(|known| kind == known).ok_or_else(invalid)?;
         if entity.insert(kind.into(), name.as_deref().map(Into::into)).is_some() {

@@ -4,10 +4,10 @@ use kafka_wire::ErrorCode;
 use kafka_wire::messages::create_partitions::*;
 use kafka_wire::server::{Context, Refused};
 
-use super::{error_of, twice};
+use super::{duplicate_error, error_of};
 use crate::access::authorizer::{Operation, Target};
 use crate::metadata::draft::Draft;
-use crate::metadata::draft::Layout;
+use crate::metadata::draft::ReplicaPlacement;
 use crate::metadata::topics::is_internal;
 use crate::runtime::distinct::{distinct, repeated};
 
@@ -22,7 +22,7 @@ fn answer(
     let results = distinct(&request.topics, |topic| &topic.name).map(|topic| {
         let Refused { code: error_code, message: error_message } =
             match repeated.contains(&topic.name) {
-                true => twice(),
+                true => duplicate_error(),
                 false => error_of(grow(state, context, topic, request.validate_only)),
             };
         CreatePartitionsTopicResult {
@@ -41,7 +41,7 @@ fn grow(
     asked: &CreatePartitionsTopic,
     validate_only: bool,
 ) -> Result<(), Refused> {
-    state.rights.check(context, Operation::Alter, Target::Topic(&asked.name))?;
+    state.permissions.check(context, Operation::Alter, Target::Topic(&asked.name))?;
     let has = state.topics.get(&asked.name)?.partitions.len();
     let replicas = state.topics.partition(&asked.name, 0)?.replicas.len();
     let partitions = usize::try_from(asked.count).unwrap_or(0).saturating_sub(has);
@@ -55,8 +55,10 @@ fn grow(
         return Err(Refused::new(ErrorCode::INVALID_PARTITIONS, text));
     }
     let layout = match &asked.assignments {
-        None => Layout::Count { partitions, replicas },
-        Some(all) => Layout::Assigned(all.iter().map(|one| one.broker_ids.clone()).collect()),
+        None => ReplicaPlacement::Count { partitions, replicas },
+        Some(all) => {
+            ReplicaPlacement::Assigned(all.iter().map(|one| one.broker_ids.clone()).collect())
+        }
     };
     if layout.size() != (partitions, replicas) {
         let text =

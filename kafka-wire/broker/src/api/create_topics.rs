@@ -4,11 +4,11 @@ use kafka_wire::ErrorCode;
 use kafka_wire::messages::create_topics::*;
 use kafka_wire::server::{Context, Refused};
 
-use super::{explained, invalid_request, twice};
+use super::{duplicate_error, invalid_request, with_default_message};
 use crate::access::authorizer::{Operation, Target};
-use crate::configs::{Given, Resource, SET};
+use crate::configs::{ConfigOverrides, Resource, SET};
 use crate::metadata::draft::Draft;
-use crate::metadata::draft::Layout;
+use crate::metadata::draft::ReplicaPlacement;
 use crate::metadata::state::State;
 use crate::metadata::topics::METADATA_TOPIC;
 use crate::runtime::distinct::{distinct, repeated};
@@ -38,11 +38,12 @@ fn answer(
 
     let topics = distinct(&request.topics, |topic| &topic.name).map(|topic| {
         let created = match repeated.contains(&topic.name) {
-            true => Err(twice()),
+            true => Err(duplicate_error()),
             false => create(state, context, topic, request.validate_only),
         };
         let result = created.unwrap_or_else(|refused| {
-            let Refused { code: error_code, message: error_message } = explained(refused);
+            let Refused { code: error_code, message: error_message } =
+                with_default_message(refused);
             CreatableTopicResult { error_code, error_message, ..Default::default() }
         });
         CreatableTopicResult { name: topic.name.clone(), ..result }
@@ -51,10 +52,10 @@ fn answer(
 }
 
 pub(super) fn authorize(state: &State, context: &Context, name: &str) -> Result<(), ErrorCode> {
-    if state.rights.allows(context, Operation::Create, Target::Cluster) {
+    if state.permissions.allows(context, Operation::Create, Target::Cluster) {
         return Ok(());
     }
-    state.rights.check(context, Operation::Create, Target::Topic(name))
+    state.permissions.check(context, Operation::Create, Target::Topic(name))
 }
 
 fn create(
@@ -68,22 +69,22 @@ fn create(
     }
     state.check_new_name(&topic.name)?;
 
-    let mut given = Given::default();
+    let mut overrides = ConfigOverrides::default();
     for config in &topic.configs {
-        given.change(Resource::Topic, &config.name, SET, config.value.as_deref())?;
+        overrides.change(Resource::Topic, &config.name, SET, config.value.as_deref())?;
     }
     // Kafka reports config errors before partition and replica errors.
-    state.configs.check(Resource::Topic, &topic.name, &given)?;
+    state.configs.check(Resource::Topic, &topic.name, &overrides)?;
 
     let layout = layout(state, topic)?;
     let (partitions, replicas) = layout.size();
-    let topic_id = state.create_topic(&topic.name, layout, &given, validate_only)?;
+    let topic_id = state.create_topic(&topic.name, layout, &overrides, validate_only)?;
     let result = CreatableTopicResult { topic_id, error_message: None, ..Default::default() };
-    if !state.rights.allows(context, Operation::DescribeConfigs, Target::Topic(&topic.name)) {
+    if !state.permissions.allows(context, Operation::DescribeConfigs, Target::Topic(&topic.name)) {
         let topic_config_error_code = ErrorCode::TOPIC_AUTHORIZATION_FAILED;
         return Ok(CreatableTopicResult { topic_config_error_code, ..result });
     }
-    let configs = state.configs.describe_new(&given).map(|config| CreatableTopicConfigs {
+    let configs = state.configs.describe_new(&overrides).map(|config| CreatableTopicConfigs {
         name: config.name,
         value: config.value,
         config_source: config.source,
@@ -97,7 +98,7 @@ fn create(
     })
 }
 
-fn layout(state: &Draft<'_>, topic: &CreatableTopic) -> Result<Layout, Refused> {
+fn layout(state: &Draft<'_>, topic: &CreatableTopic) -> Result<ReplicaPlacement, Refused> {
     if topic.assignments.is_empty() {
         // -1 selects the default. Other negative values are rejected like 0.
         let or = |number: i32, default| {
@@ -106,7 +107,7 @@ fn layout(state: &Draft<'_>, topic: &CreatableTopic) -> Result<Layout, Refused> 
         let (partitions, replicas) = state.default_layout().size();
         let partitions = or(topic.num_partitions, partitions);
         let replicas = or(topic.replication_factor.into(), replicas);
-        return Ok(Layout::Count { partitions, replicas });
+        return Ok(ReplicaPlacement::Count { partitions, replicas });
     }
     if (topic.num_partitions, topic.replication_factor) != (-1, -1) {
         return Err(invalid_request(
@@ -119,7 +120,7 @@ fn layout(state: &Draft<'_>, topic: &CreatableTopic) -> Result<Layout, Refused> 
         let text = "the partitions must count up from 0, without gaps or repeats";
         return Err(Refused::new(ErrorCode::INVALID_REPLICA_ASSIGNMENT, text));
     }
-    Ok(Layout::Assigned(
+    Ok(ReplicaPlacement::Assigned(
         assignments.iter().map(|assignment| assignment.broker_ids.clone()).collect(),
     ))
 }

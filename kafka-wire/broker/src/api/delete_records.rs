@@ -90,9 +90,9 @@ async fn check(
     let index = asked.partition_index;
     let (topic_id, log) = {
         let state = broker.state();
-        state.rights.check(context, Operation::Delete, Target::Topic(name))?;
+        state.permissions.check(context, Operation::Delete, Target::Topic(name))?;
         let topic = state.topics.get(name)?;
-        let log = state.led_log(context, name, index, -1)?;
+        let log = state.leader_log(context, name, index, -1)?;
         if is_internal(name) {
             return Err(ErrorCode::INVALID_TOPIC_EXCEPTION);
         } else if !topic.rules.allows_deletion {
@@ -108,7 +108,7 @@ async fn check(
             return Err(ErrorCode::OFFSET_OUT_OF_RANGE);
         }
         offset if offset <= old.offset => old,
-        offset => log.place_of(offset).await.map_err(|error| error.code())?,
+        offset => log.locate_offset(offset).await.map_err(|error| error.code())?,
     };
     Ok(Deletion { topic_id, index, log, start })
 }

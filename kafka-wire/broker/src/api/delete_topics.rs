@@ -6,7 +6,7 @@ use kafka_wire::messages::delete_topics::*;
 use kafka_wire::server::{Context, Refused};
 use kafka_wire::{ApiVersion, ErrorCode, KafkaString};
 
-use super::{error_of, invalid_request, not_stored, twice};
+use super::{duplicate_error, error_of, invalid_request, metadata_write_error};
 use crate::access::authorizer::{Operation, Target};
 use crate::broker::Broker;
 use crate::metadata::draft::Draft;
@@ -26,7 +26,7 @@ async fn delete_all(
     let response =
         broker.0.metadata.change_for(context, |draft| answer(draft, request, context)).await;
     broker.0.housekeeping.delete_logs();
-    response.map_err(not_stored)?
+    response.map_err(metadata_write_error)?
 }
 
 fn answer(
@@ -51,7 +51,7 @@ fn answer(
             ..Default::default()
         };
         let found = match named_twice.contains(&(&asked.name, asked.topic_id)) {
-            true => Err(twice()),
+            true => Err(duplicate_error()),
             false => find(state, context, &mut result),
         };
         (result, found)
@@ -66,7 +66,7 @@ fn answer(
     for (result, found) in results {
         let deleted = match found {
             Ok(_) if !answered.insert(result.topic_id) => continue,
-            Ok(_) if found_twice.contains(&result.topic_id) => Err(twice()),
+            Ok(_) if found_twice.contains(&result.topic_id) => Err(duplicate_error()),
             found => found.and_then(|name| Ok(state.delete_topic(&name)?)),
         };
         let Refused { code: error_code, message: error_message } = error_of(deleted);
@@ -90,10 +90,11 @@ fn find(
     let name = state.topics.name(&name, result.topic_id)?.clone();
 
     // Delete permission on the cluster implies Describe and Delete on every topic.
-    let may = |operation| match state.rights.allows(context, Operation::Delete, Target::Cluster) {
-        true => Ok(()),
-        false => state.rights.check(context, operation, Target::Topic(&name)),
-    };
+    let may =
+        |operation| match state.permissions.allows(context, Operation::Delete, Target::Cluster) {
+            true => Ok(()),
+            false => state.permissions.check(context, operation, Target::Topic(&name)),
+        };
     match may(Operation::Describe) {
         Ok(()) => result.name = Some(name.clone()),
         Err(code) if is_by_name => return Err(code.into()),

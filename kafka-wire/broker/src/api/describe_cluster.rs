@@ -4,7 +4,7 @@ use kafka_wire::ErrorCode;
 use kafka_wire::messages::describe_cluster::*;
 use kafka_wire::server::{Context, Refused};
 
-use super::explained;
+use super::with_default_message;
 use crate::access::authorizer::Target;
 use crate::metadata::state::State;
 
@@ -21,8 +21,8 @@ fn answer(
 ) -> Result<DescribeClusterResponse, Refused> {
     match request.endpoint_type {
         BROKERS => {}
-        CONTROLLERS => return Err(explained(ErrorCode::MISMATCHED_ENDPOINT_TYPE)),
-        _ => return Err(explained(ErrorCode::UNSUPPORTED_ENDPOINT_TYPE)),
+        CONTROLLERS => return Err(with_default_message(ErrorCode::MISMATCHED_ENDPOINT_TYPE)),
+        _ => return Err(with_default_message(ErrorCode::UNSUPPORTED_ENDPOINT_TYPE)),
     }
     let nodes =
         state.nodes.all.iter().filter(|node| node.is_running || request.include_fenced_brokers);
@@ -39,7 +39,11 @@ fn answer(
         cluster_id: state.start.cluster_id.clone(),
         controller_id: state.nodes.controller(),
         brokers: brokers.collect(),
-        cluster_authorized_operations: state.rights.operations(context, Target::Cluster, is_asked),
+        cluster_authorized_operations: state.permissions.operations(
+            context,
+            Target::Cluster,
+            is_asked,
+        ),
         ..Default::default()
     })
 }

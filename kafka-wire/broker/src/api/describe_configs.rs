@@ -7,12 +7,12 @@ use kafka_wire::server::{Context, Refused};
 
 use super::{error_of, invalid_request};
 use crate::access::authorizer::{Operation, Target};
-use crate::configs::{Described, Resource};
+use crate::configs::{ConfigDescription, Resource};
 use crate::metadata::state::State;
 use crate::metadata::topics::check_name;
 
 /// The bytes charged per config or synonym, in addition to its strings.
-const ENTRY: usize = 16;
+const ENTRY_OVERHEAD: usize = 16;
 
 reads!(DescribeConfigsRequest => answer);
 
@@ -23,21 +23,21 @@ fn answer(
     request: DescribeConfigsRequest,
     context: &Context,
 ) -> Result<DescribeConfigsResponse, Refused> {
-    let mut room = context.memory_limit();
+    let mut budget = context.memory_limit();
     let mut seen = HashSet::new();
     let results = request.resources.iter().map(|asked| {
         let number = asked.resource_type;
         let name = &asked.resource_name;
         let is_bounded = matches!(Resource::of(number), Ok(Resource::Topic | Resource::Broker))
             && seen.insert((number, name));
-        let mut configs = match is_bounded || room > 0 {
+        let mut configs = match is_bounded || budget > 0 {
             true => describe(state, context, asked, request.include_synonyms),
             false => Err(invalid_request("the response is too large; request fewer resources")),
         };
 
         let described = configs.as_mut().map(std::mem::take).unwrap_or_default();
         if !is_bounded {
-            room = room.saturating_sub(described.iter().map(bytes).sum());
+            budget = budget.saturating_sub(described.iter().map(bytes).sum());
         }
         let Refused { code: error_code, message: error_message } = error_of(configs);
         DescribeConfigsResult {
@@ -55,7 +55,8 @@ fn answer(
 fn bytes(config: &DescribeConfigsResourceResult) -> usize {
     let synonyms = config.synonyms.iter().map(|synonym| (&synonym.name, &synonym.value));
     let all = synonyms.chain([(&config.name, &config.value)]);
-    all.map(|(name, value)| ENTRY + name.len() + value.as_deref().map_or(0, str::len)).sum()
+    all.map(|(name, value)| ENTRY_OVERHEAD + name.len() + value.as_deref().map_or(0, str::len))
+        .sum()
 }
 
 /// Resolves the resource type and checks that the client may perform `operation` on the resource.
@@ -72,7 +73,7 @@ pub(super) fn find(
         Resource::Group => Target::Group(name),
         _ => Target::Cluster,
     };
-    state.rights.check(context, operation, target)?;
+    state.permissions.check(context, operation, target)?;
     Ok(resource)
 }
 
@@ -116,7 +117,7 @@ fn describe(
     Ok(configs.into_iter().map(|config| result(config, include_synonyms)).collect())
 }
 
-fn result(config: Described, include_synonyms: bool) -> DescribeConfigsResourceResult {
+fn result(config: ConfigDescription, include_synonyms: bool) -> DescribeConfigsResourceResult {
     let mut synonyms = Vec::new();
     if include_synonyms {
         synonyms.extend(config.synonyms.into_iter().map(|(name, value, source)| {

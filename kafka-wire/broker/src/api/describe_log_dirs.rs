@@ -30,7 +30,7 @@ async fn answer(
 
     let logs: Vec<_> = {
         let state = broker.state();
-        state.rights.check(context, Operation::Describe, Target::Cluster)?;
+        state.permissions.check(context, Operation::Describe, Target::Cluster)?;
         let topics = state.topics.by_name.values();
         let shown =
             topics.flat_map(|topic| topic.partitions.iter().filter(move |it| is_shown(topic, it)));

@@ -54,6 +54,6 @@ fn producers(
     index: i32,
 ) -> Result<Vec<ProducerState>, Refused> {
     check_name(topic)?;
-    state.rights.check(context, Operation::Read, Target::Topic(topic))?;
-    Ok(state.led_log(context, topic, index, -1)?.loaded()?.producers.describe())
+    state.permissions.check(context, Operation::Read, Target::Topic(topic))?;
+    Ok(state.leader_log(context, topic, index, -1)?.loaded()?.producers.describe())
 }

@@ -15,7 +15,7 @@ fn answer(
     request: DescribeQuorumRequest,
     context: &Context,
 ) -> Result<DescribeQuorumResponse, Refused> {
-    state.rights.check(context, Operation::Describe, Target::Cluster)?;
+    state.permissions.check(context, Operation::Describe, Target::Cluster)?;
     let is_known = match &request.topics[..] {
         [topic] => {
             topic.topic_name == METADATA_TOPIC

@@ -30,22 +30,26 @@ fn answer(
         return Err(invalid_request("the cursor is not at a partition of the requested topics"));
     }
     if names.is_empty() {
-        let may_see =
-            |name: &str| state.rights.allows(context, Operation::Describe, Target::Topic(name));
+        let may_see = |name: &str| {
+            state.permissions.allows(context, Operation::Describe, Target::Topic(name))
+        };
         names.extend(state.topics.by_name.keys().filter(|name| may_see(name)));
     }
-    let mut room = usize::try_from(request.response_partition_limit).unwrap_or(0).clamp(1, PAGE);
+    let mut remaining =
+        usize::try_from(request.response_partition_limit).unwrap_or(0).clamp(1, PAGE);
     let mut response = DescribeTopicPartitionsResponse::default();
     for name in names.into_iter().filter(|name| **name >= cursor.topic_name) {
         let mut first = if *name == cursor.topic_name { cursor.partition_index } else { 0 };
-        if room > 0 {
-            let allowed = state.rights.check(context, Operation::Describe, Target::Topic(name));
+        if remaining > 0 {
+            let allowed =
+                state.permissions.check(context, Operation::Describe, Target::Topic(name));
             let topic = allowed.and_then(|()| {
                 check_name(name).map_err(|refused| refused.code)?;
                 state.topics.get(name)
             });
-            let partitions = topic.map(|topic| page(state, topic, first, room)).unwrap_or_default();
-            room -= partitions.len();
+            let partitions =
+                topic.map(|topic| page(state, topic, first, remaining)).unwrap_or_default();
+            remaining -= partitions.len();
             first = partitions.last().map_or(first, |last| last.partition_index + 1);
             response.topics.push(DescribeTopicPartitionsResponseTopic {
                 error_code: ErrorCode::of(&topic),
@@ -53,14 +57,14 @@ fn answer(
                 topic_id: topic.map(|topic| topic.id).unwrap_or_default(),
                 is_internal: is_internal(name),
                 partitions,
-                topic_authorized_operations: state.rights.operations(
+                topic_authorized_operations: state.permissions.operations(
                     context,
                     Target::Topic(name),
                     allowed.is_ok(),
                 ),
                 ..Default::default()
             });
-            if room > 0 || state.topics.partition(name, first).is_err() {
+            if remaining > 0 || state.topics.partition(name, first).is_err() {
                 continue;
             }
         }
@@ -79,10 +83,10 @@ fn page(
     state: &State,
     topic: &Topic,
     first: i32,
-    room: usize,
+    remaining: usize,
 ) -> Vec<DescribeTopicPartitionsResponsePartition> {
     let partitions =
-        (0..).zip(&topic.partitions).skip_while(|(index, _)| *index < first).take(room);
+        (0..).zip(&topic.partitions).skip_while(|(index, _)| *index < first).take(remaining);
     let partitions = partitions.map(|(partition_index, partition)| {
         let (isr_nodes, offline_replicas) = state.nodes.in_sync(&partition.replicas);
         DescribeTopicPartitionsResponsePartition {

@@ -21,7 +21,7 @@ fn answer(
     request: ElectLeadersRequest,
     context: &Context,
 ) -> Result<ElectLeadersResponse, Refused> {
-    state.rights.check(context, Operation::Alter, Target::Cluster)?;
+    state.permissions.check(context, Operation::Alter, Target::Cluster)?;
     if !matches!(request.election_type, PREFERRED | UNCLEAN) {
         return Err(invalid_request("unknown type of election"));
     }

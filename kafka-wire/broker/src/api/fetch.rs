@@ -10,20 +10,20 @@ use tokio::select;
 use tokio::task::consume_budget;
 use tokio::time::Instant;
 
-use super::reads::Reads;
-use super::room::AnswerRoom;
+use super::fetch_reads::FetchReads;
+use super::response_budget::ResponseBudget;
 use super::{READ_COMMITTED, for_version};
 use crate::access::authorizer::{Operation, Target};
-use crate::access::quotas::CONSUMED;
+use crate::access::quotas::CONSUMER_BYTE_RATE;
 use crate::broker::Broker;
-use crate::log::readers::Read;
-use crate::log::{PartitionLog, ReadBatches, Wanted};
+use crate::log::single_flight::Read;
+use crate::log::{PartitionLog, ReadBatches, ReadRequest};
 use crate::metadata::state::State;
 use crate::runtime::clock::duration;
 use crate::runtime::distinct::keep_last;
 
-mod nearest;
 mod partition;
+mod read_replica;
 
 /// The first versions that support `KAFKA_STORAGE_ERROR`, Zstandard and leader hints (KIP-951).
 const STORAGE_ERROR: ApiVersion = 6;
@@ -44,15 +44,17 @@ impl Handle<FetchRequest> for Broker {
 
         let mut max_bytes = request.max_bytes.min(self.storage().limits.max_fetch_bytes);
         let is_replica = request.replica_id.max(request.replica_state.replica_id) >= 0;
-        let quota = self.0.meters.quota(&self.state(), context, CONSUMED).filter(|_| !is_replica);
+        let quota =
+            self.0.meters.quota(&self.state(), context, CONSUMER_BYTE_RATE).filter(|_| !is_replica);
         if let Some(quota) = &quota {
             max_bytes = max_bytes.min(quota.fetch_limit());
         }
 
-        let (response, bytes, room) = wait_for_records(self, &request, max_bytes, context).await;
+        let (response, bytes, response_budget) =
+            wait_for_records(self, &request, max_bytes, context).await;
         let size = || response.encoded_len(context.version()).unwrap_or(0);
         Ok(match quota.map_or(Ok(0), |quota| quota.charge_fetch(size())) {
-            Ok(wait) => room.keep_for(throttled(response, wait), bytes),
+            Ok(wait) => response_budget.keep_for(throttled(response, wait), bytes),
             Err(wait) => throttled(FetchResponse::default(), wait),
         })
     }
@@ -71,17 +73,18 @@ async fn wait_for_records(
     request: &FetchRequest,
     max_bytes: i32,
     context: &Context,
-) -> (FetchResponse, usize, AnswerRoom) {
-    let mut reads = Reads::new(request.max_wait_ms);
-    let most_bytes = most_bytes(request).min(size(max_bytes));
+) -> (FetchResponse, usize, ResponseBudget) {
+    let mut reads = FetchReads::new(request.max_wait_ms);
+    let max_record_bytes = max_record_bytes(request).min(size(max_bytes));
     loop {
-        let room = AnswerRoom::reserve(context, most_bytes, reads.deadline).await;
-        let budget = size(room.limit(max_bytes));
+        let response_budget =
+            ResponseBudget::reserve(context, max_record_bytes, reads.deadline).await;
+        let budget = size(response_budget.limit(max_bytes));
         // If any memory was reserved, return the first batch even if it exceeds the limits
         // (KIP-74).
-        reads.begin_round(budget.max(room.has_any().into()));
+        reads.begin_round(budget.max(response_budget.has_any().into()));
 
-        let mut round = Round::new(broker, request, context, budget);
+        let mut round = FetchAttempt::new(broker, request, context, budget);
         let started = round.start(&mut reads);
         reads.wait().await;
         let response = round.answer(started, &mut reads);
@@ -90,12 +93,12 @@ async fn wait_for_records(
         let missing = min_bytes.saturating_sub(round.available);
         let end = reads.end(round.bytes);
         if missing == 0 || round.is_final || context.is_closed() || Instant::now() >= end {
-            return (response, round.bytes, room);
+            return (response, round.bytes, response_budget);
         }
-        drop((response, room));
+        drop((response, response_budget));
         select! {
             biased;
-            () = reads.wait_for_news(missing, end) => {}
+            () = reads.wait_for_data(missing, end) => {}
             () = context.closed() => {}
         }
         consume_budget().await;
@@ -118,14 +121,14 @@ fn size(bytes: i32) -> usize {
 }
 
 /// The sum of the per-partition limits.
-fn most_bytes(request: &FetchRequest) -> usize {
+fn max_record_bytes(request: &FetchRequest) -> usize {
     let partitions = request.topics.iter().flat_map(|topic| &topic.partitions);
     let limits = partitions.map(|asked| size(asked.partition_max_bytes));
     limits.fold(0, usize::saturating_add)
 }
 
 /// One attempt to read all requested partitions.
-struct Round<'a> {
+struct FetchAttempt<'a> {
     broker: &'a Broker,
     request: &'a FetchRequest,
     context: &'a Context,
@@ -142,7 +145,7 @@ struct Round<'a> {
 }
 
 /// A partition whose read has been started.
-struct Started {
+struct PendingPartition {
     log: Arc<PartitionLog>,
     read: Read,
     /// The visible end offset before the read.
@@ -151,7 +154,7 @@ struct Started {
     preferred: Option<i32>,
 }
 
-impl<'a> Round<'a> {
+impl<'a> FetchAttempt<'a> {
     fn new(
         broker: &'a Broker,
         request: &'a FetchRequest,
@@ -176,7 +179,7 @@ impl<'a> Round<'a> {
     }
 
     /// Starts a read for each partition, in the order of the request.
-    fn start(&self, reads: &mut Reads) -> Vec<Result<Started, ErrorCode>> {
+    fn start(&self, reads: &mut FetchReads) -> Vec<Result<PendingPartition, ErrorCode>> {
         let topics = self.request.topics.iter();
         let all = topics.flat_map(|topic| topic.partitions.iter().map(move |asked| (topic, asked)));
         all.map(|(topic, asked)| self.start_partition(topic, asked, reads)).collect()
@@ -186,12 +189,12 @@ impl<'a> Round<'a> {
         &self,
         topic: &FetchTopic,
         asked: &FetchPartition,
-        reads: &mut Reads,
-    ) -> Result<Started, ErrorCode> {
+        reads: &mut FetchReads,
+    ) -> Result<PendingPartition, ErrorCode> {
         let Self { broker, request, context, only_committed, .. } = *self;
         let (log, epoch) = admit(&broker.state(), context, request, topic, asked)?;
         let preferred =
-            nearest::preferred(&broker.state(), context, request, topic, asked.partition);
+            read_replica::preferred(&broker.state(), context, request, topic, asked.partition);
         let end = log.watch(epoch, only_committed, &reads.appended);
 
         let offset = asked.fetch_offset;
@@ -200,16 +203,17 @@ impl<'a> Round<'a> {
         let needs_read =
             preferred.is_none() && !is_at_end && !reads.defer_oversized(&log, offset, limit);
         let max_bytes = if needs_read { limit.max(1) } else { 0 };
-        let wanted = Wanted { offset, only_committed, max_bytes, min_bytes: self.min_bytes() };
-        let read = reads.start(&log, wanted);
-        Ok(Started { log, read, end, preferred })
+        let read_request =
+            ReadRequest { offset, only_committed, max_bytes, min_bytes: self.min_bytes() };
+        let read = reads.start(&log, read_request);
+        Ok(PendingPartition { log, read, end, preferred })
     }
 
     /// Fills the response from the completed reads, in request order, up to its size limit.
     fn answer(
         &mut self,
-        started: Vec<Result<Started, ErrorCode>>,
-        reads: &mut Reads,
+        started: Vec<Result<PendingPartition, ErrorCode>>,
+        reads: &mut FetchReads,
     ) -> FetchResponse {
         let mut response = FetchResponse::default();
         let mut started = started.into_iter();
@@ -233,8 +237,8 @@ impl<'a> Round<'a> {
     fn answer_partition(
         &mut self,
         asked: &FetchPartition,
-        Started { log, read, end, preferred }: Started,
-        reads: &mut Reads,
+        PendingPartition { log, read, end, preferred }: PendingPartition,
+        reads: &mut FetchReads,
     ) -> Result<PartitionData, ErrorCode> {
         // Take the read result first, so that the reported offsets are at least as new as the
         // records.
@@ -254,10 +258,10 @@ impl<'a> Round<'a> {
         }
 
         let limit = size(asked.partition_max_bytes);
-        let room = limit.min(self.budget.saturating_sub(self.bytes));
-        let mut read = read.limited_to(room);
+        let response_budget = limit.min(self.budget.saturating_sub(self.bytes));
+        let mut read = read.limited_to(response_budget);
         // Only the first batch of the response may exceed the limits.
-        if read.size() > room && self.bytes > 0 {
+        if read.size() > response_budget && self.bytes > 0 {
             read = ReadBatches::none(asked.fetch_offset);
         }
         if self.context.version() < ZSTD
@@ -332,16 +336,16 @@ fn admit(
     // Replica fetches require ClusterAction instead of topic permissions.
     let replica = request.replica_id.max(request.replica_state.replica_id);
     if replica >= 0 {
-        let allowed = state.rights.check(context, Operation::ClusterAction, Target::Cluster);
+        let allowed = state.permissions.check(context, Operation::ClusterAction, Target::Cluster);
         allowed.or(Err(ErrorCode::TOPIC_AUTHORIZATION_FAILED))?;
     }
     let name = state.topics.name(&topic.topic, topic.topic_id)?;
     if replica < 0 {
-        state.rights.check(context, Operation::Read, Target::Topic(name))?;
+        state.permissions.check(context, Operation::Read, Target::Topic(name))?;
     }
 
     let partition = state.topics.partition(name, asked.partition)?;
-    let node = nearest::acting_node(state, context, partition);
+    let node = read_replica::acting_node(state, context, partition);
     partition.check_leader(node, asked.current_leader_epoch)?;
     if replica >= 0 && (replica == partition.leader || !partition.replicas.contains(&replica)) {
         return Err(match asked.current_leader_epoch {

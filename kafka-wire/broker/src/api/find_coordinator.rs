@@ -5,7 +5,7 @@ use kafka_wire::messages::find_coordinator::*;
 use kafka_wire::server::{Context, Refused};
 use kafka_wire::{ApiVersion, ErrorCode, KafkaString};
 
-use super::{explained, invalid_request};
+use super::{invalid_request, with_default_message};
 use crate::access::authorizer::{Operation, Target};
 use crate::broker::Broker;
 use crate::metadata::state::State;
@@ -32,15 +32,16 @@ async fn answer(
     if request.coordinator_keys.iter().any(is_allowed) {
         // If the topic cannot be created, the error is reported per key below.
         let _ = match request.key_type {
-            GROUP => broker.0.groups.need_topic().await,
-            _ => broker.0.transactions.need_topic().await,
+            GROUP => broker.0.groups.ensure_topic().await,
+            _ => broker.0.transactions.ensure_topic().await,
         };
     }
 
     let state = &broker.state();
     let coordinators = distinct(&request.coordinator_keys, |key| key).map(|key| {
         let found = find(state, context, key, request.key_type).unwrap_or_else(|refused| {
-            let Refused { code: error_code, message: error_message } = explained(refused);
+            let Refused { code: error_code, message: error_message } =
+                with_default_message(refused);
             Coordinator { node_id: -1, port: -1, error_code, error_message, ..Default::default() }
         });
         Coordinator { key: key.clone(), ..found }
@@ -68,7 +69,7 @@ fn admit(
         TRANSACTION => (TRANSACTIONS_TOPIC, Target::Transaction(key)),
         _ => return Err(invalid_request("this cluster coordinates only groups and transactions")),
     };
-    state.rights.check(context, Operation::Describe, target)?;
+    state.permissions.check(context, Operation::Describe, target)?;
     Ok(topic)
 }
 

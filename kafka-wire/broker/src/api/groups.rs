@@ -9,8 +9,8 @@ use kafka_wire::messages::*;
 use kafka_wire::server::{Context, Handle, Refused, Reply};
 use kafka_wire::{ApiVersion, ErrorCode, Request};
 
+use super::fan_out::by_partition;
 use super::share_groups::{self, refuse_share_group};
-use super::spread::by_partition;
 use super::transactions::verify;
 use crate::access::authorizer::{Operation, Target};
 use crate::broker::Broker;
@@ -51,7 +51,7 @@ macro_rules! for_several {
             mut request: $request,
             context: &Context,
         ) -> Result<<$request as Request>::Response, Refused> {
-            broker.0.groups.need_topic().await?;
+            broker.0.groups.ensure_topic().await?;
             let parts =
                 by_partition(&broker.state(), OFFSETS_TOPIC, take(&mut request.$asked), $id);
 
@@ -83,7 +83,7 @@ macro_rules! describes {
             for group in &mut response.groups {
                 let is_shown = group.authorized_operations != i32::MIN;
                 let target = Target::Group(&group.group_id);
-                group.authorized_operations = state.rights.operations(context, target, is_shown);
+                group.authorized_operations = state.permissions.operations(context, target, is_shown);
             }
             Ok::<_, Refused>(response)
         });
@@ -117,7 +117,7 @@ impl Handle<TxnOffsetCommitRequest> for Broker {
     ) -> Reply<TxnOffsetCommitResponse> {
         self.answer_under_lease(context);
         let target = Target::Transaction(&request.transactional_id);
-        self.state().rights.check(context, Operation::Write, target)?;
+        self.state().permissions.check(context, Operation::Write, target)?;
 
         refuse_share_group(self, context, &request.group_id, ErrorCode::GROUP_ID_NOT_FOUND).await?;
         let groups = self.0.groups.of(&request.group_id).await?;
@@ -185,7 +185,7 @@ async fn verify_offsets(
 ) -> Result<(), ErrorCode> {
     let partition = {
         let state = broker.state();
-        state.rights.check(context, Operation::Read, Target::Group(group))?;
+        state.permissions.check(context, Operation::Read, Target::Group(group))?;
         state.check_coordinator(context, OFFSETS_TOPIC, group)?;
         state.topics.partition_of(OFFSETS_TOPIC, group)
     };

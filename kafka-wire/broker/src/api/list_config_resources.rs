@@ -15,7 +15,7 @@ fn answer(
     request: ListConfigResourcesRequest,
     context: &Context,
 ) -> Result<ListConfigResourcesResponse, Refused> {
-    state.rights.check(context, Operation::DescribeConfigs, Target::Cluster)?;
+    state.permissions.check(context, Operation::DescribeConfigs, Target::Cluster)?;
     let types = &request.resource_types;
     if types.iter().any(|number| Resource::of(*number).is_err()) {
         return Err(ErrorCode::UNSUPPORTED_VERSION.into());

@@ -54,7 +54,7 @@ impl Handle<ListOffsetsRequest> for Broker {
         let mut topics = Vec::new();
         for topic in &request.topics {
             let target = Target::Topic(&topic.name);
-            let allowed = self.state().rights.check(context, Operation::Describe, target);
+            let allowed = self.state().permissions.check(context, Operation::Describe, target);
             let counts = counts.entry(topic.name.clone()).or_default();
 
             let mut partitions = Vec::new();
@@ -107,7 +107,7 @@ impl Broker {
             if first_version(asked.timestamp).is_none_or(|first| context.version() < first) {
                 return Err(ErrorCode::UNSUPPORTED_VERSION);
             }
-            Arc::clone(state.led_log(context, topic, index, epoch)?)
+            Arc::clone(state.leader_log(context, topic, index, epoch)?)
         };
         let (start, end) = {
             let log = log.loaded()?;

@@ -15,11 +15,11 @@ use crate::metadata::partition::NO_LEADER;
 use crate::metadata::state::State;
 use crate::metadata::topics::{Topic, check_name, is_internal};
 use crate::runtime::distinct::distinct;
-use crate::runtime::sync::within;
+use crate::runtime::sync::with_timeout;
 
 /// The timeout for automatic topic creation, so that a slow store does not block metadata for
 /// existing topics.
-const PATIENCE: Duration = Duration::from_secs(5);
+const AUTO_CREATE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The first version that supports lookup by topic id, although versions 10 and 11 have the field.
 const BY_ID: ApiVersion = 12;
@@ -48,7 +48,7 @@ async fn answer(
     let mut refusals = HashMap::new();
     if !missing.is_empty() {
         let create = broker.0.metadata.change_for(context, |draft| {
-            let results = missing.into_iter().map(|name| (name, draft.create_by_default(name)));
+            let results = missing.into_iter().map(|name| (name, draft.auto_create_topic(name)));
             let refusals = results.filter_map(|(name, result)| match result {
                 Ok(()) if !broker.0.has_late_topics => None,
                 Ok(()) => Some((name, ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)),
@@ -57,8 +57,10 @@ async fn answer(
             refusals.collect()
         });
         // On failure, the topics are reported as unknown and the client retries.
-        refusals =
-            within(PATIENCE, Box::pin(create)).await.and_then(Result::ok).unwrap_or_default();
+        refusals = with_timeout(AUTO_CREATE_TIMEOUT, Box::pin(create))
+            .await
+            .and_then(Result::ok)
+            .unwrap_or_default();
     }
     Ok(describe(&broker.state(), &request, context, &refusals))
 }
@@ -74,7 +76,7 @@ fn missing<'a>(
         .filter_map(|asked| asked.name.as_ref())
         .filter(|name| state.topics.get(name).is_err());
     let is_allowed = |name: &&KafkaString| {
-        state.rights.allows(context, Operation::Describe, Target::Topic(name))
+        state.permissions.allows(context, Operation::Describe, Target::Topic(name))
             && is_creating(state, request)
             && authorize(state, context, name).is_ok()
             && check_name(name).is_ok()
@@ -87,13 +89,13 @@ fn is_creating(state: &State, request: &MetadataRequest) -> bool {
 }
 
 /// Error codes from automatic topic creation, by topic name.
-type Refusals<'a> = HashMap<&'a KafkaString, ErrorCode>;
+type CreationErrors<'a> = HashMap<&'a KafkaString, ErrorCode>;
 
 fn describe(
     state: &State,
     request: &MetadataRequest,
     context: &Context,
-    refusals: &Refusals<'_>,
+    refusals: &CreationErrors<'_>,
 ) -> MetadataResponse {
     // Null requests all topics; in version 0, an empty list does.
     let named =
@@ -101,7 +103,7 @@ fn describe(
     let topics = match named {
         None => {
             let is_visible = |topic: &&Topic| {
-                state.rights.allows(context, Operation::Describe, Target::Topic(&topic.name))
+                state.permissions.allows(context, Operation::Describe, Target::Topic(&topic.name))
             };
             let visible = state.topics.by_name.values().filter(is_visible);
             visible.map(|topic| described(state, topic, request, context)).collect()
@@ -133,7 +135,11 @@ fn describe(
         cluster_id: Some(state.start.cluster_id.clone()),
         controller_id: state.nodes.controller(),
         topics,
-        cluster_authorized_operations: state.rights.operations(context, Target::Cluster, is_asked),
+        cluster_authorized_operations: state.permissions.operations(
+            context,
+            Target::Cluster,
+            is_asked,
+        ),
         ..Default::default()
     }
 }
@@ -143,11 +149,11 @@ fn find(
     asked: &MetadataRequestTopic,
     request: &MetadataRequest,
     context: &Context,
-    refusals: &Refusals<'_>,
+    refusals: &CreationErrors<'_>,
 ) -> Result<MetadataResponseTopic, ErrorCode> {
     let name = asked.name.clone().unwrap_or_default();
     let name = state.topics.name(&name, asked.topic_id)?.clone();
-    state.rights.check(context, Operation::Describe, Target::Topic(&name))?;
+    state.permissions.check(context, Operation::Describe, Target::Topic(&name))?;
     let error_code = match (refusals.get(&name), state.topics.get(&name)) {
         (Some(code), _) => *code,
         (None, Ok(topic)) => return Ok(described(state, topic, request, context)),
@@ -165,7 +171,7 @@ fn find(
     Ok(MetadataResponseTopic {
         error_code,
         is_internal: is_internal(&name),
-        topic_authorized_operations: state.rights.operations(
+        topic_authorized_operations: state.permissions.operations(
             context,
             Target::Topic(&name),
             is_asked,
@@ -203,7 +209,7 @@ fn described(
         topic_id: topic.id,
         is_internal: is_internal(&topic.name),
         partitions: partitions.collect(),
-        topic_authorized_operations: state.rights.operations(
+        topic_authorized_operations: state.permissions.operations(
             context,
             Target::Topic(&topic.name),
             is_asked,

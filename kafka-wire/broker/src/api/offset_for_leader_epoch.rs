@@ -17,11 +17,11 @@ async fn answer(
 ) -> Result<OffsetForLeaderEpochResponse, Refused> {
     // Brokers need no topic permissions.
     let is_broker =
-        broker.state().rights.allows(context, Operation::ClusterAction, Target::Cluster);
+        broker.state().permissions.allows(context, Operation::ClusterAction, Target::Cluster);
     let allowed = request.topics.iter().map(|of| match is_broker {
         true => Ok(()),
         false => {
-            broker.state().rights.check(context, Operation::Describe, Target::Topic(&of.topic))
+            broker.state().permissions.check(context, Operation::Describe, Target::Topic(&of.topic))
         }
     });
     let allowed: Vec<_> = allowed.collect();
@@ -32,7 +32,7 @@ async fn answer(
         let named =
             topics.flat_map(|(of, _)| of.partitions.iter().map(|it| (&of.topic, it.partition)));
         named
-            .filter_map(|(topic, index)| state.led_log(context, topic, index, -1).ok().cloned())
+            .filter_map(|(topic, index)| state.leader_log(context, topic, index, -1).ok().cloned())
             .collect()
     };
     load_all(logs).await;
@@ -41,7 +41,7 @@ async fn answer(
     let topics = request.topics.iter().zip(allowed).map(|(topic, allowed)| {
         let partitions = topic.partitions.iter().map(|asked| {
             let found = allowed.and_then(|()| {
-                let log = state.led_log(
+                let log = state.leader_log(
                     context,
                     &topic.topic,
                     asked.partition,

@@ -15,9 +15,9 @@ use kafka_wire::{ApiVersion, ErrorCode, KafkaMessage, KafkaString};
 use tokio::time::{Instant, timeout_at};
 
 use super::transactions::verify;
-use super::{explained, for_version};
+use super::{for_version, with_default_message};
 use crate::access::authorizer::{Operation, Target};
-use crate::access::quotas::PRODUCED;
+use crate::access::quotas::PRODUCER_BYTE_RATE;
 use crate::broker::Broker;
 use crate::error::Error;
 use crate::log::{Appended, Job, PartitionLog, Receipt, load_all_for_write};
@@ -26,7 +26,7 @@ use crate::metadata::state::State;
 use crate::metadata::topics::is_internal;
 use crate::runtime::clock::duration;
 use crate::runtime::distinct::keep_last;
-use crate::runtime::sync::within;
+use crate::runtime::sync::with_timeout;
 use crate::runtime::work::is_light;
 use crate::validator::calls::Call;
 use crate::validator::{BatchError, ProducedBatch};
@@ -36,14 +36,14 @@ const STORAGE_ERROR: ApiVersion = 4;
 const NEW_LEADER: ApiVersion = 10;
 
 /// The range that the request timeout is clamped to.
-const SHORTEST: Duration = Duration::from_secs(1);
-const LONGEST: Duration = Duration::from_secs(120);
+const MIN_TIMEOUT: Duration = Duration::from_secs(1);
+const MAX_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// The minimum memory charged per record error, including its message and encoded form.
-const RECORD_ERROR: usize = 256;
+const RECORD_ERROR_BYTES: usize = 256;
 
 /// A validated batch that is not queued yet.
-struct Valid {
+struct AcceptedBatch {
     /// The positions of the topic and partition in the request and response arrays.
     place: (usize, usize),
     topic: KafkaString,
@@ -57,8 +57,8 @@ struct Valid {
 }
 
 /// The validation result for one partition.
-enum Verdict {
-    Accepted(Valid),
+enum ValidationOutcome {
+    Accepted(AcceptedBatch),
     /// The records violate the batch format or the topic's configs.
     Invalid(ValidationError),
     /// The client may not write to this partition on this node.
@@ -66,7 +66,7 @@ enum Verdict {
 }
 
 /// A batch in its log's queue.
-struct Queued {
+struct QueuedBatch {
     place: (usize, usize),
     receipt: Receipt,
     has_append_time: bool,
@@ -79,7 +79,7 @@ impl Handle<ProduceRequest> for Broker {
         context: &Context,
     ) -> Reply<ProduceResponse> {
         self.answer_under_lease(context);
-        let quota = self.0.meters.quota(&self.state(), context, PRODUCED);
+        let quota = self.0.meters.quota(&self.state(), context, PRODUCER_BYTE_RATE);
         let size = || request.encoded_len(context.version()).unwrap_or(0);
         let throttle_time_ms = quota.map_or(0, |quota| quota.charge_produce(size()));
 
@@ -100,13 +100,13 @@ impl Handle<ProduceRequest> for Broker {
             Box::pin(self.verify_all(id, &mut valid, context)).await;
         }
 
-        let patience = patience(&request);
+        let request_timeout = request_timeout(&request);
         let version = context.version();
         let mut waiting = Vec::new();
         let mut deadline = None;
         for valid in valid {
             let place = valid.place;
-            match enqueue(valid, patience, &mut deadline).await {
+            match enqueue(valid, request_timeout, &mut deadline).await {
                 Ok(mut queued) => match queued.receipt.take() {
                     Some(result) => {
                         report(&mut response, place, result, queued.has_append_time, version)
@@ -120,9 +120,9 @@ impl Handle<ProduceRequest> for Broker {
             return Ok(Answer::now(response).throttled(duration(throttle_time_ms)));
         }
 
-        let deadline = deadline.unwrap_or_else(|| Instant::now() + patience);
+        let deadline = deadline.unwrap_or_else(|| Instant::now() + request_timeout);
         let answer = Answer::later(async move {
-            for Queued { place, receipt, has_append_time } in waiting {
+            for QueuedBatch { place, receipt, has_append_time } in waiting {
                 // The batch stays in the queue, and may still be written, as in Kafka.
                 let late = |_| Err(ErrorCode::REQUEST_TIMED_OUT.into());
                 let result = timeout_at(deadline, receipt.wait()).await.unwrap_or_else(late);
@@ -134,8 +134,8 @@ impl Handle<ProduceRequest> for Broker {
     }
 }
 
-fn patience(request: &ProduceRequest) -> Duration {
-    duration(request.timeout_ms).clamp(SHORTEST, LONGEST)
+fn request_timeout(request: &ProduceRequest) -> Duration {
+    duration(request.timeout_ms).clamp(MIN_TIMEOUT, MAX_TIMEOUT)
 }
 
 /// Authorizes the transactional id if the request has a transactional batch. Returns whether it has
@@ -155,7 +155,7 @@ fn authorize_transaction(
         .transactional_id
         .as_ref()
         .ok_or(ErrorCode::TRANSACTIONAL_ID_AUTHORIZATION_FAILED)?;
-    broker.state().rights.check(context, Operation::Write, Target::Transaction(id))?;
+    broker.state().permissions.check(context, Operation::Write, Target::Transaction(id))?;
     Ok(true)
 }
 
@@ -165,12 +165,13 @@ impl Broker {
         &self,
         request: &ProduceRequest,
         context: &Context,
-    ) -> (ProduceResponse, Vec<Valid>) {
+    ) -> (ProduceResponse, Vec<AcceptedBatch>) {
         let mut response = ProduceResponse::default();
         let mut all = Vec::with_capacity(1);
         // Recompression and per-record errors can use far more memory than the request, so limit
         // them.
-        let mut room = context.memory_limit().max(self.storage().limits.max_waiting_bytes_per_log);
+        let mut capacity =
+            context.memory_limit().max(self.storage().limits.max_waiting_bytes_per_log);
         response.responses.reserve_exact(request.topic_data.len());
         for (topic_number, topic) in request.topic_data.iter().enumerate() {
             let mut partition_responses = Vec::with_capacity(topic.partition_data.len());
@@ -181,16 +182,20 @@ impl Broker {
                 let verdict = self.validate(request, context, topic, data, place, &mut info).await;
                 let answer = match verdict {
                     // Over budget. The client retries this batch without the ones that fit.
-                    Verdict::Accepted(valid) if valid.batch.size() > room && !all.is_empty() => {
+                    ValidationOutcome::Accepted(valid)
+                        if valid.batch.size() > capacity && !all.is_empty() =>
+                    {
                         refusal(index, postpone(&valid.log, &valid.batch))
                     }
-                    Verdict::Accepted(valid) => {
-                        room = room.saturating_sub(valid.batch.size());
+                    ValidationOutcome::Accepted(valid) => {
+                        capacity = capacity.saturating_sub(valid.batch.size());
                         all.push(valid);
                         PartitionProduceResponse { index, ..Default::default() }
                     }
-                    Verdict::Invalid(error) => fitted(error.to_response(index), &mut room),
-                    Verdict::Failed(code) => {
+                    ValidationOutcome::Invalid(error) => {
+                        limit_record_errors(error.to_response(index), &mut capacity)
+                    }
+                    ValidationOutcome::Failed(code) => {
                         failed(&self.state(), context, code, topic, index, &mut response)
                     }
                 };
@@ -207,7 +212,7 @@ impl Broker {
         }
         if self.0.validator.is_some() {
             // Boxed to keep the future small when there is no validator.
-            all = Box::pin(keep_accepted(all, &mut response, room)).await;
+            all = Box::pin(keep_accepted(all, &mut response, capacity)).await;
         }
         (response, all)
     }
@@ -222,7 +227,7 @@ impl Broker {
         data: &PartitionProduceData,
         place: (usize, usize),
         info: &mut Option<Arc<TopicInfo>>,
-    ) -> Verdict {
+    ) -> ValidationOutcome {
         let index = data.index;
         let admitted = {
             let state = self.state();
@@ -239,7 +244,7 @@ impl Broker {
         };
         let (topic, log, rules, validator) = match admitted {
             Ok(admitted) => admitted,
-            Err(code) => return Verdict::Failed(code),
+            Err(code) => return ValidationOutcome::Failed(code),
         };
 
         let records = data.records.clone().unwrap_or_default();
@@ -257,20 +262,33 @@ impl Broker {
         };
         let (batch, plain) = match self.0.work.run(context.peer().ip(), light, validate).await {
             Ok(Ok(validated)) => validated,
-            Ok(Err(error)) => return Verdict::Invalid(error),
-            Err(code) => return Verdict::Failed(code),
+            Ok(Err(error)) => return ValidationOutcome::Invalid(error),
+            Err(code) => return ValidationOutcome::Failed(code),
         };
 
         let call = validator.zip(plain).map(|((calls, topic), records)| {
             let batch = ProducedBatch { topic, partition: index, records };
             // Leave half of the timeout for writing the request's other batches.
-            calls.start(batch, context, patience(request) / 2)
+            calls.start(batch, context, request_timeout(request) / 2)
         });
-        Verdict::Accepted(Valid { place, topic, index, log, batch, verified: Ok(None), call })
+        ValidationOutcome::Accepted(AcceptedBatch {
+            place,
+            topic,
+            index,
+            log,
+            batch,
+            verified: Ok(None),
+            call,
+        })
     }
 
     /// Asks the coordinator about the batches that would open a transaction in their partitions.
-    async fn verify_all(&self, transactional_id: &str, all: &mut [Valid], context: &Context) {
+    async fn verify_all(
+        &self,
+        transactional_id: &str,
+        all: &mut [AcceptedBatch],
+        context: &Context,
+    ) {
         let mut all: Vec<_> =
             all.iter_mut().filter(|valid| valid.batch.is_transactional()).collect();
         load_all_for_write(all.iter().map(|valid| Arc::clone(&valid.log)).collect::<Vec<_>>())
@@ -290,7 +308,7 @@ impl Broker {
         }
 
         all.retain(|valid| matches!(valid.verified, Ok(Some(_))));
-        let writes = all.iter().map(|Valid { topic, index, batch, .. }| {
+        let writes = all.iter().map(|AcceptedBatch { topic, index, batch, .. }| {
             let producer = Producer { id: batch.producer_id(), epoch: batch.producer_epoch() };
             Write { transactional_id, producer, topic, partition: *index, protocol }
         });
@@ -314,7 +332,7 @@ fn admit<'a>(
     index: i32,
 ) -> Result<(&'a KafkaString, &'a Arc<PartitionLog>), ErrorCode> {
     let name = state.topics.name(&topic.name, topic.topic_id)?;
-    state.rights.check(context, Operation::Write, Target::Topic(name))?;
+    state.permissions.check(context, Operation::Write, Target::Topic(name))?;
     let partition = state.topics.partition(name, index)?;
     if !(-1..=1).contains(&request.acks) {
         return Err(ErrorCode::INVALID_REQUIRED_ACKS);
@@ -335,10 +353,10 @@ fn admit<'a>(
 /// Waits for the application's validator. Returns the accepted batches, and adds errors to the
 /// response for the rest.
 async fn keep_accepted(
-    all: Vec<Valid>,
+    all: Vec<AcceptedBatch>,
     response: &mut ProduceResponse,
-    mut room: usize,
-) -> Vec<Valid> {
+    mut capacity: usize,
+) -> Vec<AcceptedBatch> {
     let mut accepted = Vec::with_capacity(all.len());
     for mut valid in all {
         let verdict = match valid.call.take() {
@@ -354,13 +372,13 @@ async fn keep_accepted(
             postpone(&valid.log, &valid.batch);
         }
         if let Some(answer) = answer_at(response, valid.place) {
-            *answer = fitted(refused_by_host(error, &valid), &mut room);
+            *answer = limit_record_errors(validator_error_response(error, &valid), &mut capacity);
         }
     }
     accepted
 }
 
-fn refused_by_host(error: BatchError, valid: &Valid) -> PartitionProduceResponse {
+fn validator_error_response(error: BatchError, valid: &AcceptedBatch) -> PartitionProduceResponse {
     let record_errors = error.records.into_iter().filter_map(|(index, message)| {
         let batch_index =
             i32::try_from(index).ok().filter(|it| *it < valid.batch.records_count())?;
@@ -381,24 +399,25 @@ fn refused_by_host(error: BatchError, valid: &Valid) -> PartitionProduceResponse
 /// Waits for write queue capacity (backpressure), then starts the write. Sets `deadline` the first
 /// time the request has to wait.
 async fn enqueue(
-    valid: Valid,
-    patience: Duration,
+    valid: AcceptedBatch,
+    request_timeout: Duration,
     deadline: &mut Option<Instant>,
-) -> Result<Queued, ErrorCode> {
-    let Valid { place, log, batch, verified, .. } = valid;
+) -> Result<QueuedBatch, ErrorCode> {
+    let AcceptedBatch { place, log, batch, verified, .. } = valid;
     let verification = verified?;
 
-    let mut room = log.try_room(batch.size());
-    if room.is_none() {
-        let left = *deadline.get_or_insert_with(|| Instant::now() + patience) - Instant::now();
-        room = within(left, Box::pin(log.room(batch.size()))).await.flatten();
+    let mut capacity = log.try_reserve_queue(batch.size());
+    if capacity.is_none() {
+        let left =
+            *deadline.get_or_insert_with(|| Instant::now() + request_timeout) - Instant::now();
+        capacity = with_timeout(left, Box::pin(log.reserve_queue(batch.size()))).await.flatten();
     }
-    let room = room.ok_or_else(|| postpone(&log, &batch))?;
+    let capacity = capacity.ok_or_else(|| postpone(&log, &batch))?;
 
     let has_append_time = batch.timestamp_type() == TimestampType::LogAppendTime;
-    let receipt = log.push(Job::Produce { batch, verification, room });
+    let receipt = log.push(Job::Produce { batch, verification, capacity });
     log.drive();
-    Ok(Queued { place, receipt, has_append_time })
+    Ok(QueuedBatch { place, receipt, has_append_time })
 }
 
 /// Rejects a batch with a retriable error, and prevents the producer's later batches from
@@ -429,7 +448,7 @@ fn report(
             answer.log_start_offset = appended.log_start;
             // For a duplicate, Kafka returns the original timestamp regardless of the timestamp
             // type.
-            let has_time = has_append_time || appended.is_repeat;
+            let has_time = has_append_time || appended.is_duplicate;
             answer.log_append_time_ms = if has_time { appended.max_timestamp } else { -1 };
         }
         Err(error) => {
@@ -438,18 +457,24 @@ fn report(
     }
 }
 
-/// Drops the per-record errors that do not fit in the `room` memory budget.
-fn fitted(mut answer: PartitionProduceResponse, room: &mut usize) -> PartitionProduceResponse {
+/// Drops the per-record errors that do not fit in the `capacity` memory budget.
+fn limit_record_errors(
+    mut answer: PartitionProduceResponse,
+    capacity: &mut usize,
+) -> PartitionProduceResponse {
     answer.record_errors.retain(|error| {
         let text = error.batch_index_error_message.as_deref().map_or(0, str::len);
-        room.checked_sub(RECORD_ERROR.max(2 * text)).map(|left| *room = left).is_some()
+        capacity
+            .checked_sub(RECORD_ERROR_BYTES.max(2 * text))
+            .map(|left| *capacity = left)
+            .is_some()
     });
     answer.record_errors.shrink_to_fit();
     answer
 }
 
 fn refusal(index: i32, error_code: ErrorCode) -> PartitionProduceResponse {
-    let error_message = explained(error_code).message;
+    let error_message = with_default_message(error_code).message;
     PartitionProduceResponse {
         index,
         error_code,

@@ -19,7 +19,7 @@ fn alter(
     request: AlterPartitionReassignmentsRequest,
     context: &Context,
 ) -> Result<AlterPartitionReassignmentsResponse, Refused> {
-    state.rights.check(context, Operation::Alter, Target::Cluster)?;
+    state.permissions.check(context, Operation::Alter, Target::Cluster)?;
     let may_resize = request.allow_replication_factor_change;
     let responses = request.topics.iter().map(|topic| {
         let partitions = topic.partitions.iter().map(|asked| {
@@ -73,6 +73,6 @@ fn list(
     _: ListPartitionReassignmentsRequest,
     context: &Context,
 ) -> Result<ListPartitionReassignmentsResponse, Refused> {
-    state.rights.check(context, Operation::Describe, Target::Cluster)?;
+    state.permissions.check(context, Operation::Describe, Target::Cluster)?;
     Ok(ListPartitionReassignmentsResponse { error_message: None, ..Default::default() })
 }

@@ -8,7 +8,7 @@ use kafka_wire::{ErrorCode, KafkaString};
 
 use super::error_of;
 use crate::access::authorizer::{Operation, Target};
-use crate::limits::check_room;
+use crate::limits::check_capacity;
 use crate::metadata::draft::Draft;
 use crate::metadata::records::Change;
 use crate::metadata::state::State;
@@ -22,7 +22,7 @@ fn describe(
     request: DescribeUserScramCredentialsRequest,
     context: &Context,
 ) -> Result<DescribeUserScramCredentialsResponse, Refused> {
-    state.rights.check(context, Operation::Describe, Target::Cluster)?;
+    state.permissions.check(context, Operation::Describe, Target::Cluster)?;
     let mut names: Vec<&KafkaString> =
         request.users.iter().flatten().map(|user| &user.name).collect();
     if names.is_empty() {
@@ -61,7 +61,7 @@ fn alter(
     request: AlterUserScramCredentialsRequest,
     context: &Context,
 ) -> Result<AlterUserScramCredentialsResponse, Refused> {
-    state.rights.check(context, Operation::Alter, Target::Cluster)?;
+    state.permissions.check(context, Operation::Alter, Target::Cluster)?;
     let deletions = request.deletions.iter().map(|asked| (&asked.name, asked.mechanism, None));
     let upsertions =
         request.upsertions.iter().map(|asked| (&asked.name, asked.mechanism, Some(asked)));
@@ -108,7 +108,7 @@ fn change(
             "expected 4096 to 16384 iterations, and a salt of at most 1000 bytes",
         ));
     }
-    check_room(users.len() - usize::from(users.contains_key(name)), [name])?;
+    check_capacity(users.len() - usize::from(users.contains_key(name)), [name])?;
     let credential = ScramCredential::from_salted_password(
         hash,
         new.salted_password.expose(),

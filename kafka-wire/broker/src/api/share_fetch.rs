@@ -12,17 +12,17 @@ use tokio::select;
 use tokio::task::consume_budget;
 use tokio::time::Instant;
 
-use super::reads::Reads;
-use super::room::AnswerRoom;
-use super::{explained, invalid_request};
-use crate::access::quotas::{CONSUMED, Quota};
+use super::fetch_reads::FetchReads;
+use super::response_budget::ResponseBudget;
+use super::{invalid_request, with_default_message};
+use crate::access::quotas::{CONSUMER_BYTE_RATE, Quota};
 use crate::broker::Broker;
 use crate::coordinators::share_sessions::{CLOSE, OPEN};
 use crate::metadata::state::State;
 use crate::runtime::clock::duration;
 
+mod acquire;
 mod member;
-mod read;
 mod start;
 
 use member::{Acknowledgements, Member};
@@ -31,7 +31,7 @@ use member::{Acknowledgements, Member};
 const RECORD_LIMIT: i8 = 1;
 
 /// The response data for each partition.
-type Answers = BTreeMap<PartitionId, PartitionData>;
+type PartitionResults = BTreeMap<PartitionId, PartitionData>;
 
 impl Handle<ShareFetchRequest> for Broker {
     async fn handle(
@@ -39,10 +39,10 @@ impl Handle<ShareFetchRequest> for Broker {
         request: ShareFetchRequest,
         context: &Context,
     ) -> Reply<ShareFetchResponse> {
-        let (response, room) = fetch(self, request, context).await?;
+        let (response, budget) = fetch(self, request, context).await?;
         let bytes = record_bytes(&response);
         let pause = duration(response.throttle_time_ms);
-        Ok(room.keep_for(Answer::now(response).throttled(pause), bytes))
+        Ok(budget.keep_for(Answer::now(response).throttled(pause), bytes))
     }
 }
 
@@ -52,14 +52,14 @@ async fn fetch(
     broker: &Broker,
     mut request: ShareFetchRequest,
     context: &Context,
-) -> Result<(ShareFetchResponse, AnswerRoom), Refused> {
+) -> Result<(ShareFetchResponse, ResponseBudget), Refused> {
     let member = Member::admit(broker, context, &request.group_id, &request.member_id).await?;
     let limits = [request.max_wait_ms, request.min_bytes, request.max_bytes, request.max_records];
     if request.is_renew_ack && limits != [0; 4] {
         return Err(invalid_request("a request that renews locks cannot fetch"));
     }
 
-    let mut answers = Answers::new();
+    let mut answers = PartitionResults::new();
     let mut acknowledgements = Acknowledgements::new();
     for topic in &request.topics {
         for partition in &topic.partitions {
@@ -79,19 +79,20 @@ async fn fetch(
 
     for (id, code) in member.acknowledge(acknowledgements, request.is_renew_ack).await {
         let answer = answers.entry(id).or_default();
-        let error = explained(code);
+        let error = with_default_message(code);
         answer.acknowledge_error_code = error.code;
         answer.acknowledge_error_message = error.message;
     }
 
     // A member that is over its quota can still acknowledge.
-    let quota = broker.0.meters.quota(&broker.state(), context, CONSUMED);
+    let quota = broker.0.meters.quota(&broker.state(), context, CONSUMER_BYTE_RATE);
     request.max_bytes = request.max_bytes.min(broker.storage().limits.max_fetch_bytes);
-    let mut room = AnswerRoom::default();
+    let mut budget = ResponseBudget::default();
     if request.share_session_epoch == CLOSE {
         broker.0.share_sessions.close(member.session());
     } else if !request.is_renew_ack && !partitions.is_empty() {
-        room = wait_for_records(&member, &request, &partitions, quota.as_ref(), &mut answers).await;
+        budget =
+            wait_for_records(&member, &request, &partitions, quota.as_ref(), &mut answers).await;
     }
 
     let has_records = |id: &&_| answers.get(*id).is_some_and(|it| !it.acquired_records.is_empty());
@@ -110,7 +111,7 @@ async fn fetch(
         let bytes = response.encoded_len(context.version()).unwrap_or(0);
         response.throttle_time_ms = quota.charge_share_fetch(bytes, record_bytes(&response));
     }
-    Ok((response, room))
+    Ok((response, budget))
 }
 
 fn record_bytes(response: &ShareFetchResponse) -> usize {
@@ -128,7 +129,11 @@ async fn acknowledge(
         |code| {
             // Only a fetch opens a session.
             let is_opening = request.share_session_epoch == OPEN;
-            explained(if is_opening { ErrorCode::INVALID_SHARE_SESSION_EPOCH } else { code })
+            with_default_message(if is_opening {
+                ErrorCode::INVALID_SHARE_SESSION_EPOCH
+            } else {
+                code
+            })
         },
     )?;
 
@@ -164,7 +169,7 @@ async fn acknowledge(
 fn enter_session(
     member: &Member<'_>,
     request: &ShareFetchRequest,
-    answers: &mut Answers,
+    answers: &mut PartitionResults,
     acknowledges: bool,
 ) -> Result<Vec<PartitionId>, Refused> {
     let broker = member.broker;
@@ -180,7 +185,7 @@ fn enter_session(
         }
         epoch => sessions.next(key, epoch),
     };
-    entered.map_err(explained)?;
+    entered.map_err(with_default_message)?;
     if request.share_session_epoch == CLOSE {
         return Ok(Vec::new());
     }
@@ -210,15 +215,16 @@ async fn wait_for_records(
     request: &ShareFetchRequest,
     partitions: &[PartitionId],
     quota: Option<&Quota<'_>>,
-    answers: &mut Answers,
-) -> AnswerRoom {
-    let mut reads = Reads::new(request.max_wait_ms);
+    answers: &mut PartitionResults,
+) -> ResponseBudget {
+    let mut reads = FetchReads::new(request.max_wait_ms);
     let size = |bytes| usize::try_from(bytes).unwrap_or(0);
     loop {
         let allowed = request.max_bytes.min(quota.map_or(i32::MAX, Quota::share_fetch_limit));
-        let most_bytes = size(allowed).min(partitions.len().saturating_mul(read::READ));
-        let room = AnswerRoom::reserve(member.context, most_bytes, reads.deadline).await;
-        let max_bytes = size(room.limit(allowed));
+        let most_bytes =
+            size(allowed).min(partitions.len().saturating_mul(acquire::MAX_READ_BYTES));
+        let budget = ResponseBudget::reserve(member.context, most_bytes, reads.deadline).await;
+        let max_bytes = size(budget.limit(allowed));
         reads.begin_round(max_bytes);
         let ends =
             acquire(member, request, partitions, quota, max_bytes, &mut reads, answers).await;
@@ -229,9 +235,9 @@ async fn wait_for_records(
         let is_over = member.context.is_closed() || Instant::now() >= end;
         let wants_records = request.max_records > 0 && allowed > 0;
         if is_over || !wants_records || answers.values().any(is_news) {
-            return room;
+            return budget;
         }
-        drop(room);
+        drop(budget);
         let has_records = member.locks.wait_until(|locks| {
             ends.iter().any(|&(id, end)| {
                 locks
@@ -241,9 +247,9 @@ async fn wait_for_records(
         });
         select! {
             biased;
-            () = member.context.closed() => return AnswerRoom::default(),
+            () = member.context.closed() => return ResponseBudget::default(),
             () = has_records => {}
-            () = reads.wait_for_news(1, end) => {}
+            () = reads.wait_for_data(1, end) => {}
         }
         consume_budget().await;
     }
@@ -257,8 +263,8 @@ async fn acquire(
     partitions: &[PartitionId],
     quota: Option<&Quota<'_>>,
     mut max_bytes: usize,
-    reads: &mut Reads,
-    answers: &mut Answers,
+    reads: &mut FetchReads,
+    answers: &mut PartitionResults,
 ) -> Vec<(PartitionId, i64)> {
     let mut wish = Wish::default();
     let (_, (_, member_id)) = member.session();
@@ -273,7 +279,7 @@ async fn acquire(
     let mut ends = Vec::new();
     for (id, led) in opened {
         let found = match led {
-            Ok(led) => read::acquire(member, &led, &wish, quota, max_bytes, reads).await,
+            Ok(led) => acquire::acquire(member, &led, &wish, quota, max_bytes, reads).await,
             Err(code) => Err(code),
         };
         match found {
@@ -299,13 +305,13 @@ async fn acquire(
 fn by_topic(
     state: &State,
     context: &Context,
-    answers: Answers,
+    answers: PartitionResults,
 ) -> (Vec<ShareFetchableTopicResponse>, Vec<NodeEndpoint>) {
     let mut topics: Vec<ShareFetchableTopicResponse> = Vec::new();
     let mut nodes = BTreeMap::new();
     for ((topic_id, index), mut answer) in answers {
         answer.partition_index = index;
-        answer.error_message = explained(answer.error_code).message;
+        answer.error_message = with_default_message(answer.error_code).message;
         if [answer.error_code, answer.acknowledge_error_code]
             .contains(&ErrorCode::NOT_LEADER_OR_FOLLOWER)
         {

@@ -8,7 +8,7 @@ use kafka_wire::messages::*;
 use kafka_wire::server::{Context, Refused};
 use kafka_wire::{ErrorCode, KafkaString};
 
-use super::explained;
+use super::with_default_message;
 use crate::access::authorizer::Operation::{self, Delete, Describe, Read};
 use crate::access::authorizer::Target;
 use crate::broker::Broker;
@@ -27,8 +27,8 @@ pub(super) async fn admit(
     operation: Operation,
     id: &str,
 ) -> Result<ShareService<ShareGroups>, ErrorCode> {
-    broker.state().rights.check(context, operation, Target::Group(id))?;
-    broker.0.groups.need_topic().await?;
+    broker.state().permissions.check(context, operation, Target::Group(id))?;
+    broker.0.groups.ensure_topic().await?;
     broker.state().check_coordinator(context, OFFSETS_TOPIC, id)?;
     broker.0.shares.groups.of(id).await
 }
@@ -43,7 +43,7 @@ pub(super) async fn prepare_group(broker: &Broker, id: &str) -> Result<(), Refus
     if broker.0.groups.of(id).await?.with(|groups, _| groups.summary(id)).is_some() {
         return Err(Refused::new(ErrorCode::GROUP_ID_NOT_FOUND, "the group is not a share group"));
     }
-    Ok(shares.partitions.need_topic().await?)
+    Ok(shares.partitions.ensure_topic().await?)
 }
 
 /// Checks that the share group `id` exists or fits within the group limit. Do not await between
@@ -74,7 +74,7 @@ pub(super) async fn refuse_share_group(
 ) -> Result<(), ErrorCode> {
     // Leave unauthorized clients to the group coordinator, so that the group's existence is not
     // revealed.
-    let may_know = || broker.state().rights.allows(context, Describe, Target::Group(id));
+    let may_know = || broker.state().permissions.allows(context, Describe, Target::Group(id));
     let shares = &broker.0.shares;
     if shares.are_in_use() && may_know() && Box::pin(shares.members(id)).await?.is_some() {
         return Err(code);
@@ -87,9 +87,14 @@ async fn heartbeat(
     request: ShareGroupHeartbeatRequest,
     context: &Context,
 ) -> Result<ShareGroupHeartbeatResponse, Refused> {
-    let groups = admit(broker, context, Read, &request.group_id).await.map_err(explained)?;
+    let groups =
+        admit(broker, context, Read, &request.group_id).await.map_err(with_default_message)?;
     for topic in request.subscribed_topic_names.iter().flatten() {
-        broker.state().rights.check(context, Describe, Target::Topic(topic)).map_err(explained)?;
+        broker
+            .state()
+            .permissions
+            .check(context, Describe, Target::Topic(topic))
+            .map_err(with_default_message)?;
     }
     if request.member_epoch == 0 {
         prepare_group(broker, &request.group_id).await?;
@@ -104,7 +109,7 @@ async fn heartbeat(
         let topic_named = |name: &str| state.topics.get(name).ok().map(Topic::for_groups);
         groups.heartbeat(now, client, &request, &settings, topic_named)
     });
-    let response = response.await?.map_err(explained)?;
+    let response = response.await?.map_err(with_default_message)?;
 
     // Record the current partitions, so that any added later are recognized as new.
     if let Some(assignment) = &response.assignment {
@@ -131,11 +136,12 @@ async fn describe(
             Ok(group) => {
                 let is_asked = request.include_authorized_operations;
                 let operations =
-                    broker.state().rights.operations(context, Target::Group(id), is_asked);
+                    broker.state().permissions.operations(context, Target::Group(id), is_asked);
                 DescribedGroup { authorized_operations: operations, ..group }
             }
             Err(code) => {
-                let Refused { code: error_code, message: error_message } = explained(code);
+                let Refused { code: error_code, message: error_message } =
+                    with_default_message(code);
                 DescribedGroup {
                     group_id: id.clone(),
                     error_code,
@@ -159,7 +165,7 @@ async fn describe_one(
     let group = group.ok_or(ErrorCode::GROUP_ID_NOT_FOUND)?;
 
     for topic in group.members.iter().flat_map(|member| &member.assignment.topic_partitions) {
-        broker.state().rights.check(context, Describe, Target::Topic(&topic.topic_name))?;
+        broker.state().permissions.check(context, Describe, Target::Topic(&topic.topic_name))?;
     }
     Ok(group)
 }
@@ -200,9 +206,9 @@ pub(super) async fn list(
 
     // Describe permission on the cluster makes all groups visible.
     let state = broker.state();
-    let may_see = |target| state.rights.allows(context, Describe, target);
+    let may_see = |target| state.permissions.allows(context, Describe, target);
     let is_listed = |id: &str| {
-        let may_see_group = state.rights.allows(context, Describe, Target::Group(id));
+        let may_see_group = state.permissions.allows(context, Describe, Target::Group(id));
         (may_see_group || may_see(Target::Cluster))
             && state.check_coordinator(context, OFFSETS_TOPIC, id).is_ok()
     };
@@ -214,14 +220,14 @@ pub(super) async fn list(
 /// cannot inherit it.
 pub(super) async fn delete(broker: &Broker, context: &Context, id: &str) -> Result<(), ErrorCode> {
     let groups = admit(broker, context, Delete, id).await?;
-    need_empty(broker, id).await?;
+    check_empty(broker, id).await?;
 
     let partitions = broker.0.shares.partitions.of(id).await?;
     partitions.call(|partitions, _| partitions.delete(id, |_| true)).await?;
     groups.call(|groups, _| groups.delete(id)).await?
 }
 
-pub(super) async fn need_empty(broker: &Broker, id: &str) -> Result<(), ErrorCode> {
+pub(super) async fn check_empty(broker: &Broker, id: &str) -> Result<(), ErrorCode> {
     match broker.0.shares.members(id).await? {
         None => Err(ErrorCode::GROUP_ID_NOT_FOUND),
         Some(0) => Ok(()),

@@ -10,8 +10,8 @@ use kafka_wire::server::{Context, Refused};
 use kafka_wire::{ErrorCode, KafkaString};
 use uuid::Uuid;
 
-use super::share_groups::{admit, check_group_limit, need_empty, prepare_group};
-use super::{error_of, explained};
+use super::share_groups::{admit, check_empty, check_group_limit, prepare_group};
+use super::{error_of, with_default_message};
 use crate::access::authorizer::Operation::{self, Delete, Describe, Read};
 use crate::access::authorizer::Target;
 use crate::broker::Broker;
@@ -34,7 +34,7 @@ async fn describe(
     for group in groups {
         let (topics, error) = match describe_group(broker, group, context).await {
             Ok(topics) => (topics, Refused::default()),
-            Err(code) => (Vec::new(), explained(code)),
+            Err(code) => (Vec::new(), with_default_message(code)),
         };
         response.groups.push(DescribeShareGroupOffsetsResponseGroup {
             group_id: group.group_id.clone(),
@@ -88,7 +88,7 @@ async fn describe_group(
 
             // A missing topic is not an error; it just has no offsets.
             let refusal = id.err().filter(|code| *code != ErrorCode::UNKNOWN_TOPIC_OR_PARTITION);
-            let error = explained(refusal.unwrap_or_default());
+            let error = with_default_message(refusal.unwrap_or_default());
             DescribeShareGroupOffsetsResponsePartition {
                 partition_index: index,
                 start_offset: progress.map_or(-1, |it| it.start_offset),
@@ -134,7 +134,7 @@ async fn alter(
     let groups = admit(broker, context, Read, group).await?;
     prepare_group(broker, group).await?;
     if broker.0.shares.members(group).await?.is_some_and(|members| members > 0) {
-        return Err(explained(ErrorCode::NON_EMPTY_GROUP));
+        return Err(with_default_message(ErrorCode::NON_EMPTY_GROUP));
     }
 
     let mut response = AlterShareGroupOffsetsResponse::default();
@@ -191,7 +191,7 @@ async fn delete(
 ) -> Result<DeleteShareGroupOffsetsResponse, Refused> {
     let group = &request.group_id;
     admit(broker, context, Delete, group).await?;
-    need_empty(broker, group).await.map_err(explained)?;
+    check_empty(broker, group).await.map_err(with_default_message)?;
 
     let service = broker.0.shares.partitions.of(group).await?;
     let responses = service.call(|partitions, _| {
@@ -228,6 +228,6 @@ fn topic_id(
     operation: Operation,
     name: &str,
 ) -> Result<Uuid, ErrorCode> {
-    state.rights.check(context, operation, Target::Topic(name))?;
+    state.permissions.check(context, operation, Target::Topic(name))?;
     Ok(state.topics.get(name)?.id)
 }

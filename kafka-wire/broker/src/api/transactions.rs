@@ -14,7 +14,7 @@ use kafka_wire::messages::*;
 use kafka_wire::server::{Context, Refused};
 use kafka_wire::{ApiVersion, ErrorCode};
 
-use super::spread::by_partition;
+use super::fan_out::by_partition;
 use crate::access::authorizer::{Operation, Target};
 use crate::broker::Broker;
 use crate::metadata::state::State;
@@ -42,8 +42,8 @@ pub(super) async fn verify(broker: &Broker, writes: &[Write<'_>]) -> Vec<Result<
 
 /// Checks that the client may use an id on this node, and returns the id's partition.
 async fn admit(broker: &Broker, context: &Context, id: &str) -> Result<i32, ErrorCode> {
-    broker.state().rights.check(context, Operation::Write, Target::Transaction(id))?;
-    broker.0.transactions.need_topic().await?;
+    broker.state().permissions.check(context, Operation::Write, Target::Transaction(id))?;
+    broker.0.transactions.ensure_topic().await?;
 
     let state = broker.state();
     check_node(&state, context, id)?;
@@ -57,7 +57,7 @@ fn check_node(state: &State, context: &Context, id: &str) -> Result<(), ErrorCod
 }
 
 fn may_see(state: &State, context: &Context, id: &str) -> Result<(), ErrorCode> {
-    state.rights.check(context, Operation::Describe, Target::Transaction(id))?;
+    state.permissions.check(context, Operation::Describe, Target::Transaction(id))?;
     check_node(state, context, id)
 }
 
@@ -73,7 +73,7 @@ async fn ask<R: TryFrom<TransactionResponse>>(
 }
 
 /// Handles a stateless request with a temporary empty coordinator, which avoids waiting for a log.
-fn ask_nobody<R: TryFrom<TransactionResponse>>(
+fn handle_stateless<R: TryFrom<TransactionResponse>>(
     broker: &Broker,
     request: impl Into<TransactionRequest>,
     context: &Context,
@@ -94,8 +94,8 @@ async fn init(
     context: &Context,
 ) -> Result<InitProducerIdResponse, Refused> {
     let Some(id) = &request.transactional_id else {
-        broker.state().rights.check_idempotent(context)?;
-        return ask_nobody(
+        broker.state().permissions.check_idempotent(context)?;
+        return handle_stateless(
             broker,
             request,
             context,
@@ -113,7 +113,7 @@ async fn add_partitions(
 ) -> Result<AddPartitionsToTxnResponse, Refused> {
     if context.version() < FROM_BROKERS {
         let id = &request.v3_and_below_transactional_id;
-        broker.state().rights.check(context, Operation::Write, Target::Transaction(id))?;
+        broker.state().permissions.check(context, Operation::Write, Target::Transaction(id))?;
         if let Some(refusal) = refuse_topics(&broker.state(), &request, context) {
             return Ok(refusal);
         }
@@ -123,7 +123,7 @@ async fn add_partitions(
 
     let parts = {
         let state = broker.state();
-        state.rights.check(context, Operation::ClusterAction, Target::Cluster)?;
+        state.permissions.check(context, Operation::ClusterAction, Target::Cluster)?;
         for transaction in &request.transactions {
             state.check_coordinator(context, TRANSACTIONS_TOPIC, &transaction.transactional_id)?;
         }
@@ -149,7 +149,7 @@ fn refuse_topics(
 ) -> Option<AddPartitionsToTxnResponse> {
     let may_write = |name: &str| {
         !is_internal(name)
-            && state.rights.check(context, Operation::Write, Target::Topic(name)).is_ok()
+            && state.permissions.check(context, Operation::Write, Target::Topic(name)).is_ok()
     };
     if request.v3_and_below_topics.iter().all(|topic| may_write(&topic.name)) {
         return None;
@@ -182,8 +182,8 @@ async fn add_offsets(
     context: &Context,
 ) -> Result<AddOffsetsToTxnResponse, Refused> {
     let id = &request.transactional_id;
-    broker.state().rights.check(context, Operation::Write, Target::Transaction(id))?;
-    broker.state().rights.check(context, Operation::Read, Target::Group(&request.group_id))?;
+    broker.state().permissions.check(context, Operation::Write, Target::Transaction(id))?;
+    broker.state().permissions.check(context, Operation::Read, Target::Group(&request.group_id))?;
     let index = admit(broker, context, id).await?;
     ask(broker, index, request, context).await
 }
@@ -202,7 +202,7 @@ async fn describe(
     request: DescribeTransactionsRequest,
     context: &Context,
 ) -> Result<DescribeTransactionsResponse, Refused> {
-    broker.0.transactions.need_topic().await?;
+    broker.0.transactions.ensure_topic().await?;
     let parts =
         by_partition(&broker.state(), TRANSACTIONS_TOPIC, request.transactional_ids, |id| id);
     let mut response = DescribeTransactionsResponse::default();
@@ -218,8 +218,9 @@ async fn describe(
         if let Err(error_code) = may_see(&state, context, &transactional_id) {
             *described = TransactionState { error_code, transactional_id, ..Default::default() };
         }
-        let is_visible =
-            |topic: &str| state.rights.allows(context, Operation::Describe, Target::Topic(topic));
+        let is_visible = |topic: &str| {
+            state.permissions.allows(context, Operation::Describe, Target::Topic(topic))
+        };
         described.topics.retain(|of| is_visible(&of.topic));
     }
     Ok(response)
@@ -232,7 +233,7 @@ async fn list(
 ) -> Result<ListTransactionsResponse, Refused> {
     // An empty coordinator is enough to validate the filters.
     let mut response: ListTransactionsResponse =
-        ask_nobody(broker, request.clone(), context, 0..0)?;
+        handle_stateless(broker, request.clone(), context, 0..0)?;
     if response.error_code.is_error() {
         return Ok(response);
     }
@@ -251,7 +252,7 @@ async fn list(
     let state = broker.state();
     response.transaction_states.retain(|listed| {
         let id = &listed.transactional_id;
-        state.rights.allows(context, Operation::Describe, Target::Transaction(id))
+        state.permissions.allows(context, Operation::Describe, Target::Transaction(id))
             && check_node(&state, context, id).is_ok()
     });
     response

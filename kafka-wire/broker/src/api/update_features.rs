@@ -18,7 +18,7 @@ fn answer(
     request: UpdateFeaturesRequest,
     context: &Context,
 ) -> Result<UpdateFeaturesResponse, Refused> {
-    state.rights.check(context, Operation::Alter, Target::Cluster)?;
+    state.permissions.check(context, Operation::Alter, Target::Cluster)?;
 
     // As in Kafka, one invalid update fails them all.
     let results = match request.feature_updates.iter().try_for_each(|it| check(state, it)) {

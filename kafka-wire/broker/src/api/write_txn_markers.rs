@@ -17,8 +17,8 @@ async fn answer(
     mut request: WriteTxnMarkersRequest,
     context: &Context,
 ) -> Result<WriteTxnMarkersResponse, Refused> {
-    if !broker.state().rights.allows(context, Operation::Alter, Target::Cluster) {
-        broker.state().rights.check(context, Operation::ClusterAction, Target::Cluster)?;
+    if !broker.state().permissions.allows(context, Operation::Alter, Target::Cluster) {
+        broker.state().permissions.check(context, Operation::ClusterAction, Target::Cluster)?;
     }
 
     let mut markers = Vec::new();
@@ -59,7 +59,7 @@ async fn write(
     index: i32,
     marker: Marker,
 ) -> Result<(), ErrorCode> {
-    let log = broker.state().led_log(context, topic, index, -1)?.clone();
+    let log = broker.state().leader_log(context, topic, index, -1)?.clone();
     let written = match topic {
         OFFSETS_TOPIC => broker.0.groups.write_marker(&log, index, marker).await,
         _ => log.push(Job::Marker(marker)).wait().await.map(drop),

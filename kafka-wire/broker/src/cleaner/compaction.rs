@@ -15,17 +15,17 @@ use tokio::join;
 use tokio::task::{spawn_blocking, yield_now};
 
 use super::filter::RecordFilter;
-use super::merge::{Filtered, Merger};
+use super::merge::{FilteredBlock, Merger};
 use super::policy::Compaction;
-use crate::error::{Error, Unreadable};
-use crate::log::{LogOffset, Original, PartitionLog, Replacement};
+use crate::error::{BatchReadError, Error};
+use crate::log::{LogOffset, PartitionLog, Replacement, RewriteBase};
 use crate::runtime::work::is_light;
 use crate::store::Block;
 
 /// The read size, in bytes.
-const READ: usize = 4 << 20;
+const READ_BYTES: usize = 4 << 20;
 /// Chunks larger than this many bytes are processed on a blocking thread.
-const LIGHT: usize = 1 << 20;
+const MAX_INLINE_BYTES: usize = 1 << 20;
 
 /// A run of log blocks, with a filter that identifies their aborted batches.
 struct Chunk {
@@ -39,7 +39,7 @@ struct Chunk {
 /// A compaction pass that has built its key map but has not modified the log yet.
 pub(super) struct Pass<'a> {
     log: &'a Arc<PartitionLog>,
-    original: Original,
+    original: RewriteBase,
     filter: RecordFilter,
     pub(super) end: LogOffset,
 }
@@ -65,15 +65,15 @@ impl<'a> Pass<'a> {
             && let Some(chunk) = ahead?
         {
             let rest = chunk.offsets.end..end.offset;
-            let learn = |filter: &mut RecordFilter, mut chunk: Chunk| {
-                filter.learn(&chunk.blocks, chunk.offsets, &mut chunk.committed)
+            let index_keys = |filter: &mut RecordFilter, mut chunk: Chunk| {
+                filter.index_keys(&chunk.blocks, chunk.offsets, &mut chunk.committed)
             };
             let learned;
-            (ahead, learned) = join!(read(log, rest), visit(log, chunk, filter, learn));
+            (ahead, learned) = join!(read(log, rest), visit(log, chunk, filter, index_keys));
             (filter, next) = learned?;
         }
         if next < end.offset {
-            end = log.storage.retry(|| log.place_of(next)).await?;
+            end = log.storage.retry(|| log.locate_offset(next)).await?;
         }
         Ok(Self { log, original, filter, end })
     }
@@ -103,7 +103,7 @@ impl<'a> Pass<'a> {
 /// Writes the retained records of each chunk.
 struct Writer<'a> {
     log: &'a Arc<PartitionLog>,
-    original: Original,
+    original: RewriteBase,
     /// The end of the pass.
     end: i64,
     merger: Merger,
@@ -121,7 +121,7 @@ impl Writer<'_> {
         let offsets = next..self.end;
         let apply = move |filter: &mut RecordFilter, mut chunk: Chunk| {
             let apply = |block| filter.apply(block, &offsets, &mut chunk.committed);
-            chunk.blocks.into_iter().map(apply).collect::<Result<Vec<Filtered>, _>>()
+            chunk.blocks.into_iter().map(apply).collect::<Result<Vec<FilteredBlock>, _>>()
         };
         let (filter, blocks) = visit(self.log, chunk, filter, apply).await?;
 
@@ -167,7 +167,7 @@ async fn read(log: &PartitionLog, offsets: Range<i64>) -> Result<Option<Chunk>, 
     }
 
     let storage = &log.storage;
-    let max_bytes = storage.tuning.scale(READ);
+    let max_bytes = storage.tuning.scale(READ_BYTES);
     let mut blocks = storage.retry(|| log.blocks(start, max_bytes)).await?;
     blocks.retain(|block| block.offsets.start < end);
     let offsets = start..blocks.last().map_or(end, |last| last.offsets.end).min(end);
@@ -190,11 +190,12 @@ async fn visit<T: Send + 'static>(
     log: &PartitionLog,
     chunk: Chunk,
     mut filter: RecordFilter,
-    work: impl FnOnce(&mut RecordFilter, Chunk) -> Result<T, Unreadable> + Send + 'static,
+    work: impl FnOnce(&mut RecordFilter, Chunk) -> Result<T, BatchReadError> + Send + 'static,
 ) -> Result<(RecordFilter, T), Error> {
     let start = chunk.offsets.start;
     let size: usize = chunk.blocks.iter().map(|block| block.bytes.len()).sum();
-    let is_light = size <= LIGHT && chunk.blocks.iter().all(|block| is_light(&block.bytes));
+    let is_light =
+        size <= MAX_INLINE_BYTES && chunk.blocks.iter().all(|block| is_light(&block.bytes));
 
     let work = move || work(&mut filter, chunk).map(|it| (filter, it));
     let done = if log.storage.tuning.compacts_inline {

@@ -10,7 +10,7 @@ use crate::log::{LogOffset, PartitionLog, Segment};
 
 /// The uncompacted segments that are eligible for compaction.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Dirty {
+pub(super) struct DirtyRange {
     start: LogOffset,
     /// The first segment that is not eligible.
     next: Segment,
@@ -21,7 +21,7 @@ pub(super) struct Dirty {
     truncations: u64,
 }
 
-impl Dirty {
+impl DirtyRange {
     /// Finds the dirty range, resuming from the previous round's result if it is still valid.
     pub(super) async fn find(
         log: &Arc<PartitionLog>,
@@ -42,7 +42,7 @@ impl Dirty {
         loop {
             log.grow(&mut dirty.next).await?;
             let segment = dirty.next;
-            if !segment.is_rolled || segment.end.offset > stable || dirty.must_lag(log) {
+            if !segment.is_rolled || segment.end.offset > stable || dirty.is_within_min_lag(log) {
                 return Ok(dirty);
             }
             dirty.since = dirty.since.into_iter().chain(segment.first_timestamp).min();
@@ -67,30 +67,30 @@ impl Dirty {
     }
 
     /// Whether the next segment has records newer than `min.compaction.lag.ms`.
-    fn must_lag(&self, log: &PartitionLog) -> bool {
+    fn is_within_min_lag(&self, log: &PartitionLog) -> bool {
         let lag = self.settings.min_lag;
         lag > 0 && self.next.timestamp() > log.storage.clock.wall().saturating_sub(lag)
     }
 }
 
 /// Returns the end of the cleanable range, as if a segment rolled at the last stable offset.
-pub(super) async fn end_of_all(
+pub(super) async fn forced_compaction_end(
     log: &Arc<PartitionLog>,
     settings: &Compaction,
 ) -> Result<LogOffset, Error> {
-    let dirty = Dirty::find(log, settings, None).await?;
+    let dirty = DirtyRange::find(log, settings, None).await?;
     let stable = log.state().last_stable_offset().min(dirty.next.end.offset);
-    if dirty.must_lag(log) || stable <= dirty.end().offset {
+    if dirty.is_within_min_lag(log) || stable <= dirty.end().offset {
         return Ok(dirty.end());
     }
-    log.place_of(stable).await
+    log.locate_offset(stable).await
 }
 
 /// Returns the offset to compact a journal up to, or `None` if compaction is not due.
 pub(super) async fn end_of_journal(log: &PartitionLog) -> Result<Option<LogOffset>, Error> {
     let (start, dirty, covered, stable) = {
         let state = log.state();
-        if let Some(begun) = state.half_compacted() {
+        if let Some(begun) = state.unfinished_compaction_end() {
             return Ok(Some(begun));
         }
         (state.start, state.dirty_start(), state.covered, state.last_stable_offset())
@@ -98,7 +98,7 @@ pub(super) async fn end_of_journal(log: &PartitionLog) -> Result<Option<LogOffse
     if covered.offset.min(stable) <= dirty.offset {
         return Ok(None);
     }
-    let end = if stable < covered.offset { log.place_of(stable).await? } else { covered };
+    let end = if stable < covered.offset { log.locate_offset(stable).await? } else { covered };
 
     // A pass also rewrites the clean range, so wait until the dirty range is half that size. The
     // threshold must not be higher: markers survive two passes, so each wait would leave a larger

@@ -11,13 +11,13 @@ use kafka_wire::records::{
     RecordBatchBuilder, TimestampType,
 };
 
-use super::merge::Filtered;
+use super::merge::FilteredBlock;
 use super::policy::Compaction;
-use crate::error::Unreadable;
+use crate::error::BatchReadError;
 use crate::store::Block;
 
 pub(super) struct RecordFilter {
-    keys: Keys,
+    keys: OffsetMap,
     max_keys: usize,
     now: Timestamp,
     /// The delete horizon for tombstones and markers that first become removable in this pass
@@ -32,7 +32,7 @@ pub(super) struct RecordFilter {
 
 /// Maps each key to its latest offset. Keys are stored as 128-bit hashes with secret seeds.
 #[derive(Default)]
-struct Keys {
+struct OffsetMap {
     seeds: [RandomState; 2],
     latest: HashMap<[u64; 2], i64>,
 }
@@ -60,7 +60,7 @@ impl RecordFilter {
             }
         }
         Self {
-            keys: Keys::default(),
+            keys: OffsetMap::default(),
             max_keys: settings.max_keys(),
             now,
             horizon: now.saturating_add(settings.delete_retention),
@@ -75,12 +75,12 @@ impl RecordFilter {
     }
 
     /// Adds keys to the map, batch by batch, until the map is full. Returns the offset reached.
-    pub(super) fn learn(
+    pub(super) fn index_keys(
         &mut self,
         blocks: &[Block],
         offsets: Range<i64>,
         committed: &mut ReadCommitted,
-    ) -> Result<i64, Unreadable> {
+    ) -> Result<i64, BatchReadError> {
         for batch in blocks.iter().flat_map(|block| Batches::new(&block.bytes)) {
             let batch = batch?.without_crc_check();
             if !offsets.contains(&batch.last_offset()) {
@@ -104,8 +104,8 @@ impl RecordFilter {
         block: Block,
         offsets: &Range<i64>,
         committed: &mut ReadCommitted,
-    ) -> Result<Filtered, Unreadable> {
-        let mut filtered = Filtered::of(block.clone());
+    ) -> Result<FilteredBlock, BatchReadError> {
+        let mut filtered = FilteredBlock::of(block.clone());
         for batch in Batches::new(&block.bytes) {
             let batch = batch?.without_crc_check();
             if batch.last_offset() >= offsets.end {
@@ -141,7 +141,7 @@ impl RecordFilter {
 
     /// Filters a transaction marker. Its delete horizon is set once its transaction has no batches
     /// left.
-    fn filter_marker(&mut self, batch: &RecordBatch<'_>) -> Result<Vec<u8>, Unreadable> {
+    fn filter_marker(&mut self, batch: &RecordBatch<'_>) -> Result<Vec<u8>, BatchReadError> {
         let is_expired = self.is_expired(batch);
         let records = batch.records(&mut self.decompressor)?;
         let Some(record) = records.iter().next().transpose()? else { return Ok(Vec::new()) };
@@ -161,7 +161,7 @@ impl RecordFilter {
     }
 
     /// Keeps only the latest record of each key in a batch. Returns no bytes if no record remains.
-    fn filter_records(&mut self, batch: &RecordBatch<'_>) -> Result<Vec<u8>, Unreadable> {
+    fn filter_records(&mut self, batch: &RecordBatch<'_>) -> Result<Vec<u8>, BatchReadError> {
         let is_expired = self.is_expired(batch);
         let stays =
             |it: &Record<'_>| self.keys.is_latest(it) && (it.value.is_some() || !is_expired);
@@ -207,7 +207,7 @@ impl RecordFilter {
     }
 }
 
-impl Keys {
+impl OffsetMap {
     fn note(&mut self, record: &Record<'_>) {
         if let Some(key) = record.key {
             self.latest.insert(self.hash(key), record.offset);
@@ -226,7 +226,7 @@ impl Keys {
 }
 
 /// Returns the batch header without records, compression codec or delete horizon.
-fn header_of(batch: &RecordBatch<'_>) -> Result<[u8; 61], Unreadable> {
+fn header_of(batch: &RecordBatch<'_>) -> Result<[u8; 61], BatchReadError> {
     let mut options = BatchOptions::new()
         .with_base_offset(batch.base_offset())
         .with_partition_leader_epoch(batch.partition_leader_epoch())

@@ -12,7 +12,7 @@ use crate::metadata::partition::Partition;
 use crate::metadata::producer_ids::ProducerIds;
 use crate::runtime::clock::duration;
 
-const ROUND: Duration = Duration::from_secs(5);
+const HOUSEKEEPING_INTERVAL: Duration = Duration::from_secs(5);
 
 pub(crate) struct Housekeeping {
     metadata: Arc<Metadata>,
@@ -31,8 +31,8 @@ impl Housekeeping {
             self.delete_logs();
             self.fire_timers();
 
-            let until_expiry = duration(self.next_expiry.load(Relaxed) - storage.clock.steady());
-            sleep(ROUND.min(until_expiry)).await;
+            let until_expiry = duration(self.next_expiry.load(Relaxed) - storage.clock.monotonic());
+            sleep(HOUSEKEEPING_INTERVAL.min(until_expiry)).await;
 
             // A failed write may still have been stored. The log reports its own failures.
             let _ = self.metadata.catch_up().await;
@@ -43,13 +43,13 @@ impl Housekeeping {
     /// Expires idle producers if the check is due on the broker's clock.
     pub(crate) fn fire_timers(&self) {
         let clock = &self.metadata.storage.clock;
-        if clock.steady() < self.next_expiry.load(Relaxed) {
+        if clock.monotonic() < self.next_expiry.load(Relaxed) {
             return;
         }
         let [interval, age]: [i64; 2] =
             ["producer.id.expiration.check.interval.ms", "producer.id.expiration.ms"]
                 .map(|name| self.metadata.state().configs.number(name));
-        self.next_expiry.store(clock.steady().saturating_add(interval), Relaxed);
+        self.next_expiry.store(clock.monotonic().saturating_add(interval), Relaxed);
         self.logs().iter().for_each(|log| log.expire_producers(clock.wall() - age));
     }
 

@@ -6,7 +6,7 @@
 use kafka_wire::records::RecordBatch;
 
 use crate::log::storage::Tuning;
-use crate::log::{Replacement, Sizes};
+use crate::log::{BlockSizes, Replacement};
 use crate::store::Block;
 
 /// The maximum size of a merged block. Every block must contain a batch, so each may retain an
@@ -16,7 +16,7 @@ const MAX_BLOCK: usize = 256 << 10;
 const MAX_REPLACEMENT: usize = 4 << 20;
 
 /// The retained contents of a stored block.
-pub(super) struct Filtered {
+pub(super) struct FilteredBlock {
     pub(super) original: Block,
     /// The number of retained bytes beyond the end of the pass.
     pub(super) untouched: usize,
@@ -34,11 +34,11 @@ pub(super) struct Merger {
     replacement: Replacement,
     weight: usize,
     /// The block being built.
-    open: Option<Filtered>,
-    sizes: Sizes,
+    open: Option<FilteredBlock>,
+    sizes: BlockSizes,
 }
 
-impl Filtered {
+impl FilteredBlock {
     pub(super) fn of(original: Block) -> Self {
         Self { original, untouched: 0, bytes: Vec::new(), header: None, markers: Vec::new() }
     }
@@ -65,7 +65,7 @@ impl Merger {
     }
 
     /// Adds the next block. If the pending replacement is full, returns it and starts another.
-    pub(super) fn push(&mut self, mut next: Filtered) -> Option<Replacement> {
+    pub(super) fn push(&mut self, mut next: FilteredBlock) -> Option<Replacement> {
         let weight = next.bytes.len().max(next.original.bytes.len());
         let complete = if self.weight + weight > self.tuning.scale(MAX_REPLACEMENT) {
             self.finish()
@@ -108,7 +108,7 @@ impl Merger {
     }
 
     /// The sizes of all finished blocks, up to the end of the pass.
-    pub(super) fn sizes(&self) -> &Sizes {
+    pub(super) fn sizes(&self) -> &BlockSizes {
         &self.sizes
     }
 

@@ -3,7 +3,7 @@
 use std::str::FromStr;
 
 use crate::configs::{Configs, Resource};
-use crate::log::Roll;
+use crate::log::RollPolicy;
 use crate::metadata::topics::is_internal;
 use crate::settings::Cleaning;
 
@@ -12,7 +12,7 @@ const KEY_BYTES: usize = 96;
 
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Retention {
-    pub(super) roll: Roll,
+    pub(super) roll: RollPolicy,
     /// The size limit, `retention.bytes`. `time` is the age limit, `retention.ms`.
     pub(super) bytes: Option<i64>,
     pub(super) time: Option<i64>,
@@ -20,7 +20,7 @@ pub(super) struct Retention {
 
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(super) struct Compaction {
-    pub(super) roll: Roll,
+    pub(super) roll: RollPolicy,
     pub(super) min_dirty_ratio: f64,
     pub(super) min_lag: i64,
     pub(super) max_lag: i64,
@@ -57,12 +57,12 @@ impl Compaction {
     pub(super) fn of(configs: &Configs, topic: &str) -> Option<Self> {
         let is_compacted =
             !is_internal(topic) && TopicConfigs(configs, topic).has_policy("compact");
-        is_compacted.then(|| Self::whatever_policy(configs, topic))
+        is_compacted.then(|| Self::from_configs(configs, topic))
     }
 
     /// `None` if the topic is not a journal.
     pub(super) fn of_journal(configs: &Configs, topic: &str) -> Option<Self> {
-        is_internal(topic).then(|| Self::whatever_policy(configs, topic))
+        is_internal(topic).then(|| Self::from_configs(configs, topic))
     }
 
     /// The maximum number of keys in one pass.
@@ -77,7 +77,7 @@ impl Compaction {
         u32::try_from(shares).unwrap_or(all).clamp(1, all)
     }
 
-    fn whatever_policy(configs: &Configs, topic: &str) -> Self {
+    fn from_configs(configs: &Configs, topic: &str) -> Self {
         let topic = TopicConfigs(configs, topic);
         Self {
             roll: topic.roll(),
@@ -91,12 +91,12 @@ impl Compaction {
 }
 
 impl TopicConfigs<'_> {
-    fn roll(&self) -> Roll {
+    fn roll(&self) -> RollPolicy {
         let mut time: i64 = self.number("segment.ms");
         if self.has_policy("compact") {
             time = time.min(self.number("max.compaction.lag.ms"));
         }
-        Roll { bytes: self.number("segment.bytes"), time }
+        RollPolicy { bytes: self.number("segment.bytes"), time }
     }
 
     fn has_policy(&self, policy: &str) -> bool {
@@ -111,6 +111,6 @@ impl TopicConfigs<'_> {
 
     fn read<T>(&self, name: &str, read: impl FnOnce(&str) -> T) -> T {
         let Self(configs, topic) = self;
-        read(configs.effective(Resource::Topic, configs.given(Resource::Topic, topic), name))
+        read(configs.effective(Resource::Topic, configs.overrides(Resource::Topic, topic), name))
     }
 }

@@ -7,7 +7,7 @@ use tracing::{error, info};
 
 use crate::error::{Error, ErrorKind};
 use crate::log::PartitionLog;
-use crate::log::handle::Damage;
+use crate::log::handle::CorruptRange;
 use crate::metadata::Metadata;
 use crate::metadata::topics::{Topic, is_internal};
 
@@ -44,7 +44,7 @@ async fn skip_in(metadata: &Metadata, topic: &str, index: i32) -> Result<(), Err
         return Ok(());
     }
 
-    for Damage { offsets, cause, .. } in &found {
+    for CorruptRange { offsets, cause, .. } in &found {
         error!(
             "skipping corrupt offsets {offsets:?} of {topic}-{index} ({cause}). Their records are \
              lost; transactions with an unknown outcome are treated as aborted up to this point"
@@ -54,7 +54,7 @@ async fn skip_in(metadata: &Metadata, topic: &str, index: i32) -> Result<(), Err
     metadata.change(|draft| draft.skip(topic_id, index, &offsets)).await
 }
 
-async fn damage_of(log: &Arc<PartitionLog>) -> Result<Vec<Damage>, Error> {
+async fn damage_of(log: &Arc<PartitionLog>) -> Result<Vec<CorruptRange>, Error> {
     log.load().await?;
     loop {
         let (start, end) = {

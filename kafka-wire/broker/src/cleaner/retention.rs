@@ -4,17 +4,17 @@ use std::sync::Arc;
 
 use super::policy::Retention;
 use crate::error::Error;
-use crate::log::{LogOffset, LogState, PartitionLog, Roll, Segment};
+use crate::log::{LogOffset, LogState, PartitionLog, RollPolicy, Segment};
 
 /// The oldest segment that retention keeps.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Oldest {
+pub(super) struct OldestRetained {
     segment: Segment,
     /// The roll settings and truncation count. The result is valid only while both are unchanged.
-    basis: (Roll, u64),
+    basis: (RollPolicy, u64),
 }
 
-impl Oldest {
+impl OldestRetained {
     /// Finds the segment, resuming from the previous round's result if it is still valid.
     pub(super) async fn find(
         log: &Arc<PartitionLog>,
@@ -56,6 +56,6 @@ impl Oldest {
 /// A lower bound on the log size after `offset`. A partially compacted range is excluded, because
 /// its size is unknown.
 fn bytes_after(log: &LogState, offset: LogOffset) -> i64 {
-    let known = log.half_compacted().filter(|end| end.offset >= offset.offset);
+    let known = log.unfinished_compaction_end().filter(|end| end.offset >= offset.offset);
     log.end.position - known.unwrap_or(offset).position
 }

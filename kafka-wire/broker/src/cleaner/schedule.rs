@@ -16,14 +16,14 @@ use crate::runtime::sync::AsyncLock;
 
 /// The maximum delay from startup to the first round, in milliseconds. Matches Kafka's initial
 /// retention delay.
-const FIRST_ROUND: i64 = 30_000;
+const MAX_INITIAL_DELAY_MS: i64 = 30_000;
 /// The shortest pause between two rounds.
-const PAUSE: i64 = 10;
+const MIN_PAUSE_MS: i64 = 10;
 /// A round is overdue once it is this many intervals late. An interval counts as at least one
 /// second.
-const INTERVALS: u32 = 3;
+const OVERDUE_INTERVALS: u32 = 3;
 /// The interval between repeated warnings about an overdue task.
-const REMINDER: Duration = Duration::from_secs(300);
+const OVERDUE_WARNING_INTERVAL: Duration = Duration::from_secs(300);
 
 pub(super) struct Schedule {
     /// The task name used in log messages and in the broker status.
@@ -44,12 +44,12 @@ impl Schedule {
         task: &'static str,
         interval: &'static str,
     ) -> Self {
-        let first = metadata.state().configs.number::<i64>(interval).min(FIRST_ROUND);
+        let first = metadata.state().configs.number::<i64>(interval).min(MAX_INITIAL_DELAY_MS);
         Self {
             task,
             interval,
             metadata: Arc::clone(metadata),
-            next: AtomicI64::new(metadata.storage.clock.steady() + first),
+            next: AtomicI64::new(metadata.storage.clock.monotonic() + first),
             began: Lock::default(),
             turn: AsyncLock::default(),
         }
@@ -84,7 +84,7 @@ impl Schedule {
 
     /// Returns whether the timer has expired, and restarts it if so.
     pub(super) fn is_due(&self) -> bool {
-        let now = self.metadata.storage.clock.steady();
+        let now = self.metadata.storage.clock.monotonic();
         let is_due = now >= self.next.load(Relaxed);
         if is_due {
             self.next.store(now.saturating_add(self.interval()), Relaxed);
@@ -104,7 +104,7 @@ impl Schedule {
 
     /// Waits for the timer or for `wake`. Returns `true` if `wake` was notified.
     async fn wait(&self, wake: Option<&Notify>) -> bool {
-        let left = self.next.load(Relaxed) - self.metadata.storage.clock.steady();
+        let left = self.next.load(Relaxed) - self.metadata.storage.clock.monotonic();
         let woken = async {
             match wake {
                 Some(wake) => wake.notified().await,
@@ -113,7 +113,7 @@ impl Schedule {
         };
         tokio::select! {
             biased;
-            () = sleep(duration(left.max(PAUSE))) => false,
+            () = sleep(duration(left.max(MIN_PAUSE_MS))) => false,
             () = woken => true,
         }
     }
@@ -126,12 +126,12 @@ impl Schedule {
                 late = ?self.overdue(),
                 "housekeeping is overdue because a round is still running; the store may grow"
             );
-            sleep(REMINDER).await;
+            sleep(OVERDUE_WARNING_INTERVAL).await;
         }
     }
 
     fn longest_round(&self) -> Duration {
-        duration(self.interval().max(1000)).saturating_mul(1 + INTERVALS)
+        duration(self.interval().max(1000)).saturating_mul(1 + OVERDUE_INTERVALS)
     }
 
     fn interval(&self) -> i64 {

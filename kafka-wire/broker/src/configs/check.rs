@@ -3,16 +3,16 @@
 use kafka_wire::ErrorCode;
 use kafka_wire::server::Refused;
 
-use super::given::{Entry, Given, invalid};
+use super::overrides::{ConfigOverrides, Entry, invalid};
 use super::table::Resource;
-use super::{Configs, NOTHING};
+use super::{Configs, NO_OVERRIDES};
 
 mod broker;
 
 /// The maximum length of a value in bytes, as in Kafka.
-const LONGEST: usize = 32_767;
+const MAX_VALUE_BYTES: usize = 32_767;
 /// The memory limit for all dynamic configs.
-const MEMORY: usize = 64 << 20;
+const MAX_DYNAMIC_BYTES: usize = 64 << 20;
 
 /// The keys that a client metrics subscription can match on.
 const SELECTORS: [&str; 6] = [
@@ -38,13 +38,14 @@ impl Configs {
         &self,
         resource: Resource,
         owner: &str,
-        new: &Given,
+        new: &ConfigOverrides,
     ) -> Result<(), Refused> {
-        let old = self.given(resource, owner);
+        let old = self.overrides(resource, owner);
         let changed = || new.0.iter().filter(|(name, entry)| old.0.get(*name) != Some(entry));
-        require(changed().all(|(name, it)| name.len().max(it.written.len()) <= LONGEST), || {
-            format!("a name or value may have at most {LONGEST} bytes")
-        })?;
+        require(
+            changed().all(|(name, it)| name.len().max(it.written.len()) <= MAX_VALUE_BYTES),
+            || format!("a name or value may have at most {MAX_VALUE_BYTES} bytes"),
+        )?;
 
         // Like Kafka, run each check on all configs before the next check. The order determines the
         // error code.
@@ -62,24 +63,25 @@ impl Configs {
             }
             Resource::ClientMetrics => {
                 if let Some((name, _)) = changed().find(|(name, _)| resource.find(name).is_none()) {
-                    return Err(as_request(invalid(resource.unknown(name))));
+                    return Err(as_invalid_request(invalid(resource.unknown(name))));
                 }
                 check_values()?;
                 changed().try_for_each(|(name, entry)| check_metrics(name, &entry.used))?;
             }
-            Resource::Broker => self.check_broker(owner, new).map_err(as_request)?,
+            Resource::Broker => self.check_broker(owner, new).map_err(as_invalid_request)?,
             Resource::Logger => check_values()?,
         }
 
         let growth = new.bytes().saturating_sub(old.bytes());
-        if growth > MEMORY.saturating_sub(self.bytes) {
-            let text = format!("the total size of all configs is limited to {MEMORY} bytes");
+        if growth > MAX_DYNAMIC_BYTES.saturating_sub(self.bytes) {
+            let text =
+                format!("the total size of all configs is limited to {MAX_DYNAMIC_BYTES} bytes");
             return Err(Refused::new(ErrorCode::POLICY_VIOLATION, text));
         }
         Ok(())
     }
 
-    fn check_topic(&self, new: &Given) -> Result<(), Refused> {
+    fn check_topic(&self, new: &ConfigOverrides) -> Result<(), Refused> {
         let is_tiered = self.effective(Resource::Topic, new, "remote.storage.enable") == "true";
         require(!is_tiered, || "the cluster has no tiered storage".into())?;
 
@@ -111,7 +113,7 @@ impl Configs {
         let Some((kind, rest)) = parts else { return Ok(()) };
         for (end, beyond) in [("min", i64::lt as fn(&i64, &i64) -> bool), ("max", i64::gt)] {
             let bound = format!("group.{kind}.{end}.{}", rest.trim_start_matches("num."));
-            let Ok(limit) = self.effective(Resource::Broker, &NOTHING, &bound).parse() else {
+            let Ok(limit) = self.effective(Resource::Broker, &NO_OVERRIDES, &bound).parse() else {
                 continue;
             };
             require(!beyond(&number, &limit), || format!("{number} violates {bound}={limit}"))?;
@@ -119,7 +121,7 @@ impl Configs {
         Ok(())
     }
 
-    fn check_sessions(&self, new: &Given) -> Result<(), Refused> {
+    fn check_sessions(&self, new: &ConfigOverrides) -> Result<(), Refused> {
         ["consumer", "share", "streams"].into_iter().try_for_each(|kind| {
             let [session, pause] =
                 ["session.timeout.ms", "heartbeat.interval.ms"].map(|it| format!("{kind}.{it}"));
@@ -141,7 +143,7 @@ fn check_metrics(name: &str, used: &str) -> Result<(), Refused> {
         "interval.ms" => {
             let is_legal = used.parse().is_ok_and(|time| (100..=3_600_000).contains(&time));
             require(is_legal, || format!("invalid {name}; write a number from 100 to 3600000"))
-                .map_err(as_request)
+                .map_err(as_invalid_request)
         }
         "match" => require(used.split_terminator(',').all(is_selector), || {
             format!("invalid {name}; write KEY=PATTERN with one of {}", SELECTORS.join(", "))
@@ -155,6 +157,6 @@ fn require(holds: bool, text: impl FnOnce() -> String) -> Result<(), Refused> {
 }
 
 /// Changes the error code to `INVALID_REQUEST`, which Kafka uses for most broker config errors.
-fn as_request(refused: Refused) -> Refused {
+fn as_invalid_request(refused: Refused) -> Refused {
     Refused { code: ErrorCode::INVALID_REQUEST, ..refused }
 }

@@ -8,38 +8,38 @@ use kafka_wire::KafkaString;
 use kafka_wire::server::Refused;
 use tracing::warn;
 
-use super::given::{Entry, invalid};
 use super::kind::trim;
+use super::overrides::{Entry, invalid};
 use super::table::Resource;
 use super::{Configs, check};
-use crate::runtime::sync::caught;
+use crate::runtime::sync::catch_panic;
 
 /// The maximum number of names in the warning about stale stored values.
-const MOST_NAMES: usize = 200;
+const MAX_LOGGED_NAMES: usize = 200;
 
 type Check = dyn Fn(&str) -> Result<(), String> + Send + Sync;
 
 #[derive(Clone)]
-pub(crate) struct Declared {
+pub(crate) struct CustomTopicConfig {
     pub(super) name: KafkaString,
     pub(super) default: KafkaString,
     check: Arc<Check>,
 }
 
-impl Declared {
+impl CustomTopicConfig {
     pub(crate) fn new(name: &str, default: &str, check: Arc<Check>) -> Self {
         Self { name: name.into(), default: trim(default).into(), check }
     }
 
     fn check(&self, value: &str) -> Result<(), Refused> {
         // Any client can choose the value, so a panic must not stop the broker.
-        let result = caught(|| (self.check)(value))
+        let result = catch_panic(|| (self.check)(value))
             .unwrap_or_else(|_| Err("the config check panicked".into()));
         result.map_err(|why| invalid(format!("invalid {}: {why:.1000}", self.name)))
     }
 }
 
-impl fmt::Debug for Declared {
+impl fmt::Debug for CustomTopicConfig {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}={}", self.name, self.default)
     }
@@ -47,7 +47,7 @@ impl fmt::Debug for Declared {
 
 impl Configs {
     /// Registers a custom topic config. Must be called during startup.
-    pub(crate) fn declare(&mut self, config: &Declared) -> Result<(), Refused> {
+    pub(crate) fn declare(&mut self, config: &CustomTopicConfig) -> Result<(), Refused> {
         let name = &config.name;
         let is_legal = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
         if !(1..=249).contains(&name.len()) || !name.bytes().all(is_legal) {
@@ -62,7 +62,7 @@ impl Configs {
         Ok(())
     }
 
-    pub(super) fn declared(&self, name: &str) -> Option<&Declared> {
+    pub(super) fn declared(&self, name: &str) -> Option<&CustomTopicConfig> {
         self.declared.iter().find(|config| config.name == name)
     }
 
@@ -80,15 +80,15 @@ impl Configs {
 
     /// Warns about stored topic configs that are no longer declared or that fail validation. They
     /// are kept, so that rolling back the application loses nothing.
-    pub(crate) fn name_undeclared(&self) {
+    pub(crate) fn warn_undeclared(&self) {
         let topics = self.dynamic.get(&Resource::Topic).into_iter().flat_map(|all| all.values());
-        let stale = topics.flat_map(|given| &given.0).filter(|(name, entry)| {
+        let stale = topics.flat_map(|overrides| &overrides.0).filter(|(name, entry)| {
             Resource::Topic.find(name).is_none()
                 && self.declared(name).is_none_or(|config| config.check(&entry.used).is_err())
         });
         let names: BTreeSet<_> = stale.map(|(name, _)| name.as_str()).collect();
         if !names.is_empty() {
-            let configs = Vec::from_iter(names.into_iter().take(MOST_NAMES));
+            let configs = Vec::from_iter(names.into_iter().take(MAX_LOGGED_NAMES));
             warn!(?configs, "keeping stored topic configs that are undeclared or invalid");
         }
     }

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use kafka_wire::KafkaString;
 
-use super::given::{Entry, Given};
 use super::kind::Kind;
+use super::overrides::{ConfigOverrides, Entry};
 use super::row::{Definition, Mode};
 use super::table::{Resource, of_listener};
 use super::{CLUSTER_WIDE, Configs, STATIC};
@@ -17,7 +17,7 @@ const DEFAULT: i8 = 5;
 type Synonym = (KafkaString, Option<KafkaString>, i8);
 
 #[derive(Debug, Default)]
-pub(crate) struct Described {
+pub(crate) struct ConfigDescription {
     pub(crate) name: KafkaString,
     pub(crate) value: Option<KafkaString>,
     pub(crate) source: i8,
@@ -43,9 +43,9 @@ impl Configs {
         resource: Resource,
         owner: &str,
         is_asked: impl Fn(&str) -> bool,
-    ) -> Vec<Described> {
-        let given = self.given(resource, owner);
-        let mut names: BTreeSet<&str> = given.0.keys().map(KafkaString::as_str).collect();
+    ) -> Vec<ConfigDescription> {
+        let overrides = self.overrides(resource, owner);
+        let mut names: BTreeSet<&str> = overrides.0.keys().map(KafkaString::as_str).collect();
         if !owner.is_empty() {
             names.extend(resource.definitions().filter(|it| it.is_listed()).map(|it| it.name));
         }
@@ -54,25 +54,30 @@ impl Configs {
         }
         if resource == Resource::Broker && !owner.is_empty() {
             let layers = self.layers(owner).into_iter();
-            names.extend(layers.flat_map(|(given, _)| given.0.keys().map(KafkaString::as_str)));
+            names.extend(
+                layers.flat_map(|(overrides, _)| overrides.0.keys().map(KafkaString::as_str)),
+            );
         }
 
         let names = names.into_iter().filter(|name| is_asked(name));
         let described = names.filter_map(|name| match (resource, resource.find(name)) {
             (Resource::Broker, _) => Some(self.describe_broker(owner, name)),
-            (Resource::Topic, None) => Some(self.describe_declared(given, name)),
-            (_, config) => Some(self.describe_other(resource, given, config?)),
+            (Resource::Topic, None) => Some(self.describe_declared(overrides, name)),
+            (_, config) => Some(self.describe_other(resource, overrides, config?)),
         });
         described.collect()
     }
 
     /// Describes the configs of a new topic. Unlike DescribeConfigs, CreateTopics returns values
     /// without normalizing them, and reports the source of values converted from hours or minutes.
-    pub(crate) fn describe_new(&self, given: &Given) -> impl Iterator<Item = Described> {
+    pub(crate) fn describe_new(
+        &self,
+        overrides: &ConfigOverrides,
+    ) -> impl Iterator<Item = ConfigDescription> {
         let configs = Resource::Topic.definitions();
-        let configs = configs.filter(|it| it.is_listed() || given.0.contains_key(it.name));
+        let configs = configs.filter(|it| it.is_listed() || overrides.0.contains_key(it.name));
         let of_kafka = configs.map(|config| {
-            let own = given.0.get(config.name).map(|it| (&it.written, source(Resource::Topic)));
+            let own = overrides.0.get(config.name).map(|it| (&it.written, source(Resource::Topic)));
             let inherited = self.of_node(&self.only_node, config.synonyms).next();
             let inherited = inherited.map(|(name, entry, source)| {
                 let is_converted = name.ends_with(".hours") || name.ends_with(".minutes");
@@ -82,14 +87,19 @@ impl Configs {
                 Some((value, source)) => (Some(value.clone()), source),
                 None => (config.default.map(Into::into), DEFAULT),
             };
-            Described { name: config.name.into(), value, source, ..Described::default() }
+            ConfigDescription {
+                name: config.name.into(),
+                value,
+                source,
+                ..ConfigDescription::default()
+            }
         });
-        of_kafka.chain(self.declared.iter().map(|it| self.describe_declared(given, &it.name)))
+        of_kafka.chain(self.declared.iter().map(|it| self.describe_declared(overrides, &it.name)))
     }
 
     /// Describes a custom topic config, which may have been declared only in an earlier run.
-    fn describe_declared(&self, given: &Given, name: &str) -> Described {
-        let own = given.0.get(name).map(|entry| (&entry.used, source(Resource::Topic)));
+    fn describe_declared(&self, overrides: &ConfigOverrides, name: &str) -> ConfigDescription {
+        let own = overrides.0.get(name).map(|entry| (&entry.used, source(Resource::Topic)));
         let default = self.declared(name).map(|config| (&config.default, DEFAULT));
         let layers = own.into_iter().chain(default);
         let synonyms: Vec<Synonym> =
@@ -98,10 +108,17 @@ impl Configs {
         let value = synonyms.first().and_then(|(_, value, _)| value.clone());
         let source = first_source(&synonyms);
         let kind = Kind::Text as i8;
-        Described { name: name.into(), value, source, synonyms, kind, ..Described::default() }
+        ConfigDescription {
+            name: name.into(),
+            value,
+            source,
+            synonyms,
+            kind,
+            ..ConfigDescription::default()
+        }
     }
 
-    fn describe_broker(&self, node: &str, name: &str) -> Described {
+    fn describe_broker(&self, node: &str, name: &str) -> ConfigDescription {
         let config = Resource::Broker.find(name);
         let general = of_listener(name);
         let kind = config.or(general).map(|config| config.kind);
@@ -130,7 +147,7 @@ impl Configs {
         // Kafka normalizes only the configs that a node lists by default.
         let parsed = config.filter(|config| config.is_listed() && !node.is_empty());
         let normal = parsed.zip(written.as_ref()).and_then(|(config, it)| config.parse(it));
-        Described {
+        ConfigDescription {
             name: name.into(),
             value: normal.map(Into::into).or(written),
             source: first_source(&synonyms),
@@ -141,15 +158,20 @@ impl Configs {
         }
     }
 
-    fn describe_other(&self, resource: Resource, given: &Given, config: &Definition) -> Described {
+    fn describe_other(
+        &self,
+        resource: Resource,
+        overrides: &ConfigOverrides,
+        config: &Definition,
+    ) -> ConfigDescription {
         let name = config.name;
         let mut synonyms = match config.synonyms.first() {
             Some(first) => self.synonyms(&self.only_node, first, config.synonyms),
             None => Vec::new(),
         };
 
-        let own = given.0.get(name);
-        let value = match self.effective(resource, given, name) {
+        let own = overrides.0.get(name);
+        let value = match self.effective(resource, overrides, name) {
             // Kafka normalizes only the configs that it lists by default.
             _ if !config.is_listed() => own.map(|entry| entry.written.clone()),
             "" if config.default.is_none() => synonyms.first().and_then(|it| it.1.clone()),
@@ -164,7 +186,14 @@ impl Configs {
 
         let source = first_source(&synonyms);
         let kind = config.kind as i8;
-        Described { name: name.into(), value, source, synonyms, kind, ..Described::default() }
+        ConfigDescription {
+            name: name.into(),
+            value,
+            source,
+            synonyms,
+            kind,
+            ..ConfigDescription::default()
+        }
     }
 
     /// Returns a node's values and defaults for `names`, starting at the first entry for `name`.
@@ -194,7 +223,7 @@ fn first_source(synonyms: &[Synonym]) -> i8 {
 fn source(resource: Resource) -> i8 {
     match resource {
         Resource::Topic => 1,
-        Resource::Broker => super::OF_NODE,
+        Resource::Broker => super::PER_NODE,
         Resource::Logger => 6,
         Resource::ClientMetrics => 7,
         Resource::Group => 8,

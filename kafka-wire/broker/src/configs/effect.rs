@@ -5,11 +5,11 @@ use kafka_wire::server::__truncated as truncated;
 use tracing::warn;
 
 use super::Configs;
-use super::given::Given;
+use super::overrides::ConfigOverrides;
 use super::table::Resource;
 
 /// Broker configs that take effect, in addition to those that `Config` reads only at startup.
-const OF_BROKER: &[&str] = &[
+const EFFECTIVE_BROKER_CONFIGS: &[&str] = &[
     "allow.everyone.if.no.acl.found",
     "authorizer.class.name",
     "auto.create.topics.enable",
@@ -34,7 +34,7 @@ const OF_BROKER: &[&str] = &[
 ];
 
 /// Topic configs that take effect, along with their broker synonyms.
-const OF_TOPICS: &[&str] = &[
+const EFFECTIVE_TOPIC_CONFIGS: &[&str] = &[
     "cleanup.policy",
     "compression.type",
     "delete.retention.ms",
@@ -54,7 +54,7 @@ const OF_TOPICS: &[&str] = &[
 ];
 
 /// Group configs that take effect, along with their broker synonyms and min/max bounds.
-const OF_GROUPS: &[&str] = &[
+const EFFECTIVE_GROUP_CONFIGS: &[&str] = &[
     "consumer.assignment.interval.ms",
     "consumer.heartbeat.interval.ms",
     "consumer.session.timeout.ms",
@@ -69,23 +69,26 @@ const OF_GROUPS: &[&str] = &[
 ];
 
 /// The maximum number of names per warning, because clients can set arbitrary names on a node.
-const MOST_NAMES: usize = 200;
+const MAX_LOGGED_NAMES: usize = 200;
 
 impl Configs {
     /// Warns about the configs that `new` sets but that have no effect.
-    pub(crate) fn name_idle(&self, resource: Resource, owner: &str, new: &Given) {
+    pub(crate) fn warn_ineffective(&self, resource: Resource, owner: &str, new: &ConfigOverrides) {
         let is_idle = |name: &&str| match resource {
-            Resource::Topic => !OF_TOPICS.contains(name) && self.declared(name).is_none(),
-            Resource::Group => !OF_GROUPS.contains(name),
+            Resource::Topic => {
+                !EFFECTIVE_TOPIC_CONFIGS.contains(name) && self.declared(name).is_none()
+            }
+            Resource::Group => !EFFECTIVE_GROUP_CONFIGS.contains(name),
             // Multiple nodes share one broker, which applies only cluster-wide configs.
             Resource::Broker => {
                 !(has_effect(name) && (owner.is_empty() || self.only_node == owner))
             }
             Resource::Logger | Resource::ClientMetrics => true,
         };
-        let changes = self.given(resource, owner).changes_to(new);
+        let changes = self.overrides(resource, owner).changes_to(new);
         let idle = changes.filter_map(|(name, value)| value.and(Some(name))).filter(is_idle);
-        let names = idle.take(MOST_NAMES).map(|name| truncated(name).escape_debug().to_string());
+        let names =
+            idle.take(MAX_LOGGED_NAMES).map(|name| truncated(name).escape_debug().to_string());
         let names = Vec::from_iter(names).join(", ");
         if names.is_empty() {
             return;
@@ -107,9 +110,10 @@ impl Configs {
 
 /// Whether a broker config takes effect.
 pub(crate) fn has_effect(name: &str) -> bool {
-    let of_topics = OF_TOPICS.iter().filter_map(|name| Resource::Topic.find(name));
-    let of_groups = OF_GROUPS.iter().filter_map(|name| Resource::Group.find(name));
+    let of_topics = EFFECTIVE_TOPIC_CONFIGS.iter().filter_map(|name| Resource::Topic.find(name));
+    let of_groups = EFFECTIVE_GROUP_CONFIGS.iter().filter_map(|name| Resource::Group.find(name));
     let bounded = [".min.", ".max."].map(|end| name.replacen(end, ".", 1));
     let gives = |synonym: &&str| *synonym == name || bounded.iter().any(|it| it == synonym);
-    OF_BROKER.contains(&name) || of_topics.chain(of_groups).any(|it| it.synonyms.iter().any(gives))
+    EFFECTIVE_BROKER_CONFIGS.contains(&name)
+        || of_topics.chain(of_groups).any(|it| it.synonyms.iter().any(gives))
 }

@@ -9,7 +9,7 @@ use kafka_wire::sasl::UNAUTHENTICATED_FRAME_LIMIT;
 use kafka_wire::server::{self, Refused};
 
 use super::Configs;
-use super::given::invalid;
+use super::overrides::invalid;
 use crate::limits::Limits;
 
 const CONNECTIONS: &str = "max.connections";
@@ -24,7 +24,7 @@ const FAILED_LOGIN: &str = "connection.failed.authentication.delay.ms";
 /// Headroom for request overhead on top of one batch of `message.max.bytes`.
 const REQUEST_MARGIN: usize = 64 << 10;
 /// The size of a frame's length prefix. It counts toward the queue limit but not the request limit.
-const SIZE: usize = 4;
+const LENGTH_PREFIX_BYTES: usize = 4;
 
 /// Sets a server limit from a validated value. Returns whether `name` is a server limit.
 pub(crate) fn set_limit(server: &mut server::Limits, name: &str, value: &str) -> bool {
@@ -34,7 +34,7 @@ pub(crate) fn set_limit(server: &mut server::Limits, name: &str, value: &str) ->
     match name {
         CONNECTIONS => server.max_connections = number,
         PER_IP => server.max_connections_per_ip = number,
-        // Parsing can fail, so `agree_with` handles this config.
+        // Parsing can fail, so `sync_limits` handles this config.
         OVERRIDES if !value.is_empty() => {}
         IDLE => server.connections_max_idle = time,
         REQUEST => server.socket_request_max_bytes = number,
@@ -51,7 +51,7 @@ pub(crate) fn set_limit(server: &mut server::Limits, name: &str, value: &str) ->
 impl Configs {
     /// Finalizes `limits` after [`set_limit`], and updates the configs to match the limits in
     /// effect.
-    pub(crate) fn agree_with(&mut self, limits: &mut Limits) -> Result<(), Refused> {
+    pub(crate) fn sync_limits(&mut self, limits: &mut Limits) -> Result<(), Refused> {
         limits.max_fetch_bytes = self.number("fetch.max.bytes");
         self.fit_requests(&mut limits.server);
 
@@ -60,12 +60,12 @@ impl Configs {
             *overrides = parse_overrides(&list)?;
         } else if !overrides.is_empty() {
             let items = overrides.iter().map(|(address, most)| format!("{address}:{most}"));
-            self.fix("", OVERRIDES, &Vec::from_iter(items).join(","))?;
+            self.set_static("", OVERRIDES, &Vec::from_iter(items).join(","))?;
         }
 
         let server = &limits.server;
         let int = |number: usize| i32::try_from(number).unwrap_or(i32::MAX).into();
-        let queued = server.queued_max_request_bytes.saturating_sub(SIZE);
+        let queued = server.queued_max_request_bytes.saturating_sub(LENGTH_PREFIX_BYTES);
         let request = server.socket_request_max_bytes.min(queued);
         let delay = server.connection_failed_authentication_delay.as_millis();
         let in_force: [(&str, i64); 7] = [
@@ -79,7 +79,7 @@ impl Configs {
         ];
         for (name, value) in in_force {
             if self.number::<i64>(name) != value {
-                self.fix("", name, &value.to_string())?;
+                self.set_static("", name, &value.to_string())?;
             }
         }
         Ok(())
@@ -93,7 +93,7 @@ impl Configs {
         if let Some(request) = self.if_set(REQUEST).max(batch) {
             server.socket_request_max_bytes = server.socket_request_max_bytes.max(request);
             server.queued_max_request_bytes =
-                server.queued_max_request_bytes.max(request.saturating_add(SIZE));
+                server.queued_max_request_bytes.max(request.saturating_add(LENGTH_PREFIX_BYTES));
         }
     }
 }

@@ -4,7 +4,7 @@ use kafka_wire::server::{__truncated as truncated, Refused};
 use tracing::warn;
 
 use super::Configs;
-use super::given::{Given, invalid};
+use super::overrides::{ConfigOverrides, invalid};
 use super::table::{LISTENER, Resource};
 
 /// Security settings whose names do not contain `ssl` or `sasl`.
@@ -24,8 +24,8 @@ impl Configs {
     }
 
     /// Rejects new values for locked configs. Deleting a stored value is allowed.
-    pub(super) fn check_locked(&self, owner: &str, new: &Given) -> Result<(), Refused> {
-        let mut changes = self.given(Resource::Broker, owner).changes_to(new);
+    pub(super) fn check_locked(&self, owner: &str, new: &ConfigOverrides) -> Result<(), Refused> {
+        let mut changes = self.overrides(Resource::Broker, owner).changes_to(new);
         match changes.find(|(name, value)| value.is_some() && self.is_locked(name)) {
             Some((name, _)) => Err(invalid(format!(
                 "{name:.100} cannot change while the broker runs; change its settings and restart it"
@@ -35,9 +35,9 @@ impl Configs {
     }
 
     /// Warns about locked configs that an earlier version stored.
-    pub(crate) fn name_locked(&self) {
+    pub(crate) fn warn_locked(&self) {
         for node in self.names(Resource::Broker) {
-            let names = self.given(Resource::Broker, node).0.keys();
+            let names = self.overrides(Resource::Broker, node).0.keys();
             for config in names.filter(|name| self.is_locked(name)) {
                 warn!(
                     node = node.as_str(),

@@ -25,7 +25,7 @@ const INTERNAL_PARTITIONS: Rule = In(&[(1, 10_000)]);
 /// Additions to and overrides of Kafka's broker config table, sorted by name. They cover our own
 /// defaults and ranges that Kafka validates elsewhere.
 #[rustfmt::skip]
-static OWN: &[Definition] = &[
+static BROKER_OVERRIDES: &[Definition] = &[
     row("allow.everyone.if.no.acl.found", Boolean, Any, ReadOnly, Some("false")).internal(),
     row("auto.leader.rebalance.enable", Boolean, Any, ReadOnly, Some("false")),
     row("default.replication.factor", Int, In(&[(1, MAX)]), ReadOnly, Some("1")),
@@ -46,7 +46,7 @@ static LOGGER: &[Definition] = &[row("root", Text, OneOf(LEVELS), Dynamic, Some(
 pub(super) const LISTENER: &str = "listener.name.";
 
 /// Prefixes of configs that belong to a listener, a plugin or an older Kafka version.
-const FOREIGN: [&str; 6] = [
+const UNCHECKED_PREFIXES: [&str; 6] = [
     "config.providers.",
     "group.share.enable",
     "inter.broker.protocol.version",
@@ -105,7 +105,7 @@ impl Resource {
     fn tables(self) -> (&'static [Definition], &'static [Definition]) {
         match self {
             Self::Topic => (&[], kafka::TOPIC),
-            Self::Broker => (OWN, kafka::BROKER),
+            Self::Broker => (BROKER_OVERRIDES, kafka::BROKER),
             Self::Logger => (LOGGER, &[]),
             Self::ClientMetrics => (&[], kafka::CLIENT_METRICS),
             Self::Group => (&[], kafka::GROUP),
@@ -115,7 +115,7 @@ impl Resource {
 
 /// Whether this name is allowed in `server.properties` despite having no definition.
 pub(super) fn is_foreign(name: &str) -> bool {
-    FOREIGN.iter().any(|start| name.starts_with(start))
+    UNCHECKED_PREFIXES.iter().any(|start| name.starts_with(start))
 }
 
 /// The config that `listener.name.LISTENER.CONFIG` sets for one listener.

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use kafka_wire::KafkaString;
 
 use super::table::Resource;
-use super::{Configs, NOTHING};
+use super::{Configs, NO_OVERRIDES};
 
 /// Normalized config values, by name.
 pub(crate) type Values = BTreeMap<KafkaString, KafkaString>;
@@ -14,14 +14,14 @@ pub(crate) type Values = BTreeMap<KafkaString, KafkaString>;
 impl Configs {
     /// The values that are set on a topic.
     pub(crate) fn set_on_topic(&self, topic: &str) -> Values {
-        let given = self.given(Resource::Topic, topic).0.iter();
-        given.map(|(name, entry)| (name.clone(), entry.used.clone())).collect()
+        let overrides = self.overrides(Resource::Topic, topic).0.iter();
+        overrides.map(|(name, entry)| (name.clone(), entry.used.clone())).collect()
     }
 
     /// Recomputes the effective topic config defaults.
     pub(super) fn update_topic_defaults(&mut self) {
         let names = Resource::Topic.definitions().filter(|it| it.is_listed()).map(|it| it.name);
-        let value = |name| self.effective(Resource::Topic, &NOTHING, name).into();
+        let value = |name| self.effective(Resource::Topic, &NO_OVERRIDES, name).into();
         let declared = self.declared.iter().map(|it| (it.name.clone(), it.default.clone()));
         let defaults = names.map(|name| (name.into(), value(name))).chain(declared);
         self.topic_defaults = Arc::new(defaults.collect());

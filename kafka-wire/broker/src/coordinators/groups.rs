@@ -26,7 +26,7 @@ pub(crate) struct GroupKind {
     pub(crate) usage: Usage,
 }
 
-struct HostOfGroups(Arc<StateLog>);
+struct BrokerGroupHost(Arc<StateLog>);
 
 /// Provides per-group and cluster-wide config overrides to the coordinator.
 #[derive(Debug)]
@@ -43,7 +43,7 @@ pub(crate) fn groups_of(
 
 impl GroupCoordinators {
     /// Notifies all coordinators of topic changes.
-    pub(crate) fn hear(&self, events: &[TopicEvent]) {
+    pub(crate) fn on_topic_events(&self, events: &[TopicEvent]) {
         for service in self.services() {
             service.with(|groups, _| {
                 for event in events {
@@ -90,7 +90,7 @@ impl CoordinatorKind for GroupKind {
     fn service(&self, state_log: &Arc<StateLog>) -> GroupService {
         let mut groups = Groups::new(self.config.clone(), 0);
         groups.resign();
-        GroupService::new(groups, HostOfGroups(Arc::clone(state_log)))
+        GroupService::new(groups, BrokerGroupHost(Arc::clone(state_log)))
     }
 
     async fn load(&self, state_log: &StateLog, service: &GroupService) -> Result<(), Error> {
@@ -130,7 +130,7 @@ impl GroupOverrides for Overrides {
     }
 }
 
-impl GroupHost for HostOfGroups {
+impl GroupHost for BrokerGroupHost {
     fn store(&self, records: Vec<Record>, producer: Option<Producer>) -> Write {
         self.0.store(&records, producer)
     }
@@ -142,21 +142,23 @@ impl GroupHost for HostOfGroups {
         match resource {
             Resource::Group(id) => {
                 // Describe permission on the cluster makes all groups visible in ListGroups.
-                let may_see = |target| state.rights.allows(context, Describe, target);
+                let may_see = |target| state.permissions.allows(context, Describe, target);
                 if api != ApiKey::LIST_GROUPS {
-                    state.rights.check(context, on_group, Target::Group(id))?;
+                    state.permissions.check(context, on_group, Target::Group(id))?;
                 } else if !may_see(Target::Cluster) && !may_see(Target::Group(id)) {
                     return Err(ErrorCode::GROUP_AUTHORIZATION_FAILED);
                 }
                 state.check_coordinator(context, OFFSETS_TOPIC, id)
             }
-            Resource::Topic(name) => state.rights.check(context, on_topic, Target::Topic(name)),
+            Resource::Topic(name) => {
+                state.permissions.check(context, on_topic, Target::Topic(name))
+            }
             _ => Ok(()),
         }
     }
 
     fn now(&self) -> Timestamp {
-        self.0.metadata.storage.clock.steady()
+        self.0.metadata.storage.clock.monotonic()
     }
 }
 

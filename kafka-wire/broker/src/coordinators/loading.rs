@@ -11,14 +11,14 @@ use kafka_wire::ErrorCode;
 use kafka_wire::records::RecordBatch;
 use tokio::time::sleep;
 
-use crate::error::{Error, Unreadable};
+use crate::error::{BatchReadError, Error};
 use crate::log::journal::Journal;
 use crate::metadata::Metadata;
 use crate::runtime::locks::{Lock, Rank};
-use crate::runtime::sync::{AsyncLock, back_off, start, within};
+use crate::runtime::sync::{AsyncLock, back_off, start, with_timeout};
 
 /// How long a request waits for its coordinator before failing with a retriable error.
-const PATIENCE: Duration = Duration::from_secs(5);
+const LOAD_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A kind of coordinator, with its settings.
 pub(crate) trait CoordinatorKind: Send + Sync + Sized + 'static {
@@ -69,7 +69,7 @@ impl StateLog {
     /// Replays all stored batches. Writes are then accepted until one fails.
     pub(crate) async fn replay(
         &self,
-        apply: impl FnMut(&RecordBatch<'_>) -> Result<(), Unreadable>,
+        apply: impl FnMut(&RecordBatch<'_>) -> Result<(), BatchReadError>,
     ) -> Result<(), Error> {
         let end = self.journal.load(apply).await?;
         self.generation.store(end.generation, SeqCst);
@@ -83,7 +83,7 @@ impl StateLog {
         Write::later(async move {
             receipt.map_err(io::Error::other)?.wait().await.map_err(io::Error::other)?;
             let end = journal.log.state().end.offset;
-            journal.compact_if_due(end);
+            journal.snapshot_if_due(end);
             Ok(())
         })
     }
@@ -100,7 +100,7 @@ impl<K: CoordinatorKind> Coordinators<K> {
     }
 
     /// Creates coordinators of another kind that share this topic and its journals.
-    pub(crate) fn beside<O: CoordinatorKind>(&self, kind: O) -> Coordinators<O> {
+    pub(crate) fn sharing_journals<O: CoordinatorKind>(&self, kind: O) -> Coordinators<O> {
         Coordinators {
             journals: Arc::clone(&self.journals),
             ..Coordinators::new(&self.metadata, kind)
@@ -119,12 +119,12 @@ impl<K: CoordinatorKind> Coordinators<K> {
     }
 
     /// Creates the internal topic when it is first needed, as Kafka does.
-    pub(crate) async fn need_topic(&self) -> Result<(), ErrorCode> {
+    pub(crate) async fn ensure_topic(&self) -> Result<(), ErrorCode> {
         if self.metadata.state().topics.get(K::TOPIC).is_ok() {
             return Ok(());
         }
-        let create = self.metadata.change(|draft| draft.create_by_default(K::TOPIC));
-        match within(PATIENCE, Box::pin(create)).await {
+        let create = self.metadata.change(|draft| draft.auto_create_topic(K::TOPIC));
+        match with_timeout(LOAD_TIMEOUT, Box::pin(create)).await {
             Some(Ok(Ok(()))) => Ok(()),
             // The write failed, or a client created a topic with a colliding name.
             _ => Err(ErrorCode::COORDINATOR_NOT_AVAILABLE),
@@ -133,7 +133,7 @@ impl<K: CoordinatorKind> Coordinators<K> {
 
     /// The coordinator of a group id or a transactional id.
     pub(crate) async fn of(&self, id: &str) -> Result<K::Service, ErrorCode> {
-        self.need_topic().await?;
+        self.ensure_topic().await?;
         let index = self.metadata.state().topics.partition_of(K::TOPIC, id);
         self.get(index).await
     }
@@ -147,7 +147,7 @@ impl<K: CoordinatorKind> Coordinators<K> {
                 let load = Arc::clone(&slot).load();
                 self.metadata.storage.start("coordinator loading", async { drop(load.await) });
             }
-            within(PATIENCE, slot.loading.until_free()).await;
+            with_timeout(LOAD_TIMEOUT, slot.loading.until_free()).await;
         }
         if slot.is_loaded() {
             Ok(slot.service.clone())
@@ -214,7 +214,7 @@ impl<K: CoordinatorKind> Slot<K> {
     fn is_loaded(&self) -> bool {
         let epoch = *self.epoch.lock();
         let log = self.state_log.journal.log.state();
-        epoch == Some(log.epochs.present())
+        epoch == Some(log.epochs.current())
             && log.generation == self.state_log.generation.load(SeqCst)
     }
 
@@ -228,7 +228,7 @@ impl<K: CoordinatorKind> Slot<K> {
             *self.epoch.lock() = None;
             K::resign(&self.service);
 
-            let epoch = self.state_log.journal.log.state().epochs.present();
+            let epoch = self.state_log.journal.log.state().epochs.current();
             self.kind.load(&self.state_log, &self.service).await?;
             *self.epoch.lock() = Some(epoch);
             Ok(())

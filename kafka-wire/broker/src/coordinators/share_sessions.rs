@@ -32,12 +32,12 @@ struct Session {
     /// The coordinator that has the member's locks.
     locks: ShareService<SharePartitions>,
     /// The connection that opened the session.
-    connection: Weak<Lock<SessionsOfConnection>>,
+    connection: Weak<Lock<ConnectionSessions>>,
 }
 
 /// The sessions opened by a connection. They are closed when it disconnects.
 #[derive(Default)]
-struct SessionsOfConnection {
+struct ConnectionSessions {
     sessions: Weak<ShareSessions>,
     node: i32,
     owners: BTreeSet<Owner>,
@@ -60,7 +60,7 @@ impl ShareSessions {
         locks: ShareService<SharePartitions>,
         limit: usize,
     ) -> Result<(), ErrorCode> {
-        let opened = context.state::<Lock<SessionsOfConnection>>();
+        let opened = context.state::<Lock<ConnectionSessions>>();
         let mut all = self.by_node.lock();
         let sessions = all.entry(node).or_default();
         if sessions.len() >= limit && !sessions.contains_key(owner) {
@@ -147,7 +147,7 @@ impl ShareSessions {
     }
 }
 
-impl Drop for SessionsOfConnection {
+impl Drop for ConnectionSessions {
     fn drop(&mut self) {
         let Self { sessions, node, owners } = &*self;
         // Releasing records is a write, which may need a runtime to spawn a task.

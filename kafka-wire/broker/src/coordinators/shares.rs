@@ -18,7 +18,7 @@ use uuid::Uuid;
 
 use super::groups::GroupCoordinators;
 use super::loading::{CoordinatorKind, Coordinators, StateLog};
-use crate::error::{Error, Unreadable};
+use crate::error::{BatchReadError, Error};
 use crate::metadata::state::State;
 use crate::metadata::topics::SHARES_TOPIC;
 use crate::metadata::{Metadata, TopicEvent};
@@ -41,14 +41,14 @@ pub(crate) trait StoredShareState: ShareState {
     fn loaded(&mut self, state: &State);
 }
 
-struct HostOfShares(Arc<StateLog>);
+struct BrokerShareHost(Arc<StateLog>);
 
 impl Shares {
     pub(crate) fn new(metadata: &Arc<Metadata>, others: &GroupCoordinators, usage: Usage) -> Self {
         let max_bytes = metadata.storage.limits.max_group_bytes;
         let no_groups = move || ShareGroups::with_usage(&usage, max_bytes);
         Self {
-            groups: others.beside(ShareKind(Box::new(no_groups))),
+            groups: others.sharing_journals(ShareKind(Box::new(no_groups))),
             partitions: Coordinators::new(metadata, ShareKind(Box::new(SharePartitions::default))),
             metadata: Arc::clone(metadata),
         }
@@ -86,7 +86,7 @@ impl Shares {
     }
 
     /// Ends the coordinators whose topic is deleted.
-    pub(crate) fn hear(&self, events: &[TopicEvent]) {
+    pub(crate) fn on_topic_events(&self, events: &[TopicEvent]) {
         for event in events {
             match event {
                 TopicEvent::Removed(name) if name == OFFSETS_TOPIC => self.groups.clear(),
@@ -153,7 +153,7 @@ impl StoredShareState for ShareGroups {
     const TOPIC: &'static str = OFFSETS_TOPIC;
 
     fn loaded(&mut self, state: &State) {
-        self.resume(state.storage.clock.steady(), |group| share_settings(state, group));
+        self.resume(state.storage.clock.monotonic(), |group| share_settings(state, group));
     }
 }
 
@@ -168,7 +168,7 @@ impl<S: StoredShareState> CoordinatorKind for ShareKind<S> {
     type Service = ShareService<S>;
 
     fn service(&self, state_log: &Arc<StateLog>) -> ShareService<S> {
-        ShareService::new(HostOfShares(Arc::clone(state_log)))
+        ShareService::new(BrokerShareHost(Arc::clone(state_log)))
     }
 
     async fn load(&self, state_log: &StateLog, service: &ShareService<S>) -> Result<(), Error> {
@@ -188,7 +188,7 @@ impl<S: StoredShareState> CoordinatorKind for ShareKind<S> {
     }
 }
 
-fn replay(state: &mut impl ShareState, batch: &RecordBatch<'_>) -> Result<(), Unreadable> {
+fn replay(state: &mut impl ShareState, batch: &RecordBatch<'_>) -> Result<(), BatchReadError> {
     // Transactional batches contain only offset commits from other group types.
     if batch.is_transactional() {
         return Ok(());
@@ -201,13 +201,13 @@ fn replay(state: &mut impl ShareState, batch: &RecordBatch<'_>) -> Result<(), Un
     Ok(())
 }
 
-impl ShareHost for HostOfShares {
+impl ShareHost for BrokerShareHost {
     fn store(&self, records: Vec<Record>) -> Write {
         self.0.store(&records, None)
     }
 
     fn now(&self) -> Timestamp {
-        self.0.metadata.storage.clock.steady()
+        self.0.metadata.storage.clock.monotonic()
     }
 
     fn write_timeout(&self) -> Duration {

@@ -23,9 +23,9 @@ use crate::metadata::producer_ids::ProducerIds;
 use crate::metadata::topics::TRANSACTIONS_TOPIC;
 
 /// The number of producer ids that a coordinator allocates at a time.
-const BLOCK: i64 = 1000;
+const PRODUCER_ID_BLOCK: i64 = 1000;
 /// The polling interval while fencing producers after a restore.
-const PAUSE: Duration = Duration::from_millis(20);
+const FENCE_POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 pub(crate) type TransactionCoordinators = Coordinators<TransactionKind>;
 
@@ -36,7 +36,7 @@ pub(crate) struct TransactionKind {
     groups: Arc<GroupCoordinators>,
 }
 
-struct HostOfTransactions {
+struct BrokerTransactionHost {
     state_log: Arc<StateLog>,
     groups: Arc<GroupCoordinators>,
     producer_ids: Arc<ProducerIds>,
@@ -58,8 +58,8 @@ pub(crate) fn transactions_of(
 
 impl TransactionCoordinators {
     /// Fences all producers after a restore. Fails if a coordinator makes no progress for
-    /// `patience`.
-    pub(crate) async fn fence_all(&self, patience: Duration) -> Result<(), Error> {
+    /// `stall_timeout`.
+    pub(crate) async fn fence_all(&self, stall_timeout: Duration) -> Result<(), Error> {
         for service in self.services() {
             let mut fewest = usize::MAX;
             let mut progressed = Instant::now();
@@ -71,12 +71,12 @@ impl TransactionCoordinators {
                 } else if left < fewest {
                     fewest = left;
                     progressed = Instant::now();
-                } else if progressed.elapsed() > patience {
+                } else if progressed.elapsed() > stall_timeout {
                     let text =
                         "cannot complete the restored transactions because a log is not writable";
                     return Err(Error::new(ErrorKind::Store, text));
                 }
-                sleep(PAUSE).await;
+                sleep(FENCE_POLL_INTERVAL).await;
                 self.metadata.storage.check_running()?;
             }
         }
@@ -91,7 +91,7 @@ impl CoordinatorKind for TransactionKind {
     fn service(&self, state_log: &Arc<StateLog>) -> TransactionService {
         let mut transactions = Transactions::new(self.config.clone(), 0, 0..0);
         transactions.resign();
-        let host = HostOfTransactions {
+        let host = BrokerTransactionHost {
             state_log: Arc::clone(state_log),
             groups: Arc::clone(&self.groups),
             producer_ids: Arc::clone(&self.producer_ids),
@@ -108,7 +108,7 @@ impl CoordinatorKind for TransactionKind {
         }
 
         // The epoch lets partitions reject markers sent before a restart or leader change.
-        let epoch = state_log.journal.log.state().epochs.present();
+        let epoch = state_log.journal.log.state().epochs.current();
         let mut transactions = Transactions::with_usage(config, epoch, 0..0, &self.usage);
         let replay = state_log.replay(|batch| {
             // WriteTxnMarkers can target any partition, but markers have no meaning in this topic.
@@ -138,7 +138,7 @@ impl CoordinatorKind for TransactionKind {
     }
 }
 
-impl TransactionHost for HostOfTransactions {
+impl TransactionHost for BrokerTransactionHost {
     fn store(&self, _: &str, record: Record) -> Write {
         self.state_log.store(&[record], None)
     }
@@ -151,14 +151,14 @@ impl TransactionHost for HostOfTransactions {
         if topic == OFFSETS_TOPIC {
             let groups = Arc::clone(&self.groups);
             return Write::later(async move {
-                settled(groups.write_marker(&log, partition, marker).await)
+                ignore_obsolete_marker(groups.write_marker(&log, partition, marker).await)
             });
         }
 
         // Start the write now, so that all of the transaction's markers are written concurrently.
         let receipt = log.push(Job::Marker(marker));
         log.drive();
-        Write::later(async { settled(receipt.wait().await.map(drop)) })
+        Write::later(async { ignore_obsolete_marker(receipt.wait().await.map(drop)) })
     }
 
     fn has_partition(&self, topic: &str, partition: i32) -> bool {
@@ -166,16 +166,16 @@ impl TransactionHost for HostOfTransactions {
     }
 
     fn producer_ids(&self) -> Range<i64> {
-        self.producer_ids.take(BLOCK)
+        self.producer_ids.take(PRODUCER_ID_BLOCK)
     }
 
     fn now(&self) -> Timestamp {
-        self.state_log.metadata.storage.clock.steady()
+        self.state_log.metadata.storage.clock.monotonic()
     }
 }
 
 /// Treats a marker write as successful if the partition was deleted or has a newer marker.
-fn settled(written: Result<(), Error>) -> io::Result<()> {
+fn ignore_obsolete_marker(written: Result<(), Error>) -> io::Result<()> {
     const NEEDLESS: [ErrorCode; 3] = [
         ErrorCode::UNKNOWN_TOPIC_OR_PARTITION,
         ErrorCode::INVALID_PRODUCER_EPOCH,

@@ -11,7 +11,7 @@ use crate::store::Block;
 
 /// Builds a batch of keyed records starting at `offset`. The batch is transactional if `producer`
 /// is set. Returns no bytes if `records` is empty.
-pub(crate) fn of_records<'a>(
+pub(crate) fn encode_batch<'a>(
     offset: i64,
     now: Timestamp,
     producer: Option<Producer>,
@@ -22,11 +22,13 @@ pub(crate) fn of_records<'a>(
         options = options.with_producer(producer.id, producer.epoch, 0).with_transactional(true);
     }
 
-    let mut builder = RecordBatchBuilder::new(options).map_err(unwritable)?;
+    let mut builder = RecordBatchBuilder::new(options).map_err(encode_error)?;
     for record in records {
-        builder.append(now, Some(&record.key), record.value.as_deref(), &[]).map_err(unwritable)?;
+        builder
+            .append(now, Some(&record.key), record.value.as_deref(), &[])
+            .map_err(encode_error)?;
     }
-    builder.build().map_err(unwritable)
+    builder.build().map_err(encode_error)
 }
 
 /// Builds a block for `offsets` that contains one keyless record, whose value is the
@@ -44,7 +46,7 @@ pub(crate) fn block_of<'de, M: KafkaMessage + Codec<'de>>(
         builder.append(0, None, Some(&value), &[])?;
         builder.build()
     };
-    Ok(Block { bytes: exact(build().map_err(unwritable)?), offsets })
+    Ok(Block { bytes: into_exact_bytes(build().map_err(encode_error)?), offsets })
 }
 
 /// Decodes a block built by [`block_of`]. Returns `None` for any other block.
@@ -63,10 +65,10 @@ pub(crate) fn message_of<M: KafkaMessage + for<'de> Codec<'de>>(
 }
 
 /// Converts to `Bytes` without spare capacity, because memory budgets count only the length.
-pub(crate) fn exact(bytes: Vec<u8>) -> Bytes {
+pub(crate) fn into_exact_bytes(bytes: Vec<u8>) -> Bytes {
     bytes.into_boxed_slice().into()
 }
 
-pub(crate) fn unwritable(error: EncodeError) -> Error {
+pub(crate) fn encode_error(error: EncodeError) -> Error {
     Refused::new(ErrorCode::INVALID_RECORD, error.to_string()).into()
 }

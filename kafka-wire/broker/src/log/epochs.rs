@@ -5,7 +5,7 @@ use kafka_wire::KafkaMessage;
 use kafka_wire::records::RecordBatch;
 
 #[derive(Debug)]
-pub(crate) struct Epochs {
+pub(crate) struct LeaderEpochCache {
     present: i32,
     /// The maximum length of `starts`.
     limit: usize,
@@ -25,12 +25,12 @@ pub(crate) struct EpochStart {
     uncertain_from: i64,
 }
 
-impl Epochs {
+impl LeaderEpochCache {
     pub(super) fn new(present: i32, limit: usize) -> Self {
         Self { present, limit, starts: Vec::new() }
     }
 
-    pub(crate) fn present(&self) -> i32 {
+    pub(crate) fn current(&self) -> i32 {
         self.present
     }
 

@@ -6,22 +6,22 @@ use std::sync::Arc;
 
 use kafka_wire::records::Batches;
 
-use super::batches::exact;
+use super::batches::into_exact_bytes;
 use super::cache::LogId;
 use super::storage::Storage;
-use crate::error::{Error, one_line};
+use crate::error::{Error, escape_control_chars};
 use crate::runtime::locks::Lock;
 use crate::runtime::sync::poll_once;
 use crate::store::erased::{AnyLog, Corruption, Read};
 use crate::store::{Block, LogName};
 
-mod withheld;
+mod probe;
 
 #[derive(Clone)]
 pub(crate) struct Handle {
     open: Arc<OpenLog>,
     /// Whether reads have lower priority than reads that a write is waiting for.
-    pub(super) yields: bool,
+    pub(super) is_low_priority: bool,
 }
 
 /// State shared by all clones of a handle.
@@ -30,12 +30,12 @@ pub(crate) struct OpenLog {
     pub(crate) name: LogName,
     log: Arc<dyn AnyLog>,
     id: LogId,
-    reads: Lock<Reads>,
+    reads: Lock<ReadState>,
 }
 
 /// State that store reads use for cache invalidation and read sizing.
 #[derive(Default, Clone, Copy)]
-struct Reads {
+struct ReadState {
     /// The number of finished replacements. If it changes during a read, the blocks may be stale.
     replacements: u64,
     /// The size of the last block that was read.
@@ -44,15 +44,15 @@ struct Reads {
 
 /// The result of reading the store at an offset.
 #[derive(Debug, Clone)]
-pub(crate) enum Stored {
+pub(crate) enum ReadOutcome {
     /// One or more valid blocks, ending before any corruption.
     Blocks(Vec<Block>),
-    Damaged(Damage),
+    Damaged(CorruptRange),
 }
 
 /// A corrupt or missing block.
 #[derive(Debug, Clone)]
-pub(crate) struct Damage {
+pub(crate) struct CorruptRange {
     pub(crate) log: LogName,
     pub(crate) offsets: Range<i64>,
     pub(crate) cause: String,
@@ -68,7 +68,7 @@ impl Handle {
         let id = storage.cache.lock().new_number();
         let storage = Arc::clone(storage);
         let open = Arc::new(OpenLog { storage, name, log, id, reads: Lock::default() });
-        Ok((Self { open, yields: false }, offsets))
+        Ok((Self { open, is_low_priority: false }, offsets))
     }
 
     /// Whether both handles come from the same `open` call.
@@ -125,16 +125,20 @@ impl Handle {
         &self,
         offsets: Range<i64>,
         max_bytes: usize,
-    ) -> Result<Stored, Error> {
+    ) -> Result<ReadOutcome, Error> {
         let cached = self.storage.cache.lock().get(self.id, &offsets, max_bytes);
         if !cached.is_empty() {
-            return Ok(Stored::Blocks(cached));
+            return Ok(ReadOutcome::Blocks(cached));
         }
         // Boxed to keep the future small for cache hits.
         Box::pin(self.read_and_cache(offsets, max_bytes)).await
     }
 
-    async fn read_and_cache(&self, offsets: Range<i64>, max_bytes: usize) -> Result<Stored, Error> {
+    async fn read_and_cache(
+        &self,
+        offsets: Range<i64>,
+        max_bytes: usize,
+    ) -> Result<ReadOutcome, Error> {
         let before = *self.reads.lock();
         // Ask for one block less, because stores include the block that crosses the limit. The
         // reader would not use that block, and a full cache would evict it before the next read.
@@ -152,7 +156,7 @@ impl Handle {
         };
 
         let mut reads = self.reads.lock();
-        if let Stored::Blocks(blocks) = &stored
+        if let ReadOutcome::Blocks(blocks) = &stored
             && reads.replacements == before.replacements
         {
             reads.block_size = blocks.last().map_or(0, |last| last.bytes.len());
@@ -161,8 +165,12 @@ impl Handle {
         Ok(stored)
     }
 
-    async fn read_store(&self, offsets: Range<i64>, max_bytes: usize) -> Result<Stored, Error> {
-        let _turn = self.storage.turn_to_read(&self.name, self.yields).await;
+    async fn read_store(
+        &self,
+        offsets: Range<i64>,
+        max_bytes: usize,
+    ) -> Result<ReadOutcome, Error> {
+        let _turn = self.storage.acquire_read_permits(&self.name, self.is_low_priority).await;
         let mut read = self.call_read(offsets.start, max_bytes).await?;
         if read.is_err() {
             // The corruption may be in a later block, so retry with only the first.
@@ -171,8 +179,8 @@ impl Handle {
         let mut blocks = match read {
             Ok(blocks) => blocks,
             Err(Corruption { cause, end }) => {
-                let offsets = Box::pin(self.withheld_at(offsets.start, end)).await?;
-                return Ok(Stored::Damaged(self.damage(offsets, one_line(cause))));
+                let offsets = Box::pin(self.corrupt_range_at(offsets.start, end)).await?;
+                return Ok(ReadOutcome::Damaged(self.damage(offsets, escape_control_chars(cause))));
             }
         };
         blocks.retain(|block| block.offsets.end > offsets.start);
@@ -181,10 +189,10 @@ impl Handle {
         else {
             let end = blocks.first().map_or(offsets.end, |next| next.offsets.start);
             let cause = "the store has no block at this offset".into();
-            return Ok(Stored::Damaged(self.damage(offsets.start..end, cause)));
+            return Ok(ReadOutcome::Damaged(self.damage(offsets.start..end, cause)));
         };
         if let Err(cause) = self.verify(first) {
-            return Ok(Stored::Damaged(self.damage(first.offsets.clone(), cause)));
+            return Ok(ReadOutcome::Damaged(self.damage(first.offsets.clone(), cause)));
         }
 
         // The store may also return blocks from an in-flight append.
@@ -198,10 +206,10 @@ impl Handle {
         // otherwise release its spare capacity.
         if self.storage.tuning.store_lends_slices {
             for block in &mut blocks {
-                block.bytes = exact(std::mem::take(&mut block.bytes).into());
+                block.bytes = into_exact_bytes(std::mem::take(&mut block.bytes).into());
             }
         }
-        Ok(Stored::Blocks(blocks))
+        Ok(ReadOutcome::Blocks(blocks))
     }
 
     async fn call_read(&self, offset: i64, max_bytes: usize) -> Result<Read, Error> {
@@ -232,8 +240,8 @@ impl Handle {
         Ok(())
     }
 
-    fn damage(&self, offsets: Range<i64>, cause: String) -> Damage {
-        Damage { log: self.name.clone(), offsets, cause }
+    fn damage(&self, offsets: Range<i64>, cause: String) -> CorruptRange {
+        CorruptRange { log: self.name.clone(), offsets, cause }
     }
 }
 
@@ -251,7 +259,7 @@ impl Drop for OpenLog {
     }
 }
 
-impl Stored {
+impl ReadOutcome {
     pub(crate) fn blocks(self) -> Result<Vec<Block>, Error> {
         match self {
             Self::Blocks(blocks) => Ok(blocks),
@@ -260,7 +268,7 @@ impl Stored {
     }
 }
 
-impl Damage {
+impl CorruptRange {
     pub(crate) fn error(&self) -> Error {
         Error::skippable(&self.log, self.offsets.start, &self.cause)
     }

@@ -13,18 +13,18 @@ use kafka_coordinator::{Producer, Record};
 use kafka_wire::records::{Batches, RecordBatch};
 use tracing::error;
 
-use super::batches::of_records;
-use super::handle::Damage;
+use super::batches::encode_batch;
+use super::handle::CorruptRange;
 use super::span::span_bytes;
 use super::{Appended, Generation, Job, LogOffset, PartitionLog, Receipt};
-use crate::error::{Error, Unreadable};
+use crate::error::{BatchReadError, Error};
 use crate::runtime::sync::AsyncLock;
 use crate::store::LogName;
 
 mod latest;
 mod snapshots;
 
-use latest::Latest;
+use latest::LiveRecords;
 use snapshots::{Snapshot, Snapshots};
 
 pub(crate) struct Journal {
@@ -48,7 +48,7 @@ impl Journal {
     /// generation.
     pub(crate) async fn load(
         &self,
-        apply: impl FnMut(&RecordBatch<'_>) -> Result<(), Unreadable>,
+        apply: impl FnMut(&RecordBatch<'_>) -> Result<(), BatchReadError>,
     ) -> Result<Appended, Error> {
         let load = async {
             let end = self.log.settle().await?;
@@ -72,18 +72,18 @@ impl Journal {
         producer: Option<Producer>,
         generation: Generation,
     ) -> Result<Receipt, Error> {
-        let batch = of_records(0, self.log.storage.clock.wall(), producer, records)?;
+        let batch = encode_batch(0, self.log.storage.clock.wall(), producer, records)?;
         Ok(self.log.push(Job::of_built(batch, Some(generation))))
     }
 
     /// Starts a background snapshot of the records before `offset` if the log has outgrown the
     /// previous snapshot. Writes are not blocked.
-    pub(crate) fn compact_if_due(self: &Arc<Self>, offset: i64) {
+    pub(crate) fn snapshot_if_due(self: &Arc<Self>, offset: i64) {
         // Every snapshot adds an index entry, whose size grows with the number of producers.
         let producers = self.log.state().producers.len();
         let span_bytes = span_bytes(&self.log.storage.tuning, producers);
         let due = self.snapshot_bytes.load(Relaxed).max(span_bytes);
-        if self.uncovered_weight() < due || self.snapshotting.is_taken() {
+        if self.replay_cost() < due || self.snapshotting.is_taken() {
             return;
         }
 
@@ -97,7 +97,7 @@ impl Journal {
                     error,
                 );
                 // Retry only after the log has grown further.
-                journal.snapshot_bytes.store(journal.uncovered_weight() + span_bytes, Relaxed);
+                journal.snapshot_bytes.store(journal.replay_cost() + span_bytes, Relaxed);
             }
         });
     }
@@ -106,7 +106,7 @@ impl Journal {
     pub(crate) async fn read(
         &self,
         offsets: Range<i64>,
-        mut apply: impl FnMut(&RecordBatch<'_>) -> Result<(), Unreadable>,
+        mut apply: impl FnMut(&RecordBatch<'_>) -> Result<(), BatchReadError>,
     ) -> Result<(), Error> {
         let failure = self.log.scan(offsets, |batch| match apply(batch) {
             Ok(()) => ControlFlow::Continue(()),
@@ -119,7 +119,7 @@ impl Journal {
 
     /// Estimates the cost, in bytes, of replaying the log after the snapshot. Many small blocks are
     /// expensive too, so `span_blocks` blocks count as at least `span_bytes`.
-    fn uncovered_weight(&self) -> usize {
+    fn replay_cost(&self) -> usize {
         let state = self.log.state();
         let tuning = self.log.storage.tuning;
         let bytes = usize::try_from(state.end.position - state.covered.position).unwrap_or(0);
@@ -162,7 +162,7 @@ impl Journal {
         snapshots: &Snapshots,
         snapshot: Snapshot,
         end: i64,
-        mut apply: impl FnMut(&RecordBatch<'_>) -> Result<(), Unreadable>,
+        mut apply: impl FnMut(&RecordBatch<'_>) -> Result<(), BatchReadError>,
     ) -> Result<usize, Error> {
         if let Some(damage) = snapshot.damage.first() {
             return Err(damage.error());
@@ -186,7 +186,7 @@ impl Journal {
         if offset <= last.covered.offset {
             return Ok(());
         }
-        let is_kept = !self.log.name.is_of_metadata() && self.log.can_replace().await?;
+        let is_kept = !self.log.name.is_metadata() && self.log.can_replace().await?;
         let log_start = is_kept.then(|| self.log.state().start);
         self.replace_snapshot(&snapshots, last, offset, log_start).await
     }
@@ -199,9 +199,9 @@ impl Journal {
         offset: i64,
         log_start: Option<LogOffset>,
     ) -> Result<(), Error> {
-        let mut latest = Latest::default();
+        let mut latest = LiveRecords::default();
         self.replay(snapshots, last, offset, |batch| latest.add(batch)).await?;
-        let covered = self.log.place_of(offset).await?;
+        let covered = self.log.locate_offset(offset).await?;
         assert_eq!(covered.offset, offset, "a snapshot is taken beyond the log's end");
 
         let size = snapshots.append(&latest, covered, log_start).await?;
@@ -227,7 +227,7 @@ impl Journal {
         let in_log = self.log.find_damage(start..end).await?;
         let in_snapshot = std::mem::take(&mut last.damage);
 
-        let consequence = match self.log.name.is_of_metadata() {
+        let consequence = match self.log.name.is_metadata() {
             true => {
                 "Changes to topics, configs, users and ACLs may be lost; check whether a revoked \
                  permission or password works again"
@@ -237,7 +237,7 @@ impl Journal {
                  may take effect"
             }
         };
-        for Damage { log, offsets, cause } in in_snapshot.iter().chain(&in_log) {
+        for CorruptRange { log, offsets, cause } in in_snapshot.iter().chain(&in_log) {
             error!("skipping corrupt offsets {offsets:?} of log {log} ({cause}). {consequence}");
         }
         self.log.skip(in_log.into_iter().map(|damage| damage.offsets));

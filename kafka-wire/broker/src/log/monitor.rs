@@ -9,13 +9,13 @@ use tokio::time::Instant;
 use tracing::{error, info, warn};
 use uuid::Uuid;
 
-use crate::error::{Error, ErrorKind, one_line};
+use crate::error::{Error, ErrorKind, escape_control_chars};
 use crate::runtime::locks::Lock;
 use crate::store::LogName;
 
 /// How long a log is reported as failing. Also the rate limit window, in which each message is
 /// logged at most `BURST` times.
-const MINUTE: Duration = Duration::from_secs(60);
+const FAILURE_WINDOW: Duration = Duration::from_secs(60);
 const BURST: u32 = 5;
 
 const METHODS: [&str; 7] = ["open", "delete", "offsets", "append", "read", "trim", "replace"];
@@ -35,15 +35,15 @@ pub struct CallStatus {
 }
 
 #[derive(Default)]
-pub(crate) struct Monitor(Lock<Seen>);
+pub(crate) struct Monitor(Lock<MonitorState>);
 
 #[derive(Default)]
-struct Seen {
+struct MonitorState {
     calls: BTreeMap<&'static str, CallStatus>,
     failing: BTreeMap<LogName, Failure>,
     /// The names of the topics that have logs.
     topics: HashMap<Uuid, KafkaString>,
-    rates: BTreeMap<&'static str, Rate>,
+    rates: BTreeMap<&'static str, RateLimiter>,
 }
 
 struct Failure {
@@ -54,7 +54,7 @@ struct Failure {
 }
 
 /// A fixed-window rate limiter for one log message.
-struct Rate {
+struct RateLimiter {
     since: Instant,
     logged: u32,
     /// The number of events suppressed since the message was last logged.
@@ -69,7 +69,8 @@ impl Monitor {
 
     pub(crate) fn failing_logs(&self) -> BTreeMap<LogName, Error> {
         let seen = self.0.lock();
-        let recent = seen.failing.iter().filter(|(_, failure)| failure.at.elapsed() < MINUTE);
+        let recent =
+            seen.failing.iter().filter(|(_, failure)| failure.at.elapsed() < FAILURE_WINDOW);
         recent.map(|(log, failure)| (log.clone(), failure.error.clone())).collect()
     }
 
@@ -102,7 +103,7 @@ impl Monitor {
         counts.failures += u64::from(error.is_some());
         counts.time += time;
 
-        let is_mended = |failure: &Failure| failure.method == method || method == "delete";
+        let is_recovered = |failure: &Failure| failure.method == method || method == "delete";
         if let Some(error) = error {
             drop(seen);
             // Do not log fencing here. Either the broker fenced its own handle, or it is about to
@@ -110,7 +111,7 @@ impl Monitor {
             if error.kind() != ErrorKind::Fenced {
                 self.fail(method, log, error);
             }
-        } else if seen.failing.get(log).is_some_and(is_mended) {
+        } else if seen.failing.get(log).is_some_and(is_recovered) {
             let was_logged = seen.failing.remove(log).is_some_and(|it| it.logged_at.is_some());
             drop(seen);
             if was_logged && method != "delete" {
@@ -131,7 +132,7 @@ impl Monitor {
     pub(crate) fn warn(&self, message: &'static str, of: &str, error: impl Display) {
         let admitted = self.0.lock().admit(message);
         if let Some(suppressed) = admitted {
-            warn!(of, error = %one_line(error), suppressed, "{message}");
+            warn!(of, error = %escape_control_chars(error), suppressed, "{message}");
         }
     }
 
@@ -141,7 +142,7 @@ impl Monitor {
         let mut seen = self.0.lock();
         let at = Instant::now();
         let last = seen.failing.get(log).and_then(|failure| failure.logged_at);
-        let is_due = last.is_none_or(|last| at - last >= MINUTE);
+        let is_due = last.is_none_or(|last| at - last >= FAILURE_WINDOW);
         let admitted = if is_due { seen.admit(MESSAGE) } else { None };
 
         let logged_at = admitted.map(|_| at).or(last);
@@ -156,13 +157,14 @@ impl Monitor {
     }
 }
 
-impl Seen {
+impl MonitorState {
     /// Returns `None` if the message is rate limited. Otherwise returns the number of events
     /// suppressed before it, if any.
     fn admit(&mut self, message: &'static str) -> Option<Option<u64>> {
         let since = Instant::now();
-        let rate = self.rates.entry(message).or_insert(Rate { since, logged: 0, suppressed: 0 });
-        if since - rate.since >= MINUTE {
+        let rate =
+            self.rates.entry(message).or_insert(RateLimiter { since, logged: 0, suppressed: 0 });
+        if since - rate.since >= FAILURE_WINDOW {
             (rate.since, rate.logged) = (since, 0);
         }
         if rate.logged == BURST {

@@ -3,9 +3,9 @@
 use kafka_coordinator::transactions::PartitionProducers;
 use kafka_wire::records::Batches;
 
-use super::damage::placeholder;
-use super::epochs::Epochs;
-use super::handle::{Damage, Stored};
+use super::corruption::placeholder;
+use super::epochs::LeaderEpochCache;
+use super::handle::{CorruptRange, ReadOutcome};
 use super::span::Span;
 use super::{Handles, LogOffset, PartitionLog, bytes};
 use crate::error::Error;
@@ -14,18 +14,18 @@ impl PartitionLog {
     /// Reads the index entry for the span that contains `offset`.
     pub(super) async fn entry_at(&self, handles: &Handles, offset: i64) -> Result<Span, Error> {
         match handles.index.read(offset..offset + 1, 1).await? {
-            Stored::Blocks(blocks) => Span::decode(&handles.index.name, &blocks),
-            Stored::Damaged(damage) => Box::pin(self.rebuild(handles, damage)).await,
+            ReadOutcome::Blocks(blocks) => Span::decode(&handles.index.name, &blocks),
+            ReadOutcome::Damaged(damage) => Box::pin(self.rebuild(handles, damage)).await,
         }
     }
 
-    async fn rebuild(&self, handles: &Handles, damage: Damage) -> Result<Span, Error> {
+    async fn rebuild(&self, handles: &Handles, damage: CorruptRange) -> Result<Span, Error> {
         let log = &damage.log;
         let cause = &damage.cause;
         let error = Error::damaged(log, damage.offsets.start, cause);
         self.storage.monitor.warn("rebuilding a corrupt index entry", log.as_str(), error);
         let mut producers = PartitionProducers::new(self.storage.limits.max_producers);
-        let mut epochs = Epochs::new(i32::MAX, self.storage.tuning.epochs);
+        let mut epochs = LeaderEpochCache::new(i32::MAX, self.storage.tuning.epochs);
 
         let mut span = match self.entry_before(handles, &damage).await? {
             Some(before) => {
@@ -47,7 +47,7 @@ impl PartitionLog {
                 match self.read_for_replay(&handles.records, offsets.clone()).await? {
                     // The corruption scan will skip these offsets, but it cannot run until the log
                     // is open.
-                    Stored::Damaged(lost) if self.storage.skips_damage => {
+                    ReadOutcome::Damaged(lost) if self.storage.skips_damage => {
                         (vec![placeholder(lost.offsets.clone())?], Some(lost.offsets))
                     }
                     stored => (stored.blocks()?, self.state().next_skipped(end.offset)),
@@ -73,7 +73,7 @@ impl PartitionLog {
     async fn entry_before(
         &self,
         handles: &Handles,
-        damage: &Damage,
+        damage: &CorruptRange,
     ) -> Result<Option<Span>, Error> {
         let start = damage.offsets.start;
         if start <= self.state().start.offset.max(0)
@@ -82,12 +82,12 @@ impl PartitionLog {
             return Ok(None);
         }
         match handles.index.read(start - 1..start, 1).await? {
-            Stored::Blocks(blocks) => {
+            ReadOutcome::Blocks(blocks) => {
                 // If the corruption was transient, compaction may have merged the two entries.
                 let before = Span::decode(&handles.index.name, &blocks)?;
                 Ok(Some(before).filter(|before| before.end_offset == start))
             }
-            Stored::Damaged(_) => Ok(None),
+            ReadOutcome::Damaged(_) => Ok(None),
         }
     }
 }

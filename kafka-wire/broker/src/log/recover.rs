@@ -5,15 +5,15 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
-use super::damage::placeholder;
-use super::handle::{Handle, Stored};
+use super::corruption::placeholder;
+use super::handle::{Handle, ReadOutcome};
 use super::{Handles, Health, PartitionLog};
 use crate::error::{Error, ErrorKind};
-use crate::runtime::sync::within;
+use crate::runtime::sync::with_timeout;
 use crate::store::{Block, LogName};
 
 /// The open record and index logs, with their offset ranges.
-pub(super) struct Opened {
+pub(super) struct OpenedLogs {
     pub(super) handles: Handles,
     pub(super) stored: Range<i64>,
     pub(super) indexed: Range<i64>,
@@ -26,7 +26,7 @@ impl PartitionLog {
         let records = self.handles()?.records;
         let known = self.end_offset();
         let late = || Err(Error::new(ErrorKind::Store, format!("timed out after {limit:?}")));
-        match within(limit, records.offsets()).await.unwrap_or_else(late) {
+        match with_timeout(limit, records.offsets()).await.unwrap_or_else(late) {
             Ok(stored) => self.check_end(&records, known, stored.end),
             Err(error) => {
                 self.reopen(&records);
@@ -69,7 +69,7 @@ impl PartitionLog {
         self.resume(opened).await
     }
 
-    pub(super) async fn open(&self) -> Result<Opened, Error> {
+    pub(super) async fn open(&self) -> Result<OpenedLogs, Error> {
         let [records, index] = Self::parts(&self.name);
         let (records, index) = tokio::join!(
             self.open_part(records, |handles| &mut handles.records),
@@ -77,7 +77,7 @@ impl PartitionLog {
         );
         let (records, stored) = records?;
         let (index, indexed) = index?;
-        Ok(Opened { handles: Handles { records, index }, stored, indexed })
+        Ok(OpenedLogs { handles: Handles { records, index }, stored, indexed })
     }
 
     /// Opens the record log or the index. Readers switch to the new handle immediately, because the
@@ -114,7 +114,7 @@ impl PartitionLog {
     }
 
     /// Replays the records after the in-memory end offset, and makes the log writable.
-    pub(super) async fn resume(&self, opened: Opened) -> Result<(), Error> {
+    pub(super) async fn resume(&self, opened: OpenedLogs) -> Result<(), Error> {
         self.state().spans.stored(opened.indexed.end);
         let end = self.fill_lost_end(&opened.handles.records, opened.stored.end).await?;
         while self.end_offset() < end {
@@ -164,8 +164,8 @@ impl PartitionLog {
         let state = &mut *self.state();
         let skipped = state.next_skipped(offsets.start);
         let blocks = match stored {
-            Stored::Blocks(blocks) => blocks,
-            Stored::Damaged(damage) => {
+            ReadOutcome::Blocks(blocks) => blocks,
+            ReadOutcome::Damaged(damage) => {
                 let blocks = vec![placeholder(damage.offsets.clone())?];
                 state.note_unindexed(damage);
                 blocks

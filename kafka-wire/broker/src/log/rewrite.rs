@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use kafka_wire::ErrorCode;
 use tracing::warn;
 
-use super::handle::Stored;
+use super::handle::ReadOutcome;
 use super::span::Span;
 use super::{Handles, LogOffset, PartitionLog};
 use crate::error::Error;
@@ -26,7 +26,7 @@ pub(crate) struct Replacement {
 
 /// The log state when a rewrite began, used to detect concurrent trims and truncations.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Original {
+pub(crate) struct RewriteBase {
     pub(crate) start: LogOffset,
     truncations: u64,
 }
@@ -48,7 +48,7 @@ impl PartitionLog {
             return Ok(*known);
         }
         let answer =
-            self.ask(|_, handles| async move { handles.records.replace(&[]).await }).await?;
+            self.run_queued(|_, handles| async move { handles.records.replace(&[]).await }).await?;
         if self.storage.can_replace.set(answer).is_ok() && !answer {
             warn!(
                 "the store does not implement Log::replace, so compacted topics keep all records \
@@ -59,21 +59,21 @@ impl PartitionLog {
     }
 
     /// Prepares to replace the blocks that start before `end`.
-    pub(crate) async fn begin_rewrite(self: &Arc<Self>, end: i64) -> Result<Original, Error> {
+    pub(crate) async fn begin_rewrite(self: &Arc<Self>, end: i64) -> Result<RewriteBase, Error> {
         let index = move |log: Arc<Self>, handles: Handles| async move {
             log.index_up_to(end, &handles).await.map(drop)
         };
-        self.work(Box::new(move |log, handles| Box::pin(index(log, handles)))).await?;
+        self.run_maintenance(Box::new(move |log, handles| Box::pin(index(log, handles)))).await?;
 
         let state = self.state();
-        state.damages.check_writable()?;
-        Ok(Original { start: state.start, truncations: state.truncations })
+        state.corruption.check_writable()?;
+        Ok(RewriteBase { start: state.start, truncations: state.truncations })
     }
 
     /// Writes a replacement. Idempotent, but fails if the blocks were since trimmed or truncated.
     pub(crate) async fn replace(
         self: &Arc<Self>,
-        original: Original,
+        original: RewriteBase,
         Replacement { blocks, markers }: Replacement,
     ) -> Result<(), Error> {
         let Some(start) = blocks.first().map(|first| first.offsets.start) else { return Ok(()) };
@@ -89,7 +89,7 @@ impl PartitionLog {
     /// Runs `replace` on the write queue, unless the block at `start` was trimmed or truncated.
     pub(super) async fn rewrite_from<F: Future<Output = Result<bool, Error>> + Send + 'static>(
         self: &Arc<Self>,
-        original: Original,
+        original: RewriteBase,
         start: i64,
         replace: impl FnOnce(Arc<Self>, Handles) -> F + Send + 'static,
     ) -> Result<(), Error> {
@@ -103,7 +103,7 @@ impl PartitionLog {
             }
             replace(log, handles).await
         };
-        match self.ask(replace).await? {
+        match self.run_queued(replace).await? {
             true => Ok(()),
             false => Err(ErrorCode::OFFSET_OUT_OF_RANGE.into()),
         }
@@ -121,7 +121,9 @@ impl PartitionLog {
             let index = &handles.index;
             // A corrupt entry is always rebuilt from the records, so it lists only markers that
             // still exist.
-            let Stored::Blocks(entry) = index.read(marker..marker + 1, 1).await? else { continue };
+            let ReadOutcome::Blocks(entry) = index.read(marker..marker + 1, 1).await? else {
+                continue;
+            };
             let mut span = Span::decode(&index.name, &entry)?;
             next = span.end_offset;
 
@@ -134,7 +136,7 @@ impl PartitionLog {
     }
 
     /// Runs `question` on the write queue and returns its result.
-    async fn ask<F: Future<Output = Result<bool, Error>> + Send + 'static>(
+    async fn run_queued<F: Future<Output = Result<bool, Error>> + Send + 'static>(
         self: &Arc<Self>,
         question: impl FnOnce(Arc<Self>, Handles) -> F + Send + 'static,
     ) -> Result<bool, Error> {
@@ -143,7 +145,7 @@ impl PartitionLog {
         let work = move |log, handles| async move {
             question(log, handles).await.map(|yes| shared.store(yes, Relaxed))
         };
-        self.work(Box::new(move |log, handles| Box::pin(work(log, handles)))).await?;
+        self.run_maintenance(Box::new(move |log, handles| Box::pin(work(log, handles)))).await?;
         Ok(answer.load(Relaxed))
     }
 }

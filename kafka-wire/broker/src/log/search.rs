@@ -81,7 +81,7 @@ impl PartitionLog {
     }
 
     /// Returns the byte position of `offset`, which must be within the log.
-    pub(crate) async fn place_of(&self, offset: i64) -> Result<LogOffset, Error> {
+    pub(crate) async fn locate_offset(&self, offset: i64) -> Result<LogOffset, Error> {
         let (start, dirty, end) = {
             let state = self.state();
             (state.start, state.dirty_start(), state.end)
@@ -107,7 +107,7 @@ impl PartitionLog {
 
     /// Returns the first batch boundary at least `size` bytes after the log start, or the log end
     /// if there is none.
-    pub(crate) async fn place_after(&self, size: usize) -> Result<LogOffset, Error> {
+    pub(crate) async fn boundary_after(&self, size: usize) -> Result<LogOffset, Error> {
         let (start, end) = {
             let state = self.state();
             (state.start, state.end)

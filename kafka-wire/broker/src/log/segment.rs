@@ -15,7 +15,7 @@ use crate::error::Error;
 
 /// Segment limits. A batch that would exceed either limit starts a new segment.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Roll {
+pub(crate) struct RollPolicy {
     pub(crate) bytes: i64,
     /// The maximum time between the segment's first batch and a later batch, in milliseconds.
     pub(crate) time: i64,
@@ -30,14 +30,14 @@ pub(crate) struct Segment {
     pub(crate) first_timestamp: Option<Timestamp>,
     /// Whether another segment follows it.
     pub(crate) is_rolled: bool,
-    roll: Roll,
+    roll: RollPolicy,
     max_timestamp: Timestamp,
     /// When the segment was last observed to grow.
     modified: Timestamp,
 }
 
 impl Segment {
-    pub(crate) fn new(start: LogOffset, roll: Roll) -> Self {
+    pub(crate) fn new(start: LogOffset, roll: RollPolicy) -> Self {
         Self {
             start,
             end: start,

@@ -8,20 +8,20 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use super::batches::block_of;
-use super::handle::Stored;
+use super::handle::ReadOutcome;
 use super::span::Span;
-use super::{Handles, LogOffset, Original, PartitionLog, bytes};
+use super::{Handles, LogOffset, PartitionLog, RewriteBase, bytes};
 use crate::error::Error;
 use crate::store::{Block, LogName};
 
 /// The number of index bytes read and replaced per step.
-const STEP: usize = 2 << 20;
+const STEP_BYTES: usize = 2 << 20;
 
 /// The end offset and cumulative size of each block in a compacted range.
 #[derive(Debug, Default)]
-pub(crate) struct Sizes(Vec<LogOffset>);
+pub(crate) struct BlockSizes(Vec<LogOffset>);
 
-impl Sizes {
+impl BlockSizes {
     /// Adds the next block.
     pub(crate) fn push(&mut self, end_offset: i64, size: usize) {
         self.0.push(LogOffset { offset: end_offset, position: self.total() + bytes(size) });
@@ -40,13 +40,13 @@ impl Sizes {
 
 impl PartitionLog {
     /// Reads the blocks in `offsets` to measure them. Corrupt blocks count as zero bytes.
-    pub(crate) async fn sizes(&self, offsets: Range<i64>) -> Result<Sizes, Error> {
-        let mut sizes = Sizes::default();
+    pub(crate) async fn sizes(&self, offsets: Range<i64>) -> Result<BlockSizes, Error> {
+        let mut sizes = BlockSizes::default();
         let mut next = offsets.start;
         while next < offsets.end {
             match self.next_stored(next..offsets.end).await? {
-                Stored::Damaged(damage) => next = damage.offsets.end,
-                Stored::Blocks(blocks) => {
+                ReadOutcome::Damaged(damage) => next = damage.offsets.end,
+                ReadOutcome::Blocks(blocks) => {
                     for block in blocks {
                         next = block.offsets.end;
                         sizes.push(next, block.bytes.len());
@@ -60,9 +60,9 @@ impl PartitionLog {
     /// Merges the index entries up to `end`. `sizes` gives the block sizes after compaction.
     pub(crate) async fn shrink_index(
         self: &Arc<Self>,
-        original: Original,
+        original: RewriteBase,
         end: i64,
-        sizes: &Sizes,
+        sizes: &BlockSizes,
     ) -> Result<(), Error> {
         let storage = &self.storage;
         let mut next = original.start.offset;
@@ -73,11 +73,11 @@ impl PartitionLog {
         // follow.
         let mut carried = None;
         while next < end {
-            let read = || self.entries(next..end, storage.tuning.scale(STEP));
+            let read = || self.entries(next..end, storage.tuning.scale(STEP_BYTES));
             let mut entries = match storage.retry(read).await? {
-                Stored::Blocks(entries) => entries,
+                ReadOutcome::Blocks(entries) => entries,
                 // Leave a corrupt entry alone, because a store can replace only blocks that exist.
-                Stored::Damaged(damage) => {
+                ReadOutcome::Damaged(damage) => {
                     next = damage.offsets.end;
                     carried = None;
                     continue;
@@ -111,7 +111,7 @@ impl PartitionLog {
 
     async fn replace_entries(
         self: &Arc<Self>,
-        original: Original,
+        original: RewriteBase,
         entries: Vec<Block>,
     ) -> Result<(), Error> {
         let Some(start) = entries.first().map(|first| first.offsets.start) else { return Ok(()) };
@@ -124,7 +124,7 @@ impl PartitionLog {
 fn join(
     index: &LogName,
     entries: &[Block],
-    sizes: &Sizes,
+    sizes: &BlockSizes,
     max_bytes: i64,
 ) -> Result<Vec<Block>, Error> {
     let mut spans: Vec<Span> = Vec::new();

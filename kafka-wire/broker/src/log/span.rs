@@ -13,12 +13,12 @@ use kafka_wire::messages::ProducerSnapshot;
 use kafka_wire::records::RecordBatch;
 use kafka_wire::{KafkaMessage, producer_snapshot};
 
-use super::epochs::{EpochStart, Epochs};
-use super::handle::Stored;
+use super::epochs::{EpochStart, LeaderEpochCache};
+use super::handle::ReadOutcome;
 use super::storage::Tuning;
 use super::{LogOffset, LogState, PartitionLog, bytes};
 use crate::error::Error;
-use crate::log::batches::{block_of, message_of, unwritable};
+use crate::log::batches::{block_of, encode_error, message_of};
 use crate::store::{Block, LogName};
 
 /// The minimum span size per producer. A producer takes up to 276 bytes per entry, so this keeps
@@ -148,7 +148,7 @@ impl Span {
         &self,
         end: LogOffset,
         producers: &mut PartitionProducers,
-        epochs: &Epochs,
+        epochs: &LeaderEpochCache,
     ) -> Result<Self, Error> {
         let snapshot = encode(&producers.snapshot())?;
         let stable_offset = producers.last_stable_offset(end.offset);
@@ -174,7 +174,7 @@ impl Span {
         &self,
         index: &LogName,
         producers: &mut PartitionProducers,
-        epochs: &mut Epochs,
+        epochs: &mut LeaderEpochCache,
     ) -> Result<(), Error> {
         let snapshot = self.snapshot(index)?;
         producers.restore(&snapshot);
@@ -190,7 +190,7 @@ impl Span {
 
 fn encode(snapshot: &ProducerSnapshot) -> Result<Bytes, Error> {
     let mut bytes = Vec::new();
-    producer_snapshot::encode(snapshot, &mut bytes).map_err(unwritable)?;
+    producer_snapshot::encode(snapshot, &mut bytes).map_err(encode_error)?;
     Ok(bytes.into())
 }
 
@@ -289,10 +289,10 @@ impl PartitionLog {
         };
         let [_, index] = Self::parts(&self.name);
         match self.entries(offset..stored_end, max_bytes).await? {
-            Stored::Blocks(entries) => {
+            ReadOutcome::Blocks(entries) => {
                 entries.chunks(1).map(|it| Span::decode(&index, it)).collect()
             }
-            Stored::Damaged(_) => Ok(vec![self.span_at(offset).await?]),
+            ReadOutcome::Damaged(_) => Ok(vec![self.span_at(offset).await?]),
         }
     }
 
@@ -301,7 +301,7 @@ impl PartitionLog {
         &self,
         offsets: Range<i64>,
         max_bytes: usize,
-    ) -> Result<Stored, Error> {
+    ) -> Result<ReadOutcome, Error> {
         let index = self.handles()?.index;
         let entries = index.read(offsets.clone(), max_bytes).await;
         entries.map_err(|error| self.failed_read(&index, offsets.start, error))

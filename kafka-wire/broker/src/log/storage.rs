@@ -17,23 +17,23 @@ use crate::limits::Limits;
 use crate::runtime::clock::Clock;
 use crate::runtime::lease::OwnerLease;
 use crate::runtime::locks::{Lock, Rank};
-use crate::runtime::sync::{back_off, catching, start, within};
+use crate::runtime::sync::{back_off, catch_panic_async, start, with_timeout};
 use crate::store::erased::{AnyLog, AnyStore, Call};
 use crate::store::{LogName, StoreError};
 
 /// The maximum number of store logs being opened concurrently. One request can name thousands.
-const OPENINGS: usize = 256;
+const MAX_CONCURRENT_OPENS: usize = 256;
 /// The maximum number of partitions being opened concurrently for readers. Each has two logs, so
 /// this leaves some capacity for writers.
-const LOADS: usize = 96;
+const MAX_CONCURRENT_LOADS: usize = 96;
 /// The maximum number of attempts per step of a long job. Together they take about two seconds.
-const TRIES: u32 = 8;
+const MAX_ATTEMPTS: u32 = 8;
 /// A call that failed, or whose process exited, is assumed to take effect within this time or
 /// never.
-const LATEST_ARRIVAL: Duration = Duration::from_secs(60);
+const IN_DOUBT_WINDOW: Duration = Duration::from_secs(60);
 const SPAN: usize = 1 << 20;
 const SPAN_BLOCKS: usize = 256;
-const EPOCHS: usize = 100;
+const MAX_LEADER_EPOCHS: usize = 100;
 
 /// A callback invoked whenever a store call completes.
 pub(crate) type Progress = Arc<dyn Fn() + Send + Sync>;
@@ -50,7 +50,7 @@ pub(crate) struct Storage {
     pub(crate) monitor: Monitor,
     progress: Option<Progress>,
     /// Write queue capacity across all logs, with one permit per byte.
-    pub(crate) room: Arc<Semaphore>,
+    pub(crate) queue_capacity: Arc<Semaphore>,
     pub(crate) cache: Lock<Cache>,
     /// The total number of producers tracked by all logs.
     pub(crate) producers: AtomicUsize,
@@ -62,7 +62,7 @@ pub(crate) struct Storage {
     pub(super) loads: Arc<Semaphore>,
     reads: Semaphore,
     /// Low-priority reads acquire this first, which keeps the `reads` queue short for other reads.
-    yielding_reads: Semaphore,
+    low_priority_reads: Semaphore,
     /// When an `open` last ended with an unknown outcome.
     open_in_doubt: Lock<Option<Instant>>,
     stopped: OnceLock<Error>,
@@ -103,7 +103,7 @@ impl Default for Tuning {
         Self {
             span_bytes: SPAN,
             span_blocks: SPAN_BLOCKS,
-            epochs: EPOCHS,
+            epochs: MAX_LEADER_EPOCHS,
             store_lends_slices: true,
             verifies_checksums: true,
             compacts_inline: false,
@@ -141,16 +141,18 @@ impl Storage {
             progress,
             tuning,
             skips_damage,
-            room: Arc::new(Semaphore::new(limits.max_waiting_bytes.min(Semaphore::MAX_PERMITS))),
+            queue_capacity: Arc::new(Semaphore::new(
+                limits.max_waiting_bytes.min(Semaphore::MAX_PERMITS),
+            )),
             cache: Lock::new(Rank::Cache, Cache::new(limits.max_cached_bytes)),
             limits,
             producers: AtomicUsize::new(0),
             can_replace: OnceLock::new(),
             snapshot_taken: Notify::new(),
-            openings: Semaphore::new(OPENINGS),
-            loads: Arc::new(Semaphore::new(LOADS)),
+            openings: Semaphore::new(MAX_CONCURRENT_OPENS),
+            loads: Arc::new(Semaphore::new(MAX_CONCURRENT_LOADS)),
             reads: Semaphore::new(reads),
-            yielding_reads: Semaphore::new(reads),
+            low_priority_reads: Semaphore::new(reads),
             open_in_doubt: Lock::default(),
             stopped: OnceLock::new(),
             on_stop: Notify::new(),
@@ -169,7 +171,7 @@ impl Storage {
         // Metadata logs bypass the concurrency limit, because the lease depends on them. Other logs
         // require the lease, or this could recreate a log that a new owner has deleted.
         let mut _opening = None;
-        if !name.is_of_metadata() {
+        if !name.is_metadata() {
             _opening = Some(self.openings.acquire().await);
             self.confirm_lease().await?;
         }
@@ -177,7 +179,7 @@ impl Storage {
         let log = self.call("open", name, self.store.open(name, self.epoch)).await;
         match &log {
             Err(error) if error.kind() == ErrorKind::Fenced => self.stop(error.clone()),
-            Err(_) if !name.is_of_metadata() => self.doubt_opens(),
+            Err(_) if !name.is_metadata() => self.mark_open_in_doubt(),
             _ => {}
         }
 
@@ -189,15 +191,16 @@ impl Storage {
     }
 
     /// Acquires the permits for one store read. Metadata logs bypass the limit.
-    pub(super) async fn turn_to_read(
+    pub(super) async fn acquire_read_permits(
         &self,
         name: &LogName,
-        yields: bool,
+        is_low_priority: bool,
     ) -> [Option<SemaphorePermit<'_>>; 2] {
-        if name.is_of_metadata() {
+        if name.is_metadata() {
             return [None, None];
         }
-        let first = if yields { self.yielding_reads.acquire().await.ok() } else { None };
+        let first =
+            if is_low_priority { self.low_priority_reads.acquire().await.ok() } else { None };
         [first, self.reads.acquire().await.ok()]
     }
 
@@ -207,17 +210,18 @@ impl Storage {
 
     /// The number of produced bytes admitted to the write queues of all logs.
     pub(crate) fn waiting_bytes(&self) -> usize {
-        self.limits.max_waiting_bytes.min(Semaphore::MAX_PERMITS) - self.room.available_permits()
+        self.limits.max_waiting_bytes.min(Semaphore::MAX_PERMITS)
+            - self.queue_capacity.available_permits()
     }
 
     /// Records that an `open` call with an unknown outcome may be in flight.
-    pub(crate) fn doubt_opens(&self) {
+    pub(crate) fn mark_open_in_doubt(&self) {
         *self.open_in_doubt.lock() = Some(Instant::now());
     }
 
     /// Whether an in-doubt `open` could still take effect and recreate a deleted log.
     pub(crate) fn may_open_late(&self) -> bool {
-        self.open_in_doubt.lock().is_some_and(|since| since.elapsed() < LATEST_ARRIVAL)
+        self.open_in_doubt.lock().is_some_and(|since| since.elapsed() < IN_DOUBT_WINDOW)
     }
 
     /// Confirms the lease, which guarantees that no new owner has responded to a client yet.
@@ -235,7 +239,7 @@ impl Storage {
         &self,
         step: impl FnMut() -> F,
     ) -> Result<T, Error> {
-        self.retry_within(TRIES, self.limits.store_timeout, step).await
+        self.retry_within(MAX_ATTEMPTS, self.limits.store_timeout, step).await
     }
 
     /// Retries a step with backoff on store failures, until `tries` or `time` is exhausted.
@@ -264,7 +268,7 @@ impl Storage {
     }
 
     /// Retries a step indefinitely on store failures, and cancels it when the broker stops.
-    pub(crate) async fn until_served<T, F: Future<Output = Result<T, Error>>>(
+    pub(crate) async fn retry_until_stopped<T, F: Future<Output = Result<T, Error>>>(
         &self,
         step: impl FnMut() -> F,
     ) -> Result<T, Error> {
@@ -293,7 +297,8 @@ impl Storage {
     /// Closes the store, at most once.
     pub(crate) async fn close(&self) {
         if !self.is_closed.swap(true, Relaxed) {
-            within(self.limits.server.shutdown_grace, catching(self.store.close())).await;
+            with_timeout(self.limits.server.shutdown_grace, catch_panic_async(self.store.close()))
+                .await;
         }
     }
 
@@ -334,7 +339,7 @@ impl Storage {
         tokio::select! {
             biased;
             _ = self.until_stopped() => {}
-            ended = catching(task) => {
+            ended = catch_panic_async(task) => {
                 if let Err(message) = ended {
                     self.stop_after_panic(name, &message);
                 }
@@ -351,7 +356,7 @@ impl Storage {
         self.check_running()?;
         let limit = self.limits.store_timeout;
         let began = Instant::now();
-        let result = match within(limit, catching(call)).await {
+        let result = match with_timeout(limit, catch_panic_async(call)).await {
             Some(Ok(result)) => result,
             Some(Err(_)) => Err(StoreError::failed("the store call panicked")),
             None => Err(StoreError::failed(format!("timed out after {limit:?}"))),

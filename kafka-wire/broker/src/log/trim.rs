@@ -3,14 +3,14 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use super::handle::{Handle, Stored};
+use super::handle::{Handle, ReadOutcome};
 use super::{Handles, LogOffset, PartitionLog};
 use crate::error::Error;
 
 /// The maximum number of spans trimmed per step, which bounds both bytes and appends.
-const STEP: usize = 16;
+const SPANS_PER_STEP: usize = 16;
 /// The number of index bytes read per step.
-const ENTRIES: usize = STEP << 10;
+const INDEX_READ_BYTES: usize = SPANS_PER_STEP << 10;
 
 impl PartitionLog {
     /// Hides the records before `start`. The caller must have persisted the new start.
@@ -18,7 +18,7 @@ impl PartitionLog {
         let mut state = self.state();
         if start.offset > state.start.offset {
             state.start = start;
-            state.damages.heal(start.offset);
+            state.corruption.prune_resolved(start.offset);
             state.producers.set_log_start(start.offset);
             state.readers.wake();
         } else if start.offset == state.start.offset {
@@ -30,7 +30,9 @@ impl PartitionLog {
     /// Trims the store up to the log start offset, in steps that interleave with writes.
     pub(crate) async fn trim(self: &Arc<Self>) -> Result<(), Error> {
         // Jump the queue: on a full disk, pending appends can succeed only after a trim.
-        let step = || self.work_first(Box::new(|log, handles| Box::pin(log.trim_some(handles))));
+        let step = || {
+            self.run_maintenance_first(Box::new(|log, handles| Box::pin(log.trim_some(handles))))
+        };
         loop {
             let before = self.state().trimmed;
             self.storage.retry(step).await?;
@@ -66,14 +68,16 @@ impl PartitionLog {
         let index = async |log: Arc<Self>, handles: Handles| {
             log.index_up_to(i64::MAX, &handles).await.map(drop)
         };
-        self.work(Box::new(move |log, handles| Box::pin(index(log, handles)))).await.map(drop)
+        self.run_maintenance(Box::new(move |log, handles| Box::pin(index(log, handles))))
+            .await
+            .map(drop)
     }
 
     /// Stores entries for the records before `offset`, and returns where the index ends.
     pub(super) async fn index_up_to(&self, offset: i64, handles: &Handles) -> Result<i64, Error> {
         let (entries, end) = {
             let mut state = self.state();
-            if state.damages.check_writable().is_err() {
+            if state.corruption.check_writable().is_err() {
                 return Ok(state.spans.stored_end());
             } else if offset > state.spans.open.start_offset {
                 state.close_span()?;
@@ -91,9 +95,11 @@ async fn end_of_step(index: &Handle, offsets: Range<i64>) -> Result<i64, Error> 
     if offsets.is_empty() {
         return Ok(offsets.end);
     }
-    let end = match index.read(offsets.clone(), ENTRIES).await? {
-        Stored::Blocks(entries) => entries.iter().take(STEP).next_back().map(|it| it.offsets.end),
-        Stored::Damaged(damage) => Some(damage.offsets.end),
+    let end = match index.read(offsets.clone(), INDEX_READ_BYTES).await? {
+        ReadOutcome::Blocks(entries) => {
+            entries.iter().take(SPANS_PER_STEP).next_back().map(|it| it.offsets.end)
+        }
+        ReadOutcome::Damaged(damage) => Some(damage.offsets.end),
     };
     Ok(end.unwrap_or(i64::MAX).min(offsets.end))
 }

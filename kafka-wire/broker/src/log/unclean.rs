@@ -44,7 +44,7 @@ impl PartitionLog {
             }
             Ok(())
         };
-        self.work(Box::new(move |log, _| Box::pin(cut(log)))).await.map(drop)
+        self.run_maintenance(Box::new(move |log, _| Box::pin(cut(log)))).await.map(drop)
     }
 
     /// Reloads a log. Its last index entry, or the records after that entry, may have been trimmed.

@@ -11,20 +11,20 @@ use tokio::time::sleep;
 
 use super::{Generation, Handles, Health, LogState, PartitionLog};
 use crate::error::{Error, ErrorKind};
-use crate::log::batches::{exact, unwritable};
-use crate::runtime::sync::{Boxed, back_off, catching, start};
+use crate::log::batches::{encode_error, into_exact_bytes};
+use crate::runtime::sync::{BoxFuture, back_off, catch_panic_async, start};
 use crate::store::Block;
 
 /// The maximum size of an append and of a block, unless a single batch is larger.
 const MAX_APPEND: usize = 8 << 20;
 const MAX_BLOCK: usize = 256 << 10;
 /// The size of a transaction marker batch, in bytes.
-const MARKER: usize = 78;
+const MARKER_BYTES: usize = 78;
 
 /// A queued write.
 pub(crate) enum Job {
     /// A client batch. It holds its queue capacity until it is durable.
-    Produce { batch: ValidatedBatch, verification: Option<Verification>, room: QueueRoom },
+    Produce { batch: ValidatedBatch, verification: Option<Verification>, capacity: QueuePermits },
     /// A transaction marker.
     Marker(Marker),
     /// A batch built by the broker. Its offset is assigned when it is dequeued.
@@ -34,11 +34,11 @@ pub(crate) enum Job {
 }
 
 /// Reserved write queue capacity: a per-log permit and a broker-wide permit.
-pub(crate) type QueueRoom = [OwnedSemaphorePermit; 2];
+pub(crate) type QueuePermits = [OwnedSemaphorePermit; 2];
 
 /// A maintenance operation that is serialized with writes through the queue.
 pub(super) type Maintenance =
-    Box<dyn FnOnce(Arc<PartitionLog>, Handles) -> Boxed<'static, Result<(), Error>> + Send>;
+    Box<dyn FnOnce(Arc<PartitionLog>, Handles) -> BoxFuture<'static, Result<(), Error>> + Send>;
 
 pub(super) enum QueueEntry {
     Append(Job, Sender),
@@ -52,7 +52,7 @@ type Sender = oneshot::Sender<Result<Appended, Error>>;
 pub(crate) struct Appended {
     pub(crate) offset: i64,
     pub(crate) max_timestamp: Timestamp,
-    pub(crate) is_repeat: bool,
+    pub(crate) is_duplicate: bool,
     pub(crate) log_start: i64,
     pub(crate) generation: Generation,
 }
@@ -65,31 +65,31 @@ pub(crate) struct Receipt {
 
 enum Step {
     Recover,
-    Write(Handles, Gathered),
+    Write(Handles, GroupCommit),
     Maintenance(Handles, Maintenance, Sender),
 }
 
 /// The queued jobs combined into one append.
 #[derive(Default)]
-struct Gathered {
+struct GroupCommit {
     blocks: Vec<Block>,
     /// Index entries for earlier appends.
     entries: Vec<Block>,
     /// Transactional offset commits built by the broker. They bypass the producer check, so they
     /// still have to be applied to the producer state.
     unchecked: Vec<Vec<u8>>,
-    answers: Vec<(Sender, Result<Appended, Error>, Option<QueueRoom>)>,
+    answers: Vec<(Sender, Result<Appended, Error>, Option<QueuePermits>)>,
 }
 
 impl PartitionLog {
     /// Reserves queue capacity for `size` bytes if it is available immediately.
-    pub(crate) fn try_room(&self, size: usize) -> Option<QueueRoom> {
+    pub(crate) fn try_reserve_queue(&self, size: usize) -> Option<QueuePermits> {
         let [(here, some), (all, more)] = self.permits(size);
         Some([here.try_acquire_many_owned(some).ok()?, all.try_acquire_many_owned(more).ok()?])
     }
 
     /// Reserves queue capacity for `size` bytes, waiting if necessary.
-    pub(crate) async fn room(&self, size: usize) -> Option<QueueRoom> {
+    pub(crate) async fn reserve_queue(&self, size: usize) -> Option<QueuePermits> {
         let [(here, some), (all, more)] = self.permits(size);
         Some([here.acquire_many_owned(some).await.ok()?, all.acquire_many_owned(more).await.ok()?])
     }
@@ -97,12 +97,13 @@ impl PartitionLog {
     fn permits(&self, size: usize) -> [(Arc<Semaphore>, u32); 2] {
         let limits = &self.storage.limits;
         let bounds = [
-            (&self.room, limits.max_waiting_bytes_per_log),
-            (&self.storage.room, limits.max_waiting_bytes),
+            (&self.queue_capacity, limits.max_waiting_bytes_per_log),
+            (&self.storage.queue_capacity, limits.max_waiting_bytes),
         ];
         // A batch that exceeds a limit takes all permits, so it waits for an empty queue.
-        bounds
-            .map(|(room, limit)| (Arc::clone(room), size.min(limit).try_into().unwrap_or(u32::MAX)))
+        bounds.map(|(capacity, limit)| {
+            (Arc::clone(capacity), size.min(limit).try_into().unwrap_or(u32::MAX))
+        })
     }
 
     /// Enqueues a job, which fixes its order in the log. This does not call the store, so the
@@ -114,16 +115,22 @@ impl PartitionLog {
     /// Waits until the log is open and earlier writes have completed. Returns the log end offset
     /// and generation.
     pub(crate) async fn settle(self: &Arc<Self>) -> Result<Appended, Error> {
-        self.work(Box::new(|_, _| Box::pin(async { Ok(()) }))).await
+        self.run_maintenance(Box::new(|_, _| Box::pin(async { Ok(()) }))).await
     }
 
-    pub(super) async fn work(self: &Arc<Self>, work: Maintenance) -> Result<Appended, Error> {
+    pub(super) async fn run_maintenance(
+        self: &Arc<Self>,
+        work: Maintenance,
+    ) -> Result<Appended, Error> {
         self.enqueue(|sender| QueueEntry::Maintenance(work, sender)).wait().await
     }
 
     /// Like `work`, but at the front of the queue, because a failed write rejects everything behind
     /// it.
-    pub(super) async fn work_first(self: &Arc<Self>, work: Maintenance) -> Result<Appended, Error> {
+    pub(super) async fn run_maintenance_first(
+        self: &Arc<Self>,
+        work: Maintenance,
+    ) -> Result<Appended, Error> {
         let (sender, result) = oneshot::channel();
         self.state().queue.push_front(QueueEntry::Maintenance(work, sender));
         Receipt { log: Arc::clone(self), result }.wait().await
@@ -147,11 +154,11 @@ impl PartitionLog {
     }
 
     async fn run(self: Arc<Self>) {
-        if let Err(message) = catching(self.take_steps()).await {
+        if let Err(message) = catch_panic_async(self.take_steps()).await {
             let task = format!("the driver of the log {}", self.name);
             let why = self.storage.stop_after_panic(task, &message);
             let mut state = self.state();
-            state.refuse_all(&why, 0);
+            state.fail_queued(&why, 0);
             state.is_driven = false;
         }
     }
@@ -192,7 +199,7 @@ impl PartitionLog {
 
         let step = match (ended, state.health, &state.handles) {
             (Err(why), ..) => {
-                state.refuse_all(&why, 0);
+                state.fail_queued(&why, 0);
                 None
             }
             (_, Health::Writable, Some(handles)) if has_work => {
@@ -215,9 +222,9 @@ impl PartitionLog {
 
     /// Combines queued jobs, starting with `first`, into one append. Validates them and assigns
     /// offsets.
-    fn gather(&self, state: &mut LogState, mut first: Option<QueueEntry>) -> Gathered {
+    fn gather(&self, state: &mut LogState, mut first: Option<QueueEntry>) -> GroupCommit {
         let mut gathered =
-            Gathered { entries: state.unwritten_entries().into(), ..Gathered::default() };
+            GroupCommit { entries: state.unwritten_entries().into(), ..GroupCommit::default() };
         let mut block =
             OpenBlock { offsets: state.end.offset..state.end.offset, bytes: Vec::new() };
         let [max_append, max_block] =
@@ -244,8 +251,8 @@ impl PartitionLog {
             if block.bytes.capacity() == 0 {
                 block.bytes.reserve_exact(state.next_block_size(job.size(), max_block));
             }
-            let (result, room) = self.stage(state, job, &mut block, &mut gathered.unchecked);
-            gathered.answers.push((sender, result, room));
+            let (result, capacity) = self.stage(state, job, &mut block, &mut gathered.unchecked);
+            gathered.answers.push((sender, result, capacity));
         }
         gathered.blocks.extend(block.finish());
 
@@ -261,16 +268,16 @@ impl PartitionLog {
         job: Job,
         block: &mut OpenBlock,
         unchecked: &mut Vec<Vec<u8>>,
-    ) -> (Result<Appended, Error>, Option<QueueRoom>) {
-        if let Err(error) = state.damages.check_writable() {
+    ) -> (Result<Appended, Error>, Option<QueuePermits>) {
+        if let Err(error) = state.corruption.check_writable() {
             state.postpone(&job, self.storage.clock.wall());
             return (Err(error), None);
         }
 
         let offset = block.offsets.end;
-        let epoch = state.epochs.present();
+        let epoch = state.epochs.current();
         match job {
-            Job::Produce { mut batch, verification, room } => {
+            Job::Produce { mut batch, verification, capacity } => {
                 let checked = state.producers.check(&batch, offset, verification);
                 let result = checked.map_err(Error::from).map(|checked| match checked {
                     Checked::Next => {
@@ -280,16 +287,17 @@ impl PartitionLog {
                         state.appended(offset, batch.max_timestamp())
                     }
                     // Respond only after this append, because it may contain the original batch.
-                    Checked::Repeated { base_offset, max_timestamp, .. } => {
-                        Appended { is_repeat: true, ..state.appended(base_offset, max_timestamp) }
-                    }
+                    Checked::Repeated { base_offset, max_timestamp, .. } => Appended {
+                        is_duplicate: true,
+                        ..state.appended(base_offset, max_timestamp)
+                    },
                 });
-                (result, Some(room))
+                (result, Some(capacity))
             }
             Job::Marker(marker) => {
                 let now = self.storage.clock.wall();
                 let result =
-                    marker.to_batch(offset, epoch, now).map_err(unwritable).and_then(|batch| {
+                    marker.to_batch(offset, epoch, now).map_err(encode_error).and_then(|batch| {
                         state.producers.check_marker(&marker, offset, now)?;
                         block.offsets.end += 1;
                         block.bytes.extend_from_slice(&batch);
@@ -323,8 +331,8 @@ impl PartitionLog {
     }
 
     /// Appends, and only then changes what clients can see.
-    async fn write(&self, handles: &Handles, gathered: Gathered) -> Result<(), Error> {
-        let Gathered { blocks, entries, unchecked, answers } = gathered;
+    async fn write(&self, handles: &Handles, gathered: GroupCommit) -> Result<(), Error> {
+        let GroupCommit { blocks, entries, unchecked, answers } = gathered;
         let (stored, indexed) = match entries.is_empty() {
             true => (handles.records.append(&blocks).await, Ok(())),
             false => {
@@ -357,7 +365,7 @@ impl PartitionLog {
         assert!(offsets.is_sorted(), "the start, the stable offset and the end are {offsets:?}");
         drop(state);
 
-        for (sender, result, _room) in answers {
+        for (sender, result, _capacity) in answers {
             if let Err(error) = &result {
                 self.storage.monitor.failed(&self.name, error);
             }
@@ -374,7 +382,7 @@ impl PartitionLog {
         let now = self.storage.clock.wall();
         let mut state = self.state();
         state.producers.roll_back(now);
-        state.refuse_all(error, now);
+        state.fail_queued(error, now);
 
         if state.health == Health::Writable {
             state.health = Health::Unopened;
@@ -401,7 +409,7 @@ impl OpenBlock {
         let bytes = std::mem::take(&mut self.bytes);
         let offsets = self.offsets.clone();
         self.offsets.start = offsets.end;
-        (!bytes.is_empty()).then(|| Block { offsets, bytes: exact(bytes) })
+        (!bytes.is_empty()).then(|| Block { offsets, bytes: into_exact_bytes(bytes) })
     }
 }
 
@@ -414,7 +422,7 @@ impl LogState {
     /// The index entries for the next write. Empty while corruption makes the producer state
     /// unreliable.
     fn unwritten_entries(&self) -> &[Block] {
-        if self.damages.check_writable().is_ok() { &self.spans.unwritten } else { &[] }
+        if self.corruption.check_writable().is_ok() { &self.spans.unwritten } else { &[] }
     }
 
     /// Prevents a producer's later batches from overtaking a rejected batch.
@@ -428,7 +436,7 @@ impl LogState {
         Appended {
             offset,
             max_timestamp,
-            is_repeat: false,
+            is_duplicate: false,
             log_start: self.start.offset,
             generation: self.generation,
         }
@@ -445,7 +453,7 @@ impl LogState {
         size
     }
 
-    fn refuse_all(&mut self, why: &Error, now: Timestamp) {
+    fn fail_queued(&mut self, why: &Error, now: Timestamp) {
         for entry in std::mem::take(&mut self.queue) {
             if let QueueEntry::Append(job, _) = &entry {
                 self.postpone(job, now);
@@ -468,7 +476,7 @@ impl Job {
     fn size(&self) -> usize {
         match self {
             Self::Produce { batch, .. } => batch.size(),
-            Self::Marker(_) => MARKER,
+            Self::Marker(_) => MARKER_BYTES,
             Self::Append { batch, .. } => batch.len(),
             Self::Barrier { .. } => 0,
         }

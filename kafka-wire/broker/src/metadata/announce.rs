@@ -134,7 +134,7 @@ fn announce_one(
         Change::Quota(quota) => announce_quota(quota, author),
         Change::Acl(acl) => announce_acl(&acl.into(), "created an ACL", author),
         Change::RemoveAcl(removed) => {
-            if let Some(acl) = state.rights.acls.by_id.get(&removed.id) {
+            if let Some(acl) = state.permissions.acls.by_id.get(&removed.id) {
                 announce_acl(acl, "deleted an ACL", author);
             }
         }

@@ -12,7 +12,7 @@ use kafka_wire::server::Refused;
 use kafka_wire::{ErrorCode, KafkaString};
 use uuid::Uuid;
 
-use crate::configs::{Given, Resource};
+use crate::configs::{ConfigOverrides, Resource};
 use crate::error::Error;
 use crate::log::LogOffset;
 use crate::metadata::partition::Partition;
@@ -36,14 +36,14 @@ pub(crate) struct Draft<'a> {
 
 /// The replica placement for new partitions.
 #[derive(Debug)]
-pub(crate) enum Layout {
+pub(crate) enum ReplicaPlacement {
     /// The cluster places `partitions` partitions with `replicas` replicas each.
     Count { partitions: usize, replicas: usize },
     /// The replicas of each partition.
     Assigned(Vec<Vec<i32>>),
 }
 
-impl Layout {
+impl ReplicaPlacement {
     /// Returns the partition count and replication factor.
     pub(crate) fn size(&self) -> (usize, usize) {
         match self {
@@ -80,17 +80,20 @@ impl<'a> Draft<'a> {
     }
 
     /// The layout given by the default partition count and replication factor.
-    pub(crate) fn default_layout(&self) -> Layout {
+    pub(crate) fn default_layout(&self) -> ReplicaPlacement {
         let partitions = self.configs.number("num.partitions");
-        Layout::Count { partitions, replicas: self.configs.number("default.replication.factor") }
+        ReplicaPlacement::Count {
+            partitions,
+            replicas: self.configs.number("default.replication.factor"),
+        }
     }
 
     /// Creates a topic and returns its id. With `validate_only`, only checks that it can.
     pub(crate) fn create_topic(
         &mut self,
         name: &str,
-        layout: Layout,
-        configs: &Given,
+        layout: ReplicaPlacement,
+        configs: &ConfigOverrides,
         validate_only: bool,
     ) -> Result<Uuid, Refused> {
         self.check_new_name(name)?;
@@ -132,7 +135,7 @@ impl<'a> Draft<'a> {
     }
 
     /// Auto-creates a topic for internal use or for a Metadata request, unless it already exists.
-    pub(crate) fn create_by_default(&mut self, name: &str) -> Result<(), Refused> {
+    pub(crate) fn auto_create_topic(&mut self, name: &str) -> Result<(), Refused> {
         if self.topics.get(name).is_ok() {
             return Ok(());
         }
@@ -142,24 +145,33 @@ impl<'a> Draft<'a> {
             SHARES_TOPIC => "share.coordinator.state.topic.num.partitions",
             _ => {
                 return self
-                    .create_topic(name, self.default_layout(), &Given::default(), false)
+                    .create_topic(name, self.default_layout(), &ConfigOverrides::default(), false)
                     .map(drop);
             }
         };
 
         // Replicate to every node, so that any node can be the coordinator.
-        let layout = Layout::Count {
+        let layout = ReplicaPlacement::Count {
             partitions: self.configs.number(count),
             replicas: self.nodes.all.len(),
         };
-        self.create_topic(name, layout, &Given::of_topic([("cleanup.policy", "compact")])?, false)
-            .map(drop)
+        self.create_topic(
+            name,
+            layout,
+            &ConfigOverrides::of_topic([("cleanup.policy", "compact")])?,
+            false,
+        )
+        .map(drop)
     }
 
-    pub(crate) fn check_layout(&self, name: &str, layout: &Layout) -> Result<(), Refused> {
+    pub(crate) fn check_layout(
+        &self,
+        name: &str,
+        layout: &ReplicaPlacement,
+    ) -> Result<(), Refused> {
         let (partitions, replicas) = layout.size();
         let nodes = self.nodes.all.len();
-        if let Layout::Assigned(all) = layout {
+        if let ReplicaPlacement::Assigned(all) = layout {
             all.iter().try_for_each(|replicas| self.nodes.check_replicas(replicas))?;
             if all.iter().any(|other| other.len() != replicas) {
                 let text = "all partitions need the same number of replicas";
@@ -167,15 +179,15 @@ impl<'a> Draft<'a> {
             }
         }
 
-        let room = self.storage.limits.max_partitions.saturating_sub(self.topics.partitions);
+        let remaining = self.storage.limits.max_partitions.saturating_sub(self.topics.partitions);
         if partitions == 0 && replicas > 0 {
             Err(Refused::new(ErrorCode::INVALID_PARTITIONS, "a topic needs at least one partition"))
         } else if !(1..=nodes).contains(&replicas) {
             let text =
                 format!("the replication factor must be from 1 to {nodes}, the number of nodes");
             Err(Refused::new(ErrorCode::INVALID_REPLICATION_FACTOR, text))
-        } else if partitions > if is_internal(name) { MAX_INTERNAL_PARTITIONS } else { room } {
-            let text = format!("the partition limit allows only {room} more partitions");
+        } else if partitions > if is_internal(name) { MAX_INTERNAL_PARTITIONS } else { remaining } {
+            let text = format!("the partition limit allows only {remaining} more partitions");
             Err(Refused::new(ErrorCode::POLICY_VIOLATION, text))
         } else {
             Ok(())
@@ -188,13 +200,13 @@ impl<'a> Draft<'a> {
     }
 
     /// Adds partitions using an already validated layout.
-    pub(crate) fn grow_topic(&mut self, name: &str, layout: Layout) {
+    pub(crate) fn grow_topic(&mut self, name: &str, layout: ReplicaPlacement) {
         let Ok((id, first)) = self.topics.get(name).map(|topic| (topic.id, topic.count())) else {
             return;
         };
         let all = match layout {
-            Layout::Assigned(all) => all,
-            Layout::Count { partitions, replicas } => {
+            ReplicaPlacement::Assigned(all) => all,
+            ReplicaPlacement::Count { partitions, replicas } => {
                 (0..partitions).map(|_| self.state.nodes.place(replicas)).collect()
             }
         };
@@ -217,7 +229,7 @@ impl<'a> Draft<'a> {
     pub(crate) fn delete_topic(&mut self, name: &str) -> Result<Uuid, ErrorCode> {
         let topic_id = self.topics.get(name)?.id;
         self.write(Change::RemoveTopic(RemoveTopicRecord { topic_id, ..Default::default() }));
-        self.set_configs(Resource::Topic, name, &Given::default());
+        self.set_configs(Resource::Topic, name, &ConfigOverrides::default());
         Ok(topic_id)
     }
 
@@ -302,9 +314,9 @@ impl<'a> Draft<'a> {
     }
 
     /// Replaces all configs of a resource.
-    pub(crate) fn set_configs(&mut self, resource: Resource, name: &str, new: &Given) {
-        self.configs.name_idle(resource, name, new);
-        let old = self.configs.given(resource, name).clone();
+    pub(crate) fn set_configs(&mut self, resource: Resource, name: &str, new: &ConfigOverrides) {
+        self.configs.warn_ineffective(resource, name, new);
+        let old = self.configs.overrides(resource, name).clone();
         for (config, value) in old.changes_to(new) {
             self.write(Change::Config(ConfigRecord {
                 resource_type: resource as i8,

@@ -23,7 +23,7 @@ use crate::error::{Error, ErrorKind};
 use crate::runtime::clock::{duration, milliseconds};
 
 /// The ownership check interval when the lease is disabled.
-const WITHOUT_LEASE: Duration = Duration::from_secs(5);
+const OWNERSHIP_CHECK_INTERVAL: Duration = Duration::from_secs(5);
 
 /// The origin for clock-derived counters: 2020-01-01, in Unix milliseconds. Seconds since then fit
 /// in a leader epoch until 2087.
@@ -32,7 +32,7 @@ const LATEST: i64 = 1000 * ((1 << 31) - (1 << 24));
 
 /// The number of producer ids per reservation. Clock-derived ids advance by the same amount per
 /// millisecond, so a reservation never overlaps the ids of a later time.
-pub(crate) const PRODUCER_IDS: i64 = 1 << 20;
+pub(crate) const IDS_PER_RESERVATION: i64 = 1 << 20;
 /// The producer id at `ORIGIN`. The original format reserved 2^40 ids per startup, which stays far
 /// below this.
 const FIRST_PRODUCER_ID: i64 = 1 << 61;
@@ -111,8 +111,11 @@ impl Metadata {
                 lease_ms: last.lease_ms.max(milliseconds(self.storage.lease.length)),
             }));
 
-            let by_time =
-                if has_small_producer_ids { 0 } else { FIRST_PRODUCER_ID + time * PRODUCER_IDS };
+            let by_time = if has_small_producer_ids {
+                0
+            } else {
+                FIRST_PRODUCER_ID + time * IDS_PER_RESERVATION
+            };
             let producer_ids = reserve_producer_ids(draft, by_time);
             Ok(Claim { producer_ids, earlier_lease: duration(last.lease_ms) })
         });
@@ -150,7 +153,7 @@ impl Metadata {
         let lease = &self.storage.lease;
         let mut had_lapsed = false;
         loop {
-            sleep(if lease.is_off() { WITHOUT_LEASE } else { lease.length / 3 }).await;
+            sleep(if lease.is_off() { OWNERSHIP_CHECK_INTERVAL } else { lease.length / 3 }).await;
 
             // The process may only have been paused, so allow one more check before disconnecting
             // clients.
@@ -170,7 +173,7 @@ impl Metadata {
 /// Reserves producer ids, none of which is below `lowest`.
 pub(crate) fn reserve_producer_ids(draft: &mut Draft<'_>, lowest: i64) -> Range<i64> {
     let first = draft.next_producer_id.max(lowest);
-    let ids = first..first.saturating_add(PRODUCER_IDS);
+    let ids = first..first.saturating_add(IDS_PER_RESERVATION);
     draft.write(Change::ProducerIds(ProducerIdsRecord {
         broker_id: draft.nodes.controller(),
         broker_epoch: draft.start.epoch,

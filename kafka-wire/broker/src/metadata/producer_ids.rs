@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use super::Metadata;
-use super::ownership::{PRODUCER_IDS, reserve_producer_ids};
+use super::ownership::{IDS_PER_RESERVATION, reserve_producer_ids};
 use crate::error::Error;
 use crate::runtime::locks::{Lock, Rank};
 
@@ -25,7 +25,7 @@ impl ProducerIds {
     /// Reserves more ids once half are used, so that producers never wait for a metadata write.
     pub(crate) async fn refill(&self, metadata: &Metadata) -> Result<(), Error> {
         let left = self.0.lock().clone();
-        if left.end - left.start < PRODUCER_IDS / 2 {
+        if left.end - left.start < IDS_PER_RESERVATION / 2 {
             *self.0.lock() = metadata.change(|draft| reserve_producer_ids(draft, 0)).await?;
         }
         Ok(())

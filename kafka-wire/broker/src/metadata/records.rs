@@ -11,7 +11,7 @@ use kafka_wire::{KafkaMessage, KafkaString};
 use uuid::Uuid;
 
 use crate::error::Error;
-use crate::log::batches::unwritable;
+use crate::log::batches::encode_error;
 
 /// A metadata change. Any other record type or version comes from a newer broker and causes startup
 /// to fail.
@@ -158,7 +158,7 @@ impl Change {
         };
 
         let version = if matches!(self, Self::Start(_)) { FORMAT } else { 0 };
-        let value = self.to_bytes(version).map_err(unwritable)?.value;
+        let value = self.to_bytes(version).map_err(encode_error)?.value;
         records.push(Record { key: key.to_bytes(), value });
         records.extend(is_removal.then(|| key.tombstone()));
         Ok(())

@@ -7,7 +7,7 @@ use kafka_wire::messages::{ClientQuotaRecord, ConfigRecord, PartitionRecord};
 use kafka_wire::server::{Context, Refused};
 use kafka_wire::{ErrorCode, KafkaString};
 
-use crate::access::rights::Rights;
+use crate::access::rights::Permissions;
 use crate::access::users::Users;
 use crate::configs::{Configs, Resource};
 use crate::log::storage::Storage;
@@ -18,7 +18,7 @@ use crate::metadata::records::{Change, StartRecord};
 use crate::metadata::topics::{Topic, Topics};
 
 /// A quota entity: a name for each entity type. `None` is the default entity.
-pub(crate) type Entity = BTreeMap<KafkaString, Option<KafkaString>>;
+pub(crate) type QuotaEntity = BTreeMap<KafkaString, Option<KafkaString>>;
 
 /// The first producer id of a new cluster.
 const FIRST_PRODUCER_ID: i64 = 1000;
@@ -33,9 +33,9 @@ pub(crate) struct State {
     pub(crate) nodes: Nodes,
     pub(crate) topics: Topics,
     pub(crate) configs: Configs,
-    pub(crate) rights: Rights,
+    pub(crate) permissions: Permissions,
     pub(crate) users: Users,
-    pub(crate) quotas: BTreeMap<Entity, BTreeMap<KafkaString, f64>>,
+    pub(crate) quotas: BTreeMap<QuotaEntity, BTreeMap<KafkaString, f64>>,
 }
 
 impl State {
@@ -43,7 +43,7 @@ impl State {
         storage: Arc<Storage>,
         nodes: Nodes,
         configs: Configs,
-        rights: Rights,
+        permissions: Permissions,
         users: Users,
     ) -> Self {
         Self {
@@ -53,7 +53,7 @@ impl State {
             nodes,
             topics: Topics::default(),
             configs,
-            rights,
+            permissions,
             users,
             quotas: BTreeMap::new(),
         }
@@ -65,7 +65,7 @@ impl State {
     }
 
     /// Returns a partition's log after checking that this node leads it in the client's `epoch`.
-    pub(crate) fn led_log(
+    pub(crate) fn leader_log(
         &self,
         context: &Context,
         topic: &str,
@@ -112,7 +112,8 @@ impl State {
             }
 
             Change::Topic(topic) => {
-                let rules = self.configs.rules(self.configs.given(Resource::Topic, &topic.name));
+                let rules =
+                    self.configs.rules(self.configs.overrides(Resource::Topic, &topic.name));
                 let name = topic.name.as_str().into();
                 self.topics.insert(Topic {
                     name,
@@ -123,31 +124,39 @@ impl State {
             }
             Change::Partition(partition) => self.apply_partition(partition),
             Change::LogStart(start) => {
-                if let Some(partition) = self.topics.grown_to(start.topic_id, start.partition_id) {
+                if let Some(partition) =
+                    self.topics.ensure_partition(start.topic_id, start.partition_id)
+                {
                     partition.start = LogOffset { offset: start.offset, position: start.position };
                 }
             }
             Change::Compacted(end) => {
-                if let Some(partition) = self.topics.grown_to(end.topic_id, end.partition_id) {
+                if let Some(partition) =
+                    self.topics.ensure_partition(end.topic_id, end.partition_id)
+                {
                     partition.clean = LogOffset { offset: end.offset, position: end.position };
                     partition.has_long_index = !end.is_index_shrunk;
                 }
             }
             Change::Rewritten(end) => {
-                if let Some(partition) = self.topics.grown_to(end.topic_id, end.partition_id) {
+                if let Some(partition) =
+                    self.topics.ensure_partition(end.topic_id, end.partition_id)
+                {
                     partition.rewritten = LogOffset { offset: end.offset, position: end.position };
                 }
             }
             Change::Skipped(all) => {
-                if let Some(partition) = self.topics.grown_to(all.topic_id, all.partition_id) {
+                if let Some(partition) =
+                    self.topics.ensure_partition(all.topic_id, all.partition_id)
+                {
                     partition.skipped.clone_from(&all.ranges);
                 }
             }
             Change::RemoveTopic(topic) => self.topics.remove(topic.topic_id),
             Change::Config(config) => self.apply_config(config)?,
 
-            Change::Acl(acl) => self.rights.acls.insert(acl),
-            Change::RemoveAcl(acl) => self.rights.acls.remove(acl.id),
+            Change::Acl(acl) => self.permissions.acls.insert(acl),
+            Change::RemoveAcl(acl) => self.permissions.acls.remove(acl.id),
             Change::Scram(user) => {
                 let credentials = self.users.scram.entry(user.name.as_str().into()).or_default();
                 credentials.insert(user.mechanism, user.into());
@@ -159,7 +168,8 @@ impl State {
     }
 
     fn apply_partition(&mut self, record: &PartitionRecord) {
-        let Some(partition) = self.topics.grown_to(record.topic_id, record.partition_id) else {
+        let Some(partition) = self.topics.ensure_partition(record.topic_id, record.partition_id)
+        else {
             return;
         };
         partition.replicas.clone_from(&record.replicas);
@@ -179,7 +189,7 @@ impl State {
         self.configs.apply(record)?;
 
         let update = |topic: &mut Topic| {
-            topic.rules = self.configs.rules(self.configs.given(Resource::Topic, &topic.name));
+            topic.rules = self.configs.rules(self.configs.overrides(Resource::Topic, &topic.name));
         };
         match Resource::of(record.resource_type)? {
             Resource::Topic => {
@@ -193,7 +203,7 @@ impl State {
 
     fn apply_quota(&mut self, record: &ClientQuotaRecord) {
         let parts = record.entity.iter();
-        let entity: Entity =
+        let entity: QuotaEntity =
             parts.map(|it| (it.entity_type.clone(), it.entity_name.clone())).collect();
         let values = self.quotas.entry(entity.clone()).or_default();
         match record.remove {

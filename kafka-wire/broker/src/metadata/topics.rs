@@ -8,7 +8,7 @@ use kafka_wire::server::Refused;
 use kafka_wire::{ErrorCode, KafkaString};
 use uuid::Uuid;
 
-use crate::configs::Rules;
+use crate::configs::TopicRules;
 use crate::metadata::partition::{NO_LEADER, Partition};
 
 pub(crate) const METADATA_TOPIC: &str = "__cluster_metadata";
@@ -32,7 +32,7 @@ pub(crate) struct Topic {
     pub(crate) name: KafkaString,
     pub(crate) id: Uuid,
     pub(crate) partitions: Vec<Partition>,
-    pub(crate) rules: Rules,
+    pub(crate) rules: TopicRules,
 }
 
 impl Topics {
@@ -97,7 +97,7 @@ impl Topics {
 
     /// Returns a partition, extending the topic if necessary. Partitions can arrive out of order,
     /// because snapshots list them by last modification.
-    pub(crate) fn grown_to(&mut self, id: Uuid, index: i32) -> Option<&mut Partition> {
+    pub(crate) fn ensure_partition(&mut self, id: Uuid, index: i32) -> Option<&mut Partition> {
         let topic = self.by_name.get_mut(self.by_id.get(&id)?)?;
         for missing in topic.count()..=index {
             topic.partitions.push(Partition::new(id, missing));

@@ -25,7 +25,7 @@ impl Clock {
     }
 
     /// Monotonic time, for timers. Unaffected by system clock adjustments.
-    pub(crate) fn steady(&self) -> Timestamp {
+    pub(crate) fn monotonic(&self) -> Timestamp {
         self.read(|| self.started.0 + milliseconds(self.started.1.elapsed()))
     }
 

@@ -11,13 +11,13 @@ use tokio::time::Instant;
 
 use super::clock::{Clock, duration};
 use super::locks::{Lock, Rank};
-use super::sync::Boxed;
+use super::sync::BoxFuture;
 
 pub(crate) struct OwnerLease {
     /// Zero disables the lease, which makes it always valid.
     pub(crate) length: Duration,
     clock: Arc<Clock>,
-    term: Lock<Term>,
+    term: Lock<LeaseState>,
     renewed: Notify,
     lost: Notify,
 }
@@ -25,16 +25,16 @@ pub(crate) struct OwnerLease {
 /// A reading of both clocks. The monotonic clock may pause during suspend, and the wall clock can
 /// be set back.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Moment {
-    steady: Instant,
+pub(crate) struct ClockReading {
+    monotonic: Instant,
     wall: Timestamp,
 }
 
 #[derive(Debug, Clone, Copy)]
-enum Term {
+enum LeaseState {
     /// The start time of the last successful check. One lease period later, responses are held
     /// until the next successful check.
-    Since(Moment),
+    Since(ClockReading),
     /// No check has succeeded recently, so clients are disconnected until one does.
     Lost,
     /// The broker has permanently stopped responding.
@@ -43,7 +43,7 @@ enum Term {
 
 impl OwnerLease {
     pub(crate) fn new(length: Duration, clock: Arc<Clock>) -> Self {
-        let term = Lock::new(Rank::Leaf, Term::Lost);
+        let term = Lock::new(Rank::Leaf, LeaseState::Lost);
         Self { length, clock, term, renewed: Notify::new(), lost: Notify::new() }
     }
 
@@ -51,21 +51,21 @@ impl OwnerLease {
         self.length.is_zero()
     }
 
-    pub(crate) fn now(&self) -> Moment {
-        Moment { steady: Instant::now(), wall: self.clock.wall() }
+    pub(crate) fn now(&self) -> ClockReading {
+        ClockReading { monotonic: Instant::now(), wall: self.clock.wall() }
     }
 
     /// Renews the lease after a successful check that started at `began`. Returns whether it had
     /// been lost.
-    pub(crate) fn renew(&self, began: Moment) -> bool {
+    pub(crate) fn renew(&self, began: ClockReading) -> bool {
         let mut term = self.term.lock();
         let was_lost = match *term {
-            Term::Ended => return false,
-            Term::Since(last) if last.steady > began.steady => return false,
-            Term::Since(_) => false,
-            Term::Lost => true,
+            LeaseState::Ended => return false,
+            LeaseState::Since(last) if last.monotonic > began.monotonic => return false,
+            LeaseState::Since(_) => false,
+            LeaseState::Lost => true,
         };
-        *term = Term::Since(began);
+        *term = LeaseState::Since(began);
         self.renewed.notify_waiters();
         was_lost
     }
@@ -74,9 +74,9 @@ impl OwnerLease {
     /// held.
     pub(crate) fn lose(&self) -> bool {
         let mut term = self.term.lock();
-        let was_held = matches!(*term, Term::Since(_));
+        let was_held = matches!(*term, LeaseState::Since(_));
         if was_held {
-            *term = Term::Lost;
+            *term = LeaseState::Lost;
             self.lost.notify_waiters();
         }
         was_held
@@ -84,7 +84,7 @@ impl OwnerLease {
 
     /// Releases the lease permanently.
     pub(crate) fn end(&self) {
-        *self.term.lock() = Term::Ended;
+        *self.term.lock() = LeaseState::Ended;
         self.lost.notify_waiters();
     }
 
@@ -99,7 +99,7 @@ impl OwnerLease {
     }
 
     fn is_lost(&self) -> bool {
-        !self.is_off() && !matches!(*self.term.lock(), Term::Since(_))
+        !self.is_off() && !matches!(*self.term.lock(), LeaseState::Since(_))
     }
 }
 
@@ -108,16 +108,17 @@ impl __Lease for OwnerLease {
         if self.is_off() {
             return true;
         }
-        let Term::Since(began) = *self.term.lock() else { return false };
+        let LeaseState::Since(began) = *self.term.lock() else { return false };
         let now = self.now();
-        (now.steady - began.steady).max(duration(now.wall.saturating_sub(began.wall))) < self.length
+        (now.monotonic - began.monotonic).max(duration(now.wall.saturating_sub(began.wall)))
+            < self.length
     }
 
-    fn until_valid(&self) -> Boxed<'_, ()> {
+    fn until_valid(&self) -> BoxFuture<'_, ()> {
         Box::pin(until(&self.renewed, || self.is_valid()))
     }
 
-    fn until_lost(&self) -> Boxed<'_, ()> {
+    fn until_lost(&self) -> BoxFuture<'_, ()> {
         Box::pin(until(&self.lost, || self.is_lost()))
     }
 }

@@ -38,7 +38,7 @@ pub struct Lock<T> {
 }
 
 /// A ranked reader-writer lock that ignores poisoning.
-pub(crate) struct SharedLock<T> {
+pub(crate) struct RankedRwLock<T> {
     rank: Rank,
     lock: RwLock<T>,
 }
@@ -47,7 +47,7 @@ pub(crate) struct SharedLock<T> {
 #[derive(Debug)]
 pub struct Held<G> {
     guard: G,
-    _mark: Mark,
+    _mark: RankGuard,
 }
 
 pub(crate) type Locked<'a, T> = Held<MutexGuard<'a, T>>;
@@ -60,7 +60,7 @@ thread_local! {
 
 /// Marks a rank as held until dropped.
 #[derive(Debug)]
-struct Mark(Rank);
+struct RankGuard(Rank);
 
 impl<T> Lock<T> {
     /// Creates an unlocked mutex.
@@ -74,7 +74,7 @@ impl<T> Lock<T> {
     /// Panics in debug builds if this thread already holds a lock of the same or a later rank.
     #[track_caller]
     pub fn lock(&self) -> Held<MutexGuard<'_, T>> {
-        let _mark = Mark::new(self.rank);
+        let _mark = RankGuard::new(self.rank);
         Held { guard: self.mutex.lock().unwrap_or_else(PoisonError::into_inner), _mark }
     }
 
@@ -90,20 +90,20 @@ impl<T: Default> Default for Lock<T> {
     }
 }
 
-impl<T> SharedLock<T> {
+impl<T> RankedRwLock<T> {
     pub(crate) fn new(rank: Rank, value: T) -> Self {
         Self { rank, lock: RwLock::new(value) }
     }
 
     #[track_caller]
     pub(crate) fn read(&self) -> Shared<'_, T> {
-        let _mark = Mark::new(self.rank);
+        let _mark = RankGuard::new(self.rank);
         Held { guard: self.lock.read().unwrap_or_else(PoisonError::into_inner), _mark }
     }
 
     #[track_caller]
     pub(crate) fn write(&self) -> Held<RwLockWriteGuard<'_, T>> {
-        let _mark = Mark::new(self.rank);
+        let _mark = RankGuard::new(self.rank);
         Held { guard: self.lock.write().unwrap_or_else(PoisonError::into_inner), _mark }
     }
 }
@@ -122,7 +122,7 @@ impl<G: DerefMut> DerefMut for Held<G> {
     }
 }
 
-impl Mark {
+impl RankGuard {
     #[track_caller]
     fn new(rank: Rank) -> Self {
         if cfg!(debug_assertions) {
@@ -135,7 +135,7 @@ impl Mark {
     }
 }
 
-impl Drop for Mark {
+impl Drop for RankGuard {
     fn drop(&mut self) {
         if cfg!(debug_assertions) {
             RANKS.set(RANKS.get() & !(1 << self.0 as u32));

@@ -13,11 +13,11 @@ use tokio::time::timeout;
 
 /// The number of partitions that a housekeeping job processes concurrently. This leaves half of the
 /// store read permits for clients.
-const SIDE_BY_SIDE: usize = 32;
+const MAX_CONCURRENT_JOBS: usize = 32;
 
 /// A boxed future, used to reduce compile time. An `async fn`, and everything it awaits or spawns,
 /// is recompiled in each crate that awaits it. A function that returns this type is compiled once.
-pub(crate) type Boxed<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
+pub(crate) type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 
 /// A running or completed future. Dropping this handle does not cancel it.
 pub(crate) enum Started<T> {
@@ -56,7 +56,7 @@ impl<T> Started<T> {
 }
 
 /// Runs a future with a timeout. No timer is created if the future is immediately ready.
-pub(crate) async fn within<T>(limit: Duration, future: impl Future<Output = T>) -> Option<T> {
+pub(crate) async fn with_timeout<T>(limit: Duration, future: impl Future<Output = T>) -> Option<T> {
     let mut future = pin!(future);
     match poll_fn(|task| Poll::Ready(future.as_mut().poll(task))).await {
         Poll::Ready(output) => Some(output),
@@ -66,7 +66,7 @@ pub(crate) async fn within<T>(limit: Duration, future: impl Future<Output = T>) 
 
 /// Runs `job` for each item in the current task, with bounded concurrency. After a failure, starts
 /// no new jobs, waits for the running ones and returns the first error.
-pub(crate) async fn side_by_side<T, E, F: Future<Output = Result<(), E>>>(
+pub(crate) async fn run_concurrently<T, E, F: Future<Output = Result<(), E>>>(
     items: Vec<T>,
     job: impl Fn(T) -> F,
 ) -> Result<(), E> {
@@ -80,7 +80,7 @@ pub(crate) async fn side_by_side<T, E, F: Future<Output = Result<(), E>>>(
             false
         };
         running.retain_mut(|job| goes_on(job, &mut error));
-        while running.len() < SIDE_BY_SIDE
+        while running.len() < MAX_CONCURRENT_JOBS
             && error.is_none()
             && let Some(item) = items.next()
         {
@@ -99,9 +99,9 @@ pub(crate) async fn side_by_side<T, E, F: Future<Output = Result<(), E>>>(
 }
 
 /// Catches a panic in a future and returns the panic message as an error.
-pub(crate) async fn catching<T>(future: impl Future<Output = T>) -> Result<T, String> {
+pub(crate) async fn catch_panic_async<T>(future: impl Future<Output = T>) -> Result<T, String> {
     let mut future = pin!(future);
-    poll_fn(|task| match caught(|| future.as_mut().poll(task)) {
+    poll_fn(|task| match catch_panic(|| future.as_mut().poll(task)) {
         Ok(polled) => polled.map(Ok),
         Err(message) => Poll::Ready(Err(message)),
     })
@@ -109,7 +109,7 @@ pub(crate) async fn catching<T>(future: impl Future<Output = T>) -> Result<T, St
 }
 
 /// Catches a panic in a closure and returns the panic message as an error.
-pub(crate) fn caught<T>(work: impl FnOnce() -> T) -> Result<T, String> {
+pub(crate) fn catch_panic<T>(work: impl FnOnce() -> T) -> Result<T, String> {
     catch_unwind(AssertUnwindSafe(work)).map_err(|panic| {
         let text = panic.downcast_ref::<String>().map(String::as_str);
         text.or_else(|| panic.downcast_ref().copied()).unwrap_or("no message").to_owned()
@@ -136,9 +136,9 @@ pub(crate) struct AsyncLock {
 }
 
 /// Releases the lock when dropped.
-struct Taken<'a>(&'a AsyncLock);
+struct AsyncLockGuard<'a>(&'a AsyncLock);
 
-impl Drop for Taken<'_> {
+impl Drop for AsyncLockGuard<'_> {
     fn drop(&mut self) {
         self.0.is_taken.store(false, Ordering::SeqCst);
         self.0.freed.notify_waiters();
@@ -150,7 +150,7 @@ impl AsyncLock {
         while self.is_taken.swap(true, Ordering::SeqCst) {
             self.until_free().await;
         }
-        let _taken = Taken(self);
+        let _taken = AsyncLockGuard(self);
         unconstrained(future).await
     }
 
@@ -159,7 +159,7 @@ impl AsyncLock {
         if self.is_taken.swap(true, Ordering::SeqCst) {
             return None;
         }
-        let _taken = Taken(self);
+        let _taken = AsyncLockGuard(self);
         Some(unconstrained(future).await)
     }
 

@@ -14,7 +14,7 @@ use tokio::task::spawn_blocking;
 use super::locks::Lock;
 
 /// The maximum number of bytes to process on a runtime worker thread.
-const LIGHT: usize = 1 << 20;
+const MAX_INLINE_BYTES: usize = 1 << 20;
 
 /// A pool for CPU-intensive work. Each client IP address can use at most half of the threads, so it
 /// cannot starve other clients.
@@ -22,7 +22,7 @@ const LIGHT: usize = 1 << 20;
 pub struct Work {
     threads: Arc<Semaphore>,
     turns: Lock<HashMap<IpAddr, Weak<Semaphore>>>,
-    for_one: usize,
+    threads_per_address: usize,
 }
 
 impl Work {
@@ -36,7 +36,7 @@ impl Work {
         Self {
             threads: Arc::new(Semaphore::new(count)),
             turns: Lock::default(),
-            for_one: count / 2,
+            threads_per_address: count / 2,
         }
     }
 
@@ -54,7 +54,7 @@ impl Work {
         if light {
             return Ok(work());
         }
-        let turn = self.turns_of(address).acquire_owned().await;
+        let turn = self.permits_for(address).acquire_owned().await;
         let thread = Arc::clone(&self.threads).acquire_owned().await;
         let work = move || {
             let _held = (turn, thread);
@@ -63,11 +63,12 @@ impl Work {
         spawn_blocking(work).await.map_err(|_| ErrorCode::UNKNOWN_SERVER_ERROR)
     }
 
-    fn turns_of(&self, address: IpAddr) -> Arc<Semaphore> {
+    fn permits_for(&self, address: IpAddr) -> Arc<Semaphore> {
         let mut all = self.turns.lock();
         all.retain(|_, turns| turns.strong_count() > 0);
         let known = all.entry(address).or_default();
-        let turns = known.upgrade().unwrap_or_else(|| Arc::new(Semaphore::new(self.for_one)));
+        let turns =
+            known.upgrade().unwrap_or_else(|| Arc::new(Semaphore::new(self.threads_per_address)));
         *known = Arc::downgrade(&turns);
         turns
     }
@@ -75,7 +76,7 @@ impl Work {
 
 /// Whether the records are small and uncompressed, and therefore cheap to process inline.
 pub(crate) fn is_light(records: &Bytes) -> bool {
-    records.len() <= LIGHT
+    records.len() <= MAX_INLINE_BYTES
         && Batches::new(records)
             .all(|batch| batch.is_ok_and(|b| b.compression() == Compression::NONE))
 }

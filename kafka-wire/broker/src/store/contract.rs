@@ -8,11 +8,11 @@ use tokio::time::timeout;
 use super::Store;
 
 mod case;
-mod moments;
+mod pause_points;
 mod races;
 mod sequences;
 
-use case::{Case, Finding, Processes};
+use case::{Case, Processes, Violation};
 
 /// A conformance test failure: the violated [`Store`] or [`Log`](crate::Log) rule and the observed
 /// behavior.
@@ -90,7 +90,7 @@ async fn check<S: Store>(first: &S, second: &S, options: Option<&CheckOptions>) 
                 let case = Case::new(&processes, rounds);
                 let result = within(options, Box::pin(case.$test())).await;
                 let deleted = within(options, Box::pin(case.delete())).await;
-                broken.extend(result.and(deleted).err().map(|Finding(found)| BrokenRule { rule: $rule, found }));
+                broken.extend(result.and(deleted).err().map(|Violation(found)| BrokenRule { rule: $rule, found }));
             }
         )*};
     }
@@ -121,10 +121,10 @@ async fn check<S: Store>(first: &S, second: &S, options: Option<&CheckOptions>) 
 
 async fn within(
     options: Option<&CheckOptions>,
-    test: impl Future<Output = Result<(), Finding>>,
-) -> Result<(), Finding> {
+    test: impl Future<Output = Result<(), Violation>>,
+) -> Result<(), Violation> {
     let Some(CheckOptions { timeout: limit, .. }) = options else { return test.await };
-    let late = |_| Err(Finding(format!("the test timed out after {limit:?}")));
+    let late = |_| Err(Violation(format!("the test timed out after {limit:?}")));
     timeout(*limit, test).await.unwrap_or_else(late)
 }
 

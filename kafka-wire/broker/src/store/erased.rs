@@ -4,9 +4,9 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use super::{Block, Log, LogName, Store, StoreError};
-use crate::runtime::sync::Boxed;
+use crate::runtime::sync::BoxFuture;
 
-pub(crate) type Call<'a, T> = Boxed<'a, Result<T, StoreError>>;
+pub(crate) type Call<'a, T> = BoxFuture<'a, Result<T, StoreError>>;
 
 /// The blocks that a read returned, or the corruption that the store reported instead.
 pub(crate) type Read = Result<Vec<Block>, Corruption>;
@@ -20,7 +20,7 @@ pub(crate) struct Corruption {
 pub(crate) trait AnyStore: Send + Sync {
     fn open<'a>(&'a self, name: &'a LogName, epoch: u64) -> Call<'a, Arc<dyn AnyLog>>;
     fn delete<'a>(&'a self, name: &'a LogName) -> Call<'a, ()>;
-    fn close(&self) -> Boxed<'_, ()>;
+    fn close(&self) -> BoxFuture<'_, ()>;
 }
 
 pub(crate) trait AnyLog: Send + Sync {
@@ -41,7 +41,7 @@ impl<S: Store> AnyStore for S {
         Box::pin(async move { Store::delete(self, name).await })
     }
 
-    fn close(&self) -> Boxed<'_, ()> {
+    fn close(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move { Store::close(self).await })
     }
 }

@@ -16,7 +16,7 @@ use super::wait_budget::WaitBudget;
 use super::{BatchError, ProducedBatch, Validator};
 use crate::limits::Limits;
 use crate::runtime::locks::Lock;
-use crate::runtime::sync::{Boxed, Started, catching, poll_once, start, within};
+use crate::runtime::sync::{BoxFuture, Started, catch_panic_async, poll_once, start, with_timeout};
 
 /// The memory charged for a call in flight, in addition to its records.
 const CALL_OVERHEAD: usize = 4 << 10;
@@ -27,7 +27,7 @@ pub(crate) trait AnyValidator: Send + Sync {
         &'a self,
         batch: &'a ProducedBatch,
         context: &'a Context,
-    ) -> Boxed<'a, ValidationResult>;
+    ) -> BoxFuture<'a, ValidationResult>;
 }
 
 type ValidationResult = Result<(), BatchError>;
@@ -37,7 +37,7 @@ impl<V: Validator> AnyValidator for V {
         &'a self,
         batch: &'a ProducedBatch,
         context: &'a Context,
-    ) -> Boxed<'a, ValidationResult> {
+    ) -> BoxFuture<'a, ValidationResult> {
         Box::pin(Validator::validate(self, batch, context))
     }
 }
@@ -144,7 +144,7 @@ impl Calls {
             return Ok(result);
         }
         let _reserved = reserved?;
-        let result = within(self.timeout, call).await.unwrap_or_else(|| Err(too_slow()));
+        let result = with_timeout(self.timeout, call).await.unwrap_or_else(|| Err(too_slow()));
 
         let took = began.elapsed();
         let budget = wait_budget(context);
@@ -167,7 +167,8 @@ impl Calls {
 
     /// Calls the validator, and converts a panic into an error.
     async fn validate(&self, batch: &ProducedBatch, context: &Context) -> ValidationResult {
-        let result = catching(async { self.validator.validate(batch, context).await }).await;
+        let result =
+            catch_panic_async(async { self.validator.validate(batch, context).await }).await;
         result.unwrap_or_else(|message| {
             let topic = batch.topic.name.as_str();
             let partition = batch.partition;
@@ -195,7 +196,7 @@ impl MemoryBudget {
 impl Call {
     pub(crate) async fn verdict(self) -> ValidationResult {
         let left = self.deadline.saturating_duration_since(Instant::now());
-        let ended = within(left, self.started.finish()).await.ok_or_else(too_slow)?;
+        let ended = with_timeout(left, self.started.finish()).await.ok_or_else(too_slow)?;
         ended.unwrap_or_else(|| Err(failed()))
     }
 }

@@ -9,11 +9,11 @@ use kafka_wire::server::{Context, Refused};
 use kafka_wire::{ErrorCode, KafkaString};
 
 use crate::access::authorizer::{Operation, Target};
-use crate::api::reads::Reads;
+use crate::api::fetch_reads::FetchReads;
 use crate::broker::Broker;
 use crate::coordinators::share_sessions::Owner;
 use crate::coordinators::share_settings;
-use crate::log::{PartitionLog, Wanted};
+use crate::log::{PartitionLog, ReadRequest};
 
 /// The maximum member id length, as in Kafka.
 const MAX_MEMBER_ID: usize = 36;
@@ -35,7 +35,7 @@ pub(super) struct Member<'a> {
 }
 
 /// A partition that the request's node leads, with its log.
-pub(super) struct Led {
+pub(super) struct LeaderPartition {
     pub(super) id: PartitionId,
     pub(super) log: Arc<PartitionLog>,
     pub(super) epoch: i32,
@@ -51,7 +51,7 @@ impl<'a> Member<'a> {
         let invalid = |text| Refused::new(ErrorCode::INVALID_REQUEST, text);
         let group = group.as_deref().filter(|id| !id.is_empty() && i16::try_from(id.len()).is_ok());
         let group = group.ok_or_else(|| invalid("the group id must be 1 to 32767 bytes"))?;
-        broker.state().rights.check(context, Operation::Read, Target::Group(group))?;
+        broker.state().permissions.check(context, Operation::Read, Target::Group(group))?;
         let member = member.as_deref().filter(|id| (1..=MAX_MEMBER_ID).contains(&id.len()));
         let member = member.ok_or_else(|| invalid("the member id must be 1 to 36 bytes"))?;
 
@@ -92,9 +92,10 @@ impl<'a> Member<'a> {
     pub(super) async fn open(
         &self,
         ids: &[PartitionId],
-        reads: &mut Reads,
-    ) -> Vec<(PartitionId, Result<Led, ErrorCode>)> {
-        let mut start = |id| self.led(id).map(|led| (reads.start(&led.log, Wanted::OPEN), led));
+        reads: &mut FetchReads,
+    ) -> Vec<(PartitionId, Result<LeaderPartition, ErrorCode>)> {
+        let mut start =
+            |id| self.led(id).map(|led| (reads.start(&led.log, ReadRequest::OPEN), led));
         let started: Vec<_> = ids.iter().map(|&id| (id, start(id))).collect();
         reads.wait().await;
 
@@ -134,19 +135,23 @@ impl<'a> Member<'a> {
     }
 
     /// Updates the coordinator with the partition's leader epoch and log start offset.
-    pub(super) fn follow(&self, locks: &mut SharePartitions, led: &Led) {
+    pub(super) fn follow(&self, locks: &mut SharePartitions, led: &LeaderPartition) {
         let start = led.log.state().start.offset;
         locks.follow_log(self.group(), led.id, led.epoch, start);
     }
 
-    fn led(&self, id: PartitionId) -> Result<Led, ErrorCode> {
+    fn led(&self, id: PartitionId) -> Result<LeaderPartition, ErrorCode> {
         let state = self.broker.state();
         let no_name = KafkaString::new();
         let name = state.topics.name(&no_name, id.0)?;
-        state.rights.check(self.context, Operation::Read, Target::Topic(name))?;
+        state.permissions.check(self.context, Operation::Read, Target::Topic(name))?;
 
         let partition = state.topics.partition(name, id.1)?;
         partition.check_leader(self.node, -1)?;
-        Ok(Led { id, log: Arc::clone(partition.log(&state.storage)), epoch: partition.epoch })
+        Ok(LeaderPartition {
+            id,
+            log: Arc::clone(partition.log(&state.storage)),
+            epoch: partition.epoch,
+        })
     }
 }

@@ -6,7 +6,7 @@ use kafka_coordinator::shares::PartitionId;
 use kafka_wire::ErrorCode;
 use kafka_wire::records::RecordBatch;
 
-use super::member::{Led, Member, NOT_STORED};
+use super::member::{LeaderPartition, Member, NOT_STORED};
 use crate::configs::offset_reset::OffsetReset;
 use crate::coordinators::subscribe;
 use crate::runtime::work::is_light;
@@ -15,7 +15,7 @@ use crate::runtime::work::is_light;
 /// per partition in `opened`.
 pub(super) async fn start(
     member: &Member<'_>,
-    opened: &mut [(PartitionId, Result<Led, ErrorCode>)],
+    opened: &mut [(PartitionId, Result<LeaderPartition, ErrorCode>)],
 ) {
     let is_new = |id| member.locks.with(|locks, _| locks.progress(member.group(), id).is_none());
     let mut offsets = BTreeMap::new();
@@ -61,7 +61,7 @@ async fn store(member: &Member<'_>, offsets: &BTreeMap<PartitionId, i64>) -> Res
 }
 
 /// Resolves the group's `share.auto.offset.reset` policy to an offset.
-async fn reset_offset(member: &Member<'_>, led: &Led) -> Result<i64, ErrorCode> {
+async fn reset_offset(member: &Member<'_>, led: &LeaderPartition) -> Result<i64, ErrorCode> {
     let broker = member.broker;
     let group = member.group();
     let reset =
@@ -83,7 +83,7 @@ async fn reset_offset(member: &Member<'_>, led: &Led) -> Result<i64, ErrorCode> 
 /// Returns the first offset in `offsets` whose record is at or after `timestamp`.
 async fn offset_since(
     member: &Member<'_>,
-    led: &Led,
+    led: &LeaderPartition,
     timestamp: i64,
     offsets: std::ops::Range<i64>,
 ) -> Result<Option<i64>, ErrorCode> {

@@ -5,30 +5,30 @@ use std::collections::BTreeMap;
 use kafka_wire::server::Refused;
 
 use super::{require, value};
-use crate::configs::given::Given;
 use crate::configs::kind::{Rule, trim};
+use crate::configs::overrides::ConfigOverrides;
 use crate::configs::row::Mode;
 use crate::configs::table::{LISTENER, Resource, of_listener};
-use crate::configs::{Configs, NOTHING};
+use crate::configs::{Configs, NO_OVERRIDES};
 use crate::runtime::distinct::repeated;
 
 /// Listener configs that can be set cluster-wide.
-const OF_ALL_LISTENERS: [&str; 3] =
+const CLUSTER_WIDE_LISTENER_CONFIGS: [&str; 3] =
     ["max.connection.creation.rate", "max.connections", "num.network.threads"];
 /// Prefixes of key, keystore and truststore configs. Clients can set these only per listener.
-const STORES: [&str; 3] = ["ssl.key.", "ssl.keystore.", "ssl.truststore."];
+const KEYSTORE_PREFIXES: [&str; 3] = ["ssl.key.", "ssl.keystore.", "ssl.truststore."];
 
 /// Sentinels for unlimited retention, and for local retention that equals total retention.
 const FOREVER: i64 = -1;
-const WHOLE: i64 = -2;
+const SAME_AS_RETENTION: i64 = -2;
 
 impl Configs {
     /// Validates the effective values that result from applying `new` to the node `owner`, or to
     /// all nodes if `owner` is empty.
-    pub(super) fn check_broker(&self, owner: &str, new: &Given) -> Result<(), Refused> {
+    pub(super) fn check_broker(&self, owner: &str, new: &ConfigOverrides) -> Result<(), Refused> {
         self.check_locked(owner, new)?;
 
-        let old = self.given(Resource::Broker, owner);
+        let old = self.overrides(Resource::Broker, owner);
         let before = self.with(owner, old);
         let after = self.with(owner, new);
         for (name, written) in old.changes_to(new) {
@@ -55,12 +55,13 @@ impl Configs {
         })
     }
 
-    /// Returns a node's configs with the dynamic configs of `owner` replaced by `given`.
-    fn with(&self, owner: &str, given: &Given) -> Self {
+    /// Returns a node's configs with the dynamic configs of `owner` replaced by `overrides`.
+    fn with(&self, owner: &str, overrides: &ConfigOverrides) -> Self {
         let node = if owner.is_empty() { self.only_node.as_str() } else { owner };
-        let mut dynamic: BTreeMap<_, _> =
-            ["", node].map(|name| (name.into(), self.given(Resource::Broker, name).clone())).into();
-        dynamic.insert(owner.into(), given.clone());
+        let mut dynamic: BTreeMap<_, _> = ["", node]
+            .map(|name| (name.into(), self.overrides(Resource::Broker, name).clone()))
+            .into();
+        dynamic.insert(owner.into(), overrides.clone());
 
         let dynamic = [(Resource::Broker, dynamic)].into();
         Self { fixed: self.fixed.clone(), dynamic, only_node: node.into(), ..Self::default() }
@@ -68,7 +69,8 @@ impl Configs {
 
     /// Validates a change to a numeric config against its effective value in `before`.
     fn check_step(&self, before: &Self, name: &str) -> Result<(), Refused> {
-        let listened = || of_listener(name).filter(|it| OF_ALL_LISTENERS.contains(&it.name));
+        let listened =
+            || of_listener(name).filter(|it| CLUSTER_WIDE_LISTENER_CONFIGS.contains(&it.name));
         let Some(config) = Resource::Broker.find(name).or_else(listened) else { return Ok(()) };
         let [old, new] =
             [before, self].map(|it| it.if_set(name).unwrap_or_else(|| it.number(config.name)));
@@ -94,7 +96,7 @@ impl Configs {
         ["ms", "bytes"].into_iter().try_for_each(|unit| {
             let [whole, local, lag] = ["retention", "local.retention", "remote.copy.lag"]
                 .map(|name| self.inherited(&format!("{name}.{unit}")));
-            let local = if local == WHOLE { whole } else { local };
+            let local = if local == SAME_AS_RETENTION { whole } else { local };
 
             require(whole <= FOREVER || (0..=whole).contains(&local), || {
                 format!("log.local.retention.{unit} is more than log.retention.{unit}")
@@ -134,7 +136,7 @@ impl Configs {
 
     /// The numeric value that a topic inherits if it does not override the config.
     fn inherited(&self, name: &str) -> i64 {
-        self.effective(Resource::Topic, &NOTHING, name).parse().unwrap_or_default()
+        self.effective(Resource::Topic, &NO_OVERRIDES, name).parse().unwrap_or_default()
     }
 }
 
@@ -144,13 +146,14 @@ fn check_written(owner: &str, name: &str, written: &str) -> Result<(), Refused> 
     require(own.is_none_or(|config| config.mode != Mode::ReadOnly), || {
         format!("{name} cannot change while the cluster runs")
     })?;
-    require(!STORES.iter().any(|start| own.is_some() && name.starts_with(start)), || {
-        format!("{name} can be set only for a listener; write {LISTENER}NAME.{name}")
-    })?;
+    require(
+        !KEYSTORE_PREFIXES.iter().any(|start| own.is_some() && name.starts_with(start)),
+        || format!("{name} can be set only for a listener; write {LISTENER}NAME.{name}"),
+    )?;
 
     let config = own.or_else(|| of_listener(name));
     let is_of_node = match name.starts_with(LISTENER) {
-        true => config.is_none_or(|config| !OF_ALL_LISTENERS.contains(&config.name)),
+        true => config.is_none_or(|config| !CLUSTER_WIDE_LISTENER_CONFIGS.contains(&config.name)),
         false => config.is_some_and(|config| config.mode == Mode::PerNode),
     };
     require(!owner.is_empty() || !is_of_node, || {

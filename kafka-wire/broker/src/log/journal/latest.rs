@@ -6,28 +6,28 @@ use bytes::Bytes;
 use kafka_coordinator::{Producer, Record};
 use kafka_wire::records::{ControlRecordType, Decompressor, RecordBatch};
 
-use crate::error::Unreadable;
+use crate::error::BatchReadError;
 
 /// The latest record for each key, plus the records of open transactions, in log order. Order
 /// matters because committing a transaction must not overwrite a record that was written later.
 #[derive(Debug, Default)]
-pub(super) struct Latest {
+pub(super) struct LiveRecords {
     /// Records by sequence number. The producer is set while the record's transaction is open.
     records: BTreeMap<u64, (Option<Producer>, Record)>,
     count: u64,
-    by_key: HashMap<Bytes, Numbers>,
+    by_key: HashMap<Bytes, KeyVersions>,
     /// The sequence numbers of the records in each producer's open transaction.
     open: HashMap<i64, Vec<u64>>,
 }
 
 #[derive(Debug, Default)]
-struct Numbers {
+struct KeyVersions {
     settled: Option<u64>,
     in_transactions: Vec<u64>,
 }
 
-impl Latest {
-    pub(super) fn add(&mut self, batch: &RecordBatch<'_>) -> Result<(), Unreadable> {
+impl LiveRecords {
+    pub(super) fn add(&mut self, batch: &RecordBatch<'_>) -> Result<(), BatchReadError> {
         let producer = Producer { id: batch.producer_id(), epoch: batch.producer_epoch() };
         for record in batch.records(&mut Decompressor::default())? {
             let record = record?;
@@ -66,7 +66,7 @@ impl Latest {
     fn put(&mut self, record: Record, producer: Option<Producer>) {
         // A tombstone also deletes what open transactions have written to its key.
         if record.value.is_none() {
-            let Numbers { settled, in_transactions } =
+            let KeyVersions { settled, in_transactions } =
                 self.by_key.remove(&record.key).unwrap_or_default();
             for number in in_transactions.into_iter().chain(settled) {
                 self.records.remove(&number);

@@ -6,17 +6,17 @@ use std::sync::Arc;
 
 use kafka_wire::KafkaMessage;
 
-use super::latest::Latest;
+use super::latest::LiveRecords;
 use crate::error::Error;
 use crate::log::LogOffset;
-use crate::log::batches::{block_of, message_of, of_records};
-use crate::log::handle::{Damage, Handle, Stored};
+use crate::log::batches::{block_of, encode_batch, message_of};
+use crate::log::handle::{CorruptRange, Handle, ReadOutcome};
 use crate::log::storage::Storage;
 use crate::store::{Block, LogName};
 
 /// The maximum size of a snapshot block and of an append, unless a single record is larger.
-const BLOCK: usize = 256 << 10;
-const APPEND: usize = 4 << 20;
+const MAX_BLOCK_BYTES: usize = 256 << 10;
+const MAX_APPEND_BYTES: usize = 4 << 20;
 
 pub(super) struct Snapshots {
     storage: Arc<Storage>,
@@ -27,7 +27,7 @@ pub(super) struct Snapshots {
 #[derive(Default)]
 pub(super) struct Snapshot {
     pub(super) blocks: Vec<Block>,
-    pub(super) damage: Vec<Damage>,
+    pub(super) damage: Vec<CorruptRange>,
     /// The snapshot covers the journal up to this offset.
     pub(super) covered: LogOffset,
     /// The journal's log start offset, if the journal retains records that the snapshot covers.
@@ -68,8 +68,8 @@ impl Snapshots {
         let mut next = self.offsets.start;
         while next < self.offsets.end {
             let blocks = match self.read(next).await? {
-                Stored::Blocks(blocks) => blocks,
-                Stored::Damaged(damage) => {
+                ReadOutcome::Blocks(blocks) => blocks,
+                ReadOutcome::Damaged(damage) => {
                     next = damage.offsets.end;
                     since.damage.push(damage);
                     continue;
@@ -95,17 +95,18 @@ impl Snapshots {
     /// Stores a snapshot of the journal up to `covered`, and returns its size.
     pub(super) async fn append(
         &self,
-        latest: &Latest,
+        latest: &LiveRecords,
         covered: LogOffset,
         log_start: Option<LogOffset>,
     ) -> Result<usize, Error> {
-        let [max_block, max_append] = [BLOCK, APPEND].map(|it| self.storage.tuning.scale(it));
+        let [max_block, max_append] =
+            [MAX_BLOCK_BYTES, MAX_APPEND_BYTES].map(|it| self.storage.tuning.scale(it));
         let mut next = self.offsets.end;
         let mut blocks = Vec::new();
         let mut waiting = 0;
         let mut total = 0;
         for (producer, records) in latest.runs(max_block) {
-            let bytes = of_records(next, 0, producer, records.iter().copied())?;
+            let bytes = encode_batch(next, 0, producer, records.iter().copied())?;
             if waiting + bytes.len() > max_append {
                 self.handle.append_uncached(&std::mem::take(&mut blocks)).await?;
                 waiting = 0;
@@ -136,9 +137,9 @@ impl Snapshots {
     }
 
     /// Reads from `offset`. On failure, reopens the log and retries at the same offset.
-    async fn read(&mut self, offset: i64) -> Result<Stored, Error> {
+    async fn read(&mut self, offset: i64) -> Result<ReadOutcome, Error> {
         let offsets = offset..self.offsets.end;
-        let size = self.storage.tuning.scale(APPEND);
+        let size = self.storage.tuning.scale(MAX_APPEND_BYTES);
         if let Ok(stored) = self.handle.read(offsets.clone(), size).await {
             return Ok(stored);
         }

@@ -10,9 +10,9 @@ use uuid::Uuid;
 use crate::store::{Block, Log, LogName, Store, StoreError};
 
 /// What a store did wrong.
-pub(super) struct Finding(pub(super) String);
+pub(super) struct Violation(pub(super) String);
 
-impl From<StoreError> for Finding {
+impl From<StoreError> for Violation {
     fn from(error: StoreError) -> Self {
         Self(format!("a call failed: {error}"))
     }
@@ -78,14 +78,14 @@ impl<'a, S: Store> Case<'a, S> {
     }
 
     /// Opens the log, and stores `0..3` and `3..4`, then `4..10`.
-    pub(super) async fn filled(&self) -> Result<S::Log, Finding> {
+    pub(super) async fn filled(&self) -> Result<S::Log, Violation> {
         let log = self.open().await?;
         log.append(&blocks(&[0, 3, 4])).await?;
         log.append(&blocks(&[4, 10])).await?;
         Ok(log)
     }
 
-    pub(super) async fn delete(&self) -> Result<(), Finding> {
+    pub(super) async fn delete(&self) -> Result<(), Violation> {
         Ok(self.owner().delete(&self.name).await?)
     }
 }
@@ -100,17 +100,21 @@ pub(super) fn blocks(bounds: &[i64]) -> Vec<Block> {
 }
 
 /// Checks that the log has exactly the blocks between these bounds, from `offset` on.
-pub(super) async fn has(log: &impl Log, offset: i64, bounds: &[i64]) -> Result<(), Finding> {
+pub(super) async fn expect_blocks(
+    log: &impl Log,
+    offset: i64,
+    bounds: &[i64],
+) -> Result<(), Violation> {
     equal(&format!("the blocks from {offset} on"), blocks(bounds), read_all(log, offset).await?)
 }
 
-pub(super) async fn read_all(log: &impl Log, mut offset: i64) -> Result<Vec<Block>, Finding> {
+pub(super) async fn read_all(log: &impl Log, mut offset: i64) -> Result<Vec<Block>, Violation> {
     let mut all = Vec::new();
     loop {
         let read = log.read(offset, 1 << 20).await?;
         let Some(last) = read.last() else { return Ok(all) };
         if last.offsets.end <= offset {
-            return Err(Finding(format!("a read at {offset} gave {read:?}")));
+            return Err(Violation(format!("a read at {offset} gave {read:?}")));
         }
         offset = last.offsets.end;
         all.extend(read);
@@ -121,20 +125,20 @@ pub(super) fn equal<T: PartialEq + Debug>(
     what: &str,
     expected: T,
     found: T,
-) -> Result<(), Finding> {
+) -> Result<(), Violation> {
     if expected == found {
         return Ok(());
     }
     let expected = format!("{expected:?}");
     let found = format!("{found:?}");
     let found = if expected == found { "other bytes" } else { &found };
-    Err(Finding(format!("{what}: expected {expected}, found {found}")))
+    Err(Violation(format!("{what}: expected {expected}, found {found}")))
 }
 
-pub(super) fn is_fenced<T>(what: &str, result: Result<T, StoreError>) -> Result<(), Finding> {
+pub(super) fn is_fenced<T>(what: &str, result: Result<T, StoreError>) -> Result<(), Violation> {
     match result {
         Err(StoreError::Fenced) => Ok(()),
-        Err(other) => Err(Finding(format!("{what}: expected Fenced, found the error: {other}"))),
-        Ok(_) => Err(Finding(format!("{what}: expected Fenced, but it succeeded"))),
+        Err(other) => Err(Violation(format!("{what}: expected Fenced, found the error: {other}"))),
+        Ok(_) => Err(Violation(format!("{what}: expected Fenced, but it succeeded"))),
     }
 }

@@ -4,8 +4,8 @@ use std::ops::Range;
 use std::pin::pin;
 use std::time::{Duration, Instant};
 
-use super::case::{Case, Finding, equal, is_fenced, read_all};
-use super::moments::{moments, sleep};
+use super::case::{Case, Violation, equal, is_fenced, read_all};
+use super::pause_points::{pause_points, sleep};
 use crate::store::{Block, Log, Store, StoreError};
 
 /// The number of blocks per write, and the size of each block.
@@ -13,12 +13,12 @@ const BLOCKS: i64 = 6;
 const SIZE: usize = 256 << 10;
 
 impl<S: Store> Case<'_, S> {
-    pub(super) async fn dropped(&self) -> Result<(), Finding> {
+    pub(super) async fn dropped(&self) -> Result<(), Violation> {
         let (mut log, time) = self.timed().await?;
-        for (round, moment) in moments(self.rounds, time).enumerate() {
+        for (round, pause_point) in pause_points(self.rounds, time).enumerate() {
             let start = log.offsets().await?.end;
             let more = large(start..start + BLOCKS, 1);
-            let appended = moment.run(pin!(log.append(&more))).await;
+            let appended = pause_point.run(pin!(log.append(&more))).await;
 
             // Either the same broker or a new owner reopens the log.
             log = if round % 4 < 2 { self.open().await? } else { self.take_over().await? };
@@ -29,16 +29,16 @@ impl<S: Store> Case<'_, S> {
         Ok(())
     }
 
-    pub(super) async fn racing(&self) -> Result<(), Finding> {
+    pub(super) async fn racing(&self) -> Result<(), Violation> {
         let (mut log, time) = self.timed().await?;
-        for moment in moments(self.rounds, time) {
+        for pause_point in pause_points(self.rounds, time) {
             let start = log.offsets().await?.end;
             let more = large(start..start + BLOCKS, 1);
             let opening = async {
                 let log = self.take_over().await?;
                 Ok::<_, StoreError>((log.offsets().await?.end, log))
             };
-            let (appended, opened) = moment.race(log.append(&more), opening).await;
+            let (appended, opened) = pause_point.race(log.append(&more), opening).await;
 
             let end;
             (end, log) = opened?;
@@ -47,18 +47,18 @@ impl<S: Store> Case<'_, S> {
         Ok(())
     }
 
-    pub(super) async fn racing_opens(&self) -> Result<(), Finding> {
+    pub(super) async fn racing_opens(&self) -> Result<(), Violation> {
         let began = Instant::now();
         self.open().await?;
-        for (round, moment) in moments(self.rounds, began.elapsed()).enumerate() {
+        for (round, pause_point) in pause_points(self.rounds, began.elapsed()).enumerate() {
             let loser = self.other();
             let epoch = self.epoch() + 1;
             self.hand_over(1);
             let lower = loser.open(&self.name, epoch);
             let (higher, lower) = match round % 4 < 2 {
-                true => moment.race(self.take_over(), lower).await,
+                true => pause_point.race(self.take_over(), lower).await,
                 false => {
-                    let (lower, higher) = moment.race(lower, self.take_over()).await;
+                    let (lower, higher) = pause_point.race(lower, self.take_over()).await;
                     (higher, lower)
                 }
             };
@@ -78,23 +78,23 @@ impl<S: Store> Case<'_, S> {
         Ok(())
     }
 
-    pub(super) async fn read_beside_replacement(&self) -> Result<(), Finding> {
+    pub(super) async fn read_beside_replacement(&self) -> Result<(), Violation> {
         let Some((log, time)) = self.timed_if_it_replaces().await? else { return Ok(()) };
         let mut old = large(0..BLOCKS, 0);
-        for (fill, moment) in (1..=u8::MAX).cycle().zip(moments(self.rounds, time)) {
+        for (fill, pause_point) in (1..=u8::MAX).cycle().zip(pause_points(self.rounds, time)) {
             let new = large(0..BLOCKS, fill);
             let reads = async {
                 for _ in 0..3 {
                     let read = log.read(0, 2 * SIZE).await?;
                     if read.is_empty() || !(old.starts_with(&read) || new.starts_with(&read)) {
-                        return Err(Finding(format!(
+                        return Err(Violation(format!(
                             "a read at 0 returned a gap or a mix of old and new blocks: {read:?}"
                         )));
                     }
                 }
                 Ok(())
             };
-            let (replaced, read) = moment.race(log.replace(&new), reads).await;
+            let (replaced, read) = pause_point.race(log.replace(&new), reads).await;
             replaced?;
             read?;
             old = new;
@@ -102,16 +102,16 @@ impl<S: Store> Case<'_, S> {
         Ok(())
     }
 
-    pub(super) async fn racing_replacement(&self) -> Result<(), Finding> {
+    pub(super) async fn racing_replacement(&self) -> Result<(), Violation> {
         let Some((mut log, time)) = self.timed_if_it_replaces().await? else { return Ok(()) };
         let mut old = large(0..BLOCKS, 0);
-        for (fill, moment) in (1..=u8::MAX).cycle().zip(moments(self.rounds, time)) {
+        for (fill, pause_point) in (1..=u8::MAX).cycle().zip(pause_points(self.rounds, time)) {
             let new = large(0..BLOCKS, fill);
             let opening = async {
                 let log = self.take_over().await?;
-                Ok::<_, Finding>((read_all(&log, 0).await?, log))
+                Ok::<_, Violation>((read_all(&log, 0).await?, log))
             };
-            let (replaced, opened) = moment.race(log.replace(&new), opening).await;
+            let (replaced, opened) = pause_point.race(log.replace(&new), opening).await;
 
             let seen;
             (seen, log) = opened?;
@@ -125,7 +125,7 @@ impl<S: Store> Case<'_, S> {
     }
 
     /// Opens the log and appends large blocks. Also returns how long the append took.
-    async fn timed(&self) -> Result<(S::Log, Duration), Finding> {
+    async fn timed(&self) -> Result<(S::Log, Duration), Violation> {
         let log = self.open().await?;
         let blocks = large(0..BLOCKS, 0);
         let began = Instant::now();
@@ -133,10 +133,10 @@ impl<S: Store> Case<'_, S> {
         Ok((log, began.elapsed()))
     }
 
-    async fn timed_if_it_replaces(&self) -> Result<Option<(S::Log, Duration)>, Finding> {
+    async fn timed_if_it_replaces(&self) -> Result<Option<(S::Log, Duration)>, Violation> {
         match self.open().await?.replace(&[]).await {
             Err(StoreError::Unsupported) => Ok(None),
-            other => other.map_err(Finding::from).and(self.timed().await.map(Some)),
+            other => other.map_err(Violation::from).and(self.timed().await.map(Some)),
         }
     }
 
@@ -147,7 +147,7 @@ impl<S: Store> Case<'_, S> {
         blocks: &[Block],
         end: i64,
         has_succeeded: bool,
-    ) -> Result<(), Finding> {
+    ) -> Result<(), Violation> {
         let start = blocks.first().map_or(end, |first| first.offsets.start);
         if has_succeeded || end != start {
             equal("the end at the next open", start + BLOCKS, end)?;

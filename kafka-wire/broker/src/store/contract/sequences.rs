@@ -1,49 +1,49 @@
 //! Conformance tests that use only sequential calls.
 
-use super::case::{Case, Finding, blocks, equal, has, is_fenced, read_all};
+use super::case::{Case, Violation, blocks, equal, expect_blocks, is_fenced, read_all};
 use crate::store::{Block, Log, LogName, Store, StoreError};
 
 impl<S: Store> Case<'_, S> {
-    pub(super) async fn empty(&self) -> Result<(), Finding> {
+    pub(super) async fn empty(&self) -> Result<(), Violation> {
         let log = self.open().await?;
         equal("the offsets", 0..0, log.offsets().await?)?;
         equal("a read at 0", Vec::new(), log.read(0, 100).await?)
     }
 
-    pub(super) async fn reading(&self) -> Result<(), Finding> {
+    pub(super) async fn reading(&self) -> Result<(), Violation> {
         let log = self.filled().await?;
         equal("the offsets", 0..10, log.offsets().await?)?;
-        has(&log, 0, &[0, 3, 4, 10]).await?;
-        has(&log, 2, &[0, 3, 4, 10]).await?;
-        has(&log, 3, &[3, 4, 10]).await?;
-        has(&log, 9, &[4, 10]).await?;
+        expect_blocks(&log, 0, &[0, 3, 4, 10]).await?;
+        expect_blocks(&log, 2, &[0, 3, 4, 10]).await?;
+        expect_blocks(&log, 3, &[3, 4, 10]).await?;
+        expect_blocks(&log, 9, &[4, 10]).await?;
 
         // As text, 10 sorts before 4.
         log.append(&blocks(&[10, 1 << 40])).await?;
         log.append(&blocks(&[1 << 40, (1 << 40) + 1])).await?;
-        has(&log, 5, &[4, 10, 1 << 40, (1 << 40) + 1]).await
+        expect_blocks(&log, 5, &[4, 10, 1 << 40, (1 << 40) + 1]).await
     }
 
-    pub(super) async fn limited(&self) -> Result<(), Finding> {
+    pub(super) async fn limited(&self) -> Result<(), Violation> {
         let log = self.filled().await?;
         for max_bytes in [0, 1] {
             let read = log.read(0, max_bytes).await?;
             if read.is_empty() || !blocks(&[0, 3, 4]).starts_with(&read) {
-                return Err(Finding(format!("a read of {max_bytes} bytes at 0 gave {read:?}")));
+                return Err(Violation(format!("a read of {max_bytes} bytes at 0 gave {read:?}")));
             }
         }
         Ok(())
     }
 
-    pub(super) async fn reopened(&self) -> Result<(), Finding> {
+    pub(super) async fn reopened(&self) -> Result<(), Violation> {
         let _old = self.filled().await?;
         let log = self.take_over().await?;
         equal("the offsets", 0..10, log.offsets().await?)?;
         log.append(&blocks(&[10, 11])).await?;
-        has(&log, 0, &[0, 3, 4, 10, 11]).await
+        expect_blocks(&log, 0, &[0, 3, 4, 10, 11]).await
     }
 
-    pub(super) async fn old_epoch(&self) -> Result<(), Finding> {
+    pub(super) async fn old_epoch(&self) -> Result<(), Violation> {
         // The epoch must be recorded even if its owner has appended nothing.
         let log = self.take_over().await?;
         for epoch in [4, self.epoch() - 1] {
@@ -55,52 +55,52 @@ impl<S: Store> Case<'_, S> {
 
         // The rejected open must not affect the owner.
         log.append(&blocks(&[0, 1])).await?;
-        has(&log, 0, &[0, 1]).await
+        expect_blocks(&log, 0, &[0, 1]).await
     }
 
-    pub(super) async fn high_epoch(&self) -> Result<(), Finding> {
+    pub(super) async fn high_epoch(&self) -> Result<(), Violation> {
         self.hand_over((1 << 62) - self.epoch());
         let log = self.open().await?;
         is_fenced("an open in epoch 4", self.other().open(&self.name, 4).await)?;
         Ok(log.append(&blocks(&[0, 1])).await?)
     }
 
-    pub(super) async fn misplaced(&self) -> Result<(), Finding> {
+    pub(super) async fn misplaced(&self) -> Result<(), Violation> {
         self.filled().await?;
         for bounds in [[11, 12], [4, 11]] {
             if self.open().await?.append(&blocks(&bounds)).await.is_ok() {
-                return Err(Finding(format!("at the end 10, an append of {bounds:?} succeeded")));
+                return Err(Violation(format!("at the end 10, an append of {bounds:?} succeeded")));
             }
         }
         let log = self.open().await?;
         equal("the offsets", 0..10, log.offsets().await?)?;
-        has(&log, 0, &[0, 3, 4, 10]).await
+        expect_blocks(&log, 0, &[0, 3, 4, 10]).await
     }
 
-    pub(super) async fn fenced(&self) -> Result<(), Finding> {
+    pub(super) async fn fenced(&self) -> Result<(), Violation> {
         let old = self.filled().await?;
         let other = self.take_over().await?;
         is_fenced("its offsets", old.offsets().await)?;
         is_fenced("its append", old.append(&blocks(&[10, 12])).await)?;
-        has(&other, 0, &[0, 3, 4, 10]).await
+        expect_blocks(&other, 0, &[0, 3, 4, 10]).await
     }
 
-    pub(super) async fn superseded(&self) -> Result<(), Finding> {
+    pub(super) async fn superseded(&self) -> Result<(), Violation> {
         let old = self.filled().await?;
         let log = self.open().await?;
         if old.append(&blocks(&[10, 12])).await.is_ok() {
-            return Err(Finding("its append succeeded".into()));
+            return Err(Violation("its append succeeded".into()));
         }
         log.append(&blocks(&[10, 11])).await?;
-        has(&log, 0, &[0, 3, 4, 10, 11]).await
+        expect_blocks(&log, 0, &[0, 3, 4, 10, 11]).await
     }
 
-    pub(super) async fn trimming(&self) -> Result<(), Finding> {
+    pub(super) async fn trimming(&self) -> Result<(), Violation> {
         let log = self.filled().await?;
         log.trim(2).await?;
-        has(&log, 2, &[0, 3, 4, 10]).await?;
+        expect_blocks(&log, 2, &[0, 3, 4, 10]).await?;
         log.trim(9).await?;
-        has(&log, 9, &[4, 10]).await?;
+        expect_blocks(&log, 9, &[4, 10]).await?;
 
         // The reported start offset must match the first block.
         let start = log.offsets().await?.start;
@@ -111,10 +111,10 @@ impl<S: Store> Case<'_, S> {
         let log = self.take_over().await?;
         equal("the end", 10, log.offsets().await?.end)?;
         log.append(&blocks(&[10, 11])).await?;
-        has(&log, 10, &[10, 11]).await
+        expect_blocks(&log, 10, &[10, 11]).await
     }
 
-    pub(super) async fn fenced_after_trim(&self) -> Result<(), Finding> {
+    pub(super) async fn fenced_after_trim(&self) -> Result<(), Violation> {
         let old = self.filled().await?;
         let log = self.take_over().await?;
         log.append(&blocks(&[10, 11])).await?;
@@ -126,24 +126,24 @@ impl<S: Store> Case<'_, S> {
         let log = self.open().await?;
         equal("the end", 12, log.offsets().await?.end)?;
         log.append(&blocks(&[12, 13])).await?;
-        has(&log, 12, &[12, 13]).await
+        expect_blocks(&log, 12, &[12, 13]).await
     }
 
-    pub(super) async fn separate(&self) -> Result<(), Finding> {
+    pub(super) async fn separate(&self) -> Result<(), Violation> {
         let longer = LogName::own(&format!("{}-1", self.name));
         self.owner().open(&longer, self.epoch()).await?.append(&blocks(&[0, 7])).await?;
-        has(&self.filled().await?, 0, &[0, 3, 4, 10]).await?;
+        expect_blocks(&self.filled().await?, 0, &[0, 3, 4, 10]).await?;
         self.delete().await?;
 
         self.hand_over(1);
         let other = self.owner().open(&longer, self.epoch()).await?;
         self.delete().await?;
-        has(&other, 0, &[0, 7]).await?;
+        expect_blocks(&other, 0, &[0, 7]).await?;
         self.owner().delete(&longer).await?;
         self.empty().await
     }
 
-    pub(super) async fn large(&self) -> Result<(), Finding> {
+    pub(super) async fn large(&self) -> Result<(), Violation> {
         let log = self.open().await?;
         let sized = |offsets, fill, size| Block { offsets, bytes: vec![fill; size].into() };
         let stored = [sized(0..1, 1, 7 << 20), sized(1..2, 2, 1 << 20)];
@@ -151,7 +151,7 @@ impl<S: Store> Case<'_, S> {
         equal("the blocks from 0 on", stored.to_vec(), read_all(&log, 0).await?)
     }
 
-    pub(super) async fn replacing(&self) -> Result<(), Finding> {
+    pub(super) async fn replacing(&self) -> Result<(), Violation> {
         let old = self.filled().await?;
         match old.replace(&[]).await {
             Err(StoreError::Unsupported) => return Ok(()),
@@ -160,12 +160,12 @@ impl<S: Store> Case<'_, S> {
 
         old.append(&blocks(&[10, 11])).await?;
         old.replace(&blocks(&[3, 7, 10])).await?;
-        has(&old, 0, &[0, 3, 7, 10, 11]).await?;
+        expect_blocks(&old, 0, &[0, 3, 7, 10, 11]).await?;
         old.replace(&blocks(&[7, 11])).await?;
 
         let log = self.take_over().await?;
         is_fenced("the replacement by an older handle", old.replace(&blocks(&[0, 7])).await)?;
         equal("the offsets", 0..11, log.offsets().await?)?;
-        has(&log, 0, &[0, 3, 7, 11]).await
+        expect_blocks(&log, 0, &[0, 3, 7, 11]).await
     }
 }

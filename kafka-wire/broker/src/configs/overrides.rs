@@ -17,10 +17,10 @@ const SUBTRACT: i8 = 3;
 pub(crate) const MIN_IN_SYNC: &str = "min.insync.replicas";
 
 /// Memory overhead per entry, excluding its strings.
-const ENTRY: usize = 128;
+const ENTRY_OVERHEAD: usize = 128;
 
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Given(pub(super) BTreeMap<KafkaString, Entry>);
+pub(crate) struct ConfigOverrides(pub(super) BTreeMap<KafkaString, Entry>);
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Entry {
@@ -30,16 +30,16 @@ pub(super) struct Entry {
     pub(super) used: KafkaString,
 }
 
-impl Given {
+impl ConfigOverrides {
     /// Collects topic configs. They are validated later, when the topic is created.
     pub(crate) fn of_topic<'a>(
         configs: impl IntoIterator<Item = (&'a str, &'a str)>,
     ) -> Result<Self, Refused> {
-        let mut given = Self::default();
+        let mut overrides = Self::default();
         for (name, value) in configs {
-            given.change(Resource::Topic, name, SET, Some(value))?;
+            overrides.change(Resource::Topic, name, SET, Some(value))?;
         }
-        Ok(given)
+        Ok(overrides)
     }
 
     /// Applies a set, delete, append or subtract operation. `Configs::check` validates the result.
@@ -98,7 +98,9 @@ impl Given {
 
     /// The memory used by one config, or 0 if it is not set.
     pub(super) fn bytes_of(&self, name: &str) -> usize {
-        self.0.get(name).map_or(0, |it| ENTRY + name.len() + it.written.len() + it.used.len())
+        self.0
+            .get(name)
+            .map_or(0, |it| ENTRY_OVERHEAD + name.len() + it.written.len() + it.used.len())
     }
 
     pub(super) fn bytes(&self) -> usize {

@@ -8,29 +8,29 @@ use std::ops::Range;
 use kafka_coordinator::transactions::{Marker, PartitionProducers, Protocol};
 use kafka_wire::records::{BatchOptions, Batches};
 
-use super::batches::unwritable;
-use super::handle::{Damage, Stored};
+use super::batches::encode_error;
+use super::handle::{CorruptRange, ReadOutcome};
 use super::{LogState, PartitionLog};
 use crate::error::Error;
 use crate::store::Block;
 
 #[derive(Debug, Default)]
-pub(super) struct Damages {
+pub(super) struct CorruptionState {
     /// The offset ranges skipped because of corruption.
     skipped: Vec<Range<i64>>,
     /// Corruption after the last index entry. It makes the producer state unreliable, so the log
     /// rejects writes until the corrupt range is skipped or deleted.
-    unindexed: Vec<Unindexed>,
+    unindexed: Vec<UnindexedCorruption>,
 }
 
 #[derive(Debug)]
-struct Unindexed {
-    damage: Damage,
+struct UnindexedCorruption {
+    damage: CorruptRange,
     /// The first offset of the oldest transaction that may have ended in the corrupt range.
     first_in_doubt: Option<i64>,
 }
 
-impl Damages {
+impl CorruptionState {
     /// Fails if unindexed corruption prevents writes.
     pub(super) fn check_writable(&self) -> Result<(), Error> {
         self.unindexed.first().map_or(Ok(()), |first| Err(first.damage.error()))
@@ -42,9 +42,9 @@ impl Damages {
     }
 
     /// Stops tracking corruption that has been skipped or is before `start`.
-    pub(super) fn heal(&mut self, start: i64) {
+    pub(super) fn prune_resolved(&mut self, start: i64) {
         self.skipped.retain(|skipped| skipped.end > start);
-        self.unindexed.retain(|Unindexed { damage, .. }| {
+        self.unindexed.retain(|UnindexedCorruption { damage, .. }| {
             let last = damage.offsets.end - 1;
             last >= start && !self.skipped.iter().any(|skipped| skipped.contains(&last))
         });
@@ -54,15 +54,15 @@ impl Damages {
 impl LogState {
     /// Returns the first skipped range that ends after `offset`.
     pub(crate) fn next_skipped(&self, offset: i64) -> Option<Range<i64>> {
-        let later = self.damages.skipped.iter().filter(|skipped| skipped.end > offset);
+        let later = self.corruption.skipped.iter().filter(|skipped| skipped.end > offset);
         later.min_by_key(|skipped| skipped.start).cloned()
     }
 
     /// Records corruption found during replay.
-    pub(super) fn note_unindexed(&mut self, damage: Damage) {
+    pub(super) fn note_unindexed(&mut self, damage: CorruptRange) {
         let first_in_doubt = abort_open_transactions(&mut self.producers, &damage.offsets);
-        self.damages.unindexed.push(Unindexed { damage, first_in_doubt });
-        self.damages.heal(self.start.offset);
+        self.corruption.unindexed.push(UnindexedCorruption { damage, first_in_doubt });
+        self.corruption.prune_resolved(self.start.offset);
     }
 }
 
@@ -70,21 +70,24 @@ impl PartitionLog {
     /// Marks offsets as skipped. The caller must persist the change.
     pub(crate) fn skip(&self, offsets: impl IntoIterator<Item = Range<i64>>) {
         let state = &mut *self.state();
-        state.damages.skipped.extend(offsets);
-        state.damages.heal(state.start.offset);
+        state.corruption.skipped.extend(offsets);
+        state.corruption.prune_resolved(state.start.offset);
         state.readers.wake();
     }
 
     /// Scans `offsets` and returns the corrupt ranges that have not been skipped yet.
-    pub(crate) async fn find_damage(&self, offsets: Range<i64>) -> Result<Vec<Damage>, Error> {
+    pub(crate) async fn find_damage(
+        &self,
+        offsets: Range<i64>,
+    ) -> Result<Vec<CorruptRange>, Error> {
         let mut found = Vec::new();
         let mut next = offsets.start;
         while next < offsets.end {
             match self.next_stored(next..offsets.end).await? {
-                Stored::Blocks(blocks) => {
+                ReadOutcome::Blocks(blocks) => {
                     next = blocks.last().map_or(offsets.end, |it| it.offsets.end)
                 }
-                Stored::Damaged(damage) => {
+                ReadOutcome::Damaged(damage) => {
                     next = damage.offsets.end;
                     found.push(damage);
                 }
@@ -120,7 +123,7 @@ impl PartitionLog {
 pub(super) fn placeholder(offsets: Range<i64>) -> Result<Block, Error> {
     let last = offsets.end - 1;
     let batch = BatchOptions::new().with_base_offset(last).empty_batch(last, -1);
-    Ok(Block { offsets, bytes: batch.map_err(unwritable)?.to_vec().into() })
+    Ok(Block { offsets, bytes: batch.map_err(encode_error)?.to_vec().into() })
 }
 
 /// Aborts all open transactions as if their abort markers were in `lost`. Otherwise a producer's

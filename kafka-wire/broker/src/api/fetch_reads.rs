@@ -14,16 +14,16 @@ use tokio::select;
 use tokio::time::{Instant, sleep_until, timeout_at};
 
 use crate::error::Error;
-use crate::log::readers::{AppendedBytes, Read, ReadId, SharedRead};
-use crate::log::{PartitionLog, ReadBatches, Wanted};
+use crate::log::single_flight::{AppendedBytes, Read, ReadId, SharedRead};
+use crate::log::{PartitionLog, ReadBatches, ReadRequest};
 use crate::runtime::clock::duration;
 
 /// A read that takes longer than this is slow, and no longer delays other partitions.
-const PATIENCE: Duration = Duration::from_millis(500);
+const SLOW_READ_THRESHOLD: Duration = Duration::from_millis(500);
 /// The upper limit on `max_wait_ms`.
-const LONGEST: Duration = Duration::from_secs(60);
+const MAX_WAIT: Duration = Duration::from_secs(60);
 
-pub(super) struct Reads {
+pub(super) struct FetchReads {
     began: Instant,
     /// When the request's `max_wait_ms` expires.
     pub(super) deadline: Instant,
@@ -31,7 +31,7 @@ pub(super) struct Reads {
     /// Bytes appended since the round began, so that no wakeup is lost between reading and waiting.
     pub(super) appended: Arc<AppendedBytes>,
     /// The remaining response budget, in bytes.
-    room: usize,
+    budget: usize,
     /// The bytes that this round expects from pending store reads, excluding slow reads.
     expected: usize,
     /// Whether a read in this round has already returned records.
@@ -44,15 +44,15 @@ pub(super) struct Reads {
     earlier: BTreeMap<ReadId, Arc<SharedRead>>,
 }
 
-impl Reads {
+impl FetchReads {
     pub(super) fn new(max_wait_ms: i32) -> Self {
         let began = Instant::now();
         Self {
             began,
-            deadline: began + duration(max_wait_ms).min(LONGEST),
+            deadline: began + duration(max_wait_ms).min(MAX_WAIT),
             round_began: began,
             appended: Arc::new(AppendedBytes::new(0)),
-            room: 0,
+            budget: 0,
             expected: 0,
             has_records: false,
             read_ahead: 0,
@@ -61,15 +61,15 @@ impl Reads {
         }
     }
 
-    /// Starts a round with a response budget of `room` record bytes.
-    pub(super) fn begin_round(&mut self, room: usize) {
+    /// Starts a round with a response budget of `budget` record bytes.
+    pub(super) fn begin_round(&mut self, budget: usize) {
         self.round_began = Instant::now();
         self.appended = Arc::new(AppendedBytes::new(0));
-        self.room = room;
+        self.budget = budget;
         self.expected = 0;
         self.has_records = false;
         // A small fraction, so that the cache can hold the read-ahead of several consumers.
-        self.read_ahead = room / 8;
+        self.read_ahead = budget / 8;
         self.earlier = std::mem::take(&mut self.running);
     }
 
@@ -97,35 +97,35 @@ impl Reads {
 
     /// Starts or joins a read, limited to the remaining response budget. If the budget is
     /// exhausted, only opens the log.
-    pub(super) fn start(&mut self, log: &Arc<PartitionLog>, mut wanted: Wanted) -> Read {
+    pub(super) fn start(&mut self, log: &Arc<PartitionLog>, mut read_request: ReadRequest) -> Read {
         // Request at most one response's worth of data from the store. Cache hits are exempt.
-        let is_free = self.expected == 0 || log.is_cached(wanted.offset);
-        let room = if is_free { self.room } else { self.room.saturating_sub(self.expected) };
-        wanted.max_bytes = wanted.max_bytes.min(room);
+        let is_free = self.expected == 0 || log.is_cached(read_request.offset);
+        let budget = if is_free { self.budget } else { self.budget.saturating_sub(self.expected) };
+        read_request.max_bytes = read_request.max_bytes.min(budget);
 
-        let read = match self.earlier.remove(&log.read_id(&wanted)) {
+        let read = match self.earlier.remove(&log.read_id(&read_request)) {
             Some(read) => Read::Shared(read),
-            None if wanted.max_bytes > 0 => log.start_read(wanted),
-            None if log.loaded().is_ok() => Read::Done(Ok(ReadBatches::none(wanted.offset))),
-            None => log.start_read(Wanted::OPEN),
+            None if read_request.max_bytes > 0 => log.start_read(read_request),
+            None if log.loaded().is_ok() => Read::Done(Ok(ReadBatches::none(read_request.offset))),
+            None => log.start_read(ReadRequest::OPEN),
         };
         if let Some(Ok(batches)) = read.result() {
             self.has_records |= batches.size() > 0;
-            self.room -= batches.size().min(wanted.max_bytes);
+            self.budget -= batches.size().min(read_request.max_bytes);
         }
         if let Read::Shared(shared) = &read {
             self.running.insert(shared.id.clone(), Arc::clone(shared));
-            if shared.result().is_none() && shared.began + PATIENCE > self.round_began {
-                self.expected += wanted.max_bytes;
+            if shared.result().is_none() && shared.began + SLOW_READ_THRESHOLD > self.round_began {
+                self.expected += read_request.max_bytes;
             }
         }
         read
     }
 
-    /// Waits until every read has completed or become slow, for at most [`PATIENCE`] per round.
+    /// Waits until every read has completed or become slow, for at most [`SLOW_READ_THRESHOLD`] per round.
     pub(super) async fn wait(&self) {
         for read in self.running.values() {
-            let late = read.began.min(self.round_began) + PATIENCE;
+            let late = read.began.min(self.round_began) + SLOW_READ_THRESHOLD;
             if read.result().is_none() && Instant::now() < late {
                 // Boxed to keep the future small for cache hits.
                 let _ = Box::pin(timeout_at(late, read.wait())).await;
@@ -154,13 +154,13 @@ impl Reads {
     /// reads even if `max_wait_ms` is 0; otherwise the client's progress would depend on the cache.
     pub(super) fn end(&self, bytes: usize) -> Instant {
         match self.may_fill(bytes) {
-            true => self.deadline.max(self.began + PATIENCE),
+            true => self.deadline.max(self.began + SLOW_READ_THRESHOLD),
             false => self.deadline,
         }
     }
 
     /// Waits until `missing` bytes are appended, a read completes, or `end` is reached.
-    pub(super) async fn wait_for_news(&mut self, missing: usize, end: Instant) {
+    pub(super) async fn wait_for_data(&mut self, missing: usize, end: Instant) {
         self.earlier.clear();
         let mut reads: Vec<_> = self.running.values().map(|read| Box::pin(read.wait())).collect();
         let any_read = poll_fn(|task| {

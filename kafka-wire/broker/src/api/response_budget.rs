@@ -7,13 +7,13 @@ use tokio::time::{Instant, sleep_until};
 /// An optional reservation from `queued_max_response_bytes`. A fetch releases it while waiting for
 /// appends.
 #[derive(Default)]
-pub(super) struct AnswerRoom {
+pub(super) struct ResponseBudget {
     reservation: Option<__Reservation>,
     /// The number of bytes granted, if less than requested.
     limit: Option<usize>,
 }
 
-impl AnswerRoom {
+impl ResponseBudget {
     /// Reserves up to `wanted` bytes. If no memory is available, waits until `end` at the latest.
     pub(super) async fn reserve(context: &Context, wanted: usize, end: Instant) -> Self {
         // Lazy and boxed, because memory is almost always available.

@@ -13,10 +13,10 @@ use crate::error::Error;
 
 /// A read also lists aborted transactions for this many offsets past its records. Kafka lists them
 /// up to its next index entry, and its 4 KiB index interval fits 60 minimum-size batches.
-const ABORTED_BEYOND: i64 = 60;
+const ABORTED_LOOKAHEAD: i64 = 60;
 
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Wanted {
+pub(crate) struct ReadRequest {
     pub(crate) offset: i64,
     pub(crate) only_committed: bool,
     /// The size limit. The first batch is returned even if it is larger (KIP-74).
@@ -38,7 +38,7 @@ pub(crate) struct ReadBatches {
     pub(crate) aborted: Vec<AbortedTransaction>,
 }
 
-impl Wanted {
+impl ReadRequest {
     /// A read that only opens the log, because no log contains this offset.
     pub(crate) const OPEN: Self =
         Self { offset: i64::MAX, only_committed: false, max_bytes: 0, min_bytes: 0 };
@@ -47,9 +47,9 @@ impl Wanted {
 impl PartitionLog {
     pub(super) async fn read_batches(
         self: Arc<Self>,
-        wanted: Wanted,
+        read_request: ReadRequest,
     ) -> Result<ReadBatches, Error> {
-        let Wanted { offset, only_committed, max_bytes, min_bytes } = wanted;
+        let ReadRequest { offset, only_committed, max_bytes, min_bytes } = read_request;
         self.load().await?;
         let end = {
             let state = self.state();
@@ -83,7 +83,8 @@ impl PartitionLog {
             let is_indexed = self.state().is_indexed(offset);
             if !is_indexed || read.batches().any(|batch| batch.is_transactional()) {
                 // Boxed to keep the future small for other reads.
-                read.aborted = Box::pin(self.aborted(offset..read.next + ABORTED_BEYOND)).await?;
+                read.aborted =
+                    Box::pin(self.aborted(offset..read.next + ABORTED_LOOKAHEAD)).await?;
             }
         }
         Ok(read)
@@ -121,7 +122,7 @@ impl ReadBatches {
                 break;
             }
         }
-        kept.aborted.retain(|it| it.first_offset < kept.next + ABORTED_BEYOND);
+        kept.aborted.retain(|it| it.first_offset < kept.next + ABORTED_LOOKAHEAD);
         kept
     }
 
@@ -150,14 +151,14 @@ impl ReadBatches {
             }
             to += batch.size();
         }
-        self.parts.extend((from < to).then(|| part_of(block, from..to)));
+        self.parts.extend((from < to).then(|| detached_slice(block, from..to)));
         to == block.len()
     }
 }
 
 /// Returns a range of `bytes`. A partial range is copied, so that a response never retains more
 /// memory than it accounts for.
-pub(crate) fn part_of(bytes: &Bytes, range: Range<usize>) -> Bytes {
+pub(crate) fn detached_slice(bytes: &Bytes, range: Range<usize>) -> Bytes {
     let part = bytes.slice(range);
     if part.len() < bytes.len() { Bytes::copy_from_slice(&part) } else { part }
 }

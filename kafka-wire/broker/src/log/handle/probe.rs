@@ -8,7 +8,7 @@ use crate::error::Error;
 impl Handle {
     /// Returns the corrupt range around `offset`, whose read has just failed. Probes for the end of the
     /// range unless the store has reported it.
-    pub(super) async fn withheld_at(
+    pub(super) async fn corrupt_range_at(
         &self,
         offset: i64,
         reported_end: Option<i64>,

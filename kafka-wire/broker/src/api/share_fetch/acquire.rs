@@ -8,21 +8,21 @@ use kafka_coordinator::shares::{Offer, Wish};
 use kafka_wire::ErrorCode;
 use kafka_wire::messages::share_fetch::AcquiredRecords;
 
-use super::member::{Led, Member, NOT_STORED};
+use super::member::{LeaderPartition, Member, NOT_STORED};
 use crate::access::quotas::Quota;
-use crate::api::reads::Reads;
+use crate::api::fetch_reads::FetchReads;
 use crate::coordinators::share_settings;
-use crate::log::{ReadBatches, Wanted, part_of};
+use crate::log::{ReadBatches, ReadRequest, detached_slice};
 
 /// The maximum read size per partition. Kept small because the member may acquire only a few
 /// records.
-pub(super) const READ: usize = 1 << 20;
+pub(super) const MAX_READ_BYTES: usize = 1 << 20;
 
 /// A batch's offsets and its size in bytes.
 type Batch = (Range<i64>, usize);
 
 #[derive(Default)]
-pub(super) struct Found {
+pub(super) struct Acquisition {
     /// The batches from the first acquired record to the last.
     pub(super) bytes: Bytes,
     pub(super) acquired: Vec<AcquiredRecords>,
@@ -34,12 +34,12 @@ pub(super) struct Found {
 /// may satisfy the whole request.
 pub(super) async fn acquire(
     member: &Member<'_>,
-    led: &Led,
+    led: &LeaderPartition,
     wish: &Wish,
     quota: Option<&Quota<'_>>,
     max_bytes: usize,
-    reads: &mut Reads,
-) -> Result<Found, ErrorCode> {
+    reads: &mut FetchReads,
+) -> Result<Acquisition, ErrorCode> {
     let group = member.group();
     let settings = &member.settings;
     let only_committed = member.only_committed;
@@ -50,25 +50,28 @@ pub(super) async fn acquire(
     });
     let is_wanted = |from: &i64| *from < end && wish.max_records > 0 && max_bytes > 0;
     let Some(from) = next.map_err(|_| NOT_STORED)?.filter(is_wanted) else {
-        return Ok(Found { end, ..Found::default() });
+        return Ok(Acquisition { end, ..Acquisition::default() });
     };
 
-    let max_bytes = max_bytes.min(READ);
-    let read =
-        reads.start(&led.log, Wanted { offset: from, only_committed, max_bytes, min_bytes: 0 });
+    let max_bytes = max_bytes.min(MAX_READ_BYTES);
+    let read = reads
+        .start(&led.log, ReadRequest { offset: from, only_committed, max_bytes, min_bytes: 0 });
     reads.wait().await;
     let read = match reads.take(read) {
         Some(Ok(read)) => read.limited_to(max_bytes),
         // The records have just been deleted. The next round starts after them.
         Some(Err(error)) if error.code() == ErrorCode::OFFSET_OUT_OF_RANGE => {
-            return Ok(Found { end, ..Found::default() });
+            return Ok(Acquisition { end, ..Acquisition::default() });
         }
         Some(Err(error)) => return Err(error.code()),
-        None => return Ok(Found { end: from, ..Found::default() }),
+        None => return Ok(Acquisition { end: from, ..Acquisition::default() }),
     };
     if read.size() == 0 {
         // Either the response budget is exhausted, or compaction left no batch.
-        return Ok(Found { end: if read.next < end { end } else { from }, ..Found::default() });
+        return Ok(Acquisition {
+            end: if read.next < end { end } else { from },
+            ..Acquisition::default()
+        });
     }
 
     let batches: Vec<_> =
@@ -92,8 +95,8 @@ pub(super) async fn acquire(
         }
     });
     let acquired = acquired.await.map_err(|_| NOT_STORED)?;
-    let bytes = part_of(read.into_records().as_bytes(), byte_range(&batches, &acquired));
-    Ok(Found { bytes, acquired, end })
+    let bytes = detached_slice(read.into_records().as_bytes(), byte_range(&batches, &acquired));
+    Ok(Acquisition { bytes, acquired, end })
 }
 
 /// The offsets of the leading batches that fit in `allowance` bytes. Any nonzero allowance admits the

@@ -9,10 +9,10 @@ use std::time::Duration;
 use tokio::sync::oneshot;
 
 /// Caps each wait, to keep the tests short on slow stores.
-const LONGEST: Duration = Duration::from_millis(500);
+const MAX_SLEEP: Duration = Duration::from_millis(500);
 
 #[derive(Debug, Clone, Copy)]
-pub(super) enum Moment {
+pub(super) enum PausePoint {
     /// After the call has returned `Pending` this many times, for example once per SQL statement.
     Waits(u32),
     /// After this much time, which can also interrupt a single statement.
@@ -20,14 +20,14 @@ pub(super) enum Moment {
 }
 
 /// Returns pause points spread across a call that takes about `time`.
-pub(super) fn moments(rounds: u32, time: Duration) -> impl Iterator<Item = Moment> {
+pub(super) fn pause_points(rounds: u32, time: Duration) -> impl Iterator<Item = PausePoint> {
     (0..rounds).map(move |round| match round % 2 {
-        0 => Moment::Waits(1 + round / 2),
-        _ => Moment::After(time * round / rounds),
+        0 => PausePoint::Waits(1 + round / 2),
+        _ => PausePoint::After(time * round / rounds),
     })
 }
 
-impl Moment {
+impl PausePoint {
     /// Polls `call` up to this point. Returns its output if it completes first.
     pub(super) async fn run<F: Future>(self, mut call: Pin<&mut F>) -> Option<F::Output> {
         let (mut waits, mut timer) = match self {
@@ -62,12 +62,12 @@ impl Moment {
     }
 }
 
-/// Resolves after `time`, capped at [`LONGEST`].
+/// Resolves after `time`, capped at [`MAX_SLEEP`].
 pub(super) fn sleep(time: Duration) -> oneshot::Receiver<()> {
     let (sender, receiver) = oneshot::channel();
     // If spawning fails, the sender is dropped and the receiver resolves immediately.
     let _ = thread::Builder::new().spawn(move || {
-        thread::sleep(time.min(LONGEST));
+        thread::sleep(time.min(MAX_SLEEP));
         let _ = sender.send(());
     });
     receiver

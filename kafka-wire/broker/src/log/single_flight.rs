@@ -13,13 +13,13 @@ use tokio::task::AbortHandle;
 use tokio::time::Instant;
 
 use super::PartitionLog;
-use super::wanted::{ReadBatches, Wanted};
+use super::read_request::{ReadBatches, ReadRequest};
 use crate::error::Error;
-use crate::runtime::sync::{Boxed, catching, poll_once};
+use crate::runtime::sync::{BoxFuture, catch_panic_async, poll_once};
 use crate::store::LogName;
 
 /// Once a log has this many reads, starting another cancels those that have no waiters.
-const CROWDED: usize = 16;
+const READ_PRUNE_THRESHOLD: usize = 16;
 /// How many oversized batches a log remembers, because its consumers may be at different offsets.
 const MAX_OVERSIZED: usize = 16;
 
@@ -79,7 +79,7 @@ impl PartitionLog {
     ) -> i64 {
         let mut state = self.state();
         // The consumer must not sleep if the leader has since changed or the topic was deleted.
-        match state.epochs.present() == epoch && !state.is_closed() {
+        match state.epochs.current() == epoch && !state.is_closed() {
             true => state.readers.push(appended),
             false => appended.close(),
         }
@@ -87,21 +87,24 @@ impl PartitionLog {
     }
 
     /// Reads whole batches, opening the log if necessary.
-    pub(crate) async fn read(self: &Arc<Self>, wanted: Wanted) -> Result<ReadBatches, Error> {
-        match self.start_read(wanted) {
+    pub(crate) async fn read(
+        self: &Arc<Self>,
+        read_request: ReadRequest,
+    ) -> Result<ReadBatches, Error> {
+        match self.start_read(read_request) {
             Read::Done(result) => result,
-            Read::Shared(read) => Ok(read.wait().await.clone()?.limited_to(wanted.max_bytes)),
+            Read::Shared(read) => Ok(read.wait().await.clone()?.limited_to(read_request.max_bytes)),
         }
     }
 
     /// Like [`read`](Self::read), but does not wait. May join another consumer's read, which can
     /// have a different size limit.
-    pub(crate) fn start_read(self: &Arc<Self>, wanted: Wanted) -> Read {
-        let id = self.read_id(&wanted);
+    pub(crate) fn start_read(self: &Arc<Self>, read_request: ReadRequest) -> Read {
+        let id = self.read_id(&read_request);
         if let Some(read) = self.state().readers.join(&id) {
             return Read::Shared(read);
         }
-        let mut read = Box::pin(Arc::clone(self).read_batches(wanted));
+        let mut read = Box::pin(Arc::clone(self).read_batches(read_request));
         match poll_once(read.as_mut()) {
             Some(result) => Read::Done(result),
             None => Read::Shared(self.share(id, read)),
@@ -115,22 +118,22 @@ impl PartitionLog {
         containing.or_else(|| known.iter().find(|it| it.offsets.end == offset)).cloned()
     }
 
-    pub(crate) fn read_id(&self, wanted: &Wanted) -> ReadId {
-        let Wanted { offset, only_committed, .. } = *wanted;
+    pub(crate) fn read_id(&self, read_request: &ReadRequest) -> ReadId {
+        let ReadRequest { offset, only_committed, .. } = *read_request;
         ReadId { offset, only_committed, log: self.name.clone() }
     }
 
     fn share(
         self: &Arc<Self>,
         id: ReadId,
-        read: Boxed<'static, Result<ReadBatches, Error>>,
+        read: BoxFuture<'static, Result<ReadBatches, Error>>,
     ) -> Arc<SharedRead> {
         let readers = &mut self.state().readers;
         // Another thread may have started the same read.
         if let Some(other) = readers.join(&id) {
             return other;
         }
-        if readers.reads.len() >= CROWDED {
+        if readers.reads.len() >= READ_PRUNE_THRESHOLD {
             readers.reads.retain(|_, read| Arc::strong_count(read) > 1);
         }
 
@@ -147,10 +150,10 @@ impl PartitionLog {
 
     async fn finish(
         self: Arc<Self>,
-        read: Boxed<'static, Result<ReadBatches, Error>>,
+        read: BoxFuture<'static, Result<ReadBatches, Error>>,
         shared: Weak<SharedRead>,
     ) {
-        let result = catching(read).await;
+        let result = catch_panic_async(read).await;
         let result =
             result.unwrap_or_else(|why| Err(self.storage.stop_after_panic("a read", &why)));
 

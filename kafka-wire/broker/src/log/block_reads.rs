@@ -6,14 +6,14 @@ use kafka_wire::ErrorCode;
 use kafka_wire::messages::fetch::AbortedTransaction;
 use kafka_wire::records::{Batches, RecordBatch};
 
-use super::damage::placeholder;
-use super::handle::{Handle, Stored};
+use super::corruption::placeholder;
+use super::handle::{Handle, ReadOutcome};
 use super::{Handles, PartitionLog};
 use crate::error::{Error, ErrorKind};
 use crate::store::Block;
 
 /// The index read size, in bytes, when more than one entry is needed.
-const ENTRIES: usize = 64 << 10;
+const INDEX_READ_BYTES: usize = 64 << 10;
 
 impl PartitionLog {
     /// Calls `visit` on each batch that overlaps `offsets`, until it breaks with a value.
@@ -22,7 +22,7 @@ impl PartitionLog {
         offsets: Range<i64>,
         visit: impl FnMut(&RecordBatch<'_>) -> ControlFlow<T>,
     ) -> Result<Option<T>, Error> {
-        self.scan_with(Stored::blocks, offsets, visit).await
+        self.scan_with(ReadOutcome::blocks, offsets, visit).await
     }
 
     /// Like `scan`, but treats corrupt blocks as empty. For callers that only measure the log.
@@ -32,15 +32,15 @@ impl PartitionLog {
         visit: impl FnMut(&RecordBatch<'_>) -> ControlFlow<T>,
     ) -> Result<Option<T>, Error> {
         let blocks = |stored| match stored {
-            Stored::Blocks(blocks) => Ok(blocks),
-            Stored::Damaged(damage) => Ok(vec![placeholder(damage.offsets)?]),
+            ReadOutcome::Blocks(blocks) => Ok(blocks),
+            ReadOutcome::Damaged(damage) => Ok(vec![placeholder(damage.offsets)?]),
         };
         self.scan_with(blocks, offsets, visit).await
     }
 
     async fn scan_with<T>(
         &self,
-        blocks: fn(Stored) -> Result<Vec<Block>, Error>,
+        blocks: fn(ReadOutcome) -> Result<Vec<Block>, Error>,
         offsets: Range<i64>,
         mut visit: impl FnMut(&RecordBatch<'_>) -> ControlFlow<T>,
     ) -> Result<Option<T>, Error> {
@@ -95,7 +95,7 @@ impl PartitionLog {
                 }
                 next = span.end_offset;
             }
-            max_bytes = self.storage.tuning.scale(ENTRIES);
+            max_bytes = self.storage.tuning.scale(INDEX_READ_BYTES);
         }
     }
 
@@ -110,18 +110,18 @@ impl PartitionLog {
     }
 
     /// Reads the next blocks of a long scan, retrying a few times on failure.
-    pub(super) async fn next_stored(&self, offsets: Range<i64>) -> Result<Stored, Error> {
+    pub(super) async fn next_stored(&self, offsets: Range<i64>) -> Result<ReadOutcome, Error> {
         let is_last = offsets.end - offsets.start == 1;
         let max_bytes = if is_last { 1 } else { self.storage.tuning.span_bytes };
         self.storage.retry(|| self.stored(offsets.start, max_bytes)).await
     }
 
-    async fn stored(&self, offset: i64, max_bytes: usize) -> Result<Stored, Error> {
+    async fn stored(&self, offset: i64, max_bytes: usize) -> Result<ReadOutcome, Error> {
         let end = self.end_offset();
         let records = self.handles()?.records;
         let stored = self.read_stored(&records, offset..end, max_bytes).await;
         let stored = stored.map_err(|error| self.failed_read(&records, offset, error))?;
-        if let Stored::Damaged(damage) = &stored {
+        if let ReadOutcome::Damaged(damage) = &stored {
             self.check_readable(offset)?;
             // If the last records are missing, the store may have been rolled back.
             if damage.offsets.end == end {
@@ -138,18 +138,18 @@ impl PartitionLog {
         records: &Handle,
         mut offsets: Range<i64>,
         max_bytes: usize,
-    ) -> Result<Stored, Error> {
+    ) -> Result<ReadOutcome, Error> {
         let skipped = self.state().next_skipped(offsets.start);
         match skipped {
             Some(skipped) if skipped.start <= offsets.start => {
-                return Ok(Stored::Blocks(vec![placeholder(skipped)?]));
+                return Ok(ReadOutcome::Blocks(vec![placeholder(skipped)?]));
             }
             Some(skipped) => offsets.end = offsets.end.min(skipped.start),
             None => {}
         }
 
         let mut stored = records.read(offsets.clone(), max_bytes).await?;
-        if let Stored::Damaged(damage) = &mut stored {
+        if let ReadOutcome::Damaged(damage) = &mut stored {
             damage.offsets.end = damage.offsets.end.min(offsets.end);
         }
         Ok(stored)
@@ -161,10 +161,10 @@ impl PartitionLog {
         &self,
         records: &Handle,
         offsets: Range<i64>,
-    ) -> Result<Stored, Error> {
+    ) -> Result<ReadOutcome, Error> {
         let read = || self.read_stored(records, offsets.clone(), self.storage.tuning.span_bytes);
         match read().await? {
-            Stored::Damaged(_) => read().await,
+            ReadOutcome::Damaged(_) => read().await,
             stored => Ok(stored),
         }
     }
@@ -177,7 +177,7 @@ impl PartitionLog {
     /// Returns low-priority handles for readers.
     pub(super) fn handles(&self) -> Result<Handles, Error> {
         let mut handles = self.state().handles.clone().ok_or(ErrorCode::NOT_LEADER_OR_FOLLOWER)?;
-        (handles.records.yields, handles.index.yields) = (true, true);
+        (handles.records.is_low_priority, handles.index.is_low_priority) = (true, true);
         Ok(handles)
     }
 

@@ -13,7 +13,7 @@ use kafka_wire::records::{Batches, Decompressor, ReadCommitted};
 use crate::record::Record;
 
 /// The unconsumed records of one read.
-pub(super) struct Rest {
+pub(super) struct ReadAheadBuffer {
     /// The remaining records of the last decoded batch.
     decoded: VecDeque<Record>,
     /// The offset after the last decoded batch.
@@ -26,16 +26,16 @@ pub(super) struct Rest {
 }
 
 /// The read-ahead buffers of all cursors, oldest first.
-pub(crate) struct Rests {
-    by_ticket: BTreeMap<Ticket, Rest>,
-    last_ticket: Ticket,
+pub(crate) struct ReadAhead {
+    by_id: BTreeMap<BufferId, ReadAheadBuffer>,
+    last_id: BufferId,
     bytes: usize,
     max_bytes: usize,
 }
 
-pub(super) type Ticket = u64;
+pub(super) type BufferId = u64;
 
-impl Rest {
+impl ReadAheadBuffer {
     /// Buffers the records in `batches` that pass `filter`, starting at `offset`.
     pub(super) fn new(offset: i64, batches: Bytes, filter: ReadCommitted) -> Self {
         let read_bytes = batches.len();
@@ -99,27 +99,27 @@ impl Rest {
     }
 }
 
-impl Rests {
+impl ReadAhead {
     pub(crate) fn new(max_bytes: usize) -> Self {
-        Self { by_ticket: BTreeMap::new(), last_ticket: 0, bytes: 0, max_bytes }
+        Self { by_id: BTreeMap::new(), last_id: 0, bytes: 0, max_bytes }
     }
 
     /// Stores a buffer, evicting older ones as needed. The newest buffer is always kept, so a lone
     /// cursor decodes a batch only once even if it exceeds the limit.
-    pub(super) fn keep(&mut self, rest: Rest) -> Ticket {
-        self.bytes += rest.bytes();
+    pub(super) fn keep(&mut self, buffer: ReadAheadBuffer) -> BufferId {
+        self.bytes += buffer.bytes();
         while self.bytes > self.max_bytes
-            && let Some((_, oldest)) = self.by_ticket.pop_first()
+            && let Some((_, oldest)) = self.by_id.pop_first()
         {
             self.bytes -= oldest.bytes();
         }
-        self.last_ticket += 1;
-        self.by_ticket.insert(self.last_ticket, rest);
-        self.last_ticket
+        self.last_id += 1;
+        self.by_id.insert(self.last_id, buffer);
+        self.last_id
     }
 
-    pub(super) fn take(&mut self, ticket: Ticket) -> Option<Rest> {
-        self.by_ticket.remove(&ticket).inspect(|rest| self.bytes -= rest.bytes())
+    pub(super) fn take(&mut self, buffer_id: BufferId) -> Option<ReadAheadBuffer> {
+        self.by_id.remove(&buffer_id).inspect(|buffer| self.bytes -= buffer.bytes())
     }
 }
 
