@@ -25,10 +25,10 @@ const CLOCK_ROUNDING: Duration = Duration::from_millis(2);
 const MAX_WAITING_BYTES: usize = 256 << 20;
 const WRITE_OVERHEAD: usize = 512;
 
-pub(crate) type Boxed<T> = Pin<Box<dyn Future<Output = T> + Send>>;
+pub(crate) type BoxFuture<T> = Pin<Box<dyn Future<Output = T> + Send>>;
 
 /// A write that a host has started.
-pub struct Write(Option<Boxed<io::Result<()>>>);
+pub struct Write(Option<BoxFuture<io::Result<()>>>);
 
 impl Write {
     /// Creates a write that is already durable.
@@ -70,7 +70,7 @@ fn panicked() -> io::Error {
 
 /// The system time at the first call plus the monotonic time since then, so that clock adjustments
 /// neither expire nor extend sessions.
-pub(crate) fn steady_now() -> Timestamp {
+pub(crate) fn monotonic_now() -> Timestamp {
     static START: LazyLock<(Duration, std::time::Instant)> = LazyLock::new(|| {
         (SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default(), std::time::Instant::now())
     });
@@ -95,7 +95,7 @@ pub(crate) enum Job<M> {
     /// A write to the coordinator's log, with the size of its records.
     Store(Mark, usize, Write),
     /// Any other operation. It resolves to a callback that reports the result to the coordinator.
-    Task(Boxed<Report<M>>),
+    Task(BoxFuture<Report<M>>),
 }
 
 pub(crate) type Report<M> = Box<dyn FnOnce(&mut M) + Send>;
@@ -107,7 +107,7 @@ pub(crate) fn size(record: &Record) -> usize {
 pub(crate) struct Driver<M> {
     state: Mutex<State<M>>,
     /// Held while polling jobs. Acquired before `state`, so that jobs can lock `state`.
-    running: Mutex<Running<M>>,
+    running: Mutex<RunningJobs<M>>,
     /// Wakes `run`.
     work: Notify,
     /// Wakes `wait_until`.
@@ -127,12 +127,12 @@ struct State<M> {
     failure: Option<io::Error>,
 }
 
-struct Running<M> {
+struct RunningJobs<M> {
     writes: VecDeque<(Mark, Write)>,
-    tasks: Vec<Boxed<Report<M>>>,
+    tasks: Vec<BoxFuture<Report<M>>>,
 }
 
-impl<M> Default for Running<M> {
+impl<M> Default for RunningJobs<M> {
     fn default() -> Self {
         Self { writes: VecDeque::new(), tasks: Vec::new() }
     }
@@ -180,7 +180,7 @@ impl<M: Machine> Driver<M> {
             state.failure = None;
             std::mem::take(&mut state.started)
         });
-        *running = Running::default();
+        *running = RunningJobs::default();
         drop(running);
         self.work.notify_one();
     }
@@ -277,7 +277,7 @@ impl<M: Machine> Driver<M> {
         }
     }
 
-    fn take_jobs(&self, running: &mut Running<M>) {
+    fn take_jobs(&self, running: &mut RunningJobs<M>) {
         let (started, has_resigned) = {
             let mut state = lock(&self.state);
             (std::mem::take(&mut state.started), state.machine.has_resigned())
@@ -289,7 +289,7 @@ impl<M: Machine> Driver<M> {
             }
         }
         if has_resigned {
-            *running = Running::default();
+            *running = RunningJobs::default();
         }
     }
 

@@ -275,7 +275,7 @@ impl<T> Groups<T> {
             self.outbox.now(output);
         }
 
-        self.coordinator.dismiss();
+        self.coordinator.fail_pending();
         self.flush();
     }
 

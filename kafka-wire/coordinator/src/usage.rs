@@ -69,9 +69,9 @@ impl Account {
         charge
     }
 
-    pub(crate) fn take_seat(&self) -> Seat {
+    pub(crate) fn take_slot(&self) -> GroupSlot {
         self.all().0.groups.fetch_add(1, Relaxed);
-        Seat(self.all().clone())
+        GroupSlot(self.all().clone())
     }
 }
 
@@ -104,9 +104,9 @@ impl Drop for Charge {
 
 /// An RAII guard that counts one group.
 #[derive(Debug)]
-pub(crate) struct Seat(Usage);
+pub(crate) struct GroupSlot(Usage);
 
-impl Drop for Seat {
+impl Drop for GroupSlot {
     fn drop(&mut self) {
         self.0.0.groups.fetch_sub(1, Relaxed);
     }

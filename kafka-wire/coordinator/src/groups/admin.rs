@@ -18,7 +18,7 @@ use kafka_wire::{ApiVersion, ErrorCode, KafkaString};
 use super::client::{Client, Resource};
 use super::coordinator::Coordinator;
 use super::group::{Group, Kind};
-use super::offsets::{Place, find_place, find_topic};
+use super::offsets::{Place, find_partition, find_topic};
 
 /// From this version, DescribeGroups gives an error for a group that does not exist (KIP-1043).
 const REPORTS_NOT_FOUND: ApiVersion = 6;
@@ -154,7 +154,7 @@ impl Coordinator {
 
     pub(super) fn forget(&mut self, id: &KafkaString) {
         self.groups.remove(id);
-        self.cx.reviews.cancel(id);
+        self.cx.retention_checks.cancel(id);
     }
 
     pub(super) fn delete_offsets(
@@ -188,7 +188,7 @@ impl Coordinator {
             let topic = find_topic(&self.cx.topics, client, &asked.name, None);
             let partitions = asked.partitions.iter().map(|partition| {
                 let partition_index = partition.partition_index;
-                let place = topic.and_then(|topic| find_place(topic, partition_index));
+                let place = topic.and_then(|topic| find_partition(topic, partition_index));
                 let error_code = ErrorCode::of(&place.and_then(&mut delete));
                 OffsetDeleteResponsePartition { partition_index, error_code }
             });

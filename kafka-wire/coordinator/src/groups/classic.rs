@@ -9,23 +9,23 @@ use kafka_wire::{DecodeOptions, KafkaBytes, KafkaMessage, KafkaString, Reader};
 
 use crate::Timestamp;
 
-use super::context::{Context, Wait, is_full};
+use super::context::{Context, GroupTimer, is_full};
 use super::embedded::CONSUMER;
 use super::memory::Charge;
 use super::summary::{GroupState, Summary};
 
 mod errors;
-mod handover;
 mod join;
 mod members;
+mod migration;
 mod rebalance;
 mod requests;
 
 pub(super) use errors::{join_error, sync_error};
-pub(super) use handover::{Downgraded, Upgraded};
 pub(super) use join::{ID_REQUIRED, profile};
 pub(super) use members::Profile;
 use members::{Member, Members};
+pub(super) use migration::{Downgraded, Upgraded};
 
 /// Kafka writes this version of the group's record.
 const RECORD_VERSION: i16 = 3;
@@ -135,7 +135,7 @@ impl Classic {
     pub(super) fn erase(&self, cx: &mut Context) {
         cx.erase(&GroupMetadataKey { group: self.id.clone() });
         for id in self.pending.keys() {
-            cx.cancel(&self.id, Wait::Session(id.clone()));
+            cx.cancel(&self.id, GroupTimer::Session(id.clone()));
         }
     }
 
@@ -221,7 +221,7 @@ impl Classic {
     fn drop_pending(&mut self, cx: &mut Context, id: &KafkaString) -> bool {
         let was_pending = self.pending.remove(id).is_some();
         if was_pending {
-            cx.cancel(&self.id, Wait::Session(id.clone()));
+            cx.cancel(&self.id, GroupTimer::Session(id.clone()));
         }
         was_pending
     }

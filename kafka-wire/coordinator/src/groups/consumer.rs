@@ -12,7 +12,7 @@ use crate::events::info;
 use super::assignor::Partition;
 use super::classic::Classic;
 use super::committer::Committer;
-use super::context::{Context, Wait};
+use super::context::{Context, GroupTimer};
 use super::memory::Charge;
 use super::summary::{GroupState, Summary};
 
@@ -29,11 +29,11 @@ mod target;
 mod update;
 mod validate;
 
-use member::{Current, Member, Profile, Progress, Subscription, by_topic};
+use member::{CurrentAssignment, Member, Profile, ReconciliationState, Subscription, by_topic};
 use resolved::Patterns;
-pub(super) use stored::Stored;
-use subscribed::{Subscribed, uncount};
-pub(super) use validate::{IS_CLASSIC, JOIN, Refusal, validate};
+pub(super) use stored::ConsumerGroupRecord;
+use subscribed::{SubscribedTopics, decrement};
+pub(super) use validate::{HeartbeatError, IS_CLASSIC, JOIN, validate};
 
 /// The initial group epoch. Epoch 0 is reserved for joining members.
 const FIRST_EPOCH: i32 = 1;
@@ -56,7 +56,7 @@ pub(super) struct Consumer {
     /// The distinct subscriptions, with the number of members that share each.
     subscriptions: BTreeMap<Arc<Subscription>, usize>,
     patterns: Patterns,
-    subscribed: Subscribed,
+    subscribed: SubscribedTopics,
     /// How many members ask for each assignor.
     votes: BTreeMap<KafkaString, usize>,
     /// The number of classic members, and how many of them support each protocol.
@@ -80,7 +80,7 @@ impl Consumer {
             // coordinator.
             let own = member.profile.legacy.as_ref().map_or(0, |legacy| legacy.session_timeout_ms);
             let session = cx.config.session_timeout_ms(&self.id).max(own);
-            cx.wait(&self.id, Wait::Session(id.clone()), session);
+            cx.wait(&self.id, GroupTimer::Session(id.clone()), session);
             self.await_revocation(cx, &id, &member);
             self.insert(id, member);
         }
@@ -151,7 +151,7 @@ impl Consumer {
 
     /// Undoes [`index`](Self::index), except that an unused pattern stays until it is dropped.
     fn unindex(&mut self, profile: &Profile) {
-        if uncount(&mut self.subscriptions, &profile.subscription) {
+        if decrement(&mut self.subscriptions, &profile.subscription) {
             self.subscribed.remove(&profile.subscription.names);
         }
 
@@ -159,11 +159,11 @@ impl Consumer {
             self.by_instance.remove(instance_id);
         }
         if let Some(assignor) = &profile.assignor {
-            uncount(&mut self.votes, assignor);
+            decrement(&mut self.votes, assignor);
         }
         self.legacy_members -= usize::from(profile.legacy.is_some());
         for (name, _) in profile.protocols() {
-            uncount(&mut self.legacy_protocols, name);
+            decrement(&mut self.legacy_protocols, name);
         }
         if let Some(pattern) = self.patterns.by_text.get_mut(&profile.subscription.pattern) {
             pattern.members -= 1;
@@ -177,7 +177,9 @@ impl Consumer {
         member.current.held().for_each(|partition| _ = self.owned.remove(partition));
 
         self.erase_member(cx, id);
-        for wait in [Wait::Session, Wait::Revocation, Wait::JoinOf, Wait::SyncOf] {
+        for wait in
+            [GroupTimer::Session, GroupTimer::Revocation, GroupTimer::JoinOf, GroupTimer::SyncOf]
+        {
             cx.cancel(&self.id, wait(id.clone()));
         }
         Some(member)
@@ -217,7 +219,7 @@ impl Consumer {
     }
 
     /// Returns the hash of the subscribed topics.
-    fn look_at_topics(&mut self, cx: &Context) -> i64 {
+    fn rehash_topics(&mut self, cx: &Context) -> i64 {
         let hash = self.subscribed.hash(&cx.topics);
         self.seen = Some((cx.topics.changes, hash));
         hash
@@ -227,13 +229,13 @@ impl Consumer {
     /// changed.
     fn topics_changed(&mut self, cx: &Context) -> bool {
         self.seen.is_none_or(|(changes, hash)| {
-            changes != cx.topics.changes && hash != self.look_at_topics(cx)
+            changes != cx.topics.changes && hash != self.rehash_topics(cx)
         })
     }
 
     /// Bumps the group epoch if the subscribed topics have changed or a `reason` is given.
     fn refresh(&mut self, cx: &mut Context, reason: Option<&str>) {
-        let hash = self.look_at_topics(cx);
+        let hash = self.rehash_topics(cx);
         if reason.is_some() || hash != self.hash {
             self.epoch = self.epoch.saturating_add(1);
             info!(
@@ -248,7 +250,7 @@ impl Consumer {
         }
     }
 
-    fn set_current(&mut self, cx: &mut Context, id: &KafkaString, current: Current) {
+    fn set_current(&mut self, cx: &mut Context, id: &KafkaString, current: CurrentAssignment) {
         self.store_current(cx, id, &current);
         let Some(member) = self.members.get_mut(id) else { return };
         member.current.held().for_each(|partition| _ = self.owned.remove(partition));
@@ -261,22 +263,27 @@ impl Consumer {
             Some(legacy) => legacy.session_timeout_ms,
             None => cx.config.session_timeout_ms(&self.id),
         };
-        cx.wait(&self.id, Wait::Session(id.clone()), session);
+        cx.wait(&self.id, GroupTimer::Session(id.clone()), session);
     }
 
     fn await_revocation(&self, cx: &mut Context, id: &KafkaString, member: &Member) {
-        let wait = Wait::Revocation(id.clone());
+        let wait = GroupTimer::Revocation(id.clone());
         match member.current.progress {
-            Progress::Revoking => cx.wait(&self.id, wait, member.profile.rebalance_timeout_ms),
+            ReconciliationState::Revoking => {
+                cx.wait(&self.id, wait, member.profile.rebalance_timeout_ms)
+            }
             _ => cx.cancel(&self.id, wait),
         }
     }
 
     /// Handles an expired timer. May return a downgraded group, like [`fence`](Self::fence).
     #[must_use]
-    pub(super) fn time_out(&mut self, cx: &mut Context, wait: Wait) -> Option<Classic> {
+    pub(super) fn time_out(&mut self, cx: &mut Context, wait: GroupTimer) -> Option<Classic> {
         match wait {
-            Wait::Session(id) | Wait::Revocation(id) | Wait::JoinOf(id) | Wait::SyncOf(id) => {
+            GroupTimer::Session(id)
+            | GroupTimer::Revocation(id)
+            | GroupTimer::JoinOf(id)
+            | GroupTimer::SyncOf(id) => {
                 info!(
                     group = truncated(&self.id),
                     member = truncated(&id),
@@ -285,7 +292,7 @@ impl Consumer {
                 self.fence(cx, &[id].into())
             }
             // Only classic groups use these timers.
-            Wait::Join | Wait::Sync => None,
+            GroupTimer::Join | GroupTimer::Sync => None,
         }
     }
 

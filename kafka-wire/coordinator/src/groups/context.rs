@@ -19,12 +19,12 @@ pub(super) struct Ticket(pub(super) u64);
 pub(super) enum Timer {
     /// The periodic deletion of expired offsets and groups.
     Retention,
-    Group(KafkaString, Wait),
+    Group(KafkaString, GroupTimer),
 }
 
 /// The event that a group timer is waiting for.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
-pub(super) enum Wait {
+pub(super) enum GroupTimer {
     /// The JoinGroup of all members.
     Join,
     /// The SyncGroup of all members.
@@ -48,7 +48,7 @@ pub(super) struct Context {
     pub(super) memory: Memory,
     pub(super) timers: Timers<Timer>,
     /// The earliest time at which each group needs a retention check.
-    pub(super) reviews: Timers<KafkaString>,
+    pub(super) retention_checks: Timers<KafkaString>,
     pub(super) records: Vec<Record>,
     /// The producer whose transaction `records` belong to.
     pub(super) producer: Option<Producer>,
@@ -66,7 +66,7 @@ impl Context {
             choices,
             topics: Topics::default(),
             timers: Timers::default(),
-            reviews: Timers::default(),
+            retention_checks: Timers::default(),
             records: Vec::new(),
             producer: None,
             unwritable: false,
@@ -98,22 +98,22 @@ impl Context {
     }
 
     /// Starts or restarts a group's timer.
-    pub(super) fn wait(&mut self, group: &KafkaString, wait: Wait, ms: i32) {
+    pub(super) fn wait(&mut self, group: &KafkaString, wait: GroupTimer, ms: i32) {
         let deadline = self.now.saturating_add(ms.max(0).into());
         self.timers.set(Timer::Group(group.clone(), wait), deadline);
     }
 
-    pub(super) fn is_waiting(&self, group: &KafkaString, wait: Wait) -> bool {
+    pub(super) fn is_waiting(&self, group: &KafkaString, wait: GroupTimer) -> bool {
         self.timers.is_set(&Timer::Group(group.clone(), wait))
     }
 
-    pub(super) fn cancel(&mut self, group: &KafkaString, wait: Wait) {
+    pub(super) fn cancel(&mut self, group: &KafkaString, wait: GroupTimer) {
         self.timers.cancel(&Timer::Group(group.clone(), wait));
     }
 
     /// Schedules a changed group for the next retention check.
     pub(super) fn review(&mut self, group: &KafkaString) {
-        self.reviews.set(group.clone(), self.now);
+        self.retention_checks.set(group.clone(), self.now);
     }
 
     /// Returns the name with the most votes.

@@ -14,11 +14,11 @@ use crate::Timestamp;
 use super::api::{BATCHED_LEAVE, GroupRequest, GroupResponse};
 use super::classic::{self, Classic};
 use super::client::Client;
-use super::consumer::{self, Consumer, JOIN, Refusal};
+use super::consumer::{self, Consumer, HeartbeatError, JOIN};
 use super::context::{Context, Ticket, Timer};
 use super::group::{Group, Kind};
 use super::guard::RecentMarkers;
-use super::memory::ENTRY;
+use super::memory::ENTRY_BYTES;
 use super::offsets::Place;
 
 /// From this version, SyncGroup must name the protocol (KIP-559).
@@ -57,14 +57,14 @@ impl Coordinator {
 
     /// Checks that the group exists, or that the limits allow creating it with `bytes` of
     /// additional memory.
-    pub(super) fn check_room(&self, id: &str, bytes: usize) -> Result<(), ErrorCode> {
+    pub(super) fn check_capacity(&self, id: &str, bytes: usize) -> Result<(), ErrorCode> {
         if self.groups.contains_key(id) {
             return Ok(());
         }
         if self.cx.memory.account.all().groups() >= self.cx.config.max_groups {
             return Err(ErrorCode::GROUP_MAX_SIZE_REACHED);
         }
-        self.cx.memory.check(ENTRY + id.len() + bytes, None)
+        self.cx.memory.check(ENTRY_BYTES + id.len() + bytes, None)
     }
 
     pub(super) fn get_or_create(&mut self, id: &KafkaString) -> (&mut Group, &mut Context) {
@@ -111,10 +111,10 @@ impl Coordinator {
     }
 
     /// Fails all pending requests with `NOT_COORDINATOR`.
-    pub(super) fn dismiss(&mut self) {
+    pub(super) fn fail_pending(&mut self) {
         for id in self.sorted_ids() {
             if let Ok((Kind::Classic(group), cx)) = self.of_member(&id) {
-                group.dismiss(cx);
+                group.fail_pending(cx);
             }
         }
     }
@@ -147,7 +147,7 @@ impl Coordinator {
             GroupRequest::LeaveGroup(request) => self.leave(client, version, request).into(),
             GroupRequest::ConsumerGroupHeartbeat(request) => {
                 let result = self.consumer_heartbeat(client, version, &request);
-                result.unwrap_or_else(Refusal::into_response).into()
+                result.unwrap_or_else(HeartbeatError::into_response).into()
             }
             GroupRequest::ConsumerGroupDescribe(request) => {
                 self.describe_consumer_groups(client, request).into()
@@ -202,7 +202,7 @@ impl Coordinator {
             _ => true,
         };
         if is_new {
-            self.check_room(id, ENTRY)?;
+            self.check_capacity(id, ENTRY_BYTES)?;
             let (group, cx) = self.get_or_create(id);
             if let Kind::Consumer(old) = &group.kind {
                 old.erase(cx);
@@ -303,7 +303,7 @@ impl Coordinator {
         client: &Client<'_>,
         version: ApiVersion,
         request: &ConsumerGroupHeartbeatRequest,
-    ) -> Result<ConsumerGroupHeartbeatResponse, Refusal> {
+    ) -> Result<ConsumerGroupHeartbeatResponse, HeartbeatError> {
         consumer::validate(&self.cx, client, version, request)?;
         let cx = &mut self.cx;
         let member_epoch = request.member_epoch;
@@ -321,7 +321,7 @@ impl Coordinator {
             _ if member_epoch == JOIN => self.start_consumer_group(client, request),
             // Only a joining member can upgrade a classic group.
             Some(Kind::Classic(_)) => {
-                Err(Refusal(ErrorCode::GROUP_ID_NOT_FOUND, Some(consumer::IS_CLASSIC)))
+                Err(HeartbeatError(ErrorCode::GROUP_ID_NOT_FOUND, Some(consumer::IS_CLASSIC)))
             }
             // The member's group no longer exists.
             None => Err(ErrorCode::GROUP_ID_NOT_FOUND.into()),
@@ -333,9 +333,9 @@ impl Coordinator {
         &mut self,
         client: &Client<'_>,
         request: &ConsumerGroupHeartbeatRequest,
-    ) -> Result<ConsumerGroupHeartbeatResponse, Refusal> {
+    ) -> Result<ConsumerGroupHeartbeatResponse, HeartbeatError> {
         let id = &request.group_id;
-        self.check_room(id, ENTRY)?;
+        self.check_capacity(id, ENTRY_BYTES)?;
         let upgraded = match self.groups.get(id) {
             Some(group @ Group { kind: Kind::Classic(old), .. }) if !group.is_empty() => {
                 Some(Consumer::upgrade(&self.cx, id, old)?)

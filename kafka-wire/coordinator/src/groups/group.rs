@@ -2,12 +2,12 @@
 
 use kafka_wire::KafkaString;
 
-use crate::usage::Seat;
+use crate::usage::GroupSlot;
 
 use super::classic::Classic;
 use super::consumer::Consumer;
 use super::context::Context;
-use super::memory::{Charge, ENTRY};
+use super::memory::{Charge, ENTRY_BYTES};
 use super::offsets::Offsets;
 use super::summary::{GroupState, Summary};
 
@@ -23,7 +23,7 @@ pub(super) struct Group {
     pub(super) kind: Kind,
     pub(super) offsets: Offsets,
     _charge: Charge,
-    _seat: Seat,
+    _slot: GroupSlot,
 }
 
 impl Group {
@@ -33,8 +33,8 @@ impl Group {
         Self {
             kind: Kind::Classic(Classic::new(id, cx.now)),
             offsets: Offsets::default(),
-            _charge: cx.memory.take(ENTRY + id.len()),
-            _seat: cx.memory.account.take_seat(),
+            _charge: cx.memory.take(ENTRY_BYTES + id.len()),
+            _slot: cx.memory.account.take_slot(),
         }
     }
 

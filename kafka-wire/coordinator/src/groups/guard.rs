@@ -10,7 +10,7 @@ use crate::Producer;
 use crate::transactions::Protocol;
 
 /// The number of recent markers tracked. A guard expires after this many.
-const KEPT: usize = 4096;
+const MAX_RECENT_MARKERS: usize = 4096;
 
 /// Generates process-unique coordinator ids. No output depends on their values.
 static COORDINATORS: AtomicU64 = AtomicU64::new(0);
@@ -51,7 +51,7 @@ impl RecentMarkers {
 
     pub(super) fn push(&mut self, producer_id: i64, epoch: Option<i16>) {
         self.now.markers = self.now.markers.wrapping_add(1);
-        self.recent.truncate(KEPT - 1);
+        self.recent.truncate(MAX_RECENT_MARKERS - 1);
         self.recent.push_front((producer_id, epoch));
     }
 

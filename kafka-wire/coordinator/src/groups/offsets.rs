@@ -7,7 +7,7 @@ use kafka_wire::{ErrorCode, KafkaString};
 use uuid::Uuid;
 
 use super::client::{Client, Resource};
-use super::memory::{Charge, ITEM};
+use super::memory::{Charge, ITEM_BYTES};
 use super::topics::{Topic, Topics};
 
 mod apply;
@@ -35,7 +35,7 @@ impl Offset {
 
 /// Estimates an offset's memory, including the group id repeated in its record and tombstone.
 fn size(group_id: &str, topic: &str, metadata: &str) -> usize {
-    ITEM + group_id.len() + topic.len() + metadata.len()
+    ITEM_BYTES + group_id.len() + topic.len() + metadata.len()
 }
 
 #[derive(Debug, Default)]
@@ -85,7 +85,7 @@ pub(super) fn find_topic<'a>(
     topics.named(name).ok_or(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)
 }
 
-pub(super) fn find_place(topic: &Topic, index: i32) -> Result<Place, ErrorCode> {
+pub(super) fn find_partition(topic: &Topic, index: i32) -> Result<Place, ErrorCode> {
     let exists = (0..topic.partitions).contains(&index);
     exists.then(|| (topic.name.clone(), index)).ok_or(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)
 }

@@ -10,7 +10,7 @@ use kafka_wire::{DecodeError, KafkaString};
 use crate::record::read;
 
 use super::classic::Classic;
-use super::consumer::{Consumer, Stored};
+use super::consumer::{Consumer, ConsumerGroupRecord};
 use super::coordinator::Coordinator;
 use super::group::Kind;
 
@@ -40,18 +40,18 @@ impl Coordinator {
                 }
                 None => self.replay_deletion(&key.group),
             }
-        } else if let Some((id, stored)) = Stored::decode(record)? {
+        } else if let Some((id, stored)) = ConsumerGroupRecord::decode(record)? {
             self.replay_consumer(&id, stored);
         }
         Ok(())
     }
 
-    fn replay_consumer(&mut self, id: &KafkaString, stored: Stored) {
+    fn replay_consumer(&mut self, id: &KafkaString, stored: ConsumerGroupRecord) {
         let exists = self.groups.get(id).is_some_and(|one| matches!(one.kind, Kind::Consumer(_)));
         if stored.is_tombstone() && !exists {
             return;
         }
-        if matches!(stored, Stored::Epoch(None)) {
+        if matches!(stored, ConsumerGroupRecord::Epoch(None)) {
             return self.replay_deletion(id);
         }
         let (group, cx) = self.get_or_create(id);

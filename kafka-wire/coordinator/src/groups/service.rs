@@ -9,7 +9,7 @@ use kafka_wire::server::{Answer, Context, Handle, Reply};
 use kafka_wire::{ErrorCode, Request};
 use tokio::sync::oneshot;
 
-use crate::driver::{Driver, Job, Machine, Write, size, steady_now};
+use crate::driver::{Driver, Job, Machine, Write, monotonic_now, size};
 use crate::{Mark, Producer, Record, Timestamp};
 
 use super::{Client, GroupRequest, GroupResponse, Groups, Guard, Output, Resource};
@@ -36,7 +36,7 @@ pub trait GroupHost: Send + Sync + 'static {
     /// Returns the current time. The default starts from the system time and then advances
     /// monotonically. If your clock jumps, call [`GroupService::with`].
     fn now(&self) -> Timestamp {
-        steady_now()
+        monotonic_now()
     }
 }
 

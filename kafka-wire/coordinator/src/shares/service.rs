@@ -8,7 +8,7 @@ use kafka_wire::ErrorCode;
 use tokio::sync::oneshot;
 
 use super::state::ShareState;
-use crate::driver::{Driver, Job, Machine, Write, size, steady_now};
+use crate::driver::{Driver, Job, Machine, Write, monotonic_now, size};
 use crate::outbox::Outbox;
 use crate::{Mark, Record, Timestamp};
 
@@ -26,7 +26,7 @@ pub trait ShareHost: Send + Sync + 'static {
     /// Returns the current time. The default starts from the system time and then advances
     /// monotonically.
     fn now(&self) -> Timestamp {
-        steady_now()
+        monotonic_now()
     }
 
     /// How long a write may take before it counts as failed. By default, five seconds.

@@ -16,7 +16,7 @@ use super::add::Write as Opening;
 use super::coordinator::{Markers, Output, Transactions};
 use super::marker::Marker;
 use super::requests::{TransactionRequest, TransactionResponse};
-use crate::driver::{Driver, Job, Machine, Report, Write, size, steady_now};
+use crate::driver::{Driver, Job, Machine, Report, Write, monotonic_now, size};
 use crate::{Mark, Record, Timestamp};
 
 /// How long a write may take: Kafka's `request.timeout.ms`.
@@ -49,7 +49,7 @@ pub trait TransactionHost: Send + Sync + 'static {
 
     /// The current time. The default starts at the system time and then advances monotonically.
     fn now(&self) -> Timestamp {
-        steady_now()
+        monotonic_now()
     }
 }
 

@@ -52,7 +52,7 @@ impl Assignor for Uniform {
         for topic in topics {
             let pool = table.pool_of[topic];
             for (index, _) in (0..).zip(&free[topic]).filter(|(_, free)| **free) {
-                let Some((_, member)) = table.lightest(pool) else { break };
+                let Some((_, member)) = table.least_loaded(pool) else { break };
                 let partition = Partition { topic: group.topics[topic].id, index };
                 table.change(member, |share| share.push(pool, partition));
             }
@@ -92,7 +92,7 @@ type Load = (usize, usize);
 
 /// A min-heap of indexes with lazy updates: a key that has increased is corrected when it reaches
 /// the top.
-type Queue<K> = BinaryHeap<Reverse<(K, usize)>>;
+type LazyMinHeap<K> = BinaryHeap<Reverse<(K, usize)>>;
 
 /// The assignments, indexed to find a topic's least loaded subscriber without a scan.
 ///
@@ -107,7 +107,7 @@ struct Table<'a> {
     /// The members of each subscription.
     loads: Vec<BTreeSet<Load>>,
     /// The subscriptions of each pool, ordered by their least loaded member.
-    takers: Vec<Queue<Load>>,
+    takers: Vec<LazyMinHeap<Load>>,
 }
 
 impl<'a> Table<'a> {
@@ -147,7 +147,7 @@ impl<'a> Table<'a> {
         self.readers[pool].iter().map(|&subscription| self.loads[subscription].len()).sum()
     }
 
-    fn lightest(&mut self, pool: usize) -> Option<Load> {
+    fn least_loaded(&mut self, pool: usize) -> Option<Load> {
         loop {
             let mut top = self.takers[pool].peek_mut()?;
             let Reverse((noted, subscription)) = *top;
@@ -174,7 +174,7 @@ impl<'a> Table<'a> {
         let mut givers: BinaryHeap<_> = self.shares.iter().map(|one| one.len).zip(0..).collect();
         // Each member's pools, ordered by the load of their least loaded subscriber.
         let pools = |share: &Share| share.by_pool.keys().map(|&pool| Reverse((0, pool))).collect();
-        let mut offers: Vec<Queue<usize>> = self.shares.iter().map(pools).collect();
+        let mut offers: Vec<LazyMinHeap<usize>> = self.shares.iter().map(pools).collect();
 
         let mut moved = false;
         while let Some((_, giver)) = givers.pop() {
@@ -187,9 +187,9 @@ impl<'a> Table<'a> {
     }
 
     /// Moves one partition to the least loaded eligible member, if that improves the balance.
-    fn give(&mut self, giver: usize, offers: &mut Queue<usize>) -> bool {
+    fn give(&mut self, giver: usize, offers: &mut LazyMinHeap<usize>) -> bool {
         while let Some(Reverse((noted, pool))) = offers.pop() {
-            let Some((load, taker)) = self.lightest(pool) else { continue };
+            let Some((load, taker)) = self.least_loaded(pool) else { continue };
             if load > noted {
                 offers.push(Reverse((load, pool)));
             } else if load + 1 >= self.shares[giver].len {

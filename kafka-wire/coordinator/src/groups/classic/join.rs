@@ -7,8 +7,8 @@ use kafka_wire::messages::{JoinGroupRequest, JoinGroupResponse};
 use kafka_wire::{ApiVersion, ErrorCode, KafkaString};
 
 use crate::groups::client::Client;
-use crate::groups::context::{Context, Ticket, Wait, is_full};
-use crate::groups::memory::{Charge, ENTRY};
+use crate::groups::context::{Context, GroupTimer, Ticket, is_full};
+use crate::groups::memory::{Charge, ENTRY_BYTES};
 use crate::groups::summary::GroupState;
 
 use super::members::{Member, Profile};
@@ -44,7 +44,7 @@ impl Classic {
         version: ApiVersion,
         request: &JoinGroupRequest,
     ) -> Result<(), ErrorCode> {
-        if !self.has_room(cx, &request.member_id) {
+        if !self.has_capacity(cx, &request.member_id) {
             let code = ErrorCode::GROUP_MAX_SIZE_REACHED;
             self.members.remove(cx, &self.id, &request.member_id, code);
             self.drop_pending(cx, &request.member_id);
@@ -56,7 +56,7 @@ impl Classic {
         }
 
         let profile = profile(client, version, request);
-        let (joiner, old) = self.who_joins(request, version)?;
+        let (joiner, old) = self.classify_joiner(request, version)?;
         let new_type =
             if self.state == GroupState::Empty { request.protocol_type.len() } else { 0 };
         cx.memory.check(profile.size() + new_type, old)?;
@@ -81,7 +81,7 @@ impl Classic {
     }
 
     /// Classifies the sender. Also returns the existing memory charge that it replaces.
-    fn who_joins(
+    fn classify_joiner(
         &self,
         request: &JoinGroupRequest,
         version: ApiVersion,
@@ -105,8 +105,8 @@ impl Classic {
     }
 
     fn offer_id(&mut self, cx: &mut Context, ticket: Ticket, id: &KafkaString, profile: &Profile) {
-        self.pending.insert(id.clone(), cx.memory.take(ENTRY + id.len()));
-        cx.wait(&self.id, Wait::Session(id.clone()), profile.session_timeout_ms);
+        self.pending.insert(id.clone(), cx.memory.take(ENTRY_BYTES + id.len()));
+        cx.wait(&self.id, GroupTimer::Session(id.clone()), profile.session_timeout_ms);
         cx.answer(ticket, join_error(ErrorCode::MEMBER_ID_REQUIRED, id));
     }
 
@@ -130,7 +130,7 @@ impl Classic {
         self.rebalance(cx, reason);
     }
 
-    fn has_room(&self, cx: &Context, id: &str) -> bool {
+    fn has_capacity(&self, cx: &Context, id: &str) -> bool {
         let member = self.members.get(id);
         let max = cx.config.group_max_size;
         match self.state {
@@ -168,7 +168,7 @@ impl Classic {
         member.is_new = true;
         self.members.insert(cx, member);
         self.park(cx, ticket, id);
-        cx.wait(&self.id, Wait::Session(id.clone()), FIRST_JOIN_TIMEOUT_MS);
+        cx.wait(&self.id, GroupTimer::Session(id.clone()), FIRST_JOIN_TIMEOUT_MS);
         self.rebalance(cx, "a member has joined");
     }
 

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, HashMap};
 
 use kafka_wire::{ErrorCode, KafkaBytes, KafkaString};
 
-use crate::groups::context::{Context, Ticket, Wait};
-use crate::groups::memory::{Charge, ENTRY, ITEM};
+use crate::groups::context::{Context, GroupTimer, Ticket};
+use crate::groups::memory::{Charge, ENTRY_BYTES, ITEM_BYTES};
 
 use super::errors::{join_error, sync_error};
 
@@ -25,8 +25,9 @@ impl Profile {
     pub(super) fn size(&self) -> usize {
         // The member id repeats the instance id or the client id.
         let ids = self.instance_id.as_ref().map_or(0, |id| id.len()) + self.client_id.len();
-        let protocols = self.protocols.iter().map(|(name, data)| ITEM + name.len() + data.len());
-        ENTRY + 2 * ids + self.client_host.len() + protocols.sum::<usize>()
+        let protocols =
+            self.protocols.iter().map(|(name, data)| ITEM_BYTES + name.len() + data.len());
+        ENTRY_BYTES + 2 * ids + self.client_host.len() + protocols.sum::<usize>()
     }
 }
 
@@ -73,7 +74,7 @@ impl Member {
     }
 
     pub(super) fn keep_alive(&self, cx: &mut Context, group: &KafkaString) {
-        cx.wait(group, Wait::Session(self.id.clone()), self.profile.session_timeout_ms);
+        cx.wait(group, GroupTimer::Session(self.id.clone()), self.profile.session_timeout_ms);
     }
 }
 
@@ -166,7 +167,7 @@ impl Members {
     ) -> Option<Member> {
         self.refuse_waiting(cx, id, code);
         let member = self.by_id.remove(id)?;
-        cx.cancel(group, Wait::Session(id.clone()));
+        cx.cancel(group, GroupTimer::Session(id.clone()));
 
         self.order.remove(&member.order);
         if let Some(instance_id) = &member.profile.instance_id {

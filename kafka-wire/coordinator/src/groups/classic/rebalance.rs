@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use kafka_wire::{ErrorCode, KafkaString};
 
 use crate::events::info;
-use crate::groups::context::{Context, Wait};
+use crate::groups::context::{Context, GroupTimer};
 use crate::groups::summary::GroupState;
 
 use super::members::Member;
@@ -35,7 +35,7 @@ impl Classic {
         }
 
         self.unsynced.clear();
-        cx.cancel(&self.id, Wait::Sync);
+        cx.cancel(&self.id, GroupTimer::Sync);
         self.from_empty = self.state == GroupState::Empty;
         self.enter(cx, GroupState::PreparingRebalance);
         info!(
@@ -48,7 +48,7 @@ impl Classic {
         let timeout = self.members.rebalance_timeout_ms();
         let delay = cx.config.group_initial_rebalance_delay_ms;
         self.delay_left_ms = if self.from_empty { timeout.saturating_sub(delay).max(0) } else { 0 };
-        cx.wait(&self.id, Wait::Join, if self.from_empty { delay } else { timeout });
+        cx.wait(&self.id, GroupTimer::Join, if self.from_empty { delay } else { timeout });
         self.rebalance(cx, reason);
     }
 
@@ -61,7 +61,7 @@ impl Classic {
 
     /// Starts the next generation without the dynamic members that did not join.
     fn end_join(&mut self, cx: &mut Context) {
-        cx.cancel(&self.id, Wait::Join);
+        cx.cancel(&self.id, GroupTimer::Join);
         self.delay_left_ms = 0;
         let late = |member: &&Member| !member.is_joining() && member.profile.instance_id.is_none();
         for id in Vec::from_iter(self.members.iter().filter(late).map(|member| member.id.clone())) {
@@ -76,7 +76,11 @@ impl Classic {
             None if self.members.len() == 0 => {}
             // Only absent static members remain. Wait until one rejoins or their sessions expire.
             None => {
-                return cx.wait(&self.id, Wait::Join, self.members.rebalance_timeout_ms().max(1));
+                return cx.wait(
+                    &self.id,
+                    GroupTimer::Join,
+                    self.members.rebalance_timeout_ms().max(1),
+                );
             }
         }
 
@@ -106,7 +110,7 @@ impl Classic {
             }
             self.unsynced.insert(id);
         }
-        cx.wait(&self.id, Wait::Sync, self.members.rebalance_timeout_ms());
+        cx.wait(&self.id, GroupTimer::Sync, self.members.rebalance_timeout_ms());
     }
 
     /// Selects the protocol. Each member votes for its preferred protocol among those that all
@@ -122,19 +126,19 @@ impl Classic {
         cx.elect(votes.iter().map(|(name, count)| (*name, count))).cloned()
     }
 
-    pub(in crate::groups) fn time_out(&mut self, cx: &mut Context, wait: Wait) {
+    pub(in crate::groups) fn time_out(&mut self, cx: &mut Context, wait: GroupTimer) {
         match wait {
             // Members are still joining a previously empty group, so extend the initial delay.
-            Wait::Join if self.newcomer && self.delay_left_ms > 0 => {
+            GroupTimer::Join if self.newcomer && self.delay_left_ms > 0 => {
                 let delay = cx.config.group_initial_rebalance_delay_ms.min(self.delay_left_ms);
                 self.newcomer = false;
                 self.delay_left_ms -= delay;
-                cx.wait(&self.id, Wait::Join, delay);
+                cx.wait(&self.id, GroupTimer::Join, delay);
             }
             // The join phase timed out.
-            Wait::Join => self.end_join(cx),
+            GroupTimer::Join => self.end_join(cx),
             // Remove the members that did not send SyncGroup.
-            Wait::Sync => {
+            GroupTimer::Sync => {
                 for id in std::mem::take(&mut self.unsynced) {
                     info!(
                         group = truncated(&self.id),
@@ -146,14 +150,16 @@ impl Classic {
                 self.start_rebalance(cx, "a member has not asked for its assignment");
             }
             // A pending member id expired unused.
-            Wait::Session(id) if self.pending.remove(&id).is_some() => self.end_join_if_ready(cx),
+            GroupTimer::Session(id) if self.pending.remove(&id).is_some() => {
+                self.end_join_if_ready(cx)
+            }
             // A member's session expired.
-            Wait::Session(id) => {
+            GroupTimer::Session(id) => {
                 let Some(member) = self.members.get(&id) else { return };
                 // A member that is waiting for a response cannot send heartbeats.
                 if !member.is_new && (member.is_joining() || member.syncing.is_some()) {
                     let timeout = member.profile.session_timeout_ms.max(1);
-                    return cx.wait(&self.id, Wait::Session(id), timeout);
+                    return cx.wait(&self.id, GroupTimer::Session(id), timeout);
                 }
                 info!(
                     group = truncated(&self.id),
@@ -164,11 +170,11 @@ impl Classic {
                 self.rebalance(cx, "a member has timed out");
             }
             // Only consumer groups use these timers.
-            Wait::Revocation(_) | Wait::JoinOf(_) | Wait::SyncOf(_) => {}
+            GroupTimer::Revocation(_) | GroupTimer::JoinOf(_) | GroupTimer::SyncOf(_) => {}
         }
     }
 
-    pub(in crate::groups) fn dismiss(&mut self, cx: &mut Context) {
+    pub(in crate::groups) fn fail_pending(&mut self, cx: &mut Context) {
         for id in self.members.ids() {
             self.members.refuse_waiting(cx, &id, ErrorCode::NOT_COORDINATOR);
         }

@@ -7,7 +7,7 @@ use kafka_wire::messages::{HeartbeatRequest, SyncGroupRequest, SyncGroupResponse
 use kafka_wire::{ErrorCode, KafkaString};
 
 use crate::groups::committer::Committer;
-use crate::groups::context::{Context, Ticket, Wait};
+use crate::groups::context::{Context, GroupTimer, Ticket};
 use crate::groups::summary::GroupState;
 
 use super::members::Member;
@@ -69,7 +69,7 @@ impl Classic {
 
         self.unsynced.remove(id);
         if self.unsynced.is_empty() {
-            cx.cancel(&self.id, Wait::Sync);
+            cx.cancel(&self.id, GroupTimer::Sync);
         }
 
         // Respond immediately if the leader has already sent the assignment. Otherwise wait for it.

@@ -12,8 +12,8 @@ use crate::groups::context::{Context, is_full};
 use crate::groups::embedded::{self, read_assignment};
 
 use super::Consumer;
-use super::member::{Current, Member, Profile, by_topic};
-use super::validate::Refusal;
+use super::member::{CurrentAssignment, Member, Profile, by_topic};
+use super::validate::HeartbeatError;
 
 impl Consumer {
     /// Builds a consumer group from a classic group, preserving each member's assignment. Nothing
@@ -22,8 +22,8 @@ impl Consumer {
         cx: &Context,
         id: &KafkaString,
         old: &Classic,
-    ) -> Result<Self, Refusal> {
-        let refuse = |text| Refusal(ErrorCode::GROUP_ID_NOT_FOUND, Some(text));
+    ) -> Result<Self, HeartbeatError> {
+        let refuse = |text| HeartbeatError(ErrorCode::GROUP_ID_NOT_FOUND, Some(text));
         let summary = old.summary();
         if !cx.config.migration_policy.upgrades() {
             return Err(refuse(
@@ -42,7 +42,7 @@ impl Consumer {
             let member = group.upgrade_member(cx, &old).map_err(refuse)?;
             group.insert(old.id.clone(), member);
         }
-        group.hash = group.look_at_topics(cx);
+        group.hash = group.rehash_topics(cx);
         group.charge_assignments(cx);
         Ok(group)
     }
@@ -58,11 +58,11 @@ impl Consumer {
         Ok(Member {
             charge: Some(cx.memory.take(profile.size(&self.id, old.id))),
             profile,
-            current: Current {
+            current: CurrentAssignment {
                 epoch: self.epoch,
                 previous_epoch: self.epoch,
                 assigned: assigned.iter().map(|partition| (*partition, self.epoch)).collect(),
-                ..Current::default()
+                ..CurrentAssignment::default()
             },
             target: Some(assigned.into_iter().collect()),
         })

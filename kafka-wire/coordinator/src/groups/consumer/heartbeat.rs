@@ -12,15 +12,15 @@ use kafka_wire::{ErrorCode, KafkaString};
 use crate::groups::assignor::Partition;
 use crate::groups::classic::Classic;
 use crate::groups::client::Client;
-use crate::groups::context::{Context, Wait};
+use crate::groups::context::{Context, GroupTimer};
 
 use super::Consumer;
-use super::member::{Current, Profile, Subscription, by_topic, of_topic};
+use super::member::{CurrentAssignment, Profile, Subscription, by_topic, of_topic};
 use super::update::{Sender, Update, new_id};
-use super::validate::{JOIN, PAUSE};
+use super::validate::{JOIN, STATIC_LEAVE};
 
 /// A heartbeat that has passed all validation.
-pub(in crate::groups) struct Admitted {
+pub(in crate::groups) struct ValidatedHeartbeat {
     update: Update,
     reported: Option<BTreeSet<Partition>>,
     /// Whether all fields are set. Clients do this to resynchronize, for example after an error.
@@ -34,7 +34,7 @@ impl Consumer {
         cx: &mut Context,
         client: &Client<'_>,
         request: &Request,
-    ) -> Result<Admitted, ErrorCode> {
+    ) -> Result<ValidatedHeartbeat, ErrorCode> {
         let id = if request.member_id.is_empty() { new_id(cx) } else { request.member_id.clone() };
         let reported: Option<BTreeSet<_>> = request.topic_partitions.as_ref().map(|topics| {
             topics.iter().flat_map(|topic| of_topic(topic.topic_id, &topic.partitions)).collect()
@@ -47,14 +47,14 @@ impl Consumer {
         let sender = Sender { id, replaces };
         let old = self.members.get(sender.old_id()).map(|member| &member.profile);
         let update = self.admit_update(cx, sender, updated(old, client, request))?;
-        Ok(Admitted { update, reported, is_full })
+        Ok(ValidatedHeartbeat { update, reported, is_full })
     }
 
     pub(in crate::groups) fn heartbeat(
         &mut self,
         cx: &mut Context,
         client: &Client<'_>,
-        Admitted { update, reported, is_full }: Admitted,
+        ValidatedHeartbeat { update, reported, is_full }: ValidatedHeartbeat,
     ) -> Response {
         let id = update.sender.id.clone();
         let effect = self.apply(cx, update);
@@ -83,7 +83,7 @@ impl Consumer {
                 // The instance id is still in use. Classic members are exempt because they never
                 // release it explicitly.
                 Some(member)
-                    if member.current.epoch != PAUSE && member.profile.legacy.is_none() =>
+                    if member.current.epoch != STATIC_LEAVE && member.profile.legacy.is_none() =>
                 {
                     Err(ErrorCode::UNRELEASED_INSTANCE_ID)
                 }
@@ -115,7 +115,7 @@ impl Consumer {
             partitions,
             ..Default::default()
         };
-        let assignment = |current: &Current| Assignment {
+        let assignment = |current: &CurrentAssignment| Assignment {
             topic_partitions: by_topic(current.assigned.keys()).into_iter().map(topic).collect(),
             ..Default::default()
         };
@@ -157,16 +157,17 @@ impl Consumer {
     ) -> Result<Option<Classic>, ErrorCode> {
         let id = &request.member_id;
         let current = &self.sender(id, request.instance_id.as_ref())?.current;
-        if request.member_epoch != PAUSE {
+        if request.member_epoch != STATIC_LEAVE {
             return Ok(self.fence(cx, &[id.clone()].into()));
         }
 
         // The replacement member starts in epoch 0, so mark the partitions as owned since that
         // epoch.
         let assigned = current.assigned.keys().map(|partition| (*partition, JOIN)).collect();
-        let paused = Current { epoch: PAUSE, assigned, revoking: [].into(), ..*current };
+        let paused =
+            CurrentAssignment { epoch: STATIC_LEAVE, assigned, revoking: [].into(), ..*current };
         self.set_current(cx, id, paused);
-        cx.cancel(&self.id, Wait::Revocation(id.clone()));
+        cx.cancel(&self.id, GroupTimer::Revocation(id.clone()));
         Ok(None)
     }
 }

@@ -7,7 +7,7 @@ use kafka_wire::{KafkaBytes, KafkaString};
 use uuid::Uuid;
 
 use crate::groups::assignor::Partition;
-use crate::groups::memory::{Charge, ENTRY, ITEM};
+use crate::groups::memory::{Charge, ENTRY_BYTES, ITEM_BYTES};
 use crate::groups::{classic, embedded};
 
 /// The records per member: profile, target assignment, current assignment and pattern.
@@ -18,13 +18,16 @@ pub(super) struct Member {
     pub(super) profile: Profile,
     /// The sorted target assignment, or `None` until the assignor has run for this member.
     pub(super) target: Option<Vec<Partition>>,
-    pub(super) current: Current,
+    pub(super) current: CurrentAssignment,
     pub(super) charge: Option<Charge>,
 }
 
 impl Member {
     pub(super) fn joining() -> Self {
-        Self { current: Current { previous_epoch: -1, ..Current::default() }, ..Self::default() }
+        Self {
+            current: CurrentAssignment { previous_epoch: -1, ..CurrentAssignment::default() },
+            ..Self::default()
+        }
     }
 
     pub(super) fn target(&self) -> &[Partition] {
@@ -61,12 +64,12 @@ pub(super) struct Profile {
     pub(super) rebalance_timeout_ms: i32,
     pub(super) assignor: Option<KafkaString>,
     /// Set if the member speaks the classic protocol.
-    pub(super) legacy: Option<Legacy>,
+    pub(super) legacy: Option<ClassicMetadata>,
 }
 
 /// Metadata specific to classic members.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Legacy {
+pub(super) struct ClassicMetadata {
     pub(super) session_timeout_ms: i32,
     /// Distinct protocol names with their metadata, in order of preference.
     pub(super) protocols: Vec<(KafkaString, KafkaBytes)>,
@@ -91,7 +94,7 @@ impl Profile {
                 timeout => timeout,
             },
             assignor: old.assignor,
-            legacy: Some(Legacy {
+            legacy: Some(ClassicMetadata {
                 session_timeout_ms: new.session_timeout_ms,
                 protocols: new.protocols,
             }),
@@ -109,18 +112,18 @@ impl Profile {
         let texts = [&self.client_id, &self.client_host, &self.subscription.pattern];
         let texts = texts.into_iter().chain(&self.instance_id).chain(&self.rack_id);
         let names = &self.subscription.names;
-        let protocols = self.protocols().map(|(name, data)| ITEM + name.len() + data.len());
-        ENTRY
+        let protocols = self.protocols().map(|(name, data)| ITEM_BYTES + name.len() + data.len());
+        ENTRY_BYTES
             + keys
             + protocols.sum::<usize>()
-            + names.len() * ITEM / 2
+            + names.len() * ITEM_BYTES / 2
             + texts.chain(names).map(|text| text.len()).sum::<usize>()
     }
 }
 
 /// A member's reconciliation state. The discriminants are the stored values.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(super) enum Progress {
+pub(super) enum ReconciliationState {
     /// The member owns its full target assignment for its epoch.
     #[default]
     Stable = 0,
@@ -131,22 +134,22 @@ pub(super) enum Progress {
 }
 
 /// Partitions with their assignment epochs.
-pub(super) type Owned = BTreeMap<Partition, i32>;
+pub(super) type OwnedPartitions = BTreeMap<Partition, i32>;
 
 /// A member's current assignment.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(super) struct Current {
+pub(super) struct CurrentAssignment {
     pub(super) epoch: i32,
     pub(super) previous_epoch: i32,
-    pub(super) progress: Progress,
-    pub(super) assigned: Owned,
+    pub(super) progress: ReconciliationState,
+    pub(super) assigned: OwnedPartitions,
     /// Partitions pending revocation.
-    pub(super) revoking: Owned,
+    pub(super) revoking: OwnedPartitions,
 }
 
-impl Current {
+impl CurrentAssignment {
     pub(super) fn is_at(&self, target_epoch: i32) -> bool {
-        self.progress == Progress::Stable && self.epoch == target_epoch
+        self.progress == ReconciliationState::Stable && self.epoch == target_epoch
     }
 
     pub(super) fn held(&self) -> impl Iterator<Item = &Partition> {

@@ -7,10 +7,10 @@ use crate::groups::context::Context;
 use crate::pattern::select;
 
 use super::Consumer;
-use super::resolved::Resolved;
+use super::resolved::ResolvedPattern;
 
 /// The minimum interval between two passes of a group's patterns over all topics.
-const PAUSE_MS: i64 = 10_000;
+const MIN_REFRESH_INTERVAL_MS: i64 = 10_000;
 /// The step budget per heartbeat. The rest of a pass is deferred to later heartbeats.
 const STEPS_PER_HEARTBEAT: usize = 1 << 20;
 /// The fixed cost of compiling and storing a pattern, in steps.
@@ -22,7 +22,7 @@ impl Consumer {
         if text.is_empty() || self.patterns.by_text.contains_key(text) {
             return Ok(());
         }
-        cx.memory.check(Resolved::size(&select(text, cx.topics.names(), &mut 0)?), None)
+        cx.memory.check(ResolvedPattern::size(&select(text, cx.topics.names(), &mut 0)?), None)
     }
 
     pub(super) fn drop_unused_pattern(&mut self, cx: &mut Context, text: &KafkaString) {
@@ -70,7 +70,7 @@ impl Consumer {
             || patterns.by_text.len() - usize::from(drops) != patterns.resolved
             || age > cx.config.group_consumer_regex_refresh_interval_ms.into()
             || has_results && patterns.version < cx.topics.newest;
-        is_stale && age > PAUSE_MS && patterns.due.is_empty()
+        is_stale && age > MIN_REFRESH_INTERVAL_MS && patterns.due.is_empty()
     }
 
     /// Matches the next patterns of a pass against the topics that `client` may see, as Kafka does.
@@ -113,17 +113,17 @@ impl Consumer {
         work: &mut usize,
     ) -> Vec<KafkaString> {
         let old = self.patterns.result(text).map(|old| &old.charge);
-        let fits = |topics: &Vec<_>| cx.memory.check(Resolved::size(topics), old).is_ok();
+        let fits = |topics: &Vec<_>| cx.memory.check(ResolvedPattern::size(topics), old).is_ok();
         let found = select(text, cx.topics.names(), work).ok().filter(fits);
 
         let mut topics = found.unwrap_or_else(|| self.patterns.matches(text).to_vec());
-        *work += Resolved::size(&topics);
+        *work += ResolvedPattern::size(&topics);
         topics.retain(|name| client.admit(Resource::Topic(name)).is_ok());
         topics
     }
 
     fn set_result(&mut self, cx: &mut Context, text: KafkaString, topics: Vec<KafkaString>) {
-        let resolved = Resolved::new(cx, topics, cx.topics.version(), cx.now);
+        let resolved = ResolvedPattern::new(cx, topics, cx.topics.version(), cx.now);
         self.store_pattern(cx, &text, Some(&resolved));
         self.subscribed.add(&resolved.topics);
         self.patterns.time = cx.now;

@@ -11,7 +11,7 @@ use crate::groups::assignor::Partition;
 use crate::groups::context::Context;
 
 use super::Consumer;
-use super::member::{Current, Member, Owned, Progress};
+use super::member::{CurrentAssignment, Member, OwnedPartitions, ReconciliationState};
 
 impl Consumer {
     /// Runs one reconciliation step. `reported` is the member's owned partitions, if it sent them.
@@ -27,7 +27,8 @@ impl Consumer {
         let step = Step { group: self, cx, member, reported };
         let current = &member.current;
         let stays = current.is_at(self.target_epoch)
-            || current.progress == Progress::Revoking && step.still_owns(&current.revoking);
+            || current.progress == ReconciliationState::Revoking
+                && step.still_owns(&current.revoking);
         let next = match (stays, resubscribed) {
             // The member is behind its target and has nothing left to revoke.
             (false, _) => Some(step.approach_target()),
@@ -42,7 +43,8 @@ impl Consumer {
 
         // For a classic member, the timeout starts when a Heartbeat response asks it to rejoin.
         let is_timed = |member: &&Member| {
-            member.profile.legacy.is_none() || member.current.progress != Progress::Revoking
+            member.profile.legacy.is_none()
+                || member.current.progress != ReconciliationState::Revoking
         };
         if let Some(member) = self.members.get(id).filter(is_timed) {
             self.await_revocation(cx, id, member);
@@ -60,7 +62,7 @@ struct Step<'a> {
 
 impl Step<'_> {
     /// Whether the member still owns any of `partitions`. Assumed true if it did not report.
-    fn still_owns(&self, partitions: &Owned) -> bool {
+    fn still_owns(&self, partitions: &OwnedPartitions) -> bool {
         partitions.keys().any(|one| self.reported.is_none_or(|reported| reported.contains(one)))
     }
 
@@ -70,37 +72,49 @@ impl Step<'_> {
     }
 
     /// Splits the assigned partitions into those to keep and those to revoke.
-    fn split(&self, keep: impl Fn(&Partition) -> bool) -> (Owned, Owned) {
+    fn split(&self, keep: impl Fn(&Partition) -> bool) -> (OwnedPartitions, OwnedPartitions) {
         let assigned = self.member.current.assigned.iter().map(|(one, since)| (*one, *since));
         assigned.partition(|(one, _)| keep(one) && self.is_subscribed(one))
     }
 
-    fn next(&self, epoch: i32, progress: Progress, assigned: Owned, revoking: Owned) -> Current {
-        Current { epoch, previous_epoch: self.member.current.epoch, progress, assigned, revoking }
+    fn next(
+        &self,
+        epoch: i32,
+        progress: ReconciliationState,
+        assigned: OwnedPartitions,
+        revoking: OwnedPartitions,
+    ) -> CurrentAssignment {
+        CurrentAssignment {
+            epoch,
+            previous_epoch: self.member.current.epoch,
+            progress,
+            assigned,
+            revoking,
+        }
     }
 
-    fn approach_target(&self) -> Current {
+    fn approach_target(&self) -> CurrentAssignment {
         let current = &self.member.current;
         let target = self.member.target();
         let (mut assigned, revoking) = self.split(|one| target.binary_search(one).is_ok());
         if self.still_owns(&revoking) {
-            return self.next(current.epoch, Progress::Revoking, assigned, revoking);
+            return self.next(current.epoch, ReconciliationState::Revoking, assigned, revoking);
         }
 
         let epoch = self.group.target_epoch;
-        let mut progress = Progress::Stable;
+        let mut progress = ReconciliationState::Stable;
         for partition in target.iter().filter(|one| self.is_subscribed(one)) {
             if self.group.owned.contains(partition) && current.since(partition).is_none() {
-                progress = Progress::Waiting;
+                progress = ReconciliationState::Waiting;
             } else {
                 assigned.entry(*partition).or_insert(epoch);
             }
         }
-        self.next(epoch, progress, assigned, Owned::new())
+        self.next(epoch, progress, assigned, OwnedPartitions::new())
     }
 
     /// Revokes the topics that left the subscription, without waiting for a new target.
-    fn drop_unsubscribed(&self) -> Option<Current> {
+    fn drop_unsubscribed(&self) -> Option<CurrentAssignment> {
         let current = &self.member.current;
         let (assigned, mut revoking) = self.split(|_| true);
         let subscription = &self.member.profile.subscription;
@@ -114,7 +128,7 @@ impl Step<'_> {
 
         revoking.extend(&current.revoking);
         Some(match self.still_owns(&revoking) {
-            true => self.next(current.epoch, Progress::Revoking, assigned, revoking),
+            true => self.next(current.epoch, ReconciliationState::Revoking, assigned, revoking),
             false => self.next(current.epoch, current.progress, assigned, current.revoking.clone()),
         })
     }

@@ -22,7 +22,7 @@ pub(super) struct Patterns {
 }
 
 impl Patterns {
-    pub(super) fn result(&self, text: &str) -> Option<&Resolved> {
+    pub(super) fn result(&self, text: &str) -> Option<&ResolvedPattern> {
         self.by_text.get(text)?.resolved.as_ref()
     }
 
@@ -34,11 +34,11 @@ impl Patterns {
 #[derive(Debug, Default)]
 pub(super) struct Pattern {
     pub(super) members: usize,
-    pub(super) resolved: Option<Resolved>,
+    pub(super) resolved: Option<ResolvedPattern>,
 }
 
 #[derive(Debug)]
-pub(super) struct Resolved {
+pub(super) struct ResolvedPattern {
     /// The matching topics, sorted.
     pub(super) topics: Vec<KafkaString>,
     /// The topic metadata version at the time of matching.
@@ -47,7 +47,7 @@ pub(super) struct Resolved {
     pub(super) charge: Charge,
 }
 
-impl Resolved {
+impl ResolvedPattern {
     pub(super) fn new(
         cx: &Context,
         mut topics: Vec<KafkaString>,

@@ -27,12 +27,15 @@ use crate::groups::context::Context;
 use crate::record::read;
 
 use super::Consumer;
-use super::member::{Current, Legacy, Owned, Profile, Progress, Subscription, by_topic, of_topic};
-use super::resolved::Resolved;
+use super::member::{
+    ClassicMetadata, CurrentAssignment, OwnedPartitions, Profile, ReconciliationState,
+    Subscription, by_topic, of_topic,
+};
+use super::resolved::ResolvedPattern;
 
 /// A decoded record of a consumer group, without its group id. `None` is a tombstone.
 #[derive(Debug)]
-pub(in crate::groups) enum Stored {
+pub(in crate::groups) enum ConsumerGroupRecord {
     Epoch(Option<EpochValue>),
     TargetEpoch(Option<TargetEpochValue>),
     Profile(KafkaString, Option<Box<ProfileValue>>),
@@ -41,7 +44,7 @@ pub(in crate::groups) enum Stored {
     Pattern(KafkaString, Option<PatternValue>),
 }
 
-impl Stored {
+impl ConsumerGroupRecord {
     /// Decodes a consumer group record and its group id. Returns `None` for other record types.
     pub(in crate::groups) fn decode(
         record: &CoordinatorRecord,
@@ -79,17 +82,17 @@ impl Stored {
 impl Consumer {
     /// Applies a record without updating the indexes. After compaction, records can arrive in any
     /// order.
-    pub(in crate::groups) fn replay(&mut self, cx: &Context, stored: Stored) {
+    pub(in crate::groups) fn replay(&mut self, cx: &Context, stored: ConsumerGroupRecord) {
         match stored {
-            Stored::Epoch(Some(value)) => {
+            ConsumerGroupRecord::Epoch(Some(value)) => {
                 self.epoch = value.epoch;
                 self.hash = value.metadata_hash;
             }
-            Stored::TargetEpoch(Some(value)) => {
+            ConsumerGroupRecord::TargetEpoch(Some(value)) => {
                 self.target_epoch = value.assignment_epoch;
                 self.target_time = value.assignment_timestamp;
             }
-            Stored::Profile(id, Some(value)) => {
+            ConsumerGroupRecord::Profile(id, Some(value)) => {
                 let pattern = value.subscribed_topic_regex.unwrap_or_default();
                 let profile = Profile {
                     instance_id: value.instance_id,
@@ -106,37 +109,38 @@ impl Consumer {
                 member.profile = profile;
                 member.charge = Some(charge);
             }
-            Stored::Target(id, Some(value)) => {
+            ConsumerGroupRecord::Target(id, Some(value)) => {
                 let topics = value.topic_partitions.iter();
                 let mut target: Vec<_> =
                     topics.flat_map(|topic| of_topic(topic.topic_id, &topic.partitions)).collect();
                 target.sort_unstable();
                 self.members.entry(id).or_default().target = Some(target);
             }
-            Stored::Current(id, Some(value)) => {
-                self.members.entry(id).or_default().current = Current {
+            ConsumerGroupRecord::Current(id, Some(value)) => {
+                self.members.entry(id).or_default().current = CurrentAssignment {
                     epoch: value.member_epoch,
                     previous_epoch: value.previous_member_epoch,
                     progress: match value.state {
-                        0 => Progress::Stable,
-                        1 => Progress::Revoking,
-                        _ => Progress::Waiting,
+                        0 => ReconciliationState::Stable,
+                        1 => ReconciliationState::Revoking,
+                        _ => ReconciliationState::Waiting,
                     },
                     assigned: read_owned(&value.assigned_partitions, value.member_epoch),
                     revoking: read_owned(&value.partitions_pending_revocation, value.member_epoch),
                 };
             }
-            Stored::Pattern(text, Some(value)) => {
-                let resolved = Resolved::new(cx, value.topics, value.version, value.timestamp);
+            ConsumerGroupRecord::Pattern(text, Some(value)) => {
+                let resolved =
+                    ResolvedPattern::new(cx, value.topics, value.version, value.timestamp);
                 self.patterns.by_text.entry(text).or_default().resolved = Some(resolved);
             }
-            Stored::Pattern(text, None) => _ = self.patterns.by_text.remove(&text),
-            Stored::Profile(id, None) => _ = self.members.remove(&id),
+            ConsumerGroupRecord::Pattern(text, None) => _ = self.patterns.by_text.remove(&text),
+            ConsumerGroupRecord::Profile(id, None) => _ = self.members.remove(&id),
             // These always accompany a member or group tombstone, which handles the removal.
-            Stored::Target(_, None)
-            | Stored::Current(_, None)
-            | Stored::TargetEpoch(None)
-            | Stored::Epoch(None) => {}
+            ConsumerGroupRecord::Target(_, None)
+            | ConsumerGroupRecord::Current(_, None)
+            | ConsumerGroupRecord::TargetEpoch(None)
+            | ConsumerGroupRecord::Epoch(None) => {}
         }
     }
 
@@ -179,7 +183,12 @@ impl Consumer {
         cx.write(&TargetKey { group_id: self.id.clone(), member_id: id.clone() }, &value, 0);
     }
 
-    pub(super) fn store_current(&self, cx: &mut Context, id: &KafkaString, current: &Current) {
+    pub(super) fn store_current(
+        &self,
+        cx: &mut Context,
+        id: &KafkaString,
+        current: &CurrentAssignment,
+    ) {
         let value = CurrentValue {
             member_epoch: current.epoch,
             previous_member_epoch: current.previous_epoch,
@@ -195,7 +204,7 @@ impl Consumer {
         &self,
         cx: &mut Context,
         text: &KafkaString,
-        resolved: Option<&Resolved>,
+        resolved: Option<&ResolvedPattern>,
     ) {
         let key = PatternKey { group_id: self.id.clone(), regular_expression: text.clone() };
         let Some(resolved) = resolved else { return cx.erase(&key) };
@@ -227,7 +236,7 @@ impl Consumer {
     }
 }
 
-fn write_legacy(legacy: &Legacy) -> ClassicMemberMetadata {
+fn write_legacy(legacy: &ClassicMetadata) -> ClassicMemberMetadata {
     let protocols = legacy.protocols.iter().cloned();
     let protocol = |(name, metadata)| ClassicProtocol { name, metadata, ..Default::default() };
     ClassicMemberMetadata {
@@ -238,15 +247,15 @@ fn write_legacy(legacy: &Legacy) -> ClassicMemberMetadata {
 }
 
 /// Decodes classic member metadata. An empty protocol list means that the field was absent.
-fn read_legacy(stored: ClassicMemberMetadata) -> Option<Legacy> {
+fn read_legacy(stored: ClassicMemberMetadata) -> Option<ClassicMetadata> {
     // Copy to avoid keeping the record's batch alive.
     let protocol = |one: ClassicProtocol| (one.name, one.metadata.to_vec().into());
     let protocols = Vec::from_iter(stored.supported_protocols.into_iter().map(protocol));
     let session_timeout_ms = stored.session_timeout_ms;
-    (!protocols.is_empty()).then_some(Legacy { session_timeout_ms, protocols })
+    (!protocols.is_empty()).then_some(ClassicMetadata { session_timeout_ms, protocols })
 }
 
-fn write_owned(owned: &Owned) -> Vec<TopicPartitions> {
+fn write_owned(owned: &OwnedPartitions) -> Vec<TopicPartitions> {
     let mut epochs = owned.values().copied();
     let topic = |(topic_id, partitions): (_, Vec<i32>)| TopicPartitions {
         topic_id,
@@ -259,7 +268,7 @@ fn write_owned(owned: &Owned) -> Vec<TopicPartitions> {
 
 /// Decodes owned partitions. Records from before KIP-1251 have no assignment epochs, so the member
 /// epoch is used.
-fn read_owned(topics: &[TopicPartitions], member_epoch: i32) -> Owned {
+fn read_owned(topics: &[TopicPartitions], member_epoch: i32) -> OwnedPartitions {
     let owned = topics.iter().flat_map(|topic| {
         let epochs = topic.assignment_epochs.iter().flatten().copied();
         let epochs = epochs.chain(std::iter::repeat(member_epoch.max(0)));

@@ -13,7 +13,7 @@ const MAX_PATCHES: usize = 64;
 /// The subscribed topics, maintained incrementally so that the cost of a change is independent of
 /// group size.
 #[derive(Debug, Default)]
-pub(super) struct Subscribed {
+pub(super) struct SubscribedTopics {
     /// The number of distinct subscriptions and patterns that include each name.
     counts: BTreeMap<KafkaString, usize>,
     /// The sorted names of the subscribed topics that exist, and their fingerprints.
@@ -25,7 +25,7 @@ pub(super) struct Subscribed {
     patches: Vec<KafkaString>,
 }
 
-impl Subscribed {
+impl SubscribedTopics {
     pub(super) fn contains(&self, name: &KafkaString) -> bool {
         self.counts.contains_key(name)
     }
@@ -47,7 +47,7 @@ impl Subscribed {
 
     pub(super) fn remove(&mut self, names: &[KafkaString]) {
         for name in names {
-            if uncount(&mut self.counts, name) {
+            if decrement(&mut self.counts, name) {
                 self.patch(name);
             }
         }
@@ -90,7 +90,7 @@ impl Subscribed {
 }
 
 /// Decrements a reference count. Returns whether it reached zero.
-pub(super) fn uncount<K: Ord>(counts: &mut BTreeMap<K, usize>, key: &K) -> bool {
+pub(super) fn decrement<K: Ord>(counts: &mut BTreeMap<K, usize>, key: &K) -> bool {
     match counts.get_mut(key) {
         Some(count) if *count > 1 => {
             *count -= 1;

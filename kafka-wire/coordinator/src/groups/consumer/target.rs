@@ -10,7 +10,7 @@ use crate::groups::context::Context;
 use super::Consumer;
 
 /// The estimated size of a partition in a target, in a current assignment and in the index.
-const PARTITION: usize = 96;
+const PARTITION_BYTES: usize = 96;
 
 impl Consumer {
     /// The assignor that most members ask for, or else the default.
@@ -55,7 +55,7 @@ impl Consumer {
 
     pub(super) fn charge_assignments(&mut self, cx: &Context) {
         let count: usize = self.members.values().map(|member| member.target().len()).sum();
-        self.charge = Some(cx.memory.take(count.max(self.owned.len()) * PARTITION));
+        self.charge = Some(cx.memory.take(count.max(self.owned.len()) * PARTITION_BYTES));
     }
 
     fn spec<'a>(&'a self, cx: &'a Context) -> GroupSpec<'a> {

@@ -122,7 +122,7 @@ impl Consumer {
             let reason = "a member has joined or changed its subscription";
             self.refresh(cx, effect.needs_epoch.then_some(reason));
         } else if effect.resubscribed {
-            self.look_at_topics(cx);
+            self.rehash_topics(cx);
         }
         Effect { patterns_due, ..effect }
     }

@@ -14,21 +14,21 @@ pub(in crate::groups) const JOIN: i32 = 0;
 /// The epoch with which a member leaves.
 const LEAVE: i32 = -1;
 /// The epoch with which a static member leaves temporarily, keeping its partitions.
-pub(super) const PAUSE: i32 = -2;
+pub(super) const STATIC_LEAVE: i32 = -2;
 
 pub(in crate::groups) const IS_CLASSIC: &str = "the group uses the classic protocol";
 
 /// An error code with an optional message.
 #[derive(Debug)]
-pub(in crate::groups) struct Refusal(pub ErrorCode, pub Option<&'static str>);
+pub(in crate::groups) struct HeartbeatError(pub ErrorCode, pub Option<&'static str>);
 
-impl From<ErrorCode> for Refusal {
+impl From<ErrorCode> for HeartbeatError {
     fn from(code: ErrorCode) -> Self {
         Self(code, None)
     }
 }
 
-impl Refusal {
+impl HeartbeatError {
     pub(in crate::groups) fn into_response(self) -> ConsumerGroupHeartbeatResponse {
         let error_code = self.0;
         let error_message = self.1.map(KafkaString::from);
@@ -41,7 +41,7 @@ pub(in crate::groups) fn validate(
     client: &Client<'_>,
     version: ApiVersion,
     request: &ConsumerGroupHeartbeatRequest,
-) -> Result<(), Refusal> {
+) -> Result<(), HeartbeatError> {
     client.admit(Resource::Group(&request.group_id))?;
     for name in request.subscribed_topic_names.iter().flatten() {
         client.admit(Resource::Topic(name))?;
@@ -63,16 +63,16 @@ pub(in crate::groups) fn validate(
         (joins && request.rebalance_timeout_ms == -1, "joining needs a rebalance timeout"),
         (joins && !owns_nothing, "joining needs an empty list of owned partitions"),
         (joins && !subscribes, "joining needs topic names or a regular expression"),
-        (epoch == PAUSE && request.instance_id.is_none(), "epoch -2 needs an instance id"),
-        (epoch < PAUSE, "the member epoch is below -2"),
+        (epoch == STATIC_LEAVE && request.instance_id.is_none(), "epoch -2 needs an instance id"),
+        (epoch < STATIC_LEAVE, "the member epoch is below -2"),
     ];
     if let Some((_, text)) = mistakes.into_iter().find(|(made, _)| *made) {
-        return Err(Refusal(ErrorCode::INVALID_REQUEST, Some(text)));
+        return Err(HeartbeatError(ErrorCode::INVALID_REQUEST, Some(text)));
     }
 
     if request.server_assignor.as_ref().is_some_and(|name| cx.config.assignor(name).is_none()) {
         let text = "the assignor is not in group.consumer.assignors";
-        return Err(Refusal(ErrorCode::UNSUPPORTED_ASSIGNOR, Some(text)));
+        return Err(HeartbeatError(ErrorCode::UNSUPPORTED_ASSIGNOR, Some(text)));
     }
     Ok(())
 }

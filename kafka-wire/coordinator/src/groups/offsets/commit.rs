@@ -20,7 +20,7 @@ use crate::groups::coordinator::Coordinator;
 use crate::groups::group::Kind;
 use crate::transactions::Protocol;
 
-use super::{Place, find_place, find_topic, size};
+use super::{Place, find_partition, find_topic, size};
 
 /// From this version, OffsetCommit has the error codes of KIP-848.
 const KNOWS_EPOCHS: ApiVersion = 9;
@@ -40,7 +40,7 @@ const MAX_REPEATED_BYTES: usize = 1 << 20;
 const ORDINARY_ID: usize = 255;
 
 /// The errors which indicate that a transaction cannot accept offsets.
-const OF_TRANSACTIONS: [ErrorCode; 5] = [
+const TRANSACTION_ERRORS: [ErrorCode; 5] = [
     ErrorCode::INVALID_PRODUCER_EPOCH,
     ErrorCode::INVALID_PRODUCER_ID_MAPPING,
     ErrorCode::INVALID_TXN_STATE,
@@ -70,7 +70,7 @@ macro_rules! commit {
                     topic_id: topic?.id,
                     ..Default::default()
                 };
-                let place = find_place(topic?, partition.partition_index)?;
+                let place = find_partition(topic?, partition.partition_index)?;
                 $verified.map(|()| (place, value))
             }));
         }
@@ -138,7 +138,7 @@ impl Coordinator {
             });
         // As in Kafka, topic errors take precedence over transaction state errors.
         let admitted = match verified {
-            Err(code) if OF_TRANSACTIONS.contains(&code) => Ok(()),
+            Err(code) if TRANSACTION_ERRORS.contains(&code) => Ok(()),
             other => other,
         };
 
@@ -201,7 +201,7 @@ impl Coordinator {
                     .iter()
                     .flatten()
                     .map(|(place, value)| size(id, &place.0, &value.metadata));
-                self.check_room(id, sizes.sum()).or(Err(ErrorCode::INVALID_COMMIT_OFFSET_SIZE))
+                self.check_capacity(id, sizes.sum()).or(Err(ErrorCode::INVALID_COMMIT_OFFSET_SIZE))
             }
             // The sender claims to be a member of a group that does not exist.
             None if who.knows_epochs => Err(ErrorCode::GROUP_ID_NOT_FOUND),

@@ -14,7 +14,7 @@ use kafka_wire::{ApiVersion, ErrorCode, KafkaString};
 use crate::groups::client::{Client, Resource};
 use crate::groups::coordinator::Coordinator;
 use crate::groups::group::Kind;
-use crate::groups::memory::ITEM;
+use crate::groups::memory::ITEM_BYTES;
 
 use super::{Offset, Offsets, find_topic};
 
@@ -97,7 +97,7 @@ impl Fetch<'_> {
         asked: &OffsetFetchRequestGroup,
     ) -> Result<Vec<OffsetFetchResponseTopics>, ErrorCode> {
         self.client.admit(Resource::Group(&asked.group_id))?;
-        self.check_room()?;
+        self.check_capacity()?;
         let group = self.coordinator.groups.get(&asked.group_id);
         if let Some(Kind::Consumer(group)) = group.map(|group| &group.kind) {
             group.admit_fetch(asked.member_id.as_deref(), asked.member_epoch)?;
@@ -116,16 +116,16 @@ impl Fetch<'_> {
                 .map(|one| self.topic(offsets, one, |_| ()))
                 .collect(),
         };
-        self.check_room().map(|()| topics)
+        self.check_capacity().map(|()| topics)
     }
 
-    fn check_room(&self) -> Result<(), ErrorCode> {
+    fn check_capacity(&self) -> Result<(), ErrorCode> {
         if self.room.get() == 0 { Err(ErrorCode::INVALID_REQUEST) } else { Ok(()) }
     }
 
     fn charge(&self, offset: &Offset) {
         if !self.seen.borrow_mut().insert(offset) {
-            self.room.set(self.room.get().saturating_sub(ITEM + offset.value.metadata.len()));
+            self.room.set(self.room.get().saturating_sub(ITEM_BYTES + offset.value.metadata.len()));
         }
     }
 

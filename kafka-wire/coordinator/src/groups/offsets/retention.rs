@@ -15,7 +15,7 @@ use crate::groups::group::Kind;
 impl Coordinator {
     /// Runs the retention check. `until` is the time that the clock is advancing to.
     pub(in crate::groups) fn expire(&mut self, until: Timestamp) {
-        while let Some((_, id)) = self.cx.reviews.pop(self.cx.now) {
+        while let Some((_, id)) = self.cx.retention_checks.pop(self.cx.now) {
             self.expire_group(&id);
         }
         self.schedule_retention(until);
@@ -25,7 +25,7 @@ impl Coordinator {
     pub(in crate::groups) fn schedule_retention(&mut self, until: Timestamp) {
         let cx = &mut self.cx;
         let interval = i64::from(cx.config.offsets_retention_check_interval_ms.max(1));
-        let busy = [cx.timers.deadline(), cx.reviews.deadline()].into_iter().flatten();
+        let busy = [cx.timers.deadline(), cx.retention_checks.deadline()].into_iter().flatten();
         let idle = busy.fold(until, i64::min).saturating_sub(cx.now);
         if let Some(next) = cx.now.checked_add((idle / interval).max(1) * interval) {
             cx.timers.set(Timer::Retention, next);
@@ -58,8 +58,8 @@ impl Coordinator {
 
         self.erase_offsets(id, expired);
         match next {
-            Some(next) => self.cx.reviews.set(id.clone(), next),
-            None => self.cx.reviews.cancel(id),
+            Some(next) => self.cx.retention_checks.set(id.clone(), next),
+            None => self.cx.retention_checks.cancel(id),
         }
 
         if self.groups.get(id).is_some_and(|group| group.is_empty() && group.offsets.is_empty()) {

@@ -37,7 +37,7 @@ pub struct Offer {
 }
 
 /// An acquisition in progress.
-struct Taking<'a> {
+struct Acquisition<'a> {
     window: &'a mut Window,
     wish: &'a Wish,
     /// The offsets of the log's batches.
@@ -73,7 +73,7 @@ impl Window {
         };
         self.skip(offer.from..first.start);
 
-        let mut taking = Taking {
+        let mut taking = Acquisition {
             window: self,
             wish,
             batches: &offer.batches,
@@ -81,7 +81,7 @@ impl Window {
             room: room.min(wish.max_records.into()),
             taken: Vec::new(),
         };
-        taking.take_again(first.start..end);
+        taking.acquire_redeliveries(first.start..end);
         taking.take_new(taking.window.end()..end);
 
         let taken = taking.taken;
@@ -128,9 +128,9 @@ impl Window {
     }
 }
 
-impl Taking<'_> {
+impl Acquisition<'_> {
     /// Acquires available records inside the window, batch by batch.
-    fn take_again(&mut self, offered: Range<i64>) {
+    fn acquire_redeliveries(&mut self, offered: Range<i64>) {
         if offered.is_empty() {
             return;
         }

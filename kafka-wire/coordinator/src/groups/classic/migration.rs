@@ -3,7 +3,7 @@
 use kafka_wire::{ErrorCode, KafkaString};
 use uuid::Uuid;
 
-use crate::groups::context::{Context, Wait};
+use crate::groups::context::{Context, GroupTimer};
 use crate::groups::embedded::{CONSUMER, write_assignment};
 use crate::groups::summary::GroupState;
 
@@ -46,8 +46,8 @@ impl Classic {
         for id in self.members.ids() {
             self.members.remove(cx, &self.id, &id, ErrorCode::REBALANCE_IN_PROGRESS);
         }
-        cx.cancel(&self.id, Wait::Join);
-        cx.cancel(&self.id, Wait::Sync);
+        cx.cancel(&self.id, GroupTimer::Join);
+        cx.cancel(&self.id, GroupTimer::Sync);
         self.erase(cx);
     }
 
