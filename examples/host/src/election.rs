@@ -13,21 +13,21 @@ use tracing::{error, info, warn};
 use crate::state::{Report, Role, State};
 
 /// The interval at which a standby polls its peer.
-pub(crate) const PAUSE: Duration = Duration::from_millis(200);
+pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// The poll interval while this process owns the store.
-const OWNERS_PAUSE: Duration = Duration::from_secs(2);
-const ANSWER_TIME: Duration = Duration::from_secs(1);
+const OWNER_POLL_INTERVAL: Duration = Duration::from_secs(2);
+const POLL_TIMEOUT: Duration = Duration::from_secs(1);
 /// The minimum failover timeout. A single late response must not cause a failover.
-const LEAST_PATIENCE: Duration = Duration::from_secs(2);
+const MIN_FAILOVER_TIMEOUT: Duration = Duration::from_secs(2);
 const LONGEST_BACKOFF: Duration = Duration::from_secs(900);
 
 pub(crate) struct Election<A> {
     /// Requests the peer's status.
     ask: A,
     /// How long to wait for a sign that the peer owns the store before taking over.
-    usual_patience: Duration,
+    base_timeout: Duration,
     /// The current failover timeout. It grows each time an unreachable peer fences this process.
-    patience: Duration,
+    failover_timeout: Duration,
     /// Whether the peer is known to have served clients.
     pub(crate) has_other_served: bool,
     others_cluster: Option<String>,
@@ -37,11 +37,11 @@ pub(crate) struct Election<A> {
 
 impl<A: AsyncFn() -> io::Result<Report>> Election<A> {
     pub(crate) fn new(lease: Duration, ask: A) -> Self {
-        let patience = lease.max(LEAST_PATIENCE);
+        let failover_timeout = lease.max(MIN_FAILOVER_TIMEOUT);
         Self {
             ask,
-            usual_patience: patience,
-            patience,
+            base_timeout: failover_timeout,
+            failover_timeout,
             has_other_served: false,
             others_cluster: None,
             logged: None,
@@ -54,9 +54,9 @@ impl<A: AsyncFn() -> io::Result<Report>> Election<A> {
         let mut waited = Duration::ZERO;
         loop {
             let began = Instant::now();
-            let answer = self.hear(state).await;
+            let answer = self.poll_peer(state).await;
             if answer.is_ok() {
-                self.patience = self.usual_patience;
+                self.failover_timeout = self.base_timeout;
             }
 
             let is_turn = match &answer {
@@ -71,7 +71,7 @@ impl<A: AsyncFn() -> io::Result<Report>> Election<A> {
                 }
                 Ok(Report { role: Role::Stopped, .. }) => true,
                 Ok(Report { role: Role::Standby, id: other, .. }) if id < *other => true,
-                _ => waited >= self.patience,
+                _ => waited >= self.failover_timeout,
             };
             if is_turn {
                 match answer {
@@ -81,9 +81,9 @@ impl<A: AsyncFn() -> io::Result<Report>> Election<A> {
                 return Ok(());
             }
 
-            sleep(PAUSE).await;
+            sleep(POLL_INTERVAL).await;
             // Time during which this process was suspended does not count against the peer.
-            waited += began.elapsed().min(ANSWER_TIME + PAUSE);
+            waited += began.elapsed().min(POLL_TIMEOUT + POLL_INTERVAL);
         }
     }
 
@@ -91,14 +91,14 @@ impl<A: AsyncFn() -> io::Result<Report>> Election<A> {
     /// store.
     pub(crate) async fn watch(&mut self, state: &State) -> Infallible {
         loop {
-            sleep(OWNERS_PAUSE).await;
-            let _ = self.hear(state).await;
+            sleep(OWNER_POLL_INTERVAL).await;
+            let _ = self.poll_peer(state).await;
         }
     }
 
     /// Polls the peer, and logs an error if its cluster id differs from ours.
-    async fn hear(&mut self, state: &State) -> io::Result<Report> {
-        let answer = timeout(ANSWER_TIME, (self.ask)()).await;
+    async fn poll_peer(&mut self, state: &State) -> io::Result<Report> {
+        let answer = timeout(POLL_TIMEOUT, (self.ask)()).await;
         let answer = answer.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()));
         if let Some(other) = answer.as_ref().ok().filter(|other| other.has_served()) {
             self.has_other_served = true;
@@ -122,11 +122,12 @@ impl<A: AsyncFn() -> io::Result<Report>> Election<A> {
     /// Backs off until the peer responds again. The peer has just taken over the store, so it is
     /// alive, and its silence may only mean a network partition.
     pub(crate) fn note_fence(&mut self) {
-        self.patience = (self.patience * 4).min(LONGEST_BACKOFF).max(self.usual_patience);
+        self.failover_timeout =
+            (self.failover_timeout * 4).min(LONGEST_BACKOFF).max(self.base_timeout);
     }
 
     /// After a failed startup, waits long enough for the peer to try.
     pub(crate) async fn give_way(&self) {
-        sleep(self.usual_patience * 2).await;
+        sleep(self.base_timeout * 2).await;
     }
 }

@@ -16,7 +16,7 @@ use tracing::{error, info, warn};
 use crate::Failure;
 use crate::args::Args;
 use crate::declared::{Declared, Settings};
-use crate::election::{Election, PAUSE};
+use crate::election::{Election, POLL_INTERVAL};
 use crate::first_user::FirstUser;
 use crate::listener::{self, Listener};
 use crate::opened::Opened;
@@ -141,7 +141,7 @@ impl Process {
 
         // Let the peer see the `Stopped` role, so that it takes over without waiting for its timeout.
         self.state.set(Role::Stopped, None);
-        sleep(3 * PAUSE).await;
+        sleep(3 * POLL_INTERVAL).await;
         result
     }
 
@@ -235,7 +235,7 @@ impl Process {
             biased;
             opened = open(config) => opened,
             () = self.state.until_stalled() => {
-                Err(format!("the store has not responded for {:?}", self.state.start_patience).into())
+                Err(format!("the store has not responded for {:?}", self.state.startup_timeout).into())
             }
         }
     }

@@ -12,7 +12,7 @@ use tokio::time::{Instant, sleep_until};
 use crate::traffic::Traffic;
 
 /// The minimum time without progress before startup aborts: twice the store timeout.
-const LEAST_START_PATIENCE: Duration = Duration::from_secs(60);
+const MIN_STARTUP_TIMEOUT: Duration = Duration::from_secs(60);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Role {
@@ -61,7 +61,7 @@ type Probe<T> = Box<dyn Fn() -> T + Send + Sync>;
 pub(crate) struct State {
     /// A random tiebreaker: if both processes are on standby, the one with the lower id starts.
     pub(crate) id: u64,
-    pub(crate) start_patience: Duration,
+    pub(crate) startup_timeout: Duration,
     now: watch::Sender<Now>,
 }
 
@@ -102,10 +102,10 @@ impl State {
     pub(crate) fn new(lease: Duration) -> Self {
         // While startup waits for the previous broker's lease, its only store calls are lease
         // checks.
-        let start_patience = LEAST_START_PATIENCE.max(lease);
+        let startup_timeout = MIN_STARTUP_TIMEOUT.max(lease);
         let now =
             Now { role: Role::Standby, served: None, cluster_id: None, progressed: Instant::now() };
-        Self { id: fastrand::u64(..), start_patience, now: watch::Sender::new(now) }
+        Self { id: fastrand::u64(..), startup_timeout, now: watch::Sender::new(now) }
     }
 
     pub(crate) fn set(&self, role: Role, served: Option<&Arc<Served>>) {
@@ -133,7 +133,7 @@ impl State {
     }
 
     fn deadline(&self) -> Instant {
-        self.now.borrow().progressed + self.start_patience
+        self.now.borrow().progressed + self.startup_timeout
     }
 
     pub(crate) fn served(&self) -> Option<Arc<Served>> {
