@@ -14,17 +14,17 @@ use kafka_wire::server::{ServedBy, Server};
 use kafka_wire::{ApiKey, ApiVersion, VersionRange};
 
 use crate::cluster::Cluster;
+use crate::cluster_state::{ClusterState, Topic};
 #[cfg(feature = "control")]
 use crate::control::Control;
 use crate::hook::Interceptor;
 use crate::limits::Limits;
 use crate::listeners::{Bound, Listener, Socket, bind_all, invalid};
-use crate::scene::{Scene, Topic};
+use crate::panic_guard::PanicGuard;
 use crate::sockets::{Node, Port, Runtime};
 use crate::sync::call;
 use crate::tls::Tls;
 use crate::transcript::{Sink, Transcript};
-use crate::verdict::Verdict;
 
 /// The default cluster id: 16 bytes in base64, like Kafka's ids.
 const CLUSTER_ID: &str = "a2Fma2Etd2lyZS1icm9rZQ";
@@ -268,7 +268,7 @@ impl Builder {
         let listeners = bind_all(self.listeners(), self.nodes)?;
         let runtime = Runtime::start()?;
         let transcript = Transcript::new(self.log.take());
-        let verdict = Verdict::new(&runtime.handle, &transcript);
+        let panic_guard = PanicGuard::new(&runtime.handle, &transcript);
         let config = self.broker_config(&listeners);
         let opened = Controls::open(config, &self.cluster_id, self.limits.max_log_bytes);
         let controls = call(&runtime.handle, opened).map_err(invalid)?;
@@ -279,15 +279,15 @@ impl Builder {
         let [open, with_sasl] =
             [open, with_sasl].map(|server| server.with_versions(|api| self.versions(api.api_key)));
 
-        let scene = Scene {
+        let cluster_state = ClusterState {
             controls,
             transcript: transcript.clone(),
             nodes: self.first_id..=(self.first_id..).take(self.nodes).last().unwrap_or_default(),
             apis: with_sasl.apis().copied().collect(),
             topics: self.topics,
         };
-        call(&runtime.handle, scene.create_topics()).map_err(invalid)?;
-        let interceptor = Interceptor::new(scene, &self.limits);
+        call(&runtime.handle, cluster_state.create_topics()).map_err(invalid)?;
+        let interceptor = Interceptor::new(cluster_state, &self.limits);
 
         let hosts: Vec<String> = listeners.iter().map(|bound| bound.host().into()).collect();
         let tls = self.tls.map(|make| make(hosts.clone())).transpose()?;
@@ -313,7 +313,7 @@ impl Builder {
             }
         }
 
-        let cluster = Cluster::new(bootstrap_servers, interceptor, ports, runtime, verdict);
+        let cluster = Cluster::new(bootstrap_servers, interceptor, ports, runtime, panic_guard);
         #[cfg(feature = "control")]
         if let Some(control) = self.control {
             return cluster.with_control(|second| control.start(second, &hosts));

@@ -9,13 +9,13 @@ use kafka_broker::__testing::{Controls, TRANSACTIONS_TOPIC};
 use kafka_coordinator::transactions::OFFSETS_TOPIC;
 use kafka_wire::{Codec, Request};
 
+use crate::cluster_state::ClusterState;
 use crate::faults::{AnyRequest, FaultBuilder};
 use crate::hook::{Interceptor, Received};
-use crate::scene::Scene;
+use crate::panic_guard::PanicGuard;
 use crate::sockets::{Port, Runtime};
 use crate::sync::{call, lock};
 use crate::transcript::{ENTRIES, Transcript};
-use crate::verdict::Verdict;
 use crate::wait::Wait;
 
 mod cleaning;
@@ -55,7 +55,7 @@ pub struct Cluster {
     crashes: Crashes,
     runtime: Runtime,
     /// Declared last so that it is dropped after the cluster's thread has exited.
-    _verdict: Option<Verdict>,
+    _panic_guard: Option<PanicGuard>,
 }
 
 impl Cluster {
@@ -64,9 +64,9 @@ impl Cluster {
         interceptor: Interceptor,
         ports: Vec<Port>,
         runtime: Runtime,
-        verdict: Verdict,
+        panic_guard: PanicGuard,
     ) -> Self {
-        let Scene { controls, transcript, .. } = interceptor.scene();
+        let ClusterState { controls, transcript, .. } = interceptor.cluster_state();
         Self {
             #[cfg(feature = "control")]
             control: None,
@@ -76,7 +76,7 @@ impl Cluster {
             interceptor,
             ports: Arc::new(Mutex::new(ports)),
             runtime,
-            _verdict: Some(verdict),
+            _panic_guard: Some(panic_guard),
         }
     }
 
@@ -93,7 +93,7 @@ impl Cluster {
         let ports = lock(&self.ports);
         // The first listener's ports come first.
         let found = (1..)
-            .zip(self.interceptor.scene().nodes.clone().zip(ports.iter()))
+            .zip(self.interceptor.cluster_state().nodes.clone().zip(ports.iter()))
             .find(|it| it.0 == node);
         let (_, (_, port)) =
             expect(found.ok_or("it does not exist"), format_args!("find node {node}"));
@@ -247,7 +247,7 @@ impl Cluster {
     }
 
     pub(crate) fn events(&self) -> &Transcript {
-        &self.interceptor.scene().transcript
+        &self.interceptor.cluster_state().transcript
     }
 
     fn note(&self, text: fmt::Arguments<'_>) {
@@ -277,7 +277,7 @@ impl Cluster {
     /// Runs `work` on the node's port for each listener.
     #[track_caller]
     fn with_ports<R>(&self, node: i32, work: impl FnMut(&mut Port) -> R) -> Vec<R> {
-        let exists = self.interceptor.scene().nodes.contains(&node).then_some(());
+        let exists = self.interceptor.cluster_state().nodes.contains(&node).then_some(());
         expect(exists.ok_or("it does not exist"), format_args!("find node {node}"));
         lock(&self.ports).iter_mut().filter(|port| port.node.id == node).map(work).collect()
     }

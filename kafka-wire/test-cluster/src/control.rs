@@ -43,7 +43,7 @@ use state::{Render, State};
 
 const BODY_BYTES: usize = 1 << 20;
 /// How long a client may take to send a body.
-const PATIENCE: Duration = Duration::from_secs(30);
+const BODY_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long to keep draining a request after its response has been sent.
 const LINGER: Duration = Duration::from_secs(2);
 
@@ -159,7 +159,7 @@ async fn read(body: Incoming) -> Result<Bytes, Problem> {
         return Err(too_large());
     }
 
-    match timeout(PATIENCE, Limited::new(body, BODY_BYTES).collect()).await {
+    match timeout(BODY_TIMEOUT, Limited::new(body, BODY_BYTES).collect()).await {
         Ok(Ok(collected)) => Ok(collected.to_bytes()),
         Ok(Err(error)) if error.is::<LengthLimitError>() => Err(too_large()),
         Ok(Err(error)) => Err(Problem::bad(error)),

@@ -11,18 +11,18 @@ use kafka_wire::{ApiKey, Codec, ErrorCode, Request};
 use tokio::runtime::Handle;
 use tokio::sync::watch;
 
-use crate::scene::Scene;
+use crate::cluster_state::ClusterState;
 use crate::transcript::Entry;
 use crate::wait::Wait;
 
-mod choice;
 mod errors;
 mod names;
+mod request_filter;
 mod rules;
 mod shares;
 
-use choice::Choice;
 pub(crate) use names::Names;
+use request_filter::RequestFilter;
 use rules::{Action, Condition, Rule, State};
 pub(crate) use rules::{Rules, node};
 
@@ -45,7 +45,7 @@ pub enum AnyRequest {}
 pub struct FaultBuilder<M> {
     rules: Arc<Rules>,
     runtime: Handle,
-    choice: Choice,
+    request_filter: RequestFilter,
     conditions: Vec<Condition>,
     times: usize,
     is_after: bool,
@@ -57,7 +57,7 @@ pub struct FaultBuilder<M> {
 pub struct Fault {
     runtime: Handle,
     state: Arc<State>,
-    scene: Arc<Scene>,
+    cluster_state: Arc<ClusterState>,
 }
 
 impl<M> FaultBuilder<M> {
@@ -65,7 +65,7 @@ impl<M> FaultBuilder<M> {
         Self {
             rules: Arc::clone(rules),
             runtime: runtime.clone(),
-            choice: Choice { api, ..Choice::default() },
+            request_filter: RequestFilter { api, ..RequestFilter::default() },
             conditions: Vec::new(),
             times: 1,
             is_after: false,
@@ -75,38 +75,38 @@ impl<M> FaultBuilder<M> {
 
     #[cfg(feature = "control")]
     pub(crate) fn api(mut self, api: Option<ApiKey>) -> Self {
-        self.choice.api = api;
+        self.request_filter.api = api;
         self
     }
 
     /// Matches only requests to this node.
     pub fn node(mut self, node: i32) -> Self {
-        self.choice.node = Some(node);
+        self.request_filter.node = Some(node);
         self
     }
 
     /// Matches only requests that refer to this topic, by name or by id.
     pub fn topic(mut self, topic: &str) -> Self {
-        self.choice.topic = Some(topic.into());
+        self.request_filter.topic = Some(topic.into());
         self
     }
 
     /// Matches only requests that refer to this partition, within the selected topic if there is
     /// one.
     pub fn partition(mut self, partition: i32) -> Self {
-        self.choice.partition = Some(partition);
+        self.request_filter.partition = Some(partition);
         self
     }
 
     /// Matches only requests that refer to this group.
     pub fn group(mut self, group: &str) -> Self {
-        self.choice.group = Some(group.into());
+        self.request_filter.group = Some(group.into());
         self
     }
 
     /// Matches only requests that refer to this transactional id.
     pub fn transactional_id(mut self, id: &str) -> Self {
-        self.choice.transactional_id = Some(id.into());
+        self.request_filter.transactional_id = Some(id.into());
         self
     }
 
@@ -165,28 +165,34 @@ impl<M> FaultBuilder<M> {
         only_slows: bool,
         action: impl Fn(&Call<'_>) -> Action + Send + 'static,
     ) -> Fault {
-        let Self { rules, runtime, choice, conditions, times, is_after, .. } = self;
-        let scene = Arc::clone(&rules.scene);
+        let Self { rules, runtime, request_filter, conditions, times, is_after, .. } = self;
+        let cluster_state = Arc::clone(&rules.cluster_state);
         let id = rules.next_id();
         let state = Arc::new(State {
             #[cfg(feature = "control")]
             id,
             name: format!("fault {id}: {what}").into(),
-            mistake: choice.mistake(&scene).or_else(|| (times == 0).then(|| "times is 0".into())),
-            choice,
+            mistake: request_filter
+                .mistake(&cluster_state)
+                .or_else(|| (times == 0).then(|| "times is 0".into())),
+            request_filter,
             left: times.into(),
             fired: watch::Sender::new(0),
         });
 
-        scene.transcript.note(format_args!("set {} for {}", state.name, state.choice));
+        cluster_state
+            .transcript
+            .note(format_args!("set {} for {}", state.name, state.request_filter));
         if let Some(mistake) = &state.mistake {
-            scene.transcript.note(format_args!("warning: this fault can never fire: {mistake}"));
+            cluster_state
+                .transcript
+                .note(format_args!("warning: this fault can never fire: {mistake}"));
         }
 
         let passes_on = only_slows && times == ALWAYS;
         let action = Box::new(action);
         rules.add(Rule { conditions, is_after, passes_on, action, state: Arc::clone(&state) });
-        Fault { runtime, state, scene }
+        Fault { runtime, state, cluster_state }
     }
 }
 
@@ -227,7 +233,9 @@ where
 
 impl<M> fmt::Debug for FaultBuilder<M> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("FaultBuilder").field("api", &self.choice.api).finish_non_exhaustive()
+        f.debug_struct("FaultBuilder")
+            .field("api", &self.request_filter.api)
+            .finish_non_exhaustive()
     }
 }
 
@@ -269,14 +277,17 @@ impl Fault {
     /// The faults that may still fire, oldest first.
     #[cfg(feature = "control")]
     pub(crate) fn active(rules: &Rules, runtime: &Handle) -> Vec<Self> {
-        let handle =
-            |state| Self { runtime: runtime.clone(), state, scene: Arc::clone(&rules.scene) };
+        let handle = |state| Self {
+            runtime: runtime.clone(),
+            state,
+            cluster_state: Arc::clone(&rules.cluster_state),
+        };
         rules.active().into_iter().map(handle).collect()
     }
 
     /// Describes the fault's id, action and filters.
     pub(crate) fn summary(&self) -> String {
-        format!("{} for {}", self.state.name, self.state.choice)
+        format!("{} for {}", self.state.name, self.state.request_filter)
     }
 
     /// Number of remaining firings, or `None` if unlimited.
@@ -288,21 +299,22 @@ impl Fault {
     /// The reason why the fault does not fire, if known.
     pub(crate) fn warning(&self) -> Option<String> {
         let never = self.state.mistake.as_ref().map(|why| format!("it can never fire: {why}"));
-        never.or_else(|| self.state.choice.missing(&self.scene))
+        never.or_else(|| self.state.request_filter.missing(&self.cluster_state))
     }
 
     /// Describes the fault for a timeout message, with its warning and the latest requests for its
     /// API (or for any API if there are none).
     fn explain(&self) -> String {
         let summary = self.summary();
-        let choice = &self.state.choice;
+        let request_filter = &self.state.request_filter;
         let warning = self.warning().map(|text| format!("warning: {text}\n")).unwrap_or_default();
 
         let is_of_api =
-            |entry: &Entry| entry.exchange().is_some_and(|it| Some(it.api) == choice.api);
-        let mut nearest = self.scene.transcript.lines(NEAREST, is_of_api);
+            |entry: &Entry| entry.exchange().is_some_and(|it| Some(it.api) == request_filter.api);
+        let mut nearest = self.cluster_state.transcript.lines(NEAREST, is_of_api);
         if nearest.is_empty() {
-            nearest = self.scene.transcript.lines(NEAREST, |entry| entry.exchange().is_some());
+            nearest =
+                self.cluster_state.transcript.lines(NEAREST, |entry| entry.exchange().is_some());
         }
         match nearest.is_empty() {
             true => format!("It is {summary}\n{warning}No request has arrived."),

@@ -7,12 +7,12 @@ use bytes::Bytes;
 use kafka_wire::server::{Call, Context, Hook, Outcome};
 use kafka_wire::{ApiKey, ApiVersion, Codec, Request};
 
+use crate::cluster_state::ClusterState;
 use crate::faults::{Rules, node};
 #[cfg(feature = "control")]
 use crate::frames::Frames;
 use crate::limits::Limits;
 use crate::memory::Bounds;
-use crate::scene::Scene;
 use crate::summary;
 use crate::sync::lock;
 use crate::transcript::{Connection, Exchange, kept};
@@ -51,10 +51,10 @@ struct Recorded {
 }
 
 impl Interceptor {
-    pub(crate) fn new(scene: Scene, limits: &Limits) -> Self {
+    pub(crate) fn new(cluster_state: ClusterState, limits: &Limits) -> Self {
         Self(Arc::new(Shared {
             bounds: Bounds::new(limits),
-            rules: Arc::new(Rules::new(scene)),
+            rules: Arc::new(Rules::new(cluster_state)),
             recorded: Mutex::default(),
             max_recorded_bytes: limits.max_recorded_bytes,
             #[cfg(feature = "control")]
@@ -63,7 +63,7 @@ impl Interceptor {
     }
 
     pub(crate) async fn make_room(&self) {
-        let Scene { controls, transcript, .. } = self.scene();
+        let ClusterState { controls, transcript, .. } = self.cluster_state();
         self.0.bounds.enforce(controls, transcript).await;
     }
 
@@ -71,8 +71,8 @@ impl Interceptor {
         &self.0.rules
     }
 
-    pub(crate) fn scene(&self) -> &Scene {
-        &self.0.rules.scene
+    pub(crate) fn cluster_state(&self) -> &ClusterState {
+        &self.0.rules.cluster_state
     }
 
     pub(crate) fn requests<M: Request + for<'de> Codec<'de>>(&self) -> Vec<Received<M>> {
@@ -89,7 +89,7 @@ impl Interceptor {
 
     /// Adds a request to the transcript and returns its entry number.
     fn begin(&self, call: &Call<'_>, context: &Context) -> u64 {
-        let Scene { controls, transcript, .. } = self.scene();
+        let ClusterState { controls, transcript, .. } = self.cluster_state();
         let client_id = kept(context.client_id().unwrap_or_default());
         let exchange = Exchange {
             api: call.api().api_key,
@@ -138,7 +138,7 @@ impl Interceptor {
     /// Clears all faults and recorded requests.
     pub(crate) fn clear(&self) {
         self.0.rules.clear();
-        self.scene().transcript.clear();
+        self.cluster_state().transcript.clear();
         self.frames().into_iter().for_each(Frames::clear);
         *lock(&self.0.recorded) = Recorded::default();
     }
@@ -148,7 +148,7 @@ impl Hook for Interceptor {
     async fn around(&self, call: Call<'_>, context: &Context) -> Outcome {
         self.record(&call, context);
         let number = self.begin(&call, context);
-        let transcript = &self.scene().transcript;
+        let transcript = &self.cluster_state().transcript;
         let schema = call.api().response;
         #[cfg(feature = "control")]
         if let Some(frames) = self.frames() {

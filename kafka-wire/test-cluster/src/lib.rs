@@ -3,6 +3,7 @@
 
 mod builder;
 mod cluster;
+mod cluster_state;
 #[cfg(feature = "control")]
 mod control;
 mod faults;
@@ -12,13 +13,12 @@ mod hook;
 mod limits;
 mod listeners;
 mod memory;
-mod scene;
+mod panic_guard;
 mod sockets;
 mod summary;
 mod sync;
 mod tls;
 mod transcript;
-mod verdict;
 mod wait;
 
 pub use builder::Builder;

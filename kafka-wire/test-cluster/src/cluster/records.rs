@@ -15,7 +15,7 @@ use super::{Cluster, expect};
 use crate::wait::Wait;
 
 /// Interval at which a wait for records polls the end offsets.
-const LOOK_EVERY: Duration = Duration::from_millis(2);
+const POLL_INTERVAL: Duration = Duration::from_millis(2);
 
 /// A record in a partition's log.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -191,7 +191,7 @@ impl Cluster {
                 }
                 // Poll less often as the topic grows, because each read takes longer.
                 let slowdown = u32::try_from(seen.load(Relaxed) / 500).unwrap_or(u32::MAX);
-                sleep(LOOK_EVERY * slowdown.clamp(1, 500)).await;
+                sleep(POLL_INTERVAL * slowdown.clamp(1, 500)).await;
             }
         };
         self.explained(until, describe)

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use super::Cluster;
+use crate::cluster_state::ClusterState;
 use crate::faults::Fault;
 use crate::frames::Frames;
-use crate::scene::Scene;
 use crate::sockets::{Port, Runtime};
 use crate::sync::lock;
 
@@ -31,13 +31,13 @@ impl Cluster {
             ports: Arc::clone(&self.ports),
             crashes: self.crashes.clone(),
             runtime: self.runtime.borrowed(),
-            _verdict: None,
+            _panic_guard: None,
         })?;
         Ok(Self { control: Some(control), ..self })
     }
 
-    pub(crate) fn scene(&self) -> &Scene {
-        self.interceptor.scene()
+    pub(crate) fn cluster_state(&self) -> &ClusterState {
+        self.interceptor.cluster_state()
     }
 
     pub(crate) fn frames(&self) -> Option<&Frames> {
@@ -59,7 +59,7 @@ impl Cluster {
                 self.controls.set_running(port.node.id, true).await?;
             }
             self.controls.delete_topics().await?;
-            self.scene().create_topics().await.map_err(Box::<dyn std::error::Error>::from)
+            self.cluster_state().create_topics().await.map_err(Box::<dyn std::error::Error>::from)
         });
 
         self.interceptor.clear();

@@ -25,7 +25,7 @@ pub(super) fn list(state: &State, _: &str, _: &Input) -> Answer {
 /// The id and advertised address of each node.
 pub(super) fn addresses(state: &State) -> Vec<(i32, String)> {
     let servers = state.cluster.bootstrap_servers();
-    state.cluster.scene().nodes.clone().zip(servers.split(',').map(Into::into)).collect()
+    state.cluster.cluster_state().nodes.clone().zip(servers.split(',').map(Into::into)).collect()
 }
 
 pub(super) fn stop(state: &State, node: &str, _: &Input) -> Answer {

@@ -26,11 +26,11 @@ impl State {
     }
 
     pub(super) fn controls(&self) -> &Controls {
-        &self.cluster.scene().controls
+        &self.cluster.cluster_state().controls
     }
 
     pub(super) fn node(&self, name: &str) -> Result<i32, Problem> {
-        let nodes = &self.cluster.scene().nodes;
+        let nodes = &self.cluster.cluster_state().nodes;
         name.parse().ok().filter(|node| nodes.contains(node)).ok_or_else(|| {
             let first = nodes.start();
             let last = nodes.end();

@@ -12,16 +12,16 @@ use kafka_wire::server::{Call, Context, Outcome};
 use tokio::sync::watch;
 use tokio::time::sleep;
 
-use super::choice::Choice;
 use super::errors;
 use super::names::Names;
-use crate::scene::Scene;
+use super::request_filter::RequestFilter;
+use crate::cluster_state::ClusterState;
 use crate::sync::lock;
 
 pub(super) type Condition = Box<dyn Fn(&Call<'_>, &Context) -> bool + Send>;
 
 pub(crate) struct Rules {
-    pub(crate) scene: Arc<Scene>,
+    pub(crate) cluster_state: Arc<ClusterState>,
     /// The faults that may still fire, oldest first.
     active: Mutex<Vec<Rule>>,
     last_id: AtomicUsize,
@@ -43,7 +43,7 @@ pub(super) struct State {
     pub(super) id: usize,
     /// The fault's id and action, such as `fault 1: close`.
     pub(super) name: Arc<str>,
-    pub(super) choice: Choice,
+    pub(super) request_filter: RequestFilter,
     /// The reason why the fault can never fire, if any.
     pub(super) mistake: Option<String>,
     pub(super) left: AtomicUsize,
@@ -68,8 +68,12 @@ struct Firing {
 }
 
 impl Rules {
-    pub(crate) fn new(scene: Scene) -> Self {
-        Self { scene: Arc::new(scene), active: Mutex::default(), last_id: AtomicUsize::new(0) }
+    pub(crate) fn new(cluster_state: ClusterState) -> Self {
+        Self {
+            cluster_state: Arc::new(cluster_state),
+            active: Mutex::default(),
+            last_id: AtomicUsize::new(0),
+        }
     }
 
     pub(super) fn next_id(&self) -> usize {
@@ -95,14 +99,15 @@ impl Rules {
 
     /// Fires the oldest matching fault, and continues with the next while `passes_on` is set.
     pub(crate) fn fire(&self, call: &Call<'_>, context: &Context) -> Option<Firings> {
-        let names = LazyCell::new(|| Names::of(call, context.version(), &self.scene.controls));
+        let names =
+            LazyCell::new(|| Names::of(call, context.version(), &self.cluster_state.controls));
         let mut active = lock(&self.active);
         active.retain(|rule| rule.state.left.load(Relaxed) > 0);
 
         let mut firings = Vec::new();
         for rule in active.iter() {
-            let State { choice, left, .. } = &*rule.state;
-            if choice.chooses(call.api().api_key, node(context), || &names)
+            let State { request_filter, left, .. } = &*rule.state;
+            if request_filter.selects(call.api().api_key, node(context), || &names)
                 && rule.conditions.iter().all(|holds| holds(call, context))
                 && left.fetch_update(Relaxed, Relaxed, |left| left.checked_sub(1)).is_ok()
             {

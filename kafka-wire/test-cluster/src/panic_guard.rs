@@ -14,19 +14,19 @@ const LINES: usize = 40;
 
 thread_local! {
     /// Where the panic hook records a panic. Initialized only on a cluster's thread.
-    static WITNESS: OnceCell<Witness> = const { OnceCell::new() };
+    static RECORDER: OnceCell<PanicRecorder> = const { OnceCell::new() };
 }
 
 /// A drop guard that reports failures. It must be dropped after the cluster's thread has exited.
-pub(crate) struct Verdict(Witness);
+pub(crate) struct PanicGuard(PanicRecorder);
 
 #[derive(Clone)]
-struct Witness {
+struct PanicRecorder {
     transcript: Transcript,
     first_panic: Arc<OnceLock<String>>,
 }
 
-impl Verdict {
+impl PanicGuard {
     /// Starts recording panics on the runtime's thread. Call this before spawning any other task.
     pub(crate) fn new(runtime: &Handle, transcript: &Transcript) -> Self {
         static HOOK: Once = Once::new();
@@ -35,10 +35,11 @@ impl Verdict {
             HOOK.call_once(add_hook);
         }
 
-        let witness = Witness { transcript: transcript.clone(), first_panic: Arc::default() };
-        let of_thread = witness.clone();
-        runtime.spawn(async { WITNESS.with(|cell| drop(cell.set(of_thread))) });
-        Self(witness)
+        let recorder =
+            PanicRecorder { transcript: transcript.clone(), first_panic: Arc::default() };
+        let of_thread = recorder.clone();
+        runtime.spawn(async { RECORDER.with(|cell| drop(cell.set(of_thread))) });
+        Self(recorder)
     }
 }
 
@@ -46,8 +47,8 @@ impl Verdict {
 fn add_hook() {
     let previous = panic::take_hook();
     panic::set_hook(Box::new(move |info| {
-        let _ = WITNESS.try_with(|witness| {
-            if let Some(Witness { first_panic, .. }) = witness.get() {
+        let _ = RECORDER.try_with(|recorder| {
+            if let Some(PanicRecorder { first_panic, .. }) = recorder.get() {
                 first_panic.get_or_init(|| info.to_string());
             }
         });
@@ -55,7 +56,7 @@ fn add_hook() {
     }));
 }
 
-impl Drop for Verdict {
+impl Drop for PanicGuard {
     fn drop(&mut self) {
         let first_panic = self.0.first_panic.get();
         if first_panic.is_some() || thread::panicking() {

@@ -12,7 +12,7 @@ use crate::transcript::Transcript;
 pub(crate) type Topic = (String, usize, Vec<(String, String)>);
 
 #[derive(Debug)]
-pub(crate) struct Scene {
+pub(crate) struct ClusterState {
     pub(crate) controls: Controls,
     pub(crate) transcript: Transcript,
     /// The ids of the nodes.
@@ -23,9 +23,9 @@ pub(crate) struct Scene {
 }
 
 /// Keeps `Fault` unwind safe. All shared state is behind locks.
-impl RefUnwindSafe for Scene {}
+impl RefUnwindSafe for ClusterState {}
 
-impl Scene {
+impl ClusterState {
     /// Checks that a node exists. The error lists the valid ids.
     pub(crate) fn check_node(&self, node: i32) -> Result<i32, String> {
         let first = self.nodes.start();

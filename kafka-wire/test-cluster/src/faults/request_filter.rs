@@ -5,11 +5,11 @@ use std::fmt;
 use kafka_wire::{ApiKey, KafkaString};
 
 use super::names::{Kind, Names};
-use crate::scene::Scene;
+use crate::cluster_state::ClusterState;
 use crate::transcript::api_name;
 
 #[derive(Debug, Default)]
-pub(super) struct Choice {
+pub(super) struct RequestFilter {
     pub(super) api: Option<ApiKey>,
     pub(super) node: Option<i32>,
     pub(super) topic: Option<KafkaString>,
@@ -18,9 +18,9 @@ pub(super) struct Choice {
     pub(super) transactional_id: Option<KafkaString>,
 }
 
-impl Choice {
+impl RequestFilter {
     /// Whether a request matches. `names` is expensive, so it is evaluated last.
-    pub(super) fn chooses<'a>(&self, key: ApiKey, id: i32, names: impl Fn() -> &'a Names) -> bool {
+    pub(super) fn selects<'a>(&self, key: ApiKey, id: i32, names: impl Fn() -> &'a Names) -> bool {
         let Self { api, node, topic, partition, group, transactional_id } = self;
         let is_partition = |index: i32, (of, named): &(KafkaString, i64)| {
             *named == i64::from(index) && topic.as_ref().is_none_or(|topic| topic == of)
@@ -37,8 +37,8 @@ impl Choice {
     }
 
     /// Returns the reason if these filters can never match a request.
-    pub(super) fn mistake(&self, scene: &Scene) -> Option<String> {
-        if let Some(Err(unknown)) = self.node.map(|node| scene.check_node(node)) {
+    pub(super) fn mistake(&self, cluster_state: &ClusterState) -> Option<String> {
+        if let Some(Err(unknown)) = self.node.map(|node| cluster_state.check_node(node)) {
             return Some(unknown);
         }
         if let Some(index @ ..0) = self.partition {
@@ -46,7 +46,7 @@ impl Choice {
         }
 
         let key = self.api?;
-        let Some(api) = scene.apis.iter().find(|api| api.api_key == key) else {
+        let Some(api) = cluster_state.apis.iter().find(|api| api.api_key == key) else {
             return Some(format!("the cluster does not serve {}", api_name(key)));
         };
         let selectors = [
@@ -62,17 +62,18 @@ impl Choice {
     }
 
     /// Describes a topic or partition in the filter that does not exist yet.
-    pub(super) fn missing(&self, scene: &Scene) -> Option<String> {
+    pub(super) fn missing(&self, cluster_state: &ClusterState) -> Option<String> {
         let topic = self.topic.as_ref()?;
-        if scene.controls.leader(topic, 0).is_err() {
+        if cluster_state.controls.leader(topic, 0).is_err() {
             return Some(format!("there is no topic {topic}"));
         }
-        let index = self.partition.filter(|index| scene.controls.leader(topic, *index).is_err())?;
+        let index =
+            self.partition.filter(|index| cluster_state.controls.leader(topic, *index).is_err())?;
         Some(format!("{topic} has no partition {index}"))
     }
 }
 
-impl fmt::Display for Choice {
+impl fmt::Display for RequestFilter {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.api.map_or_else(|| "any request".into(), api_name))?;
         let selectors = [
