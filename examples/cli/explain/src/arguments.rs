@@ -123,7 +123,7 @@ enum FormName {
 
 /// The input format specified on the command line.
 #[derive(Debug, Clone, Copy)]
-pub(crate) enum Stated {
+pub(crate) enum InputFormat {
     /// A request; its header names the API and version.
     Request,
     Message {
@@ -136,10 +136,10 @@ pub(crate) enum Stated {
 
 impl Args {
     /// Validates the options and returns the input format that they specify.
-    pub(crate) fn stated(&self) -> Result<Stated, String> {
+    pub(crate) fn stated(&self) -> Result<InputFormat, String> {
         if self.form == Some(FormName::Batches) {
             return match (&self.message, self.version, self.response) {
-                (None, None, false) => Ok(Stated::Batches),
+                (None, None, false) => Ok(InputFormat::Batches),
                 _ => {
                     Err("batches are not a message; remove --message, --version and --response"
                         .into())
@@ -157,7 +157,7 @@ impl Args {
                     Err("a request contains its version; add --message NAME or remove --version".into())
                 }
                 (.., Some(_)) => Err("--form needs --message NAME".into()),
-                _ => Ok(Stated::Request),
+                _ => Ok(InputFormat::Request),
             };
         };
         let schema = message(name, self.response)?;
@@ -187,7 +187,7 @@ impl Args {
                 "the input does not contain its version; add --version N, one of {}",
                 schema.versions
             )),
-            (version, _) => Ok(Stated::Message { schema, version, form }),
+            (version, _) => Ok(InputFormat::Message { schema, version, form }),
         }
     }
 

@@ -30,7 +30,7 @@ pub(crate) use matching::Meaning;
 pub(crate) use packet::{Link, Segment};
 use recent::Recent;
 pub(crate) use request::{Request, removal};
-use stream::{Reach, Stamp};
+use stream::{SegmentEnd, Stamp};
 
 /// Memory budget for packets queued behind a gap.
 const WINDOW: usize = 32 << 20;
@@ -38,7 +38,7 @@ const WINDOW: usize = 32 << 20;
 const PACKET_COST: usize = 400;
 const CONNECTION_COST: usize = 2_000;
 /// How long to wait for missing bytes while packets arrive from a pipe.
-const PATIENCE: Duration = Duration::from_secs(1);
+const GAP_TIMEOUT: Duration = Duration::from_secs(1);
 /// At least this many recent connections are tracked.
 const CONNECTIONS: usize = 10_000;
 
@@ -114,7 +114,7 @@ struct Sink {
 struct Queued {
     connection: usize,
     /// The segment's sender and end position. `None` closes the connection.
-    segment: Option<(usize, Reach)>,
+    segment: Option<(usize, SegmentEnd)>,
     cost: usize,
     deadline: Duration,
 }
@@ -179,13 +179,13 @@ impl Capture {
         }
     }
 
-    fn enqueue(&mut self, connection: usize, segment: Option<(usize, Reach)>, cost: usize) {
+    fn enqueue(&mut self, connection: usize, segment: Option<(usize, SegmentEnd)>, cost: usize) {
         self.cost += cost;
         self.queue.push_back(Queued {
             connection,
             segment,
             cost,
-            deadline: self.waited + PATIENCE,
+            deadline: self.waited + GAP_TIMEOUT,
         });
     }
 }

@@ -23,7 +23,7 @@ const LINKS: &str = "use Ethernet, raw IP, loopback, Linux cooked, PKTAP or NFLO
 
 /// Which parts of a capture to show.
 #[derive(Debug)]
-pub(crate) struct Wanted {
+pub(crate) struct CaptureOptions {
     /// The APIs to show. An empty list selects all APIs.
     pub(crate) only: Vec<ApiKey>,
     /// Show one line per frame, without its tree.
@@ -32,7 +32,7 @@ pub(crate) struct Wanted {
 
 /// Prints capture events and accumulates the summary.
 struct Report<'r> {
-    wanted: &'r Wanted,
+    capture_options: &'r CaptureOptions,
     scope: Scope,
     out: &'r mut Output,
     connections: BTreeMap<Protocol, usize>,
@@ -43,12 +43,13 @@ struct Report<'r> {
 /// Shows the frames in `packets`. Returns whether there are frames and all of them decode.
 pub(crate) fn show(
     packets: Packets,
-    wanted: &Wanted,
+    capture_options: &CaptureOptions,
     scope: Scope,
     out: &mut Output,
 ) -> io::Result<bool> {
     let connections = BTreeMap::new();
-    let mut report = Report { wanted, scope, out, connections, has_frames: false, is_whole: true };
+    let mut report =
+        Report { capture_options, scope, out, connections, has_frames: false, is_whole: true };
     let mut capture = Capture::default();
     let mut unread_links = BTreeSet::new();
     loop {
@@ -76,7 +77,7 @@ pub(crate) fn show(
     capture.end();
     report.events(&mut capture)?;
     let Report { out, connections, has_frames, is_whole, .. } = report;
-    if wanted.list {
+    if capture_options.list {
         out.line("")?;
     }
     out.line(&summary(capture.packets, &connections))?;
@@ -96,8 +97,8 @@ impl Report<'_> {
                     self.has_frames = true;
                     learn_topics(&frame, &mut self.scope);
                     let shown = Shown { frame: &frame, from, to, scope: &self.scope };
-                    if shown.is_wanted(&self.wanted.only) {
-                        self.is_whole &= shown.show(self.wanted.list, self.out)?;
+                    if shown.is_wanted(&self.capture_options.only) {
+                        self.is_whole &= shown.show(self.capture_options.list, self.out)?;
                     }
                 }
                 EventKind::Note(text) => self.out.line(&format!("{from} → {to}: {text}"))?,

@@ -2,7 +2,7 @@
 //!
 //! `cargo run -p explain -- 0000000e 0012 …`; see `--help`.
 //!
-//! `input.rs` and `text.rs` read the input. `given.rs` shows bytes, and `captured.rs` shows the
+//! `input.rs` and `text.rs` read the input. `raw_input.rs` shows bytes, and `captured.rs` shows the
 //! frames that `capture.rs` finds in packets. Each frame or message becomes a `Subject` with a `View`,
 //! which `page.rs`, `object.rs` and `html.rs` write.
 
@@ -10,12 +10,12 @@ mod advice;
 mod arguments;
 mod capture;
 mod captured;
-mod given;
 mod html;
 mod input;
 mod object;
 mod output;
 mod page;
+mod raw_input;
 mod subject;
 mod text;
 mod view;
@@ -26,7 +26,7 @@ use std::process::ExitCode;
 use examples::program;
 
 pub use arguments::Args;
-use captured::Wanted;
+use captured::CaptureOptions;
 use input::{Input, Source};
 use output::Output;
 use view::Scope;
@@ -42,7 +42,8 @@ pub fn run(args: Args) -> ExitCode {
 
 /// Reads, decodes and prints the input. Returns whether all of it decoded successfully.
 fn explain(args: &Args) -> io::Result<bool> {
-    let wanted = Wanted { only: args.apis().map_err(io::Error::other)?, list: args.list };
+    let capture_options =
+        CaptureOptions { only: args.apis().map_err(io::Error::other)?, list: args.list };
     let stated = (!args.guess).then(|| args.stated()).transpose().map_err(io::Error::other)?;
     let source = Source::open(&args.input)?;
     let mut out = Output::new(args, &source)?;
@@ -52,10 +53,10 @@ fn explain(args: &Args) -> io::Result<bool> {
         out.error("", &note)?;
     }
     let is_whole = match (input, stated) {
-        (Input::Packets(packets), _) => captured::show(packets, &wanted, scope, &mut out)?,
-        (Input::Bytes(bytes), Some(stated)) => given::show(bytes, stated, &scope, &mut out)?,
+        (Input::Packets(packets), _) => captured::show(packets, &capture_options, scope, &mut out)?,
+        (Input::Bytes(bytes), Some(stated)) => raw_input::show(bytes, stated, &scope, &mut out)?,
         (Input::Bytes(bytes), None) => {
-            given::guesses::list(bytes, args.response, &scope, &mut out)?
+            raw_input::guesses::list(bytes, args.response, &scope, &mut out)?
         }
     };
     out.finish()?;

@@ -6,11 +6,11 @@ use std::net::SocketAddr;
 
 use bytes::Bytes;
 
-use super::frames::{Cutter, head};
+use super::frames::{FrameSplitter, head};
 use super::matching::Meaning;
 use super::packet::Segment;
 use super::request::Request;
-use super::stream::{Piece, Reach, Stamp, Stream};
+use super::stream::{Piece, SegmentEnd, Stamp, Stream};
 use super::{Event, EventKind, Frame, Protocol, Sink};
 
 /// Maximum number of pieces and bytes to buffer until the client is identified.
@@ -39,7 +39,7 @@ pub(super) struct Connection {
 struct Side {
     address: SocketAddr,
     stream: Stream,
-    cutter: Cutter,
+    splitter: FrameSplitter,
     has_sent: bool,
 }
 
@@ -58,7 +58,7 @@ impl Connection {
         let sides = ends.map(|address| Side {
             address,
             stream: Stream::default(),
-            cutter: Cutter::default(),
+            splitter: FrameSplitter::default(),
             has_sent: false,
         });
         let state = State::Unknown(VecDeque::new());
@@ -80,7 +80,7 @@ impl Connection {
         segment: &Segment<'_>,
         packet: &Bytes,
         stamp: Stamp,
-    ) -> Option<Reach> {
+    ) -> Option<SegmentEnd> {
         if segment.syn && self.opener.is_none() {
             self.opener = Some(side ^ usize::from(segment.ack));
         }
@@ -91,7 +91,7 @@ impl Connection {
     pub(super) fn release(
         &mut self,
         side: usize,
-        reach: Reach,
+        reach: SegmentEnd,
         gives_up: bool,
         sink: &mut Sink,
     ) -> bool {
@@ -136,7 +136,7 @@ impl Connection {
         self.speaker.get_or_insert(side);
         let sender = self.side_mut(side);
         if !sender.has_sent {
-            sender.cutter.is_astray = !sender.stream.has_start;
+            sender.splitter.is_out_of_sync = !sender.stream.has_start;
             if let Some(length) = proxy_header(&piece.bytes) {
                 piece.skip(length);
                 let text = format!("a PROXY protocol header of {length} bytes");
@@ -156,7 +156,7 @@ impl Connection {
                 self.decide(false, sink);
             }
             State::Kafka { .. } => {
-                self.side_mut(side).cutter.push(piece);
+                self.side_mut(side).splitter.push(piece);
                 self.cut(side, false, sink);
             }
             _ => {}
@@ -174,7 +174,7 @@ impl Connection {
                 self.emit(client, EventKind::Note(text.into()), sink);
             }
             for (side, piece) in held {
-                self.side_mut(side).cutter.push(piece);
+                self.side_mut(side).splitter.push(piece);
                 self.cut(side, false, sink);
             }
             return;
@@ -183,7 +183,7 @@ impl Connection {
         while (is_full(&held) || held.front().is_some_and(|(_, it)| !it.bytes.starts_with(&[0])))
             && let Some((side, piece)) = held.pop_front()
         {
-            self.side_mut(side).cutter.skip(piece);
+            self.side_mut(side).splitter.skip(piece);
         }
         self.state = State::Unknown(held);
     }
@@ -197,7 +197,7 @@ impl Connection {
                 true => Request::begins(head),
                 false => sink.matching.begins_response(id, head, length),
             };
-            let Some(cut) = self.side_mut(side).cutter.next(is_over, begins) else { return };
+            let Some(cut) = self.side_mut(side).splitter.next(is_over, begins) else { return };
             let meaning = match (cut.is_frame, side == client) {
                 (false, _) => Meaning::Gap,
                 (true, true) => sink.matching.request(id, &cut, &mut self.tokens),

@@ -32,23 +32,23 @@ pub(crate) struct Cut {
 /// Splits a stream into frames. After unframed data, it resynchronizes at the next segment that
 /// starts with a frame.
 #[derive(Debug, Default)]
-pub(super) struct Cutter {
+pub(super) struct FrameSplitter {
     pieces: VecDeque<Piece>,
     current: Cut,
     /// Number of bytes still needed for the current frame.
     left: usize,
     /// Whether frame synchronization is lost, so the next piece may start mid-frame.
-    pub(super) is_astray: bool,
+    pub(super) is_out_of_sync: bool,
 }
 
-impl Cutter {
+impl FrameSplitter {
     pub(super) fn push(&mut self, piece: Piece) {
         self.pieces.push_back(piece);
     }
 
     /// Consumes a piece as unframed data, and marks frame synchronization as lost.
     pub(super) fn skip(&mut self, mut piece: Piece) {
-        self.is_astray = true;
+        self.is_out_of_sync = true;
         let length = piece.len();
         self.current.take(&mut piece, length, KEPT);
     }
@@ -80,14 +80,14 @@ impl Cutter {
                 return Some(mem::take(&mut self.current));
             }
             let segment = self.pieces.front()?.len();
-            let needed = if self.is_astray { HEAD } else { SIZE };
+            let needed = if self.is_out_of_sync { HEAD } else { SIZE };
             let (head, may_grow) = head(self.pieces.iter(), needed);
             if may_grow && !is_over {
                 return None;
             }
             let size = head.first_chunk().map(|size| i32::from_be_bytes(*size));
             let size = size.and_then(|size| usize::try_from(size).ok()).filter(|size| {
-                match self.is_astray {
+                match self.is_out_of_sync {
                     true => (SIZE..=LARGEST_AT_ENTRY).contains(size) && begins(&head, segment),
                     false => *size <= LARGEST,
                 }
@@ -95,7 +95,8 @@ impl Cutter {
             match size {
                 Some(_) if has_cut => return Some(mem::take(&mut self.current)),
                 Some(size) => {
-                    (self.left, self.current.is_frame, self.is_astray) = (SIZE + size, true, false);
+                    (self.left, self.current.is_frame, self.is_out_of_sync) =
+                        (SIZE + size, true, false);
                 }
                 None => {
                     let piece = self.pieces.pop_front()?;

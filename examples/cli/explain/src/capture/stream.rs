@@ -29,7 +29,7 @@ pub(super) struct Piece {
 
 /// Where a segment ends in its stream.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Reach {
+pub(super) struct SegmentEnd {
     end: i64,
     stamp: Stamp,
     /// Whether the segment has the FIN flag, which ends the stream.
@@ -64,7 +64,7 @@ impl Stream {
         segment: &Segment<'_>,
         packet: &Bytes,
         stamp: Stamp,
-    ) -> Option<Reach> {
+    ) -> Option<SegmentEnd> {
         self.is_ended |= segment.fin || segment.rst;
         let is_empty = segment.bytes.is_empty() && segment.lost == 0;
         if segment.rst || is_empty && !segment.syn && (!segment.fin || self.origin.is_none()) {
@@ -83,7 +83,7 @@ impl Stream {
         if !is_empty && self.passed.is_none_or(|(_, next)| next < end) {
             self.waiting.insert((start, stamp.packet), piece);
         }
-        (!is_empty || segment.fin).then_some(Reach { end, stamp, is_last: segment.fin })
+        (!is_empty || segment.fin).then_some(SegmentEnd { end, stamp, is_last: segment.fin })
     }
 
     /// Whether a SYN opens a different connection from this one.
@@ -97,13 +97,13 @@ impl Stream {
     }
 
     /// Whether all bytes up to `reach` have been delivered.
-    pub(super) fn has_reached(&self, reach: Reach) -> bool {
+    pub(super) fn has_reached(&self, reach: SegmentEnd) -> bool {
         self.passed.is_some_and(|(_, next)| next >= reach.end)
     }
 
     /// Delivers the next bytes before `reach`. At a gap, returns `None` or, if `gives_up`, reports
     /// the bytes as lost.
-    pub(super) fn pop(&mut self, reach: Reach, gives_up: bool) -> Option<Piece> {
+    pub(super) fn pop(&mut self, reach: SegmentEnd, gives_up: bool) -> Option<Piece> {
         let upcoming = |waiting: &BTreeMap<(i64, usize), Piece>| {
             waiting.first_key_value().map_or(reach.end, |((start, _), _)| *start)
         };

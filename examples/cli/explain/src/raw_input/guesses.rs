@@ -7,7 +7,7 @@ use kafka_wire::explain::{Guess, Secrets, guess};
 use kafka_wire::inspect::Content::Text;
 use kafka_wire::messages::SCHEMAS;
 
-use super::ahead::Ahead;
+use super::ahead::Lookahead;
 use super::is_secret_request;
 use crate::advice::options;
 use crate::input::Reader;
@@ -24,7 +24,7 @@ pub(crate) fn list(
     scope: &Scope,
     out: &mut Output,
 ) -> io::Result<bool> {
-    let mut ahead = Ahead::new(reader);
+    let mut ahead = Lookahead::new(reader);
     ahead.all()?;
     let mut guesses = guess(SCHEMAS, &ahead.bytes, &scope.options);
     if !scope.shows_secrets && may_quote_secrets(&guesses, &ahead.bytes, scope) {

@@ -11,12 +11,12 @@ const LARGEST: usize = 128 << 20;
 const PART: usize = 256 << 10;
 
 /// A lookahead buffer that reads on demand.
-pub(super) struct Ahead {
+pub(super) struct Lookahead {
     reader: Reader,
     pub(super) bytes: Vec<u8>,
 }
 
-impl Ahead {
+impl Lookahead {
     pub(super) fn new(reader: Reader) -> Self {
         Self { reader, bytes: Vec::new() }
     }

@@ -9,9 +9,9 @@ use kafka_wire::explain::{Form, Secrets, carries_secrets, guess};
 use kafka_wire::messages::{SCHEMAS, request_schema};
 use kafka_wire::{ApiKey, ApiVersion, MessageKind, MessageSchema};
 
-use self::ahead::{Ahead, frame_length};
+use self::ahead::{Lookahead, frame_length};
 use crate::advice::{advice, as_batches, likeliest};
-use crate::arguments::Stated;
+use crate::arguments::InputFormat;
 use crate::capture::{Request, removal};
 use crate::input::Reader;
 use crate::output::Output;
@@ -21,11 +21,11 @@ use crate::view::{Scope, View, error_text};
 /// Shows the bytes of `reader`. Returns whether all of them decode.
 pub(crate) fn show(
     reader: Reader,
-    stated: Stated,
+    stated: InputFormat,
     scope: &Scope,
     out: &mut Output,
 ) -> io::Result<bool> {
-    let mut ahead = Ahead::new(reader);
+    let mut ahead = Lookahead::new(reader);
     if is_framed(stated)
         && let Some(length) = ahead.skip_proxy_header()?
     {
@@ -35,10 +35,9 @@ pub(crate) fn show(
     let mut start = 0;
     while ahead.fill(1)? {
         let end = match stated {
-            Stated::Batches => ahead.batches()?,
-            _ if is_framed(stated) => {
-                ahead.frame(|next| matches!(stated, Stated::Request) && request(next).is_some())?
-            }
+            InputFormat::Batches => ahead.batches()?,
+            _ if is_framed(stated) => ahead
+                .frame(|next| matches!(stated, InputFormat::Request) && request(next).is_some())?,
             _ => ahead.all()?,
         };
         let bytes = ahead.bytes.get(..end).unwrap_or_default();
@@ -59,8 +58,8 @@ fn is_secret_request(bytes: &[u8]) -> bool {
     Request::begins(bytes) && request(bytes).is_some_and(|(schema, _)| carries_secrets(schema))
 }
 
-fn is_framed(stated: Stated) -> bool {
-    matches!(stated, Stated::Request | Stated::Message { form: Form::Frame, .. })
+fn is_framed(stated: InputFormat) -> bool {
+    matches!(stated, InputFormat::Request | InputFormat::Message { form: Form::Frame, .. })
 }
 
 /// Finds the message and version of a request frame.
@@ -74,14 +73,14 @@ fn request(frame: &[u8]) -> Option<(&'static MessageSchema, ApiVersion)> {
 }
 
 /// Determines how to decode the bytes; `None` if a request was expected but not found.
-fn shape(stated: Stated, bytes: &[u8]) -> Option<Shape> {
+fn shape(stated: InputFormat, bytes: &[u8]) -> Option<Shape> {
     Some(match stated {
-        Stated::Batches => Shape::Batches,
-        Stated::Message { schema, version, form } => {
+        InputFormat::Batches => Shape::Batches,
+        InputFormat::Message { schema, version, form } => {
             let version = version.unwrap_or_else(|| said_version(schema, form, bytes));
             Shape::Message { schema, version, form }
         }
-        Stated::Request => {
+        InputFormat::Request => {
             let (schema, version) = request(bytes)?;
             Shape::Message { schema, version, form: Form::Frame }
         }
