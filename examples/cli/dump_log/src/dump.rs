@@ -9,12 +9,12 @@ use kafka_wire::{DecodeError, EncodeErrorKind, KafkaMessage, producer_snapshot};
 
 use crate::content::{Content, Decoded, Origin};
 use crate::print::Printer;
-use crate::segment::{Cut, Segment};
+use crate::segment::{RawBatch, Segment};
 use crate::{Args, Kind};
 
 /// Why reading stopped before the end of the file.
 #[derive(Debug)]
-pub(crate) enum Stopped {
+pub(crate) enum DumpError {
     /// The file cannot be read.
     Read(io::Error),
     /// The output cannot be written.
@@ -23,7 +23,7 @@ pub(crate) enum Stopped {
     Broken(String),
 }
 
-impl Stopped {
+impl DumpError {
     /// Creates the error for an unsupported or unrecognized file.
     pub(crate) fn wrong(text: &str) -> Self {
         Self::Read(io::Error::new(io::ErrorKind::InvalidInput, text))
@@ -50,21 +50,21 @@ pub(crate) fn batches(
     topic: Option<&str>,
     args: &Args,
     out: &mut Printer<impl Write>,
-) -> Result<(), Stopped> {
+) -> Result<(), DumpError> {
     let mut segment = Segment::new(input);
     let mut decompressor = Decompressor::default();
     let mut counts = Counts::default();
     let mut next_offset = i64::MIN;
-    while let Some(Cut { position, bytes }) = segment.next()? {
+    while let Some(RawBatch { position, bytes }) = segment.next()? {
         let located = |text: &dyn Display| format!("{text} (the batch begins at byte {position})");
-        let broken = |error: DecodeError| Stopped::Broken(located(&error));
+        let broken = |error: DecodeError| DumpError::Broken(located(&error));
         let batch = RecordBatch::from_bytes(&bytes).map_err(broken)?.without_crc_check();
         let checked = batch.verify_crc();
         if checked.is_ok() {
             if batch.base_offset() < next_offset {
                 let text =
                     format!("offset {} follows offset {}", batch.base_offset(), next_offset - 1);
-                return Err(Stopped::Broken(located(&text)));
+                return Err(DumpError::Broken(located(&text)));
             }
             next_offset = batch.last_offset().saturating_add(1);
             if out.skips(batch.last_offset()) {
@@ -74,14 +74,14 @@ pub(crate) fn batches(
         let is_control = batch.is_control();
         let is_damaged = checked.is_err();
         let origin = Origin { topic, is_control, is_damaged, show_secrets: args.show_secrets };
-        out.batch(position, &batch, is_damaged).map_err(Stopped::Write)?;
+        out.batch(position, &batch, is_damaged).map_err(DumpError::Write)?;
         let read = records(&batch, origin, &mut decompressor, &mut counts, out);
-        match (checked, read.map_err(Stopped::Write)?) {
+        match (checked, read.map_err(DumpError::Write)?) {
             // Report only the checksum mismatch, because it explains any other error in the batch.
-            (Err(error), _) => out.broken(&located(&error)).map_err(Stopped::Write)?,
+            (Err(error), _) => out.broken(&located(&error)).map_err(DumpError::Write)?,
             (Ok(()), Some(error)) => return Err(broken(error)),
             (Ok(()), None) if args.verify => verify(&batch, &mut decompressor)
-                .map_err(|error| Stopped::Broken(located(&error)))?,
+                .map_err(|error| DumpError::Broken(located(&error)))?,
             (Ok(()), None) => {}
         }
         counts.batches += 1;
@@ -93,7 +93,7 @@ pub(crate) fn batches(
     let footer = SnapshotFooterRecord::SCHEMA.name();
     let saw_the_end = !out.is_full() && !out.skips(next_offset.saturating_sub(1));
     if kind == Kind::Checkpoint && saw_the_end && last_name != Some(footer) {
-        return Err(Stopped::Broken(format!(
+        return Err(DumpError::Broken(format!(
             "the snapshot is not complete: no {footer} at its end"
         )));
     }
@@ -102,10 +102,10 @@ pub(crate) fn batches(
         count => format!(", {count} of an unknown type or version"),
     };
     out.summary(format_args!("{batches} batches, {records} records{unknown}"))
-        .map_err(Stopped::Write)?;
+        .map_err(DumpError::Write)?;
     match broken {
         0 => Ok(()),
-        count => Err(Stopped::Broken(format!("{count} records cannot be decoded"))),
+        count => Err(DumpError::Broken(format!("{count} records cannot be decoded"))),
     }
 }
 
@@ -145,12 +145,12 @@ fn records(
 pub(crate) fn producers(
     mut input: impl Read,
     out: &mut Printer<impl Write>,
-) -> Result<(), Stopped> {
+) -> Result<(), DumpError> {
     let mut bytes = Vec::new();
-    input.read_to_end(&mut bytes).map_err(Stopped::Read)?;
+    input.read_to_end(&mut bytes).map_err(DumpError::Read)?;
     let snapshot = producer_snapshot::decode(&bytes.into())
-        .map_err(|error| Stopped::Broken(error.to_string()))?;
-    out.producers(&snapshot).map_err(Stopped::Write)
+        .map_err(|error| DumpError::Broken(error.to_string()))?;
+    out.producers(&snapshot).map_err(DumpError::Write)
 }
 
 /// Rebuilds a batch from its records and compares the two. A batch with a timestamp before 1970

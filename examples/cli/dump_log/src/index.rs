@@ -9,9 +9,9 @@ use kafka_wire::KafkaMessage as _;
 use kafka_wire::messages::AbortedTxn;
 use kafka_wire::records::RecordBatch;
 
-use crate::dump::Stopped;
+use crate::dump::DumpError;
 use crate::print::Printer;
-use crate::segment::{Cut, Segment, only_zeros, read_up_to};
+use crate::segment::{RawBatch, Segment, only_zeros, read_up_to};
 use crate::{Kind, file_name};
 
 /// An entry of an index. Offsets are absolute.
@@ -100,15 +100,15 @@ pub(crate) fn entries(
     kind: Kind,
     path: &Path,
     out: &mut Printer<impl Write>,
-) -> Result<(), Stopped> {
+) -> Result<(), DumpError> {
     let base = file_name::base_offset(path)
-        .ok_or_else(|| Stopped::wrong("the name of an index must begin with its base offset"))?;
+        .ok_or_else(|| DumpError::wrong("the name of an index must begin with its base offset"))?;
     let size = match kind {
         Kind::Index => 8,
         Kind::TimeIndex => 12,
         _ => 34,
     };
-    let mut log = Log::beside(path).map_err(Stopped::Read)?;
+    let mut log = Log::beside(path).map_err(DumpError::Read)?;
     let mut count = 0;
     let mut before = None;
     while !out.is_full() {
@@ -119,24 +119,26 @@ pub(crate) fn entries(
         if bytes.iter().all(|byte| *byte == 0) {
             match only_zeros(&mut input)? {
                 true => break,
-                false => return Err(Stopped::Broken(located("zeros followed by entries".into()))),
+                false => {
+                    return Err(DumpError::Broken(located("zeros followed by entries".into())));
+                }
             }
         }
         if bytes.len() < size {
             let text =
                 format!("an entry is truncated: needed {size} bytes, {} remain", bytes.len());
-            return Err(Stopped::Broken(located(text)));
+            return Err(DumpError::Broken(located(text)));
         }
         let entry =
-            Entry::read(kind, &bytes, base).map_err(|text| Stopped::Broken(located(text)))?;
-        out.entry(&entry).map_err(Stopped::Write)?;
+            Entry::read(kind, &bytes, base).map_err(|text| DumpError::Broken(located(text)))?;
+        out.entry(&entry).map_err(DumpError::Write)?;
         let mistake = match (entry.check_order(before.as_ref(), base), &mut log) {
             (Err(text), _) => Some(text),
             (Ok(()), Some(log)) => log.mismatch(&entry)?,
             (Ok(()), None) => None,
         };
         if let Some(text) = mistake {
-            out.broken(&located(text)).map_err(Stopped::Write)?;
+            out.broken(&located(text)).map_err(DumpError::Write)?;
         }
         (count, before) = (count + 1, Some(entry));
     }
@@ -145,7 +147,7 @@ pub(crate) fn entries(
     } else {
         ""
     };
-    out.summary(format_args!("{count} entries{note}")).map_err(Stopped::Write)
+    out.summary(format_args!("{count} entries{note}")).map_err(DumpError::Write)
 }
 
 /// The segment that an index refers to. Both are sorted by offset, so they are compared in one
@@ -171,10 +173,10 @@ impl Log {
     }
 
     /// Compares an entry with the batch that it points to, and describes any mismatch.
-    fn mismatch(&mut self, entry: &Entry) -> Result<Option<String>, Stopped> {
+    fn mismatch(&mut self, entry: &Entry) -> Result<Option<String>, DumpError> {
         let offset = entry.offset();
         let batch = self.reach(offset).map_err(|stopped| match stopped {
-            Stopped::Broken(text) => Stopped::Broken(format!("its segment is corrupt: {text}")),
+            DumpError::Broken(text) => DumpError::Broken(format!("its segment is corrupt: {text}")),
             other => other,
         })?;
         Ok(match (entry, batch.filter(|batch| batch.last_offset == offset)) {
@@ -200,11 +202,11 @@ impl Log {
     }
 
     /// Advances to the first batch that ends at or after `offset`.
-    fn reach(&mut self, offset: i64) -> Result<Option<Batch>, Stopped> {
+    fn reach(&mut self, offset: i64) -> Result<Option<Batch>, DumpError> {
         while self.batch.is_none_or(|batch| batch.last_offset < offset) {
-            let Some(Cut { position, bytes }) = self.segment.next()? else { return Ok(None) };
+            let Some(RawBatch { position, bytes }) = self.segment.next()? else { return Ok(None) };
             let batch = RecordBatch::from_bytes(&bytes)
-                .map_err(|error| Stopped::Broken(format!("{error} (byte {position})")))?;
+                .map_err(|error| DumpError::Broken(format!("{error} (byte {position})")))?;
             self.batch = Some(Batch {
                 position,
                 last_offset: batch.last_offset(),

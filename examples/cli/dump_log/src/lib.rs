@@ -21,7 +21,7 @@ use examples::program::{complain, written};
 use examples::progress::{self, ProgressBar};
 use kafka_wire::logs::CLUSTER_METADATA;
 
-use dump::Stopped;
+use dump::DumpError;
 use print::Printer;
 
 mod content;
@@ -131,9 +131,9 @@ fn all_files(args: &Args, out: &mut Printer<impl Write>) -> io::Result<()> {
         }
         match file(path, args, &progress, out) {
             Ok(()) => {}
-            Err(Stopped::Write(error)) => return Err(error),
-            Err(Stopped::Read(error)) => out.unreadable(path, &error)?,
-            Err(Stopped::Broken(text)) => out.broken(&text)?,
+            Err(DumpError::Write(error)) => return Err(error),
+            Err(DumpError::Read(error)) => out.unreadable(path, &error)?,
+            Err(DumpError::Broken(text)) => out.broken(&text)?,
         }
     }
     Ok(())
@@ -144,20 +144,20 @@ fn file(
     args: &Args,
     progress: &ProgressBar,
     out: &mut Printer<impl Write>,
-) -> Result<(), Stopped> {
-    let mut input = BufReader::new(progress.wrap_read(File::open(path).map_err(Stopped::Read)?));
+) -> Result<(), DumpError> {
+    let mut input = BufReader::new(progress.wrap_read(File::open(path).map_err(DumpError::Read)?));
     let kind = args.kind.or_else(|| file_name::kind(path));
     let kind =
-        kind.ok_or_else(|| Stopped::wrong("cannot infer the kind from the name; add --kind"))?;
-    if kind == Kind::Segment && redpanda::is_segment(path, &mut input).map_err(Stopped::Read)? {
-        return Err(Stopped::wrong("is a Redpanda segment; only Kafka's format is supported"));
+        kind.ok_or_else(|| DumpError::wrong("cannot infer the kind from the name; add --kind"))?;
+    if kind == Kind::Segment && redpanda::is_segment(path, &mut input).map_err(DumpError::Read)? {
+        return Err(DumpError::wrong("is a Redpanda segment; only Kafka's format is supported"));
     }
     let topic = args.topic.clone().or_else(|| match kind {
         // Only the metadata log has snapshots, and `bootstrap.checkpoint` is outside its directory.
         Kind::Checkpoint => Some(CLUSTER_METADATA.to_owned()),
         _ => file_name::topic(path),
     });
-    out.file(path, topic.as_deref()).map_err(Stopped::Write)?;
+    out.file(path, topic.as_deref()).map_err(DumpError::Write)?;
     match kind {
         Kind::Segment | Kind::Checkpoint => dump::batches(input, kind, topic.as_deref(), args, out),
         Kind::ProducerSnapshot => dump::producers(input, out),

@@ -4,7 +4,7 @@ use std::io::Read;
 
 use bytes::Bytes;
 
-use crate::dump::Stopped;
+use crate::dump::DumpError;
 
 /// Length of the prefix (base offset and batch size) that starts a batch in every format version.
 const HEAD: usize = 12;
@@ -21,7 +21,7 @@ pub(crate) struct Segment<R> {
 
 /// A batch and the offset of its first byte in the file.
 #[derive(Debug)]
-pub(crate) struct Cut {
+pub(crate) struct RawBatch {
     pub(crate) position: u64,
     pub(crate) bytes: Bytes,
 }
@@ -33,7 +33,7 @@ impl<R: Read> Segment<R> {
 
     /// Returns the next batch; `None` at the end of the file, or where the written part of a
     /// preallocated file (`log.preallocate`) ends.
-    pub(crate) fn next(&mut self) -> Result<Option<Cut>, Stopped> {
+    pub(crate) fn next(&mut self) -> Result<Option<RawBatch>, DumpError> {
         let position = self.position;
         let mut bytes = read_up_to(&mut self.input, HEAD)?;
         let Some(head) = bytes.first_chunk::<HEAD>() else {
@@ -58,28 +58,28 @@ impl<R: Read> Segment<R> {
         }
         bytes.append(&mut body);
         self.position += bytes.len() as u64;
-        Ok(Some(Cut { position, bytes: bytes.into() }))
+        Ok(Some(RawBatch { position, bytes: bytes.into() }))
     }
 
-    fn cut_short(&self, needed: usize, found: usize) -> Stopped {
+    fn cut_short(&self, needed: usize, found: usize) -> DumpError {
         self.broken(&format!("the batch is truncated: needed {needed} bytes, {found} remain"))
     }
 
-    fn broken(&self, text: &str) -> Stopped {
-        Stopped::Broken(format!("{text} (byte {})", self.position))
+    fn broken(&self, text: &str) -> DumpError {
+        DumpError::Broken(format!("{text} (byte {})", self.position))
     }
 }
 
 /// Reads up to `count` bytes. The buffer grows incrementally, so a corrupt size cannot cause a
 /// large allocation.
-pub(crate) fn read_up_to(input: &mut impl Read, count: usize) -> Result<Vec<u8>, Stopped> {
+pub(crate) fn read_up_to(input: &mut impl Read, count: usize) -> Result<Vec<u8>, DumpError> {
     let mut bytes = Vec::new();
-    input.take(count as u64).read_to_end(&mut bytes).map_err(Stopped::Read)?;
+    input.take(count as u64).read_to_end(&mut bytes).map_err(DumpError::Read)?;
     Ok(bytes)
 }
 
 /// Whether the rest of the input is zeros.
-pub(crate) fn only_zeros(input: &mut impl Read) -> Result<bool, Stopped> {
+pub(crate) fn only_zeros(input: &mut impl Read) -> Result<bool, DumpError> {
     const ZEROS: [u8; 8192] = [0; 8192];
     loop {
         match read_up_to(input, ZEROS.len())? {
@@ -101,7 +101,7 @@ mod tests {
             match segment.next() {
                 Ok(Some(cut)) => cuts.push((cut.position, cut.bytes.len())),
                 Ok(None) => return Ok(cuts),
-                Err(Stopped::Broken(text)) => return Err(text),
+                Err(DumpError::Broken(text)) => return Err(text),
                 Err(other) => return Err(format!("{other:?}")),
             }
         }
