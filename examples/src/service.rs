@@ -15,7 +15,7 @@ use tracing_subscriber::prelude::*;
 /// Maximum number of buffered log bytes.
 const BACKLOG: usize = 1 << 20;
 /// How long shutdown waits for the log to be flushed.
-const PATIENCE: Duration = Duration::from_secs(1);
+const FLUSH_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Shutdown signals: SIGINT and SIGTERM, or Ctrl-C on Windows. On Linux this includes SIGHUP,
 /// unless it was ignored at startup, as under `nohup`.
@@ -118,7 +118,7 @@ impl Log {
     /// If a write has failed, unless the reader had closed the pipe.
     pub fn finish(&self) -> io::Result<()> {
         let is_busy = |backlog: &mut Backlog| backlog.is_writing || !backlog.bytes.is_empty();
-        let waited = self.0.1.wait_timeout_while(self.backlog(), PATIENCE, is_busy);
+        let waited = self.0.1.wait_timeout_while(self.backlog(), FLUSH_TIMEOUT, is_busy);
         let error = waited.unwrap_or_else(PoisonError::into_inner).0.error.take();
         error.filter(|error| error.kind() != io::ErrorKind::BrokenPipe).map_or(Ok(()), Err)
     }
