@@ -45,7 +45,7 @@ struct Connection {
 }
 
 /// A guard for a connection that is running a statement.
-struct Busy<'a> {
+struct StatementGuard<'a> {
     source: &'a Source,
     connection: Option<Object<Source>>,
 }
@@ -100,7 +100,7 @@ impl Database {
         sql: &str,
         values: &[&(dyn ToSql + Sync)],
     ) -> Result<Vec<Row>, StoreError> {
-        let mut busy = Busy { source: self.pool.manager(), connection: None };
+        let mut busy = StatementGuard { source: self.pool.manager(), connection: None };
         let client = &busy.connection.insert(self.connection().await?).client;
         let result = async { client.query(&client.prepare_cached(sql).await?, values).await }.await;
         busy.finish(result)
@@ -108,7 +108,7 @@ impl Database {
 
     /// Like [`query`](Self::query), for several statements. Returns the first non-null value as text.
     pub(crate) async fn run_script(&self, sql: &str) -> Result<Option<String>, StoreError> {
-        let mut busy = Busy { source: self.pool.manager(), connection: None };
+        let mut busy = StatementGuard { source: self.pool.manager(), connection: None };
         let client = &busy.connection.insert(self.connection().await?).client;
         let result = client.simple_query(sql).await;
         Ok(busy.finish(result)?.iter().find_map(|message| match message {
@@ -125,7 +125,7 @@ impl Database {
     }
 
     /// Invalidates the connections of all pools, which forces them to reconnect.
-    pub(crate) fn distrust(&self) {
+    pub(crate) fn invalidate_connections(&self) {
         self.pool.manager().era.fetch_add(1, Relaxed);
     }
 }
@@ -181,7 +181,7 @@ impl Manager for Source {
     }
 }
 
-impl Busy<'_> {
+impl StatementGuard<'_> {
     /// Returns the connection to the pool, or closes it if `result` makes it suspect.
     fn finish<T>(mut self, result: Result<T, tokio_postgres::Error>) -> Result<T, StoreError> {
         if let (Some(connection), Err(error)) = (self.connection.take(), &result) {
@@ -198,7 +198,7 @@ impl Busy<'_> {
 }
 
 /// Cancels the running statement if the caller's future is dropped.
-impl Drop for Busy<'_> {
+impl Drop for StatementGuard<'_> {
     fn drop(&mut self) {
         if let (Some(connection), Ok(runtime)) = (self.connection.take(), Handle::try_current()) {
             runtime.spawn(self.source.clone().cancel(connection));

@@ -144,7 +144,7 @@ impl Log for PostgresLog {
         }
         // A server can become read-only while its connections stay open.
         if row.get(3) {
-            database.distrust();
+            database.invalidate_connections();
             return Err(StoreError::failed("the server has become read-only"));
         }
 
