@@ -46,7 +46,7 @@ const TABLES: &str = "
 #[derive(Debug, Clone)]
 pub struct SqliteStore {
     /// The broker has at most one write in flight per log, which bounds this queue.
-    writes: mpsc::UnboundedSender<(Write, Answer)>,
+    writes: mpsc::UnboundedSender<(Write, CommitSender)>,
     /// A separate connection, so that reads do not wait for a write's fsync.
     reader: Reader,
     /// A dedicated connection for the lease check, which must not queue behind consumer reads.
@@ -60,7 +60,7 @@ struct Reader(Arc<Mutex<Connection>>);
 
 type Write = Box<dyn FnOnce(&Connection) -> rusqlite::Result<()> + Send + Sync>;
 /// Sends the commit result to the writer.
-type Answer = oneshot::Sender<Result<(), StoreError>>;
+type CommitSender = oneshot::Sender<Result<(), StoreError>>;
 
 /// A handle to an open log. It can write until any process reopens the log.
 #[derive(Debug)]
@@ -93,7 +93,7 @@ impl SqliteStore {
         let checker = Reader(Arc::new(Mutex::new(checker?)));
 
         let (writes, queue) = mpsc::unbounded_channel();
-        tokio::spawn(write_together(writer, Arc::clone(&space), queue));
+        tokio::spawn(group_commit(writer, Arc::clone(&space), queue));
         Ok(Self { writes, reader, checker, space })
     }
 
@@ -280,10 +280,10 @@ impl Handle {
 
 /// Group commit: writes that arrive during a commit share the next commit and its fsync. Between
 /// commits, this shrinks the files incrementally.
-async fn write_together(
+async fn group_commit(
     mut db: Connection,
     space: Arc<Space>,
-    mut queue: mpsc::UnboundedReceiver<(Write, Answer)>,
+    mut queue: mpsc::UnboundedReceiver<(Write, CommitSender)>,
 ) {
     let mut next_step = None;
     loop {
@@ -296,7 +296,7 @@ async fn write_together(
         let space = Arc::clone(&space);
         let round = spawn_blocking(move || {
             let is_idle = waiting.is_empty();
-            let (writes, answers): (Vec<Write>, Vec<Answer>) = waiting.into_iter().unzip();
+            let (writes, answers): (Vec<Write>, Vec<CommitSender>) = waiting.into_iter().unzip();
             let committed = commit(&mut db, &space, writes).map_err(|error| error.to_string());
             for answer in answers {
                 // The broker may have stopped waiting.

@@ -63,8 +63,10 @@ impl Space {
 
         // A checkpoint needs space to grow the database. While a backup blocks checkpoints, even
         // the broker's internal logs must leave that space free.
-        let owed = self.owed(db)?;
-        if owed > 0 && available_space(&self.database)? < owed + RESERVE / 4 {
+        let checkpoint_growth = self.checkpoint_growth(db)?;
+        if checkpoint_growth > 0
+            && available_space(&self.database)? < checkpoint_growth + RESERVE / 4
+        {
             return Err(StoreError::failed(
                 "the disk is full; writes resume once the write-ahead log is checkpointed",
             ));
@@ -102,7 +104,7 @@ impl Space {
 
     fn try_tidy(&self, db: &Connection, is_idle: bool) -> Result<Option<Duration>, StoreError> {
         let is_long = || self.wal.metadata().is_ok_and(|file| file.len() > WAL_BYTES.into());
-        let is_tight = available_space(&self.database)? < self.owed(db)? + RESERVE / 2;
+        let is_tight = available_space(&self.database)? < self.checkpoint_growth(db)? + RESERVE / 2;
 
         // SQLite checkpoints only after a commit, and no commit succeeds on a full disk. Shrinking
         // copies pages into the WAL, so postpone it until a checkpoint completes.
@@ -118,7 +120,7 @@ impl Space {
     }
 
     /// Returns how many bytes the next checkpoint will add to the database file.
-    fn owed(&self, db: &Connection) -> Result<u64, StoreError> {
+    fn checkpoint_growth(&self, db: &Connection) -> Result<u64, StoreError> {
         let pages = u64::from(pragma(db, "PRAGMA page_count")?);
         let bytes = pages * u64::from(pragma(db, "PRAGMA page_size")?);
         Ok(bytes.saturating_sub(self.database.metadata()?.len()))
