@@ -22,7 +22,7 @@ const CHAINS: &str = "kfk1";
 const SLATE: &str = "kfk2: s3_broker's format 2, on SlateDB 0.18.0\n";
 
 /// How many objects startup inspects in a prefix without a marker, which could be an entire bucket.
-const MOST_LISTED: usize = 10_000;
+const MAX_LISTED: usize = 10_000;
 
 /// Returns whether `url` contains data in the chain format, which only [`S3Store`](crate::S3Store)
 /// can open.
@@ -133,7 +133,7 @@ async fn marker(bucket: &Bucket) -> Result<Option<Bytes>, StoreError> {
         return Ok(Some(marker));
     }
 
-    let mut listed = bucket.objects.list(Some(&bucket.prefix)).take(MOST_LISTED);
+    let mut listed = bucket.objects.list(Some(&bucket.prefix)).take(MAX_LISTED);
     while let Some(object) = listed.try_next().await? {
         let key = object.location;
         let parts: Vec<_> = key.prefix_match(&bucket.prefix).into_iter().flatten().collect();
