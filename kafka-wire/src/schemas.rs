@@ -54,7 +54,7 @@ pub struct Schemas {
 
 /// Whether a set of schemas is complete, which determines whether cross-schema checks run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Together {
+enum CheckScope {
     /// The schemas form a complete Kafka module.
     Module,
     /// The schemas are an arbitrary subset, so a request may be missing its response.
@@ -90,19 +90,19 @@ impl Schemas {
         files: impl IntoIterator<Item = (&'t Path, &'t str)>,
         strict: bool,
     ) -> Self {
-        Self::parse(files, strict, Together::Module)
+        Self::parse(files, strict, CheckScope::Module)
     }
 
     /// Parses schemas from file contents, checking each on its own like
     /// [`read_each`](Self::read_each).
     pub fn parse_each<'t>(files: impl IntoIterator<Item = (&'t Path, &'t str)>) -> Self {
-        Self::parse(files, false, Together::Some)
+        Self::parse(files, false, CheckScope::Some)
     }
 
     fn parse<'t>(
         texts: impl IntoIterator<Item = (&'t Path, &'t str)>,
         strict: bool,
-        together: Together,
+        together: CheckScope,
     ) -> Self {
         let errors = Errors::new(strict);
         let mut files = Vec::new();
@@ -115,8 +115,8 @@ impl Schemas {
             }
         }
         match together {
-            Together::Module => file::all(&files, &broken, &errors),
-            Together::Some => file::each(&files, &errors),
+            CheckScope::Module => file::all(&files, &broken, &errors),
+            CheckScope::Some => file::each(&files, &errors),
         }
         let [errors, notes] = errors.into_sorted();
         Self { files, errors, notes }

@@ -37,7 +37,7 @@ pub const fn check_field(message: &MessageSchema, index: usize) {
 }
 
 /// The maximum length of a field's error list, in bytes.
-const ROOM: usize = 1240;
+const MAX_ERROR_BYTES: usize = 1240;
 
 /// Identifies a rule violation in a nested struct, so that it is reported once even if several
 /// fields use the struct.
@@ -309,13 +309,15 @@ impl<'m> Context<'m> {
             }
             return;
         }
-        if self.outer.is_some() && is_told_before(self.message, walk, &mistake) {
+        if self.outer.is_some() && is_already_reported(self.message, walk, &mistake) {
             return;
         }
         let text = self.path(Text::new("`")).push("`: ").push(verdict.text.as_str());
         match walk.mistakes {
             None => walk.mistakes = Some(self.if_shared(text, verdict.at.key())),
-            Some(all) if all.as_str().len() + text.as_str().len() > ROOM => walk.more += 1,
+            Some(all) if all.as_str().len() + text.as_str().len() > MAX_ERROR_BYTES => {
+                walk.more += 1
+            }
             Some(all) => walk.mistakes = Some(all.push("\n").push(text.as_str())),
         }
     }
@@ -352,7 +354,7 @@ impl<'m> Context<'m> {
 /// Whether the same error in the same nested struct was already reported, for this field or an
 /// earlier one.
 #[inline]
-const fn is_told_before(message: &MessageSchema, walk: &Walk<'_>, mistake: &Mistake) -> bool {
+const fn is_already_reported(message: &MessageSchema, walk: &Walk<'_>, mistake: &Mistake) -> bool {
     let mut index = 0;
     while index <= walk.index {
         let mut search = Walk::new(index, Some(mistake));

@@ -26,7 +26,7 @@ pub(super) struct Budget(Mutex<State>);
 
 #[derive(Debug)]
 struct State {
-    room: Room,
+    capacity: Capacity,
     /// Frames waiting for memory. Tickets increase, so iteration is in arrival order.
     waiting: BTreeMap<u64, Waiter>,
     next_ticket: u64,
@@ -34,16 +34,16 @@ struct State {
 
 /// The free capacity, in total and per share.
 #[derive(Debug, Clone, Copy)]
-struct Room {
+struct Capacity {
     all: usize,
-    whole: Part,
-    half: Part,
-    login: Part,
+    whole: ShareCapacity,
+    half: ShareCapacity,
+    login: ShareCapacity,
 }
 
 /// The capacity of one share.
 #[derive(Debug, Clone, Copy)]
-struct Part {
+struct ShareCapacity {
     size: usize,
     free: usize,
     may_overdraw: bool,
@@ -72,16 +72,20 @@ pub(super) struct Charge {
 
 impl Budget {
     pub(super) fn new(bytes: usize) -> Self {
-        let part = |size| Part { size, free: size, may_overdraw: true };
-        let room =
-            Room { all: bytes, whole: part(bytes), half: part(bytes / 2), login: part(bytes / 64) };
-        Self(Mutex::new(State { room, waiting: BTreeMap::new(), next_ticket: 0 }))
+        let part = |size| ShareCapacity { size, free: size, may_overdraw: true };
+        let capacity = Capacity {
+            all: bytes,
+            whole: part(bytes),
+            half: part(bytes / 2),
+            login: part(bytes / 64),
+        };
+        Self(Mutex::new(State { capacity, waiting: BTreeMap::new(), next_ticket: 0 }))
     }
 
     /// Bytes currently charged, excluding frames that overdraw.
     pub(super) fn used(&self) -> usize {
-        let room = lock(&self.0).room;
-        room.whole.size - room.all
+        let capacity = lock(&self.0).capacity;
+        capacity.whole.size - capacity.all
     }
 }
 
@@ -105,16 +109,16 @@ impl Charge {
         let state = &mut *lock(&self.budget.0);
         let waiter = self.ticket.and_then(|ticket| state.waiting.remove(&ticket));
         if waiter.as_ref().is_some_and(|waiter| waiter.may_overdraw) {
-            state.room.part(self.share).may_overdraw = true;
+            state.capacity.part(self.share).may_overdraw = true;
         }
 
-        let is_plentiful = state.room.is_plentiful(self.share, wanted - self.bytes);
+        let is_plentiful = state.capacity.is_plentiful(self.share, wanted - self.bytes);
         let granted = if is_plentiful { wanted } else { needed };
         let more = granted.saturating_sub(self.bytes);
-        if state.room.take(self.share, more) {
+        if state.capacity.take(self.share, more) {
             self.bytes += more;
-        } else if state.room.overdraw(self.share) {
-            state.room.give(self.share, self.bytes);
+        } else if state.capacity.overdraw(self.share) {
+            state.capacity.give(self.share, self.bytes);
             self.bytes = 0;
             self.overdraws = true;
         } else {
@@ -134,10 +138,11 @@ impl Charge {
 
     /// Raises the charge to `wanted` bytes if memory is plentiful. Returns whether it did.
     pub(super) fn raise_if_plentiful(&mut self, wanted: usize) -> bool {
-        let room = &mut lock(&self.budget.0).room;
+        let capacity = &mut lock(&self.budget.0).capacity;
         let more = wanted.saturating_sub(self.bytes);
-        let is_raised =
-            !self.overdraws && room.is_plentiful(self.share, more) && room.take(self.share, more);
+        let is_raised = !self.overdraws
+            && capacity.is_plentiful(self.share, more)
+            && capacity.take(self.share, more);
         if is_raised {
             self.bytes += more;
         }
@@ -154,7 +159,7 @@ impl Charge {
 
         let mut state = lock(&self.budget.0);
         if state.waiting.remove(&ticket).is_some_and(|waiter| waiter.may_overdraw) {
-            state.room.part(self.share).may_overdraw = true;
+            state.capacity.part(self.share).may_overdraw = true;
         }
         state.wake();
     }
@@ -165,8 +170,8 @@ impl Drop for Charge {
         self.stop_waiting();
 
         let mut state = lock(&self.budget.0);
-        state.room.give(self.share, self.bytes);
-        state.room.part(self.share).may_overdraw |= self.overdraws;
+        state.capacity.give(self.share, self.bytes);
+        state.capacity.part(self.share).may_overdraw |= self.overdraws;
         state.wake();
     }
 }
@@ -176,9 +181,9 @@ impl State {
     fn wake(&mut self) {
         // Capacity is not reserved for a woken frame, so a new frame may take it first. The right
         // to overdraw is handed over directly, which prevents starvation.
-        let mut left = self.room;
+        let mut left = self.capacity;
         for waiter in self.waiting.values_mut().filter(|waiter| !waiter.may_overdraw) {
-            waiter.may_overdraw = self.room.overdraw(waiter.share);
+            waiter.may_overdraw = self.capacity.overdraw(waiter.share);
             if waiter.may_overdraw || left.take(waiter.share, waiter.bytes) {
                 waiter.waker.wake_by_ref();
             }
@@ -186,8 +191,8 @@ impl State {
     }
 }
 
-impl Room {
-    fn part(&mut self, share: Share) -> &mut Part {
+impl Capacity {
+    fn part(&mut self, share: Share) -> &mut ShareCapacity {
         match share {
             Share::Whole => &mut self.whole,
             Share::Half => &mut self.half,
@@ -197,7 +202,7 @@ impl Room {
 
     /// Whether half of the share would still be free after taking `bytes`.
     fn is_plentiful(&mut self, share: Share, bytes: usize) -> bool {
-        let Part { size, free, .. } = *self.part(share);
+        let ShareCapacity { size, free, .. } = *self.part(share);
         free.min(self.all).checked_sub(bytes).is_some_and(|left| left >= size / 2)
     }
 

@@ -16,7 +16,7 @@ use super::authentication::Admitted;
 use super::budget::{Charge, Share};
 use super::config::Config;
 use super::context::Session;
-use super::dispatch::{InFlight, OwnWaker, Progress};
+use super::dispatch::{InFlight, Progress, RequestWaker};
 use super::frames::{Frames, api_key_of};
 use super::lease::{LeaseLost, LeaseWatch};
 use super::limits::{Limit, Limits};
@@ -112,7 +112,7 @@ struct Connection<'a, S> {
 
 /// The deadline that expired.
 #[derive(Clone, Copy)]
-enum Due {
+enum DeadlineKind {
     Idle,
     Authentication,
     HalfClose,
@@ -328,7 +328,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
 
         let new = || Box::new(self.config.gate.charge(Share::Half));
         if request.charge.get_or_insert_with(new).raise_if_plentiful(bytes) {
-            request.extra = Some(OwnWaker::woken(cx));
+            request.extra = Some(RequestWaker::woken(cx));
             self.most_in_flight += 1;
             self.extra_bytes += bytes;
         }
@@ -456,26 +456,29 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
     }
 
     /// Waits for the nearest deadline.
-    fn poll_deadlines(&mut self, is_blocked: bool, cx: &mut Context<'_>) -> Poll<Due> {
+    fn poll_deadlines(&mut self, is_blocked: bool, cx: &mut Context<'_>) -> Poll<DeadlineKind> {
         self.note_activity();
 
-        let mut nearest = (self.idle_deadline, Due::Idle);
+        let mut nearest = (self.idle_deadline, DeadlineKind::Idle);
         let mut consider = |deadline, due| {
             if deadline < nearest.0 {
                 nearest = (deadline, due);
             }
         };
         if let Some(deadline) = self.authentication_deadline {
-            consider(deadline, Due::Authentication);
+            consider(deadline, DeadlineKind::Authentication);
         }
         if let Some(deadline) = self.paused_until {
-            consider(deadline, Due::Pause);
+            consider(deadline, DeadlineKind::Pause);
         }
         if is_blocked && self.is_ending && !self.is_muted {
-            consider(after(self.active_at, self.limits.half_close_timeout), Due::HalfClose);
+            consider(
+                after(self.active_at, self.limits.half_close_timeout),
+                DeadlineKind::HalfClose,
+            );
         }
         if is_blocked && let Some(end) = self.output.count_backlog(self.config.gate.responses()) {
-            consider(end, Due::Backlog);
+            consider(end, DeadlineKind::Backlog);
         }
 
         self.timer.poll(nearest.0, cx).map(|()| nearest.1)
@@ -483,26 +486,26 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
 
     /// Handles an expired deadline. Returns `Ready` if the connection must close immediately.
     #[cold]
-    fn expire(&mut self, due: Due) -> Poll<()> {
+    fn expire(&mut self, due: DeadlineKind) -> Poll<()> {
         match due {
             // These two timeouts do not cancel running handlers.
-            Due::Authentication => {
+            DeadlineKind::Authentication => {
                 self.authentication_deadline = None;
                 self.stop_reading(Some(Limit::AuthenticationTimeout.into()));
             }
-            Due::HalfClose => self.stop_writing(Limit::HalfCloseTimeout.into()),
-            Due::Pause => {
+            DeadlineKind::HalfClose => self.stop_writing(Limit::HalfCloseTimeout.into()),
+            DeadlineKind::Pause => {
                 self.paused_until = None;
                 self.is_muted = false;
             }
-            Due::Backlog => {
+            DeadlineKind::Backlog => {
                 let is_slow = self.output.is_slower_than(self.limits.min_frame_rate);
                 if is_slow && self.config.gate.responses().is_full() {
                     self.stop_writing(Limit::QueuedMaxResponseBytes.into());
                     self.stop_reading(None);
                 }
             }
-            Due::Idle => return self.expire_idle(),
+            DeadlineKind::Idle => return self.expire_idle(),
         }
         Poll::Pending
     }

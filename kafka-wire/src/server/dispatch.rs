@@ -16,7 +16,7 @@ use super::context::{Context, Session};
 use super::handle::BoxFuture;
 use super::hook::Call;
 use super::limits::Limit;
-use super::outcome::{Asked, Outcome};
+use super::outcome::{Outcome, RequestMeta};
 use super::routes::Route;
 use crate::api_key::ApiKey;
 use crate::codec::KafkaString;
@@ -33,29 +33,29 @@ const UNDERSTOOD_BY_ALL: ApiVersion = 0;
 
 /// A request that has started but whose response is not queued yet.
 pub(super) struct InFlight<'a> {
-    pub(super) asked: Asked<'a>,
+    pub(super) asked: RequestMeta<'a>,
     pub(super) progress: Progress<'a>,
     /// The budget reservation of a large request.
     pub(super) charge: Option<Box<Charge>>,
     /// Memory used by the decoded request, excluding its frame.
     pub(super) decoded_bytes: usize,
     /// A dedicated waker, set if this request does not count against `max_in_flight`.
-    pub(super) extra: Option<Arc<OwnWaker>>,
+    pub(super) extra: Option<Arc<RequestWaker>>,
 }
 
 /// A per-request waker, so that a connection with thousands of requests polls only the woken ones.
-pub(super) struct OwnWaker {
+pub(super) struct RequestWaker {
     is_woken: AtomicBool,
     connection: Waker,
 }
 
-impl OwnWaker {
+impl RequestWaker {
     pub(super) fn woken(cx: &task::Context<'_>) -> Arc<Self> {
         Arc::new(Self { is_woken: AtomicBool::new(true), connection: cx.waker().clone() })
     }
 }
 
-impl Wake for OwnWaker {
+impl Wake for RequestWaker {
     fn wake(self: Arc<Self>) {
         self.is_woken.store(true, Ordering::SeqCst);
         self.connection.wake_by_ref();
@@ -93,7 +93,8 @@ impl<'a> InFlight<'a> {
         let memory = reader.memory();
         let decoded = endpoint.decode(&mut reader, version)?;
         let decoded_bytes = memory.saturating_sub(reader.memory());
-        let asked = Asked { api, version, correlation_id, expects_response, frame: frame.clone() };
+        let asked =
+            RequestMeta { api, version, correlation_id, expects_response, frame: frame.clone() };
 
         session.begin_request();
         let session = Arc::clone(session);
@@ -119,8 +120,13 @@ impl<'a> InFlight<'a> {
     ) -> io::Result<Self> {
         let api = &config.route(ApiKey::SASL_HANDSHAKE).ok_or(io::ErrorKind::Unsupported)?.api;
         let token = frame.clone();
-        let asked =
-            Asked { api, version: RAW_TOKENS, correlation_id: 0, expects_response: true, frame };
+        let asked = RequestMeta {
+            api,
+            version: RAW_TOKENS,
+            correlation_id: 0,
+            expects_response: true,
+            frame,
+        };
 
         session.begin_request();
         let future = async move { Outcome::token(authentication.exchange_raw(&token).await) };
@@ -139,7 +145,7 @@ impl<'a> InFlight<'a> {
         let header = RequestFrame::from_bytes_with(frame, options)?.header;
         match route.map(|route| &route.api) {
             Some(api) if api.api_key == ApiKey::API_VERSIONS => {
-                let asked = Asked {
+                let asked = RequestMeta {
                     api,
                     version: UNDERSTOOD_BY_ALL,
                     correlation_id: header.correlation_id,
@@ -158,7 +164,7 @@ impl<'a> InFlight<'a> {
         }
     }
 
-    fn new(asked: Asked<'a>, progress: Progress<'a>, decoded_bytes: usize) -> Self {
+    fn new(asked: RequestMeta<'a>, progress: Progress<'a>, decoded_bytes: usize) -> Self {
         Self { asked, progress, charge: None, decoded_bytes, extra: None }
     }
 
@@ -182,7 +188,7 @@ impl<'a> InFlight<'a> {
         let Some(own) = &mut self.extra else { return self.poll(cx) };
 
         if !own.connection.will_wake(cx.waker()) {
-            *own = OwnWaker::woken(cx);
+            *own = RequestWaker::woken(cx);
         }
         if own.is_woken.load(Ordering::SeqCst) {
             own.is_woken.store(false, Ordering::SeqCst);

@@ -112,9 +112,9 @@ impl Frames {
     where
         S: AsyncRead + Unpin,
     {
-        let asking = Asking(self);
-        let frame = poll_fn(|cx| asking.0.poll_next(stream, cx, |_| Share::Whole)).await;
-        asking.0.charge = None;
+        let wait_guard = WaitGuard(self);
+        let frame = poll_fn(|cx| wait_guard.0.poll_next(stream, cx, |_| Share::Whole)).await;
+        wait_guard.0.charge = None;
         frame
     }
 
@@ -357,9 +357,9 @@ impl Pace {
 }
 
 /// Drop guard for [`Frames::next`] that leaves the budget's wait queue on cancellation.
-struct Asking<'a>(&'a mut Frames);
+struct WaitGuard<'a>(&'a mut Frames);
 
-impl Drop for Asking<'_> {
+impl Drop for WaitGuard<'_> {
     fn drop(&mut self) {
         self.0.stop_waiting();
     }

@@ -235,7 +235,7 @@ impl Gate {
         }
     }
 
-    fn count(&self, address: IpAddr) -> Result<Counted, Limit> {
+    fn count(&self, address: IpAddr) -> Result<ConnectionGuard, Limit> {
         let (network, most) = match self.limits().max_connections_per_ip_overrides.get(&address) {
             Some(most) => (address, *most),
             None => (network_of(address), self.limits().max_connections_per_ip),
@@ -252,7 +252,7 @@ impl Gate {
 
         connections.all += 1;
         connections.by_network.insert(network, from_network + 1);
-        Ok(Counted { gate: self.clone(), network })
+        Ok(ConnectionGuard { gate: self.clone(), network })
     }
 
     /// Creates an empty charge for one frame.
@@ -271,12 +271,12 @@ fn is_hangup(error: &io::Error) -> bool {
 }
 
 /// RAII guard that counts a connection against the connection limits.
-struct Counted {
+struct ConnectionGuard {
     gate: Gate,
     network: IpAddr,
 }
 
-impl Drop for Counted {
+impl Drop for ConnectionGuard {
     fn drop(&mut self) {
         let mut connections = lock(&self.gate.0.connections);
         connections.all -= 1;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
-use super::outcome::{Asked, Outcome};
+use super::outcome::{Outcome, RequestMeta};
 use super::sync::lock;
 use crate::api_key::ApiKey;
 use crate::codec::Reader;
@@ -28,7 +28,7 @@ impl Meter {
     /// Records a completed request. Not inlined, so that a server without a meter pays only for a
     /// branch.
     #[inline(never)]
-    pub(super) fn count(&self, asked: &Asked<'_>, outcome: &mut Outcome) {
+    pub(super) fn count(&self, asked: &RequestMeta<'_>, outcome: &mut Outcome) {
         let error = error_of(asked, outcome).unwrap_or(ErrorCode::NONE);
         *lock(&self.requests).entry((asked.api.api_key, error)).or_default() += 1;
         self.bytes_in.fetch_add(asked.frame.len() as u64, Relaxed);
@@ -41,7 +41,7 @@ impl Meter {
 
 /// The first error code in a response. Data-path responses are inspected directly; others are
 /// encoded and then scanned by schema.
-fn error_of(asked: &Asked<'_>, outcome: &mut Outcome) -> Option<ErrorCode> {
+fn error_of(asked: &RequestMeta<'_>, outcome: &mut Outcome) -> Option<ErrorCode> {
     if let Some(refused) = outcome.refused() {
         Some(refused.code)
     } else if let Some(response) = outcome.response::<ProduceResponse>() {

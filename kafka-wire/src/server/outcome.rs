@@ -51,7 +51,7 @@ struct Keyed<R: ?Sized> {
 }
 
 /// The request details needed to encode the response.
-pub(super) struct Asked<'a> {
+pub(super) struct RequestMeta<'a> {
     pub(super) api: &'a RequestApi,
     pub(super) version: ApiVersion,
     pub(super) correlation_id: i32,
@@ -148,7 +148,7 @@ impl Outcome {
     }
 
     /// Same as [`body`](Self::body), and keeps the bytes for [`write`](Self::write).
-    pub(super) fn encode(&mut self, asked: &Asked<'_>) -> Option<Bytes> {
+    pub(super) fn encode(&mut self, asked: &RequestMeta<'_>) -> Option<Bytes> {
         let Kind::Response(keyed) = &self.kind else { return None };
         let body = keyed.response.body(asked.version).ok()?;
         if asked.expects_response && keyed.api_key == asked.api.api_key {
@@ -158,8 +158,8 @@ impl Outcome {
     }
 
     /// Appends the response, if one is expected. An error means that the connection must close.
-    pub(super) fn write(self, asked: &Asked<'_>, out: &mut SendBuffer) -> io::Result<()> {
-        let &Asked { api, version, correlation_id, .. } = asked;
+    pub(super) fn write(self, asked: &RequestMeta<'_>, out: &mut SendBuffer) -> io::Result<()> {
+        let &RequestMeta { api, version, correlation_id, .. } = asked;
         let header = ResponseHeader { correlation_id, ..ResponseHeader::default() };
         if !asked.expects_response && !self.closes() {
             return self.check_unanswered(version);

@@ -1,6 +1,6 @@
 //! Compares one field with Kafka's. Each function returns the text of a difference, if there is one.
 
-use super::pairs::Spot;
+use super::pairs::Placement;
 use super::words::{self, versions};
 use crate::evolution::range::{apart, without};
 use crate::inspect::Value;
@@ -28,15 +28,15 @@ pub(super) fn placement(
     kafka: &FieldSchema,
     within: VersionRange,
 ) -> Option<String> {
-    let spots = |version| (Spot::of(own, version), Spot::of(kafka, version));
+    let spots = |version| (Placement::of(own, version), Placement::of(kafka, version));
     let first = within.iter().map(spots).find(|(own, kafka)| own != kafka)?;
     let alike = within.iter().filter(|version| spots(*version) == first);
     let wrong = versions(alike.map(|version| VersionRange::new(version, version)))?;
 
     let word = |spot| match spot {
-        Spot::Absent => "absent".to_owned(),
-        Spot::Inline => "inline".to_owned(),
-        Spot::Tagged(tag) => format!("tag {tag}"),
+        Placement::Absent => "absent".to_owned(),
+        Placement::Inline => "inline".to_owned(),
+        Placement::Tagged(tag) => format!("tag {tag}"),
     };
     let name = kafka.schema_name;
     let keys = words::placement(kafka);
@@ -129,8 +129,9 @@ pub(super) fn default_counts(
     within: VersionRange,
     stands_for_absent: bool,
 ) -> bool {
-    let is_filled_in = |version| match (Spot::of(own, version), Spot::of(kafka, version)) {
-        (Spot::Absent, Spot::Absent) | (Spot::Tagged(_), _) => true,
+    let is_filled_in = |version| match (Placement::of(own, version), Placement::of(kafka, version))
+    {
+        (Placement::Absent, Placement::Absent) | (Placement::Tagged(_), _) => true,
         _ => stands_for_absent,
     };
     // With `optional`, an absent field decodes to `None`, and only an inline `None` is encoded as
