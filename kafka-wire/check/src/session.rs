@@ -177,7 +177,7 @@ impl<'a> Session<'a> {
 
     /// Sends a request and returns its response, retrying transient errors as any client would.
     pub(crate) fn send(&self, request: Request) -> Field {
-        let mut patience = self.patience();
+        let mut backoff = self.backoff();
         loop {
             let mut response = self.send_once(&request);
             // Kafka can time out waiting for its followers. The deletion is idempotent, so retrying
@@ -190,7 +190,7 @@ impl<'a> Session<'a> {
             let Some(code) = response.value.error_among(TRANSIENT) else { return response };
 
             self.target.addresses().remove(&request.route);
-            if !patience.pause() {
+            if !backoff.pause() {
                 late(format!("{}: timed out retrying {code}", response.path));
             }
         }
@@ -229,13 +229,13 @@ impl<'a> Session<'a> {
     /// Retries `part` until its assertions pass. Use it to wait for a state that Kafka reaches
     /// after responding, and assert on the contents outside the closure.
     pub(crate) fn eventually(&self, part: &dyn Fn() -> Field) -> Field {
-        let mut patience = self.patience();
+        let mut backoff = self.backoff();
         let step = self.step.get();
         loop {
             let mut result = None;
             match stop::catch(&mut || result = Some(part())) {
                 Ok(()) => return result.expect("the part has returned"),
-                Err(Stop::Wrong(..)) if patience.pause() => self.step.set(step),
+                Err(Stop::Wrong(..)) if backoff.pause() => self.step.set(step),
                 Err(Stop::Wrong(text, place)) => Stop::Late(text, place).raise(),
                 Err(stop) => stop.raise(),
             }
@@ -315,21 +315,21 @@ impl<'a> Session<'a> {
         address
     }
 
-    pub(crate) fn patience(&self) -> Patience {
+    pub(crate) fn backoff(&self) -> Backoff {
         let limit = self.target.options.timeout;
-        Patience { limit, deadline: None, pause: Duration::from_millis(5) }
+        Backoff { limit, deadline: None, pause: Duration::from_millis(5) }
     }
 }
 
 /// Retry backoff with a deadline. The timeout starts at the first pause, because the first attempt
 /// may have been allowed to take longer.
-pub(crate) struct Patience {
+pub(crate) struct Backoff {
     limit: Duration,
     deadline: Option<Instant>,
     pause: Duration,
 }
 
-impl Patience {
+impl Backoff {
     /// Sleeps, and returns whether there is time for another attempt.
     pub(crate) fn pause(&mut self) -> bool {
         let deadline = *self.deadline.get_or_insert_with(|| Instant::now() + self.limit);

@@ -266,11 +266,11 @@ fn owned(response: &Field) -> Field {
 
 /// Follows `response` with heartbeats until one assigns `count` partitions, and returns their topics.
 fn assignment(t: &Session<'_>, member: &mut Member, mut response: Field, count: usize) -> Field {
-    let mut patience = t.patience();
+    let mut backoff = t.backoff();
     loop {
         member.generation = response.ok().int("member_epoch");
         let partitions = owned(&response).each("partitions").flatten();
-        if partitions.elements().len() == count || !patience.pause() {
+        if partitions.elements().len() == count || !backoff.pause() {
             partitions.has_len(count);
             return owned(&response);
         }

@@ -171,7 +171,7 @@ impl Session<'_> {
 
     /// Sends a JoinGroup, and repeats it with the member id if the broker asks for that.
     pub(crate) fn join(&self, request: Request) -> Field {
-        let mut patience = self.patience();
+        let mut backoff = self.backoff();
         loop {
             let offer = self.send(request.clone());
             if offer.code() != ErrorCode::MEMBER_ID_REQUIRED {
@@ -181,7 +181,7 @@ impl Session<'_> {
             // The broker may forget the id, and a client then starts again. Before 4.0, Kafka drops
             // every group without members and offsets whenever a topic is deleted.
             let response = self.send(request.clone().with("member_id", offer.get("member_id")));
-            if response.code() != ErrorCode::UNKNOWN_MEMBER_ID || !patience.pause() {
+            if response.code() != ErrorCode::UNKNOWN_MEMBER_ID || !backoff.pause() {
                 return response;
             }
         }
@@ -210,7 +210,7 @@ impl Session<'_> {
     /// Sends a second client's `join`, and waits until `first` is notified of the rebalance.
     pub(crate) fn rebalance(&self, first: &Member, join: Request) -> Pending {
         let mut pending = self.start(join.clone());
-        let mut patience = self.patience();
+        let mut backoff = self.backoff();
         loop {
             if pending.connection.answers_within(Duration::from_millis(5)) {
                 let offer = pending.finish().error(ErrorCode::MEMBER_ID_REQUIRED);
@@ -218,7 +218,7 @@ impl Session<'_> {
             }
 
             let heartbeat = self.send(first.heartbeat());
-            if heartbeat.code() != ErrorCode::NONE || !patience.pause() {
+            if heartbeat.code() != ErrorCode::NONE || !backoff.pause() {
                 heartbeat.error(ErrorCode::REBALANCE_IN_PROGRESS);
                 return pending;
             }

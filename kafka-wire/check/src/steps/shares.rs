@@ -136,7 +136,7 @@ impl Session<'_> {
     /// assigned topics.
     pub(crate) fn enlist(&self, worker: &Worker) -> Field {
         let mut response = if_shares_are_on(self.send(worker.join()));
-        let mut patience = self.patience();
+        let mut backoff = self.backoff();
         loop {
             worker.epoch.set(response.ok().int("member_epoch"));
             let mut topics = response.get("assignment");
@@ -144,7 +144,7 @@ impl Session<'_> {
                 topics = topics.get("topic_partitions");
             }
 
-            if !topics.elements().is_empty() || !patience.pause() {
+            if !topics.elements().is_empty() || !backoff.pause() {
                 return topics.has_len(1);
             }
             response = self.send(worker.heartbeat());
@@ -176,11 +176,11 @@ impl Session<'_> {
 
     /// Fetches until the worker has acquired something, and returns the partition's result.
     pub(crate) fn delivery(&self, worker: &Worker, change: &dyn Fn(Request) -> Request) -> Field {
-        let mut patience = self.patience();
+        let mut backoff = self.backoff();
         loop {
             // A response may omit a partition that has no updates.
             let response = self.counted(worker, change(worker.fetch().with("max_wait_ms", 500)));
-            if has_news(&response) || !patience.pause() {
+            if has_news(&response) || !backoff.pause() {
                 let result = response.one("responses.partitions").ok();
                 result.get("acquired_records").at(0);
                 return result;

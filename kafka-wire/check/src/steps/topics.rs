@@ -101,10 +101,10 @@ impl Session<'_> {
         if pairs.is_empty() && !self.supports(ApiKey::CREATE_TOPICS) {
             let topic = self.send(metadata(&name).with("allow_auto_topic_creation", true).setup());
             // Kafka reports the topic as unknown while creating it, so poll until the timeout.
-            let mut patience = self.patience();
+            let mut backoff = self.backoff();
             let mut code = topic.one("topics").code();
             while code == ErrorCode::UNKNOWN_TOPIC_OR_PARTITION {
-                if !patience.pause() {
+                if !backoff.pause() {
                     skip("the broker lacks CreateTopics and does not auto-create topics");
                 }
                 code = self.send(metadata(&name).setup()).one("topics").code();
