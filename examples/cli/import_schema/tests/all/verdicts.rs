@@ -26,7 +26,7 @@ const NOT_IN_RUST: &[(&str, &[&str])] = &[
     ),
 ];
 
-struct Verdict {
+struct GeneratorResult {
     id: String,
     accepted: bool,
     schemas: Schemas,
@@ -65,7 +65,7 @@ fn long_test_the_derive_agrees() {
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
 
-fn verdicts() -> impl Iterator<Item = Verdict> {
+fn verdicts() -> impl Iterator<Item = GeneratorResult> {
     let lines = include_str!("../../../../../tests/data/schema_verdicts.jsonl").lines();
     lines.map(|line| {
         let line: Value = serde_json::from_str(line).unwrap();
@@ -78,7 +78,7 @@ fn verdicts() -> impl Iterator<Item = Verdict> {
             files.iter().map(|(path, text)| (path.as_path(), text.as_str())),
             true,
         );
-        Verdict {
+        GeneratorResult {
             id: line["id"].as_str().unwrap().to_owned(),
             accepted: line["ours"] == "accepts",
             schemas,
