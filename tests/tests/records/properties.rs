@@ -13,7 +13,7 @@ use proptest::prelude::*;
 type Header = (String, Option<Vec<u8>>);
 
 #[derive(Debug, Clone)]
-struct Given {
+struct InputRecord {
     /// The gap between its offset and the next expected one.
     hole: i64,
     timestamp: i64,
@@ -32,12 +32,18 @@ fn bytes() -> impl Strategy<Value = Vec<u8>> {
     ]
 }
 
-fn given() -> impl Strategy<Value = Given> {
+fn given() -> impl Strategy<Value = InputRecord> {
     let hole = prop_oneof![4 => Just(0), 1 => 0..100_000i64];
     let timestamp = prop_oneof![4 => 0..5000i64, 1 => -1..i64::MAX - 1];
     let headers = vec((".{0,5}", option::of(vec(any::<u8>(), 0..5))), 0..4);
     (hole, timestamp, option::of(bytes()), option::of(bytes()), headers).prop_map(
-        |(hole, timestamp, key, value, headers)| Given { hole, timestamp, key, value, headers },
+        |(hole, timestamp, key, value, headers)| InputRecord {
+            hole,
+            timestamp,
+            key,
+            value,
+            headers,
+        },
     )
 }
 
@@ -65,7 +71,7 @@ fn options() -> impl Strategy<Value = BatchOptions> {
     )
 }
 
-fn build(options: BatchOptions, given: &[Given]) -> Vec<u8> {
+fn build(options: BatchOptions, given: &[InputRecord]) -> Vec<u8> {
     let mut builder = RecordBatchBuilder::new(options).expect("options");
     for given in given {
         let headers: Vec<_> = given
@@ -134,7 +140,7 @@ proptest! {
     fn a_record_that_fits_is_within_the_size(given in vec(given(), 1..12), size in 61..60_000usize) {
         let mut builder =
             RecordBatchBuilder::new(BatchOptions::new().with_max_size(size)).expect("options");
-        for Given { timestamp, key, value, .. } in &given {
+        for InputRecord { timestamp, key, value, .. } in &given {
             let (key, value) = (key.as_deref(), value.as_deref());
             let first = builder.is_empty();
             let fits = builder.has_room_for(*timestamp, key, value, &[]);
