@@ -11,7 +11,7 @@ use rdkafka::{ClientConfig, Message};
 use rskafka::client::ClientBuilder;
 use rskafka::client::partition::{Compression, UnknownTopicHandling};
 
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 #[tokio::test]
 async fn a_record_is_sent_again_after_an_error() {
@@ -74,17 +74,17 @@ fn an_aborted_record_is_not_read() {
     let mut config = ClientConfig::new();
     config.set("bootstrap.servers", cluster.bootstrap_servers()).set("transactional.id", "shop");
     let producer: BaseProducer = config.create().unwrap();
-    producer.init_transactions(PATIENCE).unwrap();
+    producer.init_transactions(TIMEOUT).unwrap();
 
     producer.begin_transaction().unwrap();
     producer.send(BaseRecord::to("orders").key("key").payload("aborted")).unwrap();
-    producer.flush(PATIENCE).unwrap();
-    producer.abort_transaction(PATIENCE).unwrap();
+    producer.flush(TIMEOUT).unwrap();
+    producer.abort_transaction(TIMEOUT).unwrap();
     cluster.append("orders", 0, ["visible"]);
 
     assert_eq!(cluster.records("orders", 0).len(), 2);
     let consumer = consumer(&cluster);
     // A poll also returns after a rebalance, without a record.
-    let first = (0..3).find_map(|_| consumer.poll(PATIENCE)).unwrap().unwrap();
+    let first = (0..3).find_map(|_| consumer.poll(TIMEOUT)).unwrap().unwrap();
     assert_eq!(first.payload(), Some(&b"visible"[..]));
 }
