@@ -8,7 +8,7 @@ use core::time::Duration;
 ///
 /// The schema, JSON and the tools show [`Wire`](Self::Wire), and the field's `default` is a value of
 /// `Wire`. An `Option` around `T` has [its usual meanings](macro@crate::KafkaMessage#null-absent-and-sentinel-values).
-/// The adapter sees neither the `Option` nor the value of `none`.
+/// The adapter is never called with the `Option` itself or with the `none` sentinel.
 ///
 /// ```
 /// use std::net::{IpAddr, Ipv4Addr};

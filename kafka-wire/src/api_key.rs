@@ -37,8 +37,8 @@ impl ApiKey {
         table::name(self.0)
     }
 
-    /// The versions that the request and the response have in common: the most that a broker can
-    /// advertise. Empty for a dropped API or an unknown number.
+    /// The versions that both the request and the response support, which is the widest range that
+    /// a broker can advertise. Empty for a removed or unknown API.
     #[must_use]
     pub const fn versions(self) -> VersionRange {
         match table::api(self.0) {

@@ -142,7 +142,7 @@ impl Client {
     /// Same as [`enqueue`](Self::enqueue), but requires version `least` or newer. Use it when the
     /// request contains a value that older versions do not understand.
     ///
-    /// The value encodes in any version that has the field, but an old server would misinterpret
+    /// Such a value encodes in any version that has the field, but an old server would misinterpret
     /// it. For example, the special timestamps of ListOffsets require version 7 for -3 (highest
     /// timestamp), 8 for -4 (earliest local offset), 9 for -5 (last offset in remote storage) and
     /// 11 for -6 (first offset not yet in remote storage):
@@ -228,7 +228,8 @@ impl Client {
         Ok(self.pairing.response(frame)?)
     }
 
-    /// The newest common version, at least `least`, that can identify every topic in `request`.
+    /// Picks the newest common version that can identify every topic in `request`. Versions below
+    /// `least` are excluded.
     fn version_for<'de, M: Request + Codec<'de>>(
         &self,
         request: &M,

@@ -44,7 +44,8 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! A [`Pairing`](crate::pairing::Pairing) can keep the identity as its value until the response arrives.
+//! Pass the identity to [`Pairing::request`](crate::pairing::Pairing::request) to get it back with
+//! the matching response.
 //! [`Client::set_instance_id`](crate::client::Client::set_instance_id) makes a client send an instance id.
 //! A request inside an Envelope always carries both ids (KIP-590); use [`ClientIdentity::read`] and
 //! [`ClientIdentity::write`] for its header.
@@ -117,7 +118,7 @@ impl ClientIdentity {
     }
 }
 
-/// The client instance id in a header of version 3. Zero, the field's default, means none.
+/// Reads the client instance id from a version 3 header. The nil UUID counts as absent.
 fn instance_id(header: &RequestHeader) -> Result<Option<Uuid>, IdentityError> {
     let Some(bytes) = header.unknown_tagged_fields.get(INSTANCE_ID_TAG) else { return Ok(None) };
     let malformed = |_| IdentityError::MalformedInstanceId { length: bytes.len() };
@@ -139,7 +140,7 @@ fn set_instance_id(header: &mut RequestHeader, id: Option<Uuid>) {
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum IdentityError {
-    /// The first request with header 3 has no client instance id.
+    /// The first request with header version 3 has no client instance id.
     MissingInstanceId,
     /// The client instance id is 1, which is reserved.
     ReservedInstanceId,
@@ -155,7 +156,7 @@ pub enum IdentityError {
         /// The id in the later request.
         received: Uuid,
     },
-    /// A later request with header 3 has a different client id than the first one.
+    /// A later request with header version 3 has a different client id than the first request.
     OtherClientId {
         /// The id in the first request, if it has one.
         expected: Option<KafkaString>,

@@ -192,8 +192,8 @@ fn bad_size(bytes: [u8; SIZE_LENGTH], options: &DecodeOptions) -> DecodeError {
     in_size(DecodeError::new(kind, 0))
 }
 
-/// Recognizes another protocol by its first bytes. This is checked only for sizes over the limit;
-/// with a higher limit, they are valid sizes.
+/// Detects HTTP or TLS from the bytes of the size prefix. Call this only for sizes over the frame
+/// limit, because the same bytes are a valid size under a higher limit.
 fn other_protocol(bytes: [u8; SIZE_LENGTH]) -> Option<Protocol> {
     match &bytes {
         b"HTTP" | b"GET " | b"POST" | b"PUT " | b"HEAD" | b"DELE" | b"OPTI" | b"PATC" | b"CONN"

@@ -16,7 +16,8 @@ pub(crate) fn closed_by_server() -> io::Error {
     io::Error::new(ErrorKind::UnexpectedEof, "the server has closed the connection")
 }
 
-/// `UnexpectedEof` if the bytes end inside a value, otherwise `InvalidData`.
+/// The resulting error kind is `UnexpectedEof` for truncated input, and `InvalidData` for any other
+/// error.
 impl From<DecodeError> for io::Error {
     fn from(error: DecodeError) -> Self {
         let kind = match error.kind() {
@@ -34,8 +35,8 @@ impl From<EncodeError> for io::Error {
     }
 }
 
-/// `Unsupported` for an unknown API or version. A malformed request is `InvalidData`, even if it is
-/// too short, because its frame has arrived whole.
+/// The resulting error kind is `Unsupported` for an unknown API or version, and `InvalidData` for a
+/// malformed request. A truncated request is also `InvalidData`, because its frame arrived in full.
 impl From<RequestError> for io::Error {
     fn from(error: RequestError) -> Self {
         let kind = match error.kind() {

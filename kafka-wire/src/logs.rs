@@ -115,11 +115,12 @@ pub(crate) fn types(log: &str) -> Option<(&'static [RecordType], Framing)> {
     }
 }
 
-/// The records of one log, as an enum with `#[kafka(records)]` and the derive.
+/// An enum of the record types in one log. Derive it with `#[kafka(records)]`.
 ///
-/// Each variant holds the message of a record, or a key and an `Option` of a value, boxed or not. A
-/// variant with `#[kafka(fallback)]` holds a [`MetadataRecord`] or a [`CoordinatorRecord`]: an
-/// undecoded record of any other type or of an unknown version, which encodes to the same bytes.
+/// Each variant holds either a metadata record, or a coordinator key and an optional value. The
+/// messages may be boxed. A `#[kafka(fallback)]` variant receives records of an unknown type or
+/// version as an undecoded [`MetadataRecord`] or [`CoordinatorRecord`], which re-encodes to the
+/// original bytes.
 #[diagnostic::on_unimplemented(
     message = "`{Self}` is not an enum of records; derive `KafkaMessage` with `#[kafka(records)]`",
     label = "not an enum of records"
@@ -128,7 +129,8 @@ pub trait LogRecords<'de>: Sized {
     /// The record types, in the order of the variants.
     const TYPES: &'static [RecordType];
 
-    /// The topic that has these records; `None` if their messages do not name it.
+    /// The name of the topic that stores these records; `None` if their messages have no `log`
+    /// attribute.
     const LOG: Option<&'static str> = match Self::TYPES {
         [first, ..] => first.value.log,
         [] => None,

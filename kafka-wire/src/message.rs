@@ -66,7 +66,7 @@ pub trait KafkaMessage: Sized {
         read(bytes, Some(bytes), version, options)
     }
 
-    /// Decodes all of `bytes`. Owned fields copy them, and borrowed fields borrow from them.
+    /// Decodes all of `bytes`. Owned fields copy from the input, and borrowed fields point into it.
     ///
     /// # Errors
     /// Same as [`from_bytes`](Self::from_bytes).

@@ -84,7 +84,7 @@ struct InFlight<T> {
 pub struct Paired<T> {
     /// The request that the response answers.
     pub request: RequestInfo,
-    /// The request inside, if [`request`](Self::request) is an Envelope (KIP-590).
+    /// The inner request, if [`request`](Self::request) is an Envelope (KIP-590).
     pub enveloped: Option<RequestInfo>,
     /// The response. If the correlation id was [rewritten](Pairing::rewrite), the original is
     /// restored.
@@ -247,7 +247,8 @@ impl<T> Pairing<T> {
         left.into_iter().map(|InFlight { request, value, .. }| Unanswered { request, value })
     }
 
-    /// Adds a request that expects a response, and the request inside it if it is an Envelope.
+    /// Registers a request that expects a response. For an Envelope, also records the inner
+    /// request.
     pub(crate) fn expect(
         &mut self,
         request: RequestInfo,

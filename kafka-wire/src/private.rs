@@ -75,8 +75,8 @@ impl<T> Known<(T, T)> {
 pub trait Unknown {
     /// The wire type. Falls back to an unnamed struct if the type has no codec.
     const TYPE: FieldType = FieldType::Struct(&StructSchema::new("", &[]));
-    /// Whether the type is an `Option`, or `TaggedFields`, whose misuse is already reported on the
-    /// field.
+    /// Whether the type is `Option` or `TaggedFields`. Misuse of these types is already reported on
+    /// the field.
     const IS_PLACED: bool = false;
     /// The request and response schemas. Falls back to placeholders if the type is not a request.
     const SCHEMAS: (&'static MessageSchema, &'static MessageSchema) = {

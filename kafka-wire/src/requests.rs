@@ -78,7 +78,7 @@ pub use request_codec::RequestCodec;
 pub use responder::{Responder, ResponseTo};
 pub use variant::{FallbackVisitor, Variant, VisitVariants, Visitor};
 
-/// The requests that a server supports: an enum with `#[kafka(requests)]` and the derive.
+/// An enum of the requests that a server supports. Derive it with `#[kafka(requests)]`.
 ///
 /// Each variant holds one message of kind `request`, or a `Box` of one. A variant with
 /// `#[kafka(fallback)]` holds a [`RequestFrame`], and receives every other request undecoded.

@@ -28,7 +28,7 @@ serialize! {
     "As its number." ApiKey = |key| key.0;
 }
 
-/// As a map from tag to bytes.
+/// Serializes as a map from tag to bytes.
 impl Serialize for TaggedFields {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_map(self.iter())

@@ -104,8 +104,8 @@ pub use {
 
 /// A Kafka protocol server that dispatches the requests of an enum to a [handler](Handle).
 ///
-/// Clones share the handlers and the [`Gate`], and each has its own settings. For several
-/// listeners, serve one clone on each.
+/// Clones share the handlers and the [`Gate`], but have independent settings. To serve several
+/// listeners, use one clone per listener.
 #[derive(Clone)]
 pub struct Server {
     config: Arc<Config>,

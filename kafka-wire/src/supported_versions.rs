@@ -58,7 +58,7 @@ impl SupportedVersions {
         self.iter().map(|(key, versions)| (key, versions.intersect(other.get(key)))).collect()
     }
 
-    /// The newest version of `M` that the peer supports and that both `M` and its response have.
+    /// The newest version supported by the peer, the request type `M` and its response type.
     #[must_use]
     pub fn newest_of<M: Request>(&self) -> Option<ApiVersion> {
         self.newest_from::<M>(0)
@@ -76,7 +76,8 @@ impl SupportedVersions {
 }
 
 impl FromIterator<(ApiKey, VersionRange)> for SupportedVersions {
-    /// If an API occurs twice, the first entry counts. Empty ranges are left out.
+    /// Collects API versions, keeping the first entry for a duplicate API and omitting empty
+    /// ranges.
     fn from_iter<I: IntoIterator<Item = (ApiKey, VersionRange)>>(apis: I) -> Self {
         let apis = apis.into_iter().filter(|(_, versions)| !versions.is_empty());
         sorted(apis.collect())

@@ -44,8 +44,9 @@ pub struct TaggedFields(
 /// Storage for a non-empty set. It is boxed, so that an empty set takes one word instead of four.
 #[derive(Default)]
 struct Fields {
-    /// The fields from `start` on, by ascending tag. The slots before `start` are spare capacity,
-    /// so that inserting tags in descending order does not shift every field each time.
+    /// The fields, stored in `all[start..]` in ascending tag order. The slots before `start` are
+    /// spare capacity, so that inserting tags in descending order does not shift every field each
+    /// time.
     all: Vec<(u32, Bytes)>,
     start: usize,
 }
@@ -265,7 +266,7 @@ impl<V: Into<Bytes>> FromIterator<(u32, V)> for TaggedFields {
     }
 }
 
-/// If a tag occurs twice, the last value counts.
+/// Inserts the fields. If a tag occurs twice, the last value wins.
 impl<V: Into<Bytes>> Extend<(u32, V)> for TaggedFields {
     fn extend<I: IntoIterator<Item = (u32, V)>>(&mut self, fields: I) {
         let fields = fields.into_iter().map(|(tag, value)| (tag, value.into()));

@@ -9,9 +9,9 @@ use super::{
 /// request in arrival order.
 #[derive(Debug, Clone, Default)]
 pub struct IdentityReceiver {
-    /// The client id of the latest request that has one.
+    /// The most recent non-null client id on this connection.
     client_id: Option<KafkaString>,
-    /// The client instance id of the first request with header 3; `None` before that request.
+    /// The client instance id; `None` until the first request with header version 3.
     instance_id: Option<Uuid>,
 }
 

@@ -38,8 +38,8 @@ impl fmt::Display for Mismatch {
 /// Asserts that `M` encodes and decodes like Kafka's message, in the versions that both support.
 ///
 /// Kafka's message is looked up in [`messages`](crate::messages) by API key and kind. If several
-/// logs use a record's key, the record also needs its `log` or Kafka's name. A `data` message has
-/// no API key, so it needs Kafka's name.
+/// logs use the same record type number, set the `log` attribute or use Kafka's name for the
+/// record. A `data` message has no API key, so it must have Kafka's name.
 ///
 /// | Compared | Not compared |
 /// |---|---|

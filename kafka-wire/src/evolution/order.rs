@@ -1,7 +1,7 @@
 //! Detects reordered fields.
 
-/// Returns the new positions of the fewest fields whose moves explain the new order. `old_numbers`
-/// holds each field's old index, in the new order.
+/// Finds the smallest set of fields that must have moved, and returns their new positions.
+/// `old_numbers` holds each field's old index, in the new order.
 pub(super) fn moved(old_numbers: &[usize]) -> Vec<usize> {
     // Fields in the longest increasing subsequence count as unmoved. `ends[n]` is the position
     // where the best subsequence of length n + 1 ends.
@@ -37,7 +37,7 @@ pub(super) struct Inversions<'n> {
 }
 
 impl<'n> Inversions<'n> {
-    /// Takes each field's old index, in the new order.
+    /// Builds the lookup tables. `old_numbers` holds each field's old index, in the new order.
     pub(super) fn new(old_numbers: &'n [usize]) -> Self {
         let running = |pick: fn(usize, usize) -> usize| {
             move |so_far: &mut usize, number: &usize| {

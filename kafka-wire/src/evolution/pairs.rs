@@ -113,8 +113,8 @@ impl<'m> Places<'m> {
     }
 }
 
-/// The versions in which a field is encoded inline. Tagged versions have no end, so this is one
-/// range.
+/// The versions in which a field is encoded inline. They form a single range, because a tagged
+/// field stays tagged in all later versions.
 pub(super) fn positional(field: &OwnedField, versions: VersionRange) -> VersionRange {
     let here = field.versions.intersect(versions);
     without(here, field.tagged_versions).next().unwrap_or(VersionRange::NONE)

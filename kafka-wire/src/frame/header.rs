@@ -39,8 +39,8 @@ fn read_any(reader: &mut Reader<'_>, version: i16) -> Result<RequestHeader, Deco
     RequestHeader::read(reader, version)
 }
 
-/// Reads a header of version 1 or 2 without tagged fields, whose client id is null or short. For
-/// any other header, even a malformed one, returns `None` and reads nothing.
+/// Fast path that reads a version 1 or 2 header with no tagged fields and a null or short client
+/// id. Returns `None` without advancing `reader` for any other header, including a malformed one.
 #[inline(always)]
 fn read_plain(reader: &mut Reader<'_>, version: i16) -> Option<RequestHeader> {
     let (&[a, b, c, d, e, f, g, h, i, j], rest) = reader.peek().split_first_chunk()?;

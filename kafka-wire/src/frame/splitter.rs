@@ -88,7 +88,7 @@ impl Splitter {
         !matches!(split(&self.buffer, &self.options), Ok(Split::Incomplete { .. }))
     }
 
-    /// Call this when the stream has ended.
+    /// Checks that no partial frame remains. Call this when the stream has ended.
     ///
     /// # Errors
     /// If the stream ended inside a frame.

@@ -9,7 +9,7 @@ use crate::error::{DecodeError, EncodeError};
 #[derive(Debug, Clone, PartialEq)]
 #[non_exhaustive]
 pub enum GatewayError {
-    /// The catalogue does not have the API; pass its schemas.
+    /// The API has no built-in schema. Pass its schemas to the `_by` variant of the function.
     UnknownApi(ApiKey),
     /// The message is malformed, or its schema does not have the version.
     Decode(DecodeError),

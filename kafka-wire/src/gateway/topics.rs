@@ -124,7 +124,7 @@ impl TopicNames {
         true
     }
 
-    /// Forgets a topic until it appears again.
+    /// Removes a topic, but allows the same id to be added again later.
     pub fn forget(&mut self, id: Uuid) {
         if let Some(name) = self.names.remove(&id) {
             self.ids.remove(&name);

@@ -7,7 +7,8 @@ use crate::message::Request;
 /// A request that can be decoded, implemented by the derive.
 #[doc(hidden)]
 pub trait RequestCodec<'de>: Request + Codec<'de> {
-    /// A reference if the request has a lifetime, and otherwise `()`. A bound on this type can have
-    /// a custom diagnostic, which a lifetime error cannot.
+    /// Marks whether the request borrows from its frame: a reference type if it does, and `()` if
+    /// not. This turns a lifetime error into a trait bound error, which can have a custom
+    /// diagnostic.
     type Frame;
 }

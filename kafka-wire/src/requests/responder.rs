@@ -14,7 +14,8 @@ use crate::version::ApiVersion;
 /// Encodes the response to a request. It holds the API, version and correlation id, and knows
 /// whether a response is expected.
 ///
-/// It encodes one response and does not borrow the request, so it can wait or move to another task.
+/// A responder is single-use. It does not borrow the request, so you can store it or move it to
+/// another task.
 #[derive(Debug)]
 #[must_use = "the client is waiting for a response"]
 pub struct Responder {

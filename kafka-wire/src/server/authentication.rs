@@ -26,7 +26,7 @@ struct State {
     server: sasl::Server<AnyMechanisms>,
     /// Whether frames are raw tokens, after SaslHandshake version 0.
     is_raw: bool,
-    /// An error that closes the connection after the response that reports it.
+    /// A pending error. It closes the connection once the error response has been sent.
     failure: Option<SaslError>,
 }
 

@@ -15,9 +15,9 @@ use super::sync::lock;
 pub(super) enum Share {
     /// The whole budget, for frames that never wait behind a long poll.
     Whole,
-    /// Half, for requests that may be long polls or queued behind one.
+    /// Half of the budget, for requests that may be long polls or queued behind a long poll.
     Half,
-    /// 1/64, for unauthenticated connections.
+    /// 1/64 of the budget, for unauthenticated connections.
     Login,
 }
 
@@ -206,7 +206,7 @@ impl Capacity {
         free.min(self.all).checked_sub(bytes).is_some_and(|left| left >= size / 2)
     }
 
-    /// Takes `bytes` if they are free.
+    /// Reserves `bytes` if that much capacity is free. Returns whether it did.
     fn take(&mut self, share: Share, bytes: usize) -> bool {
         let fits = bytes <= self.all && bytes <= self.part(share).free;
         if fits {
@@ -221,7 +221,7 @@ impl Capacity {
         self.part(share).free += bytes;
     }
 
-    /// Takes the right to overdraw if it is free.
+    /// Claims the right to overdraw `share`. Returns `false` if another frame holds it.
     fn overdraw(&mut self, share: Share) -> bool {
         std::mem::take(&mut self.part(share).may_overdraw)
     }

@@ -17,7 +17,7 @@ use crate::supported_versions::SupportedVersions;
 
 #[derive(Clone, Default)]
 pub(super) struct Config {
-    /// Ordered by API key.
+    /// The routes, sorted by API key.
     pub(super) routes: Vec<Route>,
     pub(super) hook: Option<Arc<dyn AnyHook>>,
     pub(super) lease: Option<Arc<dyn Lease>>,

@@ -82,7 +82,7 @@ struct Connection<'a, S> {
     session: &'a Arc<Session>,
     limits: &'a Limits,
     stream: &'a mut S,
-    /// `None` once the connection has stopped reading requests.
+    /// The frame reader; `None` once the connection has stopped reading requests.
     frames: Option<Frames>,
     /// Set when the current poll finds that the next frame has not arrived yet.
     awaits_frame: bool,

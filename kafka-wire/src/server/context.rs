@@ -29,7 +29,7 @@ pub struct Context {
     pub(super) header: RequestHeader,
     pub(super) frame: Bytes,
     pub(super) expects_response: bool,
-    /// The principal from SASL when the request started.
+    /// The SASL principal at the time the request started.
     pub(super) principal: Option<KafkaString>,
     pub(super) session: Arc<Session>,
 }

@@ -27,8 +27,8 @@ use crate::sasl::UNAUTHENTICATED_FRAME_LIMIT;
 const READ_AHEAD: usize = 64 << 10;
 /// A frame up to this size does not count against the memory budget.
 const UNCOUNTED: usize = 8 << 10;
-/// While memory is plentiful, a buffer grows sixteenfold up to this size, which saves copies of a
-/// typical batch. Otherwise it doubles.
+/// The size up to which a buffer grows by a factor of 16, which avoids repeatedly copying a typical
+/// batch. Above this size, or when memory is scarce, the buffer doubles.
 const FAST_GROWTH: usize = 2 << 20;
 
 /// Reads the frames of one connection; [`Gate::frames`] creates it.

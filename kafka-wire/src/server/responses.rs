@@ -21,7 +21,8 @@ const LEAST_RESERVED: usize = 1 << 20;
 pub(super) struct Pool {
     size: usize,
     used: AtomicUsize,
-    /// Wakes the handler that has waited longest, which wakes the next.
+    /// Signals free capacity to the longest-waiting handler. Each woken handler then wakes the
+    /// next.
     has_room: Notify,
 }
 

@@ -16,9 +16,9 @@ use super::errors::{ended, invalid};
 use super::send::poll_send;
 use crate::frame::{SendBuffer, Splitter};
 
-/// The half of a connection that receives.
-/// [`Connection::into_halves`](super::Connection::into_halves) creates both halves, for two tasks
-/// or one.
+/// The receiving half of a connection, created by
+/// [`Connection::into_halves`](super::Connection::into_halves). The two halves can run in the same
+/// task or in separate tasks.
 ///
 /// Two peers that only write deadlock once the buffers between them are full, because each waits
 /// for the other to read. To prevent this, a waiting half drives I/O in both directions. While
@@ -29,7 +29,7 @@ pub struct ReceiveHalf<S> {
     shared: Arc<Shared<S>>,
 }
 
-/// The half of a connection that sends. See [`ReceiveHalf`].
+/// The sending half of a connection. See [`ReceiveHalf`].
 #[derive(Debug)]
 pub struct SendHalf<S> {
     shared: Arc<Shared<S>>,

@@ -141,7 +141,8 @@ pub(super) fn default_counts(
 }
 
 /// Checks that the field's adapter accepts Kafka's default. An implicit zero default is checked
-/// only if the field can be absent (`counts`), because peers may otherwise never send that value.
+/// only if the field can be absent (`counts`), because a field that is always present may never be
+/// zero.
 pub(super) fn refused_default(
     own: &FieldSchema,
     kafka: &FieldSchema,

@@ -11,9 +11,9 @@ use crate::schema::{FieldSchema, FieldType, StructSchema};
 pub(super) enum Asked<'a> {
     /// The whole request, which is decoded when needed.
     Request { schema: &'static StructSchema, body: Reader<'a> },
-    /// An element that is a struct.
+    /// A struct element of a request array.
     Struct(Fields<'a>),
-    /// An element that is a number or a string.
+    /// A number or string element of a request array.
     Scalar(Encoded<'a>),
 }
 

@@ -13,7 +13,7 @@ pub(super) enum Source {
     /// Echoes the request field with this name. For an array, `A` mirrors the elements of `A`,
     /// `A+B` the elements of both arrays, and `A.B` the elements of `B` within each element of `A`.
     Asked(&'static str),
-    /// Same as `Asked` in versions up to this one; in later versions, the array is empty.
+    /// Same as `Asked` up to the given version. In later versions, the array is empty.
     AskedUpTo(i16, &'static str),
     /// The default, even though the request has a value that could be echoed.
     Default,

@@ -75,8 +75,8 @@ const STREAMS_ENDPOINTS: &[&str] = &[
 /// A lookup table from field name to class.
 type Names = &'static [(&'static str, Class)];
 
-/// The name table for fields of type `element`, or arrays of it, sorted by length and then by name.
-/// An unlisted field identifies nothing; the test of these tables enumerates such fields.
+/// Returns the name table for fields of type `element` or `[]element`, sorted by length and then by
+/// name. Fields that are not in the table are not renamed; a test lists them.
 const fn names(element: &FieldType) -> Names {
     match element {
         FieldType::Int32 => &[

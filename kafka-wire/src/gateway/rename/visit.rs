@@ -189,7 +189,7 @@ impl Visit<'_> {
         }
     }
 
-    /// Calls the visitor with a value, and returns it if it changed.
+    /// Passes a value to the visitor. Returns the new value if the visitor changed it.
     pub(super) fn show<'a>(
         &mut self,
         entity: EntityType,

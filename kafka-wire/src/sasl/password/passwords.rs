@@ -36,7 +36,7 @@ pub struct Passwords {
 }
 
 impl Passwords {
-    /// Offers all three mechanisms, with sessions that never end.
+    /// Creates a configuration that offers all three mechanisms, with no session expiry.
     ///
     /// # Panics
     /// If the operating system's random number generator fails.
