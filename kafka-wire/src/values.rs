@@ -8,9 +8,10 @@
 //!
 //! [`assert_round_trip`] is a one-line round-trip test for your struct.
 //!
-//! [`Versioned`] is a message and a version that can carry it. With the `arbitrary` feature, a fuzz
-//! target can take it as its input. With the `proptest` feature, it has a strategy, and the module
-//! `strategy` has strategies for a given version. Both work for your own messages too.
+//! [`Versioned`] pairs a message with a version in which it can be encoded. With the `arbitrary`
+//! feature, it can be a fuzz target's input. With the `proptest` feature, it has a strategy, and
+//! the `strategy` module has strategies for a fixed version. Both features work with custom
+//! messages too.
 //!
 //! ```
 //! use kafka_wire::messages::EndQuorumEpochRequest;

@@ -13,8 +13,8 @@ use crate::schema::FieldType;
 /// string, `ffffffff` for other types, or `00` if the length is compact. A nullable struct is
 /// preceded by a presence byte instead (KIP-893).
 ///
-/// The provided methods take the form of null from [`Codec::TYPE`], so an empty impl is enough. A number has
-/// no null: encoding `None` is an error, and decoding always gives `Some`.
+/// The provided methods choose the null encoding based on [`Codec::TYPE`], so an empty impl is
+/// enough. Numbers cannot be null: encoding `None` is an error, and decoding always returns `Some`.
 #[diagnostic::on_unimplemented(
     message = "`{Self}` cannot be null in Kafka's protocol; remove the `Option`, or add `#[derive(kafka_wire::KafkaMessage)]` (in place of `Default`) to `{Self}` if it is your own struct",
     label = "never null",

@@ -31,14 +31,14 @@ pub struct Reader<'de> {
     shared: Option<&'de Bytes>,
     /// Bytes of memory that may still be reserved.
     memory: usize,
-    /// The initial `memory`, for errors. `u32::MAX` stands for all larger limits.
+    /// The initial memory budget, reported in errors. Saturates at `u32::MAX`.
     limit: u32,
     version: i16,
     flexible: bool,
     keep_misplaced_tags: bool,
 }
 
-/// Omits the bytes, which may contain a secret.
+/// The `Debug` output omits the bytes, which may contain a secret.
 impl fmt::Debug for Reader<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Reader")

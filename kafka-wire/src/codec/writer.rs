@@ -71,7 +71,7 @@ enum Target {
     Segments(ManuallyDrop<Box<Segments>>),
 }
 
-/// Omits the bytes, which may contain a secret.
+/// The `Debug` output omits the bytes, which may contain a secret.
 impl fmt::Debug for Writer {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Writer")

@@ -12,8 +12,7 @@ use crate::version::{ApiVersion, VersionRange};
 
 /// A decoding error: what is wrong with the bytes, where, and in which version.
 ///
-/// It is one machine word and is built on a cold path, so a `Result` of it costs nothing while
-/// decoding succeeds.
+/// The error is pointer-sized and built on a cold path, so it adds no cost to successful decoding.
 ///
 /// ```
 /// use kafka_wire::messages::EndQuorumEpochResponse;

@@ -10,9 +10,9 @@ use crate::records::BuildErrorKind;
 use crate::schema::{MessageSchema, StructSchema};
 use crate::version::{ApiVersion, VersionRange};
 
-/// An encoding error: which field has a value that the version cannot carry, and why.
+/// An encoding error: which field cannot be encoded in the target version, and why.
 ///
-/// It is one machine word. The buffer is left as it was before encoding.
+/// The error is pointer-sized. A failed encode leaves the buffer unchanged.
 ///
 /// ```
 /// use kafka_wire::messages::EndQuorumEpochRequest;

@@ -158,7 +158,7 @@ impl FieldSchema {
 }
 
 impl FieldType {
-    /// The fields of the struct, or of the struct that the array holds.
+    /// Returns the fields of a struct type, or of an array's element struct.
     fn fields(&self) -> &'static [FieldSchema] {
         match self {
             Self::Struct(schema) => schema.fields,

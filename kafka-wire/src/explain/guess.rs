@@ -15,7 +15,7 @@ use crate::options::DecodeOptions;
 use crate::schema::{MessageKind, MessageSchema};
 use crate::version::{ApiVersion, VersionRange};
 
-/// A message that the bytes can be decoded as.
+/// A candidate message type for unidentified bytes.
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Guess {

@@ -41,8 +41,8 @@ pub fn is_secret(field: &FieldSchema) -> bool {
         )
 }
 
-/// Whether the value of the config `name` is secret: Kafka gives it the type password, or the name
-/// contains `password`, `secret` or `jaas` in any case.
+/// Whether the value of the config `name` is secret. This is true for Kafka's password-typed
+/// configs, and for names that contain `password`, `secret` or `jaas` (case-insensitive).
 #[must_use]
 pub fn is_secret_config(name: &str) -> bool {
     let name = name.to_ascii_lowercase();

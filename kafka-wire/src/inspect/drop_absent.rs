@@ -12,9 +12,9 @@ impl StructValue {
     /// encoded in that version. Returns the paths of the dropped values, in field order. If the
     /// version has no tag sections, unknown tagged fields are dropped too.
     ///
-    /// Encoding rejects such a value unless the field is `ignorable`, because the sender's intent
-    /// would be lost. A server for old peers may have to lose it anyway; this function says what
-    /// was lost.
+    /// Encoding normally fails if a field is set but absent from the version, unless the field is
+    /// `ignorable`. Call this first if the loss is acceptable, for example when responding to an
+    /// older client.
     ///
     /// ```
     /// use kafka_wire::inspect::{read, write};

@@ -131,7 +131,7 @@ fn field(field: &FieldSchema, within: VersionRange, structs: &Structs, indent: u
     }
 }
 
-/// The versions in which a struct's field can occur, if the struct occurs in `within`.
+/// Returns the versions in which a field is present. `within` is its parent struct's version range.
 fn occurring(field: &FieldSchema, within: VersionRange) -> VersionRange {
     let within = match field.tag {
         // Kafka requires a tagged field's version range to be open-ended.

@@ -11,8 +11,8 @@ use crate::version::ApiVersion;
 
 /// Converts JSON into the value of a message in `version`, including unknown tagged fields.
 ///
-/// A missing field has its default; only tagged fields and fields that `version` lacks may be
-/// missing.
+/// The JSON may omit only tagged fields and fields that do not exist in `version`. Omitted fields
+/// get their defaults.
 ///
 /// # Errors
 /// If the message does not have `version`, or if `json` does not match the schema.

@@ -125,7 +125,7 @@ impl<'a> RecordBatch<'a> {
         self.header.magic
     }
 
-    /// The offset of the first record, or of the record that was first before compaction.
+    /// The offset of the batch's original first record, which compaction may have removed.
     ///
     /// For a compressed message of magic 0 or 1, this returns the offset of the last record,
     /// because the header stores no other.
@@ -136,8 +136,8 @@ impl<'a> RecordBatch<'a> {
         self.header.base_offset
     }
 
-    /// The offset of the last record, or of the record that was last before compaction. The next
-    /// batch starts after it.
+    /// The offset of the batch's original last record, which compaction may have removed. The next
+    /// batch starts after this offset.
     #[must_use]
     pub fn last_offset(&self) -> i64 {
         self.header.base_offset.wrapping_add(self.header.last_offset_delta.into())

@@ -105,7 +105,7 @@ impl BatchOptions {
         Self { base_offset, ..self }
     }
 
-    /// Sets the epoch of the partition's leader. Only brokers set it; otherwise it is -1.
+    /// Sets the partition leader epoch. Producers leave it at the default, -1.
     #[must_use]
     pub const fn with_partition_leader_epoch(self, partition_leader_epoch: i32) -> Self {
         Self { partition_leader_epoch, ..self }

@@ -82,8 +82,8 @@ impl<'a> Batches<'a> {
         Self { rest: bytes, shared: None, offset: 0, index: 0, whole: false }
     }
 
-    /// Iterates over `bytes`, whose keys, values and batches can be
-    /// [shared](super::BatchRecords::share).
+    /// Iterates over the batches in `bytes`. Keys, values and batches can be
+    /// [shared](super::BatchRecords::share) without copying.
     #[must_use]
     pub fn shared(bytes: &'a Bytes) -> Self {
         Self { shared: Some(bytes), ..Self::new(bytes) }

@@ -21,9 +21,9 @@ pub(super) fn decode_elements<'de, T: Codec<'de>>(
     decode(reader, count, flexible)
 }
 
-/// Selects the decoder for elements of type `T`. For a struct with straight-line code, it handles
-/// only flexible versions. Callers evaluate this in a constant, so that rustc instantiates only the
-/// selected function.
+/// Selects the decoder for elements of type `T`. For a struct with an inlined fast path, the
+/// decoder handles only flexible versions. Callers evaluate this in a constant, so that rustc
+/// instantiates only the selected function.
 pub(super) const fn decoder<'de, T: Codec<'de>>() -> Decode<'de, T> {
     match T::FIXED {
         _ if T::IS_STRUCT && !T::STRAIGHT => walked,
@@ -143,8 +143,8 @@ fn one_by_one<'de, T: Codec<'de>>(
     read(reader, count)
 }
 
-/// Charges the elements against the memory limit. Each decoder calls this itself, so that
-/// [`nested`] does so out of line.
+/// Charges the elements against the memory limit. Each decoder calls this itself, so that for
+/// [`nested`] arrays the check stays out of the inlined code.
 #[inline(always)]
 fn charge<T>(reader: &mut Reader<'_>, count: usize) -> Result<(), DecodeError> {
     reader.reserve(count.saturating_mul(size_of::<T>()))

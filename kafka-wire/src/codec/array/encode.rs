@@ -17,9 +17,9 @@ pub(in crate::codec) fn encode_elements<'de, T: Codec<'de>>(
     encode(elements, writer, writer.is_flexible())
 }
 
-/// Selects the encoder for elements of type `T`. For a struct with straight-line code, it handles
-/// only flexible versions. Callers evaluate this in a constant, so that rustc instantiates only the
-/// selected function.
+/// Selects the encoder for elements of type `T`. For a struct with an inlined fast path, the
+/// encoder handles only flexible versions. Callers evaluate this in a constant, so that rustc
+/// instantiates only the selected function.
 pub(super) const fn encoder<'de, T: Codec<'de>>() -> Encode<T> {
     match T::FIXED {
         _ if T::IS_STRUCT && !T::STRAIGHT => {

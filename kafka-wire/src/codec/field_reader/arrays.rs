@@ -10,8 +10,8 @@ use crate::schema::{StructSchema, largest_min_size, min_size};
 /// Type-erased element information, so that the array count check is compiled only once.
 struct Element {
     schema: &'static StructSchema,
-    /// The minimum element size, maximized over all non-flexible versions and over all flexible
-    /// versions. A count that fits at this size needs no per-version check.
+    /// Upper bounds on the minimum element size: one for non-flexible versions and one for flexible
+    /// versions. If the input is long enough at this size, no per-version check is needed.
     sizes: [u32; 2],
     memory: usize,
 }

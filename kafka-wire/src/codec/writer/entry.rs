@@ -43,7 +43,7 @@ impl Writer {
     /// ```
     ///
     /// # Errors
-    /// Same as `write`. `buf` is then unchanged.
+    /// Returns any error from `write`, leaving `buf` unchanged.
     pub fn append_to(
         buf: &mut BytesMut,
         write: impl FnOnce(&mut Self) -> Result<(), EncodeError>,
@@ -59,7 +59,7 @@ impl Writer {
     /// Counts the written bytes without keeping them. Uses a 1 KiB scratch buffer.
     ///
     /// # Errors
-    /// Same as `write`.
+    /// Returns any error from `write`.
     pub fn count(
         write: impl FnOnce(&mut Self) -> Result<(), EncodeError>,
     ) -> Result<usize, EncodeError> {
@@ -74,7 +74,7 @@ impl Writer {
     /// least 1024 bytes become separate, zero-copy segments.
     ///
     /// # Errors
-    /// Same as `write`.
+    /// Returns any error from `write`.
     pub fn segments(
         write: impl FnOnce(&mut Self) -> Result<(), EncodeError>,
     ) -> Result<Vec<Bytes>, EncodeError> {

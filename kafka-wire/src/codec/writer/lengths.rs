@@ -184,7 +184,7 @@ impl Writer {
     /// value.
     ///
     /// # Errors
-    /// Same as `write`.
+    /// Returns any error from `write`.
     pub fn put_sized(
         &mut self,
         write: impl FnOnce(&mut Self) -> Result<(), EncodeError>,

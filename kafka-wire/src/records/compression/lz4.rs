@@ -9,8 +9,7 @@ use twox_hash::XxHash32;
 
 use super::{End, Fault};
 
-/// The LZ4 frame magic number. `HEADER` follows it and selects version 1, independent 64 KiB blocks
-/// and no checksums.
+/// The LZ4 frame magic number.
 const MAGIC: [u8; 4] = [0x04, 0x22, 0x4d, 0x18];
 const HEADER: [u8; 2] = [0x60, 0x40];
 const BLOCK_SIZE: usize = 64 << 10;
