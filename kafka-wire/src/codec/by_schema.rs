@@ -85,7 +85,7 @@ impl<'de> Reader<'de> {
             }
             (integer, _) => match integer.primitive().range() {
                 Some((least, _)) => Scalar::Int(self.int(integer.width(), least < 0)?),
-                None => return Err(self.error(DecodeErrorKind::Other("not a single value"))),
+                None => return Err(self.error(DecodeErrorKind::Other("expected a scalar type"))),
             },
         })
     }

@@ -341,7 +341,7 @@ impl<W, S: Step<W>> Step<W> for Sentinel<S> {
     ) -> Result<R, Refusal> {
         let Some(value) = value else { return Ok(to(&(default.make)())) };
         self.0.lend(value, default, |wire| match (default.test)(wire) {
-            true => Err("`Some` holds the value that stands for `None`"),
+            true => Err("`Some` contains the value reserved for `None`"),
             false => Ok(to(wire)),
         })?
     }

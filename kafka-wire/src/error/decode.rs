@@ -183,7 +183,7 @@ impl fmt::Display for DecodeErrorKind {
                 write!(f, "negative length {length}; only -1 (null) is allowed")
             }
             Self::StringTooLong { length } => {
-                write!(f, "a string of {length} bytes; the limit is 32767")
+                write!(f, "string length {length} exceeds the limit of 32767")
             }
             Self::LengthTooLarge { length } => {
                 write!(f, "length {length} exceeds the limit of 2147483647")
@@ -200,7 +200,7 @@ impl fmt::Display for DecodeErrorKind {
             Self::InvalidUtf8 { valid_up_to } => {
                 write!(f, "invalid UTF-8 at byte {valid_up_to} of the string")
             }
-            Self::VarintOverflow => f.write_str("a varint that is too long or too large"),
+            Self::VarintOverflow => f.write_str("varint is too long or too large"),
             Self::TagOrder { tag, previous } if tag == previous => write!(f, "duplicate tag {tag}"),
             Self::TagOrder { tag, previous } => {
                 write!(f, "tag {tag} after tag {previous}; tags must ascend")
@@ -217,7 +217,7 @@ impl fmt::Display for DecodeErrorKind {
             }
             Self::MemoryLimit { needed, remaining, limit } => {
                 let needed = Bytes(needed);
-                write!(f, "needed {needed} of memory, {remaining} remain of the memory limit")?;
+                write!(f, "cannot allocate {needed}: only {remaining} remain of the memory limit")?;
                 match limit {
                     Some(limit) => write!(f, " of {}", Bytes(limit as usize)),
                     None => Ok(()),
@@ -229,7 +229,7 @@ impl fmt::Display for DecodeErrorKind {
             Self::NegativeFrameSize { size } => write!(f, "negative frame size {size}"),
             Self::NotKafka(protocol) => f.write_str(match protocol {
                 Protocol::Http => "this is HTTP, not Kafka's protocol; is it the right port?",
-                Protocol::Tls => "this is TLS; Kafka's protocol is inside, after the handshake",
+                Protocol::Tls => "received TLS data, but expected plaintext Kafka protocol",
             }),
             Self::UnexpectedApiKey { api_key } => write!(f, "unexpected api key {api_key}"),
             #[cfg(feature = "records")]

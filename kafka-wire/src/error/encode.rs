@@ -140,14 +140,14 @@ impl fmt::Display for EncodeErrorKind {
                 write!(f, "cannot be null; nullable in versions {versions}")
             }
             Self::StringTooLong { length } => {
-                write!(f, "a string of {length} bytes; the limit is 32767")
+                write!(f, "string length {length} exceeds the limit of 32767")
             }
             Self::TooLarge { length } => {
                 write!(f, "length {length} exceeds the limit of 2147483647")
             }
             Self::TagTooLarge { tag } => write!(f, "tag {tag} exceeds the limit of 2147483647"),
             Self::TagsNotFlexible { tag } => {
-                write!(f, "unknown tag {tag} in a version without tagged fields")
+                write!(f, "cannot encode tag {tag} in a version without tagged fields")
             }
             Self::TagTaken { tag } => {
                 write!(f, "unknown tag {tag} belongs to a known field in this version")

@@ -32,7 +32,7 @@ impl StructValue {
     /// assert_eq!(write(schema, &value, 1)?, b"\0\0\0\0\0\0\0\0");
     /// # Ok::<(), kafka_wire::EncodeError>(())
     /// ```
-    #[must_use = "it says what is lost"]
+    #[must_use = "the result lists the dropped fields"]
     pub fn drop_absent(
         &mut self,
         message: &'static MessageSchema,

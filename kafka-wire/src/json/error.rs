@@ -54,7 +54,7 @@ impl Error {
     #[cold]
     pub(super) fn unreadable_array(error: &DecodeError, count: usize) -> Self {
         let expected = "fewer elements, because they take no bytes in this version";
-        let mut wrong = Self::unexpected(expected, format!("an array of {count}"));
+        let mut wrong = Self::unexpected(expected, format!("an array of length {count}"));
         wrong.0.path = error.path().clone();
         wrong.0.version = error.version();
         wrong

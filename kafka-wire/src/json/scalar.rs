@@ -91,7 +91,7 @@ pub(super) fn expected(ty: &FieldType, nullable: bool) -> String {
         FieldType::Uuid => "a uuid, 16 bytes in URL-safe base64".into(),
         FieldType::String => "a string".into(),
         FieldType::Bytes | FieldType::Records => "base64 with padding".into(),
-        FieldType::Struct(schema) => format!("an object of {}", schema.name),
+        FieldType::Struct(schema) => format!("an object of type {}", schema.name),
         FieldType::Array(element) => format!("an array of {element}"),
         number => {
             let (least, most) = number.primitive().range().unwrap_or_default();
@@ -105,7 +105,7 @@ pub(super) fn expected(ty: &FieldType, nullable: bool) -> String {
 /// Summarizes a JSON value for an error message.
 pub(super) fn found(json: &Json) -> String {
     match json {
-        Json::Array(elements) => format!("an array of {}", elements.len()),
+        Json::Array(elements) => format!("an array of length {}", elements.len()),
         Json::Object(_) => "an object".into(),
         Json::String(text) => found_text(text),
         number => number.to_string(),

@@ -102,7 +102,7 @@ impl fmt::Display for BuildErrorKind {
             }
             Self::OffsetRange { offset, base_offset } => write!(
                 f,
-                "offset {offset} is not 0 to 2147483647 above the base offset {base_offset}"
+                "offset {offset} is out of range; it must be 0 to 2147483647 above base offset {base_offset}"
             ),
             Self::Timestamp { timestamp } => {
                 write!(f, "negative timestamp {timestamp}; only -1 (none) is allowed")
@@ -113,8 +113,12 @@ impl fmt::Display for BuildErrorKind {
                     "timestamp {timestamp} is too far from the base timestamp {base_timestamp}"
                 )
             }
-            Self::Control { batch: true } => f.write_str("a normal record in a control batch"),
-            Self::Control { batch: false } => f.write_str("a control record in a normal batch"),
+            Self::Control { batch: true } => {
+                f.write_str("cannot append a data record to a control batch")
+            }
+            Self::Control { batch: false } => {
+                f.write_str("cannot append a control record to a data batch")
+            }
             Self::NoProducerId => f.write_str("a transactional batch needs a producer id"),
             Self::ProducerEpoch { epoch } => {
                 write!(f, "a producer id needs a producer epoch of at least 0, found {epoch}")

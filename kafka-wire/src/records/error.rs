@@ -138,7 +138,7 @@ impl fmt::Display for RecordsErrorKind {
             Self::Magic { magic } => write!(f, "unknown magic {magic}; known: 0, 1, 2"),
             Self::Checksum { stored, computed } => write!(
                 f,
-                "the checksum is {computed:08x}, but {stored:08x} is stored; the batch is corrupt"
+                "checksum mismatch: stored {stored:08x}, computed {computed:08x}; the batch is corrupt"
             ),
             Self::NegativeCount { count } => write!(f, "negative record count {count}"),
             Self::NegativeRecordLength { length } => write!(f, "negative record length {length}"),
@@ -162,25 +162,23 @@ impl fmt::Display for RecordsErrorKind {
                 "codec {compression} is not built in; turn on the feature `{compression}` of kafka-wire"
             ),
             Self::Decompress { compression, reason } => {
-                write!(f, "not {compression} data: {reason}")
+                write!(f, "invalid {compression} data: {reason}")
             }
             Self::BatchLimit { limit } => write!(
                 f,
-                "more than {limit} bytes of decompressed records (RecordsOptions::batch_limit)"
+                "decompressed records exceed the limit of {limit} bytes (RecordsOptions::batch_limit)"
             ),
             Self::TotalLimit { limit } => write!(
                 f,
-                "more than {limit} bytes of decompressed records in total \
+                "decompressed records exceed the total limit of {limit} bytes \
                  (RecordsOptions::total_limit)"
             ),
             Self::NoInnerMessage => f.write_str("a compressed message contains no message"),
-            Self::NestedCompression => {
-                f.write_str("a compressed message inside a compressed message")
-            }
+            Self::NestedCompression => f.write_str("nested compression is not allowed"),
             Self::InnerMagic { magic } => {
                 write!(
                     f,
-                    "a message of magic {magic} inside a compressed message; only 0 and 1 are allowed"
+                    "invalid magic {magic} inside a compressed message; only 0 and 1 are allowed"
                 )
             }
             Self::WrapperOffset { offset, last } => write!(

@@ -36,7 +36,7 @@ impl fmt::Display for RoundTripError {
             Self::Decode(error) => error.fmt(f),
             Self::Encode(error) => error.fmt(f),
             Self::Differs { offset } => {
-                write!(f, "the batch built from its records differs at byte {offset}")
+                write!(f, "the rebuilt batch differs from the original at byte {offset}")
             }
         }
     }

@@ -57,7 +57,7 @@ fn change_in(
 ) -> Option<String> {
     if before.len() != after.len() {
         return Some(format!(
-            "{place} has {} parts, and comes back with {}",
+            "the number of fields or elements in {place} changes from {} to {}",
             before.len(),
             after.len()
         ));

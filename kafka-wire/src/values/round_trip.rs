@@ -57,7 +57,7 @@ pub fn assert_round_trip<M: KafkaMessage + Codec<'static>>() {
     for version in M::SCHEMA.versions.iter() {
         if let Err(failure) = generated_round_trips::<M>(&mut values, version) {
             panic!(
-                "a generated {} fails in version {version}: {failure}\n\
+                "a generated {} failed to round-trip in version {version}: {failure}\n\
                  If your `Codec` or `Adapter` rejects or changes values that its wire type allows, \
                  pass your own values to `assert_round_trip_keeps`.",
                 M::SCHEMA.name()
@@ -115,7 +115,7 @@ pub fn assert_round_trip_keeps<M: KafkaMessage + Codec<'static> + PartialEq + De
         let new = format!("{after:#?}");
         // A value with NaN does not equal itself.
         if old == new && before.eq(before) {
-            return Err("it changes in a part that `Debug` does not show".into());
+            return Err("the decoded value differs from the original, but their `Debug` output is identical".into());
         }
         printed::change(&old, &new, &M::SCHEMA.root, version).map_or(Ok(()), Err)
     });
@@ -139,7 +139,7 @@ fn assert_each<M: KafkaMessage + Codec<'static>>(
     let name = M::SCHEMA.name();
     let versions = M::SCHEMA.versions;
     let mut values = values.into_iter().enumerate().peekable();
-    assert!(values.peek().is_some(), "there is no {name} to test");
+    assert!(values.peek().is_some(), "`values` is empty; pass at least one {name}");
 
     for (index, value) in values {
         let mut is_carried = false;
@@ -148,12 +148,14 @@ fn assert_each<M: KafkaMessage + Codec<'static>>(
             is_carried = true;
             let again = round_trip::<M>(bytes.into(), version).map_err(Failure::into_text);
             if let Err(failure) = again.and_then(|again| compare(&value, &again, version)) {
-                panic!("the {name} at index {index} fails in version {version}: {failure}");
+                panic!(
+                    "the {name} at index {index} failed to round-trip in version {version}: {failure}"
+                );
             }
         }
 
         if !is_carried && let Err(error) = value.to_bytes(versions.max()) {
-            panic!("no version can carry the {name} at index {index}: {error}");
+            panic!("the {name} at index {index} cannot be encoded in any version: {error}");
         }
     }
 }
@@ -217,6 +219,6 @@ fn round_trip<M: KafkaMessage + Codec<'static>>(
     let before = excerpt(bytes);
     let after = excerpt(&again);
     Err(Failure::Wrong(format!(
-        "its bytes change at offset {offset}, from {before:02x?} to {after:02x?}"
+        "re-encoding changes the bytes at offset {offset}, from {before:02x?} to {after:02x?}"
     )))
 }

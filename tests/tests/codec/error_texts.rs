@@ -110,7 +110,7 @@ fn rejects_impossible_lengths() {
     );
     assert_eq!(
         read(2, "818002"),
-        "Report.title: a string of 32768 bytes; the limit is 32767 (offset 0, version 2)"
+        "Report.title: string length 32768 exceeds the limit of 32767 (offset 0, version 2)"
     );
 }
 
@@ -157,7 +157,7 @@ fn rejects_text_that_is_not_utf8() {
 fn rejects_varints_that_are_too_long() {
     assert_eq!(
         read(2, "01 808080808000"),
-        "Report.rows: a varint that is too long or too large (offset 1, version 2)"
+        "Report.rows: varint is too long or too large (offset 1, version 2)"
     );
 }
 
@@ -204,7 +204,7 @@ fn reports_limits_by_name() {
     assert_eq!(
         Report::from_slice_with(&bytes, 2, &options).expect_err("over the limit").to_string(),
         format!(
-            "Report.rows: needed {size} bytes of memory, 10 remain of the memory limit of 10 bytes \
+            "Report.rows: cannot allocate {size} bytes: only 10 remain of the memory limit of 10 bytes \
              (offset 2, version 2)"
         )
     );
@@ -224,7 +224,7 @@ fn rejects_bytes_that_are_not_frames() {
     );
     assert_eq!(
         of(b"\x16\x03\x01\x02\0\x01"),
-        "frame_size: this is TLS; Kafka's protocol is inside, after the handshake (offset 0)"
+        "frame_size: received TLS data, but expected plaintext Kafka protocol (offset 0)"
     );
 }
 
@@ -270,7 +270,7 @@ fn rejects_a_value_that_the_version_cannot_carry() {
     );
     assert_eq!(
         write(1, |report| report.title = Some("x".repeat(32768).into())),
-        "Report.title: a string of 32768 bytes; the limit is 32767 (version 1)"
+        "Report.title: string length 32768 exceeds the limit of 32767 (version 1)"
     );
     let mut value = inspect::StructValue::new(&Report::SCHEMA.root);
     *value.get_mut("Rows").expect("a field") = inspect::Value::Null;
@@ -285,14 +285,14 @@ fn rejects_unknown_tags_that_the_version_cannot_carry() {
     let tags = |tag| TaggedFields::from_iter([(tag, &b"x"[..])]);
     assert_eq!(
         write(1, |report| report.unknown_tagged_fields = tags(9)),
-        "Report.tagged_fields (tag 9): unknown tag 9 in a version without tagged fields (version 1)"
+        "Report.tagged_fields (tag 9): cannot encode tag 9 in a version without tagged fields (version 1)"
     );
     assert_eq!(
         write(1, |report| {
             let unknown_tagged_fields = tags(9);
             report.rows = vec![Row::default(), Row { unknown_tagged_fields, ..Row::default() }];
         }),
-        "Report.rows[1].tagged_fields (tag 9): unknown tag 9 in a version without tagged fields \
+        "Report.rows[1].tagged_fields (tag 9): cannot encode tag 9 in a version without tagged fields \
          (version 1)"
     );
     assert_eq!(

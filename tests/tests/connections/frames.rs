@@ -340,7 +340,7 @@ fn a_failed_encode_leaves_the_buffer_as_it_was() {
     frame.header.client_id = Some("x".repeat(40_000).into());
     assert_eq!(
         frame.encode_into(&mut buf).unwrap_err().to_string(),
-        "RequestHeader.client_id: a string of 40000 bytes; the limit is 32767 (version 2)"
+        "RequestHeader.client_id: string length 40000 exceeds the limit of 32767 (version 2)"
     );
     assert_eq!(buf, b"before");
 }

@@ -229,8 +229,7 @@ async fn wrong_frames_end_the_connection_and_say_why() {
         ),
         (
             b"\x16\x03\x01\x02\0",
-            "frame_size: this is TLS; Kafka's protocol is inside, after the \
-            handshake (offset 0)",
+            "frame_size: received TLS data, but expected plaintext Kafka protocol (offset 0)",
         ),
     ] {
         let error = served(bytes).await.unwrap_err();

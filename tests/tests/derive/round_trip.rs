@@ -60,7 +60,9 @@ fn a_codec_that_refuses_a_value_is_reported() {
 }
 
 #[test]
-#[should_panic(expected = "fails in version 1: its bytes change at offset 0")]
+#[should_panic(
+    expected = "failed to round-trip in version 1: re-encoding changes the bytes at offset 0"
+)]
 fn a_codec_that_changes_a_value_is_reported() {
     assert_round_trip::<Holder<Count<false>>>();
 }
@@ -71,13 +73,13 @@ fn own_values_pass_in_the_versions_that_carry_them() {
 }
 
 #[test]
-#[should_panic(expected = "the Holder at index 1 fails in version 1")]
+#[should_panic(expected = "the Holder at index 1 failed to round-trip in version 1")]
 fn an_own_value_that_does_not_come_back_is_reported() {
     assert_round_trip_of([5, -5].map(|count| Holder { value: Count::<false>(count) }));
 }
 
 #[test]
-#[should_panic(expected = "no version can carry the Holder at index 0")]
+#[should_panic(expected = "the Holder at index 0 cannot be encoded in any version")]
 fn an_own_value_that_no_version_carries_is_reported() {
     assert_round_trip_of([Holder { value: "a".repeat(40_000) }]);
 }
@@ -103,7 +105,9 @@ impl<'de> Codec<'de> for Timeout {
 }
 
 #[test]
-#[should_panic(expected = "fails in version 0: Wait.time changes from `30s` to `0ns`")]
+#[should_panic(
+    expected = "failed to round-trip in version 0: Wait.time changes from `30s` to `0ns`"
+)]
 fn a_value_that_encoding_loses_is_reported() {
     #[derive(Debug, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0", flexible = "none")]

@@ -323,14 +323,14 @@ fn a_failed_build_changes_nothing() {
         (at(7, 0), "records[1]: offset 7 is not greater than the previous one, 7"),
         (
             at(5 + (1 << 31), 0),
-            "records[1]: offset 2147483653 is not 0 to 2147483647 above the base offset 5",
+            "records[1]: offset 2147483653 is out of range; it must be 0 to 2147483647 above base offset 5",
         ),
         (at(8, -2), "records[1]: negative timestamp -2; only -1 (none) is allowed"),
     ] {
         assert_eq!(builder.append_record(&record).expect_err(text).to_string(), text);
     }
     let error = builder.append_control(0, ControlRecordType::COMMIT, &[]).expect_err("no control");
-    assert_eq!(error.to_string(), "records[1]: a control record in a normal batch");
+    assert_eq!(error.to_string(), "records[1]: cannot append a control record to a data batch");
     let bytes = builder.build().expect("a batch");
     let batch = RecordBatch::from_slice(&bytes).expect("a batch");
     assert_eq!((batch.last_offset(), batch.records_count()), (7, Some(1)));
@@ -338,7 +338,7 @@ fn a_failed_build_changes_nothing() {
     let mut builder = RecordBatchBuilder::new(ONE.with_control(true)).expect("options");
     assert_eq!(
         builder.append(0, None, None, &[]).expect_err("no control record").to_string(),
-        "records[0]: a normal record in a control batch"
+        "records[0]: cannot append a data record to a control batch"
     );
     let mut builder = RecordBatchBuilder::new(ONE.with_magic(1)).expect("options");
     let headers = [RecordHeader::new("h", None)];

@@ -31,7 +31,7 @@ fn fails(compression: Compression, records: &[u8], text: &str) {
     let error = values(compression, 1, records).expect_err(text);
     assert_eq!(
         error.to_string(),
-        format!("batches[0].records: not {compression} data: {text} (offset 61)")
+        format!("batches[0].records: invalid {compression} data: {text} (offset 61)")
     );
 }
 
@@ -96,17 +96,13 @@ fn reads_lz4_frames_of_other_clients() {
     };
     let last = frame.len() - 1;
     assert_eq!(values(Compression::LZ4, 1, &with(last)), Ok(vec![forty]));
-    fails(Compression::LZ4, &with(14), "a header with a wrong checksum");
-    fails(Compression::LZ4, &with(last - 8), "a block with a wrong checksum");
+    fails(Compression::LZ4, &with(14), "header checksum mismatch");
+    fails(Compression::LZ4, &with(last - 8), "block checksum mismatch");
     fails(Compression::LZ4, &frame[..last - 7], "truncated frame");
-    fails(
-        Compression::LZ4,
-        &frame[..30],
-        "a block that exceeds the frame's block size or the data",
-    );
+    fails(Compression::LZ4, &frame[..30], "block exceeds the maximum block size or the input");
     fails(Compression::LZ4, b"garbage", "not an LZ4 frame");
     let linked = hex::decode("04224d184040c01c").expect("hex");
-    fails(Compression::LZ4, &linked, "linked (dependent) blocks, which Kafka does not support");
+    fails(Compression::LZ4, &linked, "Kafka does not support linked (dependent) blocks");
 }
 
 #[test]
@@ -242,7 +238,7 @@ fn all_batches_of_a_fetch_have_a_limit_together() {
         let error = batch.records(&mut decompressor).map(drop).expect_err("there is none");
         assert_eq!(
             error.to_string(),
-            "batches[0].records: more than 2500 bytes of decompressed records in total \
+            "batches[0].records: decompressed records exceed the total limit of 2500 bytes \
              (RecordsOptions::total_limit) (offset 61)"
         );
         decompressor.reset();

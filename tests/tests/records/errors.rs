@@ -76,7 +76,7 @@ fn reports_a_wrong_checksum() {
     let batch = records.batches().next().expect("a batch").expect("whole");
     assert_eq!(
         batch.records(&mut Decompressor::default()).expect_err("it was changed").to_string(),
-        "batches[0].crc: the checksum is ca5b2bf9, but 3830a8fa is stored; the batch is corrupt \
+        "batches[0].crc: checksum mismatch: stored 3830a8fa, computed ca5b2bf9; the batch is corrupt \
          (offset 17)"
     );
 }
@@ -109,9 +109,9 @@ fn shows_records_and_their_parts() {
     of("batches[1].records[0].timestamp_delta: needed 1 byte, 0 remain (offset 124)")(&[
         4, 0, 0x80, 0, 0, 1, 1, 0,
     ]);
-    of("batches[1].records[0].offset_delta: a varint that is too long or too large (offset 125)")(
-        &[22, 0, 0, 0xff, 0xff, 0xff, 0xff, 0x1f, 1, 1, 0, 0],
-    );
+    of("batches[1].records[0].offset_delta: varint is too long or too large (offset 125)")(&[
+        22, 0, 0, 0xff, 0xff, 0xff, 0xff, 0x1f, 1, 1, 0, 0,
+    ]);
     of("batches[1].records[0].key: negative length -2; only -1 (null) is allowed (offset 126)")(&[
         12, 0, 0, 0, 3, 1, 0,
     ]);
@@ -205,7 +205,7 @@ fn reports_unknown_codecs() {
     let zeros = compressed(Compression::LZ4, 0, &vec![0; 65 << 20]);
     says(
         &batch(Compression::LZ4, 1, &zeros),
-        "batches[0].records: more than 67108864 bytes of decompressed records \
+        "batches[0].records: decompressed records exceed the limit of 67108864 bytes \
          (RecordsOptions::batch_limit) (offset 61)",
     );
 }
@@ -261,13 +261,12 @@ fn messages_of_magic_0_and_1() {
     );
     says(
         &with(16, 2),
-        "batches[0].decompressed.records[0].magic: a message of magic 2 inside a compressed \
+        "batches[0].decompressed.records[0].magic: invalid magic 2 inside a compressed \
          message; only 0 and 1 are allowed (offset 16)",
     );
     says(
         &with(17, 1),
-        "batches[0].decompressed.records[0].attributes: a compressed message inside a compressed \
-         message (offset 17)",
+        "batches[0].decompressed.records[0].attributes: nested compression is not allowed (offset 17)",
     );
     says(
         &with(11, 13),
@@ -314,7 +313,7 @@ fn verifies_checksums_inside_a_compressed_message() {
     let read = records.iter().next().expect("a message");
     assert_eq!(
         read.expect_err("the inner one is wrong").to_string(),
-        "batches[0].decompressed.records[0].crc: the checksum is ad02ee37, but acc08400 is stored; \
+        "batches[0].decompressed.records[0].crc: checksum mismatch: stored acc08400, computed ad02ee37; \
          the batch is corrupt (offset 12)"
     );
 }

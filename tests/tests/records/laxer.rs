@@ -50,7 +50,7 @@ fn rejects_bytes_in_a_batch_without_records() {
     let bytes = batch(Compression::GZIP, 0, b"not gzip data");
     refuses(
         bytes,
-        "batches[0].records: not gzip data: corrupt header, block or checksum (offset 61)",
+        "batches[0].records: invalid gzip data: corrupt header, block or checksum (offset 61)",
     );
 }
 
@@ -60,7 +60,7 @@ fn ignores_a_broken_codec_end_after_the_last_record() {
     records.extend([0, 0, 0]);
     refuses(
         batch(Compression::SNAPPY, 1, &records),
-        "batches[0].records: not snappy data: truncated block length (offset 61)",
+        "batches[0].records: invalid snappy data: truncated block length (offset 61)",
     );
     // Another member, which Java ignores unless more than 18 bytes follow, and whose flags lack
     // their field.
@@ -69,7 +69,7 @@ fn ignores_a_broken_codec_end_after_the_last_record() {
     records.extend([0xff; 30]);
     refuses(
         batch(Compression::GZIP, 1, &records),
-        "batches[0].records: not gzip data: truncated member (offset 61)",
+        "batches[0].records: invalid gzip data: truncated member (offset 61)",
     );
 }
 
@@ -88,5 +88,5 @@ fn rejects_varint_bits_that_do_not_fit() {
     // The length is -1, with more than 32 bits.
     let key = [0x81, 0x80, 0x80, 0x80, 0x70];
     let bytes = batch(Compression::NONE, 1, &record(&[&key[..], &[1, 0]].concat()));
-    refuses(bytes, "batches[0].records[0].key: a varint that is too long or too large (offset 65)");
+    refuses(bytes, "batches[0].records[0].key: varint is too long or too large (offset 65)");
 }

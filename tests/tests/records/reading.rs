@@ -76,10 +76,7 @@ fn decodes_control_records_of_newer_kafkas() {
     for (record, text) in [
         (Record::default(), "key: null is not allowed here (offset 0)"),
         (of(&[0, 0, 0], b""), "key: needed 2 bytes, 1 remain (offset 2)"),
-        (
-            of(&[0xff, 0xff, 0, 0], b""),
-            "key: a negative version in a control record's key (offset 0)",
-        ),
+        (of(&[0xff, 0xff, 0, 0], b""), "key: control record key has a negative version (offset 0)"),
         (
             of(&[0, 0, 0, 0], &[0, 0]),
             "EndTxnMarker.coordinator_epoch: needed 4 bytes, 0 remain (offset 2, version 0)",

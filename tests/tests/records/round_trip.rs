@@ -75,7 +75,7 @@ fn a_difference_is_reported_with_its_offset() {
         batch.set_max_timestamp(TimestampType::CreateTime, 999_999);
         let error = verify(&bytes).expect_err("another batch");
         assert!(matches!(error, RoundTripError::Differs { .. }), "{error}");
-        let expected = format!("the batch built from its records differs at byte {offset}");
+        let expected = format!("the rebuilt batch differs from the original at byte {offset}");
         assert!(error.to_string().starts_with(&expected), "{error}");
     }
     let mut bytes = two_records(BatchOptions::new());

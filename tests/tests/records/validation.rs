@@ -256,7 +256,7 @@ fn invalid_records_are_listed_up_to_a_thousand() {
     assert_eq!(error.records().len(), 1000);
     let invalid = InvalidRecord { index: 1999, kind: InvalidRecordKind::NoKey };
     assert_eq!(error.records().last(), Some(&invalid));
-    assert_eq!(invalid.to_string(), "record 1999: no key, which a compacted topic needs");
+    assert_eq!(invalid.to_string(), "record 1999: a compacted topic requires a record key");
 
     let response = error.to_response(7);
     assert_eq!((response.index, response.error_code), (7, ErrorCode::INVALID_RECORD));
@@ -265,7 +265,7 @@ fn invalid_records_are_listed_up_to_a_thousand() {
     let records: Vec<_> = response.record_errors.iter().map(|record| record.batch_index).collect();
     assert_eq!((records.len(), records.last()), (1000, Some(&1999)));
     let text = response.record_errors[0].batch_index_error_message.as_deref();
-    assert_eq!(text, Some("no key, which a compacted topic needs"));
+    assert_eq!(text, Some("a compacted topic requires a record key"));
 }
 
 /// A stored batch is found by time, whatever the client stated.

@@ -332,7 +332,7 @@ fn rejects_many_structs_without_bytes() {
     let pages = Pages { number: 1, pages: vec![Blank; 3] };
     let json = json!({"number": 1, "pages": [{}, {}, {}]});
     let text = "Pages.pages: expected fewer elements, because they take no bytes in this version, found an \
-                array of 3 (version 0)";
+                array of length 3 (version 0)";
     assert_eq!(to_json(&pages, 0).expect_err("no reader believes it").to_string(), text);
     let read = from_json::<Pages>(&json.clone().into(), 0);
     assert_eq!(read.expect_err("no reader believes it").to_string(), text);

@@ -84,7 +84,7 @@ fn the_error_names_the_set_limit() {
         decode_json(schema, &bytes, 5, &limit(50_000)).expect_err("over it"),
     ] {
         let text = error.to_string();
-        assert!(text.starts_with("DescribeGroupsRequest.groups: needed "), "{text}");
+        assert!(text.starts_with("DescribeGroupsRequest.groups: cannot allocate "), "{text}");
         let end = " remain of the memory limit of 50000 bytes (offset 3, version 5)";
         assert!(text.ends_with(end), "{text}");
         let DecodeErrorKind::MemoryLimit { remaining, limit, .. } = error.kind() else {

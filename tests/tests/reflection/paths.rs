@@ -140,7 +140,7 @@ fn paths_of_encoding_errors_have_tags() {
     });
     assert_eq!(
         error,
-        "Route.stops (tag 1)[0].name: a string of 40000 bytes; the limit is 32767 (version 3)"
+        "Route.stops (tag 1)[0].name: string length 40000 exceeds the limit of 32767 (version 3)"
     );
 
     let rest = |tag: u32| TaggedFields::from_iter([(tag, &b"x"[..])]);
@@ -165,7 +165,7 @@ fn paths_of_encoding_errors_have_tags() {
     });
     assert_eq!(
         error,
-        "Route.tagged_fields (tag 9): unknown tag 9 in a version without tagged fields (version 1)"
+        "Route.tagged_fields (tag 9): cannot encode tag 9 in a version without tagged fields (version 1)"
     );
     let error = unwritable(&Route { rest: rest(1 << 31), ..Route::default() }, 3, |value| {
         value.unknown_tagged_fields = rest(1 << 31);
@@ -207,7 +207,7 @@ fn errors_have_json_paths() {
     );
     assert_eq!(
         refused(json!({"name": "", "stops": [{"name": "x".repeat(40_000)}]})),
-        "Route.stops (tag 1)[0].name: a string of 40000 bytes; the limit is 32767 (version 3)"
+        "Route.stops (tag 1)[0].name: string length 40000 exceeds the limit of 32767 (version 3)"
     );
     let mut value = sample_value(Route::SCHEMA, 3);
     *value.get_mut("Weight").expect("a field") = Value::Bool(true);

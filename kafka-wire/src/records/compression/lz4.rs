@@ -11,6 +11,8 @@ use super::{End, Fault};
 
 /// The LZ4 frame magic number.
 const MAGIC: [u8; 4] = [0x04, 0x22, 0x4d, 0x18];
+
+/// The frame descriptor: version 1, independent 64 KiB blocks and no checksums.
 const HEADER: [u8; 2] = [0x60, 0x40];
 const BLOCK_SIZE: usize = 64 << 10;
 
@@ -70,9 +72,7 @@ pub(super) fn decompress(
         }
         let Some((block, after)) = rest.split_at_checked(size).filter(|_| size <= blocks.size)
         else {
-            return Err(Fault::Malformed(
-                "a block that exceeds the frame's block size or the data",
-            ));
+            return Err(Fault::Malformed("block exceeds the maximum block size or the input"));
         };
         rest = after;
         let start = out.len();
@@ -88,7 +88,7 @@ pub(super) fn decompress(
                 take(&mut rest).map_err(|_| CHECKSUM_CUT).and_then(
                     |stored| match u32::from_le_bytes(stored) == XxHash32::oneshot(0, block) {
                         true => Ok(()),
-                        false => Err(Fault::Malformed("a block with a wrong checksum")),
+                        false => Err(Fault::Malformed("block checksum mismatch")),
                     },
                 );
             if let Err(fault) = checked {
@@ -145,20 +145,20 @@ fn header(input: &[u8], magic: i8) -> Result<(Blocks, &[u8]), Fault> {
     let checked = rest;
     let [flags, descriptor] = take(&mut rest)?;
     if flags & flag::VERSION != flag::VERSION_1 || flags & flag::RESERVED != 0 {
-        return Err(Fault::Malformed("a frame of an unknown version"));
+        return Err(Fault::Malformed("unknown frame version"));
     }
     if flags & flag::INDEPENDENT_BLOCKS == 0 {
-        return Err(Fault::Malformed("linked (dependent) blocks, which Kafka does not support"));
+        return Err(Fault::Malformed("Kafka does not support linked (dependent) blocks"));
     }
     if flags & flag::DICTIONARY != 0 {
-        return Err(Fault::Malformed("a dictionary, which Kafka does not support"));
+        return Err(Fault::Malformed("Kafka does not support dictionaries"));
     }
     let size = match descriptor {
         0x40 => 64 << 10,
         0x50 => 256 << 10,
         0x60 => 1 << 20,
         0x70 => 4 << 20,
-        _ => return Err(Fault::Malformed("an unknown block size")),
+        _ => return Err(Fault::Malformed("unknown block size")),
     };
     if flags & flag::CONTENT_SIZE != 0 {
         let _: [u8; 8] = take(&mut rest)?;
@@ -168,7 +168,7 @@ fn header(input: &[u8], magic: i8) -> Result<(Blocks, &[u8]), Fault> {
     // The header checksum is the hash's second-lowest byte.
     let [_, _, computed, _] = XxHash32::oneshot(0, checked).to_be_bytes();
     if magic > 0 && checksum != computed {
-        return Err(Fault::Malformed("a header with a wrong checksum"));
+        return Err(Fault::Malformed("header checksum mismatch"));
     }
     let blocks = Blocks {
         size,

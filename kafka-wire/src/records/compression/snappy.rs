@@ -105,8 +105,7 @@ fn without_header(input: &[u8]) -> Result<Option<&[u8]>, Fault> {
 
 /// Decompresses a block and appends it to `out`.
 fn block(compressed: &[u8], out: &mut Vec<u8>, limit: usize) -> Result<(), Fault> {
-    let size =
-        decompress_len(compressed).map_err(|_| Fault::Malformed("a block without a valid size"))?;
+    let size = decompress_len(compressed).map_err(|_| Fault::Malformed("invalid block size"))?;
     if size / MOST_RATIO > compressed.len() {
         return Err(Fault::Malformed("impossible decompressed block size"));
     }

@@ -353,7 +353,10 @@ impl fmt::Display for ValidationErrorKind {
             }
             Self::InvalidRecords { count } => write!(f, "{count} invalid records"),
             Self::OffsetGap { index, offset } => {
-                write!(f, "record {index} of a compressed batch has offset {offset}")
+                write!(
+                    f,
+                    "non-consecutive offsets in a compressed batch: record {index} has offset {offset}"
+                )
             }
             Self::Rebuild(kind) => write!(f, "cannot change the codec: {kind}"),
         }
@@ -369,12 +372,12 @@ impl fmt::Display for InvalidRecord {
 impl fmt::Display for InvalidRecordKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match *self {
-            Self::NoKey => f.write_str("no key, which a compacted topic needs"),
+            Self::NoKey => f.write_str("a compacted topic requires a record key"),
             Self::Timestamp { timestamp, least, most } => {
                 write!(f, "timestamp {timestamp} is not within {least} to {most}")
             }
             Self::LogAppendTime => {
-                f.write_str("timestamp type LogAppendTime, which only the broker can set")
+                f.write_str("only the broker can set timestamp type LogAppendTime")
             }
         }
     }

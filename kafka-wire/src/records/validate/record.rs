@@ -47,7 +47,7 @@ pub(super) enum Flaw {
 }
 
 const CUT: Flaw = Flaw::Invalid("the record is truncated");
-const VARINT: Flaw = Flaw::Invalid("a varint is longer than its type");
+const VARINT: Flaw = Flaw::Invalid("a varint is too long");
 
 /// A cursor over the records of the batch being validated.
 #[derive(Debug)]
@@ -179,7 +179,7 @@ impl<'a> Lax<'a> {
         let key = self.nullable()?;
         let value = self.nullable()?;
         let Ok(headers_count) = usize::try_from(self.varint()?) else {
-            return Err(Flaw::Invalid("its number of headers is negative"));
+            return Err(Flaw::Invalid("its header count is negative"));
         };
         let start = self.rest;
         for _ in 0..headers_count {
@@ -190,7 +190,7 @@ impl<'a> Lax<'a> {
     }
 
     fn header(&mut self) -> Result<(&'a [u8], Option<&'a [u8]>), Flaw> {
-        let key = self.nullable()?.ok_or(Flaw::Invalid("the key of a header is null"))?;
+        let key = self.nullable()?.ok_or(Flaw::Invalid("a header key is null"))?;
         Ok((key, self.nullable()?))
     }
 

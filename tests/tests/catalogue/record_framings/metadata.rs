@@ -74,11 +74,8 @@ fn rejects_broken_frames() {
         (b"\0\x0c\0", "frame_version: a frame version other than 1 (offset 0)"),
         (b"\x02\x0c\0", "frame_version: a frame version other than 1 (offset 0)"),
         (b"\x01", "record_type: needed 1 byte, 0 remain (offset 1)"),
-        (b"\x01\x80\x80\x02\0", "record_type: a varint that is too long or too large (offset 1)"),
-        (
-            b"\x01\x0c\xff\xff\xff\xff\x0f",
-            "version: a varint that is too long or too large (offset 2)",
-        ),
+        (b"\x01\x80\x80\x02\0", "record_type: varint is too long or too large (offset 1)"),
+        (b"\x01\x0c\xff\xff\xff\xff\x0f", "version: varint is too long or too large (offset 2)"),
     ] {
         let error = MetadataRecord::from_bytes(&Bytes::from_static(bytes));
         assert_eq!(error.expect_err(text).to_string(), text);

@@ -39,7 +39,7 @@ fn rejects_json_that_does_not_match_the_fields() {
             "a uuid, 16 bytes in URL-safe base64, found \"ASNFZ4mrze_-3LqYdlQyEA=\"",
         ),
         ("text", json!(null), "a string, found null"),
-        ("text", json!(["x"]), "a string, found an array of 1"),
+        ("text", json!(["x"]), "a string, found an array of length 1"),
         ("bytes", json!("-_8="), "base64 with padding, found \"-_8=\""),
         ("bytes", json!("+/8"), "base64 with padding, found \"+/8\""),
         ("bytes", json!("+/9="), "base64 with padding, found \"+/9=\""),
@@ -49,7 +49,7 @@ fn rejects_json_that_does_not_match_the_fields() {
             "base64 with padding, found \"%%%%%%%%%%%%%%%%%%%%%%%%%%%%%%%%%%%%%%%%\"… of 50 bytes",
         ),
         ("iSR", json!({}), "an array of int32, found an object"),
-        ("maybe", json!(5), "an object of Part, or null, found 5"),
+        ("maybe", json!(5), "an object of type Part, or null, found 5"),
     ] {
         assert_eq!(refused(key, value), format!("Types.{key}: expected {text} (version 0)"));
     }
@@ -76,13 +76,13 @@ fn rejects_missing_and_unknown_keys() {
     let error = from_json::<Types>(&json!([]).into(), 0).expect_err("an array");
     assert_eq!(
         error.to_string(),
-        "Types: expected an object of Types, found an array of 0 (version 0)"
+        "Types: expected an object of type Types, found an array of length 0 (version 0)"
     );
     assert_eq!(
         error.kind(),
         &ErrorKind::Unexpected {
-            expected: "an object of Types".into(),
-            found: "an array of 0".into()
+            expected: "an object of type Types".into(),
+            found: "an array of length 0".into()
         }
     );
     assert_eq!(error.version(), Some(0));

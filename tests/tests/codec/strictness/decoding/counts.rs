@@ -182,7 +182,7 @@ fn the_memory_of_all_rows_counts() {
     assert_eq!(
         error.to_string(),
         format!(
-            "Report.rows: needed {} bytes of memory, {1} remain of the memory limit of {1} bytes \
+            "Report.rows: cannot allocate {} bytes: only {1} remain of the memory limit of {1} bytes \
              (offset 7, version 1)",
             100 * row,
             100 * row - 1
