@@ -304,7 +304,7 @@ fn verifies_checksums_inside_a_compressed_message() {
         .records(&mut Decompressor::default())
         .expect_err("the message's own is not set")
         .to_string();
-    let computed = error.split_once("checksum is ").expect("a checksum").1;
+    let computed = error.split_once("computed ").expect("a checksum").1;
     let computed = hex::decode(&computed[..8]).expect("hex");
     bytes[12..16].copy_from_slice(&computed);
     let batch = RecordBatch::from_slice(&bytes).expect("a message");
