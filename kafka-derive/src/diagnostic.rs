@@ -39,7 +39,8 @@ pub(crate) enum Fix {
     RemoveEntry,
     /// Renames the attribute that the error points at and keeps its value.
     Rename(Key),
-    /// Replaces the type that the error points at, or otherwise the field's type.
+    /// Replaces the type that the error points at. If the error points at an attribute, replaces
+    /// the field's type.
     ChangeType(String),
     /// A custom sentence and the edits that apply it. The list is empty if the fix is not
     /// machine-applicable.

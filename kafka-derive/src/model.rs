@@ -52,19 +52,21 @@ pub(crate) struct Stubs {
 pub(crate) enum Role {
     /// A field type.
     Field,
-    /// A field type that is encoded as this integer.
+    /// The type is used as a field and encoded as the given integer type.
     Integer(Int),
     Message(Kind),
-    /// Unknown because of an error: a field type or any kind of message.
+    /// An error left the role unknown; the type may be a field type or any kind of message.
     AnyMessage,
     Requests,
     Records,
-    /// Unknown because of an error: a field type, a request enum or a record enum.
+    /// An error left the role unknown; the type may be a field type, a request enum or a record
+    /// enum.
     AnyEnum,
 }
 
-/// A nullability attribute on a type that is not spelled `Option`. Only rustc knows whether the
-/// type is an alias for an `Option`, which determines the error to report.
+/// A check deferred to rustc, for a nullability attribute on a type that is not written as
+/// `Option`. The error depends on whether the type is an alias for `Option`, which the macro cannot
+/// see.
 pub(crate) struct Assertion {
     pub(crate) ty: Type,
     pub(crate) key: &'static str,
@@ -147,7 +149,7 @@ pub(crate) struct Field {
     pub(crate) is_nullable: bool,
     /// Whether the field has `nullable = empty`.
     pub(crate) null_as_empty: bool,
-    /// Set if the outermost `Option` comes from `optional` or `none` and so does not mean null.
+    /// The meaning of `None` for a field with `optional` or `none`; unset for other fields.
     pub(crate) absence: Option<Absence>,
     pub(crate) adapter: Option<Adapter>,
     pub(crate) versions: Versions,

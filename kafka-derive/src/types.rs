@@ -286,7 +286,7 @@ fn collect_lifetimes(tokens: TokenStream, names: &mut Vec<Ident>) -> bool {
     })
 }
 
-/// Whether the type is sized, as far as its spelling tells.
+/// Whether the type appears to be `Sized`, based on its syntax alone.
 pub(crate) fn is_sized(ty: &Type) -> bool {
     !is_named(ty, "str") && !matches!(bare(ty), Type::Slice(_) | Type::TraitObject(_))
 }

@@ -53,15 +53,15 @@ struct Proof<'p> {
     impls: &'p Impl,
     /// The type inside the field's arrays, boxes and options. rustc reports a cycle there.
     field: &'p Type,
-    /// The lifetime that defers the bounds to where the impl is used; `None` unless the field
-    /// belongs to a message.
+    /// For a message field, a lifetime that makes rustc check the bounds where the impl is used,
+    /// not where it is defined. `None` for other fields.
     through: Option<&'p Lifetime>,
 }
 
 impl Proof<'_> {
     /// Generates the bounds for `ty` and its type arguments. `around` lists the enclosing generic
-    /// types. If one of them does not use the derive, it may not store its argument, so no proof is
-    /// required.
+    /// types. The bounds apply only if all enclosing types use the derive, because other types
+    /// might not store their type argument.
     fn bounds(&self, ty: &Type, around: &[&TokenStream]) -> TokenStream {
         let Some(ty @ Type::Path(path)) = nested(ty) else { return TokenStream::new() };
         let inside = self.impls.statically(ty);

@@ -7,11 +7,11 @@ use quote::{format_ident, quote};
 use super::context::{Context, FieldPlan, Form, Width};
 use super::presence::Presence;
 
-/// The maximum number of fields that the field walk passes to one runtime call.
+/// The maximum number of fields that size-optimized code passes to one runtime call.
 const MOST_IN_CALL: usize = 5;
 
-/// A group of adjacent untagged fields that may all be fixed-width. Any other field forms a run by
-/// itself.
+/// Adjacent untagged fields that are read and written together because they may all be fixed-width.
+/// A variable-width field is a run of length 1.
 pub(super) struct Run<'p, 'm> {
     pub(super) fields: Vec<&'p FieldPlan<'m>>,
     /// The versions that contain all fields in the run.
@@ -41,8 +41,8 @@ impl<'p, 'm> Run<'p, 'm> {
         Self { fields: vec![planned], together: planned.positional }
     }
 
-    /// The versions that would contain all fields after adding `next`; `None` if it cannot join the
-    /// run.
+    /// Returns the versions that contain both this run and the field `next`, or `None` if `next`
+    /// cannot join the run.
     fn with(&self, next: &FieldPlan<'_>, form: Form) -> Option<Presence> {
         let last = self.fields.last()?;
         match form {
@@ -54,8 +54,8 @@ impl<'p, 'm> Run<'p, 'm> {
         }
     }
 
-    /// Generates the field-walk statements for this run. `reference` is `&` or `&mut`, and `method`
-    /// is the runtime function to call if the run has only one field.
+    /// Generates the size-optimized statements for this run of fields. `reference` is `&` or
+    /// `&mut`. `method` is the runtime function to call if the run has only one field.
     pub(super) fn walk(&self, method: &str, reference: &TokenStream) -> TokenStream {
         let calls = self.fields.len().div_ceil(MOST_IN_CALL);
         let call = |fields: &[&FieldPlan<'_>]| {

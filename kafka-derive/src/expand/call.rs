@@ -8,8 +8,8 @@ use super::default::conversion;
 use super::presence::Presence;
 
 impl FieldPlan<'_> {
-    /// Generates the field-walk statement that calls `method` on the field at `place`. `tag` holds
-    /// the extra arguments for a tagged field.
+    /// Generates the size-optimized statement that calls `method` on the field at `place`. `tag`
+    /// holds the extra arguments for a tagged field.
     pub(super) fn walk(
         &self,
         method: &str,

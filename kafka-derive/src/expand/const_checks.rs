@@ -10,8 +10,8 @@ use super::spans::at;
 use crate::model::Absence;
 use crate::types::{self, classify};
 
-/// Generates the const checks, each spanned at the type that it checks. A generic type has them in
-/// its associated constants instead, so that rustc evaluates them per instantiation.
+/// Generates the const checks, each with the span of the type that it checks. For a generic type,
+/// the checks go in associated constants instead, so that rustc evaluates them per instantiation.
 pub(super) fn checks(context: &Context<'_>) -> TokenStream {
     let own = context.impls.statically(&context.impls.ty);
     let fields = field_checks(context, &quote!(<#own as __kafka::KafkaMessage>::SCHEMA));

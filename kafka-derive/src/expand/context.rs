@@ -24,7 +24,7 @@ pub(super) enum Form {
     /// The field walk: compact code that handles any version by calling the runtime for each
     /// untagged field.
     Walk,
-    /// The field walk for tagged fields.
+    /// Compact code that calls the runtime for each tagged field.
     Tagged,
     /// Straight-line code: the inlined fast path for flexible versions.
     Straight,
@@ -54,7 +54,7 @@ pub(super) struct FieldPlan<'m> {
     pub(super) own_lengths: Option<Presence>,
 }
 
-/// A type's encoded width, as far as its name reveals it.
+/// A type's encoded width, inferred from its name.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Width {
     Bytes(usize),
@@ -190,9 +190,8 @@ impl<'m> Context<'m> {
         generic.map(|ty| quote!(#ty: #of)).collect()
     }
 
-    /// Chooses the inline attribute for straight-line code. `small` is used for a message without
-    /// variable-width fields. Nested structs are always inlined, so their code exists only inside
-    /// array loops.
+    /// Chooses the `#[inline]` attribute for the fast path. Returns `small` for a message without
+    /// variable-width fields. Nested structs are always inlined into their array loops.
     pub(super) fn inline_straight(&self, small: TokenStream) -> TokenStream {
         match &self.shape.message {
             Some(message) if message.kind == Kind::Header => quote!(#[inline]),
@@ -224,8 +223,8 @@ impl<'m> Context<'m> {
         self.fields.iter().any(|planned| planned.field.tag.is_some())
     }
 
-    /// Whether the struct can be read and written as one block from some version on, provided that
-    /// its field types have a fixed width and its tag section is empty.
+    /// Whether the struct is a candidate for encoding as one fixed-size block in its newer
+    /// versions. Block encoding also requires fixed-width field types and an empty tag section.
     pub(super) fn may_be_fixed(&self) -> bool {
         self.is_straight()
             && self.shape.message.is_none()
@@ -294,8 +293,8 @@ impl FieldPlan<'_> {
         Some(quote!(#(#functions),*))
     }
 
-    /// Whether the field is a number or a bool. The expansion then has literals instead of calls, which rustc
-    /// would have to resolve and inline.
+    /// Whether the field is a number or a bool. For these, the generated code uses literals instead
+    /// of calls, which saves compile time.
     pub(super) fn is_primitive(&self) -> bool {
         self.has_codec && matches!(self.width, Width::Bytes(_))
     }
@@ -330,8 +329,8 @@ impl FieldPlan<'_> {
         self.qualified.item(name)
     }
 
-    /// The arguments that tell the runtime which field this is and, for an `Option`, whether the version
-    /// allows null.
+    /// Generates the runtime call's arguments that identify this field. For an `Option`, they also
+    /// say whether the current version allows null.
     pub(super) fn arguments(&self, form: Form) -> TokenStream {
         let index = self.number();
         let null = self.field.is_nullable.then(|| {

@@ -11,7 +11,8 @@ use crate::types::mentions;
 pub(super) struct Impl {
     /// The derived type with its generic arguments, such as `Topic<'a, T>`.
     pub(super) ty: TokenStream,
-    /// The input lifetime: the struct's lifetime if its fields borrow, or otherwise a new one.
+    /// The lifetime of the input buffer. A borrowing struct uses its own lifetime; other structs
+    /// get a fresh lifetime parameter.
     pub(super) de: Lifetime,
     /// The type and const parameters, as an impl declares them.
     pub(super) params: TokenStream,

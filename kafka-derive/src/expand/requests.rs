@@ -91,7 +91,7 @@ fn lookup(variants: &Variants, shape: &Requests, own: &TokenStream) -> TokenStre
     }
 }
 
-/// Generates the items that let another enum include this one, and the function that encodes it.
+/// Generates this enum's encode function, and the items needed to nest it in another request enum.
 fn as_variant(variants: &Variants, shape: &Requests) -> TokenStream {
     let read = shape.variants.iter().filter(|variant| !variant.expects_dead_code);
     let (idents, held): (Vec<_>, Vec<_>) =

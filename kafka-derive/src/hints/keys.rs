@@ -136,8 +136,8 @@ pub(crate) fn is_last_version(name: &str) -> bool {
     LAST_VERSION.contains(&normalize(name).as_str())
 }
 
-/// Translates a foreign attribute whose value also needs rewriting. Uses a placeholder if the value
-/// is not a number.
+/// Translates an attribute from another crate, such as `since = 2`, rewriting both its name and its
+/// value. Uses a placeholder if the value is not a number.
 fn rewritten_entry(word: &str, value: Option<&str>, place: Place) -> Option<Fix> {
     let version = value.and_then(|value| value.parse::<i32>().ok()).filter(|version| *version >= 0);
     let range = |key: Key, form: &str, known: Option<String>| match known {

@@ -7,8 +7,8 @@ use crate::diagnostic::Fix;
 use crate::keys::{Key, Place};
 use crate::model::{Entity, Listener, Versions};
 
-/// Describes the expected value when the intended one is unknown. It gives no example, because
-/// users would paste it.
+/// Suggests the general form of a value for `key`, for use when the intended value cannot be
+/// inferred. It omits example values, because users would paste them.
 pub(crate) fn form(key: Key) -> Fix {
     let form = match key {
         Key::ApiKey => "`api_key = <number>` with the number of the API or record type",

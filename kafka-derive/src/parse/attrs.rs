@@ -205,7 +205,7 @@ impl Attrs {
         })
     }
 
-    /// Converts the `value` of `key` for `kafka-rules`.
+    /// Wraps the parsed `value` of attribute `key` in a `Fact`, the input type of `kafka-rules`.
     pub(crate) fn fact<T>(&self, key: Key, value: Option<T>) -> Fact<T> {
         match value {
             Some(value) => Fact::Is(value),

@@ -37,12 +37,12 @@ pub(super) fn integer(negative: bool, literal: &LitInt) -> Option<i128> {
     if negative { number.checked_neg() } else { Some(number) }
 }
 
-/// The text of a string literal, or else the tokens without spaces.
+/// Returns a string literal's contents. Other tokens are concatenated without spaces.
 pub(super) fn unquoted(tokens: &TokenStream) -> String {
     string(tokens).unwrap_or_else(|| tokens.to_string().split_whitespace().collect())
 }
 
-/// A string literal with its quotes, or else the tokens without spaces.
+/// Returns a string literal with its quotes. Other tokens are concatenated without spaces.
 pub(super) fn written(tokens: &TokenStream) -> String {
     string(tokens).map_or_else(|| unquoted(tokens), |text| format!("{text:?}"))
 }

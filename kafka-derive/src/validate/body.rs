@@ -4,7 +4,7 @@ use crate::model::{Role, Shape};
 
 pub(super) struct Body {
     pub(super) role: Role,
-    /// The valid parts, if they are enough for rustc's cross-type checks.
+    /// The valid parts of the type; `None` if too little is valid to run the cross-type checks.
     pub(super) shape: Option<Shape>,
 }
 

@@ -128,7 +128,8 @@ fn mark_absent_as_unknown<T: Copy>(fact: &mut Fact<T>) {
     }
 }
 
-/// Reports a quoted number or bool, and a constant as the default of a non-integer type.
+/// Reports two mistakes in a default: a quoted number or bool, and a named constant on a
+/// non-integer field.
 fn check_default_spelling(attrs: &Attrs, facts: &mut facts::Field<'_>, errors: &mut Diagnostics) {
     let (Some(default), Some(ty)) = (&attrs.default, facts.ty.outer()) else { return };
     let at = attrs.entry(Key::Default).map(Entry::value_or_key);

@@ -119,8 +119,8 @@ fn check_unknown_type(ty: &Type, item: &Item<'_>, errors: &mut Diagnostics) {
     }
 }
 
-/// Reports a `'static` in the type. A user whose custom codec supports it can hide it behind an
-/// alias.
+/// Rejects `'static` in a field type. If a custom codec supports `'static`, a type alias bypasses
+/// this check.
 pub(super) fn check_lifetimes(ty: &Type, errors: &mut Diagnostics) {
     if let Some(lifetime) = static_lifetime(ty) {
         errors

@@ -5,7 +5,7 @@ use crate::hints;
 use crate::keys::{Key, Place};
 use crate::parse::{Attrs, Entry, Variant};
 
-/// Reports each attribute that does not belong on `place`. Returns whether all do.
+/// Reports each attribute that is not allowed on `place`. Returns `true` if there are none.
 pub(super) fn check_places(attrs: &Attrs, place: Place, errors: &mut Diagnostics) -> bool {
     let misplaced = attrs.entries.iter().filter(|entry| !entry.key.belongs_on(place));
     let report = |errors: &mut Diagnostics| {

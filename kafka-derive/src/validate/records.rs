@@ -23,7 +23,8 @@ pub(super) fn check(item: &Item<'_>, errors: &mut Diagnostics) -> Body {
     Body { role: Role::Records, shape: Some(Shape::Records(records)) }
 }
 
-/// The first record variant determines the framing. If there is none, the fallback determines it.
+/// Infers the enum's record framing from its first record variant, or from the fallback if it has
+/// no record variants.
 fn framing(item: &Item<'_>) -> Framing {
     let first =
         item.variants.iter().filter(|it| !it.fields.is_empty()).min_by_key(|it| it.is_fallback());

@@ -43,7 +43,7 @@ pub struct Use<'a> {
     pub field: VersionRange,
     /// Whether the field has a tag, which requires open-ended versions.
     pub is_tagged: bool,
-    /// The versions in which the struct that contains the field can occur.
+    /// The versions in which the field's parent struct can occur.
     pub within: VersionRange,
     /// The name of the nested struct.
     pub name: &'a str,
@@ -62,7 +62,7 @@ impl Use<'_> {
     }
 
     /// Checks that the field exists in at least one version, and that the nested struct exists in
-    /// all of them.
+    /// every version that has the field.
     #[must_use]
     #[inline]
     pub const fn check(&self) -> Option<Verdict> {
@@ -159,8 +159,9 @@ impl Use<'_> {
         self.name_the_field(text.or("remove the field"))
     }
 
-    /// Suggests a range for the struct that covers the field. An open-ended struct is widened to
-    /// all of the parent's versions, so that errors on several fields agree.
+    /// Suggests widening the nested struct's versions to cover the field's. An open-ended range is
+    /// widened to all of the parent's versions, so that errors on several fields suggest the same
+    /// range.
     #[inline]
     const fn widen(&self, text: Text) -> Text {
         let exists = self.exists;

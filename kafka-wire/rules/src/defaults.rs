@@ -22,8 +22,8 @@ pub(crate) const OF_FIELD: Group<FieldRule> = Group {
     },
 };
 
-/// A null default must be legal in all of the field's versions, because the field is null in new
-/// messages and when it is decoded from a version without it.
+/// Checks that a field with a null default is nullable in all of its versions. The default applies
+/// to new messages and to messages decoded from a version without the field.
 #[must_use]
 #[inline]
 pub const fn a_default_null_is_legal_everywhere(

@@ -109,8 +109,8 @@ pub const fn not_a_tag(number: i128, free: u32, syntax: Syntax) -> Option<Text> 
     Some(text.tag_placeholder(syntax, free as i128))
 }
 
-/// Records cannot be tagged. As in Kafka, a tag is allowed if its versions are all outside the
-/// message's versions.
+/// Rejects a tag on a records field. As in Kafka, the tag is allowed if none of its tagged versions
+/// is a valid version of the message.
 #[must_use]
 #[inline]
 pub const fn records_are_not_tagged(field: &Field<'_>, parent: &Parent<'_>) -> Option<Verdict> {
@@ -296,8 +296,8 @@ pub const fn tagged_versions_are_flexible(
     ))
 }
 
-/// A tagged field must be nullable in all of its tagged versions or in none. Otherwise, the byte
-/// that encodes null would have no meaning in some of them.
+/// Checks that a tagged field is nullable in all of its tagged versions or in none. With a mix, the
+/// null marker would be undefined in the non-nullable versions.
 #[must_use]
 #[inline]
 pub const fn tagged_versions_are_nullable_or_not(

@@ -34,7 +34,7 @@ pub trait OptionInField {
     label = "hidden `Option`"
 )]
 pub trait OptionInOption: OptionInField<Number = <Self as OptionInOption>::Same> {
-    /// The same as `Number`.
+    /// Equal to the supertrait's `Number` type.
     type Same;
 }
 

@@ -66,7 +66,8 @@ struct Walk<'w> {
     mistakes: Option<Text>,
     /// The number of errors that did not fit in the list.
     more: usize,
-    /// In search mode, the error to look for. `first` receives the ordinal of its first occurrence.
+    /// The error to look for when checking for duplicates. The position of its first occurrence is
+    /// stored in `first`.
     sought: Option<&'w Mistake>,
     first: Option<usize>,
 }

@@ -18,9 +18,12 @@ pub(crate) const fn min_size(schema: &StructSchema, version: i16, flexible: bool
     size
 }
 
-/// An upper bound on the struct's minimum size across all flexible (or all non-flexible) versions,
-/// and whether the bound is exact in all of them. For a struct that can be zero-sized, the bound is
-/// `u32::MAX`, which forces the slow path: see `Reader::nullable_count`.
+/// Returns the largest of the struct's minimum encoded sizes across its flexible (or non-flexible)
+/// versions, possibly overestimated. The flag is `true` if that size is exact in all of those
+/// versions.
+///
+/// A struct that can be zero-sized returns `u32::MAX`, which forces the slow path in
+/// `Reader::nullable_count`.
 #[must_use]
 #[inline]
 pub(crate) const fn largest_min_size(schema: &StructSchema, flexible: bool) -> (u32, bool) {

@@ -159,8 +159,9 @@ impl Buffer {
     }
 }
 
-/// Lends the allocation of `vec` to `write`, which returns it along with a result. On error, `vec`
-/// is truncated to its previous length. If `write` panics, `vec` is left empty.
+/// Moves the allocation of `vec` into a `Buffer` and passes it to `write`, which returns the buffer
+/// along with a result. On error, `vec` is truncated to its previous length. If `write` panics,
+/// `vec` is left empty.
 ///
 /// `vec` is not reset during the call; it is overwritten once, with the returned buffer.
 ///

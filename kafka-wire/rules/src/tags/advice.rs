@@ -3,8 +3,8 @@
 use crate::facts::{Fact, Field, Parent};
 use crate::{Key, Text, VersionRange};
 
-/// Returns the flexible versions available to a field tagged in `tagged`. They are clipped to the
-/// parent's versions if the tag applies to any of those, so the result may be empty.
+/// Returns the flexible versions in which a field could be tagged. If the range `tagged` overlaps
+/// the parent's versions, the result is limited to the parent's versions and may be empty.
 #[inline]
 pub(super) const fn reached(
     flexible: VersionRange,
@@ -45,9 +45,9 @@ pub(super) const fn without_its_own(
     }
 }
 
-/// Suggests fixes for a field that is tagged in all its versions but may only be tagged in `meant`.
-/// It offers both options, because only the author knows whether older versions have the field
-/// inline or not at all.
+/// Suggests fixes for a field that is tagged in all its versions but may only be tagged in the
+/// range `meant`. Older versions can either encode the field inline or omit it. Only the author
+/// knows which is right, so both are suggested.
 #[inline]
 pub(super) const fn tagged_later(
     text: Text,

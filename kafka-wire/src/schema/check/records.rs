@@ -244,9 +244,9 @@ const fn log_of_key(
     Some(text.push(" on `").push(key.root.name).push("`"))
 }
 
-/// Checks that both records belong to the same log. Logs number their record types independently,
-/// so a number that is already taken (`is_taken`) means that the second record belongs to another
-/// log.
+/// Checks that two records belong to the same log. `is_taken` means that another variant already
+/// uses the record type of `schema`. Changing its `log` cannot fix that, so the error only suggests
+/// removing the variant.
 #[inline]
 const fn log_of(first: &MessageSchema, schema: &MessageSchema, is_taken: bool) -> Option<Text> {
     let name = schema.root.name;
