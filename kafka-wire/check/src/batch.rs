@@ -34,14 +34,14 @@ pub(crate) fn batch(count: usize) -> Vec<u8> {
 
 /// Same as [`batch`], with a record for each timestamp.
 pub(crate) fn batch_with(options: BatchOptions, timestamps: &[i64]) -> Vec<u8> {
-    let mut builder = RecordBatchBuilder::new(options).expect("valid options");
+    let mut builder = RecordBatchBuilder::new(options).expect("the batch options should be valid");
     for (index, timestamp) in timestamps.iter().enumerate() {
         let text = index.to_string();
         builder
             .append(*timestamp, Some(text.as_bytes()), Some(text.as_bytes()), &[])
-            .expect("a valid record");
+            .expect("the record should be valid");
     }
-    builder.build().expect("a valid batch")
+    builder.build().expect("the batch should be valid")
 }
 
 /// Returns the record values that `batch(count)` contains.
@@ -60,8 +60,8 @@ pub(crate) fn record(
     headers: &[kafka_wire::records::RecordHeader<'_>],
 ) -> Vec<u8> {
     let mut builder = RecordBatchBuilder::default();
-    builder.append(now(), key, value, headers).expect("a valid record");
-    builder.build().expect("a valid batch")
+    builder.append(now(), key, value, headers).expect("the record should be valid");
+    builder.build().expect("the batch should be valid")
 }
 
 /// A batch of one record whose value has `size` incompressible bytes.
@@ -74,7 +74,10 @@ pub(crate) fn large(size: usize) -> Vec<u8> {
 /// Overwrites part of a batch and recomputes the checksum, unless the checksum itself is
 /// overwritten.
 pub(crate) fn patched(mut batch: Vec<u8>, at: usize, part: &[u8]) -> Vec<u8> {
-    batch.get_mut(at..at + part.len()).expect("a part of the batch").copy_from_slice(part);
+    batch
+        .get_mut(at..at + part.len())
+        .expect("the patch should fit inside the batch")
+        .copy_from_slice(part);
     if at == CRC {
         return batch;
     }

@@ -77,7 +77,8 @@ impl Connection {
 
     /// Encodes a request with its size and header.
     pub(crate) fn frame(&mut self, request: &Request, version: i16) -> (Call, Vec<u8>) {
-        let schema = messages::request_schema(request.api).expect("an API of Kafka");
+        let schema =
+            messages::request_schema(request.api).expect("every Kafka API should have a schema");
         let mut request = request.clone();
         if schema.root.fields.iter().any(|field| field.name == "timeout_ms") {
             request = request.with("timeout_ms", self.timeout);
@@ -102,7 +103,9 @@ impl Connection {
         self.next_correlation_id = correlation_id.wrapping_add(1);
 
         let client_id = self.client_id.as_deref();
-        let length = client_id.map_or(-1, |id| i16::try_from(id.len()).expect("a short client id"));
+        let length = client_id.map_or(-1, |id| {
+            i16::try_from(id.len()).expect("the client id length should fit in an i16")
+        });
         let parts: [&[u8]; 6] = [
             &api.0.to_be_bytes(),
             &version.to_be_bytes(),
@@ -112,7 +115,9 @@ impl Connection {
             rest,
         ];
         let content = parts.concat();
-        let size = u32::try_from(content.len()).expect("a small request").to_be_bytes();
+        let size = u32::try_from(content.len())
+            .expect("the request size should fit in a u32")
+            .to_be_bytes();
         (
             Call { api, version, correlation_id, allowed: Duration::ZERO },
             [&size, content.as_slice()].concat(),
@@ -151,7 +156,7 @@ impl Connection {
             fail(format!("{}.correlation_id: expected {correlation_id}, got {found}", name(api)));
         }
 
-        let schema = messages::response_schema(api).expect("an API of Kafka");
+        let schema = messages::response_schema(api).expect("every Kafka API should have a schema");
         let decode = |bytes| Tree::response(schema, bytes, version, &DecodeOptions::new());
         let tree = decode(frame.as_slice());
         // Clients ignore trailing bytes, so only one rule checks for them.
@@ -178,7 +183,7 @@ impl Connection {
         let expected = "expected the broker to close the connection";
         match Limited::new(&self.stream, self.timeout).read(&mut [0]) {
             Ok(1..) => fail(format!("{expected}, got a response")),
-            Err(error) if is_timeout(&error) => late(format!("{expected}, but it stays open")),
+            Err(error) if is_timeout(&error) => late(format!("{expected}, but it stayed open")),
             _ => {}
         }
     }

@@ -104,7 +104,7 @@ impl Field {
         if let Value::Text(text) = self.get(name).value { text } else { String::new() }
     }
 
-    /// The field `error_code`; NONE if the version lacks it.
+    /// Returns the `error_code` field, or `NONE` if this version has no such field.
     pub(crate) fn code(&self) -> ErrorCode {
         if let Value::Code(code) = self.get("error_code").value {
             ErrorCode(code)
@@ -126,7 +126,7 @@ impl Field {
     pub(crate) fn is_not(&self, name: &str, other: impl ToValue) -> Self {
         let field = self.get(name);
         if field.value != Value::Absent && field.value == other.to_value() {
-            field.differs("another value");
+            field.differs(&format!("anything but {}", field.value));
         }
         self.clone()
     }
@@ -190,7 +190,7 @@ impl Field {
     pub(crate) fn contains(&self, element: impl ToValue) {
         let element = element.to_value();
         if !matches!(&self.value, Value::Array(all) if all.contains(&element)) {
-            self.differs(&format!("{element} among the elements"));
+            self.differs(&format!("an array containing {element}"));
         }
     }
 
@@ -229,7 +229,9 @@ impl Field {
             let path = &self.path;
             let value = value.to_value();
             let count = found.len();
-            fail(format!("{path}: expected {expected} with {key} {value}, got {count}"));
+            fail(format!(
+                "{path}: expected {expected} element(s) with {key} = {value}, got {count}"
+            ));
         }
         found
     }

@@ -16,8 +16,8 @@ pub(crate) struct Request {
     pub(crate) is_setup: bool,
     /// Whether the broker must respond without using the wait time that the request allows.
     pub(crate) is_prompt: bool,
-    /// An expected error. A permission or policy error normally skips the check, unless it is set
-    /// here.
+    /// The error that this request is meant to trigger. Any other permission or policy error skips
+    /// the check.
     pub(crate) provoked: Option<ErrorCode>,
 }
 

@@ -50,7 +50,9 @@ impl Rule {
     /// The API versions that the rule applies to.
     pub(crate) fn range(&self) -> VersionRange {
         let written = if self.versions.is_empty() { "0+" } else { self.versions };
-        self.api.versions().intersect(written.parse().expect("a range such as 4+ or 0-3"))
+        self.api.versions().intersect(
+            written.parse().expect("#[api] should have a version range such as 4+ or 0-3"),
+        )
     }
 }
 

@@ -196,8 +196,7 @@ fn check(target: &Target<'_>, rule: &'static Rule) -> Option<Outcome> {
     Some(Outcome { rule, verdict, passed, is_known, leftovers })
 }
 
-/// Whether the failure is an error that waiting members get when their coordinator moves or
-/// reloads.
+/// Whether the failure is a transient group error caused by a coordinator move or reload.
 fn makes_clients_start_again(result: &Result<(), Stop>) -> bool {
     let errors =
         ["got NOT_COORDINATOR", "got COORDINATOR_NOT_AVAILABLE", "got REBALANCE_IN_PROGRESS"];

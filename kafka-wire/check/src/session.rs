@@ -191,7 +191,7 @@ impl<'a> Session<'a> {
 
             self.target.addresses().remove(&request.route);
             if !backoff.pause() {
-                late(format!("{}: timed out retrying {code}", response.path));
+                late(format!("{}: timed out while retrying after {code}", response.path));
             }
         }
     }
@@ -234,7 +234,7 @@ impl<'a> Session<'a> {
         loop {
             let mut result = None;
             match stop::catch(&mut || result = Some(part())) {
-                Ok(()) => return result.expect("the part has returned"),
+                Ok(()) => return result.expect("the closure should have set the result"),
                 Err(Stop::Wrong(..)) if backoff.pause() => self.step.set(step),
                 Err(Stop::Wrong(text, place)) => Stop::Late(text, place).raise(),
                 Err(stop) => stop.raise(),

@@ -123,12 +123,15 @@ impl Value {
 
     /// Converts a struct for encoding, without the fields that `version` lacks.
     pub(crate) fn to_encode(&self, schema: &'static StructSchema, version: i16) -> StructValue {
-        let Self::Struct(fields) = self else { panic!("{} is a struct", schema.name) };
+        let Self::Struct(fields) = self else {
+            panic!("expected a struct value for {}", schema.name)
+        };
 
         let mut result = StructValue::new(schema);
         for (name, value) in fields {
             let found = result.fields_mut().find(|(field, _)| field.name == *name);
-            let (field, place) = found.unwrap_or_else(|| panic!("{} has no {name}", schema.name));
+            let (field, place) =
+                found.unwrap_or_else(|| panic!("{} has no field {name}", schema.name));
             if field.versions.contains(version) && *value != Self::Absent {
                 *place = value.field_to_encode(&field.ty, version);
             }
@@ -151,7 +154,7 @@ impl Value {
             (_, FieldType::Struct(schema)) => {
                 inspect::Value::Struct(self.to_encode(schema, version))
             }
-            _ => panic!("{self} is not of its field's type"),
+            _ => panic!("value {self} does not match the field's type"),
         }
     }
 
@@ -188,7 +191,7 @@ impl Value {
 
 impl fmt::Display for Value {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        /// Longer byte strings and arrays are truncated to keep messages readable.
+        /// The maximum number of bytes or array elements shown in a failure message.
         const SHOWN: usize = 40;
 
         match self {

@@ -21,13 +21,14 @@ use crate::timers::Timestamp;
 /// can map to slightly different instants.
 const CLOCK_ROUNDING: Duration = Duration::from_millis(2);
 
-/// The memory limit for pending writes, and the overhead charged per write.
+/// The memory limit for pending writes.
 const MAX_WAITING_BYTES: usize = 256 << 20;
+/// The memory charged per write, in addition to its records.
 const WRITE_OVERHEAD: usize = 512;
 
 pub(crate) type BoxFuture<T> = Pin<Box<dyn Future<Output = T> + Send>>;
 
-/// A write that a host has started.
+/// A log write that your broker has started, which may not be durable yet.
 pub struct Write(Option<BoxFuture<io::Result<()>>>);
 
 impl Write {
@@ -65,11 +66,11 @@ impl fmt::Debug for Write {
 }
 
 fn panicked() -> io::Error {
-    io::Error::other("the host panicked in a write")
+    io::Error::other("a write to the coordinator log panicked")
 }
 
-/// The system time at the first call plus the monotonic time since then, so that clock adjustments
-/// neither expire nor extend sessions.
+/// Returns the current time, unaffected by system clock adjustments that would expire or extend
+/// sessions. It reads the system clock once, then adds the elapsed monotonic time.
 pub(crate) fn monotonic_now() -> Timestamp {
     static START: LazyLock<(Duration, std::time::Instant)> = LazyLock::new(|| {
         (SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default(), std::time::Instant::now())
@@ -248,8 +249,8 @@ impl<M: Machine> Driver<M> {
         result
     }
 
-    /// Polls the jobs unless another thread is polling them. Returns whether this call left any
-    /// pending.
+    /// Polls the jobs, unless another thread is already doing so. Returns `true` if this call
+    /// polled them and some are still pending.
     fn poll_jobs(&self, task: &mut Context<'_>) -> bool {
         loop {
             let mut running = match self.running.try_lock() {
@@ -347,7 +348,10 @@ impl<M: Machine> State<M> {
 
     fn check_timeout(&mut self) {
         if self.waiting.front().is_some_and(|(deadline, _)| *deadline <= Instant::now()) {
-            let text = format!("a write took more than {:?}", self.machine.write_timeout());
+            let text = format!(
+                "a write to the coordinator log timed out after {:?}",
+                self.machine.write_timeout()
+            );
             self.fail(io::Error::new(io::ErrorKind::TimedOut, text));
         }
     }

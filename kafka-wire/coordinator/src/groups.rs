@@ -232,8 +232,8 @@ impl<T> Groups<T> {
         self.advance(now);
     }
 
-    /// Fires timers up to `now`, each as of its own deadline. Time is monotonic: a `now` in the
-    /// past is treated as the latest time seen.
+    /// Fires all timers due by `now`. Each timer runs with the clock set to its deadline. Time is
+    /// monotonic: a `now` in the past is treated as the latest time seen.
     pub fn advance(&mut self, now: Timestamp) {
         self.resume(now);
         while !self.resigned && self.coordinator.fire(now) {

@@ -405,7 +405,7 @@ impl Builder {
     }
 }
 
-/// Omits passwords, and config values because they may also be secret.
+/// Omits passwords and config values, which may also contain secrets.
 impl fmt::Debug for Builder {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut fields = f.debug_struct("Builder");

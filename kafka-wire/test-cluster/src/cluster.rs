@@ -54,7 +54,8 @@ pub struct Cluster {
     ports: Arc<Mutex<Vec<Port>>>,
     crashes: Crashes,
     runtime: Runtime,
-    /// Declared last so that it is dropped after the cluster's thread has exited.
+    /// Propagates panics to the test. Declared last so that it is dropped after the cluster's
+    /// thread has exited.
     _panic_guard: Option<PanicGuard>,
 }
 
@@ -114,7 +115,7 @@ impl Cluster {
     #[track_caller]
     pub fn stop_node(&self, node: i32) {
         self.with_ports(node, Port::close);
-        self.note(format_args!("node {node} stops, and its connections close"));
+        self.note(format_args!("node {node} stopped; closing its connections"));
         self.crashes.forget(node);
         expect(self.call(self.controls.set_running(node, false)), format_args!("stop node {node}"));
     }
@@ -125,7 +126,7 @@ impl Cluster {
     #[track_caller]
     pub fn crash_node(&self, node: i32, listed_for: Duration) {
         self.with_ports(node, Port::close);
-        self.note(format_args!("node {node} crashes, and its connections close"));
+        self.note(format_args!("node {node} crashed; closing its connections"));
         self.crashes.add(node, listed_for);
     }
 
@@ -139,7 +140,7 @@ impl Cluster {
     #[track_caller]
     pub(crate) fn try_start_node(&self, node: i32) -> Result<(), String> {
         if !self.is_running(node) {
-            self.note(format_args!("node {node} starts"));
+            self.note(format_args!("node {node} started"));
         }
         self.crashes.forget(node);
         self.call(self.controls.set_running(node, true)).map_err(|error| error.to_string())?;
@@ -242,7 +243,7 @@ impl Cluster {
         end_offset: Option<i64>,
     ) -> Result<(), kafka_broker::Error> {
         self.call(self.controls.elect(topic, partition, node, end_offset))?;
-        self.note(format_args!("node {node} leads {topic}-{partition}"));
+        self.note(format_args!("node {node} is now the leader of {topic}-{partition}"));
         Ok(())
     }
 

@@ -41,7 +41,7 @@ pub enum AnyRequest {}
 /// A fault fires once by default. It applies to the whole request, so an error is reported for all
 /// its partitions. If several faults match a request, only the oldest fires, except that a delay or
 /// throttle with [`always`](Self::always) also lets the next fault fire.
-#[must_use = "end with what happens, such as `.error(code)`"]
+#[must_use = "the fault is not installed until you call an action such as `.error(code)`"]
 pub struct FaultBuilder<M> {
     rules: Arc<Rules>,
     runtime: Handle,
@@ -296,7 +296,7 @@ impl Fault {
         Some(self.state.left.load(Relaxed)).filter(|left| *left < ALWAYS / 2)
     }
 
-    /// The reason why the fault does not fire, if known.
+    /// Explains why the fault cannot fire, if a reason is known.
     pub(crate) fn warning(&self) -> Option<String> {
         let never = self.state.mistake.as_ref().map(|why| format!("it can never fire: {why}"));
         never.or_else(|| self.state.request_filter.missing(&self.cluster_state))

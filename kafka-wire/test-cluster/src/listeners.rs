@@ -51,7 +51,7 @@ pub(crate) fn bind_all(listeners: Vec<Listener>, nodes: usize) -> io::Result<Vec
             Ok(sockets) => sockets,
             Err(error) if all.is_empty() => return Err(error),
             Err(error) => {
-                warn!("the listener {} is not served: {error}", listener.name());
+                warn!("skipping listener {}: {error}", listener.name());
                 continue;
             }
         };

@@ -40,7 +40,7 @@ impl Bounds {
             Box::pin(controls.make_room(self.per_partition)).await
         {
             let text = format!(
-                "{topic}-{partition} has dropped its records before offset {start}, to stay within the bounds on memory"
+                "{topic}-{partition} has dropped its records before offset {start} to stay within the memory limit"
             );
             warn!("{text}");
             transcript.note(text);

@@ -61,7 +61,7 @@ impl Drop for PanicGuard {
         let first_panic = self.0.first_panic.get();
         if first_panic.is_some() || thread::panicking() {
             let lines = self.0.transcript.lines(LINES, |_| true);
-            eprint!("The end of the cluster's transcript:\n{lines}");
+            eprint!("Last lines of the cluster transcript:\n{lines}");
         }
 
         match first_panic {

@@ -210,7 +210,7 @@ async fn rebalances_and_timeouts_are_logged() {
     client.send(&share_join("s\n", "m", "orders"), 1).await;
     lines();
     client.send(&share_join("s\n", "n", "missing"), 1).await;
-    assert_logged(&[r#"INFO a group has a new assignment group="s\n" members=2"#]);
+    assert_logged(&[r#"INFO group assignment computed group="s\n" members=2"#]);
     sleep(MINUTE).await;
     assert_logged(&[
         r#"INFO a member has timed out group="s\n" member="m""#,
@@ -232,12 +232,12 @@ async fn rebalances_and_timeouts_are_logged() {
     sleep(MINUTE).await;
     assert_logged(&[
         r#"INFO group rebalance started group="g\n" generation=0 reason="a member has joined""#,
-        r#"INFO a group has a new generation group="g\n" generation=1 members=1 protocol="p\n""#,
+        r#"INFO group generation started group="g\n" generation=1 members=1 protocol="p\n""#,
         r#"INFO group rebalance started group="c\n" epoch=… reason="a member has joined or …"#,
-        r#"INFO a group has a new assignment group="c\n" epoch=… members=1"#,
+        r#"INFO group assignment computed group="c\n" epoch=… members=1"#,
         r#"INFO a member has timed out group="g\n" member=…"#,
         r#"INFO group rebalance started group="g\n" generation=1 reason="a member has timed out""#,
-        r#"INFO a group has a new generation group="g\n" generation=2 members=0"#,
+        r#"INFO group generation started group="g\n" generation=2 members=0"#,
         r#"INFO a member has timed out group="c\n" member="m\n""#,
         r#"INFO group rebalance started group="c\n" epoch=… reason="a member has left or timed out""#,
     ]);

@@ -62,7 +62,8 @@ rules!(
     }
 );
 
-/// Sends the newest known request as version 999: a later version would start with the same fields.
+/// Sends an ApiVersions request with version 999. The body uses the newest known layout, because a
+/// later version would start with the same fields.
 fn ask_from_the_future(connection: &mut Connection) -> Field {
     let (mut call, mut frame) =
         connection.frame(&api_versions(), ApiKey::API_VERSIONS.versions().max());

@@ -214,7 +214,7 @@ rules!(
     }
 );
 
-/// A client that has chosen its id, for a group that does not exist yet.
+/// Returns a client with a self-generated member id and a fresh group id.
 fn new_member(t: &Session<'_>) -> Member {
     t.outsider().named(&Uuid::new_v4().to_string())
 }
@@ -233,7 +233,8 @@ fn join(member: &Member, topic: &str) -> Request {
     join.with("subscribed_topic_names", [topic]).with("topic_partitions", EMPTY)
 }
 
-/// Kafka advertises the API even if the operator has turned the protocol off.
+/// Returns `response`, or skips the check if the consumer protocol is disabled. Kafka advertises
+/// the API either way.
 fn enabled(response: Field) -> Field {
     if response.code() == E::UNSUPPORTED_VERSION {
         skip("the consumer group protocol is off")
@@ -246,7 +247,7 @@ fn first_heartbeat(t: &Session<'_>, join: Request) -> Field {
     enabled(t.send(join))
 }
 
-/// Joins a new group with one changed field.
+/// Joins a new group, overriding the request field `name`.
 fn join_with(t: &Session<'_>, name: &'static str, value: impl ToValue) -> Field {
     first_heartbeat(t, join(&new_member(t), &t.prefix).with(name, value))
 }
@@ -264,7 +265,8 @@ fn owned(response: &Field) -> Field {
     if assignment.value == NULL { assignment } else { assignment.get("topic_partitions") }
 }
 
-/// Follows `response` with heartbeats until one assigns `count` partitions, and returns their topics.
+/// Sends heartbeats until the member is assigned `count` partitions, and returns the assigned
+/// topics. `response` is the latest heartbeat response.
 fn assignment(t: &Session<'_>, member: &mut Member, mut response: Field, count: usize) -> Field {
     let mut backoff = t.backoff();
     loop {
@@ -278,7 +280,8 @@ fn assignment(t: &Session<'_>, member: &mut Member, mut response: Field, count: 
     }
 }
 
-/// The only member of a new group, which owns both partitions of a new topic, and the first of those.
+/// Creates a two-partition topic and a group whose only member owns both partitions. Returns the
+/// member and the first partition.
 fn consumer(t: &Session<'_>) -> (Member, Partition) {
     let _step = t.step("joining a consumer group");
     let partition = t.first_of(2);

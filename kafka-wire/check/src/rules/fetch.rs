@@ -289,18 +289,20 @@ pub(super) fn expect_wait(t: &Session<'_>, fetch: Request) -> Field {
     waited(t, fetch).one("responses.partitions").ok()
 }
 
-/// Asserts only a minimum wait, because a busy broker may respond late.
+/// Sends a fetch and asserts that the broker delays the response. There is no upper bound, because
+/// a busy broker may respond late.
 fn waited(t: &Session<'_>, fetch: Request) -> Field {
     let start = Instant::now();
     let response = t.send(fetch.with("max_wait_ms", 150)).ok();
     let waited = start.elapsed().as_millis();
     if waited < 120 {
-        fail(format!("Fetch: expected a response after 150 ms, got it after {waited} ms"));
+        fail(format!("Fetch: response came too early: expected a 150 ms wait, got {waited} ms"));
     }
     response
 }
 
-/// Opens a session for a partition. Unless the broker declines, calls `part` with the next fetch.
+/// Opens a fetch session and calls `part` with its next request. Skips `part` if the broker
+/// declines the session.
 fn with_session(t: &Session<'_>, partition: &Partition, part: &dyn Fn(Request)) {
     let opened = t.send(partition.fetch(0).with("session_epoch", 0)).ok();
     opened.one("responses.partitions").ok();

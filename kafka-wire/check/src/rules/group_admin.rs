@@ -131,7 +131,7 @@ fn described(t: &Session<'_>, group: &str) -> Field {
     t.send(describe_group(group)).one("groups")
 }
 
-/// The groups that the member's coordinator lists, with one value in a filter.
+/// Sends ListGroups with a single-value filter to the member's coordinator, and returns the groups.
 #[track_caller]
 fn listed(t: &Session<'_>, member: &Member, filter: &'static str, value: &str) -> Field {
     t.send(request!(LIST_GROUPS {}).with(filter, [value]).to(member.route())).ok().get("groups")

@@ -230,7 +230,8 @@ fn shortened(t: &Session<'_>) -> Partition {
     partition
 }
 
-/// A new partition with two batches of two records, whose timestamps lie `delays` after the returned time.
+/// Creates a partition with two batches of two records, and returns it with a base timestamp.
+/// `delays` gives each record's timestamp relative to that base.
 fn timed(t: &Session<'_>, codec: Compression, delays: [i64; 4]) -> (Partition, i64) {
     let _step = t.step("writing records");
     let partition = if t.supports(ApiKey::CREATE_TOPICS) {

@@ -46,7 +46,9 @@ rules!(
             .ok()
             .filter(|limit| *limit < 32_000);
         let metadata = "x".repeat(
-            limit.unwrap_or_else(|| skip("no string exceeds offset.metadata.max.bytes")) + 1,
+            limit.unwrap_or_else(|| {
+                skip("offset.metadata.max.bytes is too high for a request to exceed")
+            }) + 1,
         );
         t.result(t.outsider().commit(&t.partition(), 1).with("committed_metadata", metadata))
             .error(E::OFFSET_METADATA_TOO_LARGE);
@@ -232,7 +234,7 @@ rules!(
     }
 );
 
-/// Commits with one changed field, and returns what the group then has.
+/// Commits an offset, overriding the request field `name`. Returns the stored offset entry.
 fn commit_with(t: &Session<'_>, name: &'static str, value: impl ToValue) -> Field {
     let client = t.outsider();
     let partition = t.partition();
@@ -240,8 +242,10 @@ fn commit_with(t: &Session<'_>, name: &'static str, value: impl ToValue) -> Fiel
     t.committed(&client, &partition)
 }
 
-/// The metadata of a consumer in version 0: one topic, and null as user data.
+/// Encodes a version 0 consumer subscription with one topic and null user data.
 fn subscription(topic: &str) -> Vec<u8> {
-    let length = u16::try_from(topic.len()).expect("a short name").to_be_bytes();
+    let length = u16::try_from(topic.len())
+        .expect("the topic name length should fit in a u16")
+        .to_be_bytes();
     [&[0, 0, 0, 0, 0, 1], length.as_slice(), topic.as_bytes(), &[0xff; 4]].concat()
 }

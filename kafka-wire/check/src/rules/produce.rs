@@ -313,7 +313,8 @@ rules!(
     }
 );
 
-/// Clients treat these alike, and Kafka's choice has changed between releases.
+/// The accepted error codes for an invalid batch. Clients treat them alike, and Kafka releases
+/// differ in which they return.
 const INVALID: &[E] = &[E::INVALID_RECORD, E::CORRUPT_MESSAGE];
 
 fn expect_invalid(t: &Session<'_>, records: Vec<u8>) {

@@ -109,7 +109,7 @@ rules!(
     }
 );
 
-/// The only member of a new group, which has its assignment.
+/// Creates a share group and returns its only member, after it has received its assignment.
 fn member(t: &Session<'_>) -> Worker {
     let _step = t.step("joining a share group");
     let worker = t.applicant();

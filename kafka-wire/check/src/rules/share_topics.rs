@@ -52,7 +52,9 @@ rules!(
 
         for partition in [first.index, second.index] {
             if !served.contains(&partition) {
-                fail(format!("partition {partition} gave no records; these did: {served:?}"));
+                fail(format!(
+                    "no records were acquired from partition {partition}, only from {served:?}"
+                ));
             }
         }
     }
@@ -108,7 +110,8 @@ rules!(
     }
 );
 
-/// The batches in each partition, and the fetches that must reach both partitions.
+/// The number of batches per partition. Both partitions must return records within this many
+/// fetches.
 const BACKLOG: usize = 12;
 
 const LIMIT: &str = "share.delivery.count.limit";

@@ -80,7 +80,8 @@ fn as_instance(request: Request) -> Request {
     request.with("group_instance_id", INSTANCE).since(first_version)
 }
 
-/// The only member of a new group, and the JoinGroup response of the process that replaces it.
+/// Creates a group with one static member, then restarts the member. Returns the old member and the
+/// new member's JoinGroup response.
 fn restarted(t: &Session<'_>) -> (Member, Field) {
     let old = t.member_with(&as_instance);
     let joined = t.send(as_instance(old.newcomer())).ok();

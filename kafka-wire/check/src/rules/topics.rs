@@ -263,7 +263,7 @@ fn partitions(t: &Session<'_>, name: &str) -> Field {
     t.send(metadata(name)).one("topics").get("partitions")
 }
 
-/// Creates one partition on these nodes.
+/// Builds a CreateTopics request for a single partition with replicas on `nodes`.
 fn assigned(name: &str, nodes: &[i64]) -> Request {
     let nodes: Vec<_> = nodes.iter().copied().map(Value::Int).collect();
     let assignments = [fields! { partition_index: 0, broker_ids: nodes }];

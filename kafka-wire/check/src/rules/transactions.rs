@@ -18,7 +18,7 @@ rules!(
     fn long_timeout_is_refused(t: &Session) {
         let timeout = t.numeric_setting("transaction.max.timeout.ms") + 1;
         if timeout > i64::from(i32::MAX) {
-            skip("no timeout exceeds transaction.max.timeout.ms");
+            skip("transaction.max.timeout.ms is too high for a request to exceed");
         }
         expect_invalid_timeout(t, timeout);
     }
@@ -331,12 +331,13 @@ fn expect_invalid_timeout(t: &Session<'_>, timeout: i64) {
     t.send(init.provoking(E::INVALID_TRANSACTION_TIMEOUT)).error(E::INVALID_TRANSACTION_TIMEOUT);
 }
 
-/// The error for a replaced producer in an API that has PRODUCER_FENCED from version `first`.
+/// Returns the error expected for a fenced producer. `first` is the first API version that supports
+/// `PRODUCER_FENCED`.
 fn fenced(t: &Session<'_>, first: i16) -> E {
     if t.version >= first { E::PRODUCER_FENCED } else { E::INVALID_PRODUCER_EPOCH }
 }
 
-/// A producer whose transactional id another producer has taken.
+/// Returns a producer that has been fenced by a newer producer with the same transactional id.
 fn replaced(t: &Session<'_>) -> Producer {
     let _step = t.step("starting a producer");
     let old = t.transactional();
@@ -353,7 +354,8 @@ fn ended(t: &Session<'_>, committed: bool) -> (Partition, Producer) {
     (partition, producer)
 }
 
-/// A group at offset 7, and a producer whose open transaction has offset 9 for it.
+/// Creates a group with committed offset 7, and a producer that commits offset 9 for the group in a
+/// transaction that stays open.
 fn pending_offset(t: &Session<'_>) -> (Member, Partition, Producer) {
     let _step = t.step("adding an offset to a transaction");
     let producer = t.transactional();

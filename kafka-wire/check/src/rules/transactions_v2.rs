@@ -1,4 +1,5 @@
-//! Transactions in which the broker adds partitions, and each has its own epoch (KIP-890).
+//! Transaction protocol v2: the broker adds partitions implicitly, and each transaction gets a new
+//! epoch (KIP-890).
 
 use super::prelude::*;
 
@@ -102,7 +103,7 @@ fn end(producer: &Producer, committed: bool) -> Request {
     producer.identify(request!(END_TXN { committed })).since(5)
 }
 
-/// A new partition, and a producer whose open transaction has its offsets 0 and 1.
+/// Creates a partition and a producer, and writes offsets 0 and 1 in a transaction that stays open.
 fn opened(t: &Session<'_>) -> (Partition, Producer) {
     let _step = t.step("opening a transaction");
     let producer = producer(t);
@@ -111,7 +112,8 @@ fn opened(t: &Session<'_>) -> (Partition, Producer) {
     (partition, producer)
 }
 
-/// A new partition with an ended transaction, and the producer before and after that end.
+/// Commits or aborts a transaction in a new partition. Returns the partition, and the producer with
+/// its old and new epoch.
 fn ended(t: &Session<'_>, committed: bool) -> (Partition, Producer, Producer) {
     let _step = t.step("ending a transaction");
     let (partition, old) = opened(t);

@@ -21,7 +21,8 @@ pub(crate) struct Member {
 /// Encodes a consumer protocol payload with no topics and `text` as its user data. The bytes are
 /// valid as either a subscription or an assignment.
 pub(crate) fn user_data(text: &str) -> Vec<u8> {
-    let length = u32::try_from(text.len()).expect("a short text").to_be_bytes();
+    let length =
+        u32::try_from(text.len()).expect("the user data length should fit in a u32").to_be_bytes();
     [&[0; 6], length.as_slice(), text.as_bytes()].concat()
 }
 

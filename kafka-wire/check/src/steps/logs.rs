@@ -35,7 +35,7 @@ impl Partition {
 
     /// Returns the leader epoch. Skips the check if the broker does not report epochs.
     pub(crate) fn known_epoch(&self) -> i64 {
-        if self.epoch < 0 { skip("Metadata has no leader epochs") } else { self.epoch }
+        if self.epoch < 0 { skip("the broker does not report leader epochs") } else { self.epoch }
     }
 
     pub(crate) fn future_epoch(&self) -> i64 {

@@ -120,7 +120,8 @@ impl Session<'_> {
     /// Creates a partition with three records and an empty share group that starts at `offset`.
     /// Returns a client that has not joined yet.
     ///
-    /// By default, a group starts at the log end offset, at a time that clients cannot observe.
+    /// The start offset is set explicitly because the default, the log end offset, is resolved at a
+    /// time that clients cannot observe.
     pub(crate) fn applicant_at(&self, offset: i64) -> Worker {
         let _step = self.step("setting a share group's offset");
         let worker = self.applicant();

@@ -70,7 +70,8 @@ impl Session<'_> {
     /// Creates a topic with `count` partitions and returns the first. Skips the check if the topic
     /// gets a different count, which can happen with auto-creation.
     pub(crate) fn first_of(&self, count: usize) -> Partition {
-        let mut all = self.topic(i64::try_from(count).expect("a few partitions"), &[]);
+        let mut all = self
+            .topic(i64::try_from(count).expect("the partition count should fit in an i64"), &[]);
         if all.len() != count {
             skip(&format!("the broker did not create a topic with a partition count of {count}"));
         }

@@ -82,7 +82,7 @@ macro_rules! apis {
             impl TryFrom<GroupResponse> for $response {
                 type Error = ErrorCode;
 
-                /// Fails with `UNKNOWN_SERVER_ERROR` if it is the response of another API.
+                /// Fails with `UNKNOWN_SERVER_ERROR` if `response` belongs to a different API.
                 fn try_from(response: GroupResponse) -> Result<Self, ErrorCode> {
                     match response {
                         GroupResponse::$api(response) => Ok(response),

@@ -9,9 +9,9 @@ pub trait Choices: Debug + Send + 'static {
     /// Returns the unique part of a new member id.
     fn uuid(&mut self) -> Uuid;
 
-    /// Ranks member ids, protocol names and assignor names. The lowest rank replaces a departed
-    /// leader and wins a tied vote. If ranks are equal, the oldest member or the name that sorts
-    /// first wins.
+    /// Returns the tie-breaking rank of a member id, protocol name or assignor name. The lowest
+    /// rank wins, both when choosing a new leader and when a vote is tied. If ranks are equal, the
+    /// oldest member or the name that sorts first wins.
     fn rank(&self, name: &str) -> u32 {
         let _ = name;
         0

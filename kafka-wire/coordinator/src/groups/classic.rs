@@ -131,7 +131,7 @@ impl Classic {
         cx.write(&GroupMetadataKey { group: self.id.clone() }, &value, RECORD_VERSION);
     }
 
-    /// Writes one tombstone, and stops the timers that an empty group can have.
+    /// Deletes an empty group by writing its tombstone and cancelling its timers.
     pub(super) fn erase(&self, cx: &mut Context) {
         cx.erase(&GroupMetadataKey { group: self.id.clone() });
         for id in self.pending.keys() {
@@ -168,7 +168,7 @@ impl Classic {
         }
     }
 
-    /// Whether the members speak the protocol of consumers, rather than Connect's or another.
+    /// Whether the group's protocol type is `consumer`, as opposed to `connect`, for example.
     pub(super) fn has_consumers(&self) -> bool {
         self.protocol_type == CONSUMER
     }

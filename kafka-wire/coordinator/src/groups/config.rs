@@ -194,7 +194,7 @@ impl GroupConfig {
         self.group_consumer_assignors.iter().map(|assignor| assignor.name()).collect()
     }
 
-    /// Picks from the current assignors and the built-in ones.
+    /// Sets the assignors from a list of names. Each must name a configured or built-in assignor.
     fn choose_assignors(&mut self, name: &str, value: &str) -> Result<(), ConfigError> {
         // Kafka also accepts the class names of its built-in assignors.
         let short_name = |one| match one {

@@ -128,7 +128,7 @@ impl Context {
     }
 }
 
-/// Whether `count` members fill a group of at most `max`.
+/// Whether a group with `count` members has reached the size limit `max`.
 pub(super) fn is_full(count: usize, max: i32) -> bool {
     count >= usize::try_from(max).unwrap_or(0)
 }

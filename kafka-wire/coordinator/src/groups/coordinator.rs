@@ -86,7 +86,7 @@ impl Coordinator {
         self.schedule_retention(now);
     }
 
-    /// Fires the next timer that is due at `now`. If there is none, sets the clock.
+    /// Fires the next timer that is due at `now`. If none is due, advances the clock to `now`.
     pub(super) fn fire(&mut self, now: Timestamp) -> bool {
         let cx = &mut self.cx;
         let now = now.max(cx.now);

@@ -16,8 +16,8 @@ use super::topics::Topics;
 /// The protocol type of consumers.
 pub(super) const CONSUMER: &str = "consumer";
 
-/// With this assignor, librdkafka copies each member's user data into its assignment. That copy is
-/// safe to drop.
+/// The name of the cooperative sticky assignor. With this assignor, librdkafka copies each member's
+/// user data into the assignment; that copy is safe to drop.
 const COOPERATIVE_STICKY: &str = "cooperative-sticky";
 
 /// The subscription in a consumer's JoinGroup request.
@@ -30,7 +30,7 @@ pub(super) struct Subscription {
 }
 
 impl Subscription {
-    /// Returns `None` if the metadata is malformed.
+    /// Decodes a subscription. Returns `None` if the metadata is malformed.
     pub(super) fn read(topics: &Topics, metadata: &[u8]) -> Option<Self> {
         let read: ConsumerProtocolSubscription = read(metadata)?;
         let owned = read.owned_partitions.iter();

@@ -101,8 +101,9 @@ impl GroupService {
 
     /// Handles a TxnOffsetCommit once `verify` has confirmed it with the transaction coordinator.
     ///
-    /// If the transaction's marker arrives during verification, the offsets are rejected. Otherwise
-    /// they would stay pending, and the producer's next transaction would commit them (KIP-890).
+    /// If the transaction's marker arrives during verification, the offsets are rejected. Accepting
+    /// them would leave them pending, and the producer's next transaction would commit them
+    /// (KIP-890).
     ///
     /// # Errors
     /// Same as the request handler. An error from `verify` is reported in the response.

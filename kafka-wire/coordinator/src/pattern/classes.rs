@@ -16,14 +16,15 @@ pub(super) fn perl(letter: char) -> Option<ClassUnicode> {
     }
 }
 
-/// The set of `[:name:]`.
+/// The character class for `[:name:]`.
 pub(super) fn posix(name: &str) -> Option<ClassUnicode> {
     const NAMES: &str =
         "alnum alpha ascii blank cntrl digit graph lower print punct space upper word xdigit";
     NAMES.split(' ').find(|known| *known == name).and_then(|_| lookup(&format!("[[:{name}:]]")))
 }
 
-/// The set of `\p{name}`: a general category in its short form, a script, or `Any`.
+/// The character class for `\p{name}`, where `name` is an abbreviated general category, a script or
+/// `Any`.
 pub(super) fn unicode(name: &str) -> Option<ClassUnicode> {
     let is_word = name.chars().all(|c| c.is_ascii_alphabetic() || c == '_');
     if !is_word || !name.starts_with(|c: char| c.is_ascii_uppercase()) {
@@ -41,7 +42,7 @@ pub(super) fn unicode(name: &str) -> Option<ClassUnicode> {
     }
 }
 
-/// Takes a set from the tables of `regex-syntax`.
+/// Looks up a character class in the `regex-syntax` tables.
 fn lookup(class: &str) -> Option<ClassUnicode> {
     match regex_syntax::parse(class).ok()?.into_kind() {
         HirKind::Class(Class::Unicode(class)) => Some(class),

@@ -21,7 +21,7 @@ const MAX_BUILD_STEPS: usize = 4 << 20;
 /// The minimum cost of a state, in steps.
 const STATE_STEPS: usize = 32;
 
-/// Returns the names that match `text`, and adds the steps that it took to `work`.
+/// Returns the names that match the pattern `text`, and adds the number of steps used to `work`.
 ///
 /// Fails with `INVALID_REGULAR_EXPRESSION` if the pattern is malformed, or too costly for the names.
 pub(crate) fn select<'a>(
@@ -56,8 +56,8 @@ struct Matcher {
 }
 
 impl Matcher {
-    /// Compiles a pattern. If `ascii` is set, non-ASCII characters are omitted, which makes it much
-    /// smaller.
+    /// Compiles a pattern. Setting `ascii` omits non-ASCII characters, which makes the automaton
+    /// much smaller.
     fn new(text: &str, ascii: bool) -> Option<Self> {
         let (hir, steps) = parse(text, ascii)?;
         let config = thompson::Config::new()
@@ -74,7 +74,7 @@ impl Matcher {
         Some(Self { cache: dfa.create_cache(), dfa, widest: STATE_STEPS, steps_left })
     }
 
-    /// Returns `None` when the steps or the memory run out.
+    /// Returns whether `name` matches, or `None` if the step or memory budget is exhausted.
     fn matches(&mut self, name: &str) -> Option<bool> {
         let anchored = start::Config::new().anchored(Anchored::Yes);
         let mut state = self.dfa.start_state(&mut self.cache, &anchored).ok()?;

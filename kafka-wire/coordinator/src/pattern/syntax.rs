@@ -18,7 +18,7 @@ const MAX_STEPS: usize = 2 << 20;
 /// The cost of one 8-byte range in a class, in steps.
 const RANGE_STEPS: usize = 8;
 
-/// Returns the expression for a whole name, and the steps that parsing took.
+/// Parses a pattern that must match an entire name. Also returns the parsing cost in steps.
 pub(super) fn parse(text: &str, ascii: bool) -> Option<(Hir, usize)> {
     let mut parser =
         Parser { rest: text, flags: Flags::default(), names: HashSet::new(), ascii, steps: 0 };
@@ -41,7 +41,7 @@ struct Parser<'a> {
     flags: Flags,
     /// The names of the groups so far.
     names: HashSet<&'a str>,
-    /// Whether sets keep only ASCII.
+    /// Whether character classes are restricted to ASCII.
     ascii: bool,
     steps: usize,
 }
@@ -65,7 +65,7 @@ impl<'a> Parser<'a> {
         Some(before)
     }
 
-    /// Takes at most `most` digits.
+    /// Consumes up to `most` digits.
     fn digits(&mut self, radix: u32, most: usize) -> &'a str {
         let count = self.rest.chars().take(most).take_while(|c| c.is_digit(radix)).count();
         let (digits, rest) = self.rest.split_at(count);
@@ -313,7 +313,7 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Looks up a set. A `^` before its name negates it once more.
+    /// Looks up a named character class. A leading `^` in the name toggles negation.
     fn signed(
         &mut self,
         name: &str,

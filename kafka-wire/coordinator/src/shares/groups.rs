@@ -18,8 +18,9 @@ use crate::{Record, Timestamp, Usage};
 
 mod heartbeat;
 
-/// The estimated size of a group or member, and of a subscribed topic, excluding strings.
+/// The estimated size of a group or member, excluding strings.
 const ENTRY: usize = 1024;
+/// The estimated size of a subscribed topic, excluding its name.
 const TOPIC: usize = 96;
 
 /// The share groups of one partition of `__consumer_offsets`, with their members.

@@ -185,7 +185,7 @@ impl SharePartitions {
         self.change(group, id, |it| it.window.release(|lock| lock.member == member));
     }
 
-    /// Applies new settings to already acquired records. Otherwise a partition keeps the
+    /// Applies new settings to already acquired records. Without this call, a partition keeps the
     /// `delivery_count_limit` from its last fetch or acknowledgement.
     pub fn reconfigure(&mut self, group: &str, settings: &ShareSettings) {
         for partition in self.groups.get_mut(group).into_iter().flat_map(BTreeMap::values_mut) {

@@ -22,7 +22,7 @@ const ARCHIVED: i8 = 4;
 pub(super) struct Window {
     /// All records before this one are finished.
     pub(super) start: i64,
-    /// The runs, keyed by first offset. They are contiguous from `start`.
+    /// Ranges of records in the same state, keyed by first offset and contiguous from `start`.
     runs: BTreeMap<i64, Run>,
     /// Whether something has changed that must be stored.
     pub(super) is_changed: bool,
@@ -125,7 +125,8 @@ impl Window {
         self.runs.values().filter_map(|run| Some(run.status.lock()?.until)).min()
     }
 
-    /// Whether `member` holds all of these records that are in the window.
+    /// Whether `member` holds the lock on every record in `offsets`, ignoring those outside the
+    /// window.
     pub(super) fn is_held_by(&self, member: &str, offsets: &Range<i64>) -> bool {
         let before = self.runs.range(..offsets.end).rev();
         let mut runs = before.take_while(|(_, run)| run.end > offsets.start);

@@ -122,7 +122,8 @@ impl Transaction {
         self.next_id.map_or(self.producer, |id| Producer { id, epoch: 0 })
     }
 
-    /// V1 does not bump the epoch, so a request without an open transaction can only be a retry.
+    /// Classifies an EndTxn request under protocol V1. V1 does not bump the epoch, so a request
+    /// without an open transaction can only be a retry.
     fn meaning_in_v1(&self, producer: Producer, commits: bool) -> Result<Meaning, ErrorCode> {
         self.check_owner(producer)?;
         match self.status {
@@ -131,7 +132,8 @@ impl Transaction {
         }
     }
 
-    /// V2 bumps the epoch, which distinguishes a retry from a request to end an empty transaction.
+    /// Classifies an EndTxn request under protocol V2. V2 bumps the epoch, which distinguishes a
+    /// retry from a request to end an empty transaction.
     fn meaning_in_v2(&self, producer: Producer, commits: bool) -> Result<Meaning, ErrorCode> {
         let before_bump =
             Producer { epoch: self.producer.epoch.saturating_sub(1), ..self.producer };

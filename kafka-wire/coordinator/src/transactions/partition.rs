@@ -158,8 +158,8 @@ impl PartitionProducers {
     }
 
     /// Combines [`check`](Self::check) and [`commit`](Self::commit). Use this only if log writes
-    /// cannot fail. Otherwise the retry of a failed write would be treated as a duplicate, and its
-    /// records would be lost.
+    /// cannot fail: the retry of a failed write would be treated as a duplicate, and its records
+    /// would be lost.
     ///
     /// # Errors
     /// Same as `check`.

@@ -38,7 +38,7 @@ impl Batch {
 
 #[derive(Debug, Clone)]
 pub(super) struct Producer {
-    /// -1 for a producer that the partition does not know.
+    /// The producer epoch, or -1 if the producer is unknown to this partition.
     pub(super) epoch: i16,
     /// The last batches of this epoch.
     recent: VecDeque<Batch>,

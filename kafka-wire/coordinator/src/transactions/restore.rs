@@ -8,8 +8,8 @@ use crate::Timestamp;
 
 impl<T> Transactions<T> {
     /// Fences the producers of all replayed transactional ids, regardless of their epochs. Call
-    /// this after a restore, before handling any request. Otherwise a transaction that lost records
-    /// in the restore could still commit.
+    /// this after a restore and before handling any request, so that a transaction that lost
+    /// records in the restore cannot commit.
     ///
     /// Transactions that were committing or aborting are completed, open ones are aborted, and each
     /// transactional id gets a new producer id. This needs writes, markers and producer ids, so

@@ -91,7 +91,7 @@ pub(super) struct Transaction {
     pub(super) is_inherited: bool,
     pub(super) timeout_ms: i32,
     pub(super) status: Status,
-    /// While the transaction is ending, only the partitions that still need a marker.
+    /// The transaction's partitions. Once it is ending, only those that still need a marker remain.
     pub(super) partitions: BTreeMap<KafkaString, BTreeSet<i32>>,
     pub(super) started: Timestamp,
     pub(super) updated: Timestamp,
@@ -217,7 +217,7 @@ impl Transaction {
         Record::new(&TransactionLogKey { transactional_id: id.clone() }, &value, 1)
     }
 
-    /// Returns `None` for a state that Kafka never stores.
+    /// Builds the state from a stored record. Returns `None` for a status that Kafka never stores.
     pub(super) fn from_value(value: TransactionLogValue) -> Option<Self> {
         let producer = Producer { id: value.producer_id, epoch: value.producer_epoch };
         let topics = value.transaction_partitions.into_iter().flatten();

@@ -39,7 +39,8 @@ pub(super) struct Openings {
 }
 
 impl Openings {
-    /// Keeps the newest `limit` openings, and at least one, so that a transaction can open.
+    /// Creates a table that tracks up to `limit` producers, evicting the oldest. The minimum is
+    /// one, so that a transaction can always open.
     pub(super) fn new(limit: usize) -> Self {
         Self { by_id: BTreeMap::new(), by_age: BTreeMap::new(), serial: 0, limit: limit.max(1) }
     }
@@ -85,7 +86,7 @@ impl Openings {
         }
     }
 
-    /// Removes the opening of the transaction that `marker` ends.
+    /// Removes any pending attempt to open the transaction that `marker` ends.
     pub(super) fn end(&mut self, marker: &Marker) {
         // In V2, a marker has the epoch of the producer's next transaction, whose first batch may
         // arrive before the marker.
@@ -97,7 +98,7 @@ impl Openings {
         }
     }
 
-    /// Removes the openings that began at `timestamp` or before.
+    /// Removes the pending attempts that began at or before `timestamp`.
     pub(super) fn expire(&mut self, timestamp: Timestamp) {
         self.by_id.retain(|_, opening| opening.since > timestamp);
         self.by_age.retain(|_, id| self.by_id.contains_key(id));

@@ -66,7 +66,7 @@ impl Crashes {
             if *deadline <= now
                 && call(&self.runtime, self.controls.set_running(*node, false)).is_ok()
             {
-                self.transcript.note(format_args!("node {node} leaves the metadata"));
+                self.transcript.note(format_args!("node {node} removed from the cluster metadata"));
             }
             *deadline > now
         });

@@ -31,7 +31,7 @@ impl Cluster {
     /// This clock drives the coordinators, timestamps and crashed nodes. Fetches, faults and
     /// connections use real time.
     pub fn advance(&self, time: Duration) {
-        self.note(format_args!("the clock advances by {time:?}"));
+        self.note(format_args!("clock advanced by {time:?}"));
         self.crashes.advance(time);
         self.call(self.controls.advance(time));
     }

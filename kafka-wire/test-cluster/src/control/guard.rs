@@ -31,7 +31,7 @@ impl Guard {
     ) -> Result<Self, &'static str> {
         let is_loopback = address.is_loopback();
         if token.is_none() && !is_loopback {
-            return Err("it needs a token to listen beyond loopback");
+            return Err("a non-loopback address needs a token");
         }
         let is_valid =
             |token: &String| !token.is_empty() && token.chars().all(|it| it.is_ascii_graphic());

@@ -54,8 +54,8 @@ pub(super) fn find(state: &State, id: &str) -> Result<Pair, Problem> {
     pair.map(without_hidden_configs).ok_or_else(|| Problem::new(StatusCode::NOT_FOUND, text))
 }
 
-/// Zeroes the config values that a client set and that DescribeConfigs would hide. `Secrets` alone
-/// cannot identify all of them.
+/// Zeroes sensitive config values in a request, using the same rules as DescribeConfigs. `Secrets`
+/// alone cannot identify all of them.
 fn without_hidden_configs(mut pair: Pair) -> Pair {
     if !matches!(pair.api.api_key, ApiKey::ALTER_CONFIGS | ApiKey::INCREMENTAL_ALTER_CONFIGS) {
         return pair;

@@ -80,7 +80,8 @@ impl Classic {
         Ok(())
     }
 
-    /// Classifies the sender. Also returns the existing memory charge that it replaces.
+    /// Classifies the sender of a JoinGroup. Also returns the sender's current memory charge, which
+    /// the join will replace.
     fn classify_joiner(
         &self,
         request: &JoinGroupRequest,
@@ -124,7 +125,7 @@ impl Classic {
         self.members.update(cx, id, profile);
         self.park(cx, ticket, id);
         let reason = match unchanged {
-            true => "the leader has joined again",
+            true => "the leader has rejoined",
             false => "a member has changed its subscription",
         };
         self.rebalance(cx, reason);
@@ -179,8 +180,8 @@ impl Classic {
         }
     }
 
-    /// Gives a static member a new id and fences the old one. A stable group stays stable unless
-    /// the member's protocols change the vote.
+    /// Gives a restarted static member a new id and fences its old id. A stable group rebalances
+    /// only if this changes the selected protocol.
     fn restart(
         &mut self,
         cx: &mut Context,

@@ -63,7 +63,7 @@ impl Member {
         }
     }
 
-    /// Copies the assignment, so that it does not keep its frame alive.
+    /// Sets the member's assignment. The bytes are copied so that the request buffer can be freed.
     pub(super) fn assign(&mut self, cx: &Context, assignment: &[u8]) {
         self.assignment = assignment.to_vec().into();
         self.assignment_charge = Some(cx.memory.take(assignment.len()));

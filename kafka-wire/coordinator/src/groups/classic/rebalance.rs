@@ -92,7 +92,7 @@ impl Classic {
             generation = self.generation,
             members = self.members.len(),
             protocol = self.protocol.as_deref().map(truncated),
-            "a group has a new generation"
+            "group generation started"
         );
         if self.members.len() == 0 {
             self.enter(cx, GroupState::Empty);
@@ -147,7 +147,7 @@ impl Classic {
                     );
                     self.members.remove(cx, &self.id, &id, ErrorCode::UNKNOWN_MEMBER_ID);
                 }
-                self.start_rebalance(cx, "a member has not asked for its assignment");
+                self.start_rebalance(cx, "a member did not send SyncGroup in time");
             }
             // A pending member id expired unused.
             GroupTimer::Session(id) if self.pending.remove(&id).is_some() => {

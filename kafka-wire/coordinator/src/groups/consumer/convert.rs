@@ -27,14 +27,16 @@ impl Consumer {
         let summary = old.summary();
         if !cx.config.migration_policy.upgrades() {
             return Err(refuse(
-                "the group is classic, and group.consumer.migration.policy forbids an upgrade",
+                "cannot upgrade the classic group: disabled by group.consumer.migration.policy",
             ));
         }
         if !old.has_consumers() {
-            return Err(refuse("the group is classic, and its members are not consumers"));
+            return Err(refuse("cannot upgrade the classic group: its members are not consumers"));
         }
         if is_full(summary.members.saturating_sub(1), cx.config.group_consumer_max_size) {
-            return Err(refuse("the group is classic, and larger than group.consumer.max.size"));
+            return Err(refuse(
+                "cannot upgrade the classic group: it exceeds group.consumer.max.size",
+            ));
         }
 
         let mut group = Self { epoch: summary.epoch, target_epoch: summary.epoch, ..Self::new(id) };
@@ -49,10 +51,10 @@ impl Consumer {
 
     fn upgrade_member(&self, cx: &Context, old: &Upgraded<'_>) -> Result<Member, &'static str> {
         let subscription = embedded::Subscription::read(&cx.topics, old.metadata)
-            .ok_or("the group is classic, and has a malformed subscription")?;
+            .ok_or("cannot upgrade the classic group: a member has a malformed subscription")?;
         let assigned = read_assignment(&cx.topics, old.protocol, old.assignment)
             .filter(|assigned| assigned.is_disjoint(&self.owned))
-            .ok_or("the group is classic, and an upgrade would lose assignor-specific state; switch to a standard assignor first")?;
+            .ok_or("cannot upgrade the classic group without losing assignor-specific state; switch to a standard assignor first")?;
 
         let profile = Profile::of_classic(None, old.profile.clone(), &subscription);
         Ok(Member {

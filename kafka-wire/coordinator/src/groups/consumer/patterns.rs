@@ -56,9 +56,9 @@ impl Consumer {
         patterns.version = if is_current { cx.topics.version() } else { i64::MIN };
     }
 
-    /// Whether to start a pass after a heartbeat that changes a member's pattern from `old` to
-    /// `new`. A pass is due if the patterns changed, a topic was created, or the matches have
-    /// expired.
+    /// Whether to re-evaluate the group's patterns: true if they changed, a topic was created, or
+    /// the matches have expired. `old` and `new` are the member's pattern before and after its
+    /// heartbeat.
     pub(super) fn are_patterns_due(&self, cx: &Context, old: &str, new: &str) -> bool {
         let patterns = &self.patterns;
         let has_results = patterns.resolved > 0;
@@ -73,7 +73,8 @@ impl Consumer {
         is_stale && age > MIN_REFRESH_INTERVAL_MS && patterns.due.is_empty()
     }
 
-    /// Matches the next patterns of a pass against the topics that `client` may see, as Kafka does.
+    /// Evaluates the next batch of pending patterns. As in Kafka, only topics that `client` is
+    /// authorized to see can match.
     pub(super) fn match_patterns(
         &mut self,
         cx: &mut Context,
@@ -100,7 +101,10 @@ impl Consumer {
         }
 
         if work > 0 {
-            self.refresh(cx, changed.then_some("a pattern matches other topics"));
+            self.refresh(
+                cx,
+                changed.then_some("the topics matching a subscription pattern have changed"),
+            );
         }
     }
 

@@ -17,7 +17,7 @@ pub(super) struct Patterns {
     pub(super) time: Timestamp,
     /// The topic metadata version that all results reflect.
     pub(super) version: i64,
-    /// A stack of the patterns that the current pass has yet to match.
+    /// A stack of the patterns waiting to be re-evaluated against the topics.
     pub(super) due: Vec<KafkaString>,
 }
 

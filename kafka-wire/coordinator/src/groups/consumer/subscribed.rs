@@ -7,7 +7,8 @@ use twox_hash::XxHash3_64;
 
 use crate::groups::topics::Topics;
 
-/// Beyond this many changed names, it is cheaper to list all topics again.
+/// The maximum number of changes to apply incrementally. Beyond that, rebuilding the topic list is
+/// cheaper.
 const MAX_PATCHES: usize = 64;
 
 /// The subscribed topics, maintained incrementally so that the cost of a change is independent of

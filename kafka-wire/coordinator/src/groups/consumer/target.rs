@@ -20,7 +20,7 @@ impl Consumer {
         assignor.cloned().unwrap_or_else(|| Arc::new(Uniform))
     }
 
-    /// Computes the target for a new epoch, unless the last one is too recent.
+    /// Computes the target assignment for a new epoch, at most once per assignment interval.
     pub(super) fn update_target(&mut self, cx: &mut Context) {
         let interval = cx.config.assignment_interval_ms(&self.id).into();
         let rests = self.target_time != 0 && cx.now < self.target_time.saturating_add(interval);
@@ -49,7 +49,7 @@ impl Consumer {
             group = truncated(&self.id),
             epoch = self.epoch,
             members = self.members.len(),
-            "a group has a new assignment"
+            "group assignment computed"
         );
     }
 

@@ -60,10 +60,19 @@ pub(in crate::groups) fn validate(
         (blank(&request.group_id), "the group id is empty"),
         (request.instance_id.as_ref().is_some_and(blank), "the instance id is empty"),
         (request.rack_id.as_ref().is_some_and(blank), "the rack id is empty"),
-        (joins && request.rebalance_timeout_ms == -1, "joining needs a rebalance timeout"),
-        (joins && !owns_nothing, "joining needs an empty list of owned partitions"),
-        (joins && !subscribes, "joining needs topic names or a regular expression"),
-        (epoch == STATIC_LEAVE && request.instance_id.is_none(), "epoch -2 needs an instance id"),
+        (
+            joins && request.rebalance_timeout_ms == -1,
+            "a joining member must set a rebalance timeout",
+        ),
+        (joins && !owns_nothing, "a joining member must send an empty list of owned partitions"),
+        (
+            joins && !subscribes,
+            "a joining member must subscribe to topic names or a regular expression",
+        ),
+        (
+            epoch == STATIC_LEAVE && request.instance_id.is_none(),
+            "leaving with member epoch -2 requires an instance id",
+        ),
         (epoch < STATIC_LEAVE, "the member epoch is below -2"),
     ];
     if let Some((_, text)) = mistakes.into_iter().find(|(made, _)| *made) {

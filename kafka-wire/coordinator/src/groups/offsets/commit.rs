@@ -34,8 +34,8 @@ const RECORD_VERSION: ApiVersion = 4;
 /// The only record version with an expiry timestamp. It has no leader epoch or topic id.
 const EXPIRING_RECORD_VERSION: ApiVersion = 1;
 
-/// Every offset record repeats the group id, so the total per commit is limited to Kafka's maximum
-/// batch size. Ids of up to `ORDINARY_ID` bytes are exempt.
+/// Limits the bytes that one commit spends on repeating the group id in each offset record. The
+/// value is Kafka's maximum batch size. Ids of up to `ORDINARY_ID` bytes are exempt.
 const MAX_REPEATED_BYTES: usize = 1 << 20;
 const ORDINARY_ID: usize = 255;
 
@@ -51,7 +51,8 @@ const TRANSACTION_ERRORS: [ErrorCode; 5] = [
 /// The offset to commit for one partition, or the reason it was rejected.
 type Entry = Result<(Place, OffsetCommitValue), ErrorCode>;
 
-/// Serves either API. Their topics and partitions are different types with the same fields.
+/// Handles OffsetCommit or TxnOffsetCommit. This is a macro because their topic and partition types
+/// are distinct but have the same fields.
 macro_rules! commit {
     ($self:ident, $client:ident, $request:ident, $topic:ident, $partition:ident;
      $admitted:expr, $verified:expr, $who:expr, $by_id:expr, $expires:expr) => {{
@@ -209,7 +210,8 @@ impl Coordinator {
         }
     }
 
-    /// Kafka counts the metadata in UTF-16 units, although the setting says bytes.
+    /// Whether the offset's metadata is within `offset.metadata.max.bytes`. Despite the setting's
+    /// name, Kafka counts UTF-16 code units.
     fn fits(&self, value: &OffsetCommitValue) -> bool {
         let max = usize::try_from(self.cx.config.offset_metadata_max_bytes).unwrap_or(0);
         value.metadata.len() <= max || value.metadata.encode_utf16().count() <= max

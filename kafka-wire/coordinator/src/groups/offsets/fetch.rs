@@ -32,10 +32,10 @@ struct Fetch<'a> {
     coordinator: &'a Coordinator,
     client: &'a Client<'a>,
     by_id: bool,
-    /// Whether offsets in open transactions make their partitions fail (KIP-447).
+    /// Whether a partition with a pending transactional offset returns an error (KIP-447).
     stable: bool,
-    /// The offsets visited so far, used to detect duplicates. Otherwise a small request could
-    /// produce an unbounded response by repeating a group or partition.
+    /// The offsets visited so far. Tracking duplicates prevents a small request from producing an
+    /// unbounded response by repeating a group or partition.
     seen: RefCell<HashSet<*const Offset>>,
     /// The remaining byte budget for duplicates.
     room: Cell<usize>,
@@ -129,7 +129,8 @@ impl Fetch<'_> {
         }
     }
 
-    /// The partitions with committed offsets that the client may see. Charges all offsets.
+    /// Lists the partitions with committed offsets that the client may see. Hidden offsets also
+    /// count toward the budget for duplicates.
     fn all_topics(&self, offsets: &Offsets) -> Vec<OffsetFetchRequestTopics> {
         let mut topics: Vec<OffsetFetchRequestTopics> = Vec::new();
         for ((name, index), offset) in &offsets.committed {

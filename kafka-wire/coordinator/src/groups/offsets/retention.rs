@@ -1,7 +1,7 @@
 //! Deletes expired offsets, and empty groups without offsets (KIP-211).
 //!
-//! The check runs at Kafka's interval, but it looks only at the groups that changed since the last
-//! one, or in which an offset is due.
+//! The retention check runs at Kafka's interval. It visits only groups that have changed since the
+//! previous check or have an offset due to expire.
 
 use std::collections::BTreeSet;
 

@@ -92,8 +92,8 @@ impl ShareGroups {
         }
     }
 
-    /// Returns the member's updated metadata, or `None` if it is unchanged. Fails if it exceeds the
-    /// memory limit.
+    /// Returns the member's updated metadata, or `None` if nothing changed. Fails if the update
+    /// would exceed the memory limit.
     fn new_metadata(
         &self,
         (client_id, client_host): (&str, &str),
@@ -175,7 +175,7 @@ impl ShareGroups {
             info!(
                 group = truncated(id.as_str()),
                 members = group.members.len(),
-                "a group has a new assignment"
+                "group assignment computed"
             );
         }
     }

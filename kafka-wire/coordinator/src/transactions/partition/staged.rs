@@ -39,8 +39,8 @@ pub(super) struct Staged {
 #[derive(Debug)]
 struct Ahead {
     producer: Producer,
-    /// The verification used by an in-flight batch. Its opening is kept until that batch is
-    /// durable.
+    /// The verification used by an in-flight batch. The producer's `Opening` is kept until that
+    /// batch is durable.
     used: Option<Verification>,
 }
 
@@ -56,11 +56,11 @@ impl PartitionProducers {
     /// [`commit`](Self::commit) or [`roll_back`](Self::roll_back).
     ///
     /// # Errors
-    /// - `INVALID_TXN_STATE` if it opens a transaction without a valid [`Verification`], or is not
-    ///   transactional although its producer's transaction is open.
-    /// - `INVALID_PRODUCER_EPOCH` if its producer is fenced.
-    /// - `OUT_OF_ORDER_SEQUENCE_NUMBER` for a gap, for a new epoch that does not start with 0, and
-    ///   for a batch that overtakes one that its producer must send again.
+    /// - `INVALID_TXN_STATE` if the batch opens a transaction without a valid [`Verification`], or
+    ///   is non-transactional while its producer has an open transaction.
+    /// - `INVALID_PRODUCER_EPOCH` if the producer is fenced.
+    /// - `OUT_OF_ORDER_SEQUENCE_NUMBER` if there is a sequence gap, a new epoch does not start at
+    ///   sequence 0, or the producer must first retry an earlier batch.
     pub fn check(
         &mut self,
         batch: &ValidatedBatch,

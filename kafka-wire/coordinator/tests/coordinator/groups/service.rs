@@ -159,9 +159,15 @@ impl<F: Fn() -> Write + Send + Sync + 'static> GroupHost for Writes<F> {
 async fn a_write_that_panics_or_hangs_has_failed() {
     type Start = fn() -> Write;
     let writes: [(Start, &str); 3] = [
-        (|| panic!("disk error"), "the host panicked in a write"),
-        (|| Write::later(async { panic!("disk error") }), "the host panicked in a write"),
-        (|| Write::later(std::future::pending()), "a write took more than 5s"),
+        (|| panic!("disk error"), "a write to the coordinator log panicked"),
+        (
+            || Write::later(async { panic!("disk error") }),
+            "a write to the coordinator log panicked",
+        ),
+        (
+            || Write::later(std::future::pending()),
+            "a write to the coordinator log timed out after 5s",
+        ),
     ];
     for (write, cause) in writes {
         let service = GroupService::new(groups(0), Writes(write));
