@@ -37,7 +37,7 @@ pub(crate) fn advice(tree: &Tree<'_>, is_response: bool) -> Option<String> {
     }
     match tree.error()?.kind() {
         DecodeErrorKind::UnexpectedApiKey { api_key } => {
-            let name = ApiKey(api_key).name().unwrap_or("no API that Kafka knows");
+            let name = ApiKey(api_key).name().unwrap_or("unknown");
             Some(format!(
                 "api key {api_key} is {name}; this example knows 54, EndQuorumEpoch. For a response, \
                  add --response and --version"

@@ -56,7 +56,9 @@ impl Changes {
                 metadata => _ = metadata?,
             }
             if self.inputs.contains(&fs::canonicalize(path)?) {
-                return Err(io::Error::other("this file is an input; write to another one"));
+                return Err(io::Error::other(
+                    "this file is an input and cannot be overwritten; choose another output path",
+                ));
             }
             // Opened for writing, because a rename would ignore the file's permissions.
             let file = File::options().read(true).write(true).open(path)?;

@@ -106,10 +106,10 @@ fn choose(readings: Vec<(String, Vec<u8>)>, advice: &str) -> Result<Pasted, Stri
     distinct.retain(|(_, bytes)| is_frames(bytes));
     match (distinct.pop(), distinct.is_empty()) {
         (Some((name, bytes)), true) => {
-            let note = format!("the text can be {names}; the frame's size fits only {name}");
+            let note = format!("the text can be {names}; using {name} to match the frame size");
             Ok(Pasted { bytes, note: Some(note) })
         }
-        _ => Err(format!("the text can be {names}; {advice}")),
+        _ => Err(format!("ambiguous input: the text can be {names}; {advice}")),
     }
 }
 

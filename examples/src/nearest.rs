@@ -16,7 +16,7 @@ pub fn unknown<'n>(what: &str, name: &str, names: impl Iterator<Item = &'n str>)
     let nearest = nearest(name, names);
     match nearest.is_empty() {
         true => format!("there is no {what} {name:?}"),
-        false => format!("there is no {what} {name:?}; the nearest are {}", nearest.join(", ")),
+        false => format!("there is no {what} {name:?}; similar names: {}", nearest.join(", ")),
     }
 }
 

@@ -299,7 +299,7 @@ const checks = {
     assert.match(await result.textContent(), /This is a frame without its size with EndQuorumEpochRequest in version 1/);
     await result.evaluate(element => element.replaceChildren());
     await explain('0000000f 0036 0001 00000058 0000 00 05 01 01 00');
-    assert.match(await result.getByRole('alert').textContent(), /^No message here fits. EndQuorumEpochRequest in version 1 as a frame gets furthest: /);
+    assert.match(await result.getByRole('alert').textContent(), /^No message here fits. The closest match is EndQuorumEpochRequest in version 1 as a frame: /);
     assert.equal(await result.locator('[data-bad]').count(), 1);
     await page.screenshot({ path: `${pictures}/box.png`, fullPage: true });
     await page.close();

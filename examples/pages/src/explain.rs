@@ -168,7 +168,7 @@ fn explained(candidate: &Candidate<'_>, tree: &Tree<'_>) -> Markup {
                 "This is " (form) " with " strong { (name) } (version) "." (note)
             },
             Some(error) => p.problem role="alert" {
-                "No message here fits. " (name) (version) " as " (form) " gets furthest: " (error) "." (note)
+                "No message here fits. The closest match is " (name) (version) " as " (form) ": " (error) "." (note)
             },
         }
         (bytes_and_tree(tree))

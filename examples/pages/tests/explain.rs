@@ -28,7 +28,7 @@ fn the_kind_of_bytes_is_described() {
         (
             1,
             "00000010 0036 0001 00000007 0001 63 00 09 01 01 00",
-            "No message here fits. EndQuorumEpochRequest in version 1 as a frame gets furthest: \
+            "No message here fits. The closest match is EndQuorumEpochRequest in version 1 as a frame: \
              EndQuorumEpochRequest.cluster_id: needed 8 bytes, 3 remain",
         ),
         (1, "0g", "'g' is not a hex digit"),

@@ -9,7 +9,7 @@ const BASES: [(u32, &str); 3] = [(16, "hex"), (10, "decimal"), (8, "octal")];
 /// Maximum decoded size of a dump. A `*` row can expand to any size.
 const LARGEST: usize = 64 << 20;
 const TOO_LARGE: &str = "the dump has more than 64 MiB; pass the file itself";
-const TWO_DIRECTIONS: &str = "a dump with another indent begins, as for the other direction of a \
+const TWO_DIRECTIONS: &str = "the indentation changes, which marks the other direction of a \
                               stream in Wireshark; pass one direction, or the capture";
 
 /// Whether the text has an unambiguous dump row, or two rows with consistent offsets.
@@ -67,8 +67,9 @@ struct Block {
     readings: Vec<Reading>,
     /// The number of digits in an offset.
     digits: usize,
-    /// Number of bytes per digit group. `row` is the number of bytes in the previous row.
+    /// Number of bytes per digit group.
     word: usize,
+    /// Number of bytes in the previous row.
     row: usize,
     /// The number of characters before the last row's offset.
     indent: usize,

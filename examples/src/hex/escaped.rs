@@ -5,7 +5,7 @@ use super::{Error, Pasted, choose};
 /// Language-specific escape rules.
 #[derive(Debug, Clone, Copy)]
 struct Dialect {
-    /// Whether octal escapes exist. Only Rust has none.
+    /// Whether the language has octal escapes; `false` only for Rust.
     has_octal: bool,
     /// Whether a character above U+007F is encoded as UTF-8 (Go) or as a single byte (Python).
     is_utf8: bool,

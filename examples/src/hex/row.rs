@@ -140,7 +140,8 @@ impl<'l> Row<'l> {
             return Ok(());
         }
         let word = text.split_whitespace().next().unwrap_or_default();
-        let uneven = || Error::at(self.line, text, "these digits do not fit the row's groups");
+        let uneven =
+            || Error::at(self.line, text, "this digit group does not match the layout of the row");
         Err(Error::no_digit(self.line, word).unwrap_or_else(uneven))
     }
 }

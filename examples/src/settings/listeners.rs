@@ -68,8 +68,8 @@ impl Settings {
     /// Returns at least one listener. Controller listeners are excluded, and the inter-broker
     /// listener comes last.
     ///
-    /// `listen` overrides the address of the listener that it names, or else of the first, and
-    /// drops all other listeners. `advertise` overrides that listener's advertised address.
+    /// If `listen` is set, only one listener is returned: the one that it names, or the first by
+    /// default. `listen` overrides its address, and `advertise` its advertised address.
     ///
     /// # Errors
     /// Fails if an address or protocol is malformed, or if two listeners have the same name.
@@ -113,10 +113,10 @@ impl Settings {
         Ok(listeners)
     }
 
-    /// Runs [`validate_listeners`](Self::validate_listeners) on its own.
+    /// Like [`validate_listeners`](Self::validate_listeners), but returns a `Result`.
     ///
     /// # Errors
-    /// Returns the errors that it records.
+    /// Returns all validation errors.
     pub fn strict_listeners(
         &mut self,
         listen: Option<&str>,

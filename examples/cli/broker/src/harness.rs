@@ -16,7 +16,7 @@ use tokio::sync::oneshot;
 /// users can read a process's arguments.
 const TOKEN: &str = "KAFKA_WIRE_CONTROL_TOKEN";
 
-/// Contains a token, so it has no `Debug`.
+/// Options for test harnesses. They contain a token, so the type does not implement `Debug`.
 #[derive(Args)]
 #[command(next_help_heading = "For tests")]
 pub(crate) struct Harness {

@@ -72,7 +72,7 @@ fn warn_of_other_port(Listener { address, advertised, .. }: &Listener) {
         && ![0, address.port].contains(&advertised.port)
     {
         warn!(
-            "clients of port {} are sent to port {}, where this broker does not listen",
+            "the listener on port {} advertises port {}, where this broker does not listen",
             address.port, advertised.port
         );
     }

@@ -6,7 +6,7 @@ use clap::{ArgGroup, Args};
 use kafka_test_cluster::Builder;
 use kafka_test_cluster::kafka_wire::sasl::PasswordMechanism;
 
-/// Contains passwords, so it has no `Debug`.
+/// SASL options. They contain passwords, so the type does not implement `Debug`.
 #[derive(Clone, Args)]
 #[command(group = ArgGroup::new("user").multiple(true))]
 pub(crate) struct Sasl {

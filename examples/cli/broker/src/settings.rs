@@ -12,7 +12,7 @@ use crate::listeners::{Offered, served};
 /// Maximum `node.id`, low enough that the other nodes' ids do not overflow.
 const LARGEST_ID: i32 = i32::MAX - 1000;
 
-/// May contain passwords, so it has no `Debug`.
+/// Options for Kafka settings. They may contain passwords, so the type does not implement `Debug`.
 #[derive(Args)]
 pub(crate) struct SettingsArgs {
     /// A Kafka server.properties file. --listen, --advertise and --config override it.

@@ -102,7 +102,7 @@ fn an_address_that_leads_elsewhere_gets_a_warning() {
     assert_eq!(broker.servers(), "localhost:1");
 
     let file = "listeners=PLAINTEXT://:0\nadvertised.listeners=PLAINTEXT://localhost:1";
-    assert!(Broker::start(file, "").said().contains("are sent to port 1,"));
+    assert!(Broker::start(file, "").said().contains("advertises port 1,"));
 }
 
 #[test]

@@ -41,7 +41,7 @@ fn problem(outcome: &Outcome) -> Option<(&'static str, String)> {
     let failure = outcome.failure()?;
     Some(match failure.setup {
         _ if outcome.is_known => ("skipped", format!("a known difference: {}", failure.text)),
-        Some(step) => ("error", format!("the setup fails while {step}: {}", failure.text)),
+        Some(step) => ("error", format!("setup failed while {step}: {}", failure.text)),
         None => ("failure", failure.text.clone()),
     })
 }

@@ -252,7 +252,7 @@ fn junit_tells_failures_from_blocked_and_skipped_checks() {
         r#"<testsuites name="kafka-wire check" tests="5" failures="2" errors="1" skipped="1">"#,
         r#"<testsuite name="produce" tests="2" failures="1" errors="0" skipped="1">"#,
         r#"<testcase classname="api_versions" name="api_versions/lists_itself"></testcase>"#,
-        r#"<error message="the setup fails while writing records: Produce."#,
+        r#"<error message="setup failed while writing records: Produce."#,
         r#"<failure message="DescribeCluster.cluster_id: expected &quot;&lt;&amp;\u{ffff}&quot;"#,
     ] {
         assert!(xml.contains(part), "{part} in {xml}");

@@ -28,7 +28,7 @@ pub(crate) fn answer(text: &str) -> std::result::Result<String, String> {
     if done.is_ok() { Ok(line) } else { Err(line) }
 }
 
-/// Builds the output line for input that is not a JSON object, so has no keys to preserve.
+/// Builds an output line with only an "error" key, for input that is not a JSON object.
 pub(crate) fn only_error(error: &impl ToString) -> String {
     serde_json::json!({ "error": error.to_string() }).to_string()
 }
@@ -47,7 +47,7 @@ fn convert(line: &mut Line) -> Result<()> {
     line.no_key_twice()?;
     let name: String = value(line, "message")?;
     let version: ApiVersion = value(line, "version")?;
-    let message = codec(&name).ok_or_else(|| format!("no message is called {name:?}"))?;
+    let message = codec(&name).ok_or_else(|| format!("unknown message {name:?}"))?;
     if let Some(json) = line.get("json") {
         let json = Json {
             value: strict(json).map_err(|error| format!("json{error}"))?,
@@ -62,7 +62,7 @@ fn convert(line: &mut Line) -> Result<()> {
         return Ok(());
     }
     if line.get("hex").is_none() {
-        return Err("there is neither a key \"hex\" nor a key \"json\"".into());
+        return Err("missing key \"hex\" or \"json\"".into());
     }
     let hex: String = value(line, "hex")?;
     let bytes = hex_bytes(&hex).map_err(|error| format!("hex: {error}"))?;
@@ -97,7 +97,7 @@ fn decode(message: &MessageCodec, version: ApiVersion, bytes: &Bytes) -> Result<
                     None => "no error".into(),
                 },
             );
-            Err(format!("schema-driven codec: {by_schema}; derived codec: {derived}").into())
+            Err(format!("codec mismatch: schema-driven: {by_schema}; derived: {derived}").into())
         }
     }
 }
@@ -120,7 +120,7 @@ fn agree(by_schema: &[u8], derived: &[u8]) -> Result<()> {
     }
     let by_schema = hex::encode(by_schema);
     let derived = hex::encode(derived);
-    Err(format!("schema-driven codec: {by_schema}; derived codec: {derived}").into())
+    Err(format!("codec mismatch: schema-driven: {by_schema}; derived: {derived}").into())
 }
 
 /// Disables the memory limit: the two codecs count memory differently, and the line is already in
@@ -130,7 +130,7 @@ fn unlimited() -> DecodeOptions {
 }
 
 fn value<T: DeserializeOwned>(line: &Line, key: &str) -> Result<T> {
-    let raw = line.get(key).ok_or_else(|| format!("there is no key {key:?}"))?;
+    let raw = line.get(key).ok_or_else(|| format!("missing key {key:?}"))?;
     serde_json::from_str(raw.get())
         .map_err(|error| format!("{key}: {}", without_place(&error)).into())
 }

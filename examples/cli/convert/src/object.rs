@@ -39,7 +39,7 @@ impl<V> Object<V> {
         let mut seen = BTreeSet::new();
         match self.0.iter().find(|(name, _)| !seen.insert(name)) {
             None => Ok(()),
-            Some((name, _)) => Err(format!("the key {name:?} twice")),
+            Some((name, _)) => Err(format!("duplicate key {name:?}")),
         }
     }
 

@@ -134,19 +134,13 @@ fn other_keys_stay_as_they_are() {
 
 #[test]
 fn lines_that_fail_say_why() {
-    fails(
-        r#"{"message":"FooRequest","version":0,"hex":""}"#,
-        "no message is called \"FooRequest\"",
-    );
-    fails(r#"{"version":0,"hex":""}"#, "there is no key \"message\"");
+    fails(r#"{"message":"FooRequest","version":0,"hex":""}"#, "unknown message \"FooRequest\"");
+    fails(r#"{"version":0,"hex":""}"#, "missing key \"message\"");
     fails(
         r#"{"message":"FetchRequest","version":"4","hex":""}"#,
         "version: invalid type: string \"4\", expected i16",
     );
-    fails(
-        r#"{"message":"FetchRequest","version":4}"#,
-        "there is neither a key \"hex\" nor a key \"json\"",
-    );
+    fails(r#"{"message":"FetchRequest","version":4}"#, "missing key \"hex\" or \"json\"");
     fails(
         r#"{"message":"FetchRequest","version":99,"json":{}}"#,
         "FetchRequest: unsupported version; supported: 4-18 (version 99)",
@@ -171,7 +165,7 @@ fn lines_that_fail_say_why() {
     );
     fails(
         &topics(r#"{"name":"t","name":"u","topicId":"AAAAAAAAAAAAAAAAAAAAAA"}"#),
-        "json.topics[0]: the key \"name\" twice",
+        "json.topics[0]: duplicate key \"name\"",
     );
     fails(
         r#"{"message":"ApiVersionsRequest","version":0,"json":{},"tags":[[1]]}"#,
@@ -195,7 +189,7 @@ fn a_line_that_fails_does_not_stop_the_run() {
     assert_eq!(lines.len(), 5);
     assert_eq!(lines[1], r#"{"error":"expected ident, in column 2"}"#);
     assert!(lines[2].starts_with(r#"{"error":"invalid type: sequence, expected an object"#));
-    assert_eq!(lines[3], r#"{"a":1,"a":2,"error":"the key \"a\" twice"}"#);
+    assert_eq!(lines[3], r#"{"a":1,"a":2,"error":"duplicate key \"a\""}"#);
     assert_eq!(lines[0], lines[4]);
 }
 

@@ -62,8 +62,11 @@ pub(crate) fn batches(
         let checked = batch.verify_crc();
         if checked.is_ok() {
             if batch.base_offset() < next_offset {
-                let text =
-                    format!("offset {} follows offset {}", batch.base_offset(), next_offset - 1);
+                let text = format!(
+                    "out of order: offset {} follows offset {}",
+                    batch.base_offset(),
+                    next_offset - 1
+                );
                 return Err(DumpError::Broken(located(&text)));
             }
             next_offset = batch.last_offset().saturating_add(1);

@@ -74,19 +74,21 @@ impl Entry {
     fn check_order(&self, before: Option<&Self>, base: i64) -> Result<(), String> {
         let offset = self.offset();
         match (before, self) {
-            (None, _) if offset < base => Err(format!("offset {offset} precedes the segment")),
+            (None, _) if offset < base => {
+                Err(format!("offset {offset} is below the segment's base offset"))
+            }
             (Some(before), _) if offset <= before.offset() => {
-                Err(format!("offset {offset} follows offset {}", before.offset()))
+                Err(format!("out of order: offset {offset} follows offset {}", before.offset()))
             }
             (Some(Self::Position { position: before, .. }), Self::Position { position, .. })
                 if position <= before =>
             {
-                Err(format!("position {position} follows position {before}"))
+                Err(format!("out of order: position {position} follows position {before}"))
             }
             (Some(Self::Time { timestamp: before, .. }), Self::Time { timestamp, .. })
                 if timestamp <= before =>
             {
-                Err(format!("timestamp {timestamp} follows timestamp {before}"))
+                Err(format!("out of order: timestamp {timestamp} follows timestamp {before}"))
             }
             _ => Ok(()),
         }
@@ -120,7 +122,9 @@ pub(crate) fn entries(
             match only_zeros(&mut input)? {
                 true => break,
                 false => {
-                    return Err(DumpError::Broken(located("zeros followed by entries".into())));
+                    return Err(DumpError::Broken(located(
+                        "unexpected entries after zero padding".into(),
+                    )));
                 }
             }
         }

@@ -43,14 +43,14 @@ impl<R: Read> Segment<R> {
         if *head == [0; HEAD] {
             return match only_zeros(&mut self.input)? {
                 true => Ok(None),
-                false => Err(self.broken("zeros followed by other bytes")),
+                false => Err(self.broken("unexpected data after zero padding")),
             };
         }
         let [.., a, b, c, d] = *head;
         let size = i32::from_be_bytes([a, b, c, d]);
         let rest = match usize::try_from(size) {
             Ok(rest) if rest <= LARGEST => rest,
-            _ => return Err(self.broken(&format!("a batch cannot have {size} bytes"))),
+            _ => return Err(self.broken(&format!("invalid batch size {size}"))),
         };
         let mut body = read_up_to(&mut self.input, rest)?;
         if body.len() < rest {
@@ -122,9 +122,9 @@ mod tests {
         for (bytes, expected) in [
             (cut(26), "the batch is truncated: needed 13 bytes, 12 remain (byte 14)"),
             (cut(19), "the batch is truncated: needed 12 bytes, 5 remain (byte 14)"),
-            (b"\0\0\0\0\0\0\0\0\xff\xff\xff\xff", "a batch cannot have -1 bytes (byte 0)"),
-            (b"\0\0\0\0\0\0\0\0\x7f\xff\xff\xff", "a batch cannot have 2147483647 bytes (byte 0)"),
-            (&[[0; 12], [1; 12]].concat(), "zeros followed by other bytes (byte 0)"),
+            (b"\0\0\0\0\0\0\0\0\xff\xff\xff\xff", "invalid batch size -1 (byte 0)"),
+            (b"\0\0\0\0\0\0\0\0\x7f\xff\xff\xff", "invalid batch size 2147483647 (byte 0)"),
+            (&[[0; 12], [1; 12]].concat(), "unexpected data after zero padding (byte 0)"),
         ] {
             assert_eq!(all(bytes), Err(expected.to_owned()));
         }

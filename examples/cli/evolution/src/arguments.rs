@@ -74,7 +74,7 @@ pub(crate) enum Source<'a> {
 }
 
 impl Args {
-    /// The old side and the new one.
+    /// Returns the sources of the old and the new schemas.
     pub(crate) fn sources(&self) -> (Source<'_>, Source<'_>) {
         let path = &self.old;
         match (&self.against, self.of_crate.as_ref().zip(self.schemas.as_ref())) {

@@ -81,7 +81,7 @@ fn package<'v>(metadata: &'v Value, folder: &Path) -> Result<&'v str, String> {
     text(package.ok_or_else(|| format!("{} has no package", folder.display()))?, "name")
 }
 
-/// A dependency on the same kafka-wire that the crate uses.
+/// Returns a Cargo dependency specification for the kafka-wire package that the crate uses.
 fn runtime(metadata: &Value) -> Result<String, String> {
     let is_it = |package: &&Value| package.get("name").and_then(Value::as_str) == Some(RUNTIME);
     let package = packages(metadata).find(is_it).ok_or("the crate does not use kafka-wire")?;

@@ -29,7 +29,7 @@ pub(crate) fn read(source: &Source<'_>) -> Result<(Schemas, Vec<OwnedMessage>), 
     let schemas =
         Schemas::parse_each(texts.iter().map(|(path, text)| (path.as_path(), text.as_str())));
     if schemas.is_empty() {
-        return Err(format!("{name} has no schema; a schema is a .json file"));
+        return Err(format!("{name} contains no .json schema files"));
     }
     if !schemas.errors().is_empty() {
         let lines: Vec<String> = schemas.errors().iter().map(ToString::to_string).collect();

@@ -141,7 +141,8 @@ impl Args {
             return match (&self.message, self.version, self.response) {
                 (None, None, false) => Ok(InputFormat::Batches),
                 _ => {
-                    Err("batches are not a message; remove --message, --version and --response"
+                    Err("--form batches does not take a message type; remove --message, --version \
+                     and --response"
                         .into())
                 }
             };
@@ -154,7 +155,8 @@ impl Args {
                         .into(),
                 ),
                 (_, Some(_), _) => {
-                    Err("a request contains its version; add --message NAME or remove --version".into())
+                    Err("a request's version is read from its header; add --message NAME or \
+                     remove --version".into())
                 }
                 (.., Some(_)) => Err("--form needs --message NAME".into()),
                 _ => Ok(InputFormat::Request),

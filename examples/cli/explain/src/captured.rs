@@ -113,14 +113,14 @@ impl Report<'_> {
     }
 }
 
-/// The summary line, such as `24 packets, 3 connections: 2 of Kafka, 1 of TLS`.
+/// The summary line, such as `24 packets, 3 connections: 2 Kafka, 1 TLS`.
 fn summary(packets: usize, connections: &BTreeMap<Protocol, usize>) -> String {
     let name = |protocol| match protocol {
         Protocol::Kafka => "Kafka",
         Protocol::Tls => "TLS",
-        Protocol::Other => "others",
+        Protocol::Other => "other",
     };
-    let counts = connections.iter().map(|(kind, count)| format!("{count} of {}", name(*kind)));
+    let counts = connections.iter().map(|(kind, count)| format!("{count} {}", name(*kind)));
     let counts = counts.collect::<Vec<_>>().join(", ");
     let all: usize = connections.values().sum();
     let connection = if all == 1 { "connection" } else { "connections" };

@@ -1,4 +1,4 @@
-//! Renders subjects as an HTML page.
+//! Renders decoded input as an HTML page.
 
 use examples::escape;
 use maud::{Markup, PreEscaped, html};
@@ -6,7 +6,7 @@ use maud::{Markup, PreEscaped, html};
 use crate::subject::{Content, Subject};
 use crate::view::{Inner, View};
 
-/// Maximum number of frames, and of tree and hex rows, per page.
+/// Maximum number of frames per page.
 const FRAMES: usize = 1_000;
 const ROWS: usize = 200_000;
 /// Number of bytes per hex dump row.

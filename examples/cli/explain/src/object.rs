@@ -1,4 +1,4 @@
-//! Renders subjects as JSON. Tree rows are streamed, because there can be a million of them.
+//! Renders decoded input as JSON. Tree rows are streamed, because there can be a million of them.
 
 use std::io::{self, Write};
 

@@ -1,4 +1,4 @@
-//! Renders subjects as text.
+//! Renders decoded input as text.
 
 use std::borrow::Cow;
 use std::io::{self, Write};

@@ -127,7 +127,7 @@ fn message(bytes: &[u8], shape: Shape, scope: &Scope, out: &mut Output) -> io::R
     let removed = removed.filter(|_| schema.kind == MessageKind::Request && Request::begins(bytes));
     let resized = || {
         let size = right_size(bytes, &shape, scope)?;
-        Some(format!("with the size {size}, {size:08x}, all of it decodes"))
+        Some(format!("wrong size prefix; the frame decodes with size {size} (hex {size:08x})"))
     };
     let advice = resized().or_else(|| best.map(|best| advice(best, guesses.len())));
     // A response's correlation id can look like an old version of Produce.
@@ -178,17 +178,17 @@ fn size(frame: &[u8]) -> Option<String> {
         Ok(stated) if stated == there => format!("size: {stated} bytes, all there"),
         Ok(stated) if stated < there => {
             format!(
-                "size: the frame states {stated} bytes; {there} are there, {} too many",
+                "size: the frame states {stated} bytes, but has {there} ({} extra)",
                 there - stated
             )
         }
         Ok(stated) => {
             format!(
-                "size: the frame states {stated} bytes; {there} are there, {} are missing",
+                "size: the frame states {stated} bytes, but has {there} ({} missing)",
                 stated - there
             )
         }
-        Err(_) => format!("size: the frame states {stated} bytes, which no frame has"),
+        Err(_) => format!("size: invalid negative frame size {stated}"),
     })
 }
 
@@ -221,7 +221,7 @@ fn no_request(bytes: &[u8], scope: &Scope, out: &mut Output) -> io::Result<bool>
         let text = match likeliest(&guesses, bytes, None) {
             Some(best) => advice(best, guesses.len()),
             None if guesses.is_empty() => "no known message matches the whole input".into(),
-            None => "--guess lists the messages that these bytes happen to fit".into(),
+            None => "--guess lists possible matches, which may be coincidental".into(),
         };
         out.error("", &as_batches(bytes).unwrap_or(text))?;
     }

@@ -62,7 +62,8 @@ impl<'a> Subject<'a> {
         self.unknown = at;
         if at < self.bytes.len() {
             self.notes.push(
-                "bytes that are not understood may be secret; --show-secrets shows them".into(),
+                "undecoded bytes are hidden because they may be secret; --show-secrets shows them"
+                    .into(),
             );
         }
     }

@@ -80,7 +80,7 @@ pub(crate) fn read(reader: Reader) -> io::Result<Text> {
 pub(crate) fn bytes(text: &str) -> io::Result<Pasted> {
     match hex::pasted(text).or_else(|error| base64(text).ok_or(error)) {
         Ok(pasted) if pasted.bytes.is_empty() => {
-            Err(io::Error::other(format!("the text has no bytes in it\n{FORMS}")))
+            Err(io::Error::other(format!("no byte values found in the text\n{FORMS}")))
         }
         result => result.map_err(unreadable),
     }

@@ -19,7 +19,7 @@ pub(crate) struct Base {
     pub(crate) module: Option<String>,
 }
 
-/// The files that a module takes from the base.
+/// The message files that are re-exported from the base release.
 #[derive(Debug)]
 pub(crate) struct Inherited<'m> {
     /// The path of the base's module.
@@ -73,7 +73,7 @@ impl Base {
     }
 }
 
-/// The messages without mistakes, by name.
+/// Resolves the valid messages and indexes them by name.
 fn resolved(schemas: &Schemas) -> HashMap<String, OwnedMessage> {
     schemas.own.messages().into_iter().map(|message| (message.name().to_owned(), message)).collect()
 }

@@ -35,7 +35,7 @@ fn import(args: &Args) -> Result<bool> {
     }
     if let Some(name) = schemas.unknown(&options.only).next() {
         let folder = args.folder.display();
-        return Err(format!("{folder}: no API or message is called {name:?}").into());
+        return Err(format!("{folder}: unknown API or message {name:?}").into());
     }
     let mut files = schemas.files(&options)?;
     if let Some(codes) = codes {
@@ -100,7 +100,7 @@ fn write(args: &Args, files: &[File], left: &[PathBuf]) -> Result<()> {
     Ok(say(&lines.join("\n"))?)
 }
 
-const NO_SCHEMA: &str = "there is no schema for it";
+const NO_SCHEMA: &str = "this file has no matching schema";
 
 fn about(path: &Path, text: &str) -> String {
     escape::line(&format!("{}: {text}", path.display())).into_owned()

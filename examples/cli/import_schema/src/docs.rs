@@ -105,7 +105,8 @@ impl Docs {
         self.items.get(item).map_or(&[], Vec::as_slice)
     }
 
-    /// The docs whose item is missing in `next`: `FetchRequest.FetchTopic.topic: By name.`
+    /// Lists the doc comments whose item no longer exists in `next`, each formatted like
+    /// `FetchRequest.FetchTopic.topic: By name.`
     pub(crate) fn lost_in(&self, next: &Self) -> Vec<String> {
         let lost = self.items.iter().filter(|(item, _)| !next.items.contains_key(item));
         lost.map(|(Item { message, within, field }, docs)| {
@@ -168,14 +169,14 @@ fn row(line: &str) -> Option<&str> {
     rest.split([',', ';']).next()
 }
 
-/// The name after `keyword`.
+/// Returns the identifier that follows `keyword` in `line`.
 pub(crate) fn after<'l>(line: &'l str, keyword: &str) -> Option<&'l str> {
     let rest = line.strip_prefix(keyword)?;
     let end = rest.find(|c: char| !(c.is_alphanumeric() || c == '_' || c == '#'))?;
     rest.get(..end)
 }
 
-/// Whether one of the attributes starts with a kind of message.
+/// Whether any attribute declares a message kind, such as `request`.
 fn is_message(attributes: &[&str]) -> bool {
     let first = |keys: &&str| keys.split([',', ')']).next().map(str::to_owned);
     let mut firsts = attributes.iter().filter_map(first);

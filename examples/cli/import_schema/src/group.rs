@@ -21,7 +21,7 @@ pub(crate) struct Group<'m> {
 }
 
 impl<'m> Group<'m> {
-    /// The response to a request; `None` for another message.
+    /// Returns the response that matches `message`, or `None` if `message` is not a request.
     pub(crate) fn response_to(&self, message: &Message) -> Option<&'m Message> {
         let is_request = message.kind.value == Some(MessageKind::Request);
         self.messages.iter().copied().find(|other| is_request && pairs(message, other))

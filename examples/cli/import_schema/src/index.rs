@@ -11,7 +11,7 @@ pub(crate) const MESSAGES_HEAD: &str = "Messages, imported from their schemas.";
 /// The start of the schema list in a module imported with `--base`.
 pub(crate) const SCHEMAS: &str = "pub static SCHEMAS: ";
 
-/// The module for a user's crate.
+/// Generates the module index for a user's crate.
 pub(crate) fn module(groups: &[Group<'_>], docs: &Docs) -> String {
     let head = docs.module_or(MESSAGES_HEAD);
     if groups.is_empty() {

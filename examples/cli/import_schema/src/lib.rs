@@ -44,7 +44,7 @@ pub struct Schemas {
     base: Option<Box<Base>>,
 }
 
-/// The options for writing schemas.
+/// Options for generating Rust code from schemas.
 #[derive(Debug, Clone, Default)]
 pub struct Options {
     /// The output directory, which is a module of a crate.
@@ -200,7 +200,7 @@ impl Schemas {
         output::left_over(&options.out, &known)
     }
 
-    /// The files of all messages: those to write, and those that the base has.
+    /// Groups the messages into files to generate and files to re-export from the base.
     fn groups(
         &self,
         target: &Target,
@@ -221,8 +221,8 @@ impl Options {
     }
 }
 
-/// Whether the file of these messages is written. A file is always complete: a request comes with its
-/// response.
+/// Whether `only` selects this group's file. Selecting one message selects the whole file, so a
+/// request is always generated with its response.
 fn is_selected(only: &[String], group: &Group<'_>) -> bool {
     let called = |name: &String| group.messages.iter().any(|message| is_called(message, name));
     only.is_empty() || only.iter().any(called)

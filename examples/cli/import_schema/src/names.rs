@@ -95,7 +95,7 @@ pub(crate) fn of_fields(fields: &[Field]) -> Vec<String> {
     fields.iter().zip(&snakes).map(name).collect()
 }
 
-/// The name of the field for unknown tagged fields, which differs from all others.
+/// Picks a name for the field that stores unknown tagged fields, avoiding the names in `others`.
 pub(crate) fn of_unknown_tagged_fields(others: &[String]) -> String {
     let mut name = String::from("unknown_tagged_fields");
     while others.contains(&name) {
@@ -104,7 +104,7 @@ pub(crate) fn of_unknown_tagged_fields(others: &[String]) -> String {
     name
 }
 
-/// The name of a field or module.
+/// Converts a snake_case name into a valid field or module identifier.
 pub(crate) fn ident(snake: &str) -> String {
     match snake {
         _ if PATHS.contains(&snake) => format!("{snake}_"),
@@ -118,7 +118,7 @@ pub(crate) fn plain(name: &str) -> String {
     name.replace(|c: char| !c.is_ascii_alphanumeric() && c != '_', "_")
 }
 
-/// `INIT_PRODUCER_ID`, for `InitProducerId`.
+/// Converts a name to constant case: `InitProducerId` becomes `INIT_PRODUCER_ID`.
 pub(crate) fn constant(name: &str) -> String {
     snake_case(&plain(name)).to_ascii_uppercase()
 }

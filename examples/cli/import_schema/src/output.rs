@@ -27,12 +27,13 @@ pub struct File {
 }
 
 impl File {
-    /// Creates the new text with the docs of the existing one.
+    /// Generates a file's text with `write`, which receives the existing file's doc comments.
     pub(crate) fn new(path: PathBuf, write: impl FnOnce(&Docs) -> String) -> io::Result<Self> {
         Self::new_or_like(path, &[], write)
     }
 
-    /// Same as [`new`](Self::new), but a new file takes the docs of the first of `models` that exists.
+    /// Like [`new`](Self::new), but if `path` does not exist yet, takes the doc comments from the
+    /// first existing file in `models`.
     pub(crate) fn new_or_like(
         path: PathBuf,
         models: &[PathBuf],

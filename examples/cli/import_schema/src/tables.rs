@@ -73,8 +73,8 @@ fn row(name: &str, request: &Message, response: &Message) -> String {
     )
 }
 
-/// `, headers(0: 1, 1: 3; 0: 0)`: where each header version starts, if the flexible versions do not
-/// determine it.
+/// Formats an API's explicit header versions, such as `, headers(0: 1, 1: 3; 0: 0)`. They are
+/// omitted if they follow from the flexible versions.
 fn headers(request: &Message, response: &Message) -> String {
     let of_request = steps(request, header::request_version);
     let of_response = steps(response, header::response_version);
@@ -84,7 +84,8 @@ fn headers(request: &Message, response: &Message) -> String {
     format!(", headers({}; {})", of_request.0, of_response.0)
 }
 
-/// Where each header version starts, and whether the flexible versions would give another one.
+/// Lists the message versions at which the header version changes. Also returns whether the header
+/// versions differ from those implied by the flexible versions.
 fn steps(message: &Message, follows: fn(i16, i16, VersionRange) -> i16) -> (String, bool) {
     let key = message.api_key.and_then(|key| key.try_into().ok()).unwrap_or(-1);
     let flexible = message.flexible().unwrap_or(VersionRange::NONE);
@@ -103,7 +104,7 @@ fn steps(message: &Message, follows: fn(i16, i16, VersionRange) -> i16) -> (Stri
     (steps.iter().map(step).collect::<Vec<_>>().join(", "), differs)
 }
 
-/// `0-3 2+`.
+/// Formats a message's valid and flexible versions, such as `0-3 2+`.
 fn versions(message: &Message) -> String {
     let versions = message.valid().unwrap_or(VersionRange::NONE);
     format!(

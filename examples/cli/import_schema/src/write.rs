@@ -61,7 +61,7 @@ fn first_line(group: &Group<'_>) -> String {
     }
 }
 
-/// The derives of a struct, without and with the key `std_traits`.
+/// The derive lines for a struct without and with the `std_traits` attribute.
 pub(crate) const DERIVES: [&str; 2] =
     ["#[derive(Debug, Clone, PartialEq, KafkaMessage)]", "#[derive(Clone, KafkaMessage)]"];
 
@@ -245,7 +245,7 @@ fn all() -> Range {
     Range::of(VersionRange::ALL)
 }
 
-/// `Request` for a request: the prefix of names that collide.
+/// Returns the prefix that disambiguates colliding struct names, such as `Request`.
 fn prefix(message: &Message) -> &'static str {
     match message.kind.value {
         Some(MessageKind::Request) => "Request",

@@ -90,7 +90,10 @@ impl Cluster {
         }
 
         let listener = self.bind(&name, &address).map_err(|error| {
-            io::Error::new(error.kind(), format!("no listener for the broker {address}: {error}"))
+            io::Error::new(
+                error.kind(),
+                format!("cannot open a listener for broker {address}: {error}"),
+            )
         })?;
         let port = listener.local_addr()?.port();
         let upstream = Upstream::new(address, is_controller);
@@ -120,7 +123,7 @@ impl Cluster {
                 if let (Some(Err(error)), Some(port)) = (failed, own) {
                     let other = listener.local_addr()?.port();
                     say(format_args!(
-                        "port {port}: {error}; the broker {address} gets port {other}"
+                        "cannot bind port {port}: {error}; using port {other} for broker {address}"
                     ));
                 }
                 listener

@@ -168,7 +168,7 @@ fn refused_api(text: &str) -> Result<(ApiKey, ErrorCode), String> {
     match named.or_else(|| code.parse().ok().map(ErrorCode)) {
         Some(error) if error.is_error() => Ok((key, error)),
         _ => Err(format!(
-            "{code:?} is not an error; use a name such as POLICY_VIOLATION or its number"
+            "{code:?} is not an error code; use a name such as POLICY_VIOLATION or its number"
         )),
     }
 }

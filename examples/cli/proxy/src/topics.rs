@@ -115,7 +115,7 @@ impl Topics {
             match value {
                 Value::Int(code) if is_invalid(field, *code) => *code = error.0.into(),
                 Value::Text(text) if is_moved && field.schema_name == "ErrorMessage" => {
-                    *text = "no topic can have this name behind this proxy".to_owned();
+                    *text = "this topic name is reserved by the proxy".to_owned();
                 }
                 Value::Struct(inner) => self.hide_in(inner, error, is_moved),
                 Value::Array(elements) => elements.retain_mut(|element| match element {

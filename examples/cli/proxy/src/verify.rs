@@ -93,7 +93,7 @@ impl Verified {
                 None,
             ),
         };
-        let what = if secrets.is_empty() { "body" } else { "body with zeros for secrets" };
+        let what = if secrets.is_empty() { "body" } else { "body (secrets zeroed)" };
         // Print hex, which `explain` accepts as input.
         let hex: String = secrets.mask(body).iter().map(|byte| format!("{byte:02x}")).collect();
         say(format_args!("{} version {version} differs: {reason}; {what}: {hex}", schema.name()));

@@ -101,7 +101,7 @@ pub(crate) async fn run(common: &Common, args: &EndEpoch) -> Result<(), Failure>
             let still = if state.leader_epoch == current { " still" } else { "" };
             format!("node {}{still} leads epoch {}", state.leader_id, state.leader_epoch)
         }
-        (None, Err(error)) => format!("no leader responds: {error}"),
+        (None, Err(error)) => format!("cannot reach a leader: {error}"),
     };
     Err(Failure::Quorum(match refused {
         true => format!("no voter accepted the request; {seen}"),
@@ -123,7 +123,10 @@ fn candidates<'a>(quorum: &'a Quorum, preferred: &[i32]) -> Result<Vec<&'a Repli
         let voter = voters().find(|voter| voter.replica_id == *id);
         chosen.push(voter.ok_or_else(|| {
             let ids: Vec<_> = voters().map(|voter| voter.replica_id.to_string()).collect();
-            format!("--preferred: node {id} cannot succeed the leader; {} can", ids.join(", "))
+            format!(
+                "--preferred: node {id} is not an eligible successor; choose from {}",
+                ids.join(", ")
+            )
         })?);
     }
     let mut rest: Vec<_> =
@@ -243,11 +246,11 @@ fn outcome(before: &Quorum, after: &Quorum) -> String {
     let new = &after.state;
     match old.leader_id == new.leader_id {
         true => format!(
-            "node {} leads again, in epoch {} instead of {}: the voters choose, not the sender",
+            "node {} leads again, in epoch {} (before: epoch {}); the voters re-elected it",
             new.leader_id, new.leader_epoch, old.leader_epoch
         ),
         false => format!(
-            "node {} leads epoch {} (before: node {}, epoch {}); the voters chose it, not the sender",
+            "node {} leads epoch {} (before: node {}, epoch {}); the voters elected it",
             new.leader_id, new.leader_epoch, old.leader_id, old.leader_epoch
         ),
     }
@@ -281,7 +284,8 @@ fn confirmed(prompt: &str) -> Result<bool> {
     if !stdin().is_terminal() {
         return Err("confirmation requires a terminal; add --yes".to_owned());
     }
-    write!(stderr(), "{prompt}send? [y/N] ").map_err(|error| format!("cannot ask: {error}"))?;
+    write!(stderr(), "{prompt}send? [y/N] ")
+        .map_err(|error| format!("cannot write the prompt: {error}"))?;
     let mut line = String::new();
     stdin()
         .lock()

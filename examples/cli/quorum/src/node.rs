@@ -224,7 +224,9 @@ impl Quorum {
     /// Connects to a voter.
     pub(crate) async fn connect(&self, node_id: i32, timeout: Duration) -> Result<Node> {
         let address = self.address(node_id).ok_or_else(|| {
-            format!("the quorum does not say where node {node_id} listens (Kafka 3.9 and later do)")
+            format!(
+                "the quorum reports no address for node {node_id} (requires Kafka 3.9 or later)"
+            )
         })?;
         Node::connect(&address, timeout).await
     }

@@ -267,7 +267,7 @@ async fn each_voter_but_the_leader_is_first_in_its_own_request() -> io::Result<(
         text(output.stdout),
         "voter 2: accepted\n\
          voter 3: accepted\n\
-         node 3 leads epoch 8 (before: node 1, epoch 7); the voters chose it, not the sender\n"
+         node 3 leads epoch 8 (before: node 1, epoch 7); the voters elected it\n"
     );
     let mut asked = std::mem::take(&mut quorum.state.lock().expect("no panic").asked);
     asked.sort();
@@ -289,7 +289,7 @@ async fn a_preferred_order_is_the_same_for_all() -> io::Result<()> {
     assert_eq!(output.status.code(), Some(2));
     assert_eq!(
         text(output.stderr),
-        "quorum: --preferred: node 3 cannot succeed the leader; 1, 2 can\n"
+        "quorum: --preferred: node 3 is not an eligible successor; choose from 1, 2\n"
     );
     let output = quorum.run(&["end-epoch", "--yes", "--preferred", "1,1"]).await;
     assert_eq!(output.status.code(), Some(2));
@@ -400,7 +400,7 @@ async fn a_controller_is_followed_to_its_leader_and_a_lost_leader_is_reported() 
     let output = quorum.run(&["end-epoch", "--yes", "--wait", "0.1"]).await;
     let error = text(output.stderr);
     assert_eq!(output.status.code(), Some(1));
-    assert!(error.contains("no leader responds") && !error.contains("leads"), "{error}");
+    assert!(error.contains("cannot reach a leader") && !error.contains("leads"), "{error}");
     Ok(())
 }
 

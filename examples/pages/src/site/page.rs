@@ -11,7 +11,7 @@ use crate::bytes_and_tree;
 use crate::document::with_head;
 use crate::prose::{paragraphs, words};
 
-const SMALLEST: &str = "The fewest bytes that show each untagged field: numbers are zero, strings are \
+const SMALLEST: &str = "The smallest encoding that shows each untagged field: numbers are zero, strings are \
                         empty, and each array has one element.";
 
 /// Renders the page of `subject`.
@@ -55,7 +55,7 @@ fn message(
             (fields::table(subject, schema))
             h3 { "Schema" }
             details {
-                summary { "In the JSON of Kafka's own files" }
+                summary { "In Kafka's JSON schema format" }
                 pre.schema tabindex="0" { (schema_json(schema)) }
             }
         }
@@ -93,7 +93,7 @@ fn version(
             }
             @if let Some(changes) = changes {
                 h3 { "Changes from version " (version - 1) }
-                @if changes.is_empty() { p { "None in the bytes." } }
+                @if changes.is_empty() { p { "The wire format is unchanged." } }
                 @else { ul { @for change in &changes { li { (change) } } } }
             }
         }

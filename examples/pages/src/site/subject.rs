@@ -119,7 +119,7 @@ impl Subject {
         match (self.is_api(), self.log()) {
             (true, _) => "APIs".into(),
             (false, Some(log)) => format!("Records of {log}"),
-            (false, None) => "Headers, and messages inside others".into(),
+            (false, None) => "Headers and embedded messages".into(),
         }
     }
 
@@ -130,7 +130,7 @@ impl Subject {
             (false, Some(log)) => format!("Record of {log}"),
             (false, None) => match self.first().map(|schema| schema.kind) {
                 Some(MessageKind::Header) => "Header".into(),
-                _ => "Message inside others".into(),
+                _ => "Embedded message".into(),
             },
         };
         match self.api_key() {

@@ -64,9 +64,9 @@ fn indexes_are_printed_and_compared_with_their_segment() {
     for (extension, bytes, reason) in [
         ("index", position(2, 5), "not 5"),
         ("index", position(3, at), "no batch of the segment ends with offset 103"),
-        ("index", position(2, at).repeat(2), "offset 102 follows offset 102"),
+        ("index", position(2, at).repeat(2), "out of order: offset 102 follows offset 102"),
         ("index", [position(2, at), vec![1]].concat(), "an entry is truncated"),
-        ("index", [vec![0; 8], position(2, at)].concat(), "zeros followed by entries"),
+        ("index", [vec![0; 8], position(2, at)].concat(), "unexpected entries after zero padding"),
         ("timeindex", time(5, 1), "has timestamp 1700000000000, not 5"),
         ("timeindex", [time(NOW, 1), time(NOW, 2)].concat(), "follows timestamp"),
         ("txnindex", aborted(8), "not a marker of producer 8"),

@@ -189,7 +189,7 @@ fn a_broken_file_is_printed_up_to_the_break() {
             "again.log",
             &again,
             1,
-            format!("offset 0 follows offset 0 (the batch begins at byte {first})"),
+            format!("out of order: offset 0 follows offset 0 (the batch begins at byte {first})"),
         ),
         ("checksum.log", &checksum, 2, format!("(the batch begins at byte {first})")),
     ] {
@@ -288,7 +288,7 @@ fn wrong_usage_ends_with_2() {
     fs::write(&file, b"").expect("written");
     for (arguments, files, line) in [
         (&[][..], &[][..], "required arguments were not provided"),
-        (&[], &[&*file], "cannot infer the kind from the name; add --kind"),
+        (&[], &[&*file], "cannot infer the file kind from its name; add --kind"),
         (&[], &[&*folder.join("none.log")], "none.log: "),
         (&[], &[&*folder], "orders-0: no matching Kafka files in directory"),
         (&["--verify", "--json"], &[&*file], "cannot be used with"),

@@ -183,7 +183,7 @@ fn a_commit_can_be_the_old_side() {
     let (code, _, err) = run("v1", "newer");
     assert_eq!(
         (code, err.as_str()),
-        (Some(2), "evolution: newer in v1 has no schema; a schema is a .json file\n")
+        (Some(2), "evolution: newer in v1 contains no .json schema files\n")
     );
 }
 
@@ -247,7 +247,7 @@ fn wrong_usage_says_what_to_write() {
         (vec!["old", "new", "--format", "xml"], "text, json, github"),
         (
             vec!["old", "new", "--only", "PingRequst"],
-            "there is no message \"PingRequst\"; the nearest are PingRequest",
+            "there is no message \"PingRequst\"; similar names: PingRequest",
         ),
         (vec!["--against", "v1"], "<OLD>"),
         (vec!["--against", "v1", "old", "new"], "cannot be used with"),

@@ -13,7 +13,7 @@ use super::request::Request;
 use super::stream::{Piece, SegmentEnd, Stamp, Stream};
 use super::{Event, EventKind, Frame, Protocol, Sink};
 
-/// Maximum number of pieces and bytes to buffer until the client is identified.
+/// Maximum number of TCP payloads to buffer until the client is identified.
 const HELD: usize = 16;
 const HELD_BYTES: usize = 8 << 10;
 /// Number of bytes examined to recognize a request.
@@ -45,7 +45,7 @@ struct Side {
 
 #[derive(Debug)]
 enum State {
-    /// No request has been seen yet. Buffers the latest pieces and their senders.
+    /// No request has been seen yet. Buffers the latest TCP payloads and their senders.
     Unknown(VecDeque<(usize, Piece)>),
     Kafka {
         client: usize,
@@ -145,7 +145,7 @@ impl Connection {
             self.side_mut(side).has_sent = piece.len() > 0;
             if is_tls(&piece.bytes) && matches!(self.state, State::Unknown(_)) {
                 self.state = State::Tls;
-                let text = "TLS, which hides what it carries; capture on a listener without it, or \
+                let text = "TLS traffic cannot be decoded; capture on a plaintext listener, or \
                             decrypt first";
                 self.emit(side, EventKind::Note(text.into()), sink);
             }
@@ -163,14 +163,14 @@ impl Connection {
         }
     }
 
-    /// Tries to identify the client from the buffered pieces, and processes them on success.
+    /// Tries to identify the client from the buffered payloads, and processes them on success.
     fn decide(&mut self, is_over: bool, sink: &mut Sink) {
         let State::Unknown(held) = &mut self.state else { return };
         let mut held = mem::take(held);
         if let Some(client) = client(&held, self.opener, is_over || is_full(&held)) {
             self.state = State::Kafka { client };
             if self.opener.is_none() {
-                let text = "open already when the capture began";
+                let text = "the connection was already open when the capture began";
                 self.emit(client, EventKind::Note(text.into()), sink);
             }
             for (side, piece) in held {

@@ -37,7 +37,7 @@ pub(super) struct FrameSplitter {
     current: Cut,
     /// Number of bytes still needed for the current frame.
     left: usize,
-    /// Whether frame synchronization is lost, so the next piece may start mid-frame.
+    /// Whether frame synchronization is lost, so the next payload may start mid-frame.
     pub(super) is_out_of_sync: bool,
 }
 
@@ -46,15 +46,15 @@ impl FrameSplitter {
         self.pieces.push_back(piece);
     }
 
-    /// Consumes a piece as unframed data, and marks frame synchronization as lost.
+    /// Consumes `piece` as unframed data, and marks frame synchronization as lost.
     pub(super) fn skip(&mut self, mut piece: Piece) {
         self.is_out_of_sync = true;
         let length = piece.len();
         self.current.take(&mut piece, length, KEPT);
     }
 
-    /// Returns the next complete cut or, if the stream `is_over`, an incomplete one. `begins`
-    /// receives a segment's first bytes and length, and decides whether it starts a frame.
+    /// Returns the next frame or run of unframed bytes. It may be incomplete only if `is_over`.
+    /// `begins` receives a segment's first bytes and length, and decides whether it starts a frame.
     pub(super) fn next(
         &mut self,
         is_over: bool,

@@ -19,7 +19,7 @@ pub(crate) struct Stamp {
     pub(crate) time: Option<Duration>,
 }
 
-/// Captured bytes, and the number of bytes after them that were not captured.
+/// A TCP payload: the captured bytes, and the number of uncaptured bytes that follow them.
 #[derive(Debug)]
 pub(super) struct Piece {
     pub(super) bytes: Bytes,

@@ -38,15 +38,14 @@ fn the_stated_size_is_compared_with_the_bytes() {
     let arguments = ["--response", "--message", "Metadata", "--version", "12"];
     let done = explain(&arguments, &bytes[..bytes.len() - 5]);
     assert_eq!(done.code, Some(1));
-    let text =
-        format!("size: the frame states {there} bytes; {} are there, 5 are missing", there - 5);
+    let text = format!("size: the frame states {there} bytes, but has {} (5 missing)", there - 5);
     assert!(done.out.contains(&text), "{}", done.out);
     let wrong = REQUEST.replace("00000015", "00000017");
     let done = explain(&[&wrong], b"");
-    assert!(done.err.contains("with the size 21, 00000015, all of it decodes"), "{}", done.err);
+    assert!(done.err.contains("the frame decodes with size 21 (hex 00000015)"), "{}", done.err);
     let done = explain(&arguments, &[&bytes[..], b"\0\0"].concat());
     assert_eq!(done.code, Some(1));
-    let text = format!("size: the frame states {there} bytes; {} are there, 2 too many", there + 2);
+    let text = format!("size: the frame states {there} bytes, but has {} (2 extra)", there + 2);
     assert!(done.out.contains(&text), "{}", done.out);
 }
 

@@ -139,7 +139,7 @@ fn a_connection_that_was_open_already() {
     let objects = objects(&done);
     assert_eq!(known(&objects), ["MetadataRequest", "MetadataResponse"], "{}", done.out);
     let text = explain(&[], &pcap(&packets(&talk.segments), ETHERNET)).out;
-    assert!(text.contains("open already when the capture began"), "{text}");
+    assert!(text.contains("the connection was already open when the capture began"), "{text}");
 }
 
 #[test]
@@ -179,8 +179,8 @@ fn tls_is_recognized() {
     talk.client(&[0x16, 3, 1, 0, 5, 1, 0, 0, 1, 3], 100);
     let done = explain(&[], &pcap(&packets(&talk.segments), ETHERNET));
     assert_eq!(done.code, Some(1));
-    assert!(done.out.contains("1 connection: 1 of TLS"), "{}", done.out);
-    assert!(done.out.contains("TLS, which hides what it carries"), "{}", done.out);
+    assert!(done.out.contains("1 connection: 1 TLS"), "{}", done.out);
+    assert!(done.out.contains("TLS traffic cannot be decoded"), "{}", done.out);
     assert!(done.err.contains("the packets contain no Kafka frames"), "{}", done.err);
 }
 

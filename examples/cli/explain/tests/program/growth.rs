@@ -77,7 +77,7 @@ fn more_connections_than_are_followed_and_reused_ports() {
         }
     }
     let done = explain(&["--list", "--only", "Fetch"], &pcap(&packets(&segments), ETHERNET));
-    assert_eq!(done.out, "\n42002 packets, 21000 connections: 21000 of Kafka\n", "{}", done.err);
+    assert_eq!(done.out, "\n42002 packets, 21000 connections: 21000 Kafka\n", "{}", done.err);
 }
 
 #[test]

@@ -159,14 +159,14 @@ fn text_is_never_taken_for_bytes() {
         (b"0000  00 00 00 0e\n*\nffffffff\n", "line 3, column 1: the dump has more than 64 MiB"),
         (b"0000000 0100 0302\n0000004\n", "can be bytes in order or words with swapped bytes"),
         (b"00000000: 64636261 68676665      abcdefgh\n", "the words are swapped"),
-        (b"00000000  00 01\n    00000000  02 03\n", "line 2, column 5: a dump with another indent"),
+        (b"00000000  00 01\n    00000000  02 03\n", "line 2, column 5: the indentation changes"),
         (b"00 00 00 0e 00 12 00 00 00 00 00 07\n00 04 74 65 73 \0 74\n", "line 2, column 16"),
         (b"[0, 0, 10, 12]", "can be decimal numbers or hex numbers"),
         (b"[0, 0, 300, 12]", "line 1, column 8: this number is not a byte"),
         (b"<Buffer 00 00 00 21 ... 12 more bytes>", "column 21: the list was truncated"),
         (br#"write(3, "\0\0\0!"..., 37)"#, "run strace with a larger -s"),
         (br"b'\x00\x0g'", "line 1, column 7: this escape"),
-        (b"```\n```\n", "the text has no bytes in it"),
+        (b"```\n```\n", "no byte values found in the text"),
     ] {
         let done = explain(&[], text);
         assert_eq!((done.code, done.out.as_str()), (Some(2), ""), "{}", text.escape_ascii());

@@ -160,7 +160,7 @@ fn help_and_mistakes() {
     for (arguments, text) in [
         (
             &["--message", "FetchRequst", "00"][..],
-            "there is no message \"FetchRequst\"; the nearest are FetchRequest",
+            "there is no message \"FetchRequst\"; similar names: FetchRequest",
         ),
         (&["--message", "Metadata", "--response", "00"], "add --version N, one of 0-13"),
         (
@@ -170,12 +170,12 @@ fn help_and_mistakes() {
         (&["--message", "MetadataRequest", "--response", "00"], "use --message MetadataResponse"),
         (&["--response", "00"], "a response does not contain its API key"),
         (&["--version", "1", "00"], "add --message NAME or remove --version"),
-        (&["--only", "Fecth", "00"], "there is no API \"Fecth\"; the nearest are Fetch"),
+        (&["--only", "Fecth", "00"], "there is no API \"Fecth\"; similar names: Fetch"),
         (&["--jsn", "00"], "--json"),
         (&["no_such_file"], "there is no such file, and it is not hex"),
         (&["000"], "3 hex digits"),
         (&["--message", "TopicRecord", "--form", "frame", "00"], "TopicRecord has no header"),
-        (&["--form", "batches", "--message", "Fetch", "00"], "batches are not a message"),
+        (&["--form", "batches", "--message", "Fetch", "00"], "does not take a message type"),
     ] {
         let done = explain(arguments, b"");
         assert_eq!(done.code, Some(2), "{arguments:?}: {done:?}");

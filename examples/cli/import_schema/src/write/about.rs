@@ -5,13 +5,13 @@ use examples::escape;
 
 use super::attribute::COLUMNS;
 
-/// The lines of the comment.
+/// Escapes `about` and wraps it into doc comment lines.
 pub(super) fn lines(about: &str) -> Vec<String> {
     wrapped(about.split_whitespace().map(inert)).into_iter().map(without_block).collect()
 }
 
-/// Whether existing docs are `about` itself, unescaped, and would run as a test, reach the browser as
-/// HTML or fail to compile. Nobody wrote such docs by hand, so they are not kept.
+/// Whether `docs` is an unescaped copy of `about` that would run as a doctest, render as HTML or
+/// fail to compile. Such docs are not hand-written, so the importer discards them.
 pub(super) fn is_harmful_copy(docs: &[String], about: &str) -> bool {
     let is_harmful = |line: &String| {
         let is_tag = |rest: &str| rest.starts_with(|c: char| c.is_ascii_alphabetic());
@@ -22,7 +22,7 @@ pub(super) fn is_harmful_copy(docs: &[String], about: &str) -> bool {
     docs.iter().any(is_harmful) && docs == wrapped(about.split_whitespace().map(str::to_owned))
 }
 
-/// Escapes what Markdown reads within a line.
+/// Escapes inline Markdown syntax.
 fn inert(word: &str) -> String {
     let mut escaped = String::new();
     for (at, c) in word.char_indices() {
@@ -39,7 +39,7 @@ fn inert(word: &str) -> String {
     escape::line(&escaped).into_owned()
 }
 
-/// Escapes what starts a heading or a list, or underlines the previous line.
+/// Escapes Markdown block syntax: headings, list markers and heading underlines.
 fn without_block(mut line: String) -> String {
     let word = line.split(' ').next().unwrap_or_default();
     let after_number = word.trim_start_matches(|c: char| c.is_ascii_digit());

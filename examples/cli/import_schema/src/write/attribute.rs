@@ -1,4 +1,4 @@
-//! `#[kafka(…)]`, in lines of up to 100 columns.
+//! Formats `#[kafka(…)]` attributes, wrapped at 100 columns.
 
 use kafka_rules::Primitive;
 use kafka_wire::{HeaderVersion, VersionRange};
@@ -34,7 +34,7 @@ pub(super) fn lines(out: &mut String, indent: &str, keys: &[String]) {
     }
 }
 
-/// The kind of the message, and the additional keys of a request.
+/// Returns the `#[kafka(…)]` arguments for a message, starting with its kind.
 pub(super) fn of_message(
     message: &Message,
     rust_name: &str,
@@ -74,7 +74,7 @@ pub(super) fn of_struct(item: &Item<'_>) -> Vec<String> {
     keys
 }
 
-/// The keys of a field in a struct that exists in `within`.
+/// Returns the `#[kafka(…)]` arguments for a field. `within` is its struct's version range.
 pub(super) fn of_field(field: &Field, rust_name: &str, within: VersionRange) -> Vec<String> {
     let mut keys = Vec::new();
     if names::pascal_case(rust_name) != field.name {
@@ -160,8 +160,8 @@ fn of_default(field: &Field, within: VersionRange) -> Option<String> {
     }
 }
 
-/// An invalid default, unquoted if it is one or two tokens, so that the derive reports the real
-/// mistake.
+/// Formats an invalid default value. A value of one or two tokens is left unquoted, so that the
+/// derive reports the real mistake.
 fn unchecked(element: &Element, text: &str) -> String {
     let word = text.strip_prefix('-').unwrap_or(text);
     let bare = !word.is_empty() && word.chars().all(|c| c.is_ascii_alphanumeric());

@@ -12,20 +12,20 @@ use crate::{docs, names};
 pub(super) struct Item<'m> {
     /// The message that the struct belongs to.
     pub(super) owner: &'m Message,
-    /// The message, if the struct is one.
+    /// The message that this struct represents; `None` for a nested struct.
     pub(super) message: Option<&'m Message>,
     pub(super) name: &'m str,
     pub(super) rust_name: String,
     /// The versions that have the struct.
     pub(super) versions: Range,
     pub(super) flexible: bool,
-    /// The unknown keys.
+    /// Unrecognized keys in the struct's JSON schema.
     pub(super) unknown: &'m [String],
     pub(super) fields: &'m [Field],
 }
 
 impl Item<'_> {
-    /// The struct or one of its fields, as an item with docs.
+    /// Returns the doc comment lookup key for `field`, or for the struct if `field` is empty.
     pub(super) fn documented(&self, field: &str) -> docs::Item {
         docs::Item {
             message: self.owner.name.clone(),
@@ -38,7 +38,7 @@ impl Item<'_> {
 /// All structs of a file.
 pub(super) struct Structs<'m> {
     pub(super) items: Vec<Item<'m>>,
-    /// The index of each struct, by its message and its name there.
+    /// The index of each struct, keyed by message name and the struct's name in the schema.
     places: HashMap<(&'m str, &'m str), usize>,
 }
 

@@ -125,8 +125,8 @@ impl<'s> Types<'s> {
     }
 }
 
-/// Finds the structs with a lifetime. A struct has one if a nested struct has one, so this repeats
-/// until nothing changes. Nested structs mostly come later.
+/// Finds the structs that need a lifetime parameter. Lifetimes propagate from nested structs, which
+/// mostly come later in the list, so this iterates to a fixed point.
 fn borrowing(structs: &Structs<'_>) -> BTreeSet<String> {
     let mut borrowing = BTreeSet::new();
     loop {

@@ -72,7 +72,10 @@ fn prune_removes_only_what_the_importer_wrote() {
     folder.write("rust/copy.rs", DISK_IN_RUST);
     folder.write("rust/mine.rs", &unlisted("Mine").replace("//! Mine.", "//! By hand."));
     let output = folder.import(&["--prune"]);
-    assert!(stdout(&output).contains("mine.rs: there is no schema for it; kept"), "{output:?}");
+    assert!(
+        stdout(&output).contains("mine.rs: this file has no matching schema; kept"),
+        "{output:?}"
+    );
     assert_eq!(names(&folder), ["copy.rs", "mine.rs", "mod.rs", "other.rs"]);
     assert!(folder.import(&["--prune", "--force"]).status.success());
     assert_eq!(names(&folder), ["mod.rs", "other.rs"]);

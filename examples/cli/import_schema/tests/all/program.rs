@@ -75,7 +75,7 @@ fn a_file_without_a_schema_is_a_difference() {
     let output = folder.import(&["--check"]);
     assert_eq!(output.status.code(), Some(1));
     let path = folder.path.join("rust").join("old_report.rs");
-    assert_eq!(stdout(&output), format!("{}: there is no schema for it\n", path.display()));
+    assert_eq!(stdout(&output), format!("{}: this file has no matching schema\n", path.display()));
 }
 
 /// The importer writes the list of modules from one folder of schemas, so it would drop the module
@@ -90,7 +90,7 @@ fn writing_some_files_reports_files_of_other_schemas() {
     assert_eq!(
         stdout(&folder.import(&["--only", "OtherReport"])),
         format!(
-            "{}: there is no schema for it; remove it\n\
+            "{}: this file has no matching schema; remove it\n\
              2 of 2 files written; the others are unchanged\n",
             folder.path.join("rust").join("disk_report.rs").display()
         )

@@ -234,6 +234,6 @@ async fn without_a_file_for_a_listener_no_port_is_advertised() -> io::Result<()>
     let asked = request(&MetadataRequest::default(), 1);
     exchange(&mut client, &mut broker, &asked, &response(&metadata(&[]), 1)).await;
     assert_eq!(client.next().await, None);
-    assert!(proxy.stop().2.contains("no listener for the broker inside.example:9092"));
+    assert!(proxy.stop().2.contains("cannot open a listener for broker inside.example:9092"));
     Ok(())
 }
