@@ -27,7 +27,7 @@ const NEVER_EMPTY: [&str; 4] = [
     "ssl.client.auth",
 ];
 
-/// Builds each listener's security, and tracks which settings have been used.
+/// Builds each listener's TLS and SASL configuration, and tracks which settings have been used.
 pub(crate) struct SecuritySettings<'a> {
     settings: &'a Settings,
     used: BTreeSet<&'a str>,

@@ -12,8 +12,8 @@ use crate::Database;
 /// The maximum number of concurrent statements. This leaves half of the pool for reads.
 const IN_FLIGHT: usize = 8;
 const MOST_BYTES: usize = 8 << 20;
-/// The response must fit in the socket buffer, or a frozen broker would keep the server from
-/// committing.
+/// The maximum number of logs per statement. The response must fit in the socket buffer, or a
+/// frozen broker would keep the server from committing.
 const MOST_LOGS: usize = 1000;
 
 /// Locks the logs in id order to prevent deadlocks. Skips any log that was reopened or has an
@@ -45,7 +45,7 @@ pub(crate) struct Append {
 #[derive(Debug)]
 pub(crate) struct Appends {
     database: Database,
-    /// The broker has at most one write in flight per log, which bounds this queue.
+    /// The queued appends. The queue is bounded because each log has at most one write in flight.
     waiting: Mutex<VecDeque<(Append, Stored)>>,
     turns: Semaphore,
 }

@@ -58,7 +58,7 @@ struct Copier {
 }
 
 impl Copier {
-    /// Retries after every failure, and logs a repeated error only once.
+    /// Copies records, retrying after every failure. A repeated error is logged only once.
     async fn run(self) {
         let mut logged = String::new();
         while let Err(error) = self.copy().await.map_err(|error| with_causes(&*error)) {
@@ -70,7 +70,7 @@ impl Copier {
         }
     }
 
-    /// Returns when the topic is deleted.
+    /// Copies records until the topic is deleted or an error occurs.
     async fn copy(&self) -> Result<(), Failure> {
         let Self { broker, topic, partition, .. } = self;
         let committed = broker.committed_position(GROUP, topic, *partition).await?;

@@ -42,7 +42,8 @@ async fn main() -> ExitCode {
     host::run("postgres_broker", &args.host, open).await
 }
 
-/// Connecting creates the tables, and `pg_restore` fails if they exist.
+/// Logs cleanup instructions if the store is empty. Connecting has created the tables, and
+/// `pg_restore` fails if they exist.
 fn explain_cleanup(error: &Error) {
     if error.kind() == ErrorKind::NoCluster {
         tracing::error!(

@@ -17,8 +17,8 @@ use crate::bucket::Bucket;
 /// chains therefore finds [`SLATE`] there and rejects the prefix.
 const MARKER: &str = "metadata/0000000000000000000-0000000000";
 const CHAINS: &str = "kfk1";
-/// Upgrading to a SlateDB version that cannot read 0.18.0's data requires a migration and a new
-/// marker text.
+/// The format marker's contents for a SlateDB prefix. Upgrading to a SlateDB version that cannot
+/// read 0.18.0's data requires a migration and a new marker text.
 const SLATE: &str = "kfk2: s3_broker's format 2, on SlateDB 0.18.0\n";
 
 /// How many objects startup inspects in a prefix without a marker, which could be an entire bucket.
@@ -75,8 +75,8 @@ async fn check_twin(bucket: &Bucket) -> Result<(), StoreError> {
     let has_owner = has_objects(bucket, "slatedb/manifest").await?;
     if has_owner && !has_objects(&twin, "slatedb/wal").await? {
         return Err(StoreError::failed(format!(
-            "SlateDB looks for the records of prefix {prefix} under {}, which has none; restore \
-             them there, or restore all objects to a prefix of ASCII letters and digits",
+            "the records of prefix {prefix} are missing from {}, where SlateDB expects them; \
+             restore them there, or restore all objects to a prefix of ASCII letters and digits",
             twin.prefix
         )));
     }

@@ -45,7 +45,7 @@ const TABLES: &str = "
 /// A store that keeps all of a broker's logs in one SQLite database.
 #[derive(Debug, Clone)]
 pub struct SqliteStore {
-    /// The broker has at most one write in flight per log, which bounds this queue.
+    /// The write queue. It is bounded because each log has at most one write in flight.
     writes: mpsc::UnboundedSender<(Write, CommitSender)>,
     /// A separate connection, so that reads do not wait for a write's fsync.
     reader: Reader,
@@ -244,7 +244,8 @@ impl Handle {
         db.prepare_cached(sql)?.query_row([self.id, self.opening], |row| row.get(0)).optional()
     }
 
-    /// The inner error means that the append was rejected and nothing was written.
+    /// Appends blocks to a log. The inner error means that the append was rejected and nothing was
+    /// written.
     fn append(
         self,
         db: &Connection,

@@ -11,8 +11,8 @@ use rusqlite::Connection;
 
 /// Enough space for a deletion and for checkpointing a full write-ahead log (WAL).
 const RESERVE: u64 = 32 << 20;
-/// The WAL is normally 16 MiB. It grows during a large commit or a backup, and is then truncated to
-/// this size.
+/// The size to which the WAL is truncated after a large commit or a backup has grown it. Its normal
+/// size is 16 MiB.
 pub(crate) const WAL_BYTES: u32 = 20 << 20;
 /// How often an idle store checks whether a backup has finished.
 const PAUSE: Duration = Duration::from_secs(1);

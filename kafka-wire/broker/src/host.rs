@@ -102,9 +102,11 @@ impl Broker {
     /// or the store fails.
     pub async fn set_user(&self, name: &str, password: &str) -> Result<(), Error> {
         if name.is_empty() {
-            return Err(
-                Refused::new(ErrorCode::UNACCEPTABLE_CREDENTIAL, "the user needs a name").into()
-            );
+            return Err(Refused::new(
+                ErrorCode::UNACCEPTABLE_CREDENTIAL,
+                "the username must not be empty",
+            )
+            .into());
         }
         let credentials = [ScramHash::Sha256, ScramHash::Sha512]
             .map(|hash| (hash, ScramCredential::new(hash, password)));

@@ -96,7 +96,9 @@ pub(crate) fn check_capacity<'a>(
     if entries < MAX_ENTRIES && names.into_iter().all(|name| name.len() <= MAX_NAME_BYTES) {
         return Ok(());
     }
-    let text =
-        format!("the limits are {MAX_ENTRIES} entries, and {MAX_NAME_BYTES} bytes for a name");
+    let text = format!(
+        "too many entries (limit: {MAX_ENTRIES}), or a name is longer than {MAX_NAME_BYTES} \
+         bytes"
+    );
     Err(server::Refused::new(kafka_wire::ErrorCode::POLICY_VIOLATION, text))
 }

@@ -301,7 +301,7 @@ impl LogState {
         self.health == Health::Closed
     }
 
-    /// Whether `offset` is in a closed span.
+    /// Whether an index entry, stored or pending, covers `offset`.
     fn is_indexed(&self, offset: i64) -> bool {
         offset < self.spans.open.start_offset
     }

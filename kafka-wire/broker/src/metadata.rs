@@ -143,7 +143,7 @@ impl Metadata {
         let (result, receipt) = {
             let mut ahead = self.ahead.lock();
             // Take the state, so that an error or panic cannot leave a partial change behind.
-            let lost = || Error::new(ErrorKind::Store, "an earlier change has failed");
+            let lost = || Error::new(ErrorKind::Store, "an earlier metadata change failed");
             let (mut state, generation) = ahead.take().ok_or_else(lost)?;
 
             let mut draft = Draft::new(&mut state);
@@ -161,7 +161,7 @@ impl Metadata {
         self.catch_up().await?;
         assert!(
             *self.published.lock() >= stored.offset,
-            "a change was acknowledged before it is visible"
+            "a metadata change was acknowledged before it became visible"
         );
         Ok(result)
     }

@@ -87,7 +87,7 @@ pub(crate) struct TestSettings {
 /// When time-based retention and compaction run.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Cleaning {
-    /// As in Kafka.
+    /// Retention and compaction run periodically, as in Kafka.
     #[default]
     Always,
     /// As in Kafka, except that `retention.ms` applies only if it is explicitly set.
@@ -287,7 +287,7 @@ impl Config {
     pub(crate) fn checked(&self) -> Result<ResolvedConfig, Error> {
         if !self.lease.is_zero() && !LEASE_RANGE.contains(&self.lease) {
             return Err(invalid(format!(
-                "expected a lease in {LEASE_RANGE:?} or zero, found {:?}",
+                "the lease period must be zero or within {LEASE_RANGE:?}, found {:?}",
                 self.lease
             )));
         }
@@ -324,7 +324,10 @@ impl Config {
         }
         for (name, value) in &self.described {
             if is_applied(name, value) {
-                return Err(invalid(format!("the broker applies {name} itself; give it to `set`")));
+                return Err(invalid(format!(
+                    "the broker applies {name} itself; use `Config::set` instead of \
+                     `with_described`"
+                )));
             }
             configs.set_static_unchecked("", name, value);
         }

@@ -72,8 +72,8 @@ impl Broker {
         let nodes = checked.nodes.all.len();
         if replicas > nodes {
             warn!(
-                "default.replication.factor is {replicas}, so no topic can be created with it; \
-                 write at most {nodes}, the number of nodes"
+                "default.replication.factor is {replicas}, which exceeds the number of nodes, \
+                 so topics that use the default cannot be created; write at most {nodes}"
             );
         }
 

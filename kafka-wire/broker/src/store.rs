@@ -176,7 +176,7 @@ impl fmt::Debug for Block {
 pub struct LogName(Arc<str>);
 
 impl LogName {
-    /// Returns `None` if `name` is not a valid name.
+    /// Creates a log name. Returns `None` if `name` is invalid.
     #[must_use]
     pub fn new(name: &str) -> Option<Self> {
         let is_legal = |byte: u8| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-');

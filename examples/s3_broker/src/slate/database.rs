@@ -22,8 +22,9 @@ use crate::prefix::lost;
 
 const FOLDER: &str = "slatedb";
 const WAL_FOLDER: &str = "slatedb/wal";
-/// `object_store` retries a request for several seconds, unless the server rejects it. Once
-/// SlateDB's own retries are exhausted too, it closes the database, and the broker loses its lease.
+/// How many times SlateDB retries a failed request before it closes the database and the broker
+/// loses its lease. Within each attempt, `object_store` also retries for several seconds, unless
+/// the server rejects the request.
 const RETRIES: Option<u32> = Some(2);
 
 /// Settings for a [`SlateStore`](crate::SlateStore). They can change between restarts.

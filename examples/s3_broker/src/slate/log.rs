@@ -1,4 +1,4 @@
-//! A log as a sequence of parts.
+//! A log stored as a sequence of parts, each a run of consecutive blocks in one extent.
 
 use std::error::Error;
 use std::fmt;
@@ -19,7 +19,7 @@ const PARTS_PER_READ: usize = 32;
 /// An open log of a [`SlateStore`](crate::SlateStore).
 pub struct SlateLog {
     parts: Parts,
-    /// Only the log's newest handle may write.
+    /// This handle's number. Only the log's newest handle may write.
     handle: u64,
     /// True until the first write or `offsets` call on this handle.
     is_unused: AtomicBool,
@@ -258,7 +258,8 @@ impl Parts {
     }
 }
 
-/// SlateDB uses the same error kind for a missing object, so only the message tells them apart.
+/// Whether the error is a checksum mismatch. This checks the message, because SlateDB uses the same
+/// error kind for a missing object.
 fn is_checksum_error(error: &(dyn Error + Send + Sync + 'static)) -> bool {
     error.is::<slatedb::Error>() && error.to_string().contains("checksum mismatch")
 }

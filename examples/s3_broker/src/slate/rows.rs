@@ -19,8 +19,8 @@ use slatedb::{KeyValue, PrefixExtractor, PrefixTarget};
 const BLOCKS: &[u8] = b"b";
 const PARTS: &[u8] = b"mp";
 const HEADS: &[u8] = b"ml";
-/// A write that updates no head writes this key instead, so that startup sees the timestamp of the
-/// last write.
+/// A placeholder key, written by any batch that updates no log head, so that startup sees the
+/// timestamp of the last write.
 pub const MARK: &[u8] = HEADS;
 
 /// SlateDB's approximate storage overhead per block.
@@ -31,7 +31,7 @@ const BLOCK_OVERHEAD: u64 = 48;
 #[derive(Debug, Clone)]
 pub struct Part {
     pub extent: u64,
-    /// Unique within the extent, except that the pieces of a split part share their number.
+    /// The part's id within its extent. When a part is split, the resulting parts keep this id.
     pub number: u64,
     pub offsets: Range<i64>,
     /// The size in bytes. Only an estimate once the part has been split.

@@ -24,10 +24,10 @@ use super::session::{Entry, Session, Writer};
 /// last scan.
 const PAUSE: Duration = Duration::from_secs(60);
 const PAUSE_FACTOR: u32 = 20;
-/// This much garbage is never worth moving data for.
+/// The number of garbage bytes that is always tolerated without moving live data.
 const SLACK: u64 = 1 << 20;
-/// A move holds the log's write lock, so it works in small steps. Several logs are moved
-/// concurrently.
+/// The number of bytes moved per step. Steps are small because each holds the log's write lock.
+/// Several logs are moved concurrently.
 const STEP_BYTES: usize = 1 << 20;
 const MOVES: usize = 16;
 const DELETIONS_PER_WRITE: usize = 10_000;

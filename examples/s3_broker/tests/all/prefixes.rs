@@ -124,7 +124,7 @@ async fn a_prefix_with_a_twin_opens_whole_and_can_be_moved() {
 
     copy("zürich/", "köln/").await;
     let error = open("köln", 3).await.unwrap_err().to_string();
-    assert!(error.contains("under k%C3%B6ln, which has none"), "{error}");
+    assert!(error.contains("are missing from k%C3%B6ln,"), "{error}");
 }
 
 #[tokio::test]

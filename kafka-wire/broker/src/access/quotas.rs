@@ -156,8 +156,8 @@ impl Quota<'_> {
     }
 
     /// Charges a ShareFetch response of `bytes`, less the record bytes already `spent`. Returns the
-    /// milliseconds until another response of that size fits. A member that returned sooner would
-    /// keep the meter in debt.
+    /// milliseconds until another response of that size fits, because fetching again sooner would
+    /// keep the client over its quota.
     pub(crate) fn charge_share_fetch(&self, bytes: usize, spent: usize) -> i32 {
         // An empty response counts only if it fits. Otherwise the empty responses to throttled
         // members could keep the meter in debt forever.

@@ -75,7 +75,8 @@ fn create_one(state: &mut Draft<'_>, creation: &AclCreation) -> Result<(), Refus
         && matches!(creation.permission_type, DENY | ALLOW);
     if !is_specific {
         return Err(invalid_request(
-            "an ACL needs one known resource type, pattern, operation and permission",
+            "an ACL's resource type, pattern type, operation and permission type must not be \
+             ANY, MATCH or unknown",
         ));
     } else if name.is_empty() || (creation.resource_type == CLUSTER_RESOURCE && name != CLUSTER) {
         return Err(invalid_request(

@@ -115,7 +115,9 @@ fn change(
 ) -> Result<(), Refused> {
     let entity = entity(entry.entity.iter().map(|part| (&part.entity_type, &part.entity_name)))?;
     if entity.is_empty() || !repeated(entry.ops.iter().map(|op| &op.key)).is_empty() {
-        return Err(invalid_request("expected an entity, and each key at most once"));
+        return Err(invalid_request(
+            "the quota entity is empty, or a quota key appears more than once",
+        ));
     }
     let keys = if entity.contains_key("ip") { IP_QUOTA_KEYS } else { CLIENT_QUOTA_KEYS };
     let others = state.quotas.len() - usize::from(state.quotas.contains_key(&entity));

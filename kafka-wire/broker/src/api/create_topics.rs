@@ -111,13 +111,14 @@ fn layout(state: &Draft<'_>, topic: &CreatableTopic) -> Result<ReplicaPlacement,
     }
     if (topic.num_partitions, topic.replication_factor) != (-1, -1) {
         return Err(invalid_request(
-            "with an assignment, the numbers of partitions and replicas must be -1",
+            "the partition count and replication factor must be -1 if replicas are assigned \
+             manually",
         ));
     }
     let mut assignments: Vec<_> = topic.assignments.iter().collect();
     assignments.sort_by_key(|assignment| assignment.partition_index);
     if !(0..).zip(&assignments).all(|(index, assignment)| assignment.partition_index == index) {
-        let text = "the partitions must count up from 0, without gaps or repeats";
+        let text = "assigned partitions must be numbered from 0, without gaps or repeats";
         return Err(Refused::new(ErrorCode::INVALID_REPLICA_ASSIGNMENT, text));
     }
     Ok(ReplicaPlacement::Assigned(

@@ -16,8 +16,8 @@ const ENTRY_OVERHEAD: usize = 16;
 
 reads!(DescribeConfigsRequest => answer);
 
-/// The first description of each topic or node is free, because the cluster size bounds those.
-/// Duplicates and other resources are unbounded, so they count against the request's memory limit.
+/// Describes the requested resources. Descriptions count against the request's memory limit, except
+/// the first for each topic or node, whose total is bounded by the cluster size.
 fn answer(
     state: &State,
     request: DescribeConfigsRequest,

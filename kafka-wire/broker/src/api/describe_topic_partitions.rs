@@ -27,7 +27,9 @@ fn answer(
     let is_elsewhere =
         request.cursor.is_some() && !names.is_empty() && !names.contains(&cursor.topic_name);
     if is_elsewhere || cursor.partition_index < 0 {
-        return Err(invalid_request("the cursor is not at a partition of the requested topics"));
+        return Err(invalid_request(
+            "the cursor's topic is not in the request, or its partition index is negative",
+        ));
     }
     if names.is_empty() {
         let may_see = |name: &str| {

@@ -23,7 +23,7 @@ fn answer(
 ) -> Result<ElectLeadersResponse, Refused> {
     state.permissions.check(context, Operation::Alter, Target::Cluster)?;
     if !matches!(request.election_type, PREFERRED | UNCLEAN) {
-        return Err(invalid_request("unknown type of election"));
+        return Err(invalid_request("unknown election type"));
     }
     let is_for_all = request.topic_partitions.is_none();
     let asked = request.topic_partitions.unwrap_or_else(|| {

@@ -105,9 +105,8 @@ async fn wait_for_records(
     }
 }
 
-/// Fetch sessions (KIP-227) are not supported. A client that requests a session gets all partitions
-/// without a session, and requests all of them the next time. A client that continues a session gets an
-/// error.
+/// Rejects a request that continues a fetch session (KIP-227), because sessions are not supported.
+/// A request for a new session is served as a full fetch, so the client keeps sending full fetches.
 fn check_session(request: &FetchRequest) -> Result<(), ErrorCode> {
     match request.session_epoch {
         // Epoch 0 ends the named session and asks for a new one; -1 only ends it.

@@ -67,7 +67,11 @@ fn admit(
     let (topic, target) = match key_type {
         GROUP => (OFFSETS_TOPIC, Target::Group(key)),
         TRANSACTION => (TRANSACTIONS_TOPIC, Target::Transaction(key)),
-        _ => return Err(invalid_request("this cluster coordinates only groups and transactions")),
+        _ => {
+            return Err(invalid_request(
+                "unsupported coordinator key type; expected group or transaction",
+            ));
+        }
     };
     state.permissions.check(context, Operation::Describe, target)?;
     Ok(topic)

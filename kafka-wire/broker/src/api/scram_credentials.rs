@@ -91,7 +91,7 @@ fn change(
 ) -> Result<(), Refused> {
     let unacceptable = |text| Refused::new(ErrorCode::UNACCEPTABLE_CREDENTIAL, text);
     if name.is_empty() {
-        return Err(unacceptable("the user needs a name"));
+        return Err(unacceptable("the username must not be empty"));
     }
     let hash = ScramHash::from_number(mechanism).ok_or(ErrorCode::UNSUPPORTED_SASL_MECHANISM)?;
     let users = &state.users.scram;

@@ -56,7 +56,9 @@ async fn fetch(
     let member = Member::admit(broker, context, &request.group_id, &request.member_id).await?;
     let limits = [request.max_wait_ms, request.min_bytes, request.max_bytes, request.max_records];
     if request.is_renew_ack && limits != [0; 4] {
-        return Err(invalid_request("a request that renews locks cannot fetch"));
+        return Err(invalid_request(
+            "a request that renews acquisition locks cannot also fetch records",
+        ));
     }
 
     let mut answers = PartitionResults::new();
@@ -177,7 +179,9 @@ fn enter_session(
     let sessions = &broker.0.share_sessions;
     let entered = match request.share_session_epoch {
         OPEN if acknowledges => {
-            return Err(invalid_request("a request that opens a session cannot acknowledge"));
+            return Err(invalid_request(
+                "a request that opens a share session cannot acknowledge records",
+            ));
         }
         OPEN => {
             let limit = broker.state().configs.number("group.share.max.share.sessions");

@@ -39,7 +39,7 @@ fn answer(
 fn check(state: &State, update: &FeatureUpdateKey) -> Result<(), String> {
     let known = features(&state.configs).into_iter().find(|(name, ..)| update.feature == *name);
     match known {
-        _ if !TYPES.contains(&update.upgrade_type) => Err("unknown type of update".into()),
+        _ if !TYPES.contains(&update.upgrade_type) => Err("unknown upgrade type".into()),
         Some((.., level)) if level == update.max_version_level => Ok(()),
         Some((name, .., level)) => {
             Err(format!("{name} is fixed at level {level} while the broker is running"))

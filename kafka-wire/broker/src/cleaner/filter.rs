@@ -214,7 +214,7 @@ impl OffsetMap {
         }
     }
 
-    /// A record without a key is never the latest.
+    /// Whether a record is the latest for its key. Always `false` for a record without a key.
     fn is_latest(&self, record: &Record<'_>) -> bool {
         let latest = |key| self.latest.get(&self.hash(key));
         record.key.is_some_and(|key| latest(key).is_none_or(|latest| record.offset >= *latest))

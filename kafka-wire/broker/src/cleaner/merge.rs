@@ -102,7 +102,7 @@ impl Merger {
         assert_eq!(
             covered(&replacement.blocks),
             covered(&originals),
-            "a replacement moves offsets"
+            "replacement blocks must cover the same offsets as the originals"
         );
         Some(replacement).filter(|it| it.blocks != originals)
     }

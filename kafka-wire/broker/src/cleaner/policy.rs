@@ -33,7 +33,7 @@ pub(super) struct Compaction {
 struct TopicConfigs<'a>(&'a Configs, &'a str);
 
 impl Retention {
-    /// `None` if retention deletes nothing from the topic.
+    /// Reads a topic's retention settings. Returns `None` if retention deletes nothing from it.
     pub(super) fn of(configs: &Configs, topic: &str, cleaning: Cleaning) -> Option<Self> {
         let by_time = match cleaning {
             Cleaning::Always => true,
@@ -53,14 +53,16 @@ impl Retention {
 }
 
 impl Compaction {
-    /// Returns `None` for uncompacted topics, and for journals, where snapshots trigger compaction.
+    /// Reads a topic's compaction settings. Returns `None` for uncompacted topics, and for journals
+    /// (coordinator logs), where snapshots trigger compaction.
     pub(super) fn of(configs: &Configs, topic: &str) -> Option<Self> {
         let is_compacted =
             !is_internal(topic) && TopicConfigs(configs, topic).has_policy("compact");
         is_compacted.then(|| Self::from_configs(configs, topic))
     }
 
-    /// `None` if the topic is not a journal.
+    /// Reads the compaction settings of a journal (a coordinator log). Returns `None` for other
+    /// topics.
     pub(super) fn of_journal(configs: &Configs, topic: &str) -> Option<Self> {
         is_internal(topic).then(|| Self::from_configs(configs, topic))
     }

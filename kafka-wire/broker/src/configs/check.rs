@@ -83,11 +83,11 @@ impl Configs {
 
     fn check_topic(&self, new: &ConfigOverrides) -> Result<(), Refused> {
         let is_tiered = self.effective(Resource::Topic, new, "remote.storage.enable") == "true";
-        require(!is_tiered, || "the cluster has no tiered storage".into())?;
+        require(!is_tiered, || "the cluster does not support tiered storage".into())?;
 
         let [least, most] = ["min.compaction.lag.ms", "max.compaction.lag.ms"];
         let time = |name| self.effective(Resource::Topic, new, name).parse::<i64>().ok();
-        require(time(least) <= time(most), || format!("{least} is more than {most}"))
+        require(time(least) <= time(most), || format!("{least} must not exceed {most}"))
     }
 
     fn check_group(&self, name: &str, Entry { written, used }: &Entry) -> Result<(), Refused> {

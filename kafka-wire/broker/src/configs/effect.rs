@@ -102,7 +102,7 @@ impl Configs {
             Resource::ClientMetrics => "the metrics subscription",
         };
         match owner {
-            "" => warn!("these settings of all nodes have no effect: {names}"),
+            "" => warn!("these cluster-wide settings have no effect: {names}"),
             _ => warn!("these settings of {kind} {:?} have no effect: {names}", truncated(owner)),
         }
     }

@@ -57,8 +57,12 @@ impl ConfigOverrides {
                 // Kafka does not support append or subtract for group and client metrics configs.
                 let has_lists = matches!(resource, Resource::Topic | Resource::Broker);
                 let config = resource.find(name).filter(|it| has_lists && it.kind == Kind::List);
-                let config = config
-                    .ok_or_else(|| invalid(format!("{name:.100} can only be set or deleted")))?;
+                let config = config.ok_or_else(|| {
+                    invalid(format!(
+                        "cannot append to or subtract from {name:.100}; it can only be set or \
+                         deleted"
+                    ))
+                })?;
                 let old = self.0.get(name).map_or(config.default, |old| Some(&old.written));
                 let new = edited(resource, old.unwrap_or_default(), operation, values);
                 self.set(resource, name, &new);

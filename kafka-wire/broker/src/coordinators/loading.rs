@@ -246,7 +246,7 @@ impl<K: CoordinatorKind> Slot<K> {
                 Ok(()) => {
                     failures = 0;
                     let error = K::run(&self.service).await;
-                    monitor.warn("a coordinator has resigned", K::TOPIC, error);
+                    monitor.warn("coordinator failed and will be reloaded", K::TOPIC, error);
                     self.loading.run(async { *self.epoch.lock() = None }).await;
                 }
                 Err(error) => monitor.warn("cannot load a coordinator", K::TOPIC, error),

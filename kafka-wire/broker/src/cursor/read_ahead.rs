@@ -20,7 +20,8 @@ pub(super) struct ReadAheadBuffer {
     offset: i64,
     batches: Bytes,
     filter: ReadCommitted,
-    /// The memory used by `decoded` and by `batches` before any of either was consumed.
+    /// The initial memory size of `decoded`. Consuming records reduces neither this nor the size
+    /// recorded for `batches`.
     decoded_bytes: usize,
     read_bytes: usize,
 }

@@ -18,9 +18,12 @@ pub(crate) struct LeaderEpochCache {
 pub(crate) struct EpochStart {
     epoch: i32,
     offset: i64,
-    /// The offsets from here to the next epoch's start may belong to a later epoch, because their batches were
-    /// compacted away or corrupt when the log was replayed. -1 if there are no such offsets.
-    /// Releases up to 0.1.4 do not write this tag, so the default of 0 makes all their offsets uncertain.
+    /// The first offset whose epoch is uncertain, or -1 if there is none. The offsets from here to
+    /// the next epoch's start may belong to a later epoch, because their batches were compacted
+    /// away or corrupt when the log was replayed.
+    ///
+    /// Releases up to 0.1.4 do not write this tag, so the default of 0 makes all their offsets
+    /// uncertain.
     #[kafka(tagged = 0)]
     uncertain_from: i64,
 }
@@ -62,8 +65,9 @@ impl LeaderEpochCache {
         }
     }
 
-    /// Loads the epochs of an index entry. An entry of the first format has none, because it used only epoch 0.
-    /// An entry that was rebuilt without any readable batch has none either, so epoch 0 is only assumed.
+    /// Loads the leader epochs from an index entry. If the entry lists none, epoch 0 is assumed.
+    /// That is correct for the original format, which used only epoch 0, but only a guess for an
+    /// entry rebuilt without any readable batch.
     pub(super) fn restore(&mut self, starts: &[EpochStart]) {
         let assumed = EpochStart { epoch: 0, offset: 0, uncertain_from: 0 };
         self.starts = if starts.is_empty() { vec![assumed] } else { starts.into() };

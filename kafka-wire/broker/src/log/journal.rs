@@ -148,7 +148,11 @@ impl Journal {
 
         let end = self.log.end_offset();
         if last.covered.offset > end {
-            return Err(Error::damaged(&self.log.name, end, "its snapshot has later records"));
+            return Err(Error::damaged(
+                &self.log.name,
+                end,
+                "the log ends here, but its snapshot covers later offsets",
+            ));
         }
         self.snapshot_bytes.store(last.blocks.iter().map(|block| block.bytes.len()).sum(), Relaxed);
         self.cover(last.covered, last.log_start);
@@ -202,7 +206,7 @@ impl Journal {
         let mut latest = LiveRecords::default();
         self.replay(snapshots, last, offset, |batch| latest.add(batch)).await?;
         let covered = self.log.locate_offset(offset).await?;
-        assert_eq!(covered.offset, offset, "a snapshot is taken beyond the log's end");
+        assert_eq!(covered.offset, offset, "the snapshot offset is past the log end");
 
         let size = snapshots.append(&latest, covered, log_start).await?;
         self.snapshot_bytes.store(size, Relaxed);

@@ -31,7 +31,7 @@ pub(crate) type AppendedBytes = Semaphore;
 pub(super) struct Readers {
     waiting: Vec<Weak<AppendedBytes>>,
     reads: BTreeMap<ReadId, Arc<SharedRead>>,
-    /// The most recently read comes first.
+    /// The known oversized batches, most recently read first.
     oversized: VecDeque<OversizedBatch>,
 }
 
@@ -62,8 +62,8 @@ pub(crate) struct SharedRead {
     pub(crate) id: ReadId,
     pub(crate) began: Instant,
     result: OnceLock<Result<ReadBatches, Error>>,
-    /// `Notify` wakes waiters in order, which keeps simulations deterministic. tokio's `watch`
-    /// wakes them in random order.
+    /// Signals that the read has completed. `Notify` wakes waiters in order, which keeps
+    /// simulations deterministic; tokio's `watch` wakes them in random order.
     has_ended: Notify,
     task: AbortHandle,
 }

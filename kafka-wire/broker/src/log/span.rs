@@ -24,8 +24,8 @@ use crate::store::{Block, LogName};
 /// The minimum span size per producer. A producer takes up to 276 bytes per entry, so this keeps
 /// the index below a tenth of the record size.
 const BYTES_PER_PRODUCER: usize = 3 << 10;
-/// A span's block limit grows by `span_blocks` for every this many producers, which bounds the
-/// index overhead of small appends.
+/// The number of producers that raises a span's block limit by another `span_blocks`. Scaling the
+/// limit bounds the index overhead of small appends.
 const PRODUCERS_PER_SPAN: usize = 16;
 
 /// An index entry: a run of whole appends and the log state at its end. Part of the storage format.

@@ -125,8 +125,8 @@ impl PartitionLog {
         self.enqueue(|sender| QueueEntry::Maintenance(work, sender)).wait().await
     }
 
-    /// Like `work`, but at the front of the queue, because a failed write rejects everything behind
-    /// it.
+    /// Runs a maintenance operation at the front of the queue, because a failed write rejects
+    /// everything behind it.
     pub(super) async fn run_maintenance_first(
         self: &Arc<Self>,
         work: Maintenance,
@@ -257,7 +257,7 @@ impl PartitionLog {
         gathered.blocks.extend(block.finish());
 
         let was_writing = std::mem::replace(&mut state.is_writing, true);
-        assert!(!was_writing, "two writes are in flight");
+        assert!(!was_writing, "a log must have at most one write in flight");
         gathered
     }
 
@@ -309,7 +309,7 @@ impl PartitionLog {
             | Job::Barrier { unless_failed_since: Some(generation) }
                 if generation != state.generation =>
             {
-                (Err(Error::new(ErrorKind::Store, "an earlier write has failed")), None)
+                (Err(Error::new(ErrorKind::Store, "an earlier write to this log failed")), None)
             }
             Job::Append { batch: mut bytes, .. } => {
                 let Ok(mut batch) = RecordBatchMut::from_slice(&mut bytes) else {
@@ -362,7 +362,10 @@ impl PartitionLog {
             state.failures = 0;
         }
         let offsets = [state.start.offset, state.last_stable_offset(), state.end.offset];
-        assert!(offsets.is_sorted(), "the start, the stable offset and the end are {offsets:?}");
+        assert!(
+            offsets.is_sorted(),
+            "log start, last stable and end offsets are out of order: {offsets:?}"
+        );
         drop(state);
 
         for (sender, result, _capacity) in answers {
@@ -414,7 +417,8 @@ impl OpenBlock {
 }
 
 impl LogState {
-    /// A failed log is reopened immediately, to find out what was stored and whether it is fenced.
+    /// Whether the log must be reopened now. Reopening right after a failure shows what was stored
+    /// and whether the log is fenced.
     fn must_reopen(&self) -> bool {
         self.health == Health::Unopened && self.handles.is_some()
     }

@@ -122,8 +122,10 @@ impl Nodes {
     pub(crate) fn check_replicas(&self, replicas: &[i32]) -> Result<(), Refused> {
         let text = match replicas.iter().find(|id| self.get(**id).is_none()) {
             Some(id) => format!("there is no node {id}"),
-            None if replicas.is_empty() => "a partition needs a replica".to_owned(),
-            None if !repeated(replicas).is_empty() => "a node is named twice".to_owned(),
+            None if replicas.is_empty() => "a partition needs at least one replica".to_owned(),
+            None if !repeated(replicas).is_empty() => {
+                "the replica list contains a duplicate node".to_owned()
+            }
             None => return Ok(()),
         };
         Err(Refused::new(ErrorCode::INVALID_REPLICA_ASSIGNMENT, text))

@@ -90,7 +90,10 @@ impl Metadata {
         let claim = self.change(|draft| {
             let last = draft.start.clone();
             if last.epoch >= epoch {
-                let why = Error::new(ErrorKind::Fenced, "this epoch has already been used");
+                let why = Error::new(
+                    ErrorKind::Fenced,
+                    "another broker has already claimed the store with the same or a higher epoch",
+                );
                 self.storage.stop(why.clone());
                 return Err(why);
             }

@@ -47,7 +47,8 @@ pub(crate) struct Calls {
     validator: Arc<dyn AnyValidator>,
     timeout: Duration,
     memory: MemoryBudget,
-    /// Each kind of probe has a separate budget, so that hanging probes cannot starve healthy topics.
+    /// The memory budget for circuit breaker probes. It is separate so that hanging probes cannot
+    /// starve healthy topics.
     topic_probe_memory: MemoryBudget,
     connection_probe_memory: MemoryBudget,
     breakers: CircuitBreakers,
@@ -184,8 +185,8 @@ impl MemoryBudget {
         Self { free: Semaphore::new(max_bytes), max_bytes }
     }
 
-    /// Fails instead of waiting, because a waiting batch would hold its memory anyway. A batch that is
-    /// larger than the budget reserves all of it.
+    /// Reserves memory for a call. Fails instead of waiting, because a waiting batch would hold its
+    /// memory anyway. A batch that is larger than the budget reserves all of it.
     fn reserve(&self, batch: &ProducedBatch) -> Result<SemaphorePermit<'_>, BatchError> {
         let bytes = (batch.records.size() + CALL_OVERHEAD).min(self.max_bytes);
         let permit = self.free.try_acquire_many(bytes.try_into().unwrap_or(u32::MAX));

@@ -20,8 +20,8 @@ const JITTER: Duration = Duration::from_millis(100);
 #[derive(Default)]
 pub(super) struct WaitBudget {
     topics: BTreeMap<Uuid, Topic>,
-    /// The time lost on all topics. Each counts for at most one timeout, so that a single broken topic
-    /// never affects the others.
+    /// The total time spent waiting for failed calls. Each topic contributes at most one timeout,
+    /// so that a single broken topic never affects the others.
     lost: Duration,
     /// The time lost on topics that succeeded after the budget ran out, and then failed.
     lost_again: Duration,
@@ -33,7 +33,8 @@ pub(super) struct WaitBudget {
 
 #[derive(Default)]
 struct Topic {
-    /// The time spent on failed calls. Successful calls pay it back, so sporadic failures do not add up.
+    /// The time spent on failed calls. Successful calls reduce it, so sporadic failures do not add
+    /// up.
     lost: Duration,
     /// The slowest successful call since the budget ran out and the topic last failed.
     latency: Option<Duration>,
@@ -41,7 +42,8 @@ struct Topic {
 }
 
 impl WaitBudget {
-    /// After [`Admission::ConnectionProbe`], call [`end_probe`](Self::end_probe).
+    /// Decides whether the connection waits for this topic's validator call. If this returns
+    /// [`Admission::ConnectionProbe`], call [`end_probe`](Self::end_probe) when the probe finishes.
     pub(super) fn admit(&mut self, id: Uuid, timeout: Duration, peer: SocketAddr) -> Admission {
         if self.last_failure.is_some_and(|it| it.elapsed() >= EXPIRY.max(timeout.saturating_mul(2)))
         {
@@ -51,7 +53,11 @@ impl WaitBudget {
             return Admission::Wait;
         }
         if !std::mem::replace(&mut self.has_warned, true) {
-            warn!(%peer, "validator keeps failing; this connection now waits only for topics that work");
+            warn!(
+                %peer,
+                "validator keeps failing; this connection no longer waits for validation of the \
+                 failing topics"
+            );
         }
 
         let topic = self.topics.entry(id).or_default();
@@ -107,7 +113,8 @@ impl WaitBudget {
         self.lost += topic.lost.min(timeout);
     }
 
-    /// The limit for all topics is one and a half timeouts, because the last call can overshoot it by one.
+    /// Whether the topic's or the connection's wait budget is exhausted. The connection's limit is
+    /// 1.5 timeouts, because the last call can exceed it by a full timeout.
     fn is_spent(&self, id: Uuid, timeout: Duration) -> bool {
         self.lost > timeout.saturating_add(timeout / 2)
             || self.topics.get(&id).is_some_and(|topic| topic.lost >= timeout)

@@ -305,9 +305,7 @@ async fn a_store_that_fails_for_long_causes_no_flood() {
     let lines = lines();
     assert!(broker.status().store["append"].failures > 2000);
     assert!(lines.len() < 50, "{lines:#?}");
-    for text in
-        ["log operation failed", "log recovered", "a coordinator has resigned", " suppressed="]
-    {
+    for text in ["log operation failed", "log recovered", "coordinator failed", " suppressed="] {
         assert!(lines.iter().any(|line| line.contains(text)), "{text}: {lines:#?}");
     }
 }

@@ -26,7 +26,8 @@ pub(super) struct Acquisition {
     /// The batches from the first acquired record to the last.
     pub(super) bytes: Bytes,
     pub(super) acquired: Vec<AcquiredRecords>,
-    /// If the group's next offset is before this one, another round can acquire records.
+    /// An end offset: another round can acquire records only if the group's next offset is below
+    /// it.
     pub(super) end: i64,
 }
 

@@ -84,7 +84,7 @@ impl Configs {
             }
             pool if pool.contains("thread") || pool == "num.replica.fetchers" => {
                 require((i64::max(old / 2, 1)..=i64::max(old, 1) * 2).contains(&new), || {
-                    format!("{name} can at most be halved or doubled; it is {old}")
+                    format!("{name} must be between half and double its current value, {old}")
                 })
             }
             _ => self.check_bounds(name, new),
@@ -99,10 +99,10 @@ impl Configs {
             let local = if local == SAME_AS_RETENTION { whole } else { local };
 
             require(whole <= FOREVER || (0..=whole).contains(&local), || {
-                format!("log.local.retention.{unit} is more than log.retention.{unit}")
+                format!("log.local.retention.{unit} must not exceed log.retention.{unit}")
             })?;
             require(local <= FOREVER || lag <= local, || {
-                format!("log.remote.copy.lag.{unit} is more than the local retention")
+                format!("log.remote.copy.lag.{unit} must not exceed the local retention")
             })
         })
     }
@@ -111,7 +111,7 @@ impl Configs {
         let bytes: i64 = self.number("log.cleaner.dedupe.buffer.size");
         let threads: i64 = self.number("log.cleaner.threads");
         require(bytes / threads.max(1) >= 1 << 20, || {
-            "log.cleaner.dedupe.buffer.size needs 1 MiB for each of log.cleaner.threads".into()
+            "log.cleaner.dedupe.buffer.size must be at least 1 MiB times log.cleaner.threads".into()
         })
     }
 

@@ -114,7 +114,9 @@ pub(super) async fn read_all(log: &impl Log, mut offset: i64) -> Result<Vec<Bloc
         let read = log.read(offset, 1 << 20).await?;
         let Some(last) = read.last() else { return Ok(all) };
         if last.offsets.end <= offset {
-            return Err(Violation(format!("a read at {offset} gave {read:?}")));
+            return Err(Violation(format!(
+                "a read at offset {offset} returned only earlier blocks: {read:?}"
+            )));
         }
         offset = last.offsets.end;
         all.extend(read);
@@ -131,7 +133,7 @@ pub(super) fn equal<T: PartialEq + Debug>(
     }
     let expected = format!("{expected:?}");
     let found = format!("{found:?}");
-    let found = if expected == found { "other bytes" } else { &found };
+    let found = if expected == found { "blocks with different contents" } else { &found };
     Err(Violation(format!("{what}: expected {expected}, found {found}")))
 }
 

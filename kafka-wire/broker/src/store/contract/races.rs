@@ -70,7 +70,7 @@ impl<S: Store> Case<'_, S> {
             };
             if let Ok(lower) = lower {
                 lower.offsets().await.ok();
-                is_fenced("the offsets in the lower epoch", lower.offsets().await)?;
+                is_fenced("`offsets` on the handle with the lower epoch", lower.offsets().await)?;
             }
             is_fenced("another open in the lower epoch", loser.open(&self.name, epoch).await)?;
             higher.offsets().await?;
@@ -118,7 +118,11 @@ impl<S: Store> Case<'_, S> {
             if replaced.is_ok() || seen != old {
                 equal("the blocks at the next open", &new, &seen)?;
             }
-            equal("the blocks when the replacement had ended", &seen, &read_all(&log, 0).await?)?;
+            equal(
+                "the blocks after the `replace` call finished",
+                &seen,
+                &read_all(&log, 0).await?,
+            )?;
             old = seen;
         }
         Ok(())
@@ -150,9 +154,9 @@ impl<S: Store> Case<'_, S> {
     ) -> Result<(), Violation> {
         let start = blocks.first().map_or(end, |first| first.offsets.start);
         if has_succeeded || end != start {
-            equal("the end at the next open", start + BLOCKS, end)?;
+            equal("the end offset after reopening", start + BLOCKS, end)?;
         }
-        equal("the end some time after that open", end, log.offsets().await?.end)?;
+        equal("the end offset, checked again after reopening", end, log.offsets().await?.end)?;
 
         // The new handle must be able to append at that offset.
         let mut expected = if end == start { Vec::new() } else { blocks.to_vec() };

@@ -69,7 +69,9 @@ impl<S: Store> Case<'_, S> {
         self.filled().await?;
         for bounds in [[11, 12], [4, 11]] {
             if self.open().await?.append(&blocks(&bounds)).await.is_ok() {
-                return Err(Violation(format!("at the end 10, an append of {bounds:?} succeeded")));
+                return Err(Violation(format!(
+                    "an append of {bounds:?} succeeded, although the log ends at offset 10"
+                )));
             }
         }
         let log = self.open().await?;
@@ -80,8 +82,8 @@ impl<S: Store> Case<'_, S> {
     pub(super) async fn fenced(&self) -> Result<(), Violation> {
         let old = self.filled().await?;
         let other = self.take_over().await?;
-        is_fenced("its offsets", old.offsets().await)?;
-        is_fenced("its append", old.append(&blocks(&[10, 12])).await)?;
+        is_fenced("`offsets` on the old handle", old.offsets().await)?;
+        is_fenced("`append` on the old handle", old.append(&blocks(&[10, 12])).await)?;
         expect_blocks(&other, 0, &[0, 3, 4, 10]).await
     }
 
@@ -89,7 +91,7 @@ impl<S: Store> Case<'_, S> {
         let old = self.filled().await?;
         let log = self.open().await?;
         if old.append(&blocks(&[10, 12])).await.is_ok() {
-            return Err(Violation("its append succeeded".into()));
+            return Err(Violation("`append` on the old handle succeeded".into()));
         }
         log.append(&blocks(&[10, 11])).await?;
         expect_blocks(&log, 0, &[0, 3, 4, 10, 11]).await
@@ -120,8 +122,11 @@ impl<S: Store> Case<'_, S> {
         log.append(&blocks(&[10, 11])).await?;
         log.append(&blocks(&[11, 12])).await?;
         log.trim(12).await?;
-        is_fenced("its append", old.append(&blocks(&[10, 20])).await)?;
-        is_fenced("an open in its epoch", self.other().open(&self.name, self.epoch() - 1).await)?;
+        is_fenced("`append` on the old handle", old.append(&blocks(&[10, 20])).await)?;
+        is_fenced(
+            "`open` with the old epoch",
+            self.other().open(&self.name, self.epoch() - 1).await,
+        )?;
 
         let log = self.open().await?;
         equal("the end", 12, log.offsets().await?.end)?;
