@@ -176,7 +176,7 @@ impl Diagnostics {
     fn push(&mut self, at: TokenStream, problem: String, origin: Origin) -> &mut Diagnostic {
         let at = at.into_iter().map(without_invisible_group).collect();
         self.0.push(Diagnostic { at, problem, fixes: Vec::new(), origin });
-        self.0.last_mut().expect("the diagnostic that was pushed")
+        self.0.last_mut().expect("a diagnostic was just pushed")
     }
 
     pub(crate) fn all(&self) -> &[Diagnostic] {
@@ -187,7 +187,7 @@ impl Diagnostics {
     /// reports an internal error.
     pub(crate) fn reported(&mut self, at: impl ToTokens) -> Reported {
         if self.0.is_empty() {
-            self.report(at, "the derive cannot read this type, which is a bug in kafka-derive");
+            self.report(at, "internal error in kafka-derive: cannot process this type");
         }
         Reported(())
     }

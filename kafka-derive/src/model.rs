@@ -29,7 +29,7 @@ pub(crate) struct Setter {
     pub(crate) ty: Type,
 }
 
-#[expect(clippy::large_enum_variant, reason = "there is one of it")]
+#[expect(clippy::large_enum_variant, reason = "only one instance exists per derive")]
 pub(crate) enum Output {
     Impls(Model),
     /// Stub impls. They cannot encode or decode, so they require proof of an error.
@@ -100,7 +100,7 @@ pub(crate) enum Goal {
     SpeedInRelease,
 }
 
-#[expect(clippy::large_enum_variant, reason = "there is one of it")]
+#[expect(clippy::large_enum_variant, reason = "only one instance exists per derive")]
 pub(crate) enum Shape {
     Struct(Struct),
     Newtype(Newtype),

@@ -23,8 +23,8 @@
 /// assert_eq!(IsolationLevel::ReadCommitted.to_number(), 1);
 /// ```
 #[diagnostic::on_unimplemented(
-    message = "`{Self}` is not an enum over an integer; derive `KafkaMessage` on an enum with a `repr`",
-    label = "not an enum over an integer"
+    message = "`{Self}` is not an integer enum; derive `KafkaMessage` on an enum with a `repr`",
+    label = "not an integer enum"
 )]
 pub trait IntEnum: Sized {
     /// The integer type in the enum's `repr` attribute.

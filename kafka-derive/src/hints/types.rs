@@ -21,7 +21,7 @@ enum Instead {
 use Instead::{Advice, Types};
 
 const NOT_ON_THE_WIRE: &str = "is not a Kafka type";
-const IS_AN_ARRAY: &str = "is an array in Kafka's protocol";
+const IS_AN_ARRAY: &str = "is not supported, because Kafka's only collection type is the array";
 const FROM_SCHEMA: Instead = Advice(
     "use the type from the schema, or convert to it with `with = <adapter>`, or add `skip` if the field is not on the wire",
 );

@@ -88,7 +88,7 @@ fn word(tokens: &TokenStream) -> Result<DefaultLiteral, Mistake> {
         _ => match hints::default_word(&word) {
             Some(value) => {
                 return Err((
-                    "this value has a different spelling in attributes",
+                    "this spelling of the value is not supported in `#[kafka(…)]`",
                     vec![value.to_owned()],
                 ));
             }

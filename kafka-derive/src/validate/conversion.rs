@@ -30,11 +30,11 @@ pub(super) fn layers<'t>(
                 Key::NoneValue => {
                     let advice = "write `default` in place of `none`".to_owned();
                     (
-                        "only an `Option` can be `None`",
+                        "`none` requires an `Option` field",
                         Fix::Sentence(advice, vec![Fix::Rename(Key::Default)]),
                     )
                 }
-                _ => ("only an `Option` can be `optional`", Fix::Remove(Key::Optional)),
+                _ => ("`optional` requires an `Option` field", Fix::Remove(Key::Optional)),
             };
             let option = Fix::wrap_in_option(format!("Option<{}>", spelled(ty)));
             errors.report(&entry.ident, problem).fixes([option, other]);

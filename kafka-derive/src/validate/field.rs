@@ -144,7 +144,7 @@ fn check_default_spelling(attrs: &Attrs, facts: &mut facts::Field<'_>, errors: &
         errors
             .report(
                 at,
-                "only an integer, an integer newtype or an enum can have a constant as its default",
+                "a named constant can be the default only for an integer, an integer newtype or an enum",
             )
             .fix(Fix::manual("write the constant's value as a literal"));
     }

@@ -124,7 +124,10 @@ fn check_unknown_type(ty: &Type, item: &Item<'_>, errors: &mut Diagnostics) {
 pub(super) fn check_lifetimes(ty: &Type, errors: &mut Diagnostics) {
     if let Some(lifetime) = static_lifetime(ty) {
         errors
-            .report(lifetime, "a field cannot borrow from the input for `'static`")
+            .report(
+                lifetime,
+                "a field that borrows from the input cannot have the lifetime `'static`",
+            )
             .fix(Fix::manual("write a lifetime that the type declares, such as `'a`"));
     }
 }

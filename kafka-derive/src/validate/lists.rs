@@ -91,7 +91,7 @@ impl List {
                 .fix(Fix::Remove(Key::Replaces));
         }
 
-        let problem = format!("the fallback must hold the undecoded {what}");
+        let problem = format!("the fallback variant needs one field to store the undecoded {what}");
         match variant.tuple().as_slice() {
             [ty] if ends_in(ty, frame) => {}
             [ty] => _ = errors.report(ty, problem).fix(Fix::ChangeType((*frame).to_owned())),

@@ -187,7 +187,7 @@ fn check_response(item: &Item<'_>, ty: &Type, errors: &mut Diagnostics) {
         errors.report(ty, format!("`{}` is not a response struct", spelled(ty))).fix(usual());
     } else if let Some(response) = renamed(ty, "Request", "Response") {
         errors
-            .report(ty, format!("`{}` is a request", spelled(ty)))
+            .report(ty, format!("expected a response type, but `{}` is a request", spelled(ty)))
             .fix(Fix::Set(Key::Response, response));
     } else if names_owner(ty, &item.syntax.ident) {
         errors.report(ty, "a request cannot be its own response").fix(usual());

@@ -85,10 +85,10 @@ pub(super) fn check_null(
         let option = Fix::wrap_in_option(field_type(format!("Option<{}>", spelled(present))));
         let problem = match absence {
             Some(Key::NoneValue) => {
-                "the `Option` of a field with `none` represents that value, so null needs a second `Option`"
+                "a nullable field with `none` needs two `Option`s: one for the `none` value and one for null"
             }
             Some(_) => {
-                "the `Option` of an `optional` field means absent, so null needs a second `Option`"
+                "a nullable `optional` field needs two `Option`s: one for absence and one for null"
             }
             None => "only an `Option` can be null",
         };

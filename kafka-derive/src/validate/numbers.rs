@@ -86,7 +86,7 @@ fn check_fallback<'i>(
         errors
             .report(
                 &variant.syntax.fields,
-                "only the fallback variant can hold a value, which is the unknown number",
+                "only the fallback variant of an integer enum can have a field",
             )
             .fixes(first.is_none().then(|| Fix::Set(Key::Fallback, String::new())))
             .fix(Fix::manual("remove the value"));
@@ -126,7 +126,7 @@ fn check_fallback<'i>(
             }
             _ => {
                 errors
-                    .report(ident, "the fallback must hold the unknown number")
+                    .report(ident, "the fallback variant needs one field to store unknown values")
                     .fix(Fix::manual(format!("write `{ident}({name})`")));
             }
         }
@@ -167,7 +167,7 @@ fn check_discriminants(
                     .report(
                         ident,
                         format!(
-                            "`{ident}` is {number}, because the preceding fallback also takes a discriminant"
+                            "`{ident}` gets the implicit discriminant {number}, because the preceding fallback also takes a discriminant"
                         ),
                     )
                     .fix(Fix::manual(format!("give `{ident}` an explicit discriminant")));

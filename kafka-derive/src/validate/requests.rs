@@ -49,7 +49,10 @@ fn check_variant(
     let request = REQUESTS.check_message(ty, errors)?;
     if let Some(instead) = renamed(request, "Response", "Request") {
         errors
-            .report(request, format!("`{}` is a response", spelled(request)))
+            .report(
+                request,
+                format!("expected a request type, but `{}` is a response", spelled(request)),
+            )
             .fix(Fix::ChangeType(instead));
     }
     let versions = match written {

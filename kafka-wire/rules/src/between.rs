@@ -83,8 +83,8 @@ impl Use<'_> {
         if self.exists.contains_range(here) {
             return None;
         }
-        let text = Text::new("").push(self.name).push(" exists in ").range(self.exists);
-        let text = text.push(", but the field exists in ").range(here);
+        let text = Text::new("").push(self.name).push(" exists in versions ").range(self.exists);
+        let text = text.push(", but the field exists in versions ").range(here);
         if self.within.intersect(self.exists).is_empty() {
             let text = self.without_the_field(text.push(", with no version in common"));
             return Some(Verdict::value(Key::Versions, text));
@@ -203,8 +203,8 @@ pub const fn no_common_version(
     if !request.1.intersect(response.1).is_empty() {
         return None;
     }
-    let text = Text::new(request.0).push(" has versions ").range(request.1).push(", and ");
-    let text = text.push(response.0).push(" ").range(response.1);
+    let text = Text::new(request.0).push(" has versions ").range(request.1).push(", but ");
+    let text = text.push(response.0).push(" has ").range(response.1);
     let text = text.push(", with no version in common").fix("write ");
     let text = text.setting(Syntax::Attribute, Key::Versions, response.1);
     let text = text.push(" if the response is right").or("write ");

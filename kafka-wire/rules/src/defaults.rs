@@ -155,7 +155,7 @@ pub const fn mismatch(ty: Primitive, value: &Value<'_>, syntax: Syntax) -> Text 
     match (syntax, value) {
         // In Kafka's JSON, every default is a string.
         (Syntax::Json, Value::Text(text)) => {
-            let text = Text::new("").quoted(text).push(" is not a default of ");
+            let text = Text::new("").quoted(text).push(" is not a valid default for ");
             text.push(ty.article()).push(ty.name()).fix("write ")
         }
         _ => {

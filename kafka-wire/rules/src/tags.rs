@@ -205,7 +205,9 @@ pub const fn tagged_versions_lie_within_versions(
     if versions.contains_range(tagged) {
         return None;
     }
-    let text = Text::new("tagged in ").range(tagged).push(", but the field exists in ");
+    let text = Text::new("the tag applies to versions ")
+        .range(tagged)
+        .push(", but the field exists in versions ");
     let text = text.range(versions).fix("write ");
     let (key, meant) = match (versions.is_open_ended(), flexible_in(field, parent)) {
         (true, Some(flexible)) if !flexible.is_empty() => {

@@ -109,7 +109,7 @@ impl Text {
 
     /// Annotates the text from byte offset `start` to the current end as `part`.
     #[inline]
-    #[allow(clippy::cast_possible_truncation, reason = "the capacity fits")]
+    #[allow(clippy::cast_possible_truncation, reason = "text offsets fit in a u16")]
     pub(crate) const fn mark_since(mut self, start: usize, part: Part) -> Self {
         let mut rest: &mut [Option<Mark>] = &mut self.marks;
         while let [mark, others @ ..] = rest {

@@ -19,7 +19,7 @@ pub struct Misplaced<'de, T>(PhantomData<(&'de (), T)>);
 /// [`Self::Number`] then rejects them with a more specific message.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
-    message = "an alias or another type hides an `Option`, which the derive must see; spell out the `Option` in the field if it is nullable, or remove the `Option`",
+    message = "the derive cannot see an `Option` inside a type alias or another type; spell out the `Option` in the field if it is nullable, or remove the `Option`",
     label = "hidden `Option`"
 )]
 pub trait OptionInField {
@@ -30,7 +30,7 @@ pub trait OptionInField {
 /// Same as [`OptionInField`], for a nested `Option`, which Kafka cannot represent.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
-    message = "an alias hides an `Option` in this `Option`, but Kafka has only one null; remove one `Option`",
+    message = "this `Option` contains a second `Option` through a type alias, but Kafka has only one null; remove one `Option`",
     label = "hidden `Option`"
 )]
 pub trait OptionInOption: OptionInField<Number = <Self as OptionInOption>::Same> {
@@ -63,7 +63,7 @@ impl<T: OptionInOption> OptionInOption for Option<T> {
 /// Never implemented. Reports that a type alias hides `TaggedFields` from the derive.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
-    message = "an alias hides `TaggedFields`, which is not a schema field; write `kafka_wire::TaggedFields` as the type, and remove the field's attributes",
+    message = "the derive cannot recognize `TaggedFields` through a type alias; write `kafka_wire::TaggedFields` as the type, and remove the field's attributes",
     label = "hidden `TaggedFields`"
 )]
 pub trait UnknownTaggedFields {}

@@ -9,9 +9,9 @@ use crate::tagged::TaggedFields;
 /// accesses the field only through this trait, because the name `TaggedFields` may refer to a
 /// user's type.
 #[diagnostic::on_unimplemented(
-    message = "unknown tagged fields are kept in `kafka_wire::TaggedFields`, and this `{Self}` is another type; write `kafka_wire::TaggedFields`",
+    message = "this `{Self}` is not `kafka_wire::TaggedFields`, so it cannot store unknown tagged fields; write `kafka_wire::TaggedFields`",
     label = "keeps no unknown tagged fields",
-    note = "a field with your own `TaggedFields`, which is on the wire, is written `self::TaggedFields`"
+    note = "to use your own type named `TaggedFields` as an ordinary field, write `self::TaggedFields`"
 )]
 pub trait TagSection: Sized {
     /// Creates empty storage.

@@ -16,8 +16,8 @@ use crate::{metadata_record, version_prefixed};
 /// uses only this trait, so that rustc reports a wrong type once.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
-    message = "`{Self}` is not a record's message; remove the variant, or make it such a message (derive `KafkaMessage` in place of `Default`, with an `api_key` and the kind `metadata`, `coordinator_key` or `coordinator_value`, not `data`; if an alias hides a `Box`, spell it out)",
-    label = "not a record's message"
+    message = "`{Self}` is not a log record; remove the variant, or derive `KafkaMessage` (in place of `Default`) with an `api_key` and the kind `metadata`, `coordinator_key` or `coordinator_value`, not `data` (if an alias hides a `Box`, spell it out)",
+    label = "not a log record"
 )]
 pub trait RecordCodec<'de>: KafkaMessage + Codec<'de> {
     const MESSAGE: &'static MessageSchema = Self::SCHEMA;

@@ -34,7 +34,7 @@ pub(super) type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 ///
 /// Spawn a task for work that must survive these cases too.
 #[diagnostic::on_unimplemented(
-    message = "`{Self}` does not answer `{M}`; implement `Handle<{M}>` for your handler, or remove the variant",
+    message = "`{Self}` has no handler for `{M}`; implement `Handle<{M}>` for your handler, or remove the variant",
     label = "no handler for `{M}`",
     note = "if your handler is in an `Arc`, call `Server::from_arc` instead of `Server::new`"
 )]
@@ -87,7 +87,7 @@ pub trait Handle<M: Request>: Send + Sync + 'static {
 /// assert!(server.apis().any(|api| api.api_key == kafka_wire::ApiKey::LIST_GROUPS));
 /// ```
 #[diagnostic::on_unimplemented(
-    message = "`{Self}` does not say what serves `{E}`; implement `Include<{E}>` for your handler, or remove the variant",
+    message = "`{Self}` has no handler for the included enum `{E}`; implement `Include<{E}>` for your handler, or remove the variant",
     label = "no handler for `{E}`",
     note = "if your handler is in an `Arc`, call `Server::from_arc` instead of `Server::new`"
 )]

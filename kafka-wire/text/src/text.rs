@@ -55,7 +55,10 @@ impl Tail {
     const SHARED: Self = Self::of_tag(SHARED);
 
     const fn of_tag(tag: u8) -> Self {
-        Self(NonZero::new(u64::from_ne_bytes([0, 0, 0, 0, 0, 0, 0, tag])).expect("a tag is not 0"))
+        Self(
+            NonZero::new(u64::from_ne_bytes([0, 0, 0, 0, 0, 0, 0, tag]))
+                .expect("the tag byte must not be 0"),
+        )
     }
 
     /// Returns the tag. A byte load is cheaper than loading the word and shifting it.

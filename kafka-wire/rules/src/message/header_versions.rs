@@ -83,7 +83,8 @@ fn a_header_exists(message: &Message<'_>) -> Option<Verdict> {
     let newest = newest(message.kind);
     let headers = ranges(message)?.iter().map(|range| range.header);
     let header = headers.into_iter().find(|header| !(0..=newest).contains(header))?;
-    let text = Text::new("the versions of a ").push(message.kind.as_str()).push(" header are 0-");
+    let text =
+        Text::new("the valid versions of a ").push(message.kind.as_str()).push(" header are 0-");
     let text = text.number(newest.into()).push(", not ").number(header.into());
     Some(wrong(message, text))
 }

@@ -47,7 +47,7 @@ pub trait Milliseconds {}
 /// Never implemented. Reports that a map must be written as an array of structs.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
-    message = "`{T}` is an array in Kafka's protocol; use a `Vec` of structs, and mark the key field with `map_key`",
+    message = "`{T}` is not supported, because Kafka's only collection type is the array; use a `Vec` of structs, and mark the key field with `map_key`",
     label = "not on the wire"
 )]
 pub trait ArrayOfStructs<T> {}

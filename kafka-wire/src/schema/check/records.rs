@@ -131,8 +131,8 @@ const fn is_of_kind(
     let text = Text::new("`").push(variant);
     let text = text.push(match kind {
         MessageKind::Metadata => "` has one field, so it must hold a `metadata` message",
-        MessageKind::CoordinatorKey => "` must hold a `coordinator_key` first",
-        _ => "` must hold a `coordinator_value` second",
+        MessageKind::CoordinatorKey => "` must have a `coordinator_key` as its first field",
+        _ => "` must have a `coordinator_value` as its second field",
     });
     let text = text.push(", but ").push(schema.root.name).push(" is a `");
     let text = text.push(schema.kind.word(Syntax::Attribute)).push("`");
@@ -191,9 +191,9 @@ const fn type_of_key(key: &MessageSchema, value: &MessageSchema) -> Option<Text>
     if here == there {
         return None;
     }
-    let text =
-        Text::new(value.root.name).push(" is the value of record type ").number(here as i128);
-    let text = text.push(", and ").push(key.root.name).push(" is the key of type ");
+    let text = Text::new("record type mismatch: ").push(value.root.name);
+    let text = text.push(" has API key ").number(here as i128);
+    let text = text.push(", but ").push(key.root.name).push(" has ");
     let text = text.number(there as i128).push("; write ");
     let names = (stem(key.root.name, "Key"), stem(value.root.name, "Value"));
     Some(match names {
@@ -236,8 +236,8 @@ const fn log_of_key(
     if is_same_name(log, other) || is_unknown(log) || is_unknown(other) {
         return None;
     }
-    let text = Text::new(value.root.name).push(" is a record of the log ").quoted(other);
-    let text = text.push(", and its key ").push(key.root.name).push(" of ").quoted(log);
+    let text = Text::new(value.root.name).push(" belongs to the log ").quoted(other);
+    let text = text.push(", but its key ").push(key.root.name).push(" belongs to ").quoted(log);
     let text = text.push("; write ").text_setting(Syntax::Attribute, Key::Log, log);
     let text = text.push(" on `").push(value.root.name).push("`, or write ");
     let text = text.text_setting(Syntax::Attribute, Key::Log, other);
@@ -258,9 +258,9 @@ const fn log_of(first: &MessageSchema, schema: &MessageSchema, is_taken: bool) -
     Some(match (first.log, schema.log) {
         (Some(log), _) | (_, Some(log)) if is_unknown(log) => return None,
         (Some(log), Some(here)) if !is_same_name(log, here) => {
-            let text = Text::new(other).push(" is a record of the log ").quoted(log);
-            let text = text.push(", and ").push(name).push(" of ").quoted(here);
-            let text = text.push(", which numbers its record types separately; ");
+            let text = Text::new(other).push(" belongs to the log ").quoted(log);
+            let text = text.push(", but ").push(name).push(" belongs to ").quoted(here);
+            let text = text.push(", and one enum cannot mix logs; ");
             if is_taken {
                 return Some(text.push("remove the variant"));
             }
@@ -276,8 +276,8 @@ const fn log_of(first: &MessageSchema, schema: &MessageSchema, is_taken: bool) -
 
 #[inline]
 const fn lacks_log(name: &str, log: &str, lacking: &str) -> Text {
-    let text = Text::new(name).push(" is a record of the log ").quoted(log).push(", and ");
-    let text = text.push(lacking).push(" does not name its log; add ");
+    let text = Text::new(name).push(" belongs to the log ").quoted(log).push(", but ");
+    let text = text.push(lacking).push(" has no `log` attribute; add ");
     text.text_setting(Syntax::Attribute, Key::Log, log).push(" to `").push(lacking).push("`")
 }
 

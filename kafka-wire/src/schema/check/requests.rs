@@ -70,7 +70,8 @@ pub const fn check_served(
     {
         let writable = given.intersect(both);
         let text = variant(name).push(" is served in versions ").range(given).push(", but ");
-        let text = text.push(api.schema.root.name).push(" and its response have ").range(both);
+        let text =
+            text.push(api.schema.root.name).push(" and its response support only ").range(both);
         let meant = if writable.is_empty() { both } else { writable };
         let text = text.push("; write ").setting(Syntax::Attribute, Key::Versions, meant);
         panic(&text);

@@ -136,7 +136,7 @@ fn an_unused_common_struct_is_checked() {
     assert_eq!(
         errors(&report.to_string()),
         [
-            "m.json:1: Report.Outer.Inner: Inner exists in \"1+\", but the field exists in \"0-1\"; widen the versions of Inner, or write `\"versions\": \"1+\"`"
+            "m.json:1: Report.Outer.Inner: Inner exists in versions \"1+\", but the field exists in versions \"0-1\"; widen the versions of Inner, or write `\"versions\": \"1+\"`"
         ]
     );
 }
