@@ -196,7 +196,7 @@ impl Connection {
         let size = i32::from_be_bytes(size);
         let length = usize::try_from(size).ok().filter(|length| *length <= MAX_FRAME_BYTES);
         let length =
-            length.ok_or_else(|| io::Error::other(format!("a frame announces {size} bytes")))?;
+            length.ok_or_else(|| io::Error::other(format!("invalid frame size: {size} bytes")))?;
         let mut frame = vec![0; length];
         stream.read_exact(&mut frame)?;
         Ok(frame)

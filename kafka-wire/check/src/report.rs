@@ -126,7 +126,7 @@ fn write_outcome(f: &mut fmt::Formatter<'_>, outcome: &Outcome) -> fmt::Result {
 
     write!(f, "{label} {name} ({})", failed_versions(outcome))?;
     if let Some((major, minor)) = outcome.rule.since() {
-        write!(f, ", a rule since Kafka {major}.{minor}")?;
+        write!(f, ", required since Kafka {major}.{minor}")?;
     }
     writeln!(f, "\n     {}\n     {}", outcome.rule.sentence(), failure.text)?;
     write_exchange(f, failure)?;
@@ -166,7 +166,7 @@ fn write_cause(f: &mut fmt::Formatter<'_>, cause: &Cause<'_>) -> fmt::Result {
         };
     };
 
-    writeln!(f, "\n     The setup fails while {step}, which blocks")?;
+    writeln!(f, "\n     Setup failed while {step}. Blocked checks:")?;
     for area in outcomes.chunk_by(|one, next| one.rule.area() == next.rule.area()) {
         let name = area.first().map_or("", |first| first.rule.area());
         let checks: Vec<_> = area.iter().map(|outcome| outcome.rule.function).collect();

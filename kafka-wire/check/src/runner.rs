@@ -134,7 +134,7 @@ fn check(target: &Target<'_>, rule: &'static Rule) -> Option<Outcome> {
     if let (Some(since @ (major, minor)), Some(judge)) = (rule.since(), target.options.kafka)
         && judge < since
     {
-        let verdict = Verdict::Skip(format!("the rule holds since Kafka {major}.{minor}"));
+        let verdict = Verdict::Skip(format!("the rule applies only since Kafka {major}.{minor}"));
         return Some(Outcome {
             rule,
             verdict,
@@ -151,7 +151,7 @@ fn check(target: &Target<'_>, rule: &'static Rule) -> Option<Outcome> {
         Versions::Newest => *version == range.max(),
     };
 
-    let mut reason = format!("the broker lacks {} {}", rule.api(), rule.range());
+    let mut reason = format!("the broker does not support {} {}", rule.api(), rule.range());
     let mut passed = Vec::new();
     let mut failures = Vec::new();
     let mut leftovers = Vec::new();

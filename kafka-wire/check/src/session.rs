@@ -256,7 +256,7 @@ impl<'a> Session<'a> {
         let usable = self.target.advertised.get(request.api).intersect(request.versions);
         if usable.is_empty() {
             skip(&format!(
-                "the broker lacks {} {}",
+                "the broker does not support {} {}",
                 connection::name(request.api),
                 request.versions
             ));

@@ -59,7 +59,10 @@ pub(crate) fn bind_all(listeners: Vec<Listener>, nodes: usize) -> io::Result<Vec
         let bound = Bound { listener, sockets };
         if !all.is_empty() {
             let Listener { name, listen, .. } = &bound.listener;
-            info!("also serves {name} on {listen}, as {}", bound.bootstrap_servers());
+            info!(
+                "started listener {name} on {listen}, advertised as {}",
+                bound.bootstrap_servers()
+            );
         }
         all.push(bound);
     }

@@ -47,8 +47,8 @@ OTHER_KAFKAS: list[tuple[str, Callable[[], Kafka], str]] = [
 
 # The only reasons for which an older Kafka may skip a check.
 TOO_OLD = (
-    "the broker lacks ",
-    "the rule holds since ",
+    "the broker does not support ",
+    "the rule applies only since ",
     "the consumer group protocol is off",
 )
 

@@ -114,7 +114,7 @@ fn each_listener_has_its_own_address_and_protocol_on_nodes_with_any_ids() {
     let log = broker.said();
     assert!(log.contains("the listener SSL is not served, because it needs TLS"), "{log}");
     let servers_of = |name: &str| {
-        let line = log.lines().find(|line| line.contains(&format!("also serves {name}")));
+        let line = log.lines().find(|line| line.contains(&format!("started listener {name}")));
         line.unwrap().rsplit(' ').next().unwrap()
     };
     let second = |servers: &str| format!("127.0.0.1:{}", servers.rsplit(':').next().unwrap());

@@ -47,7 +47,7 @@ fn options(cluster: &Cluster, patterns: &[&str]) -> Options {
 fn assert_all_pass(report: &Report) {
     for outcome in &report.outcomes {
         let passes = match &outcome.verdict {
-            Verdict::Skip(reason) => reason.ends_with("lacks the codec"),
+            Verdict::Skip(reason) => reason.ends_with("without this compression codec"),
             verdict => matches!(verdict, Verdict::Pass),
         };
         assert!(passes && outcome.leftovers.is_empty(), "{report:#}");
@@ -195,7 +195,7 @@ fn the_report_ends_with_causes_and_areas() {
     let end = format!(
         "Failures by cause
    3 {failure}
-     The setup fails while writing records, which blocks
+     Setup failed while writing records. Blocked checks:
        fetch: records_are_not_null, offset_may_lie_inside_a_batch
        log_offsets: latest_is_the_next_offset
    2 {failure} (produce/first_offset_is_zero and 1 more)
@@ -221,10 +221,13 @@ fn an_older_release_skips_the_later_rules() {
     };
 
     let (status, text) = judged_by("3.5.2");
-    assert!(status == Some(0) && text.contains(": the rule holds since Kafka 3.6"), "{text}");
+    assert!(
+        status == Some(0) && text.contains(": the rule applies only since Kafka 3.6"),
+        "{text}"
+    );
     for release in ["3.6", "3.10", "4.0"] {
         let (status, text) = judged_by(release);
-        assert!(status == Some(1) && text.contains("a rule since Kafka 3.6"), "{text}");
+        assert!(status == Some(1) && text.contains("required since Kafka 3.6"), "{text}");
     }
     assert_eq!(judged_by("latest").0, Some(2));
 }
@@ -319,7 +322,7 @@ fn a_missing_version_or_right_is_a_skip() {
 
     let (status, text) =
         check(&[&address(&cluster), "--only", FIRST_OFFSET, "--only", "fetch/*no_session"]);
-    assert!(text.contains("the broker lacks Fetch 7-"), "{text}");
+    assert!(text.contains("the broker does not support Fetch 7-"), "{text}");
     assert!(text.contains("CreateTopics is rejected with TOPIC_AUTHORIZATION_FAILED"), "{text}");
     assert_eq!(status, Some(0));
 }
@@ -379,7 +382,7 @@ fn silence_garbage_and_a_closed_connection_fail_only_their_checks() {
     let report = kafka_check::run(&options).expect("a broker");
     drop(broker.join());
 
-    let expected = ["a frame announces", "closed the connection", "within the time limit"];
+    let expected = ["invalid frame size", "closed the connection", "within the time limit"];
     assert_eq!(report.outcomes.len(), expected.len());
     for (outcome, expected) in report.outcomes.iter().zip(expected) {
         let Verdict::Fail(failures) = &outcome.verdict else { panic!("{report}") };

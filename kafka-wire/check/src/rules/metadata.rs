@@ -190,7 +190,7 @@ rules!(
     #[api(FIND_COORDINATOR, "1+")]
     fn transaction_coordinator_is_a_listed_broker(t: &Session) {
         if !t.supports(ApiKey::END_TXN) {
-            skip("the broker lacks EndTxn");
+            skip("the broker does not support EndTxn");
         }
         expect_listed(t, &t.coordinator(1, &t.prefix).ok());
     }

@@ -335,7 +335,7 @@ fn produce_both(
 
 fn compressed(codec: Compression) -> Vec<u8> {
     if !codec.is_built_in() {
-        skip("this build of the checks lacks the codec");
+        skip("kafka-check was built without this compression codec");
     }
     batch_with(BatchOptions::new().with_compression(codec), &[now(); 3])
 }

@@ -106,7 +106,9 @@ impl Session<'_> {
             let mut code = topic.one("topics").code();
             while code == ErrorCode::UNKNOWN_TOPIC_OR_PARTITION {
                 if !backoff.pause() {
-                    skip("the broker lacks CreateTopics and does not auto-create topics");
+                    skip(
+                        "the broker does not support CreateTopics and does not auto-create topics",
+                    );
                 }
                 code = self.send(metadata(&name).setup()).one("topics").code();
             }
