@@ -101,13 +101,12 @@ impl<Integer: TryFrom<u128> + TryInto<u64>> Adapter<Duration> for Millis<Integer
 
     #[inline]
     fn to_wire(duration: &Duration) -> Result<Integer, &'static str> {
-        Integer::try_from(duration.as_millis())
-            .map_err(|_| "more milliseconds than the field can hold")
+        Integer::try_from(duration.as_millis()).map_err(|_| "duration is too long for the field")
     }
 
     #[inline]
     fn from_wire(millis: Integer) -> Result<Duration, &'static str> {
-        millis.try_into().map(Duration::from_millis).map_err(|_| "a negative duration")
+        millis.try_into().map(Duration::from_millis).map_err(|_| "duration is negative")
     }
 
     #[inline]

@@ -42,7 +42,7 @@ pub struct ParseBase64UuidError(());
 
 impl fmt::Display for ParseBase64UuidError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("not a UUID; expected 22 digits of URL-safe base64")
+        f.write_str("not a UUID; expected 22 characters of URL-safe base64")
     }
 }
 

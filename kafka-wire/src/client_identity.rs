@@ -177,25 +177,27 @@ impl fmt::Display for IdentityError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::MissingInstanceId => {
-                f.write_str("no client instance id in the first request with header version 3")
+                f.write_str("missing client instance id in the first version 3 request header")
             }
-            Self::ReservedInstanceId => f.write_str("client instance id 1, which is reserved"),
+            Self::ReservedInstanceId => {
+                f.write_str("invalid client instance id: UUID 1 is reserved")
+            }
             Self::MalformedInstanceId { length } => {
-                write!(f, "client instance id of {length} bytes; expected 16")
+                write!(f, "invalid client instance id: expected 16 bytes, received {length}")
             }
             Self::OtherInstanceId { expected, received } => write!(
                 f,
-                "client instance id {received}; the connection's first request has {expected}"
+                "client instance id changed on this connection: expected {expected}, received {received}"
             ),
             Self::OtherClientId { expected: Some(expected), received } => write!(
                 f,
-                "client id {:?}; the connection's first request has {:?}",
-                received.as_str(),
-                expected.as_str()
+                "client id changed on this connection: expected {:?}, received {:?}",
+                expected.as_str(),
+                received.as_str()
             ),
             Self::OtherClientId { expected: None, received } => write!(
                 f,
-                "client id {:?}; the connection's first request has none",
+                "client id changed on this connection: expected none, received {:?}",
                 received.as_str()
             ),
         }

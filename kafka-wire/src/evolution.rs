@@ -74,7 +74,7 @@ use crate::schemas::OwnedMessage;
 /// assert_eq!(differences[0].breaks, Some(Level::Json));
 /// assert_eq!(
 ///     differences[0].to_string(),
-///     "EndQuorumEpochRequest.Topics.Partitions.LeaderEpoch, versions 0-1: was renamed to Epoch; breaks JSON of both sides [field-renamed]",
+///     "EndQuorumEpochRequest.Topics.Partitions.LeaderEpoch, versions 0-1: was renamed to Epoch; breaks JSON for both sides [field-renamed]",
 /// );
 /// # Ok::<(), kafka_wire::schemas::Error>(())
 /// ```

@@ -187,7 +187,7 @@ fn put_frame(
     version: ApiVersion,
 ) -> Result<(), EncodeError> {
     if record_type < 0 || version < 0 {
-        let kind = EncodeErrorKind::Other("a negative record type or version");
+        let kind = EncodeErrorKind::Other("record type or version is negative");
         return Err(EncodeError::new(kind));
     }
     for number in [FRAME_VERSION, record_type, version] {
@@ -201,7 +201,7 @@ fn frame_version(reader: &mut Reader<'_>) -> Result<(), DecodeError> {
     if reader.uvarint()? == u32::from(FRAME_VERSION.cast_unsigned()) {
         return Ok(());
     }
-    Err(DecodeError::new(DecodeErrorKind::Other("a frame version other than 1"), offset))
+    Err(DecodeError::new(DecodeErrorKind::Other("unsupported version; expected 1"), offset))
 }
 
 /// A uvarint that must fit in a non-negative int16.

@@ -21,11 +21,11 @@ macro_rules! serialize {
 }
 
 serialize! {
-    "As a string." KafkaString = |text| text.as_str();
-    "As bytes." KafkaBytes = |bytes| bytes.as_bytes();
-    "As the bytes of the batches." Records = |records| records.as_bytes();
-    "As its number." ErrorCode = |code| code.0;
-    "As its number." ApiKey = |key| key.0;
+    "Serializes as a string." KafkaString = |text| text.as_str();
+    "Serializes as bytes." KafkaBytes = |bytes| bytes.as_bytes();
+    "Serializes as the raw bytes of the batches." Records = |records| records.as_bytes();
+    "Serializes as an integer." ErrorCode = |code| code.0;
+    "Serializes as an integer." ApiKey = |key| key.0;
 }
 
 /// Serializes as a map from tag to bytes.

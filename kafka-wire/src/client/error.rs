@@ -66,14 +66,14 @@ impl fmt::Display for ClientError {
             Self::Pairing(error) => error.fmt(f),
             Self::CorrelationId { expected, received } => write!(
                 f,
-                "response to another request: correlation id {received}; expected {expected}"
+                "the response belongs to a different request: expected correlation id {expected}, received {received}"
             ),
             #[cfg(feature = "std")]
             Self::Io(error) => error.fmt(f),
             Self::TopicsLost { api_key, version } => write!(
                 f,
-                "a topic would have neither name nor id in version {version} of {api_key}; \
-                 give each topic both"
+                "a topic cannot be identified in version {version} of {api_key}; \
+                 set both the name and the id of each topic"
             ),
         }
     }

@@ -99,7 +99,7 @@ fn read(line: &str) -> Result<(String, String), String> {
     if Rule::named(rule).is_none() {
         let names: Vec<&str> = Rule::ALL.iter().map(|rule| rule.name()).collect();
         let rule = rule.escape_debug();
-        return Err(format!("there is no rule `{rule}`; it is one of {}", names.join(", ")));
+        return Err(format!("unknown rule `{rule}`; expected one of {}", names.join(", ")));
     }
     if versions.parse::<VersionRange>().is_err() {
         let versions = versions.escape_debug();

@@ -79,7 +79,9 @@ impl Committed<'_> {
         if let Some(missing) = missing {
             let path = self.path(missing.name());
             let path = path.display();
-            return Err(format!("{path} is missing; write it: {VARIABLE}=write cargo test"));
+            return Err(format!(
+                "{path} is missing; to create it, run: {VARIABLE}=write cargo test"
+            ));
         }
         if let Some(line) = accepted.unused(&differences).next() {
             let path = self.folder.join(ACCEPTED);
@@ -133,7 +135,7 @@ impl Committed<'_> {
         let keys = lines("    ", open.iter().map(|it| format!("{}: the reason", it.key())));
         format!(
             "{count} compatibility with `{folder}`:\n{found}\n\
-             Undo it, or make it in a new version. If it is intended, add to `{accepted}`:\n{keys}"
+             Revert each change, or move it to a new version. To accept a change, add its line to `{accepted}`:\n{keys}"
         )
     }
 
@@ -225,8 +227,10 @@ mod tests {
     fn a_schema_is_written_and_then_compared() {
         let folder = folder("held");
         let path = folder.join("Point.json");
-        let missing =
-            format!("{} is missing; write it: KAFKA_SCHEMAS=write cargo test", path.display());
+        let missing = format!(
+            "{} is missing; to create it, run: KAFKA_SCHEMAS=write cargo test",
+            path.display()
+        );
         assert_eq!(run(&folder, released::Point::SCHEMA, false), Err(missing));
         assert_eq!(run(&folder, released::Point::SCHEMA, true), Ok(()));
         let written = fs::read_to_string(&path).expect("the schema was written");
@@ -245,8 +249,8 @@ mod tests {
         let (place, accepted) = (folder.display(), folder.join(ACCEPTED));
         let text = format!(
             "1 change breaks compatibility with `{place}`:\n    \
-             Point.X, versions 0-1: type was int32, is int64; breaks both sides [type]\n\
-             Undo it, or make it in a new version. If it is intended, add to `{}`:\n    \
+             Point.X, versions 0-1: type changed from int32 to int64; breaks both sides [type]\n\
+             Revert each change, or move it to a new version. To accept a change, add its line to `{}`:\n    \
              Point.X type 0-1: the reason",
             accepted.display()
         );

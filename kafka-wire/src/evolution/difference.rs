@@ -37,7 +37,7 @@ impl FromStr for Level {
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         let level = Self::ALL.into_iter().find(|level| level.as_str() == text);
-        level.ok_or("a level is `wire`, `json` or `source`")
+        level.ok_or("unknown level; expected `wire`, `json` or `source`")
     }
 }
 
@@ -218,8 +218,8 @@ impl fmt::Display for Difference {
         };
         match self.breaks {
             Some(Level::Wire) => write!(f, "; breaks {whom}")?,
-            Some(Level::Json) => write!(f, "; breaks JSON of {whom}")?,
-            Some(Level::Source) => f.write_str("; breaks code")?,
+            Some(Level::Json) => write!(f, "; breaks JSON for {whom}")?,
+            Some(Level::Source) => f.write_str("; breaks source code")?,
             None => {}
         }
         write!(f, " [{}]", self.rule.name())

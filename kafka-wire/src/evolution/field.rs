@@ -24,7 +24,7 @@ impl Comparison<'_> {
         self.presence(old, new, within, place);
         self.tag(old, new, both, place);
         if !same_type(&old.ty, &new.ty) {
-            let text = format!("type was {}, is {}", old.ty, new.ty);
+            let text = format!("type changed from {} to {}", old.ty, new.ty);
             return match both.is_empty() {
                 false => self.wire(Rule::Type, place, both, Affected::Both, text),
                 true => self.push(Some(Level::Source), Rule::Type, place, new.versions, text),
@@ -36,7 +36,7 @@ impl Comparison<'_> {
         self.notes(old, new, both, place);
         if let (Some(was), Some(is)) = (old.ty.nested(), new.ty.nested()) {
             if was.name != is.name {
-                let text = format!("struct was called {}, is {}", was.name, is.name);
+                let text = format!("struct was renamed from {} to {}", was.name, is.name);
                 self.push(Some(Level::Source), Rule::StructRenamed, place, new.versions, text);
             }
             let newer = within.newer.intersect(new.versions);
@@ -54,7 +54,7 @@ impl Comparison<'_> {
 
     fn presence(&mut self, old: &OwnedField, new: &OwnedField, within: Within, place: &str) {
         let versions = within.both;
-        let text = || format!("versions were {}, are {}", old.versions, new.versions);
+        let text = || format!("versions changed from {} to {}", old.versions, new.versions);
         let was = old.versions.intersect(versions);
         let is = new.versions.intersect(versions);
         let mut is_broken = false;
@@ -89,8 +89,8 @@ impl Comparison<'_> {
         let is = new.tagged_versions.intersect(both);
         for run in apart(was, is) {
             let text = match is.contains_range(run) {
-                true => "is tagged now, was positional",
-                false => "is positional now, was tagged",
+                true => "changed from inline to tagged",
+                false => "changed from tagged to inline",
             };
             self.wire(Rule::Tag, place, run, Affected::Both, text.into());
         }
@@ -99,7 +99,7 @@ impl Comparison<'_> {
             && was != is
             && !tagged.is_empty()
         {
-            let text = format!("tag was {was}, is {is}");
+            let text = format!("tag changed from {was} to {is}");
             self.wire(Rule::Tag, place, tagged, Affected::Both, text);
         }
     }
@@ -159,8 +159,8 @@ impl Comparison<'_> {
         let was = old.flexible_versions.unwrap_or(self.old.flexible).intersect(both);
         let is = new.flexible_versions.unwrap_or(self.new.flexible).intersect(both);
         for run in apart(was, is) {
-            let now = if is.contains_range(run) { "is" } else { "is no longer" };
-            let text = format!("its length {now} compact");
+            let now = if is.contains_range(run) { "is now" } else { "is no longer" };
+            let text = format!("length prefix {now} compact");
             self.wire(Rule::CompactLength, place, run, Affected::Both, text);
         }
     }
@@ -187,18 +187,20 @@ impl Comparison<'_> {
         let always = new.versions.contains_range(versions)
             && new.tagged_versions.intersect(versions).is_empty();
         let why = match always {
-            true => "senders that leave it unset send another value",
+            true => "senders that leave it unset now send a different value",
             false => "when the field is absent, each side uses its own default",
         };
-        let text = format!("default was {}, is {}: {why}", text(was), text(is));
+        let text = format!("default changed from {} to {}: {why}", text(was), text(is));
         self.wire(Rule::Default, place, versions, Affected::Both, text);
     }
 
     fn notes(&mut self, old: &OwnedField, new: &OwnedField, both: VersionRange, place: &str) {
         if old.ignorable != new.ignorable {
             let text = match new.ignorable {
-                true => "is now dropped in versions without the field",
-                false => "is now rejected in versions without the field",
+                true => "is now ignorable, so versions without the field drop its value",
+                false => {
+                    "is no longer ignorable, so versions without the field reject a non-default value"
+                }
             };
             self.fine(Rule::Ignorable, place, both, text.into());
         }
@@ -208,7 +210,7 @@ impl Comparison<'_> {
         }
         if old.entity_type != new.entity_type {
             let name = |field: &OwnedField| field.entity_type.map_or("none", |it| it.as_str());
-            let text = format!("entity type was {}, is {}", name(old), name(new));
+            let text = format!("entity type changed from {} to {}", name(old), name(new));
             self.fine(Rule::EntityType, place, both, text);
         }
     }

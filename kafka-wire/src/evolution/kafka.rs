@@ -143,10 +143,11 @@ fn assert_accepted(own: &MessageSchema, differences: &[Mismatch], accepted: &[&s
     let unused = accepted.iter().filter(|path| differences.iter().all(|it| it.place != **path));
 
     let mut lines: String = others.map(|difference| format!("\n  {difference}")).collect();
-    lines
-        .extend(unused.map(|path| {
-            format!("\n  {path}: is accepted, but has no difference; remove the path")
-        }));
+    lines.extend(unused.map(|path| {
+        format!(
+            "\n  {path}: is listed as an exception, but has no difference; remove it from the list"
+        )
+    }));
     assert!(lines.is_empty(), "{} differs from Kafka's message:{lines}", own.name());
 }
 

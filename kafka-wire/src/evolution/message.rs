@@ -59,23 +59,24 @@ impl Comparison<'_> {
             return self.fine(Rule::MessageNew, "", new.versions, text);
         }
         if old.name() != new.name() {
-            let text = format!("was called {}", old.name());
+            let text = format!("was renamed from {}", old.name());
             self.push(Some(Level::Source), Rule::MessageRenamed, "", new.versions, text);
         }
         let common = self.versions();
         if old.kind != new.kind {
-            let text = format!("type was {}, is {}", old.kind.as_str(), new.kind.as_str());
+            let text =
+                format!("message type changed from {} to {}", old.kind.as_str(), new.kind.as_str());
             self.wire(Rule::Kind, "", common, Affected::Both, text);
         }
         if old.api_key != new.api_key {
             let key =
                 |key: Option<i16>| key.map_or_else(|| String::from("none"), |key| key.to_string());
-            let text = format!("api key was {}, is {}", key(old.api_key), key(new.api_key));
+            let text = format!("API key changed from {} to {}", key(old.api_key), key(new.api_key));
             self.wire(Rule::ApiKey, "", common, Affected::Both, text);
         }
         let within = |range: VersionRange| range.intersect(common);
         for versions in apart(within(old.flexible), within(new.flexible)) {
-            let now = if new.flexible.contains_range(versions) { "is" } else { "is no longer" };
+            let now = if new.flexible.contains_range(versions) { "is now" } else { "is no longer" };
             let text = format!("{now} flexible");
             self.wire(Rule::Flexible, "", versions, Affected::Both, text);
         }
@@ -85,8 +86,11 @@ impl Comparison<'_> {
                 let names: Vec<&str> = listeners.iter().map(|listener| listener.as_str()).collect();
                 if names.is_empty() { String::from("none") } else { names.join(", ") }
             };
-            let text =
-                format!("listeners were {}, are {}", names(&old.listeners), names(&new.listeners));
+            let text = format!(
+                "listeners changed from {} to {}",
+                names(&old.listeners),
+                names(&new.listeners)
+            );
             self.fine(Rule::Listeners, "", common, text);
         }
         if old.latest_version_unstable != new.latest_version_unstable {
@@ -131,7 +135,7 @@ impl Comparison<'_> {
 
     fn header(&mut self, changed: Option<(VersionRange, [Option<ApiVersion>; 2])>) {
         if let Some((versions, [Some(old), Some(new)])) = changed {
-            let text = format!("header was version {old}, is version {new}");
+            let text = format!("header version changed from {old} to {new}");
             self.wire(Rule::Header, "", versions, Affected::Both, text);
         }
     }
@@ -143,21 +147,22 @@ impl Comparison<'_> {
         let common = old.intersect(new);
         for gone in without(old, new) {
             if common.is_empty() {
-                let text =
-                    format!("was removed: versions were {old}, are {new}, with none in common");
+                let text = format!(
+                    "was removed: versions changed from {old} to {new}, with none in common"
+                );
                 self.wire(Rule::VersionsGone, "", gone, Affected::Both, text);
             } else if gone.max() > new.max() {
-                let text = format!("was removed: versions were {old}, are {new}");
+                let text = format!("was removed: versions changed from {old} to {new}");
                 self.wire(Rule::VersionsGone, "", gone, Affected::New, text);
             } else {
                 let text = format!(
-                    "was removed: versions were {old}, are {new}; peers without a newer version cannot connect, and data stored in it cannot be read"
+                    "was removed: versions changed from {old} to {new}; peers that support only the removed versions cannot connect, and data stored in those versions cannot be read"
                 );
                 self.fine(Rule::OldVersionsGone, "", gone, text);
             }
         }
         for gained in without(new, old) {
-            let text = format!("is new: versions were {old}, are {new}");
+            let text = format!("is new: versions changed from {old} to {new}");
             match gained.min() < old.min() {
                 true => self.wire(Rule::OldVersionsBack, "", gained, Affected::Old, text),
                 false => self.fine(Rule::VersionsNew, "", gained, text),

@@ -74,7 +74,9 @@ impl Comparison<'_> {
             self.wire(Rule::FieldGone, place, tagged, Affected::New, text());
         }
         if here.is_empty() {
-            let text = String::from("was removed; it was in no version that both have");
+            let text = String::from(
+                "was removed, but only from versions that the two schemas do not share",
+            );
             self.push(Some(Level::Source), Rule::FieldGone, place, field.versions, text);
         }
     }
@@ -107,7 +109,7 @@ impl Comparison<'_> {
     ) {
         let Some(tag) = field.tag else { return };
         let text = format!(
-            "has tag {tag}, which was {}'s; if it is that field under another name, accept it",
+            "reuses tag {tag} of {}; if the field was only renamed, accept this change",
             owner.schema_name
         );
         let tagged = owner.tagged_versions.intersect(field.tagged_versions);

@@ -118,7 +118,7 @@ impl RequestFrame {
             Reader::shared(&frame, &DecodeOptions::new().with_memory_limit(usize::MAX));
         reader.take(SIZE_LENGTH).and_then(|_| Self::read(&mut reader)).map_err(|_| {
             EncodeError::new(EncodeErrorKind::Other(
-                "the request uses a Kafka API key with a different header version",
+                "the request's header version differs from Kafka's for this API key",
             ))
         })
     }
@@ -306,7 +306,7 @@ pub(super) fn write_header<M: Request>(
     let version = header.request_api_version;
     let header_version = M::SCHEMA.request_header_layout(version);
     if header.request_api_key != M::API_KEY {
-        let kind = EncodeErrorKind::Other("the header names a different API than the message");
+        let kind = EncodeErrorKind::Other("the header's API key does not match the message");
         let schema = RequestHeader::SCHEMA;
         return Err(EncodeError::new(kind)
             .in_field(&schema.root, 0)

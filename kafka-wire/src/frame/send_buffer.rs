@@ -100,7 +100,7 @@ impl SendBuffer {
             }
             let kind = EncodeErrorKind::Other(match expected {
                 true => "a request with acks = 0 has no response",
-                false => "the request has a response",
+                false => "only Produce with acks = 0 can be sent one-way",
             });
             Err(EncodeError::new(kind).in_message(M::SCHEMA, version))
         })

@@ -72,7 +72,7 @@ impl fmt::Display for SaslError {
             }
             Self::FrameTooLarge { size } => write!(
                 f,
-                "a frame of {size} bytes before authentication; the limit is {}",
+                "frame too large before authentication: {size} bytes; the limit is {}",
                 super::UNAUTHENTICATED_FRAME_LIMIT
             ),
             Self::UnsupportedMechanism(name) => write!(f, "unsupported SASL mechanism {name:?}"),
@@ -84,11 +84,9 @@ impl fmt::Display for SaslError {
                 write!(f, "the server rejected authentication: {error_code}")
             }
             Self::MechanismChanged => {
-                f.write_str("re-authentication must use the mechanism of the session")
+                f.write_str("re-authentication cannot change the SASL mechanism")
             }
-            Self::PrincipalChanged => {
-                f.write_str("re-authentication must keep the principal of the session")
-            }
+            Self::PrincipalChanged => f.write_str("re-authentication cannot change the principal"),
             Self::SessionExpired => f.write_str("the session has expired"),
             Self::WrongState(text) => f.write_str(text),
             Self::Failed => f.write_str("authentication has failed; close the connection"),

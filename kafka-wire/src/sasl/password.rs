@@ -85,6 +85,8 @@ fn wrong_credentials(user: &str) -> Rejected {
 fn check_identity(identity: &str, user: &str) -> Result<(), Rejected> {
     match identity.is_empty() || identity == user {
         true => Ok(()),
-        false => Err(Rejected::new("the authorization identity must be the user").with_user(user)),
+        false => {
+            Err(Rejected::new("the authorization identity must match the username").with_user(user))
+        }
     }
 }

@@ -132,7 +132,7 @@ impl ServerMechanism for Exchange {
             return mechanism.step(token);
         }
         let Self::Stepped(mechanism, result) = std::mem::replace(self, Self::Stepping) else {
-            return Err(Rejected::new("the exchange was interrupted"));
+            return Err(Rejected::new("the SASL exchange was interrupted"));
         };
         *self = Self::Idle(mechanism);
         result

@@ -222,7 +222,9 @@ impl Outcome {
                 .body(version)
                 .and_then(|body| first_error(&ProduceResponse::from_bytes(&body, version).ok()?)),
         };
-        error.map_or(Ok(()), |code| Err(io::Error::other(format!("{code} with acks = 0"))))
+        error.map_or(Ok(()), |code| {
+            Err(io::Error::other(format!("Produce with acks = 0 failed: {code}")))
+        })
     }
 }
 

@@ -149,7 +149,7 @@ fn unknown_numbers_are_kept_or_an_error() {
     for (first, text) in [
         (&b"\x01\x63\0"[..], "record_type: unexpected api key 99 (offset 1)"),
         (b"\x01\x02\x07", "TopicRecord: unsupported version; supported: 0 (offset 0, version 7)"),
-        (b"\x02\x02\0", "frame_version: a frame version other than 1 (offset 0)"),
+        (b"\x02\x02\0", "frame_version: unsupported version; expected 1 (offset 0)"),
         (b"\x01\x02", "version: needed 1 byte, 0 remain (offset 2)"),
     ] {
         let value = Bytes::copy_from_slice(first);

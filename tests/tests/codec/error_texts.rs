@@ -313,7 +313,7 @@ fn rejects_a_header_of_another_api() {
     let error = encode_request(&header, &message, &mut Vec::new()).expect_err("not a fetch");
     assert_eq!(
         error.to_string(),
-        "RequestHeader.request_api_key: the header names a different API than the message (version 1)"
+        "RequestHeader.request_api_key: the header's API key does not match the message (version 1)"
     );
     let error = ResponseHeader::default().to_bytes(2).expect_err("there are two versions");
     assert_eq!(

@@ -127,7 +127,10 @@ fn produce_with_acks_0_waits_for_nothing() {
             "ProduceRequest: a request with acks = 0 has no response (version 13)"
         );
         let error = client.put_one_way(&with, &mut out).unwrap_err();
-        assert_eq!(error.to_string(), "ProduceRequest: the request has a response (version 13)");
+        assert_eq!(
+            error.to_string(),
+            "ProduceRequest: only Produce with acks = 0 can be sent one-way (version 13)"
+        );
         assert!(client.put_one_way(&MetadataRequest::default(), &mut out).is_err());
         assert!(!out.has_remaining());
 

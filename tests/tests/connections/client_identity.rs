@@ -111,16 +111,22 @@ fn the_ids_are_checked() {
     assert_eq!(error.error_code(), ErrorCode::INVALID_REQUEST);
     assert_eq!(
         error.to_string(),
-        "client instance id 41424344-4546-4748-494a-4b4c4d4e4f50; the connection's first request has \
-         61626364-6566-6768-696a-6b6c6d6e6f70"
+        "client instance id changed on this connection: \
+         expected 61626364-6566-6768-696a-6b6c6d6e6f70, received 41424344-4546-4748-494a-4b4c4d4e4f50"
     );
     // A refused request changes nothing.
     assert_eq!(*again, Ok(identity("c", Some(ID))));
 
     let error = senders(&[first, request(b"\0\x01d", b"\0")])[1].clone().unwrap_err();
-    assert_eq!(error.to_string(), "client id \"d\"; the connection's first request has \"c\"");
+    assert_eq!(
+        error.to_string(),
+        "client id changed on this connection: expected \"c\", received \"d\""
+    );
     let error = senders(&[request(NULL, &tagged(ID)), request(C, b"\0")])[1].clone().unwrap_err();
-    assert_eq!(error.to_string(), "client id \"c\"; the connection's first request has none");
+    assert_eq!(
+        error.to_string(),
+        "client id changed on this connection: expected none, received \"c\""
+    );
 }
 
 #[test]

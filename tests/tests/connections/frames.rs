@@ -332,7 +332,7 @@ fn a_failed_encode_leaves_the_buffer_as_it_was() {
     let error = encode_request(&header, &message, &mut buf).unwrap_err();
     assert_eq!(
         error.to_string(),
-        "RequestHeader.request_api_key: the header names a different API than the message (version 2)"
+        "RequestHeader.request_api_key: the header's API key does not match the message (version 2)"
     );
     assert_eq!(buf, b"before");
 

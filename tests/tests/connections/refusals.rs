@@ -177,7 +177,10 @@ fn an_unknown_api_needs_its_schemas() {
     let frame = RequestFrame::from_bytes(&bytes).unwrap();
     let error = frame.refuse(DENIED, None).unwrap_err();
     assert_eq!(error, GatewayError::UnknownApi(ApiKey(1001)));
-    assert_eq!(error.to_string(), "the catalogue has no API 1001; pass its schemas");
+    assert_eq!(
+        error.to_string(),
+        "no built-in schema for API key 1001; pass the schemas explicitly"
+    );
 }
 
 /// A request about leases, for one's own broker.

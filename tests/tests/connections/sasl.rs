@@ -268,7 +268,7 @@ fn a_frame_before_authentication_has_a_limit() {
     let error = Server::new(Listener).handle_frame(&large, 0, &mut out).unwrap_err();
     assert_eq!(
         error.to_string(),
-        "a frame of 524289 bytes before authentication; the limit is 524288"
+        "frame too large before authentication: 524289 bytes; the limit is 524288"
     );
     let mut server = Server::new(Listener);
     server.handle_frame(&handshake("ONE", 0), 0, &mut out).unwrap();

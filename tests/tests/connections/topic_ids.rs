@@ -143,7 +143,7 @@ fn no_version_fits_every_topic_and_field() {
     let mut client = client::<ProduceRequest>(VersionRange::ALL);
     assert_eq!(
         client.enqueue(&mixed, &mut SendBuffer::new()).unwrap_err().to_string(),
-        "a topic would have neither name nor id in version 13 of Produce; give each topic both"
+        "a topic cannot be identified in version 13 of Produce; set both the name and the id of each topic"
     );
     // `replica_state` needs version 15.
     let request = FetchRequest {

@@ -102,7 +102,7 @@ fn each_converts_the_elements_of_a_vec() {
     both_ways(&Retries { pauses: None }, 0, "00 00");
 
     let error = Retries::from_slice(b"\x02\xff\xff\xff\xff\0", 0).unwrap_err();
-    assert_eq!(error.to_string(), "Retries.pauses: a negative duration (offset 0, version 0)");
+    assert_eq!(error.to_string(), "Retries.pauses: duration is negative (offset 0, version 0)");
 }
 
 #[derive(Debug, PartialEq, KafkaMessage)]
@@ -139,7 +139,7 @@ fn durations_are_milliseconds_and_a_refused_default_is_none() {
 fn a_conversion_fails_with_the_path_of_its_field() {
     for version in 0..=1 {
         let error = settings(Duration::from_millis(1 << 31), None).to_bytes(version).unwrap_err();
-        let expected = "Settings.groups[0].session: more milliseconds than the field can hold";
+        let expected = "Settings.groups[0].session: duration is too long for the field";
         assert!(error.to_string().starts_with(expected), "{error}");
     }
 
@@ -148,7 +148,7 @@ fn a_conversion_fails_with_the_path_of_its_field() {
     assert!(matches!(error.kind(), DecodeErrorKind::Conversion(_)));
     assert_eq!(
         error.to_string(),
-        "Settings.groups[0].retention: a negative duration (offset 5, version 1)"
+        "Settings.groups[0].retention: duration is negative (offset 5, version 1)"
     );
 }
 

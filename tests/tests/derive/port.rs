@@ -208,7 +208,9 @@ fn assert_exchanges<Own: KafkaMessageOwned, Kafkas: KafkaMessageOwned>() {
                     assert_eq!(own.to_bytes(version).unwrap(), bytes);
                     exchanged += 1;
                 }
-                Err(error) => assert!(error.to_string().contains("a negative duration"), "{error}"),
+                Err(error) => {
+                    assert!(error.to_string().contains("duration is negative"), "{error}");
+                }
             }
         }
         assert!(exchanged >= 8, "only {exchanged} of {} in {version}", Own::SCHEMA.name());

@@ -199,7 +199,7 @@ fn each_line_names_the_field_and_what_to_write() {
              write an `Option` with `nullable = \"12+\", default = null`",
             "ReadRequest.state: can be null in version 15, but Kafka's ReplicaState cannot; \
              add `optional` if `None` means absent, or remove the `Option`",
-            "ReadRequest.tier: Kafka has no tag 2 for it in version 15; remove the field",
+            "ReadRequest.tier: Kafka's schema has no matching field with tag 2 in version 15; remove the field",
             "ReadRequest: is missing Kafka's IsolationLevel; add `isolation_level: i8` after `max_bytes`",
         ]
     );
@@ -348,8 +348,7 @@ fn null_as_empty_is_a_difference_in_a_request() {
     assert_eq!(
         lines(DescribeRequest::SCHEMA),
         [
-            "DescribeRequest.topics: reads null as empty, but outside a response, null in Kafka's Topics has its own \
-          meaning in version 1; write an `Option` with `nullable = \"1+\", default = empty`"
+            "DescribeRequest.topics: decodes null as empty, but Kafka's Topics distinguishes null from empty in version 1; write an `Option` with `nullable = \"1+\", default = empty`"
         ]
     );
 }
@@ -380,7 +379,7 @@ fn a_difference_can_be_accepted_by_its_path() {
     assert!(failure(&["BeatRequest"]).unwrap().contains("BeatRequest.instance: is inline"));
     let unused = failure(&["BeatRequest", "BeatRequest.instance", "BeatRequest.group"]).unwrap();
     assert!(
-        unused.ends_with("BeatRequest.group: is accepted, but has no difference; remove the path")
+        unused.ends_with("BeatRequest.group: is listed as an exception, but has no difference; remove it from the list")
     );
 }
 

@@ -50,7 +50,7 @@ impl AsyncMechanism for PlainByScram {
         };
         if !identity.is_empty() && identity != user {
             return Err(
-                Rejected::new("the authorization identity must be the user").with_user(user)
+                Rejected::new("the authorization identity must match the username").with_user(user)
             );
         }
         if password.is_empty() || !self.verify(user, password).await {

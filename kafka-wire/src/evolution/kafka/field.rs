@@ -11,7 +11,9 @@ use crate::version::VersionRange;
 pub(super) fn extra(own: &FieldSchema, within: VersionRange) -> Option<String> {
     let wrong = versions([own.versions.intersect(within)].into_iter())?;
     Some(match own.tag {
-        Some(tag) => format!("Kafka has no tag {tag} for it in {wrong}; remove the field"),
+        Some(tag) => format!(
+            "Kafka's schema has no matching field with tag {tag} in {wrong}; remove the field"
+        ),
         None => format!("Kafka has no such field in {wrong}; remove it"),
     })
 }
@@ -68,7 +70,7 @@ pub(super) fn null(
     if own.null_as_empty {
         let wrong = versions([theirs].into_iter()).filter(|_| !is_response)?;
         return Some(format!(
-            "reads null as empty, but outside a response, null in Kafka's {name} has its own meaning in {wrong}; \
+            "decodes null as empty, but Kafka's {name} distinguishes null from empty in {wrong}; \
              write an `Option` with {keys}"
         ));
     }

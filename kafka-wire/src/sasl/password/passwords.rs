@@ -155,7 +155,7 @@ impl ServerMechanism for Exchange {
                 let (user, message) = challenged.verify(token)?;
                 Ok(passwords.admit(&user).with_token(message))
             }
-            State::Ended => Err(Rejected::new("the exchange has ended")),
+            State::Ended => Err(Rejected::new("the SASL exchange has already ended")),
         }
     }
 }

@@ -8,7 +8,7 @@ use crate::sasl::Rejected;
 /// Builds the client's PLAIN token, with an empty authorization identity.
 pub(super) fn token(user: &str, password: &str) -> Result<String, Rejected> {
     match user.contains('\0') || password.contains('\0') {
-        true => Err(Rejected::new("PLAIN cannot carry a NUL in a user or password")),
+        true => Err(Rejected::new("a PLAIN username or password cannot contain a NUL byte")),
         false => Ok(format!("\0{user}\0{password}")),
     }
 }

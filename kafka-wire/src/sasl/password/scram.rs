@@ -195,13 +195,13 @@ impl Proved {
     pub(super) fn verify(self, token: &[u8]) -> Result<(), Rejected> {
         let message = text(token)?;
         if let Some(error) = message.strip_prefix("e=") {
-            return Err(Rejected::new(format!("the server reports {error}")));
+            return Err(Rejected::new(format!("the server returned a SCRAM error: {error}")));
         }
 
         let signature = decode(value(message.split(',').next(), "v=")?)?;
         match signature.ct_eq(&self.signature).into() {
             true => Ok(()),
-            false => Err(Rejected::new("the server does not know the password")),
+            false => Err(Rejected::new("invalid SCRAM server signature")),
         }
     }
 }

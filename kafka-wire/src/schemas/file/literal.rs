@@ -99,7 +99,7 @@ fn octal(text: &str) -> Option<String> {
             "\"{text}\" is {sign}{octal} in Java, which reads a leading 0 as octal; write \"{sign}{octal}\", or \"{sign}{decimal}\" if you meant decimal"
         ),
         _ => format!(
-            "Java reads a leading 0 as octal, and \"{text}\" has one; write \"{sign}{decimal}\""
+            "\"{text}\" has a leading 0, so Java reads it as octal; write \"{sign}{decimal}\""
         ),
     })
 }

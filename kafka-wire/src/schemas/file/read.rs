@@ -64,7 +64,7 @@ fn read(object: &Object<'_>) -> Option<Message> {
         match object.errors().is_strict() {
             true => missing(object, "flexibleVersions"),
             false => {
-                let note = "`flexibleVersions` is missing; no version is flexible, as it was in Kafka before 3.0";
+                let note = "`flexibleVersions` is missing; assuming no flexible versions, as Kafka did before 3.0";
                 object.errors().note(&object.here(), note);
                 flexible = Some(Range::of(VersionRange::NONE));
             }
@@ -190,7 +190,7 @@ fn listeners(object: &Object<'_>) -> Vec<String> {
     const GONE: &str = "zkBroker";
     let mut listeners = object.texts("listeners").unwrap_or_default();
     if !object.errors().is_strict() && listeners.iter().any(|listener| listener == GONE) {
-        let note = "Kafka has no listener zkBroker since 4.0; ignored (no effect on the encoding)";
+        let note = "Kafka 4.0 removed the zkBroker listener; ignored (no effect on the encoding)";
         object.errors().note(&object.at("listeners"), note);
         listeners.retain(|listener| listener != GONE);
     }

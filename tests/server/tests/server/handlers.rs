@@ -69,8 +69,8 @@ async fn only_deferred_answers_overlap() {
 async fn acks_0_gets_no_response_and_its_failure_closes_the_connection() {
     for (timeout_ms, ids, result) in [
         (0, &[0, 2][..], Ok(())),
-        (6, &[0], Err("NOT_LEADER_OR_FOLLOWER (6) with acks = 0".to_owned())),
-        (-1, &[0], Err("NOT_ENOUGH_REPLICAS (19) with acks = 0".to_owned())),
+        (6, &[0], Err("Produce with acks = 0 failed: NOT_LEADER_OR_FOLLOWER (6)".to_owned())),
+        (-1, &[0], Err("Produce with acks = 0 failed: NOT_ENOUGH_REPLICAS (19)".to_owned())),
     ] {
         let (mut client, served) = connect(&server().0);
         let produce = ProduceRequest { acks: 0, timeout_ms, ..Default::default() };

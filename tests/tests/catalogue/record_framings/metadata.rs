@@ -71,8 +71,8 @@ fn rejects_broken_frames() {
     refused("KR-06", MetadataRecord::from_bytes);
     for (bytes, text) in [
         (&b""[..], "frame_version: needed 1 byte, 0 remain (offset 0)"),
-        (b"\0\x0c\0", "frame_version: a frame version other than 1 (offset 0)"),
-        (b"\x02\x0c\0", "frame_version: a frame version other than 1 (offset 0)"),
+        (b"\0\x0c\0", "frame_version: unsupported version; expected 1 (offset 0)"),
+        (b"\x02\x0c\0", "frame_version: unsupported version; expected 1 (offset 0)"),
         (b"\x01", "record_type: needed 1 byte, 0 remain (offset 1)"),
         (b"\x01\x80\x80\x02\0", "record_type: varint is too long or too large (offset 1)"),
         (b"\x01\x0c\xff\xff\xff\xff\x0f", "version: varint is too long or too large (offset 2)"),
@@ -101,7 +101,7 @@ fn rejects_impossible_records() {
     let record = MetadataRecord { record_type: -1, version: 0, body: Bytes::new() };
     assert_eq!(
         record.to_bytes().expect_err("below 0").to_string(),
-        "a negative record type or version"
+        "record type or version is negative"
     );
     let feature = FeatureLevelRecord::default();
     assert!(encoded(|buf| encode(&feature, 1, buf)).is_err());

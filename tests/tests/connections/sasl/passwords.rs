@@ -265,8 +265,12 @@ fn a_client_refuses_a_server_that_cheats() {
         ("r=NONCEx,s=AA==,i=4095", "", "4096 to 16384 iterations"),
         ("r=NONCEx,s=AA==,i=2000000000", "", "4096 to 16384 iterations"),
         ("r=NONCEx,s=AA==,i=4096", "", "`v=` and a value"),
-        ("r=NONCEx,s=AA==,i=4096", &zeros, "the server does not know the password"),
-        ("r=NONCEx,s=AA==,i=4096", "e=other-error", "the server reports other-error"),
+        ("r=NONCEx,s=AA==,i=4096", &zeros, "invalid SCRAM server signature"),
+        (
+            "r=NONCEx,s=AA==,i=4096",
+            "e=other-error",
+            "the server returned a SCRAM error: other-error",
+        ),
     ] {
         let error = error(challenge, last);
         assert!(error.ends_with(expected), "{challenge}: {error}");

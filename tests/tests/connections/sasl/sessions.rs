@@ -57,7 +57,7 @@ fn a_session_keeps_mechanism_and_principal() {
     server.handle_frame(&handshake("THREE", 1), 1, &mut out).unwrap();
     out.advance(out.remaining());
     let error = server.handle_frame(&token(b"a", 2), 1, &mut out).unwrap_err();
-    assert_eq!(error.to_string(), "re-authentication must use the mechanism of the session");
+    assert_eq!(error.to_string(), "re-authentication cannot change the SASL mechanism");
     let response: SaslAuthenticateResponse = answer(&mut out, 2);
     assert_eq!(response.error_code, ErrorCode::SASL_AUTHENTICATION_FAILED);
     assert_eq!(response.error_message.as_deref(), Some(&*error.to_string()));
@@ -67,7 +67,7 @@ fn a_session_keeps_mechanism_and_principal() {
     server.handle_frame(&handshake("ONE", 1), 1, &mut out).unwrap();
     out.advance(out.remaining());
     let error = server.handle_frame(&token(b"bob", 2), 1, &mut out).unwrap_err();
-    assert_eq!(error.to_string(), "re-authentication must keep the principal of the session");
+    assert_eq!(error.to_string(), "re-authentication cannot change the principal");
     let response: SaslAuthenticateResponse = answer(&mut out, 2);
     assert_eq!(response.error_code, ErrorCode::SASL_AUTHENTICATION_FAILED);
     assert!(server.session().is_none());

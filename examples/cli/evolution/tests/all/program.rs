@@ -62,7 +62,7 @@ fn nothing_broken_is_success() {
     assert_eq!(code, Some(0));
     assert_eq!(
         out,
-        "Different:\n    PingRequest, version 2: is new: versions were 0-1, are 0-2 [versions-new]\n\
+        "Different:\n    PingRequest, version 2: is new: versions changed from 0-1 to 0-2 [versions-new]\n\
          0 broken, 0 accepted, 1 other differences (level wire)\n"
     );
     let (_, out, _) = sets.run(&["--quiet"]);
@@ -77,7 +77,7 @@ fn a_violation_ends_with_1_until_it_is_accepted() {
     assert_eq!((code, err.as_str()), (Some(1), ""));
     assert_eq!(
         out,
-        "Broken:\n    PingRequest.Times, versions 0-1: default was 1, is 2: when the field is absent, \
+        "Broken:\n    PingRequest.Times, versions 0-1: default changed from 1 to 2: when the field is absent, \
          each side uses its own default; breaks both sides [default]\n\
          To accept intended changes, add these lines to the --accepted file:\n    \
          PingRequest.Times default 0-1: the reason\n\
@@ -99,7 +99,7 @@ fn a_violation_ends_with_1_until_it_is_accepted() {
             "PingRequest.Times default 0-1\n",
             "line 1: the reason is missing; write it after a colon",
         ),
-        ("\nPingRequest.Times defualt 0-1: x\n", "line 2: there is no rule `defualt`"),
+        ("\nPingRequest.Times defualt 0-1: x\n", "line 2: unknown rule `defualt`"),
         ("PingRequest.Times: x\n", "line 1: expected `Message.Field rule versions: reason`"),
         ("PingRequest.Times default 1-0: x\n", "line 1: `1-0` is not a version range"),
     ] {
@@ -131,7 +131,7 @@ fn prints_json() {
     let file = Path::new("new").join("deeper").join("PingRequest.json");
     let expected = serde_json::json!({
         "message": "PingRequest", "field": "Times", "versions": "1", "rule": "type",
-        "breaks": "wire", "affects": "both", "text": "type was int32, is int64",
+        "breaks": "wire", "affects": "both", "text": "type changed from int32 to int64",
         "accepted": null, "file": file.to_str(), "line": 6,
     });
     assert_eq!(all["violations"], Value::from(vec![expected]));
@@ -145,7 +145,7 @@ fn annotations_are_beside_the_line() {
     assert_eq!(
         out.replace(std::path::MAIN_SEPARATOR, "/"),
         "::error file=new/deeper/PingRequest.json,line=6,title=type::PingRequest.Times, version 1: \
-         type was int32, is int64; breaks both sides [type]\n"
+         type changed from int32 to int64; breaks both sides [type]\n"
     );
 }
 
@@ -173,7 +173,7 @@ fn a_commit_can_be_the_old_side() {
     for path in ["new", "new/deeper", "new/deeper/PingRequest.json"] {
         let (code, out, err) = run("v1", path);
         assert_eq!(code, Some(1), "{path}: {err}");
-        assert!(out.contains("type was int32, is int64"), "{out}");
+        assert!(out.contains("type changed from int32 to int64"), "{out}");
     }
     let (code, _, err) = run("v2", "new");
     assert_eq!(code, Some(2));
@@ -229,7 +229,10 @@ fn a_crate_can_be_the_new_side() {
     };
     let (code, out, err) = run("ping_pong::SCHEMAS");
     assert_eq!(code, Some(1), "{err}");
-    assert!(out.contains("PingRequest.Times, version 1: type was int32, is int64"), "{out}");
+    assert!(
+        out.contains("PingRequest.Times, version 1: type changed from int32 to int64"),
+        "{out}"
+    );
     let (code, _, err) = run("ping_pong::SCHEMA; fn x()");
     assert_eq!(code, Some(2));
     assert!(err.contains("--schemas must be a Rust path such as my_crate::SCHEMAS"), "{err}");
@@ -272,9 +275,8 @@ fn a_malformed_schema_is_reported_by_file_and_line() {
     let (code, out, err) = sets.run(&[]);
     assert_eq!((code, out.as_str()), (Some(2), ""));
     assert!(
-        err.replace(std::path::MAIN_SEPARATOR, "/").contains(
-            "new/deeper/PingRequest.json:6: PingRequest.Times: there is no type \"int33\""
-        ),
+        err.replace(std::path::MAIN_SEPARATOR, "/")
+            .contains("new/deeper/PingRequest.json:6: PingRequest.Times: unknown type \"int33\""),
         "{err}"
     );
 }

@@ -27,7 +27,7 @@ fn words_of_old_generators_and_forks_are_noted() {
     assert_eq!(
         stderr(&output),
         format!(
-            "note: {path}:5: OldRequest: Kafka has no listener zkBroker since 4.0; ignored (no effect on the encoding)\n\
+            "note: {path}:5: OldRequest: Kafka 4.0 removed the zkBroker listener; ignored (no effect on the encoding)\n\
              note: {path}:10: OldRequest.StreamId: \"streamId\" is not a Kafka entity type; ignored (no effect on the encoding)\n"
         )
     );
@@ -60,7 +60,7 @@ fn differences_of_old_schemas_are_noted() {
     assert_eq!(
         stderr(&output),
         format!(
-            "note: {path}:2: DiskReport: `flexibleVersions` is missing; no version is flexible, as it was in Kafka before 3.0\n\
+            "note: {path}:2: DiskReport: `flexibleVersions` is missing; assuming no flexible versions, as Kafka did before 3.0\n\
              note: {path}:15: text after the schema is ignored\n"
         )
     );
@@ -145,7 +145,7 @@ fn private_tags_are_noted_and_give_the_same_bytes_at_run_time() {
     let output = run(&[&folder.path.join("schemas"), "--out".as_ref(), &project.src.join("fork")]);
     assert!(output.status.success(), "{output:?}");
     let notes = stderr(&output);
-    assert_eq!(notes.matches(".Tier: there is no tag 0, which Kafka's").count(), 2, "{notes}");
+    assert_eq!(notes.matches(".Tier: tag 0 is skipped, which Kafka's").count(), 2, "{notes}");
     project.run(&format!(
         r#"
         pub mod fork;

@@ -136,7 +136,7 @@ fn mistakes_are_reported_and_nothing_is_written() {
             b.join("OtherReport.json").display()
         ),
         format!(
-            "{}:11: OtherReport.Type.ISR: there is no type \"[]int128\"; structs begin with a capital",
+            "{}:11: OtherReport.Type.ISR: unknown type \"[]int128\"; struct names start with a capital letter",
             b.join("OtherReport.json").display()
         ),
         String::from("import_schema: errors: 3; nothing written\n"),

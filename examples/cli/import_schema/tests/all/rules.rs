@@ -36,8 +36,8 @@ fn rejects_what_only_kafkas_generator_rejects() {
             "-010",
             "\"-010\" is -8 in Java, which reads a leading 0 as octal; write \"-8\", or \"-10\" if you meant decimal",
         ),
-        ("08", "Java reads a leading 0 as octal, and \"08\" has one; write \"8\""),
-        ("00", "Java reads a leading 0 as octal, and \"00\" has one; write \"0\""),
+        ("08", "\"08\" has a leading 0, so Java reads it as octal; write \"8\""),
+        ("00", "\"00\" has a leading 0, so Java reads it as octal; write \"0\""),
     ] {
         assert_eq!(field("default", default.into()), [format!("m.json:1: Report.F: {reason}")]);
     }
@@ -133,7 +133,7 @@ fn a_dropped_message_keeps_its_api_key() {
     let [request, response] = gone;
     assert_eq!(
         said(std::slice::from_ref(&request)),
-        ["its directory has no response with `apiKey` 1"]
+        ["this schema's directory has no response with `apiKey` 1"]
     );
     assert_eq!(said(&[request.clone(), api("response", "FooResponse", "0")]), [""; 0]);
     assert_eq!(

@@ -39,8 +39,10 @@ fn ty(field: &Field, error: &impl Fn(&str, String)) {
             error("type", format!("`type` is \"{}\", which has no element type", text(name)));
         }
         Element::Unknown(name) => {
-            let reason =
-                format!("there is no type \"{}\"; structs begin with a capital", text(name));
+            let reason = format!(
+                "unknown type \"{}\"; struct names start with a capital letter",
+                text(name)
+            );
             error("type", reason);
         }
         Element::Struct(name) if !is_name(name) => {

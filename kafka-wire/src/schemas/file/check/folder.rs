@@ -28,7 +28,10 @@ pub(super) fn check(messages: &[Message], broken: &[Rc<Path>], errors: &Errors) 
         let with_its_key = with_its_key.map_or(&[][..], Vec::as_slice);
         let first = || *by_name.entry(message.name.to_ascii_lowercase()).or_insert(message);
         if let Some(other) = (!message.is_gone()).then(first).filter(|it| !ptr::eq(*it, message)) {
-            let reason = format!("{} has the same name", other.place.at.file.display());
+            let reason = format!(
+                "duplicate message name; also defined in {}",
+                other.place.at.file.display()
+            );
             errors.at(&message.place.of("name"), reason);
         }
         let mut before = with_its_key.iter().take_while(|other| !ptr::eq(**other, message));
@@ -76,14 +79,14 @@ fn pair(
         if is_broken(message, wanted, messages, broken) {
             return;
         }
-        let reason = format!("its directory has no {wanted} with `apiKey` {key}");
+        let reason = format!("this schema's directory has no {wanted} with `apiKey` {key}");
         return errors.at(&message.place.of("apiKey"), reason);
     };
     if message.is_gone() {
         return;
     }
     if other.is_gone() && message.kind.value != Some(MessageKind::Response) {
-        let reason = format!("its {wanted}, {}, has no valid versions", other.name);
+        let reason = format!("the matching {wanted}, {}, has no valid versions", other.name);
         errors.at(&message.place.of("apiKey"), reason);
     } else if message.kind.value == Some(MessageKind::Request)
         && let (Some(asked), Some(answered)) = (message.valid(), other.valid())

@@ -36,7 +36,7 @@ fn listeners(message: &Message, errors: &Errors) {
     let error = |reason: String| errors.at(&message.place.of("listeners"), reason);
     for (i, listener) in message.listeners.iter().enumerate() {
         if !LISTENERS.contains(&listener.as_str()) {
-            error(format!("there is no listener \"{listener}\"; write {}", LISTENERS.join(" or ")));
+            error(format!("unknown listener \"{listener}\"; write {}", LISTENERS.join(" or ")));
         } else if message.listeners.iter().take(i).any(|other| other == listener) {
             error(format!("\"{listener}\" is listed twice; remove one"));
         }

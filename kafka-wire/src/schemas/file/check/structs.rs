@@ -79,7 +79,8 @@ impl<'m> Checker<'m> {
             let at = field.place.of("type");
             self.own_name(&at, name);
             if self.common.contains_key(name) {
-                let reason = format!("{name} is among the commonStructs; remove `fields` here");
+                let reason =
+                    format!("{name} is already defined in commonStructs; remove `fields` here");
                 self.errors.at(&field.place.of("fields"), reason);
             } else if let Some(line) = self.inline.insert(name, at.line) {
                 let reason =
@@ -99,7 +100,7 @@ impl<'m> Checker<'m> {
             match &field.fields {
                 Some(nested) => {
                     if within_common {
-                        let reason = "a struct inside one of the commonStructs is a common struct too; move it to commonStructs";
+                        let reason = "a common struct cannot declare a struct inline; move the nested struct to commonStructs";
                         self.errors.at(&field.place.of("fields"), reason);
                     }
                     self.fields(nested, false, within_common);
@@ -111,7 +112,7 @@ impl<'m> Checker<'m> {
                             "{name} is declared inside a field on line {line}, so only that field can use it; move it to commonStructs"
                         ),
                         None => format!(
-                            "there is no type {name}; write `fields` for a struct, or add it to commonStructs"
+                            "unknown type {name}; write `fields` for a struct, or add it to commonStructs"
                         ),
                     };
                     self.errors.at(&field.place.of("type"), reason);
@@ -155,7 +156,7 @@ impl<'m> Checker<'m> {
             && let Some(at) = at(*i, Key::Tag)
         {
             let note = format!(
-                "there is no tag {gap}, which Kafka's generator rejects; the higher tags are read as private tags"
+                "tag {gap} is skipped, which Kafka's generator does not allow; treating the higher tags as private tags"
             );
             self.errors.note(&at, note);
         }
