@@ -44,7 +44,7 @@ use core::time::Duration;
 /// ```
 #[diagnostic::on_unimplemented(
     message = "`{Self}` is not an adapter for `{T}`; implement `kafka_wire::Adapter<{T}>` for it, or name another adapter in `with` (for a `Vec`, `kafka_wire::Each<{Self}>` converts each element)",
-    label = "no adapter converts this",
+    label = "no matching adapter",
     note = "an adapter converts the type inside the field's `Option`s; for the elements of a `Vec`, write `with = kafka_wire::Each<…>`"
 )]
 pub trait Adapter<T> {
@@ -63,9 +63,9 @@ pub trait Adapter<T> {
     /// If `T` cannot hold the value. Decoding then fails with this text and the field's path.
     fn from_wire(wire: Self::Wire) -> Result<T, &'static str>;
 
-    /// The value to use if [`from_wire`](Self::from_wire) rejects the field's default. The
-    /// placeholder is not treated as that default, so give the field a `none` attribute if it can
-    /// be absent on the wire.
+    /// Returns a fallback value for when [`from_wire`](Self::from_wire) cannot convert the field's
+    /// default. The fallback does not count as the default when encoding. If the field can be
+    /// absent on the wire, give it a `none` attribute.
     fn placeholder() -> T;
 }
 

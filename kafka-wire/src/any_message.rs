@@ -17,8 +17,8 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! [`MessageCodec::of`] adds your own messages. Tools that need no message types do not need this module:
-//! `inspect` and `json` read and write any message by its schema.
+//! Use [`MessageCodec::of`] to create a codec for your own message type. If you do not need Rust
+//! structs, use `inspect` or `json` instead, which read and write any message by its schema.
 
 use alloc::boxed::Box;
 use core::any::Any;

@@ -179,9 +179,11 @@ impl Client {
     /// Same as [`enqueue`](Self::enqueue), in a version that you choose.
     ///
     /// # Errors
-    /// If `M` does not have `version`, if a value cannot be encoded in it, if it would leave a
-    /// topic without its name or id, if the request has no response, or if it is an Envelope with a
-    /// malformed header inside. The buffer is then unchanged.
+    /// Fails and leaves the buffer unchanged if:
+    /// - `M` does not support `version`, or a value cannot be encoded in that version;
+    /// - a topic would be sent with neither a name nor an id;
+    /// - the request has no response; or
+    /// - the request is an Envelope whose inner header is malformed.
     pub fn enqueue_at<'de, M: Request + Codec<'de>>(
         &mut self,
         request: &M,

@@ -109,7 +109,8 @@ impl ClientIdentity {
         Ok(Self { client_id: header.client_id.clone(), instance_id })
     }
 
-    /// Writes the ids into a header. The client instance id needs version 3.
+    /// Writes the client id into `header`. From header version 3, also writes the client instance
+    /// id.
     pub fn write(&self, header: &mut RequestHeader, header_version: impl Into<Option<ApiVersion>>) {
         header.client_id.clone_from(&self.client_id);
         if let Some(FIRST_VERSION..) = header_version.into() {

@@ -12,9 +12,10 @@ use kafka_wire::{ApiVersion, Codec, DecodeError, EncodeError, KafkaMessage, vers
 /// remain.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Record {
-    /// The record type and the key message.
+    /// The encoded key: the record type number, followed by the key message.
     pub key: Bytes,
-    /// The version and the value message; `None` deletes the key.
+    /// The encoded value: its version, followed by the value message. `None` is a tombstone, which
+    /// deletes the key.
     pub value: Option<Bytes>,
 }
 
@@ -50,7 +51,7 @@ impl Record {
     }
 }
 
-/// Decodes a record if it has the type of `K`.
+/// Decodes a record's key and value if its record type matches the key message `K`.
 pub(crate) fn read<'de, K, V>(
     record: &'de CoordinatorRecord,
 ) -> Result<Option<(K, Option<V>)>, DecodeError>

@@ -6,7 +6,8 @@ use std::hash::Hash;
 /// Milliseconds since the Unix epoch, as in Kafka's records.
 pub type Timestamp = i64;
 
-/// At most one deadline for each key. Equal deadlines fire in the order in which they were set.
+/// A timer queue with at most one deadline per key. Timers with equal deadlines fire in the order
+/// in which they were set.
 #[derive(Debug)]
 pub(crate) struct Timers<K> {
     queue: BTreeMap<(Timestamp, u64), K>,

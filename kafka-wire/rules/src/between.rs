@@ -49,7 +49,7 @@ pub struct Use<'a> {
     pub name: &'a str,
     /// The versions in which the nested struct exists.
     pub exists: VersionRange,
-    /// Where to apply the fix, if the error is reported elsewhere.
+    /// The field and struct names to include in an error that cannot point at the field itself.
     pub place: Place<'a>,
 }
 
@@ -159,9 +159,9 @@ impl Use<'_> {
         self.name_the_field(text.or("remove the field"))
     }
 
-    /// Suggests widening the nested struct's versions to cover the field's. An open-ended range is
-    /// widened to all of the parent's versions, so that errors on several fields suggest the same
-    /// range.
+    /// Suggests widening the nested struct's versions to cover the field's. If the struct's range
+    /// is open-ended, the suggestion covers all of the parent's versions. That way, all fields that
+    /// use the struct get the same suggestion.
     #[inline]
     const fn widen(&self, text: Text) -> Text {
         let exists = self.exists;

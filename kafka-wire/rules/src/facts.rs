@@ -63,9 +63,9 @@ pub struct Parent<'a> {
     pub is_never_flexible: bool,
     /// The first version in which any of its fields is tagged.
     pub first_tagged: Option<i16>,
-    /// The lowest free tag.
+    /// The lowest tag number that no field of the parent uses.
     pub next_tag: u32,
-    /// Where to apply the fix, if the error is reported elsewhere.
+    /// The field and struct names to include in an error that cannot point at the field itself.
     pub place: Place<'a>,
 }
 

@@ -41,7 +41,7 @@ pub const OF_FIELD: &[Group<FieldRule>] = &[
 pub const TYPE: Group<FieldRule> = Group {
     subject: Subject::Type,
     rules: rules! {
-        an_array_has_no_arrays: "an array of arrays" => "a struct around the inner one",
+        an_array_has_no_arrays: "an array of arrays" => "a struct around the inner array",
         an_array_has_no_records: "an array of records" => "a struct around them",
     },
 };
@@ -67,7 +67,7 @@ pub const fn element(element: Type) -> Option<Refused> {
         Type { arrays: 0, .. } => None,
         _ => Some(Refused {
             why: "Kafka has no arrays of arrays",
-            advice: "move the inner one into a struct",
+            advice: "move the inner array into a struct",
         }),
     }
 }
@@ -182,8 +182,8 @@ pub const fn an_entity_has_its_type(field: &Field<'_>, parent: &Parent<'_>) -> O
     Some(Verdict::value(Key::Entity, text.push("` as the type").push(aside)))
 }
 
-/// Returns the related entity type that fits `ty`, such as a topic id for a topic name, or a port
-/// for a host.
+/// Returns the entity type that the user probably meant, given the field's type `ty`. For example,
+/// `topicName` on a UUID field suggests `topicId`.
 #[must_use]
 #[inline]
 pub const fn sibling(entity: EntityType, ty: Primitive) -> Option<EntityType> {
@@ -200,7 +200,8 @@ pub const fn sibling(entity: EntityType, ty: Primitive) -> Option<EntityType> {
     if wanted as u8 == ty as u8 || alternative as u8 == ty as u8 { Some(other) } else { None }
 }
 
-/// The types that an entity type can have in Kafka's messages; errors suggest the first one.
+/// Returns the wire types allowed for a field marked as `entity`. Error messages suggest the first
+/// of the two.
 #[must_use]
 #[inline]
 pub const fn of_entity(entity: EntityType) -> [Primitive; 2] {

@@ -15,8 +15,8 @@ pub use header_versions::follow_from_flexible;
 /// A check that returns a violation if a message breaks a rule.
 pub type MessageRule = fn(&Message<'_>) -> Option<Verdict>;
 
-/// Rules that apply even to a message with no valid versions, for which Kafka's generator checks
-/// nothing else.
+/// Rules for a message's name and API key. As in Kafka's generator, these are the only rules
+/// checked for a message with no valid versions.
 pub const OF_NAME_AND_KEY: &[Group<MessageRule>] = &[
     alone(rules! {
         a_request_is_called_so:

@@ -29,7 +29,8 @@ pub struct Group<Check: 'static> {
     pub rules: &'static [Rule<Check>],
 }
 
-/// The part of a schema that a group checks. If a rule is broken, this part is left out of the model.
+/// The part of a schema that a rule group checks. After a violation, that part is left out of the
+/// validated schema.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Subject {
     /// The message as a whole.
@@ -111,8 +112,8 @@ impl Verdict {
         Self { at: At::Key(key), text, change }
     }
 
-    /// Creates a violation reported at the value of `at`. The suggested fix sets `key` to the range
-    /// `meant`.
+    /// Creates a violation that points at the value of the property `at`, and suggests setting the
+    /// property `key` to the version range `meant`.
     #[inline]
     pub(crate) const fn range(at: Key, text: Text, key: Key, meant: VersionRange) -> Self {
         Self { at: At::Value(at), text, change: Change::Write(key, meant) }

@@ -74,7 +74,8 @@ const fn never_tagged(field: &Field<'_>, parent: &Parent<'_>) -> Option<Text> {
     Some(has_none(text, flexible, parent))
 }
 
-/// Names the item that sets the field's flexible versions, for error messages.
+/// Returns the phrase that an error uses for the source of the field's flexible versions: "the
+/// field", "the message" or "a coordinator key".
 #[inline]
 const fn whose(field: &Field<'_>, parent: &Parent<'_>) -> &'static str {
     match field.flexible {
@@ -315,7 +316,11 @@ pub const fn tagged_versions_are_nullable_or_not(
         return None;
     }
     let text = Text::new("a tagged field must be nullable in all of its tagged versions (");
-    let text = text.range(tagged).push(") or in none, not in ").range(nullable).fix("write ");
+    let text = text
+        .range(tagged)
+        .push(") or in none, but this field is nullable in ")
+        .range(nullable)
+        .fix("write ");
     // A null default must be legal in the versions without the tag too.
     let meant = match (field.default, parent.syntax, field.versions) {
         (Fact::Is(Value::Null), _, Some(versions)) => versions,

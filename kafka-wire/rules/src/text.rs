@@ -246,7 +246,8 @@ impl Text {
         self.begin_setting(syntax, key).new_range(key, value).push("`")
     }
 
-    /// Appends an attribute with a placeholder, for a value that only the user knows. It records no edit.
+    /// Appends an attribute with a placeholder value, such as `tagged = <tag>`. The user must fill
+    /// in the value, so no machine-applicable edit is recorded.
     #[inline]
     pub(crate) const fn placeholder(self, syntax: Syntax, key: Key, form: &str) -> Self {
         self.begin_setting(syntax, key).push(form).push("`")

@@ -54,12 +54,12 @@ impl<S> Connection<S> {
 }
 
 impl<S: Read> Connection<S> {
-    /// Reads the next frame, including its size. Returns `None` if the stream ended after the last
-    /// frame.
+    /// Reads the next frame, including its size prefix. Returns `None` if the stream ends cleanly
+    /// between frames.
     ///
     /// # Errors
-    /// If reading fails; `InvalidData` if a size is wrong; `UnexpectedEof` if the stream ends inside
-    /// a frame. The last two hold a [`DecodeError`](crate::DecodeError).
+    /// Returns any error from the stream. An invalid size prefix causes `InvalidData`, and a
+    /// truncated frame causes `UnexpectedEof`; both wrap a [`DecodeError`](crate::DecodeError).
     pub fn next_frame(&mut self) -> io::Result<Option<Bytes>> {
         let mut buffer = [0; READ];
         loop {

@@ -13,7 +13,7 @@ use crate::options::DecodeOptions;
 use crate::version::ApiVersion;
 
 /// A handle to an in-flight request of type `M`, used to decode its response.
-#[must_use = "the call is needed to decode the response"]
+#[must_use = "keep this `Call` to decode the response"]
 pub struct Call<M> {
     correlation_id: i32,
     version: ApiVersion,

@@ -17,8 +17,8 @@ pub(super) enum Found {
     Fixed(&'static FieldSchema, u128),
 }
 
-/// Calls `found` with each value in a message and its enclosing struct. Returns `None` if the bytes
-/// are malformed.
+/// Scans an encoded message, calling `found(struct_schema, value)` for each value. Returns `None`
+/// if the bytes are malformed.
 pub(super) fn scan(
     schema: &'static MessageSchema,
     version: ApiVersion,

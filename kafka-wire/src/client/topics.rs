@@ -14,7 +14,8 @@ use crate::message::Request;
 use crate::schema::{EntityType, FieldSchema, FieldType, MessageSchema, StructSchema};
 use crate::version::{ApiVersion, VersionRange};
 
-/// The last version of `M` without topic ids; `None` unless its API changed from names to ids.
+/// The last version of `M` that identifies topics by name. Returns `None` if the API never switched
+/// from topic names to topic ids.
 pub(super) const fn last_without_ids<M: Request>() -> Option<ApiVersion> {
     const {
         match first_with_ids(&M::SCHEMA.root, M::SCHEMA.versions) {

@@ -23,8 +23,9 @@ impl IdentitySender {
         &self.identity
     }
 
-    /// Writes the ids into the header of the next request, or removes them. The first request with header
-    /// version 3 has both ids, and later ones have none. Older headers always have the client id.
+    /// Sets the client id and client instance id in the next request's header. With header version
+    /// 3, only the first request carries them, and they are cleared from later requests. Older
+    /// header versions always carry the client id.
     ///
     /// ```
     /// use kafka_wire::RequestHeader;
@@ -64,7 +65,8 @@ impl IdentitySender {
         self.sent = false;
     }
 
-    /// Whether a request with both ids was written.
+    /// Whether the client id and client instance id have already been written to a version 3
+    /// header.
     #[must_use]
     pub const fn is_sent(&self) -> bool {
         self.sent

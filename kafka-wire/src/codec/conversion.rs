@@ -71,7 +71,8 @@ impl<W, S: Step<W>> Conversion<W, S> {
         Conversion { default: self.default, step: Sentinel(self.step) }
     }
 
-    /// Whether `wire` converts successfully, and `test` gives the same result after a round trip.
+    /// Whether `wire` survives conversion to the Rust type and back. Both conversions must succeed,
+    /// and `test` must return the same result before and after.
     pub fn holds(self, wire: W, test: impl Fn(&W) -> bool) -> bool {
         let before = test(&wire);
         let Ok(value) = self.step.take(wire, &self.default) else { return false };

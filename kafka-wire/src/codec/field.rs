@@ -19,7 +19,7 @@ use crate::schema::{DefaultValue, FieldType, StructSchema};
 // errors only if their text matches.
 #[diagnostic::on_unimplemented(
     message = "`{Self}` is not a Kafka type; add `#[derive(kafka_wire::KafkaMessage)]` (in place of `Default`) to `{Self}` if it is your own struct or enum, or use one of the types or bounds in the notes",
-    label = "not on the wire",
+    label = "not a Kafka type",
     note = "supported types: bool, i8, i16, i32, i64, u16, u32, f64, uuid::Uuid; KafkaString, String, &str; Bytes, Vec<u8>, &[u8]; Records; a Vec of these; a struct, newtype or integer enum that derives `KafkaMessage` (but not an enum of requests or records)",
     note = "a foreign type needs an adapter, `#[kafka(with = …)]`; replace a tuple with a struct that has the derive",
     note = "for a type parameter that is a message, write the bound `kafka_wire::KafkaMessageOwned` or `kafka_wire::RequestOwned`; both include `for<'de> Codec<'de>`"

@@ -38,7 +38,8 @@ pub struct FieldReader<'de> {
     pub(super) reader: Reader<'de>,
     /// The first error. Setting it also empties the input, so that later reads fail immediately.
     error: Option<DecodeError>,
-    /// The index of the field with the error, in the innermost struct that is still being read.
+    /// The index of the field that failed. As the error propagates, this becomes the index of the
+    /// enclosing field.
     field: u16,
 }
 

@@ -24,8 +24,8 @@ pub(super) use values::{write_nullable, write_value, write_values};
 #[derive(Debug)]
 pub struct FieldWriter {
     pub(crate) writer: Writer,
-    /// The first error, and the index of its field in the innermost struct that is still being
-    /// written. Whatever is written after an error does not matter.
+    /// The first error and the failing field's index. As the error propagates, the index becomes
+    /// the enclosing field's. Output written after an error is meaningless.
     pub(crate) failed: Option<(EncodeError, u16)>,
 }
 

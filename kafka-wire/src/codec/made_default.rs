@@ -1,5 +1,5 @@
-//! Records in a field's schema how its type builds the default, so that the round-trip assertions
-//! can check it. This is stored only with the `values` feature.
+//! Lets the round-trip assertions check `Codec::from_default`. With the `values` feature, a field's
+//! schema stores a function that builds and encodes the field's default value.
 
 use alloc::vec::Vec;
 
@@ -8,7 +8,8 @@ use crate::schema::{DefaultValue, FieldSchema};
 
 #[doc(hidden)]
 impl FieldSchema {
-    /// Records that the field's Rust type is `T`.
+    /// Attaches a function that builds the field's default as a `T` and encodes it, for use by the
+    /// round-trip assertions.
     #[must_use]
     #[inline]
     pub const fn made_by<'de, T: Codec<'de>>(self) -> Self {

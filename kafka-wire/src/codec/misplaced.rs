@@ -15,8 +15,8 @@ use crate::tagged::TaggedFields;
 #[derive(Debug)]
 pub struct Misplaced<'de, T>(PhantomData<(&'de (), T)>);
 
-/// Reports that an `Option` is not a codec. Only numbers implement this trait, and the bound on
-/// [`Self::Number`] then rejects them with a more specific message.
+/// Produces the compile error for an `Option` hidden by a type alias. Numeric types implement this
+/// trait, so that they get a more specific error from the bound on [`Self::Number`].
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
     message = "the derive cannot see an `Option` inside a type alias or another type; spell out the `Option` in the field if it is nullable, or remove the `Option`",
@@ -104,7 +104,7 @@ mod libraries;
 
 pub use libraries::{ArrayOfStructs, Milliseconds, OnTheWire, StructOfFields};
 
-const MISPLACED: &str = "a type that is a field by itself";
+const MISPLACED: &str = "type is not valid in this position";
 
 misplaced! {
     impl<'de, T> Option<T> where Disguised<T>, DisguisedInOption<T>;

@@ -158,7 +158,8 @@ impl<'a> Parser<'a> {
         is_number.then(|| digits.parse().unwrap_or(u32::MAX))
     }
 
-    /// Parses what follows `(`. The inner `None` is for `(?flags)`, which matches nothing itself.
+    /// Parses a group after its opening `(`. Returns `Some(None)` for `(?flags)`, which only sets
+    /// flags, and `None` on a syntax error.
     fn group(&mut self, level: usize) -> Option<Option<Node>> {
         let outer = self.flags;
         if self.eat("?P<") || self.eat("?<") {

@@ -211,8 +211,8 @@ impl ShareGroups {
         (member.metadata, member.charge) = (metadata, Some(charge));
     }
 
-    /// Returns a member, creating it if needed. Snapshots order records by last modification, so
-    /// any record type may come first.
+    /// Returns a member during replay, creating it if needed. Any of the member's records may be
+    /// replayed first, because snapshots order records by last modification.
     fn loaded(&mut self, group: &str, member: &str) -> &mut Member {
         self.group(group).members.entry(member.into()).or_default()
     }
@@ -267,13 +267,13 @@ impl ShareState for ShareGroups {
     }
 }
 
-/// Estimates a group's memory. The id is counted for both the state and the record.
+/// Estimates a group's memory use, including the copy of its id in the log record.
 fn group_size(id: &str) -> usize {
     ENTRY + 2 * id.len()
 }
 
-/// Estimates a member's memory. The ids are counted for the state, the session timer and two
-/// records.
+/// Estimates a member's memory use, including the copies of the group id and member id in its
+/// session timer and two log records.
 fn member_size(group: &str, member: &str, metadata: &ShareGroupMemberMetadataValue) -> usize {
     let topics = &metadata.subscribed_topic_names;
     let texts = [&metadata.client_id, &metadata.client_host].into_iter().chain(&metadata.rack_id);

@@ -145,7 +145,8 @@ impl SharePartitions {
         self.started(group, id)?.window.next_offset(settings.max_record_locks)
     }
 
-    /// Locks some of the offered records for a member, and returns them in order.
+    /// Locks available records from `offer` for the member in `wish`. Returns the acquired offset
+    /// ranges in order.
     pub fn acquire(
         &mut self,
         group: &str,

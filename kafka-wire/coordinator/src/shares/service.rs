@@ -42,7 +42,7 @@ pub trait ShareHost: Send + Sync + 'static {
 pub struct ShareService<S>(Arc<Driver<Hosted<S>>>);
 
 struct Hosted<S> {
-    /// `None` if the service has resigned.
+    /// The state machine, or `None` if the service has resigned as coordinator.
     state: Option<S>,
     outbox: Outbox<Output>,
     host: Box<dyn ShareHost>,

@@ -108,7 +108,8 @@ impl Window {
         self.runs.last_key_value().map_or(self.start, |(_, run)| run.end)
     }
 
-    /// The first record that can be acquired, if the window may grow to `max_size` records.
+    /// Returns the first offset that can be acquired. Returns `None` if no record in the window is
+    /// available and the window already spans at least `max_size` offsets.
     pub(super) fn next_offset(&self, max_size: i32) -> Option<i64> {
         let available = self.runs.iter().find(|(_, run)| run.status.is_available());
         let has_room = self.end() - self.start < max_size.into();
@@ -151,7 +152,8 @@ impl Window {
         }
     }
 
-    /// Moves the start to `offset`, if that is later, and then past the finished records.
+    /// Advances the start of the window to at least `offset`, then past any leading finished
+    /// records.
     pub(super) fn move_start(&mut self, offset: i64) {
         let old = self.start;
         if offset > self.start {

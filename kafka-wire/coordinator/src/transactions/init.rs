@@ -77,8 +77,8 @@ impl<T> Transactions<T> {
         Ok(producer)
     }
 
-    /// Returns the next producer of a known transactional id, and the epoch that a retry of this
-    /// request would carry.
+    /// Returns the producer id and epoch to issue for an existing transactional id. Also returns
+    /// the old epoch, if any, that identifies a retry of this InitProducerId request.
     fn take_over(
         &mut self,
         now: Timestamp,

@@ -68,7 +68,8 @@ pub struct PartitionProducers {
     /// The producers with an open transaction, by its first offset.
     open: BTreeMap<i64, i64>,
     openings: Openings,
-    /// Unknown producers that must retry a batch.
+    /// Producers that have no state in this partition yet and must retry a batch. They are tracked
+    /// so that later batches cannot overtake the retry.
     postponed: Openings,
     staged: Staged,
     /// Completed transactions, ordered by marker offset.
@@ -80,7 +81,7 @@ pub struct PartitionProducers {
 /// A transaction with records and a marker in the log.
 #[derive(Debug)]
 struct Ended {
-    /// The producer that aborted, or [`COMMITTED`].
+    /// The producer id if the transaction aborted, or [`COMMITTED`] if it committed.
     producer_id: i64,
     first_offset: i64,
     marker_offset: i64,

@@ -150,8 +150,8 @@ impl Producer {
         }
     }
 
-    /// The entries of a snapshot: one for each recent batch, and one without a sequence number if a
-    /// marker came last.
+    /// Returns this producer's snapshot entries, one per recent batch. If its last write was a
+    /// marker, there is an extra entry without a sequence number.
     pub(super) fn entries(&self, producer_id: i64) -> impl Iterator<Item = ProducerEntry> {
         let marker = ProducerEntry {
             producer_id,

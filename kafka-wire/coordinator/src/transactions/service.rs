@@ -53,7 +53,7 @@ pub trait TransactionHost: Send + Sync + 'static {
     }
 }
 
-/// The ticket of a request in a [`TransactionService`].
+/// Identifies the caller that is waiting for a response from a [`TransactionService`].
 #[derive(Debug)]
 pub struct Waiter(Sender);
 
@@ -77,7 +77,7 @@ pub struct TransactionService(Arc<Driver<Hosted>>);
 struct Hosted {
     transactions: Transactions<Waiter>,
     host: Arc<dyn TransactionHost>,
-    /// The ids whose markers are being written.
+    /// The transactional ids whose commit or abort markers are being written.
     ending: BTreeSet<KafkaString>,
 }
 

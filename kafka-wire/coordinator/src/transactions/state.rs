@@ -24,8 +24,8 @@ pub(super) const STATUS_NAMES: [&str; 8] = [
 /// The highest epoch issued to a producer. `i16::MAX` is reserved for the marker that fences it.
 pub(super) const LAST_EPOCH: i16 = i16::MAX - 1;
 
-/// The tags of our extra fields in Kafka's record, far above Kafka's own. Part of the storage
-/// format.
+/// The tag numbers of the fields that this crate adds to Kafka's transaction log record. They are
+/// high to avoid Kafka's own tags, and must not change because they are persisted.
 const RETIRED_ID_TAG: u32 = 10_000;
 const LAST_EPOCH_TAG: u32 = 10_001;
 
@@ -126,8 +126,9 @@ impl Transaction {
 
     /// Checks that `producer` is the current owner of the transactional id.
     ///
-    /// After a renewal, any other producer id may belong to a former owner. In Kafka, that owner
-    /// would differ only in its epoch and get `PRODUCER_FENCED`. Flink relies on that error code.
+    /// Once the producer id has been renewed, a different id gets `PRODUCER_FENCED` instead of
+    /// `INVALID_PRODUCER_ID_MAPPING`, because it may belong to a former owner. Kafka returns
+    /// `PRODUCER_FENCED` to former owners, and Flink relies on that.
     pub(super) fn check_owner(&self, producer: Producer) -> Result<(), ErrorCode> {
         if producer.id != self.producer.id && self.retired_id.is_none() {
             return Err(ErrorCode::INVALID_PRODUCER_ID_MAPPING);

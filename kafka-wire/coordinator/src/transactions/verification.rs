@@ -32,7 +32,7 @@ pub(super) struct Opening {
 #[derive(Debug)]
 pub(super) struct Openings {
     by_id: BTreeMap<i64, Opening>,
-    /// The producer ids by the serial number of their verification, so the oldest comes first.
+    /// Producer ids, keyed by verification serial number so that the oldest attempt comes first.
     by_age: BTreeMap<u64, i64>,
     serial: u64,
     limit: usize,

@@ -95,7 +95,7 @@ fn headers_never_fall(message: &Message<'_>) -> Option<Verdict> {
         return None;
     };
     let text = Text::new("header versions must not decrease, but version ");
-    let text = text.number(next.versions.min().into()).push(" goes from header ");
+    let text = text.number(next.versions.min().into()).push(" lowers the header version from ");
     let text = text.number(before.header.into()).push(" to ").number(next.header.into());
     Some(wrong(message, text))
 }

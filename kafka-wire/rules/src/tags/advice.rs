@@ -102,7 +102,8 @@ pub(super) const fn has_none(text: Text, flexible: VersionRange, parent: &Parent
     }
 }
 
-/// The key that determines the versions in which the field is tagged.
+/// Returns the attribute that determines when the field is tagged: `tagged_versions` if it is set,
+/// and `versions` if not.
 #[inline]
 pub(super) const fn decisive(field: &Field<'_>) -> Key {
     match field.tagged_versions {

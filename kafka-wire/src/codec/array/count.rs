@@ -73,8 +73,9 @@ fn count_in_old_version(
     reader.nullable_count_in(min_size(schema, reader.version(), false), false)
 }
 
-/// Returns the minimum element size if `count` elements cannot fit in the remaining bytes. Takes no
-/// cursor, so that the caller's cursor can stay in registers.
+/// Checks that `count` structs can fit in `remaining` bytes. Returns `None` if they can, or the
+/// minimum struct size to report if they cannot. The reader is not passed in, so that the caller
+/// can keep it in registers.
 #[cold]
 #[inline(never)]
 fn check(count: usize, schema: &StructSchema, version: i16, remaining: usize) -> Option<usize> {

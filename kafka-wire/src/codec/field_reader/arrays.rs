@@ -10,8 +10,9 @@ use crate::schema::{StructSchema, largest_min_size, min_size};
 /// Type-erased element information, so that the array count check is compiled only once.
 struct Element {
     schema: &'static StructSchema,
-    /// Upper bounds on the minimum element size: one for non-flexible versions and one for flexible
-    /// versions. If the input is long enough at this size, no per-version check is needed.
+    /// Conservative element sizes for validating an array count, as `[non-flexible, flexible]`.
+    /// Each is at least the element's minimum size in any such version, so a count that fits at
+    /// this size needs no per-version check.
     sizes: [u32; 2],
     memory: usize,
 }
@@ -23,8 +24,8 @@ impl Element {
         Self { schema, sizes, memory: size_of::<T>() }
     }
 
-    /// The element size to check `count` against. Uses the constant upper bound if `count` fits
-    /// with it; otherwise computes this version's minimum size from the schema.
+    /// Returns the bytes per element to assume when validating `count`. Tries the precomputed size
+    /// first, and computes this version's exact minimum only if the input is too short for that.
     #[inline(always)]
     fn size(&self, reader: &Reader<'_>, count: usize) -> usize {
         let [old, flexible] = self.sizes;

@@ -8,7 +8,8 @@ use crate::schema::StructSchema;
 use crate::tagged::TaggedFields;
 
 impl<'de> FieldReader<'de> {
-    /// Reads the tag section of a struct with known tags, if the version has one.
+    /// Reads the tag section of a struct that declares tagged fields. Non-flexible versions have no
+    /// tag section.
     #[inline(always)]
     pub fn tagged_fields<T: Struct<'de>>(&mut self, value: &mut T) {
         if self.has_tagged_fields() {

@@ -18,7 +18,8 @@ pub struct OpenSection<'a> {
 }
 
 impl FieldWriter {
-    /// Writes the tag section of a struct with known tags, if the version has one.
+    /// Writes the tag section of a struct that declares tagged fields. Non-flexible versions have
+    /// no tag section.
     #[inline(always)]
     pub fn tagged_fields<'de, T: Struct<'de>>(&mut self, value: &T) {
         match value.has_tagged_fields() {

@@ -29,7 +29,7 @@ use super::{
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
     message = "`{T}` is not a Kafka type; use the type from the schema, or convert to it with `#[kafka(with = <adapter>)]`",
-    label = "not on the wire",
+    label = "not a Kafka type",
     note = "Kafka's numbers are i8, i16, i32, i64, u16, u32 and f64; an array is a `Vec`, and a string is a `String` or `kafka_wire::KafkaString`",
     note = "bytes with a length prefix are `kafka_wire::bytes::Bytes`, and 16 bytes without one are `kafka_wire::uuid::Uuid`"
 )]
@@ -48,7 +48,7 @@ pub trait Milliseconds {}
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
     message = "`{T}` is not supported, because Kafka's only collection type is the array; use a `Vec` of structs, and mark the key field with `map_key`",
-    label = "not on the wire"
+    label = "not a Kafka type"
 )]
 pub trait ArrayOfStructs<T> {}
 
@@ -56,7 +56,7 @@ pub trait ArrayOfStructs<T> {}
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
     message = "`{T}` is not a Kafka type; use a struct with named fields that derives `KafkaMessage`",
-    label = "not on the wire"
+    label = "not a Kafka type"
 )]
 pub trait StructOfFields<T> {}
 

@@ -83,7 +83,13 @@ fn rejects_what_kafkas_generator_rejects() {
             r#"{"0-2": "1", "3+": "2"}"#,
             "end at 2, but the last range of header versions starts at 3",
         ),
-        (REQUEST, "0-5", "none", r#"{"0-1": "2", "2+": "1"}"#, "version 2 goes from header 2 to 1"),
+        (
+            REQUEST,
+            "0-5",
+            "none",
+            r#"{"0-1": "2", "2+": "1"}"#,
+            "version 2 lowers the header version from 2 to 1",
+        ),
         (
             REQUEST,
             "0-5",

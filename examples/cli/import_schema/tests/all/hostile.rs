@@ -159,7 +159,9 @@ fn wide_and_deep_schemas_end_with_a_result() {
     let arrays = json!([{"name": "Deep", "type": arrays, "versions": "0+"}]);
     assert_eq!(
         errors(&message("Report", arrays).to_string()),
-        ["m.json:1: Report.Deep: Kafka has no arrays of arrays; move the inner one into a struct"]
+        [
+            "m.json:1: Report.Deep: Kafka has no arrays of arrays; move the inner array into a struct"
+        ]
     );
 }
 

@@ -142,7 +142,8 @@ impl ShareGroups {
         has_subscribed
     }
 
-    /// Starts an epoch if the subscriptions or their topics have changed, and computes its assignments.
+    /// Bumps the group epoch if the subscriptions or subscribed topics have changed, and computes
+    /// the target assignment.
     fn update_target(
         &mut self,
         id: &KafkaString,

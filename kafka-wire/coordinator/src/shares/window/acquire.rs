@@ -103,7 +103,8 @@ impl Window {
         self.move_start(self.start);
     }
 
-    /// Archives the hidden records among those that were just taken.
+    /// Archives the newly acquired records (`taken`) that must not be delivered (`hidden`), such as
+    /// those of aborted transactions.
     fn hide(&mut self, hidden: &[Range<i64>], taken: &[Range<i64>]) {
         for taken in taken {
             let later = hidden.iter().skip(hidden.partition_point(|it| it.end <= taken.start));
@@ -115,7 +116,8 @@ impl Window {
         }
     }
 
-    /// The locked records among `offsets`, in ranges with one delivery count each.
+    /// Returns the locked records within `offsets`, grouped into ranges with the same delivery
+    /// count.
     fn acquired(&self, offsets: Range<i64>) -> Vec<AcquiredRecords> {
         let locked = self.runs.range(offsets).filter(|(_, run)| run.status.lock().is_some());
         let ranges = locked.map(|(&first_offset, run)| AcquiredRecords {
@@ -159,8 +161,9 @@ impl Acquisition<'_> {
         }
     }
 
-    /// Acquires the available runs of one batch. For suspected poison records, the count is halved
-    /// on each delivery, down to a single record on the last attempt.
+    /// Acquires the available records of one batch. To isolate a poison record, a batch that keeps
+    /// failing is redelivered in smaller parts: half as many records each time, and a single record
+    /// on the last attempt.
     fn take_batch(&mut self, runs: &[(i64, Run)]) {
         let limit = self.window.delivery_limit;
         let mut most = if self.wish.is_exact { self.room } else { i64::MAX };

@@ -161,8 +161,9 @@ impl PartitionProducers {
         self.keep_turn(batch.producer_id(), &Batch::of(batch, -1), now);
     }
 
-    /// Preserves the batch order of an unknown producer, which may start at any sequence number.
-    /// For known producers, the sequence check already does so.
+    /// Remembers a failed batch from a producer that is new to this partition, so that later
+    /// batches cannot overtake its retry. The normal sequence check cannot prevent that, because a
+    /// new producer may start at any sequence number.
     fn keep_turn(&mut self, id: i64, batch: &Batch, now: Timestamp) {
         if id >= 0 && !self.by_id.contains_key(&id) {
             let producer = crate::Producer { id, epoch: batch.epoch };
