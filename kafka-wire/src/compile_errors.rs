@@ -1,5 +1,5 @@
-//! Re-exports for rustc's diagnostics. A note prints an item's first public path, so this module's
-//! name tells the reader that these items exist only to produce compile errors.
+//! Items that exist only to produce compile errors. They are re-exported here because rustc prints
+//! an item's first public path in diagnostics, and `compile_errors::…` makes their purpose clear.
 
 pub use crate::codec::{
     ArrayOfStructs, DebugElement, Disguised, DisguisedInOption, LazyElement, Milliseconds,

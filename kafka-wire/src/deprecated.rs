@@ -77,7 +77,8 @@ impl Client {
 }
 
 impl ClientError {
-    /// Usable as a value but not as a pattern, because the type does not implement `PartialEq`.
+    /// Deprecated alias for the unsolicited response error. It cannot be used in a pattern, because
+    /// `ClientError` does not implement `PartialEq`.
     #[doc(hidden)]
     #[deprecated = "use `ClientError::Pairing(PairingError::UnsolicitedResponse)`"]
     #[allow(non_upper_case_globals, reason = "it stands for a variant")]

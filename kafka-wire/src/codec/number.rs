@@ -76,7 +76,8 @@ integer! {
     u32: Uint32;
 }
 
-/// Invokes the macro `$then` with the tokens in `$before`, followed by all non-nullable types.
+/// Calls the macro `$then` with the `$before` tokens followed by the list of fixed-width types:
+/// `bool`, the numeric types and `Uuid`.
 macro_rules! numbers {
     ($then:ident $($before:tt)*) => {
         $then! { $($before)* bool i8 i16 i32 i64 u16 u32 f64 uuid::Uuid }

@@ -101,7 +101,8 @@ impl<'de> Reader<'de> {
         self.flexible
     }
 
-    /// Whether a known tag is treated as unknown in versions where its field is not tagged.
+    /// Whether a known tag is kept as an unknown tagged field, instead of rejected, when it appears
+    /// in a version that does not define it.
     #[must_use]
     #[inline]
     pub fn keeps_misplaced_tags(&self) -> bool {
@@ -196,8 +197,9 @@ impl<'de> Reader<'de> {
         }
     }
 
-    /// Returns a cursor over the next `length` bytes, and advances this one past them.
-    /// [`rejoin`](Self::rejoin) charges the part's memory to this cursor.
+    /// Returns a sub-reader over the next `length` bytes, and advances this reader past them.
+    /// Afterwards, pass the sub-reader to [`rejoin`](Self::rejoin), so that its allocations count
+    /// against this reader's memory limit.
     ///
     /// # Errors
     /// If fewer bytes remain.
@@ -215,7 +217,7 @@ impl<'de> Reader<'de> {
     /// Finishes a cursor created by [`sub`](Self::sub), and checks that it was fully consumed.
     ///
     /// # Errors
-    /// If bytes remain in the part.
+    /// If `part` has unread bytes.
     #[inline]
     pub fn rejoin(&mut self, part: &Self) -> Result<(), DecodeError> {
         self.memory = part.memory;
@@ -336,8 +338,10 @@ impl<'de> Reader<'de> {
         Ok(())
     }
 
-    /// Refunds the memory charged since `before`, up to 16 times the bytes read since then. Without
-    /// this cap, input could repeat small values with large allocations at no cost.
+    /// Refunds the memory charged since the snapshot `before` was taken.
+    ///
+    /// The refund is capped at 16 bytes per input byte consumed. Without the cap, a short input
+    /// could trigger large allocations repeatedly and never reach the memory limit.
     pub(crate) fn restore_memory(&mut self, before: &Self) {
         let read = before.rest.len().saturating_sub(self.rest.len());
         let back = before.memory.saturating_sub(self.memory).min(read.saturating_mul(16));

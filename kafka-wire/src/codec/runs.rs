@@ -4,11 +4,14 @@ use alloc::vec::Vec;
 
 use super::{Block, BlockMut, Codec, MethodsOf, Writer, one_of};
 
-/// For elements larger than this many bytes, the tag counts are checked in a separate pass.
+/// Element size, in bytes, above which the check for empty tag sections runs as a separate pass
+/// before decoding.
 const LARGE: usize = 32;
 
-/// Selects the instance of `$of` for elements of `$size` bytes, an associated constant of `T`. A
-/// const generic argument cannot depend on `T`, so this does a compile-time lookup instead.
+/// Expands to the function `$of::<T, N>` where `N` equals `$size`.
+///
+/// `$size` is an associated constant of `T`, which Rust does not allow as a const generic argument.
+/// The macro therefore matches it against every supported size.
 macro_rules! sized {
     ($size:expr, $of:ident) => {
         sized! { $size, $of,
@@ -25,8 +28,8 @@ macro_rules! sized {
     };
 }
 
-/// Decodes the elements in `run`, each of which takes [`STRIDE`](MethodsOf::STRIDE) bytes. The result is
-/// `None` unless all tag counts are 0.
+/// Decodes `run` as consecutive elements of [`STRIDE`](MethodsOf::STRIDE) bytes each. Returns
+/// `None` if any element has a non-empty tag section.
 #[inline(always)]
 pub(super) fn from_run<'de, T: Codec<'de>>(run: &[u8]) -> Option<Vec<T>> {
     one_of!(T::IS_STRUCT, sized!(T::STRIDE, from_tagged), sized!(T::STRIDE, from_plain))(run)
@@ -113,8 +116,9 @@ fn put_structs<'de, T: Codec<'de>>(elements: &[T], writer: &mut Writer) -> bool 
 
 /// Writes elements of [`WIDTH`](MethodsOf::WIDTH) bytes. The caller must reserve the capacity.
 ///
-/// Each group of four needs one capacity check and one length update. The last three are written
-/// without a loop, because LLVM would vectorize it.
+/// Elements are written four at a time, with one capacity check and one length update per group.
+/// The remainder is unrolled by hand, because LLVM would needlessly vectorize a loop over at most
+/// three elements.
 #[inline(always)]
 pub(super) fn put_numbers<'de, T: Codec<'de>>(elements: &[T], writer: &mut Writer) -> bool {
     let mut rest = elements;

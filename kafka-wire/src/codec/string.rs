@@ -168,9 +168,11 @@ impl fmt::Display for KafkaString {
     }
 }
 
-/// Implements [`Codec`] and [`Nullable`] for a string type. `make` converts the result of `read` or
-/// `read_nullable`. `put` writes a string; `put_in_room` does so only if it fits in the spare
-/// capacity.
+/// Implements [`Codec`] and [`Nullable`] for a string type.
+///
+/// - `read` and `read_nullable` decode the text, and `make` converts it to the string type.
+/// - `put` encodes the string.
+/// - `put_in_room` encodes it only if the buffer does not need to grow.
 macro_rules! string {
     ($(
         impl $rust:ty = ($read:ident, $read_nullable:ident), |$reader:ident, $found:ident| $make:expr,

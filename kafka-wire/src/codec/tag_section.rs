@@ -10,7 +10,7 @@ use crate::tagged::TaggedFields;
 /// user's type.
 #[diagnostic::on_unimplemented(
     message = "this `{Self}` is not `kafka_wire::TaggedFields`, so it cannot store unknown tagged fields; write `kafka_wire::TaggedFields`",
-    label = "keeps no unknown tagged fields",
+    label = "cannot store unknown tagged fields",
     note = "to use your own type named `TaggedFields` as an ordinary field, write `self::TaggedFields`"
 )]
 pub trait TagSection: Sized {
@@ -23,10 +23,12 @@ pub trait TagSection: Sized {
     /// The mutable version of [`kept`](Self::kept).
     fn kept_mut(&mut self) -> Option<&mut TaggedFields>;
 
-    /// Decodes a section without known tags, in a flexible version.
+    /// Decodes the tag section of a struct that declares no tagged fields. The version must be
+    /// flexible.
     fn decode(reader: &mut Reader<'_>) -> Result<Self, DecodeError>;
 
-    /// Encodes a section without known tags, in a flexible version.
+    /// Encodes the tag section of a struct that declares no tagged fields. The version must be
+    /// flexible.
     fn encode(&self, writer: &mut Writer) -> Result<(), EncodeError>;
 
     /// Whether there are no unknown tagged fields.
@@ -35,7 +37,8 @@ pub trait TagSection: Sized {
         !matches!(self.kept(), Some(kept) if !kept.is_empty())
     }
 
-    /// Reads a section without known tags, if the version has one.
+    /// Reads the tag section of a struct that declares no tagged fields, if the version is
+    /// flexible.
     #[inline(never)]
     fn read(&mut self, fields: &mut FieldReader<'_>) {
         if fields.has_tagged_fields() {
@@ -43,7 +46,8 @@ pub trait TagSection: Sized {
         }
     }
 
-    /// Writes a section without known tags, if the version has one.
+    /// Writes the tag section of a struct that declares no tagged fields, if the version is
+    /// flexible.
     fn write(&self, fields: &mut FieldWriter);
 
     /// Reads a non-empty tag section, calling `known` with the index of each field that `schema`

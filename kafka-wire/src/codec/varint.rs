@@ -9,8 +9,8 @@ use crate::error::{DecodeError, DecodeErrorKind};
 /// The maximum length of a uvarint, in bytes.
 pub(crate) const UVARINT_MAX: usize = 5;
 
-/// Reads a varint of at most `max` bytes, and returns it with the remaining input. `last` is the
-/// largest value that byte number `max` can have without overflow.
+/// Reads a varint of at most `max` bytes, and returns it with the remaining input. If the varint
+/// uses all `max` bytes, a final byte greater than `last` is an overflow error.
 #[inline]
 fn read(bytes: &[u8], max: usize, last: u8) -> Result<(u64, &[u8]), DecodeErrorKind> {
     let mut value = 0;

@@ -53,8 +53,9 @@ const BLOCK: usize = 80;
 /// # Ok::<(), kafka_wire::EncodeError>(())
 /// ```
 pub struct Writer {
-    /// The output. No field has a destructor, so that a writer can stay in registers; the function
-    /// that creates a writer must take the fields back out.
+    /// The output buffer. It is not freed on drop, because a destructor would keep the writer out
+    /// of registers. The function that creates a writer must take the buffer and any segments back
+    /// out to free them.
     ///
     /// Only the slow path grows the buffer. A write within its capacity is one check, one store,
     /// and one addition.
@@ -191,8 +192,11 @@ impl Writer {
         }
     }
 
-    /// Reserves `length` bytes and fills them with `write`, which writes all or nothing and returns
-    /// whether it succeeded. A counting writer calls `check` instead to get the same result.
+    /// Reserves `length` bytes and calls `write`, which must either fill them all and return
+    /// `true`, or write nothing and return `false`.
+    ///
+    /// A writer that only counts bytes calls `check` instead, which must predict the result of
+    /// `write`.
     #[inline(always)]
     pub(super) fn put_run(
         &mut self,

@@ -207,7 +207,7 @@ impl fmt::Display for DecodeErrorKind {
             }
             Self::TagTooLarge { tag } => write!(f, "tag {tag} exceeds the limit of 2147483647"),
             Self::MisplacedTag { tag } => {
-                write!(f, "tag {tag} is known, but not tagged in this version")
+                write!(f, "tag {tag} is defined only for other versions")
             }
             Self::TrailingBytes { remaining } => {
                 write!(f, "{remaining} trailing byte{}", if remaining == 1 { "" } else { "s" })

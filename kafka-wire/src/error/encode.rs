@@ -150,7 +150,7 @@ impl fmt::Display for EncodeErrorKind {
                 write!(f, "cannot encode tag {tag} in a version without tagged fields")
             }
             Self::TagTaken { tag } => {
-                write!(f, "unknown tag {tag} belongs to a known field in this version")
+                write!(f, "unknown tag {tag} collides with a declared tag in this version")
             }
             Self::UnsupportedVersion { versions } => {
                 write!(f, "unsupported version; supported: {versions}")

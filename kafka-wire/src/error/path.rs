@@ -60,8 +60,8 @@ impl Path {
         self.reversed.iter().rev().copied()
     }
 
-    /// The index that follows the path segment `name` in a record batch error: the batch index for
-    /// `batches`, or the record index for `records`.
+    /// Returns the index of the batch or record in which the error occurred. Pass `"batches"` or
+    /// `"records"` as `name`. Returns `None` if the path has no such index.
     ///
     /// ```
     /// use kafka_wire::{Records, records::RecordsErrorKind};
@@ -96,8 +96,10 @@ impl Path {
         }
     }
 
-    /// Sets the message and version, unless they are already set. Tag section code records only a
-    /// tag number or a field schema, so this also resolves those segments to tagged fields.
+    /// Sets the message at the root of the path, unless it is already set.
+    ///
+    /// Also converts the segments that refer to known tagged fields into `TaggedField`, because
+    /// they are first recorded as a bare tag number or a plain field.
     pub(crate) fn set_message(&mut self, message: &'static MessageSchema, version: ApiVersion) {
         if self.message.is_some() {
             return;

@@ -240,7 +240,7 @@ fn kafkas_message(own: &MessageSchema) -> Result<&'static MessageSchema, String>
 fn flexible(own: &MessageSchema, kafka: &MessageSchema, shared: VersionRange) -> Option<String> {
     let wrong = versions(apart(own.flexible.intersect(shared), kafka.flexible.intersect(shared)))?;
     Some(format!(
-        "lengths and tag sections differ in {wrong}; write `flexible = \"{}\"`",
+        "the use of flexible encoding differs from Kafka's in {wrong}; write `flexible = \"{}\"`",
         kafka.flexible
     ))
 }
@@ -249,6 +249,6 @@ fn header(own: &MessageSchema, kafka: &MessageSchema, shared: VersionRange) -> O
     let differs = |version: &i16| own.header_version(*version) != kafka.header_version(*version);
     let wrong = versions(shared.iter().filter(differs).map(|one| VersionRange::new(one, one)))?;
     Some(format!(
-        "the header differs in {wrong}; copy `header_versions` from Kafka's schema, or remove it if the schema has none"
+        "the header version differs from Kafka's in {wrong}; copy `header_versions` from Kafka's schema, or remove it if the schema has none"
     ))
 }

@@ -29,8 +29,8 @@ pub(super) struct Comparison<'m> {
     found: Vec<Difference>,
 }
 
-/// Returns all differences between two messages. `unstable` says that the old one's newest version
-/// was allowed to change.
+/// Returns all differences between two messages. Set `unstable` if the newest version of `old` is
+/// marked unstable, which allows wire changes in that version.
 pub(super) fn compare(old: &OwnedMessage, new: &OwnedMessage, unstable: bool) -> Vec<Difference> {
     let mut comparison = Comparison {
         old,
@@ -55,7 +55,7 @@ impl Comparison<'_> {
             return self.wire(Rule::MessageGone, "", old.versions, Affected::New, text);
         }
         if old.versions.is_empty() {
-            let text = String::from("had no versions and was restored");
+            let text = String::from("was restored; the old schema listed no valid versions");
             return self.fine(Rule::MessageNew, "", new.versions, text);
         }
         if old.name() != new.name() {

@@ -26,8 +26,8 @@ pub(super) fn moved(old_numbers: &[usize]) -> Vec<usize> {
     (0..old_numbers.len()).filter(|&place| stays.get(place) == Some(&false)).collect()
 }
 
-/// Finds the fields whose order relative to a given field changed, without scanning past the
-/// farthest one.
+/// An index for finding the fields that a moved field has jumped over. Prefix maximums and suffix
+/// minimums let each search stop early.
 pub(super) struct Inversions<'n> {
     old_numbers: &'n [usize],
     /// The prefix maximums of the old indexes.

@@ -60,8 +60,8 @@ struct Pairs<'m> {
 }
 
 impl<'m> Pairs<'m> {
-    /// Pairs unmatched fields that have equal keys, if `is_one` returns `true`. `key` receives a
-    /// field and its index.
+    /// Runs one matching pass over the fields that are still unpaired. An old and a new field are
+    /// paired if `key` returns the same value for both and `is_one` accepts the pair.
     fn add<K: Eq + Hash>(
         &mut self,
         mut key: impl FnMut(Side, usize, &OwnedField) -> Option<K>,

@@ -87,7 +87,7 @@ impl Comparison<'_> {
         let mut is_fine = true;
         for run in without(here, tagged) {
             is_fine = false;
-            let text = String::from("is new in a version that already existed");
+            let text = String::from("was added to an existing version");
             self.wire(Rule::FieldNew, place, run, Affected::Both, text);
         }
         if is_fine {

@@ -8,13 +8,14 @@ use crate::error_code::ErrorCode;
 use crate::inspect::{Content, Node, Role, Tree};
 use crate::schema::FieldType;
 
-/// Limits on how many strings a reason quotes, and on the length of each.
+/// The maximum number of decoded strings to quote when explaining a guess.
 const QUOTED: usize = 3;
 const QUOTED_CHARS: usize = 24;
 
 /// Evidence for and against the guess that some bytes are a particular message type.
 ///
-/// Points are roughly bits of information: how unlikely it is that a value is there by chance.
+/// The score is roughly in bits of information: the less likely a value is to appear by chance, the
+/// more points it earns.
 #[derive(Debug, Default)]
 pub(super) struct Evidence {
     pub(super) points: i64,

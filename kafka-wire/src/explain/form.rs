@@ -71,7 +71,7 @@ impl fmt::Display for Form {
             Self::Frame => "frame",
             Self::WithoutSize => "frame without its size",
             Self::Body => "message without header",
-            Self::Prefixed => "message after an int16",
+            Self::Prefixed => "message with an int16 prefix",
             Self::MetadataRecord => "value of a metadata record",
         })
     }

@@ -136,7 +136,8 @@ pub(super) fn append_response(
     }
 }
 
-/// Appends a frame of these parts. Its size is known beforehand, so it needs no [`Writer`].
+/// Appends a size prefix, header and body to `buf`. The total size is known in advance, so no
+/// [`Writer`] is needed.
 #[inline(always)]
 fn append<const N: usize>(
     fixed: [u8; N],

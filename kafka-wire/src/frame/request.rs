@@ -104,8 +104,8 @@ impl RequestFrame {
         Ok(Self { header, body: reader.share(body)?, offset, body_offset })
     }
 
-    /// Encodes a request and splits it again, as if it had been received. For an unknown API, the
-    /// body therefore starts with the rest of the header.
+    /// Builds a frame by encoding the request and parsing the result, so that it matches a received
+    /// frame. For an unknown API, the header's client id and tagged fields end up in `body`.
     pub(crate) fn of<'de, M: Request + Codec<'de>>(
         header: RequestHeader,
         message: &M,
@@ -123,8 +123,8 @@ impl RequestFrame {
         })
     }
 
-    /// Encodes the fallback variant of a request enum with `header`, keeping its API key and
-    /// version.
+    /// Re-frames the undecoded request held by a request enum's fallback variant. The result uses
+    /// `header`, but keeps the API key and version of `frame`.
     #[doc(hidden)]
     #[must_use]
     pub fn write_variant(frame: &Self, header: RequestHeader) -> Option<Result<Self, EncodeError>> {
@@ -162,8 +162,8 @@ impl RequestFrame {
             .map_err(|error| error.shifted(self.body_offset))
     }
 
-    /// The encoded message. Uses `schema` to skip the rest of the header, which is part of the body
-    /// for an unknown API.
+    /// Returns the encoded message without any header bytes. For an unknown API, `body` starts with
+    /// unparsed header fields, which this skips using `schema`.
     #[cfg(feature = "gateway")]
     pub(crate) fn message_bytes(&self, schema: &MessageSchema) -> Result<Bytes, DecodeError> {
         let key = self.header.request_api_key;
@@ -328,7 +328,8 @@ fn header_version(key: ApiKey, version: ApiVersion) -> i16 {
     key.request_header_version(version).map_or(0, header_layout)
 }
 
-/// Skips the rest of a header that was decoded as version `read` but is actually `version`.
+/// Skips the header fields that are still unread because the header was parsed as an older version.
+/// `read` is the header version that was parsed, and `version` is the actual one.
 fn skip_header(reader: &mut Reader<'_>, read: i16, version: i16) -> Result<(), DecodeError> {
     if read < 1 && version >= 1 {
         reader.nullable_str()?;

@@ -82,7 +82,8 @@ impl SendBuffer {
     /// a response.
     ///
     /// # Errors
-    /// Same as `put_request`. Also fails if the request does not match `expected`.
+    /// Same as `put_request`. Also fails if `expected` is wrong for this request: it must be
+    /// `false` for Produce with `acks = 0`, and `true` for all others.
     pub(crate) fn put_request_if<'de, M: Request + Codec<'de>>(
         &mut self,
         header: &RequestHeader,
@@ -195,9 +196,10 @@ impl SendBuffer {
         self.written += count;
     }
 
-    /// Advances without consuming the whole buffer.
+    /// Consumes `count` bytes. This is the path of `advance` for a partial write, which leaves data
+    /// in the buffer.
     fn advance_within(&mut self, count: usize) {
-        assert!(count <= self.remaining(), "advanced beyond the end of the frames");
+        assert!(count <= self.remaining(), "cannot advance past the end of the send buffer");
         let mut left = count;
         while left > 0 {
             let step = left.min(self.chunk().len());

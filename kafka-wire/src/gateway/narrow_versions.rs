@@ -11,9 +11,9 @@ impl ApiVersionsResponse {
     /// Intersects each API's version range with `versions`, and removes APIs whose range becomes
     /// empty. Returns whether anything changed.
     ///
-    /// Produce keeps its lowest version unless `versions` starts above 3. Kafka 4 advertises Produce from
-    /// version 0 although it serves only 3 and later, because older librdkafka otherwise stops
-    /// compressing.
+    /// Produce is an exception: its advertised minimum is left unchanged if `versions` allows
+    /// version 3. Older librdkafka releases disable compression unless Produce version 0 is
+    /// advertised, so Kafka 4 also advertises it, despite serving only version 3 and later.
     pub fn narrow(&mut self, mut versions: impl FnMut(ApiKey) -> VersionRange) -> bool {
         let mut changed = false;
         self.api_keys.retain_mut(|api| {

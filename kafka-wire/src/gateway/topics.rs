@@ -40,9 +40,10 @@ use crate::version::ApiVersion;
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
 ///
-/// An id is never reused. When a topic is deleted and created again, its name belongs to the new
-/// id, and the old id stays nameless, even if a slow broker still sends it. After the error
-/// `UNKNOWN_TOPIC_ID` or `INCONSISTENT_TOPIC_ID`, the table forgets an id until it appears again.
+/// Kafka never reuses a topic id. When a topic is deleted and recreated, the table maps its name to
+/// the new id and ignores the old id, even if a lagging broker still reports it. An
+/// `UNKNOWN_TOPIC_ID` or `INCONSISTENT_TOPIC_ID` error removes an id only until a later message
+/// names it again.
 #[derive(Debug, Clone)]
 pub struct TopicNames {
     names: BTreeMap<Uuid, KafkaString>,

@@ -12,7 +12,8 @@ pub fn header_version(schema: &MessageSchema, version: ApiVersion) -> Option<Api
     schema.header_version(version)
 }
 
-/// The header schema and layout version for this `version` of a message.
+/// Returns the schema and version with which to encode or decode a message's header. Returns `None`
+/// if the message is neither a request nor a response.
 pub(super) fn header(
     schema: &MessageSchema,
     version: ApiVersion,

@@ -29,7 +29,8 @@ pub(super) struct Walker<'a> {
 #[derive(Debug, Clone, Copy)]
 #[cfg_attr(not(feature = "json"), allow(dead_code, reason = "only JSON is made of values"))]
 pub(super) enum Purpose {
-    /// For display. Records get rows too, and truncated values keep their complete rows.
+    /// For display. Also adds rows for record batches, and for the readable part of a truncated
+    /// value.
     Tree,
     /// To build values.
     Value,
@@ -124,8 +125,8 @@ impl<'a> Walker<'a> {
         Ok(content)
     }
 
-    /// Unwinds to `depth` after an error. Each row that this closes ends where the last complete
-    /// row ended.
+    /// Closes the open parent rows deeper than `depth` after a decoding error. Their end offset is
+    /// set to the end of the last successfully decoded row.
     pub(super) fn close_to(&mut self, depth: usize) {
         while self.open.len() > depth
             && let Some(at) = self.open.pop()

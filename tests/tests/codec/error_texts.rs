@@ -177,7 +177,7 @@ fn rejects_impossible_tags() {
     );
     assert_eq!(
         read(2, "01 01 00000000 01 00 04 00000002"),
-        "Report.ttl (tag 0): tag 0 is known, but not tagged in this version (offset 7, version 2)"
+        "Report.ttl (tag 0): tag 0 is defined only for other versions (offset 7, version 2)"
     );
 }
 
@@ -297,7 +297,7 @@ fn rejects_unknown_tags_that_the_version_cannot_carry() {
     );
     assert_eq!(
         write(3, |report| report.unknown_tagged_fields = tags(0)),
-        "Report.ttl (tag 0): unknown tag 0 belongs to a known field in this version (version 3)"
+        "Report.ttl (tag 0): unknown tag 0 collides with a declared tag in this version (version 3)"
     );
     assert_eq!(
         write(3, |report| report.unknown_tagged_fields = tags(1 << 31)),

@@ -267,7 +267,7 @@ fn unknown_tagged_fields_have_the_path_of_their_struct() {
     );
     assert_eq!(
         refused(&[tag(0, "taggedOwner")]),
-        "EverythingRequest.taggedOwner (tag 1).aliases (tag 0): unknown tag 0 belongs to a known field in this version (version 2)"
+        "EverythingRequest.taggedOwner (tag 1).aliases (tag 0): unknown tag 0 collides with a declared tag in this version (version 2)"
     );
     assert_eq!(
         refused(&[tag(0x8000_0000, "")]),

@@ -87,7 +87,7 @@ fn paths_of_decoding_errors_have_tags() {
     );
     assert_eq!(
         Route::from_slice(b"\x01\x01\x01\x02\x01\0", 2).expect_err("broken").to_string(),
-        "Route.owner (tag 2): tag 2 is known, but not tagged in this version (offset 3, version 2)"
+        "Route.owner (tag 2): tag 2 is defined only for other versions (offset 3, version 2)"
     );
 }
 
@@ -147,7 +147,7 @@ fn paths_of_encoding_errors_have_tags() {
     let error = unwritable(&Route { rest: rest(1), ..Route::default() }, 3, |value| {
         value.unknown_tagged_fields = rest(1);
     });
-    let text = "unknown tag 1 belongs to a known field in this version (version 3)";
+    let text = "unknown tag 1 collides with a declared tag in this version (version 3)";
     assert_eq!(error, format!("Route.stops (tag 1): {text}"));
 
     let nested = Stop { rest: rest(0), ..Stop::default() };
@@ -157,7 +157,7 @@ fn paths_of_encoding_errors_have_tags() {
         stop.unknown_tagged_fields = rest(0);
         *value.get_mut("Stops").expect("a field") = Value::Array(vec![Value::Struct(stop)]);
     });
-    let text = "unknown tag 0 belongs to a known field in this version (version 3)";
+    let text = "unknown tag 0 collides with a declared tag in this version (version 3)";
     assert_eq!(error, format!("Route.stops (tag 1)[0].minutes (tag 0): {text}"));
 
     let error = unwritable(&Route { rest: rest(9), ..Route::default() }, 1, |value| {

@@ -10,7 +10,8 @@ pub(super) fn short(needed: usize, remaining: usize, end: usize) -> DecodeError 
     DecodeError::new(DecodeErrorKind::UnexpectedEnd { needed, remaining }, end - remaining)
 }
 
-/// The error for a truncated block. It names the field in which the input ends.
+/// Builds the error for input that ends inside a block of adjacent fixed-width fields. The error
+/// names the truncated field.
 #[cold]
 #[inline(never)]
 pub(super) fn short_block(

@@ -6,11 +6,13 @@ use crate::codec::{Null, varint};
 use crate::error::{DecodeError, DecodeErrorKind};
 
 impl<'de> Reader<'de> {
-    /// Reads a uvarint (KIP-482): an unsigned number of up to 32 bits in one to five bytes of seven
-    /// bits each, the lowest first, the top bit set on all but the last. It may be padded with zeros.
+    /// Reads an unsigned varint of up to 32 bits (KIP-482).
+    ///
+    /// Each of its one to five bytes holds seven bits, least significant first, plus a continuation
+    /// bit. Zero-padded encodings are accepted.
     ///
     /// # Errors
-    /// If the bytes end inside it, or if it has more than 32 bits.
+    /// If the varint is truncated or overflows 32 bits.
     #[inline(always)]
     pub fn uvarint(&mut self) -> Result<u32, DecodeError> {
         match *self.rest {
@@ -43,7 +45,7 @@ impl<'de> Reader<'de> {
     /// Reads a zig-zag varint of up to 64 bits, in one to ten bytes.
     ///
     /// # Errors
-    /// If the bytes end inside it, or if it has more than 64 bits.
+    /// If the varint is truncated or overflows 64 bits.
     #[inline]
     pub fn varlong(&mut self) -> Result<i64, DecodeError> {
         let (value, rest) = varint::varlong(self.rest, self.end)?;
@@ -209,8 +211,8 @@ impl<'de> Reader<'de> {
         }
     }
 
-    /// Reads an array's count and checks that the elements can fit in the remaining input, at
-    /// `element` bytes or more each. Returns `None` for null.
+    /// Reads an array's element count and checks that the elements can fit in the remaining input.
+    /// `element` is the minimum encoded size of one element. Returns `None` for a null array.
     ///
     /// # Errors
     /// Same as [`length`](Self::length). Also fails if the elements cannot fit.
@@ -228,8 +230,8 @@ impl<'de> Reader<'de> {
         self.nullable_count_by(|_, _| element, flexible)
     }
 
-    /// Same as [`nullable_count`](Self::nullable_count), but calls `element` only for a non-null
-    /// array.
+    /// Same as [`nullable_count`](Self::nullable_count), but computes the minimum element size
+    /// lazily by calling `element`. The call is skipped for a null array.
     #[inline(always)]
     pub(in crate::codec) fn nullable_count_by(
         &mut self,
@@ -294,7 +296,8 @@ impl<'de> Reader<'de> {
         count_too_large(count, element, self.rest.len(), self.end - before)
     }
 
-    /// Reads a struct's presence marker, in the form given by `null`.
+    /// Reads a struct's presence marker, and returns `false` if the struct is null. `null` selects
+    /// the marker's encoding: none, an int8 or a uvarint.
     #[inline(always)]
     pub(crate) fn is_present(&mut self, null: Null) -> Result<bool, DecodeError> {
         match null {
@@ -304,7 +307,8 @@ impl<'de> Reader<'de> {
         }
     }
 
-    /// Reads whether a nullable struct is present (KIP-893): always an int8, negative for null.
+    /// Reads the int8 presence marker of a nullable struct (KIP-893). Returns `false` if the marker
+    /// is negative, which means null.
     ///
     /// # Errors
     /// If no byte remains.
@@ -313,8 +317,8 @@ impl<'de> Reader<'de> {
         Ok(i8::from_be_bytes(self.take_array()?) >= 0)
     }
 
-    /// Reads whether a nullable struct in a tagged field is present: a uvarint. Null is 0, or a
-    /// value that Kafka treats as negative.
+    /// Reads the uvarint presence marker of a nullable struct in a tagged field. Returns `false`
+    /// for null. As in Kafka, the struct is null if the marker, cast to `i32`, is zero or negative.
     ///
     /// # Errors
     /// Same as [`uvarint`](Self::uvarint).

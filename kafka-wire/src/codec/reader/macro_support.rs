@@ -9,8 +9,9 @@ use crate::tagged::TaggedFields;
 
 #[doc(hidden)]
 impl<'de> Reader<'de> {
-    /// Decodes field `index` of `schema`, which overrides its message's flexible versions.
-    /// `compact` selects compact length prefixes.
+    /// Decodes a field whose length encoding overrides the message's, such as the request header's
+    /// client id. `compact` selects varint length prefixes. `schema` and `index` identify the
+    /// field.
     #[inline(always)]
     pub fn in_own_lengths<T>(
         &mut self,

@@ -36,7 +36,8 @@ pub(crate) enum Known {
         allow(dead_code, reason = "typed code needs only the index")
     )]
     Field(u16, &'static FieldSchema),
-    /// No field has the tag, or the tag is misplaced and the options treat it as unknown.
+    /// No field declares the tag. With `keep_misplaced_tags`, this also covers tags that are
+    /// declared only for other versions.
     Unknown,
     /// The field is tagged only in other versions. Holds the tag's byte offset for the error.
     Misplaced(usize),
@@ -186,7 +187,8 @@ impl Tags {
 }
 
 impl Tag<'_> {
-    /// The error for a known tag at `offset`, in a version in which its field is not tagged.
+    /// Builds the error for a tag that the schema declares only for other versions. `offset` is the
+    /// tag's position in the input.
     #[cold]
     pub(crate) fn misplaced(&self, offset: usize) -> DecodeError {
         DecodeError::new(DecodeErrorKind::MisplacedTag { tag: self.tag }, offset)

@@ -7,8 +7,8 @@ use crate::error::EncodeError;
 use kafka_text::Text;
 
 impl Writer {
-    /// Writes a uvarint (KIP-482): one to five bytes with seven bits each, the lowest first, and the
-    /// top bit set on all but the last.
+    /// Writes an unsigned varint (KIP-482). Each of its one to five bytes holds seven bits, least
+    /// significant first, plus a continuation bit.
     #[inline(always)]
     pub fn put_uvarint(&mut self, value: u32) {
         if !self.put_short_uvarint(value as usize) {
@@ -236,8 +236,8 @@ impl Writer {
         self.insert_count(start, count)
     }
 
-    /// Replaces the placeholder with a multi-byte `count`. The common two-byte case is handled
-    /// here, with one call instead of three.
+    /// Replaces the one-byte placeholder before `start` with `count` as a multi-byte uvarint,
+    /// shifting the later bytes. The common two-byte case has a fast path that saves two calls.
     #[inline(never)]
     fn insert_count(&mut self, start: usize, count: usize) -> Result<(), EncodeError> {
         if count >= 0x4000 || !matches!(self.target, Target::Buffer) || !self.put_in_room(&[0]) {

@@ -11,8 +11,9 @@ use crate::tagged::TaggedFields;
 
 #[doc(hidden)]
 impl Writer {
-    /// Encodes field `index` of `schema`, which overrides its message's flexible versions.
-    /// `compact` selects compact length prefixes.
+    /// Encodes a field whose length encoding overrides the message's, such as the request header's
+    /// client id. `compact` selects varint length prefixes. `schema` and `index` identify the
+    /// field.
     #[inline(always)]
     pub fn in_own_lengths(
         &mut self,
@@ -28,7 +29,8 @@ impl Writer {
         result.map_err(|error| error.in_field(schema, index))
     }
 
-    /// Writes the `WIDTH` bytes that `fill` puts into a block.
+    /// Writes a block of adjacent fixed-width fields, `WIDTH` bytes in total. `fill` encodes the
+    /// fields.
     #[inline(always)]
     pub fn block<const WIDTH: usize>(&mut self, fill: impl FnOnce(&mut BlockMut<'_>)) {
         // Reserve first, so that no field occupies a register while the buffer grows.

@@ -103,7 +103,8 @@ pub(super) fn null(
     Some(format!("{problem}; {advice}"))
 }
 
-/// Compares the length prefixes, assuming that both messages have Kafka's `flexible` versions.
+/// Reports versions in which only one of the two fields has a compact length prefix. Uses Kafka's
+/// `flexible` range for both fields.
 pub(super) fn length(
     own: &FieldSchema,
     kafka: &FieldSchema,
@@ -142,9 +143,11 @@ pub(super) fn default_counts(
     is_written && within.iter().any(is_filled_in)
 }
 
-/// Checks that the field's adapter accepts Kafka's default. An implicit zero default is checked
-/// only if the field can be absent (`counts`), because a field that is always present may never be
-/// zero.
+/// Reports a field whose adapter rejects Kafka's default value.
+///
+/// An explicit default in Kafka's schema is always checked. The implicit default, zero, is checked
+/// only if `counts` is set, meaning that the field can be absent. For a field that is always
+/// present, zero might never occur.
 pub(super) fn refused_default(
     own: &FieldSchema,
     kafka: &FieldSchema,
@@ -170,7 +173,7 @@ pub(super) fn refused_default(
     Some(format!("cannot hold {theirs}, the default of Kafka's {}; {advice}", kafka.schema_name))
 }
 
-/// Compares the value that an inline `None` encodes to with the default that Kafka's schema states.
+/// Reports an untagged `Option` field that encodes `None` as a value other than Kafka's default.
 pub(super) fn inline_none(own: &FieldSchema, kafka: &FieldSchema) -> Option<String> {
     let ours = words::default(own);
     let theirs = words::default(kafka);

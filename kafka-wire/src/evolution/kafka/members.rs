@@ -15,7 +15,8 @@ pub(super) struct Member {
     field: FieldSchema,
     /// The path relative to the struct, such as `leader.epoch`; empty for a scalar array element.
     pub(super) path: String,
-    /// Whether a `None`, in this field or in an enclosing struct field, is encoded as this field's default.
+    /// Whether this field's default is written on the wire to represent `None`. The `Option` can be
+    /// the field itself or an enclosing struct.
     pub(super) encodes_none: bool,
 }
 

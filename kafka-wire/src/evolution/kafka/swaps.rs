@@ -4,8 +4,10 @@ use super::members::Member;
 use super::pairs::Pair;
 use crate::version::VersionRange;
 
-/// Reports the field in `pair` if it has the name of a Kafka field at another position, and the
-/// field at that position is misnamed too. A single such name may be a coincidence.
+/// Reports the field in `pair` as swapped if its name matches a Kafka field at another position.
+///
+/// One misplaced name may be a coincidence, so the user's field at that other position must have a
+/// misplaced name too.
 pub(super) fn swapped(
     (pair, versions): (Pair, VersionRange),
     all: &[(Pair, VersionRange)],

@@ -32,8 +32,9 @@ impl<'a> Asked<'a> {
         Ok(self.fields()?.and_then(|fields| fields.get(name)))
     }
 
-    /// The request array that a response array mirrors: the one with the same name, or else the
-    /// first whose elements have a field to echo.
+    /// Finds the request array whose entries a response array should echo. Prefers an array with
+    /// the same name, and falls back to the first one with a value that can be copied to the
+    /// response.
     pub(super) fn array_like(
         &mut self,
         field: &FieldSchema,

@@ -2,8 +2,10 @@
 
 use crate::schema::{DefaultValue, FieldSchema, FieldType, StructSchema};
 
-/// Whether the request array `asked` can be mirrored into the response type `element`. Struct
-/// elements must share a field name with it; scalar elements must match a field's type.
+/// Whether response elements of type `element` can echo the entries of the request array `asked`.
+///
+/// For an array of structs, the two structs must have a field name in common. For an array of
+/// scalars, `element` must have a field of that scalar type.
 pub(super) fn is_alike(asked: &FieldSchema, element: &FieldType, version: i16) -> bool {
     let (FieldType::Array(asked), Some(element)) = (asked.ty, element.nested()) else {
         return false;

@@ -36,7 +36,7 @@ use EntityType::{
     ProducerId, TopicId, TopicName, TopicPattern, TransactionalId, TransactionalIdPattern,
 };
 
-/// Overrides for catalogue fields whose name means something different elsewhere.
+/// Per-struct overrides for field names whose meaning depends on the struct that contains them.
 const IN_ONE_STRUCT: &[(&str, &str, Class)] = &[
     ("AclCreation", "Host", Entity(ClientHost)),
     ("AclCreation", "ResourceName", AclResource("ResourceType")),

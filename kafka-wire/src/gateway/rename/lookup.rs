@@ -69,9 +69,11 @@ impl Lookup<'_> {
     }
 }
 
-/// Replaces the last `length` bytes of `body` with `message`, if given, and returns whether it did.
-/// Earlier bytes are kept: for an API unknown to [`ApiKey`], they are the unparsed end of the
-/// header.
+/// Replaces the last `length` bytes of `body` with `message`. Returns `false` and does nothing if
+/// `message` is `None`.
+///
+/// The start of `body` is preserved, because it holds unparsed header fields if the API is unknown
+/// to [`ApiKey`].
 fn replace_end(body: &mut Bytes, length: usize, message: Option<Bytes>) -> bool {
     let Some(message) = message else { return false };
     *body = match body.slice(..body.len() - length) {

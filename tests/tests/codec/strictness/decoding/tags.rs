@@ -97,7 +97,7 @@ fn rejects_a_known_tag_in_an_untagged_version() {
     let error = Report::from_slice(&[0, 1, 1, 1, 2, 0], 2).expect_err("as above");
     assert_eq!(
         error.to_string(),
-        "Report.late (tag 2): tag 2 is known, but not tagged in this version (offset 4, \
+        "Report.late (tag 2): tag 2 is defined only for other versions (offset 4, \
          version 2)"
     );
 }

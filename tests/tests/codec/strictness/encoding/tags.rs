@@ -66,7 +66,7 @@ fn rejects_an_unknown_tag_with_a_known_number() {
     let error = message.to_bytes(0).expect_err("tag 0 is taken");
     assert_eq!(
         error.to_string(),
-        "Nested.rows[1].a (tag 0): unknown tag 0 belongs to a known field in this version (version \
+        "Nested.rows[1].a (tag 0): unknown tag 0 collides with a declared tag in this version (version \
          0)"
     );
 }
