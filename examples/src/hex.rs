@@ -74,7 +74,7 @@ pub fn pasted(text: &str) -> Result<Pasted, Error> {
     escaped::read(&text).unwrap_or_else(|| list::read(&text))
 }
 
-/// Blanks lines that are often pasted along with the bytes: Markdown fences, shell prompts and
+/// Replaces non-data lines in pasted text with blank lines: Markdown fences, shell prompts and
 /// headings.
 pub fn unwrapped(text: &str) -> String {
     let is_wrapping = |line: &str| {

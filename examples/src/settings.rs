@@ -114,8 +114,9 @@ impl Settings {
         Ok(Self(settings.collect()))
     }
 
-    /// Removes the settings for which `explain_unknown` returns a message. As in Kafka, they only cause
-    /// a warning, unless they come from a flag or affect security.
+    /// Removes unknown settings, which are those for which `explain_unknown` returns a message. An
+    /// unknown setting is an error if it comes from a flag or may affect security. Any other only
+    /// logs a warning, as in Kafka.
     ///
     /// Pass an empty `listeners` slice if the listener configuration is invalid.
     pub fn remove_unknown(

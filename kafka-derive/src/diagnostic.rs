@@ -42,8 +42,8 @@ pub(crate) enum Fix {
     /// Replaces the type that the error points at. If the error points at an attribute, replaces
     /// the field's type.
     ChangeType(String),
-    /// A custom sentence and the edits that apply it. The list is empty if the fix is not
-    /// machine-applicable.
+    /// A suggestion with custom wording, and the source edits that implement it. There are no edits
+    /// if the user must apply it manually.
     Sentence(String, Vec<Self>),
 }
 

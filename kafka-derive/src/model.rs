@@ -32,7 +32,8 @@ pub(crate) struct Setter {
 #[expect(clippy::large_enum_variant, reason = "only one instance exists per derive")]
 pub(crate) enum Output {
     Impls(Model),
-    /// Stub impls. They cannot encode or decode, so they require proof of an error.
+    /// Placeholder impls that cannot encode or decode. `Reported` guarantees that they are only
+    /// emitted together with a compile error.
     Stubs(Stubs, Reported),
     /// The type is unsized, so it can have no impl at all.
     Nothing(Reported),
@@ -64,9 +65,9 @@ pub(crate) enum Role {
     AnyEnum,
 }
 
-/// A check deferred to rustc, for a nullability attribute on a type that is not written as
-/// `Option`. The error depends on whether the type is an alias for `Option`, which the macro cannot
-/// see.
+/// A compile-time check for a field that has a nullability attribute but is not written as
+/// `Option<T>`. The right error message depends on whether the type is an alias for `Option`, which
+/// only rustc can determine.
 pub(crate) struct Assertion {
     pub(crate) ty: Type,
     pub(crate) key: &'static str,
@@ -242,7 +243,8 @@ pub(crate) struct Enum {
 pub(crate) struct Requests {
     pub(crate) variants: Vec<RequestVariant>,
     pub(crate) fallback: Option<Ident>,
-    /// Same as [`RequestVariant::expects_dead_code`].
+    /// Whether an `#[expect(dead_code)]` covers the fallback variant. See
+    /// [`RequestVariant::expects_dead_code`].
     pub(crate) fallback_expects_dead_code: bool,
 }
 
@@ -254,8 +256,8 @@ pub(crate) struct RequestVariant {
     pub(crate) versions: Option<(Versions, Span)>,
     /// Whether this variant overrides the same API in an included enum.
     pub(crate) replaces: bool,
-    /// Whether an `#[expect(dead_code)]` covers this variant, so that generated code must not read
-    /// it.
+    /// Whether an `#[expect(dead_code)]` covers this variant. If so, generated code must not read
+    /// the variant, because that would leave the expectation unfulfilled.
     pub(crate) expects_dead_code: bool,
 }
 

@@ -236,8 +236,8 @@ fn borrowed(reference: &TypeReference) -> Kind<'_> {
     }
 }
 
-/// Builds `<by as Adapter<of>>::name`. The path spans all of `by`, so that rustc deduplicates the
-/// errors for a wrong adapter.
+/// Builds the path `<A as Adapter<T>>::name` for the adapter `by` and the Rust type `of`. The path
+/// gets the adapter's span, so that rustc reports an invalid adapter only once.
 pub(crate) fn adapter_item(by: impl ToTokens, of: impl ToTokens, name: &str) -> TokenStream {
     let mut spans = by.to_token_stream().into_iter().map(|token| token.span());
     let first = spans.next().unwrap_or_else(Span::call_site);

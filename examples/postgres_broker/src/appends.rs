@@ -12,12 +12,13 @@ use crate::Database;
 /// The maximum number of concurrent statements. This leaves half of the pool for reads.
 const IN_FLIGHT: usize = 8;
 const MOST_BYTES: usize = 8 << 20;
-/// The maximum number of logs per statement. The response must fit in the socket buffer, or a
-/// frozen broker would keep the server from committing.
+/// The maximum number of logs per statement. The limit keeps the response small enough for the
+/// socket buffer, so PostgreSQL can commit even if the broker freezes and never reads it.
 const MOST_LOGS: usize = 1000;
 
-/// Locks the logs in id order to prevent deadlocks. Skips any log that was reopened or has an
-/// unexpected end offset, and returns the ids of the others.
+/// Appends blocks to several logs, and returns the ids of the logs that it wrote to. It skips any
+/// log that was reopened or has an unexpected end offset. Logs are locked in id order to prevent
+/// deadlocks.
 const SQL: &str = "
     WITH locked AS (
         SELECT id, new_end FROM kafka.logs
@@ -34,7 +35,8 @@ const SQL: &str = "
     )
     SELECT id FROM owned";
 
-/// One or more blocks to append through the handle identified by `id` and `opening`.
+/// Blocks to append to log `id`. `opening` is the writer's fencing token, which becomes stale when
+/// the log is reopened.
 #[derive(Debug, Clone)]
 pub(crate) struct Append {
     pub(crate) id: i64,

@@ -72,7 +72,8 @@ pub(crate) async fn remove_healthy_blocks(
     Ok(())
 }
 
-/// Reads the first block, in `direction`, whose end offset is in `(after, until]`.
+/// Reads one block whose end offset is in `(after, until]`: the first if `direction` is `ASC`, or
+/// the last if it is `DESC`.
 async fn read_first(
     database: &Database,
     log: i64,
@@ -87,9 +88,12 @@ async fn read_first(
     database.query(&sql, &[&log, &after, &until]).await
 }
 
-/// Runs `statement` on the healthy subranges of the end offsets `(after, until]`, in order, until it
-/// returns an offset. The statement gets the log as `$1`, the subrange as `($2, $3]`, and a sort direction
-/// as `%s`. A corrupt index is an error, because `REINDEX` repairs it without data loss.
+/// Runs `statement` on the blocks whose end offsets are in `(after, until]`, bisecting the range to
+/// skip corrupt pages. Returns the first offset that the statement yields.
+///
+/// In the statement, `$1` is the log id, `($2, $3]` is the current subrange, and `%s` is the sort
+/// direction. A corrupt index is reported as an error instead of being skipped, because `REINDEX`
+/// repairs it without data loss.
 async fn bisect(
     database: &Database,
     statement: &'static str,

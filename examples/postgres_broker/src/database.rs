@@ -140,13 +140,14 @@ fn servers(url: &str) -> Result<Servers, StoreError> {
 }
 
 impl Source {
-    /// Invalidates the connections of `era`, but not their replacements.
+    /// Invalidates the connections opened in generation `era`. Newer connections stay valid.
     fn end_era(&self, era: u64) {
         self.era.fetch_max(era + 1, Relaxed);
     }
 
-    /// Cancels a statement on the server, which would not notice a closed connection while waiting
-    /// for a lock. The connection keeps its pool slot until then, so that sessions do not pile up.
+    /// Asks the server to cancel the running statement. Closing the connection is not enough,
+    /// because the server does not notice that while it waits for a lock. The connection keeps its
+    /// pool slot during the cancellation, so that server sessions do not pile up.
     async fn cancel(self, connection: Object<Self>) {
         let Connection { client, era } = &*connection;
         let ended = async {
@@ -182,7 +183,8 @@ impl Manager for Source {
 }
 
 impl StatementGuard<'_> {
-    /// Returns the connection to the pool, or closes it if `result` makes it suspect.
+    /// Returns the connection to the pool. After any error except data corruption, closes the
+    /// connection instead.
     fn finish<T>(mut self, result: Result<T, tokio_postgres::Error>) -> Result<T, StoreError> {
         if let (Some(connection), Err(error)) = (self.connection.take(), &result) {
             if error.as_db_error().is_none() {

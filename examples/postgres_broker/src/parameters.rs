@@ -9,7 +9,8 @@ use tokio_postgres::config::Host;
 
 use crate::Failure;
 
-/// All supported parameters. They are checked here because the driver's error quotes an unknown one.
+/// The supported connection parameters. Names are checked before the driver sees them, because its
+/// error would print an unknown name, which may be part of a password.
 const SUPPORTED: [&str; 20] = [
     "application_name",
     "channel_binding",
@@ -46,11 +47,12 @@ const DEFAULTS: [(&str, &str); 6] = [
     ("PGCHANNELBINDING", "channel_binding"),
     ("PGCONNECT_TIMEOUT", "connect_timeout"),
 ];
-/// As in libpq, an empty value is an error for these variables. Others are ignored if empty.
+/// The environment variables that must not be empty, as in libpq. Any other empty variable is
+/// ignored.
 const NEVER_EMPTY: [&str; 2] = ["PGCHANNELBINDING", "PGSSLMODE"];
 /// Name prefixes of libpq's security-related environment variables.
 const SECURITY: [&str; 6] = ["PGSSL", "PGGSS", "PGKRB", "PGREQUIRE", "PGOAUTH", "PGPASSFILE"];
-/// Values that match the broker's fixed behavior, and so are safe to ignore.
+/// Environment settings that are safe to ignore, because they request what the broker already does.
 const NO_OP_VALUES: [&str; 9] = [
     "PGGSSDELEGATION=0",
     "PGGSSENCMODE=disable",
@@ -167,8 +169,9 @@ impl Parameters {
         Ok(())
     }
 
-    /// If this variable would make libpq use another server, role or database, returns the part to
-    /// add to the URL.
+    /// Checks whether the environment variable `name` would make libpq use a different server, role
+    /// or database than the URL alone. If so, describes what the URL is missing, such as "the
+    /// host".
     fn redirection(&self, name: &str, value: &str) -> Option<&'static str> {
         let explicit = &self.explicit;
         let user = explicit.get_user().map(String::from).or_else(|| whoami::username().ok());

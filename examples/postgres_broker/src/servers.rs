@@ -13,10 +13,12 @@ use crate::parameters::Parameters;
 use crate::tls::Tls;
 use crate::{Failure, with_causes};
 
-/// Session settings. A commit must be durable when it returns. A write that waits for a log's row
-/// lock must then see the row's latest version; isolation levels above `read committed` return an
-/// error instead. The statement timeout matches the broker's, and ends a statement whose cancel
-/// request is lost.
+/// The settings for every PostgreSQL session.
+///
+/// Synchronous commit makes each commit durable before it returns. `read committed` lets a write
+/// see the latest version of a log's row after waiting for its lock, where stricter isolation
+/// levels would fail. The statement timeout, which matches the broker's, ends a statement if its
+/// cancel request is lost.
 const OPTIONS: &str = r"-c synchronous_commit=on -c default_transaction_isolation=read\ committed -c statement_timeout=30s";
 /// The default `connect_timeout`. It applies per server, and includes TLS and authentication.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);

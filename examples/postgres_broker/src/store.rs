@@ -63,7 +63,8 @@ impl PostgresStore {
         }
     }
 
-    /// Runs `sql`, and retries through the index if a table scan may have hit an unrelated corrupt page.
+    /// Runs `sql`. If it hits a corrupt page, retries with table scans disabled, because the page
+    /// may hold only unrelated rows.
     async fn query_around_corruption(
         &self,
         sql: &str,

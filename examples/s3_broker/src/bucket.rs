@@ -57,15 +57,16 @@ impl Bucket {
         name.split('/').fold(self.prefix.clone(), Path::join)
     }
 
-    /// Returns the location of SlateDB's write-ahead log and tables. SlateDB percent-encodes the
-    /// prefix for these, but not for its manifests. For most prefixes, the two locations are the
-    /// same.
+    /// Returns this bucket with its prefix percent-encoded, which is where SlateDB stores its
+    /// write-ahead log and tables. SlateDB's manifests use the original prefix. The two differ only
+    /// if the prefix contains special characters.
     pub fn twin(&self) -> Self {
         Self { prefix: Path::from(self.prefix.as_ref()), ..self.clone() }
     }
 
-    /// Creates an object if it does not exist. `false` can also mean that a concurrent PUT is in
-    /// progress, or that the client's retry conflicted with its own first attempt.
+    /// Creates an object unless it exists, and returns whether it was created. The result can also
+    /// be `false` if a concurrent PUT is in progress, or if a retry conflicted with this call's
+    /// first attempt.
     pub async fn create(&self, name: &str, bytes: Bytes) -> Result<bool, StoreError> {
         match self.objects.put_opts(&self.key(name), bytes.into(), PutMode::Create.into()).await {
             Ok(_) => Ok(true),

@@ -63,8 +63,9 @@ pub async fn mark_for_slate(bucket: &Bucket) -> Result<(), StoreError> {
     }
 }
 
-/// Accepts a prefix whose records are stored under its [twin](Bucket::twin), as release 0.1.3 wrote
-/// them.
+/// Checks an existing prefix that SlateDB percent-encodes, which release 0.1.3 allowed. Fails if
+/// the records are missing from the [encoded prefix](Bucket::twin). Otherwise, warns that backups
+/// need both prefixes.
 async fn check_twin(bucket: &Bucket) -> Result<(), StoreError> {
     let prefix = &bucket.prefix;
     let twin = bucket.twin();

@@ -40,14 +40,15 @@ const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
 #[derive(Clone)]
 pub struct SlateStore {
     database: Database,
-    /// Locked while a session starts, or while its claim is checked.
+    /// The current database session. The lock is held while starting a session or checking its
+    /// ownership.
     slot: Arc<Mutex<Slot>>,
 }
 
 #[derive(Default)]
 struct Slot {
     session: Option<Arc<Session>>,
-    /// The start time of the last completed check of the session's claim.
+    /// When the most recently completed ownership check began.
     checked: Option<Instant>,
 }
 

@@ -25,7 +25,8 @@ const APPLICATION_ID: i32 = 0x6b66_6b62;
 /// The schema version.
 const FORMAT: i32 = 1;
 
-/// `opening` counts how often a log was opened. With `AUTOINCREMENT`, no id is used twice.
+/// The database schema. `opening` counts how often a log was opened, and `AUTOINCREMENT` prevents
+/// the reuse of log ids.
 const TABLES: &str = "
     CREATE TABLE IF NOT EXISTS logs (
         id INTEGER PRIMARY KEY AUTOINCREMENT,
@@ -97,9 +98,11 @@ impl SqliteStore {
         Ok(Self { writes, reader, checker, space })
     }
 
-    /// Runs `work` in the next commit, after all earlier writes, including those that the broker
-    /// has cancelled. A SQLite error fails the whole commit, so `work` must return a rejection as
-    /// an `Ok` value.
+    /// Queues `work` for the next group commit. It runs after all earlier writes, even cancelled
+    /// ones.
+    ///
+    /// If `work` returns `Err`, every write in that commit fails. To reject only this write, return
+    /// the error inside `Ok`.
     async fn write<T: Send + 'static>(
         &self,
         work: impl FnOnce(&Connection) -> rusqlite::Result<T> + Send + Sync + 'static,

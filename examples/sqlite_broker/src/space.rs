@@ -17,8 +17,9 @@ pub(crate) const WAL_BYTES: u32 = 20 << 20;
 /// How often an idle store checks whether a backup has finished.
 const PAUSE: Duration = Duration::from_secs(1);
 
-/// Tracks free disk space. Deletions need space too, so appends leave one reserve free. A ballast
-/// file holds a second reserve in case another program fills the disk.
+/// Tracks free disk space, and keeps some available because SQLite needs space to delete data.
+/// Appends must leave `RESERVE` bytes free. If another program fills the disk, a preallocated
+/// ballast file is deleted to free more.
 #[derive(Debug)]
 pub(crate) struct Space {
     database: PathBuf,
@@ -96,8 +97,8 @@ impl Space {
         db.query_row(sql, [id], |row| row.get(0))
     }
 
-    /// Reclaims some space. Returns the delay until the next step, if one is needed. A commit
-    /// triggers that step sooner.
+    /// Runs one step of reclaiming disk space. Returns the longest time to wait before the next
+    /// step, or `None` if no work remains. A commit ends the wait early.
     pub(crate) fn tidy(&self, db: &Connection, is_idle: bool) -> Option<Duration> {
         self.try_tidy(db, is_idle).unwrap_or(Some(PAUSE))
     }

@@ -63,7 +63,7 @@ pub struct Dump {
 #[derive(Debug)]
 struct Block {
     first_line: usize,
-    /// The interpretations that are still consistent with the offsets.
+    /// The candidate interpretations (offset radix and byte order) that match all rows so far.
     readings: Vec<Reading>,
     /// The number of digits in an offset.
     digits: usize,
@@ -234,8 +234,8 @@ fn number(row: &Row<'_>, base: u32) -> Option<usize> {
     usize::from_str_radix(row.offset, base).ok()
 }
 
-/// Whether a line that is not a row appears to contain data. A column ruler, which counts up from
-/// 0, does not.
+/// Whether a line that failed to parse as a dump row still appears to contain hex bytes. A column
+/// header such as `00 01 02 …` does not count.
 fn has_bytes(line: &str) -> bool {
     let words: Vec<&str> = line.split_whitespace().collect();
     let is_group = |word: &&str| is_hex(word) && matches!(word.len(), 2 | 4);

@@ -63,8 +63,8 @@ impl<'l> Row<'l> {
         Some(row)
     }
 
-    /// Moves groups that belong to the text column back into it, such as `cafe` after
-    /// `63 61 66 65`.
+    /// Corrects a row whose text column was mistaken for hex digits. For example, in
+    /// `63 61 66 65 cafe`, the word `cafe` is text.
     fn find_text_among_groups(&mut self) {
         let mut bytes = self.bytes(false);
         for (index, group) in self.groups.iter().enumerate().skip(1).rev() {

@@ -65,11 +65,12 @@ impl Security {
 }
 
 impl Settings {
-    /// Returns at least one listener. Controller listeners are excluded, and the inter-broker
-    /// listener comes last.
+    /// Returns the client listeners; the list is never empty. Controller listeners are excluded,
+    /// and the inter-broker listener comes last.
     ///
-    /// If `listen` is set, only one listener is returned: the one that it names, or the first by
-    /// default. `listen` overrides its address, and `advertise` its advertised address.
+    /// Passing `listen` selects a single listener and overrides its address. `NAME://HOST:PORT`
+    /// selects the listener by name, and `HOST:PORT` selects the first one. `advertise` overrides
+    /// that listener's advertised address.
     ///
     /// # Errors
     /// Fails if an address or protocol is malformed, or if two listeners have the same name.
@@ -190,9 +191,9 @@ impl Settings {
             || self.lists("controller.listener.names", listener)
     }
 
-    /// Returns a listener's advertised address. If a flag has moved the listener, an advertised
-    /// address from the file or the environment is dropped, because it would send clients to
-    /// another broker.
+    /// Returns a listener's advertised address. If a command-line flag changed the listen address,
+    /// an advertised address from the file or the environment is ignored, because it no longer
+    /// points to this broker.
     fn advertised(
         &self,
         listener: &Entry,

@@ -53,8 +53,8 @@ struct Proof<'p> {
     impls: &'p Impl,
     /// The type inside the field's arrays, boxes and options. rustc reports a cycle there.
     field: &'p Type,
-    /// For a message field, a lifetime that makes rustc check the bounds where the impl is used,
-    /// not where it is defined. `None` for other fields.
+    /// A lifetime added to the bounds so that rustc defers checking them until the impl is used. It
+    /// is set only if the field belongs to a message.
     through: Option<&'p Lifetime>,
 }
 

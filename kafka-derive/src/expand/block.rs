@@ -10,8 +10,8 @@ use super::presence::Presence;
 /// The maximum number of fields that size-optimized code passes to one runtime call.
 const MOST_IN_CALL: usize = 5;
 
-/// Adjacent untagged fields that are read and written together because they may all be fixed-width.
-/// A variable-width field is a run of length 1.
+/// A group of adjacent untagged fields that share one bounds check if they all have a fixed width.
+/// A field with a known variable width is always alone in its group.
 pub(super) struct Run<'p, 'm> {
     pub(super) fields: Vec<&'p FieldPlan<'m>>,
     /// The versions that contain all fields in the run.
@@ -77,9 +77,9 @@ impl<'p, 'm> Run<'p, 'm> {
         self.fields.chunks(self.fields.len().div_ceil(calls)).map(call).collect()
     }
 
-    /// Generates straight-line code for this run. `block` takes the total width and handles all
-    /// fields together. `single` handles one field, and is the fallback if a field turns out to be
-    /// variable-width.
+    /// Generates the fast-path code for this group of fields. The `block` callback receives their
+    /// total width and generates code for all of them. The `single` callback generates per-field
+    /// code, which is used if any field has a variable width.
     pub(super) fn block(
         &self,
         block: impl FnOnce(TokenStream) -> TokenStream,

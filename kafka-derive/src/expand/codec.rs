@@ -19,7 +19,7 @@ pub(super) struct Codec {
     pub(super) inline: TokenStream,
     pub(super) decode: TokenStream,
     pub(super) encode: TokenStream,
-    /// The pattern for the `default` parameter of `is_default`, followed by the method's body.
+    /// The two variable parts of the generated `is_default` method: `(parameter pattern, body)`.
     pub(super) is_default: (TokenStream, TokenStream),
 }
 

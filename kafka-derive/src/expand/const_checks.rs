@@ -19,7 +19,7 @@ pub(super) fn checks(context: &Context<'_>) -> TokenStream {
     evaluated(fields.into_iter().chain(pair))
 }
 
-/// Wraps each check in a constant, which rustc evaluates at its definition.
+/// Wraps each check in `const _: () = …;`, so that it runs at compile time.
 pub(super) fn evaluated(checks: impl IntoIterator<Item = TokenStream>) -> TokenStream {
     checks.into_iter().map(|check| quote!(const _: () = #check;)).collect()
 }

@@ -107,8 +107,9 @@ impl<'m> Context<'m> {
 
     /// Whether to generate the straight-line fast path for this struct.
     ///
-    /// A field that overrides `flexible` can rule it out: the fast path would use the public codec
-    /// for that field, which does not know the field's nullable versions.
+    /// The fast path encodes a field that overrides `flexible` through its public codec, which does
+    /// not know the field's nullable versions. So the fast path is omitted unless every such field
+    /// has a built-in type and needs no special handling of null or `None`.
     pub(super) fn is_straight(&self) -> bool {
         let is_simple = |field: &Field| {
             types::is_known(&field.inner)
@@ -124,8 +125,9 @@ impl<'m> Context<'m> {
                 .all(|field| field.flexible_versions.is_none() || is_simple(field))
     }
 
-    /// The `cfg` attribute for straight-line code, which gains nothing without the optimizer. A
-    /// macro cannot see the optimization level, so it uses debug assertions as a proxy.
+    /// The `cfg` attribute that omits the fast path from unoptimized builds, where it gains
+    /// nothing. A macro cannot see the optimization level, so the attribute tests
+    /// `debug_assertions`.
     pub(super) fn straight_cfg(&self) -> Option<TokenStream> {
         (self.model.optimize_for == Goal::SpeedInRelease)
             .then(|| quote!(#[cfg(not(debug_assertions))]))
@@ -145,8 +147,8 @@ impl<'m> Context<'m> {
         quote!(#version #schema)
     }
 
-    /// Returns the path to a `TagSection` item for the type that stores unknown tagged fields. That
-    /// type is `()` if the struct discards them.
+    /// Returns the path `<T as TagSection>::item`, where `T` is the type that stores the struct's
+    /// unknown tagged fields, or `()` if the struct discards them.
     pub(super) fn section(&self, item: &str) -> TokenStream {
         self.section.item(item)
     }
@@ -183,15 +185,15 @@ impl<'m> Context<'m> {
         quote!(Self { #(#idents: #values,)* #(#skipped,)* #kept })
     }
 
-    /// Generates a `Type: of` bound for each skipped field with a generic type.
+    /// Generates bounds that require each generic `skip` field to implement the trait `of`.
     pub(super) fn skipped_bounds(&self, of: &TokenStream) -> Vec<TokenStream> {
         let types = self.shape.skipped.iter().map(|(_, ty)| ty);
         let generic = types.filter(|ty| self.impls.has_params(ty)).map(|ty| self.impls.ty(ty));
         generic.map(|ty| quote!(#ty: #of)).collect()
     }
 
-    /// Chooses the `#[inline]` attribute for the fast path. Returns `small` for a message without
-    /// variable-width fields. Nested structs are always inlined into their array loops.
+    /// Chooses the `#[inline]` attribute for the fast path. `small` is the attribute to use for a
+    /// message without variable-width fields. Nested structs get `#[inline(always)]`.
     pub(super) fn inline_straight(&self, small: TokenStream) -> TokenStream {
         match &self.shape.message {
             Some(message) if message.kind == Kind::Header => quote!(#[inline]),
@@ -347,7 +349,7 @@ impl FieldPlan<'_> {
     }
 }
 
-/// Whether the type's name guarantees that it has a codec, so that rustc has nothing to report.
+/// Whether the macro can tell from the type's name alone that it implements `Codec`.
 fn has_codec(ty: &Type) -> bool {
     types::is_known(ty)
         && match classify(ty) {

@@ -147,7 +147,8 @@ pub(super) fn test(planned: &FieldPlan<'_>) -> TokenStream {
     }
 }
 
-/// Like [`test`], but the check also accepts `Some(default)` in a tagged `optional` field.
+/// Generates the check that a field's wire value equals its default. Unlike [`test`], it also
+/// treats `Some(default)` in a tagged `optional` field as the default.
 pub(super) fn test_on_the_wire(planned: &FieldPlan<'_>) -> TokenStream {
     let ident = &planned.field.ident;
     match conversion(planned) {
@@ -202,9 +203,9 @@ pub(super) fn is_default(context: &Context<'_>) -> TokenStream {
     }
 }
 
-/// Whether `Default::default()` is the only value that encodes to the default bytes. That may not
-/// hold if a field is skipped or converted, including in a nested struct. The built-in messages
-/// have no such fields.
+/// Whether every value other than `Default::default()` is known to encode differently from it.
+/// Skipped or converted fields can break this guarantee, even inside a nested struct. The built-in
+/// messages have no such fields.
 fn has_one_default(context: &Context<'_>) -> bool {
     let is_plain = |field: &Field| {
         !field.is_converted() && !matches!(classify(&field.inner), Kind::Other | Kind::Box(_))

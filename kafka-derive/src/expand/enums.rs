@@ -47,8 +47,8 @@ pub(super) fn expand(model: &Model, shape: &Enum) -> TokenStream {
     }
 }
 
-/// Generates the `IntEnum` impl. `from` and `to` are the method bodies, and `from` can use
-/// `__number`.
+/// Generates the `IntEnum` impl from two method bodies: `from` converts `__number` to the enum, and
+/// `to` converts the enum to its number.
 pub(super) fn conversions(
     impls: &Impl,
     repr: &Ident,

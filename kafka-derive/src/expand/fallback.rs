@@ -88,7 +88,8 @@ fn message<'m>(
     Some(Traits { kinds, schema, api_key, response: stubs.response.as_ref() })
 }
 
-/// Mentions each user-defined type, so that rustc reports any that has no codec.
+/// Generates a no-op statement for each user-defined field type, which fails to compile if the type
+/// has no codec.
 fn asserted(context: &Context<'_>) -> TokenStream {
     let is_unknown = |ty| !context.impls.is_generic(ty) && !types::is_known(ty);
     let fields = context.fields.iter().filter(|planned| is_unknown(&planned.field.inner));

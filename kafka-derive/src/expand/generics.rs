@@ -104,7 +104,8 @@ impl Impl {
         }
     }
 
-    /// The input lifetime to use in the bounds of a [`plain`](Self::plain) impl.
+    /// The lifetime to use for `'de` in a [`plain`](Self::plain) impl, which does not declare it:
+    /// the type's first lifetime, or `'static` if it has none.
     pub(super) fn plain_de(&self) -> Lifetime {
         self.lifetimes
             .first()
@@ -172,9 +173,9 @@ impl Impl {
 
     /// Generates the bound `T: Codec<'de>`, or `T: Nullable<'de>` if `nullable` is set.
     ///
-    /// A user bound such as `KafkaMessageOwned` may already imply `Codec` for all lifetimes, which
-    /// would be ambiguous for rustc. In that case, this bound uses internal traits that hold for
-    /// the same types but do not imply `Codec`.
+    /// If the user declared any bounds, this uses the equivalent internal traits `Field` and
+    /// `OptionalField` instead. A user bound such as `KafkaMessageOwned` already implies `Codec`,
+    /// and rustc would reject a second `Codec` bound as ambiguous.
     pub(super) fn bound(&self, ty: &Type, de: &Lifetime, nullable: bool) -> TokenStream {
         let ty = self.ty(ty);
         let field = quote!(__kafka::Field<#de> + ::core::default::Default);

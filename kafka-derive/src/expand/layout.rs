@@ -38,8 +38,8 @@ pub(super) fn expand(context: &Context<'_>) -> TokenStream {
     }
 }
 
-/// Generates a const expression that is true if any field contains an array that needs a separate
-/// loop.
+/// Generates a const expression that is true if any field contains an array that is processed
+/// element by element, such as a string array.
 fn nested(context: &Context<'_>) -> TokenStream {
     let variable = || context.fields.iter().filter(|planned| planned.width == Width::Variable);
     let known = variable().any(|planned| is_nested(planned) == Some(true));
@@ -48,8 +48,9 @@ fn nested(context: &Context<'_>) -> TokenStream {
     quote!(#(#layouts.nested ||)* #known)
 }
 
-/// Whether the field contains an array that needs a separate loop; `None` if the type's name does
-/// not say. String arrays need one, and number arrays do not.
+/// Whether the field contains an array that is processed element by element. This is true for
+/// string arrays and false for number arrays. Returns `None` if the macro cannot tell from the
+/// type's name.
 fn is_nested(planned: &FieldPlan<'_>) -> Option<bool> {
     let ty = &planned.field.inner;
     match classify(ty) {

@@ -53,7 +53,8 @@ impl Presence {
         Self::of(field.nullable_versions, of)
     }
 
-    /// Returns the intersection, or `None` unless both sets include the struct's newest version.
+    /// Intersects two version sets. Returns `None` if either set excludes the struct's newest
+    /// version.
     pub(super) fn joint(self, other: Self) -> Option<Self> {
         match (self, other) {
             (Self::Always, open) | (open, Self::Always) => open.is_open().then_some(open),

@@ -74,8 +74,9 @@ fn field(context: &Context<'_>, planned: &FieldPlan<'_>) -> TokenStream {
     }
 }
 
-/// The `FieldType` of a user-defined type that uses none of the struct's parameters. The expression
-/// compiles even if the type has no codec.
+/// Generates the `FieldType` expression for a user-defined type. The expression compiles even if
+/// the type has no codec. Returns `None` if the type is built in, or uses a lifetime or generic
+/// parameter.
 pub(super) fn if_known(impls: &Impl, ty: &Type) -> Option<TokenStream> {
     let is_plain = || types::lifetimes(ty).is_some_and(|names| names.is_empty());
     (!types::is_known(ty) && !impls.has_params(ty) && is_plain())

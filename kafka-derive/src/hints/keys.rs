@@ -103,7 +103,8 @@ pub(crate) fn unknown_key(name: &str, value: Option<&str>, place: Place) -> (Str
     (format!("{problem} ({place} takes: {})", names.join(", ")), vec![fix])
 }
 
-/// Looks up an attribute by its normalized alias.
+/// Finds the attribute for which `word` is an alias. `word` must be in lower case, without
+/// underscores.
 pub(super) fn alias(word: &str) -> Option<Key> {
     let row = ALIASES.iter().find(|(_, names)| names.iter().any(|name| normalize(name) == word));
     row.map(|(key, _)| *key)

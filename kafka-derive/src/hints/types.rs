@@ -9,7 +9,8 @@ use syn::{Path, PathSegment, Type};
 use crate::diagnostic::Fix;
 use crate::types::{arguments, bare, is_named, is_sized, spelled};
 
-/// Type names, their number of type arguments, the error message, and the suggestion.
+/// An entry in the table of unsupported types:
+/// `(names, type argument count, error message, suggestion)`.
 type Row = (&'static [&'static str], RangeInclusive<usize>, &'static str, Instead);
 
 enum Instead {

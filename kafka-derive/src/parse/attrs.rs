@@ -183,8 +183,8 @@ impl Attrs {
         self.entry(key).is_some()
     }
 
-    /// The `none` or `optional` attribute, which makes the outermost `Option` mean something other
-    /// than null.
+    /// Returns the field's `none` or `optional` attribute, if present. With either one, `None`
+    /// means a sentinel value or an absent field instead of null.
     pub(crate) fn absence(&self) -> Option<&Entry> {
         self.entry(Key::NoneValue).or_else(|| self.entry(Key::Optional))
     }

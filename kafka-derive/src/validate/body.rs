@@ -4,7 +4,8 @@ use crate::model::{Role, Shape};
 
 pub(super) struct Body {
     pub(super) role: Role,
-    /// The valid parts of the type; `None` if too little is valid to run the cross-type checks.
+    /// The parts of the type that passed validation, used to check it against the types that it
+    /// refers to. `None` if errors make those checks impossible.
     pub(super) shape: Option<Shape>,
 }
 

@@ -1,4 +1,5 @@
-//! Splits a field's type into layers according to `none`, `optional` and `with`.
+//! Finds a field's wire type by removing the `Option` for `none` or `optional` and applying the
+//! `with` adapter.
 
 use syn::Type;
 
@@ -10,7 +11,8 @@ use crate::types::{Kind, adapter_item, classify, ends_in, spelled};
 
 /// The layers of a field's type, from the outside in.
 pub(super) struct Layers<'t> {
-    /// The type without the `Option` of `none` or `optional`.
+    /// The field's type, with the outer `Option` removed if the field has a `none` or `optional`
+    /// attribute.
     pub(super) present: &'t Type,
     pub(super) is_nullable: bool,
     /// The type on the wire, without an `Option`.

@@ -158,7 +158,8 @@ fn check_tag_has_number(attrs: &Attrs, next_tag: u32, errors: &mut Diagnostics) 
     }
 }
 
-/// Reports the first violated rule in each group. Later rules treat the offending value as unknown.
+/// Checks a field against `kafka-rules`, and reports at most one violation per rule group. An
+/// invalid value is then marked as unknown, to avoid follow-on errors.
 fn check_rules(
     ident: &Ident,
     attrs: &Attrs,

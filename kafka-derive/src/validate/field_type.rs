@@ -61,7 +61,7 @@ pub(super) fn check_type(ty: &Type, item: &Item<'_>, errors: &mut Diagnostics) {
     }
 }
 
-/// Reports the outermost wrong part of a type.
+/// Checks a type and its type arguments from the outside in, and reports the first unsupported one.
 fn check_part(ty: &Type, item: &Item<'_>, errors: &mut Diagnostics) {
     match classify(ty) {
         Kind::Option(inner) => {

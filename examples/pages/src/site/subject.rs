@@ -12,10 +12,12 @@ pub(super) struct Subject {
     pub(super) messages: Vec<&'static MessageSchema>,
 }
 
-/// Grouping key for messages that share a page; `None` for a standalone message.
+/// The key that groups messages into pages: `(is an API, log name, API key or record type)`. It is
+/// `None` for a message that gets a separate page.
 type Common = Option<(bool, Option<&'static str>, Option<i16>)>;
 
-/// Groups `messages`: APIs by key, then records by log, then the rest by name.
+/// Groups `messages` into pages. API pages come first, sorted by API key. Record pages follow,
+/// sorted by log, and then all other pages, sorted by name.
 pub(super) fn subjects(messages: &[&'static MessageSchema]) -> Vec<Subject> {
     let mut groups: Vec<(Common, Vec<&'static MessageSchema>)> = Vec::new();
     for message in messages {
@@ -114,7 +116,7 @@ impl Subject {
         version.clamp(schema.versions.min(), schema.versions.max())
     }
 
-    /// Returns the page's group on the index.
+    /// Returns the heading under which the index page lists this page.
     pub(super) fn group(&self) -> String {
         match (self.is_api(), self.log()) {
             (true, _) => "APIs".into(),

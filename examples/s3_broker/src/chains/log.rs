@@ -10,12 +10,12 @@ use tokio::sync::Mutex;
 use super::folder::{Folder, Listed};
 use super::object::{HEADER_SIZE, Header, Place, TRIM_SIZE, decode_blocks, encode};
 
-/// The object that stores an offset near the log end, where `open` starts listing. Any value is
-/// safe.
+/// The name of the object that stores a recent log end offset, where `open` starts listing. A wrong
+/// value affects only performance.
 const HINT: &str = "hint";
 /// The hint is updated after this many objects. S3 lists 1,000 per request.
 const HINT_INTERVAL: usize = 500;
-/// The maximum number of objects per read, and how many are fetched concurrently.
+/// The maximum number of objects that one read fetches.
 const OBJECTS_PER_READ: usize = 256;
 const PARALLEL_GETS: usize = 32;
 

@@ -17,7 +17,8 @@ pub const TRIM_SIZE: u64 = HEADER_SIZE + 4;
 pub struct Place {
     /// The log end offset before this object was written.
     pub offset: i64,
-    /// How many objects without blocks come before this one at the same offset.
+    /// A sequence number that distinguishes objects at the same offset. It is needed because fence
+    /// and trim objects do not advance the offset.
     pub turn: u32,
 }
 

@@ -38,8 +38,8 @@ impl Claim {
         }
     }
 
-    /// Checks ownership in one round trip. If this claim is no longer the latest, returns the
-    /// reason.
+    /// Checks in one round trip whether this broker still owns the database. Returns `None` if it
+    /// does, or the reason why it lost ownership.
     pub async fn loss(&self) -> Result<Option<StoreError>, StoreError> {
         let own = name(self.number);
         let next = name(self.number + 1);

@@ -19,8 +19,8 @@ use slatedb::{KeyValue, PrefixExtractor, PrefixTarget};
 const BLOCKS: &[u8] = b"b";
 const PARTS: &[u8] = b"mp";
 const HEADS: &[u8] = b"ml";
-/// A placeholder key, written by any batch that updates no log head, so that startup sees the
-/// timestamp of the last write.
+/// A placeholder key that records the time of the last write. Startup reads only the log head rows
+/// and this key, so a batch that updates no head writes this key instead.
 pub const MARK: &[u8] = HEADS;
 
 /// SlateDB's approximate storage overhead per block.
@@ -42,12 +42,13 @@ pub struct Part {
 #[derive(Debug, Clone, Default)]
 pub struct Head {
     pub offsets: Range<i64>,
-    /// The last part, as long as appends can extend it. It has no separate row.
+    /// The log's last part, while appends can still extend it. It is stored here instead of in a
+    /// separate row.
     pub tail: Option<Part>,
 }
 
 impl Part {
-    /// The piece of this part inside `offsets`.
+    /// Narrows this part to `offsets`. Returns `None` if they do not overlap.
     pub fn within(&self, offsets: Range<i64>) -> Option<Self> {
         let offsets = self.offsets.start.max(offsets.start)..self.offsets.end.min(offsets.end);
         let bytes = (self.bytes_per_offset() * (offsets.end - offsets.start) as f64).ceil() as u64;

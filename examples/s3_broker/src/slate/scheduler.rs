@@ -71,8 +71,8 @@ pub fn size(segment: &Segment) -> u64 {
     segment.l0().iter().map(|table| table.estimate_size()).chain(runs).sum()
 }
 
-/// Merges the new tables with every sorted run that is not much larger, which keeps the number of
-/// runs low.
+/// Plans a compaction that merges a segment's new tables with its sorted runs, to keep the number
+/// of runs low. Much larger runs are left out.
 fn merge(segment: &Segment, mut destination: u32) -> CompactionSpec {
     let mut sources = new_tables(segment);
     let mut bytes: u64 = segment.l0().iter().map(|table| table.estimate_size()).sum();

@@ -39,7 +39,7 @@ pub struct Session {
 /// Why a session has ended.
 enum Ended {
     Fenced,
-    /// Contains the error message.
+    /// The session failed with this error message.
     Failed(String),
 }
 
@@ -56,7 +56,7 @@ struct Table {
 /// A log's in-memory state.
 pub struct Entry {
     pub name: String,
-    /// A log that is deleted and opened again gets a new number.
+    /// The log's id. A log that is deleted and recreated gets a new id.
     pub number: u64,
     /// The log's durable state.
     head: Mutex<Head>,
@@ -69,9 +69,9 @@ pub type Turn = OwnedMutexGuard<Writer>;
 /// Who may write to a log.
 #[derive(PartialEq)]
 pub enum Writer {
-    /// The handle with this number, which the most recent `open` returned.
+    /// Only the handle with this number may write. It comes from the most recent `open`.
     Newest(u64),
-    /// Nobody, because the log was deleted.
+    /// No handle may write, because the log was deleted.
     Deleted,
 }
 

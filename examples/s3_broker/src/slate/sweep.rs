@@ -20,8 +20,8 @@ use super::rows::{self, Head, MARK, Part, extent_of};
 use super::scheduler::size;
 use super::session::{Entry, Session, Writer};
 
-/// The pause between sweeps is the longer of `PAUSE` and `PAUSE_FACTOR` times the duration of the
-/// last scan.
+/// The minimum pause between sweeps. After a slow scan, the pause grows to `PAUSE_FACTOR` times the
+/// scan's duration.
 const PAUSE: Duration = Duration::from_secs(60);
 const PAUSE_FACTOR: u32 = 20;
 /// The number of garbage bytes that is always tolerated without moving live data.
@@ -102,10 +102,11 @@ fn emptiest(sizes: &HashMap<u64, u64>, live: &HashMap<u64, u64>) -> HashSet<u64>
     sparse.into_iter().take_while(fits).collect()
 }
 
-/// A snapshot of all logs, taken once no write can go to an extent older than `open`.
+/// A snapshot of all logs. `open` is the extent that was receiving new blocks; all writes to older
+/// extents had finished when the snapshot was taken.
 ///
-/// An unknown log counts as deleted only in those older extents. A log created later, by this
-/// process or by a newer owner, has all its blocks in `open` or newer extents.
+/// If a part's log is missing from the snapshot, the part is garbage only if its extent is older
+/// than `open`. Otherwise it may belong to a log that this process or a newer owner created later.
 struct Logs<'a> {
     session: &'a Arc<Session>,
     open: u64,

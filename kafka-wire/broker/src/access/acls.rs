@@ -15,7 +15,7 @@ mod index;
 pub(crate) use hosts::Hosts;
 use index::{AclRule, Index, Principals};
 
-/// Wire values of pattern types and permission types. `ANY` is the wildcard for every filter field.
+/// The wire value that matches anything in an enum field of an ACL filter.
 pub(crate) const ANY: i8 = 1;
 const MATCH: i8 = 2;
 pub(crate) const LITERAL: i8 = 3;
@@ -26,7 +26,8 @@ pub(crate) const ALLOW: i8 = 3;
 const ALL: i8 = 2;
 
 const WILDCARD_PRINCIPAL: &str = "User:*";
-/// A placeholder topic name, or name suffix, that no ACL mentions.
+/// A string that occurs in no real topic name. It is used to test access to an arbitrary topic, or
+/// to an arbitrary topic under a prefix.
 const UNNAMED: &str = "\0";
 
 /// An ACL, with enum fields as wire values. With `Text = Option<&str>`, it is an ACL filter.
@@ -156,7 +157,7 @@ impl Acls {
         candidates.filter(|(acl, _)| filter.matches(acl))
     }
 
-    /// The rules of each pattern that covers a resource.
+    /// Iterates over the rules of every ACL resource pattern that matches the given resource.
     fn covering(&self, resource_type: i8, name: &str) -> impl Iterator<Item = &Principals> {
         let index = |pattern| self.indexes.get(&(resource_type, pattern)).into_iter();
         let literal = index(LITERAL).flat_map(|index| [index.get(name), index.get("*")]).flatten();

@@ -42,9 +42,10 @@ const PRECEDENCE: [(EntityMatch, EntityMatch); 8] = {
 #[derive(Clone, Copy, PartialEq)]
 enum EntityMatch {
     Exact,
-    /// The default entity. Each name has a separate meter.
+    /// Matches the default quota. Usage is tracked separately for each user or client id.
     Default,
-    /// The quota omits this entity type. All names share a meter.
+    /// Matches a quota that omits this entity type (user or client id). Usage is summed over all
+    /// entities of that type.
     Absent,
 }
 
@@ -144,9 +145,10 @@ impl Quota<'_> {
         self.available_bytes(self.level(&self.meters.table.lock()))
     }
 
-    /// Checks and charges the quota atomically, because acquired records cannot be withheld later.
-    /// `acquire` receives the allowance in bytes, and returns its result and the bytes to charge.
-    /// It runs under a leaf lock.
+    /// Calls `acquire` with the number of bytes that the quota still allows, and charges the byte
+    /// count that it returns. The two steps are atomic, because records that a ShareFetch has
+    /// acquired cannot be withheld later. `acquire` runs under the quota lock and must not take
+    /// other locks.
     pub(crate) fn spend<T>(&self, acquire: impl FnOnce(usize) -> (T, usize)) -> T {
         let mut table = self.meters.table.lock();
         let (result, bytes) =
@@ -155,9 +157,9 @@ impl Quota<'_> {
         result
     }
 
-    /// Charges a ShareFetch response of `bytes`, less the record bytes already `spent`. Returns the
-    /// milliseconds until another response of that size fits, because fetching again sooner would
-    /// keep the client over its quota.
+    /// Charges a ShareFetch response to the quota. `bytes` is the response size, of which `spent`
+    /// bytes were already charged. Returns the throttle time: the milliseconds until the quota
+    /// allows another response of the same size.
     pub(crate) fn charge_share_fetch(&self, bytes: usize, spent: usize) -> i32 {
         // An empty response counts only if it fits. Otherwise the empty responses to throttled
         // members could keep the meter in debt forever.
@@ -191,8 +193,8 @@ impl Quota<'_> {
         })
     }
 
-    /// The remaining capacity at `level`. Unless the meter is in debt, this is at least one byte,
-    /// which admits a first batch of any size.
+    /// How many more bytes the quota allows when the bucket holds `level` bytes. The result is at
+    /// least 1 unless the quota is exceeded, so that a fetch can return one batch of any size.
     #[allow(clippy::cast_possible_truncation, reason = "the cast saturates")]
     fn available_bytes(&self, level: f64) -> i32 {
         match self.throttle_time(level, 0.0) {
@@ -201,7 +203,7 @@ impl Quota<'_> {
         }
     }
 
-    /// The number of milliseconds until `bytes` fit in a meter at `level`.
+    /// How many milliseconds a bucket that holds `level` bytes must drain before `bytes` more fit.
     fn throttle_time(&self, level: f64, bytes: f64) -> i32 {
         // A batch larger than the capacity never fits, so it has to incur debt. Wait for 1% free
         // capacity first, so that repeated large batches do not starve small fetches.
