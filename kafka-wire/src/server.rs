@@ -238,7 +238,8 @@ impl Server {
         }
     }
 
-    /// Ties all connections to a lease. This is for `kafka-broker`.
+    /// Makes every connection send responses only while `lease` is valid. Internal API for
+    /// `kafka-broker`.
     #[doc(hidden)]
     #[must_use]
     pub fn __with_lease(self, lease: Arc<dyn __Lease>) -> Self {

@@ -1,4 +1,5 @@
-//! Checks rules between types by const evaluation, because the derive sees only one struct.
+//! Const checks for rules that involve several types. The derive cannot check these itself, because
+//! it sees only one struct at a time.
 //!
 //! The functions are `#[inline]` and called only from constants, so they add no object code to the
 //! library.
@@ -103,7 +104,7 @@ struct Context<'m> {
     outer: Option<&'m Self>,
 }
 
-/// Checks a field of a struct that exists in `versions`.
+/// Checks a field and any struct nested in it. `versions` are the versions of the enclosing struct.
 #[inline]
 const fn check(
     context: Context<'_>,
@@ -119,8 +120,9 @@ const fn check(
     }
 }
 
-/// Whether the field has a valid type and no attributes that the rules check. This fast path covers
-/// most fields; evaluating the rules for all built-in messages would take a second of CPU time.
+/// Whether `check_rules` can be skipped: the field has no tag, flexible-version override or entity
+/// type, and is not an array of arrays or records. Most fields qualify, which saves a second of
+/// const evaluation across the built-in messages.
 #[inline]
 const fn is_plain(schema: &FieldSchema) -> bool {
     schema.tag.is_none()
@@ -323,7 +325,8 @@ impl<'m> Context<'m> {
         }
     }
 
-    /// Warns that a version suggestion for a nested struct applies only to this message.
+    /// Appends a hint to copy the nested struct, in case the suggested version change would break
+    /// another message that uses it.
     #[inline]
     const fn if_shared(&self, text: Text, key: Key) -> Text {
         if self.outer.is_none() || matches!(key, Key::Type | Key::Entity) {

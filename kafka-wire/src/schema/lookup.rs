@@ -3,8 +3,8 @@
 use super::{FieldSchema, FieldType, StructSchema};
 
 impl StructSchema {
-    /// Looks up the field with this tag and its index, even if it is tagged only in some versions.
-    /// Starts at field `first`, because tags are mostly in field order.
+    /// Returns the field that declares `tag` in any version, together with the field's index. The
+    /// search starts at index `first`, because tags usually follow field order.
     #[inline(always)]
     pub(crate) fn field_of_tag(
         &self,

@@ -11,8 +11,8 @@ use core::fmt;
 use super::{DefaultValue, FieldSchema};
 use crate::version::ApiVersion;
 
-/// Builds a type's value from a default and encodes it in a non-flexible version; `None` on
-/// failure.
+/// Converts a schema default to the field's Rust type, and returns its non-flexible encoding.
+/// Returns `None` if either step fails.
 type MakeDefault = fn(DefaultValue, ApiVersion) -> Option<Vec<u8>>;
 
 #[derive(Clone, Copy)]

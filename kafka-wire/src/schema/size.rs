@@ -18,9 +18,9 @@ pub(crate) const fn min_size(schema: &StructSchema, version: i16, flexible: bool
     size
 }
 
-/// Returns the largest of the struct's minimum encoded sizes across its flexible (or non-flexible)
-/// versions, possibly overestimated. The flag is `true` if that size is exact in all of those
-/// versions.
+/// Returns `(size, is_exact)`, where `size` is an upper bound on the struct's minimum encoded size.
+/// `flexible` selects whether the bound covers the flexible or the non-flexible versions.
+/// `is_exact` means that the minimum equals `size` in all of them.
 ///
 /// A struct that can be zero-sized returns `u32::MAX`, which forces the slow path in
 /// `Reader::nullable_count`.

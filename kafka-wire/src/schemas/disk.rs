@@ -49,7 +49,7 @@ pub fn texts(
     }
     let text = |path: PathBuf| {
         if fs::metadata(&path).map_err(about(&path))?.len() > LARGEST_MIB << 20 {
-            let reason = format!("a schema file can have at most {LARGEST_MIB} MiB");
+            let reason = format!("schema file is too large; the limit is {LARGEST_MIB} MiB");
             return Err(about(&path)(io::Error::new(io::ErrorKind::FileTooLarge, reason)));
         }
         read(&path).map(|text| (path, text))

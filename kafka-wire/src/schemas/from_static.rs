@@ -22,7 +22,8 @@ impl From<&MessageSchema> for OwnedMessage {
     }
 }
 
-/// The structs converted so far, by address, because several fields can share one.
+/// A cache of converted structs, keyed by the original's address, so that a struct shared by
+/// several fields is converted once.
 #[derive(Default)]
 struct Structs(BTreeMap<usize, Arc<OwnedStruct>>);
 

@@ -28,7 +28,8 @@ impl OwnedMessage {
     }
 }
 
-/// The structs converted so far, by address, because several fields can share one.
+/// A cache of leaked structs, keyed by the original's address, so that a struct shared by several
+/// fields is leaked once.
 #[derive(Default)]
 struct Structs(BTreeMap<usize, &'static StructSchema>);
 

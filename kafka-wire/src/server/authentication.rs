@@ -80,8 +80,8 @@ impl Authentication {
         self.advance(frame, true).await
     }
 
-    /// Feeds a frame to the state machine and returns the response frame. `is_raw` says whether the
-    /// next frame is a raw token, if the exchange continues.
+    /// Feeds a frame to the state machine and returns the response frame. Set `is_raw` if the
+    /// client will send its next token without a Kafka request header.
     async fn advance(&self, frame: &Bytes, is_raw: bool) -> Bytes {
         let step = {
             let server = &mut lock(&self.state).server;

@@ -54,7 +54,7 @@ struct Waiter {
     share: Share,
     bytes: usize,
     waker: Waker,
-    /// Whether it is this waiter's turn to overdraw.
+    /// Whether this frame has been chosen as the one that may exceed its share of the budget.
     may_overdraw: bool,
 }
 
@@ -63,7 +63,8 @@ struct Waiter {
 pub(super) struct Charge {
     budget: Arc<Budget>,
     share: Share,
-    /// Bytes taken from the budget; zero once the frame overdraws.
+    /// Bytes reserved from the budget. Reset to zero when the frame is allowed to exceed the
+    /// budget.
     bytes: usize,
     overdraws: bool,
     /// The frame's position in the wait queue.
@@ -94,8 +95,8 @@ impl Charge {
         Self { budget, share, bytes: 0, overdraws: false, ticket: None }
     }
 
-    /// Raises the charge to `wanted` bytes if memory is plentiful, and otherwise waits for `needed`
-    /// bytes. Returns the amount granted.
+    /// Grows the reservation and returns the number of bytes granted. Grants the preferred size,
+    /// `wanted`, if memory is plentiful. If memory is scarce, waits for the minimum size, `needed`.
     pub(super) fn poll_raise(
         &mut self,
         needed: usize,
@@ -136,7 +137,8 @@ impl Charge {
         Poll::Ready(granted)
     }
 
-    /// Raises the charge to `wanted` bytes if memory is plentiful. Returns whether it did.
+    /// Grows the reservation to `wanted` bytes if that leaves half of its budget share free.
+    /// Returns `true` on success.
     pub(super) fn raise_if_plentiful(&mut self, wanted: usize) -> bool {
         let capacity = &mut lock(&self.budget.0).capacity;
         let more = wanted.saturating_sub(self.bytes);

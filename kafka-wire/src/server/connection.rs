@@ -31,7 +31,8 @@ use crate::sasl::SaslError;
 const BATCH: usize = 16 << 10;
 /// Request bytes that a connection may process before yielding to other tasks.
 const TURN: usize = 64 << 10;
-/// Fixed per-request cost against `TURN`, in addition to the request's size.
+/// Bytes added to each request's size when counting towards `TURN`, so that a run of tiny requests
+/// also makes the task yield.
 const REQUEST_COST: usize = TURN / 32;
 /// Memory overhead of a pending request: its hook and handler futures.
 const REQUEST_MEMORY: usize = 2 << 10;
@@ -86,7 +87,8 @@ struct Connection<'a, S> {
     frames: Option<Frames>,
     /// Set when the current poll finds that the next frame has not arrived yet.
     awaits_frame: bool,
-    /// In-flight requests in arrival order. All but the newest are deferred or done.
+    /// In-flight requests in arrival order. Every request except the newest has either finished or
+    /// deferred its response.
     in_flight: VecDeque<InFlight<'a>>,
     /// The current in-flight limit: `max_in_flight` plus the number of Produce requests admitted
     /// under `max_in_flight_produce_bytes`.
@@ -315,8 +317,8 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         request.charge.is_some()
     }
 
-    /// Tries to charge a Produce request to `max_in_flight_produce_bytes`, so that it does not take
-    /// the last in-flight slot.
+    /// Exempts a Produce request from `max_in_flight` if it fits in `max_in_flight_produce_bytes`
+    /// and request memory is plentiful.
     #[cold]
     fn count_as_extra(&mut self, request: &mut InFlight<'a>, cx: &Context<'_>) {
         let bytes = request.bytes() + REQUEST_MEMORY;
@@ -529,15 +531,17 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
     }
 }
 
-/// Signals the close to cloned contexts that outlive the connection.
+/// Marks the connection as closed, so that tasks holding a cloned request context are notified.
 impl<S> Drop for Connection<'_, S> {
     fn drop(&mut self) {
         self.session.closed.set();
     }
 }
 
-/// The budget share for the frame that begins with `start`. Any request except Produce may be a
-/// long poll, and a frame stays in memory until all earlier requests complete.
+/// Chooses how much of the memory budget a frame may use, given its first bytes in `start`.
+///
+/// A frame may use the whole budget only if it and all `earlier` requests are Produce requests. Any
+/// other request could be a long poll, which would keep the frame in memory for a long time.
 fn share_of(start: &[u8], earlier: &VecDeque<InFlight<'_>>) -> Share {
     let only_produces = api_key_of(start) == Some(ApiKey::PRODUCE)
         && earlier.iter().all(|request| request.asked.api.api_key == ApiKey::PRODUCE);

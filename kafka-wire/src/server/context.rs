@@ -50,7 +50,8 @@ pub(super) struct Session {
     pub(super) options: DecodeOptions,
     pub(super) closed: Signal,
     responses: Arc<Pool>,
-    /// `AssertUnwindSafe` keeps `Context` unwind safe for any lease implementation.
+    /// The lease that must be valid for this connection to send responses. `AssertUnwindSafe` keeps
+    /// `Context` unwind safe.
     pub(super) lease: AssertUnwindSafe<OnceLock<Arc<dyn Lease>>>,
     /// Whether the newest request has deferred its response, which lets the next request start.
     /// Only the connection's task uses this flag.
@@ -185,7 +186,8 @@ impl Context {
         self.session.responses.reserve(wanted).await
     }
 
-    /// Ties this connection to a lease, unless it has one. This is for `kafka-broker`.
+    /// Makes this connection send responses only while `lease` is valid. Does nothing if a lease is
+    /// already set. Internal API for `kafka-broker`.
     #[doc(hidden)]
     pub fn __set_lease(&self, lease: impl FnOnce() -> Arc<dyn Lease>) {
         self.session.lease.get_or_init(lease);

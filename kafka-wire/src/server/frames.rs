@@ -47,7 +47,7 @@ pub struct Frames {
     is_authenticated: bool,
     /// The budget reservation of the first buffered frame. Boxed, because most frames have none.
     charge: Option<Box<Charge>>,
-    /// A frame that was put back, and the number of bytes it is waiting to reserve.
+    /// A frame that is waiting for enough memory to be decoded, and the number of bytes it needs.
     put_back: Option<Box<(Bytes, usize)>>,
     /// Set while the reader waits for the rest of a frame.
     pace: Option<Pace>,
@@ -124,8 +124,9 @@ impl Frames {
         poll_fn(|cx| self.poll_closed(stream, cx)).await;
     }
 
-    /// Polls for the next frame; [take its charge](Self::take_charge) before the next call. `share`
-    /// classifies a large frame from its first bytes.
+    /// Polls for the next frame. Call [`take_charge`](Self::take_charge) to take over the frame's
+    /// memory reservation before polling again. `share` receives the first bytes of a large frame
+    /// and selects the budget share to reserve from.
     pub(super) fn poll_next<S: AsyncRead + Unpin>(
         &mut self,
         stream: &mut S,
@@ -218,7 +219,8 @@ impl Frames {
         }
     }
 
-    /// Charges the buffer of a large frame of `size` bytes, and grows it if it is full.
+    /// Reserves budget for the buffer that is receiving a large frame of `size` bytes, and grows
+    /// the buffer if it is full.
     fn poll_room(
         &mut self,
         size: usize,
@@ -349,7 +351,8 @@ impl Frames {
 }
 
 impl Pace {
-    /// The deadline, extended by the time that the new bytes would take at the minimum rate.
+    /// Returns the frame's deadline now that `bytes` bytes have arrived in total. Each new byte
+    /// extends the deadline by `1 / min_frame_rate` seconds.
     fn deadline_with(self, bytes: usize, limits: &Limits) -> Instant {
         let time_for = |bytes: usize| bytes as u64 * 1000 / limits.min_frame_rate.max(1) as u64;
         after(self.deadline, Duration::from_millis(time_for(bytes) - time_for(self.bytes)))

@@ -255,7 +255,7 @@ impl Gate {
         Ok(ConnectionGuard { gate: self.clone(), network })
     }
 
-    /// Creates an empty charge for one frame.
+    /// Creates a zero-byte memory reservation for one frame.
     pub(super) fn charge(&self, share: Share) -> Charge {
         Charge::new(Arc::clone(&self.0.budget), share)
     }

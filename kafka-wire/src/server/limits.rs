@@ -55,14 +55,15 @@ pub struct Limits {
     /// Memory limit for one decoded request, excluding its frame. Default: `None`, which uses
     /// [`DecodeOptions::memory_limit`].
     pub request_memory: Option<usize>,
-    /// How far a partially received frame may fall behind `min_frame_rate`. A client can catch up
-    /// by sending faster, but cannot build up credit. Default: 1 minute.
+    /// Timeout for receiving a frame once it has started. Every `min_frame_rate` bytes received
+    /// extend the deadline by one second, but the remaining time never exceeds this timeout.
+    /// Default: 1 minute.
     pub frame_timeout: Duration,
     /// Minimum transfer rate in bytes per second. A frame that arrives at least this fast never
     /// times out. Default: 16 KiB.
     pub min_frame_rate: usize,
-    /// Timeout for SASL authentication. It applies separately to the handshake of a wrapper such as
-    /// TLS, and to each re-authentication step. Default: 30 seconds.
+    /// Timeout for SASL authentication. A transport handshake, such as TLS, and each
+    /// re-authentication step get a separate timeout of the same length. Default: 30 seconds.
     pub authentication_timeout: Duration,
     /// Delay before responding to a failed authentication. Default: 100 ms.
     pub connection_failed_authentication_delay: Duration,

@@ -13,8 +13,8 @@ use super::peer::network_of;
 use super::sync::lock;
 
 const WINDOW: Duration = Duration::from_secs(60);
-/// Maximum lines per window. The limits are tiered, so that one noisy client cannot crowd out
-/// others at its address, and one address cannot crowd out other addresses.
+/// Maximum identical lines per address in one window. This is lower than the per-address and total
+/// limits, so that one noisy client cannot suppress the lines about other clients.
 const EQUAL_LINES: u32 = 10;
 const LINES_OF_ADDRESS: u32 = 100;
 const ALL_LINES: u32 = 1000;
@@ -33,8 +33,8 @@ pub struct Line {
 #[derive(Debug, Default)]
 struct Window {
     start: Option<Instant>,
-    /// Lines logged in this window, keyed by a hash of the tier and its key. Suppressed lines add
-    /// no entries.
+    /// Line counts for this window: per address and subject, per address, and in total. Keys are
+    /// hashed. Suppressed lines add no entries.
     counts: HashMap<u64, u32>,
     skipped: u64,
 }

@@ -29,7 +29,7 @@ use crate::version::ApiVersion;
 pub struct Outcome {
     kind: Kind,
     pub(super) throttle_time_ms: i32,
-    /// Holds the response's memory budget until the connection's output takes over.
+    /// Keeps the response's memory reserved until the response moves to the send buffer.
     reservation: Option<Box<Reservation>>,
 }
 
@@ -43,8 +43,10 @@ enum Kind {
     Close(io::Error),
 }
 
-/// A response with its API key. The key also prevents boxing an all-zero response from being
-/// optimized into `calloc`, which bypasses the allocator's cache.
+/// A response with its API key.
+///
+/// Storing the key also speeds up boxing. Without it, the compiler allocates an all-zero response
+/// with `calloc`, which bypasses the allocator's cache.
 struct Keyed<R: ?Sized> {
     api_key: ApiKey,
     response: R,

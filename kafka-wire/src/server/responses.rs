@@ -11,7 +11,8 @@ use ::tokio::sync::Notify;
 
 /// A response up to this size is not charged to the budget.
 pub(super) const UNCOUNTED: usize = 8 << 10;
-/// The smallest grant, so that a fetch is still worth its round trip.
+/// The minimum response size granted to a handler, so that a fetch returns a useful amount of data
+/// even when memory is scarce.
 const LEAST_GRANTED: usize = 64 << 10;
 /// The smallest reservation. A fetch always returns its first batch in full, which can be 1 MiB
 /// with Kafka's defaults.
@@ -68,8 +69,9 @@ impl Pool {
         (granted, reservation)
     }
 
-    /// The largest grant: 1/4 of the pool when it is empty, and 1/64 when it is half full. The
-    /// steep falloff leaves capacity even after a thousand unread responses.
+    /// The maximum number of bytes to grant to one response now: 1/4 of the pool when it is unused,
+    /// falling to 1/64 when it is half full. Grants shrink this quickly so that even a thousand
+    /// unread responses do not exhaust the pool.
     fn grant(&self) -> usize {
         let size = self.size as u128;
         let free = self.size.saturating_sub(self.used()) as u128;

@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use ::tokio::time::{Instant, Sleep, sleep_until};
 
-/// A lazy timer. It resets the runtime's timer only if the deadline moves earlier or a stale one
-/// fires.
+/// A timer whose deadline is cheap to extend. An earlier deadline resets the tokio timer
+/// immediately; a later deadline is applied only when the tokio timer fires.
 #[derive(Debug, Default)]
 pub(super) struct Timer(Option<Pin<Box<Sleep>>>);
 

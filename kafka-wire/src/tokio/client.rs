@@ -221,7 +221,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
         }
     }
 
-    /// Skips the responses to dropped calls.
+    /// Reads and discards the responses to cancelled calls.
     async fn skip_responses(&mut self) -> Result<(), ClientError> {
         while self.inner.in_flight() > 0 {
             self.next_response().await?;

@@ -1,4 +1,4 @@
-//! Pseudorandom numbers, including those that codecs often get wrong.
+//! Pseudorandom numbers, biased towards the boundary values that expose codec bugs.
 
 use alloc::vec::Vec;
 

@@ -14,7 +14,7 @@ use crate::version::ApiVersion;
 
 /// The number of values that are tested in each version.
 const CASES: usize = 64;
-/// Maximum values generated per version when adapters reject some.
+/// Maximum number of values to generate per version, including those that an adapter rejects.
 const ATTEMPTS: usize = 16 * CASES;
 
 /// Asserts that generated values of `M` survive a round trip, in every version.

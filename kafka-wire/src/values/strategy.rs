@@ -100,7 +100,7 @@ fn data() -> impl Strategy<Value = Vec<u8>> + Clone {
 fn made<M: KafkaMessage + for<'de> Codec<'de>>(data: &[u8], version: ApiVersion) -> M {
     match Values::from_data(data).message(version) {
         Ok(message) => message,
-        Err(error) => panic!("a `Codec` rejects a value that its `TYPE` allows: {error}"),
+        Err(error) => panic!("a `Codec` rejected a value that is valid for its wire type: {error}"),
     }
 }
 

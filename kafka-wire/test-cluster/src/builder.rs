@@ -128,7 +128,8 @@ impl Builder {
         Self { listeners, ..self }
     }
 
-    /// Runs the log cleaner where a config explicitly enables it. For the `broker` binary only.
+    /// Enables automatic retention and compaction, but applies `retention.ms` only if it is set
+    /// explicitly. For the `broker` binary only.
     #[doc(hidden)]
     pub fn __cleaning_if_set(self) -> Self {
         Self { cleaning: Cleaning::IfSet, ..self }

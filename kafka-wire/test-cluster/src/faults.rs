@@ -120,17 +120,17 @@ impl<M> FaultBuilder<M> {
         self.times(ALWAYS)
     }
 
-    /// Processes the request before the fault fires, so that only the response is wrong, late or
-    /// lost.
+    /// Lets the broker process the request before the fault fires. The request takes effect, and
+    /// the fault affects only its response.
     pub fn after_effect(self) -> Self {
         Self { is_after: true, ..self }
     }
 
     /// Responds with an error code, in the field where Kafka reports that code.
     ///
-    /// The fault skips Metadata, Fetch, ShareFetch and ShareAcknowledge requests without topics,
-    /// unless the code is a top-level error. `INVALID_RECORD_STATE` also skips ShareFetch requests
-    /// without acknowledgements.
+    /// A topic or partition error needs an entry to be reported on, so it does not fire for
+    /// Metadata, Fetch, ShareFetch or ShareAcknowledge requests that list no topics. Likewise,
+    /// `INVALID_RECORD_STATE` does not fire for a ShareFetch without acknowledgements.
     pub fn error(mut self, code: ErrorCode) -> Fault {
         self.conditions
             .push(Box::new(move |call, context| errors::has_place(call, context.version(), code)));
@@ -302,8 +302,8 @@ impl Fault {
         never.or_else(|| self.state.request_filter.missing(&self.cluster_state))
     }
 
-    /// Describes the fault for a timeout message, with its warning and the latest requests for its
-    /// API (or for any API if there are none).
+    /// Describes the fault for a timeout message, including any reason why it cannot fire. Also
+    /// lists recent requests to the fault's API, falling back to recent requests of any type.
     fn explain(&self) -> String {
         let summary = self.summary();
         let request_filter = &self.state.request_filter;

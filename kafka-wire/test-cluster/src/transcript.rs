@@ -82,8 +82,8 @@ impl Transcript {
         Self(Arc::new(Shared { start: Instant::now(), sink, entries: Mutex::default() }))
     }
 
-    /// Adds a request on arrival and returns its entry number. The sink is called on each later
-    /// update.
+    /// Records a newly received request and returns its entry number. The log callback is not
+    /// called until the entry is updated.
     pub(crate) fn begin(&self, connection: Connection, exchange: Exchange) -> u64 {
         self.push(Event::Request(connection, exchange))
     }
@@ -172,7 +172,7 @@ impl Entry {
 
 #[cfg(feature = "control")]
 impl Exchange {
-    /// Whether the response contains an error, or a fault has withheld it so far.
+    /// Whether the response contains an error, or a fault fired and there is no response yet.
     pub(crate) fn has_failed(&self) -> bool {
         self.errors.as_ref().map_or(!self.faults.is_empty(), |errors| !errors.is_empty())
     }

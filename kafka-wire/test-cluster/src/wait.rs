@@ -78,7 +78,7 @@ impl<T: Send + 'static> IntoFuture for Wait<T> {
             let text = match task.await {
                 Ok(Ok(found)) => return Ok(found),
                 Ok(Err(_)) => format!("waited {timeout:?} for {}", describe()),
-                Err(_) => format!("the cluster stopped during a wait for {}", describe()),
+                Err(_) => format!("the cluster stopped while waiting for {}", describe()),
             };
             Err(TimedOut { text, details: details() })
         })

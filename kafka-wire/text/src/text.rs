@@ -49,8 +49,8 @@ const SHARED: u8 = u8::MAX;
 
 impl Tail {
     const EMPTY: Self = Self::of_tag(1);
-    /// Marks static text. It uses the `SHARED` tag too, so that one comparison detects any text
-    /// that is not inline.
+    /// The tail of a `Text` that points to a `&'static str`. Its tag byte is `SHARED`, as for
+    /// reference-counted text, so one comparison distinguishes both from inline text.
     const STATIC: Self = Self(NonZero::<u64>::MAX);
     const SHARED: Self = Self::of_tag(SHARED);
 

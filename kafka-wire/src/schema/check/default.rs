@@ -8,8 +8,8 @@ use kafka_rules::{Primitive, Syntax, Text, defaults};
 use super::{kafka_type, panic};
 use crate::schema::{DefaultValue, StructSchema};
 
-/// Checks that the default of field `index` fits its type. The derive supplies `also`, which is
-/// appended to the suggestion.
+/// Checks that the default of field `index` fits its type. `also` is extra text for the end of the
+/// error's suggested fix.
 #[track_caller]
 #[inline]
 pub const fn check_default(schema: &StructSchema, index: usize, also: &str) {

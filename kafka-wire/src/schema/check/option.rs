@@ -4,9 +4,11 @@ use kafka_rules::{Text, field};
 
 use super::{FieldType, kafka_type, panic};
 
-/// Checks a field whose type the derive does not recognize. `ty` is the wire type, if known.
-/// `written` holds the nullability attribute, the type as written, and text to append to the
-/// suggestion.
+/// Fails compilation if a field is declared nullable but its type is not an `Option`. Used for
+/// types that the derive cannot recognize by name.
+///
+/// `ty` is the wire type, if known. `written` holds three strings for the error message: the
+/// attribute name, the Rust type, and a suffix for the suggested fix.
 #[track_caller]
 #[inline]
 pub const fn check_option(ty: FieldType, is_placed: bool, written: (&str, &str, &str)) {

@@ -108,7 +108,8 @@ const fn check_key(types: &[RecordType], variants: &[&str], index: usize) {
     }
 }
 
-/// Checks the kind of a message. `other` is the second message in the same variant.
+/// Fails compilation unless `schema` has the expected `kind`. In a key-value variant, `other` is
+/// the other message of the pair, which is used to suggest a fix.
 #[track_caller]
 #[inline]
 const fn is_of_kind(

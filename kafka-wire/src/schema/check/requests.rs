@@ -103,8 +103,8 @@ const fn served_by_all(mut apis: &[RequestApi], api: &RequestApi) -> VersionRang
     all
 }
 
-/// Makes the range `all` open-ended if its highest version comes from an open-ended variant for
-/// `api`.
+/// Turns a suggested range such as `0-5` into `0+` if an open-ended variant for `api` serves the
+/// range's highest version.
 #[inline]
 const fn with_open_end(
     all: VersionRange,

@@ -12,7 +12,7 @@ pub struct At {
     pub file: Rc<Path>,
     /// The line number, starting at 1.
     pub line: usize,
-    /// The message and field, as in an [`Error`].
+    /// The message or field path, such as `FetchRequest.Topics.Partitions`.
     pub place: String,
 }
 

@@ -35,7 +35,8 @@ pub fn parse<T>(
     parse_line(file, 0, text, errors, read)
 }
 
-/// Like `parse`, for text that is preceded by `lines` lines in the file.
+/// Like `parse`, for an excerpt of a file. `lines` is the number of lines before the excerpt, so
+/// that errors report the right line number.
 pub fn parse_line<T>(
     file: &Rc<Path>,
     lines: usize,

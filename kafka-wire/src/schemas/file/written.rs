@@ -71,7 +71,8 @@ pub const KINDS: [MessageKind; 7] = [
     MessageKind::CoordinatorValue,
 ];
 
-/// A message kind and its source text, which may be empty. An unknown kind has no value.
+/// A schema's `type`, as source text and as a parsed message kind. The parsed kind is `None` if the
+/// text is not recognized.
 #[derive(Debug, Clone)]
 pub struct Kind {
     pub text: String,

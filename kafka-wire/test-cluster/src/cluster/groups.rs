@@ -42,8 +42,9 @@ impl Cluster {
         self.call(look_now(&self.controls, group, |groups| groups?.summary(group)))
     }
 
-    /// The members of a group with their partitions, sorted by client id. The members of a classic group
-    /// have partitions only while it is stable, and only if they are consumers.
+    /// Returns a group's members and their assigned partitions, sorted by client id. For a classic
+    /// group, the partition lists are empty unless the group is stable and its members are
+    /// consumers.
     #[must_use]
     pub fn assignment(&self, group: &str) -> Vec<Member> {
         let mut members = self.consumer_members(group).or_else(|| self.classic_members(group));

@@ -63,7 +63,8 @@ pub(super) fn transaction_coordinator(state: &State, id: &str, input: &Input) ->
     coordinator(state, TRANSACTIONS_TOPIC, id, input)
 }
 
-/// Moves a coordinator if the request specifies a node, and returns its current node.
+/// Returns the node that coordinates `id`. If the request specifies a node, moves the coordinator
+/// there first.
 fn coordinator(state: &State, topic: &str, id: &str, input: &Input) -> Answer {
     let index =
         state.cluster.call(state.controls().partition_of(topic, id)).map_err(Problem::bad)?;

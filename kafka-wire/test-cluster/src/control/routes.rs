@@ -9,8 +9,8 @@ use super::reply::{Answer, Problem};
 use super::state::State;
 use super::{configs, faults, groups, nodes, page, requests, shares, topics};
 
-/// The method and path, the allowed parameters, and the handler. The handler receives the path
-/// segment that matches `*`.
+/// A route, as `("METHOD /path", allowed parameters, handler)`. If the path has a `*` wildcard, the
+/// handler receives the matching segment.
 type Route = (&'static str, &'static [&'static str], fn(&State, &str, &Input) -> Answer);
 
 const ROUTES: &[Route] = &[
@@ -72,7 +72,8 @@ pub(super) fn answer(state: &State, method: &str, uri: &Uri, body: &[u8]) -> Ans
     answer(state, &name, &Input::new(given, keys)?)
 }
 
-/// If `asked` matches `pattern`, returns the part that matches the `*`.
+/// Matches the requested route `asked` against `pattern`, and returns the text captured by the `*`
+/// wildcard.
 fn name_in<'a>(asked: &'a str, pattern: &str) -> Option<&'a str> {
     let Some((start, end)) = pattern.split_once('*') else {
         return (asked == pattern).then_some("");

@@ -36,8 +36,8 @@ const OF_REPLICA: [E; 2] = [E::LISTENER_NOT_FOUND, E::REPLICA_NOT_AVAILABLE];
 const OF_MEMBER: [E; 2] = [E::FENCED_INSTANCE_ID, E::UNKNOWN_MEMBER_ID];
 const OF_USER: [E; 2] = [E::DUPLICATE_RESOURCE, E::RESOURCE_NOT_FOUND];
 
-/// Whether the response has a field for the error. For example, a Metadata request may list no
-/// topics.
+/// Whether the response to `call` has somewhere to report `code`. For example, a topic error cannot
+/// be reported if a Metadata request lists no topics.
 pub(super) fn has_place(call: &Call<'_>, version: ApiVersion, code: E) -> bool {
     if let Some(request) = call.request::<MetadataRequest>() {
         // In version 0, an empty list asks for all topics.
@@ -109,7 +109,8 @@ fn in_offsets(response: &mut OffsetFetchResponse, code: E) {
     }
 }
 
-/// Builds the response if `code` is a per-item error in an API that also has a top-level code.
+/// Builds a response that reports `code` on each partition, member or user instead of at the top
+/// level. Returns `None` if this API and code need no such handling.
 fn in_parts(call: &Call<'_>, version: ApiVersion, code: E) -> Option<Outcome> {
     if let Some(request) = call.request::<FetchRequest>() {
         return (!OF_SESSION.contains(&code)).then(|| fetched(request, code));

@@ -17,8 +17,8 @@ const OF_SESSION: [E; 4] = [
     E::SHARE_SESSION_NOT_FOUND,
 ];
 
-/// Whether the request has a partition to report `code` on. `None` if this is not a per-partition
-/// error of a share request.
+/// Whether the request lists a partition on which `code` can be reported. Returns `None` for a
+/// top-level error code, or if the request is not a ShareFetch or ShareAcknowledge.
 pub(super) fn has_partition(call: &Call<'_>, code: E) -> Option<bool> {
     if OF_SESSION.contains(&code) {
         return None;

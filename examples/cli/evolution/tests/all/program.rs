@@ -344,7 +344,7 @@ fn a_file_past_the_limit_is_refused() {
     let sets = Sets::new("large");
     fs::File::create(sets.0.join("new/Large.json")).unwrap().set_len((16 << 20) + 1).unwrap();
     let (code, _, err) = sets.run(&[]);
-    assert!(code == Some(2) && err.contains("Large.json: a schema file can have at most"), "{err}");
+    assert!(code == Some(2) && err.contains("Large.json: schema file is too large"), "{err}");
 }
 
 #[test]

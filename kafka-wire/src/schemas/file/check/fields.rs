@@ -54,7 +54,7 @@ fn ty(field: &Field, error: &impl Fn(&str, String)) {
             && (field.ty.arrays, &field.ty.element)
                 != (1, &Element::Scalar(Primitive::Records)) =>
         {
-            error("fields", String::from("only a struct has `fields`; remove them"));
+            error("fields", String::from("`fields` applies only to structs; remove it"));
         }
         _ => {}
     }

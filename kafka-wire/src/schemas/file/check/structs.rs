@@ -163,7 +163,8 @@ impl<'m> Checker<'m> {
     }
 }
 
-/// Keeps only the first few duplicates, because building each suggestion scans all other items.
+/// Yields every item with a new key, but at most 20 duplicates. Reporting a duplicate scans all
+/// items, so the cap avoids quadratic time.
 fn with_few_repeats<T, K: Eq + Hash>(
     items: impl Iterator<Item = T>,
     key: impl Fn(&T) -> K,

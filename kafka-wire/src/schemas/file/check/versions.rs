@@ -1,5 +1,5 @@
-//! Checks that a struct exists in every version in which a field uses it, and that there is at
-//! least one such version.
+//! Checks the versions of nested structs. A struct must support every version in which a field uses
+//! it, and must be used in at least one version.
 
 use std::collections::HashSet;
 
