@@ -152,7 +152,7 @@ pub fn to_json<'de, M: KafkaMessage + Codec<'de>>(
     decode(M::SCHEMA, &bytes, version, &unlimited()).map_err(of_own_bytes)
 }
 
-/// Converts JSON into a message, with the fields that `version` has.
+/// Converts JSON into a message of type `M`, by encoding it in `version` and decoding the result.
 ///
 /// # Errors
 /// Same as [`encode`].
@@ -164,8 +164,10 @@ pub fn from_json<M: KafkaMessage + for<'de> Codec<'de>>(
     M::from_bytes_with(&bytes, version, &unlimited()).map_err(|error| of_own_bytes(error.into()))
 }
 
-/// Converts an error from decoding this module's own output. That can fail only for an array of
-/// zero-sized elements, whose count exceeds what a reader accepts.
+/// Converts an error from decoding bytes that this module has just encoded.
+///
+/// Such an error occurs only for an array whose elements encode to zero bytes, because the decoder
+/// limits the length of those arrays.
 fn of_own_bytes(error: Error) -> Error {
     match error.kind() {
         ErrorKind::Decode(error) => match error.kind() {

@@ -192,7 +192,7 @@ pub(crate) fn whole<'de, M: KafkaMessage + Codec<'de>>(
 
 /// A request, with the type of its response.
 #[diagnostic::on_unimplemented(
-    message = "`{Self}` is not a request; use the request's own struct, which derives `KafkaMessage` (in place of `Default`) with `#[kafka(request, …)]`",
+    message = "`{Self}` is not a request; use the request struct itself. To define a request, derive `KafkaMessage` (in place of `Default`) with `#[kafka(request, …)]`",
     label = "not a request",
     note = "for a `Box<R>`, write `impl Handle<R>`, or pass `&*request`",
     note = "for an enum of requests, implement `Handle` for each request in it"

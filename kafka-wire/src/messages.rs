@@ -50,7 +50,7 @@ for_each_message!(export);
 #[doc(inline)]
 pub use crate::__for_each_message as for_each_message;
 
-/// Turns the output of the catalogue's macro, modules and names, into paths.
+/// Expands `module { Message … }` lists into full type paths and passes them to the callback macro.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! __messages {

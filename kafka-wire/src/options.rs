@@ -47,10 +47,9 @@ impl DecodeOptions {
     /// Maximum memory, in bytes, that may be allocated to decode `length` bytes. The default is 16
     /// times the length, and at least 1 MiB. Values that share or borrow the input do not count.
     ///
-    /// An explicit limit covers everything built from the bytes: `inspect::read` counts its rows
-    /// and values, and `json::decode` also counts the JSON. Both need more memory than derived
-    /// code, so they reach the same limit at the same point or earlier. Their default limit is six
-    /// times higher.
+    /// `inspect::read` and `json::decode` need more memory than derived code, so their default
+    /// limit is six times higher. An explicit limit is not scaled, so they may reach it sooner. It
+    /// covers everything that they build: tree rows, dynamic values and JSON.
     #[must_use]
     pub const fn memory_limit(&self, length: usize) -> usize {
         match self.memory_limit {

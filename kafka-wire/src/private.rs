@@ -35,10 +35,11 @@ pub use crate::{
 
 use crate::tagged::TaggedFields;
 
-/// Compile-time information about a field or variant type, by inherent-impl specialization: if the
-/// type implements the required trait, the inherent constant shadows the trait's fallback. An
-/// invalid type, which rustc reports elsewhere, thus still yields a schema, so the other fields and
-/// variants can be checked.
+/// Provides compile-time information about a field or variant type, even if the type is invalid.
+///
+/// This uses inherent-impl specialization. If `T` implements the required trait, an inherent
+/// constant is used; if not, the placeholder from `Unknown` is. The derive can therefore still
+/// check the other fields and variants while rustc reports the invalid type.
 #[derive(Debug)]
 pub struct Known<T>(PhantomData<T>);
 
@@ -102,21 +103,22 @@ pub trait DoesNotContainItself {}
 /// A derived struct or tuple struct.
 pub trait Derived {}
 
-/// Marker for a field type in the recursive type check, with the type wrapped as `fn(T)`. The check
-/// does not descend into types where `DERIVED` is false.
+/// Represents a field's type, written as `fn(T)`, in the check that rejects recursive structs. The
+/// check descends into `T` only if `DERIVED` is true, meaning that `T` is a derived struct.
 #[derive(Debug)]
 pub struct Nested<T, const DERIVED: bool>(PhantomData<T>);
 
 impl<T> DoesNotContainItself for Nested<fn(T), false> {}
 impl<T: DoesNotContainItself> DoesNotContainItself for Nested<fn(T), true> {}
 
-/// Same as [`DoesNotContainItself`], for the fields of a message. Because of the lifetime, rustc checks this bound
-/// where another type requires it, not at the message itself.
+/// A deferred [`DoesNotContainItself`] bound for a message's field types. The lifetime parameter
+/// makes rustc check it where another type nests the message, not where the message is defined.
 pub trait Through<'a> {}
 
 impl<T: DoesNotContainItself> Through<'_> for T {}
 
-/// Placeholder response of a request without `response`, which the derive has already reported.
+/// A placeholder response type for a request that is missing its `response` attribute. The derive
+/// reports the missing attribute separately.
 #[derive(Debug, Default)]
 pub struct NoResponse;
 

@@ -233,7 +233,7 @@ pub fn to_frame<'de, R: Variant<'de>>(
     header: RequestHeader,
 ) -> Result<RequestFrame, EncodeError> {
     R::write_variant(request, header).unwrap_or_else(|| {
-        let why = "nothing may read this variant; remove its `#[expect(dead_code)]`";
+        let why = "cannot encode this variant; remove its `#[expect(dead_code)]`";
         Err(EncodeError::new(EncodeErrorKind::Other(why)))
     })
 }
@@ -263,7 +263,8 @@ impl<R> Received<R> {
     }
 }
 
-/// Handles a request that matches no variant, reading it from `start`.
+/// Handles a request whose API or version matches no variant: returns the fallback variant or an
+/// error. `start` is the input from the request header onward.
 #[cold]
 fn unknown<'de, R: Requests<'de>>(
     reader: &mut Reader<'de>,

@@ -43,8 +43,8 @@ pub struct MessageSchema {
     /// The topic that stores this record type; `None` if unspecified or if the message is not a
     /// record.
     pub log: Option<&'static str>,
-    /// The header version for each version, if the schema lists them; empty if they follow from the
-    /// flexible versions. [`header_version`](Self::header_version) covers both cases.
+    /// The header versions that the schema explicitly assigns to message versions. If empty, they
+    /// are derived from `flexible`. [`header_version`](Self::header_version) handles both cases.
     pub header_versions: &'static [HeaderVersion],
     /// The message's name and fields.
     pub root: StructSchema,
@@ -83,9 +83,10 @@ pub struct FieldSchema {
     /// Whether `tagged_versions` was explicitly set to the same range as `versions`. This affects
     /// only error messages.
     pub(crate) repeats_versions: bool,
-    /// Whether the field has `optional`, so that its `None` is written as the default.
+    /// Whether the field has the `optional` attribute, which encodes `None` as the default value.
     pub(crate) optional: bool,
-    /// Whether the field has `nullable = empty`, so that it reads null and never writes it.
+    /// Whether the field has `nullable = empty`: null decodes as an empty value, and is never
+    /// encoded.
     pub(crate) null_as_empty: bool,
     /// Rust-side details used by the test assertions.
     #[cfg(feature = "inspect")]
@@ -119,7 +120,8 @@ macro_rules! field_type {
             $(#[doc = $doc] $name,)+
             /// The fields one after another, followed by a tag section in flexible versions.
             Struct(&'static StructSchema),
-            /// A count (int32, or uvarint of the count plus 1) and elements.
+            /// An element count followed by the elements. The count is an int32, or in flexible
+            /// versions a uvarint holding the count plus 1.
             Array(&'static Self),
         }
 

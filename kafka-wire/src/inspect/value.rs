@@ -159,8 +159,8 @@ impl Value {
         }
     }
 
-    /// Whether this equals the field's default. As in Kafka, NaN never equals the default, except
-    /// where it represents `None`.
+    /// Whether this value equals the field's default. As in Kafka, a NaN value does not equal a NaN
+    /// default. The exception is a field that uses NaN to encode `None`.
     pub(crate) fn is_default_of(&self, field: &FieldSchema) -> bool {
         match (self, Self::default_of(field)) {
             (Self::Float(value), Self::Float(default)) if default.is_nan() => {

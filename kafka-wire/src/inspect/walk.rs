@@ -1,4 +1,4 @@
-//! Schema-driven decoding that builds the rows of a tree.
+//! Decodes a message using its schema, and builds a byte tree with one row per value.
 
 use super::cost::{self, Made};
 use super::min_rows::fewest_rows;
@@ -28,7 +28,8 @@ impl<'a> Walker<'a> {
             .map_err(|error| error.in_message(message, version))
     }
 
-    /// Charges the cost of converting a value against the memory limit.
+    /// Charges the memory limit for the caller's later conversion of a decoded value, for example
+    /// to JSON.
     fn reserve(&self, reader: &mut Reader<'a>, made: Made<'a>) -> Result<(), DecodeError> {
         match self.purpose {
             Purpose::Other(cost) => reader.reserve(cost(made)),
@@ -328,7 +329,7 @@ impl<'a> Walker<'a> {
     }
 }
 
-/// The claimed element count, if the error says that it exceeds the input.
+/// Returns the declared array length from a `CountTooLarge` error, or `None` for other errors.
 fn claimed(error: &DecodeError) -> Option<usize> {
     match error.kind() {
         DecodeErrorKind::CountTooLarge { count, .. } => Some(count),

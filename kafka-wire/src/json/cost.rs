@@ -11,8 +11,8 @@ use crate::schema::{FieldSchema, FieldType};
 /// The estimated size in bytes of a `BTreeMap` node, which holds up to eleven keys.
 const NODE: usize = 12 * (size_of::<String>() + size_of::<Json>()) + 64;
 
-/// Estimates the heap memory needed to represent `made` as JSON, excluding the [`Json`] value
-/// itself.
+/// Estimates the heap memory that a decoded value needs once converted to JSON. The estimate
+/// excludes the inline size of the [`Json`] value.
 pub(super) fn cost(made: Made<'_>) -> usize {
     match made {
         Made::Struct(schema, version) => {
@@ -34,12 +34,13 @@ pub(super) fn cost(made: Made<'_>) -> usize {
     }
 }
 
-/// The maximum node count for this many keys, given that a full node splits in half.
+/// The maximum number of `BTreeMap` nodes needed for `keys` keys. Nodes may be only half full.
 fn nodes(keys: usize) -> usize {
     if keys <= 11 { keys.min(1) } else { keys.div_ceil(5) }
 }
 
-/// The worst-case memory of one extra key, which may allocate a new node.
+/// The worst-case memory cost of adding a tagged field to a JSON object: its key and a new map
+/// node.
 fn tagged_field(field: &FieldSchema) -> usize {
     NODE + field.schema_name.len()
 }

@@ -53,7 +53,7 @@ impl Error {
     /// of `error`.
     #[cold]
     pub(super) fn unreadable_array(error: &DecodeError, count: usize) -> Self {
-        let expected = "fewer elements, because they take no bytes in this version";
+        let expected = "a shorter array (the decoder limits arrays of zero-byte elements)";
         let mut wrong = Self::unexpected(expected, format!("an array of length {count}"));
         wrong.0.path = error.path().clone();
         wrong.0.version = error.version();

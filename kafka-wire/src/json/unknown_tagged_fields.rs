@@ -89,7 +89,10 @@ pub(super) fn put(fields: &[UnknownTaggedField], value: &mut StructValue) -> Res
     for UnknownTaggedField { path, tag, value: bytes } in fields {
         let Some(place) = at(value, path) else {
             let found = format!("{path:?} with tag {tag}");
-            return Err(Error::unexpected("the path of a struct", found));
+            return Err(Error::unexpected(
+                "an unknown tagged field's path to name a struct",
+                found,
+            ));
         };
         if place.unknown_tagged_fields.insert(*tag, bytes.clone()).is_some() {
             return Err(Error::unexpected("each tag once", format!("tag {tag} twice at {path:?}")));

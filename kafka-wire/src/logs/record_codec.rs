@@ -12,11 +12,13 @@ use crate::schema::{MessageKind, MessageSchema};
 use crate::version::ApiVersion;
 use crate::{metadata_record, version_prefixed};
 
-/// A message stored in a log record's key or value; the derive implements it. Generated enum code
-/// uses only this trait, so that rustc reports a wrong type once.
+/// A message stored in a log record's key or value; the derive implements it.
+///
+/// This is the only bound on a record enum's message types, so an invalid type causes one compile
+/// error instead of several.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
-    message = "`{Self}` is not a log record; remove the variant, or derive `KafkaMessage` (in place of `Default`) with an `api_key` and the kind `metadata`, `coordinator_key` or `coordinator_value`, not `data` (if an alias hides a `Box`, spell it out)",
+    message = "`{Self}` is not a log record; remove the variant, or derive `KafkaMessage` (in place of `Default`) with an `api_key` and the kind `metadata`, `coordinator_key` or `coordinator_value`, not `data`. If the type is an alias for a `Box`, use `Box<…>` directly",
     label = "not a log record"
 )]
 pub trait RecordCodec<'de>: KafkaMessage + Codec<'de> {

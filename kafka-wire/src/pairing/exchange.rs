@@ -98,9 +98,10 @@ impl<I> Exchange<I> {
     }
 }
 
-/// Returns the errors in a response, by its schema: the nonzero values of every int16 field named
-/// `ErrorCode` or `…ErrorCode`, in the order of the bytes. It builds a byte tree, which is slower
-/// than decoding.
+/// Returns all nonzero error codes in a response, in wire order.
+///
+/// An error code is any int16 field whose schema name ends in `ErrorCode`. This function builds a
+/// byte tree, so it is slower than decoding the response.
 ///
 /// ```
 /// use bytes::Bytes;

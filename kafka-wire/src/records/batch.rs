@@ -233,8 +233,8 @@ impl<'a> RecordBatch<'a> {
         self.magic() > 1 && self.header.attributes.is_control()
     }
 
-    /// The record count in the header. If the [records](Self::records) can be read, that many are
-    /// present. `None` for a compressed message of magic 0 or 1, which has no count.
+    /// The record count declared in the header, which is verified when the [records](Self::records)
+    /// are read. Returns `None` for a compressed magic 0 or 1 message, which declares no count.
     #[must_use]
     pub fn records_count(&self) -> Option<i32> {
         match self.magic() {

@@ -9,10 +9,10 @@ use super::validate::ValidatedBatch;
 /// An offset and time index over consecutive batches, such as a log segment. It finds the byte
 /// range for a fetch, and the first batch with a record at or after a timestamp.
 ///
-/// It holds positions but no bytes, so the segment can be in memory or in a file. The timestamps
-/// come from [validated](ValidatedBatch) batches, whose highest timestamp is computed from the
-/// records. So a client cannot hide records with a wrong timestamp, and a search decompresses only
-/// the batch that it finds.
+/// The index stores only byte positions, so the segment can be in memory or in a file. Each batch's
+/// maximum timestamp is computed from its records during [validation](ValidatedBatch). An incorrect
+/// timestamp in a client's batch header therefore cannot hide records from a search, and a search
+/// needs to decompress only one batch.
 ///
 /// ```
 /// use kafka_wire::records::{
@@ -71,8 +71,9 @@ impl BatchIndex {
         self.add(Entry { last_offset, max_timestamp, end: self.size() + batch.size() });
     }
 
-    /// Same as [`push`](Self::push), for a batch that is in a log already or that the broker built,
-    /// such as a transaction's marker. It trusts the timestamp in the batch's header.
+    /// Appends a batch to the index like [`push`](Self::push), but trusts the timestamp in its
+    /// header. Use it for stored batches and for broker-generated ones, such as transaction
+    /// markers.
     pub fn push_stored(&mut self, batch: &RecordBatch<'_>) {
         let last_offset = batch.last_offset();
         let max_timestamp = batch.max_timestamp();

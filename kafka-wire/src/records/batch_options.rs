@@ -180,7 +180,8 @@ impl BatchOptions {
     /// batches behind to preserve the header.
     ///
     /// # Errors
-    /// If the options contradict each other or `last_offset`.
+    /// If the options conflict, if the magic is 0 or 1, or if `last_offset` is out of range for the
+    /// base offset.
     pub fn empty_batch(
         &self,
         last_offset: i64,

@@ -159,7 +159,8 @@ impl<'a> BatchRecords<'a> {
         Ok(())
     }
 
-    /// Finds the messages inside a compressed message of magic 0 or 1.
+    /// Scans the decompressed payload of a magic 0 or 1 wrapper message, to count its inner
+    /// messages and determine their base offset.
     fn find_messages(&mut self) -> Result<(), DecodeError> {
         let set = InnerSet::find(self.bytes)
             .map_err(|error| error.inside(PathSegment::Part("decompressed")))?;
@@ -245,10 +246,14 @@ impl<'a> BatchRecords<'a> {
         }
     }
 
-    /// Converts `part`, a key or value of these records, to [`Bytes`] without copying. The result
-    /// shares the batch's buffer if the batch was read from `Bytes`, or the decompressor's buffer
-    /// if it was compressed; the decompressor then allocates a new buffer for the next batch. The
-    /// result keeps the whole buffer alive. Any other slice is copied.
+    /// Converts a record's key or value to [`Bytes`], without copying if possible.
+    ///
+    /// - For a compressed batch, the result shares the decompressor's buffer. The decompressor
+    ///   allocates a new buffer for the next batch.
+    /// - For an uncompressed batch read from `Bytes`, the result shares the input buffer.
+    /// - In any other case, or if `part` is not from these records, `part` is copied.
+    ///
+    /// A shared result keeps the whole buffer alive.
     ///
     /// ```
     /// use bytes::Bytes;

@@ -43,8 +43,8 @@ const ESTIMATION_FACTOR: f32 = 1.05;
 #[derive(Clone)]
 pub struct RecordBatchBuilder {
     options: BatchOptions,
-    /// Holds any previous content, space for the header, and the records up to `at`. The rest is
-    /// zero-filled scratch space.
+    /// The output buffer: any existing content, space for the batch header, then the encoded
+    /// records. Bytes from index `at` onward are zero-filled spare space.
     buf: Vec<u8>,
     start: usize,
     at: usize,
@@ -240,8 +240,8 @@ impl RecordBatchBuilder {
         Ok(())
     }
 
-    /// Grows the buffer to twice `end` bytes. If `end` fits in the current capacity, growth is
-    /// capped there to avoid reallocating.
+    /// Grows the buffer to at least `end` bytes, normally to `2 * end`. It does not reallocate if
+    /// `end` fits in the current capacity.
     fn make_room(&mut self, end: usize) {
         let doubled = end.saturating_mul(2).max(FIRST_ROOM);
         let capacity = self.buf.capacity();

@@ -29,7 +29,8 @@ pub(super) use custom::Custom;
 pub use custom::{CompressionCodec, Decompressed};
 use fault::Fault;
 
-/// How Kafka's decompression stream would end for a given input.
+/// The outcome that Kafka's Java decompression stream would have for the same input. Validation
+/// uses it to return the same error code as Kafka.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[cfg_attr(
     not(any(feature = "gzip", feature = "snappy", feature = "lz4", feature = "zstd")),
@@ -45,8 +46,10 @@ pub(super) enum End {
 }
 
 impl Decompressor {
-    /// Decompresses as much of a magic 2 batch as Kafka's input streams would return before ending
-    /// or failing. The only errors are an exceeded limit and a codec that is not built in.
+    /// Decompresses a magic 2 batch for validation. Corrupt data is not an error here: the result
+    /// holds the bytes that Kafka would read before failing, and the reason for the failure.
+    ///
+    /// Fails only if a size limit is exceeded or the codec is not built in.
     pub(super) fn deliver(
         &mut self,
         compression: Compression,
@@ -210,8 +213,8 @@ fn read(
     }
 }
 
-/// Reproduces the output of Kafka's input stream for malformed data. Each successful read returns
-/// the available bytes, and a failing read returns none.
+/// Decompresses the part of a corrupt payload that Kafka's Java stream would return before failing.
+/// The stream reads in chunks, and the chunk that hits the error is discarded.
 #[cold]
 #[cfg_attr(
     not(all(feature = "gzip", feature = "snappy", feature = "lz4", feature = "zstd")),

@@ -1,7 +1,7 @@
 //! A lightweight cursor for decoding records.
 //!
-//! The cursor holds only a slice, so that it stays in registers. Its errors have no location; after
-//! a failure, the record is decoded again with a [`Trace`](super::trace::Trace) to find it.
+//! The cursor holds only a slice, so that it stays in registers. Its errors carry no location. To
+//! locate an error, the caller decodes the record again with a [`Trace`](super::trace::Trace).
 
 use crate::codec::varint;
 use crate::debug::Brief;

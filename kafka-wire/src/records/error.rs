@@ -95,7 +95,7 @@ pub enum RecordsErrorKind {
         /// [`RecordsOptions::total_limit`](super::RecordsOptions::total_limit).
         limit: usize,
     },
-    /// A compressed message of magic 0 or 1 that contains no message.
+    /// A compressed wrapper message (magic 0 or 1) has no inner messages.
     NoInnerMessage,
     /// A compressed message inside a compressed message.
     NestedCompression,
@@ -104,8 +104,8 @@ pub enum RecordsErrorKind {
         /// The magic.
         magic: i8,
     },
-    /// A compressed magic 1 message whose offset is below the relative offset of its last inner
-    /// message.
+    /// A compressed magic 1 wrapper message has a lower offset than its last inner message's
+    /// relative offset, which would make the base offset negative.
     WrapperOffset {
         /// The compressed message's offset.
         offset: i64,
@@ -152,7 +152,7 @@ impl fmt::Display for RecordsErrorKind {
                 )
             }
             Self::OffsetOrder { offset, least, most } => {
-                write!(f, "offset {offset} is outside {least} to {most}")
+                write!(f, "expected a record offset from {least} to {most}, found {offset}")
             }
             Self::UnknownCodec { compression, magic } => {
                 write!(f, "codec {compression} is not valid for magic {magic}")
@@ -173,7 +173,7 @@ impl fmt::Display for RecordsErrorKind {
                 "decompressed records exceed the total limit of {limit} bytes \
                  (RecordsOptions::total_limit)"
             ),
-            Self::NoInnerMessage => f.write_str("a compressed message contains no message"),
+            Self::NoInnerMessage => f.write_str("compressed wrapper has no inner messages"),
             Self::NestedCompression => f.write_str("nested compression is not allowed"),
             Self::InnerMagic { magic } => {
                 write!(

@@ -170,8 +170,8 @@ impl<'r> RecordIter<'r> {
 impl<'r> Iterator for RecordIter<'r> {
     type Item = Result<Record<'r>, DecodeError>;
 
-    /// Always inlined. Otherwise the record is returned through memory, and a caller that moves it
-    /// hits a store-forwarding stall.
+    /// Decodes the next record. Inlining is forced because returning the record through memory
+    /// causes a store-forwarding stall when the caller moves it.
     #[inline(always)]
     fn next(&mut self) -> Option<Self::Item> {
         if self.left == 0 {

@@ -21,16 +21,18 @@ pub(crate) struct Message<'a> {
 /// The settings that inner messages inherit from their compressed wrapper message.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Inner {
-    /// The value added to each inner offset. It is 0 if they are absolute, as they always are in
-    /// magic 0.
+    /// The base offset added to each inner message's offset. It is 0 if the inner offsets are
+    /// already absolute, as in magic 0.
     pub(super) base: i64,
     /// The log append time, if set. It overrides the timestamps of magic 1 messages.
     pub(super) append_time: Option<i64>,
     pub(super) check_crc: bool,
 }
 
-/// Decodes the message at the start of `bytes`, and returns the rest. `inner` is set for messages
-/// inside a compressed wrapper, and for bytes that are not known to be a message.
+/// Decodes the legacy message at the start of `bytes`, and returns it with the remaining bytes.
+///
+/// Passing `inner` also checks that the message is uncompressed and has magic 0 or 1. Pass it for
+/// messages inside a compressed wrapper, and for any other unvalidated bytes.
 pub(crate) fn message<'a>(
     bytes: &'a [u8],
     inner: Option<&Inner>,

@@ -37,7 +37,8 @@ const BATCHES: usize = 5;
 #[derive(Debug)]
 pub struct ProducerSequences {
     by_id: BTreeMap<i64, Producer>,
-    /// Producer ids keyed by the offset of their last batch, so least recently active first.
+    /// Maps the offset of each producer's last batch to its producer id. The first entry is the
+    /// least recently active producer.
     by_offset: BTreeMap<i64, i64>,
     limit: usize,
 }

@@ -22,8 +22,8 @@ pub enum RoundTripError {
     Decode(DecodeError),
     /// The records cannot be encoded.
     Encode(EncodeError),
-    /// The rebuilt batch has different bytes. For a compressed batch, `offset` counts header bytes
-    /// and then decompressed bytes.
+    /// The rebuilt batch differs from the original. For a compressed batch, `offset` is a position
+    /// in the uncompressed form: the header followed by the decompressed records.
     Differs {
         /// The offset of the first byte that differs.
         offset: usize,

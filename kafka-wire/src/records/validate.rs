@@ -249,8 +249,8 @@ fn check_header(header: &Header) -> Result<(), ValidationErrorKind> {
     Ok(())
 }
 
-/// Returns the bytes that Kafka's decompression stream would produce, and how that stream would
-/// end.
+/// Decompresses the records as Kafka would. Returns the readable bytes, and whether decompression
+/// completed or stopped at corrupt data.
 fn decompress<'d>(
     compression: Compression,
     records: &[u8],

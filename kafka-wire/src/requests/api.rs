@@ -17,7 +17,8 @@ pub struct RequestApi {
     pub schema: &'static MessageSchema,
     /// The response's schema.
     pub response: &'static MessageSchema,
-    /// Request versions above this value use header version 2. `i16::MAX` forces a schema lookup.
+    /// The last request version before header version 2 applies, cached to avoid a schema lookup.
+    /// `i16::MAX` means that the header version must always be looked up.
     before_flexible_header: i16,
 }
 
@@ -76,8 +77,9 @@ pub(super) fn advertised(apis: &[RequestApi]) -> SupportedVersions {
     apis.iter().map(|api| (api.api_key, api.advertised())).collect()
 }
 
-/// Intersects `given` with the versions of the request and the response. An unstable latest version
-/// is included only if `given` is a closed range that contains it.
+/// Computes the versions to serve: those supported by both the request and the response, limited to
+/// the variant's `versions` attribute (`given`). An unstable latest version is served only if the
+/// attribute includes it in a closed range.
 const fn served(
     request: &MessageSchema,
     response: &MessageSchema,

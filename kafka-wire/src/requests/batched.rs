@@ -40,8 +40,8 @@ impl DeleteTopicsRequest {
 }
 
 impl FindCoordinatorRequest {
-    /// Returns the request in the form of version 4 or later (KIP-699): the `key` of an older
-    /// `version` is moved into `coordinator_keys`.
+    /// Converts the request to the batched form (KIP-699). If `version` is below 4, the single
+    /// `key` is moved into `coordinator_keys`.
     #[must_use]
     #[inline]
     pub fn batched(&self, version: ApiVersion) -> Cow<'_, Self> {
@@ -68,8 +68,8 @@ impl FindCoordinatorResponse {
 }
 
 impl OffsetFetchRequest {
-    /// Returns the request in the form of version 8 or later (KIP-709): the group of an older
-    /// `version` is moved into `groups`.
+    /// Converts the request to the batched form (KIP-709). If `version` is below 8, the request's
+    /// single group is moved into `groups`.
     ///
     /// ```
     /// use kafka_wire::messages::OffsetFetchRequest;

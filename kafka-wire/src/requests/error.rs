@@ -78,9 +78,10 @@ impl RequestError {
     /// Appends the response that the protocol defines for this error. Returns `false` if there is
     /// none, in which case you should close the connection.
     ///
-    /// Only an unsupported version of ApiVersions gets a response: version 0, with
-    /// `UNSUPPORTED_VERSION` (35). As in Kafka, it lists only ApiVersions, so that the client
-    /// learns which version to try next (KIP-511). In this example the correlation id is 7:
+    /// The only such error is an ApiVersions request in an unsupported version. It gets a version 0
+    /// response with `UNSUPPORTED_VERSION` (35). As in Kafka, the response lists only the
+    /// ApiVersions API, so that the client learns which version to try next (KIP-511). In this
+    /// example the correlation id is 7:
     ///
     /// ```text
     /// 00 00 00 07  00 23  00 00 00 01  00 12 00 00 00 05

@@ -39,7 +39,8 @@ impl Included {
         count
     }
 
-    /// The APIs of all variants, in order. Each replaced API leaves a placeholder at the end.
+    /// Collects the APIs of all variants into one array, in order, skipping replaced APIs. Unused
+    /// slots at the end of the array hold placeholders.
     #[inline]
     pub const fn flatten<const COUNT: usize>(self, own: &[RequestApi]) -> [RequestApi; COUNT] {
         let mut all = [RequestApi::new((NAMELESS, NAMELESS), None); COUNT];
@@ -48,7 +49,7 @@ impl Included {
         while index < own.len() {
             assert!(
                 self.is_enum(index) || !own[index].schema.versions.is_empty(),
-                "a variant whose type has a parameter cannot include an enum; name the enum instead"
+                "an included request enum cannot depend on a generic parameter; use a concrete enum type in this variant"
             );
 
             let mut apis = self.of_variant(own, index);
@@ -153,7 +154,8 @@ impl Included {
         None
     }
 
-    /// Whether a `replaces` variant overrides API `key` of the enum included by variant `index`.
+    /// Whether another variant uses `#[kafka(replaces)]` to override API `key`. `index` is the
+    /// variant whose included enum provides that API.
     #[inline]
     const fn is_replaced(self, own: &[RequestApi], index: usize, key: ApiKey) -> bool {
         if !self.is_enum(index) || self.replaces[index] {

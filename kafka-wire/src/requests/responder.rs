@@ -54,7 +54,8 @@ impl Responder {
         self.expects_response
     }
 
-    /// Returns a typed responder for the type of `request`; the value is not used.
+    /// Converts this into a typed responder for request type `M`. The argument is used only to
+    /// infer `M`.
     #[inline]
     pub fn for_request<M: Request>(self, _: &M) -> ResponseTo<M> {
         ResponseTo { responder: self, request: PhantomData }

@@ -10,10 +10,11 @@ use crate::header::RequestHeader;
 use crate::message::KafkaMessage;
 use crate::schema::MessageSchema;
 
-/// A request, or an enum of requests that another enum includes. The derive implements it.
+/// The contents of a request enum's variant: a request or a nested request enum. The derive
+/// implements it.
 // The expansion reaches a variant's type only through this trait, so that rustc reports a wrong type once.
 #[diagnostic::on_unimplemented(
-    message = "`{Self}` is not a request; remove the variant, or, if it is your own request struct, derive `KafkaMessage` (in place of `Default`) with `#[kafka(request, …)]` (if an alias hides a `Box`, spell it out instead)",
+    message = "`{Self}` is not a request; remove the variant, or make your struct a request: derive `KafkaMessage` (in place of `Default`) with `#[kafka(request, …)]`. If the type is an alias for a `Box`, use `Box<…>` directly",
     label = "not a request"
 )]
 pub trait Variant<'de>: Sized {
@@ -42,8 +43,8 @@ pub trait Variant<'de>: Sized {
         variant: impl FnOnce(Self) -> R,
     ) -> Result<Received<R>, RequestError>;
 
-    /// Encodes the request after `header`; `None` for a variant with `#[expect(dead_code)]`. It
-    /// takes no `self`, so that it cannot clash with a user-defined method.
+    /// Encodes `header` and the request as a frame. Returns `None` for a variant marked
+    /// `#[expect(dead_code)]`. This has no `self` receiver, to avoid clashing with a user's method.
     #[doc(hidden)]
     fn write_variant(_: &Self, _: RequestHeader) -> Option<Result<RequestFrame, EncodeError>> {
         None

@@ -84,8 +84,8 @@ impl ServerStep {
         Self { token: token.into(), ..self }
     }
 
-    /// Limits the session to this many milliseconds, unless the client authenticates again
-    /// (KIP-368). This has no effect on a step that is not the last.
+    /// Sets the session lifetime in milliseconds. The client must re-authenticate before it ends
+    /// (KIP-368). This takes effect only on the final step of an exchange.
     #[must_use]
     pub fn with_lifetime_ms(mut self, lifetime_ms: u64) -> Self {
         if let Some(done) = &mut self.done {

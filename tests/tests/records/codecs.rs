@@ -99,7 +99,7 @@ fn reads_lz4_frames_of_other_clients() {
     fails(Compression::LZ4, &with(14), "header checksum mismatch");
     fails(Compression::LZ4, &with(last - 8), "block checksum mismatch");
     fails(Compression::LZ4, &frame[..last - 7], "truncated frame");
-    fails(Compression::LZ4, &frame[..30], "block exceeds the maximum block size or the input");
+    fails(Compression::LZ4, &frame[..30], "block is truncated or exceeds the maximum size");
     fails(Compression::LZ4, b"garbage", "not an LZ4 frame");
     let linked = hex::decode("04224d184040c01c").expect("hex");
     fails(Compression::LZ4, &linked, "Kafka does not support linked (dependent) blocks");

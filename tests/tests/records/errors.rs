@@ -164,7 +164,7 @@ fn reports_offsets_and_timestamps_out_of_range() {
     assert_eq!(records.iter().filter(Result::is_ok).count(), 2, "Kafka's consumers take them");
     assert_eq!(
         records.verify_offsets().expect_err("twice").to_string(),
-        "batches[0].records[1]: offset 0 is outside 1 to 0 (offset 68)"
+        "batches[0].records[1]: expected a record offset from 1 to 0, found 0 (offset 68)"
     );
 }
 
@@ -275,7 +275,7 @@ fn messages_of_magic_0_and_1() {
     says(&with(33, 4), "batches[0].decompressed.records[0].length: 1 trailing byte (offset 38)");
     says(
         &with(11, 99),
-        "batches[0].decompressed: a compressed message contains no message (offset 0)",
+        "batches[0].decompressed: compressed wrapper has no inner messages (offset 0)",
     );
     let mut null = message(1, 0);
     null.truncate(null.len() - 5);

@@ -257,7 +257,7 @@ fn unknown_tagged_fields_have_the_path_of_their_struct() {
         assert_eq!(
             refused(&[tag(9, path)]),
             format!(
-                "EverythingRequest: expected the path of a struct, found {path:?} with tag 9 (version 2)"
+                "EverythingRequest: expected an unknown tagged field's path to name a struct, found {path:?} with tag 9 (version 2)"
             )
         );
     }
@@ -331,7 +331,7 @@ struct Blank;
 fn rejects_many_structs_without_bytes() {
     let pages = Pages { number: 1, pages: vec![Blank; 3] };
     let json = json!({"number": 1, "pages": [{}, {}, {}]});
-    let text = "Pages.pages: expected fewer elements, because they take no bytes in this version, found an \
+    let text = "Pages.pages: expected a shorter array (the decoder limits arrays of zero-byte elements), found an \
                 array of length 3 (version 0)";
     assert_eq!(to_json(&pages, 0).expect_err("no reader believes it").to_string(), text);
     let read = from_json::<Pages>(&json.clone().into(), 0);

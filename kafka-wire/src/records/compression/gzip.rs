@@ -62,8 +62,8 @@ const READ: usize = 16 << 10;
 /// The size of the checksum and length after a member.
 const TRAILER: usize = 8;
 
-/// How many bytes, including the trailer, must follow a member's data before Java looks for another
-/// member.
+/// Java's `GZIPInputStream` looks for another gzip member if at least this many bytes follow the
+/// current member's compressed data. The count includes the trailer.
 const LEAST_REST: usize = 27;
 
 /// Reproduces the output of Java's `GZIPInputStream` for malformed input. After a member, anything
@@ -169,5 +169,5 @@ pub(super) fn compress(input: &[u8], out: &mut Vec<u8>, level: i32) -> Result<()
     let level = flate2::Compression::new(level.unsigned_abs());
     let mut encoder = GzEncoder::new(out, level);
     let written = encoder.write_all(input).and_then(|()| encoder.finish());
-    written.map(drop).map_err(|_| "failed to write the member")
+    written.map(drop).map_err(|_| "failed to write gzip data")
 }

@@ -72,7 +72,7 @@ pub(super) fn decompress(
         }
         let Some((block, after)) = rest.split_at_checked(size).filter(|_| size <= blocks.size)
         else {
-            return Err(Fault::Malformed("block exceeds the maximum block size or the input"));
+            return Err(Fault::Malformed("block is truncated or exceeds the maximum size"));
         };
         rest = after;
         let start = out.len();

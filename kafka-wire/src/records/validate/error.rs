@@ -101,7 +101,7 @@ pub enum ValidationErrorKind {
         /// The count.
         count: i32,
     },
-    /// A record count that differs from the number of offsets.
+    /// The header's record count does not equal its last offset delta plus one.
     CountOfOffsets {
         /// The count.
         count: i32,
@@ -236,7 +236,7 @@ impl ValidationError {
         Self { kind: ValidationErrorKind::InvalidRecords { count }, code, records }
     }
 
-    /// Creates an error with an explicit code, where Kafka deviates from the kind's usual code.
+    /// Creates an error with an explicit error code, overriding the default code for `kind`.
     #[cold]
     pub(super) fn with_code(kind: ValidationErrorKind, code: ErrorCode) -> Self {
         Self { kind, code, records: Vec::new() }
@@ -358,7 +358,7 @@ impl fmt::Display for ValidationErrorKind {
                     "non-consecutive offsets in a compressed batch: record {index} has offset {offset}"
                 )
             }
-            Self::Rebuild(kind) => write!(f, "cannot change the codec: {kind}"),
+            Self::Rebuild(kind) => write!(f, "cannot recompress with the topic's codec: {kind}"),
         }
     }
 }

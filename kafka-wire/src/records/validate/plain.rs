@@ -26,8 +26,9 @@ pub struct PlainRecords {
 }
 
 impl PlainRecords {
-    /// Gets the records of a `batch` that [`ValidationOptions::validate`] just built from
-    /// `produced`, reusing the output left in `decompressor`.
+    /// Collects a batch's decompressed records without decompressing them again. Call this directly
+    /// after [`ValidationOptions::validate`], with its input (`produced`), its result (`batch`) and
+    /// the same `decompressor`.
     fn of(produced: &Bytes, batch: &ValidatedBatch, decompressor: &Decompressor) -> Self {
         let header = Header::read(produced);
         let bytes = match header.attributes.compression() {
@@ -74,8 +75,8 @@ impl PlainRecords {
         self.bytes.len()
     }
 
-    /// Iterates over the records. Each has its index in the batch as its offset, and the timestamp
-    /// that will be stored.
+    /// Iterates over the records. A record's `offset` is its zero-based index in the batch, and its
+    /// `timestamp` is the value that the broker will store.
     pub fn iter(&self) -> impl Iterator<Item = Record<'_>> + Clone + Send {
         let mut rest = &self.bytes[..];
         (0..self.count.into()).map_while(move |offset| {

@@ -42,7 +42,8 @@ pub(super) enum Flaw {
     Invalid(&'static str),
     /// The codec failed before the record was complete.
     Broken,
-    /// Kafka fails without a specific error code.
+    /// A malformed record for which Kafka has no specific error code and returns
+    /// `UNKNOWN_SERVER_ERROR`.
     Unforeseen(&'static str),
 }
 
@@ -60,7 +61,8 @@ pub(super) struct Source<'a> {
 }
 
 impl<'a> Source<'a> {
-    /// Reads the next record if it is well-formed. Otherwise, call [`next_lax`](Self::next_lax).
+    /// Reads the next record with the strict decoder. Returns `None` if the record is malformed or
+    /// too large; the caller then falls back to [`next_lax`](Self::next_lax).
     #[inline(always)]
     pub(super) fn next_strict(&mut self) -> Option<Fields<'a>> {
         let (deltas, rest) = record(self.rest, &mut ()).ok()?;

@@ -67,8 +67,8 @@ impl<'t> ClientFirst<'t> {
         Ok(Self { user, header, bare, nonce })
     }
 
-    /// Returns the server's first message and the state that waits for the proof. If the `decoy`
-    /// credential is used, every proof is rejected.
+    /// Builds the `server-first-message` and returns it with the next server state. For an unknown
+    /// user (`credential` is `None`), the challenge uses `decoy`, and verification always fails.
     pub(super) fn challenge(
         self,
         hash: ScramHash,
@@ -118,7 +118,9 @@ impl Challenged {
         let proof = decode(value(Some(proof), "p=")?)?;
         let mut attributes = signed.split(',');
         if value(attributes.next(), "c=")? != self.binding {
-            return Err(malformed("the header of the first message in `c=`"));
+            return Err(malformed(
+                "`c=` to match the base64-encoded GS2 header of the client-first message",
+            ));
         }
         let nonce = value(attributes.next(), "r=")?;
         if nonce != self.nonce && nonce != self.repeated_nonce {
@@ -156,13 +158,14 @@ impl Started {
         (format!("{HEADER}{bare}"), Self { hash, bare, nonce })
     }
 
-    /// Returns the client's final message, and the state that waits for the server's signature.
+    /// Computes the proof for the server's challenge. Returns the `client-final-message` and the
+    /// next client state.
     pub(super) fn prove(self, token: &[u8], password: &str) -> Result<(String, Proved), Rejected> {
         let message = text(token)?;
         let mut attributes = message.split(',');
         let nonce = value(attributes.next(), "r=")?;
         if nonce.strip_prefix(&self.nonce).is_none_or(str::is_empty) {
-            return Err(malformed("a nonce that extends the client's"));
+            return Err(malformed("`r=` to be the client nonce followed by a server nonce"));
         }
         let salt = decode(value(attributes.next(), "s=")?)?;
         let iterations = value(attributes.next(), "i=")?.parse().ok();
@@ -225,7 +228,7 @@ fn value<'t>(attribute: Option<&'t str>, key: &str) -> Result<&'t str, Rejected>
 fn unescape(name: &str) -> Result<String, Rejected> {
     match name.split('=').skip(1).all(|rest| rest.starts_with("2C") || rest.starts_with("3D")) {
         true => Ok(name.replace("=2C", ",").replace("=3D", "=")),
-        false => Err(malformed("`=2C` or `=3D` for each `=` in a name")),
+        false => Err(malformed("every `=` in a username to start the escape `=2C` or `=3D`")),
     }
 }
 

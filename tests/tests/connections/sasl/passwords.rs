@@ -260,8 +260,8 @@ fn a_client_refuses_a_server_that_cheats() {
     };
     let zeros = format!("v={}", BASE64.encode([0; 32]));
     for (challenge, last, expected) in [
-        ("r=other,s=AA==,i=4096", "", "a nonce that extends the client's"),
-        ("r=NONCE,s=AA==,i=4096", "", "a nonce that extends the client's"),
+        ("r=other,s=AA==,i=4096", "", "`r=` to be the client nonce followed by a server nonce"),
+        ("r=NONCE,s=AA==,i=4096", "", "`r=` to be the client nonce followed by a server nonce"),
         ("r=NONCEx,s=AA==,i=4095", "", "4096 to 16384 iterations"),
         ("r=NONCEx,s=AA==,i=2000000000", "", "4096 to 16384 iterations"),
         ("r=NONCEx,s=AA==,i=4096", "", "`v=` and a value"),
