@@ -85,8 +85,8 @@ pub fn set_cleaning(config: &mut Config, cleaning: Cleaning) {
     config.testing.cleaning = cleaning;
 }
 
-/// Sets whether an auto-created topic is reported as unknown in the Metadata response that creates
-/// it.
+/// If `are_late` is set, a Metadata request that auto-creates a topic still reports it as unknown,
+/// so the client has to retry.
 pub fn set_late_topics(config: &mut Config, are_late: bool) {
     config.testing.has_late_topics = are_late;
 }

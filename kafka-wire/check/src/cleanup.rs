@@ -9,8 +9,8 @@ use crate::steps::topics::{delete_topic, metadata};
 use crate::stop::{self, Stop, fail};
 use crate::value::fields;
 
-/// Deletes the check's topics and groups. Returns those that remain even though the broker has an
-/// API to delete them.
+/// Deletes the check's topics and groups, and returns those that could not be deleted. Resources
+/// for which the broker has no deletion API are not reported.
 pub(crate) fn clean_up(t: &Session<'_>) -> Vec<String> {
     t.is_cleaning.set(true);
     let names = t.names.take();

@@ -96,8 +96,8 @@ impl Connection {
         (Call { allowed, ..call }, frame)
     }
 
-    /// Builds a request frame from the header fields up to the client id, followed by the raw bytes
-    /// in `rest`.
+    /// Builds a request frame by hand: the API key, version, correlation id and client id, followed
+    /// by the raw bytes in `rest`.
     pub(crate) fn raw_frame(&mut self, api: ApiKey, version: i16, rest: &[u8]) -> (Call, Vec<u8>) {
         let correlation_id = self.next_correlation_id;
         self.next_correlation_id = correlation_id.wrapping_add(1);

@@ -19,7 +19,8 @@ pub struct Options {
     pub(crate) jobs: usize,
 }
 
-/// Which API versions to test, among those that a check applies to and the broker advertises.
+/// Selects the API versions in which each check runs. Only versions that both the check and the
+/// broker support are considered.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Versions {

@@ -33,7 +33,7 @@ impl Report {
         println!("{self}");
     }
 
-    /// The checks that are not known differences, with their failures.
+    /// Iterates over the failed checks and their failures, excluding known differences.
     fn unexpected(&self) -> impl Iterator<Item = (&Outcome, &Failure)> {
         let unknown = self.outcomes.iter().filter(|outcome| !outcome.is_known);
         unknown.filter_map(|outcome| Some((outcome, outcome.failure()?)))

@@ -14,7 +14,8 @@ pub(crate) struct Request {
     pub(crate) versions: VersionRange,
     /// Whether the request only prepares a check, and so ignores the version under test.
     pub(crate) is_setup: bool,
-    /// Whether the broker must respond without using the wait time that the request allows.
+    /// Whether the response is expected immediately, even if a field such as `max_wait_ms` allows
+    /// the broker to delay it.
     pub(crate) is_prompt: bool,
     /// The error that this request is meant to trigger. Any other permission or policy error skips
     /// the check.

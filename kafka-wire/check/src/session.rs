@@ -191,7 +191,7 @@ impl<'a> Session<'a> {
 
             self.target.addresses().remove(&request.route);
             if !backoff.pause() {
-                late(format!("{}: timed out while retrying after {code}", response.path));
+                late(format!("{}: retries timed out; the last error was {code}", response.path));
             }
         }
     }
@@ -226,8 +226,9 @@ impl<'a> Session<'a> {
         if self.is_cleaning.get() { "kafka-check-cleanup" } else { &self.prefix }
     }
 
-    /// Retries `part` until its assertions pass. Use it to wait for a state that Kafka reaches
-    /// after responding, and assert on the contents outside the closure.
+    /// Retries `part` until its assertions pass, to wait for a change that Kafka applies
+    /// asynchronously. Assert only the awaited condition in `part`, because any failed assertion
+    /// there is retried until the timeout.
     pub(crate) fn eventually(&self, part: &dyn Fn() -> Field) -> Field {
         let mut backoff = self.backoff();
         let step = self.step.get();

@@ -1,4 +1,4 @@
-//! Shared fixtures: valid requests that checks modify, and the states that they start from.
+//! Shared fixtures: builders for valid requests, and helpers that set up broker state for checks.
 
 pub(crate) mod groups;
 pub(crate) mod logs;

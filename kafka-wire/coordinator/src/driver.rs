@@ -17,8 +17,8 @@ use crate::outbox::Mark;
 use crate::record::Record;
 use crate::timers::Timestamp;
 
-/// Tolerance for comparing alarms. The host clock has millisecond resolution, so the same deadline
-/// can map to slightly different instants.
+/// Wakeup times that differ by less than this are treated as equal. The host clock has millisecond
+/// resolution, so the same deadline can map to slightly different instants.
 const CLOCK_ROUNDING: Duration = Duration::from_millis(2);
 
 /// The memory limit for pending writes.
@@ -78,7 +78,7 @@ pub(crate) fn monotonic_now() -> Timestamp {
     (START.0 + START.1.elapsed()).as_millis().try_into().unwrap_or(Timestamp::MAX)
 }
 
-/// A coordinator together with its host.
+/// The state machine that the driver runs: a coordinator plus the application's storage and clock.
 pub(crate) trait Machine: Sized + Send + 'static {
     fn now(&self) -> Timestamp;
     fn advance(&mut self, now: Timestamp);

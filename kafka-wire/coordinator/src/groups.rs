@@ -300,15 +300,19 @@ impl<T> Groups<T> {
         self.coordinator.end_transaction(marker.producer_id, marker.committed);
     }
 
-    /// Like [`apply_marker`](Self::apply_marker), but without the marker's epoch, so a [`Guard`]
-    /// also rejects offsets from the producer's next transaction. Prefer `apply_marker`.
+    /// Commits or discards a producer's transactional offsets.
+    ///
+    /// Prefer [`apply_marker`](Self::apply_marker). This method does not know the marker's epoch,
+    /// so a [`Guard`] taken before the call also rejects offsets from the producer's next
+    /// transaction.
     pub fn end_transaction(&mut self, producer_id: i64, commit: bool) {
         self.coordinator.markers.push(producer_id, None);
         self.coordinator.end_transaction(producer_id, commit);
     }
 
-    /// Adds a topic or updates its partitions. Consumer groups react at their next heartbeat. A
-    /// topic with the same name and another id is deleted first.
+    /// Adds a topic or updates its partition count. Consumer groups see the change at their next
+    /// heartbeat. If the name already exists with a different topic id, the old topic and its
+    /// offsets are deleted first.
     pub fn put_topic(&mut self, topic: Topic) {
         if self.coordinator.cx.topics.named(&topic.name).is_some_and(|old| old.id != topic.id) {
             self.delete_topic(&topic.name);
@@ -330,8 +334,9 @@ impl<T> Groups<T> {
         self.flush();
     }
 
-    /// Sets the metadata log offset for subsequent topic changes. It is stored in regular
-    /// expression records. If you never set it, the coordinator uses a change counter.
+    /// Sets the metadata log offset for subsequent topic changes. The coordinator stores it with
+    /// the topics that a regex subscription matches, to detect stale matches. If you never set it,
+    /// a count of topic changes is used instead.
     pub fn set_metadata_offset(&mut self, offset: i64) {
         self.coordinator.cx.topics.set_offset(offset);
     }

@@ -26,7 +26,8 @@ impl<O> Default for Outbox<O> {
 }
 
 impl<O> Outbox<O> {
-    /// Emits a write request with the next mark.
+    /// Allocates the `Mark` for a new write, and queues the output that asks the application to
+    /// store it.
     pub(crate) fn store(&mut self, output: impl FnOnce(Mark) -> O) -> Mark {
         self.written.0 += 1;
         self.ready.push_back(output(self.written));

@@ -29,8 +29,8 @@ pub struct CheckOptions {
     /// The time limit for testing one rule. A timeout counts as a violation. Defaults to one
     /// minute.
     pub timeout: Duration,
-    /// The number of timings tried for each race and cancellation test. Each round writes up to 6
-    /// MB. Defaults to 16.
+    /// How many times each race and cancellation test runs, each time interrupting the call at a
+    /// different point. Each round writes up to 6 MB. Defaults to 16.
     pub rounds: u32,
 }
 
@@ -97,24 +97,24 @@ async fn check<S: Store>(first: &S, second: &S, options: Option<&CheckOptions>) 
 
     rules! {
         empty => "a new log has the offsets 0..0 and no block",
-        reading => "a read returns whole blocks as they were stored, from the one that has the offset",
+        reading => "a read returns whole blocks unchanged, starting from the one that has the offset",
         limited => "a read returns at least one block, and stops near max_bytes",
-        reopened => "an append that has returned is there for the next process that opens the log",
+        reopened => "a completed append is visible to the next process that opens the log",
         old_epoch => "a log cannot be opened in a lower epoch than it has seen",
-        fenced => "once a log is opened in a higher epoch, an older handle answers Fenced",
+        fenced => "once a log is opened in a higher epoch, an older handle returns Fenced",
         superseded => "once a log is opened again in the same epoch, an older handle cannot append",
-        trimming => "a trim keeps the blocks that end after its offset, and the log's end",
+        trimming => "`trim` preserves all blocks that end after the trim offset, and the log's end",
         fenced_after_trim => "an older handle cannot append after the log was trimmed",
-        misplaced if options.is_some() => "an append is refused unless it starts at the log's end",
+        misplaced if options.is_some() => "an append is rejected unless it starts at the log's end",
         dropped => "a dropped append stores all blocks or none, and cannot land after the next open",
         racing => "an append that races with an open either fails, or is seen by the new handle",
-        racing_opens => "of two opens at the same time, the one with the higher epoch wins",
+        racing_opens => "if two `open` calls race, the one with the higher epoch wins",
         separate => "a deletion removes one log, and can be repeated",
-        large => "an append can have 8 MiB",
-        replacing => "a replacement changes exactly its offsets, and only through the newest handle",
-        read_beside_replacement => "a read beside a replacement sees only the old blocks or only the new ones",
+        large => "appends of 8 MiB are supported",
+        replacing => "`replace` changes only the given offsets, and fails on a fenced handle",
+        read_beside_replacement => "a read during a replacement sees only the old blocks or only the new ones",
         racing_replacement => "a replacement stores all blocks or none, and cannot land after the next open",
-        high_epoch => "an epoch can have 63 bits",
+        high_epoch => "63-bit epochs are supported",
     }
     broken
 }

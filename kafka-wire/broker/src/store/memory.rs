@@ -25,7 +25,8 @@ pub struct MemoryStore {
 #[derive(Debug)]
 pub struct MemoryLog {
     stored: Arc<Mutex<Stored>>,
-    /// The log's open count when this handle was created.
+    /// How many times the log had been opened when this handle was created. A later open changes
+    /// the log's count, which fences this handle.
     opening: u64,
     used: Arc<AtomicUsize>,
 }

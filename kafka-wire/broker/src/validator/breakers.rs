@@ -11,8 +11,10 @@ use uuid::Uuid;
 use crate::metadata::info::TopicInfo;
 use crate::runtime::locks::Lock;
 
-/// The minimum time that a breaker stays open after a timeout. The validator may have cached one
-/// batch's schema and still hang on another batch, which its client retries within a second.
+/// The minimum time that a breaker stays open after a timeout.
+///
+/// One successful probe does not prove recovery, because it may have hit the validator's cache.
+/// This delay gives the client time to retry the batch that hung, which it does within a second.
 const COOLDOWN: Duration = Duration::from_secs(2);
 /// How long a failure is remembered if no probe follows, for example because the producers have left.
 pub(super) const EXPIRY: Duration = Duration::from_secs(60);
@@ -52,7 +54,8 @@ impl CircuitBreakers {
         Some(if was_probing { Admission::Reject } else { Admission::TopicProbe })
     }
 
-    /// Opens the topic's breaker, or keeps it open, after a call that failed slowly.
+    /// Opens the topic's breaker, or keeps it open, after a call timed out or took too long to
+    /// fail.
     pub(super) fn trip(&self, topic: &TopicInfo, timeout: Duration) {
         let last_timeout = Instant::now();
         let mut breakers = self.0.lock();

@@ -14,7 +14,8 @@ use uuid::Uuid;
 
 use super::breakers::{Admission, EXPIRY};
 
-/// Added to a limited wait, so that scheduling delays do not fail a fast validator.
+/// Slack added to `Admission::WaitAtMost`, so that scheduling delays do not time out a fast
+/// validator.
 const JITTER: Duration = Duration::from_millis(100);
 
 #[derive(Default)]
@@ -23,10 +24,12 @@ pub(super) struct WaitBudget {
     /// The total time spent waiting for failed calls. Each topic contributes at most one timeout,
     /// so that a single broken topic never affects the others.
     lost: Duration,
-    /// The time lost on topics that succeeded after the budget ran out, and then failed.
+    /// The time spent waiting for failed calls on topics that appeared to have recovered. Reaching
+    /// half a timeout indicates a new outage.
     lost_again: Duration,
     last_failure: Option<Instant>,
-    /// The end of the last call that was charged. Concurrent calls are charged only once.
+    /// When the last failed call counted in `lost` ended. Used to avoid counting the time of
+    /// overlapping calls twice.
     charged_until: Option<Instant>,
     has_warned: bool,
 }
@@ -36,7 +39,8 @@ struct Topic {
     /// The time spent on failed calls. Successful calls reduce it, so sporadic failures do not add
     /// up.
     lost: Duration,
-    /// The slowest successful call since the budget ran out and the topic last failed.
+    /// The duration of the slowest call that succeeded while the wait budget was exhausted. A
+    /// failure resets it to `None`.
     latency: Option<Duration>,
     is_probing: bool,
 }

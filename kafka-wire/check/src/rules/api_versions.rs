@@ -4,7 +4,7 @@ use super::prelude::*;
 use crate::connection::Connection;
 
 rules!(
-    /// ApiVersions lists itself, with the version that was just used.
+    /// The response lists ApiVersions itself, with a range that includes the request's version.
     #[api(API_VERSIONS)]
     fn lists_itself(t: &Session) {
         let apis = t.send(api_versions()).ok().get("api_keys");
@@ -28,7 +28,8 @@ rules!(
         t.send(api_versions()).ok().get("api_keys").holds(oldest);
     }
 
-    /// A version that is too new gets a version 0 response with UNSUPPORTED_VERSION and the ApiVersions range (KIP-511).
+    /// A request in an unknown version gets a version 0 response with UNSUPPORTED_VERSION and the
+    /// supported ApiVersions range (KIP-511).
     #[api(API_VERSIONS, "3")]
     fn future_version_is_answered_in_version_0(t: &Session) {
         let response =

@@ -220,7 +220,7 @@ rules!(
         t.send(t.outsider().stranger().heartbeat()).error(E::UNKNOWN_MEMBER_ID);
     }
 
-    /// A member that has left is unknown.
+    /// After LeaveGroup, the coordinator no longer recognizes the member's id.
     #[api(LEAVE_GROUP)]
     fn member_is_gone_after_leaving(t: &Session) {
         let member = t.member();

@@ -3,7 +3,7 @@
 use super::prelude::*;
 
 rules!(
-    /// A config set at creation is described with the topic as its source.
+    /// DescribeConfigs reports a config set at topic creation with the source DYNAMIC_TOPIC_CONFIG.
     #[api(DESCRIBE_CONFIGS)]
     fn given_config_is_described(t: &Session) {
         t.config(&configured(t), RETENTION)
@@ -12,7 +12,7 @@ rules!(
             .is("is_sensitive", false);
     }
 
-    /// A config that was not set is also described, with a different source.
+    /// DescribeConfigs includes default values, with a source other than DYNAMIC_TOPIC_CONFIG.
     #[api(DESCRIBE_CONFIGS)]
     fn default_is_described(t: &Session) {
         t.config(&t.partition_with_defaults().topic, "cleanup.policy")
@@ -20,7 +20,7 @@ rules!(
             .is_not("config_source", FROM_TOPIC);
     }
 
-    /// A list of keys selects configs, and an unknown key is left out.
+    /// DescribeConfigs returns only the requested keys, and ignores unknown keys.
     #[api(DESCRIBE_CONFIGS)]
     fn keys_select_configs(t: &Session) {
         let describe = describe_configs(&configured(t))
@@ -48,7 +48,7 @@ rules!(
         t.config(&configured(t), RETENTION).get("synonyms").has_len(0);
     }
 
-    /// A config has its type; retention.ms is a long (KIP-569).
+    /// DescribeConfigs reports each config's type, such as LONG for retention.ms (KIP-569).
     #[api(DESCRIBE_CONFIGS, "3+")]
     fn config_has_its_type(t: &Session) {
         t.config(&configured(t), RETENTION).is("config_type", 5);

@@ -110,7 +110,7 @@ rules!(
         t.send(heartbeat(&consumer(t).0.stranger())).error(E::UNKNOWN_MEMBER_ID);
     }
 
-    /// A member leaves with the epoch -1, and is then unknown.
+    /// A heartbeat with member epoch -1 removes the member from the group.
     #[api(CONSUMER_GROUP_HEARTBEAT)]
     fn member_leaves_with_minus_one(t: &Session) {
         let (member, _) = consumer(t);
@@ -138,7 +138,7 @@ rules!(
         t.send(join.with("member_id", "second")).ok();
     }
 
-    /// A member commits with its epoch.
+    /// A member can commit offsets using its current member epoch.
     #[api(OFFSET_COMMIT, "9+")]
     fn member_can_commit(t: &Session) {
         let (member, partition) = consumer(t);
@@ -197,7 +197,8 @@ rules!(
             .holds([0, 1]);
     }
 
-    /// ConsumerGroupDescribe returns GROUP_ID_NOT_FOUND for a classic group, so that tools fall back.
+    /// ConsumerGroupDescribe returns GROUP_ID_NOT_FOUND for a classic group, so that tools fall
+    /// back to DescribeGroups.
     #[api(CONSUMER_GROUP_DESCRIBE)]
     fn classic_group_is_not_found(t: &Session) {
         describe(t, &t.member()).error(E::GROUP_ID_NOT_FOUND);

@@ -21,7 +21,7 @@ rules!(
         t.polled(partition.fetch(0).with("partitions", twice)).batches().has_len(1);
     }
 
-    /// A Fetch may name a topic again for another partition, as Java's consumer does.
+    /// A Fetch may list the same topic twice with different partitions, as the Java consumer does.
     #[api(FETCH)]
     fn topic_twice_is_fetched_twice(t: &Session) {
         let (first, second) = t.neighbors();
@@ -39,7 +39,7 @@ rules!(
         t.send(super::fetch::endless(t, request!(FETCH { topics: EMPTY, min_bytes: 1 }))).ok();
     }
 
-    /// A fetch gets each whole batch that fits its limits, to the byte.
+    /// A fetch returns as many whole batches as its size limits allow, including an exact fit.
     #[api(FETCH)]
     fn batches_fill_the_limits(t: &Session) {
         let partition = t.partition();
@@ -55,7 +55,7 @@ rules!(
         }
     }
 
-    /// A fetch of a backlog gets at least min_bytes.
+    /// A fetch returns at least min_bytes if that much data is available.
     #[api(FETCH)]
     fn backlog_fills_min_bytes(t: &Session) {
         // The rest of the limit is for the batches' headers.
@@ -64,7 +64,8 @@ rules!(
         t.polled(t.backlog(8, size).fetch(0).with("min_bytes", 8 * size)).batches().has_len(8);
     }
 
-    /// A partition counts towards min_bytes only up to its own limit, so the fetch waits.
+    /// Data beyond partition_max_bytes does not count towards min_bytes, so it does not end a
+    /// fetch's wait.
     #[api(FETCH)]
     fn full_partition_does_not_end_the_wait(t: &Session) {
         t.needs("fetch.max.bytes", 6000);
@@ -105,7 +106,7 @@ rules!(
         t.ends_at(&first, 0);
     }
 
-    /// An unknown topic has authorized operations too, if they are asked for (KIP-430).
+    /// Metadata returns authorized operations on request, even for an unknown topic (KIP-430).
     #[api(METADATA, "8+")]
     fn unknown_topic_has_operations(t: &Session) {
         let ask = metadata(&t.name(Kind::Topic)).with("include_topic_authorized_operations", true);
@@ -121,7 +122,8 @@ rules!(
             .error(E::INVALID_REQUEST);
     }
 
-    /// If the newest record is deleted, the timestamp -3 still finds a record.
+    /// ListOffsets with MAX_TIMESTAMP (-3) still finds a record after the record with the largest
+    /// timestamp is deleted.
     #[api(LIST_OFFSETS, "7+")]
     fn largest_timestamp_survives_a_deletion(t: &Session) {
         let partition = t.partition_with(&[CREATE_TIME]);
@@ -132,7 +134,8 @@ rules!(
         t.result(partition.list_offsets(-3)).ok().at_least("offset", 0);
     }
 
-    /// A special timestamp gets UNSUPPORTED_VERSION in a version that does not know it.
+    /// ListOffsets returns UNSUPPORTED_VERSION for a sentinel timestamp that was introduced after
+    /// the request's version.
     #[api(LIST_OFFSETS, "6+")]
     #[since(3, 9)]
     fn special_timestamp_needs_its_version(t: &Session) {

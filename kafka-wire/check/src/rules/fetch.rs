@@ -26,7 +26,8 @@ rules!(
         topic.one("partitions").ok().is("partition_index", partition.index);
     }
 
-    /// A partition without new records has its watermark and empty records, not null, which some clients cannot parse.
+    /// A partition without new records returns its high watermark and an empty records field,
+    /// because some clients cannot parse null.
     #[api(FETCH)]
     fn records_are_not_null(t: &Session) {
         t.fetched(t.filled(3).fetch(3)).ok().is("records", bytes("")).is("high_watermark", 3);
@@ -203,7 +204,8 @@ rules!(
         t.log(&partition).at(0).is("partition_leader_epoch", partition.known_epoch());
     }
 
-    /// A client whose last epoch ends before its offset is told where the logs diverge (KIP-595).
+    /// If the fetch offset is past the end of last_fetched_epoch, the response reports where that
+    /// epoch ends in diverging_epoch (KIP-595).
     #[api(FETCH, "12+")]
     fn divergence_is_reported(t: &Session) {
         let partition = t.filled(3);

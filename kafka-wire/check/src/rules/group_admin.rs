@@ -105,7 +105,7 @@ rules!(
         t.send(delete_group(&t.member().group)).one("results").error(E::NON_EMPTY_GROUP);
     }
 
-    /// After its last member has left, a group can be deleted once.
+    /// A group can be deleted after its last member has left, and a second deletion fails.
     #[api(DELETE_GROUPS)]
     fn abandoned_group_is_deleted_once(t: &Session) {
         // Kafka may drop a group without offsets by itself.

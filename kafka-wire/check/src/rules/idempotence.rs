@@ -53,7 +53,8 @@ rules!(
         t.append(&partition, producer.batch(0, 3)).is("base_offset", 0);
     }
 
-    /// A gap gets OUT_OF_ORDER_SEQUENCE_NUMBER, and the sequence continues after the last stored record.
+    /// A batch that skips a sequence number gets OUT_OF_ORDER_SEQUENCE_NUMBER, and does not change
+    /// the expected sequence.
     #[api(PRODUCE)]
     fn gap_is_refused(t: &Session) {
         let (partition, producer) = started(t);
@@ -100,7 +101,8 @@ rules!(
         }
     }
 
-    /// A new epoch that continues the old sequence gets OUT_OF_ORDER_SEQUENCE_NUMBER.
+    /// A batch that starts a new epoch without resetting its sequence gets
+    /// OUT_OF_ORDER_SEQUENCE_NUMBER.
     #[api(PRODUCE)]
     fn new_epoch_cannot_continue(t: &Session) {
         let (partition, producer) = started(t);
@@ -144,7 +146,7 @@ rules!(
             .is("base_sequence", 0);
     }
 
-    /// DescribeProducers has a producer's last sequence (KIP-664).
+    /// DescribeProducers reports a producer's last sequence number (KIP-664).
     #[api(DESCRIBE_PRODUCERS)]
     fn producer_is_described(t: &Session) {
         let (partition, producer) = started(t);

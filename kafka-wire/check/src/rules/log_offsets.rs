@@ -11,13 +11,13 @@ rules!(
         t.ends_at(&partition, 0);
     }
 
-    /// The latest offset is that of the next record, and has the timestamp -1.
+    /// A lookup of the latest offset returns the log end offset, with timestamp -1.
     #[api(LIST_OFFSETS)]
     fn latest_is_the_next_offset(t: &Session) {
         t.result(t.filled(5).list_offsets(LATEST)).ok().is("offset", 5).is("timestamp", -1);
     }
 
-    /// The earliest offset is that of the first record, and has the timestamp -1.
+    /// A lookup of the earliest offset returns the first record's offset, with timestamp -1.
     #[api(LIST_OFFSETS)]
     fn earliest_is_the_first_offset(t: &Session) {
         t.result(t.filled(5).list_offsets(EARLIEST)).ok().is("offset", 0).is("timestamp", -1);
@@ -156,7 +156,7 @@ rules!(
         t.result(t.partition().beyond().delete_records(0)).error(E::UNKNOWN_TOPIC_OR_PARTITION);
     }
 
-    /// A deletion in a topic that is only compacted gets POLICY_VIOLATION.
+    /// DeleteRecords on a topic with cleanup.policy=compact gets POLICY_VIOLATION.
     #[api(DELETE_RECORDS)]
     fn compacted_topic_refuses_deletion(t: &Session) {
         let partition = t.partition_with(&[("cleanup.policy", "compact")]);
@@ -179,7 +179,8 @@ rules!(
         t.fetched(shortened(t).fetch(2)).error(E::OFFSET_OUT_OF_RANGE);
     }
 
-    /// The first record that was not deleted can be fetched, with the new start of the log.
+    /// After DeleteRecords, a fetch returns the first remaining record and the new log start
+    /// offset.
     #[api(FETCH)]
     fn kept_records_can_be_fetched(t: &Session) {
         t.polled(shortened(t).fetch(3))
@@ -205,7 +206,7 @@ rules!(
             .is("leader_epoch", partition.epoch);
     }
 
-    /// An epoch that has not begun has the end offset -1.
+    /// OffsetForLeaderEpoch returns end offset -1 for a future epoch.
     #[api(OFFSET_FOR_LEADER_EPOCH)]
     fn future_epoch_has_no_end(t: &Session) {
         let partition = t.filled(5);

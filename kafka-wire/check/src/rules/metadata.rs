@@ -172,7 +172,8 @@ rules!(
         response.one("topics").error(E::UNKNOWN_TOPIC_ID).is("topic_id", id);
     }
 
-    /// Authorized operations that were not asked for are the smallest int32 (KIP-430).
+    /// Unless authorized operations are requested, their field is set to the minimum int32
+    /// (KIP-430).
     #[api(METADATA, "8+")]
     fn operations_are_omitted_unless_asked_for(t: &Session) {
         t.send(metadata(&t.partition().topic))
@@ -222,7 +223,7 @@ rules!(
             .has_len(0);
     }
 
-    /// DescribeCluster has the cluster id and the brokers of Metadata (KIP-700).
+    /// DescribeCluster reports the same cluster id and brokers as Metadata (KIP-700).
     #[api(DESCRIBE_CLUSTER)]
     fn describe_cluster_agrees_with_metadata(t: &Session) {
         let cluster = t.cluster();
@@ -237,7 +238,8 @@ rules!(
         t.send(request!(DESCRIBE_CLUSTER { endpoint_type: 2 })).error(E::MISMATCHED_ENDPOINT_TYPE);
     }
 
-    /// DescribeTopicPartitions stops at the limit, and its cursor leads to the rest (KIP-966).
+    /// DescribeTopicPartitions honors the partition limit, and returns a cursor for the next page
+    /// (KIP-966).
     #[api(DESCRIBE_TOPIC_PARTITIONS)]
     fn partitions_come_in_pages(t: &Session) {
         t.needs("max.request.partition.size.limit", 2);

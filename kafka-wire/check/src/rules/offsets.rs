@@ -47,7 +47,7 @@ rules!(
             .filter(|limit| *limit < 32_000);
         let metadata = "x".repeat(
             limit.unwrap_or_else(|| {
-                skip("offset.metadata.max.bytes is too high for a request to exceed")
+                skip("offset.metadata.max.bytes is set too high to test the limit")
             }) + 1,
         );
         t.result(t.outsider().commit(&t.partition(), 1).with("committed_metadata", metadata))
@@ -91,7 +91,7 @@ rules!(
         t.result(t.member().stranger().commit(&t.partition(), 1)).error(E::UNKNOWN_MEMBER_ID);
     }
 
-    /// While a group has members, a client outside it gets UNKNOWN_MEMBER_ID.
+    /// An offset commit from a non-member gets UNKNOWN_MEMBER_ID while the group has members.
     #[api(OFFSET_COMMIT)]
     fn outsider_cannot_commit_to_an_active_group(t: &Session) {
         let partition = t.partition();
@@ -132,7 +132,8 @@ rules!(
             .is("committed_leader_epoch", -1);
     }
 
-    /// An unknown group has the offset -1, whatever other groups have committed.
+    /// OffsetFetch returns offset -1 for an unknown group, even if other groups have committed
+    /// offsets.
     #[api(OFFSET_FETCH)]
     fn groups_have_their_own_offsets(t: &Session) {
         let (_, partition) = t.group_with_offset();

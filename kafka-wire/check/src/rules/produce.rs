@@ -104,7 +104,7 @@ rules!(
         t.append(&partition, batch(1)).is("base_offset", 0);
     }
 
-    /// A rejected batch has the offset -1.
+    /// The response to a rejected batch has base offset -1.
     #[api(PRODUCE)]
     fn refused_batch_has_no_offset(t: &Session) {
         let corrupt = patched(batch(1), CRC, &[1, 2, 3, 4]);
@@ -130,7 +130,8 @@ rules!(
         expect_invalid(t, patched(batch(2), LAST_OFFSET_DELTA, &7_i32.to_be_bytes()));
     }
 
-    /// A partition without a batch is rejected.
+    /// A Produce request that lists a partition without a record batch gets an error for that
+    /// partition.
     #[api(PRODUCE)]
     fn empty_records_are_refused(t: &Session) {
         expect_invalid(t, Vec::new());
@@ -194,7 +195,8 @@ rules!(
         t.produced(t.partition_with_defaults().produce(batch)).error(E::MESSAGE_TOO_LARGE);
     }
 
-    /// A compacted topic rejects a record without a key, and identifies it from version 8 (KIP-467).
+    /// A compacted topic rejects a record without a key; from version 8, the response gives the
+    /// record's index (KIP-467).
     #[api(PRODUCE)]
     fn compacted_topic_needs_keys(t: &Session) {
         let partition = t.partition_with(&[("cleanup.policy", "compact")]);
@@ -292,7 +294,7 @@ rules!(
         t.log(&partition).at(0).is("timestamp_type", "LogAppendTime").is("max_timestamp", time);
     }
 
-    /// The broker corrects a batch's largest timestamp from its records.
+    /// The broker recomputes the max timestamp in a batch header from the batch's records.
     #[api(PRODUCE)]
     fn max_timestamp_is_corrected(t: &Session) {
         let partition = t.partition_with(&[CREATE_TIME]);

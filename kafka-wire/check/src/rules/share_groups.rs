@@ -42,7 +42,7 @@ rules!(
             .error(E::FENCED_MEMBER_EPOCH);
     }
 
-    /// A member leaves with the epoch -1, and is then unknown.
+    /// A heartbeat with member epoch -1 removes the member from the share group.
     #[api(SHARE_GROUP_HEARTBEAT)]
     fn member_leaves_with_minus_one(t: &Session) {
         let worker = member(t);
@@ -75,7 +75,7 @@ rules!(
         groups.find("group_id", worker.group).is("group_type", "share");
     }
 
-    /// A group gets its first record from the start offset that was set.
+    /// Delivery begins at the start offset set by AlterShareGroupOffsets.
     #[api(ALTER_SHARE_GROUP_OFFSETS)]
     fn group_starts_at_the_altered_offset(t: &Session) {
         let worker = t.applicant_at(2);
@@ -90,7 +90,7 @@ rules!(
         t.send(member(t).alter_offset(0)).error(E::NON_EMPTY_GROUP);
     }
 
-    /// The lag counts the records that are not finished (KIP-1226).
+    /// A share group's lag includes released records but not accepted records (KIP-1226).
     #[api(DESCRIBE_SHARE_GROUP_OFFSETS, "1+")]
     fn lag_leaves_out_accepted_records(t: &Session) {
         let worker = t.holder();
@@ -98,7 +98,7 @@ rules!(
         t.progress(&worker).is("lag", 1);
     }
 
-    /// After its offsets in a topic are deleted, a group has the start offset -1 there.
+    /// After DeleteShareGroupOffsets, the group's start offset for the topic's partitions is -1.
     #[api(DELETE_SHARE_GROUP_OFFSETS)]
     fn deleted_offset_is_gone(t: &Session) {
         let worker = t.applicant_at(2);

@@ -1,4 +1,4 @@
-//! Share groups on topics that have several partitions, grow and lose records, and whose settings change.
+//! Share groups with multiple partitions, added partitions, deleted records and config changes.
 
 use super::prelude::*;
 use crate::stop::catch;
@@ -98,7 +98,8 @@ rules!(
         outcome.unwrap_or_else(|stop| stop.raise());
     }
 
-    /// An offset in an unknown topic gets UNKNOWN_TOPIC_OR_PARTITION, and creates no group.
+    /// AlterShareGroupOffsets for an unknown topic gets UNKNOWN_TOPIC_OR_PARTITION, and does not
+    /// create the group.
     #[api(ALTER_SHARE_GROUP_OFFSETS)]
     fn refused_offset_creates_no_group(t: &Session) {
         let worker = Worker { partition: t.missing_partition(), ..t.applicant() };

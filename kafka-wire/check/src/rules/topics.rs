@@ -48,7 +48,7 @@ rules!(
         created(t, create_topic(&t.name(Kind::Topic), 0).dry_run()).error(E::INVALID_PARTITIONS);
     }
 
-    /// No replicas, or more replicas than brokers, get INVALID_REPLICATION_FACTOR.
+    /// A replication factor of 0, or above the broker count, gets INVALID_REPLICATION_FACTOR.
     #[api(CREATE_TOPICS)]
     fn impossible_replicas_are_refused(t: &Session) {
         for factor in [0, 30_000] {
@@ -142,7 +142,7 @@ rules!(
         }
     }
 
-    /// An assignment together with a partition count gets INVALID_REQUEST.
+    /// Setting both a replica assignment and a partition count gets INVALID_REQUEST.
     #[api(CREATE_TOPICS)]
     fn assignment_excludes_a_count(t: &Session) {
         let node = t.cluster().get("brokers").at(0).int("node_id");
@@ -159,7 +159,8 @@ rules!(
         t.ends_at(&first, 2);
     }
 
-    /// A count that is not above the current count gets INVALID_PARTITIONS.
+    /// A CreatePartitions request that does not increase the partition count gets
+    /// INVALID_PARTITIONS.
     #[api(CREATE_PARTITIONS)]
     fn count_must_grow(t: &Session) {
         let topic = t.first_of(2).topic;
@@ -184,7 +185,8 @@ rules!(
         t.send(grow(&topic, 6)).one("results").ok();
     }
 
-    /// An assignment for fewer partitions than are added gets INVALID_REPLICA_ASSIGNMENT.
+    /// A replica assignment that does not cover every new partition gets
+    /// INVALID_REPLICA_ASSIGNMENT.
     #[api(CREATE_PARTITIONS)]
     fn each_new_partition_needs_an_assignment(t: &Session) {
         let first = t.partition();

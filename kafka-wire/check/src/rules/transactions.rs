@@ -18,7 +18,7 @@ rules!(
     fn long_timeout_is_refused(t: &Session) {
         let timeout = t.numeric_setting("transaction.max.timeout.ms") + 1;
         if timeout > i64::from(i32::MAX) {
-            skip("transaction.max.timeout.ms is too high for a request to exceed");
+            skip("transaction.max.timeout.ms is set too high to test the limit");
         }
         expect_invalid_timeout(t, timeout);
     }
@@ -135,7 +135,7 @@ rules!(
         t.produced(partition.produce(producer.batch(2, 1)).provoking(code)).error(code);
     }
 
-    /// A commit writes a COMMIT marker and an abort an ABORT marker, which takes one offset.
+    /// Ending a transaction writes a COMMIT or ABORT marker, which occupies one offset.
     #[api(END_TXN, "0-4")]
     fn end_writes_a_marker(t: &Session) {
         for committed in [COMMIT, ABORT] {
@@ -229,7 +229,8 @@ rules!(
             .is("first_offset", 0);
     }
 
-    /// An abort before the fetch offset is not listed: the client would drop the producer's later records.
+    /// Fetch does not list a transaction that was aborted before the fetch offset, because the
+    /// client would then drop the producer's later records.
     #[api(FETCH)]
     fn earlier_abort_is_not_listed(t: &Session) {
         let (partition, producer) = ended(t, ABORT);
@@ -260,7 +261,7 @@ rules!(
         t.result(search.with("isolation_level", READ_COMMITTED)).ok().is("offset", -1);
     }
 
-    /// An offset in a transaction is invisible until the commit.
+    /// An offset sent with TxnOffsetCommit becomes visible only when the transaction commits.
     #[api(TXN_OFFSET_COMMIT, "0-4")]
     fn offset_appears_with_the_commit(t: &Session) {
         let (client, partition, producer) = pending_offset(t);
@@ -285,7 +286,7 @@ rules!(
         t.offsets(fetch).one("topics.partitions").error(E::UNSTABLE_OFFSET_COMMIT);
     }
 
-    /// A transaction's offset from another generation gets ILLEGAL_GENERATION (KIP-447).
+    /// A TxnOffsetCommit with the wrong group generation gets ILLEGAL_GENERATION (KIP-447).
     #[api(TXN_OFFSET_COMMIT, "3-4")]
     fn offset_needs_the_generation(t: &Session) {
         let partition = t.partition();

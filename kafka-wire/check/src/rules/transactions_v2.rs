@@ -44,7 +44,8 @@ rules!(
             .is("producer_epoch", next.epoch);
     }
 
-    /// A commit that is repeated with the old epoch gets the same new epoch.
+    /// Retrying a commit with the old producer epoch returns the same bumped epoch as the first
+    /// attempt.
     #[api(END_TXN, "5+")]
     fn commit_can_be_retried(t: &Session) {
         let (_, old, next) = ended(t, COMMIT);

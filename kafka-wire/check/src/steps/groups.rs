@@ -259,7 +259,8 @@ impl Session<'_> {
         (leader, follower)
     }
 
-    /// Sends a LeaveGroup for one member, and returns that member's result in either layout.
+    /// Sends a LeaveGroup for one member and returns that member's result, whether or not the API
+    /// version batches members.
     #[track_caller]
     pub(crate) fn left(&self, request: Request) -> Field {
         let response = self.send(request);
@@ -270,7 +271,8 @@ impl Session<'_> {
         }
     }
 
-    /// Sends an OffsetFetch for one group, and returns that group's result in either layout.
+    /// Sends an OffsetFetch for one group and returns that group's result, whether or not the API
+    /// version batches groups.
     #[track_caller]
     pub(crate) fn offsets(&self, request: Request) -> Field {
         let response = self.send(request);

@@ -128,8 +128,8 @@ impl Session<'_> {
         self.send(request).ok().one("responses.partitions")
     }
 
-    /// Like `fetched`, for when records are expected. Allows time for the broker to load them from
-    /// storage.
+    /// Sends a Fetch for one partition that is expected to return records. Unlike `fetched`, it
+    /// gives the broker time to load them from storage.
     #[track_caller]
     pub(crate) fn polled(&self, request: Request) -> Field {
         self.fetched(request.with("max_wait_ms", 5000)).ok()

@@ -214,7 +214,7 @@ fn admit_topics(
     Ok(group)
 }
 
-/// Removes duplicate group ids, so that the response size is bounded by the state.
+/// Removes duplicate group ids, so that a client cannot inflate the response by repeating an id.
 fn distinct(ids: Vec<KafkaString>) -> impl Iterator<Item = KafkaString> {
     let mut seen = HashSet::new();
     ids.into_iter().filter(move |id| seen.insert(id.clone()))

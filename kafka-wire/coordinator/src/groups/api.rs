@@ -110,7 +110,7 @@ apis! {
     DeleteGroups: DeleteGroupsRequest => DeleteGroupsResponse,
 }
 
-/// Resets a struct to its default with an error code, except for the named fields.
+/// Clears a response struct and sets its error code. The `$kept` fields retain their values.
 macro_rules! reset {
     ($value:expr, $code:expr $(, $kept:ident)*) => {{
         let _old = std::mem::take($value);

@@ -26,7 +26,7 @@ pub enum Resource<'a> {
     Transaction {
         /// The transactional id.
         id: &'a str,
-        /// The producer that the request claims to be.
+        /// The producer id and epoch given in the request, not yet verified.
         producer: Producer,
         /// The group whose offsets the transaction commits.
         group: &'a str,

@@ -45,7 +45,8 @@ pub(super) struct Consumer {
     epoch: i32,
     /// The hash of the subscribed topics in this epoch.
     hash: i64,
-    /// The topic change counter and the subscribed topics hash at the last check.
+    /// The cached hash of the subscribed topics, as
+    /// `(value of Topics::changes when computed, hash)`.
     seen: Option<(u64, i64)>,
     /// The group's epoch for which the target assignment was computed.
     target_epoch: i32,
@@ -59,8 +60,9 @@ pub(super) struct Consumer {
     subscribed: SubscribedTopics,
     /// How many members ask for each assignor.
     votes: BTreeMap<KafkaString, usize>,
-    /// The number of classic members, and how many of them support each protocol.
+    /// The number of members that use the classic protocol.
     legacy_members: usize,
+    /// How many classic members support each protocol name.
     legacy_protocols: BTreeMap<KafkaString, usize>,
     /// All partitions that are assigned to a member or pending revocation.
     owned: BTreeSet<Partition>,
@@ -149,7 +151,8 @@ impl Consumer {
         }
     }
 
-    /// Undoes [`index`](Self::index), except that an unused pattern stays until it is dropped.
+    /// Removes a member's profile from the indexes, undoing [`index`](Self::index). Patterns that
+    /// become unused are removed separately.
     fn unindex(&mut self, profile: &Profile) {
         if decrement(&mut self.subscriptions, &profile.subscription) {
             self.subscribed.remove(&profile.subscription.names);

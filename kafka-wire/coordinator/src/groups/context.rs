@@ -25,17 +25,17 @@ pub(super) enum Timer {
 /// The event that a group timer is waiting for.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub(super) enum GroupTimer {
-    /// The JoinGroup of all members.
+    /// Waiting for all members to send JoinGroup.
     Join,
-    /// The SyncGroup of all members.
+    /// Waiting for all members to send SyncGroup.
     Sync,
     /// A member's next heartbeat.
     Session(KafkaString),
     /// A member's acknowledgement that it revoked partitions.
     Revocation(KafkaString),
-    /// The JoinGroup of a classic member of a consumer group.
+    /// Waiting for this classic-protocol member of a consumer group to send JoinGroup.
     JoinOf(KafkaString),
-    /// The SyncGroup of a classic member of a consumer group.
+    /// Waiting for this classic-protocol member of a consumer group to send SyncGroup.
     SyncOf(KafkaString),
 }
 

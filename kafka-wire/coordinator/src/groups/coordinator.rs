@@ -29,7 +29,7 @@ pub(super) struct Coordinator {
     pub(super) groups: HashMap<KafkaString, Group>,
     /// The groups and partitions for which each producer has pending transactional offsets.
     pub(super) transactions: BTreeMap<i64, BTreeSet<(KafkaString, Place)>>,
-    /// The groups that have offsets of each topic.
+    /// Maps each topic name to the ids of the groups that have offsets for it.
     pub(super) readers: BTreeMap<KafkaString, BTreeSet<KafkaString>>,
     pub(super) markers: RecentMarkers,
     pub(super) cx: Context,
@@ -171,7 +171,8 @@ impl Coordinator {
         Ok((&mut group.kind, &mut self.cx))
     }
 
-    /// Replaces a consumer group, if it has been downgraded.
+    /// Completes a downgrade by replacing consumer group `id` with `successor`. Does nothing for
+    /// `None`.
     fn hand_over(&mut self, id: &KafkaString, successor: Option<Classic>) {
         if let Some(successor) = successor {
             self.get_or_create(id).0.kind = Kind::Classic(successor);

@@ -63,8 +63,8 @@ impl Coordinator {
         }
     }
 
-    /// Applies a group tombstone. Offsets have separate tombstones, so if any remain, the group is
-    /// migrating to another protocol.
+    /// Applies a group tombstone. If the group still has offsets, the tombstone is part of a
+    /// protocol migration, so an empty classic group is kept to hold them.
     fn replay_deletion(&mut self, id: &KafkaString) {
         match self.groups.get_mut(id) {
             Some(group) if !group.offsets.is_empty() => {

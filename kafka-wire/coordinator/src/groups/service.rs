@@ -34,13 +34,15 @@ pub trait GroupHost: Send + Sync + 'static {
     }
 
     /// Returns the current time. The default starts from the system time and then advances
-    /// monotonically. If your clock jumps, call [`GroupService::with`].
+    /// monotonically. If your clock jumps, call [`GroupService::with`] to fire the timers that are
+    /// now due.
     fn now(&self) -> Timestamp {
         monotonic_now()
     }
 }
 
-/// The ticket of a request in a [`GroupService`].
+/// The ticket type of a [`GroupService`]: a channel that delivers a response to the waiting
+/// request.
 #[derive(Debug)]
 pub struct Waiter(oneshot::Sender<GroupResponse>);
 
@@ -146,7 +148,8 @@ impl GroupService {
         }))
     }
 
-    /// Hands a request to the coordinator. Unlike the handler, this lets you change the response.
+    /// Submits a request to the coordinator and returns its response. Call this from your own
+    /// handler to inspect or modify the response before sending it.
     pub fn call(
         &self,
         request: GroupRequest,

@@ -77,7 +77,7 @@ impl<'a, S: Store> Case<'a, S> {
         self.open().await
     }
 
-    /// Opens the log, and stores `0..3` and `3..4`, then `4..10`.
+    /// Opens the log and appends three blocks: offsets `0..3` and `3..4` in one call, then `4..10`.
     pub(super) async fn filled(&self) -> Result<S::Log, Violation> {
         let log = self.open().await?;
         log.append(&blocks(&[0, 3, 4])).await?;
@@ -99,7 +99,7 @@ pub(super) fn blocks(bounds: &[i64]) -> Vec<Block> {
     bounds.iter().zip(bounds.iter().skip(1)).map(|(start, end)| block(*start..*end)).collect()
 }
 
-/// Checks that the log has exactly the blocks between these bounds, from `offset` on.
+/// Checks that reading from `offset` returns exactly the blocks that `blocks(bounds)` creates.
 pub(super) async fn expect_blocks(
     log: &impl Log,
     offset: i64,

@@ -144,7 +144,8 @@ impl<S: Store> Case<'_, S> {
         }
     }
 
-    /// Checks that an append was atomic and is consistent with the `end` seen by the next open.
+    /// Checks that an append stored all of `blocks` or none, and all of them if it succeeded. `end`
+    /// is the log's end offset after reopening.
     async fn check_append(
         &self,
         log: &S::Log,
@@ -168,7 +169,7 @@ impl<S: Store> Case<'_, S> {
     }
 }
 
-/// A block for each offset.
+/// Creates one large block per offset, filled with the byte `fill`.
 fn large(offsets: Range<i64>, fill: u8) -> Vec<Block> {
     let bytes = bytes::Bytes::from(vec![fill; SIZE]);
     offsets.map(|offset| Block { offsets: offset..offset + 1, bytes: bytes.clone() }).collect()

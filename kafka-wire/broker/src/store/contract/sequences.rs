@@ -29,7 +29,7 @@ impl<S: Store> Case<'_, S> {
         for max_bytes in [0, 1] {
             let read = log.read(0, max_bytes).await?;
             if read.is_empty() || !blocks(&[0, 3, 4]).starts_with(&read) {
-                return Err(Violation(format!("a read of {max_bytes} bytes at 0 gave {read:?}")));
+                return Err(Violation(format!("`read(0, {max_bytes})` returned {read:?}")));
             }
         }
         Ok(())
@@ -169,7 +169,7 @@ impl<S: Store> Case<'_, S> {
         old.replace(&blocks(&[7, 11])).await?;
 
         let log = self.take_over().await?;
-        is_fenced("the replacement by an older handle", old.replace(&blocks(&[0, 7])).await)?;
+        is_fenced("`replace` on the old handle", old.replace(&blocks(&[0, 7])).await)?;
         equal("the offsets", 0..11, log.offsets().await?)?;
         expect_blocks(&log, 0, &[0, 3, 7, 11]).await
     }

@@ -87,7 +87,7 @@ impl Share {
     }
 }
 
-/// A member's partition count and index.
+/// `(number of assigned partitions, member index)`, so the least loaded member sorts first.
 type Load = (usize, usize);
 
 /// A min-heap of indexes with lazy updates: a key that has increased is corrected when it reaches
@@ -100,13 +100,14 @@ type LazyMinHeap<K> = BinaryHeap<Reverse<(K, usize)>>;
 struct Table<'a> {
     group: &'a GroupSpec<'a>,
     shares: Vec<Share>,
-    /// The pool of each topic.
+    /// Maps each topic index to its pool, a set of topics that have the same subscribers.
     pool_of: Vec<usize>,
-    /// The subscriptions that include each pool.
+    /// For each topic pool, the indexes of the subscriptions that include it.
     readers: Vec<Vec<usize>>,
     /// The members of each subscription.
     loads: Vec<BTreeSet<Load>>,
-    /// The subscriptions of each pool, ordered by their least loaded member.
+    /// For each topic pool, a heap of its subscriptions. The top one contains the least loaded
+    /// member.
     takers: Vec<LazyMinHeap<Load>>,
 }
 

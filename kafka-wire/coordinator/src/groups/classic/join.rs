@@ -21,7 +21,8 @@ const MAX_ID_PREFIX: usize = 32_767 - 37;
 
 /// From this version, the request has a separate rebalance timeout.
 const REBALANCE_TIMEOUT: ApiVersion = 1;
-/// From this version, a new member joins again with the id that it is given (KIP-394).
+/// The first JoinGroup version in which a new member gets `MEMBER_ID_REQUIRED` and must rejoin with
+/// the assigned id (KIP-394).
 pub(in crate::groups) const ID_REQUIRED: ApiVersion = 4;
 /// From this version, a leader can be told not to assign (KIP-814).
 const SKIP_ASSIGNMENT: ApiVersion = 9;

@@ -44,7 +44,7 @@ pub(super) struct Member {
     joining: Option<Ticket>,
     /// The member's pending SyncGroup.
     pub(super) syncing: Option<Ticket>,
-    /// The member's rank and arrival order.
+    /// The sort key for leader election: the member's `Choices::rank`, then its arrival order.
     order: (u32, u64),
 }
 

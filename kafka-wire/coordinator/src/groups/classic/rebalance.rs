@@ -59,7 +59,8 @@ impl Classic {
         }
     }
 
-    /// Starts the next generation without the dynamic members that did not join.
+    /// Ends the join phase: removes dynamic members that did not rejoin, and starts the next
+    /// generation.
     fn end_join(&mut self, cx: &mut Context) {
         cx.cancel(&self.id, GroupTimer::Join);
         self.delay_left_ms = 0;

@@ -106,7 +106,8 @@ impl Profile {
         self.legacy.iter().flat_map(|legacy| &legacy.protocols)
     }
 
-    /// Estimates the memory for the member and its records, each of which repeats both ids.
+    /// Estimates the memory for the member and its log records. Each record's key contains the
+    /// group id and member id.
     pub(super) fn size(&self, group_id: &str, id: &str) -> usize {
         let keys = RECORDS * (group_id.len() + id.len());
         let texts = [&self.client_id, &self.client_host, &self.subscription.pattern];

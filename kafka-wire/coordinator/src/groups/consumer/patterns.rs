@@ -9,9 +9,10 @@ use crate::pattern::select;
 use super::Consumer;
 use super::resolved::ResolvedPattern;
 
-/// The minimum interval between two passes of a group's patterns over all topics.
+/// The minimum time between two evaluations of a group's regex subscriptions against all topics.
 const MIN_REFRESH_INTERVAL_MS: i64 = 10_000;
-/// The step budget per heartbeat. The rest of a pass is deferred to later heartbeats.
+/// The maximum regex matching work per heartbeat, in steps. Any remaining patterns are evaluated
+/// during later heartbeats.
 const STEPS_PER_HEARTBEAT: usize = 1 << 20;
 /// The fixed cost of compiling and storing a pattern, in steps.
 const PATTERN_STEPS: usize = 4096;
@@ -36,8 +37,8 @@ impl Consumer {
         self.store_pattern(cx, text, None);
     }
 
-    /// Indexes the replayed matches and checks whether they are stale. Metadata versions may not be
-    /// comparable across restarts.
+    /// Indexes the regex matches loaded from the log. Reruns the patterns to detect stale matches,
+    /// because metadata versions may not be comparable across restarts.
     pub(super) fn index_loaded_patterns(&mut self, cx: &Context) {
         let patterns = &mut self.patterns;
         let mut is_current = true;

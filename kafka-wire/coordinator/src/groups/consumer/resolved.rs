@@ -59,7 +59,8 @@ impl ResolvedPattern {
         Self { charge: cx.memory.take(Self::size(&topics)), topics, version, time }
     }
 
-    /// Estimates the memory for the topic names in this struct, the group's index and the record.
+    /// Estimates the memory used by matched topic names, including their entries in the group's
+    /// topic index and log record.
     pub(super) fn size(topics: &[KafkaString]) -> usize {
         topics.iter().map(|name| 4 * size_of_val(name) + name.len()).sum()
     }

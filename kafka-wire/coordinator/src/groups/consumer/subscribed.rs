@@ -17,12 +17,13 @@ const MAX_PATCHES: usize = 64;
 pub(super) struct SubscribedTopics {
     /// The number of distinct subscriptions and patterns that include each name.
     counts: BTreeMap<KafkaString, usize>,
-    /// The sorted names of the subscribed topics that exist, and their fingerprints.
+    /// The sorted names of the subscribed topics that exist. `fingerprints` is in the same order.
     existing: Vec<KafkaString>,
     fingerprints: Vec<[u8; 8]>,
-    /// The topic change counter when the lists were built, or `None` if they must be rebuilt.
+    /// The value of `Topics::changes` when `existing` and `fingerprints` were built, or `None` if
+    /// they must be rebuilt.
     listed_at: Option<u64>,
-    /// The names added or removed since the lists were built.
+    /// The topic names subscribed or unsubscribed since `existing` was last updated.
     patches: Vec<KafkaString>,
 }
 

@@ -9,7 +9,8 @@ use crate::groups::context::Context;
 
 use super::Consumer;
 
-/// The estimated size of a partition in a target, in a current assignment and in the index.
+/// The estimated memory per assigned partition, summed over the target assignment, the current
+/// assignment and the group's set of owned partitions.
 const PARTITION_BYTES: usize = 96;
 
 impl Consumer {

@@ -16,7 +16,7 @@ pub(super) struct Sender {
 }
 
 impl Sender {
-    /// The sender's existing member id, if it is already in the group.
+    /// Returns the id of the static member being replaced, or the sender's own id if there is none.
     pub(super) fn old_id(&self) -> &KafkaString {
         self.replaces.as_ref().unwrap_or(&self.id)
     }
@@ -43,7 +43,7 @@ pub(super) fn new_id(cx: &mut Context) -> KafkaString {
 }
 
 impl Consumer {
-    /// Finds the member, if it exists and holds the instance id.
+    /// Looks up the member `id`. If `instance_id` is given, it must belong to that member.
     pub(super) fn sender(
         &self,
         id: &KafkaString,

@@ -34,8 +34,9 @@ const RECORD_VERSION: ApiVersion = 4;
 /// The only record version with an expiry timestamp. It has no leader epoch or topic id.
 const EXPIRING_RECORD_VERSION: ApiVersion = 1;
 
-/// Limits the bytes that one commit spends on repeating the group id in each offset record. The
-/// value is Kafka's maximum batch size. Ids of up to `ORDINARY_ID` bytes are exempt.
+/// The maximum for the group id's length times the number of offsets in one commit, because each
+/// offset record repeats the id. The value is Kafka's maximum batch size. Group ids of up to
+/// `ORDINARY_ID` bytes are exempt.
 const MAX_REPEATED_BYTES: usize = 1 << 20;
 const ORDINARY_ID: usize = 255;
 
@@ -157,7 +158,7 @@ impl Coordinator {
         TxnOffsetCommitResponse { topics, ..Default::default() }
     }
 
-    /// Returns the error code of each entry.
+    /// Validates the committer and commits the valid entries. Returns one error code per entry.
     fn commit_entries(
         &mut self,
         id: &KafkaString,

@@ -129,8 +129,9 @@ impl Fetch<'_> {
         }
     }
 
-    /// Lists the partitions with committed offsets that the client may see. Hidden offsets also
-    /// count toward the budget for duplicates.
+    /// Lists the partitions that have committed offsets, omitting topics that the client may not
+    /// access. Omitted offsets still count toward `MAX_REPEATED_BYTES` if the request repeats the
+    /// group.
     fn all_topics(&self, offsets: &Offsets) -> Vec<OffsetFetchRequestTopics> {
         let mut topics: Vec<OffsetFetchRequestTopics> = Vec::new();
         for ((name, index), offset) in &offsets.committed {
