@@ -119,14 +119,15 @@ impl<A: AsyncFn() -> io::Result<Report>> Election<A> {
         answer
     }
 
-    /// Backs off until the peer responds again. The peer has just taken over the store, so it is
-    /// alive, and its silence may only mean a network partition.
+    /// Increases the failover timeout after the peer has fenced this process. Fencing proves that
+    /// the peer is alive, so failed polls may only mean a network partition. The longer timeout
+    /// applies until the peer responds again.
     pub(crate) fn note_fence(&mut self) {
         self.failover_timeout =
             (self.failover_timeout * 4).min(LONGEST_BACKOFF).max(self.base_timeout);
     }
 
-    /// After a failed startup, waits long enough for the peer to try.
+    /// Waits after a failed startup, to give the peer a chance to take over the store.
     pub(crate) async fn give_way(&self) {
         sleep(self.base_timeout * 2).await;
     }

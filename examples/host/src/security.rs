@@ -87,9 +87,9 @@ impl<'a> SecuritySettings<'a> {
         security
     }
 
-    /// Adds the settings to `config`. Those already used by a listener are added only for
-    /// DescribeConfigs. Records an error for each invalid value, and for each security setting that
-    /// would be ignored.
+    /// Applies the settings to the broker's `config`. Settings that a listener has already applied
+    /// are only recorded, so that DescribeConfigs reports them. Adds an error to `errors` for each
+    /// invalid value, and for each security setting that would be ignored.
     pub(crate) fn configure(self, mut config: Config, errors: &mut Errors) -> Config {
         let Self { settings, used, served, defaults } = self;
         if let Some(class) = settings.get(AUTHORIZER).map(|it| it.value.as_str())

@@ -18,7 +18,7 @@ const MIN_STARTUP_TIMEOUT: Duration = Duration::from_secs(60);
 pub(crate) enum Role {
     Standby,
     Starting,
-    /// Startup is making no progress, and is blocking the thread that would abort it.
+    /// Startup has hung in a blocking call, so the startup timeout cannot cancel it.
     Stalled,
     Serving,
     /// The broker is running but has lost its lease.
@@ -152,7 +152,8 @@ impl State {
 }
 
 impl Report {
-    /// Whether this report proves that the cluster exists. Release 0.1.3 reports no cluster id.
+    /// Whether the reporting process is known to have served clients. The cluster id alone cannot
+    /// show this, because release 0.1.3 does not report one.
     pub(crate) fn has_served(&self) -> bool {
         self.cluster_id.is_some()
             || matches!(self.role, Role::Serving | Role::CutOff | Role::Stopping)

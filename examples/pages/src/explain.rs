@@ -75,7 +75,7 @@ pub fn explain(schemas: &[&'static MessageSchema], version: ApiVersion, bytes: &
             best = Some((candidate, tree));
         }
     }
-    best.map_or_else(|| problem("there is no schema"), |(best, tree)| explained(best, &tree))
+    best.map_or_else(|| problem("no schema was provided"), |(best, tree)| explained(best, &tree))
 }
 
 /// Lists the ways to read `bytes` as this message, the most likely one first.
@@ -105,8 +105,8 @@ fn candidates<'a>(
     candidates
 }
 
-/// Splits a record's key or value into the version and the bytes of the message. Returns `None` if the
-/// record holds another message.
+/// Parses the prefix of a record key or value, and returns the message version and body. Returns
+/// `None` if the record does not match `schema`.
 fn record(schema: &MessageSchema, bytes: &[u8]) -> Option<(ApiVersion, Bytes)> {
     let bytes = Bytes::copy_from_slice(bytes);
     let (record_type, version, body) = match schema.kind {

@@ -35,8 +35,8 @@ pub(crate) fn widths(tree: &Tree<'_>) -> (usize, usize) {
     (nodes.clone().map(name).max().unwrap_or(0), nodes.map(ty).max().unwrap_or(0))
 }
 
-/// Renders the nodes at `depth` with their children. The error becomes the last child of the last node
-/// that is still open.
+/// Renders the nodes at `depth` with their children. A decode error is shown as the last child of
+/// the node that was being decoded.
 fn list(
     nodes: &[Node<'_>],
     depth: usize,

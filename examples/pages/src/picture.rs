@@ -12,11 +12,11 @@ use crate::parts::{Classes, NAMES};
 const LETTER: usize = 8;
 const LINE: usize = 17;
 
-/// Grid columns of the offsets, the first byte, and the message summary.
+/// The character column where the hex grid's offset labels start.
 const LEFT: usize = 2;
 const BYTES: usize = LEFT + 6;
 const FACTS: usize = BYTES + 3 * WIDTH + 2;
-/// Grid line of the column headers and the start of the summary.
+/// The text line where the hex grid's header and the message summary start.
 const TOP: usize = 3;
 
 const FONTS: &str = "\

@@ -114,7 +114,7 @@ pub fn run(args: Args) -> ExitCode {
 /// Runs the cluster until shutdown. An error is a one-line message.
 async fn serve(args: Args, log: &Log) -> Result<(), String> {
     let mut signals =
-        Signals::new().map_err(|error| format!("cannot wait for signals: {error}"))?;
+        Signals::new().map_err(|error| format!("cannot install signal handlers: {error}"))?;
     let cluster = builder(&args, log)?.start().map_err(|error| error.to_string())?;
 
     #[cfg(feature = "tls")]

@@ -14,8 +14,9 @@ pub(crate) struct Offered {
     pub(crate) tls: bool,
 }
 
-/// Returns the listeners to serve, starting with the bootstrap listener. That is the one that
-/// `--advertise` applies to, or otherwise one that a local test can reach.
+/// Returns the listeners to serve, with the bootstrap listener first. With `--advertise`, the
+/// configured order is kept. Without it, listeners with a local address come first, so that a test
+/// on this machine can connect.
 pub(crate) fn served(
     listeners: Vec<Listener>,
     offered: Offered,
@@ -59,7 +60,7 @@ fn lacks(Listener { security, .. }: &Listener, offered: Offered) -> Option<&'sta
     } else if security.tls && !offered.tls {
         Some("TLS: pass --tls")
     } else if security.certificate {
-        Some("client certificates, which are not checked here: pass --config ssl.client.auth=none")
+        Some("client certificates, which are unsupported: pass --config ssl.client.auth=none")
     } else {
         None
     }

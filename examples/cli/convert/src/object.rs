@@ -78,8 +78,8 @@ impl<'de, V: Deserialize<'de>> Visitor<'de> for Entries<V> {
     }
 }
 
-/// Parses JSON and rejects duplicate keys, which `serde_json` would accept. An error starts with
-/// the path.
+/// Parses JSON and rejects duplicate keys, which `serde_json` would accept. Error messages start
+/// with the JSON path of the invalid value.
 pub(crate) fn strict(raw: &RawValue) -> Result<Value, String> {
     within(raw.get(), DEPTH)
 }

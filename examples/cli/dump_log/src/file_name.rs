@@ -6,7 +6,7 @@ use crate::Kind;
 
 /// Extensions that Kafka appends to a file that it replaces or deletes.
 const LEFT_OVER: [&str; 3] = ["deleted", "swap", "cleaned"];
-/// Suffixes that Kafka appends to a directory name, after a dot and an id.
+/// Suffixes of partition directories that Kafka has renamed, as in `orders-3.0a1b2c-delete`.
 const LEFT_OVER_FOLDER: [&str; 3] = ["-delete", "-future", "-stray"];
 
 /// Infers the kind from the extension, such as `.log` or `.log.deleted`.
@@ -24,8 +24,8 @@ pub(crate) fn kind(path: &Path) -> Option<Kind> {
     })
 }
 
-/// Whether the name is that of a Kafka file. The extension is not enough, because other programs
-/// use `.log` too.
+/// Whether the file is named like one of Kafka's log files. The extension is not enough, because
+/// other programs use `.log` too.
 pub(crate) fn is_kafkas(path: &Path) -> bool {
     kind(path).is_some() && (base_offset(path).is_some() || path.ends_with("bootstrap.checkpoint"))
 }

@@ -19,7 +19,7 @@ use crate::{Kind, file_name};
 pub(crate) enum Entry {
     /// The batch that ends with `offset` begins at byte `position`.
     Position { offset: i64, position: u64 },
-    /// The batch that ends with `offset` is the first one to reach `timestamp`.
+    /// A time index entry: the first batch to reach `timestamp` ends at `offset`.
     Time { offset: i64, timestamp: i64 },
     /// An aborted transaction.
     Aborted(AbortedTxn),
@@ -180,7 +180,9 @@ impl Log {
     fn mismatch(&mut self, entry: &Entry) -> Result<Option<String>, DumpError> {
         let offset = entry.offset();
         let batch = self.reach(offset).map_err(|stopped| match stopped {
-            DumpError::Broken(text) => DumpError::Broken(format!("its segment is corrupt: {text}")),
+            DumpError::Broken(text) => {
+                DumpError::Broken(format!("the indexed segment is corrupt: {text}"))
+            }
             other => other,
         })?;
         Ok(match (entry, batch.filter(|batch| batch.last_offset == offset)) {

@@ -141,7 +141,8 @@ pub(crate) fn record_json(record: &Record<'_>, content: &Content) -> Value {
     Value::Object(object)
 }
 
-/// Inserts UTF-8 data as text under `key`, and other data as base64 under `key` plus `Base64`.
+/// Inserts `bytes` as text under `key` if they are valid UTF-8. Other data is base64-encoded, and
+/// the key gets a suffix, as in `valueBase64`.
 fn insert_bytes(object: &mut Map<String, Value>, key: &str, bytes: Option<&[u8]>) {
     match bytes.map(|bytes| str::from_utf8(bytes).map_err(|_| bytes)) {
         None => object.insert(key.into(), Value::Null),

@@ -10,7 +10,8 @@ use crate::sources::succeeded;
 
 const RUNTIME: &str = "kafka-wire";
 
-/// Builds the crate in `folder` and exports the schemas that it lists at `schemas`.
+/// Builds the crate in `folder` and exports its schemas as JSON. `schemas` is the Rust path of the
+/// crate's schema list, such as `my_crate::SCHEMAS`.
 pub(crate) fn exports(folder: &Path, schemas: &str) -> Result<Vec<(PathBuf, String)>, String> {
     let is_path = |text: &str| {
         !text.is_empty() && text.chars().all(|c| c.is_alphanumeric() || c == '_' || c == ':')

@@ -108,7 +108,7 @@ impl Report<'_> {
     }
 }
 
-/// Escapes text for a GitHub command.
+/// Percent-encodes `%`, line breaks and the characters in `more`, for a GitHub Actions annotation.
 fn escaped(text: &str, more: &[char]) -> String {
     let is_special = |c: char| matches!(c, '%' | '\r' | '\n') || more.contains(&c);
     let escape = |c: char| match is_special(c) {

@@ -88,7 +88,7 @@ pub(crate) fn succeeded(program: &str, output: Output) -> Result<String, String>
 }
 
 fn utf8(program: &str, bytes: Vec<u8>) -> Result<String, String> {
-    String::from_utf8(bytes).map_err(|_| format!("{program} printed something other than UTF-8"))
+    String::from_utf8(bytes).map_err(|_| format!("the output of {program} is not valid UTF-8"))
 }
 
 fn stdout(program: &str, output: Output) -> Result<Vec<u8>, String> {

@@ -8,7 +8,8 @@ use crate::arguments::form_name;
 use crate::capture::Request;
 use crate::subject::Shape;
 
-/// Picks the best guess to suggest for `bytes`, which do not decode as `stated`.
+/// Picks the most likely interpretation of `bytes` after decoding has failed. `stated` is the
+/// interpretation that the user requested.
 pub(crate) fn likeliest<'g>(
     guesses: &'g [Guess],
     bytes: &[u8],

@@ -113,7 +113,8 @@ struct Sink {
 #[derive(Debug)]
 struct Queued {
     connection: usize,
-    /// The segment's sender and end position. `None` closes the connection.
+    /// The side that sent the queued TCP segment, and the segment's end position. `None` if this
+    /// queue entry is a connection close.
     segment: Option<(usize, SegmentEnd)>,
     cost: usize,
     deadline: Duration,

@@ -72,7 +72,7 @@ impl Document {
         let counts: Vec<String> = counts.filter_map(counted).collect();
         (!counts.is_empty()).then(|| {
             format!(
-                "a page has at most {FRAMES} frames and {ROWS} rows; left out: {}; choose with --only, \
+                "HTML output is limited to {FRAMES} frames and {ROWS} rows; left out: {}; filter with --only, \
                  or use text or --json",
                 counts.join(", ")
             )
@@ -124,7 +124,8 @@ impl Document {
     }
 }
 
-/// Renders a tree, zeroing its secrets and all bytes from offset `unknown`.
+/// Renders a field tree as HTML. Secrets are shown as zeros, as are the undecoded bytes, which
+/// start at offset `unknown`.
 fn tree(view: &View<'_>, unknown: usize) -> Markup {
     let mut masked = view.secrets.mask(view.tree.bytes());
     masked.get_mut(unknown..).unwrap_or_default().fill(0);

@@ -107,8 +107,9 @@ impl Source {
 }
 
 impl Packets {
-    /// Runs `read` on a new thread. It emits packets until its callback returns `false`, and
-    /// returns the reason if the capture ends early.
+    /// Spawns a thread that runs `read` to produce the packets. `read` must pass each packet to its
+    /// callback until the callback returns `false`. If the capture ends early, `read` returns the
+    /// reason.
     fn new(
         is_live: bool,
         read: impl FnOnce(&mut dyn FnMut(Packet) -> bool) -> io::Result<Option<String>> + Send + 'static,

@@ -12,7 +12,8 @@ use crate::arguments::form_name;
 use crate::subject::{Content, Shape, Subject};
 use crate::view::{Inner, Row, View, error_text};
 
-/// Writes a subject as one JSON line with its description, header, body, tree and error.
+/// Writes a frame or other decoded input as one JSON line, with its description, header, body,
+/// field tree and error.
 pub(crate) fn subject(out: &mut impl Write, subject: &Subject<'_>) -> io::Result<()> {
     let mut object = subject.keys.clone();
     let mut size = subject.bytes.len();
@@ -78,7 +79,8 @@ fn body(view: &View<'_>, shape: &Shape) -> Option<Value> {
     Some(json)
 }
 
-/// Writes the non-empty `object` with the tree's rows and error appended.
+/// Writes `object` as JSON, adding a `tree` array and, if decoding failed, an `error` key. `object`
+/// must not be empty.
 fn with_tree(out: &mut impl Write, object: Value, view: &View<'_>) -> io::Result<()> {
     let mut keys = object.to_string();
     drop(object);
@@ -153,7 +155,8 @@ fn value(row: Row<'_>) -> Option<Value> {
     })
 }
 
-/// Appends a key with a trusted string from the message catalogue, unless `text` is `None`.
+/// Appends `"key":"text"` to the JSON object being written, unless `text` is `None`. Pass only
+/// trusted text from the message schemas.
 fn text(out: &mut impl Write, key: &str, text: Option<&str>) -> io::Result<()> {
     let Some(text) = text else { return Ok(()) };
     write!(out, ",\"{key}\":")?;

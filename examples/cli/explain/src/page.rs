@@ -21,7 +21,7 @@ const WIDEST: usize = 84;
 /// Maximum number of lines buffered for column alignment.
 const ALIGNED: usize = 10_000;
 
-/// Writes a subject as text.
+/// Renders decoded input as text: a hex dump and a field tree.
 #[derive(Debug)]
 pub(crate) struct Page<W> {
     out: W,

@@ -146,7 +146,8 @@ fn right_size(bytes: &[u8], shape: &Shape, scope: &Scope) -> Option<u32> {
     shape.tree(&bytes, &scope.options).error().is_none().then_some(size)
 }
 
-/// Reads the version from the bytes; the newest version if they do not state one.
+/// Reads the message version from the header or prefix in `bytes`. Falls back to the schema's
+/// newest version if the input contains no version.
 fn said_version(schema: &MessageSchema, form: Form, bytes: &[u8]) -> ApiVersion {
     let int16 = |at: usize| bytes.get(at..)?.first_chunk().copied().map(i16::from_be_bytes);
     let version = match form {

@@ -90,8 +90,9 @@ fn unreadable(error: hex::Error) -> io::Error {
     io::Error::other(format!("{error}\n{FORMS}"))
 }
 
-/// Decodes standard or URL-safe base64. Almost any word is valid base64, so short input must end in
-/// padding or start with a small byte, as most Kafka messages do.
+/// Decodes standard or URL-safe base64. Almost any word is valid base64, so short input is accepted
+/// only if it ends with `=` or starts with `A`. Most Kafka messages start with a zero byte, which
+/// encodes to `A`.
 fn base64(text: &str) -> Option<Pasted> {
     let text = hex::unwrapped(text);
     let lines = text.trim().trim_matches(['"', '\'', '`']).lines().map(str::trim);

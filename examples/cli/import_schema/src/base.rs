@@ -28,8 +28,8 @@ pub(crate) struct Inherited<'m> {
 }
 
 impl Base {
-    /// Removes the groups that are unchanged since the base from `groups`, and returns them.
-    /// `groups` belongs to `newer`.
+    /// Finds the message files that are unchanged since the base release, so that they can be
+    /// re-exported. Moves them out of `groups`, which lists the files of the `newer` release.
     pub(crate) fn inherit<'m>(
         &self,
         newer: &Schemas,

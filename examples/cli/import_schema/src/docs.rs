@@ -37,7 +37,7 @@ pub(crate) struct Item {
 }
 
 impl Item {
-    /// A row in kafka-wire's tables.
+    /// Identifies a row of kafka-wire's API or error code table by its constant, such as `PRODUCE`.
     pub(crate) fn row(constant: &str) -> Self {
         Self { field: constant.to_owned(), ..Self::default() }
     }
@@ -87,8 +87,8 @@ impl Docs {
         }
     }
 
-    /// The file's code generation attribute, if any, which applies to all of its structs. Returns
-    /// `new` if the file has no structs yet.
+    /// Returns the code generation attribute shared by the existing file's structs, if any. If the
+    /// file has no structs yet, returns the default given in `new`.
     pub(crate) fn how_compiled_or<'a>(&'a self, new: Option<&'a str>) -> Option<&'a str> {
         if self.structs { self.how_compiled.as_deref() } else { new }
     }

@@ -5,7 +5,7 @@ use crate::docs::{self, Docs};
 use crate::group::Group;
 use crate::names;
 
-/// The first line of a new index.
+/// The default doc comment of the generated module that declares the message files.
 pub(crate) const MESSAGES_HEAD: &str = "Messages, imported from their schemas.";
 
 /// The start of the schema list in a module imported with `--base`.
@@ -51,8 +51,8 @@ pub(crate) fn over_base(
     blocks.into_iter().filter(|block| !block.is_empty()).collect::<Vec<_>>().join("\n")
 }
 
-/// The module for kafka-wire. It also has a macro from which `messages.rs` generates code for each
-/// message.
+/// Generates the module that declares kafka-wire's built-in messages. It includes a macro that
+/// `messages.rs` uses to generate code for each message.
 pub(crate) fn catalogue(groups: &[Group<'_>], docs: &Docs) -> String {
     let head = docs.module_or("Kafka's messages, imported from its schemas.");
     format!("{head}\n{}\n{}", modules(groups, docs), for_each_message(groups))

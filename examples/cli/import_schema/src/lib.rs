@@ -55,8 +55,8 @@ pub struct Options {
     pub borrowed: bool,
     /// Whether the schemas' `about` is left out of the docs.
     pub no_about: bool,
-    /// The path of the runtime in the crate, if not `kafka_wire`. It has no effect in kafka-wire
-    /// itself.
+    /// The Rust path by which generated code refers to the kafka-wire crate. Defaults to
+    /// `kafka_wire`. Ignored when generating code inside kafka-wire itself.
     pub runtime: Option<String>,
 }
 
@@ -228,7 +228,8 @@ fn is_selected(only: &[String], group: &Group<'_>) -> bool {
     only.is_empty() || only.iter().any(called)
 }
 
-/// Whether a file that cannot be read is named after one of the APIs or messages in `only`.
+/// Whether `file` is named after an API or message in `only`. Used for invalid schema files, whose
+/// message name is unavailable.
 fn is_file_of(only: &[String], file: &Path) -> bool {
     let stem = file.file_stem().and_then(|stem| stem.to_str()).unwrap_or_default();
     let ends = ["", "Request", "Response", "Key", "Value"];

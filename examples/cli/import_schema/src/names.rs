@@ -21,7 +21,8 @@ const KEYWORDS: &[&str] = &[
 /// Keywords that cannot be raw identifiers.
 const PATHS: &[&str] = &["self", "super", "crate"];
 
-/// Names that generated files use, besides those in the table of Kafka's types.
+/// Type and trait names that generated code uses, in addition to the Rust types for Kafka's
+/// primitives. Generated structs must not shadow them.
 const TYPES: &[&str] = &[
     "Box",
     "Clone",
@@ -81,7 +82,8 @@ pub(crate) fn of_message(message: &Message) -> String {
     }
 }
 
-/// The Rust names of a struct's fields. If two would be equal, Kafka's names distinguish them.
+/// Returns the snake_case names of a struct's fields. Names that would collide are converted with
+/// Kafka's snake_case rules instead.
 pub(crate) fn of_fields(fields: &[Field]) -> Vec<String> {
     let snakes: Vec<String> = fields.iter().map(|field| snake_case(&plain(&field.name))).collect();
     let mut count: HashMap<&str, usize> = HashMap::new();

@@ -45,9 +45,11 @@ impl Index {
         }
     }
 
-    /// Whether the importer generated this message file. Users write structs in the same form, so
-    /// the file name must also match the importer's, and the file must be in the index or start
-    /// with the generated first line.
+    /// Whether the importer generated this message file.
+    ///
+    /// The code alone is no proof, because hand-written structs look the same. The file must also
+    /// be named after its first struct, and must either be exported by the module index or start
+    /// with the importer's doc comment.
     pub(crate) fn has_written(&self, path: &Path) -> io::Result<bool> {
         let text = disk::read(path)?;
         let module = path.file_stem().unwrap_or_default().to_string_lossy();
@@ -59,7 +61,8 @@ impl Index {
             && (self.modules.contains(&names::ident(&module)) || has_first_line(&text, first)))
     }
 
-    /// Whether `before` is a generated index and `text` keeps all of its hand-written modules.
+    /// Whether the module index `before` can safely be replaced with `text`: it must be a generated
+    /// index, and no hand-written module may be dropped.
     fn is_index(&self, before: &str, text: &str) -> io::Result<bool> {
         let is_known = |statement: &String| {
             ["pub mod ", "pub use "].iter().any(|start| statement.starts_with(start))
@@ -115,7 +118,8 @@ fn has_only_messages(text: &str) -> bool {
     text.starts_with("//!") && text.contains("KafkaMessage)]") && code(text).all(is_known)
 }
 
-/// Whether a module has the name of the message `first`, apart from suffixes for its kind.
+/// Whether `module` is named after the struct `first`, ignoring case, underscores and suffixes such
+/// as `Request`. For example, `fetch` matches `FetchRequest`.
 fn is_named_after(module: &str, first: &str) -> bool {
     let letters = |name: &str| name.replace('_', "").to_ascii_lowercase();
     let module = letters(module);

@@ -12,7 +12,7 @@ use crate::names;
 use crate::schema::Message;
 use crate::write::TO_DO;
 
-/// The rows of `apis!`.
+/// Generates kafka-wire's API table, an `apis!` invocation with one row per API.
 pub(crate) fn apis(messages: &[Message], docs: &Docs) -> String {
     let mut living = BTreeMap::new();
     let mut retired = BTreeMap::new();
@@ -73,8 +73,9 @@ fn row(name: &str, request: &Message, response: &Message) -> String {
     )
 }
 
-/// Formats an API's explicit header versions, such as `, headers(0: 1, 1: 3; 0: 0)`. They are
-/// omitted if they follow from the flexible versions.
+/// Formats an API's header versions, such as `, headers(0: 1, 1: 3; 0: 0)`. Each pair maps a
+/// message version to a header version, and `;` separates the request from the response. Returns an
+/// empty string if the API uses the default header versions.
 fn headers(request: &Message, response: &Message) -> String {
     let of_request = steps(request, header::request_version);
     let of_response = steps(response, header::response_version);
@@ -115,7 +116,7 @@ fn versions(message: &Message) -> String {
     )
 }
 
-/// The rows of `error_codes!`.
+/// Generates kafka-wire's error code table, an `error_codes!` invocation with one row per code.
 pub(crate) fn error_codes(codes: &ErrorCodes, docs: &Docs) -> String {
     let mut out = docs.module_or("The error codes of Kafka.");
     out.push_str(

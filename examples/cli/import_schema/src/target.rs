@@ -51,14 +51,15 @@ impl Target {
         matches!(self, Self::Crate) || message.kind.value != Some(MessageKind::Header)
     }
 
-    /// The kafka-wire files to copy a changed API's docs from, starting with the base's file.
+    /// Lists the existing kafka-wire files whose doc comments can be reused for `group`, an API
+    /// that changed since the base release. The base release's file comes first.
     pub(crate) fn models(&self, base: &str, group: &Group<'_>) -> Vec<PathBuf> {
         let Self::Catalogue(src) = self else { return Vec::new() };
         let folders = [base.trim_start_matches("crate::"), "messages"];
         folders.map(|folder| src.join(folder).join(format!("{}.rs", group.module))).into()
     }
 
-    /// The file that declares the modules.
+    /// Generates the module index, which declares one module per message file.
     pub(crate) fn index(&self, out: &Path, groups: &[Group<'_>]) -> io::Result<Vec<File>> {
         Ok(vec![match self {
             Self::Catalogue(_) => {
@@ -68,7 +69,7 @@ impl Target {
         }])
     }
 
-    /// kafka-wire's enums of the records of Kafka's logs.
+    /// Generates the record enums for Kafka's internal topics, if the target is kafka-wire.
     pub(crate) fn logs(&self, groups: &[Group<'_>]) -> io::Result<Option<File>> {
         match self {
             Self::Catalogue(src) => {
@@ -79,7 +80,7 @@ impl Target {
         }
     }
 
-    /// kafka-wire's table of APIs.
+    /// Generates the API table, if the target is kafka-wire.
     pub(crate) fn api_table(&self, messages: &[Message]) -> io::Result<Option<File>> {
         match self {
             Self::Catalogue(src) => {

@@ -26,14 +26,14 @@ pub(crate) struct Style {
     pub(crate) catalogue: bool,
     /// Whether text, bytes, records and arrays of integers borrow from the input.
     pub(crate) borrowed: bool,
-    /// Whether the schemas' `about` becomes docs where the file has none.
+    /// Whether to use the schema's `about` text as the doc comment of undocumented items.
     pub(crate) about: bool,
     /// Whether to add `private_tags` to a struct with gaps between its tags. Without it, the derive
     /// rejects the struct.
     pub(crate) private_tags: bool,
 }
 
-/// The Rust text of a group, with the docs of the existing file.
+/// Generates the Rust source for one message file, keeping the existing file's doc comments.
 pub(crate) fn file(group: &Group<'_>, style: &Style, docs: &Docs) -> String {
     let structs = Structs::of(&group.messages);
     let mut types = Types::new(style, &structs);
@@ -61,7 +61,7 @@ fn first_line(group: &Group<'_>) -> String {
     }
 }
 
-/// The derive lines for a struct without and with the `std_traits` attribute.
+/// The two forms of `#[derive(…)]`: first for ordinary structs, then for structs with `std_traits`.
 pub(crate) const DERIVES: [&str; 2] =
     ["#[derive(Debug, Clone, PartialEq, KafkaMessage)]", "#[derive(Clone, KafkaMessage)]"];
 
@@ -69,7 +69,7 @@ pub(crate) const DERIVES: [&str; 2] =
 /// while any remains.
 pub(crate) const TO_DO: &str = "To be described.";
 
-/// The start of the attribute that documents the versions of a field in the catalogue.
+/// The prefix of the rustdoc-only attribute that lists a built-in field's versions.
 pub(crate) const VERSIONS_NOTE: &str = "#[cfg_attr(doc, doc = ";
 
 /// The doc comment for the unknown tagged fields of every built-in struct.
@@ -188,7 +188,7 @@ fn field_docs(out: &mut String, docs: &Docs, item: &Item<'_>, name: &str) {
     out.push_str(&docs::lines("    ", "///", docs.of(&item.documented(name))));
 }
 
-/// The blocks of `use`, in rustfmt's order.
+/// Generates the groups of `use` statements, sorted as rustfmt sorts them.
 fn imports(names: &BTreeSet<&'static str>, style: &Style, docs: &Docs) -> Vec<String> {
     let mut std = Vec::new();
     let mut others = Vec::new();
@@ -218,7 +218,8 @@ fn imports(names: &BTreeSet<&'static str>, style: &Style, docs: &Docs) -> Vec<St
     [std, others, own].map(block).into_iter().filter(|block| !block.is_empty()).collect()
 }
 
-/// `use kafka_wire::{A, B};`, wrapped like rustfmt, which keeps one column free for a comma.
+/// Formats an import such as `use kafka_wire::{A, B};`. Wraps lines as rustfmt does, reserving one
+/// column for the trailing comma.
 fn use_line(path: &str, names: &[&str]) -> String {
     if let [name] = names {
         return format!("use {path}::{name};\n");
@@ -240,7 +241,7 @@ fn use_line(path: &str, names: &[&str]) -> String {
     out + &row + "\n};\n"
 }
 
-/// The versions in which a message's structs can occur.
+/// The unrestricted version range.
 fn all() -> Range {
     Range::of(VersionRange::ALL)
 }

@@ -195,7 +195,7 @@ async fn serve(args: Args) -> Result<bool> {
     let limits = args.limits();
     let topics = Topics::new(args.rename_topic)?;
     let mut signals =
-        Signals::new().map_err(|error| format!("cannot wait for signals: {error}"))?;
+        Signals::new().map_err(|error| format!("cannot install signal handlers: {error}"))?;
 
     let HostPort { host, port } = &args.listen;
     let cannot_listen = |error| format!("cannot listen on {}: {error}", args.listen);

@@ -40,7 +40,8 @@ impl Rules {
         self.refused.iter().find(|(refused, _)| *refused == key).map(|(_, error)| *error)
     }
 
-    /// Whether requests of this API must be rejected, or may wrap a request that must be.
+    /// Whether the proxy rejects this API, or must inspect it for a rejected request inside an
+    /// Envelope.
     pub(crate) fn guards(&self, key: ApiKey) -> bool {
         self.refusal(key).is_some() || key == ApiKey::ENVELOPE && !self.refused.is_empty()
     }
@@ -183,7 +184,8 @@ impl Rewriter {
     }
 }
 
-/// Embeds `inside` in `message`, and encodes the result as the body of `envelope`.
+/// Sets the body of the frame `envelope` to an EnvelopeResponse that carries the response `inside`.
+/// The other fields come from `message`.
 fn wrap(
     inside: &ResponseFrame,
     message: EnvelopeResponse,
@@ -216,7 +218,8 @@ struct Addresses<'a> {
     /// Whether the addresses are controllers'. A controller and a broker can share a node id, but
     /// not a port.
     controllers: bool,
-    /// The last host seen, kept until its port is visited.
+    /// The most recently visited host field, saved until the visitor reaches the matching port
+    /// field.
     host: Option<String>,
     /// The error from opening a broker's listener, if any.
     error: Option<io::Error>,

@@ -51,7 +51,7 @@ impl Verified {
     ) -> Bytes {
         let result = match any_message::codec(schema.name()) {
             Some(codec) => round_trip(codec, body, version),
-            None => Err("the catalogue has no such message".into()),
+            None => Err("the proxy has no schema for this message".into()),
         };
         let mut passed = self.lock();
         let counts = passed.entry((key, version)).or_default();

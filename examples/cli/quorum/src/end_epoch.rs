@@ -197,7 +197,7 @@ async fn send(voters: Vec<(i32, Result<Node>, EndQuorumEpochRequest)>) -> Vec<(i
     answers
 }
 
-/// Returns the top-level error, or the partition's error if there is none.
+/// Returns the response's top-level error code if it is set, and otherwise the partition's.
 fn error_of(response: &EndQuorumEpochResponse) -> ErrorCode {
     let mut partitions = response.topics.iter().flat_map(|topic| &topic.partitions);
     match response.error_code {
@@ -290,7 +290,7 @@ fn confirmed(prompt: &str) -> Result<bool> {
     stdin()
         .lock()
         .read_line(&mut line)
-        .map_err(|error| format!("cannot read the answer: {error}"))?;
+        .map_err(|error| format!("cannot read the confirmation: {error}"))?;
     Ok(matches!(line.trim(), "y" | "Y" | "yes"))
 }
 

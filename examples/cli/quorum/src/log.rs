@@ -64,9 +64,10 @@ impl Log {
         self.committed.offset
     }
 
-    /// Fetches once from the leader of `epoch`. If the leader's log no longer has the position,
-    /// fetches the whole snapshot and passes its records to `emit` one by one, because it can be
-    /// large.
+    /// Sends one Fetch to the leader of `epoch`.
+    ///
+    /// If the leader has already deleted the records at the fetch position, downloads its snapshot
+    /// instead. A snapshot can be large, so its records are streamed to `emit`.
     pub(crate) async fn fetch(
         &mut self,
         leader: &mut Node,
@@ -139,8 +140,9 @@ impl Log {
         Ok(entries)
     }
 
-    /// Discards pending records and rewinds to the last committed one. Truncating to the epoch end
-    /// offset that the leader reports is not enough, because the epoch may end earlier in this log.
+    /// Handles divergence from the leader's log by discarding all uncommitted records. Truncating
+    /// only to the leader's epoch end offset could keep divergent records, because that epoch may
+    /// end earlier in the local log.
     fn diverged(&mut self, leaders: &EpochEndOffset) -> Result<(), Failure> {
         if self.position == self.committed {
             if leaders.end_offset < self.committed.offset || leaders.epoch == self.committed.epoch {

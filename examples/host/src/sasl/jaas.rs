@@ -208,8 +208,9 @@ fn first_token(text: &str) -> Result<(Option<Token>, &str), &'static str> {
     Ok((token, chars.as_str()))
 }
 
-/// Whether Java's `StreamTokenizer` reads `text` as a single word. Anything else is an error there,
-/// except that `/` comments out the rest of the line.
+/// Whether `text` is valid without quotes, meaning that Java's `StreamTokenizer` reads it as one
+/// word. Java rejects other unquoted text, except that it treats `/` as the start of a line
+/// comment.
 fn is_word(text: &str) -> bool {
     let is_letter = |char: char| {
         matches!(char, 'a'..='z' | 'A'..='Z' | '_' | '$' | '*' | '\u{a0}'..)

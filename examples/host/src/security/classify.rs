@@ -36,7 +36,7 @@ const HARMLESS: [&str; 15] = [
 /// for inter-broker connections.
 const TRUST_STORE: [&str; 2] = ["ssl.truststore.location", "ssl.truststore.password"];
 
-/// Values that match the broker's behavior when it ignores the setting.
+/// Setting-value pairs that are safe to ignore, because the broker already behaves that way.
 const NO_OP_VALUES: [(&str, &str); 5] = [
     ("allow.everyone.if.no.acl.found", "true"),
     ("connections.max.reauth.ms", "0"),
@@ -133,6 +133,6 @@ fn alternative_to(unsupported: &str) -> &'static str {
     } else if has(&["ssl.cipher.suites"]) {
         "remove it; all enabled cipher suites have forward secrecy and authenticated encryption"
     } else {
-        "remove it if you can do without it"
+        "remove the setting if you do not need this feature"
     }
 }

@@ -18,7 +18,8 @@ const REISSUE_HINT: &str = "create a new certificate with `openssl req -x509 -ne
     -nodes -days 365 -subj /CN=NAME -addext subjectAltName=DNS:NAME \
     -addext basicConstraints=CA:FALSE -CA ca.crt -CAkey ca.key -keyout new.key -out new.crt`";
 
-/// Explains why rustls cannot verify a client certificate, regardless of its issuer.
+/// Explains a problem in the client certificate itself that makes rustls reject it, such as an
+/// unsupported X.509 version or key type. Returns `None` if there is no such problem.
 pub(super) fn unsupported(der: &[u8]) -> Option<String> {
     let cause = match parse_x509_certificate(der) {
         Err(_) => "is malformed".into(),
@@ -80,8 +81,8 @@ pub(super) fn chain(der: &[u8], error: &Error) -> String {
         }
         UnsupportedSignatureAlgorithmContext { .. }
         | UnsupportedSignatureAlgorithmForPublicKeyContext { .. } => format!(
-            "has an unsupported signature in its chain, such as SHA-1 or P-521; using a CA whose \
-             key is {KEY_TYPES}, {REISSUE_HINT}"
+            "has an unsupported signature in its chain, such as SHA-1 or P-521; switch to a CA whose \
+             key is {KEY_TYPES}, then {REISSUE_HINT}"
         ),
         // rustls has no readable message for these errors.
         Other(_) | BadEncoding | UnhandledCriticalExtension => format!(
@@ -113,8 +114,9 @@ pub(super) fn handshake(error: io::Error) -> io::Error {
         // A client also omits its certificate if its key supports none of the broker's signature
         // algorithms.
         Some(Error::NoCertificatesPresented) => format!(
-            "the client sent no certificate; it may have none, none from a trusted issuer, or an \
-             unsupported key type such as P-521 (supported: {KEY_TYPES}); {REISSUE_HINT}"
+            "the client sent no certificate; its certificate may be missing, come from an \
+             untrusted issuer, or have an unsupported key type such as P-521 \
+             (supported: {KEY_TYPES}); {REISSUE_HINT}"
         ),
         _ => return error,
     };

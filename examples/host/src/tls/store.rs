@@ -101,7 +101,8 @@ fn load<T>(
     contents.and_then(make).map_err(|error| format!("{path}: {error}"))
 }
 
-/// Whether `bytes` starts with a long-form ASN.1 sequence header, which is never valid UTF-8.
+/// Whether `bytes` looks like binary DER rather than PEM text. Checks for a long-form ASN.1
+/// sequence header, which is never valid UTF-8.
 fn is_der(bytes: &[u8]) -> bool {
     matches!(bytes, [0x30, 0x80..=0x84, ..])
 }

@@ -13,8 +13,8 @@ pub(super) fn occurrences(field: &FieldSchema, version: ApiVersion) -> bool {
     field.versions.contains(version)
 }
 
-/// Renders the field table, with nested fields below their parent. A row is visible only while a
-/// version that has its field is selected.
+/// Renders the field table, with nested fields below their parent. The page hides fields that do
+/// not exist in the selected version.
 pub(super) fn table(subject: &Subject, schema: &'static MessageSchema) -> Markup {
     let mut rows = Vec::new();
     let mut push = |field: &FieldSchema, versions, within, depth| {

@@ -61,7 +61,8 @@ fn row(subject: &Subject) -> Markup {
     }
 }
 
-/// Lists one property of each message on a page, without repeating equal values.
+/// Formats an index cell: applies `fact` to each of the page's messages, such as a request and its
+/// response, and joins the distinct results with commas.
 fn differing(subject: &Subject, fact: impl Fn(&MessageSchema) -> String) -> String {
     let mut facts: Vec<String> = subject.messages.iter().map(|schema| fact(schema)).collect();
     facts.dedup();

@@ -229,9 +229,11 @@ fn is_full(held: &VecDeque<(usize, Piece)>) -> bool {
     held.len() > HELD || held.iter().map(|(_, piece)| piece.bytes.len()).sum::<usize>() > HELD_BYTES
 }
 
-/// Finds the side that sends requests. A response's correlation id can look like an API key and
-/// version, so a plausible header alone is accepted only from the side that opened the connection,
-/// or when `is_due` forces a decision.
+/// Identifies which side of the connection is the client, by looking for a request in `held`.
+///
+/// A plausible request header is weak evidence, because a response's correlation id can look like
+/// an API key and version. It is enough only if the sender opened the connection, or if `is_due`
+/// says that the decision cannot wait.
 fn client(held: &VecDeque<(usize, Piece)>, opener: Option<usize>, is_due: bool) -> Option<usize> {
     let mut headers = Vec::new();
     for (index, (side, piece)) in held.iter().enumerate() {

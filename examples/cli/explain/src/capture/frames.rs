@@ -53,8 +53,11 @@ impl FrameSplitter {
         self.current.take(&mut piece, length, KEPT);
     }
 
-    /// Returns the next frame or run of unframed bytes. It may be incomplete only if `is_over`.
-    /// `begins` receives a segment's first bytes and length, and decides whether it starts a frame.
+    /// Returns the next frame or run of unframed bytes. If the stream has ended (`is_over`), the
+    /// frame may be truncated.
+    ///
+    /// The `begins` callback decides whether a TCP segment starts a frame, given its first bytes
+    /// and its length.
     pub(super) fn next(
         &mut self,
         is_over: bool,
@@ -108,8 +111,8 @@ impl FrameSplitter {
 }
 
 impl Cut {
-    /// Consumes up to `most` bytes of `piece`, storing at most `kept` bytes in total. Returns the
-    /// number consumed.
+    /// Consumes up to `most` bytes of the TCP payload `piece`, and returns how many it consumed.
+    /// Only the first `kept` bytes of the current frame or unframed run are stored.
     fn take(&mut self, piece: &mut Piece, most: usize, kept: usize) -> usize {
         let count = piece.len().min(most);
         let captured = piece.bytes.len().min(count);
@@ -125,8 +128,8 @@ impl Cut {
     }
 }
 
-/// Concatenates up to `length` leading bytes of `pieces`. Also returns whether later pieces could
-/// add more.
+/// Returns up to `length` bytes from the start of consecutive TCP payloads, stopping at a capture
+/// gap. The flag is `true` if the payloads ran out first, so more bytes may still arrive.
 pub(super) fn head<'p>(pieces: impl Iterator<Item = &'p Piece>, length: usize) -> (Vec<u8>, bool) {
     let mut head = Vec::new();
     for piece in pieces {

@@ -101,8 +101,9 @@ impl Stream {
         self.passed.is_some_and(|(_, next)| next >= reach.end)
     }
 
-    /// Delivers the next bytes before `reach`. At a gap, returns `None` or, if `gives_up`, reports
-    /// the bytes as lost.
+    /// Returns the next in-order payload before the stream position `reach`. If the next bytes are
+    /// missing, returns `None` so that the caller can wait. With `gives_up`, reports them as lost
+    /// instead.
     pub(super) fn pop(&mut self, reach: SegmentEnd, gives_up: bool) -> Option<Piece> {
         let upcoming = |waiting: &BTreeMap<(i64, usize), Piece>| {
             waiting.first_key_value().map_or(reach.end, |((start, _), _)| *start)

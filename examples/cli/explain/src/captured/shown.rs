@@ -125,7 +125,8 @@ impl Shown<'_> {
         Some(shape(if oldest { 0 } else { request.version }))
     }
 
-    /// Returns the request's client id, unless a corrupt length may have extended it into a secret.
+    /// Returns the request's client id if it is safe to show. A corrupt length prefix could make
+    /// the id include secret bytes from the request body.
     fn client_id(&self, request: &Request) -> Option<&str> {
         let bytes = &self.frame.cut.bytes;
         let is_safe = self.scope.shows_secrets
@@ -208,8 +209,7 @@ impl Shown<'_> {
     }
 }
 
-/// Returns the message name, such as `FetchRequest`, or a description with the key of an unknown
-/// API.
+/// Returns the message name, such as `FetchRequest`. An unknown API is described by its API key.
 fn name(request: &Request, suffix: &str) -> String {
     match request.api_key.name() {
         Some(name) => format!("{name}{suffix}"),

@@ -42,7 +42,7 @@ impl Lookahead {
     pub(super) fn all(&mut self) -> io::Result<usize> {
         match self.fill(LARGEST + 1)? {
             true => Err(io::Error::other(
-                "more than 128 MiB of input cannot be split into frames; for a log segment use --form batches",
+                "no frame boundary found within 128 MiB of input; for a log segment use --form batches",
             )),
             false => Ok(self.bytes.len()),
         }
@@ -57,8 +57,11 @@ impl Lookahead {
         }
     }
 
-    /// Reads the next frame and returns its end offset. Trailing bytes are included, unless they
-    /// form a complete frame or `begins` recognizes them as the start of one.
+    /// Buffers the next frame and returns its end offset.
+    ///
+    /// The size prefix is trusted only if another frame follows: either a complete frame, or bytes
+    /// that `begins` recognizes as a frame start. If none follows, all remaining input is treated
+    /// as one frame.
     pub(super) fn frame(&mut self, begins: impl Fn(&[u8]) -> bool) -> io::Result<usize> {
         if let Some(end) = self.sized(0)? {
             self.fill(end + 8)?;
@@ -69,7 +72,7 @@ impl Lookahead {
         self.all()
     }
 
-    /// Reads the next batches, and returns their end.
+    /// Buffers the next chunk of record batches and returns its end offset.
     pub(super) fn batches(&mut self) -> io::Result<usize> {
         let mut end = 0;
         while end < PART {

@@ -11,7 +11,8 @@ use crate::{logs, names};
 /// The width of a line.
 pub(super) const COLUMNS: usize = 100;
 
-/// Appends the keys, as many per line as fit. A key that does not fit gets its own line.
+/// Appends `#[kafka(…)]` with the arguments `keys`, as many per line as fit. An overlong argument
+/// gets its own line.
 pub(super) fn lines(out: &mut String, indent: &str, keys: &[String]) {
     let columns = |line: &str| line.chars().count();
     let mut rest = keys;
@@ -160,8 +161,8 @@ fn of_default(field: &Field, within: VersionRange) -> Option<String> {
     }
 }
 
-/// Formats an invalid default value. A value of one or two tokens is left unquoted, so that the
-/// derive reports the real mistake.
+/// Formats a default value that is invalid for the field's type. A single word or integer is left
+/// unquoted, so that the derive reports the invalid value rather than an unexpected string.
 fn unchecked(element: &Element, text: &str) -> String {
     let word = text.strip_prefix('-').unwrap_or(text);
     let bare = !word.is_empty() && word.chars().all(|c| c.is_ascii_alphanumeric());

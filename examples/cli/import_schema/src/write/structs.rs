@@ -137,7 +137,8 @@ impl<'m, 'i> Collector<'m, 'i> {
     }
 }
 
-/// Adds a prefix to structs with the same name, or with a name that the file uses.
+/// Resolves name collisions by prefixing struct names. A struct can collide with another struct or
+/// with a type that the generated code uses.
 fn rename(items: &mut [Item<'_>]) {
     let mut count: BTreeMap<String, usize> = BTreeMap::new();
     for item in items.iter() {

@@ -10,7 +10,7 @@ use crate::default::is_nullable;
 use crate::names;
 use crate::schema::{Element, Field, Message};
 
-/// Chooses types, and collects their names.
+/// Chooses the Rust type of each field, and records the type names to import.
 pub(super) struct Types<'s> {
     pub(super) style: &'s Style,
     structs: &'s Structs<'s>,
@@ -45,7 +45,8 @@ impl<'s> Types<'s> {
         self.style.about
     }
 
-    /// The path for `#[kafka(crate = …)]`, if the runtime is not where the derive expects it.
+    /// The path for `#[kafka(crate = …)]`, or `None` if the derive's default path to kafka-wire
+    /// works.
     pub(super) fn path_attribute(&self) -> Option<&'s str> {
         let path = self.style.runtime.as_str();
         (!self.style.catalogue && path != "kafka_wire").then_some(path)
@@ -167,8 +168,9 @@ fn is_error_code(field: &Field) -> bool {
     !field.ty.is_array() && (field.name.ends_with("ErrorCode") || field.name == "errorCode")
 }
 
-/// Whether the bytes are secret, by their names in Kafka: SASL tokens, SCRAM's password data, HMACs
-/// of delegation tokens, and the messages in an Envelope, which may contain any of these.
+/// Whether a bytes field holds a secret, based on its name in Kafka's schema. Secrets are SASL
+/// tokens, SCRAM password data, delegation token HMACs, and the messages in an Envelope, which may
+/// contain any of these.
 fn is_secret(field: &Field) -> bool {
     const NAMES: [&str; 8] = [
         "AuthBytes",
