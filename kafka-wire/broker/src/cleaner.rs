@@ -41,7 +41,8 @@ use schedule::Schedule;
 const RETENTION_INTERVAL: &str = "log.retention.check.interval.ms";
 const COMPACTION_INTERVAL: &str = "log.cleaner.backoff.ms";
 
-/// The key map memory is split into this many shares. Each compaction pass takes at least one.
+/// The number of equal shares into which compaction's key map memory is divided. Each running
+/// compaction pass reserves at least one share.
 const KEY_MEMORY_SHARES: u32 = 4;
 /// How long to pause compaction of a partition after finding corruption, in milliseconds.
 const CORRUPTION_BACKOFF_MS: i64 = 3_600_000;
@@ -55,7 +56,7 @@ pub(crate) struct Cleaner {
     retention: Schedule,
     compaction: Schedule,
     journals: Schedule,
-    /// Cached results that only save work, so it is safe to lose them on restart.
+    /// Per-partition results from earlier rounds. This is only a cache, so it is not persisted.
     progress: Lock<BTreeMap<PartitionKey, Progress>>,
 }
 
@@ -168,7 +169,8 @@ impl Cleaner {
         self.run_exclusive(round).await
     }
 
-    /// Runs a round requested by a test, excluding all other rounds on user topics.
+    /// Runs a cleaner round requested by a test. No other round runs on user topics in the
+    /// meantime.
     async fn run_exclusive<T>(&self, round: impl Future<Output = T>) -> T {
         self.compaction.turn.run(self.retention.turn.run(round)).await
     }
@@ -362,8 +364,9 @@ impl Cleaner {
         Ok(stored.await.ok().map(|()| start.offset))
     }
 
-    /// Frees the space before every log start offset, regardless of what advanced it. Start offsets
-    /// are durable, so a trim is retried after a failure or crash.
+    /// Trims each partition's stored log up to its log start offset, whether retention or a client
+    /// advanced that offset. Start offsets are durable, so a trim is retried after a failure or
+    /// crash.
     async fn trim_all(&self) {
         let mut due = Vec::new();
         {

@@ -52,8 +52,8 @@ pub(crate) struct TopicRules {
 pub(crate) struct Configs {
     /// Static configs from startup, by node. The empty name applies to all nodes.
     fixed: BTreeMap<KafkaString, ConfigOverrides>,
-    /// Dynamic configs set by clients. The broker with the empty name holds the cluster-wide
-    /// defaults.
+    /// Dynamic configs set by clients, by resource type and name. Cluster-wide defaults are stored
+    /// under an empty broker name.
     dynamic: BTreeMap<Resource, BTreeMap<KafkaString, ConfigOverrides>>,
     /// The memory used by `dynamic`.
     bytes: usize,
@@ -223,8 +223,8 @@ impl Configs {
         self.effective(Resource::Group, self.overrides(Resource::Group, group), name)
     }
 
-    /// The normalized effective value for a resource with the overrides in `overrides`. Null is
-    /// returned as an empty string.
+    /// Returns the normalized value of the config `name` from `overrides`, falling back to its
+    /// broker synonyms and then its default. Returns an empty string for a null value.
     pub(crate) fn effective<'a>(
         &'a self,
         resource: Resource,

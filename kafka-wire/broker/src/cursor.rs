@@ -18,7 +18,8 @@ use crate::record::Record;
 
 pub(crate) mod read_ahead;
 
-/// Size limits for one log read. The store returns whole blocks, so smaller reads save nothing.
+/// The lower bound on a cursor's read size, in bytes. The store returns whole blocks, so smaller
+/// reads save nothing.
 const SMALLEST_READ: usize = 256 << 10;
 const LARGEST_READ: usize = 8 << 20;
 
@@ -193,8 +194,10 @@ async fn read_or_wait(
     Ok(Some(ReadAheadBuffer::new(offset, read.into_records().into(), filter)))
 }
 
-/// Checks whether `position` is still in the log. Truncation takes precedence over deletion,
-/// because the reader must discard the lost records even if retention has since passed them.
+/// Returns the reason why `position` is no longer in the log, or `None` if it is valid.
+///
+/// If the log was both truncated and trimmed by retention, this reports the truncation, because the
+/// reader must still discard its copies of the lost records.
 fn gap(log: &LogState, position: Position) -> Option<Gap> {
     let Position { offset, leader_epoch } = position;
     let start = position_at(log, log.start.offset);

@@ -160,8 +160,8 @@ impl Error {
             );
             return Self::new(ErrorKind::NewerFormat, text);
         }
-        let hint = "its checksum is valid, so check that the store returns only this log's blocks, \
-                    and that only this version of kafka-broker writes there";
+        let hint = "the checksum is valid; check that the store returns only this log's blocks, \
+                    and that only this version of kafka-broker writes to the store";
         Self::damaged(log, offset, format_args!("{cause}; {hint}"))
     }
 

@@ -67,9 +67,11 @@ pub(crate) type Generation = u64;
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct LogOffset {
     pub(crate) offset: i64,
-    /// The total bytes ever appended before the batch that contains the offset. In the compacted
-    /// range, positions count back from the end of that range, so the difference between two
-    /// positions is always a size.
+    /// The byte position of the batch that contains `offset`, counted from the first byte ever
+    /// appended.
+    ///
+    /// In the compacted range, positions are instead counted backward from the end of that range.
+    /// Subtracting two positions therefore always gives the size of the data between them.
     pub(crate) position: i64,
 }
 
@@ -311,7 +313,8 @@ impl LogState {
         if self.clean.offset > self.start.offset { self.clean } else { self.start }
     }
 
-    /// The end of an unfinished compaction pass. Byte positions before it overstate the log size.
+    /// Returns the end offset of an unfinished compaction pass, if any. Sizes computed for earlier
+    /// offsets may be too large, because they still count records that the pass removed.
     pub(crate) fn unfinished_compaction_end(&self) -> Option<LogOffset> {
         Some(self.rewritten).filter(|end| end.offset > self.dirty_start().offset)
     }

@@ -40,8 +40,8 @@ pub(crate) mod records;
 pub(crate) mod state;
 pub(crate) mod topics;
 
-/// The maximum number of deleted topics whose logs are removed concurrently and then dropped in one
-/// metadata change.
+/// The maximum number of deleted topics cleaned up together. Their logs are removed concurrently,
+/// and a single metadata change then records the removal.
 const DELETE_BATCH_SIZE: usize = 256;
 
 /// A callback for topic creation, expansion and deletion, invoked in log order.
@@ -67,7 +67,8 @@ pub(crate) struct Metadata {
     authors: Authors,
     copying: AsyncLock,
     deleting: AsyncLock,
-    /// Deleted topics whose logs were removed but could be recreated by an in-doubt `open`.
+    /// Deleted topics whose logs must be removed a second time, because an `open` call with an
+    /// unknown outcome could still recreate them.
     deleted_once: Lock<BTreeSet<Uuid>>,
     pub(crate) listener: OnceLock<TopicListener>,
     /// Notified whenever a change becomes visible.
@@ -229,8 +230,8 @@ impl Metadata {
         self.deleting.run(delete).await
     }
 
-    /// Returns the next topics whose logs should be deleted. While an `open` is in doubt, each
-    /// topic is returned once; it is returned again when that window has passed.
+    /// Returns the next batch of deleted topics whose logs should be removed. Topics in
+    /// `deleted_once` are skipped until no delayed `open` call can recreate their logs.
     fn next_to_delete(&self) -> Option<Vec<Topic>> {
         let is_sure = !self.storage.may_open_late();
         let is_due = |topic: &&Topic| is_sure || !self.deleted_once.lock().contains(&topic.id);

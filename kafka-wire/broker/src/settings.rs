@@ -34,7 +34,7 @@ const DEFAULTS: [(&str, &str); 4] = [
     ("transaction.state.log.num.partitions", "1"),
 ];
 
-/// The default lease period and its valid range.
+/// The default lease period.
 const DEFAULT_LEASE: Duration = Duration::from_secs(5);
 const LEASE_RANGE: RangeInclusive<Duration> = Duration::from_millis(10)..=Duration::from_secs(3600);
 

@@ -33,9 +33,11 @@ use crate::store::erased::AnyStore;
 use crate::store::{LogName, METADATA, Store};
 use crate::validator::calls::Calls;
 
-/// The maximum epoch increment between attempts: about five centuries, in milliseconds. The
-/// increment grows by a factor of 16 up to this cap, which bounds epoch growth per startup if the
-/// clock always resets to 1970.
+/// The maximum amount by which startup raises its epoch between attempts to claim the store: about
+/// five centuries, in milliseconds.
+///
+/// The step grows 16-fold with each attempt. The cap keeps epochs from growing too fast on a host
+/// whose clock always resets to 1970.
 const MAX_EPOCH_STEP: u64 = 1 << 44;
 
 impl Broker {
@@ -73,7 +75,7 @@ impl Broker {
         if replicas > nodes {
             warn!(
                 "default.replication.factor is {replicas}, which exceeds the number of nodes, \
-                 so topics that use the default cannot be created; write at most {nodes}"
+                 so topics that use the default cannot be created; set it to at most {nodes}"
             );
         }
 

@@ -292,9 +292,10 @@ pub enum StoreError {
     /// broken index, because [`with_skip_damaged`](crate::Config::with_skip_damaged) discards the
     /// data. If any other method returns it, it is treated as [`Failed`](Self::Failed).
     Damaged(Box<dyn Error + Send + Sync>),
-    /// Like [`Damaged`](Self::Damaged), for a store that knows where the corruption ends. Prefer this
-    /// variant: without the end, the broker reads every offset before it skips it, and a compacted block can
-    /// cover millions of offsets.
+    /// Like [`Damaged`](Self::Damaged), but also reports where the corruption ends.
+    ///
+    /// Prefer this variant. With `Damaged`, the broker must probe each offset before skipping it,
+    /// and a compacted block can cover millions of offsets.
     DamagedUntil {
         /// The end offset of the corrupt block, or of several consecutive corrupt blocks. The broker can
         /// discard everything from the requested offset up to here, so never include a readable block.
@@ -336,7 +337,8 @@ impl<E: Error + Send + Sync + 'static> From<E> for StoreError {
     }
 }
 
-/// `StoreError` cannot implement `Error`, because every error converts into it.
+/// Converts a `StoreError` into a boxed error. `StoreError` cannot implement `Error` itself,
+/// because that would conflict with its blanket `From` impl.
 impl From<StoreError> for Box<dyn Error + Send + Sync> {
     fn from(error: StoreError) -> Self {
         match error {

@@ -15,13 +15,13 @@ use crate::metadata::draft::Draft;
 use crate::metadata::records::Change;
 use crate::metadata::state::State;
 
-/// Wire values of the last resource type, the last operation and the cluster resource type.
+/// The highest valid wire value of an ACL resource type.
 const LAST_RESOURCE: i8 = 7;
 const LAST_OPERATION: i8 = 15;
 const CLUSTER_RESOURCE: i8 = 4;
 
-/// The maximum number of filters per DeleteAcls request that do not select a single resource. Each
-/// requires a full scan.
+/// The maximum number of broad filters in one DeleteAcls request. A filter is broad if it can match
+/// more than one resource, which requires a scan of all ACLs.
 const MAX_SCANNING_FILTERS: usize = 1000;
 
 changes!(CreateAclsRequest => create);
@@ -80,13 +80,13 @@ fn create_one(state: &mut Draft<'_>, creation: &AclCreation) -> Result<(), Refus
         ));
     } else if name.is_empty() || (creation.resource_type == CLUSTER_RESOURCE && name != CLUSTER) {
         return Err(invalid_request(
-            "the resource name must not be empty, and must be kafka-cluster for the cluster",
+            "the resource name must not be empty; a cluster resource must be named kafka-cluster",
         ));
     } else if !principal.contains(':') {
-        return Err(invalid_request("write the principal as TYPE:NAME, such as User:alice"));
+        return Err(invalid_request("invalid principal; expected TYPE:NAME, such as User:alice"));
     } else if Hosts::parse(host).is_none() {
         return Err(invalid_request(
-            "write the host as *, an address, or a range such as 10.0.0.0/8",
+            "invalid host; expected *, an IP address, or a range such as 10.0.0.0/8",
         ));
     }
     check_capacity(state.permissions.acls.all.len(), [name, principal, host])?;

@@ -16,7 +16,8 @@ use crate::runtime::distinct::{distinct, repeated};
 /// A config name, operation and value.
 type Alteration<'a> = (&'a KafkaString, i8, Option<&'a str>);
 
-/// Implements the handler for either API. Their types have the same names and fields.
+/// Implements the handler for AlterConfigs or IncrementalAlterConfigs, whose request and response
+/// types use the same names.
 macro_rules! alters {
     ($api:ident, $request:ident, $response:ident, replaces: $replaces:literal, $operation:expr) => {
         answers!($api::$request => async |broker: &Broker, request: $api::$request, context| {
@@ -76,7 +77,7 @@ fn alter(
         return Err(invalid_request("the request names a config more than once"));
     }
     if changes.iter().any(|(_, operation, value)| *operation != DELETE && value.is_none()) {
-        return Err(invalid_request("a config needs a value, unless it is deleted"));
+        return Err(invalid_request("a config value may be null only in a delete operation"));
     }
 
     let resource = find(state, context, Operation::AlterConfigs, resource_type, name)?;
@@ -112,8 +113,8 @@ fn alter(
     Ok(())
 }
 
-/// Requires a single cluster-wide `min.insync.replicas` (KIP-966). Like Kafka, this rejects even
-/// the deletion of a per-node value that is not set.
+/// Rejects changes that remove the cluster-wide `min.insync.replicas` or alter it per node
+/// (KIP-966). As in Kafka, deleting a per-node value is rejected even if none is set.
 fn check_min_in_sync(
     node: &str,
     changes: &[Alteration<'_>],

@@ -48,7 +48,7 @@ fn describe(
             || (c.match_type == EXACT) != c.r#match.is_some()
     }) {
         return Err(invalid_request(
-            "the match type must be exact (with a name), or default or any (without a name)",
+            "invalid match type; use `exact` with a name, or `default` or `any` without one",
         ));
     }
     let is_found = |entity: &QuotaEntity| {
@@ -161,7 +161,11 @@ fn change(
 fn entity<'a>(
     parts: impl Iterator<Item = (&'a KafkaString, &'a Option<KafkaString>)>,
 ) -> Result<QuotaEntity, Refused> {
-    let invalid = || invalid_request("an entity must be an ip, or a user and/or client-id");
+    let invalid = || {
+        invalid_request(
+            "invalid quota entity; expected ip, user, client-id, or user with client-id",
+        )
+    };
     let mut entity = QuotaEntity::new();
     for (kind, name) in parts {
         let kind = TYPES.into_iter().find(|known| kind == known).ok_or_else(invalid)?;

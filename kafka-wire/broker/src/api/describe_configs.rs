@@ -11,13 +11,16 @@ use crate::configs::{ConfigDescription, Resource};
 use crate::metadata::state::State;
 use crate::metadata::topics::check_name;
 
-/// The bytes charged per config or synonym, in addition to its strings.
+/// The memory counted against the request's limit for each config or synonym, in bytes, excluding
+/// its strings.
 const ENTRY_OVERHEAD: usize = 16;
 
 reads!(DescribeConfigsRequest => answer);
 
-/// Describes the requested resources. Descriptions count against the request's memory limit, except
-/// the first for each topic or node, whose total is bounded by the cluster size.
+/// Describes the configs of the requested resources, within the request's memory limit.
+///
+/// The first description of each topic or node is exempt from the limit, because the cluster size
+/// already bounds those.
 fn answer(
     state: &State,
     request: DescribeConfigsRequest,

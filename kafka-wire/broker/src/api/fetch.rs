@@ -25,9 +25,11 @@ use crate::runtime::distinct::keep_last;
 mod partition;
 mod read_replica;
 
-/// The first versions that support `KAFKA_STORAGE_ERROR`, Zstandard and leader hints (KIP-951).
+/// The first Fetch version that supports `KAFKA_STORAGE_ERROR`.
 const STORAGE_ERROR: ApiVersion = 6;
+/// The first Fetch version that supports Zstandard compression.
 const ZSTD: ApiVersion = 10;
+/// The first version whose responses can carry leader hints (KIP-951).
 const NEW_LEADER: ApiVersion = 16;
 
 impl Handle<FetchRequest> for Broker {

@@ -40,7 +40,8 @@ pub(super) struct FetchReads {
     read_ahead: usize,
     /// This round's reads whose results have not been taken.
     running: BTreeMap<ReadId, Arc<SharedRead>>,
-    /// Reads carried over from the previous round, because their blocks may not be cached.
+    /// Reads from the previous round. They are kept so that this round can reuse their results,
+    /// which may not be in the cache.
     earlier: BTreeMap<ReadId, Arc<SharedRead>>,
 }
 
@@ -150,8 +151,10 @@ impl FetchReads {
         bytes == 0 && !self.running.is_empty()
     }
 
-    /// The deadline for a response that has `bytes` of records. An empty response waits for slow
-    /// reads even if `max_wait_ms` is 0; otherwise the client's progress would depend on the cache.
+    /// Returns the deadline for a response that contains `bytes` of records so far.
+    ///
+    /// An empty response waits for pending reads even if `max_wait_ms` is 0. Without that wait,
+    /// such a client could fetch only cached records.
     pub(super) fn end(&self, bytes: usize) -> Instant {
         match self.may_fill(bytes) {
             true => self.deadline.max(self.began + SLOW_READ_THRESHOLD),

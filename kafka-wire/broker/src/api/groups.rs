@@ -18,8 +18,8 @@ use crate::broker::Broker;
 /// The first version of OffsetFetch with several groups.
 const SEVERAL_GROUPS: ApiVersion = 8;
 
-/// Implements handlers for single-group requests. The optional error code is returned if the id
-/// belongs to a share group.
+/// Implements handlers for requests that name a single group. With `Request => CODE`, the handler
+/// fails with `CODE` if the group is a share group.
 macro_rules! for_one {
     ($($request:ty $(=> $code:ident)?),*) => {$(
         impl Handle<$request> for Broker {
@@ -73,8 +73,8 @@ for_several!(describe_consumers: ConsumerGroupDescribeRequest, group_ids => grou
 for_several!(delete_others: DeleteGroupsRequest, groups_names => results, |id| id);
 for_several!(fetch_offsets: OffsetFetchRequest, groups => groups, |group| &group.group_id);
 
-/// Implements a handler that describes groups. When authorized operations are requested, the
-/// coordinator reports all of them, so this narrows them to the client's permissions.
+/// Implements a handler that describes groups. The coordinator reports every operation as
+/// authorized, so the handler removes the operations that the client may not perform.
 macro_rules! describes {
     ($request:ty => $describe:ident) => {
         answers!($request => async |broker: &Broker, request, context| {
@@ -175,7 +175,8 @@ async fn list(
     Ok(response)
 }
 
-/// Checks that the offsets belong to an open transaction, or adds them to it.
+/// Checks that the group's offsets partition is part of the producer's open transaction. Newer
+/// request versions add the partition to the transaction implicitly.
 async fn verify_offsets(
     broker: &Broker,
     context: &Context,

@@ -31,11 +31,12 @@ use crate::runtime::work::is_light;
 use crate::validator::calls::Call;
 use crate::validator::{BatchError, ProducedBatch};
 
-/// The first versions that support `KAFKA_STORAGE_ERROR` and leader hints (KIP-951).
+/// The first Produce version that supports `KAFKA_STORAGE_ERROR`.
 const STORAGE_ERROR: ApiVersion = 4;
+/// The first version whose responses can carry leader hints (KIP-951).
 const NEW_LEADER: ApiVersion = 10;
 
-/// The range that the request timeout is clamped to.
+/// The lower bound on a Produce request's timeout. Shorter timeouts are raised to this value.
 const MIN_TIMEOUT: Duration = Duration::from_secs(1);
 const MAX_TIMEOUT: Duration = Duration::from_secs(120);
 
@@ -282,7 +283,8 @@ impl Broker {
         })
     }
 
-    /// Asks the coordinator about the batches that would open a transaction in their partitions.
+    /// Verifies with the transaction coordinator each batch that is its transaction's first write
+    /// to a partition. Stores the result in the batch's `verified` field.
     async fn verify_all(
         &self,
         transactional_id: &str,

@@ -35,7 +35,8 @@ impl ResponseBudget {
         }
     }
 
-    /// Whether any memory was reserved, which allows a first batch of any size.
+    /// Whether any memory was reserved. If so, the response may include its first batch even if
+    /// that batch exceeds the reservation.
     pub(super) fn has_any(&self) -> bool {
         self.reservation.is_some()
     }

@@ -20,7 +20,8 @@ use crate::broker::Broker;
 use crate::metadata::state::State;
 use crate::metadata::topics::{TRANSACTIONS_TOPIC, is_internal};
 
-/// The first version of AddPartitionsToTxn that brokers send, for several transactions.
+/// The first AddPartitionsToTxn version that is reserved for brokers and can carry several
+/// transactions.
 const FROM_BROKERS: ApiVersion = 4;
 
 answers!(InitProducerIdRequest => init);

@@ -29,7 +29,7 @@ const MAX_INLINE_BYTES: usize = 1 << 20;
 
 /// A run of log blocks, with a filter that identifies their aborted batches.
 struct Chunk {
-    /// Empty for offsets that were skipped because of corruption.
+    /// The blocks that were read. Empty if the chunk's offsets were skipped because of corruption.
     blocks: Vec<Block>,
     committed: ReadCommitted,
     /// The part of the requested range that the blocks cover.
@@ -104,7 +104,7 @@ impl<'a> Pass<'a> {
 struct Writer<'a> {
     log: &'a Arc<PartitionLog>,
     original: RewriteBase,
-    /// The end of the pass.
+    /// The offset at which this compaction pass stops.
     end: i64,
     merger: Merger,
 }

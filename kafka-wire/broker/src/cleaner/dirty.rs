@@ -16,7 +16,8 @@ pub(super) struct DirtyRange {
     next: Segment,
     /// The earliest first timestamp of any eligible segment.
     since: Option<Timestamp>,
-    /// This result is valid only while `settings` and `truncations` are unchanged.
+    /// The settings from which this range was computed. The range is stale if they or `truncations`
+    /// change.
     settings: Compaction,
     truncations: u64,
 }

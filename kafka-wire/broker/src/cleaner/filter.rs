@@ -24,8 +24,8 @@ pub(super) struct RecordFilter {
     /// (KIP-534).
     horizon: Timestamp,
     last_batches: HashMap<i64, LastBatch>,
-    /// Producers that have a batch after their last marker. The next marker must be retained for as
-    /// long as that batch is.
+    /// The ids of producers that have a retained batch since their last transaction marker.
+    /// Compaction must also retain the marker that ends each of these transactions.
     in_transaction: HashSet<i64>,
     decompressor: Decompressor,
 }

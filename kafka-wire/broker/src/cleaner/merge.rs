@@ -18,7 +18,8 @@ const MAX_REPLACEMENT: usize = 4 << 20;
 /// The retained contents of a stored block.
 pub(super) struct FilteredBlock {
     pub(super) original: Block,
-    /// The number of retained bytes beyond the end of the pass.
+    /// The size in bytes of the batches that lie past the compaction pass's end offset and are
+    /// copied unchanged.
     pub(super) untouched: usize,
     bytes: Vec<u8>,
     /// The header of the last batch, if that batch was removed.

@@ -13,8 +13,9 @@ const KEY_BYTES: usize = 96;
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Retention {
     pub(super) roll: RollPolicy,
-    /// The size limit, `retention.bytes`. `time` is the age limit, `retention.ms`.
+    /// The log size limit, from `retention.bytes`.
     pub(super) bytes: Option<i64>,
+    /// The record age limit, from `retention.ms`.
     pub(super) time: Option<i64>,
 }
 
@@ -72,7 +73,8 @@ impl Compaction {
         (self.key_bytes / KEY_BYTES).max(1)
     }
 
-    /// Returns the number of memory shares needed for `keys` keys, between 1 and `all`.
+    /// Returns how many shares of the key map memory are needed to hold `keys` keys. The memory is
+    /// divided into `all` equal shares, and the result is in `1..=all`.
     pub(super) fn shares(&self, keys: i64, all: u32) -> u32 {
         let keys = usize::try_from(keys).unwrap_or(0);
         let shares = keys.saturating_mul(all as usize).div_ceil(self.max_keys());

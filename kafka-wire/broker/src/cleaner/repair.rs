@@ -1,4 +1,5 @@
-//! Scans all user partitions and skips their corrupt blocks. Journals do this when they load.
+//! Scans all user partitions and marks their corrupt blocks as skipped. The metadata and
+//! coordinator logs are scanned separately, when they are loaded.
 
 use std::sync::Arc;
 

@@ -32,7 +32,7 @@ pub(super) struct Schedule {
     interval: &'static str,
     metadata: Arc<Metadata>,
     next: AtomicI64,
-    /// The start time of the current round. Only a running round can delay the next one.
+    /// When the running round started, or `None` between rounds. Used to detect an overdue task.
     began: Lock<Option<Instant>>,
     /// Held for the duration of a round.
     pub(super) turn: AsyncLock,

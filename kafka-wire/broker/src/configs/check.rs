@@ -146,7 +146,10 @@ fn check_metrics(name: &str, used: &str) -> Result<(), Refused> {
                 .map_err(as_invalid_request)
         }
         "match" => require(used.split_terminator(',').all(is_selector), || {
-            format!("invalid {name}; write KEY=PATTERN with one of {}", SELECTORS.join(", "))
+            format!(
+                "invalid {name}; write KEY=PATTERN, where KEY is one of {}",
+                SELECTORS.join(", ")
+            )
         }),
         _ => Ok(()),
     }

@@ -68,8 +68,10 @@ impl Configs {
         described.collect()
     }
 
-    /// Describes the configs of a new topic. Unlike DescribeConfigs, CreateTopics returns values
-    /// without normalizing them, and reports the source of values converted from hours or minutes.
+    /// Describes a new topic's configs for a CreateTopics response.
+    ///
+    /// This differs from DescribeConfigs in two ways. Values are not normalized, and a value
+    /// inherited from a broker config in hours or minutes reports that broker config's source.
     pub(crate) fn describe_new(
         &self,
         overrides: &ConfigOverrides,
@@ -196,7 +198,8 @@ impl Configs {
         }
     }
 
-    /// Returns a node's values and defaults for `names`, starting at the first entry for `name`.
+    /// Builds the synonym list for the config `name`: the node's explicit values for `names` in
+    /// precedence order, then their defaults. Entries before the first one for `name` are omitted.
     fn synonyms(&self, node: &str, name: &str, names: &[&str]) -> Vec<Synonym> {
         let set = self.of_node(node, names).map(|(name, Entry { written, .. }, source)| {
             (KafkaString::from(name), Some(written.clone()), source)

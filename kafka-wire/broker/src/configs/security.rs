@@ -28,7 +28,7 @@ impl Configs {
         let mut changes = self.overrides(Resource::Broker, owner).changes_to(new);
         match changes.find(|(name, value)| value.is_some() && self.is_locked(name)) {
             Some((name, _)) => Err(invalid(format!(
-                "{name:.100} cannot change while the broker runs; change its settings and restart it"
+                "{name:.100} cannot change while the broker runs; restart it with the new value"
             ))),
             None => Ok(()),
         }

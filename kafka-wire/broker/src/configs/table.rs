@@ -22,8 +22,8 @@ pub(crate) enum Resource {
 
 const INTERNAL_PARTITIONS: Rule = In(&[(1, 10_000)]);
 
-/// Additions to and overrides of Kafka's broker config table, sorted by name. They cover our own
-/// defaults and ranges that Kafka validates elsewhere.
+/// Broker config definitions that extend or replace Kafka's, sorted by name. They supply this
+/// broker's defaults, and range checks that Kafka performs outside its config table.
 #[rustfmt::skip]
 static BROKER_OVERRIDES: &[Definition] = &[
     row("allow.everyone.if.no.acl.found", Boolean, Any, ReadOnly, Some("false")).internal(),

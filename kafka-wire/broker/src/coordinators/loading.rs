@@ -25,7 +25,7 @@ pub(crate) trait CoordinatorKind: Send + Sync + Sized + 'static {
     const TOPIC: &'static str;
     type Service: Clone + Send + Sync + 'static;
 
-    /// Creates a service in the resigned state.
+    /// Creates an inactive service, which has no coordinator until `load` is called.
     fn service(&self, state_log: &Arc<StateLog>) -> Self::Service;
 
     /// Loads a coordinator through [`StateLog::replay`], and puts it into the service.
@@ -76,7 +76,8 @@ impl StateLog {
         Ok(())
     }
 
-    /// Queues a coordinator's records. The store is called by the future, outside the service's lock.
+    /// Queues a coordinator's records for writing. The store call runs in the returned future, so
+    /// the caller may hold the service's lock.
     pub(crate) fn store(&self, records: &[Record], producer: Option<Producer>) -> Write {
         let receipt = self.journal.push(records, producer, self.generation.load(SeqCst));
         let journal = Arc::clone(&self.journal);

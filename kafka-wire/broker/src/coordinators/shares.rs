@@ -30,7 +30,7 @@ pub(crate) struct Shares {
     metadata: Arc<Metadata>,
 }
 
-/// Makes the empty state into which a log is replayed.
+/// A factory for the empty share coordinator state that log replay then populates.
 pub(crate) struct ShareKind<S>(Box<dyn Fn() -> S + Send + Sync>);
 
 /// A share state machine and the internal topic that stores it.
@@ -85,7 +85,7 @@ impl Shares {
         }
     }
 
-    /// Ends the coordinators whose topic is deleted.
+    /// Stops the share coordinators if their internal topic has been deleted.
     pub(crate) fn on_topic_events(&self, events: &[TopicEvent]) {
         for event in events {
             match event {

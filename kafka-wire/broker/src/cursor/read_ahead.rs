@@ -20,8 +20,8 @@ pub(super) struct ReadAheadBuffer {
     offset: i64,
     batches: Bytes,
     filter: ReadCommitted,
-    /// The initial memory size of `decoded`. Consuming records reduces neither this nor the size
-    /// recorded for `batches`.
+    /// The memory used by `decoded` when it was filled, in bytes. Like `read_bytes`, this does not
+    /// decrease as records are consumed.
     decoded_bytes: usize,
     read_bytes: usize,
 }

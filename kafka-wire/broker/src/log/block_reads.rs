@@ -155,8 +155,8 @@ impl PartitionLog {
         Ok(stored)
     }
 
-    /// Like `read_stored`, but rereads once to confirm corruption. Used to rebuild producer state,
-    /// which corruption makes unreliable.
+    /// Like `read_stored`, but retries once if it finds corruption. Replay uses this so that one
+    /// bad read does not invalidate the producer state.
     pub(super) async fn read_for_replay(
         &self,
         records: &Handle,

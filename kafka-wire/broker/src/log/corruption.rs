@@ -96,8 +96,8 @@ impl PartitionLog {
         Ok(found)
     }
 
-    /// Replays the batches within `offsets` into `producers`. `blocks` may be a placeholder for the
-    /// `skipped` range.
+    /// Replays the batches within `offsets` into `producers`. If `offsets` starts in the corrupt
+    /// range `skipped`, first aborts all open transactions.
     pub(super) fn replay_producers(
         &self,
         producers: &mut PartitionProducers,

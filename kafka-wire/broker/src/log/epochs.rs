@@ -44,8 +44,9 @@ impl LeaderEpochCache {
         is_new
     }
 
-    /// Records the epoch of the log's next batch. The previous batch ended at `previous_end`. No checksum
-    /// covers the epoch, so an epoch from the future is ignored.
+    /// Records the leader epoch of `batch`, which follows a batch that ended at `previous_end`. An
+    /// epoch above the current one is ignored as corrupt, because the batch checksum does not cover
+    /// that field.
     pub(super) fn note(&mut self, previous_end: i64, batch: &RecordBatch<'_>) {
         let epoch = batch.partition_leader_epoch();
         let is_new =

@@ -20,7 +20,7 @@ mod probe;
 #[derive(Clone)]
 pub(crate) struct Handle {
     open: Arc<OpenLog>,
-    /// Whether reads have lower priority than reads that a write is waiting for.
+    /// Whether this handle's reads yield to the reads that pending writes depend on.
     pub(super) is_low_priority: bool,
 }
 

@@ -117,8 +117,8 @@ impl Journal {
         failure.await?.map_or(Ok(()), Err)
     }
 
-    /// Estimates the cost, in bytes, of replaying the log after the snapshot. Many small blocks are
-    /// expensive too, so `span_blocks` blocks count as at least `span_bytes`.
+    /// Estimates the cost, in bytes, of replaying the log after the snapshot. Each block has a
+    /// fixed read overhead, so the estimate is at least `span_bytes / span_blocks` per block.
     fn replay_cost(&self) -> usize {
         let state = self.log.state();
         let tuning = self.log.storage.tuning;

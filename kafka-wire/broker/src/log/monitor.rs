@@ -13,8 +13,8 @@ use crate::error::{Error, ErrorKind, escape_control_chars};
 use crate::runtime::locks::Lock;
 use crate::store::LogName;
 
-/// How long a log is reported as failing. Also the rate limit window, in which each message is
-/// logged at most `BURST` times.
+/// How long a log stays marked as failing after an error. This is also the rate limit window: each
+/// message is logged at most `BURST` times per window.
 const FAILURE_WINDOW: Duration = Duration::from_secs(60);
 const BURST: u32 = 5;
 
@@ -158,8 +158,9 @@ impl Monitor {
 }
 
 impl MonitorState {
-    /// Returns `None` if the message is rate limited. Otherwise returns the number of events
-    /// suppressed before it, if any.
+    /// Applies the rate limit to `message`. Returns `None` if it must be suppressed. The inner
+    /// value is the number of occurrences suppressed since it was last logged, or `None` if there
+    /// were none.
     fn admit(&mut self, message: &'static str) -> Option<Option<u64>> {
         let since = Instant::now();
         let rate =

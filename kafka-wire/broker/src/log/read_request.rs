@@ -11,8 +11,9 @@ use kafka_wire::{ErrorCode, Records};
 use super::PartitionLog;
 use crate::error::Error;
 
-/// A read also lists aborted transactions for this many offsets past its records. Kafka lists them
-/// up to its next index entry, and its 4 KiB index interval fits 60 minimum-size batches.
+/// How many offsets past the returned records a read searches for aborted transactions. This
+/// approximates Kafka, which searches up to its next index entry: 4 KiB, or 60 minimum-size
+/// batches.
 const ABORTED_LOOKAHEAD: i64 = 60;
 
 #[derive(Debug, Clone, Copy)]
@@ -39,7 +40,8 @@ pub(crate) struct ReadBatches {
 }
 
 impl ReadRequest {
-    /// A read that only opens the log, because no log contains this offset.
+    /// A request that opens the log without reading any records. It uses an offset that no log
+    /// contains.
     pub(crate) const OPEN: Self =
         Self { offset: i64::MAX, only_committed: false, max_bytes: 0, min_bytes: 0 };
 }

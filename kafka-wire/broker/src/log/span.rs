@@ -21,11 +21,12 @@ use crate::error::Error;
 use crate::log::batches::{block_of, encode_error, message_of};
 use crate::store::{Block, LogName};
 
-/// The minimum span size per producer. A producer takes up to 276 bytes per entry, so this keeps
-/// the index below a tenth of the record size.
+/// The minimum number of record bytes that an index entry covers per tracked producer. Each
+/// producer adds up to 276 bytes to an entry, so this keeps the index below a tenth of the log
+/// size.
 const BYTES_PER_PRODUCER: usize = 3 << 10;
-/// The number of producers that raises a span's block limit by another `span_blocks`. Scaling the
-/// limit bounds the index overhead of small appends.
+/// Each time a log gains this many producers, its spans may contain `span_blocks` more blocks. More
+/// producers make an index entry larger, so entries are written less often.
 const PRODUCERS_PER_SPAN: usize = 16;
 
 /// An index entry: a run of whole appends and the log state at its end. Part of the storage format.
@@ -114,8 +115,9 @@ impl Span {
         }
     }
 
-    /// Keeps only producers with an open transaction. Rebuilding a corrupt next entry needs them to
-    /// find where its aborted transactions began.
+    /// Removes the producers that have no open transaction from this entry. The rest are needed to
+    /// rebuild the next entry if it becomes corrupt, because they record where each transaction
+    /// began.
     pub(super) fn forget_idle_producers(&mut self, index: &LogName) -> Result<(), Error> {
         let mut snapshot = self.snapshot(index)?;
         snapshot.producer_entries.retain(|entry| entry.current_txn_first_offset >= 0);

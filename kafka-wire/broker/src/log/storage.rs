@@ -28,8 +28,8 @@ const MAX_CONCURRENT_OPENS: usize = 256;
 const MAX_CONCURRENT_LOADS: usize = 96;
 /// The maximum number of attempts per step of a long job. Together they take about two seconds.
 const MAX_ATTEMPTS: u32 = 8;
-/// A call that failed, or whose process exited, is assumed to take effect within this time or
-/// never.
+/// How long a store call may still take effect after it has failed or its process has exited. The
+/// broker assumes that it cannot take effect later.
 const IN_DOUBT_WINDOW: Duration = Duration::from_secs(60);
 const SPAN: usize = 1 << 20;
 const SPAN_BLOCKS: usize = 256;
@@ -61,7 +61,8 @@ pub(crate) struct Storage {
     openings: Semaphore,
     pub(super) loads: Arc<Semaphore>,
     reads: Semaphore,
-    /// Low-priority reads acquire this first, which keeps the `reads` queue short for other reads.
+    /// Limits concurrent low-priority reads. They acquire a permit here before queuing for `reads`,
+    /// so that they cannot crowd out other reads.
     low_priority_reads: Semaphore,
     /// When an `open` last ended with an unknown outcome.
     open_in_doubt: Lock<Option<Instant>>,
@@ -84,8 +85,8 @@ pub(crate) struct StorageSettings {
 pub(crate) struct Tuning {
     /// The number of appended bytes that triggers an index entry or a journal snapshot.
     pub(crate) span_bytes: usize,
-    /// Like `span_bytes`, in blocks. Each small append is a block and can cost one store request to
-    /// read.
+    /// The number of appended blocks that triggers an index entry or a journal snapshot. Blocks are
+    /// limited as well as bytes, because reading each block can cost one store request.
     pub(crate) span_blocks: usize,
     /// The number of leader epochs that a log tracks. Each broker run that writes to the log adds
     /// one.
@@ -112,7 +113,7 @@ impl Default for Tuning {
 }
 
 impl Tuning {
-    /// Makes the spans smaller, in bytes and in blocks.
+    /// Sets `span_bytes` to `bytes` and scales `span_blocks` to match.
     pub(crate) fn set_span(&mut self, bytes: usize) {
         (self.span_bytes, self.span_blocks) = (bytes, (bytes / 256).clamp(4, SPAN_BLOCKS));
     }

@@ -73,7 +73,7 @@ impl PartitionLog {
             .map(drop)
     }
 
-    /// Stores entries for the records before `offset`, and returns where the index ends.
+    /// Writes the index entries for the records before `offset`. Returns the index's end offset.
     pub(super) async fn index_up_to(&self, offset: i64, handles: &Handles) -> Result<i64, Error> {
         let (entries, end) = {
             let mut state = self.state();

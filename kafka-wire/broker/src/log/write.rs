@@ -15,8 +15,9 @@ use crate::log::batches::{encode_error, into_exact_bytes};
 use crate::runtime::sync::{BoxFuture, back_off, catch_panic_async, start};
 use crate::store::Block;
 
-/// The maximum size of an append and of a block, unless a single batch is larger.
+/// The maximum size of one store append in bytes, unless a single batch is larger.
 const MAX_APPEND: usize = 8 << 20;
+/// The maximum size of a block in bytes, unless a single batch is larger.
 const MAX_BLOCK: usize = 256 << 10;
 /// The size of a transaction marker batch, in bytes.
 const MARKER_BYTES: usize = 78;
@@ -125,8 +126,8 @@ impl PartitionLog {
         self.enqueue(|sender| QueueEntry::Maintenance(work, sender)).wait().await
     }
 
-    /// Runs a maintenance operation at the front of the queue, because a failed write rejects
-    /// everything behind it.
+    /// Runs a maintenance operation ahead of all queued writes, so that it is not rejected if one
+    /// of them fails.
     pub(super) async fn run_maintenance_first(
         self: &Arc<Self>,
         work: Maintenance,
@@ -330,7 +331,8 @@ impl PartitionLog {
         }
     }
 
-    /// Appends, and only then changes what clients can see.
+    /// Appends a group commit to the store, and makes its records visible to clients once they are
+    /// durable.
     async fn write(&self, handles: &Handles, gathered: GroupCommit) -> Result<(), Error> {
         let GroupCommit { blocks, entries, unchecked, answers } = gathered;
         let (stored, indexed) = match entries.is_empty() {

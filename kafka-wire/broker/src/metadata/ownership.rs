@@ -30,11 +30,11 @@ const OWNERSHIP_CHECK_INTERVAL: Duration = Duration::from_secs(5);
 const ORIGIN: i64 = 1_577_836_800_000;
 const LATEST: i64 = 1000 * ((1 << 31) - (1 << 24));
 
-/// The number of producer ids per reservation. Clock-derived ids advance by the same amount per
-/// millisecond, so a reservation never overlaps the ids of a later time.
+/// The number of producer ids per reservation. The clock-derived minimum id grows by this much per
+/// millisecond, so reservations made at different times never overlap.
 pub(crate) const IDS_PER_RESERVATION: i64 = 1 << 20;
-/// The producer id at `ORIGIN`. The original format reserved 2^40 ids per startup, which stays far
-/// below this.
+/// The lowest clock-derived producer id, which corresponds to the time `ORIGIN`. It is far above
+/// the ids of the original storage format, which reserved 2^40 ids per startup.
 const FIRST_PRODUCER_ID: i64 = 1 << 61;
 
 /// The result of claiming the store.

@@ -12,7 +12,7 @@ use crate::log::{LogOffset, PartitionLog};
 use crate::metadata::records::SkippedOffsets;
 use crate::store::LogName;
 
-/// The leader of a partition whose replicas are all stopped.
+/// The leader id reported when a partition has no running replica.
 pub(crate) const NO_LEADER: i32 = -1;
 
 #[derive(Clone)]

@@ -66,8 +66,8 @@ pub(crate) struct LogStartRecord {
     pub(crate) topic_id: Uuid,
     pub(crate) partition_id: i32,
     pub(crate) offset: i64,
-    /// The total bytes ever appended before the batch that contains the offset, plus the bytes that
-    /// compaction removed after it.
+    /// The byte position of the log start: the total bytes appended before its batch, plus the
+    /// bytes that compaction has removed from the rest of the log.
     pub(crate) position: i64,
 }
 

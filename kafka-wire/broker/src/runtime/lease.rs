@@ -1,5 +1,5 @@
-//! The ownership lease: the period in which this process may respond to clients because no new
-//! owner can.
+//! The ownership lease. While it is valid, no other broker can be serving the same store, so this
+//! broker may respond to clients.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -32,8 +32,8 @@ pub(crate) struct ClockReading {
 
 #[derive(Debug, Clone, Copy)]
 enum LeaseState {
-    /// The start time of the last successful check. One lease period later, responses are held
-    /// until the next successful check.
+    /// The lease is valid for one period from this time, when the last successful ownership check
+    /// began. After that, responses wait for the next successful check.
     Since(ClockReading),
     /// No check has succeeded recently, so clients are disconnected until one does.
     Lost,

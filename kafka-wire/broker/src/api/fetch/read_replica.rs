@@ -10,8 +10,8 @@ use crate::metadata::state::State;
 /// The first version of Fetch that has the client's rack.
 const RACK: ApiVersion = 11;
 
-/// The node id to use for the leadership check. A follower that may serve consumers acts as the
-/// leader.
+/// Returns the node id to use in the leadership check: normally this node's id. If this node is a
+/// follower that may serve the fetch, returns the leader's id so that the check passes.
 pub(super) fn acting_node(state: &State, context: &Context, partition: &Partition) -> i32 {
     let node = state.nodes.of(context);
     let follows = partition.leader != NO_LEADER && partition.replicas.contains(&node);

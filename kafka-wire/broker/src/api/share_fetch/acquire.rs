@@ -26,8 +26,8 @@ pub(super) struct Acquisition {
     /// The batches from the first acquired record to the last.
     pub(super) bytes: Bytes,
     pub(super) acquired: Vec<AcquiredRecords>,
-    /// An end offset: another round can acquire records only if the group's next offset is below
-    /// it.
+    /// The offset to compare with the group's next offset before retrying. A retry can acquire
+    /// records only if the group's next offset is below this value.
     pub(super) end: i64,
 }
 

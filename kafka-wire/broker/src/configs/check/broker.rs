@@ -18,8 +18,9 @@ const CLUSTER_WIDE_LISTENER_CONFIGS: [&str; 3] =
 /// Prefixes of key, keystore and truststore configs. Clients can set these only per listener.
 const KEYSTORE_PREFIXES: [&str; 3] = ["ssl.key.", "ssl.keystore.", "ssl.truststore."];
 
-/// Sentinels for unlimited retention, and for local retention that equals total retention.
+/// The retention value that means unlimited retention.
 const FOREVER: i64 = -1;
+/// The sentinel that makes local retention equal to total retention.
 const SAME_AS_RETENTION: i64 = -2;
 
 impl Configs {
@@ -67,7 +68,8 @@ impl Configs {
         Self { fixed: self.fixed.clone(), dynamic, only_node: node.into(), ..Self::default() }
     }
 
-    /// Validates a change to a numeric config against its effective value in `before`.
+    /// Checks that the numeric config `name` may change from its value in `before` to its value in
+    /// `self`. For example, a thread count may at most double or halve.
     fn check_step(&self, before: &Self, name: &str) -> Result<(), Refused> {
         let listened =
             || of_listener(name).filter(|it| CLUSTER_WIDE_LISTENER_CONFIGS.contains(&it.name));
@@ -157,7 +159,7 @@ fn check_written(owner: &str, name: &str, written: &str) -> Result<(), Refused> 
         false => config.is_some_and(|config| config.mode == Mode::PerNode),
     };
     require(!owner.is_empty() || !is_of_node, || {
-        format!("{name:.100} can be set only for a single node")
+        format!("{name:.100} can be set only per node, not cluster-wide")
     })?;
 
     // Kafka accepts unknown names because plugins may use them. It does not validate

@@ -1,4 +1,5 @@
-//! Finds the offset range of corruption that a store has reported instead of returning the block.
+//! Finds the extent of a corrupt range by probing, after a store read has returned a corruption
+//! error.
 
 use std::ops::Range;
 

@@ -14,8 +14,9 @@ use crate::log::handle::{CorruptRange, Handle, ReadOutcome};
 use crate::log::storage::Storage;
 use crate::store::{Block, LogName};
 
-/// The maximum size of a snapshot block and of an append, unless a single record is larger.
+/// The maximum size of a snapshot block in bytes, unless a single record is larger.
 const MAX_BLOCK_BYTES: usize = 256 << 10;
+/// The maximum size of a snapshot append in bytes, unless a single record is larger.
 const MAX_APPEND_BYTES: usize = 4 << 20;
 
 pub(super) struct Snapshots {
