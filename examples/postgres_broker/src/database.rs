@@ -90,7 +90,7 @@ impl Database {
 
     fn new(source: Source, size: usize) -> Self {
         let pool = Pool::builder(source).max_size(size).build();
-        Self { pool: pool.expect("only timeouts need a runtime") }
+        Self { pool: pool.expect("building a pool without timeouts cannot fail") }
     }
 
     /// Runs `sql` in its own transaction. The server commits without waiting for the client, so a

@@ -69,7 +69,7 @@ pub async fn mark_for_slate(bucket: &Bucket) -> Result<(), StoreError> {
 async fn check_twin(bucket: &Bucket) -> Result<(), StoreError> {
     let prefix = &bucket.prefix;
     let twin = bucket.twin();
-    let advice = "stop the broker, and copy the objects of both into one empty prefix of ASCII \
+    let advice = "stop the broker, and copy both prefixes into one empty prefix named with ASCII \
         letters, digits, `-`, `_`, `.` and `/`";
 
     // Every owner leaves a fence in the write-ahead log.
@@ -82,7 +82,7 @@ async fn check_twin(bucket: &Bucket) -> Result<(), StoreError> {
         )));
     }
     tracing::warn!(
-        "the prefix {prefix} stores its records under {}, so backups must include both, and deleting \
+        "the prefix {prefix} stores its records under {}, so backups must include both prefixes, and deleting \
          records frees no space; {advice}",
         twin.prefix
     );

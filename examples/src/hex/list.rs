@@ -90,7 +90,8 @@ fn numbers(text: &str, words: &[Word<'_>], bracket: Option<char>) -> Result<Past
     let place = |index: usize| words.get(index).map_or(text, |word| word.digits);
     if readings.is_empty() {
         let index = furthest.or_else(|| words.iter().position(|word| word.byte(16).is_none()));
-        let problem = "this number is not a byte in the number base that the list uses";
+        let problem =
+            "this number is not a byte; check its range, and use the same base for the whole list";
         return Err(Error::at(text, place(index.unwrap_or(0)), problem));
     }
     // Unprefixed numbers are decimal in source code braces and in Erlang binaries.

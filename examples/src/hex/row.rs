@@ -128,7 +128,7 @@ impl<'l> Row<'l> {
         }
         let text = self.text.trim_start();
         if self.word() > 1 && shows(text, &self.bytes(true)) {
-            let problem = "the text column shows that the words are swapped; dump single bytes";
+            let problem = "the bytes within the words are swapped relative to the text column; use `hexdump -C`";
             return Err(Error::at(self.line, text, problem));
         }
         // Users may redact the text column, so accept any content if the column is clearly

@@ -26,7 +26,11 @@ const ALIASES: &[(Key, &[&str])] = &[
 const WITHOUT_KEY: &[(&str, &str, &str)] = &[
     ("about", "use a doc comment for descriptions", ""),
     ("type", "the Rust type decides the wire type", ""),
-    ("zeroCopy", "the type decides: `Bytes` shares, and `&'a [u8]` borrows", ""),
+    (
+        "zeroCopy",
+        "`Bytes` and `&'a [u8]` fields support zero-copy decoding without an attribute",
+        "",
+    ),
     ("deprecatedVersions", "it does not affect the wire format", ""),
     ("fields", "nested fields belong in a separate struct", ""),
     ("commonStructs", "declare each as a separate struct", ""),
@@ -180,7 +184,7 @@ pub(crate) fn misplaced_key(key: Key, place: Place) -> Vec<Fix> {
         // Do not suggest moving `with`: an adapter for the inner type cannot convert the wrapper.
         Place::Newtype | Place::InnerField if key == Key::With => {
             return vec![Fix::manual(
-                "make this type wrap the wire type, or remove its derive, implement `Adapter` for it, and name that adapter on each field that holds it",
+                "make this type wrap the wire type directly, or replace its derive with an `Adapter` and add `with = …` to each field of this type",
             )];
         }
         Place::Newtype | Place::InnerField | Place::Enum if key.belongs_on(Place::Field) => {

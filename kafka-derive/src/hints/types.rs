@@ -40,7 +40,7 @@ const TYPES: &[Row] = &[
     (&["IpAddr", "Ipv4Addr", "Ipv6Addr", "SocketAddr"], 0..=0, NOT_ON_THE_WIRE, FROM_SCHEMA),
     (&["RequestFrame"], 0..=0, "is only valid in the fallback variant of a request enum", Types(&[BYTES])),
     (&["HashMap", "BTreeMap", "IndexMap"], 2..=3, IS_AN_ARRAY,
-        Advice("write a `Vec` of a struct whose key has `map_key`")),
+        Advice("write a `Vec` of structs, and mark the key field with `map_key`")),
     (&["HashSet", "BTreeSet", "IndexSet", "VecDeque", "LinkedList", "BinaryHeap"], 1..=2, IS_AN_ARRAY,
         Types(&["Vec<T>"])),
     (&["Arc", "Rc", "Cow", "Cell", "RefCell", "Mutex", "RwLock", "OnceCell", "OnceLock"], 1..=1, NOT_ON_THE_WIRE,
@@ -48,7 +48,7 @@ const TYPES: &[Row] = &[
     (&["NonZero", "Wrapping", "Saturating", "Reverse"], 1..=1, NOT_ON_THE_WIRE, Types(&["T"])),
     (&["PhantomData"], 1..=1, NOT_ON_THE_WIRE,
         Advice("add `#[kafka(skip)]`")),
-    (&["Result"], 1..=2, NOT_ON_THE_WIRE, Advice("write a field for each of its two cases")),
+    (&["Result"], 1..=2, NOT_ON_THE_WIRE, Advice("write separate fields for the `Ok` and `Err` values")),
 ];
 
 /// The suffixes of `NonZeroI32`, `AtomicBool` and so on. In lower case, each is the wrapped type.
@@ -79,7 +79,7 @@ pub(crate) fn unsupported_type(ty: &Type) -> Option<(&'static str, Vec<Fix>)> {
         Type::Reference(_) => Fix::manual(
             "write an owned type, or borrow with `&'a str`, `&'a [u8]` or `LazyArray<'a, T>`",
         ),
-        _ => Fix::manual("write a struct with the derive"),
+        _ => Fix::manual("write a struct that derives `KafkaMessage`"),
     };
     Some((NOT_ON_THE_WIRE, vec![fix]))
 }

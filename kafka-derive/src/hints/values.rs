@@ -24,7 +24,7 @@ pub(crate) fn form(key: Key) -> Fix {
         Key::Listeners => "`broker`, `controller` or both in parentheses",
         Key::Log => "the topic's name in quotes",
         Key::Name => "the schema's name in quotes",
-        Key::Crate => "the path of the runtime",
+        Key::Crate => "the path to the `kafka_wire` crate",
         Key::Entity => "an entity type in quotes",
         Key::OptimizeFor => "`speed` or `code_size`",
         Key::NoneValue => "`none = <value>` with the wire value that peers send for `None`",

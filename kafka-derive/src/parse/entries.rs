@@ -84,7 +84,9 @@ pub(super) fn split(list: TokenStream, entries: &mut Entries, errors: &mut Diagn
             if is_at_json(input) {
                 let rest: TokenStream = input.parse()?;
                 let fixes = hints::pasted_json(&json_entries(rest.clone()));
-                errors.report(rest, "this is the syntax of Kafka's JSON schemas").fixes(fixes);
+                errors
+                    .report(rest, "expected attribute syntax, found Kafka's JSON schema syntax")
+                    .fixes(fixes);
                 break;
             }
 

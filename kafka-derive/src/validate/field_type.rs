@@ -37,7 +37,7 @@ pub(super) fn check_field_type(
     let is_plain = attrs.absence().is_none();
     let optional = is_plain.then(|| {
         Fix::Set(Key::Optional, String::new())
-            .when("if `None` means absent (inline, it is encoded as the default)")
+            .when("if `None` means absent (an untagged field then encodes its default)")
     });
 
     match (kafka_type(inner).outer().filter(|ty| !ty.can_be_null()), classify(inner)) {

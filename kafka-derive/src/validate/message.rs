@@ -194,6 +194,6 @@ fn check_response(item: &Item<'_>, ty: &Type, errors: &mut Diagnostics) {
     } else if let Some(name) = lifetimes(ty).into_iter().flatten().find(|name| !is_declared(name)) {
         errors
             .report(&name, format!("the request does not declare `'{name}`"))
-            .fix(Fix::manual("write a lifetime of the request, or `'static`"));
+            .fix(Fix::manual("write one of the request's lifetime parameters, or `'static`"));
     }
 }

@@ -30,7 +30,7 @@ pub(super) fn check_none(attrs: &Attrs, ty: Option<Primitive>, errors: &mut Diag
                 "`optional` conflicts with `none`, which already decodes an absent field as `None`",
             )
             .fix(Fix::Remove(Key::Optional))
-            .fix(Fix::manual("rename `none` to `default` to decode that value as `Some`"));
+            .fix(Fix::manual("rename `none` to `default` to decode the sentinel value as `Some`"));
     }
     if let Some(literal) = &attrs.none {
         check_value(none, literal, ty, errors);

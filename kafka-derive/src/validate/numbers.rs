@@ -214,5 +214,5 @@ fn check_fallback_number(
             fallback,
             format!("the fallback gets the implicit discriminant {number}, which {reason}"),
         )
-        .fix(Fix::manual("move it after a variant whose next number is free"));
+        .fix(Fix::manual("move it so that its discriminant (the previous variant's plus 1) is unused and in range"));
 }

@@ -114,7 +114,7 @@ misplaced! {
 /// Never implemented. Reports that a number cannot be null.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
-    message = "`{T}` is never null in Kafka's protocol; add `#[kafka(none = <value>)]` with the wire value that peers send for `None`, or `#[kafka(optional)]` if `None` means absent (inline, it is encoded as the default), or remove the `Option`",
+    message = "`{T}` is never null in Kafka's protocol; add `#[kafka(none = <value>)]` with the wire value that peers send for `None`, or `#[kafka(optional)]` if `None` means absent (an untagged field then encodes its default), or remove the `Option`",
     label = "never null",
     note = "also remove `nullable` and `default = null`; if this is a type parameter, use a different type argument"
 )]
