@@ -175,7 +175,7 @@ def fails_over(folder: pathlib.Path, command: Command, port: int, faults: Sequen
                     "cut": relays[owner].is_whole.clear,
                 }[fault]()
                 standby.becomes("serving")
-                has_waited = bool(re.search(r"waits for \w+ lease", standby.output.read_text()[said:]))
+                has_waited = bool(re.search(r"waiting for \w+ lease", standby.output.read_text()[said:]))
                 check(
                     has_waited == (fault != "stop"), f"after a {fault}, the standby waits for the lease: {has_waited}"
                 )
