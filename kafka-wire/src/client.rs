@@ -181,7 +181,7 @@ impl Client {
     /// # Errors
     /// Fails and leaves the buffer unchanged if:
     /// - `M` does not support `version`, or a value cannot be encoded in that version;
-    /// - a topic would be sent with neither a name nor an id;
+    /// - `version` cannot carry a topic's only identifier, which is either its name or its id;
     /// - the request has no response; or
     /// - the request is an Envelope whose inner header is malformed.
     pub fn enqueue_at<'de, M: Request + Codec<'de>>(

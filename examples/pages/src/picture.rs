@@ -14,7 +14,9 @@ const LINE: usize = 17;
 
 /// The character column where the hex grid's offset labels start.
 const LEFT: usize = 2;
+/// The character column of the first byte.
 const BYTES: usize = LEFT + 6;
+/// The character column of the message summary.
 const FACTS: usize = BYTES + 3 * WIDTH + 2;
 /// The text line where the hex grid's header and the message summary start.
 const TOP: usize = 3;

@@ -18,8 +18,8 @@ pub(crate) const WAL_BYTES: u32 = 20 << 20;
 const PAUSE: Duration = Duration::from_secs(1);
 
 /// Tracks free disk space, and keeps some available because SQLite needs space to delete data.
-/// Appends must leave `RESERVE` bytes free. If another program fills the disk, a preallocated
-/// ballast file is deleted to free more.
+/// Appends to user topics must leave `RESERVE` bytes free. If another program fills the disk, a
+/// preallocated ballast file is deleted to free a second reserve.
 #[derive(Debug)]
 pub(crate) struct Space {
     database: PathBuf,

@@ -70,7 +70,7 @@ impl Settings {
     ///
     /// Passing `listen` selects a single listener and overrides its address. `NAME://HOST:PORT`
     /// selects the listener by name, and `HOST:PORT` selects the first one. `advertise` overrides
-    /// that listener's advertised address.
+    /// the advertised address of the first listener returned.
     ///
     /// # Errors
     /// Fails if an address or protocol is malformed, or if two listeners have the same name.

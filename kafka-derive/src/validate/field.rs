@@ -158,8 +158,9 @@ fn check_tag_has_number(attrs: &Attrs, next_tag: u32, errors: &mut Diagnostics) 
     }
 }
 
-/// Checks a field against `kafka-rules`, and reports at most one violation per rule group. An
-/// invalid value is then marked as unknown, to avoid follow-on errors.
+/// Checks a field against `kafka-rules`. Reports only the first violation in each rule group,
+/// except for `map_key` and `entity`. Later rules ignore an invalid value, to avoid follow-on
+/// errors.
 fn check_rules(
     ident: &Ident,
     attrs: &Attrs,

@@ -61,7 +61,8 @@ struct Pairs<'m> {
 
 impl<'m> Pairs<'m> {
     /// Runs one matching pass over the fields that are still unpaired. An old and a new field are
-    /// paired if `key` returns the same value for both and `is_one` accepts the pair.
+    /// paired if `key` returns the same `Some` value for both and `is_one` accepts the pair. `key`
+    /// receives a field's side, its index and the field.
     fn add<K: Eq + Hash>(
         &mut self,
         mut key: impl FnMut(Side, usize, &OwnedField) -> Option<K>,

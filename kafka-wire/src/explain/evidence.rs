@@ -10,6 +10,7 @@ use crate::schema::FieldType;
 
 /// The maximum number of decoded strings to quote when explaining a guess.
 const QUOTED: usize = 3;
+/// The maximum length of each quoted string.
 const QUOTED_CHARS: usize = 24;
 
 /// Evidence for and against the guess that some bytes are a particular message type.

@@ -213,8 +213,8 @@ fn read(
     }
 }
 
-/// Decompresses the part of a corrupt payload that Kafka's Java stream would return before failing.
-/// The stream reads in chunks, and the chunk that hits the error is discarded.
+/// Decompresses the part of a corrupt payload that Kafka's Java stream would return before ending
+/// or failing. The stream reads in chunks, and a chunk that hits an error is discarded.
 #[cold]
 #[cfg_attr(
     not(all(feature = "gzip", feature = "snappy", feature = "lz4", feature = "zstd")),

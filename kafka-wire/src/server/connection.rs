@@ -317,8 +317,8 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         request.charge.is_some()
     }
 
-    /// Exempts a Produce request from `max_in_flight` if it fits in `max_in_flight_produce_bytes`
-    /// and request memory is plentiful.
+    /// Exempts a Produce request from `max_in_flight`, so that it does not take the last slot. The
+    /// request must fit in `max_in_flight_produce_bytes`, and request memory must be plentiful.
     #[cold]
     fn count_as_extra(&mut self, request: &mut InFlight<'a>, cx: &Context<'_>) {
         let bytes = request.bytes() + REQUEST_MEMORY;

@@ -11,7 +11,7 @@ use ::tokio::sync::Notify;
 
 /// A response up to this size is not charged to the budget.
 pub(super) const UNCOUNTED: usize = 8 << 10;
-/// The minimum response size granted to a handler, so that a fetch returns a useful amount of data
+/// The lower bound on a response's size limit, so that a fetch can return a useful amount of data
 /// even when memory is scarce.
 const LEAST_GRANTED: usize = 64 << 10;
 /// The smallest reservation. A fetch always returns its first batch in full, which can be 1 MiB

@@ -17,6 +17,7 @@ const HINT: &str = "hint";
 const HINT_INTERVAL: usize = 500;
 /// The maximum number of objects that one read fetches.
 const OBJECTS_PER_READ: usize = 256;
+/// The number of objects fetched concurrently.
 const PARALLEL_GETS: usize = 32;
 
 /// An open log of an [`S3Store`](crate::S3Store).

@@ -17,9 +17,11 @@ use index::{AclRule, Index, Principals};
 
 /// The wire value that matches anything in an enum field of an ACL filter.
 pub(crate) const ANY: i8 = 1;
+/// The wire values of the pattern types.
 const MATCH: i8 = 2;
 pub(crate) const LITERAL: i8 = 3;
 pub(crate) const PREFIXED: i8 = 4;
+/// The wire values of the permission types.
 pub(crate) const DENY: i8 = 2;
 pub(crate) const ALLOW: i8 = 3;
 /// The operation that matches every other operation.

@@ -159,7 +159,8 @@ impl Quota<'_> {
 
     /// Charges a ShareFetch response to the quota. `bytes` is the response size, of which `spent`
     /// bytes were already charged. Returns the throttle time: the milliseconds until the quota
-    /// allows another response of the same size.
+    /// allows another response of the same size. Fetching sooner would keep the client over its
+    /// quota.
     pub(crate) fn charge_share_fetch(&self, bytes: usize, spent: usize) -> i32 {
         // An empty response counts only if it fits. Otherwise the empty responses to throttled
         // members could keep the meter in debt forever.

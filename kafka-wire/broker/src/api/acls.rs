@@ -17,7 +17,9 @@ use crate::metadata::state::State;
 
 /// The highest valid wire value of an ACL resource type.
 const LAST_RESOURCE: i8 = 7;
+/// The highest valid wire value of an ACL operation.
 const LAST_OPERATION: i8 = 15;
+/// The wire value of the cluster resource type.
 const CLUSTER_RESOURCE: i8 = 4;
 
 /// The maximum number of broad filters in one DeleteAcls request. A filter is broad if it can match

@@ -73,8 +73,8 @@ for_several!(describe_consumers: ConsumerGroupDescribeRequest, group_ids => grou
 for_several!(delete_others: DeleteGroupsRequest, groups_names => results, |id| id);
 for_several!(fetch_offsets: OffsetFetchRequest, groups => groups, |group| &group.group_id);
 
-/// Implements a handler that describes groups. The coordinator reports every operation as
-/// authorized, so the handler removes the operations that the client may not perform.
+/// Implements a handler that describes groups. If authorized operations are requested, the
+/// coordinator reports all of them, so the handler removes those that the client may not perform.
 macro_rules! describes {
     ($request:ty => $describe:ident) => {
         answers!($request => async |broker: &Broker, request, context| {

@@ -38,6 +38,7 @@ const NEW_LEADER: ApiVersion = 10;
 
 /// The lower bound on a Produce request's timeout. Shorter timeouts are raised to this value.
 const MIN_TIMEOUT: Duration = Duration::from_secs(1);
+/// Longer Produce timeouts are lowered to this value.
 const MAX_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// The minimum memory charged per record error, including its message and encoded form.

@@ -97,7 +97,8 @@ impl PartitionLog {
     }
 
     /// Replays the batches within `offsets` into `producers`. If `offsets` starts in the corrupt
-    /// range `skipped`, first aborts all open transactions.
+    /// range `skipped`, first aborts all open transactions. `blocks` may be a placeholder for that
+    /// range.
     pub(super) fn replay_producers(
         &self,
         producers: &mut PartitionProducers,

@@ -24,7 +24,7 @@ pub enum Rank {
     Visible,
     /// The state of one log.
     Log,
-    /// An innermost lock. While holding it, a thread may acquire only the cache lock.
+    /// Any lock under which only the cache lock may be acquired.
     Leaf,
     /// The block cache. Dropping an open log acquires it, which can happen under any other lock.
     Cache,

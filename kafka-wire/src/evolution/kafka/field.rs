@@ -173,7 +173,8 @@ pub(super) fn refused_default(
     Some(format!("cannot hold {theirs}, the default of Kafka's {}; {advice}", kafka.schema_name))
 }
 
-/// Reports an untagged `Option` field that encodes `None` as a value other than Kafka's default.
+/// Reports a field whose value for an inline `None` differs from the explicit default in Kafka's
+/// schema. The `Option` can be the field itself or an enclosing struct.
 pub(super) fn inline_none(own: &FieldSchema, kafka: &FieldSchema) -> Option<String> {
     let ours = words::default(own);
     let theirs = words::default(kafka);

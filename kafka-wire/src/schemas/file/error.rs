@@ -12,7 +12,8 @@ pub struct At {
     pub file: Rc<Path>,
     /// The line number, starting at 1.
     pub line: usize,
-    /// The message or field path, such as `FetchRequest.Topics.Partitions`.
+    /// The message or field path, such as `FetchRequest.Topics.Partitions`; empty if the message
+    /// name is unknown.
     pub place: String,
 }
 

@@ -71,8 +71,8 @@ pub const KINDS: [MessageKind; 7] = [
     MessageKind::CoordinatorValue,
 ];
 
-/// A schema's `type`, as source text and as a parsed message kind. The parsed kind is `None` if the
-/// text is not recognized.
+/// A schema's `type`, as source text and as a parsed message kind. The text may be empty. The
+/// parsed kind is `None` if the text is not recognized.
 #[derive(Debug, Clone)]
 pub struct Kind {
     pub text: String,

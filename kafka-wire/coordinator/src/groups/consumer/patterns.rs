@@ -11,8 +11,8 @@ use super::resolved::ResolvedPattern;
 
 /// The minimum time between two evaluations of a group's regex subscriptions against all topics.
 const MIN_REFRESH_INTERVAL_MS: i64 = 10_000;
-/// The maximum regex matching work per heartbeat, in steps. Any remaining patterns are evaluated
-/// during later heartbeats.
+/// The regex matching budget per heartbeat, in steps. Once it is spent, the remaining patterns are
+/// evaluated during later heartbeats.
 const STEPS_PER_HEARTBEAT: usize = 1 << 20;
 /// The fixed cost of compiling and storing a pattern, in steps.
 const PATTERN_STEPS: usize = 4096;
