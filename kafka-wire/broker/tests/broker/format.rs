@@ -154,11 +154,11 @@ async fn the_long_index_of_an_older_store_shrinks_once_without_new_records() {
 async fn the_epoch_starts_of_an_older_store_cause_no_cursor_cut() {
     let config = Clock::new().set_to(1_700_000_040_000).config(10, shrinking::SPAN);
     let broker = Broker::open(fixture(TABLE).await, config).await.unwrap();
-    let (_, first) = resume(&broker, None).await.unwrap();
+    let (_, later) = resume(&broker, None).await.unwrap();
+    assert!(later.leader_epoch > 0, "the first chunk must end after the fixture's restart");
 
-    let in_a_later_epoch = Position { leader_epoch: first.leader_epoch + 1, ..first };
-    let expected = resume(&broker, Some(first)).await.unwrap();
-    assert_eq!(resume(&broker, Some(in_a_later_epoch)).await.unwrap(), expected);
+    let expected = resume(&broker, Some(Position { offset: 1, leader_epoch: 0 })).await.unwrap();
+    assert_eq!(resume(&broker, Some(Position { offset: 1, ..later })).await.unwrap(), expected);
 }
 
 /// Returns the offsets that the share group's member acquires, each with its delivery count.
