@@ -137,7 +137,7 @@ fn an_empty_buffer_keeps_little_memory() {
 }
 
 #[test]
-#[should_panic = "beyond the end"]
+#[should_panic = "past the end"]
 fn advancing_beyond_the_end_panics() {
     SendBuffer::new().advance(1);
 }

@@ -138,7 +138,7 @@ fn a_dropped_message_keeps_its_api_key() {
     assert_eq!(said(&[request.clone(), api("response", "FooResponse", "0")]), [""; 0]);
     assert_eq!(
         said(&[api("request", "FooRequest", "0"), response.clone()]),
-        ["its response, FooResponse, has no valid versions"]
+        ["the matching response, FooResponse, has no valid versions"]
     );
     let another =
         "has the same `apiKey`; put the schemas of each Kafka module in a separate directory";
