@@ -97,7 +97,8 @@ impl Listener {
             "" => info!("listens on {}", self.address),
             name => info!("listens on {} as {name}", self.address),
         }
-        let (tls, stop) = (self.security.tls.clone(), stop.clone());
+        let tls = self.security.tls.clone();
+        let stop = stop.clone();
         async move {
             match &tls {
                 None => server.serve(socket, stop.cancelled()).await,

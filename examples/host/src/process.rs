@@ -48,7 +48,8 @@ impl Process {
         let mut sources = args.read_settings(&mut errors)?;
 
         // If any listener is invalid, continue with none to avoid misleading follow-up errors.
-        let (listen, advertise) = (args.listen.as_deref(), args.advertise.as_deref());
+        let listen = args.listen.as_deref();
+        let advertise = args.advertise.as_deref();
         let specs =
             errors.scope("", |errors| sources.validate_listeners(listen, advertise, errors));
         let specs = specs.unwrap_or_default();
@@ -190,7 +191,8 @@ impl Process {
         let listeners = self.listeners.iter().zip(sockets);
         let listening =
             join_all(listeners.map(|(it, socket)| it.serve(socket, &broker, &server, &self.stop)));
-        let (state, stop) = (self.state.clone(), self.stop.clone());
+        let state = self.state.clone();
+        let stop = self.stop.clone();
         let serving = async move {
             let following = join_all(served.traffic.as_ref().map(|it| it.follow_topics(&broker)));
             let stopping = async {

@@ -86,7 +86,8 @@ impl Parameters {
             ("", split_pairs(url)?)
         };
         if let Some(index) = pairs.iter().position(|(key, _)| !SUPPORTED.contains(&key.as_str())) {
-            let (number, supported) = (index + 1, SUPPORTED.join(", "));
+            let number = index + 1;
+            let supported = SUPPORTED.join(", ");
             return Err(format!(
                 "parameter {number} of the connection string is unknown; quote or percent-encode \
                  special characters in the password, and use only {supported}"

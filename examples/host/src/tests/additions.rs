@@ -222,7 +222,9 @@ async fn a_blocked_task_stalls_neither_the_listeners_nor_their_shutdown() {
     let address = process.listeners[0].advertised.to_string();
     let state = process.state.clone();
     let open = async |config| {
-        let (address, state, stop) = (address.clone(), state.clone(), stop.clone());
+        let address = address.clone();
+        let state = state.clone();
+        let stop = stop.clone();
         // The task never yields: it is a blocking client of its own broker.
         Ok(in_memory(config).await?.with_task(SECOND, async move |_| {
             let mut stream = std::net::TcpStream::connect(address).unwrap();
