@@ -52,7 +52,8 @@ pub(crate) struct Appends {
     turns: Semaphore,
 }
 
-/// Notifies the caller that its append is stored. Dropped if the append fails or is rejected.
+/// A channel that notifies the caller when its append is stored. If the append fails or is
+/// rejected, the sender is dropped without sending.
 type Stored = oneshot::Sender<()>;
 
 impl Appends {

@@ -5,8 +5,9 @@
 //!
 //! A backup is a consistent snapshot of the table, the group and the log. However, if the database
 //! is rolled back under a running broker, rows and committed offsets can get ahead of the log
-//! before the broker notices. The position's leader epoch then reveals the truncation point, and
-//! the records that reuse those offsets overwrite the stale rows.
+//! before the broker notices. The copier then uses the leader epoch in its committed position to
+//! find where the log was truncated. It resumes from there, so new records overwrite the stale rows
+//! at the same offsets.
 
 use std::collections::HashMap;
 use std::time::Duration;

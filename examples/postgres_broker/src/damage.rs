@@ -7,7 +7,8 @@ use kafka_broker::StoreError;
 use tokio_postgres::Row;
 use tokio_postgres::error::DbError;
 
-use crate::database::{Database, as_corruption};
+use crate::connection::as_corruption;
+use crate::database::Database;
 
 /// Returns the server's message if `error` reports corrupt data.
 pub(crate) fn corruption(error: &StoreError) -> Option<&str> {

@@ -1,54 +1,32 @@
-//! PostgreSQL connection pools. Each connection runs one statement at a time.
+//! PostgreSQL connection pools, with pipelining for the statements that wait for a connection.
 
-use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
-use std::time::Duration;
+use std::sync::atomic::Ordering::Relaxed;
+use std::sync::{Arc, Mutex, PoisonError, Weak};
 
-use deadpool::managed::{Manager, Metrics, Object, Pool, PoolError, RecycleError, RecycleResult};
-use deadpool_postgres::ClientWrapper;
+use deadpool::managed::Pool;
 use kafka_broker::StoreError;
-use tokio::runtime::Handle;
-use tokio::time::timeout;
-use tokio_postgres::error::{DbError, SqlState};
+use tokio::sync::OnceCell;
 use tokio_postgres::types::ToSql;
 use tokio_postgres::{Row, SimpleQueryMessage};
 
+use crate::connection::{Checkout, Source};
 use crate::servers::Servers;
 use crate::{Failure, with_causes};
 
-/// How long to wait for a connection to respond after its statement is cancelled.
-const CANCEL_TIMEOUT: Duration = Duration::from_secs(2);
+/// The maximum number of statements pipelined on one connection. The limit spreads a burst over the
+/// pool, because the server runs a connection's statements one at a time.
+const MAX_PIPELINED: usize = 16;
 
 /// A connection pool for a database that contains the broker's tables.
 #[derive(Debug, Clone)]
 pub struct Database {
     pool: Pool<Source>,
+    /// The newest pipeline. Statements can join it until it gets its connection.
+    pipeline: Arc<Mutex<Weak<Pipeline>>>,
 }
 
-/// Creates a pool's connections.
-#[derive(Debug, Clone)]
-struct Source {
-    servers: Arc<Servers>,
-    /// A generation counter shared by all pools. Incrementing it invalidates every open connection.
-    ///
-    /// A firewall or switchover that breaks one connection has probably broken the others, and
-    /// trying them would cost one timeout each.
-    era: Arc<AtomicU64>,
-    /// Additional session settings for this pool.
-    options: &'static str,
-}
-
-#[derive(Debug)]
-struct Connection {
-    client: ClientWrapper,
-    era: u64,
-}
-
-/// A guard for a connection that is running a statement.
-struct StatementGuard<'a> {
-    source: &'a Source,
-    connection: Option<Object<Source>>,
-}
+/// The connection that a group of statements will share.
+type Pipeline = OnceCell<Checkout>;
 
 impl Database {
     /// Connects to the writable server in `url`, and creates the tables if the database is empty.
@@ -67,7 +45,8 @@ impl Database {
         Ok(database)
     }
 
-    /// Validates `url` without connecting, so that a standby reports mistakes before a failover.
+    /// Validates `url` without connecting. This lets a standby broker report a configuration
+    /// mistake at startup instead of during a failover.
     ///
     /// # Errors
     /// Fails if `url` or its `sslrootcert` is malformed, or if a `PG*` environment variable selects
@@ -76,8 +55,8 @@ impl Database {
         servers(url).map(drop)
     }
 
-    /// Creates a separate pool of `size` connections, whose statements do not queue behind this
-    /// pool's.
+    /// Creates a separate pool of `size` connections to the same database. Statements on the new
+    /// pool do not queue behind statements on this pool.
     pub(crate) fn separate(&self, size: usize) -> Self {
         Self::new(self.pool.manager().clone(), size)
     }
@@ -90,7 +69,8 @@ impl Database {
 
     fn new(source: Source, size: usize) -> Self {
         let pool = Pool::builder(source).max_size(size).build();
-        Self { pool: pool.expect("building a pool without timeouts cannot fail") }
+        let pool = pool.expect("building a pool without timeouts cannot fail");
+        Self { pool, pipeline: Arc::default() }
     }
 
     /// Runs `sql` in its own transaction. The server commits without waiting for the client, so a
@@ -100,28 +80,37 @@ impl Database {
         sql: &str,
         values: &[&(dyn ToSql + Sync)],
     ) -> Result<Vec<Row>, StoreError> {
-        let mut busy = StatementGuard { source: self.pool.manager(), connection: None };
-        let client = &busy.connection.insert(self.connection().await?).client;
-        let result = async { client.query(&client.prepare_cached(sql).await?, values).await }.await;
-        busy.finish(result)
+        Checkout::new(&self.pool).await?.query(sql, values).await
+    }
+
+    /// Like [`query`](Self::query), but if no connection is free, shares the next one with other
+    /// waiting statements, so that they take one round trip together. Use this only for short
+    /// statements with small parameters, because each statement delays those behind it.
+    pub(crate) async fn query_pipelined(
+        &self,
+        sql: &str,
+        values: &[&(dyn ToSql + Sync)],
+    ) -> Result<Vec<Row>, StoreError> {
+        let pipeline = self.join_pipeline();
+        pipeline.get_or_try_init(|| Checkout::new(&self.pool)).await?.query(sql, values).await
+    }
+
+    fn join_pipeline(&self) -> Arc<Pipeline> {
+        let mut newest = self.pipeline.lock().unwrap_or_else(PoisonError::into_inner);
+        let can_join =
+            |it: &Arc<Pipeline>| !it.initialized() && Arc::strong_count(it) <= MAX_PIPELINED;
+        let pipeline = newest.upgrade().filter(can_join).unwrap_or_default();
+        *newest = Arc::downgrade(&pipeline);
+        pipeline
     }
 
     /// Like [`query`](Self::query), for several statements. Returns the first non-null value as text.
     pub(crate) async fn run_script(&self, sql: &str) -> Result<Option<String>, StoreError> {
-        let mut busy = StatementGuard { source: self.pool.manager(), connection: None };
-        let client = &busy.connection.insert(self.connection().await?).client;
-        let result = client.simple_query(sql).await;
-        Ok(busy.finish(result)?.iter().find_map(|message| match message {
+        let messages = Checkout::new(&self.pool).await?.simple_query(sql).await?;
+        Ok(messages.iter().find_map(|message| match message {
             SimpleQueryMessage::Row(row) => row.get(0).map(str::to_owned),
             _ => None,
         }))
-    }
-
-    async fn connection(&self) -> Result<Object<Source>, StoreError> {
-        self.pool.get().await.map_err(|error| match error {
-            PoolError::Backend(text) => StoreError::failed(text),
-            other => StoreError::failed(other.to_string()),
-        })
     }
 
     /// Invalidates the connections of all pools, which forces them to reconnect.
@@ -130,80 +119,6 @@ impl Database {
     }
 }
 
-/// Returns the server's error if it reports corrupt data.
-pub(crate) fn as_corruption(error: &tokio_postgres::Error) -> Option<&DbError> {
-    error.as_db_error().filter(|error| *error.code() == SqlState::DATA_CORRUPTED)
-}
-
 fn servers(url: &str) -> Result<Servers, StoreError> {
     Servers::new(url).map_err(|error| StoreError::failed(with_causes(&*error)))
-}
-
-impl Source {
-    /// Invalidates the connections opened in generation `era`. Newer connections stay valid.
-    fn end_era(&self, era: u64) {
-        self.era.fetch_max(era + 1, Relaxed);
-    }
-
-    /// Asks the server to cancel the running statement. Closing the connection is not enough,
-    /// because the server does not notice that while it waits for a lock. The connection keeps its
-    /// pool slot during the cancellation, so that server sessions do not pile up.
-    async fn cancel(self, connection: Object<Self>) {
-        let Connection { client, era } = &*connection;
-        let ended = async {
-            client.cancel_token().cancel_query(self.servers.tls.connector().await?).await?;
-            client.batch_execute("").await.map_err(Failure::from)
-        };
-        if !matches!(timeout(CANCEL_TIMEOUT, ended).await, Ok(Ok(()))) {
-            self.end_era(*era);
-        }
-        // A late cancellation would hit the connection's next statement.
-        drop(Object::take(connection));
-    }
-}
-
-impl Manager for Source {
-    type Type = Connection;
-    type Error = String;
-
-    async fn create(&self) -> Result<Connection, String> {
-        let era = self.era.load(Relaxed);
-        // Spawn a task, because finding a server can take longer than the lease check's timeout.
-        let Self { servers, options, .. } = self.clone();
-        let connected = tokio::spawn(async move { servers.connect(options).await }).await;
-        Ok(Connection { client: connected.map_err(|error| error.to_string())??, era })
-    }
-
-    async fn recycle(&self, connection: &mut Connection, _: &Metrics) -> RecycleResult<String> {
-        if connection.client.is_closed() || connection.era < self.era.load(Relaxed) {
-            return Err(RecycleError::message("the connection is closed or invalidated"));
-        }
-        Ok(())
-    }
-}
-
-impl StatementGuard<'_> {
-    /// Returns the connection to the pool. After any error except data corruption, closes the
-    /// connection instead.
-    fn finish<T>(mut self, result: Result<T, tokio_postgres::Error>) -> Result<T, StoreError> {
-        if let (Some(connection), Err(error)) = (self.connection.take(), &result) {
-            if error.as_db_error().is_none() {
-                self.source.end_era(connection.era);
-            }
-            // A new connection may find a better server, but it would find the same corrupt page.
-            if as_corruption(error).is_none() {
-                drop(Object::take(connection));
-            }
-        }
-        Ok(result?)
-    }
-}
-
-/// Cancels the running statement if the caller's future is dropped.
-impl Drop for StatementGuard<'_> {
-    fn drop(&mut self) {
-        if let (Some(connection), Ok(runtime)) = (self.connection.take(), Handle::try_current()) {
-            runtime.spawn(self.source.clone().cancel(connection));
-        }
-    }
 }

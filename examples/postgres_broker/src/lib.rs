@@ -4,6 +4,7 @@ use std::error::Error;
 use std::iter::successors;
 
 mod appends;
+mod connection;
 mod copier;
 mod damage;
 mod database;

@@ -42,8 +42,9 @@ async fn main() -> ExitCode {
     host::run("postgres_broker", &args.host, open).await
 }
 
-/// Logs cleanup instructions if the store is empty. Connecting has created the tables, and
-/// `pg_restore` fails if they exist.
+/// Logs cleanup instructions if startup failed because the database contains no cluster. Connecting
+/// has already created the broker's tables, and they must be dropped before restoring a backup,
+/// because `pg_restore` fails if they exist.
 fn explain_cleanup(error: &Error) {
     if error.kind() == ErrorKind::NoCluster {
         tracing::error!(

@@ -33,7 +33,8 @@ const SUPPORTED: [&str; 20] = [
     "tcp_user_timeout",
     "user",
 ];
-/// The parameters handled here, because the driver does not fully support them.
+/// The TLS parameters. This crate handles them itself, because `tokio-postgres` does not fully
+/// support them.
 const TLS_PARAMETERS: [&str; 2] = ["sslmode", "sslrootcert"];
 /// The parameters that have an entry for each server.
 const PER_SERVER: [&str; 3] = ["host", "hostaddr", "port"];
@@ -47,8 +48,8 @@ const DEFAULTS: [(&str, &str); 6] = [
     ("PGCHANNELBINDING", "channel_binding"),
     ("PGCONNECT_TIMEOUT", "connect_timeout"),
 ];
-/// The environment variables that must not be empty, as in libpq. Any other empty variable is
-/// ignored.
+/// The environment variables for which an empty value is an error, as in libpq. Any other variable
+/// is ignored if it is empty.
 const NEVER_EMPTY: [&str; 2] = ["PGCHANNELBINDING", "PGSSLMODE"];
 /// Name prefixes of libpq's security-related environment variables.
 const SECURITY: [&str; 6] = ["PGSSL", "PGGSS", "PGKRB", "PGREQUIRE", "PGOAUTH", "PGPASSFILE"];
@@ -77,8 +78,10 @@ pub(crate) struct Parameters {
 }
 
 impl Parameters {
-    /// Fails if `url` is malformed, or if an environment variable would make libpq connect
-    /// elsewhere or more securely than the broker can.
+    /// Parses the connection string `url`, and applies libpq's environment variables.
+    ///
+    /// Fails if `url` is malformed. Also fails if an environment variable would make libpq connect
+    /// to a different database, or asks for a security feature that the broker does not support.
     pub(crate) fn new(url: &str) -> Result<Self, Failure> {
         let (base, pairs) = if url.starts_with("postgres://") || url.starts_with("postgresql://") {
             split_url(url)?
@@ -132,8 +135,9 @@ impl Parameters {
         Ok(config)
     }
 
-    /// Whether a wrong separator or an unescaped `@` has moved the password into a value that
-    /// connection errors quote, such as the host or the database name.
+    /// Whether part of the password may have been parsed as another value, such as the host or the
+    /// database name. A wrong separator or an unescaped `@` can cause this. Connection errors quote
+    /// those values, so they would reveal the password.
     fn may_expose_password(&self) -> bool {
         let is_malformed =
             |host: &Host| matches!(host, Host::Tcp(name) if name.contains(['@', '&', '=']));
@@ -193,7 +197,8 @@ impl Parameters {
         redirects.then_some(missing)
     }
 
-    /// Whether the port is explicit. The driver cannot tell, because it fills in the default.
+    /// Whether the connection string specifies a port. The driver's parsed config does not show
+    /// this, because the driver fills in the default port.
     fn has_port(&self) -> bool {
         let address = self.base.split_once("://").map_or("", |(_, address)| address);
         let after_user = address.split_once('@').map_or(address, |(_, rest)| rest);

@@ -17,16 +17,16 @@ use crate::{Failure, with_causes};
 ///
 /// Synchronous commit makes each commit durable before it returns. `read committed` lets a write
 /// see the latest version of a log's row after waiting for its lock, where stricter isolation
-/// levels would fail. The statement timeout, which matches the broker's, ends a statement if its
-/// cancel request is lost.
+/// levels would fail. The statement timeout equals the broker's default store timeout, and ends a
+/// statement if the request to cancel it is lost.
 const OPTIONS: &str = r"-c synchronous_commit=on -c default_transaction_isolation=read\ committed -c statement_timeout=30s";
 /// The default `connect_timeout`. It applies per server, and includes TLS and authentication.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 
 pub(crate) struct Servers {
     servers: Vec<Server>,
-    /// The server that accepted the last connection. It is tried first, so a dead server causes
-    /// only one delay.
+    /// The index of the server that accepted the last connection. That server is tried first, so a
+    /// dead server delays only one connection attempt.
     current: AtomicUsize,
     timeout: Duration,
     pub(crate) tls: Tls,
@@ -36,7 +36,8 @@ struct Server {
     name: String,
     config: Config,
     attempts: &'static [SslMode],
-    /// Whether the latest connection fell back to plaintext, so that a pool logs only one warning.
+    /// Whether the latest connection fell back to plaintext. This is tracked so that the warning is
+    /// logged once instead of for every pooled connection.
     has_fallen_back: AtomicBool,
 }
 
@@ -78,8 +79,9 @@ impl Servers {
 }
 
 impl Server {
-    /// Returns one server per host, so that each gets a timeout. The driver would wait forever for
-    /// an unresponsive host.
+    /// Creates a separate `Server` for each host in the connection string, so that each host gets
+    /// its own timeout. If the driver were given all hosts, it would wait forever for an
+    /// unresponsive host.
     fn list(explicit: &Config, common: &Config, tls: &Tls) -> Result<Vec<Self>, &'static str> {
         let addresses = explicit.get_hostaddrs();
         let hosts = match explicit.get_hosts() {

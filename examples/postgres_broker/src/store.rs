@@ -63,8 +63,8 @@ impl PostgresStore {
         }
     }
 
-    /// Runs `sql`. If it hits a corrupt page, retries with table scans disabled, because the page
-    /// may hold only unrelated rows.
+    /// Runs `sql`. If the statement fails on a corrupt page, retries it with table scans disabled.
+    /// The retry can succeed if the page holds only rows that the statement does not need.
     async fn query_around_corruption(
         &self,
         sql: &str,
@@ -88,7 +88,7 @@ impl Store for PostgresStore {
             ON CONFLICT (name) DO UPDATE SET epoch = $2, opening = logs.opening + 1
             WHERE logs.epoch <= $2 RETURNING id, opening";
         let epoch = i64::try_from(epoch)?;
-        let rows = self.database.query(sql, &[&name.as_str(), &epoch]).await?;
+        let rows = self.database.query_pipelined(sql, &[&name.as_str(), &epoch]).await?;
 
         let row = rows.first().ok_or(StoreError::Fenced)?;
         Ok(PostgresLog {
@@ -129,7 +129,7 @@ impl Log for PostgresLog {
             LogKind::Metadata => &self.store.checks,
             _ => &self.store.database,
         };
-        let rows = match database.query(sql, &[&self.id]).await {
+        let rows = match database.query_pipelined(sql, &[&self.id]).await {
             // The first block is unreadable, so its offset is unknown. Starting at 0 hides no block.
             Err(error) if corruption(&error).is_some() => {
                 let sql = "SELECT epoch, end_offset, 0::int8,
@@ -173,7 +173,8 @@ impl Log for PostgresLog {
                 FROM kafka.blocks WHERE log = $1 AND end_offset > $2 ORDER BY end_offset LIMIT 1000
             ) AS following WHERE before <= $3 ORDER BY end_offset";
         let max_bytes = i64::try_from(max_bytes).unwrap_or(i64::MAX);
-        let rows = match self.store.database.query(sql, &[&self.id, &offset, &max_bytes]).await {
+        let values: [&(dyn ToSql + Sync); 3] = [&self.id, &offset, &max_bytes];
+        let rows = match self.store.database.query_pipelined(sql, &values).await {
             Err(error) if corruption(&error).is_some() => {
                 read_alone(&self.store.without_scans, self.id, offset).await?
             }
@@ -224,7 +225,7 @@ impl PostgresLog {
         let stored = self.offsets().await?;
         let text = format!(
             "cannot write offsets {offsets:?}: the log was reopened or its end offset changed; \
-             it contains {stored:?}"
+             the log now contains offsets {stored:?}"
         );
         Err(StoreError::failed(text))
     }

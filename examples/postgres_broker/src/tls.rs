@@ -138,8 +138,9 @@ fn parse(der: &[u8]) -> Result<X509Certificate<'_>, Error> {
     Ok(parse_x509_certificate(der).map_err(|_| CertificateError::BadEncoding)?.1)
 }
 
-/// Checks the hostname as libpq does. Unlike rustls, it falls back to the common name if no subject
-/// alternative name has the host's type (DNS name or IP address).
+/// Checks that the certificate matches `host`, using libpq's rules. Unlike rustls, libpq falls back
+/// to the common name if the certificate has no subject alternative name of the same type as `host`
+/// (DNS name or IP address).
 fn has_name(certificate: &X509Certificate<'_>, host: &str) -> bool {
     let address = host.parse::<IpAddr>().ok();
     let matches = |name: &str| match (name.strip_prefix("*."), host.split_once('.')) {
@@ -221,7 +222,8 @@ impl ServerCertVerifier for Verifier {
         crypto::verify_tls12_signature(message, leaf, signature, &self.algorithms)
     }
 
-    /// Verifies against the raw public key, so that X.509 version 1 certificates work too.
+    /// Verifies the handshake signature against the certificate's raw public key, so that X.509
+    /// version 1 certificates work too.
     fn verify_tls13_signature(
         &self,
         message: &[u8],

@@ -65,6 +65,19 @@ async fn number(client: &Client, sql: &str) -> i64 {
     client.query_one(sql, &[]).await.unwrap().get(0)
 }
 
+/// Waits until exactly `count` sessions in the client's database match `condition`.
+async fn until_sessions(client: &Client, condition: &str, count: i64) {
+    let sql = format!(
+        "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND {condition}"
+    );
+    let reached = async {
+        while number(client, &sql).await != count {
+            sleep(Duration::from_millis(10)).await;
+        }
+    };
+    timeout(Duration::from_secs(60), reached).await.unwrap();
+}
+
 /// Returns the manual's first SQL block that contains `word`.
 fn manual(word: &str) -> &'static str {
     let blocks = include_str!("../../../docs/postgres.md").split("```");
@@ -159,16 +172,7 @@ async fn a_dropped_call_ends_its_statement_on_the_server() {
     let locker = connect(&url).await;
     locker.batch_execute("BEGIN; LOCK kafka.blocks").await.unwrap();
 
-    let waiting = async |count| {
-        let sql = "SELECT count(*) FROM pg_stat_activity
-            WHERE datname = 'locked' AND wait_event_type = 'Lock'";
-        let reached = async {
-            while number(&client, sql).await != count {
-                sleep(Duration::from_millis(10)).await;
-            }
-        };
-        timeout(Duration::from_secs(60), reached).await.unwrap();
-    };
+    let waiting = |count| until_sessions(&client, "wait_event_type = 'Lock'", count);
     let blocks = [block(0, 1)];
     tokio::select! {
         ended = async { tokio::join!(log.read(0, 1), log.append(&blocks)) } => panic!("{ended:?}"),
@@ -178,6 +182,51 @@ async fn a_dropped_call_ends_its_statement_on_the_server() {
 
     locker.batch_execute("COMMIT").await.unwrap();
     assert_eq!(log.offsets().await.unwrap(), 0..0);
+}
+
+#[tokio::test]
+#[ignore = "needs PostgreSQL"]
+async fn waiting_opens_share_connections_and_fail_independently() {
+    let (url, client) = create("pipelined", "").await;
+    let store = store(&url).await;
+    let sql = "ALTER TABLE kafka.logs ADD CHECK (name <> 'log-20');
+        INSERT INTO kafka.logs (name, epoch) VALUES ('log-21', 2)";
+    client.batch_execute(sql).await.unwrap();
+
+    let opens = (0..65).map(|index| {
+        let store = store.clone();
+        let name = LogName::new(&format!("log-{index}")).unwrap();
+        async move { store.open(&name, 1).await.is_err().then_some(index) }
+    });
+    let failed = JoinSet::from_iter(opens).join_all().await;
+    assert_eq!(Vec::from_iter(BTreeSet::from_iter(failed.into_iter().flatten())), [20, 21]);
+    assert_eq!(number(&client, "SELECT count(*) FROM kafka.logs").await, 64);
+
+    // One open finds an idle connection, and the others form four pipelines.
+    let sql = "SELECT count(*) FROM pg_stat_activity
+        WHERE datname = 'pipelined' AND query LIKE 'INSERT%'";
+    assert!((1..=5).contains(&number(&client, sql).await));
+}
+
+#[tokio::test]
+#[ignore = "needs PostgreSQL"]
+async fn dropped_calls_end_all_statements_of_their_pipeline() {
+    let (url, client) = create("abandoned", "").await;
+    let store = store(&format!("{url}?options=-c%20statement_timeout%3D0")).await;
+    let log = open(&store, "log").await;
+    let locker = connect(&url).await;
+    locker.batch_execute("BEGIN; LOCK kafka.blocks").await.unwrap();
+
+    // One read finds an idle connection, and the others share a new one.
+    let reads = (0..5).map(|_| Arc::clone(&log)).map(|log| async move { log.read(0, 1).await });
+    let reads = JoinSet::from_iter(reads);
+    until_sessions(&client, "wait_event_type = 'Lock'", 2).await;
+    drop(reads);
+
+    // Only the two sessions of this test remain.
+    until_sessions(&client, "backend_type = 'client backend'", 2).await;
+    locker.batch_execute("COMMIT").await.unwrap();
+    assert_eq!(log.read(0, 1).await.unwrap(), []);
 }
 
 #[tokio::test]
@@ -205,8 +254,10 @@ async fn one_silent_connection_ends_the_trust_in_all() {
         }
     });
 
-    // Concurrent calls fill the pool.
+    // Concurrent trims fill the pool, because they are not pipelined.
     let logs = open_many(&store(&url).await, 30).await;
+    let trims = logs.iter().cloned().map(|log| async move { log.trim(0).await.unwrap() });
+    JoinSet::from_iter(trims).join_all().await;
     forget.notify_waiters();
     yield_now().await;
 
