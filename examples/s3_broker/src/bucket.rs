@@ -57,9 +57,9 @@ impl Bucket {
         name.split('/').fold(self.prefix.clone(), Path::join)
     }
 
-    /// Returns this bucket with its prefix percent-encoded, which is where SlateDB stores its
-    /// write-ahead log and tables. SlateDB's manifests use the original prefix. The two differ only
-    /// if the prefix contains special characters.
+    /// Returns a copy of this bucket with a percent-encoded prefix. SlateDB stores its write-ahead
+    /// log and tables under the encoded prefix, but its manifests under the original prefix. The
+    /// two prefixes differ only if the original contains special characters.
     pub fn twin(&self) -> Self {
         Self { prefix: Path::from(self.prefix.as_ref()), ..self.clone() }
     }
@@ -75,8 +75,9 @@ impl Bucket {
         }
     }
 
-    /// Checks for conditional writes by creating `name` twice. Some servers ignore the condition,
-    /// which would let two brokers overwrite each other's records.
+    /// Checks that the object store supports conditional writes, by creating the object `name`
+    /// twice. Some servers ignore the condition, which would let two brokers overwrite each other's
+    /// records.
     pub async fn check_conditions(&self, name: &str) -> Result<(), StoreError> {
         let create = || self.create(name, "probe".into());
         if create().await? && create().await? {

@@ -1,4 +1,4 @@
-//! The format 1 store, which sends one PUT request per append.
+//! The older of the two S3 stores (format 1). It sends one PUT request per append.
 //!
 //! A log is a chain of objects. Each object's name is derived from its predecessor, and a
 //! conditional PUT succeeds only if that name is free, so only one of two competing writers wins:
@@ -26,9 +26,9 @@
 //! | `read` | 1 LIST, and 1 GET per append, 32 at a time. Starting inside an append adds a LIST and a GET |
 //!
 //! If a bucket policy enforces conditional writes, the hint cannot be updated, so `open` lists more
-//! objects. Each fence takes 36 bytes and remains until its log is deleted; a trim lists the fences
-//! at 1,000 per request. A local directory is not listed in order, so every listing there scans all
-//! of the log's objects.
+//! objects. Each fence takes 36 bytes and remains until its log is deleted. A trim must list all
+//! fences, which takes one request per 1,000 fences. A local directory is not listed in order, so
+//! every listing there scans all of the log's objects.
 
 mod folder;
 mod log;

@@ -13,15 +13,17 @@ use crate::bucket::Bucket;
 
 /// The object that identifies a prefix's format. It is written first and never changes.
 ///
-/// In the chain format, this key is the metadata log's first fence. A broker that supports only
-/// chains therefore finds [`SLATE`] there and rejects the prefix.
+/// In the older chain format, this key holds the first object of the metadata log. If a broker that
+/// supports only that format opens a SlateDB prefix, it finds [`SLATE`] at this key and rejects the
+/// prefix.
 const MARKER: &str = "metadata/0000000000000000000-0000000000";
 const CHAINS: &str = "kfk1";
 /// The format marker's contents for a SlateDB prefix. Upgrading to a SlateDB version that cannot
 /// read 0.18.0's data requires a migration and a new marker text.
 const SLATE: &str = "kfk2: s3_broker's format 2, on SlateDB 0.18.0\n";
 
-/// How many objects startup inspects in a prefix without a marker, which could be an entire bucket.
+/// The maximum number of objects that startup lists when it searches for broker data in a prefix
+/// that has no format marker. A limit is needed because the prefix could be an entire bucket.
 const MAX_LISTED: usize = 10_000;
 
 /// Returns whether `url` contains data in the chain format, which only [`S3Store`](crate::S3Store)
@@ -63,9 +65,9 @@ pub async fn mark_for_slate(bucket: &Bucket) -> Result<(), StoreError> {
     }
 }
 
-/// Checks an existing prefix that SlateDB percent-encodes, which release 0.1.3 allowed. Fails if
-/// the records are missing from the [encoded prefix](Bucket::twin). Otherwise, warns that backups
-/// need both prefixes.
+/// Checks an existing prefix whose name contains characters that SlateDB percent-encodes. Release
+/// 0.1.3 allowed such names. Fails if the records are missing from the [encoded
+/// prefix](Bucket::twin). Otherwise, warns that backups must include both prefixes.
 async fn check_twin(bucket: &Bucket) -> Result<(), StoreError> {
     let prefix = &bucket.prefix;
     let twin = bucket.twin();

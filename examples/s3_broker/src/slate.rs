@@ -1,4 +1,5 @@
-//! The format 2 store: all logs share one SlateDB, whose write-ahead log batches their appends.
+//! The newer of the two S3 stores (format 2). All logs share one SlateDB database, whose
+//! write-ahead log batches their appends.
 //!
 //! SlateDB has no range delete, so blocks are grouped into [extents](rows) that are dropped as a
 //! whole. A trim, replace or delete changes only the rows that reference blocks, and the [sweep]
@@ -35,8 +36,8 @@ const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A store that keeps all of a broker's logs in one SlateDB, under one prefix.
 ///
-/// The logs share one fence: opening any log with a higher epoch fences the previous owner from all
-/// of them.
+/// Fencing applies to the whole store: opening any log with a higher epoch fences the previous
+/// owner from all logs.
 #[derive(Clone)]
 pub struct SlateStore {
     database: Database,
@@ -81,7 +82,8 @@ impl SlateStore {
         Ok(Self { database: Database { bucket, options, has_if_match }, slot: Arc::default() })
     }
 
-    /// Returns the running session of `epoch`, or starts one.
+    /// Returns the current database session if it belongs to `epoch` and is still valid. Otherwise
+    /// starts a new session, unless a higher epoch owns the store.
     async fn session(&self, epoch: u64) -> Result<Arc<Session>, StoreError> {
         let called = Instant::now();
         let mut slot = Arc::clone(&self.slot).lock_owned().await;
@@ -138,7 +140,8 @@ impl Store for SlateStore {
         };
         if tokio::time::timeout(CLOSE_TIMEOUT, close).await.is_err() {
             tracing::warn!(
-                "the final flush timed out; the next startup will replay the newest writes"
+                "flushing SlateDB at shutdown timed out; the next startup will replay the newest \
+                 writes"
             );
         }
     }

@@ -49,7 +49,8 @@ impl Folder {
         decode_header(&mut bytes).map_err(|error| StoreError::failed(format!("{key}: {error}")))
     }
 
-    /// Lists the first `limit` objects at these offsets that have at least `min_size` bytes.
+    /// Lists up to `limit` objects in offset order. An object is included only if its offset is in
+    /// `offsets` and its size is at least `min_size` bytes.
     pub async fn list(
         &self,
         offsets: Range<i64>,

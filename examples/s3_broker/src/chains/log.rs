@@ -10,10 +10,11 @@ use tokio::sync::Mutex;
 use super::folder::{Folder, Listed};
 use super::object::{HEADER_SIZE, Header, Place, TRIM_SIZE, decode_blocks, encode};
 
-/// The name of the object that stores a recent log end offset, where `open` starts listing. A wrong
-/// value affects only performance.
+/// The name of the hint object, which stores a recent log end offset. `open` starts listing objects
+/// at that offset to find the end of the log. A wrong hint affects only performance.
 const HINT: &str = "hint";
-/// The hint is updated after this many objects. S3 lists 1,000 per request.
+/// The number of objects written between updates of the hint object. This is less than the 1,000
+/// objects that S3 lists per request.
 const HINT_INTERVAL: usize = 500;
 /// The maximum number of objects that one read fetches.
 const OBJECTS_PER_READ: usize = 256;
@@ -31,7 +32,8 @@ pub struct S3Log {
 #[derive(Debug, Clone, Copy, Default)]
 struct Tail {
     next: Place,
-    /// The header that the next object gets if it has no blocks.
+    /// The header for the log's next object. An append first advances the header's end offset; an
+    /// object without blocks keeps that offset.
     header: Header,
     objects_after_hint: usize,
 }
@@ -93,8 +95,8 @@ impl S3Log {
         if newest.header.epoch > own.header.epoch { Err(StoreError::Fenced) } else { Ok(()) }
     }
 
-    /// Lists appends, starting with the one that contains `offset`, which must be before the log
-    /// end.
+    /// Lists the objects that hold appended blocks, starting with the object that contains
+    /// `offset`. `offset` must be before the log end.
     async fn appends(&self, tail: Tail, offset: i64) -> Result<Vec<Listed>, StoreError> {
         let list = |from| self.folder.list(from..tail.header.end, TRIM_SIZE + 1, OBJECTS_PER_READ);
         let later = list(offset).await?;
@@ -190,7 +192,8 @@ impl Log for S3Log {
 }
 
 impl Tail {
-    /// Finds the last object of a log, with a listing that starts at the hint.
+    /// Finds the last object of a log. The listing starts at the offset in the hint object, so it
+    /// skips most of the log.
     async fn find(folder: &Folder) -> Result<Self, StoreError> {
         let hint = folder.get(HINT).await?.unwrap_or_default();
         let hint = hint.as_ref().try_into().map_or(0, i64::from_be_bytes);

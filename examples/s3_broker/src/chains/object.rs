@@ -7,9 +7,11 @@ use kafka_broker::{Block, StoreError};
 
 /// The first bytes of an object. The digit is the format version.
 const MAGIC: [u8; 4] = *b"kfk1";
-/// The header size. A fence is just a header, so a listing identifies fences by their size.
+/// The size of an object header in bytes. A fence (the object that `open` writes to block earlier
+/// writers) has only a header, so fences can be recognized in a listing by their size.
 pub const HEADER_SIZE: u64 = 36;
-/// The size of a trim object: a header and a block count of zero.
+/// The size in bytes of the object that a trim writes. It contains a header and a block count of
+/// zero.
 pub const TRIM_SIZE: u64 = HEADER_SIZE + 4;
 
 /// An object's position in its log, which is also its name. Names sort in position order.
@@ -85,7 +87,7 @@ pub fn decode_blocks(mut bytes: Bytes) -> Result<Vec<Block>, StoreError> {
         let offsets = bytes.try_get_i64()?..bytes.try_get_i64()?;
         let size = usize::try_from(bytes.try_get_u32()?)?;
         if size > bytes.len() {
-            return Err(StoreError::failed("the object ends inside a block"));
+            return Err(StoreError::failed("the object ends in the middle of a block"));
         }
         blocks.push(Block { offsets, bytes: bytes.split_to(size) });
     }

@@ -1,9 +1,10 @@
-//! Database ownership. In SlateDB the last opener wins, but the broker requires a lower epoch to
-//! lose.
+//! Tracks which broker owns the database. SlateDB gives ownership to whichever process opened it
+//! last, but the broker requires that an opener with a lower epoch is rejected.
 //!
-//! Each opener first writes its epoch to the next numbered object in `slatedb/claims/`. Claims are
-//! never deleted, because a previous owner may resume at any time. To renew its lease, the owner
-//! checks that its claim exists and that the next one does not.
+//! Before opening the database, a broker writes a *claim*: the next numbered object in
+//! `slatedb/claims/`, which contains the broker's epoch. Claims are never deleted, because a
+//! previous owner may resume at any time. To renew its lease, the owner checks that its own claim
+//! exists and that the next claim does not.
 
 use futures_util::TryStreamExt;
 use futures_util::future::try_join;

@@ -1,5 +1,6 @@
-//! The clock for SlateDB. SlateDB rejects writes with a timestamp older than one it has stored, so
-//! this clock jumps ahead if the system clock is behind a previous owner's.
+//! The clock for SlateDB. SlateDB rejects a write whose timestamp is older than a timestamp that it
+//! has already stored. This clock therefore jumps ahead if the system clock is behind the clock of
+//! a previous owner.
 
 use std::pin::Pin;
 use std::sync::atomic::{AtomicI64, Ordering::SeqCst};

@@ -78,8 +78,9 @@ impl Database {
         }
     }
 
-    /// Detects missing objects. SlateDB would start empty without a manifest, and would mistake a
-    /// gap in the write-ahead log for its end.
+    /// Fails if the manifest or part of the write-ahead log is missing. SlateDB does not detect
+    /// this: without a manifest it starts with an empty database, and it mistakes a gap in the
+    /// write-ahead log for the end.
     async fn check_wal(&self, manifest: Option<&VersionedManifest>) -> Result<(), StoreError> {
         let flushed = manifest.map_or(0, VersionedManifest::replay_after_wal_id);
         let twin = self.bucket.twin();
@@ -177,7 +178,8 @@ fn compactor_options() -> CompactorOptions {
     CompactorOptions { max_concurrent_compactions, worker: Some(worker), ..Default::default() }
 }
 
-/// The latest time that SlateDB has stored outside its write-ahead log, in milliseconds.
+/// Returns the latest timestamp that SlateDB has stored outside its write-ahead log, in Unix
+/// milliseconds.
 fn newest_time(
     manifest: Option<&VersionedManifest>,
     compactions: Option<&VersionedCompactions>,

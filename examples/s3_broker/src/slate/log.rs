@@ -1,4 +1,5 @@
-//! A log stored as a sequence of parts, each a run of consecutive blocks in one extent.
+//! A log in SlateDB, stored as a sequence of parts. A part is a run of consecutive blocks within
+//! one extent, and an extent holds the blocks that all logs wrote during some period.
 
 use std::error::Error;
 use std::fmt;
@@ -19,7 +20,8 @@ const PARTS_PER_READ: usize = 32;
 /// An open log of a [`SlateStore`](crate::SlateStore).
 pub struct SlateLog {
     parts: Parts,
-    /// This handle's number. Only the log's newest handle may write.
+    /// This handle's sequence number, which increases each time the log is opened. Only the log's
+    /// newest handle may write.
     handle: u64,
     /// True until the first write or `offsets` call on this handle.
     is_unused: AtomicBool,
@@ -212,7 +214,8 @@ impl Parts {
         self.session.update(&self.entry, turn, batch, head).await
     }
 
-    /// Returns the first `limit` stored part rows that overlap `offsets`.
+    /// Returns the first `limit` parts that overlap `offsets`. Only parts with their own row are
+    /// returned, which excludes the log's tail.
     async fn stored(&self, offsets: Range<i64>, limit: usize) -> Result<Vec<Part>, StoreError> {
         let _permit = self.session.reads.acquire().await?;
         let keys = rows::parts_after(self.entry.number, offsets.start);

@@ -19,15 +19,16 @@ use slatedb::{KeyValue, PrefixExtractor, PrefixTarget};
 const BLOCKS: &[u8] = b"b";
 const PARTS: &[u8] = b"mp";
 const HEADS: &[u8] = b"ml";
-/// A placeholder key that records the time of the last write. Startup reads only the log head rows
-/// and this key, so a batch that updates no head writes this key instead.
+/// The key of an empty row whose timestamp records the time of the last write. Startup finds that
+/// time by reading only this row and each log's head row. A write batch that updates no head row
+/// must therefore write this row instead.
 pub const MARK: &[u8] = HEADS;
 
 /// SlateDB's approximate storage overhead per block.
 const BLOCK_OVERHEAD: u64 = 48;
 
-/// Consecutive blocks of one log in one extent. Stored blocks are immutable, and a block that
-/// belongs to no part is garbage.
+/// A run of consecutive blocks of one log, all stored in the same extent (a SlateDB segment that is
+/// dropped as a whole). Stored blocks are immutable. A block that belongs to no part is garbage.
 #[derive(Debug, Clone)]
 pub struct Part {
     pub extent: u64,
@@ -38,12 +39,12 @@ pub struct Part {
     pub bytes: u64,
 }
 
-/// The state of a log.
+/// The stored state of a log: its offset range and its last part.
 #[derive(Debug, Clone, Default)]
 pub struct Head {
     pub offsets: Range<i64>,
-    /// The log's last part, while appends can still extend it. It is stored here instead of in a
-    /// separate row.
+    /// The log's last part, if appends can still extend it. While the part can grow, it is stored
+    /// here instead of in a separate row.
     pub tail: Option<Part>,
 }
 

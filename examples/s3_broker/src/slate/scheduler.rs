@@ -17,7 +17,8 @@ pub const MERGES: usize = 2;
 
 #[derive(Clone, Default)]
 pub struct Scheduler {
-    /// The extents that a sweep found unreferenced. No other extent is ever dropped.
+    /// The extents that garbage collection has found to contain no live blocks. The scheduler drops
+    /// only these extents.
     pub dead: Arc<watch::Sender<HashSet<u64>>>,
 }
 
@@ -72,7 +73,8 @@ pub fn size(segment: &Segment) -> u64 {
 }
 
 /// Plans a compaction that merges a segment's new tables with its sorted runs, to keep the number
-/// of runs low. Much larger runs are left out.
+/// of runs low. The merge stops at the first run that is more than twice as large as the inputs
+/// chosen so far.
 fn merge(segment: &Segment, mut destination: u32) -> CompactionSpec {
     let mut sources = new_tables(segment);
     let mut bytes: u64 = segment.l0().iter().map(|table| table.estimate_size()).sum();

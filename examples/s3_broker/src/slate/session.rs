@@ -27,7 +27,8 @@ pub struct Session {
     pub db: Db,
     pub epoch: u64,
     pub scheduler: Scheduler,
-    /// Whether a sweep might find garbage.
+    /// Whether the database may contain unreferenced blocks. Garbage collection runs only if this
+    /// is set.
     pub has_garbage: AtomicBool,
     pub reads: Semaphore,
     claim: Claim,
@@ -110,7 +111,7 @@ impl Session {
         let closed = self.db.subscribe().borrow().close_reason;
         match closed {
             Some(CloseReason::Fenced) => self.end(&StoreError::Fenced),
-            Some(_) => self.end(&StoreError::failed("the database has closed")),
+            Some(_) => self.end(&StoreError::failed("the SlateDB database has closed")),
             None => {}
         }
         match self.ended.get() {
@@ -181,7 +182,8 @@ impl Session {
         self.commit(turn, batch, true, forget).await
     }
 
-    /// Stores `batch` with a log's new head.
+    /// Writes `batch` together with the log's new `head`. Once the write is durable, updates the
+    /// head in memory.
     pub async fn update(
         self: &Arc<Self>,
         entry: &Arc<Entry>,

@@ -24,10 +24,11 @@ use super::session::{Entry, Session, Writer};
 /// scan's duration.
 const PAUSE: Duration = Duration::from_secs(60);
 const PAUSE_FACTOR: u32 = 20;
-/// The number of garbage bytes that is always tolerated without moving live data.
+/// The amount of garbage, in bytes, that is ignored when deciding whether to move live data to
+/// reclaim space.
 const SLACK: u64 = 1 << 20;
-/// The number of bytes moved per step. Steps are small because each holds the log's write lock.
-/// Several logs are moved concurrently.
+/// The number of live bytes that garbage collection moves in one step. Steps are small because each
+/// step holds the log's write lock. Several logs are moved concurrently.
 const STEP_BYTES: usize = 1 << 20;
 const MOVES: usize = 16;
 const DELETIONS_PER_WRITE: usize = 10_000;
@@ -78,7 +79,8 @@ async fn sweep(session: &Arc<Session>) -> Result<Duration, StoreError> {
     Ok(reading)
 }
 
-/// Chooses extents to evacuate if the garbage exceeds half the size of the live data.
+/// Chooses the extents whose live blocks should be moved elsewhere, so that the extents can be
+/// dropped. Returns an empty set unless the total garbage exceeds half the size of the live data.
 fn emptiest(sizes: &HashMap<u64, u64>, live: &HashMap<u64, u64>) -> HashSet<u64> {
     let is_sparse = |size: u64, live: u64| size > live + live / 2;
     let live_in = |extent: &u64| live.get(extent).copied().unwrap_or(0);
@@ -105,8 +107,9 @@ fn emptiest(sizes: &HashMap<u64, u64>, live: &HashMap<u64, u64>) -> HashSet<u64>
 /// A snapshot of all logs. `open` is the extent that was receiving new blocks; all writes to older
 /// extents had finished when the snapshot was taken.
 ///
-/// If a part's log is missing from the snapshot, the part is garbage only if its extent is older
-/// than `open`. Otherwise it may belong to a log that this process or a newer owner created later.
+/// A part may belong to a log that is not in the snapshot. Such a part is garbage only if its
+/// extent is older than `open`. Otherwise, its log may have been created after the snapshot, by
+/// this process or by a newer owner.
 struct Logs<'a> {
     session: &'a Arc<Session>,
     open: u64,
