@@ -7,18 +7,18 @@
 use std::ops::Range;
 use std::path::Path;
 use std::sync::Arc;
-use std::time::Duration;
 
 use kafka_broker::{Block, Log, LogKind, LogName, Store, StoreError};
 use rusqlite::config::DbConfig::SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE;
-use rusqlite::{Connection, OptionalExtension, TransactionBehavior, params};
-use tokio::sync::{Mutex, mpsc, oneshot};
+use rusqlite::{Connection, MAIN_DB, OptionalExtension, params};
+use tokio::sync::Mutex;
 use tokio::task::spawn_blocking;
-use tokio::time::timeout;
 
 mod space;
+mod writer;
 
 use space::{Space, WAL_BYTES};
+use writer::Writer;
 
 /// Marks a database as ours: "kfkb" in ASCII.
 const APPLICATION_ID: i32 = 0x6b66_6b62;
@@ -46,8 +46,7 @@ const TABLES: &str = "
 /// A store that keeps all of a broker's logs in one SQLite database.
 #[derive(Debug, Clone)]
 pub struct SqliteStore {
-    /// The write queue. It is bounded because each log has at most one write in flight.
-    writes: mpsc::UnboundedSender<(Write, CommitSender)>,
+    writer: Writer,
     /// A separate connection, so that reads do not wait for a write's fsync.
     reader: Reader,
     /// A dedicated connection for the lease check, which must not queue behind consumer reads.
@@ -58,10 +57,6 @@ pub struct SqliteStore {
 /// A connection used only for reads.
 #[derive(Debug, Clone)]
 struct Reader(Arc<Mutex<Connection>>);
-
-type Write = Box<dyn FnOnce(&Connection) -> rusqlite::Result<()> + Send + Sync>;
-/// Sends the commit result to the writer.
-type CommitSender = oneshot::Sender<Result<(), StoreError>>;
 
 /// A handle to an open log. It can write until any process reopens the log.
 #[derive(Debug)]
@@ -93,27 +88,8 @@ impl SqliteStore {
         let reader = Reader(Arc::new(Mutex::new(reader?)));
         let checker = Reader(Arc::new(Mutex::new(checker?)));
 
-        let (writes, queue) = mpsc::unbounded_channel();
-        tokio::spawn(group_commit(writer, Arc::clone(&space), queue));
-        Ok(Self { writes, reader, checker, space })
-    }
-
-    /// Queues `work` for the next group commit. It runs after all earlier writes, even cancelled
-    /// ones.
-    ///
-    /// If `work` returns `Err`, every write in that commit fails. To reject only this write, return
-    /// the error inside `Ok`.
-    async fn write<T: Send + 'static>(
-        &self,
-        work: impl FnOnce(&Connection) -> rusqlite::Result<T> + Send + Sync + 'static,
-    ) -> Result<T, StoreError> {
-        let (result, worked) = oneshot::channel();
-        let (answer, committed) = oneshot::channel();
-        let write: Write = Box::new(|db| work(db).map(|value| drop(result.send(value))));
-        self.writes.send((write, answer))?;
-
-        committed.await??;
-        Ok(worked.await?)
+        let writer = Writer::spawn(writer, Arc::clone(&space));
+        Ok(Self { writer, reader, checker, space })
     }
 
     /// Deletes the blocks that end at or before `offset`, in batches so that other logs can write
@@ -122,7 +98,7 @@ impl SqliteStore {
         let sql = "DELETE FROM blocks WHERE rowid IN (
             SELECT rowid FROM blocks WHERE log = ? AND end_offset <= ? ORDER BY end_offset LIMIT 256
         )";
-        while self.write(move |db| db.execute(sql, [id, offset])).await? == 256 {}
+        while self.writer.write(move |db| db.execute(sql, [id, offset])).await? == 256 {}
         Ok(())
     }
 }
@@ -147,7 +123,8 @@ impl Store for SqliteStore {
             ON CONFLICT (name) DO UPDATE SET epoch = ?2, opening = opening + 1 WHERE epoch <= ?2
             RETURNING id, opening";
         let values = (name.to_string(), i64::try_from(epoch)?);
-        let row = self.write(move |db| db.query_row(sql, values, |row| row.try_into()).optional());
+        let row =
+            self.writer.write(move |db| db.query_row(sql, values, |row| row.try_into()).optional());
 
         let (id, opening) = row.await?.ok_or(StoreError::Fenced)?;
         Ok(SqliteLog { store: self.clone(), handle: Handle { id, opening }, kind: name.kind() })
@@ -156,12 +133,13 @@ impl Store for SqliteStore {
     async fn delete(&self, name: &LogName) -> Result<(), StoreError> {
         let name = name.to_string();
         let sql = "SELECT id FROM logs WHERE name = ?";
-        let id = self.write(move |db| db.query_row(sql, [name], |row| row.get(0)).optional());
+        let id =
+            self.writer.write(move |db| db.query_row(sql, [name], |row| row.get(0)).optional());
         let Some(id) = id.await? else { return Ok(()) };
 
         // Delete the log's row last, so that a retry after a crash finds the remaining blocks.
         self.remove_blocks(id, i64::MAX).await?;
-        let removed = self.write(move |db| {
+        let removed = self.writer.write(move |db| {
             db.execute("DELETE FROM blocks WHERE log = ?", [id])?;
             db.execute("DELETE FROM logs WHERE id = ?", [id])?;
             Ok(())
@@ -191,21 +169,37 @@ impl Log for SqliteLog {
         let space = Arc::clone(&self.store.space);
         // Cloning a block does not copy its bytes.
         let blocks = blocks.to_vec();
-        self.store.write(move |db| handle.append(db, &space, &blocks)).await?
+        self.store.writer.write(move |db| handle.append(db, &space, &blocks)).await?
     }
 
     async fn read(&self, offset: i64, max_bytes: usize) -> Result<Vec<Block>, StoreError> {
         let handle = self.handle;
         let blocks = self.store.reader.read(move |db| {
-            let sql = "SELECT start_offset, end_offset, bytes FROM blocks
+            let sql = "SELECT start_offset, end_offset, rowid FROM blocks
                 WHERE log = ? AND end_offset > ? ORDER BY end_offset";
             let mut statement = db.prepare_cached(sql)?;
             let mut rows = statement.query([handle.id, offset])?;
 
             let mut blocks = Vec::new();
             let mut size = 0;
+            let mut open_blob = None;
             while let Some(row) = rows.next()? {
-                let bytes: Vec<u8> = row.get(2)?;
+                // Blob I/O reads directly into our buffer, whereas selecting the column copies it.
+                let blob = match &mut open_blob {
+                    None => open_blob.insert(db.blob_open(
+                        MAIN_DB,
+                        c"blocks",
+                        c"bytes",
+                        row.get(2)?,
+                        true,
+                    )?),
+                    Some(blob) => {
+                        blob.reopen(row.get(2)?)?;
+                        blob
+                    }
+                };
+                let mut bytes = vec![0; blob.len()];
+                blob.read_at_exact(&mut bytes, 0)?;
                 size += bytes.len();
                 blocks.push(Block { offsets: row.get(0)?..row.get(1)?, bytes: bytes.into() });
                 if size >= max_bytes {
@@ -227,7 +221,7 @@ impl Log for SqliteLog {
         let handle = self.handle;
         let blocks = blocks.to_vec();
 
-        let replaced = self.store.write(move |db| {
+        let replaced = self.store.writer.write(move |db| {
             if handle.end_if_newest(db)?.is_none() {
                 return Ok(Err(StoreError::Fenced));
             }
@@ -280,45 +274,6 @@ impl Handle {
         }
         Ok(())
     }
-}
-
-/// Group commit: writes that arrive during a commit share the next commit and its fsync. Between
-/// commits, this shrinks the files incrementally.
-async fn group_commit(
-    mut db: Connection,
-    space: Arc<Space>,
-    mut queue: mpsc::UnboundedReceiver<(Write, CommitSender)>,
-) {
-    let mut next_step = None;
-    loop {
-        let mut waiting = Vec::new();
-        let received = queue.recv_many(&mut waiting, 256);
-        if timeout(next_step.unwrap_or(Duration::MAX), received).await == Ok(0) {
-            return;
-        }
-
-        let space = Arc::clone(&space);
-        let round = spawn_blocking(move || {
-            let is_idle = waiting.is_empty();
-            let (writes, answers): (Vec<Write>, Vec<CommitSender>) = waiting.into_iter().unzip();
-            let committed = commit(&mut db, &space, writes).map_err(|error| error.to_string());
-            for answer in answers {
-                // The broker may have stopped waiting.
-                let _ = answer.send(committed.clone().map_err(StoreError::failed));
-            }
-            (space.tidy(&db, is_idle), db)
-        });
-        let Ok(ended) = round.await else { return };
-        (next_step, db) = ended;
-    }
-}
-
-/// Runs `writes` in one transaction, which takes the write lock up front.
-fn commit(db: &mut Connection, space: &Space, writes: Vec<Write>) -> Result<(), StoreError> {
-    let transaction = db.transaction_with_behavior(TransactionBehavior::Immediate)?;
-    space.measure(&transaction)?;
-    writes.into_iter().try_for_each(|write| write(&transaction))?;
-    Ok(transaction.commit()?)
 }
 
 fn connect(path: &Path) -> Result<Connection, StoreError> {

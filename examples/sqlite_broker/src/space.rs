@@ -2,24 +2,29 @@
 
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 
 use fs4::{FileExt, available_space};
 use kafka_broker::StoreError;
 use rusqlite::Connection;
 
-/// Enough space for a deletion and for checkpointing a full write-ahead log (WAL).
+/// The disk space, in bytes, that is kept free. It is enough to delete data and to checkpoint a
+/// full write-ahead log (WAL).
 const RESERVE: u64 = 32 << 20;
 /// The size to which the WAL is truncated after a large commit or a backup has grown it. Its normal
 /// size is 16 MiB.
 pub(crate) const WAL_BYTES: u32 = 20 << 20;
-/// How often an idle store checks whether a backup has finished.
+/// Free disk space counts as low below this size, which is more than one commit normally writes.
+const LOW_SPACE: u64 = 1 << 30;
+/// How often the store retries a checkpoint that could not complete, for example because a
+/// backup was running.
 const PAUSE: Duration = Duration::from_secs(1);
 
-/// Tracks free disk space, and keeps some available because SQLite needs space to delete data.
-/// Appends to user topics must leave `RESERVE` bytes free. If another program fills the disk, a
-/// preallocated ballast file is deleted to free a second reserve.
+/// Tracks free disk space, and keeps a reserve because SQLite needs free space even to delete data.
+///
+/// Appends to user topics must leave `RESERVE` bytes free. A preallocated ballast file holds a
+/// second reserve. If another program fills the disk, that file is deleted to free space.
 #[derive(Debug)]
 pub(crate) struct Space {
     database: PathBuf,
@@ -27,6 +32,7 @@ pub(crate) struct Space {
     reserve: PathBuf,
     /// The remaining byte budget for records in the current commit.
     room: AtomicU64,
+    is_low: AtomicBool,
 }
 
 impl Space {
@@ -43,6 +49,7 @@ impl Space {
             wal: beside(&target, "-wal"),
             reserve: beside(database, "-reserve"),
             room: AtomicU64::new(0),
+            is_low: AtomicBool::new(false),
         }
     }
 
@@ -55,19 +62,23 @@ impl Space {
 
     /// Computes the byte budget for records in the next commit.
     pub(crate) fn measure(&self, db: &Connection) -> Result<(), StoreError> {
-        self.release_if_full();
+        let mut available = available_space(&self.database)?;
         let is_held = self.reserve.metadata().is_ok_and(|file| file.len() == RESERVE);
-        if !is_held && available_space(&self.database)? >= 3 * RESERVE {
+        if available < RESERVE / 2 {
+            self.release_if_full();
+            available = available_space(&self.database)?;
+        } else if !is_held && available >= 3 * RESERVE {
             // Some file systems cannot preallocate. The first reserve still applies there.
             let _ = File::create(&self.reserve).and_then(|file| file.allocate(RESERVE));
+            available = available_space(&self.database)?;
         }
+
+        let size = Size::of(db, &self.database)?;
+        self.is_low.store(available < size.checkpoint_growth() + LOW_SPACE, Relaxed);
 
         // A checkpoint needs space to grow the database. While a backup blocks checkpoints, even
         // the broker's internal logs must leave that space free.
-        let checkpoint_growth = self.checkpoint_growth(db)?;
-        if checkpoint_growth > 0
-            && available_space(&self.database)? < checkpoint_growth + RESERVE / 4
-        {
+        if size.checkpoint_growth() > 0 && available < size.checkpoint_growth() + RESERVE / 4 {
             return Err(StoreError::failed(
                 "the disk is full; writes resume once the write-ahead log is checkpointed",
             ));
@@ -75,11 +86,15 @@ impl Space {
 
         // Free pages in the file count as available. Pages that exist only in the WAL count as
         // used.
-        let pages = pragma(db, "PRAGMA page_count")? - pragma(db, "PRAGMA freelist_count")?;
-        let used = u64::from(pages) * u64::from(pragma(db, "PRAGMA page_size")?);
-        let total = available_space(&self.database)? + self.database.metadata()?.len();
-        self.room.store(total.saturating_sub(used + RESERVE), Relaxed);
+        let used = (size.pages - u64::from(pragma(db, "PRAGMA freelist_count")?)) * size.page_size;
+        self.room.store((available + size.file_bytes).saturating_sub(used + RESERVE), Relaxed);
         Ok(())
+    }
+
+    /// Whether free disk space was low at the last commit. If so, call [`tidy`](Self::tidy) after
+    /// every commit.
+    pub(crate) fn is_low(&self) -> bool {
+        self.is_low.load(Relaxed)
     }
 
     /// Returns whether log `id` may grow by `bytes`. The broker's internal logs may use the
@@ -98,14 +113,15 @@ impl Space {
     }
 
     /// Runs one step of reclaiming disk space. Returns the longest time to wait before the next
-    /// step, or `None` if no work remains. A commit ends the wait early.
+    /// step, or `None` if no work remains.
     pub(crate) fn tidy(&self, db: &Connection, is_idle: bool) -> Option<Duration> {
         self.try_tidy(db, is_idle).unwrap_or(Some(PAUSE))
     }
 
     fn try_tidy(&self, db: &Connection, is_idle: bool) -> Result<Option<Duration>, StoreError> {
         let is_long = || self.wal.metadata().is_ok_and(|file| file.len() > WAL_BYTES.into());
-        let is_tight = available_space(&self.database)? < self.checkpoint_growth(db)? + RESERVE / 2;
+        let checkpoint_growth = Size::of(db, &self.database)?.checkpoint_growth();
+        let is_tight = available_space(&self.database)? < checkpoint_growth + RESERVE / 2;
 
         // SQLite checkpoints only after a commit, and no commit succeeds on a full disk. Shrinking
         // copies pages into the WAL, so postpone it until a checkpoint completes.
@@ -119,12 +135,28 @@ impl Space {
         }
         Ok(if shrink(db)? { Some(Duration::ZERO) } else { is_long().then_some(PAUSE) })
     }
+}
+
+/// The size of the database, and of its main file.
+struct Size {
+    /// The number of pages, including those that exist only in the WAL.
+    pages: u64,
+    page_size: u64,
+    file_bytes: u64,
+}
+
+impl Size {
+    fn of(db: &Connection, file: &Path) -> Result<Self, StoreError> {
+        Ok(Self {
+            pages: pragma(db, "PRAGMA page_count")?.into(),
+            page_size: pragma(db, "PRAGMA page_size")?.into(),
+            file_bytes: file.metadata()?.len(),
+        })
+    }
 
     /// Returns how many bytes the next checkpoint will add to the database file.
-    fn checkpoint_growth(&self, db: &Connection) -> Result<u64, StoreError> {
-        let pages = u64::from(pragma(db, "PRAGMA page_count")?);
-        let bytes = pages * u64::from(pragma(db, "PRAGMA page_size")?);
-        Ok(bytes.saturating_sub(self.database.metadata()?.len()))
+    fn checkpoint_growth(&self) -> u64 {
+        (self.pages * self.page_size).saturating_sub(self.file_bytes)
     }
 }
 
@@ -140,8 +172,9 @@ fn checkpoint(db: &Connection, mode: &str) -> rusqlite::Result<bool> {
     Ok(pages >= 0 && moved == pages)
 }
 
-/// Shrinks the database by 1 MiB if over a quarter of it is free, and returns whether it did.
-/// Shrinking copies pages, so a smaller amount of free space is left for new records.
+/// Shrinks the database file by 1 MiB if more than a quarter of its pages are free, and returns
+/// whether it did. With less free space than that, the pages are left for new records, because
+/// shrinking has to copy pages.
 fn shrink(db: &Connection) -> rusqlite::Result<bool> {
     let is_sparse = || -> rusqlite::Result<bool> {
         let free = pragma(db, "PRAGMA freelist_count")?;

@@ -121,10 +121,11 @@ async fn the_database_shrinks_only_after_a_backup() {
         log.append(&[block(offset)]).await.unwrap();
     }
 
-    // A step of shrinking can follow each of these commits.
+    // The pauses leave time for shrinking, which must not start yet.
     let backup = begin_backup(&path);
     for _ in 0..50 {
         log.trim(45).await.unwrap();
+        sleep(Duration::from_millis(10)).await;
     }
     assert!(size(&wal) < 24 * MIB, "{}", size(&wal));
 
