@@ -53,8 +53,8 @@ impl Fix {
         Self::Sentence(advice.into(), Vec::new())
     }
 
-    /// Suggests changing the type to `ty`. Number types that Kafka does not support are shown as a
-    /// placeholder.
+    /// Suggests changing the type to `ty`. If `ty` contains a number type that Kafka does not
+    /// support, the suggestion shows a placeholder in its place.
     pub(crate) fn change_type(ty: String) -> Self {
         let is_bytes = ty.contains("Vec<u8>") || ty.contains("[u8]");
         let is_unsupported = |word: &&str| {
@@ -84,7 +84,7 @@ impl Fix {
         }
     }
 
-    /// Sets an attribute to a string literal.
+    /// Suggests setting the attribute `key` to the string literal `text`.
     pub(crate) fn set_quoted(key: Key, text: impl fmt::Display) -> Self {
         Self::Set(key, format!("\"{text}\""))
     }
@@ -145,7 +145,8 @@ impl fmt::Display for Diagnostic {
     }
 }
 
-/// Proof that the item has an error, and so does not compile. Only [`Diagnostics`] creates it.
+/// A token that proves that an error was reported for the derive input, so compilation will fail.
+/// Only [`Diagnostics`] can create this token.
 pub(crate) struct Reported(());
 
 /// An append-only list of the errors in one item.
@@ -192,7 +193,7 @@ impl Diagnostics {
         Reported(())
     }
 
-    /// Runs `check`. Returns its result if it reported nothing.
+    /// Runs `check` and returns its result, or `None` if `check` reported any error.
     pub(crate) fn if_none<T>(&mut self, check: impl FnOnce(&mut Self) -> T) -> Option<T> {
         let before = self.0.len();
         let result = check(self);
@@ -203,7 +204,7 @@ impl Diagnostics {
     pub(crate) fn into_compile_errors(self) -> TokenStream {
         let error = |error: &Diagnostic| syn::Error::new_spanned(&error.at, error);
         let mut errors: Vec<_> = self.0.iter().map(error).collect();
-        // Only the compiler's spans know their position.
+        // Line and column numbers are available only when running inside the compiler.
         if proc_macro::is_available() {
             errors.sort_by_key(|error| {
                 let span = error.span().unwrap();

@@ -1,6 +1,6 @@
 //! Suggestions for common mistakes. A suggestion appears only in the error message and never
-//! affects validation, so if the corrected input breaks another rule, the next compilation reports
-//! it.
+//! affects validation. If the corrected input breaks another rule, the user sees that error in the
+//! next compilation.
 
 mod code;
 mod json;

@@ -45,8 +45,9 @@ impl fmt::Display for Place {
     }
 }
 
-/// One meaning of an attribute. For example, `versions` has different meanings on a message and on
-/// a field.
+/// Describes one use of an attribute: where it is allowed, and what it means there. An attribute
+/// can have several uses. For example, `versions` has different meanings on a message and on a
+/// field.
 #[cfg_attr(not(test), expect(dead_code, reason = "a test compares the reference with the rows"))]
 struct Use {
     places: &'static [Place],
@@ -224,12 +225,14 @@ impl Key {
         Self::kinds().chain(Self::WITHOUT_KINDS.iter().copied())
     }
 
-    /// The attribute for a `kafka-rules` property; `None` for the message kind and the field type.
+    /// Returns the attribute that corresponds to a `kafka-rules` property. Returns `None` for the
+    /// message kind and the field type, which are not set by a single attribute.
     pub(crate) fn from_rule(key: kafka_rules::Key) -> Option<Self> {
         Self::named(key.name(Syntax::Attribute), true)
     }
 
-    /// The places where the attribute belongs. A place can occur twice.
+    /// Returns the places where the attribute is allowed. The same place may be returned more than
+    /// once.
     pub(crate) fn places(self) -> impl Iterator<Item = Place> {
         self.uses().iter().flat_map(|one| one.places).copied()
     }
@@ -252,7 +255,7 @@ impl Key {
         matches!(self, Self::Response | Self::Listeners | Self::LatestVersionUnstable)
     }
 
-    /// Formats the attribute with `value`.
+    /// Formats the attribute as it is written in `#[kafka(…)]`, such as `key = value`.
     pub(crate) fn entry(self, value: &str) -> String {
         match self {
             _ if value.is_empty() => self.to_string(),

@@ -1,5 +1,5 @@
-// The first definition of a link wins, so these links lead to the macro in rustdoc and to the files
-// in the README.
+// In rustdoc, these link definitions override the README's, because the first definition wins. The
+// links then lead to the macro's docs instead of the Markdown files.
 #![doc = "[attribute reference]: macro@crate::KafkaMessage\n"]
 #![doc = "[compile errors]: macro@crate::KafkaMessage#compile-errors\n\n"]
 #![doc = include_str!("../README.md")]

@@ -1,14 +1,16 @@
 //! Keeps `unused_qualifications` from firing in generated code.
 //!
-//! An unconditional `#[allow]` is an error in a crate that forbids the lint. rustc does not lint paths that a
-//! macro generated, so only paths with the user's spans need care.
+//! The derive cannot always emit `#[allow]`, because that is an error in a crate that forbids the
+//! lint. rustc does not lint macro-generated paths, so only paths that have the user's spans need
+//! handling.
 
 use proc_macro2::{Group, Span, TokenStream, TokenTree};
 use quote::{ToTokens, quote};
 use syn::{Data, DeriveInput};
 
-/// Marks each type or constant name that follows `::` as generated, which exempts its path from the lint.
-/// Module names keep their spans, because a name such as `gen` is a keyword in this crate's edition.
+/// Exempts the paths in `tokens` from `unused_qualifications`, by marking each type or constant
+/// name after `::` as macro-generated. Module names keep their spans, because a name such as `gen`
+/// would become a keyword under this crate's edition.
 pub(crate) fn allow_qualified(tokens: TokenStream) -> TokenStream {
     let mut colons = 0;
     let mark = |mut token: TokenTree| {
@@ -32,7 +34,9 @@ pub(crate) fn allow_qualified(tokens: TokenStream) -> TokenStream {
     tokens.into_iter().map(mark).collect()
 }
 
-/// Allows the lint if the input does, because the generated code repeats the input's field types.
+/// Returns `#[allow(unused_qualifications)]` if the derive input allows or expects that lint
+/// anywhere. The generated code needs the attribute too, because it repeats the input's field
+/// types.
 pub(crate) fn inherited_allow(input: &DeriveInput) -> Option<TokenStream> {
     let mut attrs: Vec<_> = input.attrs.iter().collect();
     match &input.data {

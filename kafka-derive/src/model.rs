@@ -1,4 +1,5 @@
-//! The result of validation, with all defaults of the attribute language filled in.
+//! The validated model of the derive input. Omitted attributes are replaced by their default
+//! values.
 
 use kafka_rules::HeaderVersion;
 use kafka_rules::facts::Value;
@@ -35,14 +36,15 @@ pub(crate) enum Output {
     /// Placeholder impls that cannot encode or decode. `Reported` guarantees that they are only
     /// emitted together with a compile error.
     Stubs(Stubs, Reported),
-    /// The type is unsized, so it can have no impl at all.
+    /// No impls are generated, not even stubs, because the type is unsized.
     Nothing(Reported),
 }
 
 /// No-op impls for a type with errors. They prevent follow-on errors where the type is used.
 pub(crate) struct Stubs {
     pub(crate) role: Role,
-    /// The valid parts of the type, for rustc's cross-type checks.
+    /// The parts of the type that passed validation. Const checks are still generated for them, so
+    /// that rustc can report mismatches with other types.
     pub(crate) known: Option<Model>,
     pub(crate) response: Option<Type>,
     pub(crate) std_traits: bool,
@@ -56,12 +58,13 @@ pub(crate) enum Role {
     /// The type is used as a field and encoded as the given integer type.
     Integer(Int),
     Message(Kind),
-    /// An error left the role unknown; the type may be a field type or any kind of message.
+    /// The type's role is unknown because of an error. It may be a field type or any kind of
+    /// message.
     AnyMessage,
     Requests,
     Records,
-    /// An error left the role unknown; the type may be a field type, a request enum or a record
-    /// enum.
+    /// The enum's role is unknown because of an error. It may be a field type, a request enum or a
+    /// record enum.
     AnyEnum,
 }
 
@@ -71,7 +74,8 @@ pub(crate) enum Role {
 pub(crate) struct Assertion {
     pub(crate) ty: Type,
     pub(crate) key: &'static str,
-    /// Text appended to the suggestion to use an `Option`.
+    /// Extra advice for the error message. It follows the suggestion to wrap the type in an
+    /// `Option`.
     pub(crate) also: &'static str,
     /// The tokens that the error points at.
     pub(crate) on: TokenStream,
@@ -93,7 +97,7 @@ pub(crate) struct Model {
 /// What a struct's generated code is optimized for.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Goal {
-    /// Adds an inlined fast path for flexible versions to the code that `CodeSize` generates.
+    /// Generates the same code as `CodeSize`, plus an inlined fast path for flexible versions.
     Speed,
     /// Generates only compact code that makes one runtime call per field.
     CodeSize,
@@ -116,7 +120,8 @@ pub(crate) struct Struct {
     pub(crate) name: String,
     /// The `versions` of a nested struct, or a message's valid versions.
     pub(crate) versions: Versions,
-    /// Whether the versions are known, so that the fields can be checked.
+    /// Whether `versions` is valid. If it is missing or invalid, the const checks of the fields are
+    /// skipped.
     pub(crate) has_versions: bool,
     /// The message's attributes; `None` for a nested struct.
     pub(crate) message: Option<Message>,
@@ -145,12 +150,14 @@ pub(crate) struct Field {
     pub(crate) ident: Ident,
     /// The name in the schema.
     pub(crate) name: String,
-    /// The wire type: the declared type without its `Option`s, or the adapter's `Wire` type.
+    /// The field's wire type. This is the declared type without its `Option` wrappers, or the
+    /// adapter's `Wire` type if the field has an adapter.
     pub(crate) inner: Type,
     pub(crate) is_nullable: bool,
     /// Whether the field has `nullable = empty`.
     pub(crate) null_as_empty: bool,
-    /// The meaning of `None` for a field with `optional` or `none`; unset for other fields.
+    /// What a `None` value means for this field. Set only if the field has the `optional` or `none`
+    /// attribute.
     pub(crate) absence: Option<Absence>,
     pub(crate) adapter: Option<Adapter>,
     pub(crate) versions: Versions,
@@ -211,8 +218,8 @@ pub(crate) enum DefaultLiteral {
 }
 
 impl DefaultLiteral {
-    /// Converts the literal for `kafka-rules`; `None` for a constant, which only rustc can
-    /// evaluate.
+    /// Converts the default to the value type of `kafka-rules`. Returns `None` for a named
+    /// constant, because only rustc can evaluate it.
     pub(crate) fn value(&self) -> Option<Value<'_>> {
         Some(match self {
             Self::Null => Value::Null,
@@ -250,9 +257,10 @@ pub(crate) struct Requests {
 
 pub(crate) struct RequestVariant {
     pub(crate) ident: Ident,
-    /// The request type, without its box.
+    /// The request type, with any `Box` removed.
     pub(crate) request: Type,
-    /// The supported versions, with the span of their literal; `None` for all.
+    /// The range in the variant's `versions` attribute, and the span of its literal. `None` means
+    /// that all versions of the request are supported.
     pub(crate) versions: Option<(Versions, Span)>,
     /// Whether this variant overrides the same API in an included enum.
     pub(crate) replaces: bool,
@@ -274,16 +282,16 @@ pub(crate) struct Records {
 /// Where a log stores each record's type number.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Framing {
-    /// In the record's value, before the message.
+    /// The type number is in the record's value, before the message.
     Metadata,
-    /// In the record's key, which is a message too.
+    /// The type number is in the record's key. Both the key and the value are messages.
     Coordinator,
 }
 
 pub(crate) struct RecordVariant {
     pub(crate) ident: Ident,
-    /// The key type, without its box.
+    /// The key type, with any `Box` removed. `None` for a metadata record.
     pub(crate) key: Option<Type>,
-    /// The value type, without its `Option` and box.
+    /// The value type, with any `Option` and `Box` removed.
     pub(crate) value: Type,
 }

@@ -1,6 +1,7 @@
-//! The first stage: reads the attributes of an item, its fields and its variants, each once.
+//! The first stage of the derive: parses the attributes of the item, its fields and its variants.
+//! Each attribute is parsed only once.
 //!
-//! This stage checks only syntax. It reports a malformed value, which later stages treat as
+//! This stage checks only syntax. A malformed value is reported here, and later stages treat it as
 //! unknown.
 
 use kafka_rules::facts::Fact;

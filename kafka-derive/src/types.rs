@@ -67,7 +67,7 @@ fn is_behind_a_path(ty: &Type) -> bool {
     second.is_some() && first.is_some_and(|first| !crates.iter().any(|name| first.ident == name))
 }
 
-/// Strips the groups that a macro's `$t:ty` or the user put around a type.
+/// Strips the parentheses around a type, and the invisible groups that a macro's `$t:ty` adds.
 pub(crate) fn bare(ty: &Type) -> &Type {
     match ty {
         Type::Group(group) => bare(&group.elem),
@@ -221,8 +221,8 @@ fn path(path: &Path) -> Kind<'_> {
     }
 }
 
-/// Whether the path has the form `self::Bytes`, which marks a user-defined type with a built-in
-/// type's name.
+/// Whether the path has the form `self::Name`. Users write this to indicate that a type such as
+/// `Bytes` is their own rather than the built-in type with that name.
 fn is_of_ones_own(path: &Path) -> bool {
     path.segments.len() == 2 && path.segments.first().is_some_and(|first| first.ident == "self")
 }
@@ -246,7 +246,7 @@ pub(crate) fn adapter_item(by: impl ToTokens, of: impl ToTokens, name: &str) -> 
     quote_spanned!(first=> <#by as #adapter<#of>>::#name)
 }
 
-/// Whether the type mentions one of the names.
+/// Whether any of `idents` appears in the tokens of `ty`.
 pub(crate) fn mentions(ty: &Type, idents: &[Ident]) -> bool {
     fn any(tokens: TokenStream, idents: &[Ident]) -> bool {
         tokens.into_iter().any(|tree| match tree {
@@ -258,8 +258,8 @@ pub(crate) fn mentions(ty: &Type, idents: &[Ident]) -> bool {
     !idents.is_empty() && any(ty.to_token_stream(), idents)
 }
 
-/// The names of all lifetimes in the type; `None` if it contains a macro, a const block or a
-/// `for<…>` binder.
+/// Returns the names of all lifetimes in the type. Returns `None` if the type contains a macro, a
+/// const block or a `for<…>` binder.
 pub(crate) fn lifetimes(ty: &Type) -> Option<Vec<Ident>> {
     let mut names = Vec::new();
     collect_lifetimes(ty.to_token_stream(), &mut names).then_some(names)

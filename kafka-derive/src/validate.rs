@@ -1,4 +1,5 @@
-//! The second stage: checks the parsed item against Kafka's rules and Rust's, and builds the model.
+//! The second stage of the derive: checks the parsed item against the rules of Kafka and Rust, and
+//! builds the model for code generation.
 //!
 //! Every check reports its error and continues. Checks skip unknown values and the model omits
 //! invalid parts, so neither the derive nor rustc reports an error twice.
@@ -69,7 +70,8 @@ pub(crate) fn item(item: &Item<'_>, default_goal: Goal, errors: &mut Diagnostics
     Analysis { re_export: attrs.re_export.clone(), output, assertions, setters: setters::of(item) }
 }
 
-/// The type in `response = …`, unless that attribute caused the error.
+/// Returns the response type for the stub impls of an item with errors. This is the type in
+/// `response = …`, unless that attribute is itself invalid.
 fn response_of_stub(item: &Item<'_>, known: Option<&Model>) -> Option<syn::Type> {
     if let Some(Shape::Struct(shape)) = known.map(|model| &model.shape) {
         return shape.message.as_ref()?.response.clone();

@@ -1,4 +1,5 @@
-//! Finds the literal for a default that is written as Rust code.
+//! Suggests the equivalent literal when a default is written as a Rust expression, such as
+//! `Some(1)`.
 
 use proc_macro2::{TokenStream, TokenTree};
 use syn::{Lit, LitInt};
@@ -11,7 +12,8 @@ use crate::keys::Key;
 const UNITS: &[(&str, u64)] =
     &[("from_millis", 1), ("from_secs", 1000), ("from_mins", 60_000), ("from_hours", 3_600_000)];
 
-/// Suggests the literal that equals `code`, or a placeholder if its value is unknown.
+/// Suggests replacing the Rust expression `code` with the equivalent literal. If the expression's
+/// value is unknown, the suggestion has a placeholder instead.
 pub(crate) fn literal_for_code(key: Key, code: &TokenStream) -> Fix {
     from_code(key, code).unwrap_or_else(|| form(key))
 }

@@ -7,7 +7,8 @@ use crate::diagnostic::Fix;
 use crate::keys::Key;
 use crate::model::Kind;
 
-/// Suggests fixes for pasted `entries`, each an unquoted name and its value as written.
+/// Suggests fixes for JSON that was pasted into `#[kafka(…)]`. Each item in `entries` is a
+/// property's name without quotes, and its value as written.
 pub(crate) fn pasted_json(entries: &[(String, String)]) -> [Fix; 2] {
     let ours: Vec<_> = entries.iter().filter_map(|(name, value)| entry(name, value)).collect();
     let rewritten = match ours.is_empty() {
@@ -17,7 +18,8 @@ pub(crate) fn pasted_json(entries: &[(String, String)]) -> [Fix; 2] {
     [Fix::manual(rewritten), Fix::manual("convert the schema file with `import_schema`")]
 }
 
-/// Translates one entry; `None` if it needs no attribute.
+/// Translates one JSON property into an attribute. Returns `None` if the property needs no
+/// attribute.
 fn entry(name: &str, value: &str) -> Option<String> {
     let word = normalize(name);
     let text = value.trim_matches('"');

@@ -21,8 +21,8 @@ const ALIASES: &[(Key, &[&str])] = &[
     (Key::Fallback, &["other", "unknown"]),
 ];
 
-/// Names that have no equivalent attribute. Each row holds the name, an explanation, and text to
-/// append to the "remove it" suggestion.
+/// Names from Kafka's JSON or serde that have no equivalent attribute here. Each row holds the
+/// name, an explanation, and text to append to the "remove it" suggestion.
 const WITHOUT_KEY: &[(&str, &str, &str)] = &[
     ("about", "use a doc comment for descriptions", ""),
     ("type", "the Rust type decides the wire type", ""),
@@ -65,7 +65,8 @@ const FIRST_FLEXIBLE: &[&str] = &[
     "minflexibleversion",
 ];
 
-/// Returns the error message and fixes for the unknown attribute `name`. `value` is unquoted.
+/// Returns the error message and fixes for the unknown attribute `name`. `value` is the attribute's
+/// value without quotes.
 pub(crate) fn unknown_key(name: &str, value: Option<&str>, place: Place) -> (String, Vec<Fix>) {
     let problem = format!("unknown attribute `{name}`");
     let word = normalize(name);
@@ -175,7 +176,7 @@ fn rewritten_entry(word: &str, value: Option<&str>, place: Place) -> Option<Fix>
     })
 }
 
-/// The fixes for an attribute that does not belong on `place`.
+/// Suggests fixes for the attribute `key`, which was found on a `place` where it is not allowed.
 pub(crate) fn misplaced_key(key: Key, place: Place) -> Vec<Fix> {
     let advice = match place {
         Place::Enum if key == Key::Kind(Kind::Request) => return vec![Fix::Rename(Key::Requests)],
@@ -198,7 +199,8 @@ pub(crate) fn misplaced_key(key: Key, place: Place) -> Vec<Fix> {
     vec![Fix::manual(advice), Fix::RemoveEntry]
 }
 
-/// Suggests a kind for a struct that has the message attributes `keys` but no kind.
+/// Suggests adding a message kind, such as `request`, to a struct that has none. `keys` lists the
+/// struct's attributes that are valid only on messages.
 pub(crate) fn missing_kind(keys: &[Key]) -> Fix {
     let add = |kind| Fix::Set(Key::Kind(kind), String::new());
     match keys {

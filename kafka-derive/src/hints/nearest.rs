@@ -5,8 +5,9 @@ pub(super) fn normalize(word: &str) -> String {
     word.replace('_', "").to_lowercase()
 }
 
-/// Returns the candidate with the smallest edit distance to `word`, if at most a third of its
-/// letters differ. The first candidate wins a tie.
+/// Returns the candidate whose name has the smallest edit distance to `word`. A candidate is
+/// ignored if the distance exceeds a third of its name's length, rounded up. The first candidate
+/// wins a tie.
 pub(super) fn nearest<T: Copy>(
     word: &str,
     candidates: impl IntoIterator<Item = T>,

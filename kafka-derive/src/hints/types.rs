@@ -51,13 +51,14 @@ const TYPES: &[Row] = &[
     (&["Result"], 1..=2, NOT_ON_THE_WIRE, Advice("write separate fields for the `Ok` and `Err` values")),
 ];
 
-/// The suffixes of `NonZeroI32`, `AtomicBool` and so on. In lower case, each is the wrapped type.
+/// The suffixes of wrapper types such as `NonZeroI32` and `AtomicBool`. Lowercasing a suffix gives
+/// the name of the wrapped type.
 const WIDTHS: &[&str] = &[
     "Bool", "I8", "U8", "I16", "U16", "I32", "U32", "I64", "U64", "I128", "U128", "Isize", "Usize",
 ];
 
 /// Returns the error message and fixes for a type that [`classify`](crate::types::classify) does
-/// not recognize; `None` if it may be a user-defined type.
+/// not recognize. Returns `None` if `ty` may be a user-defined type.
 pub(crate) fn unsupported_type(ty: &Type) -> Option<(&'static str, Vec<Fix>)> {
     let vec_or_bytes = |element| match is_named(element, "u8") {
         true => BYTES.to_owned(),
@@ -84,7 +85,8 @@ pub(crate) fn unsupported_type(ty: &Type) -> Option<(&'static str, Vec<Fix>)> {
     Some((NOT_ON_THE_WIRE, vec![fix]))
 }
 
-/// The last segment of a path, unless the path names a user-defined type.
+/// Returns the last segment of `path` if it may name a library type, which means that the path is
+/// unqualified or starts with `std`, `core`, `alloc` or `hashbrown`.
 fn library_type(path: &Path) -> Option<&PathSegment> {
     let first = &path.segments.first()?.ident;
     let is_library = ["std", "core", "alloc", "hashbrown"].iter().any(|name| first == name);

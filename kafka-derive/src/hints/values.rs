@@ -7,8 +7,8 @@ use crate::diagnostic::Fix;
 use crate::keys::{Key, Place};
 use crate::model::{Entity, Listener, Versions};
 
-/// Suggests the general form of a value for `key`, for use when the intended value cannot be
-/// inferred. It omits example values, because users would paste them.
+/// Suggests the general form of a value for the attribute `key`. This is used when the intended
+/// value cannot be inferred. The suggestion contains no example value, because users would copy it.
 pub(crate) fn form(key: Key) -> Fix {
     let form = match key {
         Key::ApiKey => "`api_key = <number>` with the number of the API or record type",
@@ -35,7 +35,8 @@ pub(crate) fn form(key: Key) -> Fix {
 
 pub(crate) fn missing_value(key: Key, place: Place) -> Vec<Fix> {
     match key {
-        // A bare `default`, as in serde, asks for what the derive does anyway.
+        // A serde-style `default` without a value is redundant, because the derive already uses the
+        // type's default.
         Key::Default => vec![Fix::Remove(key).when("for zero, empty or null"), form(key)],
         _ => switched(key, place, "true").unwrap_or_else(|| vec![form(key)]),
     }
@@ -62,7 +63,8 @@ pub(crate) fn null_as_empty() -> Fix {
         .when("to decode null as empty if both mean the same")
 }
 
-/// Suggests fixes for a flag that was given a value, preserving the value's meaning.
+/// Suggests fixes for an attribute that takes no value but was given one, as in `skip = true`. The
+/// fixes preserve what the user probably meant by the value.
 pub(crate) fn flag_with_value(key: Key, value: &str) -> Vec<Fix> {
     let flag = Fix::Set(key, String::new());
     let ranges = version_range(Key::Versions, value);
@@ -108,7 +110,8 @@ const RANGES: &[(&[&str], Bounds)] = &[
     (&["#..#"], |first, end| (first, end - 1)),
 ];
 
-/// Suggests the Kafka version ranges that `text`, such as `0..=3`, may mean.
+/// Suggests Kafka version ranges for `text`, which is a range in another notation, such as `0..=3`.
+/// If `text` is ambiguous, each possible meaning is suggested.
 pub(crate) fn version_range(key: Key, text: &str) -> Vec<Fix> {
     let text = text.to_lowercase().replace([' ', 'v'], "");
     if text == "none" {
@@ -178,7 +181,8 @@ pub(crate) fn default_word(word: &str) -> Option<&'static str> {
     DEFAULTS.iter().find(|(_, others)| others.contains(&word)).map(|(default, _)| *default)
 }
 
-/// Suggests the unquoted form of a quoted number or bool, interpreted as in Kafka's JSON.
+/// Suggests removing the quotes from a number or bool default. `text` is interpreted as in Kafka's
+/// JSON schemas, where every default is a string.
 pub(crate) fn unquoted_default(key: Key, text: &str, ty: Primitive) -> Option<Fix> {
     let value = match (ty.json(), text) {
         (Json::Bool | Json::Integer | Json::Float, "") => {
@@ -196,7 +200,8 @@ pub(crate) fn unquoted_default(key: Key, text: &str, ty: Primitive) -> Option<Fi
     Some(Fix::Set(key, value))
 }
 
-/// Parses a number with a leading 0 as octal, as the Java code from Kafka's generator does.
+/// Parses `text` as an octal number if it has a leading 0. The Java code that Kafka's generator
+/// emits treats such a number as octal.
 pub(crate) fn octal(text: &str) -> Option<i128> {
     i128::from_str_radix(text, 8)
         .ok()

@@ -14,12 +14,14 @@ use crate::hints;
 use crate::keys::{Key, Place};
 use crate::model::{DefaultLiteral, Entity, Goal, Kind, Listener, Versions};
 
-/// The attributes and their values. A value is `None` if its attribute is absent or the value is wrong.
+/// The parsed attributes of one item, field or variant. A value is `None` if its attribute is
+/// absent or has an invalid value.
 #[derive(Default)]
 pub(crate) struct Attrs {
     /// The attributes that are present, without duplicates.
     pub(crate) entries: Vec<Entry>,
-    /// Whether every entry was understood. If not, an attribute that seems absent may be misspelled.
+    /// Whether every attribute in `#[kafka(…)]` was recognized. If not, an attribute that seems
+    /// absent may only be misspelled.
     pub(crate) is_complete: bool,
     /// Whether all attribute names and values parsed without errors.
     pub(crate) is_well_formed: bool,
@@ -75,8 +77,8 @@ fn split(attribute: &Attribute, entries: &mut Entries, errors: &mut Diagnostics)
         meta if meta.path().is_ident("kafka") => {
             errors.report(meta, "expected attributes in parentheses: `#[kafka(…)]`");
         }
-        // The derive declares this attribute, because rustc would suggest `#[derive(Default)]`, which
-        // conflicts with the generated impl.
+        // The derive registers `#[default]` only to report this error. Otherwise rustc would
+        // suggest `#[derive(Default)]`, which conflicts with the generated impl.
         meta if meta.path().is_ident("default") => {
             errors.report(meta, "this derive does not read `#[default]`").fix(Fix::manual(
                 "remove it, and write `#[kafka(default = …)]` on each field whose default is not zero or empty",
@@ -183,8 +185,8 @@ impl Attrs {
         self.entry(key).is_some()
     }
 
-    /// Returns the field's `none` or `optional` attribute, if present. With either one, `None`
-    /// means a sentinel value or an absent field instead of null.
+    /// Returns the field's `none` or `optional` attribute, if present. These attributes make a Rust
+    /// `None` stand for a sentinel value or an absent field, instead of null.
     pub(crate) fn absence(&self) -> Option<&Entry> {
         self.entry(Key::NoneValue).or_else(|| self.entry(Key::Optional))
     }

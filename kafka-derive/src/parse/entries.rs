@@ -35,7 +35,7 @@ impl Entry {
         self.form == Form::Flag
     }
 
-    /// The tokens of the value, or the attribute if it has no value.
+    /// Returns the tokens of the attribute's value, or of its name if it has no value.
     pub(crate) fn value_or_key(&self) -> TokenStream {
         if self.value.is_empty() { self.ident.to_token_stream() } else { self.value.clone() }
     }
@@ -129,7 +129,8 @@ fn entry(
     } else {
         (Form::Flag, TokenStream::new())
     };
-    // Other derives accept arbitrary code as this value.
+    // In other derives, a conversion attribute can have arbitrary code as its value, so skip the
+    // rest.
     if form == Form::Assignment && hints::is_conversion(&ident.to_string()) {
         skip_to_comma(input)?;
     }
@@ -171,7 +172,8 @@ fn json_entries(tokens: TokenStream) -> Vec<(String, String)> {
     parsed.collect()
 }
 
-/// Takes the tokens of a value. It ends at a comma, a semicolon, or a word that cannot continue it.
+/// Consumes the tokens of an attribute's value. The value ends at a comma, at a semicolon, or at an
+/// identifier that cannot be part of it.
 fn value(input: ParseStream<'_>, is_type: bool) -> syn::Result<TokenStream> {
     // A type can contain commas and several words.
     if is_type && input.fork().parse::<Type>().is_ok() {

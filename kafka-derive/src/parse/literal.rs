@@ -3,7 +3,7 @@
 use proc_macro2::TokenStream;
 use syn::{Expr, ExprUnary, Lit, LitInt, UnOp};
 
-/// Parses `tokens` as a literal. The flag is `true` if a minus sign precedes it.
+/// Parses `tokens` as a literal. The returned `bool` is `true` if the literal has a minus sign.
 pub(super) fn in_tokens(tokens: &TokenStream) -> Option<(bool, Lit)> {
     in_expr(&syn::parse2(tokens.clone()).ok()?)
 }
@@ -32,7 +32,7 @@ pub(super) fn string(tokens: &TokenStream) -> Option<String> {
 
 /// The signed value of an integer literal; `None` if it overflows `i128`.
 pub(super) fn integer(negative: bool, literal: &LitInt) -> Option<i128> {
-    // The digits of a macro's `$l:literal` can contain the minus.
+    // If the literal comes from a macro's `$l:literal`, its digits can include the minus sign.
     let number: i128 = literal.base10_parse().ok()?;
     if negative { number.checked_neg() } else { Some(number) }
 }

@@ -22,7 +22,7 @@ pub(crate) fn holds_tagged_fields(ty: &Type) -> bool {
     }
 }
 
-/// The `T` in `Arc<T>` and similar types.
+/// Returns `T` if `ty` is a standard wrapper such as `Arc<T>`, `Cow<T>` or `Mutex<T>`.
 pub(crate) fn shared(ty: &Type) -> Option<&Type> {
     let Type::Path(path) = bare(ty) else { return None };
     let last = path.path.segments.last()?;
@@ -33,8 +33,8 @@ pub(crate) fn shared(ty: &Type) -> Option<&Type> {
     types.first().copied().filter(|_| is_shared)
 }
 
-/// Whether the type is a scalar, such as a number or string, and so cannot be meant to hold unknown
-/// tagged fields.
+/// Whether the type is a scalar, such as a number or string. A field of such a type is not meant to
+/// store unknown tagged fields, whatever its name.
 pub(crate) fn is_value(ty: &Type) -> bool {
     use Kind::{Bool, Bytes, Float64, Int, Records, Str, Uuid};
     matches!(classify(ty), Bool | Int(_) | Float64 | Uuid | Str | Bytes | Records)

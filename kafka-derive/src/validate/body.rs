@@ -4,8 +4,8 @@ use crate::model::{Role, Shape};
 
 pub(super) struct Body {
     pub(super) role: Role,
-    /// The parts of the type that passed validation, used to check it against the types that it
-    /// refers to. `None` if errors make those checks impossible.
+    /// The parts of the type that passed validation. They are used for the checks against other
+    /// types, such as nested structs. `None` if errors make those checks impossible.
     pub(super) shape: Option<Shape>,
 }
 

@@ -1,5 +1,5 @@
-//! Finds a field's wire type by removing the `Option` for `none` or `optional` and applying the
-//! `with` adapter.
+//! Determines a field's wire type. This removes the `Option` that belongs to a `none` or `optional`
+//! attribute, and then applies the `with` adapter, if there is one.
 
 use syn::Type;
 
@@ -9,7 +9,7 @@ use crate::model::{Adapter, DefaultLiteral};
 use crate::parse::Field;
 use crate::types::{Kind, adapter_item, classify, ends_in, spelled};
 
-/// The layers of a field's type, from the outside in.
+/// A field's Rust type, unwrapped step by step down to its wire type.
 pub(super) struct Layers<'t> {
     /// The field's type, with the outer `Option` removed if the field has a `none` or `optional`
     /// attribute.

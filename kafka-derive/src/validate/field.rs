@@ -158,9 +158,9 @@ fn check_tag_has_number(attrs: &Attrs, next_tag: u32, errors: &mut Diagnostics) 
     }
 }
 
-/// Checks a field against `kafka-rules`. Reports only the first violation in each rule group,
-/// except for `map_key` and `entity`. Later rules ignore an invalid value, to avoid follow-on
-/// errors.
+/// Checks a field against the rules in `kafka-rules`. Only the first violation in each rule group
+/// is reported, except that all violations for `map_key` and `entity` are reported. Once a value is
+/// found to be invalid, later rules ignore it, to avoid follow-on errors.
 fn check_rules(
     ident: &Ident,
     attrs: &Attrs,

@@ -1,5 +1,5 @@
-//! Rejects field types that are recognizably unsupported by Kafka's protocol. rustc checks the
-//! rest.
+//! Rejects field types that Kafka's protocol does not support, where the macro can tell from the
+//! type's spelling. rustc checks all other types.
 
 use kafka_rules::field::{self, Refused};
 use syn::Type;
@@ -12,7 +12,7 @@ use crate::types::{
     Int, Kind, classify, ends_in, is_sized, is_tagged_fields, names_owner, spelled, static_lifetime,
 };
 
-/// Converts the type for `kafka-rules`.
+/// Converts a Rust type to the wire type description that `kafka-rules` checks.
 pub(super) fn kafka_type(ty: &Type) -> kafka_rules::Type {
     match classify(ty) {
         Kind::Array(element) => {
@@ -119,8 +119,8 @@ fn check_unknown_type(ty: &Type, item: &Item<'_>, errors: &mut Diagnostics) {
     }
 }
 
-/// Rejects `'static` in a field type. If a custom codec supports `'static`, a type alias bypasses
-/// this check.
+/// Rejects `'static` in a field type. A user whose custom codec supports `'static` can bypass this
+/// check with a type alias.
 pub(super) fn check_lifetimes(ty: &Type, errors: &mut Diagnostics) {
     if let Some(lifetime) = static_lifetime(ty) {
         errors

@@ -19,8 +19,8 @@ pub(super) struct List {
 }
 
 impl List {
-    /// Checks the fallback and calls `check_variant` for every other variant. Returns the valid
-    /// variants, and the fallback's name if it is valid.
+    /// Checks the enum's fallback variant, and calls `check_variant` for every other variant.
+    /// Returns the valid variants, and the fallback variant's name if it is valid.
     pub(super) fn check<T>(
         &self,
         item: &Item<'_>,
@@ -103,7 +103,8 @@ impl List {
         }
     }
 
-    /// Returns the message in a variant's field, without its box. rustc checks the message's kind.
+    /// Returns the message type in a variant's field, with any `Box` removed. Reports an error if
+    /// `ty` cannot be a message. Whether it is the right kind of message is checked later by rustc.
     pub(super) fn check_message<'t>(
         &self,
         ty: &'t Type,

@@ -81,7 +81,8 @@ fn check_nested_versions(attrs: &Attrs, errors: &mut Diagnostics) -> Option<Vers
     None
 }
 
-/// Marks a log whose name is unknown. Cross-type checks skip it.
+/// A placeholder for the topic name when the `log` attribute is invalid or may be misspelled. The
+/// checks that compare record types ignore this name.
 const UNKNOWN_LOG: &str = "";
 
 fn check_message(

@@ -1,4 +1,5 @@
-//! Checks `none = …`, whose value is the field's default.
+//! Validates `none = …`, which sets the wire value that stands for `None`. That value is also the
+//! field's default.
 
 use kafka_rules::facts::Value;
 use kafka_rules::{Primitive, Syntax, defaults};

@@ -19,8 +19,8 @@ const NEEDS_DEFAULT: &str =
 /// Checks that `nullable` and `default = null` agree with the field's type. `present` is that type
 /// without the `Option` that belongs to `none` or `optional`.
 ///
-/// Invalid values are reported or deferred to rustc through `assertions`, and then cleared from
-/// `facts`.
+/// An invalid attribute is reported here or, if the type may be an alias for `Option`, added to
+/// `assertions` for rustc to report. It is then cleared from `facts`.
 pub(super) fn check_null(
     item: &Item<'_>,
     present: &Type,
@@ -107,8 +107,8 @@ pub(super) fn check_null(
     }
 }
 
-/// Checks `nullable = empty`. The shared rules reject it on numbers, and rustc checks user-defined
-/// types.
+/// Checks that the field's type supports `nullable = empty`. Two cases are checked elsewhere:
+/// `kafka-rules` rejects the attribute on numbers, and rustc checks user-defined types.
 pub(super) fn check_null_as_empty(present: &Type, attrs: &Attrs, errors: &mut Diagnostics) {
     let Some(entry) = attrs.entry(Key::Nullable).filter(|_| attrs.null_as_empty) else { return };
     match classify(present) {

@@ -1,7 +1,7 @@
 //! Catches Rust errors that rustc would otherwise repeat for each generated impl.
 //!
-//! Omitted lifetimes are not checked, because a name such as `Cow` does not reveal whether the type
-//! has one.
+//! Missing lifetime arguments are not checked, because a name such as `Cow` does not reveal whether
+//! the type has a lifetime parameter.
 
 use std::collections::HashSet;
 

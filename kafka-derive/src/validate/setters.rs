@@ -17,8 +17,9 @@ pub(super) fn of(item: &Item<'_>) -> Vec<Setter> {
     item.fields.iter().filter_map(setter).collect()
 }
 
-/// Whether the `catalogue-setters` feature applies to this struct. It is limited to kafka-wire,
-/// because Cargo's feature unification would otherwise add methods to structs in other crates.
+/// Whether the `catalogue-setters` feature applies to this struct. The feature affects only the
+/// public structs of `kafka-wire`, because Cargo's feature unification would otherwise add methods
+/// to structs in other crates.
 fn has_setters_by_feature(item: &Item<'_>) -> bool {
     cfg!(feature = "catalogue-setters")
         && is_runtime()

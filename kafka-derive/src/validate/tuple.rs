@@ -1,4 +1,5 @@
-//! Checks tuple structs, which have one field and are encoded like it.
+//! Validates tuple structs. A tuple struct must be a newtype: it has exactly one field, and is
+//! encoded as that field.
 
 use syn::FieldsUnnamed;
 

@@ -1,5 +1,5 @@
-//! Cross-type rules: between a struct and the fields that hold it, and between a request and its
-//! response.
+//! Rules that involve two types. They check a nested struct against each field that holds it, and a
+//! request against its response.
 
 use crate::facts::Place;
 use crate::rule::{Rule, Verdict};
@@ -34,14 +34,15 @@ pub(crate) const RULES: &[Rule<()>] = &[
     },
 ];
 
-/// A field that holds a struct.
+/// A field whose type is a nested struct. Holds the version ranges needed to check that the struct
+/// exists in every version that has the field.
 #[derive(Debug, Clone, Copy)]
 pub struct Use<'a> {
     /// The schema syntax to use in error messages.
     pub syntax: Syntax,
     /// The versions of the field.
     pub field: VersionRange,
-    /// Whether the field has a tag, which requires open-ended versions.
+    /// Whether the field has a tag. A tagged field's version range must be open-ended.
     pub is_tagged: bool,
     /// The versions in which the field's parent struct can occur.
     pub within: VersionRange,
@@ -159,9 +160,9 @@ impl Use<'_> {
         self.name_the_field(text.or("remove the field"))
     }
 
-    /// Suggests widening the nested struct's versions to cover the field's. If the struct's range
-    /// is open-ended, the suggestion covers all of the parent's versions. That way, all fields that
-    /// use the struct get the same suggestion.
+    /// Suggests widening the nested struct's version range to cover the field's versions. If the
+    /// struct's range is open-ended, the suggested range covers all versions of the field's parent,
+    /// so that all fields that use the struct get the same suggestion.
     #[inline]
     const fn widen(&self, text: Text) -> Text {
         let exists = self.exists;
@@ -179,7 +180,7 @@ impl Use<'_> {
     }
 }
 
-/// Checks that a nested struct has versions, because otherwise it cannot be used.
+/// Checks that a nested struct exists in at least one version. Otherwise no field could use it.
 #[must_use]
 #[inline]
 pub const fn no_version(versions: VersionRange, syntax: Syntax) -> Option<Verdict> {

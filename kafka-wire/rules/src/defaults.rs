@@ -22,8 +22,9 @@ pub(crate) const OF_FIELD: Group<FieldRule> = Group {
     },
 };
 
-/// Checks that a field with a null default is nullable in all of its versions. The default applies
-/// to new messages and to messages decoded from a version without the field.
+/// Checks that a field with a null default is nullable in all of its versions. This is required
+/// because the default applies to new messages and to messages decoded from a version without the
+/// field.
 #[must_use]
 #[inline]
 pub const fn a_default_null_is_legal_everywhere(
@@ -56,8 +57,8 @@ pub const fn a_default_null_is_legal_everywhere(
         true => text.push("in none of its versions ").range(versions),
         false => text.push("only in ").range(legal).push(" of its versions ").range(versions),
     };
-    // A field without `versions` covers all versions, including ones that the message does not
-    // have.
+    // A field without `versions` covers all versions, even those that the message does not have. If
+    // the field is nullable in all versions that can occur, suggest narrowing its `versions`.
     if let (Some(reached), Syntax::Attribute) = (parent.versions, parent.syntax)
         && !reached.is_empty()
         && nullable.contains_range(reached.intersect(versions))
@@ -112,7 +113,8 @@ pub const fn a_default_is_of_its_type(field: &Field<'_>, parent: &Parent<'_>) ->
     Some(Verdict::value(Key::Default, text))
 }
 
-/// Checks a default that is not null. Returns the error if it is not a value of `ty`.
+/// Checks that the non-null default `value` is valid for the type `ty`. Returns an error message if
+/// it is not.
 #[must_use]
 #[inline]
 pub const fn misfit(ty: Primitive, value: &Value<'_>, syntax: Syntax) -> Option<Text> {
@@ -165,7 +167,7 @@ pub const fn mismatch(ty: Primitive, value: &Value<'_>, syntax: Syntax) -> Text 
     }
 }
 
-/// Describes the value that was found.
+/// Names the kind of `value` for an error message, such as "a bool" or "text".
 #[inline]
 const fn found(value: &Value<'_>) -> &'static str {
     match value {
@@ -178,7 +180,7 @@ const fn found(value: &Value<'_>) -> &'static str {
     }
 }
 
-/// Describes the valid defaults of a type.
+/// Describes how to write a valid default for the type `ty`, for use in an error's suggested fix.
 #[must_use]
 #[inline]
 pub const fn example(ty: Primitive, syntax: Syntax) -> &'static str {

@@ -1,5 +1,5 @@
-//! The inputs to the rules. An invalid value that was already reported is `Unknown`, and the rules
-//! skip it.
+//! The inputs to the rules: the properties of a message or field. If a property has an invalid
+//! value that was already reported, it is marked `Unknown`, and the rules skip it.
 
 use crate::header::HeaderVersion;
 use crate::{EntityType, MessageKind, Syntax, Type, VersionRange};
@@ -57,11 +57,12 @@ pub struct Parent<'a> {
     pub is_message: bool,
     /// The versions in which the parent can occur.
     pub versions: Option<VersionRange>,
-    /// The flexible versions of the message; unknown when the derive checks a nested struct.
+    /// The flexible versions of the message, if they are known. They are unknown when the derive
+    /// checks a nested struct, because it cannot see the enclosing message.
     pub flexible: Option<VersionRange>,
     /// Whether the message is a coordinator key, which can never be flexible.
     pub is_never_flexible: bool,
-    /// The first version in which any of its fields is tagged.
+    /// The first version in which any field of the parent is tagged.
     pub first_tagged: Option<i16>,
     /// The lowest tag number that no field of the parent uses.
     pub next_tag: u32,
@@ -86,13 +87,15 @@ pub struct Field<'a> {
     pub is_nullable: bool,
     /// The nullable versions, as written.
     pub nullable: Fact<VersionRange>,
-    /// The field's flexible versions override, as written.
+    /// The field's `flexible` attribute, as written. It overrides the message's flexible versions
+    /// for this field.
     pub flexible: Fact<VersionRange>,
     /// The default, as written.
     pub default: Fact<Value<'a>>,
-    /// Whether the field is a map key for the enclosing array.
+    /// Whether the field has `map_key`, which makes it the key, or part of the key, of the
+    /// enclosing array's elements.
     pub map_key: bool,
-    /// The entity type, which says what the value identifies.
+    /// The field's entity type, which says what its value identifies, such as a topic or a broker.
     pub entity: Option<EntityType>,
 }
 
@@ -116,7 +119,8 @@ impl Field<'_> {
         }
     }
 
-    /// The versions in which the field is tagged. With a tag, this defaults to all of its versions.
+    /// Returns the versions in which the field is tagged, or `None` if they are unknown. A field
+    /// with a tag but no `tagged_versions` is tagged in all of its versions.
     #[must_use]
     #[inline]
     pub const fn tagged_in(&self) -> Option<VersionRange> {
@@ -127,8 +131,8 @@ impl Field<'_> {
         }
     }
 
-    /// The versions in which the field can be null. For a nullable field, this defaults to all of
-    /// its versions.
+    /// Returns the versions in which the field can be null, or `None` if they are unknown. A
+    /// nullable field without an explicit range can be null in all of its versions.
     #[must_use]
     #[inline]
     pub const fn nullable_in(&self) -> Option<VersionRange> {
@@ -174,13 +178,13 @@ pub struct Message<'a> {
     pub flexible: Fact<VersionRange>,
     /// The highest version mentioned by the message's flexible range or by its fields.
     pub newest: Option<i16>,
-    /// The first version in which any of its fields is tagged.
+    /// The first version in which any field of the message is tagged.
     pub first_tagged: Option<i16>,
     /// Whether the message names a response type.
     pub response: bool,
     /// Whether the message declares listeners.
     pub listeners: bool,
-    /// Whether its highest version may still change.
+    /// Whether the message's highest version is unstable, which means that it may still change.
     pub latest_version_unstable: bool,
     /// The topic whose records contain the message.
     pub log: Fact<&'a str>,

@@ -102,7 +102,8 @@ const fn of_element(ty: Type) -> Option<Verdict> {
     }
 }
 
-/// A map key belongs in a struct that is used as an array element.
+/// Rejects `map_key` on a top-level field of a message. A map key is valid only in a struct that is
+/// used as an array element.
 #[must_use]
 #[inline]
 pub const fn a_message_is_no_element(field: &Field<'_>, parent: &Parent<'_>) -> Option<Verdict> {
@@ -200,8 +201,8 @@ pub const fn sibling(entity: EntityType, ty: Primitive) -> Option<EntityType> {
     if wanted as u8 == ty as u8 || alternative as u8 == ty as u8 { Some(other) } else { None }
 }
 
-/// Returns the wire types allowed for a field marked as `entity`. Error messages suggest the first
-/// of the two.
+/// Returns the wire types allowed for a field marked as `entity`. If only one type is allowed, it
+/// is returned twice. Error messages suggest the first type.
 #[must_use]
 #[inline]
 pub const fn of_entity(entity: EntityType) -> [Primitive; 2] {
@@ -238,7 +239,7 @@ pub const fn the_type_can_be_null(field: &Field<'_>, parent: &Parent<'_>) -> Opt
     Some(Verdict::key(Key::Nullable, text))
 }
 
-/// Only strings and bytes can override the message's flexible versions.
+/// Checks that a field that overrides the message's flexible versions is a string or bytes field.
 #[must_use]
 #[inline]
 pub const fn only_strings_and_bytes_are_compact(
@@ -255,7 +256,8 @@ pub const fn only_strings_and_bytes_are_compact(
     Some(Verdict::key(Key::Flexible, text.place(parent.place)))
 }
 
-/// A length can be compact only in versions in which the message is flexible.
+/// Checks that a field's `flexible` override lies within the message's flexible versions. A field
+/// can use a compact length only in those versions.
 #[must_use]
 #[inline]
 pub const fn a_compact_length_is_flexible(

@@ -5,8 +5,9 @@ use crate::{ApiVersion, VersionRange};
 const CONTROLLED_SHUTDOWN: i16 = 7;
 pub(crate) const API_VERSIONS: i16 = 18;
 
-/// Returns the request header version for `version` of the API `key`. It is 2 in the `flexible`
-/// versions (KIP-482) and 1 otherwise, except that `ControlledShutdown` version 0 uses 0.
+/// Returns the request header version for `version` of the API `key`. Flexible versions use header
+/// version 2 (KIP-482), and other versions use 1. The exception is `ControlledShutdown` version 0,
+/// which uses header version 0.
 #[must_use]
 #[inline]
 pub const fn request_version(key: i16, version: ApiVersion, flexible: VersionRange) -> i16 {
@@ -50,7 +51,8 @@ impl HeaderVersion {
     }
 }
 
-/// Looks up the header version for `version` in an ascending list. The last matching entry wins.
+/// Returns the header version that `headers` assigns to the message version `version`. `headers` is
+/// in ascending order; if several entries match, the last one wins.
 #[must_use]
 #[inline]
 pub const fn listed(headers: &[HeaderVersion], version: ApiVersion) -> Option<ApiVersion> {

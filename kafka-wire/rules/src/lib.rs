@@ -1,13 +1,14 @@
-//! The rules of Kafka's message language, and the properties of each of its types.
+//! The validation rules for Kafka message schemas, and the properties of Kafka's wire types.
 //!
 //! A [`Rule`] has a name, a row in the error reference, and a predicate over facts such as a
-//! field's type, versions, tag, nullability and default. Three callers collect the facts and render
-//! the [`Verdict`] in their own syntax: the derive (from tokens), the const checks (across types)
-//! and the importer (from JSON). The derive and the importer apply every rule in this crate's
-//! lists. The const checks call only the rules that involve more than one type.
+//! field's type, versions, tag, nullability and default. Three callers collect these facts and
+//! report a violation (a [`Verdict`]) in their own syntax: the derive macro, which reads Rust
+//! tokens; the const checks in generated code, which compare types; and the schema importer, which
+//! reads JSON. The derive and the importer apply every rule in this crate's lists. The const checks
+//! call only the rules that involve more than one type.
 //!
-//! Every function is `#[inline]`: `kafka-wire` calls nearly all of them only in constants, and so
-//! compiles no object code for them. This halves the CPU time of a release build of this crate.
+//! Every function is `#[inline]`. Because `kafka-wire` calls nearly all of them only in constants,
+//! no object code is generated for them. This halves the CPU time of a release build of this crate.
 
 #![no_std]
 

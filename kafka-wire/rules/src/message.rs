@@ -152,7 +152,7 @@ fn versions_are_given(message: &Message<'_>) -> Option<Verdict> {
     Some(missing(message, Key::ValidVersions, |text| valid_versions(message, text)))
 }
 
-/// Appends the suggestion for a message's valid versions.
+/// Appends a suggestion for how to declare the message's valid versions to the error `text`.
 #[inline]
 fn valid_versions(message: &Message<'_>, text: Text) -> Text {
     if message.kind == MessageKind::CoordinatorKey {

@@ -36,7 +36,7 @@ pub fn is_name(name: &str) -> bool {
         && name.chars().all(|c| c.is_ascii_alphanumeric())
 }
 
-/// Returns the error if an explicit name is not valid.
+/// Returns an error message if `name`, given explicitly by the user, is not a valid schema name.
 #[must_use]
 #[inline]
 pub fn not_a_name(name: &str) -> Option<Text> {
@@ -50,7 +50,7 @@ pub fn not_a_name(name: &str) -> Option<Text> {
     Some(if is_name(&plain) { text.new_text(Key::Name, &plain) } else { text.push("a valid name") })
 }
 
-/// Returns the error if a struct's name is not valid.
+/// Returns an error message if a struct's schema name starts with a lowercase letter.
 #[must_use]
 #[inline]
 pub fn not_a_struct_name(name: &str, syntax: Syntax) -> Option<Text> {
@@ -63,8 +63,9 @@ pub fn not_a_struct_name(name: &str, syntax: Syntax) -> Option<Text> {
     Some(text.text_setting(syntax, Key::Name, &pascal_case(name)))
 }
 
-/// Checks that names are unique in all three spellings that Kafka uses to look up fields. Calls
-/// `report` for each field whose name collides with an earlier one.
+/// Checks that the field names of a struct are unique. Kafka looks up a field by three spellings,
+/// such as `TopicId`, `topicId` and `topic_id`, and none of them may collide. Calls `report` for
+/// each field whose name collides with an earlier field's name.
 #[inline]
 pub fn are_distinct<'n>(
     names: impl Iterator<Item = (usize, &'n str)>,

@@ -8,11 +8,11 @@ use crate::{Key, Primitive, Text, VersionRange};
 pub struct Rule<Check> {
     /// The rule's identifier, such as `tags_are_distinct`.
     pub name: &'static str,
-    /// The "Mistake" column in `ERRORS.md`.
+    /// A short description of the mistake, shown in the "Mistake" column of `ERRORS.md`.
     pub mistake: &'static str,
-    /// The "Fix" column in `ERRORS.md`.
+    /// What to write instead, shown in the "Fix" column of `ERRORS.md`.
     pub instead: &'static str,
-    /// The predicate, which returns a verdict if the rule is broken.
+    /// The function that checks the rule. It returns a violation if the rule is broken.
     pub check: Check,
 }
 
@@ -56,14 +56,15 @@ pub struct Verdict {
     pub at: At,
     /// The error: its [problem](Text::problem) and its [fixes](Text::fixes).
     pub text: Text,
-    /// The effect of the suggested fix, for rules that are checked later.
+    /// What the suggested fix would change in the schema, so that later checks can take the fix
+    /// into account.
     pub change: Change,
 }
 
 /// The effect of an error's first suggested fix.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Change {
-    /// A change that no other rule depends on.
+    /// The fix changes nothing that another rule depends on.
     Other,
     /// Sets a property to a version range.
     Write(Key, VersionRange),
@@ -71,7 +72,8 @@ pub enum Change {
     AddTag(u32),
     /// Removes a property.
     Remove(Key),
-    /// Either removes a property or makes the message flexible.
+    /// The error can be fixed in two ways: by removing this property, or by making the message
+    /// flexible.
     RemoveOrMakeFlexible(Key),
 }
 
@@ -106,7 +108,8 @@ impl Verdict {
         Self { at: At::Value(key), text, change: Change::Other }
     }
 
-    /// Creates a violation reported at `key`. `change` is the effect of the suggested fix.
+    /// Creates a violation that points at the name of the property `key`. `change` is the effect of
+    /// the suggested fix.
     #[inline]
     pub(crate) const fn change(key: Key, text: Text, change: Change) -> Self {
         Self { at: At::Key(key), text, change }

@@ -53,7 +53,7 @@ keys! {
     HeaderVersions "header_versions" "headerVersions";
     /// The topic whose records contain the message. Kafka's schemas have no such property.
     Log "log" "log";
-    /// The type of a field. With attributes, it is the Rust type.
+    /// The type of a field. In Rust, this is the field's declared type rather than an attribute.
     Type "type" "type";
     /// A field's tag number.
     Tag "tagged" "tag";

@@ -29,7 +29,8 @@ pub(crate) const OF_FIELD: Group<FieldRule> = Group {
     },
 };
 
-/// Appended to a suggestion that extends a tagged field to more versions than the user wrote.
+/// A note that explains why a tagged field's versions cannot end. It is appended to suggestions
+/// that extend the field to more versions than the user wrote.
 const NEVER_RETIRED: &str =
     " (a tag cannot be retired: later versions send the field unless it has its default)";
 
@@ -52,7 +53,8 @@ pub const fn tagged_versions_need_a_tag(field: &Field<'_>, parent: &Parent<'_>) 
     Some(Verdict::change(Key::TaggedVersions, text, Change::AddTag(parent.next_tag)))
 }
 
-/// Returns the reason if another rule would reject any tag on this field.
+/// Checks whether this field can have a tag at all. If it cannot, for example because it is a map
+/// key, returns an error message with the reason.
 #[inline]
 const fn never_tagged(field: &Field<'_>, parent: &Parent<'_>) -> Option<Text> {
     if field.map_key && !parent.is_message {
@@ -74,8 +76,8 @@ const fn never_tagged(field: &Field<'_>, parent: &Parent<'_>) -> Option<Text> {
     Some(has_none(text, flexible, parent))
 }
 
-/// Returns the phrase that an error uses for the source of the field's flexible versions: "the
-/// field", "the message" or "a coordinator key".
+/// Names what determines the field's flexible versions, for use in an error message: "the field",
+/// "the message" or "a coordinator key".
 #[inline]
 const fn whose(field: &Field<'_>, parent: &Parent<'_>) -> &'static str {
     match field.flexible {
@@ -96,7 +98,8 @@ pub const fn a_tag_is_an_int31(field: &Field<'_>, parent: &Parent<'_>) -> Option
     }
 }
 
-/// Returns the error if the number is not a valid tag.
+/// Returns an error message if `number` is not a valid tag. `free` is an unused tag, which the
+/// message mentions as a hint.
 #[must_use]
 #[inline]
 pub const fn not_a_tag(number: i128, free: u32, syntax: Syntax) -> Option<Text> {
@@ -110,8 +113,8 @@ pub const fn not_a_tag(number: i128, free: u32, syntax: Syntax) -> Option<Text> 
     Some(text.tag_placeholder(syntax, free as i128))
 }
 
-/// Rejects a tag on a records field. As in Kafka, the tag is allowed if none of its tagged versions
-/// is a valid version of the message.
+/// Rejects a tag on a field of type `records`. As in Kafka, the tag is tolerated if the field is
+/// tagged only in versions that the message does not have.
 #[must_use]
 #[inline]
 pub const fn records_are_not_tagged(field: &Field<'_>, parent: &Parent<'_>) -> Option<Verdict> {
@@ -154,7 +157,8 @@ pub const fn a_tag_is_tagged_somewhere(field: &Field<'_>, parent: &Parent<'_>) -
     Some(Verdict::value(key, text.push(" with the first tagged version")))
 }
 
-/// A tag is assigned permanently, so tagged versions must be open-ended.
+/// Checks that a field's tagged versions are open-ended, such as `"2+"`. This is required because a
+/// tag is assigned permanently.
 #[must_use]
 #[inline]
 pub const fn tagged_versions_have_no_end(
@@ -299,8 +303,8 @@ pub const fn tagged_versions_are_flexible(
     ))
 }
 
-/// Checks that a tagged field is nullable in all of its tagged versions or in none. With a mix, the
-/// null marker would be undefined in the non-nullable versions.
+/// Checks that a tagged field is nullable in all of its tagged versions or in none. Otherwise, the
+/// null marker would be undefined in the tagged versions that are not nullable.
 #[must_use]
 #[inline]
 pub const fn tagged_versions_are_nullable_or_not(
@@ -331,7 +335,8 @@ pub const fn tagged_versions_are_nullable_or_not(
     Some(Verdict::range(Key::Nullable, text, Key::Nullable, meant))
 }
 
-/// The field's effective flexible versions: its override if it has one, otherwise the message's.
+/// Returns the flexible versions that apply to the field. A `flexible` attribute on the field
+/// overrides the message's flexible versions.
 #[inline]
 const fn flexible_in(field: &Field<'_>, parent: &Parent<'_>) -> Option<VersionRange> {
     match field.flexible {

@@ -27,13 +27,13 @@ struct Mark {
     end: u16,
 }
 
-/// The meaning of an annotated range in an error message. Each `Fix` starts a suggestion, and the
-/// parts that follow describe its edits.
+/// The meaning of an annotated byte range in an error message. A `Fix` annotation starts a
+/// suggestion, and the annotations that follow it describe that suggestion's edits.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Part {
     /// The separator before a fix.
     Fix,
-    /// The new value of a key.
+    /// The new value that the fix gives to this property.
     Value(Key),
     Type,
     Removal(Key),
@@ -122,7 +122,7 @@ impl Text {
         self
     }
 
-    /// Annotates the current fix without appending text.
+    /// Adds the annotation `part` to the current suggestion, without appending any text.
     #[inline]
     pub(crate) const fn mark(self, part: Part) -> Self {
         self.mark_since(self.len, part)
@@ -210,7 +210,8 @@ impl Text {
         }
     }
 
-    /// Appends a range in quotes, as both syntaxes write it: `"2+"`.
+    /// Appends a version range in quotes, such as `"2+"`. Rust attributes and Kafka's JSON use the
+    /// same notation.
     #[must_use]
     #[inline]
     pub const fn range(self, range: VersionRange) -> Self {
@@ -232,7 +233,7 @@ impl Text {
         }
     }
 
-    /// Appends a key in backticks.
+    /// Appends the name of the property `key` in backticks.
     #[must_use]
     #[inline]
     pub const fn key(self, syntax: Syntax, key: Key) -> Self {

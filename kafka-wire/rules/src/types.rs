@@ -94,8 +94,8 @@ macro_rules! types {
     };
 }
 
-/// Passes the table of scalar types to the macro `$then`. The runtime generates its type enums from
-/// it.
+/// Invokes the macro `$then` with the table of Kafka's scalar types. `kafka-wire` generates its
+/// type enums from this table.
 #[doc(hidden)]
 #[macro_export]
 #[rustfmt::skip]
@@ -210,12 +210,13 @@ impl Primitive {
     }
 }
 
-/// The type of a field, as far as it is known.
+/// The wire type of a field. It may be partly unknown, as for an array of a user-defined type.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Type {
     /// The array nesting depth; 0 if the type is not an array.
     pub arrays: usize,
-    /// The element, or the type itself if it is not an array; `None` if it is unknown.
+    /// The innermost element type of an array, or the type itself if it is not an array. `None` if
+    /// the type is unknown.
     pub element: Option<Primitive>,
 }
 
@@ -223,14 +224,15 @@ impl Type {
     /// An unknown type.
     pub const UNKNOWN: Self = Self { arrays: 0, element: None };
 
-    /// A type that is not an array.
+    /// Creates a type that is not an array.
     #[must_use]
     #[inline]
     pub const fn of(element: Primitive) -> Self {
         Self { arrays: 0, element: Some(element) }
     }
 
-    /// The outermost type: the array itself, not its elements.
+    /// Returns the outermost type, or `None` if it is unknown. For an array, this is `Array` rather
+    /// than the element type.
     #[must_use]
     #[inline]
     pub const fn outer(self) -> Option<Primitive> {

@@ -7,7 +7,7 @@ const DIGITS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz
 /// The length of a UUID in base64, without padding.
 const LENGTH: usize = 22;
 
-/// Returns the error if the text is not a UUID.
+/// Returns an error message if `text` is not a UUID in Kafka's base64 format.
 #[must_use]
 #[inline]
 pub(crate) const fn misspelled(text: &str, syntax: Syntax) -> Option<Text> {
@@ -97,7 +97,8 @@ const fn from_hex(text: &str) -> Option<u128> {
     if digits == 32 { Some(value) } else { None }
 }
 
-/// Decodes base64. Like Java's decoder, it ignores the four bits that are left over.
+/// Decodes a UUID from URL-safe base64. The 22 digits hold 132 bits, and the last four bits are
+/// ignored, as in Java's decoder.
 #[must_use]
 #[inline]
 pub fn from_base64(text: &str) -> Option<u128> {
@@ -109,7 +110,7 @@ pub fn from_base64(text: &str) -> Option<u128> {
     Some(bits << 2 | value(last)? >> 4)
 }
 
-/// Encodes as base64. The 22 digits hold 132 bits, the last four of which are 0.
+/// Encodes a UUID as URL-safe base64. The 22 digits hold 132 bits, the last four of which are 0.
 #[must_use]
 #[inline]
 pub const fn to_base64(bytes: u128) -> [u8; LENGTH] {

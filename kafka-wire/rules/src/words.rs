@@ -75,9 +75,9 @@ words! {
 }
 
 words! {
-    /// What a value identifies. Kafka defines the first five entity types. This crate adds the
-    /// others, because Kafka's schemas have none for topic ids, hosts or principals, and leave some
-    /// node ids unmarked.
+    /// What a field's value identifies, such as a topic or a broker. Kafka defines the first five
+    /// entity types. This crate adds the rest, because Kafka's schemas have no entity type for
+    /// topic ids, hosts or principals, and leave some node ids unmarked.
     EntityType {
         /// `brokerId`, an int32: the node id of a broker or controller.
         BrokerId = "brokerId",
@@ -99,8 +99,7 @@ words! {
         NodeHost = "nodeHost",
         /// `nodePort`, an int32 or uint16.
         NodePort = "nodePort",
-        /// `clientHost`, a string or bytes: the host of a client, or of the clients that an ACL
-        /// covers.
+        /// `clientHost`, a string or bytes: a client's host, or the host that an ACL applies to.
         ClientHost = "clientHost",
         /// `clientPort`, an int32 or uint16.
         ClientPort = "clientPort",

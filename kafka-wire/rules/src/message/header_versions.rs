@@ -161,14 +161,15 @@ fn wrong(message: &Message<'_>, text: Text) -> Verdict {
     Verdict::value(Key::HeaderVersions, text)
 }
 
-/// Appends a suggestion to use the header versions that follow from the flexible versions.
+/// Appends a suggestion to use the message's default header versions, which are derived from its
+/// flexible versions.
 #[must_use]
 #[inline]
 pub fn follow_from_flexible(message: &Message<'_>, text: Text) -> Text {
     write(message, text, &usual_headers(message))
 }
 
-/// The header versions that follow from the flexible versions.
+/// Returns the message's default header versions, which are derived from its flexible versions.
 fn usual_headers(message: &Message<'_>) -> Vec<HeaderVersion> {
     let reachable = |flexible: &VersionRange| {
         message.versions.known().is_none_or(|valid| flexible.min() <= valid.max())

@@ -17,8 +17,8 @@ pub(super) const fn reached(
     }
 }
 
-/// Suggests removing a field's `flexible` override that prevents tags, so that the message's
-/// flexible versions apply.
+/// Appends a suggestion for a field that cannot be tagged because of its own `flexible` attribute.
+/// The suggestion is to remove that attribute, so that the message's flexible versions apply.
 #[inline]
 pub(super) const fn without_its_own(
     text: Text,
@@ -45,9 +45,9 @@ pub(super) const fn without_its_own(
     }
 }
 
-/// Suggests fixes for a field that is tagged in all its versions but may only be tagged in the
-/// range `meant`. Older versions can either encode the field inline or omit it. Only the author
-/// knows which is right, so both are suggested.
+/// Suggests fixes for a field that is tagged in all its versions, although a tag is valid only in
+/// the range `meant`. In older versions, the field could be either encoded inline or omitted. Only
+/// the schema's author knows which is right, so both fixes are suggested.
 #[inline]
 pub(super) const fn tagged_later(
     text: Text,
@@ -65,8 +65,9 @@ pub(super) const fn tagged_later(
     text.push(" if older versions do not have the field")
 }
 
-/// Appends the attributes that make a field tagged in `meant` and inline in earlier versions. This
-/// includes `versions` if needed, because it would otherwise default to the tagged versions.
+/// Appends the attributes that make a field tagged in the range `meant` and inline in earlier
+/// versions. Unless the field already has an open-ended `versions` attribute, one is appended too,
+/// because `versions` defaults to the tagged versions.
 #[inline]
 pub(super) const fn inline_before(
     text: Text,
@@ -89,7 +90,8 @@ pub(super) const fn inline_before(
     }
 }
 
-/// Appends an explanation of why no flexible version is available.
+/// Appends the reason why there is no flexible version to tag a field in: either `flexible` is
+/// empty, or it lies outside the parent's versions.
 #[inline]
 pub(super) const fn has_none(text: Text, flexible: VersionRange, parent: &Parent<'_>) -> Text {
     if flexible.is_empty() {

@@ -23,9 +23,11 @@ pub(crate) const OF_STRUCT: &[Rule<()>] = &[
     },
 ];
 
-/// Checks that tags are unique and consecutive from 0, in any field order. `tags` holds each tagged
-/// field's index and tag, with `None` for an invalid tag. `name` names a field in errors.
-/// `free_tag` must return a different unused tag for each field.
+/// Checks that a struct's tags are unique and consecutive from 0. The fields may be in any order.
+///
+/// `tags` holds the index and tag of each tagged field, with `None` for an invalid tag. `name`
+/// returns a field's name for error messages. `free_tag` must return a different unused tag for
+/// each field.
 #[inline]
 pub fn of_struct<'n>(
     syntax: Syntax,
@@ -68,7 +70,8 @@ pub fn of_struct<'n>(
     }
 }
 
-/// Same as [`of_struct`] for a struct with private tags, which may leave gaps.
+/// Checks that a struct's tags are unique. Unlike [`of_struct`], this allows gaps, so it is used
+/// for structs with `private_tags`.
 #[inline]
 pub fn are_distinct<'n>(
     syntax: Syntax,
@@ -96,8 +99,8 @@ fn sorted_by_tag(tags: &[(usize, Option<i64>)]) -> Vec<(i64, usize)> {
     known
 }
 
-/// Reports duplicate tags. Returns the index of each reported field, with the unused tag mentioned
-/// in its error.
+/// Reports each field that reuses an earlier field's tag. For each reported field, returns its
+/// index and the unused tag that its error message suggests.
 #[inline]
 fn report_duplicates<'n>(
     syntax: Syntax,
