@@ -30,7 +30,8 @@ const OPTIONS: &str =
   --frame -      read the frame from standard input, in hex or as raw bytes
   --response     the frame is a response";
 
-/// A version 1 request captured from a resigning Kafka controller. Its response follows.
+/// A version 1 request captured from a resigning Kafka controller. `CAPTURED_RESPONSE` is its
+/// response.
 const CAPTURED_REQUEST: &str = "
     0000007f 0036 0001 00000058 000d726166742d636c69656e742d31 00
     176162636465666768696a6b6c6d6e6f70717273747576 02 135f5f636c75737465725f6d65746164617461
@@ -109,7 +110,8 @@ struct Page<W> {
 }
 
 impl<W: Write> Page<W> {
-    /// Prints a message's page. Returns a failure code if the bytes are malformed.
+    /// Prints the reference page for a message. Returns a failure exit code if the bytes are
+    /// malformed.
     fn print(&mut self, tree: &Tree<'_>) -> io::Result<ExitCode> {
         let heading = self.colors.heading();
         writeln!(self.out, "{heading}{}{heading:#}\n", tree.schema().name())?;
@@ -214,7 +216,8 @@ fn version(text: &str) -> Result<ApiVersion, String> {
     version.ok_or_else(|| format!("--version {text}: EndQuorumEpoch has versions {versions}"))
 }
 
-/// Parses a frame from hex. `-` reads hex or raw bytes from standard input.
+/// Parses the `--frame` argument as hex. If the argument is `-`, reads hex or raw bytes from
+/// standard input instead.
 fn frame(argument: &str) -> Result<Vec<u8>, String> {
     let hex = |text: &str| hex::read(text).map_err(|error| format!("--frame: {error}"));
     if argument != "-" {

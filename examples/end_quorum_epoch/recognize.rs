@@ -4,8 +4,8 @@ use kafka_wire::inspect::Tree;
 use kafka_wire::messages::{EndQuorumEpochRequest, EndQuorumEpochResponse};
 use kafka_wire::{ApiKey, ApiVersion, DecodeErrorKind, DecodeOptions, KafkaMessage};
 
-/// Suggests what the bytes of a malformed `tree` really are, and which options to use; `None` if
-/// nothing fits.
+/// Returns a hint for a `tree` that failed to decode: what its bytes probably are, and which
+/// options would decode them. Returns `None` if no other interpretation fits.
 pub(crate) fn advice(tree: &Tree<'_>, is_response: bool) -> Option<String> {
     let bytes = tree.bytes();
     if is_request(bytes) {
@@ -52,7 +52,7 @@ fn is_request(bytes: &[u8]) -> bool {
     Tree::request_frame(EndQuorumEpochRequest::SCHEMA, bytes, &options).error().is_none()
 }
 
-/// The newest version in which the bytes are a response.
+/// Returns the newest version in which `bytes` decode as an EndQuorumEpoch response frame.
 fn response_version(bytes: &[u8]) -> Option<ApiVersion> {
     let schema = EndQuorumEpochResponse::SCHEMA;
     let options = DecodeOptions::default();
@@ -62,7 +62,7 @@ fn response_version(bytes: &[u8]) -> Option<ApiVersion> {
     schema.versions.iter().rev().find(is_response)
 }
 
-/// Prepends the size to the bytes, and returns it in hex too.
+/// Returns `bytes` with a size prefix added, and that prefix as a hex string.
 fn with_size(bytes: &[u8]) -> Option<(Vec<u8>, String)> {
     let size = i32::try_from(bytes.len()).ok()?;
     Some(([&size.to_be_bytes(), bytes].concat(), format!("{size:08x}")))

@@ -13,8 +13,8 @@ pub struct Colors {
 }
 
 impl Colors {
-    /// Enables color on a capable terminal, or if `CLICOLOR_FORCE` is set. `NO_COLOR` overrides
-    /// both.
+    /// Decides whether to use color. Color is enabled if `stdout` is a terminal that supports it,
+    /// or if `CLICOLOR_FORCE` is set. `NO_COLOR` disables color in both cases.
     pub fn of(stdout: &impl IsTerminal) -> Self {
         let is_set =
             |name| env::var_os(name).is_some_and(|value| !value.is_empty() && value != "0");

@@ -14,8 +14,9 @@ pub fn lines(text: &str) -> Cow<'_, str> {
     escape(text, &['\n'])
 }
 
-/// Returns equivalent JSON that is safe to print. JSON only requires escapes below U+0020. The
-/// other unsafe characters can only occur inside strings, where escaping them is valid.
+/// Escapes control and bidirectional characters in serialized JSON, without changing its meaning.
+/// JSON itself only requires escapes for characters below U+0020. The other unsafe characters can
+/// only occur inside JSON strings, where a `\uXXXX` escape is valid.
 pub fn json(json: &str) -> Cow<'_, str> {
     escape(json, &['\n', '\r', '\t'])
 }

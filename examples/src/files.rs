@@ -1,8 +1,8 @@
 //! Safe file replacement and removal, shared by all tools.
 //!
 //! [`Changes`] writes to temporary files, and renames them only when all are complete. It never
-//! modifies an input file. Unless forced, it also leaves alone any file that the tool did not
-//! generate.
+//! modifies an input file. Unless `force` is set, it also refuses to change a file that the tool
+//! did not generate.
 
 use std::collections::HashSet;
 use std::fs::{self, File};
@@ -39,7 +39,8 @@ impl Changes {
         changes
     }
 
-    /// Protects an input file from changes, including through symlinks.
+    /// Registers `path` as an input file, so that it cannot be overwritten or removed, not even
+    /// through a symlink.
     pub fn input(&mut self, path: impl AsRef<Path>) {
         self.inputs.extend(fs::canonicalize(path));
     }
@@ -189,7 +190,8 @@ pub fn is_page(head: &[u8]) -> bool {
     })
 }
 
-/// Whether a file is the `pages` crate's style sheet, recognized by its color variables.
+/// Whether `head`, the start of a file, is the `pages` crate's style sheet. The style sheet is
+/// recognized by its color variables.
 pub fn is_style(head: &[u8]) -> bool {
     let head = String::from_utf8_lossy(head);
     ["--ground:", "--frame:", "--tagged:"].iter().all(|color| head.contains(color))

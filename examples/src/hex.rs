@@ -17,7 +17,8 @@ pub use dump::Dump;
 pub struct Pasted {
     /// The bytes.
     pub bytes: Vec<u8>,
-    /// The interpretation chosen, if the text was ambiguous.
+    /// A note for the user that says which interpretation was chosen. Set only if the text was
+    /// ambiguous.
     pub note: Option<String>,
 }
 
@@ -54,7 +55,7 @@ impl fmt::Display for Error {
 
 impl std::error::Error for Error {}
 
-/// Like [`pasted`], but discards the note.
+/// Parses bytes from text like [`pasted`], but discards the note about ambiguous input.
 ///
 /// # Errors
 /// Same as [`pasted`].
@@ -89,8 +90,10 @@ pub fn unwrapped(text: &str) -> String {
     lines.collect::<Vec<_>>().join("\n")
 }
 
-/// Resolves ambiguity by picking the only interpretation that yields complete frames. Each
-/// interpretation has a name for messages, such as `decimal numbers`.
+/// Chooses among several interpretations of the same text. If they yield different bytes, picks the
+/// only interpretation that forms complete frames, or fails if there is not exactly one.
+///
+/// Each entry of `readings` has a name for use in messages, such as `decimal numbers`.
 fn choose(readings: Vec<(String, Vec<u8>)>, advice: &str) -> Result<Pasted, String> {
     let mut distinct: Vec<(String, Vec<u8>)> = Vec::new();
     for reading in readings {

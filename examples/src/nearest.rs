@@ -1,6 +1,6 @@
 //! Spelling suggestions for unknown names.
 
-/// Returns up to three of the most similar names, best match first.
+/// Returns up to three entries of `names` that are most similar to `name`, best match first.
 pub fn nearest<'n>(name: &str, names: impl Iterator<Item = &'n str>) -> Vec<&'n str> {
     let small = name.to_lowercase();
     let mut near: Vec<(f64, &str)> = names

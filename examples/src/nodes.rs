@@ -33,7 +33,8 @@ impl<const N: usize> Nodes<N> {
         Ok(Self { ports, listeners })
     }
 
-    /// Spawns a task per connection. `serve` receives the zero-based node index and the connection.
+    /// Starts accepting connections on all nodes, and spawns a task that runs `serve` for each
+    /// connection. `serve` receives the zero-based node index and the connection.
     pub fn serve<S>(self, serve: impl Fn(usize, TcpStream) -> S + Clone + Send + 'static)
     where
         S: Future<Output = io::Result<()>> + Send + 'static,
@@ -51,8 +52,7 @@ impl<const N: usize> Nodes<N> {
 
 /// Responds to each frame in order, until the peer closes the connection.
 ///
-/// # Errors
-/// If the connection fails, or if `answer` does.
+/// If the connection fails, or if the `answer` callback returns an error.
 pub async fn answer_frames(
     stream: TcpStream,
     mut answer: impl FnMut(&Bytes, &mut SendBuffer) -> io::Result<()>,

@@ -10,8 +10,8 @@ use std::process::ExitCode;
 
 use crate::escape;
 
-/// Parses the arguments of the process. Unlike `Parser::parse`, it exits with 2 if the help cannot be
-/// written.
+/// Parses the command-line arguments. Unlike clap's `Parser::parse`, it exits with status 2 if the
+/// help text cannot be written.
 #[cfg(feature = "arguments")]
 pub fn parse<Args: clap::Parser>() -> Args {
     Args::try_parse().unwrap_or_else(|error| {
@@ -55,8 +55,8 @@ pub fn complain(lines: &str) {
 
 /// Checks the result of writing and flushing standard output.
 ///
-/// # Errors
-/// If the write failed, unless the reader closed the pipe, as `head` does.
+/// If the write failed. A broken pipe is not an error, because a reader such as `head` may close
+/// the pipe early.
 pub fn written(result: io::Result<()>) -> io::Result<()> {
     match result {
         Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(()),

@@ -58,8 +58,9 @@ impl Signals {
     }
 }
 
-/// Whether a SIGHUP handler can be installed without defeating `nohup`, which ignores that signal.
-/// Returns `false` if this is unknown; only Linux exposes it without `unsafe`.
+/// Whether a SIGHUP handler may be installed. Returns `false` if the process was started with
+/// SIGHUP ignored, as under `nohup`, because a handler would undo that. Also returns `false` if
+/// this cannot be determined: only Linux exposes the information without `unsafe`.
 #[cfg(unix)]
 fn may_catch_hangup() -> bool {
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
@@ -68,8 +69,8 @@ fn may_catch_hangup() -> bool {
     mask.and_then(|mask| u128::from_str_radix(mask.trim(), 16).ok()).is_some_and(|it| it & 1 == 0)
 }
 
-/// A log written by a dedicated thread, so that a full pipe never delays a request. While 1 MiB is
-/// buffered, further lines are dropped and counted.
+/// A non-blocking log writer. A dedicated thread writes the lines, so a full pipe never delays a
+/// request. While 1 MiB is buffered, further lines are dropped and counted.
 #[derive(Debug, Clone)]
 pub struct Log(Arc<(Mutex<Backlog>, Condvar)>);
 
@@ -134,7 +135,8 @@ impl Log {
         }
     }
 
-    /// Waits for buffered lines. Returns them and the number of lines dropped after them.
+    /// Blocks until there are buffered lines, and takes them. Also returns how many later lines
+    /// were dropped because the buffer was full.
     fn take(&self) -> (Vec<u8>, usize) {
         let waited = self.0.1.wait_while(self.backlog(), |backlog| backlog.bytes.is_empty());
         let mut backlog = waited.unwrap_or_else(PoisonError::into_inner);
@@ -147,7 +149,7 @@ impl Log {
     }
 }
 
-/// Each write is kept or dropped as a whole.
+/// Never blocks. If the buffer is full, a write is dropped entirely, never in part.
 impl Write for Log {
     fn write(&mut self, line: &[u8]) -> io::Result<usize> {
         self.push(line);
@@ -159,7 +161,8 @@ impl Write for Log {
     }
 }
 
-/// Writes the events of `tracing` up to `level` to standard error, through a [`Log`].
+/// Installs a `tracing` subscriber that writes events at `level` or more severe to standard error,
+/// through a [`Log`].
 pub fn trace_to_stderr(level: Level) -> Log {
     trace_to_stderr_except(level, &[])
 }

@@ -95,8 +95,8 @@ impl Settings {
     /// Reads the properties file, the environment variables if `from_env` is set, and the flags.
     /// Invalid environment variables are recorded in `errors`.
     ///
-    /// # Errors
-    /// Fails if the file cannot be read, because validating the rest would report misleading errors.
+    /// Fails immediately if the properties file cannot be read, because validating the remaining
+    /// settings without it would report misleading errors.
     pub fn read_sources(
         file: Option<&Path>,
         from_env: bool,
@@ -114,9 +114,11 @@ impl Settings {
         Ok(Self(settings.collect()))
     }
 
-    /// Removes unknown settings, which are those for which `explain_unknown` returns a message. An
-    /// unknown setting is an error if it comes from a flag or may affect security. Any other only
-    /// logs a warning, as in Kafka.
+    /// Removes the unknown settings. A setting is unknown if `explain_unknown` returns a message
+    /// for its name.
+    ///
+    /// An unknown setting is recorded in `errors` if it comes from a command-line flag or may
+    /// affect security. Other unknown settings only cause a warning, as in Kafka.
     ///
     /// Pass an empty `listeners` slice if the listener configuration is invalid.
     pub fn remove_unknown(
@@ -147,8 +149,8 @@ impl Settings {
         self.0.iter().rfind(|setting| setting.name == name)
     }
 
-    /// Returns the settings for the broker's `Config`, which excludes those that define the
-    /// [listeners](Self::listeners).
+    /// Returns the settings to pass to the broker's `Config`: all settings except those that define
+    /// the [listeners](Self::listeners).
     pub fn of_broker(&self) -> impl Iterator<Item = &Setting> {
         self.0.iter().filter(|setting| !listeners::SETTINGS.contains(&setting.name.as_str()))
     }
@@ -238,7 +240,8 @@ fn check_client_protocol(protocol: &str, listeners: &[Listener], errors: &mut Er
     }
 }
 
-/// Describes a setting that belongs to another Kafka distribution.
+/// If the setting is specific to another Kafka distribution (Confluent Platform or Bitnami's
+/// image), returns a message that says so.
 fn explain_foreign(Setting { name, source, .. }: &Setting) -> Option<String> {
     if name.starts_with("confluent.") {
         return Some(format!("setting {name} (belongs to Confluent Platform)"));

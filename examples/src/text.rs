@@ -36,7 +36,7 @@ pub fn decode_or_latin1(bytes: &[u8]) -> String {
     })
 }
 
-/// Decodes bytes that may be text or binary data; `None` for binary data.
+/// Decodes `bytes` if they look like text. Returns `None` for binary data.
 pub fn sniff(bytes: &[u8]) -> Option<String> {
     // Pasted terminal output can contain ESC.
     let is_binary = |c: char| c.is_control() && !matches!(c, '\n' | '\t' | '\x0c' | '\x1b');
@@ -65,7 +65,7 @@ enum Encoding {
 #[derive(Debug)]
 pub struct Lines<R> {
     input: Bytes<R>,
-    /// Bytes that were read to find the encoding, in reverse order.
+    /// Bytes that were read ahead to detect the encoding and are not decoded yet, in reverse order.
     ahead: Vec<u8>,
     encoding: Option<Encoding>,
     /// Whether the previous line ended in CR. If so, a following LF completes a CRLF and is
@@ -91,7 +91,8 @@ impl<R: BufRead> Lines<R> {
         self.ahead.pop().map(Ok).or_else(|| self.input.next()).transpose()
     }
 
-    /// Finds the encoding from the first two bytes: a byte order mark, or an ASCII character.
+    /// Detects the encoding from the first two bytes of the input. It is UTF-16 if they are a
+    /// UTF-16 byte order mark or an ASCII character in UTF-16, and UTF-8 otherwise.
     fn encoding(&mut self) -> io::Result<Encoding> {
         if let Some(encoding) = self.encoding {
             return Ok(encoding);

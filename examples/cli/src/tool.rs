@@ -1,4 +1,5 @@
-//! The subcommands for schemas and bytes. `kafka-wire-tools` has only these.
+//! The subcommands that work on schemas and protocol bytes. They are the only subcommands of the
+//! `kafka-wire-tools` binary.
 
 use std::process::ExitCode;
 
@@ -33,7 +34,8 @@ impl Tool {
     }
 }
 
-/// Returns the tool's full description, which the variant's doc comment would otherwise replace.
+/// Returns the long help text of a tool's `Args`. Pass it as the subcommand's `long_about`, because
+/// clap would otherwise show only the enum variant's doc comment.
 pub(crate) fn long_about<Args: CommandFactory>() -> String {
     let command = Args::command();
     let about = command.get_long_about().or_else(|| command.get_about());

@@ -42,8 +42,8 @@ pub struct Args {
     /// is active, and the other takes over if it stops.
     #[arg(long, value_name = "URL", requires = "http", value_parser = parse_standby_url)]
     pub(crate) standby: Option<HostPort>,
-    /// How long the broker keeps serving when the store is unreachable. Startup after a crash waits
-    /// equally long. 0 disables the lease.
+    /// How long the broker keeps serving when the store is unreachable. After a crash, startup
+    /// waits for the same period. 0 disables the lease.
     #[arg(long, value_name = "MS", default_value_t = 5000)]
     lease_ms: u64,
     /// Skip corrupt and missing blocks, and log each one. Needed for one startup only.

@@ -35,7 +35,9 @@ impl Settings {
     /// Fails if the setting was not declared, or if its value cannot be parsed as `T`.
     pub fn get<T: FromStr<Err: Display>>(&self, name: &str) -> Result<T, Failure> {
         let value = self.0.get(name);
-        let value = value.ok_or_else(|| format!("{name} is not declared; call with_setting"))?;
+        let value = value.ok_or_else(|| {
+            format!("the setting {name} is not declared; declare it with Program::with_setting")
+        })?;
         value.parse().map_err(|why| format!("invalid {name}: {why}").into())
     }
 }
@@ -73,7 +75,8 @@ impl Declared {
         self.settings.contains_key(name)
     }
 
-    /// Validates the declared settings in `sources`, and builds the mechanisms if all are valid.
+    /// Reads the application's declared settings from `sources` and validates them. If all are
+    /// valid, also builds the custom SASL mechanisms. Failures are added to `errors`.
     pub(crate) fn resolve(
         &self,
         sources: &examples::settings::Settings,

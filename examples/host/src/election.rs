@@ -14,7 +14,7 @@ use crate::state::{Report, Role, State};
 
 /// The interval at which a standby polls its peer.
 pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(200);
-/// The poll interval while this process owns the store.
+/// The interval at which the active process, which owns the store, polls its peer.
 const OWNER_POLL_INTERVAL: Duration = Duration::from_secs(2);
 const POLL_TIMEOUT: Duration = Duration::from_secs(1);
 /// The minimum failover timeout. A single late response must not cause a failover.
@@ -24,9 +24,11 @@ const LONGEST_BACKOFF: Duration = Duration::from_secs(900);
 pub(crate) struct Election<A> {
     /// Requests the peer's status.
     ask: A,
-    /// How long to wait for a sign that the peer owns the store before taking over.
+    /// The initial failover timeout: how long a standby waits for a sign that its peer owns the
+    /// store before it takes over.
     base_timeout: Duration,
-    /// The current failover timeout. It grows each time an unreachable peer fences this process.
+    /// The current failover timeout. It grows each time the peer fences this process, and returns
+    /// to `base_timeout` when the peer responds to a poll.
     failover_timeout: Duration,
     /// Whether the peer is known to have served clients.
     pub(crate) has_other_served: bool,
@@ -87,8 +89,8 @@ impl<A: AsyncFn() -> io::Result<Report>> Election<A> {
         }
     }
 
-    /// Keeps polling while this process owns the store, to detect a peer that uses a different
-    /// store.
+    /// Keeps polling the peer while this process owns the store. This detects a peer that is
+    /// mistakenly configured with a different store.
     pub(crate) async fn watch(&mut self, state: &State) -> Infallible {
         loop {
             sleep(OWNER_POLL_INTERVAL).await;

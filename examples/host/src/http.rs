@@ -1,5 +1,5 @@
-//! The `--http` endpoint for health probes and metrics, and the client that a standby polls it
-//! with.
+//! The `--http` server for health probes and metrics. Also contains the HTTP client with which a
+//! standby polls its peer's server.
 
 use std::convert::Infallible;
 use std::fmt::Display;
@@ -33,8 +33,8 @@ const MAX_CONNECTIONS: usize = 256;
 const MAX_RESPONSE_BYTES: u64 = 4096;
 /// The maximum buffer size per connection, which bounds the memory that a stalled client holds.
 const BUFFER: usize = 64 << 10;
-/// Limits concurrent scrapes, because each holds a broker status snapshot. Allowing two means that
-/// one slow scraper blocks no others.
+/// Maximum number of concurrent `/metrics` scrapes. Each scrape keeps a snapshot of the broker's
+/// status in memory. The limit is two so that a single slow scraper cannot block the others.
 const MAX_SCRAPES: usize = 2;
 const SCRAPE_TIMEOUT: Duration = Duration::from_secs(30);
 
@@ -61,7 +61,8 @@ pub(crate) async fn start(address: &str, state: State) -> Result<(), String> {
     Ok(())
 }
 
-/// Requests the status of the process at `address`.
+/// Requests `/health` from the broker process whose `--http` address is `address`, and parses its
+/// status.
 pub(crate) async fn ask(address: &HostPort) -> io::Result<Report> {
     let mut stream = TcpStream::connect((address.host.as_str(), address.port)).await?;
     // HTTP/1.0 has no chunked encoding, so the body is everything after the headers.

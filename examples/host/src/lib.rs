@@ -45,9 +45,10 @@ pub type Failure = Box<dyn Error>;
 
 /// Runs the application `name` until a shutdown signal or a fatal error.
 ///
-/// `open` creates the store and opens a [`Broker`](kafka_broker::Broker) on it, with the given `Config`
-/// or a modified one. It returns the broker, or an [`Opened`] with extensions. It is called each time
-/// this process takes over the store, and never while the process is on standby.
+/// The `open` callback creates the store and opens a [`Broker`](kafka_broker::Broker) on it. It may
+/// modify the given `Config` first. It returns the broker, or an [`Opened`] with extensions. `open`
+/// is called each time this process takes over the store, and never while the process is on
+/// standby.
 pub async fn run<O: Into<Opened>>(
     name: &str,
     args: &Args,

@@ -1,4 +1,5 @@
-//! A client listener. A standby binds the port, but does not accept connections.
+//! A listener for Kafka clients. A standby process binds the listener's port, but does not accept
+//! connections.
 
 use std::io;
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
@@ -69,12 +70,14 @@ impl Listener {
         socket.and_then(|socket| socket.listen(BACKLOG)).map_err(|error| self.about(&error))
     }
 
-    /// The listener's name, and when its certificate expires. `None` without TLS.
+    /// Returns the listener's name and a watch channel with its certificate's expiry time. Returns
+    /// `None` if the listener does not use TLS.
     pub(crate) fn expiry(&self) -> Option<(String, watch::Receiver<Option<i64>>)> {
         Some((self.name.clone(), self.security.tls.as_ref()?.expiry()))
     }
 
-    /// Serves a clone of `server`, so that all listeners share its limits.
+    /// Returns a future that serves clients on `socket` until `stop` is cancelled. It uses a clone
+    /// of `server`, so all listeners share the same limits.
     pub(crate) fn serve(
         &self,
         socket: TcpListener,
@@ -153,8 +156,8 @@ async fn bind_first(HostPort { host, port }: &HostPort) -> io::Result<TcpSocket>
 
 fn bind(address: SocketAddr) -> io::Result<TcpSocket> {
     let socket = if address.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() }?;
-    // Connections from a previous run may be in TIME_WAIT. On Windows, this option would let other
-    // processes share the port.
+    // Set SO_REUSEADDR, because connections from a previous run may be in TIME_WAIT. Skip it on
+    // Windows, where it would let other processes share the port.
     socket.set_reuseaddr(cfg!(unix))?;
     if address.ip() == Ipv6Addr::UNSPECIFIED {
         // The default for dual-stack sockets varies between operating systems.

@@ -185,7 +185,8 @@ async fn of_groups(text: &mut Text, status: &Status) -> Result<(), Abandoned> {
     Ok(())
 }
 
-/// Writes per-partition metrics. Offsets and lag are unknown until the partition's log is opened.
+/// Writes per-partition metrics. A partition is omitted until its log is opened, because its
+/// offsets and lag are unknown before then.
 async fn of_partitions(text: &mut Text, status: &Status) -> Result<(), Abandoned> {
     text.gauge("kafka_broker_start_offset", "A partition's first offset.");
     for it in &status.partitions {

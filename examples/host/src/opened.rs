@@ -32,8 +32,9 @@ pub struct Opened {
 pub struct Stop(CancellationToken);
 
 impl Opened {
-    /// Runs `task` while `broker` is serving, and drops it afterwards. If `task` returns, the
-    /// broker keeps running. If it panics, the process exits. It must not [block](Self::with_task).
+    /// Wraps `broker` together with a background `task`. The task runs while the broker is serving,
+    /// and is dropped afterwards. If the task returns, the broker keeps running. If the task
+    /// panics, the process exits. The task must not [block](Self::with_task).
     pub fn new(broker: Broker, task: impl Future<Output = ()> + 'static) -> Self {
         Self::from(broker).with_task(Duration::ZERO, |_| task)
     }
@@ -53,8 +54,8 @@ impl Opened {
         Self { server: change(self.server), ..self }
     }
 
-    /// Adds the output of `render` to each `/metrics` response. It must be in the Prometheus text
-    /// format, which Prometheus client libraries produce.
+    /// Adds the output of `render` to each `/metrics` response. The output must be in the
+    /// Prometheus text format, which Prometheus client libraries produce.
     #[must_use]
     pub fn with_metrics(mut self, render: impl Fn() -> String + Send + Sync + 'static) -> Self {
         self.probes.metrics.push(Box::new(render));
@@ -72,10 +73,12 @@ impl Opened {
         self
     }
 
-    /// Runs a task like [`new`](Self::new), but with graceful shutdown. After a shutdown signal,
-    /// the broker first completes its in-flight requests. Then the task's [`Stop`] resolves, and
-    /// the task has `limit` to return. During that time it can still use the broker, and a standby
-    /// waits.
+    /// Adds a background task that runs while the broker is serving. Unlike the task passed to
+    /// [`new`](Self::new), it can shut down gracefully.
+    ///
+    /// After a shutdown signal, the broker first completes its in-flight requests. Then the task's
+    /// [`Stop`] resolves, and the task must return within `limit`. During that time the task can
+    /// still use the broker, and a standby process does not take over.
     ///
     /// If another broker takes over the store, the task is dropped immediately.
     ///
@@ -85,9 +88,9 @@ impl Opened {
     /// [`spawn_blocking`](tokio::task::spawn_blocking).
     ///
     /// On a multi-threaded runtime, the listeners keep serving while a task blocks, but the other
-    /// tasks stall. A blocked task also cannot be dropped, so `limit` does not apply: at shutdown
-    /// the listeners close, but the process keeps its lease until the call returns or the process
-    /// is killed.
+    /// tasks stall. A blocked task also cannot be dropped, so `limit` does not apply to it. At
+    /// shutdown the listeners close, but the process keeps its lease until the blocking call
+    /// returns or the process is killed.
     #[must_use]
     pub fn with_task<F: Future<Output = ()> + 'static>(
         mut self,

@@ -37,8 +37,8 @@ pub(crate) struct Process {
 }
 
 impl Process {
-    /// Reads, classifies and validates the configuration, and reports all errors together. This does
-    /// not need the store, so a standby finds mistakes at startup rather than during a failover.
+    /// Reads and validates the configuration, and reports all errors together. This does not need
+    /// the store, so a standby finds configuration errors at startup rather than during a failover.
     pub(crate) async fn new(
         args: &Args,
         declared: &Declared,
@@ -130,7 +130,8 @@ impl Process {
                     warn!("{error}");
                     election.note_fence();
                 }
-                // A retry could open the store in the middle of the next restore.
+                // The store is empty despite `--restored`. Do not retry, because a retry could open
+                // the store while the operator is restoring it again.
                 Some(ErrorKind::NoCluster) if self.is_restored => break Err(error),
                 Some(ErrorKind::Store | ErrorKind::NoCluster) | None => {
                     error!("startup failed and will be retried: {error}");
@@ -146,7 +147,7 @@ impl Process {
         result
     }
 
-    /// Opens the store, and serves until a signal or an error.
+    /// Opens the store, and serves clients until a shutdown signal or an error.
     pub(crate) async fn own(
         &mut self,
         open: &impl AsyncFn(Config) -> Result<Opened, Failure>,
@@ -218,8 +219,9 @@ impl Process {
         Ok(())
     }
 
-    /// Calls `open`, and aborts it if it makes no progress. Only completed store calls count as
-    /// progress, so the timeout also covers the application's initial connection to the store.
+    /// Calls the application's `open` callback, and aborts it if it makes no progress within the
+    /// startup timeout. Only completed store calls count as progress, so the timeout also covers
+    /// the application's initial connection to the store.
     async fn start(
         &self,
         open: &impl AsyncFn(Config) -> Result<Opened, Failure>,

@@ -52,11 +52,12 @@ impl Program {
         self
     }
 
-    /// Registers a SASL mechanism, such as `OAUTHBEARER`. A listener offers it only if its
-    /// `sasl.enabled.mechanisms` lists `name`. It replaces any built-in mechanism with that name,
-    /// and `connections.max.reauth.ms` also applies to its sessions.
+    /// Registers a custom SASL mechanism, such as `OAUTHBEARER`. A listener offers the mechanism
+    /// only if the listener's `sasl.enabled.mechanisms` includes `name`. A custom mechanism
+    /// replaces any built-in mechanism with the same name. `connections.max.reauth.ms` also applies
+    /// to sessions that use a custom mechanism.
     ///
-    /// `make` is called once, at startup.
+    /// `make` builds the mechanism, and is called once at startup.
     pub fn with_sasl_mechanism<M: AsyncMechanism>(
         mut self,
         name: &str,
@@ -117,8 +118,8 @@ impl fmt::Debug for Program {
     }
 }
 
-/// Raises the soft limit on open files, as Java and Go do. It is usually 1,024, and each connection
-/// needs a file descriptor.
+/// Raises the soft limit on open files to the hard limit, as Java and Go do. The soft limit is
+/// usually 1,024, and each connection needs a file descriptor.
 #[cfg(unix)]
 fn raise_file_limit() {
     use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};

@@ -21,7 +21,8 @@ use plain::PlainByScram;
 
 pub(crate) const DEFAULT_MECHANISMS: &str = "SCRAM-SHA-256,SCRAM-SHA-512";
 
-/// The application's mechanisms by name. `None` means that a configuration error prevented building one.
+/// The application's custom SASL mechanisms, by name. A value is `None` if a configuration error
+/// prevented that mechanism from being built.
 pub(crate) type CustomMechanisms = BTreeMap<String, Option<Mechanism>>;
 
 /// The passwords for PLAIN, by user.
@@ -31,13 +32,15 @@ pub(crate) struct Sasl {
     mechanisms: Vec<PasswordMechanism>,
     /// The custom mechanisms enabled on this listener.
     custom: Vec<Mechanism>,
-    /// The users from the JAAS configuration. If `None`, PLAIN uses the stored SCRAM credentials.
+    /// The SASL/PLAIN users from the JAAS configuration. If `None`, PLAIN passwords are checked
+    /// against the stored SCRAM credentials.
     plain_users: Option<Arc<PlainUsers>>,
     /// The value of `connections.max.reauth.ms`; 0 means no limit.
     max_session_ms: u64,
 }
 
-/// The users of one listener.
+/// The credentials that one listener accepts: its SASL/PLAIN passwords, and the broker's SCRAM
+/// credentials.
 struct Users {
     plain: Arc<PlainUsers>,
     broker: Broker,
@@ -89,7 +92,8 @@ impl Sasl {
         }
 
         let lifetime = get("connections.max.reauth.ms").map_or(Ok(0), str::parse);
-        let lifetime = lifetime.map_err(|_| "invalid connections.max.reauth.ms; write a number");
+        let lifetime = lifetime
+            .map_err(|_| "invalid connections.max.reauth.ms; write a number of milliseconds");
         let lifetime = errors.check(lifetime);
         Some(Self {
             mechanisms,

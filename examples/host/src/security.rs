@@ -1,4 +1,5 @@
-//! Applies the security settings. If one cannot take effect, the broker fails to start.
+//! Applies the security settings. The broker fails to start if a security setting cannot take
+//! effect.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,8 +19,9 @@ const KAFKA_AUTHORIZERS: [&str; 2] = [
     "kafka.security.authorizer.AclAuthorizer",
 ];
 
-/// Listener settings that must not be empty. An unset variable in a compose file yields an empty value,
-/// and falling back to the default would weaken security.
+/// Listener settings for which an empty value must not be treated as unset. An unset variable in a
+/// Docker Compose file yields an empty value, and falling back to the default would weaken
+/// security.
 const NEVER_EMPTY: [&str; 4] = [
     "connections.max.reauth.ms",
     "plain.sasl.jaas.config",
@@ -33,7 +35,8 @@ pub(crate) struct SecuritySettings<'a> {
     used: BTreeSet<&'a str>,
     /// The listener names, in lowercase.
     served: Vec<String>,
-    /// The defaults that differ from Kafka's, for DescribeConfigs.
+    /// Default values of the settings whose default differs from Kafka's. DescribeConfigs reports
+    /// them.
     defaults: BTreeMap<&'a str, &'a str>,
 }
 
@@ -45,8 +48,8 @@ pub(crate) struct ListenerSecurity {
 }
 
 impl<'a> SecuritySettings<'a> {
-    /// Creates the tracker. The custom settings in `declared` count as used, because the
-    /// application applies them itself.
+    /// Starts tracking which of `settings` are used. The application's custom settings in
+    /// `declared` count as used, because the application applies them itself.
     pub(crate) fn new(settings: &'a Settings, declared: &'a BTreeMap<String, String>) -> Self {
         let used = declared.keys().map(String::as_str).collect();
         let mut defaults = BTreeMap::from([("sasl.enabled.mechanisms", sasl::DEFAULT_MECHANISMS)]);

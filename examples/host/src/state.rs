@@ -11,7 +11,8 @@ use tokio::time::{Instant, sleep_until};
 
 use crate::traffic::Traffic;
 
-/// The minimum time without progress before startup aborts: twice the store timeout.
+/// Startup aborts if it makes no progress for this long, or for one lease period if that is longer.
+/// This is twice the timeout for store calls.
 const MIN_STARTUP_TIMEOUT: Duration = Duration::from_secs(60);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -28,12 +29,13 @@ pub(crate) enum Role {
     Stopped,
 }
 
-/// The status that a process reports to its peer. The text form has one word per field.
+/// The status that a process reports to its peer in an active/standby pair. It is serialized as
+/// space-separated words, one per field.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Report {
     pub(crate) role: Role,
     pub(crate) id: u64,
-    /// The cluster that the process is serving, or served last.
+    /// The id of the cluster that the process is serving, or served most recently.
     pub(crate) cluster_id: Option<String>,
 }
 
@@ -59,7 +61,8 @@ type Probe<T> = Box<dyn Fn() -> T + Send + Sync>;
 /// A shared handle to the process state.
 #[derive(Clone)]
 pub(crate) struct State {
-    /// A random tiebreaker: if both processes are on standby, the one with the lower id starts.
+    /// A random process id that breaks ties: if both processes are on standby, the one with the
+    /// lower id takes over the store.
     pub(crate) id: u64,
     pub(crate) startup_timeout: Duration,
     now: watch::Sender<Now>,
@@ -125,7 +128,7 @@ impl State {
         }
     }
 
-    /// Resolves when startup has made no progress for too long.
+    /// Resolves when startup has made no progress for `startup_timeout`.
     pub(crate) async fn until_stalled(&self) {
         while Instant::now() < self.deadline() {
             sleep_until(self.deadline()).await;
@@ -170,7 +173,8 @@ impl fmt::Display for Report {
 impl FromStr for Report {
     type Err = ();
 
-    /// Ignores trailing words, which a later version may add.
+    /// Parses a status line. Extra words at the end are ignored, because a later release may add
+    /// fields.
     fn from_str(text: &str) -> Result<Self, ()> {
         let mut words = text.split_whitespace();
         let name = words.next();

@@ -33,8 +33,9 @@ use subject::subject;
 use trust::ClientVerifier;
 pub use trust::may_sign;
 
-/// How often the files are reread. Modification times would miss a swapped symlink, and file system
-/// events do not work on network mounts.
+/// How often the keystore and truststore files are reread. Their content is compared, because
+/// checking modification times would miss a swapped symlink, and file system events do not work on
+/// network mounts.
 const RELOAD_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The TLS state of one listener.
@@ -103,8 +104,8 @@ impl Tls {
         [("ssl.keystore.type", files.keys.format())].into_iter().chain(trust).collect()
     }
 
-    /// Performs the handshake. The subject of the client certificate, if any, becomes the
-    /// principal.
+    /// Performs the TLS handshake. If the client presents a certificate, its subject becomes the
+    /// connection's principal.
     pub(crate) fn accept(
         &self,
         stream: TcpStream,
@@ -129,7 +130,7 @@ impl Tls {
         }
     }
 
-    /// Reloads the files that have changed.
+    /// Reloads the keystore and truststore if their files have changed.
     pub(crate) async fn refresh(&self) {
         let files = Arc::clone(&self.files);
         let acceptor = self.acceptor.clone();
@@ -195,8 +196,8 @@ impl Files {
     }
 }
 
-/// Parses `ssl.enabled.protocols`. Obsolete versions are skipped, because Kafka's documentation lists
-/// some of them.
+/// Parses `ssl.enabled.protocols`. Obsolete protocol versions are skipped with a warning instead of
+/// rejected, because Kafka's documentation lists some of them.
 fn protocol_versions(list: Option<&str>) -> Result<Vec<&'static SupportedProtocolVersion>, String> {
     const DEFAULT: &str = "TLSv1.2,TLSv1.3";
     let mut versions = Vec::new();

@@ -30,8 +30,8 @@ impl Topics {
     }
 }
 
-/// Parses `NAME[:PARTITIONS]`. The broker also validates the name, but a standby would not find out
-/// until failover.
+/// Parses and validates a `NAME[:PARTITIONS]` argument. The broker also validates the topic name,
+/// but a standby would only discover an invalid name during a failover.
 fn topic(text: &str) -> Result<(String, NonZeroUsize), &'static str> {
     let (name, partitions) = text.split_once(':').unwrap_or((text, "1"));
     let is_legal = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);

@@ -1,5 +1,5 @@
-//! A hook that measures request latency and bytes per topic, which the broker status does not
-//! include.
+//! A server hook that measures request latency, and the bytes produced and fetched per topic. The
+//! broker's `Status` does not include these metrics.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -22,7 +22,8 @@ pub(crate) struct Traffic(Arc<Mutex<Counts>>);
 
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Latency {
-    /// The cumulative request count for each of the [`BOUNDS`].
+    /// Cumulative histogram buckets: for each of the [`BOUNDS`], the number of requests that took
+    /// at most that long.
     pub(crate) within: [u64; BOUNDS.len()],
     pub(crate) count: u64,
     pub(crate) seconds: f64,

@@ -6,8 +6,9 @@ use std::{env, fs, io};
 
 const TARGET: &str = "wasm32-unknown-unknown";
 
-/// Builds the WebAssembly for [`Site::explainer`](crate::Site::explainer) with cargo, from the sources
-/// next to this crate. It contains no messages; each page passes its own schemas.
+/// Builds the WebAssembly module for [`Site::explainer`](crate::Site::explainer) by running cargo
+/// on the sources next to this crate. The module contains no message schemas; each page passes its
+/// schemas at run time.
 ///
 /// # Errors
 /// If cargo cannot build it, usually because the target is missing; install it with
@@ -32,7 +33,7 @@ pub fn build_explainer() -> io::Result<Vec<u8>> {
     fs::read(path)
 }
 
-/// Finds the path of the WebAssembly in cargo's messages.
+/// Finds the path of the built `.wasm` file in cargo's JSON output.
 fn artifact(messages: &str) -> Option<PathBuf> {
     let name = "pages_explainer.wasm";
     messages.lines().rev().find_map(|line| {

@@ -6,8 +6,8 @@ use maud::{DOCTYPE, Markup, PreEscaped, html};
 pub const STYLE: &str =
     concat!(include_str!("assets/colors.css"), include_str!("assets/pages.css"));
 
-/// The script shared by all pages. It adds linked highlighting of nodes and bytes, and collapsible
-/// nodes. Pages are still readable without it.
+/// The JavaScript shared by all pages. It makes tree nodes collapsible, and highlights a node
+/// together with its bytes. Pages are still readable without it.
 pub const SCRIPT: &str = include_str!("assets/pages.js");
 
 /// Returns a page that contains its style sheet and script, so it needs no other file.
@@ -22,7 +22,7 @@ pub fn document(title: &str, content: &Markup) -> Markup {
     with_head(title, &head, &body)
 }
 
-/// Returns a page whose `<head>` contains `head` after the elements that all pages share.
+/// Builds a complete HTML page. `head` is appended to the `<head>` elements that all pages share.
 pub(crate) fn with_head(title: &str, head: &Markup, body: &Markup) -> Markup {
     html! {
         (DOCTYPE)

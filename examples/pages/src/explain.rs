@@ -14,8 +14,9 @@ use maud::{Markup, html};
 
 use crate::bytes_and_tree;
 
-/// Explains the input from a page. `text` contains NUL-separated parts: a version, the bytes in
-/// hex, and Kafka JSON schemas, most likely first.
+/// Decodes the input of a page's interactive decoder, and renders the result as HTML. `text`
+/// consists of NUL-separated parts: the message version, the bytes in hex, and then the candidate
+/// schemas in Kafka's JSON format, most likely first.
 #[must_use]
 pub fn explain_text(text: &str) -> Markup {
     let mut parts = text.split('\0');
@@ -56,8 +57,9 @@ struct Candidate<'a> {
     bytes: Cow<'a, [u8]>,
 }
 
-/// Explains bytes using the first schema that decodes them completely, or otherwise the one that
-/// gets furthest. Responses and headerless messages are decoded as `version`.
+/// Decodes `bytes` and renders them as HTML. Uses the first of `schemas` that decodes the bytes
+/// completely. If none does, uses the schema that decodes the most bytes. `version` applies to
+/// responses and headerless messages, which do not contain their version.
 #[must_use]
 pub fn explain(schemas: &[&'static MessageSchema], version: ApiVersion, bytes: &[u8]) -> Markup {
     let candidates: Vec<Candidate<'_>> =

@@ -17,8 +17,9 @@ pub(crate) struct Run {
     pub(crate) end: usize,
 }
 
-/// Renders the rows. Each run of bytes that belong to one leaf of the tree becomes an element, split
-/// where a row ends. The script derives offsets by counting bytes, which keeps the HTML small.
+/// Renders the hex grid. The bytes of each leaf node become one HTML element, which is split at the
+/// end of a row. The elements carry no offsets, which keeps the HTML small; the page's script
+/// computes offsets by counting bytes.
 pub(crate) fn bytes(tree: &Tree<'_>, classes: &Classes) -> Markup {
     let bytes = tree.bytes();
     let runs = runs(tree, classes);
@@ -49,7 +50,8 @@ pub(crate) fn bytes(tree: &Tree<'_>, classes: &Classes) -> Markup {
     }
 }
 
-/// Splits all bytes into runs: one for each leaf, then the unread bytes. Marks the run with the error.
+/// Splits the tree's bytes into ranges: one for each leaf node, followed by the undecoded bytes. If
+/// decoding failed, the range that contains the error's offset is marked.
 pub(crate) fn runs(tree: &Tree<'_>, classes: &Classes) -> Vec<Run> {
     let end = tree.bytes().len();
     let offending = tree.error().map(|error| error.offset());

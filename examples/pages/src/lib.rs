@@ -44,10 +44,11 @@ pub use site::{Progress, Site};
 use kafka_wire::inspect::Tree;
 use maud::html;
 
-/// Renders a tree's bytes and nodes, side by side on wide screens.
+/// Renders a decoded message as an HTML hex grid and field tree. They appear side by side on wide
+/// screens.
 ///
-/// For invalid input it renders the nodes that could be read, then the error. It marks the byte at the
-/// error's offset and shows the bytes after the last node as unread.
+/// For invalid input, renders the nodes that could be decoded, followed by the error. The byte at
+/// the error's offset is marked, and the bytes after the last node are shown as unread.
 #[must_use]
 pub fn bytes_and_tree(tree: &Tree<'_>) -> Markup {
     let classes = parts::Classes::new(tree);

@@ -1,4 +1,5 @@
-//! Renders the nodes of a tree as nested lists, whose rows have five columns.
+//! Renders the nodes of a tree as nested HTML lists. Each row shows a node's name, type, value,
+//! position and description.
 
 use std::borrow::Cow;
 
@@ -8,7 +9,7 @@ use maud::{Markup, PreEscaped, html};
 use crate::parts::Classes;
 use crate::prose::prose;
 
-/// Renders the nodes, and the error at the place where it occurred.
+/// Renders the field tree. A decode error is shown at the place in the tree where it occurred.
 pub(crate) fn tree(tree: &Tree<'_>, classes: &Classes) -> Markup {
     let error = tree.error().map(|error| html! { li.e { p { "error: " (error) } } });
     let (names, types) = widths(tree);
@@ -25,8 +26,8 @@ pub(crate) fn tree(tree: &Tree<'_>, classes: &Classes) -> Markup {
     }
 }
 
-/// Returns the widths of the name and type columns, in characters. The name width includes 2 for
-/// the disclosure triangle and 1.5 per nesting level.
+/// Returns the widths of the name and type columns, in characters. The name width includes 2
+/// characters for the expand/collapse triangle and 1.5 characters of indentation per nesting level.
 pub(crate) fn widths(tree: &Tree<'_>) -> (usize, usize) {
     let name = |node: &Node<'_>| 2 + (3 * node.depth()).div_ceil(2) + node.name().chars().count();
     let ty = |node: &Node<'_>| node.type_name().map_or(0, |ty| ty.chars().count());
@@ -82,8 +83,8 @@ fn item(
     }
 }
 
-/// Returns the node's description. Lengths, tags and other encoding rows have no doc comment, so
-/// they get fixed text.
+/// Returns the node's description. Nodes that belong to the encoding, such as lengths and tags,
+/// have no doc comment in the schema, so they get a fixed text.
 fn meaning(node: &Node<'_>) -> Option<Cow<'static, str>> {
     Some(Cow::Borrowed(match node.role() {
         Role::Length => "How many elements or bytes follow",

@@ -7,12 +7,12 @@ use kafka_wire::inspect::{Node, Part, Role, Tree};
 /// A CSS class. It is one letter because a page contains it hundreds of times.
 pub(crate) type Class = &'static str;
 
-/// The class of an error, and of bytes that were not read.
+/// The CSS class for errors and for bytes that were not decoded.
 pub(crate) const UNREAD: Class = "e";
 const BATCH: Class = "a";
 const RECORD: Class = "r";
 
-/// The classes with their names in the legend.
+/// Each CSS class with its label in the color legend.
 pub(crate) const NAMES: [(Class, &str); 6] = [
     ("f", "frame"),
     ("h", "header"),

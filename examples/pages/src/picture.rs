@@ -43,9 +43,11 @@ const COLORS: [(&str, &str, &str); 12] = [
     (".e", "fill", "error"),
 ];
 
-/// Draws a small message as an SVG for a README or slide: the bytes and a summary, with the field
-/// tree below. Header fields, lengths and empty tag sections are colored in the bytes but omitted
-/// from the tree. The background follows the viewer's light or dark preference, so it is legible on
+/// Draws a small message as an SVG, for use in a README or slide. The hex bytes and a summary are
+/// at the top, and the field tree is below them.
+///
+/// Header fields, lengths and empty tag sections are colored in the hex bytes, but omitted from the
+/// tree. The background follows the viewer's light or dark preference, so the picture is legible on
 /// any page.
 #[must_use]
 pub fn picture(tree: &Tree<'_>) -> Markup {
@@ -140,7 +142,7 @@ fn grid(tree: &Tree<'_>, classes: &Classes) -> Markup {
     }
 }
 
-/// Draws a node's name, after a guide line for each of its ancestors.
+/// Draws a node's name, preceded by one vertical indentation line per ancestor.
 fn name(node: &Node<'_>, line: usize, classes: &Classes) -> Markup {
     let x = |depth: usize| LETTER * LEFT + 3 * LETTER * depth / 2;
     let guides =

@@ -81,8 +81,8 @@ impl Site {
         Self { title: title.into(), messages: Vec::new(), explainer: None }
     }
 
-    /// Adds messages, in any order. A request and its response share a page, and so do the key and the
-    /// value of a coordinator's record.
+    /// Adds messages to the site, in any order. A request and its response share a page, as do the
+    /// key and value of a coordinator record.
     #[must_use]
     pub fn messages(mut self, messages: impl IntoIterator<Item = &'static MessageSchema>) -> Self {
         self.messages.extend(messages);

@@ -15,7 +15,7 @@ enum Request {
     TopicSizes(TopicSizesRequest),
 }
 
-/// The topics: name, bytes, records.
+/// The example's topics, as `(name, size in bytes, record count)`.
 const TOPICS: [(&str, i64, i64); 2] = [("orders", 47_110, 815), ("payments", 2_048, 16)];
 
 /// Serves requests from [`TOPICS`].

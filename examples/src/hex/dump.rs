@@ -6,13 +6,15 @@ use super::row::Row;
 use super::{Error, Pasted, choose, is_hex};
 
 const BASES: [(u32, &str); 3] = [(16, "hex"), (10, "decimal"), (8, "octal")];
-/// Maximum decoded size of a dump. A `*` row can expand to any size.
+/// Maximum decoded size of a hex dump. The limit is needed because a `*` line, which stands for
+/// repeated rows, can expand to any size.
 const LARGEST: usize = 64 << 20;
 const TOO_LARGE: &str = "the dump has more than 64 MiB; pass the file itself";
 const TWO_DIRECTIONS: &str = "the indentation changes, which marks the other direction of a \
                               stream in Wireshark; pass one direction, or the capture";
 
-/// Whether the text has an unambiguous dump row, or two rows with consistent offsets.
+/// Whether the text is a hex dump. It is if one line can only be a dump row, or if two consecutive
+/// rows have consistent offsets.
 pub(super) fn is_dump(text: &str) -> bool {
     let mut before: Option<Row<'_>> = None;
     text.lines().any(|line| {
@@ -54,12 +56,12 @@ pub(super) fn read(text: &str) -> Result<Pasted, Error> {
 /// `tcpdump -x` output.
 #[derive(Debug, Default)]
 pub struct Dump {
-    /// The number of lines so far.
+    /// The number of input lines read so far.
     lines: usize,
     block: Option<Block>,
 }
 
-/// A run of consecutive rows.
+/// A sequence of dump rows with consecutive offsets, such as one packet.
 #[derive(Debug)]
 struct Block {
     first_line: usize,
@@ -87,7 +89,8 @@ struct Reading {
 }
 
 impl Dump {
-    /// Reads a line. Returns the previous block if the line begins a new one.
+    /// Parses the next line of the dump. If the line starts a new block, such as the next packet,
+    /// returns the bytes of the previous block.
     ///
     /// # Errors
     /// If a row is malformed or missing, or the previous block is ambiguous.
@@ -134,8 +137,8 @@ impl Dump {
 
     /// Ends the current block and returns it.
     ///
-    /// # Errors
-    /// If the block ends in `*` or is ambiguous.
+    /// If the block is ambiguous, or if it ends with a `*` line (repeated rows) that no offset
+    /// follows.
     pub fn finish(&mut self) -> Result<Option<Pasted>, Error> {
         let Some(mut block) = self.block.take() else { return Ok(None) };
         if block.repeats {

@@ -19,7 +19,8 @@ struct Literal<'t> {
     after: &'t str,
 }
 
-/// Parses and concatenates the string literals in the text; `None` if it has no escaped string.
+/// Parses the string literals in the text and concatenates their bytes. Returns `None` if the text
+/// contains no escaped string.
 pub(super) fn read(text: &str) -> Option<Result<Pasted, Error>> {
     let mut literals: Vec<Literal<'_>> = text.lines().flat_map(literals).collect();
     let trimmed = text.trim().trim_matches('`');
@@ -116,7 +117,8 @@ fn literals(line: &str) -> Vec<Literal<'_>> {
     found
 }
 
-/// Appends a literal's bytes. On error, returns the input from the invalid position.
+/// Unescapes a string literal's content and appends it to `bytes`. On error, returns the rest of
+/// the input, starting at the invalid escape or character.
 fn unescape<'t>(mut rest: &'t str, dialect: Dialect, bytes: &mut Vec<u8>) -> Result<(), &'t str> {
     while !rest.is_empty() {
         rest = next(rest, dialect, bytes).ok_or(rest)?;
@@ -124,7 +126,8 @@ fn unescape<'t>(mut rest: &'t str, dialect: Dialect, bytes: &mut Vec<u8>) -> Res
     Ok(())
 }
 
-/// Appends the first character or escape, and returns what follows it.
+/// Decodes the first character or escape sequence of `text` into `bytes`, and returns the remaining
+/// text. Returns `None` if the character or escape is invalid.
 fn next<'t>(text: &'t str, dialect: Dialect, bytes: &mut Vec<u8>) -> Option<&'t str> {
     let number = |digits: &'t str, count: usize, base: u32| {
         let (digits, rest) = digits.split_at_checked(count)?;

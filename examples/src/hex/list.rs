@@ -30,8 +30,9 @@ pub(super) fn read(text: &str) -> Result<Pasted, Error> {
     if let Some(word) = words.iter().find(|word| !is_hex(word.digits)) {
         return Err(match word.digits.starts_with("...") || word.digits.starts_with('…') {
             true => Error::at(text, word.digits, "the list was truncated when it was printed"),
-            false => Error::no_digit(text, word.digits)
-                .unwrap_or_else(|| Error::at(text, word.digits, "the digits are missing")),
+            false => Error::no_digit(text, word.digits).unwrap_or_else(|| {
+                Error::at(text, word.digits, "expected digits after the sign or prefix")
+            }),
         });
     }
     let is_run = words.len() < 2 && groups.is_empty() || words.iter().any(|it| it.digits.len() > 3);
@@ -41,7 +42,8 @@ pub(super) fn read(text: &str) -> Result<Pasted, Error> {
     }
 }
 
-/// Parses runs of hex digits. A byte may be split only at a line break.
+/// Parses `words` as continuous hex digits, two per byte. The two digits of a byte may be separated
+/// only by a line break.
 fn run(text: &str, words: &[Word<'_>]) -> Result<Vec<u8>, Error> {
     let is_wrapped = words.len() == text.lines().filter(|line| !line.trim().is_empty()).count();
     let odd = |word: &Word<'_>, count: usize| {

@@ -24,7 +24,8 @@ pub(super) struct Row<'l> {
 }
 
 impl<'l> Row<'l> {
-    /// Splits a line. `may_have_text` is false if the rows above have no text column.
+    /// Parses a line as a hex dump row, or returns `None` if it does not start with an offset. Pass
+    /// `false` for `may_have_text` if the preceding rows have no text column.
     pub(super) fn parse(line: &'l str, may_have_text: bool) -> Option<Self> {
         let start =
             line.trim_start_matches(|char: char| char.is_whitespace() || "|>".contains(char));
@@ -109,7 +110,8 @@ impl<'l> Row<'l> {
         self.groups.first().map_or(0, |group| group.len() / 2)
     }
 
-    /// Whether the offset is distinguishable from the groups by its width or separator.
+    /// Whether this could be a hex dump row: its offset must differ from its groups of hex digits
+    /// in width or by a separator.
     pub(super) fn is_plausible(&self) -> bool {
         self.word() > 0 && (self.is_marked || self.lead > 1 || self.offset.len() != 2 * self.word())
     }
@@ -146,8 +148,8 @@ impl<'l> Row<'l> {
     }
 }
 
-/// Whether `text` has the same letters and digits as `bytes`. Tools render other characters
-/// differently.
+/// Whether `text` could be the text column for `bytes`. Only ASCII letters and digits are compared,
+/// because tools differ in how they render other bytes.
 fn shows(text: &str, bytes: &[u8]) -> bool {
     let letters = bytes.iter().copied().filter(u8::is_ascii_alphanumeric);
     text.bytes().filter(u8::is_ascii_alphanumeric).eq(letters)

@@ -20,7 +20,8 @@ impl Errors {
         result.map_err(|error| self.push(error)).ok()
     }
 
-    /// Runs `step` and prefixes the errors that it records. Returns `None` if it records any.
+    /// Runs `step`, and adds `prefix` to each error that it records. Returns the result of `step`,
+    /// or `None` if it recorded an error.
     pub fn scope<T>(
         &mut self,
         prefix: &str,
@@ -34,7 +35,7 @@ impl Errors {
         value.filter(|_| inner.0.is_empty())
     }
 
-    /// Ends validation.
+    /// Finishes validation, and succeeds if no error was recorded.
     ///
     /// # Errors
     /// Returns all recorded errors, one per line.

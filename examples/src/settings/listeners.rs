@@ -19,7 +19,8 @@ pub(super) const SETTINGS: [&str; 5] = [
 const DEFAULT_PORT: u16 = 9092;
 const PROTOCOLS: [&str; 4] = ["PLAINTEXT", "SASL_PLAINTEXT", "SASL_SSL", "SSL"];
 
-/// A client listener. The caller decides what an empty host means.
+/// A listener for Kafka clients, as configured by the settings. The host in its addresses can be
+/// empty; the caller decides what an empty host means.
 #[derive(Debug, Clone)]
 pub struct Listener {
     /// The listener name in uppercase; empty if only an address was given.
@@ -128,12 +129,14 @@ impl Settings {
         errors.report().map(|()| listeners.unwrap_or_default())
     }
 
-    /// Like [`listeners`](Self::listeners), but as strict as Kafka: it also records an error for each empty
-    /// list, listener without a protocol, and advertised listener that does not exist.
+    /// Like [`listeners`](Self::listeners), but as strict as Kafka. It also records an error if a
+    /// listener setting is empty, a listener has no security protocol, or an advertised listener
+    /// does not exist.
     ///
-    /// As in Kafka's image, if the environment sets only `advertised.listeners`, the broker listens on
-    /// those ports on all interfaces. Otherwise the default is loopback. An empty host in the result
-    /// means all interfaces.
+    /// If `listeners` is not set, the default is to listen on loopback. However, if
+    /// `advertised.listeners` comes from an environment variable, the broker listens on the
+    /// advertised ports on all interfaces, as Kafka's container image does. An empty host in the
+    /// result means all interfaces.
     pub fn validate_listeners(
         &mut self,
         listen: Option<&str>,
@@ -184,7 +187,8 @@ impl Settings {
         Some(listeners)
     }
 
-    /// Whether `listener` names a controller listener. Those are not served.
+    /// Whether `listener` is the name of a controller listener. The broker does not serve
+    /// controller listeners.
     #[must_use]
     pub fn is_controller(&self, listener: &str) -> bool {
         listener.eq_ignore_ascii_case("CONTROLLER")
@@ -229,7 +233,8 @@ impl Settings {
         Ok(None)
     }
 
-    /// Looks up a listener in `listener.security.protocol.map`.
+    /// Returns the security protocol that `listener.security.protocol.map` assigns to the listener
+    /// `name`, if any.
     fn protocol(&self, name: &str) -> Result<Option<String>, String> {
         let name = if name.is_empty() { "PLAINTEXT" } else { name };
         let map = items(self.get("listener.security.protocol.map"));
@@ -268,8 +273,8 @@ impl Settings {
         Ok(Security { sasl, tls, certificate })
     }
 
-    /// Parses a listener list, without controller listeners and with the inter-broker listener
-    /// last.
+    /// Parses a listener list such as `listeners`. Controller listeners are dropped, and the
+    /// inter-broker listener is moved to the end.
     fn entries(&self, list: Option<&Setting>, verb: &str) -> Result<Vec<Entry>, String> {
         let mut entries =
             items(list).map(|text| Entry::new(text, verb)).collect::<Result<Vec<_>, _>>()?;

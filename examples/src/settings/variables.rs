@@ -6,7 +6,8 @@ use std::path::Path;
 
 use super::{Errors, properties, read_password};
 
-/// The image's variables that are not broker settings, without the `KAFKA_` prefix.
+/// Environment variables of Kafka's container image that are not broker settings. They are listed
+/// without the `KAFKA_` prefix.
 const IGNORED: [&str; 11] = [
     "GC_LOG_OPTS",
     "HEAP_OPTS",
@@ -31,8 +32,8 @@ const FILES: [(&str, &str); 5] = [
     ("SSL_TRUSTSTORE_FILENAME", "ssl.truststore.location"),
 ];
 
-/// Reads settings from the environment. In a name, `_` means `.`, `__` means `_`, and `___` means
-/// `-`.
+/// Reads settings from the `KAFKA_*` environment variables. In a variable's name, `_` stands for
+/// `.`, `__` for `_`, and `___` for `-`.
 pub(super) fn read(errors: &mut Errors) -> Vec<(String, String)> {
     let mut pairs = Vec::new();
     let mut from_files = Vec::new();
@@ -57,8 +58,9 @@ pub(super) fn read(errors: &mut Errors) -> Vec<(String, String)> {
             None => {
                 let dotted = name.to_lowercase().replace('_', ".");
                 let setting = dotted.replace("...", "-").replace("..", "_");
-                // Kafka's image decodes every value as a property. Here, passwords and paths keep
-                // their backslashes, because existing deployments rely on that.
+                // Kafka's image unescapes every value as in a properties file. Here only JAAS
+                // configs are unescaped. Passwords and paths keep their backslashes, because
+                // existing deployments rely on that.
                 let value = match setting.ends_with("sasl.jaas.config") {
                     true => errors.check(properties::unescape(&value).map_err(in_variable)),
                     false => Some(value),
@@ -78,7 +80,8 @@ pub(super) fn name_of(setting: &str) -> String {
     setting.replace('_', "__").replace('-', "___").replace('.', "_").to_uppercase()
 }
 
-/// Whether Kubernetes injected this variable for a service named `kafka` or `kafka-…`.
+/// Whether an environment variable is a Kubernetes service link rather than a broker setting.
+/// Kubernetes injects `KAFKA_*` variables for a service named `kafka` or `kafka-…`.
 fn is_service_link(name: &str, value: &str) -> bool {
     let is_host = value.parse::<IpAddr>().is_ok();
     let is_port = |text: &str| text.parse::<u16>().is_ok();

@@ -12,8 +12,8 @@ use maud::html;
 use serde_json::json;
 use tokio::sync::oneshot;
 
-/// The environment variable for the control token. It is safer than the flag, because other local
-/// users can read a process's arguments.
+/// The environment variable that holds the control server's token. It is safer than
+/// `--control-token`, because other local users can read a process's arguments.
 const TOKEN: &str = "KAFKA_WIRE_CONTROL_TOKEN";
 
 /// Options for test harnesses. They contain a token, so the type does not implement `Debug`.
@@ -61,7 +61,8 @@ impl Harness {
     }
 }
 
-/// Prints the addresses as one line of JSON.
+/// Prints the bootstrap servers, the control server's URL and the TLS certificate as one line of
+/// JSON on standard output.
 pub(crate) fn announce(cluster: &Cluster, certificate: Option<&str>) {
     let line = json!({
         "bootstrap_servers": cluster.bootstrap_servers(),

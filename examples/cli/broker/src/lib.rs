@@ -87,7 +87,7 @@ pub struct Args {
     limits: limits::Limits,
 }
 
-/// Leaves out the settings, which contain passwords.
+/// Prints only the listen address, because other arguments can contain passwords.
 impl fmt::Debug for Args {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Args").field("listen", &self.settings.listen).finish_non_exhaustive()
@@ -100,7 +100,7 @@ impl fmt::Debug for Args {
 pub fn run(args: Args) -> ExitCode {
     let log = match args.verbose {
         true => trace_to_stderr(Level::DEBUG),
-        // Silence the libraries, because scripts parse the address from the first log line.
+        // Silence the libraries' logs, because scripts parse the address from the first log line.
         false => trace_to_stderr_except(Level::INFO, &["kafka_broker", "kafka_coordinator"]),
     };
     let runtime = runtime::Builder::new_current_thread().enable_io().build();
@@ -111,7 +111,7 @@ pub fn run(args: Args) -> ExitCode {
     exit_code("broker", result.map(|()| true))
 }
 
-/// Runs the cluster until shutdown. An error is a one-line message.
+/// Runs the cluster until shutdown. If startup fails, returns a one-line error message.
 async fn serve(args: Args, log: &Log) -> Result<(), String> {
     let mut signals =
         Signals::new().map_err(|error| format!("cannot install signal handlers: {error}"))?;

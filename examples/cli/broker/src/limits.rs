@@ -16,8 +16,8 @@ pub(crate) struct Limits {
     /// Maximum request size. The broker closes a connection that announces a larger request.
     #[arg(long, value_name = "BYTES", default_value_t = 100 << 20)]
     max_request_bytes: usize,
-    /// Memory budget for in-flight requests across all connections; at least one request always
-    /// fits. Connections wait while the budget is exhausted.
+    /// Memory budget for in-flight requests across all connections. It is raised if necessary to
+    /// fit one request of the maximum size. Connections wait while the budget is exhausted.
     #[arg(long, value_name = "BYTES", default_value_t = 512 << 20)]
     max_queued_bytes: usize,
     /// Maximum memory for a decoded request, excluding records. This also bounds its element count.

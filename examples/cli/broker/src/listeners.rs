@@ -1,4 +1,4 @@
-//! Selects the configured listeners to serve, and their security protocols.
+//! Selects which of the configured listeners to serve, and the security protocol of each.
 
 use std::net::IpAddr;
 
@@ -53,7 +53,8 @@ pub(crate) fn served(
     Ok(served.collect())
 }
 
-/// Describes the missing option, if any, that the listener's security settings require.
+/// Checks that the command line enables what the listener's security settings require. If it does
+/// not, returns what the listener needs and which option to pass.
 fn lacks(Listener { security, .. }: &Listener, offered: Offered) -> Option<&'static str> {
     if security.sasl && !offered.sasl {
         Some("users: pass --sasl-plain or --sasl-scram")

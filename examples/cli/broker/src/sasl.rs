@@ -10,8 +10,9 @@ use kafka_test_cluster::kafka_wire::sasl::PasswordMechanism;
 #[derive(Clone, Args)]
 #[command(group = ArgGroup::new("user").multiple(true))]
 pub(crate) struct Sasl {
-    /// Add a SASL/PLAIN user. Can be repeated. This option or --sasl-scram requires authentication
-    /// on the listeners configured for SASL, or on all listeners if there are none.
+    /// Add a SASL/PLAIN user. Can be repeated. With this option or --sasl-scram, clients must
+    /// authenticate on the listeners configured for SASL. If no listener is configured for SASL,
+    /// they must authenticate on all listeners.
     #[arg(long, value_name = "USER:PASSWORD", value_parser = login, group = "user")]
     sasl_plain: Vec<(String, String)>,
     /// Add a user for SCRAM-SHA-256 and SCRAM-SHA-512. Can be repeated.

@@ -9,7 +9,8 @@ use kafka_test_cluster::Builder;
 
 use crate::listeners::{Offered, served};
 
-/// Maximum `node.id`, low enough that the other nodes' ids do not overflow.
+/// Maximum `node.id`. It is the first node's id, and must be low enough that the ids of the
+/// following nodes do not overflow.
 const LARGEST_ID: i32 = i32::MAX - 1000;
 
 /// Options for Kafka settings. They may contain passwords, so the type does not implement `Debug`.

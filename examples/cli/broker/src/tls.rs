@@ -8,9 +8,9 @@ use kafka_test_cluster::{Builder, Cluster};
 
 #[derive(Debug, Args)]
 pub(crate) struct Tls {
-    /// Enable TLS on the listeners configured for it, or on all listeners if there are none.
-    /// Generates a self-signed certificate for localhost and the advertised hosts, and includes it
-    /// in the JSON line on standard output.
+    /// Enable TLS on the listeners configured for TLS. If no listener is configured for TLS, enable
+    /// it on all listeners. Generates a self-signed certificate for localhost and the advertised
+    /// hosts, and includes it in the JSON line on standard output.
     #[arg(long)]
     tls: bool,
     /// Also write the generated certificate to this file, in PEM format.

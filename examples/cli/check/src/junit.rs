@@ -77,7 +77,7 @@ fn details(outcome: &Outcome, verbose: bool) -> String {
 }
 
 /// Escapes text for XML. Text from a broker may contain characters that XML forbids even as
-/// character references.
+/// character references, so those characters are written as Rust escape sequences.
 fn escaped(text: &str) -> String {
     let mut result = String::new();
     for character in text.chars() {

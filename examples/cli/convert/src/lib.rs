@@ -1,4 +1,5 @@
-//! Converts Kafka's messages between bytes and Kafka's JSON: reads JSON lines and adds keys to them.
+//! Converts Kafka messages between wire bytes and Kafka's JSON format. Each input line is a JSON
+//! object, and is printed again with the result added under new keys.
 //!
 //! ```text
 //! $ cargo run -p convert <<'END'

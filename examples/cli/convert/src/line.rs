@@ -123,8 +123,8 @@ fn agree(by_schema: &[u8], derived: &[u8]) -> Result<()> {
     Err(format!("codec mismatch: schema-driven: {by_schema}; derived: {derived}").into())
 }
 
-/// Disables the memory limit: the two codecs count memory differently, and the line is already in
-/// memory.
+/// Returns decode options without a memory limit. The schema-driven and derived codecs count memory
+/// differently, so a limit could make them disagree. The input line is already in memory anyway.
 fn unlimited() -> DecodeOptions {
     DecodeOptions::new().with_memory_limit(usize::MAX)
 }

@@ -26,7 +26,7 @@ impl<V> Object<V> {
         self.0.iter().find(|(name, _)| name == key).map(|(_, value)| value)
     }
 
-    /// Replaces the value of `key`, or appends it.
+    /// Replaces the value of `key`, or appends a new entry if the key is absent.
     pub(crate) fn set(&mut self, key: &str, value: V) {
         match self.0.iter_mut().find(|(name, _)| name == key) {
             Some((_, place)) => *place = value,
@@ -113,8 +113,9 @@ pub(crate) fn hex_bytes(hex: &str) -> Result<Vec<u8>, hex::FromHexError> {
     hex::decode(hex.split_whitespace().collect::<String>())
 }
 
-/// Returns the error message without its position. The line is always 1, and the column is relative
-/// to a fragment of the input line.
+/// Returns the message of a `serde_json` error without its "at line … column …" suffix. That
+/// position would mislead: the line is always 1, and the column is relative to a fragment of the
+/// input line.
 pub(crate) fn without_place(error: &serde_json::Error) -> String {
     let text = error.to_string();
     let place = format!(" at line {} column {}", error.line(), error.column());

@@ -19,7 +19,8 @@ pub(crate) struct Content {
     pub(crate) decoded: Decoded,
     /// `COMMIT` or `ABORT`, if the record ends a transaction.
     pub(crate) marker: Option<&'static str>,
-    /// Whether the raw value must be hidden. Secrets in a decoded message are already redacted.
+    /// Whether the record's raw value must be hidden because it may contain a secret. If the record
+    /// was decoded into a message, the secrets in that message are already redacted.
     pub(crate) is_secret: bool,
 }
 
@@ -47,7 +48,8 @@ pub(crate) struct Origin<'a> {
 }
 
 impl Content {
-    /// Decodes `record` if its batch or topic determines its type.
+    /// Decodes `record` if it is a control record or belongs to one of Kafka's internal topics.
+    /// Other records stay raw.
     pub(crate) fn read(record: &Record<'_>, origin: Origin<'_>) -> Self {
         let Origin { topic, is_control, is_damaged, show_secrets } = origin;
         let key = record.key;
@@ -94,8 +96,9 @@ impl From<Result<Option<LogRecordJson>, json::Error>> for Decoded {
     }
 }
 
-/// Decodes the metadata of the members of a classic consumer group, as Kafka's dump tool does.
-/// Other group types, such as Kafka Connect's, use different formats.
+/// Decodes each member's subscription and assignment in the JSON of a classic consumer group, as
+/// Kafka's dump tool does. Other group types, such as Kafka Connect's, use different formats and
+/// are left unchanged.
 fn decode_members(group: &mut Value) {
     if group.get("protocolType").and_then(Value::as_str) != Some("consumer") {
         return;
@@ -114,8 +117,8 @@ fn decode_members(group: &mut Value) {
     }
 }
 
-/// Decodes a base64-encoded, version-prefixed message, or returns `None` if it is invalid. For a
-/// newer version, decodes only the known fields.
+/// Decodes a base64-encoded, version-prefixed message, or returns `None` if it is invalid. If its
+/// version is newer than any in `schema`, decodes only the known fields.
 fn decode_prefixed(value: &Value, schema: &'static MessageSchema) -> Option<Value> {
     let bytes = BASE64_STANDARD.decode(value.as_str()?).ok()?;
     let prefixed = VersionPrefixed::from_bytes(&bytes.into()).ok()?;

@@ -112,7 +112,8 @@ pub(crate) fn batches(
     }
 }
 
-/// Checks and prints the records of a batch. Returns the decode error that stopped it, if any.
+/// Checks and prints the records of a batch. If a record cannot be read from the batch, stops there
+/// and returns `Ok(Some(error))`.
 fn records(
     batch: &RecordBatch<'_>,
     origin: Origin<'_>,
@@ -156,8 +157,10 @@ pub(crate) fn producers(
     out.producers(&snapshot).map_err(DumpError::Write)
 }
 
-/// Rebuilds a batch from its records and compares the two. A batch with a timestamp before 1970
-/// only has to be readable: Kafka stores it, but neither Kafka's builder nor ours can produce it.
+/// Rebuilds a batch from its records, and checks that the result matches the original.
+///
+/// A batch with a timestamp before 1970 only has to be readable. Kafka stores such batches, but
+/// neither Kafka's batch builder nor ours can produce them.
 fn verify(batch: &RecordBatch<'_>, decompressor: &mut Decompressor) -> Result<(), RoundTripError> {
     match batch.verify_round_trip(decompressor) {
         Err(RoundTripError::Encode(error))

@@ -9,7 +9,7 @@ const LEFT_OVER: [&str; 3] = ["deleted", "swap", "cleaned"];
 /// Suffixes of partition directories that Kafka has renamed, as in `orders-3.0a1b2c-delete`.
 const LEFT_OVER_FOLDER: [&str; 3] = ["-delete", "-future", "-stray"];
 
-/// Infers the kind from the extension, such as `.log` or `.log.deleted`.
+/// Infers a file's kind from its extension, such as `.log` or `.log.deleted`.
 pub(crate) fn kind(path: &Path) -> Option<Kind> {
     let name = path.file_name()?.to_str()?;
     let mut parts = name.rsplit('.').skip_while(|part| LEFT_OVER.contains(part));
@@ -35,8 +35,8 @@ pub(crate) fn base_offset(path: &Path) -> Option<i64> {
     path.file_name()?.to_str()?.split(['.', '-']).next()?.parse().ok()
 }
 
-/// Returns the segment that an index belongs to, if it exists: `7.log.deleted` for
-/// `7.index.deleted`.
+/// Returns the path of the segment file that belongs to an index file, or `None` if that segment
+/// does not exist. For example, `7.index.deleted` maps to `7.log.deleted`.
 pub(crate) fn segment_of(index: &Path) -> Option<PathBuf> {
     let mut parts = index.file_name()?.to_str()?.splitn(3, '.');
     let name = [parts.next()?, "log"].into_iter().chain(parts.nth(1)).collect::<Vec<_>>().join(".");

@@ -6,7 +6,9 @@ use std::path::{Path, PathBuf};
 
 use crate::{Kind, file_name};
 
-/// Recursively expands each directory into its Kafka files, sorted by name and filtered by `only`.
+/// Expands the `given` paths into a list of files. Directories are searched recursively for Kafka
+/// files, in name order. If `only` is set, the search finds only files of that kind.
+///
 /// Also returns an error for each directory that is unreadable or has no matching files.
 pub(crate) fn files(
     given: &[PathBuf],
@@ -42,7 +44,8 @@ pub(crate) fn files(
     (files, errors)
 }
 
-/// Returns a directory's sorted entries, or none if it was already visited through a symlink.
+/// Returns a directory's entries, sorted by name. Returns an empty list if the directory was
+/// already visited, which can happen through a symlink.
 fn entries(folder: &Path, seen: &mut HashSet<PathBuf>) -> io::Result<Vec<PathBuf>> {
     if !seen.insert(folder.canonicalize()?) {
         return Ok(Vec::new());

@@ -17,11 +17,13 @@ use crate::{Kind, file_name};
 /// An entry of an index. Offsets are absolute.
 #[derive(Debug, Clone)]
 pub(crate) enum Entry {
-    /// The batch that ends with `offset` begins at byte `position`.
+    /// An offset index entry: the batch whose last offset is `offset` begins at byte `position` of
+    /// the segment.
     Position { offset: i64, position: u64 },
-    /// A time index entry: the first batch to reach `timestamp` ends at `offset`.
+    /// A time index entry: `offset` is the last offset of the first batch whose maximum timestamp
+    /// reaches `timestamp`.
     Time { offset: i64, timestamp: i64 },
-    /// An aborted transaction.
+    /// A transaction index entry, which describes an aborted transaction.
     Aborted(AbortedTxn),
 }
 
@@ -44,7 +46,7 @@ impl Entry {
         })
     }
 
-    /// The offset that orders the entries.
+    /// Returns the offset by which this entry is sorted in its index.
     pub(crate) fn offset(&self) -> i64 {
         match self {
             Self::Position { offset, .. } | Self::Time { offset, .. } => *offset,
@@ -52,7 +54,7 @@ impl Entry {
         }
     }
 
-    /// The names and values that Kafka's dump tool prints.
+    /// Returns the entry's fields as name-value pairs, as Kafka's dump tool prints them.
     pub(crate) fn fields(&self) -> Vec<(&'static str, i64)> {
         match *self {
             Self::Position { offset, position } => {
@@ -154,8 +156,8 @@ pub(crate) fn entries(
     out.summary(format_args!("{count} entries{note}")).map_err(DumpError::Write)
 }
 
-/// The segment that an index refers to. Both are sorted by offset, so they are compared in one
-/// pass.
+/// A reader for the segment that an index refers to. The segment and the index are both sorted by
+/// offset, so they can be compared in one pass.
 struct Log {
     segment: Segment<BufReader<File>>,
     batch: Option<Batch>,
@@ -186,7 +188,8 @@ impl Log {
             other => other,
         })?;
         Ok(match (entry, batch.filter(|batch| batch.last_offset == offset)) {
-            // Kafka's tool does not look for the marker, which compaction may have removed.
+            // A missing abort marker is not an error, because compaction may have removed it.
+            // Kafka's dump tool does not look for the marker either.
             (Entry::Aborted(_), None) => None,
             (_, None) => Some(format!("no batch of the segment ends with offset {offset}")),
             (Entry::Position { position, .. }, Some(batch)) => {

@@ -153,7 +153,8 @@ fn insert_bytes(object: &mut Map<String, Value>, key: &str, bytes: Option<&[u8]>
     };
 }
 
-/// Shows the first bytes: text in quotes with escapes, other bytes in hex.
+/// Formats the start of a key or value for display. UTF-8 text is quoted and escaped, and other
+/// data is shown in hex.
 fn shown(bytes: Option<&[u8]>) -> String {
     let Some(bytes) = bytes else { return "null".to_owned() };
     let head = bytes.get(..SHOWN).unwrap_or(bytes);

@@ -62,7 +62,7 @@ impl<W: Write> Printer<W> {
         self.status
     }
 
-    /// Whether `--count` is reached.
+    /// Whether the output has reached the `--count` limit.
     pub(crate) fn is_full(&self) -> bool {
         self.left == 0
     }

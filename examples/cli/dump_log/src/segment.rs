@@ -31,8 +31,8 @@ impl<R: Read> Segment<R> {
         Self { input, position: 0 }
     }
 
-    /// Returns the next batch; `None` at the end of the file, or where the written part of a
-    /// preallocated file (`log.preallocate`) ends.
+    /// Returns the next batch, or `None` at the end of the file. In a preallocated file
+    /// (`log.preallocate`), the trailing zeros count as the end.
     pub(crate) fn next(&mut self) -> Result<Option<RawBatch>, DumpError> {
         let position = self.position;
         let mut bytes = read_up_to(&mut self.input, HEAD)?;

@@ -86,7 +86,8 @@ impl Args {
         }
     }
 
-    /// The names of the messages to compare; empty means all.
+    /// Returns the message names given with `--only`. An empty list means that all messages are
+    /// compared.
     pub(crate) fn only(&self) -> Vec<&str> {
         self.only.iter().map(|name| name.trim()).collect()
     }

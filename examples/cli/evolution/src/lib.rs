@@ -24,7 +24,8 @@ pub fn run(args: Args) -> ExitCode {
     exit_code("evolution", compare(&args))
 }
 
-/// Returns whether all breaking changes are accepted.
+/// Compares the schemas and prints the report. Returns `true` if there are no breaking changes
+/// other than those listed in the `--accepted` file.
 fn compare(args: &Args) -> Result<bool, Box<dyn Error>> {
     let accepted = match &args.accepted {
         Some(path) => Accepted::parse(&text::read(path)?)

@@ -79,7 +79,7 @@ fn package<'v>(metadata: &'v Value, folder: &Path) -> Result<&'v str, String> {
             .is_some_and(|it| Path::new(it) == manifest)
     };
     let package = packages(metadata).find(is_it);
-    text(package.ok_or_else(|| format!("{} has no package", folder.display()))?, "name")
+    text(package.ok_or_else(|| format!("{} is not a Cargo package", folder.display()))?, "name")
 }
 
 /// Returns a Cargo dependency specification for the kafka-wire package that the crate uses.

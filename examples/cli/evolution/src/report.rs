@@ -9,7 +9,7 @@ use kafka_wire::schemas::Schemas;
 use kafka_wire::schemas::file::written::{Common, Field, Message};
 use serde_json::{Value, json};
 
-/// The differences of one run.
+/// The differences between the old and new schemas, and the options for reporting them.
 pub(crate) struct Report<'r> {
     pub(crate) differences: &'r [Difference],
     pub(crate) accepted: &'r Accepted,
@@ -20,7 +20,7 @@ pub(crate) struct Report<'r> {
 }
 
 impl Report<'_> {
-    /// The differences that break something and are not accepted.
+    /// Returns the breaking changes that are not listed in the `--accepted` file.
     pub(crate) fn open(&self) -> impl Iterator<Item = &Difference> {
         self.violations().filter(|difference| self.accepted.reason(difference).is_none())
     }
@@ -91,7 +91,8 @@ impl Report<'_> {
         format!("{all:#}")
     }
 
-    /// Workflow commands for GitHub, which shows each message beside its line.
+    /// Renders the report as GitHub Actions annotations. GitHub shows each annotation next to the
+    /// schema line that it refers to.
     pub(crate) fn github(&self) -> String {
         let line = |(kind, it): (&str, &Difference)| {
             let mut place = Vec::new();
@@ -118,8 +119,9 @@ fn escaped(text: &str, more: &[char]) -> String {
     text.chars().map(escape).collect()
 }
 
-/// Limits on the nesting depth of shared structs and on the number of stored locations. Kafka's
-/// schemas have about 5,000 locations.
+/// Bounds the work of recording field locations. Shared structs are expanded only up to this
+/// nesting depth, and only while fewer than `MOST` locations are stored. Kafka's schemas have about
+/// 5,000 locations.
 const DEEPEST: usize = 8;
 const MOST: usize = 50_000;
 
@@ -160,7 +162,8 @@ impl Places {
         self.0.entry(place).or_insert_with(|| (at.file.to_path_buf(), at.line));
     }
 
-    /// The location of a difference. For a removed field, this is the enclosing item's location.
+    /// Returns the file and line of a difference. A removed field is not in the new schemas, so the
+    /// location of the enclosing field or message is returned instead.
     fn of(&self, difference: &Difference) -> Option<(String, usize)> {
         let mut place = difference.place();
         loop {

@@ -40,14 +40,15 @@ pub(crate) fn read(source: &Source<'_>) -> Result<(Schemas, Vec<OwnedMessage>), 
     // omitting the file.
     let resolved: HashSet<&str> = messages.iter().map(OwnedMessage::name).collect();
     if let Some(file) = schemas.files().iter().find(|file| !resolved.contains(&*file.name)) {
-        return Err(format!("{name}: {} cannot be read", escape::line(&file.name)));
+        return Err(format!("{name}: cannot resolve the schema {}", escape::line(&file.name)));
     }
     Ok((schemas, messages))
 }
 
 /// Reads the schemas under `path` in a commit.
 fn committed(commit: &str, path: &Path) -> Result<Texts, String> {
-    // The folder may have been deleted since.
+    // The directory may have been deleted since that commit, so run Git in the nearest ancestor
+    // that exists.
     let folder = path.ancestors().find(|folder| folder.is_dir()).unwrap_or_else(|| Path::new("."));
     let folder = if folder.as_os_str().is_empty() { Path::new(".") } else { folder };
     let inside = path.strip_prefix(folder).unwrap_or(path);
@@ -82,7 +83,7 @@ fn git_bytes(folder: &Path, arguments: &[&str]) -> Result<Vec<u8>, String> {
     stdout("git", output.map_err(|error| format!("git cannot be started: {error}"))?)
 }
 
-/// The output of a program, or the reason why it failed.
+/// Returns the standard output of a finished process, or an error message if the process failed.
 pub(crate) fn succeeded(program: &str, output: Output) -> Result<String, String> {
     utf8(program, stdout(program, output)?)
 }

@@ -41,8 +41,8 @@ pub(crate) fn likeliest<'g>(
     telling().find(|it| has_header(it) || it.form == Form::Frame).or_else(|| telling().next())
 }
 
-/// Describes the best guess and the options to use for it. `guesses` is the total number of
-/// guesses.
+/// Builds a hint that describes the `best` guess and the command-line options that decode the input
+/// that way. `guesses` is the total number of guesses.
 pub(crate) fn advice(best: &Guess, guesses: usize) -> String {
     let more = if guesses > 1 { "; --guess lists other candidates" } else { "" };
     format!("these bytes look like {}; use {}{more}", described(best), options(best))
@@ -72,7 +72,7 @@ fn described(guess: &Guess) -> String {
     format!("{kind}{form}, {} v{}", guess.schema.name(), guess.versions)
 }
 
-/// The command-line options for a guess.
+/// Returns the command-line options that decode the input as `guess` describes.
 pub(crate) fn options(guess: &Guess) -> String {
     let schema = guess.schema;
     let version = guess.versions.max();

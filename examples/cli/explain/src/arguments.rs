@@ -124,7 +124,7 @@ enum FormName {
 /// The input format specified on the command line.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum InputFormat {
-    /// A request; its header names the API and version.
+    /// A request frame. Its API and version are read from its header.
     Request,
     Message {
         schema: &'static MessageSchema,
@@ -193,7 +193,7 @@ impl Args {
         }
     }
 
-    /// Returns the APIs of `--only`, or an error for an unknown name.
+    /// Returns the API keys that `--only` selects, or an error for an unknown API name.
     pub(crate) fn apis(&self) -> Result<Vec<ApiKey>, String> {
         self.only.iter().map(|name| api(name.trim())).collect()
     }
@@ -222,7 +222,8 @@ pub(crate) fn form_name(form: Form) -> &'static str {
     }
 }
 
-/// Finds a message by its name or its API.
+/// Finds a message schema by message name, API name or API key. If `name` identifies an API,
+/// `response` selects its response instead of its request.
 fn message(name: &str, response: bool) -> Result<&'static MessageSchema, String> {
     if let Some(schema) = schema(name) {
         return match (response, schema.kind) {

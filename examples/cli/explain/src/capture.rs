@@ -4,8 +4,9 @@
 //! direction, `frames.rs` splits it into frames, `connection.rs` identifies the client and the
 //! server, and `matching.rs` matches responses to requests.
 //!
-//! All segments pass through one queue. A segment after a gap blocks the queue until the gap is
-//! filled or the wait expires, so a response never overtakes its request.
+//! The TCP segments of all connections pass through one queue. If earlier bytes of a segment's
+//! stream are missing, the segment blocks the queue until they arrive or the wait expires. This
+//! ensures that a response never overtakes its request.
 
 mod connection;
 pub(crate) mod file;
@@ -32,14 +33,17 @@ use recent::Recent;
 pub(crate) use request::{Request, removal};
 use stream::{SegmentEnd, Stamp};
 
-/// Memory budget for packets queued behind a gap.
+/// Memory budget for packets that are queued while missing TCP bytes are awaited. Once it is
+/// exceeded, the missing bytes count as lost.
 const WINDOW: usize = 32 << 20;
-/// Estimated memory overhead of a queued packet, and of a queued connection close.
+/// Estimated memory overhead of a queued packet. `CONNECTION_COST` is the same estimate for a
+/// queued connection close.
 const PACKET_COST: usize = 400;
 const CONNECTION_COST: usize = 2_000;
-/// How long to wait for missing bytes while packets arrive from a pipe.
+/// How long to wait for missing TCP bytes before they count as lost. Applies only when packets
+/// arrive from a pipe.
 const GAP_TIMEOUT: Duration = Duration::from_secs(1);
-/// At least this many recent connections are tracked.
+/// Minimum number of recently active connections to track. Older connections may be evicted.
 const CONNECTIONS: usize = 10_000;
 
 /// A packet of a capture.
@@ -90,12 +94,13 @@ pub(crate) enum Protocol {
 #[derive(Debug, Default)]
 pub(crate) struct Capture {
     pub(crate) packets: usize,
-    /// The latest connection for each address pair, keyed with the lower address first.
+    /// The id of the latest connection between each pair of addresses. The lower address comes
+    /// first in the key.
     latest: Recent<[SocketAddr; 2], usize, CONNECTIONS>,
     /// Connections, keyed by the number of their first packet.
     connections: HashMap<usize, Connection>,
     queue: VecDeque<Queued>,
-    /// Estimated memory use of the queue.
+    /// Estimated memory use of `queue`, in bytes.
     cost: usize,
     /// Total time spent waiting for input.
     waited: Duration,
@@ -113,8 +118,8 @@ struct Sink {
 #[derive(Debug)]
 struct Queued {
     connection: usize,
-    /// The side that sent the queued TCP segment, and the segment's end position. `None` if this
-    /// queue entry is a connection close.
+    /// The index (0 or 1) of the endpoint that sent the TCP segment, and the segment's end position
+    /// in its stream. `None` if this queue entry is a connection close.
     segment: Option<(usize, SegmentEnd)>,
     cost: usize,
     deadline: Duration,
@@ -172,7 +177,7 @@ impl Capture {
         self.sink.events.pop_front()
     }
 
-    /// Queues a close for each connection, oldest first.
+    /// Queues a close event for each connection in `ids`, oldest connection first.
     fn close(&mut self, mut ids: Vec<usize>) {
         ids.sort_unstable();
         for id in ids {

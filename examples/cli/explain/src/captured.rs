@@ -40,7 +40,8 @@ struct Report<'r> {
     is_whole: bool,
 }
 
-/// Shows the frames in `packets`. Returns whether there are frames and all of them decode.
+/// Shows the Kafka frames in `packets`. Returns `true` if there is at least one frame and all
+/// frames decode.
 pub(crate) fn show(
     packets: Packets,
     capture_options: &CaptureOptions,
@@ -128,7 +129,7 @@ fn summary(packets: usize, connections: &BTreeMap<Protocol, usize>) -> String {
     format!("{packets} packets, {all} {connection}{colon}{counts}")
 }
 
-/// Records the topic id to name mappings in a response.
+/// If `frame` is a response that lists topic ids with their names, records those pairs in `scope`.
 fn learn_topics(frame: &Frame, scope: &mut Scope) {
     let Meaning::Response { request, .. } = &frame.meaning else { return };
     let tells = [ApiKey::METADATA, ApiKey::CREATE_TOPICS, ApiKey::DESCRIBE_TOPIC_PARTITIONS];

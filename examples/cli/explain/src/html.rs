@@ -18,7 +18,8 @@ pub(crate) struct Document {
     sections: String,
     frames: usize,
     rows: usize,
-    /// Counts of the frames, nested trees and lines omitted because of the limits.
+    /// How many frames, nested trees and text lines (in that order) were omitted because the page
+    /// reached its size limits.
     left_out: [usize; 3],
 }
 
@@ -87,7 +88,7 @@ impl Document {
         pages::document("Kafka's bytes, explained", &body).into_string()
     }
 
-    /// Adds a section for each message inside a field.
+    /// Adds a page section for each message that is embedded in a field of `view`.
     fn inside(&mut self, view: &View<'_>, around: &str) {
         for row in view.rows() {
             let (heading, inner) = match view.enter(row) {
@@ -124,8 +125,8 @@ impl Document {
     }
 }
 
-/// Renders a field tree as HTML. Secrets are shown as zeros, as are the undecoded bytes, which
-/// start at offset `unknown`.
+/// Renders a field tree as HTML, with secrets replaced by zeros. The bytes from offset `unknown`
+/// onward are zeroed too, because they were not decoded and may be secret.
 fn tree(view: &View<'_>, unknown: usize) -> Markup {
     let mut masked = view.secrets.mask(view.tree.bytes());
     masked.get_mut(unknown..).unwrap_or_default().fill(0);

@@ -24,7 +24,7 @@ pub(crate) type Reader = Box<dyn Read + Send>;
 pub(crate) struct Source {
     /// The input file; `None` if the bytes were passed as arguments.
     pub(crate) path: Option<PathBuf>,
-    /// The size of a regular file.
+    /// The size of the input in bytes, if it is a regular file.
     pub(crate) size: Option<u64>,
     name: PathBuf,
     reader: Reader,
@@ -36,7 +36,8 @@ pub(crate) enum Input {
     Packets(Packets),
 }
 
-/// Packets read by a background thread, so that waiting for them can time out.
+/// A stream of captured packets. A background thread reads them, so that the receiver can wait with
+/// a timeout.
 #[derive(Debug)]
 pub(crate) struct Packets {
     pub(crate) receiver: Receiver<Packet>,
@@ -68,8 +69,8 @@ impl Source {
         Ok(Self { path: path.map(PathBuf::from), size, name: name.into(), reader })
     }
 
-    /// Detects the input format. If it was ambiguous, also returns a note on the interpretation
-    /// chosen.
+    /// Detects the input format. If the format was ambiguous, also returns a note that tells the
+    /// user which interpretation was chosen.
     pub(crate) fn recognize(self, progress: &ProgressBar) -> io::Result<(Input, Option<String>)> {
         let Self { size, name, reader, .. } = self;
         let named = about(&name);
@@ -140,7 +141,8 @@ fn is_file_name(argument: &str) -> bool {
         && (argument.contains(['.', '/']) || argument.starts_with(char::is_alphabetic))
 }
 
-/// Decompresses gzipped input. Returns the first bytes, and a reader over the whole input.
+/// Decompresses the input if it is gzipped. Returns the first bytes of the result, and a reader
+/// that still yields all of it.
 fn unzipped(reader: Reader) -> io::Result<(Vec<u8>, Reader)> {
     let (head, reader) = peek(reader)?;
     match head.starts_with(&[0x1f, 0x8b, 8]) {
@@ -149,7 +151,8 @@ fn unzipped(reader: Reader) -> io::Result<(Vec<u8>, Reader)> {
     }
 }
 
-/// Peeks at the available bytes, blocking only until there are enough to detect the format.
+/// Returns the first bytes of the input, and a reader that still yields the whole input. Blocks
+/// only until there are enough bytes to detect the format.
 fn peek(mut reader: Reader) -> io::Result<(Vec<u8>, Reader)> {
     let mut head = Vec::new();
     let mut buffer = [0; 4096];

@@ -2,9 +2,10 @@
 //!
 //! `cargo run -p explain -- 0000000e 0012 …`; see `--help`.
 //!
-//! `input.rs` and `text.rs` read the input. `raw_input.rs` shows bytes, and `captured.rs` shows the
-//! frames that `capture.rs` finds in packets. Each frame or message becomes a `Subject` with a `View`,
-//! which `page.rs`, `object.rs` and `html.rs` write.
+//! `input.rs` and `text.rs` read the input. `raw_input.rs` shows plain bytes. For a packet capture,
+//! `capture.rs` extracts the frames and `captured.rs` shows them. Each frame or message becomes a
+//! `Subject`, which holds its decoded tree as a `View`. `page.rs`, `object.rs` and `html.rs` render
+//! a `Subject` as text, JSON and HTML.
 
 mod advice;
 mod arguments;

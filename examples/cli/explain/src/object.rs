@@ -163,7 +163,7 @@ fn text(out: &mut impl Write, key: &str, text: Option<&str>) -> io::Result<()> {
     Ok(serde_json::to_writer(out, text)?)
 }
 
-/// Appends a key and value to the open object.
+/// Appends a key and its value to the JSON object being written.
 fn key(out: &mut impl Write, key: &str, value: &Value) -> io::Result<()> {
     write!(out, ",\"{key}\":")?;
     write(out, value)

@@ -16,7 +16,7 @@ const ROW: usize = 16;
 const SHOWN_ROWS: usize = 64;
 /// Number of hex dump rows shown before and after an error.
 const ROWS_AROUND: usize = 4;
-/// Maximum width of the node column.
+/// Maximum width to which the column with a tree node's name and value is padded.
 const WIDEST: usize = 84;
 /// Maximum number of lines buffered for column alignment.
 const ALIGNED: usize = 10_000;
@@ -36,7 +36,7 @@ struct Line {
     depth: usize,
     tone: Tone,
     text: String,
-    /// The node's offset and size.
+    /// The offset and size of the line's tree node, formatted for display.
     place: String,
     note: Cow<'static, str>,
 }
@@ -44,7 +44,7 @@ struct Line {
 #[derive(Debug, Clone, Copy)]
 enum Tone {
     Part(Part),
-    /// A message inside a field.
+    /// A line that introduces data embedded in a field: a message or decompressed records.
     Inside,
     Error,
 }
@@ -129,7 +129,8 @@ impl<W: Write> Page<W> {
         Ok(())
     }
 
-    /// Adds the lines of a tree and of the trees inside it, indented by `base`.
+    /// Adds the output lines for a field tree and for the trees nested in its fields, indented by
+    /// `base` levels.
     fn tree(&mut self, view: &View<'_>, base: usize) -> io::Result<()> {
         for row in view.rows() {
             let node = row.node;

@@ -62,7 +62,8 @@ fn is_framed(stated: InputFormat) -> bool {
     matches!(stated, InputFormat::Request | InputFormat::Message { form: Form::Frame, .. })
 }
 
-/// Finds the message and version of a request frame.
+/// Returns the schema and version that a request frame's header specifies, or `None` if the header
+/// is not plausible.
 fn request(frame: &[u8]) -> Option<(&'static MessageSchema, ApiVersion)> {
     let int16 = |at| frame.get(at..)?.first_chunk().copied().map(i16::from_be_bytes);
     let key = int16(4)?;
@@ -72,7 +73,8 @@ fn request(frame: &[u8]) -> Option<(&'static MessageSchema, ApiVersion)> {
     is_known.then_some((schema, version))
 }
 
-/// Determines how to decode the bytes; `None` if a request was expected but not found.
+/// Determines how to decode `bytes`, given the format that the user specified. Returns `None` if
+/// that format is a request but `bytes` has no plausible request header.
 fn shape(stated: InputFormat, bytes: &[u8]) -> Option<Shape> {
     Some(match stated {
         InputFormat::Batches => Shape::Batches,
@@ -87,7 +89,7 @@ fn shape(stated: InputFormat, bytes: &[u8]) -> Option<Shape> {
     })
 }
 
-/// Shows the batches at input offset `start`.
+/// Shows the record batches in `bytes`, which begins at offset `start` of the input.
 fn batches(bytes: &[u8], start: usize, scope: &Scope, out: &mut Output) -> io::Result<bool> {
     let view = View::new(Shape::Batches, bytes, start, scope.clone());
     let is_whole = view.tree.error().is_none();
@@ -130,14 +132,15 @@ fn message(bytes: &[u8], shape: Shape, scope: &Scope, out: &mut Output) -> io::R
         Some(format!("wrong size prefix; the frame decodes with size {size} (hex {size:08x})"))
     };
     let advice = resized().or_else(|| best.map(|best| advice(best, guesses.len())));
-    // A response's correlation id can look like an old version of Produce.
+    // Prefer the other hints to the one about a removed version, because a response's correlation
+    // id can look like the header of an old Produce version.
     if let Some(text) = as_batches(bytes).or(advice).or(removed) {
         out.error("", &text)?;
     }
     Ok(false)
 }
 
-/// Returns the correct size if the size prefix is the frame's only error.
+/// If a frame fails to decode only because its size prefix is wrong, returns the correct size.
 fn right_size(bytes: &[u8], shape: &Shape, scope: &Scope) -> Option<u32> {
     let Shape::Message { form: Form::Frame, .. } = shape else { return None };
     let mut bytes = bytes.to_vec();
@@ -170,7 +173,7 @@ fn metadata_version(bytes: &[u8]) -> Option<ApiVersion> {
     i16::try_from(number).ok()
 }
 
-/// Compares a frame's size prefix with the number of bytes that follow.
+/// Returns a note that compares a frame's size prefix with the number of bytes that follow it.
 fn size(frame: &[u8]) -> Option<String> {
     let (size, rest) = frame.split_first_chunk()?;
     let stated = i32::from_be_bytes(*size);

@@ -7,7 +7,8 @@ use serde_json::{Map, Value};
 
 use crate::view::View;
 
-/// A frame, a message, record batches, or bytes that are none of these.
+/// One item of output: a frame, a message, record batches or unrecognized bytes, with its heading
+/// and decoded content.
 #[derive(Debug)]
 pub(crate) struct Subject<'a> {
     pub(crate) heading: String,
@@ -18,7 +19,8 @@ pub(crate) struct Subject<'a> {
     pub(crate) bytes: &'a [u8],
     /// The offset of `bytes` in the log segment, or 0 for other input.
     pub(crate) start: usize,
-    /// Bytes from this offset are hidden, because they were not decoded and may be secret.
+    /// The offset in `bytes` where the undecoded data starts. The output hides that data, because
+    /// it may be secret.
     pub(crate) unknown: usize,
     pub(crate) content: Content<'a>,
 }
@@ -27,7 +29,8 @@ pub(crate) struct Subject<'a> {
 #[allow(clippy::large_enum_variant, reason = "one exists at a time")]
 pub(crate) enum Content<'a> {
     Tree(Shape, View<'a>),
-    /// Undecoded bytes. `size` is their total length; the subject may hold only a prefix.
+    /// Bytes that were not decoded. `size` is their total length, which can exceed the number of
+    /// bytes that the `Subject` holds.
     Opaque {
         size: usize,
         error: Option<String>,

@@ -24,13 +24,15 @@ pub(crate) enum Text {
     Packets(PacketDump),
 }
 
-/// The output of `tcpdump -x` or `tshark -x`, read up to its first TCP segment.
+/// A partly read hex dump of packets, as `tcpdump -x` or `tshark -x` prints it. The lines up to the
+/// first TCP segment have been read to detect the format.
 pub(crate) struct PacketDump {
     read: String,
     rest: Lines<BufReader<ShortLines>>,
 }
 
-/// Whether the input looks like text in any encoding, based on its first bytes.
+/// Whether the input looks like text rather than binary data, based on its first bytes. The text
+/// can be in any encoding.
 pub(crate) fn is_text(head: &[u8]) -> bool {
     // `head` may end in the middle of a character.
     let mut cuts =
@@ -112,7 +114,8 @@ fn base64(text: &str) -> Option<Pasted> {
 }
 
 impl PacketDump {
-    /// Passes each packet to `emit` as soon as its last row is read, until `emit` returns `false`.
+    /// Passes each packet to `emit` as soon as its last line of the dump is read. Stops when `emit`
+    /// returns `false`.
     pub(crate) fn read(self, emit: &mut dyn FnMut(Packet) -> bool) -> io::Result<()> {
         let mut emit = |bytes: &[u8]| {
             let link = Link::of_dump(bytes).unwrap_or(Link::IP);

@@ -1,4 +1,5 @@
-//! A decoded tree with its secrets and nested trees, shared by all output formats.
+//! A decoded field tree, with the positions of its secrets and embedded messages. All output
+//! formats render from it.
 
 use std::borrow::Cow;
 
@@ -13,7 +14,8 @@ use crate::subject::Shape;
 /// Maximum nesting depth of embedded messages.
 const DEEPEST: usize = 6;
 
-/// Decoding limits, and context that the input itself does not contain.
+/// Settings for decoding: limits, and context that the bytes do not contain, such as the topic that
+/// the records belong to.
 #[derive(Debug, Clone)]
 pub(crate) struct Scope {
     pub(crate) context: Context,
@@ -55,7 +57,7 @@ impl Scope {
     }
 }
 
-/// A tree and its position in the input.
+/// A decoded field tree and its position in the input.
 #[derive(Debug)]
 pub(crate) struct View<'a> {
     pub(crate) tree: Tree<'a>,
@@ -66,9 +68,9 @@ pub(crate) struct View<'a> {
     pub(crate) is_in_input: bool,
     inside: Vec<Inside<'a>>,
     scope: Scope,
-    /// The depth of the topmost rows to show; their parents are left out.
+    /// The minimum depth of the tree nodes to show. Nodes closer to the root are left out.
     top: usize,
-    /// Nesting depth of this tree.
+    /// How deeply this tree is embedded in the fields of other trees; 0 for the outermost tree.
     level: usize,
 }
 
@@ -147,8 +149,8 @@ impl<'a> View<'a> {
             What::Undecompressed(error) => return Some(Inner::Undecompressed(error)),
             _ => return None,
         };
-        // A secret row with no secrets inside is hidden because the enclosing bytes are suspect, so
-        // hide its content too.
+        // If the row is hidden but its decoded content has no known secret, the row was hidden
+        // because the enclosing bytes are suspect. In that case, hide the content too.
         let is_in_doubt = matches!(&inner, Inner::Message(_, view) | Inner::Records(view) if view.secrets.is_empty());
         (!row.is_secret || !is_in_doubt).then_some(inner)
     }
@@ -175,7 +177,7 @@ impl Row<'_> {
 
 const TOO_MANY_ROWS: &str = "the rest is left out; --rows raises the limit";
 
-/// Formats an error, with a hint about `--rows` if it is the memory limit.
+/// Formats a decode error. If the memory limit caused it, adds a hint to raise `--rows`.
 pub(crate) fn error_text(error: &DecodeError) -> String {
     match is_limit(error.kind()) {
         true => format!("{error}; {TOO_MANY_ROWS}"),

@@ -1,5 +1,5 @@
-//! Imports a release relative to a base release. The new module defines what changed and re-exports
-//! the rest.
+//! Imports the schemas of a release on top of an earlier base release. The generated module defines
+//! the messages that changed, and re-exports the rest from the base.
 
 use std::collections::{HashMap, HashSet};
 
@@ -11,7 +11,7 @@ use crate::schema::Message;
 use crate::write::Style;
 use crate::{Schemas, logs};
 
-/// The earlier release.
+/// The earlier release given with `--base`. Unchanged messages are re-exported from it.
 #[derive(Debug)]
 pub(crate) struct Base {
     pub(crate) schemas: Schemas,
@@ -22,7 +22,7 @@ pub(crate) struct Base {
 /// The message files that are re-exported from the base release.
 #[derive(Debug)]
 pub(crate) struct Inherited<'m> {
-    /// The path of the base's module.
+    /// The Rust path of the module that contains the base release's messages.
     pub(crate) from: String,
     pub(crate) groups: Vec<Group<'m>>,
 }
@@ -65,7 +65,7 @@ impl Base {
         Inherited { from, groups: same }
     }
 
-    /// The names of the base's messages that are missing from `newer`.
+    /// Returns the names of the messages that exist in the base release but not in `newer`.
     pub(crate) fn missing_in(&self, newer: &Schemas) -> Vec<&str> {
         let kept: HashSet<&str> = newer.living().map(|message| message.name.as_str()).collect();
         let names = self.schemas.living().map(|message| message.name.as_str());

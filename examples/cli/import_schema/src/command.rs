@@ -17,7 +17,7 @@ pub fn run(args: Args) -> ExitCode {
     exit_code("import_schema", import(&args))
 }
 
-/// Returns `true` if there were no errors and, with `--check`, no differences.
+/// Runs the import. Returns `true` if there were no errors and, with `--check`, no differences.
 fn import(args: &Args) -> Result<bool> {
     let options = args.options();
     let mut schemas = read(&args.folder, args.strict)?;
@@ -62,7 +62,8 @@ fn read(folder: &Path, strict: bool) -> Result<Schemas> {
     }
 }
 
-/// Prints the differences, and returns whether there are none.
+/// Prints how the generated files differ from the files on disk, and lists the `left` files, which
+/// no longer have a schema. Returns `true` if there is nothing to report.
 fn compare(files: &[File], left: &[PathBuf]) -> Result<bool> {
     let differing: Vec<_> = files.iter().filter(|file| file.differs()).collect();
     differing.iter().try_for_each(|file| say(file.diff().trim_end()))?;
@@ -70,7 +71,7 @@ fn compare(files: &[File], left: &[PathBuf]) -> Result<bool> {
     Ok(differing.is_empty() && left.is_empty())
 }
 
-/// Writes the files that differ, and reports what remains to do by hand.
+/// Writes the generated files that have changed, and reports what the user still has to do by hand.
 fn write(args: &Args, files: &[File], left: &[PathBuf]) -> Result<()> {
     let mut changes = Changes::new(args.force);
     [&args.folder].into_iter().chain(&args.errors).for_each(|input| changes.input(input));

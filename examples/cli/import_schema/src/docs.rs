@@ -1,19 +1,20 @@
-//! Preserves user edits in an existing file. Doc comments are carried over to items with the same
-//! names. The code generation attributes and the `Uuid` import are kept too.
+//! Preserves user edits when a file is regenerated. Doc comments are carried over to items with the
+//! same names. The code generation attributes and the `Uuid` import are kept too.
 
 use std::collections::BTreeMap;
 use std::{iter, mem};
 
 use crate::schema::KINDS;
 
-/// The attribute for new built-in structs. Most APIs are rarely used, so their codecs are compiled
-/// only in the crates that use them.
+/// The attribute that newly generated structs get inside kafka-wire itself. Most APIs are rarely
+/// used, so their codecs are compiled only in the crates that use them.
 pub(crate) const RARE: &str = "#[kafka(optimize_for = code_size, inline, std_traits)]";
 
 /// The attributes that control code generation. They share one `#[kafka(…)]` on a separate line.
 const HOW_COMPILED: [&str; 3] = ["optimize_for = code_size", "inline", "std_traits"];
 
-/// Doc comments by item.
+/// The user edits found in an existing file: doc comments, code generation attributes and the
+/// `Uuid` import.
 #[derive(Debug, Default)]
 pub(crate) struct Docs {
     module: Vec<String>,
@@ -21,18 +22,19 @@ pub(crate) struct Docs {
     /// Whether the file has a struct.
     structs: bool,
     how_compiled: Option<String>,
-    /// Whether the file takes `Uuid` from the crate `uuid`, and not from the runtime.
+    /// Whether the file imports `Uuid` from the `uuid` crate instead of from kafka-wire.
     pub(crate) needs_uuid_crate: bool,
 }
 
-/// Identifies a documented item. It uses Kafka's message and struct names, because the Rust names
-/// change when name collisions appear or disappear.
+/// Identifies a documented item across regenerations. It uses Kafka's message and struct names,
+/// because the Rust names change when name collisions appear or disappear.
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Item {
     pub(crate) message: String,
-    /// The struct's name in the schema.
+    /// The schema name of the struct that is documented, or that contains the documented field.
     pub(crate) within: String,
-    /// The Rust name without `r#`, or a module's name; empty for the struct.
+    /// The Rust name of the documented field (without `r#`) or module. Empty if the item is the
+    /// struct itself.
     pub(crate) field: String,
 }
 
@@ -44,7 +46,7 @@ impl Item {
 }
 
 impl Docs {
-    /// Reads a file formatted by rustfmt.
+    /// Collects the user edits from the text of a Rust file, which must be formatted by rustfmt.
     pub(crate) fn read(text: &str) -> Self {
         let statements: Vec<String> = statements(text).collect();
         let mut docs = Self::default();
@@ -93,7 +95,8 @@ impl Docs {
         if self.structs { self.how_compiled.as_deref() } else { new }
     }
 
-    /// The module's docs at the start of the file, or `other` if there are none.
+    /// Formats the existing file's module docs as `//!` lines. Uses the text `other` if the file
+    /// has no module docs.
     pub(crate) fn module_or(&self, other: &str) -> String {
         match self.module.as_slice() {
             [] => lines("", "//!", &[other.to_owned()]),
@@ -105,8 +108,8 @@ impl Docs {
         self.items.get(item).map_or(&[], Vec::as_slice)
     }
 
-    /// Lists the doc comments whose item no longer exists in `next`, each formatted like
-    /// `FetchRequest.FetchTopic.topic: By name.`
+    /// Lists the doc comments that regeneration would drop, because their item no longer exists in
+    /// the new file, `next`. Each is formatted like `FetchRequest.FetchTopic.topic: By name.`
     pub(crate) fn lost_in(&self, next: &Self) -> Vec<String> {
         let lost = self.items.iter().filter(|(item, _)| !next.items.contains_key(item));
         lost.map(|(Item { message, within, field }, docs)| {
@@ -148,7 +151,7 @@ fn says_how_compiled(line: &str) -> bool {
     keys.is_some_and(|keys| keys.split(", ").all(|key| HOW_COMPILED.contains(&key)))
 }
 
-/// Formats docs for a file.
+/// Formats `docs` as comment lines, each starting with `indent` and `marker` (`///` or `//!`).
 pub(crate) fn lines(indent: &str, marker: &str, docs: &[String]) -> String {
     docs.iter()
         .map(|line| match line.is_empty() {
@@ -162,7 +165,8 @@ fn unpad(doc: &str) -> String {
     doc.strip_prefix(' ').unwrap_or(doc).to_owned()
 }
 
-/// The constant of a table's row, such as `PRODUCE` in `0, PRODUCE, "Produce", …`.
+/// Extracts the constant name from a row of the API or error code table, such as `PRODUCE` from
+/// `0, PRODUCE, "Produce", …`.
 fn row(line: &str) -> Option<&str> {
     let (number, rest) = line.split_once(", ")?;
     number.parse::<i16>().ok()?;
@@ -183,7 +187,7 @@ fn is_message(attributes: &[&str]) -> bool {
     firsts.any(|key| KINDS.iter().any(|kind| kind.as_str().replace('-', "_") == key))
 }
 
-/// The value of `name = "…"`.
+/// Returns the value of the `name = "…"` argument in a struct's `#[kafka(…)]` attributes, if any.
 fn schema_name<'a>(attributes: &[&'a str]) -> Option<&'a str> {
     let name = |keys: &&'a str| keys.split_once("name = \"")?.1.split('"').next();
     attributes.iter().find_map(name)

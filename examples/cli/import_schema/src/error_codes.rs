@@ -7,7 +7,7 @@ use std::rc::Rc;
 use crate::error::{Error, Errors};
 use crate::{disk, json, names};
 
-/// The codes in a file.
+/// Kafka's error codes, as read from the `--errors` file.
 #[derive(Debug)]
 pub struct ErrorCodes {
     pub(crate) all: Vec<ErrorCode>,
@@ -40,7 +40,7 @@ impl ErrorCodes {
         Ok(Self { all, errors })
     }
 
-    /// The malformed lines.
+    /// Returns the errors found in malformed lines of the file.
     #[must_use]
     pub fn errors(&self) -> &[Error] {
         &self.errors

@@ -9,10 +9,11 @@ pub(crate) use kafka_wire::schemas::file::pairs::{base, pairs};
 use crate::names;
 use crate::schema::Message;
 
-/// The names of index files, and keywords that cannot be module names.
+/// Names that a generated module cannot have: the names of the module index files, and some Rust
+/// keywords.
 const RESERVED: &[&str] = &["catalogue", "crate", "mod", "self", "super"];
 
-/// The messages of one file.
+/// The messages that are generated into one Rust file.
 #[derive(Debug)]
 pub(crate) struct Group<'m> {
     /// The name of the file and module, without `r#`.
@@ -64,7 +65,7 @@ pub(crate) fn all<'m>(messages: impl Iterator<Item = &'m Message>) -> Vec<Group<
 fn module(message: &Message) -> String {
     let base = names::snake_case(&names::plain(base(message)));
     match message.kind.value {
-        // The group coordinator's record has the same name as an API.
+        // Add a suffix, because a group coordinator record can have the same name as an API.
         Some(MessageKind::CoordinatorKey | MessageKind::CoordinatorValue) => {
             format!("{base}_record")
         }

@@ -1,4 +1,4 @@
-//! Writes the module that declares the files of messages.
+//! Generates the module index: the file that declares and re-exports the generated message modules.
 
 use crate::base::Inherited;
 use crate::docs::{self, Docs};
@@ -8,7 +8,8 @@ use crate::names;
 /// The default doc comment of the generated module that declares the message files.
 pub(crate) const MESSAGES_HEAD: &str = "Messages, imported from their schemas.";
 
-/// The start of the schema list in a module imported with `--base`.
+/// The start of the statement that declares the schema list in a module index generated with
+/// `--base`.
 pub(crate) const SCHEMAS: &str = "pub static SCHEMAS: ";
 
 /// Generates the module index for a user's crate.
@@ -78,7 +79,8 @@ fn exports<'g>(groups: impl Iterator<Item = &'g Group<'g>>) -> String {
         };
         match line.len() < 100 {
             true => out.push_str(&line),
-            // Separate, because rustfmt would split the line into three.
+            // Write one `pub use` per name, because rustfmt would split the combined line into
+            // three.
             false => {
                 names.iter().for_each(|name| out.push_str(&format!("pub use {module}::{name};\n")))
             }

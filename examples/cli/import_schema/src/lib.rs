@@ -36,7 +36,7 @@ use kafka_wire::schemas::file::{default, error, json, written as schema};
 use schema::Message;
 use target::Target;
 
-/// The schemas in a set of files.
+/// A set of parsed Kafka message schemas, with any errors found in them.
 #[derive(Debug)]
 pub struct Schemas {
     own: kafka_wire::schemas::Schemas,
@@ -49,11 +49,12 @@ pub struct Schemas {
 pub struct Options {
     /// The output directory, which is a module of a crate.
     pub out: PathBuf,
-    /// The APIs or messages to generate; empty means all.
+    /// The names of the APIs or messages to generate. If the list is empty, all are generated.
     pub only: Vec<String>,
-    /// Whether text, bytes, records and arrays of integers borrow from the input.
+    /// Whether generated string, bytes, records and integer array fields borrow from the decoder's
+    /// input.
     pub borrowed: bool,
-    /// Whether the schemas' `about` is left out of the docs.
+    /// Whether to omit the schemas' `about` text, which otherwise becomes the fields' doc comments.
     pub no_about: bool,
     /// The Rust path by which generated code refers to the kafka-wire crate. Defaults to
     /// `kafka_wire`. Ignored when generating code inside kafka-wire itself.
@@ -61,10 +62,12 @@ pub struct Options {
 }
 
 impl Schemas {
-    /// Reads all `.json` files in a directory, recursively. Each directory is one Kafka module,
-    /// within which record API keys must be unique. With `strict`, anything that Kafka's newest
-    /// generator rejects is an error. Otherwise, constructs from older generators and forks, such
-    /// as private tags, are accepted with a [note](Self::notes).
+    /// Reads all `.json` files in a directory, recursively. Each subdirectory holds the schemas of
+    /// one Kafka module (jar), and record API keys must be unique within a module.
+    ///
+    /// With `strict`, anything that Kafka's newest generator rejects is an error. Otherwise,
+    /// constructs from older generators and forks, such as private tags, are accepted with a
+    /// [note](Self::notes).
     ///
     /// # Errors
     /// If a file or directory cannot be read.
@@ -93,7 +96,8 @@ impl Schemas {
         Self { base: Some(Box::new(Base { schemas: base, module })), ..self }
     }
 
-    /// The names of the messages that only the [base](Self::over) has.
+    /// Returns the names of the messages that exist in the [base release](Self::over) but not in
+    /// these schemas.
     #[must_use]
     pub fn removed(&self) -> Vec<&str> {
         self.base.as_ref().map(|base| base.missing_in(self)).unwrap_or_default()
@@ -114,8 +118,8 @@ impl Schemas {
         self.own.errors()
     }
 
-    /// The errors in the [base](Self::over) and in the schemas that `only` selects. An empty `only`
-    /// selects all schemas.
+    /// Returns the errors that affect an import of the APIs or messages named in `only`. An empty
+    /// `only` selects all schemas. Errors in the [base release](Self::over) are always included.
     pub fn errors_of<'s>(&'s self, only: &'s [String]) -> impl Iterator<Item = &'s Error> {
         let file_of = |message: &'s Message| &*message.place.at.file;
         let read: HashSet<&Path> = self.messages().iter().map(file_of).collect();
@@ -132,7 +136,8 @@ impl Schemas {
         self.errors().iter().filter(is_asked_for).chain(of_base)
     }
 
-    /// Notes on schema content that was ignored or filled in. None of it affects the wire format.
+    /// Returns notes about schema content that was ignored, or that was missing and got a default.
+    /// None of that content affects the wire format.
     #[must_use]
     pub fn notes(&self) -> &[Error] {
         self.own.notes()
@@ -144,7 +149,7 @@ impl Schemas {
         self.own.is_empty()
     }
 
-    /// The `names` that match no API or message.
+    /// Returns the entries of `names` that match no API or message in these schemas.
     pub fn unknown<'n>(&self, names: &'n [String]) -> impl Iterator<Item = &'n str> {
         names
             .iter()
@@ -152,10 +157,11 @@ impl Schemas {
             .filter(|name| !self.living().any(|message| is_called(message, name)))
     }
 
-    /// Generates the Rust files, keeping the docs from existing files. Invalid schemas are
-    /// translated as they are, so that the derive reports them too; check [`errors`](Self::errors)
-    /// first to avoid that. If only some files are generated, the module index still lists the
-    /// existing ones.
+    /// Generates the Rust files, keeping the doc comments of existing files. If `options.only`
+    /// selects a subset, the module index still lists the other message files that already exist.
+    ///
+    /// Invalid schemas are translated anyway, so the derive reports their errors at compile time.
+    /// To avoid that, check [`errors`](Self::errors) first.
     ///
     /// # Errors
     /// If an existing file cannot be read, or if an import with a base would replace the built-in
@@ -190,7 +196,8 @@ impl Schemas {
         Ok(files)
     }
 
-    /// Returns the message files whose schema was removed or is in another directory.
+    /// Returns the message files in the output directory that match none of these schemas. This
+    /// happens if a file's schema was removed, or is in another schema directory.
     ///
     /// # Errors
     /// If the directory or a file in it cannot be read.
@@ -237,7 +244,7 @@ fn is_file_of(only: &[String], file: &Path) -> bool {
         .any(|name| ends.iter().any(|end| stem.eq_ignore_ascii_case(&format!("{name}{end}"))))
 }
 
-/// Whether the message or its API has this name.
+/// Whether `name` is the name of `message` or of its API, ignoring case.
 fn is_called(message: &Message, name: &str) -> bool {
     [message.name.as_str(), group::base(message)].iter().any(|own| own.eq_ignore_ascii_case(name))
 }

@@ -1,5 +1,5 @@
-//! Kafka's logs: which module writes records to which topic, and the enums of their records. The
-//! schemas do not contain this.
+//! Maps each Kafka module to the internal topic that stores its records, because the schemas do not
+//! contain this information. Also generates an enum of each topic's record types.
 
 use kafka_wire::{MessageKind, logs};
 
@@ -7,7 +7,7 @@ use crate::group::{self, Group};
 use crate::names;
 use crate::schema::Message;
 
-/// A log, and the module with its schemas.
+/// One of Kafka's internal topics, and the Kafka module that contains its record schemas.
 struct Log {
     module: &'static str,
     topic: &'static str,
@@ -48,8 +48,9 @@ const LOGS: &[Log] = &[
     },
 ];
 
-/// The topic that stores a message's records. It is derived from the Kafka module in the directory
-/// name, such as `metadata` or the jar's name `kafka-metadata-4.4.0`.
+/// Returns the internal topic that stores records of this message type, if any. The topic is
+/// inferred from the schema's directory, which is named after a Kafka module (`metadata`) or its
+/// jar (`kafka-metadata-4.4.0`).
 pub(crate) fn of(message: &Message) -> Option<&'static str> {
     if !message.kind.value.is_some_and(MessageKind::is_record) {
         return None;
@@ -63,7 +64,8 @@ pub(crate) fn of(message: &Message) -> Option<&'static str> {
     found.next().map(|log| log.topic)
 }
 
-/// Generates the kafka-wire file that has a record enum for each log.
+/// Generates kafka-wire's `logs/records.rs`, which has an enum of record types for each internal
+/// topic.
 pub(crate) fn enums(groups: &[Group<'_>]) -> String {
     let mut out = String::from(
         "//! The records of Kafka's logs, imported from its schemas.

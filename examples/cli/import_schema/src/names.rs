@@ -1,4 +1,4 @@
-//! Converts Kafka's names into Rust's.
+//! Converts the names in Kafka's schemas into Rust identifiers.
 
 use std::collections::HashMap;
 
@@ -47,7 +47,8 @@ pub(crate) fn is_taken(name: &str) -> bool {
     TYPES.contains(&name) || Primitive::ALL.iter().any(|ty| ty.rust() == name)
 }
 
-/// Library types that the derive rejects by name, unless the name is qualified with `self::`.
+/// Names of library types that the derive rejects as field types. A generated struct with one of
+/// these names must be referred to as `self::Name`.
 const UNSUPPORTED: &[&str] = &[
     "CString",
     "Instant",
@@ -115,7 +116,7 @@ pub(crate) fn ident(snake: &str) -> String {
     }
 }
 
-/// A name without characters that Rust does not allow.
+/// Replaces each character that is not an ASCII letter, digit or underscore with an underscore.
 pub(crate) fn plain(name: &str) -> String {
     name.replace(|c: char| !c.is_ascii_alphanumeric() && c != '_', "_")
 }

@@ -18,11 +18,12 @@ use crate::owner::Index;
 pub struct File {
     /// The file's path.
     pub path: PathBuf,
-    /// The new text.
+    /// The newly generated content of the file.
     pub text: String,
-    /// The existing text.
+    /// The file's current content on disk, or `None` if the file does not exist.
     pub before: Option<String>,
-    /// The existing docs whose item was removed or renamed.
+    /// Doc comments of the existing file that the new text drops, because their item was removed or
+    /// renamed.
     pub lost_docs: Vec<String>,
 }
 
@@ -48,13 +49,13 @@ impl File {
         Ok(Self { lost_docs: docs.lost_in(&Docs::read(&text)), path, text, before })
     }
 
-    /// Whether the new text differs from the existing one.
+    /// Whether the generated text differs from the file on disk.
     #[must_use]
     pub fn differs(&self) -> bool {
         self.before.as_deref() != Some(self.text.as_str())
     }
 
-    /// The differences, line by line.
+    /// Returns a unified diff from the file on disk to the generated text.
     #[must_use]
     pub fn diff(&self) -> String {
         let path = self.path.display().to_string();
@@ -66,10 +67,10 @@ impl File {
     }
 }
 
-/// Writes the changed files, either all of them or none, and returns their number.
+/// Writes the files whose content has changed, and returns how many there are. Either all of them
+/// are written or none is.
 ///
-/// # Errors
-/// If a file cannot be written, or would replace one that the importer did not write.
+/// If a file cannot be written, or would replace a file that the importer did not generate.
 pub fn write(files: &[File]) -> io::Result<usize> {
     let mut changes = Changes::new(false);
     let count = prepare(files, &mut changes)?;
@@ -92,10 +93,10 @@ pub(crate) fn prepare(files: &[File], changes: &mut Changes) -> io::Result<usize
     Ok(differing.len())
 }
 
-/// Removes a file of messages.
+/// Removes a generated message file.
 ///
-/// # Errors
-/// If the file cannot be removed, or the importer did not write it; the error names it.
+/// If the file cannot be removed, or if the importer did not generate it. The error includes the
+/// file's path.
 pub fn remove(path: &Path) -> io::Result<()> {
     let is_ours = Index::of(&path.with_file_name(""))?.has_written(path)?;
     let mut changes = Changes::new(false);

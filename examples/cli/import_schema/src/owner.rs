@@ -1,7 +1,8 @@
 //! Distinguishes generated files from hand-written ones.
 //!
-//! Generated files have no marker. A file counts as generated if it contains only doc comments,
-//! which an import preserves, and the kinds of statement that the importer writes.
+//! Generated files have no marker. A file counts as generated if it contains nothing but doc
+//! comments and the kinds of statement that the importer writes. Doc comments are allowed because
+//! an import preserves them.
 
 use std::collections::HashSet;
 use std::io;
@@ -16,7 +17,8 @@ use crate::{File, disk, names};
 const TABLES: [&str; 4] =
     ["\napis! {", "\nerror_codes! {", "\nmacro_rules! __for_each_message", "\n#[kafka(records)]"];
 
-/// The modules whose messages a directory's existing index exports.
+/// The message modules that are listed in an output directory's existing module index (`mod.rs` or
+/// `catalogue.rs`).
 #[derive(Debug)]
 pub(crate) struct Index {
     folder: PathBuf,
@@ -33,7 +35,8 @@ impl Index {
         Ok(Self { folder: folder.into(), modules })
     }
 
-    /// Whether `file` is new, or replaces one that the importer wrote.
+    /// Whether `file` can be written safely: either it does not exist yet, or the importer
+    /// generated the existing file.
     pub(crate) fn may_write(&self, file: &File) -> io::Result<bool> {
         let Some(before) = &file.before else { return Ok(true) };
         if let Some(table) = TABLES.iter().find(|table| file.text.contains(*table)) {
@@ -98,7 +101,7 @@ fn names_after(text: &str, keyword: &str) -> HashSet<String> {
     text.lines().filter_map(|line| after(line, keyword)).map(str::to_owned).collect()
 }
 
-/// The statements without doc comments.
+/// Returns the statements of a Rust file, without its doc comments.
 fn code(text: &str) -> impl Iterator<Item = String> {
     statements(text).filter(|line| !line.starts_with("///") && !line.starts_with("//!"))
 }

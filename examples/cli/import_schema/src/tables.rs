@@ -1,4 +1,4 @@
-//! kafka-wire's tables: APIs by number, and error codes.
+//! Generates kafka-wire's API key table and error code table.
 
 use std::collections::BTreeMap;
 
@@ -49,7 +49,8 @@ apis! {
     out + "}\n"
 }
 
-/// Adds a row after its doc comment; `row` starts with the constant.
+/// Appends a table row to `out`, preceded by its existing doc comment or a placeholder. `row` must
+/// start with the name of the row's constant.
 fn push_row(out: &mut String, docs: &Docs, number: i64, row: &str) {
     let constant = row.split([',', ';']).next().unwrap_or_default();
     match docs.of(&Item::row(constant)) {

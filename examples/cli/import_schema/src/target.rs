@@ -15,7 +15,7 @@ use crate::{Options, disk, index, logs, tables};
 /// The crate that the output directory belongs to.
 #[derive(Debug)]
 pub(crate) enum Target {
-    /// kafka-wire, with the path of its sources.
+    /// The kafka-wire crate itself. Holds the path of its `src` directory.
     Catalogue(PathBuf),
     Crate,
 }
@@ -46,13 +46,14 @@ impl Target {
         Style { runtime: runtime.to_owned(), borrowed, catalogue, about, private_tags: !strict }
     }
 
-    /// Whether the target contains a message. In kafka-wire, the headers are written by hand.
+    /// Whether `message` should be generated for this target. Headers are skipped for kafka-wire,
+    /// where they are written by hand.
     pub(crate) fn holds(&self, message: &Message) -> bool {
         matches!(self, Self::Crate) || message.kind.value != Some(MessageKind::Header)
     }
 
-    /// Lists the existing kafka-wire files whose doc comments can be reused for `group`, an API
-    /// that changed since the base release. The base release's file comes first.
+    /// Lists the kafka-wire files from which to copy doc comments for `group`, an API that changed
+    /// since the base release. The base release's file is preferred, so it comes first.
     pub(crate) fn models(&self, base: &str, group: &Group<'_>) -> Vec<PathBuf> {
         let Self::Catalogue(src) = self else { return Vec::new() };
         let folders = [base.trim_start_matches("crate::"), "messages"];

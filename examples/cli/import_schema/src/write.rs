@@ -1,4 +1,5 @@
-//! Writes a Rust file: the messages of one API, or one message, with their structs.
+//! Generates one Rust file. It contains the messages of one API, or a single message, together with
+//! their nested structs.
 
 use std::collections::BTreeSet;
 
@@ -20,11 +21,13 @@ mod types;
 /// Code generation options.
 #[derive(Debug, Clone)]
 pub(crate) struct Style {
-    /// The path of the runtime: `kafka_wire`, or `crate` inside it.
+    /// The Rust path by which generated code refers to kafka-wire: usually `kafka_wire`, or `crate`
+    /// inside kafka-wire itself.
     pub(crate) runtime: String,
-    /// Whether the target is kafka-wire, which does not use std.
+    /// Whether the code is generated inside kafka-wire itself, which is a `no_std` crate.
     pub(crate) catalogue: bool,
-    /// Whether text, bytes, records and arrays of integers borrow from the input.
+    /// Whether generated string, bytes, records and integer array fields borrow from the decoder's
+    /// input.
     pub(crate) borrowed: bool,
     /// Whether to use the schema's `about` text as the doc comment of undocumented items.
     pub(crate) about: bool,
@@ -65,8 +68,8 @@ fn first_line(group: &Group<'_>) -> String {
 pub(crate) const DERIVES: [&str; 2] =
     ["#[derive(Debug, Clone, PartialEq, KafkaMessage)]", "#[derive(Clone, KafkaMessage)]"];
 
-/// The placeholder doc comment for new built-in items, which must all be documented. A test fails
-/// while any remains.
+/// The placeholder doc comment for items that are newly generated inside kafka-wire, where every
+/// item must be documented. A test fails until all placeholders are replaced.
 pub(crate) const TO_DO: &str = "To be described.";
 
 /// The prefix of the rustdoc-only attribute that lists a built-in field's versions.
@@ -169,8 +172,11 @@ fn write_field(
     }
 }
 
-/// Generates a rustdoc-only note on a field's versions, unless the field is in all of them. A
-/// regular doc comment would become part of the schema, and the next import would preserve it.
+/// Generates a `cfg_attr(doc, …)` attribute that documents which versions have the field. Returns
+/// `None` if all versions have it.
+///
+/// A regular doc comment is unsuitable, because it would become part of the schema and the next
+/// import would preserve it.
 fn versions_note(field: &Field, item: &Item<'_>) -> Option<String> {
     let valid = item.owner.versions.as_ref()?.versions();
     let here = field.versions.versions().intersect(item.versions.versions()).intersect(valid);

@@ -1,4 +1,4 @@
-//! The brokers of the cluster and their listeners.
+//! Tracks the upstream brokers, and runs a proxy listener for each.
 
 use std::collections::HashMap;
 use std::io;
@@ -15,7 +15,8 @@ use tokio_util::task::TaskTracker;
 use crate::rewrite::{Rewriter, Rules};
 use crate::{Result, connection, lock, say};
 
-/// The brokers and the addresses that clients reach them at.
+/// The proxy's shared state: the upstream brokers, and the proxy addresses at which clients reach
+/// them.
 #[derive(Debug)]
 pub(crate) struct Cluster {
     listen: SocketAddr,
@@ -52,7 +53,8 @@ struct Broker {
 pub(crate) struct Upstream {
     /// The broker's address. It is updated when a response reports a new one.
     address: Arc<Mutex<String>>,
-    /// Whether it is a controller. Controllers list other controllers instead of brokers.
+    /// Whether the upstream node is a KRaft controller. A controller's responses list other
+    /// controllers instead of brokers.
     is_controller: bool,
 }
 
@@ -75,8 +77,8 @@ impl Cluster {
         Self { listen, host, rules, clients, brokers, stop, tasks, known }
     }
 
-    /// Returns the port on which clients reach the broker at `address`. The first call for a broker
-    /// starts its listener; if that fails, the next call tries again.
+    /// Returns the proxy port on which clients reach the upstream broker at `address`. The first
+    /// call for a broker starts its listener; if that fails, the next call tries again.
     pub(crate) fn port(
         self: &Arc<Self>,
         name: Name,
@@ -103,7 +105,8 @@ impl Cluster {
         Ok(port)
     }
 
-    /// Binds the port for the node, or any free port if that port is taken or the broker has no
+    /// Binds a listener for an upstream broker. The preferred port is the `--listen` port plus 1
+    /// plus the node id. Uses any free port if the preferred port is taken or the broker has no
     /// node id.
     fn bind(&self, name: &Name, address: &str) -> io::Result<TcpListener> {
         let ip = self.listen.ip();

@@ -33,19 +33,20 @@ impl RawTokens {
         self.phase == Phase::Handshake
     }
 
-    /// Whether the broker may still answer a token.
+    /// Whether the broker may still reply to a forwarded SASL token.
     pub(crate) fn awaits_answer(&self) -> bool {
         self.unanswered > 0
     }
 
-    /// Tracks a request forwarded to the broker.
+    /// Updates the state for a request that is forwarded to the broker.
     pub(crate) fn request(&mut self, frame: &RequestFrame) {
         if (frame.header.request_api_key, frame.header.request_api_version) == HANDSHAKE {
             self.phase = Phase::Handshake;
         }
     }
 
-    /// Tracks a response. The broker responds in order, so no more token replies can follow.
+    /// Updates the state for a regular response from the broker. The broker responds in order, so
+    /// earlier tokens can no longer get a reply.
     pub(crate) fn response(&mut self, frame: &ResponseFrame) {
         self.unanswered = 0;
         if (frame.api_key, frame.version) == HANDSHAKE {
@@ -54,11 +55,12 @@ impl RawTokens {
         }
     }
 
-    /// Whether a client frame is a token. The first regular request ends the token exchange.
+    /// Returns whether a client frame is a raw SASL token, and updates the state. The first regular
+    /// request ends the token exchange.
     ///
-    /// A request has an API key below 256 and a client id that fits in the frame. The first PLAIN
-    /// token also starts with a zero byte and could match by chance, but a broker always treats
-    /// that frame as a token.
+    /// A frame looks like a request if it has an API key below 256 and a client id that fits in the
+    /// frame. The first SASL/PLAIN token also starts with a zero byte, so it could pass this test
+    /// by chance. However, a broker always treats the first frame after the handshake as a token.
     pub(crate) fn takes_token(&mut self, frame: &[u8], rules: &Rules) -> bool {
         if self.phase == Phase::Requests {
             return false;
@@ -77,8 +79,8 @@ impl RawTokens {
         !is_request
     }
 
-    /// Whether a broker frame replies to a token rather than to `oldest`, the oldest in-flight
-    /// request.
+    /// Whether a broker frame is the reply to a raw SASL token, as opposed to the response to
+    /// `oldest`, the oldest in-flight request.
     pub(crate) fn takes_answer(&mut self, frame: &[u8], oldest: Option<&RequestInfo>) -> bool {
         let is_response = |request: &RequestInfo| {
             frame.get(4..8) == Some(&request.correlation_id.to_be_bytes()[..])

@@ -33,7 +33,8 @@ pub(crate) struct Logged {
     exchange: Exchange<Instant>,
     /// The request body, kept only for JSON output.
     body: Option<Bytes>,
-    /// The inner request's API and version, set when the broker responds to an Envelope.
+    /// If the request is an Envelope, the API key and version of the request inside it. Set when
+    /// the broker responds.
     enveloped: Option<(ApiKey, ApiVersion)>,
 }
 

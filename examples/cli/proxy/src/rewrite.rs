@@ -40,8 +40,8 @@ impl Rules {
         self.refused.iter().find(|(refused, _)| *refused == key).map(|(_, error)| *error)
     }
 
-    /// Whether the proxy rejects this API, or must inspect it for a rejected request inside an
-    /// Envelope.
+    /// Whether `--refuse` affects requests of this API. That is the case for the rejected APIs, and
+    /// for Envelope, which could carry a request of a rejected API.
     pub(crate) fn guards(&self, key: ApiKey) -> bool {
         self.refusal(key).is_some() || key == ApiKey::ENVELOPE && !self.refused.is_empty()
     }
@@ -60,11 +60,12 @@ pub(crate) struct Rewriter {
 pub(crate) enum Passed {
     /// The request goes to the broker.
     On,
-    /// The proxy responds itself; `None` if the request expects no response.
+    /// The proxy rejects the request. Holds the error response, or `None` if the request expects no
+    /// response.
     Refused(Option<ResponseFrame>),
 }
 
-/// Whether the proxy can decode an API's messages in a version.
+/// Whether the proxy can decode this version of the API.
 pub(crate) fn is_known(key: ApiKey, version: ApiVersion) -> bool {
     key.versions().contains(version)
 }
@@ -86,8 +87,9 @@ impl Rewriter {
         if !is_known(key, version) {
             return match key {
                 _ if rules.pass_unknown => Ok(Passed::On),
-                // The proxy could not restrict the versions in a response that it cannot decode.
-                // This error makes the client retry with a known version (KIP-511).
+                // Do not forward it: the proxy could not decode the response to remove the versions
+                // that it does not know. This error makes the client retry with a known version
+                // (KIP-511).
                 ApiKey::API_VERSIONS => {
                     Ok(Passed::Refused(frame.refuse(ErrorCode::UNSUPPORTED_VERSION, None)?))
                 }
@@ -105,8 +107,9 @@ impl Rewriter {
         Ok(Passed::On)
     }
 
-    /// Returns the error response for an Envelope whose inner request must be rejected. An
-    /// undecodable Envelope is an error, so that it cannot bypass the check.
+    /// Checks the request inside an Envelope. Returns the error response if `--refuse` rejects that
+    /// request, and `None` otherwise. Fails if the Envelope cannot be decoded, so that a malformed
+    /// Envelope cannot bypass the check.
     fn refuse_inside(&self, frame: &RequestFrame) -> Result<Option<ResponseFrame>> {
         let data = frame.message::<EnvelopeRequest>()?.request_data.into_exposed();
         let inside = RequestFrame::read(&mut Reader::shared(&data, &DecodeOptions::new()))?;
@@ -215,8 +218,8 @@ struct Addresses<'a> {
     cluster: &'a Arc<Cluster>,
     key: ApiKey,
     version: ApiVersion,
-    /// Whether the addresses are controllers'. A controller and a broker can share a node id, but
-    /// not a port.
+    /// Whether the addresses in the response belong to controllers. A controller and a broker can
+    /// share a node id, but need separate proxy ports.
     controllers: bool,
     /// The most recently visited host field, saved until the visitor reaches the matching port
     /// field.

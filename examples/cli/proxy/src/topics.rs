@@ -1,9 +1,10 @@
 //! Renames topics while keeping the mapping one-to-one.
 //!
 //! With `A=B`, clients see the cluster's topic B as A. Two names must then be hidden: a request for
-//! B must not reach any topic, and the cluster's A must not be visible to clients. Both get a
-//! suffix that is illegal in topic names. The cluster then finds no such topic, and the proxy can
-//! identify the marked entries in a response.
+//! B must not reach any topic, and the cluster's own topic A must not be visible to clients. The
+//! proxy appends a suffix to both names that is illegal in topic names. As a result, the cluster
+//! finds no topic for a request for B, and the proxy can recognize the hidden entries in a
+//! response.
 
 use std::borrow::Cow;
 
@@ -15,8 +16,8 @@ use kafka_wire::{ApiKey, DecodeOptions, EntityType, ErrorCode, FieldSchema};
 
 use crate::Result;
 
-/// The suffix of hidden names. It sorts before every legal character, so a pagination cursor at a
-/// hidden topic resumes right after it.
+/// The suffix that marks a topic name as hidden. Its `#` sorts before every legal character in a
+/// topic name, so a pagination cursor at a hidden topic resumes right after that topic.
 const HIDDEN: &str = "#hidden";
 
 /// Topic mappings, as pairs of client-facing name and upstream name.
@@ -57,7 +58,8 @@ impl Topics {
         self.for_clients(name).is_some() && self.in_cluster(name).is_none()
     }
 
-    /// Whether the cluster's topic with this name is shadowed by a renamed topic.
+    /// Whether clients cannot see the cluster's topic `name`, because another topic is exposed
+    /// under that name.
     fn is_shadowed(&self, name: &str) -> bool {
         self.in_cluster(name).is_some() && self.for_clients(name).is_none()
     }
@@ -87,7 +89,8 @@ impl Topics {
         true
     }
 
-    /// Removes shadowed topics from a renamed response, and reports moved topics as unknown.
+    /// Hides topics in a response that has already been renamed. For a mapping `A=B`, removes the
+    /// cluster's own topic A, and reports a request for B as an unknown topic.
     pub(crate) fn hide(&self, response: &mut ResponseFrame) -> Result<()> {
         let Some(schema) = response_schema(response.api_key) else { return Ok(()) };
         let options = DecodeOptions::new().with_memory_limit(usize::MAX);

@@ -16,7 +16,8 @@ use kafka_wire::{ApiKey, ApiVersion, DecodeOptions, MessageKind, MessageSchema, 
 
 use crate::{lock, say};
 
-/// Counts the forwarded messages, and those that changed in the round trip.
+/// Statistics for `--verify`: how many messages were forwarded, and how many changed when they were
+/// decoded and re-encoded.
 #[derive(Debug, Default)]
 pub(crate) struct Verified {
     passed: Mutex<BTreeMap<(ApiKey, ApiVersion), Counts>>,
@@ -40,7 +41,8 @@ impl Verified {
         Self { show_secrets, ..Self::default() }
     }
 
-    /// Round-trips the body. Returns the re-encoded bytes if they match, otherwise the original
+    /// Decodes and re-encodes a message body, and returns the bytes to forward. If the result
+    /// differs from `body`, or the round trip fails, reports a difference and returns the original
     /// bytes.
     pub(crate) fn again(
         &self,
@@ -100,7 +102,7 @@ impl Verified {
         body.clone()
     }
 
-    /// Counts a broker's address in a response.
+    /// Counts one broker address that the proxy rewrote in a response.
     pub(crate) fn address(&self, key: ApiKey, version: ApiVersion) {
         self.lock().entry((key, version)).or_default().addresses += 1;
     }
@@ -109,12 +111,12 @@ impl Verified {
         lock(&self.passed)
     }
 
-    /// Whether every message and batch passed unchanged.
+    /// Whether every message and batch so far has re-encoded to its original bytes.
     pub(crate) fn is_same(&self) -> bool {
         self.different.load(Ordering::Relaxed) == 0
     }
 
-    /// The counts as a table.
+    /// Formats the counts as a table, with one row per API and version.
     pub(crate) fn report(&self) -> String {
         let passed = self.lock();
         let mut text =

@@ -25,15 +25,16 @@ pub(crate) struct EndEpoch {
     yes: bool,
     /// Send every voter the same candidates, in this order, as a resigning leader does.
     ///
-    /// This rarely moves a live leader: the voters that are not first in the list wait, still hear
-    /// from the leader, and reject the pre-vote (KIP-996) of the voter that is first.
+    /// This rarely replaces a live leader. Only the first candidate starts an election immediately.
+    /// The other voters wait and still hear from the leader, so they reject that candidate's
+    /// pre-vote (KIP-996).
     #[arg(long, value_name = "NODE", value_delimiter = ',')]
     preferred: Vec<i32>,
     /// Cluster id to send; defaults to the cluster's actual id. Voters reject any other id.
     #[arg(long, value_name = "ID")]
     cluster_id: Option<String>,
-    /// Epoch to end; defaults to the current one. Voters reject an older epoch. A newer epoch is
-    /// never sent, because they would adopt it permanently.
+    /// Epoch to end; defaults to the current one. Voters reject an older epoch. This command
+    /// refuses to send a newer epoch, because the voters would adopt it permanently.
     #[arg(long, value_name = "NUMBER")]
     epoch: Option<i32>,
     /// Topic whose leader resigns. Voters accept only the default.
@@ -136,7 +137,8 @@ fn candidates<'a>(quorum: &'a Quorum, preferred: &[i32]) -> Result<Vec<&'a Repli
     Ok(chosen)
 }
 
-/// Orders the candidates for `voter_id`. That voter comes first, unless `--preferred` is set.
+/// Returns the candidate list to send to the voter `voter_id`. That voter is moved to the front,
+/// unless `--preferred` fixes the order.
 fn ordered(candidates: &[&ReplicaState], voter_id: i32, args: &EndEpoch) -> Vec<ReplicaInfo> {
     let mut candidates = candidates.to_vec();
     if args.preferred.is_empty() {
@@ -177,7 +179,8 @@ fn request(
     }
 }
 
-/// A voter's error code, or the reason that it did not respond.
+/// The result of sending EndQuorumEpoch to a voter: the error code in its response, or the reason
+/// why there was no response.
 type Answer = Result<ErrorCode>;
 
 /// Sends all requests concurrently. Returns the results sorted by voter id.
@@ -216,8 +219,8 @@ fn in_words(answer: &Answer) -> String {
     }
 }
 
-/// Polls the quorum until it has a leader in a later epoch or `wait` elapses. Returns the last
-/// result.
+/// Polls the quorum until it has a leader in a later epoch than `before`, or until `wait` elapses.
+/// Returns the result of the last poll.
 async fn observe(common: &Common, before: &Quorum, wait: Duration) -> Result<Quorum> {
     let deadline = Instant::now() + wait;
     loop {

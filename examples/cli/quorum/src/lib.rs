@@ -31,7 +31,7 @@ mod node;
 mod record;
 mod watch;
 
-/// Errors are one-line messages by default.
+/// A `Result` whose default error type is a one-line message.
 type Result<T, E = String> = std::result::Result<T, E>;
 
 const MORE_HELP: &str = "\
@@ -95,7 +95,7 @@ enum Command {
     EndEpoch(EndEpoch),
 }
 
-/// Maximum timeout. Adding it to the current time cannot overflow.
+/// Maximum timeout. It is small enough that adding it to the current time cannot overflow.
 const LONGEST: Duration = Duration::from_secs(365 * 24 * 60 * 60);
 
 fn seconds(text: &str) -> Result<Duration> {

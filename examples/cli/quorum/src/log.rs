@@ -36,9 +36,11 @@ pub(crate) struct Position {
 #[derive(Debug)]
 pub(crate) struct Log {
     position: Position,
-    /// The position after the last committed record. It remains valid across leader changes.
+    /// The fetch position just after the last committed record. Unlike `position`, it remains valid
+    /// across leader changes.
     committed: Position,
-    /// Records that a majority of the voters does not have yet. A new leader may discard them.
+    /// Fetched records that are not committed yet, because a majority of the voters does not have
+    /// them. A new leader may discard them.
     pending: VecDeque<Entry>,
     decompressor: Decompressor,
     show_secrets: bool,
@@ -119,7 +121,8 @@ impl Log {
             .map_err(|error| Failure::Quorum(format!("Fetch: {error}")))
     }
 
-    /// Adds the records of a response. Returns the records that are now committed.
+    /// Buffers the records of a Fetch response. Returns the buffered records that the response's
+    /// high watermark now marks as committed.
     fn append(&mut self, data: &PartitionData) -> Result<Vec<Entry>, DecodeError> {
         for batch in data.records.iter().flat_map(|records| records.batches()) {
             let batch = batch?;
@@ -140,9 +143,11 @@ impl Log {
         Ok(entries)
     }
 
-    /// Handles divergence from the leader's log by discarding all uncommitted records. Truncating
-    /// only to the leader's epoch end offset could keep divergent records, because that epoch may
-    /// end earlier in the local log.
+    /// Discards all uncommitted records. Called when a Fetch response reports that the local log
+    /// has diverged from the leader's log.
+    ///
+    /// Truncating only to the end offset of the leader's epoch would not be enough. That epoch may
+    /// end earlier in the local log, so divergent records could remain.
     fn diverged(&mut self, leaders: &EpochEndOffset) -> Result<(), Failure> {
         if self.position == self.committed {
             if leaders.end_offset < self.committed.offset || leaders.epoch == self.committed.epoch {
@@ -223,7 +228,7 @@ impl Log {
         }
         if !buffer.is_empty() {
             return Err(Failure::Quorum(format!(
-                "snapshot: {} bytes after the last whole batch",
+                "snapshot: {} trailing bytes do not form a complete batch",
                 buffer.len()
             )));
         }

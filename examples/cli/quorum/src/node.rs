@@ -20,7 +20,8 @@ use crate::{Failure, Result};
 /// The values of `endpoint_type` in DescribeCluster (KIP-919).
 const BROKERS: i8 = 1;
 const CONTROLLERS: i8 = 2;
-/// Maximum number of leader redirects. Each concurrent election adds one redirect.
+/// Maximum number of redirects to follow while looking for the leader. Each election during the
+/// search adds one redirect.
 const HOPS: usize = 3;
 
 /// A connection to a broker or controller.
@@ -33,8 +34,8 @@ pub(crate) struct Node {
     has_answered: bool,
 }
 
-/// Tries each address until one leads to the quorum leader. Returns the responding node, which is
-/// the leader or a broker, and the quorum state.
+/// Tries each address in turn to get the quorum state from the leader. Returns the state and the
+/// node that sent it. That node is either the leader or a broker that forwarded the request.
 pub(crate) async fn find_quorum(
     addresses: impl Iterator<Item = String>,
     timeout: Duration,
@@ -165,8 +166,9 @@ impl Node {
         Some(HostPort { host: leader.host.to_string(), port }.to_string())
     }
 
-    /// Sends DescribeQuorum. `NOT_LEADER_OR_FOLLOWER` is returned in the state; other error codes
-    /// become `Err`.
+    /// Sends DescribeQuorum and returns the quorum state. If the partition's error code is
+    /// `NOT_LEADER_OR_FOLLOWER`, the result is still `Ok`, with that code in `state.error_code`.
+    /// Any other error code becomes `Err`.
     async fn quorum(&mut self) -> Result<Quorum> {
         let partition = RequestPartitionData::default();
         let topic = RequestTopicData {

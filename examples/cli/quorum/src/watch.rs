@@ -13,10 +13,11 @@ use crate::{Common, Failure, Result, print, print_json, say};
 /// Backoff between leader discovery attempts.
 const RETRY: Duration = Duration::from_millis(200);
 
-/// Where to start and stop.
+/// Options of `quorum watch`, which select where in the log to start and stop.
 #[derive(Debug, Args)]
 pub(crate) struct Watch {
-    /// Begin at the end of the log instead of its beginning, which can be a snapshot.
+    /// Start at the end of the log. By default, the output starts with the oldest records, which
+    /// may come from a snapshot.
     #[arg(long)]
     new: bool,
     /// Stop after printing all records that are committed now.
@@ -58,7 +59,8 @@ pub(crate) async fn run(common: &Common, args: &Watch) -> Result<(), Failure> {
     }
 }
 
-/// Discovers the leader through these nodes, connects to it, and returns the quorum state.
+/// Discovers the leader through the nodes at `addresses`. Returns a connection to the leader, and
+/// the quorum state.
 async fn leader(
     addresses: impl Iterator<Item = String>,
     common: &Common,

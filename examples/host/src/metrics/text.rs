@@ -27,7 +27,7 @@ pub(crate) enum Part {
 /// The output cannot be completed, usually because the scraper has disconnected.
 pub(crate) struct Abandoned;
 
-/// Escapes a label value.
+/// A writer that escapes a Prometheus label value.
 struct Escaped<'a>(&'a mut String);
 
 impl Text {
@@ -74,7 +74,8 @@ impl Text {
         self.unsent.extend(lines.lines().flat_map(|line| [line, "\n"]));
     }
 
-    /// Sends the chunk if it is full. Call this in every loop whose length clients control.
+    /// Sends the buffered text once it has reached the chunk size. Call this in every loop whose
+    /// number of iterations depends on clients, such as a loop over topics.
     pub(super) async fn send_if_full(&mut self) -> Result<(), Abandoned> {
         if self.unsent.len() < PART { Ok(()) } else { self.send().await }
     }

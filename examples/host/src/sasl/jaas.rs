@@ -43,7 +43,8 @@ pub(crate) fn users_of_setting(text: &str) -> Result<PlainUsers, String> {
     users(vec![Parser::new(text)?.setting()?])
 }
 
-/// Checks a listener's `sasl.jaas.config` for SCRAM.
+/// Validates a listener's `sasl.jaas.config` for a SCRAM mechanism. The setting must name Kafka's
+/// `ScramLoginModule`.
 pub(crate) fn check_scram(text: &str) -> Result<(), String> {
     match Parser::new(text)?.setting()?.class == SCRAM {
         true => Ok(()),
@@ -51,8 +52,9 @@ pub(crate) fn check_scram(text: &str) -> Result<(), String> {
     }
 }
 
-/// Reads the users from the JAAS file named in `KAFKA_OPTS`, if any. This does not depend on
-/// `--from-env`, because Kafka's scripts also read that variable outside containers.
+/// Reads the SASL/PLAIN users from the JAAS file that the `KAFKA_OPTS` environment variable names,
+/// if any. The variable is read even without `--from-env`, because Kafka's scripts also read it
+/// outside containers.
 pub(super) fn users_from_kafka_opts(listener: &str) -> Result<Option<PlainUsers>, String> {
     let options = env::var_os("KAFKA_OPTS").unwrap_or_default();
     let options = options.to_string_lossy();
@@ -67,7 +69,8 @@ pub(super) fn users_from_kafka_opts(listener: &str) -> Result<Option<PlainUsers>
     users.map(Some).map_err(|error| format!("{}: {error}", path.display()))
 }
 
-/// Parses the users in a JAAS file. As in Kafka, the listener's section overrides `KafkaServer`.
+/// Parses the SASL/PLAIN users in a JAAS file. As in Kafka, a `LISTENER.KafkaServer` section for
+/// this listener takes precedence over the `KafkaServer` section.
 pub(crate) fn users_of_file(text: &str, listener: &str) -> Result<PlainUsers, String> {
     let mut sections = Parser::new(text)?.file()?;
     let own = format!("{}.KafkaServer", listener.to_lowercase());
@@ -90,7 +93,8 @@ fn users(modules: Vec<Module>) -> Result<PlainUsers, String> {
     let modules = modules.into_iter().rev().filter(|it| it.class == PLAIN);
     for (name, password) in modules.flat_map(|it| it.options) {
         let Some(user) = name.strip_prefix("user_") else { continue };
-        // Kafka may expand a placeholder. Here, its literal text would become the password.
+        // Kafka may expand a `${...}` placeholder, but this broker does not. Reject it, because its
+        // literal text would become the password.
         if has_placeholder(&password) {
             return Err(format!("password of {user:?}: {PLACEHOLDER}"));
         }

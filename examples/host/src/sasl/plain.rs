@@ -17,7 +17,8 @@ const HASHES: [ScramHash; 2] = [ScramHash::Sha256, ScramHash::Sha512];
 
 /// Limits concurrent password hashing, because unauthenticated clients can trigger it.
 static HASH_PERMITS: Semaphore = Semaphore::const_new(2);
-/// The highest iteration count that this process has seen. Every check is padded to this cost.
+/// The highest SCRAM iteration count that this process has seen. Every password check does extra
+/// hashing to reach this count, so that all checks take equally long.
 static MAX_ITERATIONS: AtomicU32 = AtomicU32::new(ScramCredential::DEFAULT_ITERATIONS);
 
 #[derive(Clone)]
@@ -60,8 +61,9 @@ impl AsyncMechanism for PlainByScram {
     }
 }
 
-/// Checks `password` against a stored credential, or returns `None` if there is none. Both cases do
-/// the same work, so timing does not reveal which users exist.
+/// Returns whether `password` matches the `stored` SCRAM credential, or `None` if there is no
+/// credential. The same hashing work is done even without a credential, so timing does not reveal
+/// which users exist.
 fn compare(hash: ScramHash, stored: Option<ScramCredential>, password: &str) -> Option<bool> {
     let own = stored.as_ref().map_or(ScramCredential::DEFAULT_ITERATIONS, |it| it.iterations);
     let most = MAX_ITERATIONS.fetch_max(own, Ordering::Relaxed).max(own);

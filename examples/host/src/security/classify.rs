@@ -1,4 +1,4 @@
-//! Classifies the settings that no listener has used.
+//! Decides whether to accept or reject each setting that no listener has used.
 
 use examples::settings::{Setting, Settings};
 
@@ -32,8 +32,8 @@ const HARMLESS: [&str; 15] = [
     "ssl.protocol",
 ];
 
-/// Truststore settings. They are accepted without mTLS, because Kafka configurations also use them
-/// for inter-broker connections.
+/// Truststore settings. They are accepted even if no listener uses mTLS, because Kafka
+/// configurations also use them for inter-broker connections.
 const TRUST_STORE: [&str; 2] = ["ssl.truststore.location", "ssl.truststore.password"];
 
 /// Setting-value pairs that are safe to ignore, because the broker already behaves that way.
@@ -52,7 +52,7 @@ const NO_OP_VALUES: [(&str, &str); 5] = [
 pub(super) enum Classification {
     /// The broker applies the setting, or can safely ignore it.
     Accepted,
-    /// The setting has no effect without another one. Contains a suggested fix.
+    /// The setting has no effect unless another setting enables it. Contains a suggested fix.
     Unused(&'static str),
     /// Kafka supports the setting, but this broker does not. Contains a suggested fix.
     Unsupported(&'static str),
@@ -75,8 +75,8 @@ impl Classification {
         let of_listener = name.strip_prefix("listener.name.").and_then(|it| it.split_once('.'));
         let own = of_listener.map_or(name.as_str(), |(_, own)| own);
         let listener = of_listener.map(|(listener, _)| listener);
-        // If the listener name is misspelled, the real listener would silently use the global
-        // truststore.
+        // Reject truststore settings for an unknown listener. If the name is misspelled, the
+        // intended listener would silently use the global truststore.
         let is_served = listener.is_none_or(|listener| served.iter().any(|it| it == listener));
         let is_harmless = listener.is_some_and(|listener| all.is_controller(listener))
             || is_served && TRUST_STORE.contains(&own)

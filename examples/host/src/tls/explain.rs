@@ -18,8 +18,9 @@ const REISSUE_HINT: &str = "create a new certificate with `openssl req -x509 -ne
     -nodes -days 365 -subj /CN=NAME -addext subjectAltName=DNS:NAME \
     -addext basicConstraints=CA:FALSE -CA ca.crt -CAkey ca.key -keyout new.key -out new.crt`";
 
-/// Explains a problem in the client certificate itself that makes rustls reject it, such as an
-/// unsupported X.509 version or key type. Returns `None` if there is no such problem.
+/// Checks a client certificate for problems that make rustls reject it regardless of its issuer,
+/// such as an unsupported X.509 version or key type. Returns an explanation, or `None` if there is
+/// no such problem.
 pub(super) fn unsupported(der: &[u8]) -> Option<String> {
     let cause = match parse_x509_certificate(der) {
         Err(_) => "is malformed".into(),
@@ -93,7 +94,8 @@ pub(super) fn chain(der: &[u8], error: &Error) -> String {
     }
 }
 
-/// Wraps an explanation in a rustls error, for [`handshake`] to unwrap.
+/// Builds a rustls error that rejects the client certificate `der` for the reason `why`.
+/// [`handshake`] later extracts the message.
 pub(super) fn rejection(der: &[u8], why: &str) -> Error {
     let subject = truncated(&subject(der).unwrap_or_default());
     let text = io::Error::other(format!("the certificate {subject:?} {why}"));

@@ -30,8 +30,9 @@ pub(super) fn identity(Contents { chain, key, .. }: Contents) -> Result<Arc<Cert
     Ok(Arc::new(CertifiedKey::new(chain, key)))
 }
 
-/// Adds the certificate's public key to an EC private key, because Java omits it and ring requires
-/// it. ring checks that the two match. Returns `None` for any other kind of key.
+/// Adds the certificate's public key to an EC private key. Java omits the public key when it stores
+/// a private key, but the `ring` crate requires it, and checks that the two keys match. Returns
+/// `None` for any other kind of key.
 fn with_public_key(key: &PrivateKeyDer<'_>, public: &[u8]) -> Option<PrivateKeyDer<'static>> {
     // PKCS#8 has a version, the algorithm and the key (RFC 5208).
     let inner = parse_der(key.secret_der(), |der| {

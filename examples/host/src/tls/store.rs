@@ -11,8 +11,9 @@ use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs
 use tracing::{error, info};
 use x509_parser::parse_x509_certificate;
 
-/// The accepted values of `ssl.*.type`. The format is always detected from the file contents; Java
-/// also reads PKCS#12 files under the type JKS.
+/// The accepted values of `ssl.keystore.type` and `ssl.truststore.type`. The actual format is
+/// always detected from the file contents. `JKS` is accepted because Java also reads PKCS#12 files
+/// under that type.
 const TYPES: [&str; 3] = ["JKS", "PEM", "PKCS12"];
 
 pub(super) struct Store<T> {
@@ -20,13 +21,14 @@ pub(super) struct Store<T> {
     pub(super) value: T,
     password: String,
     make: Box<dyn Fn(Contents) -> Result<T, String> + Send>,
-    /// The result of the last read, so that each change is handled and logged only once.
+    /// The file's content at the last read, or the read error. It is kept so that each change is
+    /// handled and logged only once.
     last_read: Result<Vec<u8>, String>,
 }
 
 pub(super) struct Contents {
     pub(super) key: Option<PrivateKeyDer<'static>>,
-    /// The key's certificate, followed by its issuers.
+    /// The certificate of the private key, followed by its issuers' certificates.
     pub(super) chain: Vec<CertificateDer<'static>>,
     /// The certificates to trust if the file is used as a truststore.
     pub(super) trusted: Vec<CertificateDer<'static>>,
@@ -169,8 +171,9 @@ fn build_chain<'a>(leaf: &'a Certificate, bags: &'a [CertificateBag]) -> Vec<&'a
     chain
 }
 
-/// Finds the certificate that issued `child`. After a CA renewal, several can have the issuer's
-/// name, so this prefers one whose key signed `child`, and then one that is currently valid.
+/// Finds the certificate that issued `child`. After a CA renewal, several certificates can have the
+/// issuer's name. A certificate whose key signed `child` is preferred; among those, a currently
+/// valid certificate is preferred.
 fn find_issuer<'a>(child: &Certificate, bags: &'a [CertificateBag]) -> Option<&'a Certificate> {
     let (_, signed) = parse_x509_certificate(child.as_der()).ok()?;
     let candidates = bags.iter().filter(|it| !it.trusted && it.cert.subject() == child.issuer());

@@ -24,7 +24,8 @@ use super::{explain, provider};
 #[derive(Debug)]
 pub(super) struct ClientVerifier {
     trusted: Vec<CertificateDer<'static>>,
-    /// The chain verifier. `None` if the truststore contains no CA.
+    /// The verifier for certificates that chain to a CA in the truststore. `None` if the truststore
+    /// contains no CA.
     authorities: Option<Arc<dyn ClientCertVerifier>>,
     /// The issuer names sent in the handshake. Clients use them to choose a certificate.
     issuers: Vec<DistinguishedName>,
@@ -76,8 +77,9 @@ impl ClientVerifier {
 
 /// Whether a DER certificate is a CA certificate that may sign other certificates.
 ///
-/// Filter both trust anchors and intermediates with this. rustls accepts any certificate as a trust
-/// anchor, and ignores the key usage of intermediates.
+/// Use this function to filter both trust anchors and intermediate certificates. That is necessary
+/// because rustls accepts any certificate as a trust anchor, and ignores the key usage of
+/// intermediates.
 #[must_use]
 pub fn may_sign(der: &[u8]) -> bool {
     let Ok((_, certificate)) = parse_x509_certificate(der) else { return false };

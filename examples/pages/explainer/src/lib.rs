@@ -1,7 +1,8 @@
 //! WebAssembly exports for calling [`pages::explain_text`] from a page.
 //!
-//! The page calls [`input`], writes its text to the returned address, calls [`explain`], and reads the
-//! returned number of bytes at the address that [`output`] returns.
+//! The page calls [`input`] to get a buffer, and writes its text there. It then calls [`explain`],
+//! which returns the length of the resulting HTML. Finally, it reads the HTML from the address that
+//! [`output`] returns.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
@@ -13,7 +14,8 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Reserves `length` bytes for the text and returns their address.
+/// Allocates an input buffer of `length` bytes and returns its address. The page writes the text to
+/// explain there.
 #[unsafe(no_mangle)]
 pub extern "C" fn input(length: usize) -> *mut u8 {
     let mut input = lock(&INPUT);
@@ -22,7 +24,8 @@ pub extern "C" fn input(length: usize) -> *mut u8 {
     input.as_mut_ptr()
 }
 
-/// Explains the text and returns the length of the HTML in bytes.
+/// Decodes the text in the input buffer, renders the result as HTML, and returns the length of that
+/// HTML in bytes.
 #[unsafe(no_mangle)]
 pub extern "C" fn explain() -> usize {
     let html = pages::explain_text(&String::from_utf8_lossy(&lock(&INPUT)));
@@ -30,7 +33,7 @@ pub extern "C" fn explain() -> usize {
     lock(&OUTPUT).len()
 }
 
-/// Returns the address of the HTML.
+/// Returns the address of the HTML that the last `explain` call produced.
 #[unsafe(no_mangle)]
 pub extern "C" fn output() -> *const u8 {
     lock(&OUTPUT).as_ptr()

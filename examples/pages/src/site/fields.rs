@@ -8,7 +8,7 @@ use super::subject::Subject;
 use super::switches::classes;
 use crate::prose::{prose, words};
 
-/// Whether a version has the field.
+/// Whether `field` exists in this version of its message.
 pub(super) fn occurrences(field: &FieldSchema, version: ApiVersion) -> bool {
     field.versions.contains(version)
 }
@@ -72,7 +72,8 @@ fn cells(
     }
 }
 
-/// Lists what the schema says about a field besides name, type and docs.
+/// Lists a field's remaining schema properties, such as its versions, tag, nullability and default.
+/// Its name, type and docs are not included.
 fn facts(field: &FieldSchema, versions: VersionRange, within: VersionRange) -> Vec<String> {
     let mut facts = Vec::new();
     if versions != within {

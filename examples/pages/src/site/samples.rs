@@ -1,4 +1,4 @@
-//! Creates the samples that pages show.
+//! Creates the sample messages that the pages show.
 
 use kafka_wire::MessageKind;
 use kafka_wire::inspect::{StructValue, Tree, Value, header_version, sample, sample_frame, write};
@@ -52,7 +52,7 @@ fn header_value(
     value
 }
 
-/// Parses a sample.
+/// Decodes the bytes of a sample message into a field tree.
 pub(super) fn tree<'a>(
     schema: &'static MessageSchema,
     version: ApiVersion,

@@ -73,8 +73,8 @@ fn stem(name: &str, suffix: &str, instead: &str) -> String {
     name.strip_suffix(suffix).map_or_else(|| name.into(), |stem| format!("{stem}{instead}"))
 }
 
-/// Returns an unused file name of letters, digits and underscores. The comparison ignores case,
-/// because some file systems do.
+/// Derives a file name from `name` that is not in `taken`, using only letters, digits and
+/// underscores. Names are compared case-insensitively, because some file systems ignore case.
 fn free_name(name: &str, taken: &[String]) -> String {
     let plain: String =
         name.chars().map(|c| if c.is_ascii_alphanumeric() { c } else { '_' }).collect();
@@ -110,8 +110,9 @@ impl Subject {
         versions
     }
 
-    /// Clamps the page's selected version to the versions of `schema`. Messages on one page can
-    /// differ: a coordinator key has one version, but its value may have several.
+    /// Clamps the page's selected version to the versions of `schema`. The messages on one page can
+    /// have different version ranges: a coordinator key has one version, but its value may have
+    /// several.
     pub(super) fn shown(schema: &MessageSchema, version: ApiVersion) -> ApiVersion {
         version.clamp(schema.versions.min(), schema.versions.max())
     }

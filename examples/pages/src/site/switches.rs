@@ -8,11 +8,11 @@ use maud::{Markup, PreEscaped, html};
 
 use super::subject::Subject;
 
-/// Names of the samples.
+/// Labels for the sample selector: the minimal message, and the message with example values.
 const SAMPLES: [&str; 2] = ["Smallest", "With values"];
 
-/// Returns the CSS classes that make an element visible only while one of the message's `versions`
-/// is shown.
+/// Returns the CSS classes for an element that applies only to some `versions` of the message
+/// `schema`. The element is visible only while the page shows one of those versions.
 pub(super) fn classes(subject: &Subject, schema: &MessageSchema, versions: VersionRange) -> String {
     let all = subject.versions().into_iter();
     let shown = all.filter(|version| versions.contains(Subject::shown(schema, *version)));

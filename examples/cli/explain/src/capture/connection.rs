@@ -13,7 +13,7 @@ use super::request::Request;
 use super::stream::{Piece, SegmentEnd, Stamp, Stream};
 use super::{Event, EventKind, Frame, Protocol, Sink};
 
-/// Maximum number of TCP payloads to buffer until the client is identified.
+/// Maximum number of TCP payloads to buffer while it is still unknown which endpoint is the client.
 const HELD: usize = 16;
 const HELD_BYTES: usize = 8 << 10;
 /// Number of bytes examined to recognize a request.
@@ -24,12 +24,12 @@ const TRIED: usize = 512;
 pub(super) struct Connection {
     id: usize,
     sides: [Side; 2],
-    /// The side that opened the connection, if the capture shows it.
+    /// Index of the endpoint that opened the connection, if the capture includes the TCP handshake.
     opener: Option<usize>,
-    /// The side that sent the first bytes.
+    /// Index of the endpoint that sent the first bytes.
     speaker: Option<usize>,
     state: State,
-    /// Whether raw SASL tokens are expected.
+    /// Whether the next frames may be raw SASL tokens without a header, as after SaslHandshake v0.
     tokens: bool,
     /// The number of bytes that were not captured.
     lost: usize,
@@ -45,7 +45,8 @@ struct Side {
 
 #[derive(Debug)]
 enum State {
-    /// No request has been seen yet. Buffers the latest TCP payloads and their senders.
+    /// No request has been seen yet, so the protocol is unknown. Holds the latest TCP payloads,
+    /// each with the index of its sender.
     Unknown(VecDeque<(usize, Piece)>),
     Kafka {
         client: usize,
@@ -87,7 +88,9 @@ impl Connection {
         self.side_mut(side).stream.push(segment, packet, stamp)
     }
 
-    /// Processes one side's bytes up to `reach`. Returns `false` if it must wait for missing bytes.
+    /// Processes the bytes that endpoint `side` sent, up to the stream position `reach`. Returns
+    /// `false` if some bytes are missing and the caller must wait for them. With `gives_up`,
+    /// missing bytes count as lost instead.
     pub(super) fn release(
         &mut self,
         side: usize,
@@ -163,7 +166,8 @@ impl Connection {
         }
     }
 
-    /// Tries to identify the client from the buffered payloads, and processes them on success.
+    /// Tries to identify the client from the buffered TCP payloads. If that succeeds, splits the
+    /// payloads into frames.
     fn decide(&mut self, is_over: bool, sink: &mut Sink) {
         let State::Unknown(held) = &mut self.state else { return };
         let mut held = mem::take(held);
@@ -188,7 +192,8 @@ impl Connection {
         self.state = State::Unknown(held);
     }
 
-    /// Emits one side's complete frames. If `is_over`, also emits the incomplete remainder.
+    /// Emits the complete frames that endpoint `side` has sent. If the stream has ended
+    /// (`is_over`), also emits the incomplete remainder.
     fn cut(&mut self, side: usize, is_over: bool, sink: &mut Sink) {
         let State::Kafka { client } = self.state else { return };
         let id = self.id;

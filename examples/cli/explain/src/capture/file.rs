@@ -12,14 +12,16 @@ use pcap_parser::{
 
 use super::{Link, Packet};
 
-/// The size of the read buffer. A packet has at most 256 KiB; other blocks of pcapng may be larger.
+/// The size of the read buffer. A packet has at most 256 KiB, but other pcapng blocks can be
+/// larger.
 const BUFFER: usize = 1 << 20;
 
 /// The first Unix time whose year has five digits.
 const YEAR_10000: u64 = 253_402_300_800;
 const CUT_SHORT: &str = "the capture is truncated";
 
-/// The magic numbers of pcapng, and of pcap in both byte orders with micro- and nanoseconds.
+/// The magic numbers that start a capture file. pcapng has one. pcap has four: two byte orders,
+/// each with microsecond or nanosecond timestamps.
 const MAGIC: [[u8; 4]; 5] = [
     [0x0a, 0x0d, 0x0d, 0x0a],
     [0xa1, 0xb2, 0xc3, 0xd4],

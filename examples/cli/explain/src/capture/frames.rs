@@ -8,7 +8,7 @@ use super::stream::{Piece, Stamp};
 
 /// Maximum frame size. Kafka brokers accept up to 100 MiB.
 const LARGEST: usize = 128 << 20;
-/// Maximum frame size while resynchronizing to a frame boundary.
+/// Maximum frame size that is accepted as plausible while searching for the next frame boundary.
 const LARGEST_AT_ENTRY: usize = 16 << 20;
 /// Maximum number of bytes kept from a run of unframed data.
 const KEPT: usize = 1024;
@@ -17,7 +17,8 @@ const SIZE: usize = 4;
 /// A section of a TCP stream: either one frame or a run of unframed bytes.
 #[derive(Debug, Default)]
 pub(crate) struct Cut {
-    /// The retained prefix of the data. For a frame, it extends up to the first uncaptured byte.
+    /// The first bytes of this section of the stream. A frame is kept up to the first byte that is
+    /// missing from the capture. Unframed data is also limited to `KEPT` bytes.
     pub(crate) bytes: Vec<u8>,
     /// Total size, including uncaptured bytes.
     pub(crate) size: usize,
@@ -29,8 +30,8 @@ pub(crate) struct Cut {
     pub(crate) stamp: Stamp,
 }
 
-/// Splits a stream into frames. After unframed data, it resynchronizes at the next segment that
-/// starts with a frame.
+/// Splits a TCP stream into Kafka frames. After data that is not a frame, it resynchronizes at the
+/// next TCP segment that starts with a frame.
 #[derive(Debug, Default)]
 pub(super) struct FrameSplitter {
     pieces: VecDeque<Piece>,
@@ -111,8 +112,8 @@ impl FrameSplitter {
 }
 
 impl Cut {
-    /// Consumes up to `most` bytes of the TCP payload `piece`, and returns how many it consumed.
-    /// Only the first `kept` bytes of the current frame or unframed run are stored.
+    /// Moves up to `most` bytes from the TCP payload `piece` into `self`, and returns how many it
+    /// moved. At most `kept` bytes are stored in `self.bytes`; the rest are only counted.
     fn take(&mut self, piece: &mut Piece, most: usize, kept: usize) -> usize {
         let count = piece.len().min(most);
         let captured = piece.bytes.len().min(count);
@@ -128,8 +129,9 @@ impl Cut {
     }
 }
 
-/// Returns up to `length` bytes from the start of consecutive TCP payloads, stopping at a capture
-/// gap. The flag is `true` if the payloads ran out first, so more bytes may still arrive.
+/// Returns the first `length` bytes of consecutive TCP payloads, or fewer if it reaches bytes that
+/// were not captured. The returned flag is `true` if the payloads ran out first, which means that
+/// more bytes may still arrive.
 pub(super) fn head<'p>(pieces: impl Iterator<Item = &'p Piece>, length: usize) -> (Vec<u8>, bool) {
     let mut head = Vec::new();
     for piece in pieces {

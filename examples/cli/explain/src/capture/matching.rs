@@ -14,7 +14,7 @@ use super::recent::Recent;
 use super::request::Request;
 use super::stream::Stamp;
 
-/// At least this many recent in-flight requests are tracked.
+/// Minimum number of recent in-flight requests to track. Older requests may be evicted.
 const IN_FLIGHT: usize = 50_000;
 
 #[derive(Debug)]
@@ -49,7 +49,9 @@ struct InFlight {
 }
 
 impl Matching {
-    /// Classifies a client frame. `tokens` tracks whether raw SASL tokens are expected.
+    /// Classifies a frame that the client sent, and remembers a request that awaits a response.
+    /// `tokens` is the connection's flag for whether raw SASL tokens are expected; each request
+    /// updates it.
     pub(super) fn request(&mut self, connection: usize, cut: &Cut, tokens: &mut bool) -> Meaning {
         let request =
             Request::read(&cut.bytes).filter(|_| !*tokens || Request::decodes(&cut.bytes));
@@ -65,7 +67,7 @@ impl Matching {
         Meaning::Request(request)
     }
 
-    /// Classifies a server frame.
+    /// Classifies a frame that the server sent, and matches it to its request by correlation id.
     pub(super) fn response(&mut self, connection: usize, cut: &Cut, tokens: bool) -> Meaning {
         match correlation_id(&cut.bytes).and_then(|id| self.0.remove(&(connection, id))) {
             Some(InFlight { request, stamp, enveloped }) => {

@@ -21,8 +21,8 @@ enum Header {
     Ip,
     /// A four-byte protocol family, as on the loopback interface of BSD and macOS.
     Loopback,
-    /// The header of `tcpdump -i any` on Linux, with the protocol field's offset and the header
-    /// length.
+    /// The Linux cooked header, which `tcpdump -i any` writes. Holds the offset of the protocol
+    /// field and the length of the header.
     Cooked(usize, usize),
     /// The header of `tcpdump -i any` on macOS.
     Pktap,
@@ -91,7 +91,8 @@ pub(crate) struct Segment<'a> {
     pub(super) fin: bool,
     pub(super) rst: bool,
     pub(super) bytes: &'a [u8],
-    /// The number of bytes after `bytes` that the capture cut off.
+    /// The number of payload bytes that are missing after `bytes`, because the capture truncated
+    /// the packet.
     pub(super) lost: usize,
     /// Whether the captured length equals the length in the IP header. With TCP offload, the header
     /// may report a length of zero.

@@ -5,7 +5,8 @@ use kafka_wire::inspect::Tree;
 use kafka_wire::messages::request_schema;
 use kafka_wire::{ApiKey, ApiVersion, DecodeOptions};
 
-/// Number of frame bytes before the client id's text; enough to recognize a request.
+/// Length of a request frame's start, from the size prefix through the length of the client id.
+/// These bytes are enough to recognize a request.
 pub(super) const HEAD: usize = 14;
 
 /// The first fields of a request's header.
@@ -40,7 +41,8 @@ impl Request {
         is_named && client_id_fits(bytes)
     }
 
-    /// Whether the first frame decodes as a request, which is unlikely for a response or a token.
+    /// Whether the first frame in `bytes` decodes as a request. A response or a SASL token is
+    /// unlikely to pass this check.
     pub(super) fn decodes(bytes: &[u8]) -> bool {
         let options = DecodeOptions::new();
         let Ok(Split::Frame { frame, .. }) = split(bytes, &options) else { return false };
@@ -48,7 +50,8 @@ impl Request {
         schema.is_some_and(|schema| Tree::request_frame(schema, frame, &options).error().is_none())
     }
 
-    /// Whether the frame has a printable client id, which is unlikely for a response.
+    /// Whether the frame has a printable client id at the position where a request header has it. A
+    /// response is unlikely to pass this check.
     pub(crate) fn names_client(frame: &[u8]) -> bool {
         Self::client_id(frame).is_some_and(|id| !id.is_empty() && !id.contains(char::is_control))
     }
@@ -60,7 +63,8 @@ impl Request {
     }
 }
 
-/// Describes which Kafka release removed this API or version, if any.
+/// If Kafka no longer supports this API or version, returns a message that names the release that
+/// removed it.
 pub(crate) fn removal(api_key: ApiKey, version: ApiVersion) -> Option<String> {
     let name = api_key.name()?;
     // Version 0 of the share group APIs was only for early access.

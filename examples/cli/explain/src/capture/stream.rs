@@ -7,8 +7,8 @@ use bytes::{Buf as _, Bytes};
 
 use super::packet::Segment;
 
-/// Maximum backward jump between consecutive segments. A sequence number further back is treated as
-/// a wraparound after a large gap.
+/// Maximum distance by which a segment's TCP sequence number can be behind the previous segment's.
+/// A number that is further behind is interpreted as a large forward jump that wrapped around.
 const FURTHEST_BACK: u32 = 64 << 20;
 
 /// The number and timestamp of a packet.
@@ -40,25 +40,27 @@ pub(super) struct SegmentEnd {
 /// the first segment seen.
 #[derive(Debug, Default)]
 pub(super) struct Stream {
-    /// The sequence number of position 0.
+    /// The TCP sequence number that corresponds to stream position 0.
     origin: Option<u32>,
     /// The position of the latest segment.
     latest: i64,
-    /// Positions of the first delivered byte and of the next byte to deliver; `None` while an
-    /// earlier segment may still arrive.
+    /// The stream positions of the first byte that was passed to the caller, and of the next byte
+    /// to pass. `None` until the start of the stream is determined, because an earlier segment may
+    /// still arrive.
     passed: Option<(i64, i64)>,
-    /// Undelivered segments, keyed by position and packet number.
+    /// Payloads that `pop` has not returned yet, keyed by stream position and packet number.
     waiting: BTreeMap<(i64, usize), Piece>,
     /// Whether the capture has the start of the connection.
     pub(super) has_start: bool,
     is_ended: bool,
-    /// Number of bytes that precede the first delivered byte but arrived after it.
+    /// Number of bytes that arrived too late to be reassembled: they belong before the position
+    /// where reassembly had already started.
     pub(super) late: usize,
 }
 
 impl Stream {
-    /// Adds a segment of `packet`. Returns its end position, or `None` if there is nothing to
-    /// deliver.
+    /// Buffers a TCP segment, whose payload must be a slice of `packet`. Returns the segment's end
+    /// position in the stream, or `None` if there is nothing to process.
     pub(super) fn push(
         &mut self,
         segment: &Segment<'_>,
@@ -86,7 +88,7 @@ impl Stream {
         (!is_empty || segment.fin).then_some(SegmentEnd { end, stamp, is_last: segment.fin })
     }
 
-    /// Whether a SYN opens a different connection from this one.
+    /// Whether the SYN segment `syn` starts a new connection instead of belonging to this stream.
     pub(super) fn is_restarted_by(&self, syn: &Segment<'_>) -> bool {
         self.is_ended || self.origin.is_some_and(|origin| origin != syn.sequence.wrapping_add(1))
     }
@@ -96,14 +98,16 @@ impl Stream {
         self.origin.is_some() && !self.has_start
     }
 
-    /// Whether all bytes up to `reach` have been delivered.
+    /// Whether `pop` has returned all bytes up to the stream position `reach`.
     pub(super) fn has_reached(&self, reach: SegmentEnd) -> bool {
         self.passed.is_some_and(|(_, next)| next >= reach.end)
     }
 
-    /// Returns the next in-order payload before the stream position `reach`. If the next bytes are
-    /// missing, returns `None` so that the caller can wait. With `gives_up`, reports them as lost
-    /// instead.
+    /// Returns the next payload in stream order, or `None` once the stream position `reach` is
+    /// reached.
+    ///
+    /// If the next bytes are missing, also returns `None`, so that the caller can wait for them. If
+    /// `gives_up` is set, returns a `Piece` that marks those bytes as lost instead.
     pub(super) fn pop(&mut self, reach: SegmentEnd, gives_up: bool) -> Option<Piece> {
         let upcoming = |waiting: &BTreeMap<(i64, usize), Piece>| {
             waiting.first_key_value().map_or(reach.end, |((start, _), _)| *start)

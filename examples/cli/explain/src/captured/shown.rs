@@ -34,8 +34,8 @@ impl Shown<'_> {
         only.is_empty() || self.request().is_some_and(|request| only.contains(&request.api_key))
     }
 
-    /// Shows the frame, or only its heading if `list` is set. Returns whether it is complete and
-    /// decodes.
+    /// Shows the frame, or only its heading if `list` is set. Returns whether the frame was fully
+    /// captured and decodes without errors.
     pub(super) fn show(&self, list: bool, out: &mut Output) -> io::Result<bool> {
         let shape = self.shape();
         let cut = &self.frame.cut;

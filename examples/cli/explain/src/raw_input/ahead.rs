@@ -48,7 +48,8 @@ impl Lookahead {
         }
     }
 
-    /// Reads the size-prefixed data at `at`. Returns its end offset if it is complete.
+    /// Buffers the size-prefixed data that starts at offset `at`. Returns its end offset, or `None`
+    /// if the size is invalid or the input ends first.
     fn sized(&mut self, at: usize) -> io::Result<Option<usize>> {
         self.fill(at + 4)?;
         match self.bytes.get(at..).and_then(frame_length).filter(|it| (5..=LARGEST).contains(it)) {
@@ -59,9 +60,9 @@ impl Lookahead {
 
     /// Buffers the next frame and returns its end offset.
     ///
-    /// The size prefix is trusted only if another frame follows: either a complete frame, or bytes
-    /// that `begins` recognizes as a frame start. If none follows, all remaining input is treated
-    /// as one frame.
+    /// The size prefix is trusted only if another frame follows. The following frame must be
+    /// complete, or the `begins` callback must recognize its start. Otherwise all remaining input
+    /// is treated as one frame.
     pub(super) fn frame(&mut self, begins: impl Fn(&[u8]) -> bool) -> io::Result<usize> {
         if let Some(end) = self.sized(0)? {
             self.fill(end + 8)?;

@@ -50,8 +50,9 @@ pub(crate) fn list(
     Ok(!guesses.is_empty())
 }
 
-/// Whether strings quoted in the guesses may be secret. This is the case if the best guess or the
-/// request header indicates secrets, or if any guess finds a sensitive config.
+/// Whether the strings that the guesses quote from the input may be secret. Returns `true` if the
+/// best guess finds a secret, if the request header names an API that carries secrets, or if any
+/// guess finds a sensitive config.
 fn may_quote_secrets(guesses: &[Guess], bytes: &[u8], scope: &Scope) -> bool {
     let has_secrets = |(index, guess): (usize, &Guess)| {
         let tree = guess.form.tree(guess.schema, guess.versions.max(), bytes, &scope.options);

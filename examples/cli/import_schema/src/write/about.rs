@@ -1,5 +1,5 @@
-//! Turns a schema's `about` into a doc comment that is only text: rustdoc finds no code, HTML, link or
-//! other markup in it.
+//! Converts a schema's `about` text into a plain-text doc comment. The text is escaped so that
+//! rustdoc does not interpret any of it as code, HTML, a link or other markup.
 
 use examples::escape;
 
@@ -51,7 +51,8 @@ fn without_block(mut line: String) -> String {
     line
 }
 
-/// Joins words into lines that fit after `    /// `.
+/// Wraps `words` into lines that are short enough for a field's doc comment, including its
+/// indentation and `/// ` prefix.
 fn wrapped(words: impl Iterator<Item = String>) -> Vec<String> {
     const WIDTH: usize = COLUMNS - "    /// ".len();
     let mut lines: Vec<String> = Vec::new();

@@ -8,7 +8,7 @@ use crate::default::{self, Default, is_nullable};
 use crate::schema::{Element, Field, HeaderVersions, Message, Range};
 use crate::{logs, names};
 
-/// The width of a line.
+/// Maximum line width of generated code.
 pub(super) const COLUMNS: usize = 100;
 
 /// Appends `#[kafka(…)]` with the arguments `keys`, as many per line as fit. An overlong argument

@@ -1,4 +1,4 @@
-//! The structs of a file in writing order, with their Rust names.
+//! Collects the structs of a generated file in output order, and chooses their Rust names.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
@@ -16,7 +16,7 @@ pub(super) struct Item<'m> {
     pub(super) message: Option<&'m Message>,
     pub(super) name: &'m str,
     pub(super) rust_name: String,
-    /// The versions that have the struct.
+    /// The message versions in which the struct occurs.
     pub(super) versions: Range,
     pub(super) flexible: bool,
     /// Unrecognized keys in the struct's JSON schema.
@@ -38,7 +38,8 @@ impl Item<'_> {
 /// All structs of a file.
 pub(super) struct Structs<'m> {
     pub(super) items: Vec<Item<'m>>,
-    /// The index of each struct, keyed by message name and the struct's name in the schema.
+    /// The position of each nested struct in `items`, keyed by message name and the struct's name
+    /// in the schema.
     places: HashMap<(&'m str, &'m str), usize>,
 }
 
@@ -54,12 +55,12 @@ impl<'m> Structs<'m> {
         Self { items, places }
     }
 
-    /// The structs of one message, starting with the message.
+    /// Returns the structs of one message: the message's own struct first, then its nested structs.
     pub(super) fn items_of(&self, message: &Message) -> impl Iterator<Item = &Item<'m>> {
         self.items.iter().filter(move |item| std::ptr::eq(item.owner, message))
     }
 
-    /// The struct with this name in a message.
+    /// Finds the nested struct of the message `owner` whose schema name is `name`.
     pub(super) fn find(&self, owner: &Message, name: &str) -> Option<&Item<'m>> {
         self.items.get(*self.places.get(&(owner.name.as_str(), name))?)
     }

@@ -15,7 +15,7 @@ pub(super) struct Types<'s> {
     pub(super) style: &'s Style,
     structs: &'s Structs<'s>,
     imports: BTreeSet<&'static str>,
-    /// The structs with a lifetime.
+    /// The Rust names of the structs that need a lifetime parameter.
     borrowing: BTreeSet<String>,
 }
 
@@ -36,7 +36,7 @@ impl<'s> Types<'s> {
         self.borrowing.contains(rust_name)
     }
 
-    /// Whether the types are for kafka-wire's own catalogue.
+    /// Whether the code is generated for kafka-wire's built-in messages.
     pub(super) fn are_the_catalogues(&self) -> bool {
         self.style.catalogue
     }
@@ -64,7 +64,7 @@ impl<'s> Types<'s> {
         self.import("TaggedFields")
     }
 
-    /// The type of a field.
+    /// Returns the Rust type of a field, and records the imports that the type needs.
     pub(super) fn of(&mut self, field: &Field, item: &Item<'_>) -> String {
         let mut ty = match field.ty.is_array() {
             true => self.array(field, item),
@@ -163,7 +163,7 @@ fn is_integer(element: &Element) -> bool {
     matches!(element, Element::Scalar(scalar) if scalar.range().is_some())
 }
 
-/// An int16 named `…ErrorCode` is an error code.
+/// Whether an int16 field holds an error code, judging by a name that ends with `ErrorCode`.
 fn is_error_code(field: &Field) -> bool {
     !field.ty.is_array() && (field.name.ends_with("ErrorCode") || field.name == "errorCode")
 }
