@@ -6,9 +6,10 @@ use core::time::Duration;
 
 /// Converts a field of type `T` to and from a Kafka wire type: `#[kafka(with = MyAdapter)]`.
 ///
-/// The schema, JSON and the tools show [`Wire`](Self::Wire), and the field's `default` is a value of
-/// `Wire`. An `Option` around `T` has [its usual meanings](macro@crate::KafkaMessage#null-absent-and-sentinel-values).
-/// The adapter is never called with the `Option` itself or with the `none` sentinel.
+/// The field has the type [`Wire`](Self::Wire) in the schema, in JSON and in the tools, so write
+/// its `default` as a value of `Wire`. An `Option` around `T` has [its usual
+/// meanings](macro@crate::KafkaMessage#null-absent-and-sentinel-values). The adapter is never
+/// called with the `Option` itself or with the `none` sentinel.
 ///
 /// ```
 /// use std::net::{IpAddr, Ipv4Addr};
@@ -63,9 +64,9 @@ pub trait Adapter<T> {
     /// If `T` cannot hold the value. Decoding then fails with this text and the field's path.
     fn from_wire(wire: Self::Wire) -> Result<T, &'static str>;
 
-    /// Returns a fallback value for when [`from_wire`](Self::from_wire) cannot convert the field's
-    /// default. The fallback does not count as the default when encoding. If the field can be
-    /// absent on the wire, give it a `none` attribute.
+    /// Returns a fallback value, used when [`from_wire`](Self::from_wire) cannot convert the
+    /// field's default. The encoder does not treat this fallback as the default value, so if the
+    /// field can be absent on the wire, give the field a `none` attribute.
     fn placeholder() -> T;
 }
 
@@ -73,7 +74,8 @@ pub trait Adapter<T> {
 /// timeouts, and `with = Millis<i64>` is an int64.
 ///
 /// Encoding truncates to whole milliseconds and fails if the integer overflows. Decoding rejects
-/// negative numbers. Where -1 means "none", write `none = -1` on an `Option<Duration>`.
+/// negative numbers. If the protocol uses -1 for "no value", write `none = -1` on an
+/// `Option<Duration>`.
 ///
 /// ```
 /// use std::time::Duration;

@@ -34,7 +34,8 @@ use crate::options::DecodeOptions;
 use crate::schema::MessageSchema;
 use crate::version::ApiVersion;
 
-/// A type-erased decoded message. Every message type that owns its content implements this.
+/// A type-erased decoded message. Every message type that does not borrow from its input implements
+/// this trait.
 pub trait AnyMessage: Any + Debug + Send + Sync {
     /// The message's schema.
     fn schema(&self) -> &'static MessageSchema;

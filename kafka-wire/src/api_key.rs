@@ -28,7 +28,8 @@ use crate::version::{ApiVersion, VersionRange};
 pub struct ApiKey(pub i16);
 
 impl ApiKey {
-    /// The APIs of Kafka 4.4, in ascending order. The four that Kafka 4.0 dropped are not included.
+    /// The APIs of Kafka 4.4, in ascending order. The four APIs that Kafka 4.0 removed are not
+    /// included.
     pub const ALL: &'static [Self] = table::ALL;
 
     /// The API's name, without the suffix `Request` or `Response`; `None` for an unknown number.
@@ -48,7 +49,7 @@ impl ApiKey {
     }
 
     /// Same as [`versions`](Self::versions), but excludes an unstable latest version
-    /// (`latestVersionUnstable` in Kafka's schemas). A broker advertises these unless unstable
+    /// (`latestVersionUnstable` in Kafka's schemas). A broker advertises this range unless unstable
     /// versions are enabled.
     #[must_use]
     pub const fn stable_versions(self) -> VersionRange {
@@ -69,8 +70,8 @@ impl ApiKey {
     /// flexible versions (KIP-482), 0 for `ControlledShutdown` in version 0, and 1 otherwise.
     /// `None` for an unknown number.
     ///
-    /// The result also covers versions beyond [`versions`](Self::versions), so that a request's
-    /// header can be decoded even if its body cannot.
+    /// The header version is returned even if `version` is outside [`versions`](Self::versions), so
+    /// that a request's header can be decoded when its body cannot.
     #[must_use]
     pub const fn request_header_version(self, version: ApiVersion) -> Option<i16> {
         match (table::api(self.0), self.dropped()) {
@@ -99,8 +100,8 @@ impl ApiKey {
         }
     }
 
-    /// The flexible versions of the removed APIs, as of Kafka 3.9. A proxy may still need them to
-    /// talk to older brokers.
+    /// Returns the flexible versions of an API that Kafka 4.0 removed, as of Kafka 3.9; `None` for
+    /// any other API. A proxy may still need these ranges to talk to older brokers.
     const fn dropped(self) -> Option<VersionRange> {
         let from = match self {
             Self::LEADER_AND_ISR => 4,
@@ -143,18 +144,21 @@ struct Api {
     unstable: bool,
 }
 
-/// The versions of a message.
+/// The supported, flexible and header versions of a request or response.
 struct Versions {
     versions: VersionRange,
     flexible: VersionRange,
-    /// Explicit header versions, for messages where the flexible versions do not imply them. Each
-    /// entry applies until the next one starts.
+    /// Explicit header versions, for messages whose header version cannot be derived from the
+    /// flexible versions. Each entry applies from its first message version until the next entry
+    /// starts.
     headers: &'static [HeaderVersion],
 }
 
-/// Turns the table into constants and lookups. Each lookup is a separate `match`: the compiler
-/// turns it into an array without pointers, and a program contains only the lookups that it uses. A
-/// row's doc comment becomes the constant's.
+/// Generates the `ApiKey` constants and lookup functions from the table of APIs. A row's doc
+/// comment becomes the doc comment of its constant.
+///
+/// Each lookup is a separate `match`, so that the compiler turns it into an array without pointers,
+/// and a program contains only the lookups that it uses.
 macro_rules! apis {
     ($(
         $(#[$doc:meta])*
@@ -183,7 +187,7 @@ macro_rules! apis {
             $(
                 $(#[$retired_doc])*
                 ///
-                #[doc = concat!("`", $retired_name, "`, ", $retired_key, "; gone since Kafka 4.0.")]
+                #[doc = concat!("`", $retired_name, "`, ", $retired_key, "; removed in Kafka 4.0.")]
                 pub const $retired: Self = Self($retired_key);
             )*
         }

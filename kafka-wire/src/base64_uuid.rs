@@ -17,7 +17,7 @@ use uuid::Uuid;
 /// # Ok::<(), kafka_wire::ParseBase64UuidError>(())
 /// ```
 ///
-/// It prints no padding, and parses text with or without it.
+/// Printing omits the base64 padding. Parsing accepts text with or without padding.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct Base64Uuid(pub Uuid);
 

@@ -1,8 +1,9 @@
 //! Checksums: CRC-32C for record batches of magic 2 and snapshots, CRC-32 for older formats.
 //!
-//! With `std`, both use the CPU's instructions, which are detected at run time. Without it,
-//! `crc32fast` uses the instructions that the target is known to have, and CRC-32C uses a table.
-//! The `crc-fast` feature computes CRC-32C by carry-less multiplication of vectors.
+//! With `std`, both checksums use hardware instructions, which are detected at run time. Without
+//! `std`, CRC-32 (`crc32fast`) uses only the instructions that the target is known to have, and
+//! CRC-32C uses a lookup table. The `crc-fast` feature computes CRC-32C with SIMD carry-less
+//! multiplication.
 
 /// CRC-32C (Castagnoli).
 #[cfg(feature = "std")]
@@ -21,7 +22,7 @@ pub(crate) fn crc32c(bytes: &[u8]) -> u32 {
     CRC_32C.checksum(bytes)
 }
 
-/// CRC-32C of `first` and then `second`.
+/// Computes the CRC-32C of `first` followed by `second`.
 #[cfg(feature = "std")]
 pub(crate) fn crc32c_of_two(first: &[u8], second: &[u8]) -> u32 {
     #[cfg(feature = "crc-fast")]
@@ -35,8 +36,8 @@ pub(crate) fn crc32c_of_two(first: &[u8], second: &[u8]) -> u32 {
     crc32c::crc32c_append(crc32c::crc32c(first), second)
 }
 
-/// Whether to use `crc-fast` for this input. On x86 without AVX-512, it beats `crc32c` only for
-/// short input.
+/// Whether to use `crc-fast` for this input. On x86 without AVX-512, `crc-fast` is faster than the
+/// `crc32c` crate only for short input.
 #[cfg(feature = "crc-fast")]
 fn prefers_crc_fast(bytes: &[u8]) -> bool {
     #[cfg(any(target_arch = "x86", target_arch = "x86_64"))]
@@ -46,7 +47,7 @@ fn prefers_crc_fast(bytes: &[u8]) -> bool {
     has_vectors || bytes.len() <= 256
 }
 
-/// CRC-32C of `first` and then `second`.
+/// Computes the CRC-32C of `first` followed by `second`.
 #[cfg(not(feature = "std"))]
 pub(crate) fn crc32c_of_two(first: &[u8], second: &[u8]) -> u32 {
     static CRC_32C: crc::Crc<u32> = crc::Crc::<u32>::new(&crc::CRC_32_ISCSI);

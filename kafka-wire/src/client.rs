@@ -54,7 +54,7 @@ pub use error::ClientError;
 /// # Ok::<(), kafka_wire::client::ClientError>(())
 /// ```
 ///
-/// It holds a few bytes for each request in flight. To limit their number, check
+/// The client stores a few bytes for each request in flight. To limit the number of requests, check
 /// [`in_flight`](Self::in_flight).
 #[derive(Debug)]
 pub struct Client {
@@ -80,9 +80,11 @@ impl Client {
         }
     }
 
-    /// Sets the client instance id, which should be the same on all of this client's connections.
-    /// With header version 3, the client id is then sent only in the first request (KIP-1313). By
-    /// default, every request carries the client id.
+    /// Sets the client instance id (KIP-1313), which should be the same on all of this client's
+    /// connections.
+    ///
+    /// By default, every request carries the client id. Once an instance id is set, only the first
+    /// request with header version 3 carries the client id, and later version 3 headers omit it.
     #[cfg(feature = "unstable-kip-1313")]
     pub fn set_instance_id(&mut self, id: uuid::Uuid) {
         let client_id = self.client_id.clone();
@@ -128,9 +130,9 @@ impl Client {
     /// names.
     ///
     /// # Errors
-    /// If there is no such version, if a value cannot be encoded in it, or if the request is a
-    /// Produce with `acks = 0`, which has no response and needs [`put_one_way`](Self::put_one_way).
-    /// The buffer is then unchanged.
+    /// Fails and leaves the buffer unchanged if there is no common version, or if a value cannot be
+    /// encoded in the chosen version. Also fails for a Produce request with `acks = 0`, which has
+    /// no response; use [`put_one_way`](Self::put_one_way) for that request.
     pub fn enqueue<'de, M: Request + Codec<'de>>(
         &mut self,
         request: &M,
@@ -142,10 +144,11 @@ impl Client {
     /// Same as [`enqueue`](Self::enqueue), but requires version `least` or newer. Use it when the
     /// request contains a value that older versions do not understand.
     ///
-    /// Such a value encodes in any version that has the field, but an old server would misinterpret
-    /// it. For example, the special timestamps of ListOffsets require version 7 for -3 (highest
-    /// timestamp), 8 for -4 (earliest local offset), 9 for -5 (last offset in remote storage) and
-    /// 11 for -6 (first offset not yet in remote storage):
+    /// Encoding does not catch this case: the value can be encoded in any version that has the
+    /// field, but an old server would misinterpret it. For example, the special timestamps of
+    /// ListOffsets require version 7 for -3 (highest timestamp), 8 for -4 (earliest local offset),
+    /// 9 for -5 (last offset in remote storage) and 11 for -6 (first offset not yet in remote
+    /// storage):
     ///
     /// ```
     /// # use kafka_wire::client::Client;
@@ -181,7 +184,7 @@ impl Client {
     /// # Errors
     /// Fails and leaves the buffer unchanged if:
     /// - `M` does not support `version`, or a value cannot be encoded in that version;
-    /// - `version` cannot carry a topic's only identifier, which is either its name or its id;
+    /// - a topic has only a name but `version` identifies topics by id, or vice versa;
     /// - the request has no response; or
     /// - the request is an Envelope whose inner header is malformed.
     pub fn enqueue_at<'de, M: Request + Codec<'de>>(
@@ -214,8 +217,8 @@ impl Client {
     /// oldest request in flight.
     ///
     /// # Errors
-    /// If no request is in flight, if the frame's correlation id is not the oldest request's, or if
-    /// its size or header is malformed. The connection is then out of sync; close it.
+    /// If no request is in flight, if the frame's correlation id does not match the oldest request,
+    /// or if the frame's size or header is malformed. The connection is then out of sync; close it.
     pub fn handle_frame(&mut self, frame: &Bytes) -> Result<ResponseFrame, ClientError> {
         Ok(self.handle_paired(frame)?.response)
     }

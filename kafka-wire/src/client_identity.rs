@@ -1,9 +1,10 @@
-//! Identifies the sender of a request, even if only the connection's first request names it (KIP-1313).
+//! Identifies the client that sent a request. With KIP-1313, only the first request on a connection
+//! has to carry the client's ids.
 //!
 //! Up to header version 2, every request carries the client id. Header version 3 adds a client
 //! instance id, which is a UUID. The first request with header version 3 on a connection carries
-//! both ids, and later requests inherit them. Requests with older headers may come before it, for
-//! example during version negotiation.
+//! both ids, and later requests inherit them. Requests with older headers may precede that first
+//! request, for example during version negotiation.
 //!
 //! [`IdentityReceiver`] tracks the sender of incoming requests, and [`IdentitySender`] writes the
 //! ids into outgoing requests. A gateway needs both, because it receives and forwards a request on
@@ -51,11 +52,13 @@
 //! [`ClientIdentity::write`] for its header.
 //!
 //! # Assumptions
-//! The KIP is accepted but not released. In Kafka's trunk of autumn 2026, header 3 is header 2 with the
-//! client instance id as tagged field 0, and clients still repeat both ids. According to the KIP, later
-//! requests omit them. Both forms are accepted here, but an id that differs from the first one is an
-//! error. A broker answers such errors with `INVALID_REQUEST`. The KIP reserves the UUIDs 0 and 1.
-//! `RequestHeader` gets a field for the id once a release of Kafka has one.
+//! KIP-1313 is accepted but not released. In Kafka's trunk of autumn 2026, header version 3 is
+//! version 2 plus the client instance id as tagged field 0. `RequestHeader` will get a field for
+//! this id once a Kafka release has that field. The KIP reserves the UUIDs 0 and 1.
+//!
+//! According to the KIP, requests after the first omit both ids, but the clients in trunk still
+//! repeat them. This module accepts both forms. A repeated id that differs from the id in the first
+//! request is an error, to which a broker responds with `INVALID_REQUEST`.
 
 use core::fmt;
 
@@ -147,7 +150,7 @@ pub enum IdentityError {
     ReservedInstanceId,
     /// The client instance id does not have sixteen bytes.
     MalformedInstanceId {
-        /// The number of bytes.
+        /// The actual length of the id, in bytes.
         length: usize,
     },
     /// A later request has a different client instance id than the first one.

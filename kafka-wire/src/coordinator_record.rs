@@ -67,8 +67,8 @@ pub struct CoordinatorRecord {
 /// A record's key with its undecoded message.
 #[derive(Clone, PartialEq, Eq)]
 pub struct CoordinatorKey {
-    /// The record type, which may be unknown. It matches the `api_key` of the key and value
-    /// schemas.
+    /// The record type number, which may be unknown to this crate. It matches the `api_key` of the
+    /// key and value schemas.
     pub record_type: i16,
     /// The key message.
     pub body: Bytes,
@@ -78,7 +78,7 @@ impl CoordinatorRecord {
     /// Splits a record's key and value.
     ///
     /// # Errors
-    /// If one of them has fewer than 2 bytes.
+    /// If the key or the value is shorter than 2 bytes.
     pub fn from_bytes(key: &Bytes, value: Option<&Bytes>) -> Result<Self, DecodeError> {
         Ok(Self {
             key: CoordinatorKey::from_bytes(key)?,
@@ -90,8 +90,8 @@ impl CoordinatorRecord {
     /// compile.
     ///
     /// # Errors
-    /// If the record has a type other than `M`, or if the key is not exactly one such message.
-    /// Offsets count from the key's first byte.
+    /// If the record type does not match `M`, or if the key does not contain exactly one `M`. Error
+    /// offsets are relative to the start of the key.
     pub fn decode_key<'de, M: KafkaMessage + Codec<'de>>(&'de self) -> Result<M, DecodeError> {
         self.key.message()
     }
@@ -100,8 +100,9 @@ impl CoordinatorRecord {
     /// other kinds do not compile.
     ///
     /// # Errors
-    /// If the record has a type other than `M`, if `M` does not have the version, or if the value
-    /// is not exactly one such message. Offsets count from the value's first byte.
+    /// If the record type does not match `M`, if `M` does not support the value's version, or if
+    /// the value does not contain exactly one `M`. Error offsets are relative to the start of the
+    /// value.
     pub fn decode_value<'de, M: KafkaMessage + Codec<'de>>(
         &'de self,
     ) -> Result<Option<M>, DecodeError> {

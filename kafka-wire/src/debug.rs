@@ -26,7 +26,7 @@ impl fmt::Debug for Brief<'_> {
     }
 }
 
-/// Prints only the number of bytes, `3 bytes`, because they may be a secret.
+/// Prints only the length of a buffer, such as `3 bytes`. Use it when the contents may be secret.
 pub(crate) struct Length(pub(crate) usize);
 
 impl fmt::Display for Length {

@@ -5,8 +5,8 @@ use core::fmt;
 /// A Kafka error code for a request or one of its parts, encoded as a big-endian int16. 0 means
 /// success.
 ///
-/// Every int16 is a valid `ErrorCode`. The codes of Kafka 4.4 have constants. A code of a later
-/// Kafka keeps its number.
+/// Every int16 is a valid `ErrorCode`. The codes of Kafka 4.4 have constants. A code from a later
+/// Kafka release has no constant, but its number is preserved.
 ///
 /// ```
 /// use kafka_wire::ErrorCode;
@@ -95,8 +95,8 @@ impl fmt::Debug for ErrorCode {
 
 impl core::error::Error for ErrorCode {}
 
-/// Turns the table into constants and lookups, like `apis!`. A row's doc comment becomes the
-/// constant's.
+/// Generates the `ErrorCode` constants and lookup functions from the table of error codes, as
+/// `apis!` does for API keys. A row's doc comment becomes the doc comment of its constant.
 macro_rules! error_codes {
     ($($(#[$doc:meta])* $code:literal, $name:ident $(, $retriable:ident)?;)*) => {
         use super::ErrorCode;

@@ -1,9 +1,9 @@
 //! Detects breaking schema changes in the wire format, in JSON and in source code.
 //!
-//! [`compare`] compares two versions of a schema, each a [`SCHEMA`](crate::KafkaMessage::SCHEMA) or
-//! read from a file. [`compare_all`] compares two sets of schemas. Both return every [`Difference`]
-//! with its message, field and versions, [what it breaks](Difference::breaks), and [for
-//! whom](Affected).
+//! [`compare`] compares two revisions of a schema. Each can be a derived
+//! [`SCHEMA`](crate::KafkaMessage::SCHEMA) or a schema read from a file. [`compare_all`] compares
+//! two sets of schemas. Both functions return every [`Difference`] with its message, field and
+//! versions, [what it breaks](Difference::breaks), and [which side is affected](Affected).
 //!
 //! | level | breaks | example |
 //! |---|---|---|
@@ -13,8 +13,8 @@
 //!
 //! The rules are those that Kafka's `MetadataSchemaCheckerTool` is meant to enforce, based on their
 //! effect on the wire format. Fields are matched by name, and a tag must keep its number. A field
-//! may become nullable but not the reverse, and new tagged fields are compatible. A version that
-//! the old request marks as unstable may change.
+//! may become nullable but not the reverse, and new tagged fields are compatible. If the old
+//! request schema marks its newest version as unstable, that version may change.
 //!
 //! [`assert_matches_kafka`] checks your struct against Kafka's definition of the message.
 //! [`assert_matches_schema`] checks it against a schema that you provide.
@@ -57,7 +57,7 @@ pub use set::compare_all;
 
 use crate::schemas::OwnedMessage;
 
-/// Returns all differences between two versions of a message, in field order.
+/// Returns all differences between the old and the new schema of a message, in field order.
 ///
 /// ```
 /// use kafka_wire::evolution::{compare, Level, Rule};

@@ -1,8 +1,8 @@
 //! Identifies unknown bytes, and finds messages embedded in `bytes` fields.
 //!
-//! [`guess`] lists the message types and versions that unknown bytes could be. [`inside`] decodes
-//! the content of opaque `bytes` and `records` fields: consumer subscriptions, the request in an
-//! Envelope, the records of Kafka's internal logs, compressed records, and secrets.
+//! [`guess`] lists the message types and versions that can decode a given byte string. [`inside`]
+//! decodes the content of opaque `bytes` and `records` fields: consumer subscriptions, the request
+//! in an Envelope, the records of Kafka's internal logs, compressed records, and secrets.
 //!
 //! ```
 //! use kafka_wire::explain::{Form, guess};

@@ -8,8 +8,8 @@
 //! - [`rename_record`] does the same in a record of Kafka's internal logs.
 //! - [`TopicNames`] maps topic ids to names. To avoid ids entirely, a gateway can advertise only
 //!   [`versions_with_topic_names`] in its ApiVersions response.
-//! - Each function that looks up schemas in the catalogue has a `_by` variant that takes them as
-//!   arguments, for custom messages, a fork or a newer Kafka.
+//! - Each function that looks up built-in schemas has a `_by` variant that takes the schemas as
+//!   arguments. Use these variants for custom messages, a fork or a newer Kafka.
 //! - The features `any-request` and `any-response` add enums of all requests and all responses.
 
 #[cfg(feature = "any-request")]

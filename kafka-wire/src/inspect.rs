@@ -1,9 +1,10 @@
 //! Schema-driven tools: samples, byte trees, dynamic values and schema export. They need only a
 //! [`SCHEMA`](crate::KafkaMessage::SCHEMA), so they also work with custom messages.
 //!
-//! Everything here decodes and encodes by the schema instead of the derived code. It needs a
-//! [`MessageSchema`](crate::MessageSchema) but no type, and the two implementations can check each
-//! other. It is as strict as derived decoding and gives the same errors, but it is slower.
+//! Everything in this module decodes and encodes by interpreting the schema instead of running
+//! derived code. It therefore needs only a [`MessageSchema`](crate::MessageSchema), not a Rust
+//! type, and the two implementations can be tested against each other. Schema-driven decoding is as
+//! strict as derived decoding and returns the same errors, but it is slower.
 //!
 //! ```
 //! use kafka_wire::inspect::{sample_frame, schema_json, Tree};

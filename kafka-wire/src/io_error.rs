@@ -72,8 +72,9 @@ impl From<ClientError> for io::Error {
     }
 }
 
-/// `PermissionDenied` if authentication fails, `InvalidData` for a protocol violation, and
-/// `InvalidInput` for API misuse. A wrapped [`ClientError`] uses its own conversion.
+/// The resulting error kind is `PermissionDenied` if authentication fails, `InvalidData` for a
+/// protocol violation, and `InvalidInput` for API misuse. A wrapped [`ClientError`] uses its own
+/// conversion.
 #[cfg(feature = "messages")]
 impl From<SaslError> for io::Error {
     fn from(error: SaslError) -> Self {

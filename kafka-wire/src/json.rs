@@ -1,8 +1,8 @@
 //! Converts any message, including yours, to and from Kafka's JSON.
 //!
-//! The format is that of the `…JsonConverter` classes that Kafka's generator writes. Kafka's
-//! request log, its dump tools and the `quorum-state` file use it; the latter has an additional
-//! key, `data_version`. A message is an object. The key of a field is the schema's name with a
+//! The format matches the `…JsonConverter` classes that Kafka's code generator produces. Kafka uses
+//! it in the request log, in the dump tools and in the `quorum-state` file, which has an additional
+//! `data_version` key. A message is a JSON object. Each field's key is its schema name with a
 //! lower-case first letter.
 //!
 //! | type | JSON |
@@ -16,23 +16,25 @@
 //! | struct, array, null | an object, an array, `null` |
 //!
 //! The object contains every field of the version, except tagged fields that hold their default.
-//! When parsing, a missing untagged field or an unknown key is an error. A field from another
-//! version is accepted, but encoding then rejects a non-default value, or drops it if the field is
-//! `ignorable`.
+//! When parsing, a missing untagged field or an unknown key is an error. Parsing accepts a field
+//! from another version. If that field has a non-default value, encoding then fails, or drops the
+//! value if the field is `ignorable`.
 //!
 //! JSON therefore cannot represent a tagged field that is present with its default value: `Some(0)`
-//! in a tagged `optional` field round-trips to `None`. To distinguish them, set the field's
-//! `default` or `none` to an unused value, such as -1.
+//! in a tagged `optional` field round-trips to `None`. To distinguish `Some(0)` from `None`, set
+//! the field's `default` or `none` to an unused value, such as -1.
 //!
-//! `serde_json` parses and prints the text. It rejects the escape of an unpaired surrogate,
-//! `"\ud800"`, which UTF-8 cannot represent. Java's converters accept it and write `?` instead,
-//! which changes the text.
+//! `serde_json` parses and prints the text. It rejects an escaped unpaired surrogate such as
+//! `"\ud800"`, which UTF-8 cannot represent. Java's converters accept such an escape and write `?`
+//! instead, which changes the text.
 //!
 //! Kafka's own format loses data in two places: it writes all records as `""`, and it omits unknown
 //! tagged fields. This module writes records as base64, which Kafka's converters can read, and
-//! stores unknown tagged fields [separately](Json::unknown_tagged_fields). It is also stricter:
-//! Kafka's converters ignore unknown keys, ignore whitespace and leftover bits in base64, and
-//! accept 128 to 256 for an int8, all of which are errors here.
+//! stores unknown tagged fields [separately](Json::unknown_tagged_fields).
+//!
+//! This module is also stricter than Kafka's converters. They ignore unknown keys, ignore
+//! whitespace and leftover bits in base64, and accept 128 to 256 for an int8. All of these are
+//! errors here.
 //!
 //! ```
 //! use kafka_wire::messages::EndQuorumEpochResponse;
@@ -178,8 +180,8 @@ fn of_own_bytes(error: Error) -> Error {
     }
 }
 
-/// Decode options with no memory limit. They are safe for this module's own output, whose values
-/// were already in memory.
+/// Decode options with no memory limit. This is safe for bytes that this module has just encoded,
+/// because their values were already in memory.
 fn unlimited() -> DecodeOptions {
     DecodeOptions::new().with_memory_limit(usize::MAX)
 }

@@ -44,11 +44,11 @@ extern crate alloc;
 // The derive generates paths that start with `::kafka_wire`, also in this crate.
 extern crate self as kafka_wire;
 
-// With `crate = …`, the expansion imports this one name.
+// With the `crate = …` attribute, the derive's generated code imports only this name.
 #[doc(hidden)]
 pub use __private as __kafka_wire;
 
-// Before the next module, so that rustc's notes print this path.
+// Declared before `__private`, so that rustc's diagnostics print the `compile_errors` path.
 #[doc(hidden)]
 #[allow(missing_docs)]
 pub mod compile_errors;

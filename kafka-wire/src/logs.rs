@@ -1,8 +1,9 @@
 //! Kafka's internal logs: their topic names, and enums of their records.
 //!
-//! Kafka keeps its state in topics. An enum with `#[kafka(records)]` lists the records of one such
-//! topic. The derive implements [`LogRecords`] for it, which decodes a record into the variant of
-//! its type and encodes it again. The `messages` feature has an enum for each of Kafka's logs.
+//! Kafka keeps its state in internal topics, called logs here. An enum with `#[kafka(records)]` has
+//! one variant per record type of a log. The derive implements [`LogRecords`] for the enum, which
+//! decodes a record into the matching variant and encodes it again. The `messages` feature has an
+//! enum for each of Kafka's logs.
 //!
 //! | log | records |
 //! |---|---|
@@ -12,14 +13,16 @@
 //! | [`SHARE_GROUP_STATE`] | `ShareGroupStateRecord` |
 //! | [`REMOTE_LOG_METADATA`] | `RemoteLogMetadataRecord` |
 //!
-//! Each log numbers its record types separately, so the bytes do not identify the log. A message
-//! names its log with `log = "…"`, and an enum that mixes logs does not compile.
+//! Each log numbers its record types separately, so a record's bytes do not tell you which log it
+//! is from. A message names its log with `log = "…"`, and an enum that mixes logs does not compile.
 //!
-//! There are two formats. Records of the metadata log and of the remote log metadata are entirely
-//! in the value ([`metadata_record`]); a variant holds one message of kind `metadata`. Records of
-//! the coordinators have their type in the key ([`coordinator_record`]); a variant holds a
-//! `coordinator_key` and an `Option` of a `coordinator_value`, where `None` deletes the earlier
-//! record with this key.
+//! There are two record formats:
+//!
+//! - The metadata log and the remote log metadata topic store the whole record in the value (see
+//!   [`metadata_record`]). An enum variant holds one message of kind `metadata`.
+//! - The coordinator logs store the record type in the key (see [`coordinator_record`]). An enum
+//!   variant holds a `coordinator_key` message and an optional `coordinator_value` message. A
+//!   `None` value is a tombstone, which deletes the earlier record with the same key.
 //!
 //! ```
 //! use bytes::Bytes;
@@ -92,7 +95,8 @@ pub const TRANSACTION_STATE: &str = "__transaction_state";
 /// The log of the share coordinator (KIP-932).
 pub const SHARE_GROUP_STATE: &str = "__share_group_state";
 
-/// The log of remote storage (KIP-405), unless a plugin keeps that metadata elsewhere.
+/// The topic that stores remote log metadata for tiered storage (KIP-405), unless a plugin keeps
+/// that metadata elsewhere.
 pub const REMOTE_LOG_METADATA: &str = "__remote_log_metadata";
 
 /// The topic names of all internal logs.
@@ -155,8 +159,8 @@ pub trait LogRecords<'de>: Sized {
         None
     }
 
-    /// Encodes a record's key and value, with the value's message in `version`. The fallback keeps
-    /// its own version, and a key always has version 0.
+    /// Encodes a record's key and value. The value is encoded in `version`, and the key always in
+    /// version 0. An undecoded record in the fallback variant keeps its original version.
     ///
     /// # Errors
     /// If the message does not have `version`, or if a value cannot be encoded in it.
@@ -177,7 +181,7 @@ pub trait LogRecords<'de>: Sized {
     }
 
     /// Decodes a record's key and value, such as those of a `records::Record`. Owned fields copy
-    /// them, and borrowed fields borrow from them.
+    /// from the input, and borrowed fields point into it.
     ///
     /// # Errors
     /// Same as [`from_bytes`](Self::from_bytes).

@@ -12,9 +12,9 @@ use crate::schema::MessageSchema;
 
 /// A message of Kafka's protocol: a request, a response, a header, or data inside a record.
 ///
-/// [`#[derive(KafkaMessage)]`](macro@crate::KafkaMessage) implements it. A message is only its
-/// body; [`frame`](crate::frame) adds and removes the header and the size. Generic code takes
-/// [`KafkaMessageOwned`] or [`RequestOwned`] as its bound.
+/// [`#[derive(KafkaMessage)]`](macro@crate::KafkaMessage) implements it. The methods encode and
+/// decode only the message body; [`frame`](crate::frame) adds and removes the header and the size
+/// prefix. In generic code, use [`KafkaMessageOwned`] or [`RequestOwned`] as the trait bound.
 ///
 /// ```
 /// use bytes::Bytes;
@@ -161,8 +161,8 @@ pub trait KafkaMessage: Sized {
         Writer::segments(|writer| self.write(writer, version))
     }
 
-    /// The encoded size in bytes. It is computed with [`Writer::count`], which avoids allocating
-    /// the buffer that [`to_bytes`](Self::to_bytes) would.
+    /// Returns the encoded size in bytes. Unlike [`to_bytes`](Self::to_bytes), this does not
+    /// allocate an output buffer, because it uses [`Writer::count`].
     ///
     /// # Errors
     /// Same as `to_bytes`.

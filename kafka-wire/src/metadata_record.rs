@@ -26,10 +26,10 @@ use crate::options::DecodeOptions;
 use crate::schema::{FieldSchema, FieldType, MessageKind, MessageSchema};
 use crate::version::ApiVersion;
 
-/// The only version of the frame.
+/// The only supported frame version, which is the first uvarint of a record's value.
 const FRAME_VERSION: i16 = 1;
 
-/// A record with a decoded frame and an undecoded message.
+/// A metadata record whose frame (record type and version) is decoded, but whose message is not.
 ///
 /// Re-encoding reproduces the original bytes, even if the record type or version is unknown.
 ///
@@ -58,7 +58,8 @@ const FRAME_VERSION: i16 = 1;
 /// ```
 #[derive(Clone, PartialEq, Eq)]
 pub struct MetadataRecord {
-    /// The record type, which may be unknown. It matches the `api_key` of the message's schema.
+    /// The record type number, which may be unknown to this crate. It matches the `api_key` of the
+    /// message's schema.
     pub record_type: i16,
     /// The message version, which may be unknown to this crate.
     pub version: ApiVersion,
@@ -92,8 +93,8 @@ impl MetadataRecord {
     /// Decodes the message. `M` must have the kind `metadata`; other kinds do not compile.
     ///
     /// # Errors
-    /// If the record has a type other than `M`, if `M` does not have the version, or if the body is
-    /// not exactly one such message. Offsets count from the first byte of the frame.
+    /// If the record type does not match `M`, if `M` does not support the record's version, or if
+    /// the body is not exactly one `M`. Error offsets are relative to the start of the frame.
     pub fn message<'de, M: KafkaMessage + Codec<'de>>(&'de self) -> Result<M, DecodeError> {
         self.message_with(&DecodeOptions::new())
     }
@@ -204,7 +205,7 @@ fn frame_version(reader: &mut Reader<'_>) -> Result<(), DecodeError> {
     Err(DecodeError::new(DecodeErrorKind::Other("unsupported version; expected 1"), offset))
 }
 
-/// A uvarint that must fit in a non-negative int16.
+/// Reads a uvarint that must fit in a non-negative int16.
 fn int16(reader: &mut Reader<'_>, field: &'static FieldSchema) -> Result<i16, DecodeError> {
     let offset = reader.offset();
     let overflow = |_| DecodeError::new(DecodeErrorKind::VarintOverflow, offset);

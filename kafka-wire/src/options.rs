@@ -24,8 +24,9 @@ impl Default for DecodeOptions {
 }
 
 impl DecodeOptions {
-    /// Creates the default options: Kafka's 100 MiB frame limit, a memory limit based on input
-    /// size, and misplaced tags rejected.
+    /// Creates the default options. The frame limit is 100 MiB as in Kafka, the memory limit
+    /// depends on the input size, and a known tag is rejected in versions where its field is not
+    /// tagged.
     #[must_use]
     pub const fn new() -> Self {
         Self { frame_limit: 100 << 20, memory_limit: None, keep_misplaced_tags: false }
@@ -48,8 +49,9 @@ impl DecodeOptions {
     /// times the length, and at least 1 MiB. Values that share or borrow the input do not count.
     ///
     /// `inspect::read` and `json::decode` need more memory than derived code, so their default
-    /// limit is six times higher. An explicit limit is not scaled, so they may reach it sooner. It
-    /// covers everything that they build: tree rows, dynamic values and JSON.
+    /// limit is six times higher. An explicit limit is not scaled, so these functions may reach it
+    /// sooner than derived code. The limit covers everything that they build: tree rows, dynamic
+    /// values and JSON.
     #[must_use]
     pub const fn memory_limit(&self, length: usize) -> usize {
         match self.memory_limit {
@@ -74,8 +76,10 @@ impl DecodeOptions {
         Self { memory_limit: Some(bytes), ..self }
     }
 
-    /// Whether a known tag is treated as unknown in a version where its field is not tagged. Enable
-    /// this in a proxy that must forward such fields. By default the tag is an error, as in Kafka.
+    /// Whether to keep a misplaced tag as an unknown tagged field. A tag is misplaced if the struct
+    /// declares it, but the field is not tagged in the version being decoded. By default a
+    /// misplaced tag is an error, as in Kafka. Enable this option in a proxy that must forward such
+    /// fields.
     #[must_use]
     pub const fn keep_misplaced_tags(&self) -> bool {
         self.keep_misplaced_tags

@@ -58,8 +58,8 @@ pub use request_info::RequestInfo;
 /// [`request`](Self::request) in the connection's order, and each response to
 /// [`response`](Self::response). After an error, the connection is out of sync; close it.
 ///
-/// It holds a few bytes and a `T` for each request in flight, and no part of a frame. To limit the
-/// number of requests, check [`len`](Self::len).
+/// A `Pairing` stores a few bytes and a `T` for each request in flight, and does not retain any
+/// frame data. To limit the number of requests, check [`len`](Self::len).
 #[derive(Debug)]
 pub struct Pairing<T = ()> {
     in_flight: VecDeque<InFlight<T>>,
@@ -71,7 +71,8 @@ pub struct Pairing<T = ()> {
 /// A request in flight.
 #[derive(Debug)]
 struct InFlight<T> {
-    /// The correlation id sent on this connection. If it was rewritten, `request` has the original.
+    /// The correlation id sent on this connection. If the id was rewritten, `request` holds the
+    /// original id.
     correlation_id: i32,
     request: RequestInfo,
     enveloped: Option<RequestInfo>,
@@ -139,7 +140,7 @@ impl<T> Pairing<T> {
         self.in_flight.is_empty()
     }
 
-    /// The oldest request in flight and its value. The next response answers it.
+    /// The oldest request in flight and its value. The next response must belong to this request.
     #[must_use]
     pub fn oldest(&self) -> Option<(&RequestInfo, &T)> {
         self.in_flight.front().map(|oldest| (&oldest.request, &oldest.value))
@@ -209,7 +210,7 @@ impl<T> Pairing<T> {
     /// Matches a response frame, including its size prefix, with the oldest request in flight.
     ///
     /// # Errors
-    /// If no request is in flight, if the correlation id is not the oldest request's, if the
+    /// If no request is in flight, if the correlation id does not match the oldest request, if the
     /// connection is closed, or if the frame's size or header is malformed. The request then stays
     /// in flight.
     pub fn response(&mut self, frame: &Bytes) -> Result<Paired<T>, PairingError> {

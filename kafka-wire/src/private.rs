@@ -1,5 +1,5 @@
-//! The items that the derive's expansions use. They are not public API, and change with the derive,
-//! which requires exactly this version.
+//! The items that the derive's generated code uses. They are not public API and can change in any
+//! release, so the derive requires exactly this version of the crate.
 
 use core::marker::PhantomData;
 
@@ -76,8 +76,8 @@ impl<T> Known<(T, T)> {
 pub trait Unknown {
     /// The wire type. Falls back to an unnamed struct if the type has no codec.
     const TYPE: FieldType = FieldType::Struct(&StructSchema::new("", &[]));
-    /// Whether the type is `Option` or `TaggedFields`. Misuse of these types is already reported on
-    /// the field.
+    /// Whether the type is `Option` or `TaggedFields`. Misuse of these two types is already
+    /// reported on the field, so other checks skip them.
     const IS_PLACED: bool = false;
     /// The request and response schemas. Falls back to placeholders if the type is not a request.
     const SCHEMAS: (&'static MessageSchema, &'static MessageSchema) = {
@@ -85,7 +85,8 @@ pub trait Unknown {
             &MessageSchema::new(MessageKind::Data, VersionRange::NONE, StructSchema::EMPTY);
         (NONE, NONE)
     };
-    /// The APIs of an enum of requests; none for any other type.
+    /// The APIs that the type lists if it is a request enum. Falls back to an empty list for any
+    /// other type.
     const INCLUDED: &'static [RequestApi] = &[];
     /// The schema of a log record message. Falls back to a placeholder for any other type.
     const MESSAGE: &'static MessageSchema = Self::SCHEMAS.0;
@@ -111,8 +112,9 @@ pub struct Nested<T, const DERIVED: bool>(PhantomData<T>);
 impl<T> DoesNotContainItself for Nested<fn(T), false> {}
 impl<T: DoesNotContainItself> DoesNotContainItself for Nested<fn(T), true> {}
 
-/// A deferred [`DoesNotContainItself`] bound for a message's field types. The lifetime parameter
-/// makes rustc check it where another type nests the message, not where the message is defined.
+/// A deferred [`DoesNotContainItself`] bound for a message's field types. Because of the lifetime
+/// parameter, rustc checks the bound only where the message is nested in another type, not where
+/// the message is defined.
 pub trait Through<'a> {}
 
 impl<T: DoesNotContainItself> Through<'_> for T {}

@@ -46,8 +46,8 @@ const HEAD: usize = 6;
 /// ```
 ///
 /// # Errors
-/// If the version is not 1, if the checksum does not match, or if the rest is not a list of
-/// entries.
+/// If the version is not 1, if the checksum does not match, or if the producer entries are
+/// malformed.
 pub fn decode(bytes: &Bytes) -> Result<ProducerSnapshot, DecodeError> {
     match bytes.split_first_chunk::<HEAD>() {
         Some(([0, 1, crc @ ..], rest)) if crc32c(rest).to_be_bytes() != *crc => {
@@ -59,8 +59,8 @@ pub fn decode(bytes: &Bytes) -> Result<ProducerSnapshot, DecodeError> {
     }
 }
 
-/// Encodes a file and appends it to `buf`. The checksum is computed, and the field `crc` is
-/// ignored.
+/// Encodes a producer snapshot file and appends it to `buf`. The checksum is computed from the
+/// encoded bytes, so `snapshot.crc` is ignored.
 ///
 /// # Errors
 /// If there are 2^31 entries or more. `buf` is then unchanged.

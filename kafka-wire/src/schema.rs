@@ -43,8 +43,9 @@ pub struct MessageSchema {
     /// The topic that stores this record type; `None` if unspecified or if the message is not a
     /// record.
     pub log: Option<&'static str>,
-    /// The header versions that the schema explicitly assigns to message versions. If empty, they
-    /// are derived from `flexible`. [`header_version`](Self::header_version) handles both cases.
+    /// The header versions that the schema explicitly assigns to message versions. If this list is
+    /// empty, the header versions are derived from `flexible`.
+    /// [`header_version`](Self::header_version) handles both cases.
     pub header_versions: &'static [HeaderVersion],
     /// The message's name and fields.
     pub root: StructSchema,
@@ -85,10 +86,11 @@ pub struct FieldSchema {
     pub(crate) repeats_versions: bool,
     /// Whether the field has the `optional` attribute, which encodes `None` as the default value.
     pub(crate) optional: bool,
-    /// Whether the field has `nullable = empty`: null decodes as an empty value, and is never
-    /// encoded.
+    /// Whether the field has `nullable = empty`: null is decoded as an empty value, and the encoder
+    /// never writes null.
     pub(crate) null_as_empty: bool,
-    /// Rust-side details used by the test assertions.
+    /// Properties of the Rust field that are not part of the wire format. The test assertions use
+    /// them.
     #[cfg(feature = "inspect")]
     pub(crate) rust: rust_field::RustField,
     /// The versions in which the field can be null. They may extend beyond `versions`.
@@ -157,7 +159,7 @@ pub enum DefaultValue {
     Text(&'static str),
     /// Null.
     Null,
-    /// An empty string, bytes, array, or a struct of defaults.
+    /// An empty string, byte string or array, or a struct whose fields all have their defaults.
     Empty,
 }
 

@@ -3,9 +3,9 @@
 //!
 //! [`Schemas`] reads schema files, checks them against the rules of Kafka's generator, and reports
 //! errors by file and line. An [`OwnedMessage`] is the schema of one message. A derived
-//! [`SCHEMA`](crate::KafkaMessage::SCHEMA) also converts into one, so you can compare both kinds.
-//! Tools that work on bytes need a `&'static MessageSchema`, because their errors refer to the
-//! schema; [`OwnedMessage::leak`] creates one.
+//! [`SCHEMA`](crate::KafkaMessage::SCHEMA) also converts into an `OwnedMessage`, so you can compare
+//! a derived schema with a schema file. Tools that work on bytes need a `&'static MessageSchema`,
+//! because their errors refer to the schema; [`OwnedMessage::leak`] creates one.
 //!
 //! Files are limited to 16 MiB, and struct nesting to 63 levels.
 //!
@@ -64,8 +64,8 @@ enum CheckScope {
 impl Schemas {
     /// Reads all `.json` files in a directory, recursively. Each directory is treated as one Kafka
     /// module: its record API keys must be unique, and every request must have its response. With
-    /// `strict`, anything that Kafka's newest generator rejects is an error. Otherwise, constructs
-    /// that older generators accept, and the private tags of forks, only produce a
+    /// `strict`, anything that Kafka's newest generator rejects is an error. Without `strict`, the
+    /// private tags of forks and any constructs that older generators accept produce only a
     /// [note](Self::notes).
     ///
     /// # Errors
@@ -128,8 +128,8 @@ impl Schemas {
         &self.errors
     }
 
-    /// Warnings about parts of the files that were ignored or reinterpreted. None affects the
-    /// encoding.
+    /// Warnings about parts of the files that were ignored or reinterpreted. These warnings never
+    /// affect the encoding.
     #[must_use]
     pub fn notes(&self) -> &[Error] {
         &self.notes

@@ -9,8 +9,8 @@ use crate::version::{ApiVersion, VersionRange};
 
 /// The versions that a peer supports, by API. An ApiVersions response lists them.
 ///
-/// A client picks the newest version that both sides support. A proxy advertises what both it and
-/// its server support:
+/// A client picks the newest version that both sides support. A proxy advertises the versions that
+/// both the proxy and the upstream server support:
 ///
 /// ```
 /// use kafka_wire::{ApiKey, SupportedVersions, VersionRange};

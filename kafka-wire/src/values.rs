@@ -2,16 +2,16 @@
 //!
 //! [`Values`] generates edge cases for codecs: numeric limits, lengths around uvarint boundaries,
 //! nulls, unknown tagged fields, and empty and nested arrays. [`smallest`] returns the value with
-//! the shortest encoding, and [`example`] a readable one for documentation. All need only the
-//! schema. You can get values as bytes, as a [`StructValue`], as the message's own type, or, with
-//! the `json` feature, as Kafka's JSON.
+//! the shortest encoding, and [`example`] returns a readable value for documentation. All three
+//! need only the schema. You can get values as bytes, as a [`StructValue`], as the message's own
+//! type, or, with the `json` feature, as Kafka's JSON.
 //!
 //! [`assert_round_trip`] is a one-line round-trip test for your struct.
 //!
 //! [`Versioned`] pairs a message with a version in which it can be encoded. With the `arbitrary`
-//! feature, it can be a fuzz target's input. With the `proptest` feature, it has a strategy, and
-//! the `strategy` module has strategies for a fixed version. Both features work with custom
-//! messages too.
+//! feature, it can be a fuzz target's input. With the `proptest` feature, it has a proptest
+//! strategy, and the `strategy` module has strategies for a fixed version. Both features work with
+//! custom messages too.
 //!
 //! ```
 //! use kafka_wire::messages::EndQuorumEpochRequest;
@@ -63,7 +63,8 @@ pub use smallest::smallest_json;
 pub use smallest::{smallest, smallest_bytes, smallest_message};
 pub use versioned::Versioned;
 
-/// The maximum number of array elements in a value, so that nested arrays stay small.
+/// The maximum total number of array elements in a generated value, which keeps nested arrays
+/// small.
 const ELEMENTS: usize = 64;
 /// The maximum total size of the strings and byte strings in a generated value.
 const BYTES: usize = 1 << 17;
@@ -164,7 +165,8 @@ impl Values {
         let mut value = StructValue::new(schema);
         for (field, place) in value.fields_mut() {
             let is_present = field.versions.contains(at.version);
-            // Records that are null by default get a value if the version does not allow null.
+            // A records field can default to null. It must get a value if this version does not
+            // allow null.
             let must = is_present && *place == Value::Null && !field.is_nullable(at.version);
             if must || (is_present || field.ignorable) && self.random.below(5) > 0 {
                 *place = self.field(field, at);

@@ -25,7 +25,7 @@ use crate::version::ApiVersion;
 /// The size of the version, an int16.
 pub(crate) const PREFIX: usize = 2;
 
-/// A decoded version and an undecoded message.
+/// A version-prefixed message, split into its decoded version and its undecoded body.
 ///
 /// Re-encoding reproduces the original bytes, even if the version is unknown.
 ///
@@ -74,8 +74,8 @@ impl VersionPrefixed {
     /// Decodes the message.
     ///
     /// # Errors
-    /// If `M` does not have the version, or if the body is not exactly one such message. Offsets
-    /// count from the version's first byte.
+    /// If `M` does not support the version, or if the body is not exactly one `M`. Error offsets
+    /// are relative to the start of the version prefix.
     pub fn message<'de, M: KafkaMessage + Codec<'de>>(&'de self) -> Result<M, DecodeError> {
         self.message_with(&DecodeOptions::new())
     }
@@ -93,7 +93,8 @@ impl VersionPrefixed {
     }
 
     /// Decodes with forward compatibility, as the consumer protocol requires. If the version is
-    /// newer than `M` supports, it decodes the newest version of `M`. Trailing bytes are skipped.
+    /// newer than `M` supports, the body is decoded as the newest version of `M`. Trailing bytes
+    /// are skipped.
     ///
     /// ```
     /// use bytes::Bytes;
@@ -109,8 +110,8 @@ impl VersionPrefixed {
     /// ```
     ///
     /// # Errors
-    /// If the version is older than those of `M`, or if the body does not start with such a
-    /// message. Offsets count from the version's first byte.
+    /// If the version is older than any that `M` supports, or if the body does not start with a
+    /// valid `M`. Error offsets are relative to the start of the version prefix.
     pub fn newest<'de, M: KafkaMessage + Codec<'de>>(&'de self) -> Result<M, DecodeError> {
         self.newest_with(&DecodeOptions::new())
     }

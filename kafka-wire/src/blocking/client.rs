@@ -144,7 +144,7 @@ impl<S: Read + Write> Client<S> {
         self.send_from(request, 0)
     }
 
-    /// Same as [`send`](Self::send), in version `least` or newer: see
+    /// Same as [`send`](Self::send), but requires version `least` or newer. See
     /// [`enqueue_from`](Inner::enqueue_from).
     ///
     /// # Errors
@@ -205,8 +205,8 @@ impl<S: Read + Write> Client<S> {
         call.decode_with(&frame, self.inner.options())
     }
 
-    /// Skips the responses to calls that timed out. The server may not accept a new request until
-    /// they are read.
+    /// Reads and discards the late responses to calls that timed out. The server may not accept a
+    /// new request until those responses are read.
     fn skip_responses(&mut self) -> Result<(), ClientError> {
         while self.inner.in_flight() > 0 {
             let frame = self.exchange()?;

@@ -41,8 +41,10 @@ impl Client {
         self.enqueue_at(&request, version.unwrap_or(newest), out)
     }
 
-    /// Stores the server's versions from an ApiVersions response. If the server does not support
-    /// the `asked` version, returns the version to retry with, chosen from the response (KIP-511).
+    /// Handles an ApiVersions response. `asked` is the version in which the request was sent.
+    ///
+    /// On success, stores the server's supported versions and returns `None`. If the server does
+    /// not support `asked`, returns the version to retry with, chosen from the response (KIP-511).
     ///
     /// # Errors
     /// If the response has an error other than `UNSUPPORTED_VERSION`, or offers no lower version to

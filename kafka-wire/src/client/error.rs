@@ -43,7 +43,7 @@ pub enum ClientError {
     TopicsLost {
         /// The request's API key.
         api_key: ApiKey,
-        /// The version that was chosen, or the newest one that both sides support.
+        /// The version that the caller chose, or else the newest version that both sides support.
         version: ApiVersion,
     },
 }

@@ -1,6 +1,6 @@
-//! Finds single values in an encoded message by its schema.
+//! Finds individual values in an encoded message, using its schema.
 //!
-//! It reads from a [`Buf`] to avoid copying a request's records.
+//! The scan reads from a [`Buf`] to avoid copying a request's records.
 
 use bytes::Buf;
 

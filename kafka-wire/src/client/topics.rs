@@ -1,7 +1,7 @@
 //! Checks that a request's topics can still be identified in the chosen version (KIP-516).
 //!
-//! Where an API changed from names to ids, both fields are `ignorable`, so encoding drops the one
-//! that a version lacks without an error.
+//! In an API that switched from topic names to topic ids, both fields are `ignorable`. Encoding
+//! therefore silently drops the field that the version does not have.
 
 use alloc::vec::Vec;
 
@@ -48,7 +48,8 @@ pub(super) fn are_lost<'de, M: Request + Codec<'de>>(request: &M, version: ApiVe
     }
 }
 
-/// For each topic of an encoded request, whether it has a name or an id.
+/// Returns one flag per topic in an encoded request, set if the topic has a non-empty name or a
+/// nonzero id. Returns `None` if the bytes are malformed.
 fn identified(
     schema: &'static MessageSchema,
     version: ApiVersion,
@@ -69,7 +70,8 @@ fn identified(
     Some(topics)
 }
 
-/// The first of `versions` in which this struct, or one inside it, has a topic id.
+/// Returns the first of `versions` in which `schema` or one of its nested structs has a topic id
+/// field.
 const fn first_with_ids(schema: &StructSchema, versions: VersionRange) -> Option<ApiVersion> {
     let mut fields = schema.fields;
     while let [field, rest @ ..] = fields {

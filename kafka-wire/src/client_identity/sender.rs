@@ -42,8 +42,8 @@ impl IdentitySender {
     /// assert!(header.unknown_tagged_fields.is_empty());
     /// ```
     ///
-    /// If you do not send the request after all, close the connection, or call
-    /// [`start_again`](Self::start_again) before the next one.
+    /// If you call this method but do not send the request, either close the connection or call
+    /// [`start_again`](Self::start_again) before the next request.
     pub fn write(
         &mut self,
         header: &mut RequestHeader,

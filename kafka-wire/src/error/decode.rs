@@ -43,7 +43,7 @@ pub enum DecodeErrorKind {
     },
     /// A length or count below -1.
     NegativeLength {
-        /// The length.
+        /// The negative length or count that was decoded.
         length: i32,
     },
     /// A string of more than 32767 bytes.
@@ -53,7 +53,7 @@ pub enum DecodeErrorKind {
     },
     /// A length or count of 2^31 or more.
     LengthTooLarge {
-        /// The length.
+        /// The length or count that was decoded.
         length: u32,
     },
     /// An array's element count is too large for the remaining input.
@@ -62,7 +62,7 @@ pub enum DecodeErrorKind {
         count: usize,
         /// The smallest size of an element in bytes.
         element: usize,
-        /// The bytes that remain.
+        /// The number of bytes left in the input.
         remaining: usize,
     },
     /// Null where a value is required.
@@ -76,7 +76,7 @@ pub enum DecodeErrorKind {
     VarintOverflow,
     /// A tag that is not greater than the previous one.
     TagOrder {
-        /// The tag.
+        /// The tag that is duplicated or out of order.
         tag: u32,
         /// The previous tag.
         previous: u32,
@@ -86,7 +86,8 @@ pub enum DecodeErrorKind {
         /// The tag.
         tag: u32,
     },
-    /// A known tag in a version where its field is not tagged. See
+    /// The input contains a tag that the struct declares, but the field is not tagged in this
+    /// version. See
     /// [`DecodeOptions::keep_misplaced_tags`](crate::DecodeOptions::keep_misplaced_tags).
     MisplacedTag {
         /// The tag.
@@ -97,33 +98,33 @@ pub enum DecodeErrorKind {
         /// The number of trailing bytes.
         remaining: usize,
     },
-    /// A version that the message does not have.
+    /// The message does not support the requested version.
     UnsupportedVersion {
-        /// The versions of the message.
+        /// The versions that the message supports.
         versions: VersionRange,
     },
     /// Decoding would exceed [`DecodeOptions::memory_limit`](crate::DecodeOptions::memory_limit).
     MemoryLimit {
         /// The bytes that decoding tried to reserve.
         needed: usize,
-        /// What remained of the limit, in bytes.
+        /// The number of bytes still available under the memory limit.
         remaining: usize,
-        /// The limit; `None` for a limit of 4 GiB or more.
+        /// The memory limit in bytes; `None` if the limit is 4 GiB or more.
         limit: Option<u32>,
     },
     /// A frame larger than [`DecodeOptions::frame_limit`](crate::DecodeOptions::frame_limit).
     FrameTooLarge {
-        /// The claimed size.
+        /// The frame size in bytes, according to the size prefix.
         size: usize,
-        /// The limit.
+        /// The frame limit in bytes.
         limit: usize,
     },
     /// A negative frame size.
     NegativeFrameSize {
-        /// The size.
+        /// The value of the size prefix.
         size: i32,
     },
-    /// The bytes read as the frame size look like the start of another protocol, such as HTTP.
+    /// The frame's size prefix looks like the start of another protocol, such as HTTP.
     NotKafka(Protocol),
     /// A frame with an unknown API key, or with a different one than expected.
     UnexpectedApiKey {

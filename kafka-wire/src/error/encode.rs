@@ -31,7 +31,8 @@ pub struct EncodeError(Box<Located<EncodeErrorKind>>);
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum EncodeErrorKind {
-    /// A non-default value in a field that is absent from this version and not `ignorable`.
+    /// A field has a non-default value, but the target version does not have the field, and the
+    /// field is not `ignorable`.
     FieldNotInVersion {
         /// The versions that have the field.
         versions: VersionRange,
@@ -51,12 +52,13 @@ pub enum EncodeErrorKind {
         /// The length or the count.
         length: usize,
     },
-    /// An unknown tag of 2^31 or more.
+    /// An unknown tagged field has a tag of 2^31 or more.
     TagTooLarge {
         /// The tag.
         tag: u32,
     },
-    /// Unknown tagged fields in a version without tag sections.
+    /// A struct holds unknown tagged fields, but the target version is not flexible and so cannot
+    /// encode them.
     TagsNotFlexible {
         /// The lowest unknown tag.
         tag: u32,
@@ -66,9 +68,9 @@ pub enum EncodeErrorKind {
         /// The tag.
         tag: u32,
     },
-    /// A version that the message does not have.
+    /// The message does not support the requested version.
     UnsupportedVersion {
-        /// The versions of the message.
+        /// The versions that the message supports.
         versions: VersionRange,
     },
     /// A record batch that cannot be built.
@@ -88,7 +90,7 @@ impl EncodeError {
         Self(Box::new(Located::new(kind, None)))
     }
 
-    /// Creates an error in the tagged field with this tag.
+    /// Creates an error whose path points to the tagged field with `tag`.
     #[cold]
     #[must_use]
     pub(crate) fn in_tag(kind: EncodeErrorKind, tag: u32) -> Self {

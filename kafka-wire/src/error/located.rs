@@ -51,7 +51,7 @@ impl<K: fmt::Debug> Located<K> {
 /// Implements the methods shared by decoding and encoding errors. `$error` wraps a boxed
 /// [`Located`].
 ///
-/// `$complete` is a method that fills in details from the field's schema.
+/// `$complete` optionally names a method that adds details from the field's schema to the error.
 macro_rules! located {
     ($error:ident, $kind:ident $(, $complete:ident)?) => {
         impl $error {

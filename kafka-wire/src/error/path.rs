@@ -25,8 +25,8 @@ pub enum PathSegment {
 }
 
 /// The path from a message to a part of it: `FetchRequest.topics[3].partitions[7].leader_epoch`. A
-/// tagged field is followed by its tag: `FetchRequest.replica_state (tag 1).replica_id`. An unknown
-/// tagged field is `tagged_fields (tag 9)`.
+/// tagged field is displayed with its tag: `FetchRequest.replica_state (tag 1).replica_id`. An
+/// unknown tagged field is `tagged_fields (tag 9)`.
 ///
 /// [`Display`](fmt::Display) uses the Rust field names; `{:#}` uses the names in Kafka's schema.
 #[derive(Clone, Default, PartialEq)]
@@ -49,7 +49,7 @@ impl Path {
         path
     }
 
-    /// The message, if known.
+    /// The schema of the message at the root of the path, if known.
     #[must_use]
     pub fn message(&self) -> Option<&'static MessageSchema> {
         self.message
@@ -98,8 +98,9 @@ impl Path {
 
     /// Sets the message at the root of the path, unless it is already set.
     ///
-    /// Also converts the segments that refer to known tagged fields into `TaggedField`, because
-    /// they are first recorded as a bare tag number or a plain field.
+    /// Also converts each segment that refers to a known tagged field into a `TaggedField` segment.
+    /// Until the message is known, such a segment is recorded as a bare tag number or as a plain
+    /// field.
     pub(crate) fn set_message(&mut self, message: &'static MessageSchema, version: ApiVersion) {
         if self.message.is_some() {
             return;

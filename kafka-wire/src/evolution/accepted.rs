@@ -80,7 +80,8 @@ impl Accepted {
         Some(reason)
     }
 
-    /// The lines that match none of these differences and can be removed.
+    /// Returns the keys of the allowlist entries that match none of `differences`. These entries
+    /// can be removed.
     pub fn unused<'a>(&'a self, differences: &'a [Difference]) -> impl Iterator<Item = &'a str> {
         let used: HashSet<String> = differences.iter().map(Difference::key).collect();
         self.lines.iter().map(|(key, _)| key.as_str()).filter(move |key| !used.contains(*key))

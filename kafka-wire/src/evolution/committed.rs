@@ -15,14 +15,14 @@ use crate::schemas::{OwnedMessage, Schemas, disk};
 const VARIABLE: &str = "KAFKA_SCHEMAS";
 const ACCEPTED: &str = "accepted.txt";
 
-/// Asserts that structs are compatible with the schemas in the directory `folder`. It holds one
-/// file per message, written by [`schema_json`](crate::inspect::schema_json). A relative path is
-/// resolved against the package under test.
+/// Asserts that structs are compatible with the schemas in the directory `folder`. The directory
+/// holds one file per message, written by [`schema_json`](crate::inspect::schema_json). A relative
+/// path is resolved against the package under test.
 ///
 /// At each release, run `KAFKA_SCHEMAS=write cargo test` and commit the directory, so that the test
 /// compares against what is deployed. Compatible changes pass. To accept a breaking change, add a
-/// line with a reason to `accepted.txt` in that directory; the panic message shows the line. The
-/// schemas are not rewritten while any breaking change is unaccepted.
+/// line with a reason to `accepted.txt` in that directory; the panic message shows the line to add.
+/// The schema files are rewritten only if every breaking change has been accepted.
 ///
 /// # Panics
 /// If a change breaks wire compatibility, or if a schema is not committed. The message explains how
@@ -34,7 +34,8 @@ pub fn assert_compatible(folder: impl AsRef<Path>, schemas: &[&'static MessageSc
     }
 }
 
-/// Same as [`assert_compatible`], for any level, with a `Result` instead of a panic.
+/// Same as [`assert_compatible`], but checks compatibility at the given `level`, and returns an
+/// error instead of panicking.
 ///
 /// # Errors
 /// Returns the message that [`assert_compatible`] would panic with.

@@ -8,12 +8,12 @@ use crate::version::VersionRange;
 /// What a change can break. Each level includes the ones before it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub enum Level {
-    /// The bytes that programs exchange or store in logs.
+    /// The change breaks the binary encoding that programs exchange or store in logs.
     #[default]
     Wire,
-    /// Kafka's JSON.
+    /// The change breaks the message's representation in Kafka's JSON format.
     Json,
-    /// Source code that uses the structs.
+    /// The change breaks source code that uses the structs.
     Source,
 }
 
@@ -107,7 +107,7 @@ rules! {
     OldVersionsGone = "old-versions-gone",
     /// Newer versions were added.
     VersionsNew = "versions-new",
-    /// Versions before the oldest one were added.
+    /// Versions were added below the old schema's lowest version.
     OldVersionsBack = "old-versions-back",
     /// Versions became flexible, or stopped being flexible.
     Flexible = "flexible",
@@ -129,7 +129,8 @@ rules! {
     Type = "type",
     /// A struct was renamed.
     StructRenamed = "struct-renamed",
-    /// A field is no longer nullable, or a struct gained or lost its presence byte.
+    /// A field is no longer nullable, or a struct field gained or lost the byte that marks it as
+    /// null or present.
     Nullability = "nullability",
     /// A field became nullable.
     NullableNow = "nullable-now",
@@ -161,7 +162,7 @@ impl Rule {
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Difference {
-    /// The message's name; the new one if it changed.
+    /// The message's name. If the message was renamed, this is the new name.
     pub message: String,
     /// The field's path using schema names, such as `Topics.Partitions.LeaderEpoch`; empty for a
     /// message-level difference.
@@ -179,7 +180,7 @@ pub struct Difference {
 }
 
 impl Difference {
-    /// Whether the change breaks anything that `level` covers.
+    /// Whether the change is breaking at `level` or at a lower level.
     #[must_use]
     pub fn is_violation(&self, level: Level) -> bool {
         self.breaks.is_some_and(|breaks| breaks <= level)
@@ -194,7 +195,8 @@ impl Difference {
         }
     }
 
-    /// The difference's key in a file of accepted changes: `FetchRequest.MaxBytes default 4-18`.
+    /// Returns the text that identifies this difference in a file of accepted changes, such as
+    /// `FetchRequest.MaxBytes default 4-18`.
     #[must_use]
     pub fn key(&self) -> String {
         format!("{} {} {}", self.place(), self.rule.name(), self.versions)

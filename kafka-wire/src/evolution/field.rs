@@ -1,4 +1,4 @@
-//! Compares two versions of a field.
+//! Compares the old and the new definition of a field.
 
 use super::difference::{Affected, Level, Rule};
 use super::message::{Comparison, Within};
@@ -8,7 +8,8 @@ use crate::schemas::{OwnedDefault, OwnedField, OwnedType};
 use crate::version::VersionRange;
 
 impl Comparison<'_> {
-    /// Compares a field in the versions that both structs have.
+    /// Compares the old and the new definition of a field, in the versions that both enclosing
+    /// structs support.
     pub(super) fn field(
         &mut self,
         old: &OwnedField,

@@ -25,7 +25,7 @@ pub struct Mismatch {
     /// The field's path, using your names: `Fetch.topics.partitions.epoch`. For a missing field,
     /// this is the struct's path.
     pub place: String,
-    /// A description of the difference, followed by `;` and the suggested fix.
+    /// A description of the difference, followed by a semicolon and the suggested fix.
     pub text: String,
 }
 
@@ -52,14 +52,15 @@ impl fmt::Display for Mismatch {
 /// | whether your adapter can decode a default that Kafka's schema states | other values that an adapter rejects |
 /// | swapped fields that use Kafka's names, with or without a unit such as `_ms` | custom names, so **two swapped fields of the same type can go undetected** |
 ///
-/// `None` may also be -1 for the ReplicaId of OffsetForLeaderEpoch. Its default is -2, but consumers send -1.
+/// As an exception, the ReplicaId of OffsetForLeaderEpoch may encode `None` as -1. Kafka's schema
+/// gives that field the default -2, but consumers send -1.
 ///
 /// Some conventions are not in the schema, so the assertion cannot check them:
 ///
 /// - Peers send -1 for "none" in fields such as the InitProducerId timeout, and [`Millis`](crate::Millis)
 ///   rejects that value at run time. Make such a field an `Option` with `none = -1`.
-/// - Null can differ from empty in a response too. In StreamsGroupHeartbeat it means "unchanged", and
-///   `nullable = empty` loses that information.
+/// - Null and empty can have different meanings, even in a response. In StreamsGroupHeartbeat, null
+///   means "unchanged", and `nullable = empty` loses that information.
 ///
 /// The assertion trusts the `TYPE` of a hand-written [`Codec`](crate::Codec). To accept a difference, use
 /// [`assert_matches_kafka_except`]. To check versions that Kafka 4.0 removed, use [`assert_matches_schema`].
@@ -98,8 +99,9 @@ pub fn assert_matches_kafka<M: KafkaMessage>() {
     assert_matches_kafka_except::<M>(&[]);
 }
 
-/// Same as [`assert_matches_kafka`], but accepts all differences at these paths. A path is the
-/// [`place`](Mismatch::place) that starts a line of the report. It does not cover the fields below it.
+/// Same as [`assert_matches_kafka`], but ignores all differences at the field paths in `accepted`.
+/// Write each path as it appears at the start of a line in the failure report (see
+/// [`place`](Mismatch::place)). A path does not cover the fields nested below it.
 ///
 /// ```
 /// use kafka_wire::{ErrorCode, KafkaMessage};
@@ -119,7 +121,8 @@ pub fn assert_matches_kafka<M: KafkaMessage>() {
 /// ```
 ///
 /// # Panics
-/// If there is any other difference, or if an accepted path has no difference.
+/// If there is a difference at a path that is not in `accepted`, or if a path in `accepted` has no
+/// difference.
 #[track_caller]
 pub fn assert_matches_kafka_except<M: KafkaMessage>(accepted: &[&str]) {
     assert_accepted(M::SCHEMA, &differences_from_kafka(M::SCHEMA), accepted);
@@ -151,8 +154,8 @@ fn assert_accepted(own: &MessageSchema, differences: &[Mismatch], accepted: &[&s
     assert!(lines.is_empty(), "{} differs from Kafka's message:{lines}", own.name());
 }
 
-/// Returns the differences that [`assert_matches_kafka`] reports for this schema. It also reports a
-/// difference if Kafka has no such message or supports none of its versions.
+/// Returns the differences that [`assert_matches_kafka`] reports for this schema. A difference is
+/// also reported if Kafka has no matching message, or supports none of the versions of `own`.
 #[must_use]
 pub fn differences_from_kafka(own: &MessageSchema) -> Vec<Mismatch> {
     match kafkas_message(own) {

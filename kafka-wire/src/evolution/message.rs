@@ -1,4 +1,4 @@
-//! Compares two versions of a message.
+//! Compares the old and the new schema of a message.
 
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -24,7 +24,8 @@ pub(super) struct Comparison<'m> {
     pub(super) new: &'m OwnedMessage,
     /// The old message's unstable version, in which wire changes are allowed.
     unstable: Option<ApiVersion>,
-    /// The structs compared so far, with their versions, because several fields can share a struct.
+    /// The pairs of structs already compared, with their versions. Several fields can share a
+    /// struct, and this set avoids comparing it twice.
     seen: HashSet<(*const OwnedStruct, *const OwnedStruct, VersionRange)>,
     found: Vec<Difference>,
 }
@@ -181,8 +182,8 @@ impl Comparison<'_> {
         self.seen.insert((Arc::as_ptr(old), Arc::as_ptr(new), versions))
     }
 
-    /// Records a wire-breaking change. A field change limited to the unstable version counts only
-    /// as source-breaking.
+    /// Records a change that breaks wire compatibility. If a field changes only in the old
+    /// message's unstable version, the change is recorded as breaking source code instead.
     pub(super) fn wire(
         &mut self,
         rule: Rule,

@@ -26,13 +26,13 @@ pub(super) fn moved(old_numbers: &[usize]) -> Vec<usize> {
     (0..old_numbers.len()).filter(|&place| stays.get(place) == Some(&false)).collect()
 }
 
-/// An index for finding the fields that a moved field has jumped over. Prefix maximums and suffix
-/// minimums let each search stop early.
+/// An index that finds the fields whose order changed relative to a moved field. It stores prefix
+/// maximums and suffix minimums so that each search can stop early.
 pub(super) struct Inversions<'n> {
     old_numbers: &'n [usize],
-    /// The prefix maximums of the old indexes.
+    /// For each position, the highest old index at or before that position.
     highest: Vec<usize>,
-    /// The suffix minimums of the old indexes.
+    /// For each position, the lowest old index at or after that position.
     lowest: Vec<usize>,
 }
 

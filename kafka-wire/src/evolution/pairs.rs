@@ -16,7 +16,8 @@ pub(super) struct Pair<'m> {
     pub(super) new: &'m OwnedField,
 }
 
-/// Matches fields by name, and renamed fields by position.
+/// Matches the old struct's fields with the new struct's. Fields are matched by name first, and
+/// then by position to detect renames.
 ///
 /// Fields with the same name but no common version are matched last, because a name can be reused.
 /// For example, Kafka 4.3 renamed a field and gave its old name to a new field in the next version.
@@ -114,8 +115,8 @@ impl<'m> Places<'m> {
     }
 }
 
-/// The versions in which a field is encoded inline. They form a single range, because a tagged
-/// field stays tagged in all later versions.
+/// The versions in which a field is encoded inline. These versions form a single range, because a
+/// tagged field stays tagged in all later versions.
 pub(super) fn positional(field: &OwnedField, versions: VersionRange) -> VersionRange {
     let here = field.versions.intersect(versions);
     without(here, field.tagged_versions).next().unwrap_or(VersionRange::NONE)

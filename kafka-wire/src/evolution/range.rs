@@ -2,7 +2,7 @@
 
 use crate::version::{ApiVersion, VersionRange};
 
-/// The versions in `range` but not in `other`: at most two ranges.
+/// Returns the versions that are in `range` but not in `other`, as at most two ranges.
 pub(super) fn without(
     range: VersionRange,
     other: VersionRange,

@@ -52,7 +52,7 @@ fn added(message: &OwnedMessage, index: &Index<'_>) -> Option<Difference> {
     })
 }
 
-/// The old messages and their indexes, by name and by API key.
+/// Lookup tables that find an old message, and its position in the old set, by name or by API key.
 struct Index<'m> {
     by_name: HashMap<&'m str, usize>,
     by_key: HashMap<Option<i16>, Vec<(usize, &'m OwnedMessage)>>,
@@ -77,7 +77,7 @@ impl<'m> Index<'m> {
         self.by_key.get(&message.api_key).into_iter().flatten().copied()
     }
 
-    /// The index of the matching old message.
+    /// Returns the position of the old message that corresponds to the new `message`.
     fn partner(&self, message: &OwnedMessage) -> Option<usize> {
         let is_renamed = |(_, before): &(usize, &OwnedMessage)| {
             is_alive(before)

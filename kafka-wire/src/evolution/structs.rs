@@ -1,4 +1,4 @@
-//! Compares two versions of a struct.
+//! Compares the old and the new definition of a struct.
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
@@ -55,8 +55,8 @@ impl Comparison<'_> {
         }
     }
 
-    /// Reports a removed field. If another field reuses its tag, the reuse is reported on that
-    /// field.
+    /// Reports a removed field. If a `successor` field reuses the removed field's tag, the reuse is
+    /// reported on the successor instead.
     fn gone(
         &mut self,
         field: &OwnedField,

@@ -1,4 +1,4 @@
-//! A message inside the bytes of a field.
+//! Messages embedded in `bytes` fields.
 
 use core::fmt;
 
@@ -15,7 +15,8 @@ use crate::options::DecodeOptions;
 use crate::schema::MessageSchema;
 use crate::version::ApiVersion;
 
-/// A message inside the bytes of a field.
+/// An encoded message that is embedded in a `bytes` field of another message, or in a record's key
+/// or value.
 #[derive(Clone, Copy)]
 #[non_exhaustive]
 pub struct Embedded<'a> {
@@ -25,7 +26,7 @@ pub struct Embedded<'a> {
     pub version: ApiVersion,
     /// The framing around the message in `bytes`.
     pub form: Form,
-    /// The bytes of the field.
+    /// The encoded message, including its framing.
     pub bytes: &'a [u8],
 }
 
@@ -51,7 +52,7 @@ impl<'a> Embedded<'a> {
         Self { schema, version, form, bytes }
     }
 
-    /// Decodes the message into a tree. Its offsets are relative to the end of the
+    /// Decodes the message into a tree. The tree's offsets are relative to the end of the
     /// [`prefix`](Self::prefix).
     #[must_use]
     pub fn tree(&self, options: &DecodeOptions) -> Tree<'a> {
@@ -64,8 +65,8 @@ impl<'a> Embedded<'a> {
         self.form.prefix(self.bytes)
     }
 
-    /// A version-prefixed message, such as a subscription or principal. An unknown newer version is
-    /// read as the newest known one.
+    /// Identifies a version-prefixed message, such as a subscription or principal. A version newer
+    /// than `schema` supports is read as the newest supported version.
     fn versioned(schema: &'static MessageSchema, bytes: &'a [u8]) -> Option<Self> {
         let version = i16::from_be_bytes(*bytes.first_chunk()?).min(schema.versions.max());
         schema.versions.contains(version).then(|| Self::new(schema, version, Form::Prefixed, bytes))
@@ -85,7 +86,7 @@ impl<'a> Embedded<'a> {
 /// A group's protocol type, which determines the format of its members' metadata.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum ProtocolType {
-    /// The message's version has no protocol type.
+    /// The protocol type is unknown, because this version of the message has no field for it.
     Absent,
     Consumer,
     Other,
@@ -128,7 +129,8 @@ pub(super) fn embedded<'a>(
     match protocol_type {
         ProtocolType::Consumer => Some(embedded),
         ProtocolType::Other => None,
-        // The metadata of another protocol rarely decodes as a consumer's by chance.
+        // Assume the consumer protocol if the bytes decode, because another protocol's metadata
+        // rarely does so by chance.
         ProtocolType::Absent => Some(embedded).filter(|it| it.tree(options).error().is_none()),
     }
 }

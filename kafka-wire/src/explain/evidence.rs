@@ -43,7 +43,7 @@ impl Evidence {
         evidence
     }
 
-    /// The reasons for the guess, in words.
+    /// Returns human-readable reasons that support the guess.
     pub(super) fn reasons(&self) -> Vec<String> {
         let mut reasons = Vec::new();
         if self.checksums > 0 {

@@ -29,8 +29,8 @@ impl Form {
     pub(super) const ALL: [Self; 5] =
         [Self::Frame, Self::WithoutSize, Self::Body, Self::Prefixed, Self::MetadataRecord];
 
-    /// Decodes `bytes` with this framing into a tree. Its offsets exclude any version or record
-    /// type prefix.
+    /// Decodes `bytes` with this framing into a tree. If there is a version or record type prefix,
+    /// the tree's offsets are relative to the end of that prefix.
     #[must_use]
     pub fn tree<'a>(
         self,

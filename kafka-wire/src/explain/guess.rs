@@ -32,13 +32,13 @@ pub struct Guess {
     points: i64,
 }
 
-/// Returns every message in `schemas`, with its versions, that decodes all of `bytes`. The most
-/// likely match comes first.
+/// Returns every message type in `schemas` that can decode all of `bytes`, along with the versions
+/// in which decoding succeeds. The most likely match comes first.
 ///
 /// A request is identified by the API key and version in its header. A response contains neither,
-/// and often decodes as several messages. Readable strings, known error codes, correct checksums
-/// and plausible lengths raise a candidate's rank. Control characters in strings, unknown tagged
-/// fields and implausible numbers lower it. The ranking is a heuristic and may change.
+/// so it often matches several message types. Readable strings, known error codes, correct
+/// checksums and plausible lengths raise a candidate's rank. Control characters in strings, unknown
+/// tagged fields and implausible numbers lower it. The ranking is a heuristic and may change.
 ///
 /// ```
 /// use kafka_wire::DecodeOptions;

@@ -89,8 +89,9 @@ impl Context {
         self
     }
 
-    /// Adds the name of the topic with this id. Fetch identifies topics by id from version 13 on. The id
-    /// of the metadata log is already known.
+    /// Registers the name of the topic with this id. This is needed for Fetch version 13 and later,
+    /// which identify topics only by id. The metadata log's topic id is built in and need not be
+    /// added.
     pub fn add_topic(&mut self, id: Uuid, name: impl Into<String>) {
         Arc::make_mut(&mut self.topics).insert(id, name.into());
     }
@@ -165,7 +166,8 @@ struct Search<'t, 'a> {
     control: bool,
     /// The key of the current record.
     key: Option<&'a [u8]>,
-    /// The depth of the record header that contains the current node.
+    /// The tree depth of the record header that contains the current node; `None` outside a record
+    /// header.
     header: Option<usize>,
 }
 

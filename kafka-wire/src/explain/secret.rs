@@ -31,7 +31,8 @@ const PASSWORD_CONFIGS: [&str; 5] = [
 /// Whether a field always holds a secret: a SASL token, the HMAC of a delegation token, or a SCRAM
 /// credential.
 ///
-/// Whether a config's value is secret depends on other fields; [`Secrets`] finds both kinds.
+/// This function does not cover config values, because whether they are secret depends on other
+/// fields. [`Secrets`] finds secret config values too.
 #[must_use]
 pub fn is_secret(field: &FieldSchema) -> bool {
     matches!(field.ty, FieldType::Bytes)
@@ -50,8 +51,8 @@ pub fn is_secret_config(name: &str) -> bool {
         || PASSWORD_CONFIGS.iter().any(|config| name.trim_end().ends_with(config))
 }
 
-/// Whether a message can hold a secret: in a field, a config, an enveloped message or a snapshot of the
-/// metadata log.
+/// Whether a message of this type can contain a secret, either directly in a field or inside a
+/// config entry, an Envelope's inner message or a metadata log snapshot.
 #[must_use]
 pub fn carries_secrets(schema: &MessageSchema) -> bool {
     fn carries(schema: &StructSchema) -> bool {
@@ -73,12 +74,13 @@ fn is_config(schema: &StructSchema) -> bool {
     has("value") && (has("name") || has("key"))
 }
 
-/// The byte ranges that contain secrets. The default value is empty.
+/// The byte ranges of an encoded message or record that contain secrets. `Secrets::default()` has
+/// no ranges.
 ///
 /// Secrets are SASL tokens, delegation token HMACs, SCRAM salts and keys, and sensitive config
-/// values. A config is sensitive if it is marked so, has the password type, or has a [sensitive
-/// name](is_secret_config). Undecodable bytes count as secret if their message [can contain
-/// secrets](carries_secrets).
+/// values. A config is sensitive if it is marked as sensitive, has the password type, or has a
+/// [sensitive name](is_secret_config). Undecodable bytes count as secret if their message [can
+/// contain secrets](carries_secrets).
 ///
 /// ```
 /// use kafka_wire::explain::Secrets;
@@ -109,9 +111,9 @@ impl Secrets {
     /// a message that can contain secrets fails to decode, everything from its first string onward
     /// is treated as secret, because a corrupt length can shift a secret into any later field.
     ///
-    /// `log` is the records' topic, for messages that do not name it. For an Envelope response,
-    /// pass the inner request's API and version as `enveloped`; otherwise the whole inner response
-    /// is treated as secret.
+    /// Pass the topic of the records as `log` if the message does not name that topic. For an
+    /// Envelope response, pass the inner request's API and version as `enveloped`; otherwise the
+    /// whole inner response is treated as secret.
     #[must_use]
     pub fn in_tree(
         tree: &Tree<'_>,
@@ -123,7 +125,7 @@ impl Secrets {
         Self::new(search.ranges)
     }
 
-    /// Finds the secrets in the value of a record of the topic `log`.
+    /// Finds the secrets in a record's value. `log` is the record's topic, if known.
     ///
     /// Kafka's internal records are recognized regardless of the topic, because log files may have
     /// been copied elsewhere. In the metadata log, records of unknown type are treated as secret.
@@ -147,7 +149,8 @@ impl Secrets {
 
     /// Finds possible secrets in an undecoded frame. `frame` includes the size prefix.
     ///
-    /// Without an `api`, the frame may be a raw SASL token, so everything after the size is secret.
+    /// If `api` is `None`, the frame may be a raw SASL token, so everything after the size prefix
+    /// is treated as secret.
     #[must_use]
     pub fn in_undecoded(frame: &[u8], api: Option<ApiKey>) -> Self {
         let start = match api {
@@ -222,7 +225,7 @@ impl Secrets {
     /// Returns a copy of `tree` with the secrets zeroed. `masked` must be the result of
     /// [`mask`](Self::mask) on the tree's bytes.
     ///
-    /// The rows, error and checksums still describe the original bytes.
+    /// The copy's rows, decoding error and checksums still describe the original, unmasked bytes.
     #[must_use]
     pub fn mask_tree<'m>(&self, tree: &Tree<'_>, masked: &'m [u8]) -> Tree<'m> {
         tree.map_contents(masked, |node| {

@@ -1,4 +1,4 @@
-//! All requests of the catalogue as one enum.
+//! An enum of all built-in request types.
 
 use crate::api_key::ApiKey;
 use crate::error::EncodeError;
@@ -11,8 +11,8 @@ use kafka_derive::KafkaMessage;
 
 macro_rules! any_request {
     ($($(#[$doc:meta])* $variant:ident($request:ident),)*) => {
-        /// Any decoded request of Kafka 4.4. A request that is not in the catalogue stays
-        /// undecoded.
+        /// Any decoded request of Kafka 4.4. A request whose API or version has no built-in schema
+        /// stays undecoded.
         ///
         /// This is an ordinary `#[kafka(requests)]` enum; see
         /// [`Requests`](crate::requests::Requests). Using it links the decoders of all requests
@@ -25,7 +25,7 @@ macro_rules! any_request {
         #[allow(clippy::large_enum_variant, reason = "requests are moved once, and a box is an allocation")]
         pub enum AnyRequest {
             $($(#[$doc])* $variant($request),)*
-            /// A request whose API or version is not in the catalogue.
+            /// A request whose API or version has no built-in schema.
             #[kafka(fallback)]
             Undecoded(RequestFrame),
         }

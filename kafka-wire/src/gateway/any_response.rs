@@ -1,4 +1,4 @@
-//! All responses of the catalogue as one enum.
+//! An enum of all built-in response types.
 
 use crate::api_key::ApiKey;
 use crate::error::{DecodeError, EncodeError};
@@ -10,8 +10,8 @@ use crate::version::ApiVersion;
 
 macro_rules! any_response {
     ($($(#[$doc:meta])* $variant:ident($response:ty),)*) => {
-        /// Any decoded response of Kafka 4.4. A response that is not in the catalogue stays
-        /// undecoded.
+        /// Any decoded response of Kafka 4.4. A response whose API or version has no built-in
+        /// schema stays undecoded.
         ///
         /// Using this enum links the decoders and encoders of all responses into your binary.
         /// Prefer decoding only the responses you need, or use [`rename`](crate::gateway::rename)
@@ -21,7 +21,7 @@ macro_rules! any_response {
         #[allow(clippy::large_enum_variant, reason = "responses are moved once, and a box is an allocation")]
         pub enum AnyResponse {
             $($(#[$doc])* $variant($response),)*
-            /// A response whose API or version is not in the catalogue.
+            /// A response whose API or version has no built-in schema.
             Undecoded(ResponseFrame),
         }
 

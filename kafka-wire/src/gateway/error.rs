@@ -1,17 +1,17 @@
-//! Errors of schema-driven requests and responses.
+//! Errors from schema-driven processing of requests and responses.
 
 use core::fmt;
 
 use crate::api_key::ApiKey;
 use crate::error::{DecodeError, EncodeError};
 
-/// Why a message could not be decoded or encoded by its schema.
+/// An error from decoding or encoding a message by its schema.
 #[derive(Debug, Clone, PartialEq)]
 #[non_exhaustive]
 pub enum GatewayError {
     /// The API has no built-in schema. Pass its schemas to the `_by` variant of the function.
     UnknownApi(ApiKey),
-    /// The message is malformed, or its schema does not have the version.
+    /// The message is malformed, or its schema does not support the version.
     Decode(DecodeError),
     /// A value cannot be encoded.
     Encode(EncodeError),

@@ -6,12 +6,12 @@ use crate::messages;
 use crate::schema::{EntityType, MessageSchema, StructSchema};
 use crate::version::VersionRange;
 
-/// Returns the leading versions of an API that identify every topic by name. Later versions
-/// identify some topics only by id. Returns `NONE` if no version qualifies or the API is not in the
-/// catalogue.
+/// Returns the versions of an API that identify every topic by name. The range starts at the API's
+/// oldest version and ends before the first version that identifies a topic only by id. Returns
+/// `NONE` if no version qualifies or the API has no built-in schema.
 ///
-/// A gateway that relies on topic names but keeps no [`TopicNames`](super::TopicNames) should
-/// advertise only these versions, and omit APIs that have none:
+/// A gateway that relies on topic names but does not maintain a [`TopicNames`](super::TopicNames)
+/// table should advertise only these versions, and should omit any API whose range is empty:
 ///
 /// ```
 /// use kafka_wire::gateway::versions_with_topic_names;
@@ -29,8 +29,7 @@ pub fn versions_with_topic_names(key: ApiKey) -> VersionRange {
     }
 }
 
-/// Same as [`versions_with_topic_names`], for an API with these schemas, which need not be in the
-/// catalogue.
+/// Same as [`versions_with_topic_names`], but uses the given schemas instead of the built-in ones.
 #[must_use]
 pub fn versions_with_topic_names_by(
     request: &MessageSchema,

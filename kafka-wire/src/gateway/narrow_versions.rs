@@ -1,4 +1,4 @@
-//! Narrows the versions in the response to ApiVersions.
+//! Restricts the version ranges that an ApiVersions response advertises.
 
 use super::GatewayError;
 use crate::api_key::ApiKey;
@@ -62,7 +62,8 @@ impl ResponseFrame {
     /// # Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
     ///
-    /// Pass [`ApiKey::versions`] to advertise only the versions in this crate's catalogue.
+    /// Pass [`ApiKey::versions`] to advertise only the versions for which this crate has built-in
+    /// schemas.
     ///
     /// # Errors
     /// If the frame is not a response to ApiVersions. The frame is then unchanged.

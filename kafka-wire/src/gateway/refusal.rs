@@ -28,10 +28,9 @@ use answer::Answer;
 
 /// An error response for a request of any API.
 ///
-/// Depending on the API, the error goes at the top level of the response or on each requested
-/// topic, partition, group or resource, which the response then echoes. The layout is derived from
-/// the schemas, so no per-API code is needed. The bytes match Kafka's own error responses
-/// (`getErrorResponse`).
+/// Depending on the API, the response either has a top-level error, or lists each requested topic,
+/// partition, group or resource with the error. The layout is derived from the schemas, so no
+/// per-API code is needed. The bytes match Kafka's own error responses (`getErrorResponse`).
 ///
 /// ```
 /// use bytes::Bytes;
@@ -60,15 +59,16 @@ use answer::Answer;
 /// - The code goes into the int16 field `ErrorCode`, and the message into the string
 ///   `ErrorMessage`.
 /// - If a struct has an error code, its arrays stay empty.
-/// - Otherwise, its array mirrors the request array with the same name, or else the first similar
-///   one. It gets one element per request element, and fields with matching names are copied.
+/// - If a struct has no error code, its array mirrors the request array with the same name, or else
+///   the first request array with similar elements. The response array gets one element per request
+///   element, and fields with matching names are copied.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Refusal<'a> {
     /// The error code to send to the client.
     pub code: ErrorCode,
-    /// A human-readable message, sent whenever the response has a field for it. Kafka differs here:
-    /// it fills in the error's standard text for only some APIs.
+    /// A human-readable message, sent whenever the response has a field for it. Kafka itself
+    /// behaves differently: it fills in the error's standard text, and only for some APIs.
     pub message: Option<&'a str>,
     /// How long the client must wait before its next request.
     pub throttle_time_ms: i32,
@@ -87,16 +87,16 @@ impl<'a> Refusal<'a> {
         Self { throttle_time_ms, ..self }
     }
 
-    /// Builds the error response to an undecoded request whose API is in the catalogue. Returns
-    /// `None` if the request expects no response (Produce with `acks = 0`).
+    /// Builds the error response to an undecoded request of a built-in API. Returns `None` if the
+    /// request expects no response (Produce with `acks = 0`).
     ///
     /// The request is decoded only if the response echoes parts of it. For ApiVersions with
     /// `UNSUPPORTED_VERSION` (35), the response is in version 0 and lists the supported versions of
     /// ApiVersions (KIP-511).
     ///
     /// # Errors
-    /// If the API or version is not in the catalogue, if the response must echo parts of a
-    /// malformed request, or if the response exceeds the frame limit.
+    /// If the API or version has no built-in schema, if the response must echo parts of a malformed
+    /// request, or if the response exceeds the frame limit.
     pub fn answer_frame(
         &self,
         request: &RequestFrame,
@@ -108,8 +108,8 @@ impl<'a> Refusal<'a> {
         }
     }
 
-    /// Same as [`answer_frame`](Self::answer_frame), for an API with these schemas, which need not
-    /// be in the catalogue.
+    /// Same as [`answer_frame`](Self::answer_frame), but uses the given schemas instead of the
+    /// built-in ones.
     ///
     /// # Errors
     /// Same as `answer_frame`.
@@ -209,8 +209,7 @@ impl RequestFrame {
         Refusal::new(code, message).answer_frame(self)
     }
 
-    /// Same as [`refuse`](Self::refuse), for an API with these schemas, which need not be in the
-    /// catalogue.
+    /// Same as [`refuse`](Self::refuse), but uses the given schemas instead of the built-in ones.
     ///
     /// # Errors
     /// Same as [`Refusal::answer_frame_by`].
@@ -226,7 +225,8 @@ impl RequestFrame {
 }
 
 impl<M: Request> ResponseTo<M> {
-    /// Appends an error response to `request` with size and header, unless no response is expected.
+    /// Appends an error response for `request` to `out`, including the size prefix and header.
+    /// Appends nothing if the request expects no response.
     ///
     /// # Errors
     /// Same as [`Refusal::answer_message`]. After an error, the buffer is unchanged.

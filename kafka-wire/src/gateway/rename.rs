@@ -34,7 +34,8 @@ use visit::Visit;
 
 /// A name, id or address that identifies a topic, group, node or host in a message.
 ///
-/// [`rename`] visits them in wire order. To replace one, set its [`value`](Self::value).
+/// [`rename`] passes each of these values to the visitor, in wire order. To replace a value, set
+/// [`value`](Self::value).
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Named<'a> {
@@ -42,8 +43,8 @@ pub struct Named<'a> {
     pub entity: EntityType,
     /// The field that has the value.
     pub field: &'static FieldSchema,
-    /// For a host or port, the id of its node, if that id appears earlier in the same or an
-    /// enclosing struct. This is the id before any renaming.
+    /// For a broker's host or port, the id of that broker, if the id appears earlier in the same
+    /// struct or in an enclosing struct. This is the original id, before any renaming.
     pub node_id: Option<i32>,
     /// The value. Change it to replace the original.
     pub value: NameValue<'a>,
@@ -66,13 +67,13 @@ pub enum NameValue<'a> {
 /// Calls `visitor` with every name, id and address in an encoded message, and returns the message
 /// with the visitor's changes applied.
 ///
-/// It finds them in all versions, in tagged fields, in the request or response inside an Envelope,
-/// in consumers' subscriptions and assignments, and in keys of share partitions. It skips values
-/// that identify nothing: null, an empty text, a negative id, a zero UUID. All other bytes stay the
-/// same. Returns `None` if nothing was changed.
+/// These values are found in all versions, including in tagged fields, in the request or response
+/// inside an Envelope, in consumer subscriptions and assignments, and in share partition keys.
+/// Values that identify nothing are skipped: null, an empty string, a negative id and the zero
+/// UUID. All other bytes stay the same. Returns `None` if nothing was changed.
 ///
-/// For catalogue messages, a built-in table says what each field identifies. In custom messages,
-/// use the `entity` attribute.
+/// For Kafka's own messages, a built-in table says what each field identifies. In custom messages,
+/// mark the fields with the `entity` attribute.
 ///
 /// ```
 /// use kafka_wire::gateway::{NameValue, rename};
@@ -92,10 +93,10 @@ pub enum NameValue<'a> {
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
 ///
-/// It does not inspect records, SASL tokens or assignor user data. It also skips free text that may
-/// contain names, such as error messages and the `advertised.listeners` config value. For an
-/// Envelope response, use [`ResponseFrame::rename`], which takes the inner request. For the records
-/// of Kafka's internal logs, use `rename_log_record` or [`rename_record`].
+/// This function does not inspect records, SASL tokens or assignor user data. It also skips free
+/// text that may contain names, such as error messages and the `advertised.listeners` config value.
+/// For an Envelope response, use [`ResponseFrame::rename`], which takes the inner request. For the
+/// records of Kafka's internal logs, use `rename_log_record` or [`rename_record`].
 ///
 /// # Errors
 /// If `body` is not a message of `schema` in `version`, or if a changed value cannot be encoded.
@@ -182,7 +183,7 @@ impl RequestFrame {
     /// changed.
     ///
     /// # Errors
-    /// Same as `rename`. Also fails if the catalogue lacks the API. The frame is then unchanged.
+    /// Same as `rename`. Also fails if the API has no built-in schema. The frame is then unchanged.
     pub fn rename(
         &mut self,
         visitor: &mut dyn FnMut(&mut Named<'_>),
@@ -190,8 +191,8 @@ impl RequestFrame {
         self.rename_by(&[], visitor)
     }
 
-    /// Same as [`rename`](Self::rename), but `schemas` take precedence over the catalogue. This
-    /// also applies to the request inside an Envelope.
+    /// Same as [`rename`](Self::rename), but `schemas` take precedence over the built-in schemas.
+    /// This also applies to the request inside an Envelope.
     ///
     /// # Errors
     /// Same as `rename`.
@@ -210,7 +211,7 @@ impl ResponseFrame {
     /// [`Paired`](crate::pairing::Paired) as `enveloped`.
     ///
     /// # Errors
-    /// Same as `rename`. Also fails if the catalogue lacks the API. The frame is then unchanged.
+    /// Same as `rename`. Also fails if the API has no built-in schema. The frame is then unchanged.
     pub fn rename(
         &mut self,
         enveloped: Option<&RequestInfo>,
@@ -219,8 +220,8 @@ impl ResponseFrame {
         self.rename_by(&[], enveloped, visitor)
     }
 
-    /// Same as [`rename`](Self::rename), but `schemas` take precedence over the catalogue. This
-    /// also applies to the response inside an Envelope.
+    /// Same as [`rename`](Self::rename), but `schemas` take precedence over the built-in schemas.
+    /// This also applies to the response inside an Envelope.
     ///
     /// # Errors
     /// Same as `rename`.

@@ -42,8 +42,8 @@ use crate::version::ApiVersion;
 ///
 /// Kafka never reuses a topic id. When a topic is deleted and recreated, the table maps its name to
 /// the new id and ignores the old id, even if a lagging broker still reports it. An
-/// `UNKNOWN_TOPIC_ID` or `INCONSISTENT_TOPIC_ID` error removes an id only until a later message
-/// names it again.
+/// `UNKNOWN_TOPIC_ID` or `INCONSISTENT_TOPIC_ID` error also removes an id, but a later message can
+/// add that id again.
 #[derive(Debug, Clone)]
 pub struct TopicNames {
     names: BTreeMap<Uuid, KafkaString>,
@@ -62,8 +62,8 @@ impl TopicNames {
         Self::with_limit(200_000)
     }
 
-    /// Creates an empty table for up to `limit` topics. When it is full, each new topic evicts
-    /// another, which is learned again from the next Metadata response.
+    /// Creates an empty table for up to `limit` topics. When the table is full, each new topic
+    /// evicts an existing one. An evicted topic is learned again from the next Metadata response.
     #[must_use]
     pub const fn with_limit(limit: usize) -> Self {
         Self {
@@ -96,11 +96,12 @@ impl TopicNames {
     /// The id of the topic with this name.
     #[must_use]
     pub fn id(&self, name: &str) -> Option<Uuid> {
-        // The map's keys compare like their texts.
+        // `KafkaString` keys are ordered by their text.
         self.ids.get(&KafkaString::from(name)).copied()
     }
 
-    /// Adds a topic. Returns false for a topic that was deleted or replaced.
+    /// Adds a topic to the table. Returns `false` and adds nothing if `id` belongs to a topic that
+    /// was deleted or replaced, if `id` is nil, or if `name` is empty.
     pub fn insert(&mut self, id: Uuid, name: &str) -> bool {
         if id.is_nil() || name.is_empty() || self.is_dead.contains(&id) {
             return false;

@@ -78,7 +78,8 @@ impl<'a> Encoded<'a> {
     }
 }
 
-/// The first error code in an encoded struct, at any depth.
+/// Returns the first nonzero error code in an encoded struct, searching nested arrays of structs to
+/// any depth.
 #[cfg(feature = "server")]
 pub(crate) fn first_error(
     mut reader: Reader<'_>,

@@ -5,7 +5,8 @@ use super::value::Value;
 use crate::schema::{DefaultValue, FieldSchema, FieldType, StructSchema};
 use crate::tagged::TaggedFields;
 
-/// The extra memory needed to convert a value to another form, such as JSON.
+/// A function that estimates the extra memory, in bytes, needed to convert a value to another form,
+/// such as JSON.
 pub(crate) type Cost = fn(Made<'_>) -> usize;
 
 /// The part of a decoded value whose memory cost is being estimated.
@@ -24,8 +25,8 @@ pub(crate) enum Made<'a> {
     UnknownTag(usize),
 }
 
-/// The memory of a struct value, excluding the [`Value`] that holds it. A nested struct counts even
-/// if it is nullable, because a Rust struct stores it inline.
+/// Estimates the memory that a struct value uses, in bytes, excluding the [`Value`] that holds it.
+/// A nested struct is counted even if it is nullable, because a Rust struct would store it inline.
 pub(super) fn struct_value(schema: &StructSchema) -> usize {
     schema.fields.iter().map(|field| size_of::<Value>() + default_value(field)).sum()
 }

@@ -5,8 +5,8 @@ use crate::header::{RequestHeader, ResponseHeader};
 use crate::schema::{MessageKind, MessageSchema, header_layout};
 use crate::version::ApiVersion;
 
-/// The header version of a request or response, even for an API that Kafka does not have. `None`
-/// for other kinds of message, which have no header.
+/// Returns the header version for a request or response in `version`. This also works for custom
+/// APIs. Returns `None` for other kinds of message, which have no header.
 #[must_use]
 pub fn header_version(schema: &MessageSchema, version: ApiVersion) -> Option<ApiVersion> {
     schema.header_version(version)

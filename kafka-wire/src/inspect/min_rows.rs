@@ -1,4 +1,5 @@
-//! The minimum rows per value, used to check an array's count against the memory limit.
+//! Computes the minimum number of tree rows for a value. This is used to check an array's element
+//! count against the memory limit.
 
 use crate::schema::FieldType;
 

@@ -26,7 +26,7 @@ pub struct Node<'a> {
     pub(super) content: Content<'a>,
 }
 
-/// The part of a frame that a byte belongs to, for example to color a hex dump.
+/// The part of a frame that a byte belongs to. Use it to color a hex dump, for example.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum Part {
@@ -40,12 +40,12 @@ pub enum Part {
     TaggedFields,
 }
 
-/// What a row represents.
+/// What a tree row represents, such as a field, a length prefix or a tag.
 #[derive(Debug, Clone, Copy, PartialEq)]
 #[non_exhaustive]
 pub enum Role {
     /// A whole frame, with its message schema and version. The version is `None` if the input ends
-    /// before it.
+    /// before the version field.
     Message(&'static MessageSchema, Option<ApiVersion>),
     /// The framing section, which contains the size prefix.
     Frame,
@@ -61,12 +61,13 @@ pub enum Role {
     Field(&'static FieldSchema),
     /// An array element of this type, with its index.
     Element(&'static FieldType, usize),
-    /// An array's count: an int32, or a uvarint of the count plus 1.
+    /// An array's element count. It is encoded as an int32, or in compact form as a uvarint of the
+    /// count plus 1.
     Length,
     /// The byte that says whether a nullable struct is present: an int8, or a uvarint if the field
     /// is tagged.
     Presence,
-    /// A tag section: its count, and its fields if there are any.
+    /// A tag section, which consists of a field count followed by any tagged fields.
     TaggedFields,
     /// The field count of a non-empty tag section, a uvarint.
     TagCount,
@@ -80,7 +81,8 @@ pub enum Role {
     UnknownValue,
     /// A record batch, or a message of magic 0 or 1, with its index.
     RecordBatch(usize),
-    /// A field of a batch or record, with its name and type: `int64`, `varint`.
+    /// A field of a record batch or record. Holds the field's name and its type name, such as
+    /// `int64` or `varint`.
     RecordsField(&'static str, &'static str),
     /// The checksum stored in a batch.
     RecordsCrc {
@@ -109,7 +111,7 @@ pub enum Role {
     UnreadRecords(DecodeErrorKind),
 }
 
-/// The content of a row.
+/// The decoded value of a tree row.
 #[derive(Clone, Copy, PartialEq)]
 #[non_exhaustive]
 pub enum Content<'a> {
@@ -129,8 +131,8 @@ pub enum Content<'a> {
     Bytes(&'a [u8]),
     /// A null string, bytes, records, array or struct.
     Null,
-    /// The number of elements in an array, or of fields in a tag section. They follow as child
-    /// rows.
+    /// An array with this many elements, or a tag section with this many fields. The elements or
+    /// fields follow as child rows.
     Array(usize),
     /// A struct. Its fields follow as child rows.
     Struct,

@@ -39,7 +39,8 @@ pub fn read(
     Tree::body_for(Purpose::Value, schema, bytes, version, options).to_value()
 }
 
-/// Same as [`read`], but also charges a later conversion of the value against the memory limit.
+/// Same as [`read`], but also counts the memory for a later conversion of the value, as estimated
+/// by `cost`, against the memory limit.
 #[cfg(feature = "json")]
 pub(crate) fn read_for(
     cost: Cost,

@@ -1,7 +1,7 @@
 //! Builds the tree rows for a records field: batches, records and their fields.
 //!
-//! Decoding a message does not parse its records, so malformed records do not fail the tree. They
-//! get a single row with the reason.
+//! Decoding a message does not parse its records, so malformed records do not cause an error in the
+//! tree either. Instead, the malformed bytes get a single row that gives the reason.
 
 use alloc::vec::Vec;
 

@@ -125,8 +125,9 @@ impl Node<'_> {
         })
     }
 
-    /// A short note that explains the row. For a field, this is the first sentence of its docs, or
-    /// its schema attributes if it has none. For an error code, it is the error's name.
+    /// Returns a short note that explains the row. For a field, the note is the first sentence of
+    /// the field's docs, or a summary of its schema attributes if it has no docs. For an error
+    /// code, the note is the error's name.
     #[must_use]
     pub fn note(&self) -> Option<Cow<'static, str>> {
         let text = match self.role {

@@ -17,7 +17,8 @@ pub(super) struct Walker<'a> {
     /// The stack of parent rows still being decoded, as indices into `nodes`.
     open: Vec<usize>,
     pub(super) part: Part,
-    /// The message that follows the header being read.
+    /// While a header is being read, the schema of the message that follows it; `None` in a message
+    /// body.
     pub(super) header_of: Option<&'static MessageSchema>,
     /// The input offset at which the last complete row ends.
     pub(super) read: usize,
@@ -25,16 +26,18 @@ pub(super) struct Walker<'a> {
     pub(super) purpose: Purpose,
 }
 
-/// What the rows will be used for. This determines their level of detail and the memory charged.
+/// What the tree rows will be used for. This determines how detailed the rows are, and how much
+/// memory counts against the limit.
 #[derive(Debug, Clone, Copy)]
 #[cfg_attr(not(feature = "json"), allow(dead_code, reason = "only JSON is made of values"))]
 pub(super) enum Purpose {
-    /// For display. Also adds rows for record batches, and for the readable part of a truncated
-    /// value.
+    /// The rows are for display. Record batches and the readable part of a truncated value get rows
+    /// too.
     Tree,
-    /// To build values.
+    /// The rows are used to build dynamic values.
     Value,
-    /// To build values and convert them to another form, which needs additional memory.
+    /// The rows are used to build dynamic values that are then converted to another form, such as
+    /// JSON. The conversion needs additional memory.
     Other(Cost),
 }
 

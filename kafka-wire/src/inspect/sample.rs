@@ -1,4 +1,4 @@
-//! The smallest message that shows every field.
+//! Builds sample messages: the smallest encoding in which every field is visible.
 
 use alloc::vec::Vec;
 
@@ -25,10 +25,12 @@ pub const EMPTY_BATCH: [u8; 61] = *b"\
     \xff\xff\xff\xff\
     \0\0\0\0";
 
-/// Returns the smallest message in `version` that shows every field. Numbers are zero regardless of
-/// their defaults, strings and bytes are empty, arrays have one element, nullable structs are
-/// present, records fields have one [`EMPTY_BATCH`], and tagged fields are omitted. Arrays of
-/// zero-sized elements are empty, because decoders reject a count that exceeds the remaining bytes.
+/// Encodes a sample message: the smallest message in `version` in which every field is visible.
+///
+/// Numbers are zero regardless of their defaults, and strings and bytes are empty. Arrays have one
+/// element, nullable structs are present, and records fields have one [`EMPTY_BATCH`]. Tagged
+/// fields are omitted. Arrays of zero-sized elements are empty, because decoders reject a count
+/// that exceeds the remaining bytes.
 ///
 /// # Errors
 /// If the message does not have `version`.

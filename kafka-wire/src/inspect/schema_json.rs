@@ -13,17 +13,20 @@ use crate::version::VersionRange;
 /// The line width beyond which a field's `about` key moves to a separate line.
 const COLUMNS: usize = 100;
 
-/// Returns the schema as Kafka's generator reads it, formatted like Kafka's own files: one field
-/// per line, with a struct's fields below it.
+/// Exports the schema in the JSON format that Kafka's code generator reads. The layout follows
+/// Kafka's own files: one field per line, with a struct's fields below it.
 ///
 /// Redundant information is omitted: a default that equals the type's default, and a nested field's
 /// versions outside its parent's range. A struct that several fields share goes in `commonStructs`.
 /// If different structs have the same name, for example in different modules or with different type
 /// parameters, the later ones are numbered: `Row`, `Row2`. Field docs become `about`.
 ///
-/// The importer turns the result into the same Rust as the original schema. Three things that
-/// Kafka's files can express are lost: `zeroCopy`, which selects a Java type; a struct in
-/// `commonStructs` that only one field uses; and versions in which a field cannot occur.
+/// Importing the exported schema produces the same Rust code as importing the original schema. The
+/// export loses three details that Kafka's files can express:
+///
+/// - `zeroCopy`, which selects a Java type;
+/// - that a struct was declared in `commonStructs`, if only one field uses it;
+/// - declared versions of a field in which the field can never occur.
 #[must_use]
 pub fn schema_json(schema: &MessageSchema) -> String {
     let mut keys: Vec<String> = Vec::new();
@@ -173,8 +176,9 @@ fn default(field: &FieldSchema) -> Option<String> {
 
 /// The structs nested in a message, and the names under which they are exported.
 struct Structs {
-    /// Structs used by several fields, and the structs nested in them. Kafka allows an inline
-    /// struct to be defined only once, and never inside a common struct.
+    /// The structs to export in `commonStructs`: those that several fields use, and the structs
+    /// nested in them. Kafka allows an inline struct to be defined only once, and never inside a
+    /// common struct.
     common: Vec<&'static StructSchema>,
     /// The unique exported name of each struct.
     names: Vec<(&'static StructSchema, String)>,

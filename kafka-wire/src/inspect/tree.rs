@@ -22,8 +22,8 @@ use crate::version::ApiVersion;
 /// [`error`](Self::error) returns the decoding error. A truncated array has rows for its complete
 /// elements.
 ///
-/// The rows, and the value that can be built from them, count against
-/// [`DecodeOptions::memory_limit`]. Rows for record batches use at most half of that limit; records
+/// The tree's rows count against [`DecodeOptions::memory_limit`], and so does the dynamic value
+/// that can be built from them. Rows for record batches use at most half of that limit; records
 /// that do not fit are reported in a single row.
 #[derive(Clone)]
 pub struct Tree<'a> {
@@ -111,8 +111,8 @@ impl<'a> Tree<'a> {
         Self::unsized_frame(schema, Some(version), bytes, options, |_| Ok(()))
     }
 
-    /// Builds a tree from bare record batches, such as a log segment. Malformed bytes get one row
-    /// with the reason, and do not set the tree's error.
+    /// Builds a tree from bare record batches, such as a log segment. Malformed bytes do not set
+    /// the tree's error. Instead, they get a single row that gives the reason.
     ///
     /// The tree's schema is called `RecordBatches` and has no fields.
     #[must_use]
@@ -143,7 +143,7 @@ impl<'a> Tree<'a> {
         self.schema
     }
 
-    /// The message's version; `None` if the bytes end before it.
+    /// The message's version; `None` if the input ends before the header's version field.
     #[must_use]
     pub fn version(&self) -> Option<ApiVersion> {
         self.version
@@ -182,7 +182,7 @@ impl<'a> Tree<'a> {
         self.error.as_ref().map(|(error, _)| error)
     }
 
-    /// The depth at which decoding failed.
+    /// The nesting depth in the tree at which decoding failed; `None` if decoding succeeded.
     #[must_use]
     pub fn error_depth(&self) -> Option<usize> {
         self.error.as_ref().map(|(_, depth)| *depth)

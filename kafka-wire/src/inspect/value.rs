@@ -121,7 +121,8 @@ impl fmt::Debug for Value {
     }
 }
 
-/// Compares values of the same schema; the schemas are not compared.
+/// Compares the field values and unknown tagged fields. The schemas are assumed to be the same, and
+/// are not compared.
 impl PartialEq for StructValue {
     fn eq(&self, other: &Self) -> bool {
         self.fields == other.fields && self.unknown_tagged_fields == other.unknown_tagged_fields

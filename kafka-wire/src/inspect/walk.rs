@@ -28,8 +28,8 @@ impl<'a> Walker<'a> {
             .map_err(|error| error.in_message(message, version))
     }
 
-    /// Charges the memory limit for the caller's later conversion of a decoded value, for example
-    /// to JSON.
+    /// Counts the memory for the caller's later conversion of a decoded value, for example to JSON,
+    /// against the memory limit.
     fn reserve(&self, reader: &mut Reader<'a>, made: Made<'a>) -> Result<(), DecodeError> {
         match self.purpose {
             Purpose::Other(cost) => reader.reserve(cost(made)),

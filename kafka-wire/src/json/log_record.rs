@@ -21,7 +21,8 @@ pub struct LogRecordJson {
     pub name: &'static str,
     /// The version of the message in the value; `None` if the record has no value.
     pub version: Option<ApiVersion>,
-    /// The decoded key; `None` for metadata and control records, whose data is all in the value.
+    /// The decoded key; `None` for metadata and control records, which store all their data in the
+    /// value.
     pub key: Option<Json>,
     /// The decoded value; `None` for a tombstone.
     pub value: Option<Json>,
@@ -63,10 +64,10 @@ pub fn log_record(
 
 /// Decodes a record of a control batch in any log. Returns `None` if its type is unknown.
 ///
-/// If the message's version is newer than this crate, only the known fields are decoded.
+/// If the message's version is newer than this crate supports, only the known fields are decoded.
 ///
 /// # Errors
-/// If the key is not a control record's, or if the value is null or malformed.
+/// If the key is not a valid control record key, or if the value is null or malformed.
 pub fn control_record(record: &Record<'_>) -> Result<Option<LogRecordJson>, Error> {
     Ok(Some(match ControlRecord::read(record)? {
         ControlRecord::Abort(message) | ControlRecord::Commit(message) => of_control(&message, 0)?,

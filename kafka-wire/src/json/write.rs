@@ -25,9 +25,9 @@ use crate::version::{ApiVersion, VersionRange};
 /// ```
 ///
 /// # Errors
-/// If the message does not have `version`, if a field that the version lacks has a value, or if the
-/// value does not match the schema. As in Kafka, null is accepted even if this version does not
-/// allow it.
+/// If the message does not support `version`, if a field that is absent from that version has a
+/// value, or if the value does not match the schema. As in Kafka, a nullable field may be null even
+/// if it is not nullable in this particular version.
 pub fn write(
     schema: &'static MessageSchema,
     value: &StructValue,

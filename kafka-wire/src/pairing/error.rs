@@ -10,14 +10,14 @@ use crate::error::DecodeError;
 pub enum PairingError {
     /// A response while no request is in flight.
     UnsolicitedResponse,
-    /// A response to a request in flight that is not the oldest one.
+    /// The response belongs to a request in flight, but not to the oldest one.
     OutOfOrder {
         /// The correlation id of the oldest request in flight.
         expected: i32,
         /// The correlation id in the response.
         received: i32,
     },
-    /// A response with a correlation id that no request in flight has.
+    /// The response's correlation id does not match any request in flight.
     UnknownCorrelationId {
         /// The correlation id of the oldest request in flight.
         expected: i32,

@@ -18,8 +18,9 @@ use crate::{
 
 /// Sizes, timestamps and outcome of a request and its response, for metrics and logs.
 ///
-/// Store it as the per-request value of a [`Pairing`](super::Pairing). It is opt-in, so other
-/// pairings pay nothing for it. `I` is an instant on any clock.
+/// Store an `Exchange` as the per-request value of a [`Pairing`](super::Pairing). A `Pairing` with
+/// another value type has no measurement overhead. `I` is the timestamp type, which can come from
+/// any clock.
 ///
 /// ```
 /// use bytes::Bytes;

@@ -82,9 +82,9 @@ impl<M: ClientMechanism> Client<M> {
         &self.server_mechanisms
     }
 
-    /// Appends a SaslHandshake request to start authentication or re-authentication (KIP-368). Pass
-    /// every frame to [`handle_frame`](Self::handle_frame), and send nothing else, until it reports
-    /// that the exchange is complete.
+    /// Appends a SaslHandshake request to start authentication or re-authentication (KIP-368). Then
+    /// pass every server frame to [`handle_frame`](Self::handle_frame) until that method reports
+    /// that the exchange is complete. Do not send other requests in the meantime.
     ///
     /// Falls back to raw tokens if the server does not support SaslAuthenticate.
     ///
@@ -140,7 +140,7 @@ impl<M: ClientMechanism> Client<M> {
     ///
     /// # Errors
     /// If no exchange is in progress, if one side rejects the other, or if the frame is malformed.
-    /// Then close the connection.
+    /// Close the connection after an error.
     pub fn handle_frame(
         &mut self,
         frame: &Bytes,

@@ -15,8 +15,8 @@ use crate::version::ApiVersion;
 #[non_exhaustive]
 pub enum SaslError {
     /// A request that is not allowed in this state, such as Metadata before authentication. No
-    /// response is appended. Kafka also closes the connection, and sends an error response first
-    /// only if SaslHandshake has already taken place.
+    /// response is appended. Kafka also closes the connection in this case, but if SaslHandshake
+    /// has already taken place, it sends an error response first.
     UnexpectedRequest(ApiKey),
     /// A request in an unsupported version.
     UnsupportedVersion {

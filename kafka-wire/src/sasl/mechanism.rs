@@ -94,7 +94,7 @@ impl ServerStep {
         self
     }
 
-    /// The limit from [`with_lifetime_ms`](Self::with_lifetime_ms), if this step has one.
+    /// The session lifetime set by [`with_lifetime_ms`](Self::with_lifetime_ms), if any.
     #[must_use]
     pub fn lifetime_ms(&self) -> Option<u64> {
         self.done.as_ref()?.lifetime_ms

@@ -72,9 +72,10 @@ pub enum ServerEvent {
     ApiVersions,
     /// A request from an authenticated client. The caller must respond.
     ///
-    /// SaslHandshake and a following SaslAuthenticate also arrive this way if the session never
-    /// expires, or if the last re-authentication started less than a second ago. Kafka responds to
-    /// both with `ILLEGAL_SASL_STATE` (34).
+    /// A SaslHandshake request and the SaslAuthenticate request after it also produce this event if
+    /// re-authentication is not allowed. That is the case if the session never expires, or if the
+    /// last re-authentication started less than a second ago. Kafka responds to both requests with
+    /// `ILLEGAL_SASL_STATE` (34).
     Request,
 }
 
@@ -95,9 +96,9 @@ impl<M: Mechanisms> Server<M> {
     /// part of the exchange. `now_ms` is the time in milliseconds on any monotonic clock.
     ///
     /// # Errors
-    /// If the frame is not allowed now or is malformed, if the client is rejected, or if its
-    /// session has expired. Then send what is in the buffer, which may contain the reason, and
-    /// close the connection. The session is gone, and every further frame is an error.
+    /// If the frame is malformed or not allowed in this state, if the client is rejected, or if its
+    /// session has expired. After an error, flush `out`, which may contain an error response, and
+    /// close the connection. The session ends, and every further frame is an error.
     pub fn handle_frame(
         &mut self,
         frame: &Bytes,
@@ -204,7 +205,8 @@ impl<M: Mechanisms> Server<M> {
         };
 
         if self.session.is_some() && version == RAW_TOKENS {
-            // Raw tokens could not be distinguished from requests.
+            // Reject version 0 for re-authentication, because raw tokens could not be distinguished
+            // from requests.
             answer(ErrorCode::ILLEGAL_SASL_STATE, out)?;
             return Err(SaslError::UnsupportedVersion { api_key: ApiKey::SASL_HANDSHAKE, version });
         }

@@ -22,7 +22,8 @@ pub use option::check_option;
 pub use records::check_record;
 pub use requests::{check_api_key, check_served};
 
-/// Checks field `index` of a message and the structs in it. The error has a line for each mistake.
+/// Checks field `index` of a message, including any structs nested in that field. Fails compilation
+/// with one line per rule violation.
 #[track_caller]
 #[inline]
 pub const fn check_field(message: &MessageSchema, index: usize) {
@@ -40,8 +41,8 @@ pub const fn check_field(message: &MessageSchema, index: usize) {
 /// The maximum length of a field's error list, in bytes.
 const MAX_ERROR_BYTES: usize = 1240;
 
-/// Identifies a rule violation in a nested struct, so that it is reported once even if several
-/// fields use the struct.
+/// Identifies a rule violation in a nested struct, so that the violation is reported only once even
+/// if several fields use the struct.
 struct Mistake {
     rule: &'static str,
     of: &'static str,
@@ -67,8 +68,8 @@ struct Walk<'w> {
     mistakes: Option<Text>,
     /// The number of errors that did not fit in the list.
     more: usize,
-    /// The error to look for when checking for duplicates. The position of its first occurrence is
-    /// stored in `first`.
+    /// When checking for duplicates, the error to search for. The `ordinal` of its first occurrence
+    /// is stored in `first`.
     sought: Option<&'w Mistake>,
     first: Option<usize>,
 }
@@ -120,9 +121,10 @@ const fn check(
     }
 }
 
-/// Whether `check_rules` can be skipped: the field has no tag, flexible-version override or entity
-/// type, and is not an array of arrays or records. Most fields qualify, which saves a second of
-/// const evaluation across the built-in messages.
+/// Whether `check_rules` can be skipped for this field. It can if the field has no tag,
+/// flexible-version override or entity type, and is neither an array of arrays nor an array of
+/// records. Most fields qualify, which saves one second of const evaluation across the built-in
+/// messages.
 #[inline]
 const fn is_plain(schema: &FieldSchema) -> bool {
     schema.tag.is_none()
@@ -325,8 +327,8 @@ impl<'m> Context<'m> {
         }
     }
 
-    /// Appends a hint to copy the nested struct, in case the suggested version change would break
-    /// another message that uses it.
+    /// Appends a hint that the message can use its own copy of the nested struct. The hint helps if
+    /// the suggested version change would break another message that shares the struct.
     #[inline]
     const fn if_shared(&self, text: Text, key: Key) -> Text {
         if self.outer.is_none() || matches!(key, Key::Type | Key::Entity) {

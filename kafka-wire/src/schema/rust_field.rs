@@ -17,10 +17,12 @@ type MakeDefault = fn(DefaultValue, ApiVersion) -> Option<Vec<u8>>;
 
 #[derive(Clone, Copy)]
 pub(crate) struct RustField {
-    /// Builds the default, for a wire type that has its own conversion.
+    /// Builds and encodes the field's default. This is set only for a wire type that has its own
+    /// conversion from a schema default.
     #[cfg(any(feature = "values", feature = "evolution"))]
     pub(crate) make_default: Option<MakeDefault>,
-    /// For a field with an adapter, tests whether a default survives a round trip through it.
+    /// For a field with an adapter, a function that tests whether a default value survives a round
+    /// trip through the adapter.
     #[cfg(any(feature = "values", feature = "evolution"))]
     pub(crate) holds: Option<fn(DefaultValue) -> bool>,
     /// Whether the field has `none = …`, so that its wire default decodes to `None`.

@@ -18,11 +18,12 @@ pub(crate) const fn min_size(schema: &StructSchema, version: i16, flexible: bool
     size
 }
 
-/// Returns `(size, is_exact)`, where `size` is an upper bound on the struct's minimum encoded size.
-/// `flexible` selects whether the bound covers the flexible or the non-flexible versions.
-/// `is_exact` means that the minimum equals `size` in all of them.
+/// Returns `(size, is_exact)`. A struct's minimum encoded size depends on the version, and `size`
+/// is an upper bound on that minimum. The bound covers the flexible versions if `flexible` is set,
+/// and the non-flexible versions otherwise. `is_exact` means that the minimum equals `size` in all
+/// covered versions.
 ///
-/// A struct that can be zero-sized returns `u32::MAX`, which forces the slow path in
+/// For a struct that can encode to zero bytes, `size` is `u32::MAX`, which forces the slow path in
 /// `Reader::nullable_count`.
 #[must_use]
 #[inline]

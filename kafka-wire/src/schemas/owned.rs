@@ -27,7 +27,8 @@ pub struct OwnedMessage {
     pub listeners: Vec<Listener>,
     /// Whether the highest version of this request may still change.
     pub latest_version_unstable: bool,
-    /// The header version for each version; empty if they follow from the flexible versions.
+    /// The explicit header versions; empty if the header versions are derived from the flexible
+    /// versions.
     pub header_versions: Vec<HeaderVersion>,
     /// The message's name and fields.
     pub root: Arc<OwnedStruct>,

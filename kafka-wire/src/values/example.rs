@@ -35,7 +35,7 @@ pub fn example(schema: &'static MessageSchema, version: ApiVersion) -> StructVal
 struct Example {
     version: ApiVersion,
     flexible: bool,
-    /// Last number used.
+    /// The most recently assigned example number.
     last: u8,
 }
 
@@ -64,7 +64,8 @@ impl Example {
                 Value::Array(Vec::new())
             }
             FieldType::Array(element) => {
-                // Two numbers illustrate an array; a second struct would only add length.
+                // Give an array of numbers two elements. For other arrays, a second element would
+                // only make the example longer.
                 let count = if element.width() == 0 { 1 } else { 2 };
                 Value::Array((0..count).map(|_| self.of_type(element, field)).collect())
             }

@@ -1,8 +1,9 @@
 //! Finds where two messages differ by comparing their `{:#?}` output.
 //!
-//! `PartialEq` does not say where values differ, and some differences are expected: a version drops
-//! the fields that it does not have, and an inline `None` decodes as the default. Only `Debug`
-//! exposes the fields of an arbitrary type.
+//! Comparing with `PartialEq` is not enough, because it does not say where two values differ, and
+//! because some differences are expected. Encoding drops the fields that a version does not have,
+//! and an inline `None` decodes as the default. `Debug` is the only trait that exposes the fields
+//! of an arbitrary type.
 
 use alloc::format;
 use alloc::string::String;

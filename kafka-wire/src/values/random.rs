@@ -4,8 +4,8 @@ use alloc::vec::Vec;
 
 /// A source of random numbers, backed by a seeded generator or by caller-provided bytes.
 ///
-/// A draw of 0 always leads to the simplest value: zero, an empty text, a default. So values get simpler as
-/// the data gets shorter, which lets fuzzers and `proptest` shrink them.
+/// A draw of 0 always leads to the simplest value: zero, an empty string or a default. Values
+/// therefore get simpler as the data gets shorter, which lets fuzzers and `proptest` shrink them.
 #[derive(Debug, Clone)]
 pub(super) enum Random {
     /// The state of a SplitMix64 generator.

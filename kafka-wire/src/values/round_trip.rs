@@ -19,15 +19,16 @@ const ATTEMPTS: usize = 16 * CASES;
 
 /// Asserts that generated values of `M` survive a round trip, in every version.
 ///
-/// It writes values from the schema, decodes them as `M`, encodes them again and compares the bytes. `M`
-/// therefore needs no `PartialEq`, and can hold NaN. The values are the same in each run, and have no
-/// unknown tagged fields.
+/// The assertion generates encoded values from the schema, decodes them as `M`, encodes them again
+/// and compares the bytes. `M` therefore needs no `PartialEq`, and can hold NaN. The values are the
+/// same in each run, and have no unknown tagged fields.
 ///
-/// The values come from the schema of `M` itself, so **it cannot see a wrong annotation**: a field
-/// in the wrong versions, of the wrong type or with the wrong default passes. With the `evolution`
-/// feature, `assert_matches_kafka` compares these with Kafka's message.
+/// The values come from the schema of `M` itself, so **this assertion cannot detect a wrong
+/// annotation**. It passes even if a field has the wrong versions, type or default. To compare
+/// those with Kafka's message, use `assert_matches_kafka` from the `evolution` feature.
 ///
-/// This function is for tests: it leaks the bytes, so that `M` can borrow from them.
+/// Use this function only in tests, because it leaks the encoded bytes so that `M` can borrow from
+/// them.
 ///
 /// ```
 /// use kafka_wire::KafkaMessage;
@@ -46,8 +47,8 @@ const ATTEMPTS: usize = 16 * CASES;
 /// # Panics
 /// If a value is rejected or changed, or if a field's type cannot represent its `default`. If a
 /// hand-written [`Codec`] rejects or changes values on purpose, use [`assert_round_trip_keeps`]
-/// instead. Values rejected by an [`Adapter`](crate::Adapter) are skipped, unless that leaves none
-/// for a version.
+/// instead. Values rejected by an [`Adapter`](crate::Adapter) are skipped, but the assertion fails
+/// if the adapter rejects every value generated for a version.
 #[track_caller]
 pub fn assert_round_trip<M: KafkaMessage + Codec<'static>>() {
     assert_defaults(M::SCHEMA);
@@ -83,8 +84,8 @@ pub fn assert_round_trip_of<M: KafkaMessage + Codec<'static>>(values: impl IntoI
 /// Same as [`assert_round_trip_of`], but also asserts that each decoded value equals the original.
 ///
 /// Two changes are allowed: a field that is absent from the version is dropped, and an inline
-/// `None` in an `optional` field decodes as the default. These are recognized from the derived
-/// `Debug` output.
+/// `None` in an `optional` field decodes as the default. The assertion recognizes these changes by
+/// comparing the derived `Debug` output.
 ///
 /// ```should_panic
 /// use std::time::Duration;
@@ -102,7 +103,7 @@ pub fn assert_round_trip_of<M: KafkaMessage + Codec<'static>>(values: impl IntoI
 /// ```
 ///
 /// # Panics
-/// Same as `assert_round_trip_of`, and if a value changes.
+/// Same as `assert_round_trip_of`. Also panics if a decoded value differs from the original.
 #[track_caller]
 pub fn assert_round_trip_keeps<M: KafkaMessage + Codec<'static> + PartialEq + Debug>(
     values: impl IntoIterator<Item = M>,

@@ -9,8 +9,8 @@ use crate::message::KafkaMessage;
 use crate::schema::{FieldType, MessageSchema, StructSchema};
 use crate::version::ApiVersion;
 
-/// Returns the value of a message that takes the fewest bytes in `version`: tagged fields hold
-/// their defaults, structs that can be null are null, and everything else is empty or 0.
+/// Returns the message value with the shortest encoding in `version`. Tagged fields hold their
+/// defaults, nullable structs are null, and everything else is empty or 0.
 ///
 /// ```
 /// use kafka_wire::inspect::write;

@@ -4,7 +4,7 @@ use crate::version::ApiVersion;
 
 /// A message paired with a version in which it can be encoded.
 ///
-/// With the `arbitrary` feature a fuzz target takes it as its input:
+/// With the `arbitrary` feature, a fuzz target can take a `Versioned` as its input:
 ///
 #[cfg_attr(feature = "arbitrary", doc = "```")]
 #[cfg_attr(not(feature = "arbitrary"), doc = "```ignore")]

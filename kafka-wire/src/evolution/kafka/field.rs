@@ -65,8 +65,8 @@ pub(super) fn null(
         words::default(kafka)
     );
 
-    // A field with `nullable = empty` never encodes null, so it is harmless where Kafka's is not
-    // nullable.
+    // A field with `nullable = empty` never encodes null, so it is compatible even in versions
+    // where Kafka's field is not nullable.
     if own.null_as_empty {
         let wrong = versions([theirs].into_iter()).filter(|_| !is_response)?;
         return Some(format!(
@@ -124,8 +124,8 @@ pub(super) fn length(
     ))
 }
 
-/// Whether the field can be absent `within` these versions, in which case its default must match
-/// Kafka's.
+/// Whether the field's default must match Kafka's, which is the case if the field can be absent in
+/// the versions `within`. `stands_for_absent` means that the whole enclosing struct can be absent.
 pub(super) fn default_counts(
     own: &FieldSchema,
     kafka: &FieldSchema,
@@ -173,8 +173,9 @@ pub(super) fn refused_default(
     Some(format!("cannot hold {theirs}, the default of Kafka's {}; {advice}", kafka.schema_name))
 }
 
-/// Reports a field whose value for an inline `None` differs from the explicit default in Kafka's
-/// schema. The `Option` can be the field itself or an enclosing struct.
+/// Reports a field that encodes `None` as a value other than the explicit default in Kafka's
+/// schema. This applies to inline (untagged) fields. The `None` can come from the field itself or
+/// from an enclosing optional struct.
 pub(super) fn inline_none(own: &FieldSchema, kafka: &FieldSchema) -> Option<String> {
     let ours = words::default(own);
     let theirs = words::default(kafka);
@@ -194,7 +195,8 @@ pub(super) fn inline_none(own: &FieldSchema, kafka: &FieldSchema) -> Option<Stri
     Some(format!("encodes `None` as {ours}, but Kafka's {name} has the default {theirs}; {advice}"))
 }
 
-/// Compares the defaults, which each side uses when the field is absent.
+/// Reports a field whose default differs from Kafka's. Each side uses its own default when the
+/// field is absent.
 pub(super) fn default(
     own: &FieldSchema,
     kafka: &FieldSchema,

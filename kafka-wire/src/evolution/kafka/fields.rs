@@ -44,7 +44,8 @@ impl Comparison {
         for &((index, partner), versions) in &pairs {
             let Some((field, kafkas)) = own.get(index).zip(kafka.get(partner)) else { continue };
             match swaps::swapped(((index, partner), versions), &pairs, &own, kafka) {
-                // Any other suggestion would adapt the field to the wrong counterpart.
+                // Report only the swap, because any other suggestion would make the field match the
+                // wrong Kafka field.
                 Some(text) => self.report(scope, field, Some(text)),
                 None => self.values(field, kafkas, versions, scope),
             }
@@ -110,7 +111,8 @@ impl Comparison {
         let default_counts =
             field::default_counts(own, kafka, scope.versions, scope.stands_for_absent);
 
-        // Each of these fixes also changes the default, so report only the first.
+        // The fix for each of these differences also changes the default, so report only the first
+        // difference.
         let of_value = field::null(own, kafka, versions, self.is_response)
             .or_else(|| field::refused_default(own, kafka, default_counts))
             .or_else(|| match has_inline_none && field::is_stated(kafka) {
@@ -136,7 +138,8 @@ impl Comparison {
         }
     }
 
-    /// Records a difference once, even if the field corresponds to several of Kafka's fields.
+    /// Records a difference unless it is already recorded. Duplicates occur when one field
+    /// corresponds to several of Kafka's fields.
     fn report(&mut self, scope: Scope<'_>, field: &Member, text: Option<String>) {
         let difference = text.map(|text| (scope.place_of(field), text));
         self.found.extend(difference.filter(|difference| !self.found.contains(difference)));

@@ -1,8 +1,8 @@
 //! Flattens a struct into the fields that appear on the wire.
 //!
 //! In a version without tag sections, a struct is encoded as just its fields. A nested struct is
-//! therefore equivalent to its inlined fields, and an array of values to an array of single-field
-//! structs.
+//! therefore equivalent to declaring its fields in the parent. Likewise, an array of scalars is
+//! equivalent to an array of single-field structs.
 
 use core::ops::Deref;
 
@@ -72,8 +72,8 @@ pub(super) fn inside(
     }
 }
 
-/// Returns the field's struct if it can be flattened in `versions`, meaning that it has no tag
-/// section or null marker.
+/// Returns the schema of a struct-typed field if the struct can be flattened into its parent. That
+/// requires the struct to have neither a tag section nor a null marker in `versions`.
 fn as_group(
     field: &FieldSchema,
     versions: VersionRange,

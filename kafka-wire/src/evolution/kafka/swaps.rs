@@ -6,8 +6,8 @@ use crate::version::VersionRange;
 
 /// Reports the field in `pair` as swapped if its name matches a Kafka field at another position.
 ///
-/// One misplaced name may be a coincidence, so the user's field at that other position must have a
-/// misplaced name too.
+/// A single misplaced name may be a coincidence. A swap is therefore reported only if the user's
+/// field at the other position also has a name that belongs elsewhere.
 pub(super) fn swapped(
     (pair, versions): (Pair, VersionRange),
     all: &[(Pair, VersionRange)],
@@ -23,8 +23,8 @@ pub(super) fn swapped(
         let fields = own.get(index).zip(kafka.get(partner));
         fields.and_then(|(own, kafka)| compare_names(own.schema_name, kafka.schema_name))
     };
-    // Finds the pair at the position that the field's name indicates, if the field is not already
-    // there.
+    // Finds the pair whose Kafka field matches this field's name better than its current
+    // counterpart does.
     let claimed = |(index, partner): Pair| {
         together().find(|other| {
             other.0 != index && name_match(index, other.1) > name_match(index, partner)

@@ -19,8 +19,8 @@ impl Secrets {
             return;
         }
         let mut pointer = String::new();
-        // One entry per JSON Pointer segment: its node's depth, and the length to truncate the
-        // pointer to when leaving that node.
+        // A stack with one entry per JSON Pointer segment. Each entry holds the node's depth and
+        // the pointer's length before that segment was added.
         let mut open: Vec<(usize, usize)> = Vec::new();
         for node in tree.nodes() {
             while let Some((_, length)) = open.pop_if(|(depth, _)| *depth >= node.depth()) {

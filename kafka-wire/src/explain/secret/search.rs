@@ -83,7 +83,7 @@ impl Search {
         self.records(tree, start, log);
     }
 
-    /// Adds the values of a config and of its synonyms, if the config is sensitive.
+    /// Marks a config's value and the values of its synonyms as secret, if the config is sensitive.
     fn config(&mut self, config: &Node<'_>, after: &[Node<'_>], start: usize) {
         let below = after.iter().take_while(|node| node.depth() > config.depth());
         let fields = below.filter_map(|node| Some((node.field()?.name, node)));
@@ -192,7 +192,8 @@ impl Search {
             return;
         }
         let tree = message.tree(&DecodeOptions::new());
-        // Another topic's value can begin like one of Kafka's records by chance.
+        // A value from another topic can start like one of Kafka's internal records by chance, so
+        // ignore it if it fails to decode.
         if tree.error().is_none() || log.is_none_or(|log| log == own_log) {
             self.tree(&tree, start + message.prefix(), None, None);
         }
@@ -224,10 +225,11 @@ pub(super) fn may_hold_records(log: Option<&str>, bytes: &[u8]) -> bool {
     log.map_or_else(|| bytes.windows(3).any(begins_record), |log| log == CLUSTER_METADATA)
 }
 
-/// Whether a corrupt length could have shifted a secret into this row.
+/// Whether this tree node could contain part of a secret if an earlier length prefix is corrupt.
 fn may_be_shifted(node: &Node<'_>) -> bool {
     match (node.role(), node.content()) {
-        // A client id that overruns into the body contains a zero byte from a length or tag count.
+        // If a corrupt length extends the client id into the body, the id contains a zero byte from
+        // a length or tag count.
         (Role::HeaderField(..), Content::Text(client_id)) => client_id.contains(char::is_control),
         (_, content) => matches!(content, Content::Text(_) | Content::Bytes(_)),
     }

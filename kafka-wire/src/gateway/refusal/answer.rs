@@ -25,7 +25,8 @@ pub(super) struct Answer<'w> {
     pub(super) version: i16,
     /// The request schema's version range, which an ApiVersions error response lists.
     pub(super) versions: VersionRange,
-    /// Maximum response size, needed because a long error message can be repeated many times.
+    /// The maximum response size in bytes. A limit is needed because a long error message can be
+    /// repeated for every element of the request.
     pub(super) limit: usize,
 }
 
@@ -226,7 +227,8 @@ impl Answer<'_> {
         }
     }
 
-    /// Runs `write` with the length encoding of `field`, which may differ from its struct's.
+    /// Runs `write` with the length encoding of `field`, which can be compact or not, independently
+    /// of the enclosing struct.
     fn in_lengths_of(
         &mut self,
         field: &FieldSchema,

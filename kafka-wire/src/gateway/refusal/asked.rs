@@ -33,8 +33,8 @@ impl<'a> Asked<'a> {
     }
 
     /// Finds the request array whose entries a response array should echo. Prefers an array with
-    /// the same name, and falls back to the first one with a value that can be copied to the
-    /// response.
+    /// the same name, and falls back to the first array whose elements have a value that the
+    /// response can copy.
     pub(super) fn array_like(
         &mut self,
         field: &FieldSchema,

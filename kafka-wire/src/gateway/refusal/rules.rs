@@ -10,16 +10,17 @@ pub(super) enum Source {
     Int(i64),
     /// A constant string.
     Text(&'static str),
-    /// Echoes the request field with this name. For an array, `A` mirrors the elements of `A`,
-    /// `A+B` the elements of both arrays, and `A.B` the elements of `B` within each element of `A`.
+    /// Echoes the request field with this name. For an array, the string selects the request
+    /// elements to echo: `A` selects the elements of array `A`, `A+B` the elements of both arrays,
+    /// and `A.B` the elements of `B` within each element of `A`.
     Asked(&'static str),
     /// Same as `Asked` up to the given version. In later versions, the array is empty.
     AskedUpTo(i16, &'static str),
-    /// The default, even though the request has a value that could be echoed.
+    /// The field's default value, even though the request has a value that could be echoed.
     Default,
-    /// An empty value, for a field that defaults to null.
+    /// An empty value instead of null, for a field whose default is null.
     Empty,
-    /// Null, if the version allows it.
+    /// Null if the field is nullable in this version, and otherwise the field's default.
     Null,
     /// An API list containing only the supported versions of ApiVersions.
     OwnVersions,

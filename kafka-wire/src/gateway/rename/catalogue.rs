@@ -1,4 +1,5 @@
-//! Entity types for catalogue fields that Kafka's `entityType` does not cover.
+//! Classifies the fields of the built-in messages that contain names, ids or addresses but have no
+//! `entityType` in Kafka's schemas.
 
 use crate::messages;
 use crate::schema::{EntityType, FieldSchema, FieldType, MessageSchema, StructSchema};
@@ -75,8 +76,9 @@ const STREAMS_ENDPOINTS: &[&str] = &[
 /// A lookup table from field name to class.
 type Names = &'static [(&'static str, Class)];
 
-/// Returns the name table for fields of type `element` or `[]element`, sorted by length and then by
-/// name. Fields that are not in the table are not renamed; a test lists them.
+/// Returns the table that maps field names to classes, for fields of type `element` or `[]element`.
+/// The table is sorted by name length and then by name. Fields that are not in the table are not
+/// renamed; a test lists those fields.
 const fn names(element: &FieldType) -> Names {
     match element {
         FieldType::Int32 => &[
@@ -171,8 +173,8 @@ const fn names(element: &FieldType) -> Names {
     }
 }
 
-/// Whether the built-in tables apply to `message`. They do if its name, kind and API key match a
-/// catalogue message.
+/// Whether the built-in tables apply to `message`. They do if its name, kind and API key match one
+/// of the built-in messages.
 pub(in crate::gateway) fn has_table(message: &MessageSchema) -> bool {
     messages::schema(message.name())
         .is_some_and(|known| known.kind == message.kind && known.api_key == message.api_key)

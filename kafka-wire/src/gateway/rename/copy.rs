@@ -5,7 +5,8 @@ use alloc::vec::Vec;
 use crate::codec::Writer;
 use crate::error::EncodeError;
 
-/// A copy-on-write view of the source, starting at `from`.
+/// A copy-on-write view of an encoded message. The source bytes are copied only once a range is
+/// replaced.
 #[derive(Debug)]
 pub(super) struct Copy<'a> {
     source: &'a [u8],

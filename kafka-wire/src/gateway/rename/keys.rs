@@ -1,4 +1,5 @@
-//! Names whose kind depends on another field: resources, quota entities and coordinator keys.
+//! Visits names whose entity type depends on another field: resource names, quota entities and
+//! coordinator keys.
 
 use alloc::borrow::Cow;
 use alloc::format;

@@ -16,9 +16,10 @@ use crate::schema::MessageSchema;
 use crate::version::ApiVersion;
 use crate::version_prefixed::{self, read_prefix};
 
-/// Same as [`rename`], for a record of the topic `log`, which is one of [Kafka's logs](crate::logs).
-/// Visits the names in its key and value. Returns the new key and value, or `None` if nothing changed.
-/// Records of other topics have no schema, and do not change.
+/// Same as [`rename`], but visits the names in a record's key and value. `log` is the record's
+/// topic, which should be one of [Kafka's internal logs](crate::logs). Returns the new key and
+/// value, or `None` if nothing changed. Records of other topics have no schema, so they are never
+/// changed.
 ///
 /// ```
 /// use kafka_wire::gateway::{NameValue, rename_log_record};
@@ -62,8 +63,8 @@ pub fn rename_log_record(
 /// Returns whether anything changed.
 ///
 /// # Errors
-/// If the record cannot be encoded in its version, if the fallback variant holds it undecoded, or
-/// if a value written by `visitor` does not fit.
+/// If the record cannot be encoded in its version, if it is an undecoded record in the enum's
+/// fallback variant, or if a value set by `visitor` cannot be encoded.
 pub fn rename_record<R>(
     record: &mut LogRecord<R>,
     visitor: &mut dyn FnMut(&mut Named<'_>),
@@ -120,7 +121,8 @@ fn rename_parts(
     Ok(Some(RecordBytes { key, value: new_value.or_else(|| owned(value)) }))
 }
 
-/// Renames within the message at `start`, leaving the preceding bytes unchanged.
+/// Applies renaming to the message that begins at offset `start` of `bytes`. The preceding bytes
+/// are unchanged.
 fn rename_rest(
     schema: &'static MessageSchema,
     version: ApiVersion,

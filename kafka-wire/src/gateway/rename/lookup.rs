@@ -15,7 +15,7 @@ use crate::schema::{MessageKind, MessageSchema};
 /// Context for resolving a frame's schema, including a frame nested in an Envelope.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Lookup<'l> {
-    /// Schemas that take precedence over the catalogue.
+    /// Schemas that take precedence over the built-in schemas.
     pub(super) schemas: &'l [&'static MessageSchema],
     /// For an Envelope response, the inner request that it responds to.
     pub(super) enveloped: Option<&'l RequestInfo>,
@@ -72,8 +72,8 @@ impl Lookup<'_> {
 /// Replaces the last `length` bytes of `body` with `message`. Returns `false` and does nothing if
 /// `message` is `None`.
 ///
-/// The start of `body` is preserved, because it holds unparsed header fields if the API is unknown
-/// to [`ApiKey`].
+/// The start of `body` is preserved. For an API that [`ApiKey`] does not know, those bytes are
+/// header fields that were not parsed.
 fn replace_end(body: &mut Bytes, length: usize, message: Option<Bytes>) -> bool {
     let Some(message) = message else { return false };
     *body = match body.slice(..body.len() - length) {

@@ -16,7 +16,7 @@ use crate::schema::{EntityType, FieldSchema, FieldType, MessageSchema, StructSch
 
 pub(super) struct Visit<'v> {
     pub(super) message: &'static MessageSchema,
-    /// Whether the built-in entity tables apply to this message.
+    /// Whether the built-in tables of name, id and address fields apply to this message.
     pub(super) has_table: bool,
     pub(super) options: &'v DecodeOptions,
     pub(super) lookup: Lookup<'v>,

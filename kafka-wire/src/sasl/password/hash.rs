@@ -8,9 +8,9 @@ use sha2::{Digest, Sha256, Sha512};
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum ScramHash {
-    /// SHA-256, number 1 in Kafka's messages.
+    /// SHA-256, which is mechanism number 1 in Kafka's messages.
     Sha256,
-    /// SHA-512, number 2 in Kafka's messages.
+    /// SHA-512, which is mechanism number 2 in Kafka's messages.
     Sha512,
 }
 

@@ -23,9 +23,10 @@ use crate::sasl::{Mechanisms, Rejected, ServerMechanism, ServerStep};
 /// assert!(connection.session().is_none());
 /// ```
 ///
-/// Passwords and proofs are compared in constant time. An unknown user gets the same responses as a
-/// wrong password, because SCRAM sends a [decoy](Self::with_decoys) challenge. Delegation tokens
-/// and SCRAM messages over 4096 bytes are rejected.
+/// Passwords and proofs are compared in constant time. A client gets the same responses for an
+/// unknown user as for a wrong password, because SCRAM sends unknown users a
+/// [decoy](Self::with_decoys) challenge. Delegation tokens are rejected, and so are SCRAM messages
+/// over 4096 bytes.
 #[derive(Clone)]
 pub struct Passwords {
     credentials: Arc<dyn Credentials>,
@@ -65,13 +66,13 @@ impl Passwords {
         Self { lifetime_ms: (ms > 0).then_some(ms), ..self }
     }
 
-    /// Configures the decoy SCRAM challenge for unknown users: the iteration count, and the
-    /// `secret` from which each username's salt is derived. The defaults are 4096 and a random
-    /// secret.
+    /// Configures the decoy SCRAM challenge that is sent to unknown users, so that they look like
+    /// real users. The decoy salt for each username is derived from `secret`, and `iterations` is
+    /// the advertised iteration count. The defaults are a random secret and 4096 iterations.
     ///
     /// If credentials persist across restarts or are shared between nodes, use the same secret
-    /// everywhere. Otherwise a client can enumerate users, because only unknown users' salts
-    /// change.
+    /// everywhere. Otherwise a client can enumerate users, because the salt of an unknown user
+    /// varies between restarts or nodes, while a real user's salt does not.
     #[must_use]
     pub fn with_decoys(self, secret: &[u8], iterations: u32) -> Self {
         Self { decoy_secret: secret.into(), decoy_iterations: iterations, ..self }
@@ -142,7 +143,8 @@ impl ServerMechanism for Exchange {
             // exist.
             State::First(PasswordMechanism::Scram(hash)) => {
                 let first = ClientFirst::parse(token)?;
-                // Computed for known users too, so that both take equally long.
+                // Compute the decoy for known users too, so that timing does not reveal whether the
+                // user exists.
                 let decoy = passwords.decoy(&first.user, hash);
                 let credential = passwords.credentials.scram(&first.user, hash);
 

@@ -20,8 +20,8 @@ use crate::sasl::Rejected;
 /// Maximum message size in bytes. It bounds the memory held for an unauthenticated client.
 const MESSAGE_LIMIT: usize = 4096;
 
-/// The iterations that Kafka allows. Fewer would make a client's proof easy to crack, and more
-/// would let a server keep the client busy.
+/// The range of PBKDF2 iteration counts that Kafka allows. Fewer iterations would make a client's
+/// proof easy to crack, and more would let a server keep the client busy.
 const ITERATIONS: RangeInclusive<u32> = ScramCredential::DEFAULT_ITERATIONS..=16384;
 
 /// Our client's GS2 header: no channel binding and no authorization identity.

@@ -8,8 +8,8 @@ use kafka_rules::{Primitive, Syntax, Text, defaults};
 use super::{kafka_type, panic};
 use crate::schema::{DefaultValue, StructSchema};
 
-/// Checks that the default of field `index` fits its type. `also` is extra text for the end of the
-/// error's suggested fix.
+/// Checks that the default of field `index` fits its type. If the check fails, `also` is appended
+/// to the suggested fix in the error message.
 #[track_caller]
 #[inline]
 pub const fn check_default(schema: &StructSchema, index: usize, also: &str) {

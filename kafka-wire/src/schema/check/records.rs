@@ -6,8 +6,8 @@ use super::{is_same_name, panic};
 use crate::logs::RecordType;
 use crate::schema::{MessageKind, MessageSchema};
 
-/// Checks the key or value message of variant `index`. Each gets a separate call, so that rustc
-/// reports an error at the right type.
+/// Checks the key or value message of variant `index`. The key and the value are checked in
+/// separate calls, so that rustc reports an error at the right type.
 #[track_caller]
 #[inline]
 pub const fn check_record(types: &[RecordType], variants: &[&str], index: usize, is_key: bool) {
@@ -17,8 +17,9 @@ pub const fn check_record(types: &[RecordType], variants: &[&str], index: usize,
     }
 }
 
-/// Checks the value message of variant `index`: its kind, that no earlier variant has the same record
-/// type, and that it is in the same log as the other variants.
+/// Checks the value message of variant `index`. The message must have the right kind, must not
+/// share its record type with an earlier variant, and must belong to the same log as the other
+/// variants.
 #[track_caller]
 #[inline]
 const fn check_value(types: &[RecordType], variants: &[&str], index: usize) {
@@ -246,8 +247,8 @@ const fn log_of_key(
 }
 
 /// Checks that two records belong to the same log. `is_taken` means that another variant already
-/// uses the record type of `schema`. Changing its `log` cannot fix that, so the error only suggests
-/// removing the variant.
+/// uses the record type of `schema`. In that case the error only suggests removing the variant,
+/// because changing `log` would not fix the duplicate.
 #[inline]
 const fn log_of(first: &MessageSchema, schema: &MessageSchema, is_taken: bool) -> Option<Text> {
     let name = schema.root.name;

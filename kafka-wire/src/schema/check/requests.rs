@@ -6,8 +6,9 @@ use super::{is_same_name, panic};
 use crate::requests::RequestApi;
 use crate::version::VersionRange;
 
-/// Checks that no earlier variant has the same API key as variant `index`. `open` marks the
-/// variants with open-ended versions, and is empty if no variant sets `versions`.
+/// Checks that no earlier variant has the same API key as variant `index`. `open` has one flag per
+/// variant, set if its version range is open-ended, such as `3+`. The slice is empty if no variant
+/// sets `versions`.
 #[track_caller]
 #[inline]
 pub const fn check_api_key(apis: &[RequestApi], variants: &[&str], index: usize, open: &[bool]) {
@@ -103,8 +104,9 @@ const fn served_by_all(mut apis: &[RequestApi], api: &RequestApi) -> VersionRang
     all
 }
 
-/// Turns a suggested range such as `0-5` into `0+` if an open-ended variant for `api` serves the
-/// range's highest version.
+/// Makes the suggested version range `all` open-ended, for example `0+` instead of `0-5`. This
+/// happens only if a variant for `api` has an open-ended range that contains the highest version in
+/// `all`.
 #[inline]
 const fn with_open_end(
     all: VersionRange,

@@ -29,7 +29,7 @@ pub(crate) fn each(messages: &[Message], errors: &Errors) {
     }
 }
 
-/// Same as [`each`], plus conflicts between the messages in a directory.
+/// Same as [`each`], but also reports conflicts between the messages in a directory.
 pub(crate) fn all(messages: &[Message], broken: &[Rc<Path>], errors: &Errors) {
     each(messages, errors);
     folder::check(messages, broken, errors);

@@ -1,4 +1,4 @@
-//! Parses a schema's default by the field's type.
+//! Parses a field's default according to the field's type.
 
 use kafka_rules::defaults::misfit;
 use kafka_rules::facts::{Fact, Value};

@@ -1,5 +1,6 @@
 //! Parses JSON with comments, as Kafka's generator does. Numbers and booleans may be quoted, and
-//! are accepted where a string is expected. A single value is accepted as a one-element list.
+//! unquoted ones are accepted where a string is expected. Where a list is expected, a single value
+//! counts as a one-element list.
 
 use std::path::Path;
 use std::rc::Rc;
@@ -106,7 +107,8 @@ pub struct Object<'s> {
 impl<'s> Object<'s> {
     fn new(source: Source<'s>, ast: &'s Ast<'s>, parent: String) -> Self {
         let mut object = Self { source, ast, place: parent };
-        // The name is read first, so that an error about it has the parent's location.
+        // Append the object's name to its path. If the name is missing or not a string, errors use
+        // the parent's path.
         if let Some(Value::StringLit(name)) = object.value("name") {
             if !object.place.is_empty() {
                 object.place.push('.');
@@ -134,7 +136,7 @@ impl<'s> Object<'s> {
         }
     }
 
-    /// Reports and returns the keys that are not in `known`.
+    /// Reports an error for each key of the object that is not in `known`, and returns those keys.
     pub fn only(&self, known: &[&str]) -> Vec<String> {
         let names = self.ast.properties.iter().map(|property| property.name.as_str());
         let unknown: Vec<String> =

@@ -1,4 +1,5 @@
-//! Parses the text of a default, which Kafka's generator pastes into Java.
+//! Parses a default's text as a Java literal, because Kafka's generator pastes that text into Java
+//! code.
 
 use kafka_rules::Primitive;
 use kafka_rules::facts::Value;
@@ -129,8 +130,8 @@ fn string(text: &str) -> Result<Parsed, String> {
     unescaped(text).map(Parsed::Text).ok_or_else(wrong)
 }
 
-/// Replaces Java's escapes; `None` for an invalid escape, and for octal and Unicode escapes, which
-/// no schema needs.
+/// Replaces Java escape sequences with their characters. Returns `None` for an invalid escape.
+/// Octal and Unicode escapes also give `None`, because no schema needs them.
 fn unescaped(text: &str) -> Option<String> {
     let mut characters = text.chars();
     let mut plain = String::new();

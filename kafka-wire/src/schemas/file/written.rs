@@ -148,7 +148,7 @@ pub struct HeaderVersions {
 pub struct Place {
     pub at: At,
     pub lines: HashMap<&'static str, usize>,
-    /// The unknown keys.
+    /// The object's keys that the schema format does not define.
     pub unknown: Vec<String>,
 }
 

@@ -46,7 +46,8 @@ pub(super) fn check(messages: &[Message], broken: &[Rc<Path>], errors: &Errors) 
     }
 }
 
-/// Whether two messages with the same `apiKey` in one directory conflict.
+/// Whether two messages conflict, given that they are in the same directory and have the same
+/// `apiKey`.
 fn collide(one: &Message, other: &Message) -> bool {
     let with_key = other
         .kind
@@ -96,8 +97,8 @@ fn pair(
     }
 }
 
-/// Whether the message's counterpart exists but is malformed, in which case it should not also be
-/// reported as missing.
+/// Whether the message's counterpart, such as a request's response, exists but is malformed. A
+/// malformed counterpart should not also be reported as missing.
 fn is_broken(message: &Message, wanted: &str, messages: &[Message], broken: &[Rc<Path>]) -> bool {
     let suffix = wanted.rsplit('-').next().unwrap_or(wanted);
     let name = pairs::base(message).to_owned() + &first_upper(suffix);

@@ -32,8 +32,9 @@ struct Walk<'m> {
 }
 
 impl<'m> Walk<'m> {
-    /// The nesting depth inside `fields`, which belong to a struct at `depth`. On error, returns
-    /// the field that exceeds the limit.
+    /// Returns the number of struct levels nested inside `fields`, which belong to a struct at
+    /// `depth`. If the nesting is too deep, the error is the location of the field that exceeds the
+    /// limit.
     fn height(&mut self, fields: &'m [Field], depth: usize) -> Result<usize, &'m At> {
         let mut height = 0;
         for field in fields {

@@ -163,8 +163,8 @@ impl<'m> Checker<'m> {
     }
 }
 
-/// Yields every item with a new key, but at most 20 duplicates. Reporting a duplicate scans all
-/// items, so the cap avoids quadratic time.
+/// Filters `items`, keeping the first item with each key and at most 20 duplicates in total.
+/// Reporting a duplicate scans all items, so this cap avoids quadratic time.
 fn with_few_repeats<T, K: Eq + Hash>(
     items: impl Iterator<Item = T>,
     key: impl Fn(&T) -> K,

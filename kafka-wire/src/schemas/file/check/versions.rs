@@ -14,7 +14,7 @@ use super::facts;
 pub(super) fn check(message: &Message, errors: &Errors) {
     let Some(versions) = message.valid() else { return };
     let common = message.common_by_name();
-    // Includes the commonStructs even if no field holds them.
+    // Check every struct in `commonStructs`, even if no field uses it.
     let mut rest: Vec<(&[Field], VersionRange)> = vec![(&message.fields, versions)];
     rest.extend(message.common.iter().filter_map(|common| {
         let here = common.versions.value?.intersect(versions);
