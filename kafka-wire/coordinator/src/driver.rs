@@ -21,9 +21,11 @@ use crate::timers::Timestamp;
 /// resolution, so the same deadline can map to slightly different instants.
 const CLOCK_ROUNDING: Duration = Duration::from_millis(2);
 
-/// The memory limit for pending writes.
+/// The memory limit for writes that are not durable yet. If they exceed it, the coordinator
+/// resigns.
 const MAX_WAITING_BYTES: usize = 256 << 20;
-/// The memory charged per write, in addition to its records.
+/// The number of bytes that each pending write counts toward `MAX_WAITING_BYTES`, in addition to
+/// the size of its records.
 const WRITE_OVERHEAD: usize = 512;
 
 pub(crate) type BoxFuture<T> = Pin<Box<dyn Future<Output = T> + Send>>;
@@ -40,13 +42,14 @@ impl Write {
 
     /// Creates a write that becomes durable when `stored` succeeds.
     ///
-    /// The service awaits writes in order, without holding its lock. It drops the future if an
-    /// earlier write fails or this one times out.
+    /// The service awaits writes in order, without holding its lock. It drops `stored` if an
+    /// earlier write fails or if this write times out.
     pub fn later(stored: impl Future<Output = io::Result<()>> + Send + 'static) -> Self {
         Self(Some(Box::pin(stored)))
     }
 
-    /// Calls the host to start a write. A panic is treated as a failed write.
+    /// Calls `start`, which asks the application to begin a write. A panic is treated as a failed
+    /// write.
     pub(crate) fn start(start: impl FnOnce() -> Self) -> Self {
         let started = catch_unwind(AssertUnwindSafe(start));
         started.unwrap_or_else(|_| Self::later(async { Err(panicked()) }))
@@ -69,8 +72,9 @@ fn panicked() -> io::Error {
     io::Error::other("a write to the coordinator log panicked")
 }
 
-/// Returns the current time, unaffected by system clock adjustments that would expire or extend
-/// sessions. It reads the system clock once, then adds the elapsed monotonic time.
+/// Returns the current time, computed as one initial reading of the system clock plus the monotonic
+/// time elapsed since then. This keeps system clock adjustments from expiring or extending
+/// sessions.
 pub(crate) fn monotonic_now() -> Timestamp {
     static START: LazyLock<(Duration, std::time::Instant)> = LazyLock::new(|| {
         (SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default(), std::time::Instant::now())
@@ -84,7 +88,8 @@ pub(crate) trait Machine: Sized + Send + 'static {
     fn advance(&mut self, now: Timestamp);
     fn deadline(&self) -> Option<Timestamp>;
     fn write_timeout(&self) -> Duration;
-    /// Processes outputs until one produces a job.
+    /// Processes the coordinator's outputs until an output needs asynchronous work, and returns
+    /// that work as a job. Returns `None` when no outputs are left.
     fn next_job(&mut self) -> Option<Job<Self>>;
     fn stored(&mut self, mark: Mark);
     fn resign(&mut self);
@@ -93,9 +98,10 @@ pub(crate) trait Machine: Sized + Send + 'static {
 
 /// An asynchronous operation that a coordinator is waiting for.
 pub(crate) enum Job<M> {
-    /// A write to the coordinator's log, with the size of its records.
+    /// A write to the coordinator's log. The `usize` is the size of its records in bytes.
     Store(Mark, usize, Write),
-    /// Any other operation. It resolves to a callback that reports the result to the coordinator.
+    /// An operation other than a write to the coordinator's log, such as writing transaction
+    /// markers. The future resolves to a callback that reports the result to the coordinator.
     Task(BoxFuture<Report<M>>),
 }
 
@@ -107,11 +113,12 @@ pub(crate) fn size(record: &Record) -> usize {
 
 pub(crate) struct Driver<M> {
     state: Mutex<State<M>>,
-    /// Held while polling jobs. Acquired before `state`, so that jobs can lock `state`.
+    /// The jobs in progress. This lock is held while they are polled. Always acquire it before
+    /// `state`, so that jobs can lock `state`.
     running: Mutex<RunningJobs<M>>,
-    /// Wakes `run`.
+    /// Wakes the `run` loop when it has new jobs, a failure or an earlier deadline to handle.
     work: Notify,
-    /// Wakes `wait_until`.
+    /// Wakes the callers of `wait_until` after every state change.
     changed: Notify,
 }
 
@@ -119,7 +126,8 @@ struct State<M> {
     machine: M,
     /// Jobs that have not been polled yet.
     started: Vec<Job<M>>,
-    /// The deadline and size of each pending write. `waiting_bytes` is the total size.
+    /// The deadline and size in bytes of each pending write, oldest first. `waiting_bytes` is the
+    /// sum of these sizes.
     waiting: VecDeque<(Instant, usize)>,
     waiting_bytes: usize,
     /// The next scheduled wakeup of `run`. Uses tokio's clock because the host clock may jump.
@@ -197,7 +205,7 @@ impl<M: Machine> Driver<M> {
         }
     }
 
-    /// Completes the jobs that are ready, on this thread.
+    /// Polls the pending jobs on the calling thread, and completes the jobs that are ready.
     pub(crate) fn flush(&self) {
         if self.poll_jobs(&mut Context::from_waker(Waker::noop())) {
             // Polling replaced the jobs' waker with a no-op, so `run` must poll them again.
@@ -316,7 +324,8 @@ impl<M: Machine> State<M> {
     fn start_jobs(&mut self) {
         while let Some(job) = self.machine.next_job() {
             match job {
-                // The write is already durable and none is pending, so complete it without polling.
+                // The write is already durable and no earlier write is pending, so complete it
+                // without polling.
                 Job::Store(mark, _, Write(None)) if self.waiting.is_empty() => {
                     self.machine.stored(mark);
                 }
@@ -356,7 +365,8 @@ impl<M: Machine> State<M> {
         }
     }
 
-    /// Resigns after a failed write. The state may be ahead of the log, so it must not be served.
+    /// Resigns the coordinator after a failed write. Its in-memory state may contain changes that
+    /// are not in the log, so it must stop serving requests.
     fn fail(&mut self, error: io::Error) {
         self.machine.resign();
         self.failure.get_or_insert(error);

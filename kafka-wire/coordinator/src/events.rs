@@ -1,7 +1,7 @@
 //! Logging through `tracing`, enabled only with the `server` feature.
 
-/// `tracing::info!`, or a no-op. Log client-supplied text as `field = truncated(text)`, which bounds
-/// and escapes it.
+/// Logs an event with `tracing::info!`, or does nothing if the `server` feature is disabled. Log
+/// client-supplied text as `field = truncated(text)`, which limits its length and escapes it.
 macro_rules! info {
     ($($event:tt)*) => {{
         #[cfg(feature = "server")]

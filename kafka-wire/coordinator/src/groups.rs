@@ -109,14 +109,15 @@ pub enum Output<T> {
     Store {
         /// The records.
         records: Vec<Record>,
-        /// The producer, if the records are transactional. Store it with the records.
+        /// The producer whose transaction the records belong to, or `None` if they are not
+        /// transactional. Store the producer with the records.
         producer: Option<Producer>,
-        /// Identifies this write.
+        /// Identifies this write. Pass it to `Groups::stored` once the records are durable.
         mark: Mark,
     },
     /// Send a response. Every request gets exactly one.
     Answer {
-        /// The ticket that came with the request.
+        /// The ticket that you passed to `Groups::handle` with the request.
         ticket: T,
         /// The response, which can be encoded in the request's version.
         response: GroupResponse,
@@ -144,7 +145,8 @@ impl<T> Groups<T> {
         Self::with_choices(config, Seeded(seed))
     }
 
-    /// Like [`new`](Self::new), with custom member ids and tie-breaking.
+    /// Like [`new`](Self::new), but `choices` generates the member ids and breaks ties in leader
+    /// elections and votes.
     #[must_use]
     pub fn with_choices(config: GroupConfig, choices: impl Choices) -> Self {
         Self::with_context(Context::new(config, Box::new(choices), &Usage::default()))
@@ -181,7 +183,8 @@ impl<T> Groups<T> {
     /// Replays the records or the transaction marker in a batch of `__consumer_offsets`.
     ///
     /// # Errors
-    /// If the batch or a record is malformed. The records before it are applied.
+    /// If the batch or one of its records is malformed. The records that precede the malformed
+    /// record remain applied.
     pub fn replay_batch(&mut self, batch: &RecordBatch<'_>) -> Result<(), DecodeError> {
         for record in batch.records(&mut Decompressor::default())? {
             let record = record?;
@@ -252,8 +255,8 @@ impl<T> Groups<T> {
         self.outbox.poll()
     }
 
-    /// Reports that all writes up to and including `mark` are durable, which releases their
-    /// responses.
+    /// Reports that all writes up to and including `mark` are durable. The responses that were
+    /// waiting for these writes can then be polled.
     pub fn stored(&mut self, mark: Mark) {
         self.outbox.stored(mark);
     }
@@ -286,15 +289,15 @@ impl<T> Groups<T> {
         self.resigned
     }
 
-    /// Creates a guard for a TxnOffsetCommit. Call this before verifying the request with the
-    /// transaction coordinator.
+    /// Creates a guard that detects whether a transaction ends while its TxnOffsetCommit request is
+    /// being verified. Call this before verifying the request with the transaction coordinator.
     #[must_use]
     pub fn guard(&self) -> Guard {
         self.coordinator.markers.guard()
     }
 
-    /// Commits or discards a producer's transactional offsets. Call this when you append the marker
-    /// to `__consumer_offsets`, and when you replay it.
+    /// Applies a transaction marker, which commits or discards a producer's transactional offsets.
+    /// Call this when you append the marker to `__consumer_offsets`, and when you replay it.
     pub fn apply_marker(&mut self, marker: &Marker) {
         self.coordinator.markers.push(marker.producer_id, Some(marker.producer_epoch));
         self.coordinator.end_transaction(marker.producer_id, marker.committed);
@@ -334,14 +337,16 @@ impl<T> Groups<T> {
         self.flush();
     }
 
-    /// Sets the metadata log offset for subsequent topic changes. The coordinator stores it with
-    /// the topics that a regex subscription matches, to detect stale matches. If you never set it,
-    /// a count of topic changes is used instead.
+    /// Sets the metadata log offset that versions subsequent topic changes. When a regex
+    /// subscription is matched against the topics, the coordinator stores this offset with the
+    /// result, so that it can detect a stale result later. If you never call this, a count of topic
+    /// changes is used instead.
     pub fn set_metadata_offset(&mut self, offset: i64) {
         self.coordinator.cx.topics.set_offset(offset);
     }
 
-    /// The state of a group, including changes that are not stored yet.
+    /// Returns a summary of a group's state, or `None` if the group does not exist. The summary
+    /// includes changes that are not durable yet.
     #[must_use]
     pub fn summary(&self, group_id: &str) -> Option<Summary> {
         Some(self.coordinator.groups.get(group_id)?.summary())
@@ -372,7 +377,8 @@ impl<T> Groups<T> {
         self.coordinator.cx.memory.used()
     }
 
-    /// Moves the last event's records and responses to the outbox.
+    /// Moves the records and responses produced by the last request, timer or topic change to the
+    /// outbox.
     fn flush(&mut self) {
         let cx = &mut self.coordinator.cx;
         if std::mem::take(&mut cx.unwritable) {

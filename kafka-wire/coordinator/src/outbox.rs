@@ -2,7 +2,8 @@
 
 use std::collections::VecDeque;
 
-/// Identifies one write of a coordinator. Later writes have greater marks.
+/// A sequence number that identifies one of a coordinator's log writes. Later writes have greater
+/// marks.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Mark(u64);
 
@@ -13,7 +14,8 @@ pub struct Mark(u64);
 #[derive(Debug)]
 pub(crate) struct Outbox<O> {
     ready: VecDeque<O>,
-    /// Each output with the write that it waits for.
+    /// The outputs that are being held back, each with the mark of the write that must become
+    /// durable first.
     held: VecDeque<(Mark, O)>,
     written: Mark,
     stored: Mark,
@@ -34,7 +36,7 @@ impl<O> Outbox<O> {
         self.written
     }
 
-    /// Releases an output once all earlier writes are stored.
+    /// Queues an output that can be polled once all earlier writes are durable.
     pub(crate) fn after_stored(&mut self, output: O) {
         if self.has_stored_all() {
             self.ready.push_back(output);
@@ -47,7 +49,7 @@ impl<O> Outbox<O> {
         self.stored == self.written
     }
 
-    /// Releases an output that does not depend on any write.
+    /// Queues an output that can be polled immediately, because it does not depend on any write.
     pub(crate) fn now(&mut self, output: O) {
         self.ready.push_back(output);
     }

@@ -1,4 +1,4 @@
-//! Regular expressions that match a whole name, in the syntax of RE2/J, with bounded work.
+//! Matches whole names against regular expressions in RE2/J syntax, with a limit on the work done.
 
 #[cfg(feature = "regex")]
 mod classes;

@@ -4,10 +4,10 @@
 //! `__consumer_offsets`. [`SharePartitions`] tracks which member has acquired each record, and is
 //! stored in `__share_group_state`.
 //!
-//! After each call, [take the records](ShareState::take_records) and append them. Respond to the
-//! client once these and all earlier records are durable. If a write fails, discard the state
-//! machine and replay the log into a new one. With the `server` feature, `ShareService` does all
-//! this on tokio.
+//! After each call to a state machine, [take the records](ShareState::take_records) and append them
+//! to its log. Respond to the client once these and all earlier records are durable. If a write
+//! fails, discard the state machine and replay the log into a new one. With the `server` feature,
+//! `ShareService` does all this on tokio.
 
 mod acknowledge;
 mod assignor;

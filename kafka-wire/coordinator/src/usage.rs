@@ -28,14 +28,14 @@ impl Usage {
         self.0.bytes.load(Relaxed)
     }
 
-    /// The groups that count against `max_groups`.
+    /// The number of groups that count against `max_groups`.
     #[must_use]
     pub fn groups(&self) -> usize {
         self.0.groups.load(Relaxed)
     }
 }
 
-/// One coordinator's part of a [`Usage`].
+/// Tracks one coordinator's memory use, and adds it to the shared [`Usage`] totals.
 #[derive(Debug, Clone)]
 pub(crate) struct Account(Arc<Part>);
 
@@ -75,7 +75,8 @@ impl Account {
     }
 }
 
-/// An RAII guard for accounted memory.
+/// An RAII guard that counts a number of bytes toward a coordinator's memory use until it is
+/// dropped.
 #[derive(Debug)]
 pub(crate) struct Charge {
     account: Account,
@@ -102,7 +103,7 @@ impl Drop for Charge {
     }
 }
 
-/// An RAII guard that counts one group.
+/// An RAII guard that counts one group toward the `max_groups` limit until it is dropped.
 #[derive(Debug)]
 pub(crate) struct GroupSlot(Usage);
 

@@ -20,10 +20,12 @@ use super::coordinator::Coordinator;
 use super::group::{Group, Kind};
 use super::offsets::{Place, find_partition, find_topic};
 
-/// From this version, DescribeGroups gives an error for a group that does not exist (KIP-1043).
+/// The first DescribeGroups version that returns an error for a group that does not exist
+/// (KIP-1043).
 const REPORTS_NOT_FOUND: ApiVersion = 6;
 
-/// The bits of READ, DELETE, DESCRIBE, DESCRIBE_CONFIGS and ALTER_CONFIGS (KIP-430).
+/// The `authorized_operations` bit field that allows every group operation: READ, DELETE, DESCRIBE,
+/// DESCRIBE_CONFIGS and ALTER_CONFIGS (KIP-430).
 const ALL_OPERATIONS: i32 = 1 << 3 | 1 << 6 | 1 << 8 | 1 << 10 | 1 << 11;
 /// The sentinel value for authorized operations that were not requested.
 const NO_OPERATIONS: i32 = i32::MIN;
@@ -141,7 +143,7 @@ impl Coordinator {
         DeleteGroupsResponse { results: results.collect(), ..Default::default() }
     }
 
-    /// Deletes an empty group with its offsets.
+    /// Deletes a group that has no members, along with its offsets.
     pub(super) fn delete_group(&mut self, id: &KafkaString) {
         let Some(group) = self.groups.get(id) else { return };
         let places = group.offsets.places().cloned().collect();

@@ -11,9 +11,9 @@ use kafka_wire::messages::{
 };
 use kafka_wire::{ApiKey, ApiVersion, DecodeError, EncodeError, ErrorCode, KafkaMessage};
 
-/// From this version, LeaveGroup has a list of members.
+/// The first LeaveGroup version that has a list of members.
 pub(super) const BATCHED_LEAVE: ApiVersion = 3;
-/// From this version, the protocol name in a JoinGroup response is nullable.
+/// The first JoinGroup version whose response has a nullable protocol name.
 const NULLABLE_PROTOCOL: ApiVersion = 7;
 
 macro_rules! apis {
@@ -28,7 +28,8 @@ macro_rules! apis {
             $($api($request),)*
         }
 
-        /// The response to the [`GroupRequest`] of the same name.
+        /// The response to a [`GroupRequest`]. Each variant has the same name as its request's
+        /// variant.
         #[derive(Debug, Clone, PartialEq)]
         #[non_exhaustive]
         #[allow(missing_docs)]
@@ -120,7 +121,7 @@ macro_rules! reset {
 }
 
 impl GroupResponse {
-    /// Replaces every result with an error.
+    /// Replaces every result in the response with the error `code`.
     pub(super) fn fail(&mut self, code: ErrorCode) {
         match self {
             Self::JoinGroup(response) => reset!(response, code, member_id),

@@ -21,7 +21,7 @@ pub struct Partition {
     pub index: i32,
 }
 
-/// A member of the group to assign.
+/// A group member, as an assignor sees it.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Subscriber<'a> {
     /// The member id.
@@ -32,8 +32,8 @@ pub struct Subscriber<'a> {
     pub rack_id: Option<&'a str>,
     /// The index of the member's subscription in [`GroupSpec::subscriptions`].
     pub subscription: usize,
-    /// The member's previous target assignment. May include partitions that it is no longer
-    /// eligible for.
+    /// The member's previous target assignment. It may include partitions that can no longer be
+    /// assigned to this member, for example because the member has unsubscribed from their topic.
     pub target: &'a [Partition],
 }
 
@@ -42,14 +42,15 @@ pub struct Subscriber<'a> {
 pub struct GroupSpec<'a> {
     /// The existing topics that any member subscribes to, sorted by name.
     pub topics: Vec<&'a Topic>,
-    /// The subscriptions, as ascending indexes into `topics`. Many members may share one.
+    /// The subscriptions. Each is a list of indexes into `topics`, in ascending order. Several
+    /// members may share a subscription.
     pub subscriptions: Vec<Vec<usize>>,
     /// The members, sorted by member id.
     pub members: Vec<Subscriber<'a>>,
 }
 
 impl GroupSpec<'_> {
-    /// Whether a member subscribes to the topic with this index.
+    /// Whether `member` subscribes to a topic. `topic` is an index into `topics`.
     #[must_use]
     pub fn subscribes(&self, member: &Subscriber<'_>, topic: usize) -> bool {
         let topics = self.subscriptions.get(member.subscription);

@@ -4,7 +4,8 @@ use std::fmt::Debug;
 
 use uuid::{Builder, Uuid};
 
-/// The source of member ids and tie-breaks.
+/// Makes the decisions that the protocol leaves to the group coordinator: it generates member ids,
+/// and breaks ties in leader elections and votes.
 pub trait Choices: Debug + Send + 'static {
     /// Returns the unique part of a new member id.
     fn uuid(&mut self) -> Uuid;
@@ -18,7 +19,7 @@ pub trait Choices: Debug + Send + 'static {
     }
 }
 
-/// Makes ids from a seed, with SplitMix64.
+/// The default `Choices`, which derives member ids from a seed with the SplitMix64 generator.
 #[derive(Debug)]
 pub(super) struct Seeded(pub(super) u64);
 

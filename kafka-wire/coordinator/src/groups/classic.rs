@@ -27,19 +27,20 @@ pub(super) use members::Profile;
 use members::{Member, Members};
 pub(super) use migration::{Downgraded, Upgraded};
 
-/// Kafka writes this version of the group's record.
+/// The version of the group metadata record to write. Kafka writes the same version.
 const RECORD_VERSION: i16 = 3;
 
 #[derive(Debug, Default)]
 pub(super) struct Classic {
     id: KafkaString,
     state: GroupState,
-    /// When the group entered its state.
+    /// When the group entered its current state, if known.
     since: Option<Timestamp>,
     generation: i32,
-    /// Empty until the first member joins.
+    /// The protocol type, such as `consumer`. Empty until the first member joins.
     protocol_type: KafkaString,
-    /// The memory charge for the protocol type, which outlives the members.
+    /// The memory accounted for `protocol_type`. It is tracked separately because the group keeps
+    /// its protocol type after all members have left.
     type_charge: Option<Charge>,
     protocol: Option<KafkaString>,
     members: Members,
@@ -47,13 +48,16 @@ pub(super) struct Classic {
     pending: HashMap<KafkaString, Charge>,
     /// The members that have not sent SyncGroup in this generation.
     unsynced: BTreeSet<KafkaString>,
-    /// Whether the current rebalance began in an empty group, so the initial delay applies.
+    /// Whether the current rebalance began in an empty group. If so, the group waits for
+    /// `group.initial.rebalance.delay.ms` to let more members join.
     from_empty: bool,
-    /// Whether a member joined during the current initial delay.
+    /// Whether a member has joined during the current initial rebalance delay, which extends the
+    /// delay.
     newcomer: bool,
-    /// By how much the initial delay may still be extended.
+    /// How many more milliseconds the initial rebalance delay may be extended by.
     delay_left_ms: i32,
-    /// The topics that the members read, if they are consumers whose metadata can be decoded.
+    /// The topics that the members subscribe to. `None` if the members are not consumers, or if a
+    /// member's subscription cannot be decoded.
     topics: Option<(BTreeSet<KafkaString>, Charge)>,
 }
 
@@ -173,14 +177,15 @@ impl Classic {
         self.protocol_type == CONSUMER
     }
 
-    /// Whether the group subscribes to `topic`. Assumed true for consumers with unknown
-    /// subscriptions.
+    /// Whether the group subscribes to `topic`. If the members are consumers but their
+    /// subscriptions are unknown, this returns `true` for every topic.
     pub(super) fn is_subscribed(&self, topic: &KafkaString) -> bool {
         let topics = self.topics.as_ref();
         topics.map_or_else(|| self.has_consumers(), |(topics, _)| topics.contains(topic))
     }
 
-    /// The start of an offset's retention period (KIP-211), or `None` while it cannot expire.
+    /// Returns when the retention period starts for an offset that was committed at time
+    /// `committed` (KIP-211). Returns `None` if offsets cannot expire in the group's current state.
     pub(super) fn retained_since(&self, committed: Timestamp) -> Option<Timestamp> {
         match self.state {
             _ if self.protocol_type.is_empty() => Some(committed),
@@ -217,7 +222,8 @@ impl Classic {
         });
     }
 
-    /// Removes a pending member id. Returns whether it was pending.
+    /// Removes a member id that was issued but has not been used to join yet. Returns `false` if
+    /// `id` is not pending.
     fn drop_pending(&mut self, cx: &mut Context, id: &KafkaString) -> bool {
         let was_pending = self.pending.remove(id).is_some();
         if was_pending {

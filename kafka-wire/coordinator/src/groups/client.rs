@@ -12,17 +12,18 @@ use super::guard::Guard;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Resource<'a> {
-    /// A group. Reject it with `NOT_COORDINATOR` or `GROUP_AUTHORIZATION_FAILED`. ListGroups omits
-    /// rejected groups.
+    /// A group. To deny access, return `NOT_COORDINATOR` or `GROUP_AUTHORIZATION_FAILED`.
+    /// ListGroups omits the groups that you deny.
     Group(&'a str),
-    /// A topic in a subscription or an offset request. Reject it with `TOPIC_AUTHORIZATION_FAILED`.
+    /// A topic in a subscription or an offset request. To deny access, return
+    /// `TOPIC_AUTHORIZATION_FAILED`.
     ///
-    /// A pattern subscription is resolved during one member's heartbeat, and skips the topics
-    /// rejected for that member. ConsumerGroupDescribe fails for a group whose assignments include
-    /// a rejected topic.
+    /// A regex subscription is evaluated during the heartbeat of one group member, and does not
+    /// match the topics that you deny to that member. ConsumerGroupDescribe fails for a group whose
+    /// assignments include a denied topic.
     Topic(&'a str),
-    /// The transaction of a TxnOffsetCommit. Reject it unless it is open and includes the group. If
-    /// that check is asynchronous, use a [`Guard`].
+    /// The transaction of a TxnOffsetCommit request. Return an error unless the transaction is open
+    /// and includes the group. If you check this asynchronously, use a [`Guard`].
     Transaction {
         /// The transactional id.
         id: &'a str,
@@ -52,8 +53,8 @@ impl<'a> Client<'a> {
         Self { id, host, admit: &|_| Ok(()), guard: None }
     }
 
-    /// Sets a check that runs for each resource in the request. An error fails only that resource;
-    /// the rest of the request is still handled.
+    /// Sets the authorization callback, which runs for each resource in the request. An error fails
+    /// only that resource; the rest of the request is still handled.
     #[must_use]
     pub fn with_admit(self, admit: Admit<'a>) -> Self {
         Self { admit, ..self }

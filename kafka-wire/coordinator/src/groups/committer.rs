@@ -2,7 +2,7 @@
 
 use crate::Producer;
 
-/// The sender of a commit.
+/// The sender of an OffsetCommit or TxnOffsetCommit request.
 pub(super) struct Committer<'a> {
     pub(super) member_id: &'a str,
     pub(super) instance_id: Option<&'a str>,

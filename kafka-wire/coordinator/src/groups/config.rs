@@ -73,17 +73,18 @@ macro_rules! settings {
             /// `group.consumer.assignors` (`uniform,range`): the assignors that members may ask for.
             /// The first is the default.
             pub group_consumer_assignors: Vec<Arc<dyn Assignor>>,
-            /// The maximum number of groups (100,000). See [`max_bytes`](Self::max_bytes) for the
-            /// error codes.
+            /// The maximum number of groups (100,000 by default). A request that would exceed it
+            /// gets the same error codes as for [`max_bytes`](Self::max_bytes).
             pub max_groups: usize,
-            /// The limit on the estimated memory of all groups, members and offsets (256 MiB).
+            /// The limit on the estimated memory of all groups, members and offsets (256 MiB by
+            /// default).
             ///
             /// A request that would exceed it fails with `GROUP_MAX_SIZE_REACHED`, or
             /// `INVALID_COMMIT_OFFSET_SIZE` for an offset commit. Replayed records and the
             /// assignments of existing consumer groups count toward the limit but are never
             /// rejected.
             pub max_bytes: usize,
-            /// The source of per-group overrides (`None`).
+            /// The source of per-group config overrides. The default is `None`.
             pub overrides: Option<Arc<dyn GroupOverrides>>,
             pub(super) migration_policy: MigrationPolicy,
         }
@@ -142,7 +143,7 @@ settings! {
     group_min_session_timeout_ms: "group.min.session.timeout.ms" = 6000, from 0;
     /// the maximum session timeout that a classic member may request.
     group_max_session_timeout_ms: "group.max.session.timeout.ms" = 1_800_000, from 0;
-    /// how long an empty classic group waits for more members after one joined.
+    /// how long a classic group waits for more members after its first member has joined.
     group_initial_rebalance_delay_ms: "group.initial.rebalance.delay.ms" = 3000, from 0;
     /// the maximum number of members in a classic group.
     group_max_size: "group.max.size" = i32::MAX, from 1;
@@ -154,11 +155,11 @@ settings! {
     group_consumer_max_size: "group.consumer.max.size" = i32::MAX, from 1;
     /// the minimum time between two runs of a group's assignor.
     group_consumer_assignment_interval_ms: "group.consumer.assignment.interval.ms" = 1000, from 0;
-    /// how often patterns are re-evaluated when no topic has been created.
+    /// how often regex subscriptions are re-evaluated, even if no topic has been created.
     group_consumer_regex_refresh_interval_ms: "group.consumer.regex.refresh.interval.ms" = 600_000, from 10_000;
     /// the maximum size of a committed offset's metadata.
     offset_metadata_max_bytes: "offset.metadata.max.bytes" = 4096, from 0;
-    /// how long `GroupService` waits for a write.
+    /// how long `GroupService` waits for a write to become durable before treating it as failed.
     offsets_commit_timeout_ms: "offsets.commit.timeout.ms" = 5000, from 1;
     /// how long offsets are retained after the group becomes empty or unsubscribes from the topic.
     offsets_retention_minutes: "offsets.retention.minutes" = 10_080, from 1;
@@ -194,7 +195,8 @@ impl GroupConfig {
         self.group_consumer_assignors.iter().map(|assignor| assignor.name()).collect()
     }
 
-    /// Sets the assignors from a list of names. Each must name a configured or built-in assignor.
+    /// Sets the assignors from the comma-separated names in `value`. Each name must belong to an
+    /// assignor that is built in or already configured.
     fn choose_assignors(&mut self, name: &str, value: &str) -> Result<(), ConfigError> {
         // Kafka also accepts the class names of its built-in assignors.
         let short_name = |one| match one {

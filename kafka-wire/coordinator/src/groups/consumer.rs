@@ -1,4 +1,4 @@
-//! A consumer group (KIP-848): its members, its epoch, and the indexes over them.
+//! A consumer group (KIP-848): its epoch, its members, and the indexes used to look up members.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
@@ -41,12 +41,12 @@ const FIRST_EPOCH: i32 = 1;
 #[derive(Debug, Default)]
 pub(super) struct Consumer {
     id: KafkaString,
-    /// Incremented on every change that requires a new target assignment.
+    /// The group epoch. It is incremented on every change that requires a new target assignment.
     epoch: i32,
     /// The hash of the subscribed topics in this epoch.
     hash: i64,
-    /// The cached hash of the subscribed topics, as
-    /// `(value of Topics::changes when computed, hash)`.
+    /// The cached hash of the subscribed topics, as `(changes, hash)`. `changes` is the value that
+    /// `Topics::changes` had when the hash was computed.
     seen: Option<(u64, i64)>,
     /// The group's epoch for which the target assignment was computed.
     target_epoch: i32,
@@ -66,7 +66,7 @@ pub(super) struct Consumer {
     legacy_protocols: BTreeMap<KafkaString, usize>,
     /// All partitions that are assigned to a member or pending revocation.
     owned: BTreeSet<Partition>,
-    /// The memory charge for the assignments.
+    /// The memory accounted for the members' target and current assignments.
     charge: Option<Charge>,
 }
 
@@ -122,7 +122,8 @@ impl Consumer {
         self.members.insert(id, member);
     }
 
-    /// Adds a profile to the indexes and interns its subscription.
+    /// Adds a member's profile (its metadata) to the group's indexes. Also interns the
+    /// subscription, so that members with equal subscriptions share one allocation.
     fn index(&mut self, id: &KafkaString, profile: &mut Profile) {
         let entry = self.subscriptions.entry(profile.subscription.clone());
         profile.subscription = entry.key().clone();
@@ -173,7 +174,7 @@ impl Consumer {
         }
     }
 
-    /// Removes a member with its records and timers.
+    /// Removes a member, writes tombstones for its records, and cancels its timers.
     fn remove(&mut self, cx: &mut Context, id: &KafkaString) -> Option<Member> {
         let member = self.members.remove(id)?;
         self.unindex(&member.profile);
@@ -228,8 +229,8 @@ impl Consumer {
         hash
     }
 
-    /// Whether a subscribed topic changed since the last check. Constant time if no topic has
-    /// changed.
+    /// Whether a subscribed topic has changed since the last check. This takes constant time if no
+    /// topic in the cluster has changed.
     fn topics_changed(&mut self, cx: &Context) -> bool {
         self.seen.is_none_or(|(changes, hash)| {
             changes != cx.topics.changes && hash != self.rehash_topics(cx)
@@ -279,7 +280,8 @@ impl Consumer {
         }
     }
 
-    /// Handles an expired timer. May return a downgraded group, like [`fence`](Self::fence).
+    /// Handles an expired member timer by removing the member. If that downgrades the group, this
+    /// returns the classic group that must replace it, like [`fence`](Self::fence).
     #[must_use]
     pub(super) fn time_out(&mut self, cx: &mut Context, wait: GroupTimer) -> Option<Classic> {
         match wait {

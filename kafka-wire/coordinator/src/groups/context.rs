@@ -11,7 +11,8 @@ use super::config::GroupConfig;
 use super::memory::Memory;
 use super::topics::Topics;
 
-/// An internal id for the application's ticket, which keeps the group types non-generic.
+/// An internal id for a request that awaits its response. It stands in for the application's ticket
+/// type `T`, so that the group types do not have to be generic.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Ticket(pub(super) u64);
 
@@ -29,9 +30,9 @@ pub(super) enum GroupTimer {
     Join,
     /// Waiting for all members to send SyncGroup.
     Sync,
-    /// A member's next heartbeat.
+    /// Waiting for this member's next heartbeat.
     Session(KafkaString),
-    /// A member's acknowledgement that it revoked partitions.
+    /// Waiting for this member to confirm that it has revoked partitions.
     Revocation(KafkaString),
     /// Waiting for this classic-protocol member of a consumer group to send JoinGroup.
     JoinOf(KafkaString),
@@ -52,7 +53,8 @@ pub(super) struct Context {
     pub(super) records: Vec<Record>,
     /// The producer whose transaction `records` belong to.
     pub(super) producer: Option<Producer>,
-    /// Set if a record could not be encoded, which leaves the state permanently ahead of the log.
+    /// Set if a record could not be encoded. The in-memory state then has a change that the log
+    /// will never contain, so the coordinator must resign.
     pub(super) unwritable: bool,
     pub(super) answers: Vec<(Ticket, GroupResponse)>,
 }
@@ -111,7 +113,7 @@ impl Context {
         self.timers.cancel(&Timer::Group(group.clone(), wait));
     }
 
-    /// Schedules a changed group for the next retention check.
+    /// Marks a group as changed, so that the next offset retention check examines it.
     pub(super) fn review(&mut self, group: &KafkaString) {
         self.retention_checks.set(group.clone(), self.now);
     }

@@ -21,7 +21,8 @@ use super::guard::RecentMarkers;
 use super::memory::ENTRY_BYTES;
 use super::offsets::Place;
 
-/// From this version, SyncGroup must name the protocol (KIP-559).
+/// The first SyncGroup version in which the request must include the protocol type and name
+/// (KIP-559).
 const SYNC_NAMES_PROTOCOL: ApiVersion = 5;
 
 #[derive(Debug)]
@@ -55,8 +56,8 @@ impl Coordinator {
         ids
     }
 
-    /// Checks that the group exists, or that the limits allow creating it with `bytes` of
-    /// additional memory.
+    /// Checks that there is capacity to create the group `id` with `bytes` of additional memory.
+    /// Always succeeds if the group already exists.
     pub(super) fn check_capacity(&self, id: &str, bytes: usize) -> Result<(), ErrorCode> {
         if self.groups.contains_key(id) {
             return Ok(());
@@ -86,7 +87,8 @@ impl Coordinator {
         self.schedule_retention(now);
     }
 
-    /// Fires the next timer that is due at `now`. If none is due, advances the clock to `now`.
+    /// Fires the earliest timer that is due by `now`, and returns `true`. If no timer is due,
+    /// advances the clock to `now` and returns `false`.
     pub(super) fn fire(&mut self, now: Timestamp) -> bool {
         let cx = &mut self.cx;
         let now = now.max(cx.now);
@@ -171,8 +173,8 @@ impl Coordinator {
         Ok((&mut group.kind, &mut self.cx))
     }
 
-    /// Completes a downgrade by replacing consumer group `id` with `successor`. Does nothing for
-    /// `None`.
+    /// Completes a downgrade by replacing the consumer group `id` with the classic group
+    /// `successor`. Does nothing if `successor` is `None`.
     fn hand_over(&mut self, id: &KafkaString, successor: Option<Classic>) {
         if let Some(successor) = successor {
             self.get_or_create(id).0.kind = Kind::Classic(successor);

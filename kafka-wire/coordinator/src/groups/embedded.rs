@@ -17,7 +17,8 @@ use super::topics::Topics;
 pub(super) const CONSUMER: &str = "consumer";
 
 /// The name of the cooperative sticky assignor. With this assignor, librdkafka copies each member's
-/// user data into the assignment; that copy is safe to drop.
+/// user data into the assignment. That copy is safe to drop when the group is upgraded to the
+/// consumer protocol.
 const COOPERATIVE_STICKY: &str = "cooperative-sticky";
 
 /// The subscription in a consumer's JoinGroup request.
@@ -60,7 +61,8 @@ pub(super) fn read_assignment(
     (!has_data || assignor == COOPERATIVE_STICKY).then(|| partitions.collect())
 }
 
-/// Encodes an assignment in the version of the consumer's own `metadata`.
+/// Encodes an assignment for a classic consumer. It uses the same version as `metadata`, the
+/// subscription that this consumer sent.
 pub(super) fn write_assignment(
     topics: &Topics,
     metadata: &[u8],
@@ -86,14 +88,15 @@ fn read<'de, M: KafkaMessage + Codec<'de>>(bytes: &'de [u8]) -> Option<M> {
     M::read(&mut reader, version::<M>(bytes)?).ok()
 }
 
-/// Reads the version prefix, capped at the latest known version because newer versions only append
-/// fields.
+/// Reads the version prefix of a message. An unknown newer version is treated as the latest known
+/// version, which is safe because newer versions only append fields.
 fn version<M: KafkaMessage>(bytes: &[u8]) -> Option<ApiVersion> {
     let version = ApiVersion::from_be_bytes(*bytes.first_chunk()?);
     (version >= 0).then(|| version.min(M::SCHEMA.versions.max()))
 }
 
-/// Resolves partitions by topic name. Yields nothing if the topic does not exist.
+/// Converts a topic name and partition indexes to `Partition`s, which identify the topic by id.
+/// Yields nothing if the topic does not exist.
 fn resolve(topics: &Topics, name: &str, indexes: &[i32]) -> impl Iterator<Item = Partition> {
     let topic = topics.named(name).map(|topic| topic.id);
     indexes.iter().filter_map(move |&index| Some(Partition { topic: topic?, index }))

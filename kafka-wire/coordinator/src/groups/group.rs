@@ -27,7 +27,8 @@ pub(super) struct Group {
 }
 
 impl Group {
-    /// Creates a classic group without a protocol, which only holds offsets.
+    /// Creates an empty classic group without a protocol type. Such a group serves only to hold
+    /// offsets.
     pub(super) fn new(cx: &mut Context, id: &KafkaString) -> Self {
         cx.review(id);
         Self {

@@ -9,18 +9,21 @@ use kafka_wire::ErrorCode;
 use crate::Producer;
 use crate::transactions::Protocol;
 
-/// The number of recent markers tracked. A guard expires after this many.
+/// The number of recent transaction markers that the coordinator remembers. A `Guard` expires once
+/// more markers than this have arrived since it was taken.
 const MAX_RECENT_MARKERS: usize = 4096;
 
-/// Generates process-unique coordinator ids. No output depends on their values.
+/// A counter that gives each coordinator in this process a unique id. The values of these ids never
+/// affect a coordinator's output.
 static COORDINATORS: AtomicU64 = AtomicU64::new(0);
 
 /// Detects a transaction that ends while its TxnOffsetCommit is being verified (KIP-890).
 ///
-/// If the marker arrived before the verification result, the offsets would stay pending and the
-/// producer's next transaction would commit them. To prevent this, take a
+/// If the transaction's marker arrived before the verification result, the offsets would stay
+/// pending and the producer's next transaction would commit them. To prevent this, take a
 /// [`guard`](super::Groups::guard), call [`verify`](crate::transactions::Transactions::verify), and
-/// then handle the request [`with_guard`](super::Client::with_guard). Its partitions fail with:
+/// then handle the request [`with_guard`](super::Client::with_guard). The request's partitions then
+/// fail with:
 ///
 /// - `INVALID_PRODUCER_EPOCH` if a marker has given the producer a higher epoch since;
 /// - `INVALID_TXN_STATE` if another marker has ended the transaction;
@@ -55,7 +58,7 @@ impl RecentMarkers {
         self.recent.push_front((producer_id, epoch));
     }
 
-    /// Checks that no marker since `guard` has ended the transaction of `producer`.
+    /// Checks that no marker has ended the transaction of `producer` since `guard` was taken.
     pub(super) fn check(
         &self,
         guard: Guard,

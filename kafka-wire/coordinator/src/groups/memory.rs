@@ -22,13 +22,13 @@ impl Memory {
         Self { account: Account::new(usage), limit }
     }
 
-    /// The bytes used by this coordinator alone.
+    /// The bytes used by this coordinator, excluding other coordinators that share its limit.
     pub(super) fn used(&self) -> usize {
         self.account.own_bytes()
     }
 
-    /// Checks that replacing `old` with `bytes` stays within the limit. Always succeeds if usage
-    /// does not grow.
+    /// Checks that memory usage stays within the limit if the allocation `old` is replaced by an
+    /// allocation of `bytes` bytes. Always succeeds if usage does not grow.
     pub(super) fn check(&self, bytes: usize, old: Option<&Charge>) -> Result<(), ErrorCode> {
         let growth = bytes.saturating_sub(old.map_or(0, Charge::bytes));
         self.account.fits(growth, self.limit).then_some(()).ok_or(ErrorCode::GROUP_MAX_SIZE_REACHED)

@@ -1,4 +1,4 @@
-//! The offsets of a group: committed ones, and those in open transactions.
+//! A group's committed offsets, and its pending offsets from open transactions.
 
 use std::collections::BTreeMap;
 
@@ -21,13 +21,15 @@ pub(super) type Place = (KafkaString, i32);
 #[derive(Debug)]
 pub(super) struct Offset {
     pub(super) value: OffsetCommitValue,
-    /// A sequence number that reflects log order.
+    /// The position of this offset's record among the group's offset records. A later record in the
+    /// log has a higher number.
     number: u64,
     charge: Charge,
 }
 
 impl Offset {
-    /// Whether the offset belongs to this topic rather than to a deleted topic with the same name.
+    /// Whether the offset belongs to the topic with `topic_id`, rather than to a deleted topic with
+    /// the same name.
     fn is_of(&self, topic_id: Uuid) -> bool {
         self.value.topic_id.is_nil() || topic_id.is_nil() || self.value.topic_id == topic_id
     }
@@ -41,7 +43,8 @@ fn size(group_id: &str, topic: &str, metadata: &str) -> usize {
 #[derive(Debug, Default)]
 pub(super) struct Offsets {
     pub(super) committed: BTreeMap<Place, Offset>,
-    /// The offsets of open transactions, by producer id. No inner map is empty.
+    /// The offsets of open transactions, by partition and then by producer id. The inner maps are
+    /// never empty.
     pending: BTreeMap<Place, BTreeMap<i64, Offset>>,
     records: u64,
 }
@@ -64,7 +67,7 @@ impl Offsets {
         self.committed.keys().chain(self.pending.keys())
     }
 
-    /// Like `places`, for one topic.
+    /// The partitions of `topic` that have committed or pending offsets. May contain duplicates.
     fn places_of(&self, topic: &KafkaString) -> impl Iterator<Item = &Place> {
         let all = (topic.clone(), i32::MIN)..=(topic.clone(), i32::MAX);
         let committed = self.committed.range(all.clone()).map(|(place, _)| place);

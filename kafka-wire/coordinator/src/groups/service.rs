@@ -46,7 +46,8 @@ pub trait GroupHost: Send + Sync + 'static {
 #[derive(Debug)]
 pub struct Waiter(oneshot::Sender<GroupResponse>);
 
-/// A group coordinator that handles every [`GroupRequest`] for a server. Clones share it.
+/// A group coordinator that handles every [`GroupRequest`] for a server. Clones share the same
+/// coordinator.
 ///
 /// Spawn [`run`](Self::run), which fires the timers and completes the writes. A broker with
 /// transactions sends TxnOffsetCommit through [`commit_offsets`](Self::commit_offsets).
@@ -58,7 +59,8 @@ struct Hosted {
     host: Box<dyn GroupHost>,
 }
 
-/// The guard taken before verification, and the transaction coordinator's result.
+/// The result of verifying a TxnOffsetCommit with the transaction coordinator, paired with the
+/// guard that was taken before the verification began.
 type Verified = (Guard, Result<(), ErrorCode>);
 
 impl GroupService {
@@ -70,24 +72,26 @@ impl GroupService {
     /// Advances the coordinator to the host's time, calls `change` with the coordinator and that
     /// time, and processes the outputs. Use this to report topic changes and transaction markers.
     ///
-    /// Start a marker's write inside `change`, so that it is ordered the same way in the log as in
-    /// memory.
+    /// When you apply a transaction marker, also start its log write inside `change`. The marker
+    /// then has the same order relative to offset commits in the log as it has in memory.
     pub fn with<R>(&self, change: impl FnOnce(&mut Groups<Waiter>, Timestamp) -> R) -> R {
         self.0.with(|hosted, now| change(&mut hosted.groups, now))
     }
 
-    /// Completes the writes that are ready, on this thread, without waiting for [`run`](Self::run).
+    /// Polls the pending writes on the calling thread and completes those that are ready, without
+    /// waiting for [`run`](Self::run).
     pub fn flush(&self) {
         self.0.flush();
     }
 
-    /// Resigns the current coordinator and replaces it with a newly loaded one. Do not call this
-    /// from a write's future.
+    /// Resigns the current coordinator and replaces it with `groups`, a newly loaded coordinator.
+    /// Do not call this from within the future of a `Write`.
     pub fn replace(&self, groups: Groups<Waiter>) {
         self.0.replace(|hosted| hosted.groups = groups);
     }
 
-    /// Waits until `check` returns a value. It runs now and after every change.
+    /// Waits until `check` returns `Some`, and returns that value. `check` runs immediately, and
+    /// again after every change to the coordinator.
     pub async fn wait_until<R>(&self, mut check: impl FnMut(&Groups<Waiter>) -> Option<R>) -> R {
         self.0.wait_until(|hosted| check(&hosted.groups)).await
     }
@@ -95,8 +99,9 @@ impl GroupService {
     /// Fires timers and completes writes until a write fails, and returns its error. The coordinator
     /// has then resigned: load a new one, [`replace`](Self::replace) it, and call this again.
     ///
-    /// A timed-out write may still take effect, so fence it before reloading. This method also
-    /// returns an error if more than 256 MiB of records are waiting to be written.
+    /// A write that timed out may still reach the log, so fence that write before you load the new
+    /// coordinator. This method also returns an error if more than 256 MiB of records are waiting
+    /// to be written.
     pub async fn run(&self) -> io::Error {
         self.0.run().await
     }

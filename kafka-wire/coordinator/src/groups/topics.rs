@@ -19,8 +19,8 @@ pub struct Topic {
 }
 
 impl Topic {
-    /// The hash that Kafka computes for a topic whose brokers have no racks. Matching it lets
-    /// groups stored by Apache Kafka load without a rebalance.
+    /// Returns the topic's metadata hash, as Kafka computes it when the brokers have no racks.
+    /// Using the same hash lets groups stored by Apache Kafka load without a rebalance.
     fn fingerprint(&self) -> u64 {
         let (high, low) = self.id.as_u64_pair();
         let mut bytes = [&[0][..], &high.to_le_bytes(), &low.to_le_bytes()].concat();
@@ -40,7 +40,7 @@ impl Topic {
 pub(super) struct Topics {
     by_name: BTreeMap<KafkaString, (Topic, OnceLock<u64>)>,
     names: HashMap<Uuid, KafkaString>,
-    /// The number of changes so far.
+    /// The number of times that a topic has been added, updated or removed.
     pub(super) changes: u64,
     /// The metadata log offset, if the application provides it.
     offset: Option<i64>,

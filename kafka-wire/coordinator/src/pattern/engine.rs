@@ -1,7 +1,8 @@
 //! Matches names with a lazy DFA, under a step budget.
 //!
-//! A cached transition costs one step per byte. Only state construction can be expensive, so only
-//! that is limited. Step counts are deterministic.
+//! Work is counted in steps, and step counts are deterministic. Following a cached transition costs
+//! one step per input byte. Only building new DFA states can be expensive, so the budget applies
+//! only to that work.
 
 use kafka_wire::{ErrorCode, KafkaString};
 use regex_automata::hybrid::LazyStateID;
@@ -16,9 +17,10 @@ use super::syntax::parse;
 const MAX_NFA_BYTES: usize = 2 << 20;
 /// The maximum size of a pattern's DFA state cache.
 const MAX_DFA_BYTES: usize = 8 << 20;
-/// The step budget for building states. A step takes a few nanoseconds.
+/// The maximum work spent on building the automaton's states for one pattern, in steps. A step
+/// takes a few nanoseconds.
 const MAX_BUILD_STEPS: usize = 4 << 20;
-/// The minimum cost of a state, in steps.
+/// The minimum number of steps charged for building a DFA state.
 const STATE_STEPS: usize = 32;
 
 /// Returns the names that match the pattern `text`, and adds the number of steps used to `work`.
@@ -50,7 +52,8 @@ pub(crate) fn select<'a>(
 struct Matcher {
     dfa: DFA,
     cache: Cache,
-    /// The size of the largest state so far, which bounds the work for one transition.
+    /// The size of the largest DFA state built so far. It is an upper bound on the work needed to
+    /// compute one transition.
     widest: usize,
     steps_left: usize,
 }

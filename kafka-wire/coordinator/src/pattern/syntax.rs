@@ -11,11 +11,13 @@ use regex_syntax::hir::{Class, ClassUnicode, Hir, Look, Repetition};
 use super::classes::{self, range};
 
 const MAX_REPEAT: u32 = 1000;
-/// The maximum nesting depth of groups and repetitions, limited because the compiler recurses.
+/// The maximum nesting depth of groups and repetitions. The limit is needed because the regex
+/// compiler is recursive.
 const MAX_DEPTH: usize = 50;
-/// The step budget for character classes, whose size is not proportional to the pattern length.
+/// The maximum work spent on building a pattern's character classes, in steps. Classes need their
+/// own limit because a short pattern can expand to very large classes.
 const MAX_STEPS: usize = 2 << 20;
-/// The cost of one 8-byte range in a class, in steps.
+/// The number of steps charged for each character range in a class. A range occupies 8 bytes.
 const RANGE_STEPS: usize = 8;
 
 /// Parses a pattern that must match an entire name. Also returns the parsing cost in steps.
@@ -33,13 +35,13 @@ struct Flags {
     dot_all: bool,
 }
 
-/// An expression, and how deep it nests.
+/// A parsed expression and its nesting depth.
 type Node = (Hir, usize);
 
 struct Parser<'a> {
     rest: &'a str,
     flags: Flags,
-    /// The names of the groups so far.
+    /// The names of the capture groups parsed so far.
     names: HashSet<&'a str>,
     /// Whether character classes are restricted to ASCII.
     ascii: bool,
@@ -58,7 +60,8 @@ impl<'a> Parser<'a> {
         Some(next)
     }
 
-    /// Takes the text before `end`, and skips `end`.
+    /// Consumes the input up to and including the delimiter `end`, and returns the text before the
+    /// delimiter.
     fn until(&mut self, end: &str) -> Option<&'a str> {
         let (before, rest) = self.rest.split_once(end)?;
         self.rest = rest;
@@ -78,7 +81,8 @@ impl<'a> Parser<'a> {
         (self.steps <= MAX_STEPS).then_some(())
     }
 
-    /// Parses up to the `)` of the group at `level`, or to the end.
+    /// Parses alternatives separated by `|`, up to the `)` that closes the current group or the end
+    /// of the pattern. `level` is the group's nesting level.
     fn alternatives(&mut self, level: usize) -> Option<Node> {
         let mut branches = Vec::new();
         let mut depth = 0;
@@ -254,7 +258,7 @@ impl<'a> Parser<'a> {
         Some(set)
     }
 
-    /// Parses what follows `[`.
+    /// Parses a bracketed character class, after its opening `[`.
     fn bracket(&mut self) -> Option<ClassUnicode> {
         let negated = self.eat("^");
         let mut ranges = Vec::new();

@@ -9,14 +9,16 @@ use super::settings::ShareSettings;
 use super::window::{Status, Window};
 use crate::Timestamp;
 
-/// The types of acknowledgements. A gap is an offset without a record.
+/// The acknowledgement type for an offset that has no record. The constants below are other
+/// acknowledgement types.
 const GAP: i8 = 0;
 const ACCEPT: i8 = 1;
 const RELEASE: i8 = 2;
 const RENEW: i8 = 4;
 
-/// Stateless validation: batches must be in order, with either a single acknowledgement type or one
-/// per record.
+/// Checks that acknowledgement batches are well formed, without consulting the partition's state.
+/// The batches must be in offset order. Each must have either one acknowledgement type for all its
+/// records, or one type per record.
 pub(super) fn validate(batches: &[AcknowledgementBatch], renews: bool) -> Result<(), ErrorCode> {
     let known = GAP..=if renews { RENEW } else { RENEW - 1 };
     let mut previous = -1;
@@ -34,7 +36,8 @@ pub(super) fn validate(batches: &[AcknowledgementBatch], renews: bool) -> Result
     Ok(())
 }
 
-/// Applies validated batches atomically.
+/// Applies a member's acknowledgement batches, which must have passed `validate`. On error, no
+/// batch is applied.
 pub(super) fn apply(
     window: &mut Window,
     now: Timestamp,
@@ -75,7 +78,7 @@ pub(super) fn apply(
     Ok(())
 }
 
-/// Splits a batch into ranges of one type.
+/// Splits a batch into ranges of consecutive offsets that have the same acknowledgement type.
 fn by_type(batch: &AcknowledgementBatch) -> Vec<(Range<i64>, i8)> {
     if let [kind] = batch.acknowledge_types[..] {
         return vec![(batch.first_offset..batch.last_offset + 1, kind)];

@@ -97,7 +97,9 @@ impl ShareGroups {
         self.groups.get(id).map(|group| group.members.len())
     }
 
-    /// Describes a group, if it exists. Topics that `name_of` does not know are left out.
+    /// Builds a group's entry for a ShareGroupDescribe response, or returns `None` if the group
+    /// does not exist. `name_of` maps a topic id to its name. Topics for which it returns `None`
+    /// are left out.
     pub fn describe(
         &self,
         id: &str,
@@ -140,7 +142,7 @@ impl ShareGroups {
         })
     }
 
-    /// Creates an empty group, unless it exists.
+    /// Creates an empty group. Does nothing if the group already exists.
     ///
     /// # Errors
     /// Returns `INVALID_GROUP_ID` if the id is empty or too long to store, and
@@ -157,7 +159,7 @@ impl ShareGroups {
         Ok(())
     }
 
-    /// Deletes a group. Delete the state of its partitions first.
+    /// Deletes a group. Before calling this, delete the group's state from `SharePartitions`.
     ///
     /// # Errors
     /// `GROUP_ID_NOT_FOUND` or `NON_EMPTY_GROUP`.

@@ -20,7 +20,8 @@ use crate::{Record, Timestamp};
 /// A topic's id and a partition's index.
 pub type PartitionId = (Uuid, i32);
 
-/// The start offset of a partition that is registered with its group but not initialized.
+/// The placeholder start offset of a partition that is registered with its group, but whose start
+/// offset has not been chosen yet.
 const NOT_STARTED: i64 = -1;
 
 /// The state of share partitions: which records are finished, which are locked, and how often each
@@ -41,7 +42,8 @@ pub struct SharePartitions {
 #[derive(Debug, Default)]
 struct Partition {
     window: Window,
-    /// The last snapshot, without its batches.
+    /// The fields of the partition's latest snapshot, except for its state batches, which are kept
+    /// in `window`.
     header: ShareSnapshotValue,
 }
 
@@ -145,8 +147,8 @@ impl SharePartitions {
         self.started(group, id)?.window.next_offset(settings.max_record_locks)
     }
 
-    /// Locks available records from `offer` for the member in `wish`. Returns the acquired offset
-    /// ranges in order.
+    /// Acquires records for the member named in `wish`, by locking available records from the
+    /// batches in `offer`. Returns the acquired offset ranges in order.
     pub fn acquire(
         &mut self,
         group: &str,
@@ -198,7 +200,8 @@ impl SharePartitions {
         self.groups.get(group)?.get(&id).filter(|it| it.window.start != NOT_STARTED)
     }
 
-    /// Replaces a partition's state with an empty window.
+    /// Resets a partition's state, so that it starts at offset `start` and has no records in
+    /// flight.
     fn put(&mut self, group: &str, id: PartitionId, start: i64) {
         let partition = self.groups.entry(group.into()).or_default().entry(id).or_default();
         partition.window = Window::load(start, &[]);
@@ -208,7 +211,8 @@ impl SharePartitions {
         self.settle(group, id);
     }
 
-    /// Modifies a partition if it has a start offset.
+    /// Calls `change` on a group's state for a partition, then updates the lock timer and stores
+    /// any changes. Returns `None` without calling `change` if the partition has no start offset.
     fn change<R>(
         &mut self,
         group: &str,
@@ -221,8 +225,8 @@ impl SharePartitions {
         Some(result)
     }
 
-    /// Advances a partition's start offset, resets its lock timer, and writes a snapshot if it
-    /// changed.
+    /// Finishes a change to a partition: advances its start offset past finished records, and
+    /// resets its lock timer. Writes a snapshot if the partition's persistent state has changed.
     fn settle(&mut self, group: &str, id: PartitionId) {
         let partition = self.groups.get_mut(group).and_then(|all| all.get_mut(&id));
         let Some(Partition { window, header }) = partition else { return };

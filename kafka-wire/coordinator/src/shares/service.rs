@@ -12,7 +12,7 @@ use crate::driver::{Driver, Job, Machine, Write, monotonic_now, size};
 use crate::outbox::Outbox;
 use crate::{Mark, Record, Timestamp};
 
-/// Kafka's default of `share.coordinator.write.timeout.ms`.
+/// The default write timeout, equal to Kafka's default for `share.coordinator.write.timeout.ms`.
 const WRITE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The storage and clock that your broker provides to a [`ShareService`].
@@ -55,14 +55,15 @@ enum Output {
 }
 
 impl<S: ShareState> ShareService<S> {
-    /// Creates a service in the resigned state. Activate it with [`replace`](Self::replace).
+    /// Creates an inactive service, which behaves as if it had resigned as coordinator. Activate it
+    /// with [`replace`](Self::replace).
     pub fn new(host: impl ShareHost) -> Self {
         let hosted = Hosted { state: None, outbox: Outbox::default(), host: Box::new(host) };
         Self(Arc::new(Driver::new(hosted)))
     }
 
-    /// Installs a replayed state, or resigns if `state` is `None`. Do not call this from a write's
-    /// future.
+    /// Installs a state machine that you have loaded from the log, or resigns as coordinator if
+    /// `state` is `None`. Do not call this from within the future of a `Write`.
     pub fn replace(&self, state: Option<S>) {
         self.0.replace(|hosted| hosted.state = state);
     }

@@ -8,14 +8,14 @@ pub struct ShareSettings {
     pub max_size: usize,
     /// `share.session.timeout.ms`: the maximum time between a member's heartbeats.
     pub session_timeout_ms: i32,
-    /// `share.heartbeat.interval.ms`.
+    /// `share.heartbeat.interval.ms`: the heartbeat interval sent to members.
     pub heartbeat_interval_ms: i32,
     /// `share.record.lock.duration.ms`: how long a member may hold a record.
     pub lock_duration_ms: i32,
     /// `share.delivery.count.limit`: the maximum number of delivery attempts per record.
     pub delivery_count_limit: i16,
-    /// `share.partition.max.record.locks`: how far deliveries may be ahead of a partition's oldest
-    /// unfinished record.
+    /// `share.partition.max.record.locks`: the limit on a partition's in-flight records, counted in
+    /// offsets from its oldest unfinished record.
     pub max_record_locks: i32,
     /// `share.renew.acknowledge.enable`: whether members may renew their locks.
     pub may_renew: bool,

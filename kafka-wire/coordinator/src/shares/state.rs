@@ -16,7 +16,7 @@ pub trait ShareState: Default + Send + 'static {
     /// Expires the sessions or locks that are due at `now`. Call this before each request.
     fn advance(&mut self, now: Timestamp);
 
-    /// When [`advance`](Self::advance) next has something to do.
+    /// When to call [`advance`](Self::advance) next, or `None` if no timer is set.
     fn deadline(&self) -> Option<Timestamp>;
 
     /// Takes the records for all changes since the last call. Store them atomically.

@@ -13,18 +13,20 @@ mod acquire;
 
 pub use acquire::{Offer, Wish};
 
-/// Kafka's stored delivery state values.
+/// The delivery state that Kafka stores for an available record. The constants below are other
+/// stored delivery states.
 const AVAILABLE: i8 = 0;
 const ACKNOWLEDGED: i8 = 2;
 const ARCHIVED: i8 = 4;
 
 #[derive(Debug, Default)]
 pub(super) struct Window {
-    /// All records before this one are finished.
+    /// The first offset of the window. All records before it are finished (acknowledged or
+    /// archived).
     pub(super) start: i64,
     /// Ranges of records in the same state, keyed by first offset and contiguous from `start`.
     runs: BTreeMap<i64, Run>,
-    /// Whether something has changed that must be stored.
+    /// Whether the window has changes that must be written to a new snapshot.
     pub(super) is_changed: bool,
     /// The group's current delivery limit. Records released after this many deliveries are
     /// archived.
@@ -37,18 +39,21 @@ pub(super) struct Run {
     pub(super) end: i64,
     pub(super) status: Status,
     deliveries: i16,
-    /// The offsets that were first delivered together with this run. They are redelivered together.
+    /// The range of offsets that was first delivered as one batch, including this run. The records
+    /// in this range are redelivered together.
     batch: Range<i64>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Status {
-    /// A gap between stored state batches. These records are delivered as if they were new.
+    /// Records that lie between two stored state batches, and so have no stored state. They are
+    /// delivered as if they were new.
     Unread,
     Available,
     Acquired(Lock),
     Acknowledged,
-    /// Rejected, delivered too often, aborted, or not in the log.
+    /// Records that will not be delivered again because they were rejected, reached the delivery
+    /// limit, belong to an aborted transaction, or are not in the log.
     Archived,
 }
 
@@ -73,7 +78,8 @@ impl Window {
         window
     }
 
-    /// The state to persist. Locks and their in-progress delivery attempts are excluded.
+    /// Returns the state batches to persist. Locks are not persisted, so an acquired record is
+    /// stored as available, and its current delivery attempt is not counted.
     pub(super) fn stored(&self) -> Vec<StateBatch> {
         let mut batches: Vec<StateBatch> = Vec::new();
         for (&first_offset, run) in &self.runs {
@@ -103,7 +109,7 @@ impl Window {
         batches
     }
 
-    /// The offset after the window.
+    /// The end offset of the window, exclusive.
     pub(super) fn end(&self) -> i64 {
         self.runs.last_key_value().map_or(self.start, |(_, run)| run.end)
     }
@@ -134,7 +140,8 @@ impl Window {
         runs.all(|(_, run)| run.status.lock().is_some_and(|lock| lock.member == member))
     }
 
-    /// Applies `change` to exactly these offsets, splitting runs as needed.
+    /// Calls `change` on each run (range of records in the same state) within `offsets`. Runs that
+    /// cross a boundary of `offsets` are split first, so that no other records are affected.
     pub(super) fn change(&mut self, offsets: Range<i64>, mut change: impl FnMut(&mut Run)) {
         if offsets.is_empty() {
             return;
@@ -167,7 +174,7 @@ impl Window {
         self.is_changed |= self.start != old;
     }
 
-    /// Extends the window up to `end`, by one batch.
+    /// Appends the offsets from the end of the window up to `end` (exclusive), as a single batch.
     fn push(&mut self, end: i64, status: Status, deliveries: i16) {
         let batch = self.end()..end;
         if !batch.is_empty() {
@@ -175,7 +182,8 @@ impl Window {
         }
     }
 
-    /// Adds an available batch for offsets that are unread or directly after the window.
+    /// Marks the offsets in `batch` as one batch of available records. The offsets must either be
+    /// `Unread` or directly follow the end of the window.
     fn add_batch(&mut self, batch: Range<i64>) {
         self.split_at(batch.end);
         let run = Run { end: batch.end, status: Status::Available, deliveries: 0, batch };

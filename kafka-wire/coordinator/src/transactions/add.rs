@@ -19,7 +19,8 @@ use super::state::{Status, Transaction, owned};
 use super::{OFFSETS_TOPIC, partition_for};
 use crate::{Producer, Timestamp};
 
-/// The first AddPartitionsToTxn version that is sent by brokers and batches several transactions.
+/// The first AddPartitionsToTxn version that batches several transactions. This and later versions
+/// are sent by brokers rather than clients.
 const BATCHED: ApiVersion = 4;
 /// The first version of AddPartitionsToTxn and AddOffsetsToTxn that supports `PRODUCER_FENCED`.
 const KNOWS_FENCED: ApiVersion = 2;
@@ -35,7 +36,7 @@ pub struct Write<'a> {
     pub topic: &'a str,
     /// The partition index. For an offset commit, call [`partition_for`] with the group id.
     pub partition: i32,
-    /// The protocol of the request.
+    /// The transaction protocol version that the request uses.
     pub protocol: Protocol,
 }
 

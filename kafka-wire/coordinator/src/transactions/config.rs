@@ -11,31 +11,36 @@ pub struct TransactionConfig {
     pub max_timeout_ms: i32,
     /// `transactional.id.expiration.ms`: how long an idle transactional id is kept.
     pub id_expiration_ms: i32,
-    /// `offsets.topic.num.partitions`: decides which partition AddOffsetsToTxn adds.
+    /// `offsets.topic.num.partitions`: the partition count of `__consumer_offsets`. AddOffsetsToTxn
+    /// uses it to find the group's partition, which it adds to the transaction.
     pub offsets_partitions: i32,
     /// `transaction.version`: the protocol used when the coordinator itself aborts a transaction,
     /// after a timeout or to fence a producer. With [`Protocol::V2`], a producer whose transaction
     /// timed out can recover by sending InitProducerId.
     pub protocol: Protocol,
     /// The memory limit for all transactional ids and their partition lists. New ids are accepted
-    /// until three quarters of it are in use. A request that would exceed the limit gets
-    /// `POLICY_VIOLATION`. Kafka has no such limit.
+    /// only until three quarters of the limit are in use. A request that would exceed the limit
+    /// gets `POLICY_VIOLATION`. Kafka has no such limit.
     ///
     /// An existing id may always use 1 KiB for its partition list, enough for 60 partitions of one
     /// topic or a few partitions each of four topics. If all ids do so at the same time, memory use
     /// can reach three times the limit.
     pub max_bytes: usize,
-    /// Whether a transactional id gets a new producer id at its first epoch bump after each
-    /// coordinator load. Enable this if your log can be restored from a backup, because the epoch
-    /// after the stored one may already have been issued. It is disabled by default, so producer
-    /// ids and epochs match Kafka's.
+    /// Whether to renew producer ids after the coordinator is loaded from its log. If enabled, the
+    /// first epoch bump of each loaded transactional id allocates a new producer id.
     ///
-    /// A renewed producer id starts at epoch 0, or at epoch 1 for an InitProducerId request without
-    /// a producer id, because clients such as Flink take epoch 0 to mean that the transactional id
-    /// was never used. After the first renewal, requests with any other producer id are fenced.
+    /// Enable this if your log can be restored from a backup. After a restore, the next epoch of a
+    /// stored producer id may already have been issued to a producer. This setting is disabled by
+    /// default, so that producer ids and epochs match Kafka's.
     ///
-    /// The stored records gain two tagged fields, which Kafka ignores. They let a retry with the
-    /// previous producer id and epoch get the same response, even after a restart.
+    /// A renewed producer id normally starts at epoch 0. If the InitProducerId request has no
+    /// producer id, it starts at epoch 1 instead, because clients such as Flink take epoch 0 to
+    /// mean that the transactional id was never used. After the first renewal, requests with any
+    /// producer id other than the current one are fenced.
+    ///
+    /// With this setting, the stored records have two extra tagged fields, which Kafka ignores.
+    /// They let a client that retries with its previous producer id and epoch get the same
+    /// response, even after the coordinator restarts.
     pub renews_producer_ids: bool,
 }
 

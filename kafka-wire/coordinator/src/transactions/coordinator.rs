@@ -16,9 +16,11 @@ use crate::timers::Timers;
 use crate::usage::{Account, Charge};
 use crate::{Mark, Record, Timestamp, Usage};
 
-/// The retry delay for a timer that failed because no producer id was available.
+/// How long to wait before trying again to abort a timed-out transaction, if the abort failed
+/// because no producer id was available.
 const RETRY_MS: i64 = 1000;
-/// An existing transactional id may always use this many bytes for its partition list.
+/// The number of bytes that an existing transactional id may use for its partition list, even if
+/// the memory limit has been reached.
 const SMALL_TRANSACTION: usize = 1024;
 
 /// A sans-I/O transaction coordinator. `T` is a ticket that you pass with each request and get back
@@ -34,7 +36,8 @@ pub struct Transactions<T> {
     pub(super) config: TransactionConfig,
     pub(super) by_id: BTreeMap<KafkaString, Transaction>,
     pub(super) outbox: Outbox<Output<T>>,
-    /// The transaction timeout or expiration time of each transactional id.
+    /// The deadline of each transactional id: when its open transaction times out, or when the idle
+    /// id expires.
     timers: Timers<KafkaString>,
     producer_ids: Range<i64>,
     coordinator_epoch: i32,
@@ -55,7 +58,7 @@ pub enum Output<T> {
         transactional_id: KafkaString,
         /// The new state of the transactional id.
         record: Record,
-        /// Identifies this write.
+        /// Identifies this write. Pass it to `Transactions::stored` once the record is durable.
         mark: Mark,
     },
     /// Append the marker to each partition, then call [`Transactions::markers_written`]. Retry
@@ -63,9 +66,9 @@ pub enum Output<T> {
     WriteMarkers(Markers),
     /// Send the response to a request that was passed to [`Transactions::handle`].
     Answer {
-        /// The ticket that came with the request.
+        /// The ticket that you passed to `handle` with the request.
         ticket: T,
-        /// The response, for the version of the request.
+        /// The response, which can be encoded in the request's version.
         response: TransactionResponse,
     },
     /// The result of [`Transactions::verify`].
@@ -77,7 +80,7 @@ pub enum Output<T> {
     },
 }
 
-/// A marker, and the partitions that need it.
+/// A transaction's commit or abort marker, and the partitions that it must be written to.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Markers {
     /// The transactional id whose transaction is ending.
@@ -129,9 +132,9 @@ impl<T> Transactions<T> {
         }
     }
 
-    /// The unallocated producer ids. Replace the range when it runs low. While it is empty, a
-    /// request that needs a producer id gets `COORDINATOR_LOAD_IN_PROGRESS`, and the client
-    /// retries.
+    /// Returns the range of producer ids that the coordinator has not allocated yet. Replace the
+    /// range when it runs low. While it is empty, a request that needs a producer id gets
+    /// `COORDINATOR_LOAD_IN_PROGRESS`, and the client retries.
     pub fn producer_ids(&mut self) -> &mut Range<i64> {
         &mut self.producer_ids
     }
@@ -205,8 +208,9 @@ impl<T> Transactions<T> {
         self.outbox.stored(mark);
     }
 
-    /// Reports that these partitions have their marker or no longer exist. The transaction
-    /// completes once all of its partitions are reported. A duplicate report is a no-op.
+    /// Reports that the marker has been written to each partition in `markers`, or that the
+    /// partition no longer exists. The transaction completes once all of its partitions are
+    /// reported. A duplicate report is a no-op.
     pub fn markers_written(&mut self, now: Timestamp, markers: &Markers) {
         let id = &markers.transactional_id;
         let Some(state) = self.by_id.get_mut(id) else { return };
@@ -283,7 +287,8 @@ impl<T> Transactions<T> {
             || (self.config.renews_producer_ids && state.is_inherited)
     }
 
-    /// Records in `next` that this coordinator has replaced the producer id `old`.
+    /// Updates the new state `next` to record that this coordinator has replaced the producer id
+    /// `old`.
     pub(super) fn retire(&self, old: i64, next: &mut Transaction) {
         next.retired_id = self.config.renews_producer_ids.then_some(old);
         next.is_inherited = false;
@@ -313,7 +318,8 @@ impl<T> Transactions<T> {
         self.store(id, Some(Transaction { updated: now, ..next }))
     }
 
-    /// Queues the markers of an ending transaction, to be written once the decision is durable.
+    /// Queues the markers of a transaction that is committing or aborting. The application is asked
+    /// to write them only after the commit or abort decision is durable.
     pub(super) fn request_markers(&mut self, now: Timestamp, id: &str) {
         let Some(state) = self.by_id.get_mut(id) else { return };
         self.serial += 1;

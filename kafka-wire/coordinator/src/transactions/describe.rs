@@ -16,7 +16,8 @@ use crate::Timestamp;
 use crate::pattern::select;
 
 impl<T> Transactions<T> {
-    /// When the oldest open transaction began. A transaction is open until all its markers are written.
+    /// Returns the start time of the oldest open transaction. A transaction counts as open until
+    /// all its markers are written.
     #[must_use]
     pub fn oldest_start(&self) -> Option<Timestamp> {
         let is_open = |status| matches!(status, Status::Ongoing | Status::Ending { .. });

@@ -14,11 +14,11 @@ const KNOWS_FENCED: ApiVersion = 2;
 /// The first EndTxn version that bumps the epoch (KIP-890).
 const SECOND_PROTOCOL: ApiVersion = 5;
 
-/// What a valid EndTxn request means.
+/// Whether a valid EndTxn request is a new request or a retry.
 enum Meaning {
     /// The request ends a transaction.
     End,
-    /// The request is a retry of the one that ended the previous transaction.
+    /// The request is a retry of the EndTxn that ended the previous transaction.
     Retry,
 }
 
@@ -50,7 +50,8 @@ impl<T> Transactions<T> {
         self.decide(now, id, next)
     }
 
-    /// Returns the producer id and epoch for the next transaction.
+    /// Handles an EndTxn request, and returns the producer id and epoch to use for the next
+    /// transaction.
     fn try_end(
         &mut self,
         now: Timestamp,
@@ -112,7 +113,8 @@ impl<T> Transactions<T> {
 }
 
 impl Transaction {
-    /// The state after all markers are written.
+    /// Returns the `CompleteCommit` or `CompleteAbort` state, which the transaction enters once all
+    /// its markers are written.
     pub(super) fn completed(&self, committed: bool) -> Self {
         let producer = self.next_producer();
         Self { producer, next_id: None, ..self.successor(Status::Ended { committed }) }

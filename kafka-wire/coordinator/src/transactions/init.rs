@@ -77,8 +77,9 @@ impl<T> Transactions<T> {
         Ok(producer)
     }
 
-    /// Returns the producer id and epoch to issue for an existing transactional id. Also returns
-    /// the old epoch, if any, that identifies a retry of this InitProducerId request.
+    /// Handles InitProducerId for an existing transactional id, and returns the producer id and
+    /// epoch to issue. Also returns the epoch that the client sent, if any. The caller keeps that
+    /// epoch to recognize a retry of this request.
     fn take_over(
         &mut self,
         now: Timestamp,
@@ -112,8 +113,9 @@ impl<T> Transactions<T> {
             // A new producer, or the current one after an error, gets the next epoch.
             epoch if epoch.is_none_or(|epoch| epoch == old.producer.epoch) => {
                 if self.needs_new_id(old) {
-                    // Flink takes epoch 0 to mean that the transactional id was never used, so a
-                    // new producer sees it only on epoch exhaustion, as in Kafka.
+                    // Flink takes epoch 0 to mean that the transactional id was never used. So, as
+                    // in Kafka, a new producer gets epoch 0 here only if the old producer id has
+                    // run out of epochs.
                     let skips_zero = claimed.is_none() && old.producer.epoch < LAST_EPOCH;
                     let renewed =
                         Producer { id: self.new_producer_id()?, epoch: skips_zero.into() };

@@ -18,7 +18,7 @@ pub struct Marker {
     /// The epoch of the coordinator that ended the transaction. Partitions reject markers from
     /// older coordinators.
     pub coordinator_epoch: i32,
-    /// The protocol in which the transaction ended.
+    /// The transaction protocol version that was used to end the transaction.
     pub protocol: Protocol,
 }
 
@@ -28,18 +28,19 @@ pub enum Protocol {
     /// KIP-98: the client adds each partition, and keeps its epoch from one transaction to the next.
     /// Corresponds to levels 0 and 1 of Kafka's `transaction.version` feature.
     V1,
-    /// KIP-890: the first write to a partition adds it, and each transaction ends with a new epoch.
+    /// KIP-890: the first write to a partition implicitly adds the partition to the transaction,
+    /// and the producer epoch is bumped at the end of each transaction.
     V2,
 }
 
 impl Protocol {
-    /// The protocol of a Produce request of this version.
+    /// Returns the transaction protocol that a Produce request of the given `version` uses.
     #[must_use]
     pub const fn of_produce(version: i16) -> Self {
         Self::since(12, version)
     }
 
-    /// The protocol of a TxnOffsetCommit request of this version.
+    /// Returns the transaction protocol that a TxnOffsetCommit request of the given `version` uses.
     #[must_use]
     pub const fn of_txn_offset_commit(version: i16) -> Self {
         Self::since(5, version)

@@ -58,18 +58,20 @@ use staged::Staged;
 /// number. Each completed transaction uses 32 bytes until the [log start](Self::set_log_start)
 /// passes it or [`take_aborted`](Self::take_aborted) removes it.
 ///
-/// The same limit applies to producers that have a pending [`Verification`] but have not opened
-/// their transaction yet. When it is exceeded, the oldest verification is invalidated.
+/// The limit passed to `new` also applies to producers that have a pending [`Verification`] but
+/// have not opened their transaction yet. When there are too many, the oldest verification is
+/// invalidated.
 #[derive(Debug)]
 pub struct PartitionProducers {
     by_id: BTreeMap<i64, Producer>,
-    /// The producers without an open transaction, by the offset of their last batch or marker.
+    /// The ids of the producers without an open transaction, keyed by the offset of each producer's
+    /// last batch or marker.
     idle: BTreeMap<i64, i64>,
-    /// The producers with an open transaction, by its first offset.
+    /// The ids of the producers with an open transaction, keyed by the transaction's first offset.
     open: BTreeMap<i64, i64>,
     openings: Openings,
-    /// Producers that have no state in this partition yet and must retry a batch. They are tracked
-    /// so that later batches cannot overtake the retry.
+    /// Producers whose first batch for this partition has failed and must be retried. They have no
+    /// other state here yet, and are tracked so that their later batches cannot overtake the retry.
     postponed: Openings,
     staged: Staged,
     /// Completed transactions, ordered by marker offset.
@@ -78,20 +80,21 @@ pub struct PartitionProducers {
     limit: usize,
 }
 
-/// A transaction with records and a marker in the log.
+/// A completed transaction whose records and marker are in this partition's log.
 #[derive(Debug)]
 struct Ended {
     /// The producer id if the transaction aborted, or [`COMMITTED`] if it committed.
     producer_id: i64,
     first_offset: i64,
     marker_offset: i64,
-    /// The first offset of the oldest transaction that was open before the marker. It never
-    /// decreases from one entry to the next, so a search can stop early.
+    /// The first offset of the oldest transaction that was open just before this marker was
+    /// written. This value never decreases from one `Ended` entry to the next, so a search for
+    /// aborted transactions can stop early.
     oldest_open: i64,
 }
 
-/// The placeholder producer id in [`Ended`] for a commit, which affects only the last stable
-/// offset.
+/// The value stored as the producer id in [`Ended`] if the transaction committed. The real id is
+/// not needed, because a committed transaction affects only the last stable offset.
 const COMMITTED: i64 = -1;
 
 impl PartitionProducers {
@@ -261,7 +264,8 @@ impl PartitionProducers {
             .collect()
     }
 
-    /// The partition's `active_producers` in a DescribeProducers response.
+    /// Returns the state of each tracked producer, for the `active_producers` field of a
+    /// DescribeProducers response.
     #[must_use]
     pub fn describe(&self) -> Vec<ProducerState> {
         self.by_id.iter().map(|(id, producer)| producer.describe(*id)).collect()
@@ -275,9 +279,9 @@ impl PartitionProducers {
         self.ended.drain(..gone);
     }
 
-    /// Removes producers that have no open transaction and last wrote at or before `timestamp`,
-    /// along with equally old verifications. Kafka does this every ten minutes, with the current
-    /// time minus `producer.id.expiration.ms`.
+    /// Removes producers that have no open transaction and last wrote at or before `timestamp`.
+    /// Also removes pending verifications that began at or before `timestamp`. Kafka does this
+    /// every ten minutes, using the current time minus `producer.id.expiration.ms`.
     pub fn expire(&mut self, timestamp: i64) {
         self.openings.expire(timestamp);
         self.postponed.expire(timestamp);

@@ -40,7 +40,7 @@ impl Batch {
 pub(super) struct Producer {
     /// The producer epoch, or -1 if the producer is unknown to this partition.
     pub(super) epoch: i16,
-    /// The last batches of this epoch.
+    /// The producer's most recent batches in its current epoch, kept to detect duplicates.
     recent: VecDeque<Batch>,
     /// The first offset of the open transaction.
     pub(super) open_since: Option<i64>,
@@ -68,13 +68,17 @@ impl Producer {
         self.open_since.is_some() && self.epoch == epoch
     }
 
-    /// Returns the original if `batch` is a duplicate.
+    /// If `batch` duplicates one of the producer's recent batches, returns that earlier batch.
     pub(super) fn repeated(&self, batch: &Batch) -> Option<&Batch> {
         let is_same = |old: &&Batch| (old.epoch, old.sequences) == (batch.epoch, batch.sequences);
         self.recent.iter().find(is_same)
     }
 
-    /// Validates a new batch. To open a transaction, `verification` must match `opening`.
+    /// Validates the epoch, sequence number and transaction state of a batch that is not a
+    /// duplicate.
+    ///
+    /// If the batch opens a transaction, `verification` must be the token that was issued for
+    /// `opening`, the producer's pending attempt to open a transaction.
     pub(super) fn check(
         &self,
         batch: &Batch,

@@ -88,8 +88,9 @@ pub(super) fn failed(id: &KafkaString, error_code: ErrorCode) -> TransactionStat
     TransactionState { error_code, transactional_id: id.clone(), ..Default::default() }
 }
 
-/// Converts a result to an error code. If `version` is below `first`, `PRODUCER_FENCED` becomes
-/// `INVALID_PRODUCER_EPOCH`, which older clients understand (KIP-588).
+/// Converts a result to an error code. `first` is the first API version that supports
+/// `PRODUCER_FENCED`. In earlier versions, that error becomes `INVALID_PRODUCER_EPOCH`, which older
+/// clients understand (KIP-588).
 pub(super) fn code<V>(
     result: &Result<V, ErrorCode>,
     version: ApiVersion,

@@ -8,13 +8,13 @@ use crate::Timestamp;
 
 impl<T> Transactions<T> {
     /// Fences the producers of all replayed transactional ids, regardless of their epochs. Call
-    /// this after a restore and before handling any request, so that a transaction that lost
-    /// records in the restore cannot commit.
+    /// this after restoring the log from a backup and before handling any request. It prevents a
+    /// transaction from committing if some of its records were lost in the restore.
     ///
-    /// Transactions that were committing or aborting are completed, open ones are aborted, and each
-    /// transactional id gets a new producer id. This needs writes, markers and producer ids, so
-    /// process the outputs and call it again until it returns 0. Any other result is the
-    /// approximate number of ids remaining.
+    /// Transactions that were committing or aborting are completed, open transactions are aborted,
+    /// and each transactional id gets a new producer id. This takes several rounds, because it
+    /// needs log writes, markers and producer ids. Process the outputs and call this method again
+    /// until it returns 0. Any other result is the approximate number of ids remaining.
     pub fn fence_all(&mut self, now: Timestamp) -> usize {
         let is_left = |state: &Transaction| state.is_inherited || state.status != Status::Empty;
         let left = self.by_id.iter().filter(|(_, state)| is_left(state));

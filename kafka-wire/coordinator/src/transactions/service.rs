@@ -19,7 +19,8 @@ use super::requests::{TransactionRequest, TransactionResponse};
 use crate::driver::{Driver, Job, Machine, Report, Write, monotonic_now, size};
 use crate::{Mark, Record, Timestamp};
 
-/// How long a write may take: Kafka's `request.timeout.ms`.
+/// How long a write may take before it counts as failed. The value is Kafka's default
+/// `request.timeout.ms`.
 const WRITE_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long a response waits for its transaction's markers to be written.
 const MARKER_PATIENCE: Duration = Duration::from_secs(2);
@@ -28,7 +29,7 @@ const BACK_OFF: (Duration, Duration) = (Duration::from_millis(20), Duration::fro
 
 /// The interface that your broker provides to a [`TransactionService`]. Its methods must not block.
 ///
-/// The service holds its lock while it calls them, except for `write_marker`.
+/// The service holds its lock while it calls any of these methods except `write_marker`.
 pub trait TransactionHost: Send + Sync + 'static {
     /// Starts appending a record to `__transaction_state`. Records must be appended in call order.
     ///
@@ -44,7 +45,8 @@ pub trait TransactionHost: Send + Sync + 'static {
     /// Whether a topic has this partition.
     fn has_partition(&self, topic: &str, partition: i32) -> bool;
 
-    /// Allocates a range of producer ids that have never been used. If it is empty, clients retry.
+    /// Allocates a range of producer ids that have never been used. If you return an empty range,
+    /// clients that need a producer id get a retriable error.
     fn producer_ids(&self) -> Range<i64>;
 
     /// The current time. The default starts at the system time and then advances monotonically.
@@ -63,7 +65,8 @@ enum Sender {
     Verdict(oneshot::Sender<Result<(), ErrorCode>>),
 }
 
-/// A transaction coordinator that handles every [`TransactionRequest`] for a server. Clones share it.
+/// A transaction coordinator that handles every [`TransactionRequest`] for a server. Clones share
+/// the same coordinator.
 ///
 /// Spawn [`run`](Self::run), which fires timers, completes writes and retries markers until they
 /// are written. The service performs no authorization. To add it, check each request in your own
@@ -95,14 +98,15 @@ impl TransactionService {
         self.0.with(|hosted, now| change(&mut hosted.transactions, now))
     }
 
-    /// Completes the writes that are ready, on this thread, without waiting for [`run`](Self::run).
+    /// Polls the pending writes on the calling thread and completes those that are ready, without
+    /// waiting for [`run`](Self::run).
     pub fn flush(&self) {
         self.0.flush();
     }
 
     /// Makes the current coordinator resign, and resumes `transactions` in its place. Once this
-    /// returns, the old coordinator starts no more marker writes. Do not call this from a write's
-    /// future.
+    /// returns, the old coordinator starts no more marker writes. Do not call this from within the
+    /// future of a `Write`.
     pub fn replace(&self, mut transactions: Transactions<Waiter>) {
         self.0.replace(|hosted| {
             transactions.resume(hosted.host.now());
@@ -115,8 +119,8 @@ impl TransactionService {
     /// that error. The coordinator has then resigned. Load a new one, pass it to
     /// [`replace`](Self::replace), and call this again.
     ///
-    /// A write that timed out may still reach the log. Rule that out before loading the new
-    /// coordinator.
+    /// A write that timed out may still reach the log. Make sure that it can no longer do so before
+    /// you load the new coordinator.
     pub async fn run(&self) -> io::Error {
         self.0.run().await
     }

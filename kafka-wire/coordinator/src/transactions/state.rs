@@ -21,7 +21,8 @@ pub(super) const STATUS_NAMES: [&str; 8] = [
     "PrepareEpochFence",
 ];
 
-/// The highest epoch issued to a producer. `i16::MAX` is reserved for the marker that fences it.
+/// The highest epoch that is issued to a producer. The next epoch, `i16::MAX`, is reserved for the
+/// marker that fences that producer.
 pub(super) const LAST_EPOCH: i16 = i16::MAX - 1;
 
 /// The tag numbers of the fields that this crate adds to Kafka's transaction log record. They are
@@ -76,15 +77,18 @@ impl Status {
 #[derive(Debug, Clone)]
 pub(super) struct Transaction {
     pub(super) producer: Producer,
-    /// The producer id before the last state change. Used to detect a retry after epoch exhaustion.
+    /// The producer id before the last state change. When a producer runs out of epochs, it gets a
+    /// new id, and this field is used to recognize a retry that still has the old id.
     pub(super) previous_id: i64,
-    /// The producer id that takes effect once the markers are written.
+    /// The new producer id, if any, that replaces the current id once the transaction's markers are
+    /// written.
     pub(super) next_id: Option<i64>,
-    /// The epoch before the last bump, if its producer may still recover (KIP-360). Kafka's record
-    /// has no field for it. If the current epoch is 0, this epoch belongs to the previous producer
-    /// id.
+    /// The epoch before the last bump, or `None` if a producer with that epoch is not allowed to
+    /// recover (KIP-360). Kafka's log record has no field for this value. If the current epoch is
+    /// 0, this epoch belongs to the previous producer id.
     pub(super) last_epoch: Option<i16>,
-    /// The producer id replaced by the latest renewal, or `None` if there has been no renewal.
+    /// The previous producer id, if `TransactionConfig::renews_producer_ids` is enabled and the id
+    /// has been replaced. `None` if the id has never been renewed.
     pub(super) retired_id: Option<i64>,
     /// Whether an earlier coordinator allocated the producer id. If so, the log may have been
     /// restored from a backup, and epochs above the stored one may already have been issued.
@@ -96,7 +100,8 @@ pub(super) struct Transaction {
     pub(super) started: Timestamp,
     pub(super) updated: Timestamp,
     pub(super) protocol: Protocol,
-    /// Distinguishes this transaction's markers from those of earlier transactions.
+    /// A serial number that is copied into `Markers`. It distinguishes this transaction's markers
+    /// from the markers of earlier transactions.
     pub(super) serial: u64,
 }
 
@@ -126,9 +131,9 @@ impl Transaction {
 
     /// Checks that `producer` is the current owner of the transactional id.
     ///
-    /// Once the producer id has been renewed, a different id gets `PRODUCER_FENCED` instead of
-    /// `INVALID_PRODUCER_ID_MAPPING`, because it may belong to a former owner. Kafka returns
-    /// `PRODUCER_FENCED` to former owners, and Flink relies on that.
+    /// A wrong producer id normally gets `INVALID_PRODUCER_ID_MAPPING`. Once the producer id has
+    /// been renewed, a wrong id may belong to a former owner, so it gets `PRODUCER_FENCED` instead.
+    /// Kafka returns `PRODUCER_FENCED` to former owners, and Flink relies on that.
     pub(super) fn check_owner(&self, producer: Producer) -> Result<(), ErrorCode> {
         if producer.id != self.producer.id && self.retired_id.is_none() {
             return Err(ErrorCode::INVALID_PRODUCER_ID_MAPPING);
@@ -141,15 +146,17 @@ impl Transaction {
 
     /// Whether `producer` is retrying the request that renewed its producer id.
     ///
-    /// This must accept only epoch 0. At any later epoch, `last_epoch` belongs to the new producer
-    /// id, and a zombie whose epoch happens to match would receive the live id and epoch.
+    /// This must return `true` only while the current epoch is 0. At any later epoch, `last_epoch`
+    /// belongs to the new producer id. A zombie producer whose epoch happened to match would then
+    /// receive the current producer id and epoch.
     pub(super) fn has_missed_renewal(&self, producer: Producer) -> bool {
         self.producer.epoch == 0
             && self.retired_id == Some(producer.id)
             && self.last_epoch == Some(producer.epoch)
     }
 
-    /// Whether `producer` already uses its renewed id while the old id's markers are being written.
+    /// Whether `producer` is already using its new producer id, although the markers for the old id
+    /// are still being written.
     pub(super) fn is_ahead_of_markers(&self, producer: Producer) -> bool {
         self.retired_id.is_some() && self.next_id == Some(producer.id)
     }
@@ -184,7 +191,8 @@ impl Transaction {
         ID_BYTES + id.len() + self.partitions_size()
     }
 
-    /// Encodes the state as Kafka's log record, plus our tagged fields if `with_own_fields` is set.
+    /// Encodes the state as Kafka's transaction log record. If `with_own_fields` is set, the record
+    /// also has this crate's tagged fields for `retired_id` and `last_epoch`.
     pub(super) fn to_record(
         &self,
         id: &KafkaString,

@@ -34,8 +34,8 @@ pub fn produce_error(code: ErrorCode, version: ApiVersion) -> ErrorCode {
 /// Maps a verification error to the error for a TxnOffsetCommit response of the given `version`.
 ///
 /// While the transaction coordinator is moving or loading, the producer gets
-/// `COORDINATOR_LOAD_IN_PROGRESS`, because it would take `NOT_COORDINATOR` to refer to the group
-/// coordinator.
+/// `COORDINATOR_LOAD_IN_PROGRESS`. `NOT_COORDINATOR` would mislead the producer, because in this
+/// response it refers to the group coordinator.
 #[must_use]
 pub fn txn_offset_commit_error(code: ErrorCode, version: ApiVersion) -> ErrorCode {
     for_client(code, version >= COMMIT_ABORTABLE)

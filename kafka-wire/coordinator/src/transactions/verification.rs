@@ -5,25 +5,27 @@ use std::collections::BTreeMap;
 use super::marker::{Marker, Protocol};
 use crate::{Producer, Timestamp};
 
-/// A token that lets a batch open a transaction in a partition after the coordinator verifies it.
+/// A token that allows a batch to open a transaction in a partition, once the transaction
+/// coordinator has verified the write.
 ///
-/// The token becomes invalid if the transaction's marker arrives first, because the batch would
-/// then create a hanging transaction (KIP-890).
+/// The token becomes invalid if the transaction's marker reaches the partition before the batch
+/// does. Appending the batch would then create a hanging transaction (KIP-890).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Verification {
     serial: u64,
 }
 
-/// A producer's attempts to open a transaction. This state outlives a failed verification, because
-/// the producer may retry the batch and its later batches must not overtake the retry.
+/// A producer's attempts to open a transaction in a partition. This state is kept even if
+/// verification fails, because the producer may retry the batch, and its later batches must not
+/// overtake the retry.
 #[derive(Debug)]
 pub(super) struct Opening {
     pub(super) verification: Verification,
-    /// The protocol of the first attempt.
+    /// The transaction protocol of the producer's first attempt to open the transaction.
     pub(super) protocol: Protocol,
-    /// The highest epoch of the attempts.
+    /// The highest producer epoch among the batches that tried to open the transaction.
     epoch: i16,
-    /// The lowest base sequence of the attempts in `epoch`.
+    /// The lowest base sequence among the batches that tried to open the transaction in `epoch`.
     pub(super) lowest_sequence: i32,
     since: Timestamp,
 }
@@ -39,8 +41,8 @@ pub(super) struct Openings {
 }
 
 impl Openings {
-    /// Creates a table that tracks up to `limit` producers, evicting the oldest. The minimum is
-    /// one, so that a transaction can always open.
+    /// Creates a table that tracks up to `limit` producers, and evicts the oldest entry when it is
+    /// full. A `limit` of 0 is raised to 1, so that a transaction can always be opened.
     pub(super) fn new(limit: usize) -> Self {
         Self { by_id: BTreeMap::new(), by_age: BTreeMap::new(), serial: 0, limit: limit.max(1) }
     }
@@ -53,7 +55,8 @@ impl Openings {
         self.by_id.get(&producer_id)
     }
 
-    /// Records an attempt by a batch whose base sequence is `sequence`.
+    /// Records that a batch with base sequence `sequence` is trying to open a transaction. Returns
+    /// the producer's verification token, which stays the same across retries.
     pub(super) fn attempt(
         &mut self,
         Producer { id, epoch }: Producer,

@@ -66,7 +66,8 @@ impl Assignor for Uniform {
     }
 }
 
-/// The partitions of one member.
+/// The partitions assigned to one member, grouped by pool. A pool is a set of topics that have the
+/// same subscribers.
 #[derive(Default)]
 struct Share {
     by_pool: BTreeMap<usize, Vec<Partition>>,
@@ -79,7 +80,8 @@ impl Share {
         self.len += 1;
     }
 
-    /// Removes the most recently added partition, which the member is least likely to own already.
+    /// Removes the partition of `pool` that was added last, because the member is least likely to
+    /// own that partition already.
     fn pop(&mut self, pool: usize) -> Option<Partition> {
         let partition = self.by_pool.get_mut(&pool)?.pop()?;
         self.len -= 1;
@@ -87,11 +89,12 @@ impl Share {
     }
 }
 
-/// `(number of assigned partitions, member index)`, so the least loaded member sorts first.
+/// A member's load, as `(number of assigned partitions, member index)`. The least loaded member
+/// sorts first.
 type Load = (usize, usize);
 
-/// A min-heap of indexes with lazy updates: a key that has increased is corrected when it reaches
-/// the top.
+/// A min-heap of `(key, index)` pairs that is updated lazily. When a key increases, its entry stays
+/// stale until it reaches the top of the heap, and is corrected then.
 type LazyMinHeap<K> = BinaryHeap<Reverse<(K, usize)>>;
 
 /// The assignments, indexed to find a topic's least loaded subscriber without a scan.
@@ -104,10 +107,10 @@ struct Table<'a> {
     pool_of: Vec<usize>,
     /// For each topic pool, the indexes of the subscriptions that include it.
     readers: Vec<Vec<usize>>,
-    /// The members of each subscription.
+    /// For each subscription, its members ordered from least to most loaded.
     loads: Vec<BTreeSet<Load>>,
-    /// For each topic pool, a heap of its subscriptions. The top one contains the least loaded
-    /// member.
+    /// For each topic pool, a heap of the subscriptions that include it. The subscription at the
+    /// top contains the pool's least loaded subscriber.
     takers: Vec<LazyMinHeap<Load>>,
 }
 
@@ -131,8 +134,8 @@ impl<'a> Table<'a> {
         Self { group, shares, pool_of, readers, loads: Vec::new(), takers: Vec::new() }
     }
 
-    /// Rebuilds the indexes. Between rebuilds, a member that lost partitions may be overlooked as a
-    /// recipient.
+    /// Rebuilds `loads` and `takers` from the current assignments. Between rebuilds, `least_loaded`
+    /// may overlook a member that has lost partitions.
     fn index(&mut self) {
         self.loads = vec![BTreeSet::new(); self.group.subscriptions.len()];
         for (number, (member, share)) in self.group.members.iter().zip(&self.shares).enumerate() {
@@ -187,7 +190,8 @@ impl<'a> Table<'a> {
         moved
     }
 
-    /// Moves one partition to the least loaded eligible member, if that improves the balance.
+    /// Moves one partition from the member `giver` to the least loaded eligible member, if that
+    /// improves the balance. Returns whether a partition moved.
     fn give(&mut self, giver: usize, offers: &mut LazyMinHeap<usize>) -> bool {
         while let Some(Reverse((noted, pool))) = offers.pop() {
             let Some((load, taker)) = self.least_loaded(pool) else { continue };

@@ -19,12 +19,14 @@ const FIRST_JOIN_TIMEOUT_MS: i32 = 300_000;
 /// The longest member id prefix that fits in a Kafka string together with a UUID.
 const MAX_ID_PREFIX: usize = 32_767 - 37;
 
-/// From this version, the request has a separate rebalance timeout.
+/// The first JoinGroup version that has a rebalance timeout. Earlier versions use the session
+/// timeout instead.
 const REBALANCE_TIMEOUT: ApiVersion = 1;
 /// The first JoinGroup version in which a new member gets `MEMBER_ID_REQUIRED` and must rejoin with
 /// the assigned id (KIP-394).
 pub(in crate::groups) const ID_REQUIRED: ApiVersion = 4;
-/// From this version, a leader can be told not to assign (KIP-814).
+/// The first JoinGroup version whose response can tell the leader to skip computing an assignment
+/// (KIP-814).
 const SKIP_ASSIGNMENT: ApiVersion = 9;
 
 /// The kind of member that sent a JoinGroup.
@@ -81,8 +83,8 @@ impl Classic {
         Ok(())
     }
 
-    /// Classifies the sender of a JoinGroup. Also returns the sender's current memory charge, which
-    /// the join will replace.
+    /// Classifies the sender of a JoinGroup. Also returns the memory that is currently accounted to
+    /// the sender, if any, because the join will replace that amount.
     fn classify_joiner(
         &self,
         request: &JoinGroupRequest,
@@ -174,7 +176,8 @@ impl Classic {
         self.rebalance(cx, "a member has joined");
     }
 
-    /// Defers a JoinGroup until the join phase ends, replacing any earlier one from the member.
+    /// Defers the response to a JoinGroup until the join phase ends. If the member already has a
+    /// JoinGroup waiting, the earlier request fails with `REBALANCE_IN_PROGRESS`.
     fn park(&mut self, cx: &mut Context, ticket: Ticket, id: &KafkaString) {
         if let Some(earlier) = self.members.set_joining(id, Some(ticket)) {
             cx.answer(earlier, join_error(ErrorCode::REBALANCE_IN_PROGRESS, id));
@@ -182,7 +185,7 @@ impl Classic {
     }
 
     /// Gives a restarted static member a new id and fences its old id. A stable group rebalances
-    /// only if this changes the selected protocol.
+    /// only if the restart changes which protocol the group selects.
     fn restart(
         &mut self,
         cx: &mut Context,

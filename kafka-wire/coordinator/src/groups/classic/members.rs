@@ -1,4 +1,5 @@
-//! The members of a classic group, with counters that avoid a scan on each request.
+//! The members of a classic group. Counters are kept up to date, so that requests do not have to
+//! scan all members.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -203,7 +204,8 @@ impl Members {
         *charge = cx.memory.take(profile.size());
     }
 
-    /// Replaces a member's waiting JoinGroup, and returns the old one.
+    /// Sets or clears the ticket of a member's pending JoinGroup request, and returns the previous
+    /// ticket.
     pub(super) fn set_joining(&mut self, id: &str, ticket: Option<Ticket>) -> Option<Ticket> {
         let old = std::mem::replace(&mut self.by_id.get_mut(id)?.joining, ticket);
         self.joining = self.joining + usize::from(ticket.is_some()) - usize::from(old.is_some());

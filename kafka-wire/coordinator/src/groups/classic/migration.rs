@@ -14,7 +14,8 @@ use super::members::{Member, Profile};
 pub(in crate::groups) struct Upgraded<'a> {
     pub(in crate::groups) id: &'a KafkaString,
     pub(in crate::groups) profile: &'a Profile,
-    /// The group's protocol, and the member's subscription for it.
+    /// The name of the protocol that the member uses. `metadata` holds the member's subscription
+    /// for this protocol.
     pub(in crate::groups) protocol: &'a str,
     pub(in crate::groups) metadata: &'a [u8],
     pub(in crate::groups) assignment: &'a [u8],
@@ -41,7 +42,8 @@ impl Classic {
         })
     }
 
-    /// Dissolves the group. Members with pending requests are told to rejoin.
+    /// Removes all members and deletes the group's record, so that a consumer group can replace it.
+    /// Members with pending requests are told to rejoin.
     pub(in crate::groups) fn dissolve(&mut self, cx: &mut Context) {
         for id in self.members.ids() {
             self.members.remove(cx, &self.id, &id, ErrorCode::REBALANCE_IN_PROGRESS);
@@ -51,7 +53,8 @@ impl Classic {
         self.erase(cx);
     }
 
-    /// Creates and stores a stable group.
+    /// Creates a stable classic group from the members of a downgraded consumer group, and stores
+    /// it.
     pub(in crate::groups) fn of_downgraded(
         cx: &mut Context,
         id: &KafkaString,

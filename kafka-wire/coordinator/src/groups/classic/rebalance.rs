@@ -12,8 +12,8 @@ use super::members::Member;
 use super::{Classic, sync_error};
 
 impl Classic {
-    /// Handles a membership change by starting a rebalance, or by completing the join phase if
-    /// possible.
+    /// Handles a membership change by starting a rebalance. If a rebalance is already in its join
+    /// phase, this ends the phase if possible.
     pub(super) fn rebalance(&mut self, cx: &mut Context, reason: &str) {
         if self.state != GroupState::PreparingRebalance {
             self.start_rebalance(cx, reason);
@@ -114,8 +114,8 @@ impl Classic {
         cx.wait(&self.id, GroupTimer::Sync, self.members.rebalance_timeout_ms());
     }
 
-    /// Selects the protocol. Each member votes for its preferred protocol among those that all
-    /// members support.
+    /// Selects the group's protocol by vote. Only protocols that every member supports are
+    /// candidates, and each member votes for the candidate that it prefers.
     pub(super) fn vote(&self, cx: &Context) -> Option<KafkaString> {
         let mut votes = HashMap::new();
         for member in self.members.iter() {

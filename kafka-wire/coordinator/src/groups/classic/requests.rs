@@ -14,7 +14,8 @@ use super::members::Member;
 use super::{Classic, sync_error};
 
 impl Classic {
-    /// Finds a member of the current generation.
+    /// Looks up the member that sent a request, and checks that `generation` is the group's current
+    /// generation.
     fn current(
         &self,
         id: &str,

@@ -1,7 +1,8 @@
 //! Online migration between classic groups and consumer groups (KIP-848).
 //!
-//! A group is upgraded when the first member using the consumer protocol joins, and downgraded when
-//! the last one leaves. In between, [`legacy`](super::legacy) serves the classic members.
+//! A classic group is upgraded when the first member that uses the consumer protocol joins. It is
+//! downgraded when the last member that uses this protocol leaves. In between,
+//! [`legacy`](super::legacy) serves the classic members.
 
 use std::collections::BTreeSet;
 
@@ -70,7 +71,8 @@ impl Consumer {
         })
     }
 
-    /// Writes all records of an upgraded group, and starts the sessions.
+    /// Writes all records of a group that was upgraded from the classic protocol, and starts its
+    /// members' session timers.
     pub(in crate::groups) fn store_upgraded(&self, cx: &mut Context) {
         for (id, member) in &self.members {
             self.store_profile(cx, id, &member.profile);
@@ -89,14 +91,16 @@ impl Consumer {
         cx.review(&self.id);
     }
 
-    /// Whether a group with this many members, all classic, can be downgraded.
+    /// Whether the config allows downgrading a consumer group that has `members` members, all of
+    /// which use the classic protocol.
     pub(super) fn may_downgrade(cx: &Context, members: usize) -> bool {
         cx.config.migration_policy.downgrades()
             && members.checked_sub(1).is_some_and(|rest| !is_full(rest, cx.config.group_max_size))
     }
 
-    /// Deletes the group and returns a classic group with the members that are not `leaving`. Each
-    /// member's target becomes its assignment.
+    /// Deletes this consumer group, and returns a classic group that contains all members except
+    /// those in `leaving`. Each member's target assignment becomes its assignment in the classic
+    /// group.
     pub(super) fn downgrade(
         &mut self,
         cx: &mut Context,

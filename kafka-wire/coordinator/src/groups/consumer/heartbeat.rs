@@ -23,7 +23,9 @@ use super::validate::{JOIN, STATIC_LEAVE};
 pub(in crate::groups) struct ValidatedHeartbeat {
     update: Update,
     reported: Option<BTreeSet<Partition>>,
-    /// Whether all fields are set. Clients do this to resynchronize, for example after an error.
+    /// Whether this is a full heartbeat, which includes the rebalance timeout, subscription and
+    /// owned partitions. Clients send a full heartbeat to resynchronize, for example after an
+    /// error.
     is_full: bool,
 }
 
@@ -67,7 +69,8 @@ impl Consumer {
         response
     }
 
-    /// Checks the sender, and returns the id of the static member that it replaces.
+    /// Checks that the sender of a heartbeat may join or stay in the group. If the sender replaces
+    /// a static member, returns the id of that member.
     fn admit(
         &self,
         cx: &Context,
@@ -91,7 +94,8 @@ impl Consumer {
                 Some(_) if self.members.contains_key(id) && holder != Some(id) => {
                     Err(ErrorCode::FENCED_INSTANCE_ID)
                 }
-                // A static member returns, a known one starts over, or the member is new.
+                // A static member is returning, an existing member is rejoining, or the member is
+                // new.
                 _ => Ok(holder),
             };
         }
@@ -128,8 +132,9 @@ impl Consumer {
         }
     }
 
-    /// Handles LeaveGroup from a classic member or an admin client. May return a downgraded group,
-    /// like [`fence`](Self::fence).
+    /// Handles LeaveGroup from a classic member or an admin client, and returns a result for each
+    /// member in `leaving`. If the group is downgraded, this also returns the classic group that
+    /// must replace it, like [`fence`](Self::fence).
     pub(in crate::groups) fn expel(
         &mut self,
         cx: &mut Context,
@@ -148,8 +153,8 @@ impl Consumer {
         (found.into_iter().map(|id| id.map(drop)).collect(), successor)
     }
 
-    /// Handles a heartbeat that leaves the group. May return a downgraded group, like
-    /// [`fence`](Self::fence).
+    /// Handles a heartbeat with which a member leaves the group. If the group is downgraded, this
+    /// returns the classic group that must replace it, like [`fence`](Self::fence).
     pub(in crate::groups) fn leave(
         &mut self,
         cx: &mut Context,
@@ -172,7 +177,8 @@ impl Consumer {
     }
 }
 
-/// Merges a request into the member's profile. Requests omit unchanged fields.
+/// Returns the member's profile with the changes from a heartbeat applied. Heartbeats omit
+/// unchanged fields, so these are taken from `old`.
 fn updated(old: Option<&Profile>, client: &Client<'_>, request: &Request) -> Profile {
     let old = old.cloned().unwrap_or_default();
     let subscription = match (&request.subscribed_topic_names, &request.subscribed_topic_regex) {

@@ -10,7 +10,8 @@ use crate::groups::assignor::Partition;
 use crate::groups::memory::{Charge, ENTRY_BYTES, ITEM_BYTES};
 use crate::groups::{classic, embedded};
 
-/// The records per member: profile, target assignment, current assignment and pattern.
+/// The number of log records per member: its profile, target assignment, current assignment and
+/// subscription pattern.
 const RECORDS: usize = 4;
 
 #[derive(Debug, Default)]
@@ -37,9 +38,9 @@ impl Member {
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Subscription {
-    /// Sorted and distinct.
+    /// The subscribed topic names, sorted and without duplicates.
     pub(super) names: Vec<KafkaString>,
-    /// A regular expression; empty for none.
+    /// The subscribed regular expression, or an empty string if there is none.
     pub(super) pattern: KafkaString,
 }
 
@@ -63,7 +64,7 @@ pub(super) struct Profile {
     pub(super) subscription: Arc<Subscription>,
     pub(super) rebalance_timeout_ms: i32,
     pub(super) assignor: Option<KafkaString>,
-    /// Set if the member speaks the classic protocol.
+    /// The member's classic protocol metadata, or `None` if it uses the consumer protocol.
     pub(super) legacy: Option<ClassicMetadata>,
 }
 
@@ -134,7 +135,7 @@ pub(super) enum ReconciliationState {
     Waiting = 2,
 }
 
-/// Partitions with their assignment epochs.
+/// Maps each partition that a member owns to the epoch in which it was assigned to that member.
 pub(super) type OwnedPartitions = BTreeMap<Partition, i32>;
 
 /// A member's current assignment.

@@ -11,14 +11,15 @@ use super::resolved::ResolvedPattern;
 
 /// The minimum time between two evaluations of a group's regex subscriptions against all topics.
 const MIN_REFRESH_INTERVAL_MS: i64 = 10_000;
-/// The regex matching budget per heartbeat, in steps. Once it is spent, the remaining patterns are
-/// evaluated during later heartbeats.
+/// The amount of regex matching that one heartbeat may do, in steps (the regex engine's unit of
+/// work). Once this budget is spent, the remaining patterns are evaluated during later heartbeats.
 const STEPS_PER_HEARTBEAT: usize = 1 << 20;
-/// The fixed cost of compiling and storing a pattern, in steps.
+/// The fixed cost of compiling and storing a pattern, which counts toward `STEPS_PER_HEARTBEAT`.
 const PATTERN_STEPS: usize = 4096;
 
 impl Consumer {
-    /// Validates a new pattern's syntax and cost, and checks that its matches fit in memory.
+    /// Checks that a new subscription pattern is well formed and not too expensive to evaluate, and
+    /// that the list of matching topics fits within the memory limit.
     pub(super) fn admit_pattern(&self, cx: &Context, text: &str) -> Result<(), ErrorCode> {
         if text.is_empty() || self.patterns.by_text.contains_key(text) {
             return Ok(());
@@ -37,8 +38,9 @@ impl Consumer {
         self.store_pattern(cx, text, None);
     }
 
-    /// Indexes the regex matches loaded from the log. Reruns the patterns to detect stale matches,
-    /// because metadata versions may not be comparable across restarts.
+    /// Indexes the regex matches loaded from the log. It also evaluates the patterns again to
+    /// detect stale matches. Comparing metadata versions is not enough, because they may not be
+    /// comparable across restarts.
     pub(super) fn index_loaded_patterns(&mut self, cx: &Context) {
         let patterns = &mut self.patterns;
         let mut is_current = true;
@@ -57,9 +59,9 @@ impl Consumer {
         patterns.version = if is_current { cx.topics.version() } else { i64::MIN };
     }
 
-    /// Whether to re-evaluate the group's patterns: true if they changed, a topic was created, or
-    /// the matches have expired. `old` and `new` are the member's pattern before and after its
-    /// heartbeat.
+    /// Whether the group's subscription patterns must be matched against the topics again. This is
+    /// needed if the patterns have changed, a topic was created, or the matches have expired. `old`
+    /// and `new` are the member's pattern before and after its heartbeat.
     pub(super) fn are_patterns_due(&self, cx: &Context, old: &str, new: &str) -> bool {
         let patterns = &self.patterns;
         let has_results = patterns.resolved > 0;
@@ -109,7 +111,9 @@ impl Consumer {
         }
     }
 
-    /// Resolves a pattern. Keeps the previous matches if it exceeds the step or memory limit.
+    /// Returns the topics that match the pattern `text` and that `client` may access. If matching
+    /// exceeds the step budget or the memory limit, the pattern's previous matches are used
+    /// instead.
     fn find(
         &self,
         cx: &Context,

@@ -14,8 +14,9 @@ use super::Consumer;
 use super::member::{CurrentAssignment, Member, OwnedPartitions, ReconciliationState};
 
 impl Consumer {
-    /// Runs one reconciliation step. `reported` is the member's owned partitions, if it sent them.
-    /// Returns whether its assignment changed.
+    /// Moves a member one step toward its target assignment, and returns whether its assignment
+    /// changed. `reported` holds the partitions that the member says it owns, if its request listed
+    /// them.
     pub(super) fn reconcile(
         &mut self,
         cx: &mut Context,
@@ -61,7 +62,8 @@ struct Step<'a> {
 }
 
 impl Step<'_> {
-    /// Whether the member still owns any of `partitions`. Assumed true if it did not report.
+    /// Whether the member still owns any of `partitions`. If its request did not list its owned
+    /// partitions, it is assumed to own them all.
     fn still_owns(&self, partitions: &OwnedPartitions) -> bool {
         partitions.keys().any(|one| self.reported.is_none_or(|reported| reported.contains(one)))
     }
@@ -113,7 +115,8 @@ impl Step<'_> {
         self.next(epoch, progress, assigned, OwnedPartitions::new())
     }
 
-    /// Revokes the topics that left the subscription, without waiting for a new target.
+    /// Revokes the partitions of topics that the member no longer subscribes to, without waiting
+    /// for a new target assignment. Returns `None` if nothing changes.
     fn drop_unsubscribed(&self) -> Option<CurrentAssignment> {
         let current = &self.member.current;
         let (assigned, mut revoking) = self.split(|_| true);

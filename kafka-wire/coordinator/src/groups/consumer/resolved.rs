@@ -1,4 +1,4 @@
-//! The patterns of a consumer group, and the topics that they matched.
+//! The regex subscriptions of a consumer group, and the topics that they matched.
 
 use std::collections::BTreeMap;
 
@@ -11,11 +11,11 @@ use crate::groups::memory::Charge;
 #[derive(Debug, Default)]
 pub(super) struct Patterns {
     pub(super) by_text: BTreeMap<KafkaString, Pattern>,
-    /// The number of patterns that have a result.
+    /// The number of patterns that have been matched against the topics.
     pub(super) resolved: usize,
-    /// When a pattern was last resolved.
+    /// The most recent time at which any pattern was matched against the topics.
     pub(super) time: Timestamp,
-    /// The topic metadata version that all results reflect.
+    /// The version of the topic metadata for which the matches of all patterns are up to date.
     pub(super) version: i64,
     /// A stack of the patterns waiting to be re-evaluated against the topics.
     pub(super) due: Vec<KafkaString>,

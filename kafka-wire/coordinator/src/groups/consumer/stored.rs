@@ -33,7 +33,8 @@ use super::member::{
 };
 use super::resolved::ResolvedPattern;
 
-/// A decoded record of a consumer group, without its group id. `None` is a tombstone.
+/// A decoded record of a consumer group, without its group id. In each variant, a value of `None`
+/// is a tombstone.
 #[derive(Debug)]
 pub(in crate::groups) enum ConsumerGroupRecord {
     Epoch(Option<EpochValue>),
@@ -80,8 +81,8 @@ impl ConsumerGroupRecord {
 }
 
 impl Consumer {
-    /// Applies a record without updating the indexes. After compaction, records can arrive in any
-    /// order.
+    /// Applies a stored record during replay. The group's indexes are built later, by `resume`.
+    /// Records can arrive in any order, because the log may have been compacted.
     pub(in crate::groups) fn replay(&mut self, cx: &Context, stored: ConsumerGroupRecord) {
         match stored {
             ConsumerGroupRecord::Epoch(Some(value)) => {
@@ -230,7 +231,8 @@ impl Consumer {
         {
             self.store_pattern(cx, text, None);
         }
-        // Kafka 4.0 wrote this record, and the group may have been created by it.
+        // Kafka 4.0 may have created this group, and that release also wrote a partition metadata
+        // record.
         cx.erase(&ConsumerGroupPartitionMetadataKey { group_id: self.id.clone() });
         cx.erase(&EpochKey { group_id: self.id.clone() });
     }

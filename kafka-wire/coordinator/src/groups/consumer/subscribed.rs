@@ -1,4 +1,4 @@
-//! The topics that a consumer group subscribes to, and Kafka's hash of them.
+//! The topics that a consumer group subscribes to, and their metadata hash as Kafka computes it.
 
 use std::collections::BTreeMap;
 
@@ -7,17 +7,18 @@ use twox_hash::XxHash3_64;
 
 use crate::groups::topics::Topics;
 
-/// The maximum number of changes to apply incrementally. Beyond that, rebuilding the topic list is
-/// cheaper.
+/// The maximum number of subscription changes to apply to the topic list incrementally. With more
+/// changes, rebuilding the list is cheaper.
 const MAX_PATCHES: usize = 64;
 
 /// The subscribed topics, maintained incrementally so that the cost of a change is independent of
 /// group size.
 #[derive(Debug, Default)]
 pub(super) struct SubscribedTopics {
-    /// The number of distinct subscriptions and patterns that include each name.
+    /// For each topic name, the number of distinct subscriptions and patterns that include it.
     counts: BTreeMap<KafkaString, usize>,
-    /// The sorted names of the subscribed topics that exist. `fingerprints` is in the same order.
+    /// The sorted names of the subscribed topics that exist. `fingerprints` holds the hashes of
+    /// these topics, in the same order.
     existing: Vec<KafkaString>,
     fingerprints: Vec<[u8; 8]>,
     /// The value of `Topics::changes` when `existing` and `fingerprints` were built, or `None` if
@@ -32,7 +33,7 @@ impl SubscribedTopics {
         self.counts.contains_key(name)
     }
 
-    /// The sorted names, whether their topics exist or not.
+    /// The subscribed topic names in sorted order, including names of topics that do not exist.
     pub(super) fn names(&self) -> impl Iterator<Item = &KafkaString> {
         self.counts.keys()
     }
@@ -63,7 +64,7 @@ impl SubscribedTopics {
         }
     }
 
-    /// The hash of the subscribed topics that exist; 0 for none.
+    /// Returns the metadata hash of the subscribed topics that exist, or 0 if none of them exists.
     pub(super) fn hash(&mut self, topics: &Topics) -> i64 {
         if self.listed_at.replace(topics.changes) != Some(topics.changes) {
             let found = |name: &KafkaString| Some((name.clone(), topics.fingerprint(name)?));

@@ -14,7 +14,8 @@ use super::Consumer;
 const PARTITION_BYTES: usize = 96;
 
 impl Consumer {
-    /// The assignor that most members ask for, or else the default.
+    /// Returns the assignor that the most members ask for, or the default assignor if there is no
+    /// usable preference.
     pub(super) fn assignor(&self, cx: &Context) -> Arc<dyn Assignor> {
         let elected = cx.elect(&self.votes).and_then(|name| cx.config.assignor(name));
         let assignor = elected.or_else(|| cx.config.group_consumer_assignors.first());

@@ -25,7 +25,7 @@ impl Sender {
 /// A member update that has passed all validation.
 pub(super) struct Update {
     pub(super) sender: Sender,
-    /// `None` if the profile is unchanged.
+    /// The member's new profile, or `None` if it is unchanged.
     profile: Option<Profile>,
     patterns_due: bool,
 }
@@ -56,7 +56,8 @@ impl Consumer {
         }
     }
 
-    /// Enforces the group size limit, unless the sender is a member or replaces one.
+    /// Fails with `GROUP_MAX_SIZE_REACHED` if the group is full, unless the sender is already a
+    /// member or replaces a static member.
     pub(super) fn check_size(
         &self,
         cx: &Context,
@@ -106,7 +107,8 @@ impl Consumer {
         cx.memory.check(self.subscriptions.len().saturating_mul(listed).max(1), None)
     }
 
-    /// Changes the member, and starts a new epoch if the group needs a new target.
+    /// Applies a validated update to a member. Bumps the group epoch if the group needs a new
+    /// target assignment.
     pub(super) fn apply(&mut self, cx: &mut Context, update: Update) -> Effect {
         let Update { sender, profile, patterns_due } = update;
         let topics_changed = self.topics_changed(cx);

@@ -6,14 +6,16 @@ use kafka_wire::{ApiVersion, ErrorCode, KafkaString};
 use crate::groups::client::{Client, Resource};
 use crate::groups::context::Context;
 
-/// From this version, the client makes its own member id (KIP-1082).
+/// The first ConsumerGroupHeartbeat version in which the client generates its own member id
+/// (KIP-1082).
 const CLIENT_MAKES_ID: ApiVersion = 1;
 
-/// The epoch with which a member joins.
+/// The member epoch that a heartbeat sends to join the group.
 pub(in crate::groups) const JOIN: i32 = 0;
-/// The epoch with which a member leaves.
+/// The member epoch that a heartbeat sends to leave the group.
 const LEAVE: i32 = -1;
-/// The epoch with which a static member leaves temporarily, keeping its partitions.
+/// The member epoch that a static member sends to leave the group temporarily and keep its
+/// partitions.
 pub(super) const STATIC_LEAVE: i32 = -2;
 
 pub(in crate::groups) const IS_CLASSIC: &str = "the group uses the classic protocol";

@@ -1,4 +1,4 @@
-//! Updates offsets and their topic and producer indexes.
+//! Updates offsets, and the indexes that look them up by topic and by producer.
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};

@@ -22,21 +22,23 @@ use crate::transactions::Protocol;
 
 use super::{Place, find_partition, find_topic, size};
 
-/// From this version, OffsetCommit has the error codes of KIP-848.
+/// The first OffsetCommit version that supports the error codes of KIP-848.
 const KNOWS_EPOCHS: ApiVersion = 9;
-/// From this version, OffsetCommit names topics by their ids.
+/// The first OffsetCommit version that identifies topics by id.
 const TOPIC_IDS: ApiVersion = 10;
-/// From this version, TxnOffsetCommit has KIP-848 error codes and topic ids.
+/// The first TxnOffsetCommit version that supports the error codes of KIP-848 and identifies topics
+/// by id.
 const TXN_EPOCHS_AND_IDS: ApiVersion = 6;
 
-/// The version of an offset's record.
+/// The record version used to store an offset that has no expiry timestamp.
 const RECORD_VERSION: ApiVersion = 4;
-/// The only record version with an expiry timestamp. It has no leader epoch or topic id.
+/// The record version used to store an offset that has an expiry timestamp, because no other
+/// version has that field. This version has no leader epoch or topic id.
 const EXPIRING_RECORD_VERSION: ApiVersion = 1;
 
-/// The maximum for the group id's length times the number of offsets in one commit, because each
-/// offset record repeats the id. The value is Kafka's maximum batch size. Group ids of up to
-/// `ORDINARY_ID` bytes are exempt.
+/// The maximum number of bytes that one commit may spend on copies of the group id. Each offset
+/// record repeats the id, so this limits the id's length times the number of offsets. The value is
+/// Kafka's maximum batch size. Group ids of up to `ORDINARY_ID` bytes are exempt.
 const MAX_REPEATED_BYTES: usize = 1 << 20;
 const ORDINARY_ID: usize = 255;
 

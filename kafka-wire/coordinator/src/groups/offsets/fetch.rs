@@ -18,14 +18,15 @@ use crate::groups::memory::ITEM_BYTES;
 
 use super::{Offset, Offsets, find_topic};
 
-/// From this version, the response has a top-level error code.
+/// The first OffsetFetch version whose response has a top-level error code.
 const GROUP_ERROR: ApiVersion = 2;
-/// From this version, a request has several groups.
+/// The first OffsetFetch version that can request several groups.
 const BATCHED: ApiVersion = 8;
-/// From this version, a request names topics by their ids.
+/// The first OffsetFetch version that identifies topics by id.
 const TOPIC_IDS: ApiVersion = 10;
 
-/// The maximum number of response bytes spent on duplicate offsets.
+/// The maximum number of response bytes spent on duplicate offsets, which occur when a request
+/// lists a group or partition more than once.
 const MAX_REPEATED_BYTES: usize = 1 << 20;
 
 struct Fetch<'a> {
@@ -37,7 +38,7 @@ struct Fetch<'a> {
     /// The offsets visited so far. Tracking duplicates prevents a small request from producing an
     /// unbounded response by repeating a group or partition.
     seen: RefCell<HashSet<*const Offset>>,
-    /// The remaining byte budget for duplicates.
+    /// The number of response bytes that may still be spent on duplicate offsets.
     room: Cell<usize>,
 }
 
@@ -210,7 +211,7 @@ fn without_offset(partition_index: i32, error_code: ErrorCode) -> OffsetFetchRes
     }
 }
 
-/// Converts a topic for the versions before 8.
+/// Converts a topic's result to the response layout that OffsetFetch used before version 8.
 fn old(topic: OffsetFetchResponseTopics) -> OffsetFetchResponseTopic {
     let partitions = topic.partitions.into_iter().map(|new| OffsetFetchResponsePartition {
         partition_index: new.partition_index,

@@ -13,7 +13,8 @@ use crate::groups::coordinator::Coordinator;
 use crate::groups::group::Kind;
 
 impl Coordinator {
-    /// Runs the retention check. `until` is the time that the clock is advancing to.
+    /// Deletes expired offsets and groups, then schedules the next retention check. `until` is the
+    /// time that the coordinator's clock is being advanced to.
     pub(in crate::groups) fn expire(&mut self, until: Timestamp) {
         while let Some((_, id)) = self.cx.retention_checks.pop(self.cx.now) {
             self.expire_group(&id);
@@ -21,7 +22,8 @@ impl Coordinator {
         self.schedule_retention(until);
     }
 
-    /// Schedules the next check, skipping intervals before `until` in which nothing can expire.
+    /// Schedules the next retention check. When the clock is advancing to `until`, this skips the
+    /// checks along the way that would find nothing to expire.
     pub(in crate::groups) fn schedule_retention(&mut self, until: Timestamp) {
         let cx = &mut self.cx;
         let interval = i64::from(cx.config.offsets_retention_check_interval_ms.max(1));

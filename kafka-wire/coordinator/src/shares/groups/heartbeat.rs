@@ -16,7 +16,7 @@ use crate::shares::settings::ShareSettings;
 use crate::usage::Charge;
 use crate::{Record, Timestamp};
 
-/// The member epochs for joining and leaving.
+/// The member epoch that a heartbeat sends to join the group. `LEAVE` is the epoch for leaving it.
 const JOIN: i32 = 0;
 const LEAVE: i32 = -1;
 
@@ -181,8 +181,9 @@ impl ShareGroups {
         }
     }
 
-    /// Advances a member to the group epoch. Partitions are shared, so no revocation is needed.
-    /// Also returns whether the assignment changed.
+    /// Advances a member to the group epoch and gives it its target assignment. Members can share
+    /// partitions, so nothing has to be revoked first. Returns the member and whether its
+    /// assignment changed.
     fn reconcile(
         &mut self,
         (group_id, member_id): &(KafkaString, KafkaString),

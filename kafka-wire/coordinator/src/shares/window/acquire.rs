@@ -36,7 +36,7 @@ pub struct Offer {
     pub hidden: Vec<Range<i64>>,
 }
 
-/// An acquisition in progress.
+/// The working state of one `Window::acquire` call, which locks records for a member.
 struct Acquisition<'a> {
     window: &'a mut Window,
     wish: &'a Wish,
@@ -59,7 +59,7 @@ impl Window {
         let (Some(first), Some(last)) = (offer.batches.first(), offer.batches.last()) else {
             return Vec::new();
         };
-        // The offsets have been altered since the read.
+        // The group's start offset has been altered since the log was read.
         if offer.from > self.end() {
             return Vec::new();
         }
@@ -89,7 +89,7 @@ impl Window {
         taken.into_iter().flat_map(|offsets| self.acquired(offsets)).collect()
     }
 
-    /// Archives the offsets that the log does not have.
+    /// Archives the offsets in `gap`, for which the log has no records.
     fn skip(&mut self, gap: Range<i64>) {
         if gap.is_empty() {
             return;
@@ -103,8 +103,9 @@ impl Window {
         self.move_start(self.start);
     }
 
-    /// Archives the newly acquired records (`taken`) that must not be delivered (`hidden`), such as
-    /// those of aborted transactions.
+    /// Archives the records that were just acquired but must not be delivered, such as records of
+    /// aborted transactions. `taken` holds the acquired offsets, and `hidden` holds the offsets
+    /// that must not be delivered.
     fn hide(&mut self, hidden: &[Range<i64>], taken: &[Range<i64>]) {
         for taken in taken {
             let later = hidden.iter().skip(hidden.partition_point(|it| it.end <= taken.start));
@@ -190,7 +191,8 @@ impl Acquisition<'_> {
         }
     }
 
-    /// Acquires a prefix of `offsets`, none of which has been delivered before.
+    /// Acquires records from the start of `offsets`, as far as the record limit allows. None of
+    /// these records has been delivered before.
     fn take_new(&mut self, offsets: Range<i64>) {
         if self.room <= 0 || offsets.is_empty() {
             return;
@@ -226,7 +228,8 @@ impl Acquisition<'_> {
         self.taken.push(offsets);
     }
 
-    /// The delivery count at which a record is suspected to be a poison record: half of the limit.
+    /// The delivery count at which a record is suspected to be a poison record: half of the
+    /// delivery limit, rounded up, and at least 2.
     fn suspect_from(&self) -> i16 {
         (self.window.delivery_limit.saturating_add(1) / 2).max(2)
     }

@@ -33,9 +33,9 @@ impl PartitionProducers {
         }
     }
 
-    /// Removes the transactions whose markers precede `offset`, and returns those that were
-    /// aborted. Snapshots do not include them, so store them separately and merge them into the
-    /// results of [`aborted`](Self::aborted).
+    /// Removes the transactions whose markers precede `offset`, and returns the aborted
+    /// transactions among them. Snapshots do not include aborted transactions, so store the
+    /// returned list separately and merge it into the results of [`aborted`](Self::aborted).
     pub fn take_aborted(&mut self, offset: i64) -> Vec<Aborted> {
         let count = self.ended.partition_point(|ended| ended.marker_offset < offset);
         let aborted = self.ended.drain(..count).filter(|ended| ended.producer_id != COMMITTED);

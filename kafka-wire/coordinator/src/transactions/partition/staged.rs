@@ -19,16 +19,18 @@ pub enum Checked {
     /// The batch is a duplicate. Do not append it; respond with the original's offset and
     /// timestamp.
     Repeated {
-        /// The offset of the original's first record.
+        /// The offset of the first record in the original batch.
         base_offset: i64,
-        /// The original's highest timestamp. With `LogAppendTime`, that is its append time.
+        /// The highest timestamp in the original batch. With `LogAppendTime`, this is the batch's
+        /// append time.
         max_timestamp: i64,
-        /// If `false`, the original is still in flight. Respond only after its write succeeds.
+        /// Whether the original batch is durable. If `false`, its write is still in flight, so
+        /// respond only after that write succeeds.
         is_durable: bool,
     },
 }
 
-/// The writes in flight.
+/// The batches and markers that have passed their checks but are not durable yet.
 #[derive(Debug, Default)]
 pub(super) struct Staged {
     writes: VecDeque<Write>,
@@ -39,8 +41,8 @@ pub(super) struct Staged {
 #[derive(Debug)]
 struct Ahead {
     producer: Producer,
-    /// The verification used by an in-flight batch. The producer's `Opening` is kept until that
-    /// batch is durable.
+    /// The verification token that an in-flight batch has used to open a transaction. It is
+    /// recorded here because the producer's `Opening` is removed only once that batch is durable.
     used: Option<Verification>,
 }
 
@@ -141,11 +143,11 @@ impl PartitionProducers {
         self.staged.ahead.retain(|_, ahead| ahead.producer.last_offset >= end_offset);
     }
 
-    /// Discards all in-flight writes after one has failed. Producers can retry them, and later
-    /// batches cannot overtake the retries.
+    /// Discards all in-flight writes. Call this when a write has failed. Producers can retry the
+    /// discarded batches, and later batches cannot overtake the retries.
     ///
     /// If you do not know whether the failed write was stored, read the log and
-    /// [`replay`](Self::replay) any batches that were.
+    /// [`replay`](Self::replay) any batches that did reach it.
     pub fn roll_back(&mut self, now: Timestamp) {
         self.staged.ahead.clear();
         for write in std::mem::take(&mut self.staged.writes) {
