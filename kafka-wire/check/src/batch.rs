@@ -1,4 +1,5 @@
-//! Builds valid and invalid record batches, and exposes fetched batches as fields.
+//! Builds valid and invalid record batches, and converts fetched batches to `Field`s that checks
+//! can assert on.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -32,7 +33,7 @@ pub(crate) fn batch(count: usize) -> Vec<u8> {
     batch_with(BatchOptions::new(), &vec![now(); count])
 }
 
-/// Same as [`batch`], with a record for each timestamp.
+/// Like [`batch`], but uses `options` and creates one record for each element of `timestamps`.
 pub(crate) fn batch_with(options: BatchOptions, timestamps: &[i64]) -> Vec<u8> {
     let mut builder = RecordBatchBuilder::new(options).expect("the batch options should be valid");
     for (index, timestamp) in timestamps.iter().enumerate() {
@@ -71,8 +72,8 @@ pub(crate) fn large(size: usize) -> Vec<u8> {
     record(Some(b"large"), Some(&value), &[])
 }
 
-/// Overwrites part of a batch and recomputes the checksum, unless the checksum itself is
-/// overwritten.
+/// Overwrites the bytes of `batch` at position `at` with `part`. The checksum is then recomputed,
+/// unless `at` is the position of the checksum itself.
 pub(crate) fn patched(mut batch: Vec<u8>, at: usize, part: &[u8]) -> Vec<u8> {
     batch
         .get_mut(at..at + part.len())

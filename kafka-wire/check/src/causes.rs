@@ -6,12 +6,12 @@ use crate::outcome::{Failure, Outcome};
 
 /// A failure cause and the checks that it affects.
 pub(crate) struct Cause<'a> {
-    /// The first check's failure, as a representative example.
+    /// The failure of the first affected check, which the report shows as an example of this cause.
     pub(crate) example: &'a Failure,
     pub(crate) outcomes: Vec<&'a Outcome>,
 }
 
-/// The causes of these checks' failures, the most frequent first.
+/// Groups the failed checks in `outcomes` by cause. The most frequent cause comes first.
 pub(crate) fn causes<'a>(outcomes: impl Iterator<Item = &'a Outcome>) -> Vec<Cause<'a>> {
     let mut found: Vec<(_, Cause<'_>)> = Vec::new();
     for outcome in outcomes {
@@ -27,8 +27,8 @@ pub(crate) fn causes<'a>(outcomes: impl Iterator<Item = &'a Outcome>) -> Vec<Cau
     found.into_iter().map(|(_, cause)| cause).collect()
 }
 
-/// Normalizes a failure message by dropping the words that vary between checks. Indexes, versions,
-/// offsets, ids and generated names all contain a digit.
+/// Splits a failure message into words, and drops every word that contains a digit. This removes
+/// the parts that vary between checks: indexes, versions, offsets, ids and generated names.
 fn pattern(text: &str) -> Vec<&str> {
     let words = text.split(|each: char| !each.is_alphanumeric() && !matches!(each, '_' | '-'));
     words.filter(|word| !word.contains(|each: char| each.is_ascii_digit())).collect()

@@ -9,8 +9,8 @@ use crate::steps::topics::{delete_topic, metadata};
 use crate::stop::{self, Stop, fail};
 use crate::value::fields;
 
-/// Deletes the check's topics and groups, and returns those that could not be deleted. Resources
-/// for which the broker has no deletion API are not reported.
+/// Deletes the check's topics and groups, and returns the names of any that could not be deleted. A
+/// topic or group is not reported if the broker has no API to delete it.
 pub(crate) fn clean_up(t: &Session<'_>) -> Vec<String> {
     t.is_cleaning.set(true);
     let names = t.names.take();

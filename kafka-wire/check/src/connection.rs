@@ -21,7 +21,7 @@ use crate::value::Value;
 /// prefixes.
 const MAX_FRAME_BYTES: usize = 64 << 20;
 
-/// A check's requests and responses, one per line.
+/// A shared transcript of a check's requests and responses, with one line for each.
 pub(crate) type Exchange = Rc<RefCell<Vec<String>>>;
 
 pub(crate) struct Connection {
@@ -30,7 +30,7 @@ pub(crate) struct Connection {
     exchange: Exchange,
     pub(crate) client_id: Option<String>,
     pub(crate) next_correlation_id: i32,
-    /// Number of bytes after the last field of the latest response.
+    /// The number of unexpected bytes that followed the last field of the latest response.
     pub(crate) trailing_bytes: usize,
 }
 
@@ -207,7 +207,8 @@ pub(crate) fn name(api: ApiKey) -> &'static str {
     api.name().unwrap_or("an unknown API")
 }
 
-/// How long the broker may hold this request. In JoinGroup v0, the session timeout bounds a rebalance.
+/// How long the request's own timeout field allows the broker to delay the response. JoinGroup v0
+/// has no rebalance timeout, so its session timeout is used.
 fn allowed_time(request: &Value) -> Duration {
     let Value::Struct(fields) = request else { return Duration::ZERO };
     let names = ["rebalance_timeout_ms", "session_timeout_ms", "max_wait_ms", "timeout_ms"];

@@ -13,7 +13,7 @@ pub(crate) struct Field {
     pub(crate) value: Value,
 }
 
-/// Accessors.
+/// Methods that read parts of a response.
 impl Field {
     /// The field `name` of this struct.
     pub(crate) fn get(&self, name: &str) -> Self {
@@ -33,7 +33,8 @@ impl Field {
         self.get(name).value != Value::Absent
     }
 
-    /// Follows a path such as `topics.partitions`, in which each array has exactly one element.
+    /// Follows a dot-separated path of array fields, such as `topics.partitions`, and returns the
+    /// element at its end. Fails the check unless each array has exactly one element.
     #[track_caller]
     pub(crate) fn one(&self, path: &str) -> Self {
         let mut field = self.clone();
@@ -59,7 +60,7 @@ impl Field {
         }
     }
 
-    /// The elements of this array; none if it is null.
+    /// Returns the elements of this array. A null array has no elements.
     pub(crate) fn elements(&self) -> Vec<Self> {
         let Value::Array(all) = &self.value else { return Vec::new() };
         let element = |(index, value): (usize, &Value)| Self {
@@ -75,13 +76,14 @@ impl Field {
         self.elements().into_iter().filter(|each| each.get(key).value == value).collect()
     }
 
-    /// The only element of this array whose field `key` has `value`.
+    /// Returns the element of this array whose field `key` equals `value`. Fails the check unless
+    /// exactly one element matches.
     #[track_caller]
     pub(crate) fn find(&self, key: &str, value: impl ToValue) -> Self {
         self.count_is(key, &value, 1).swap_remove(0)
     }
 
-    /// The field `name` of each element of this array.
+    /// Collects the field `name` from each element of this array into a new array.
     pub(crate) fn each(&self, name: &str) -> Self {
         let values = self.elements().iter().map(|each| each.get(name).value).collect();
         Self { path: format!("{}[*].{name}", self.path), value: Value::Array(values) }
@@ -94,12 +96,13 @@ impl Field {
         Self { path: self.path.clone(), value: Value::Array(values) }
     }
 
-    /// The integer in the field `name`; -1 if the version lacks the field.
+    /// Returns the integer in the field `name`, or -1 if the response's version does not have that
+    /// field.
     pub(crate) fn int(&self, name: &str) -> i64 {
         if let Value::Int(value) = self.get(name).value { value } else { -1 }
     }
 
-    /// The string in the field `name`; empty for null.
+    /// Returns the string in the field `name`, or an empty string if the field is null.
     pub(crate) fn text(&self, name: &str) -> String {
         if let Value::Text(text) = self.get(name).value { text } else { String::new() }
     }

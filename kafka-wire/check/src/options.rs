@@ -24,11 +24,11 @@ pub struct Options {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Versions {
-    /// Each version.
+    /// Runs each check in every supported version.
     All,
-    /// The oldest and the newest version.
+    /// Runs each check in the oldest and the newest supported version.
     Ends,
-    /// The newest version.
+    /// Runs each check in the newest supported version only.
     Newest,
 }
 
@@ -74,16 +74,16 @@ impl Options {
         self
     }
 
-    /// Tests against the behavior of this Kafka release, such as 3.9, by skipping rules introduced
-    /// later.
+    /// Sets the Kafka release, such as 3.9, that the broker is expected to behave like. Rules
+    /// introduced in later releases are skipped.
     pub fn kafka(mut self, major: u32, minor: u32) -> Self {
         self.kafka = Some((major, minor));
         self
     }
 
     /// Sets how long a check waits for a response or state change: 20 seconds by default, and at
-    /// most an hour. Any wait that the request itself allows, such as its rebalance timeout, is
-    /// added to this.
+    /// most an hour. If a request allows the broker to delay its response, for example through a
+    /// rebalance timeout, that delay is added to this timeout.
     pub fn timeout(mut self, timeout: Duration) -> Self {
         self.timeout = timeout.clamp(Duration::from_millis(1), Duration::from_secs(3600));
         self

@@ -2,7 +2,7 @@
 
 use crate::rule::Rule;
 
-/// The result of one check in all its versions.
+/// The result of one check, across all API versions in which it ran.
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Outcome {
@@ -12,7 +12,8 @@ pub struct Outcome {
     pub verdict: Verdict,
     /// The versions in which the check passed, ascending.
     pub passed: Vec<i16>,
-    /// Whether the check is on the list of known differences.
+    /// Whether the check is an expected failure, listed as a known difference with
+    /// `Options::known`.
     pub is_known: bool,
     /// The topics and groups that the check could not remove.
     pub leftovers: Vec<String>,
@@ -23,9 +24,9 @@ pub struct Outcome {
 pub enum Verdict {
     /// The check passed in each version in which it applies.
     Pass,
-    /// The check failed in these versions, ascending.
+    /// The check failed. There is one failure for each API version that failed, in ascending order.
     Fail(Vec<Failure>),
-    /// The check does not apply, for this reason.
+    /// The check was skipped because it does not apply to this broker. The string gives the reason.
     Skip(String),
 }
 
@@ -33,7 +34,7 @@ pub enum Verdict {
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Failure {
-    /// The version of the rule's API.
+    /// The API version in which the check failed.
     pub version: i16,
     /// The failure message: the field with its expected and actual values, or why there was no
     /// response.
@@ -42,14 +43,16 @@ pub struct Failure {
     pub source: String,
     /// The requests and responses leading up to the failure, one per element.
     pub exchange: Vec<String>,
-    /// The setup step that failed, such as `creating a topic`. The rule itself was then not checked.
+    /// The setup step that failed, such as `creating a topic`, or `None` if the rule itself was
+    /// violated. If setup failed, the rule was not checked.
     pub setup: Option<&'static str>,
     pub(crate) is_timeout: bool,
 }
 
 impl Outcome {
-    /// The most informative failure: the newest version that violated the rule or, if none did, the
-    /// newest version whose setup failed.
+    /// Returns the most informative failure, or `None` if the check did not fail. This is the
+    /// failure in the newest API version that violated the rule. If every failure occurred during
+    /// setup, it is the failure in the newest version that failed.
     #[must_use]
     pub fn failure(&self) -> Option<&Failure> {
         let Verdict::Fail(failures) = &self.verdict else { return None };

@@ -12,13 +12,14 @@ pub(crate) struct Request {
     pub(crate) route: Route,
     /// The API versions that this request may be sent in.
     pub(crate) versions: VersionRange,
-    /// Whether the request only prepares a check, and so ignores the version under test.
+    /// Whether the request only sets up state for a check. A setup request is sent in the newest
+    /// usable version, rather than in the version under test.
     pub(crate) is_setup: bool,
     /// Whether the response is expected immediately, even if a field such as `max_wait_ms` allows
     /// the broker to delay it.
     pub(crate) is_prompt: bool,
-    /// The error that this request is meant to trigger. Any other permission or policy error skips
-    /// the check.
+    /// The error that this request is meant to trigger. A permission or policy error in a response
+    /// normally causes the check to be skipped, but this error does not.
     pub(crate) provoked: Option<ErrorCode>,
 }
 
@@ -59,7 +60,8 @@ impl Request {
         Self { route, ..self }
     }
 
-    /// Sets every existing field called `name`, or adds it at the top level if there is none.
+    /// Sets every field called `name`, at any depth of the request. If there is no such field, adds
+    /// it at the top level.
     pub(crate) fn with(self, name: &'static str, value: impl ToValue) -> Self {
         self.with_value(name, value.to_value())
     }

@@ -31,7 +31,7 @@ impl Rule {
         self.since.first().copied()
     }
 
-    /// The rule in one sentence.
+    /// Returns a one-sentence description of the rule.
     #[must_use]
     pub fn sentence(&self) -> &'static str {
         self.doc.trim()

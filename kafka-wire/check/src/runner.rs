@@ -18,7 +18,8 @@ use crate::rules::AREAS;
 use crate::session::{Session, Target};
 use crate::stop::{self, Stop};
 
-/// Maximum attempts after transient setup failures. A rule violation is never retried.
+/// The maximum number of attempts at a check whose setup fails with a transient error. A rule
+/// violation is never retried.
 const ATTEMPTS: u32 = 3;
 
 /// Runs the checks.
@@ -106,7 +107,8 @@ fn matches(pattern: &str, name: &str) -> bool {
     pattern.split('*').try_fold(name, |rest, part| Some(rest.split_once(part)?.1)).is_some()
 }
 
-/// Queries the supported API versions, using the ApiVersions version that every broker accepts.
+/// Asks the broker which API versions it supports. This uses ApiVersions v0, which every broker
+/// accepts.
 fn advertised(options: &Options) -> io::Result<SupportedVersions> {
     let oldest = [(ApiKey::API_VERSIONS, VersionRange::new(0, 0))].into_iter().collect();
     let never = AtomicBool::new(false);

@@ -52,7 +52,8 @@ pub(crate) struct Target<'a> {
     pub(crate) interrupted: &'a AtomicBool,
     /// The first broker's settings, loaded lazily.
     pub(crate) settings: OnceLock<HashMap<String, String>>,
-    /// Ensures that the warm-up, which requests a producer id from each node, runs only once.
+    /// Ensures that the producer id warm-up runs only once. The warm-up requests a producer id from
+    /// each node before any check starts a producer.
     pub(crate) first_producer_ids: OnceLock<()>,
     addresses: Mutex<HashMap<Route, String>>,
 }
@@ -73,7 +74,8 @@ impl<'a> Target<'a> {
         }
     }
 
-    /// The cached address of each route.
+    /// Locks and returns the cache that maps each request destination (`Route`) to a broker
+    /// address.
     pub(crate) fn addresses(&self) -> MutexGuard<'_, HashMap<Route, String>> {
         self.addresses.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -144,8 +146,8 @@ impl<'a> Session<'a> {
         }
     }
 
-    /// Runs setup that all checks share, in a separate session. A failure there does not fail any
-    /// check.
+    /// Runs `part` in a separate session. Use this for setup that all checks share. A failure in
+    /// `part` does not fail any check.
     pub(crate) fn aside(&self, part: &mut dyn FnMut(&Self)) {
         let prefix = "kafka-check-setup".to_owned();
         let session = Self { prefix, ..Self::new(self.target, ApiKey(-1), 0) };
@@ -157,8 +159,9 @@ impl<'a> Session<'a> {
         }
     }
 
-    /// Starts a setup step, such as `creating a topic`. A failure during the step reports the check
-    /// as blocked.
+    /// Starts a setup step, such as `creating a topic`, which lasts until the returned guard is
+    /// dropped. If the check fails during the step, it is reported as blocked rather than as a rule
+    /// violation.
     pub(crate) fn step(&self, name: &'static str) -> Step<'_> {
         Step { current: &self.step, outer: self.step.replace(Some(name)) }
     }
@@ -210,7 +213,8 @@ impl<'a> Session<'a> {
         permitted(response, request.provoked)
     }
 
-    /// Sends a request that the broker may hold, such as a long poll.
+    /// Sends a request on a new connection without waiting for the response. Use this for a request
+    /// that the broker may delay, such as a long poll.
     pub(crate) fn start(&self, request: Request) -> Pending {
         let mut connection = self.connect(&request.route);
         let call = connection.start(&request, self.version_of(&request));
@@ -272,14 +276,14 @@ impl<'a> Session<'a> {
         self.send(request!(METADATA { topics: EMPTY }).setup())
     }
 
-    /// The route to each broker.
+    /// Returns a `Route` for each broker in the cluster, for sending a request to that broker.
     pub(crate) fn nodes(&self) -> Vec<Route> {
         let brokers = self.cluster().get("brokers").elements();
         brokers.iter().map(|broker| Route::Address(address_of(broker))).collect()
     }
 
-    /// The FindCoordinator result for one key, from either the single or the batched response
-    /// layout.
+    /// Sends FindCoordinator for one key and returns that key's result, whether or not the API
+    /// version batches keys.
     pub(crate) fn coordinator(&self, key_type: i32, key: &str) -> Field {
         let find = request!(FIND_COORDINATOR { key, key_type, coordinator_keys: [key] });
         let response = self.send(find.since(i16::from(key_type != 0)));
@@ -322,8 +326,8 @@ impl<'a> Session<'a> {
     }
 }
 
-/// Retry backoff with a deadline. The timeout starts at the first pause, because the first attempt
-/// may have been allowed to take longer.
+/// Retry backoff with a deadline. The timeout starts at the first pause rather than the first
+/// attempt, because that attempt may legitimately take longer than the timeout.
 pub(crate) struct Backoff {
     limit: Duration,
     deadline: Option<Instant>,

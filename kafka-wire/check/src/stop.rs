@@ -33,7 +33,8 @@ pub(crate) fn skip(reason: &str) -> ! {
     Stop::Skip(reason.to_owned()).raise()
 }
 
-/// Runs part of a check. A panic indicates a bug in this crate, and fails only that check.
+/// Runs `part`, and returns the `Stop` as an error if it exits early. Any other panic indicates a
+/// bug in this crate, and fails only the current check.
 pub(crate) fn catch(part: &mut dyn FnMut()) -> Result<(), Stop> {
     panic::catch_unwind(AssertUnwindSafe(part)).map_err(|payload| {
         match payload.downcast::<Stop>() {

@@ -93,7 +93,8 @@ pub(crate) const NULL: Value = Value::Null;
 pub(crate) const EMPTY: Value = Value::Array(Vec::new());
 
 impl Value {
-    /// Converts a decoded struct.
+    /// Converts a struct decoded by `kafka_wire::inspect` to a `Value`. Fields that `version` does
+    /// not have become `Absent`.
     pub(crate) fn decoded(value: &StructValue, version: i16) -> Self {
         let fields = value.fields().map(|(field, value)| match value {
             _ if !field.versions.contains(version) => (field.name, Self::Absent),
@@ -121,7 +122,8 @@ impl Value {
         }
     }
 
-    /// Converts a struct for encoding, without the fields that `version` lacks.
+    /// Converts this struct value to the form that `kafka_wire::inspect` encodes. Fields that
+    /// `version` does not have are ignored.
     pub(crate) fn to_encode(&self, schema: &'static StructSchema, version: i16) -> StructValue {
         let Self::Struct(fields) = self else {
             panic!("expected a struct value for {}", schema.name)
@@ -158,7 +160,7 @@ impl Value {
         }
     }
 
-    /// Replaces each field `name`, at any depth. Returns whether there is such a field.
+    /// Sets every field called `name` to `new`, at any depth. Returns whether any field was found.
     pub(crate) fn replace(&mut self, name: &str, new: &Self) -> bool {
         let mut found = false;
         match self {

@@ -21,7 +21,7 @@ rules!(
         }
     }
 
-    /// Each version of ApiVersions lists the same ranges.
+    /// All versions of ApiVersions report the same version ranges.
     #[api(API_VERSIONS, "1+")]
     fn ranges_do_not_depend_on_the_version(t: &Session) {
         let oldest = t.send(api_versions().up_to(0)).get("api_keys");

@@ -3,7 +3,8 @@
 use super::prelude::*;
 
 rules!(
-    /// The first member leads its group, and gets its own metadata back.
+    /// The first member to join becomes the group's leader, and finds its own metadata in the
+    /// member list.
     #[api(JOIN_GROUP)]
     fn first_member_leads(t: &Session) {
         let joined =
@@ -54,7 +55,7 @@ rules!(
         t.join(t.outsider().join().with("protocols", EMPTY)).error(E::INCONSISTENT_GROUP_PROTOCOL);
     }
 
-    /// A member of another protocol type gets INCONSISTENT_GROUP_PROTOCOL.
+    /// A member whose protocol type differs from the group's gets INCONSISTENT_GROUP_PROTOCOL.
     #[api(JOIN_GROUP)]
     fn protocol_type_must_match(t: &Session) {
         t.join(t.member().newcomer().with("protocol_type", "connect"))
@@ -68,7 +69,7 @@ rules!(
             .error(E::INCONSISTENT_GROUP_PROTOCOL);
     }
 
-    /// The group chooses a protocol that all members have.
+    /// The group chooses a protocol that all members support.
     #[api(JOIN_GROUP)]
     fn common_protocol_is_chosen(t: &Session) {
         let first = t.member();
@@ -153,7 +154,7 @@ rules!(
         t.send(follower.sync(&[])).ok().is("assignment", user_data(&follower.id));
     }
 
-    /// A member that the leader leaves out gets an empty assignment.
+    /// A member that is missing from the leader's SyncGroup request gets an empty assignment.
     #[api(SYNC_GROUP)]
     fn omitted_member_gets_nothing(t: &Session) {
         t.send(t.joined().sync(&[])).ok().is("assignment", bytes(""));
@@ -173,7 +174,8 @@ rules!(
         t.send(t.member().stranger().sync(&[])).error(E::UNKNOWN_MEMBER_ID);
     }
 
-    /// A SyncGroup with another protocol gets INCONSISTENT_GROUP_PROTOCOL (KIP-559).
+    /// A SyncGroup that names a protocol other than the group's gets INCONSISTENT_GROUP_PROTOCOL
+    /// (KIP-559).
     #[api(SYNC_GROUP, "5+")]
     fn sync_needs_the_protocol(t: &Session) {
         t.send(t.joined().sync(&[]).with("protocol_name", "sticky"))
@@ -193,7 +195,7 @@ rules!(
         t.send(t.member().heartbeat()).ok();
     }
 
-    /// A heartbeat tells a member that another member wants to join.
+    /// A member's heartbeat gets REBALANCE_IN_PROGRESS while another member is waiting to join.
     #[api(HEARTBEAT)]
     fn heartbeat_announces_a_rebalance(t: &Session) {
         let (first, _second) = t.rebalancing();
@@ -228,7 +230,7 @@ rules!(
         t.send(member.heartbeat()).error(E::UNKNOWN_MEMBER_ID);
     }
 
-    /// When the leader leaves, the other member rebalances and takes over.
+    /// When the leader leaves, the group rebalances and the remaining member becomes the leader.
     #[api(LEAVE_GROUP)]
     fn leaving_starts_a_rebalance(t: &Session) {
         let (leader, follower) = t.stable_pair();

@@ -123,7 +123,7 @@ rules!(
             .error(E::INVALID_CONFIG);
     }
 
-    /// A config that is named twice gets INVALID_REQUEST.
+    /// A request that lists the same config twice gets INVALID_REQUEST.
     #[api(INCREMENTAL_ALTER_CONFIGS)]
     fn config_named_twice_is_refused(t: &Session) {
         let twice = configs(&[(RETENTION, "3600000"), (RETENTION, "3600001")]);
@@ -147,7 +147,7 @@ rules!(
         t.config(&topic, RETENTION).is("value", TWO_HOURS);
     }
 
-    /// A changed limit applies to later writes.
+    /// A change to max.message.bytes applies to later writes.
     #[api(INCREMENTAL_ALTER_CONFIGS)]
     fn change_takes_effect(t: &Session) {
         let partition = t.partition();
@@ -155,7 +155,8 @@ rules!(
         t.eventually(&|| t.produced(partition.produce(large(1000))).error(E::MESSAGE_TOO_LARGE));
     }
 
-    /// AlterConfigs replaces all configs of a topic: those that it does not name get their defaults.
+    /// AlterConfigs replaces all configs of a topic, so configs that the request omits revert to
+    /// their defaults.
     #[api(ALTER_CONFIGS)]
     fn alter_configs_replaces_everything(t: &Session) {
         let topic = configured(t);
@@ -168,7 +169,7 @@ rules!(
 
 const RETENTION: &str = "retention.ms";
 const TWO_HOURS: &str = "7200000";
-/// The source DYNAMIC_TOPIC_CONFIG.
+/// The `config_source` value for DYNAMIC_TOPIC_CONFIG.
 const FROM_TOPIC: i32 = 1;
 
 // The operations of IncrementalAlterConfigs.
@@ -177,7 +178,7 @@ const DELETE: i32 = 1;
 const APPEND: i32 = 2;
 const SUBTRACT: i32 = 3;
 
-/// A new topic that keeps its records for two hours.
+/// Creates a topic that retains its records for two hours, and returns its name.
 fn configured(t: &Session<'_>) -> String {
     t.partition_with(&[(RETENTION, TWO_HOURS)]).topic
 }

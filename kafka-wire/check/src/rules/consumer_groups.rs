@@ -1,4 +1,4 @@
-//! The consumer group protocol, in which the broker assigns (KIP-848).
+//! The consumer group protocol, in which the broker assigns the partitions (KIP-848).
 
 use super::prelude::*;
 
@@ -50,7 +50,8 @@ rules!(
         join_with(t, "subscribed_topic_regex", "(").error(E::INVALID_REGULAR_EXPRESSION);
     }
 
-    /// The only member gets all partitions of its topic, by topic id.
+    /// A group's only member is assigned all partitions of its topic, which is identified by topic
+    /// id.
     #[api(CONSUMER_GROUP_HEARTBEAT)]
     fn only_member_gets_everything(t: &Session) {
         let partition = t.first_of(2);
@@ -60,7 +61,7 @@ rules!(
         topic.is("topic_id", partition.topic_id).get("partitions").holds([0, 1]);
     }
 
-    /// A pattern subscribes to the topics that it matches.
+    /// A member that subscribes with a regular expression is assigned the topics that match it.
     #[api(CONSUMER_GROUP_HEARTBEAT, "1+")]
     fn pattern_selects_topics(t: &Session) {
         let partition = t.first_of(2);
@@ -118,7 +119,7 @@ rules!(
         t.send(heartbeat(&member)).error(E::UNKNOWN_MEMBER_ID);
     }
 
-    /// An instance id that is in use gets UNRELEASED_INSTANCE_ID.
+    /// A join with an instance id that another member is using gets UNRELEASED_INSTANCE_ID.
     #[api(CONSUMER_GROUP_HEARTBEAT)]
     fn instance_id_is_exclusive(t: &Session) {
         let join = join(&new_member(t), &t.prefix).with("instance_id", "instance");
@@ -181,7 +182,7 @@ rules!(
         }
     }
 
-    /// A member is described with its epoch, subscription and assignment.
+    /// ConsumerGroupDescribe reports a member's epoch, subscription and assignment.
     #[api(CONSUMER_GROUP_DESCRIBE)]
     fn member_is_described(t: &Session) {
         let (member, partition) = consumer(t);
@@ -260,7 +261,7 @@ fn describe(t: &Session<'_>, member: &Member) -> Field {
     )
 }
 
-/// The topics that a heartbeat's response assigns; null if the assignment has not changed.
+/// Returns the topics assigned in a heartbeat response, or null if the assignment has not changed.
 fn owned(response: &Field) -> Field {
     let assignment = response.get("assignment");
     if assignment.value == NULL { assignment } else { assignment.get("topic_partitions") }

@@ -58,7 +58,7 @@ rules!(
     /// A fetch returns at least min_bytes if that much data is available.
     #[api(FETCH)]
     fn backlog_fills_min_bytes(t: &Session) {
-        // The rest of the limit is for the batches' headers.
+        // The records use 80% of the limit, which leaves space for the batch headers.
         t.needs("fetch.max.bytes", 10_000);
         let size = usize::try_from(t.capped(500_000, "fetch.max.bytes") / 10).unwrap_or_default();
         t.polled(t.backlog(8, size).fetch(0).with("min_bytes", 8 * size)).batches().has_len(8);
@@ -87,7 +87,8 @@ rules!(
         t.send(request!(FETCH { session_epoch: 1 })).error(E::FETCH_SESSION_ID_NOT_FOUND);
     }
 
-    /// A topic that exists gets TOPIC_ALREADY_EXISTS, even if its configs are invalid.
+    /// Creating a topic that already exists gets TOPIC_ALREADY_EXISTS, even if the request's
+    /// configs are invalid.
     #[api(CREATE_TOPICS)]
     fn existence_comes_before_configs(t: &Session) {
         let create = create_topic(&t.partition().topic, 1);
@@ -146,7 +147,8 @@ rules!(
         }
     }
 
-    /// A timestamp lookup uses the record timestamps in a compressed batch, regardless of its header.
+    /// A timestamp lookup uses the timestamps of the records in a compressed batch, even if the
+    /// batch header has a wrong max timestamp.
     #[api(LIST_OFFSETS)]
     fn search_ignores_a_false_max_timestamp(t: &Session) {
         let partition = t.partition_with(&[CREATE_TIME]);
@@ -172,7 +174,7 @@ rules!(
         t.append(&partition, batch).is("log_append_time_ms", stored);
     }
 
-    /// A move to an unknown log directory gets LOG_DIR_NOT_FOUND (KIP-113).
+    /// Moving a replica to an unknown log directory gets LOG_DIR_NOT_FOUND (KIP-113).
     #[api(ALTER_REPLICA_LOG_DIRS)]
     fn unknown_folder_is_refused(t: &Session) {
         // This API has no validate-only mode, so use a partition that does not exist.

@@ -87,13 +87,13 @@ rules!(
         results.find("partition_index", known.index).ok().is("high_watermark", 3);
     }
 
-    /// A fetch without topics gets no topics.
+    /// A fetch that lists no topics gets an empty response.
     #[api(FETCH)]
     fn empty_request_gets_an_empty_response(t: &Session) {
         t.send(request!(FETCH { topics: EMPTY })).ok().get("responses").has_len(0);
     }
 
-    /// A fetch returns its first batch whole, even above the limits (KIP-74).
+    /// A fetch returns its first batch in full, even if the batch exceeds the size limits (KIP-74).
     #[api(FETCH)]
     fn first_batch_ignores_limits(t: &Session) {
         let fetch = t.filled(3).fetch(0).with("max_bytes", 10).with("partition_max_bytes", 10);
@@ -136,13 +136,13 @@ rules!(
         results.find("partition_index", full.index).ok().batches().has_len(1);
     }
 
-    /// A fetch without records waits for max_wait_ms.
+    /// A fetch waits for max_wait_ms if no records are available.
     #[api(FETCH)]
     fn waits_for_records(t: &Session) {
         expect_wait(t, t.partition().fetch(0)).is("high_watermark", 0).batches().has_len(0);
     }
 
-    /// A fetch with fewer bytes than min_bytes waits, and then returns what there is.
+    /// If fewer than min_bytes are available, a fetch waits and then returns the available records.
     #[api(FETCH)]
     fn waits_for_min_bytes(t: &Session) {
         expect_wait(t, t.filled(3).fetch(0).with("min_bytes", 100_000)).batches().at(0);
@@ -160,7 +160,7 @@ rules!(
         t.fetched(t.partition().fetch(0).with("min_bytes", i32::MAX)).ok();
     }
 
-    /// A fetch that has enough records does not wait.
+    /// A fetch does not wait if enough records are already available.
     #[api(FETCH)]
     fn records_end_the_wait(t: &Session) {
         t.fetched(endless(t, t.filled(3).fetch(0))).ok().batches().at(0);
@@ -182,7 +182,7 @@ rules!(
         waiting.finish().one("responses.partitions").ok().batches().has_len(1);
     }
 
-    /// A fetch with the leader's epoch is served (KIP-320).
+    /// A fetch with the current leader epoch succeeds (KIP-320).
     #[api(FETCH, "9+")]
     fn current_epoch_is_accepted(t: &Session) {
         let partition = t.filled(3);
@@ -220,10 +220,10 @@ rules!(
         t.send(t.partition().fetch(0)).ok().is("session_id", 0);
     }
 
-    /// An unknown session gets FETCH_SESSION_ID_NOT_FOUND.
+    /// A fetch with an unknown session id gets FETCH_SESSION_ID_NOT_FOUND.
     #[api(FETCH, "7+")]
     fn unknown_session_is_an_error(t: &Session) {
-        // Another client's session may have this id, but hardly this epoch too.
+        // Another client's session may have this id, but is unlikely to have this epoch too.
         let fetch = request!(FETCH { session_id: 1_234_567, session_epoch: 1_234_567_890 });
         t.send(fetch).error(E::FETCH_SESSION_ID_NOT_FOUND);
     }
@@ -252,7 +252,8 @@ rules!(
         with_session(t, &t.partition(), &|next| drop(waited(t, next)));
     }
 
-    /// A broker that accepts a fetch session reports the watermark of an added partition, even without records.
+    /// A broker that accepts a fetch session reports the high watermark of a partition added to the
+    /// session, even if there are no records to return.
     #[api(FETCH, "7+")]
     fn session_reports_an_added_partition(t: &Session) {
         let (first, added) = t.neighbors();
@@ -275,7 +276,8 @@ rules!(
     }
 );
 
-/// Sets a wait longer than the check's timeout, so that the check fails if the fetch waits.
+/// Sets the fetch's `max_wait_ms` to twice the check's timeout, so that the check fails if the
+/// broker delays the response.
 pub(super) fn endless(t: &Session<'_>, fetch: Request) -> Request {
     fetch.with("max_wait_ms", t.target.options.timeout * 2).prompt()
 }
@@ -286,13 +288,14 @@ fn fetch_both(t: &Session<'_>, fetch: Request, first: &Partition, second: &Parti
     t.send(fetch).ok().all("responses", "partitions")
 }
 
-/// Expects that a fetch waits, and returns the result of its only partition.
+/// Sends a fetch, asserts that the broker delays the response, and returns the result for its only
+/// partition.
 pub(super) fn expect_wait(t: &Session<'_>, fetch: Request) -> Field {
     waited(t, fetch).one("responses.partitions").ok()
 }
 
-/// Sends a fetch and asserts that the broker delays the response. There is no upper bound, because
-/// a busy broker may respond late.
+/// Sends a fetch and asserts that the broker delays the response. Only the minimum delay is
+/// checked, because a busy broker may respond late.
 fn waited(t: &Session<'_>, fetch: Request) -> Field {
     let start = Instant::now();
     let response = t.send(fetch.with("max_wait_ms", 150)).ok();
@@ -303,8 +306,8 @@ fn waited(t: &Session<'_>, fetch: Request) -> Field {
     response
 }
 
-/// Opens a fetch session and calls `part` with its next request. Skips `part` if the broker
-/// declines the session.
+/// Opens a fetch session, and calls `part` with the session's next Fetch request. If the broker
+/// declines to create a session, `part` is not called.
 fn with_session(t: &Session<'_>, partition: &Partition, part: &dyn Fn(Request)) {
     let opened = t.send(partition.fetch(0).with("session_epoch", 0)).ok();
     opened.one("responses.partitions").ok();

@@ -3,7 +3,7 @@
 use super::prelude::*;
 
 rules!(
-    /// A response has the correlation id of its request, whatever the number.
+    /// A response echoes the correlation id of its request, whatever its value.
     #[api(API_VERSIONS)]
     fn any_correlation_id_is_echoed(t: &Session) {
         let mut connection = t.connect(&Route::Bootstrap);
@@ -87,7 +87,7 @@ rules!(
         }
     }
 
-    /// A response ends with its last field.
+    /// A response has no trailing bytes after its last field.
     #[api(METADATA, "1+")]
     fn response_has_no_trailing_bytes(t: &Session) {
         let mut connection = t.connect(&Route::Bootstrap);
@@ -107,7 +107,8 @@ rules!(
 );
 
 const NO_TAGS: &[u8] = &[0];
-/// Tag 99 with two bytes.
+/// An encoded tagged field section with one unknown field: tag 99, with two bytes of data.
 const ONE_TAG: &[u8] = &[1, 99, 2, 0xca, 0xfe];
-/// The name `a` and the version `1`, as compact strings.
+/// The body fields of an ApiVersions request: client software name `a` and version `1`, encoded as
+/// compact strings.
 const SOFTWARE: &[u8] = b"\x02a\x021";

@@ -3,7 +3,7 @@
 use super::prelude::*;
 
 rules!(
-    /// A stable group is described with its protocol.
+    /// DescribeGroups reports a stable group's state, protocol type and protocol.
     #[api(DESCRIBE_GROUPS)]
     fn stable_group_is_described(t: &Session) {
         let group = t.member().group;
@@ -12,7 +12,7 @@ rules!(
         described.is("protocol_type", "consumer").is("protocol_data", "range");
     }
 
-    /// A member is described with its client id, metadata and assignment.
+    /// DescribeGroups reports a member's client id, metadata and assignment.
     #[api(DESCRIBE_GROUPS)]
     fn member_is_described(t: &Session) {
         let member = t.member();
@@ -25,7 +25,7 @@ rules!(
             .is("member_assignment", user_data(&member.id));
     }
 
-    /// A group that waits for its leader's assignment is CompletingRebalance.
+    /// A group that is waiting for its leader's assignment is in the state CompletingRebalance.
     #[api(DESCRIBE_GROUPS)]
     fn group_completes_its_rebalance(t: &Session) {
         // Kafka describes only replicated group state, and only SyncGroup waits for replication.
@@ -34,14 +34,14 @@ rules!(
         described(t, &leader.group).ok().is("group_state", "CompletingRebalance");
     }
 
-    /// A group that waits for its members is PreparingRebalance.
+    /// A group that is waiting for its members to rejoin is in the state PreparingRebalance.
     #[api(DESCRIBE_GROUPS)]
     fn group_prepares_its_rebalance(t: &Session) {
         let (first, _second) = t.rebalancing();
         described(t, &first.group).ok().is("group_state", "PreparingRebalance");
     }
 
-    /// A group that has only offsets is Empty.
+    /// A group that has committed offsets but no members is in the state Empty.
     #[api(DESCRIBE_GROUPS)]
     fn group_without_members_is_empty(t: &Session) {
         described(t, &t.group_with_offset().0.group)
@@ -51,7 +51,7 @@ rules!(
             .has_len(0);
     }
 
-    /// Before version 6, an unknown group is Dead, without an error.
+    /// Before version 6, an unknown group is reported in the state Dead, without an error.
     #[api(DESCRIBE_GROUPS, "0-5")]
     fn unknown_group_is_dead(t: &Session) {
         described(t, &t.outsider().group).ok().is("group_state", "Dead");

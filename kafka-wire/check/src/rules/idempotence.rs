@@ -62,21 +62,23 @@ rules!(
         t.append(&partition, producer.batch(3, 1)).is("base_offset", 3);
     }
 
-    /// A batch that overlaps the previous batch in part gets OUT_OF_ORDER_SEQUENCE_NUMBER.
+    /// A batch whose sequence numbers partly overlap the previous batch gets
+    /// OUT_OF_ORDER_SEQUENCE_NUMBER.
     #[api(PRODUCE)]
     fn overlap_is_refused(t: &Session) {
         let (partition, producer) = started(t);
         t.produced(partition.produce(producer.batch(2, 3))).error(E::OUT_OF_ORDER_SEQUENCE_NUMBER);
     }
 
-    /// A batch with a producer id needs a sequence.
+    /// A batch with a producer id and a negative sequence number is rejected.
     #[api(PRODUCE)]
     fn negative_sequence_is_refused(t: &Session) {
         let batch = patched(t.idempotent().batch(0, 1), BASE_SEQUENCE, &(-1_i32).to_be_bytes());
         t.produced(t.partition().produce(batch)).refused();
     }
 
-    /// A partition with records accepts any sequence from an unknown producer, whose state may have expired (KIP-360).
+    /// A non-empty partition accepts any sequence number from an unknown producer, because the
+    /// producer's state may have expired (KIP-360).
     #[api(PRODUCE)]
     fn unknown_producer_may_go_on(t: &Session) {
         t.append(&t.filled(1), t.idempotent().batch(7, 1)).is("base_offset", 1);
@@ -160,7 +162,7 @@ rules!(
     }
 );
 
-/// A new partition, and a producer that has written the sequences 0 to 2.
+/// Creates a partition and an idempotent producer, and writes records with sequence numbers 0 to 2.
 fn started(t: &Session<'_>) -> (Partition, Producer) {
     let _step = t.step("writing records");
     let producer = t.idempotent();

@@ -62,7 +62,7 @@ rules!(
         t.result(partition.list_offsets(0)).ok().is("offset", 0).is("timestamp", start);
     }
 
-    /// A time after all records gets the offset -1, without an error.
+    /// A lookup of a timestamp later than all records returns offset -1, without an error.
     #[api(LIST_OFFSETS)]
     fn time_after_all_records_finds_nothing(t: &Session) {
         t.result(t.filled(5).list_offsets(now() + 86_400_000))
@@ -71,20 +71,21 @@ rules!(
             .is("timestamp", -1);
     }
 
-    /// The timestamp -3 finds the record with the largest timestamp (KIP-734).
+    /// A lookup with MAX_TIMESTAMP (-3) finds the record with the largest timestamp (KIP-734).
     #[api(LIST_OFFSETS, "7+")]
     fn max_timestamp_finds_its_record(t: &Session) {
         let (partition, start) = timed(t, Compression::NONE, [0, 10, 30, 20]);
         t.result(partition.list_offsets(-3)).ok().is("offset", 2).is("timestamp", start + 30);
     }
 
-    /// An empty partition has no record with the largest timestamp.
+    /// A lookup with MAX_TIMESTAMP (-3) returns offset -1 for an empty partition.
     #[api(LIST_OFFSETS, "7+")]
     fn empty_partition_has_no_max_timestamp(t: &Session) {
         t.result(t.partition().list_offsets(-3)).ok().is("offset", -1);
     }
 
-    /// The timestamp -4 finds the first local offset (KIP-405).
+    /// A lookup with EARLIEST_LOCAL_TIMESTAMP (-4) finds the first offset in local storage
+    /// (KIP-405).
     #[api(LIST_OFFSETS, "8+")]
     fn earliest_local_is_the_first_offset(t: &Session) {
         t.result(t.filled(5).list_offsets(-4)).ok().is("offset", 0);
@@ -98,7 +99,7 @@ rules!(
         }
     }
 
-    /// A partition that is named twice gets INVALID_REQUEST.
+    /// A ListOffsets request that lists a partition twice gets INVALID_REQUEST.
     #[api(LIST_OFFSETS)]
     fn partition_named_twice_is_refused(t: &Session) {
         let entries =
@@ -107,7 +108,7 @@ rules!(
         response.one("topics").get("partitions").at(0).error(E::INVALID_REQUEST);
     }
 
-    /// The latest offset comes with the leader's epoch (KIP-320).
+    /// A lookup of the latest offset also returns the current leader epoch (KIP-320).
     #[api(LIST_OFFSETS, "4+")]
     fn offset_has_the_leader_epoch(t: &Session) {
         let partition = t.filled(5);
@@ -132,7 +133,7 @@ rules!(
         t.result(partition.list_offsets(EARLIEST)).ok().is("offset", 2);
     }
 
-    /// The offset -1 deletes up to the high watermark.
+    /// DeleteRecords with offset -1 deletes all records up to the high watermark.
     #[api(DELETE_RECORDS)]
     fn minus_one_deletes_everything(t: &Session) {
         t.result(t.filled(5).delete_records(-1)).ok().is("low_watermark", 5);
@@ -144,7 +145,7 @@ rules!(
         t.result(shortened(t).delete_records(1)).ok().is("low_watermark", 3);
     }
 
-    /// A deletion after the high watermark gets OFFSET_OUT_OF_RANGE.
+    /// DeleteRecords with an offset above the high watermark gets OFFSET_OUT_OF_RANGE.
     #[api(DELETE_RECORDS)]
     fn deletion_after_the_end_is_refused(t: &Session) {
         t.result(t.filled(5).delete_records(6)).error(E::OFFSET_OUT_OF_RANGE);
@@ -196,7 +197,7 @@ rules!(
         t.result(shortened(t).list_offsets(0)).ok().is("offset", 3);
     }
 
-    /// The current leader epoch ends at the end of the log (KIP-101).
+    /// OffsetForLeaderEpoch returns the log end offset for the current leader epoch (KIP-101).
     #[api(OFFSET_FOR_LEADER_EPOCH)]
     fn current_epoch_ends_with_the_log(t: &Session) {
         let partition = t.filled(5);
@@ -223,7 +224,8 @@ rules!(
     }
 );
 
-/// A new partition that has only the offsets 3 and 4.
+/// Creates a partition with five records and deletes the first three, so that only offsets 3 and 4
+/// remain.
 fn shortened(t: &Session<'_>) -> Partition {
     let _step = t.step("deleting records");
     let partition = t.filled(5);

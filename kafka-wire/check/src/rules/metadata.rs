@@ -35,28 +35,28 @@ rules!(
         }
     }
 
-    /// From version 1, an empty list asks for no topics.
+    /// From version 1, a Metadata request with an empty topic list returns no topics.
     #[api(METADATA, "1+")]
     fn empty_list_means_no_topics(t: &Session) {
         t.partition();
         t.send(request!(METADATA { topics: EMPTY })).ok().get("topics").has_len(0);
     }
 
-    /// In version 0, an empty list asks for all topics.
+    /// In version 0, a Metadata request with an empty topic list returns all topics.
     #[api(METADATA, "0")]
     fn empty_list_means_all_topics_in_version_0(t: &Session) {
         let topic = t.partition().topic;
         t.send_once(&request!(METADATA { topics: EMPTY })).get("topics").find("name", topic).ok();
     }
 
-    /// A null list asks for all topics.
+    /// A Metadata request with a null topic list returns all topics.
     #[api(METADATA, "1+")]
     fn null_list_means_all_topics(t: &Session) {
         let topic = t.partition().topic;
         t.send_once(&request!(METADATA { topics: NULL })).get("topics").find("name", topic).ok();
     }
 
-    /// A request for one topic gets only that topic, which is not internal.
+    /// A request for one user topic returns only that topic, and does not mark it as internal.
     #[api(METADATA)]
     fn only_the_named_topic_is_listed(t: &Session) {
         let topic = t.partition().topic;
@@ -76,7 +76,7 @@ rules!(
             .holds(numbers);
     }
 
-    /// A leader is a listed broker, a replica, and in sync.
+    /// A partition's leader is in the broker list, the replica list and the ISR.
     #[api(METADATA)]
     fn leader_is_an_in_sync_replica(t: &Session) {
         let response = t.send(metadata(&t.partition().topic));
@@ -98,7 +98,7 @@ rules!(
         topic.is("name", name).get("partitions").has_len(0);
     }
 
-    /// A client that forbids auto-creation creates no topic (KIP-361).
+    /// A Metadata request with allow_auto_topic_creation=false does not create the topic (KIP-361).
     #[api(METADATA, "4+")]
     fn auto_creation_can_be_forbidden(t: &Session) {
         let name = t.name(Kind::Topic);
@@ -127,7 +127,7 @@ rules!(
             .error(E::INVALID_TOPIC_EXCEPTION);
     }
 
-    /// A topic that is named twice is listed once.
+    /// A topic that appears twice in a request is listed once in the response.
     #[api(METADATA)]
     fn topic_named_twice_is_listed_once(t: &Session) {
         let topic = fields! { name: t.partition().topic };
@@ -163,7 +163,7 @@ rules!(
         t.send(request!(METADATA { topics })).one("topics").ok().is("name", partition.topic);
     }
 
-    /// An unknown topic id gets UNKNOWN_TOPIC_ID, with that id.
+    /// An unknown topic id gets UNKNOWN_TOPIC_ID, and the response echoes the id.
     #[api(METADATA, "12+")]
     fn unknown_id_is_an_error(t: &Session) {
         let id = Uuid::new_v4();
@@ -181,13 +181,14 @@ rules!(
             .is("topic_authorized_operations", i32::MIN);
     }
 
-    /// A group's coordinator is a listed broker, with that broker's address.
+    /// A group's coordinator is a broker that Metadata lists, with the same host and port.
     #[api(FIND_COORDINATOR)]
     fn group_coordinator_is_a_listed_broker(t: &Session) {
         expect_listed(t, &t.coordinator(0, &t.prefix).ok());
     }
 
-    /// A transactional id's coordinator is a listed broker, with that broker's address.
+    /// A transactional id's coordinator is a broker that Metadata lists, with the same host and
+    /// port.
     #[api(FIND_COORDINATOR, "1+")]
     fn transaction_coordinator_is_a_listed_broker(t: &Session) {
         if !t.supports(ApiKey::END_TXN) {
@@ -232,7 +233,8 @@ rules!(
         response.get("brokers").each("broker_id").holds(cluster.get("brokers").each("node_id"));
     }
 
-    /// A broker refuses to describe the controllers' endpoints (KIP-919).
+    /// A broker rejects a DescribeCluster request for controller endpoints with
+    /// MISMATCHED_ENDPOINT_TYPE (KIP-919).
     #[api(DESCRIBE_CLUSTER, "1+")]
     fn broker_is_no_controller_endpoint(t: &Session) {
         t.send(request!(DESCRIBE_CLUSTER { endpoint_type: 2 })).error(E::MISMATCHED_ENDPOINT_TYPE);

@@ -3,7 +3,7 @@
 use super::prelude::*;
 
 rules!(
-    /// A member commits with its id and generation.
+    /// A member can commit an offset using its member id and generation.
     #[api(OFFSET_COMMIT)]
     fn member_can_commit(t: &Session) {
         let partition = t.partition();
@@ -113,7 +113,7 @@ rules!(
         t.result(t.joined().commit(&partition, 1)).error(E::REBALANCE_IN_PROGRESS);
     }
 
-    /// Offsets stay when the last member leaves.
+    /// A group keeps its committed offsets after its last member leaves.
     #[api(OFFSET_FETCH)]
     fn offsets_outlive_the_members(t: &Session) {
         let partition = t.partition();
@@ -123,7 +123,8 @@ rules!(
         t.committed(&member, &partition).is("committed_offset", 3);
     }
 
-    /// A partition without a commit has the offset -1, without an error.
+    /// OffsetFetch returns offset -1, without an error, for a partition that has no committed
+    /// offset.
     #[api(OFFSET_FETCH)]
     fn missing_offset_is_minus_one(t: &Session) {
         let (client, _) = t.group_with_offset();
@@ -140,7 +141,7 @@ rules!(
         t.committed(&t.outsider(), &partition).is("committed_offset", -1);
     }
 
-    /// A null list of topics asks for all offsets of the group (KIP-88).
+    /// An OffsetFetch with a null topic list returns all offsets of the group (KIP-88).
     #[api(OFFSET_FETCH, "2+")]
     fn null_list_means_all_offsets(t: &Session) {
         let (client, partition) = t.group_with_offset();
@@ -149,7 +150,7 @@ rules!(
         topic.is("name", partition.topic).one("partitions").is("committed_offset", 7);
     }
 
-    /// An empty list of topics asks for no offsets.
+    /// An OffsetFetch with an empty topic list returns no offsets.
     #[api(OFFSET_FETCH)]
     fn empty_list_means_no_offsets(t: &Session) {
         let (client, partition) = t.group_with_offset();

@@ -27,7 +27,7 @@ rules!(
         topic.one("partition_responses").ok().is("index", partition.index);
     }
 
-    /// Each partition counts its own offsets.
+    /// Each partition assigns offsets independently of the other partitions.
     #[api(PRODUCE)]
     fn partitions_count_separately(t: &Session) {
         let (first, second) = t.neighbors();
@@ -95,7 +95,7 @@ rules!(
         }
     }
 
-    /// A batch with a wrong checksum gets CORRUPT_MESSAGE, and takes no offsets.
+    /// A batch with a wrong checksum gets CORRUPT_MESSAGE, and does not advance the log end offset.
     #[api(PRODUCE)]
     fn wrong_checksum_is_refused(t: &Session) {
         let partition = t.partition();

@@ -1,4 +1,4 @@
-//! The members of share groups, and the offsets of such groups (KIP-932).
+//! Share group membership and share group offsets (KIP-932).
 
 use super::prelude::*;
 
@@ -25,7 +25,8 @@ rules!(
         if_shares_are_on(t.send(worker.join())).error(E::GROUP_ID_NOT_FOUND);
     }
 
-    /// Two members both get the only partition of their topic.
+    /// If a topic has only one partition, both members of a share group are assigned that
+    /// partition.
     #[api(SHARE_GROUP_HEARTBEAT)]
     fn members_share_a_partition(t: &Session) {
         let first = t.applicant();
@@ -50,7 +51,7 @@ rules!(
         t.send(worker.heartbeat()).error(E::UNKNOWN_MEMBER_ID);
     }
 
-    /// A member is described with its epoch, subscription and assignment.
+    /// ShareGroupDescribe reports a member's epoch, subscription and assignment.
     #[api(SHARE_GROUP_DESCRIBE)]
     fn member_is_described(t: &Session) {
         let worker = member(t);

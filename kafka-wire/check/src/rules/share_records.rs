@@ -3,7 +3,7 @@
 use super::prelude::*;
 
 rules!(
-    /// A member gets the records that it acquires, with the delivery count 1.
+    /// A member's first fetch returns the acquired records with a delivery count of 1.
     #[api(SHARE_FETCH)]
     fn first_delivery_has_the_records(t: &Session) {
         let result = t.delivery(&t.worker(), &|fetch| fetch);
@@ -53,7 +53,7 @@ rules!(
         }
     }
 
-    /// A released record is delivered a second time, but no accepted or rejected record is.
+    /// A released record is delivered again, but accepted and rejected records are not.
     #[api(SHARE_ACKNOWLEDGE)]
     fn only_released_records_come_back(t: &Session) {
         let worker = t.holder();
@@ -70,7 +70,8 @@ rules!(
         t.in_turn(&other, other.acknowledge(&[ACCEPT])).error(E::INVALID_RECORD_STATE);
     }
 
-    /// A session that closes with the epoch -1 releases the records that it has not acknowledged.
+    /// Closing a share session with epoch -1 releases the records that the member has not
+    /// acknowledged.
     #[api(SHARE_ACKNOWLEDGE)]
     fn closing_releases_the_rest(t: &Session) {
         let worker = t.holder();
@@ -80,7 +81,7 @@ rules!(
     }
 );
 
-/// A second member of the worker's group.
+/// Adds a second member to the share group of `worker`, and returns the new member.
 fn colleague(t: &Session<'_>, worker: &Worker) -> Worker {
     let _step = t.step("joining a share group");
     let other = worker.colleague();

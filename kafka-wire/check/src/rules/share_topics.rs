@@ -93,7 +93,7 @@ rules!(
             }
         });
 
-        // A group's configs outlast it.
+        // Deleting a group does not delete its configs, so remove the override here.
         t.send(alter_limit(&worker, DELETE, ""));
         outcome.unwrap_or_else(|stop| stop.raise());
     }
@@ -111,8 +111,8 @@ rules!(
     }
 );
 
-/// The number of batches per partition. Both partitions must return records within this many
-/// fetches.
+/// The number of batches that `no_partition_starves` writes to each of its two partitions. Both
+/// partitions must return records within this many fetches.
 const BACKLOG: usize = 12;
 
 const LIMIT: &str = "share.delivery.count.limit";
@@ -126,7 +126,7 @@ fn alter_limit(worker: &Worker, config_operation: i32, value: &str) -> Request {
     request!(INCREMENTAL_ALTER_CONFIGS { resources })
 }
 
-/// Sets the group's delivery limit, and waits until the partition's leader has it.
+/// Sets the group's delivery limit, and waits until the partition's leader has applied the change.
 fn set_limit(t: &Session<'_>, worker: &Worker, limit: &str) {
     let result = t.send(alter_limit(worker, SET, limit)).one("responses");
     if result.code() == E::INVALID_CONFIG {

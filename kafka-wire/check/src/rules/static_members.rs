@@ -60,7 +60,7 @@ rules!(
         t.send(member.heartbeat()).error(E::UNKNOWN_MEMBER_ID);
     }
 
-    /// DescribeGroups has a static member's instance id.
+    /// DescribeGroups reports a static member's instance id.
     #[api(DESCRIBE_GROUPS, "4+")]
     fn instance_id_is_described(t: &Session) {
         t.send(describe_group(&t.member_with(&as_instance).group))

@@ -20,7 +20,7 @@ rules!(
         result.get("configs").find("name", "retention.ms").is("value", "7200000");
     }
 
-    /// The response has the id that Metadata reports (KIP-516).
+    /// The CreateTopics response has the same topic id that Metadata reports (KIP-516).
     #[api(CREATE_TOPICS, "7+")]
     fn response_has_the_topic_id(t: &Session) {
         let name = t.name(Kind::Topic);
@@ -57,7 +57,8 @@ rules!(
         }
     }
 
-    /// A name with other characters than ASCII letters, digits, `.`, `_` and `-` gets INVALID_TOPIC_EXCEPTION.
+    /// A topic name with characters other than ASCII letters, digits, `.`, `_` and `-` gets
+    /// INVALID_TOPIC_EXCEPTION.
     #[api(CREATE_TOPICS)]
     fn illegal_characters_are_refused(t: &Session) {
         for end in [" a", "/a", "é", "*"] {
@@ -66,7 +67,7 @@ rules!(
         }
     }
 
-    /// A name has at most 249 characters.
+    /// A topic name may have at most 249 characters.
     #[api(CREATE_TOPICS)]
     fn name_has_at_most_249_characters(t: &Session) {
         let name = |length: usize| {
@@ -131,7 +132,8 @@ rules!(
         partitions(t, &name).has_len(1).at(0).is("replica_nodes", [node]);
     }
 
-    /// An assignment that names an unknown broker, or a broker twice, gets INVALID_REPLICA_ASSIGNMENT.
+    /// A replica assignment that lists an unknown broker, or the same broker twice, gets
+    /// INVALID_REPLICA_ASSIGNMENT.
     #[api(CREATE_TOPICS)]
     #[since(4, 0)]
     fn impossible_assignment_is_refused(t: &Session) {
@@ -238,7 +240,7 @@ rules!(
         t.send(delete).one("responses").error(E::INVALID_REQUEST);
     }
 
-    /// A topic that is created again has a new id and no records.
+    /// A topic that is deleted and then recreated has a new id and no records.
     #[api(DELETE_TOPICS)]
     fn recreated_topic_starts_empty(t: &Session) {
         let old = t.filled(3);

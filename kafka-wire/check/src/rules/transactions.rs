@@ -171,7 +171,7 @@ rules!(
         t.send(ended(t, COMMIT).1.end(ABORT)).error(E::INVALID_TXN_STATE);
     }
 
-    /// A commit without a transaction gets INVALID_TXN_STATE.
+    /// A commit without an open transaction gets INVALID_TXN_STATE.
     #[api(END_TXN, "0-4")]
     fn commit_needs_a_transaction(t: &Session) {
         t.send(t.transactional().end(COMMIT)).error(E::INVALID_TXN_STATE);
@@ -219,7 +219,8 @@ rules!(
         result.batches().at(0).get("records").each("value").equals(values(2));
     }
 
-    /// An aborted transaction is listed with its first offset, also for a fetch that starts inside it.
+    /// A read_committed fetch lists an aborted transaction with its first offset, even if the fetch
+    /// starts inside the transaction.
     #[api(FETCH)]
     fn aborted_transaction_is_listed(t: &Session) {
         let (partition, producer) = ended(t, ABORT);
@@ -314,7 +315,7 @@ rules!(
         describe(t, &t.prefix).error(E::TRANSACTIONAL_ID_NOT_FOUND);
     }
 
-    /// ListTransactions selects by producer id and by state (KIP-664).
+    /// ListTransactions can filter by producer id and by state (KIP-664).
     #[api(LIST_TRANSACTIONS)]
     fn filters_select_transactions(t: &Session) {
         let (_, producer) = t.open_transaction();
@@ -346,7 +347,7 @@ fn replaced(t: &Session<'_>) -> Producer {
     old
 }
 
-/// A new partition with a transaction of two records and its marker.
+/// Creates a partition, writes two records in a transaction, and commits or aborts the transaction.
 fn ended(t: &Session<'_>, committed: bool) -> (Partition, Producer) {
     let _step = t.step("ending a transaction");
     let (partition, producer) = t.open_transaction();

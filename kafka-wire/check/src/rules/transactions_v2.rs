@@ -4,7 +4,7 @@
 use super::prelude::*;
 
 rules!(
-    /// A write adds its partition to the transaction.
+    /// A Produce request implicitly adds its partition to the transaction.
     #[api(PRODUCE, "12+")]
     fn write_adds_its_partition(t: &Session) {
         let (partition, producer) = opened(t);
@@ -13,7 +13,7 @@ rules!(
         t.read_committed(&partition, 0).get("aborted_transactions").has_len(0);
     }
 
-    /// An offset commit adds its group to the transaction.
+    /// A TxnOffsetCommit request implicitly adds its group to the transaction.
     #[api(TXN_OFFSET_COMMIT, "5+")]
     fn offset_adds_its_group(t: &Session) {
         let producer = producer(t);
@@ -34,7 +34,7 @@ rules!(
             .is("producer_epoch", producer.next_epoch().epoch);
     }
 
-    /// The marker has the next epoch, which fences late writes.
+    /// A transaction's marker has the bumped producer epoch, which fences late writes.
     #[api(END_TXN, "5+")]
     fn marker_has_the_next_epoch(t: &Session) {
         let (partition, _, next) = ended(t, ABORT);
@@ -59,14 +59,14 @@ rules!(
             .error_in(&[E::INVALID_TXN_STATE, E::PRODUCER_FENCED]);
     }
 
-    /// An abort without a transaction succeeds and bumps the epoch.
+    /// An abort without an open transaction succeeds and bumps the epoch.
     #[api(END_TXN, "5+")]
     fn empty_abort_raises_the_epoch(t: &Session) {
         let producer = producer(t);
         t.send(end(&producer, ABORT)).ok().is("producer_epoch", producer.next_epoch().epoch);
     }
 
-    /// A commit without a transaction gets INVALID_TXN_STATE.
+    /// A commit without an open transaction gets INVALID_TXN_STATE.
     #[api(END_TXN, "5+")]
     fn commit_needs_a_transaction(t: &Session) {
         t.send(end(&producer(t), COMMIT)).error(E::INVALID_TXN_STATE);
@@ -87,7 +87,8 @@ rules!(
     }
 );
 
-/// A new transactional producer. Skips the check unless the cluster has turned this protocol on.
+/// Starts a transactional producer. Skips the check unless the cluster has enabled transaction
+/// protocol v2.
 fn producer(t: &Session<'_>) -> Producer {
     let features = t.send(api_versions().since(3)).get("finalized_features");
     if !features

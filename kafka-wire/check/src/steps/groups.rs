@@ -43,7 +43,7 @@ pub(crate) fn delete_group(group: &str) -> Request {
 }
 
 impl Member {
-    /// A client that has not joined this member's group.
+    /// Returns a client that uses this member's group id but has not joined the group.
     pub(crate) fn outsider(&self) -> Self {
         Self { generation: -1, ..self.named("") }
     }
@@ -164,13 +164,14 @@ impl Session<'_> {
         self.client_of(self.name(Kind::Group))
     }
 
-    /// A client that has not joined `group`.
+    /// Returns a client that uses the group id `group` but has not joined the group.
     pub(crate) fn client_of(&self, group: String) -> Member {
         let session_timeout_ms = self.session_timeout_ms();
         Member { group, id: String::new(), generation: -1, session_timeout_ms }
     }
 
-    /// Sends a JoinGroup, and repeats it with the member id if the broker asks for that.
+    /// Sends a JoinGroup. If the broker responds with `MEMBER_ID_REQUIRED`, sends it again with the
+    /// assigned member id.
     pub(crate) fn join(&self, request: Request) -> Field {
         let mut backoff = self.backoff();
         loop {
@@ -288,7 +289,7 @@ impl Session<'_> {
         (client, partition)
     }
 
-    /// The group's committed offset entry for a partition.
+    /// Sends OffsetFetch for the group of `member`, and returns the response entry for `partition`.
     #[track_caller]
     pub(crate) fn committed(&self, member: &Member, partition: &Partition) -> Field {
         self.offsets(member.fetch_offset(partition)).ok().one("topics.partitions").ok()

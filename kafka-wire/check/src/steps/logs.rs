@@ -21,7 +21,7 @@ pub(crate) struct Partition {
     pub(crate) topic_id: Value,
     pub(crate) index: i64,
     pub(crate) leader: i64,
-    /// The leader's epoch; -1 if Metadata does not have it.
+    /// The leader epoch, or -1 if the Metadata response does not include it.
     pub(crate) epoch: i64,
     pub(crate) route: Route,
 }
@@ -104,7 +104,7 @@ impl Session<'_> {
         self.produced(partition.produce(batch)).ok()
     }
 
-    /// A new partition with one batch of `count` records.
+    /// Creates a partition and writes one batch of `count` records to it.
     pub(crate) fn filled(&self, count: usize) -> Partition {
         let _step = self.step("writing records");
         let partition = self.partition();
@@ -112,7 +112,7 @@ impl Session<'_> {
         partition
     }
 
-    /// A new partition with `count` batches of about `size` bytes.
+    /// Creates a partition and writes `count` batches to it, each of about `size` bytes.
     pub(crate) fn backlog(&self, count: usize, size: usize) -> Partition {
         let _step = self.step("writing records");
         let partition = self.partition();

@@ -67,8 +67,8 @@ impl Session<'_> {
         self.capped(60_000, "transaction.max.timeout.ms")
     }
 
-    /// The config overrides that make a new topic retain batches unchanged. A broker with Kafka's
-    /// defaults needs none.
+    /// Returns the topic config overrides that a new topic needs to accept the checks' batches and
+    /// retain them unchanged. The list is empty if the broker has Kafka's defaults.
     pub(crate) fn plain_configs(&self) -> Vec<(&'static str, String)> {
         let mut configs = Vec::new();
         for (setting, config, value) in NEEDS_EXACTLY {
@@ -84,14 +84,14 @@ impl Session<'_> {
         configs
     }
 
-    /// Reads a numeric limit from the broker's settings. Returns `None` if it is unknown or
-    /// negative, which means unlimited.
+    /// Reads a numeric limit from the broker's settings. Returns `None` if the setting is unknown,
+    /// or if it is negative and therefore unlimited.
     fn limit(&self, name: &str) -> Option<i64> {
         self.told_setting(name)?.parse().ok().filter(|limit| *limit >= 0)
     }
 
-    /// Reads the broker's settings. Returns none if DescribeConfigs is unsupported, rejected or
-    /// malformed.
+    /// Reads the broker's settings with DescribeConfigs. Returns an empty map if the API is
+    /// unsupported, the request is rejected, or the response is malformed.
     fn read_settings(&self) -> HashMap<String, String> {
         const BROKER: i32 = 4;
 

@@ -46,7 +46,7 @@ pub(crate) fn if_shares_are_on(response: Field) -> Field {
 }
 
 impl Worker {
-    /// Another client of the same group, which has not joined.
+    /// Returns a new client for the same share group. The client has not joined yet.
     pub(crate) fn colleague(&self) -> Self {
         Self::new(self.group.clone(), self.partition.clone())
     }
@@ -120,8 +120,8 @@ impl Session<'_> {
     /// Creates a partition with three records and an empty share group that starts at `offset`.
     /// Returns a client that has not joined yet.
     ///
-    /// The start offset is set explicitly because the default, the log end offset, is resolved at a
-    /// time that clients cannot observe.
+    /// The start offset is set explicitly to make checks deterministic. By default, a group starts
+    /// at the log end offset, but clients cannot observe when the broker reads that offset.
     pub(crate) fn applicant_at(&self, offset: i64) -> Worker {
         let _step = self.step("setting a share group's offset");
         let worker = self.applicant();
@@ -169,13 +169,15 @@ impl Session<'_> {
         worker
     }
 
-    /// Sends the next request of a worker's session, and returns the partition's result.
+    /// Sends the next request in the share session of `worker`, advances the session epoch, and
+    /// returns the partition's result.
     #[track_caller]
     pub(crate) fn in_turn(&self, worker: &Worker, request: Request) -> Field {
         self.counted(worker, request).one("responses.partitions")
     }
 
-    /// Fetches until the worker has acquired something, and returns the partition's result.
+    /// Sends ShareFetch requests until `worker` acquires records, and returns the partition's
+    /// result. `change` can modify each request before it is sent.
     pub(crate) fn delivery(&self, worker: &Worker, change: &dyn Fn(Request) -> Request) -> Field {
         let mut backoff = self.backoff();
         loop {
@@ -221,7 +223,8 @@ impl Session<'_> {
         self.send(describe).one("groups").ok().one("topics.partitions").ok()
     }
 
-    /// Sends the next request of a worker's session, and returns the whole response.
+    /// Sends the next request in the share session of `worker`, advances the session epoch, and
+    /// returns the whole response.
     #[track_caller]
     pub(crate) fn counted(&self, worker: &Worker, request: Request) -> Field {
         let response = self.send(request).ok();
@@ -238,8 +241,8 @@ fn has_news(response: &Field) -> bool {
     partitions.iter().any(is_news)
 }
 
-/// Generates a member id that Kafka 4.1 can parse as a base64 UUID. It has 22 characters, and the
-/// last is fixed because it encodes only two bits.
+/// Generates a member id that Kafka 4.1 can parse as a base64 UUID. The id has 22 characters. Its
+/// last character is always `A`, because that position encodes only two bits of the UUID.
 fn member_id() -> String {
     let digits: String = Uuid::new_v4().simple().to_string().chars().take(21).collect();
     digits + "A"

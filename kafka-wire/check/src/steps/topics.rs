@@ -130,7 +130,8 @@ impl Session<'_> {
         found
     }
 
-    /// Waits until each node knows a topic and each leader serves its partition.
+    /// Waits until every node knows the topic `name` and every partition's leader serves requests.
+    /// Returns the topic's partitions.
     pub(crate) fn ready(&self, name: &str) -> Vec<Partition> {
         let known = |route: Route| {
             self.eventually(&|| {
@@ -189,7 +190,9 @@ impl Session<'_> {
         }
     }
 
-    /// Waits until the bootstrap node has seen all earlier changes to topics and configs.
+    /// Waits until the bootstrap node has seen all earlier changes to topics and configs. This
+    /// works by creating a topic and waiting for it, because Kafka applies metadata changes in
+    /// order.
     pub(crate) fn settle(&self) {
         self.partition();
     }

@@ -86,7 +86,8 @@ impl Producer {
         self.identify(request!(END_TXN { committed })).up_to(4)
     }
 
-    /// Adds this producer's ids to a request for its coordinator.
+    /// Sets this producer's transactional id, producer id and epoch in `request`, and routes the
+    /// request to its transaction coordinator.
     pub(crate) fn identify(&self, request: Request) -> Request {
         let request = request.with("transactional_id", &self.name).to(self.route());
         request.with("producer_id", self.id).with("producer_epoch", self.epoch)
@@ -150,7 +151,8 @@ impl Session<'_> {
         (partition, producer)
     }
 
-    /// Fetches with read_committed when records are expected.
+    /// Sends a read_committed Fetch that is expected to return records, and returns the partition's
+    /// result.
     #[track_caller]
     pub(crate) fn read_committed(&self, partition: &Partition, offset: i64) -> Field {
         self.polled(partition.fetch(offset).with("isolation_level", READ_COMMITTED))
@@ -163,8 +165,8 @@ impl Session<'_> {
         self.eventually(&|| self.offsets(fetch.clone()).ok().one("topics.partitions").ok())
     }
 
-    /// Waits until the last stable offset is `offset`, because markers are written after the EndTxn
-    /// response.
+    /// Waits until the partition's last stable offset is `offset`. Waiting is necessary because
+    /// Kafka writes a transaction's markers after it responds to EndTxn.
     pub(crate) fn stable_at(&self, partition: &Partition, offset: i64) {
         let ask = partition.list_offsets(LATEST).with("isolation_level", READ_COMMITTED).since(2);
         self.eventually(&|| self.result(ask.clone()).ok().at_least("offset", offset))
