@@ -6,7 +6,7 @@ use kafka_wire::{ErrorCode, KafkaMessage};
 
 use crate::error::{Error, ErrorKind};
 
-/// Implements `Handle` using an
+/// Implements `Handle` for a request type by calling an
 /// `async fn(&Broker, request, &Context) -> Result<response, Refused>`.
 macro_rules! answers {
     ($request:ty => $answer:expr) => {
@@ -79,7 +79,8 @@ mod transactions;
 mod update_features;
 mod write_txn_markers;
 
-/// The isolation level of Fetch and ListOffsets that hides open and aborted transactions.
+/// The `read_committed` isolation level in Fetch and ListOffsets requests. It hides open and
+/// aborted transactions.
 const READ_COMMITTED: i8 = 1;
 
 /// The supported APIs. The server layer handles ApiVersions and SASL requests itself.
@@ -168,7 +169,8 @@ fn metadata_write_error(error: Error) -> Refused {
     }
 }
 
-/// Downgrades `KAFKA_STORAGE_ERROR` for Produce and Fetch versions that predate it.
+/// Replaces `KAFKA_STORAGE_ERROR` with `NOT_LEADER_OR_FOLLOWER` for Produce and Fetch versions that
+/// are too old to support the storage error.
 fn for_version(code: ErrorCode, has_storage_error: bool) -> ErrorCode {
     match code {
         ErrorCode::KAFKA_STORAGE_ERROR if !has_storage_error => ErrorCode::NOT_LEADER_OR_FOLLOWER,

@@ -48,8 +48,8 @@ pub(crate) struct BrokerInner {
     pub(crate) meters: QuotaBuckets,
     /// Request metrics, shared by all of the broker's servers.
     pub(crate) meter: Arc<__Meter>,
-    /// Whether an auto-created topic is reported as unknown in the Metadata response that creates
-    /// it, as in Kafka.
+    /// Whether a Metadata request that auto-creates a topic still reports that topic as unknown, as
+    /// Kafka does.
     pub(crate) has_late_topics: bool,
     pub(crate) may_append_to_internal_topics: bool,
     /// The test cluster's store and its memory limit.
@@ -57,8 +57,8 @@ pub(crate) struct BrokerInner {
 }
 
 impl Broker {
-    /// Ensures that this connection sends responses only while the lease is valid, even on a custom
-    /// server.
+    /// Makes the request's connection send responses only while the broker's ownership lease is
+    /// valid. This also covers a custom server that delegates to the broker.
     pub(crate) fn answer_under_lease(&self, context: &Context) {
         let lease = &self.storage().lease;
         if !lease.is_off() {
@@ -72,8 +72,8 @@ impl Broker {
         self.0.metadata.state()
     }
 
-    /// Opens the logs of the given partitions. Skips partitions that do not exist, that this node
-    /// does not lead, or on which the client may not perform `operation`.
+    /// Opens the logs of the given partitions. A partition is skipped if it does not exist, if this
+    /// node is not its leader, or if the client may not perform `operation` on its topic.
     pub(crate) async fn load_logs(
         &self,
         context: &Context,

@@ -1,8 +1,9 @@
 //! Removes old records through retention and compaction. The cleaner processes several partitions
-//! concurrently, and opens any that no client has used since startup.
+//! concurrently. It opens a partition's log itself if no client has done so since startup.
 //!
-//! Retention, user topic compaction and journal compaction run as three separate tasks. The first
-//! two contend only for partitions that have both cleanup policies.
+//! Three separate tasks run retention, compaction of user topics, and compaction of journals (the
+//! coordinators' logs). The first two tasks contend only for partitions that have both cleanup
+//! policies.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -56,11 +57,12 @@ pub(crate) struct Cleaner {
     retention: Schedule,
     compaction: Schedule,
     journals: Schedule,
-    /// Per-partition results from earlier rounds. This is only a cache, so it is not persisted.
+    /// What earlier cleaner rounds found out about each partition. This is only a cache, so it is
+    /// not persisted.
     progress: Lock<BTreeMap<PartitionKey, Progress>>,
 }
 
-/// Per-partition results cached from earlier rounds.
+/// What earlier cleaner rounds found out about one partition, cached for the next round.
 #[derive(Debug, Clone, Copy, Default)]
 struct Progress {
     oldest: Option<OldestRetained>,
@@ -86,7 +88,8 @@ struct Task<S> {
 enum DueWork {
     /// A compaction pass up to this offset.
     Pass(LogOffset),
-    /// Only shrink the index. Releases up to 0.1.3 compacted partitions without shrinking it.
+    /// Shrink the index without compacting any records. This is needed because releases up to 0.1.3
+    /// left the index at its full size after compaction.
     Shrink,
 }
 
@@ -118,7 +121,8 @@ impl Cleaner {
         self.journals.repeat(Some(&storage.snapshot_taken), compact_journals).await;
     }
 
-    /// How late each task is, if it is overdue; otherwise zero.
+    /// Returns how overdue each cleaner task is, by task name. The value is zero for a task that is
+    /// not overdue.
     pub(crate) fn overdue(&self) -> BTreeMap<&'static str, Duration> {
         [&self.retention, &self.compaction, &self.journals].map(|it| (it.task, it.overdue())).into()
     }
@@ -236,7 +240,8 @@ impl Cleaner {
         if !task.log.can_replace().await? {
             return Ok(None);
         }
-        // Finish an interrupted pass first, because only its end has a known byte position.
+        // Finish an interrupted pass first. Until then, byte positions before the end of that pass
+        // are unreliable.
         task.log.load().await?;
         let unfinished_compaction_end = task.log.state().unfinished_compaction_end();
         if unfinished_compaction_end.is_some() {
@@ -249,8 +254,9 @@ impl Cleaner {
         Ok(dirty.is_due(&task.log).then(|| dirty.end()))
     }
 
-    /// Like `due_end`, for a journal. Compaction stops where the snapshot ends, so startup never
-    /// replays compacted records.
+    /// Returns the offset to compact a journal (a coordinator's log) up to, or `None` if compaction
+    /// is not due. Compaction stops where the journal's snapshot ends, so startup never replays
+    /// compacted records.
     async fn due_end_of_journal(
         &self,
         task: &Task<Compaction>,
@@ -291,7 +297,8 @@ impl Cleaner {
         done.await
     }
 
-    /// Compacts up to `end`, or as far as memory allows. Returns the offset that it has reached.
+    /// Compacts a partition up to `end`, or less far if the key map fills up. Returns the offset at
+    /// which compaction stopped.
     async fn compact(&self, task: &Task<Compaction>, end: LogOffset) -> Result<i64, Error> {
         let metadata = &self.metadata;
         let (topic_id, index) = task.key;
@@ -364,9 +371,9 @@ impl Cleaner {
         Ok(stored.await.ok().map(|()| start.offset))
     }
 
-    /// Trims each partition's stored log up to its log start offset, whether retention or a client
-    /// advanced that offset. Start offsets are durable, so a trim is retried after a failure or
-    /// crash.
+    /// Removes the blocks before each partition's log start offset from the store, whether
+    /// retention or a client advanced that offset. Log start offsets are durable, so this work is
+    /// retried after a failure or crash.
     async fn trim_all(&self) {
         let mut due = Vec::new();
         {
@@ -389,7 +396,7 @@ impl Cleaner {
         }
     }
 
-    /// Works on several partitions at a time, until all are done or the broker stops.
+    /// Runs `job` for each item, several at a time, until all are done or the broker stops.
     async fn for_each<T, F: Future<Output = ()>>(&self, items: Vec<T>, job: impl Fn(T) -> F) {
         let job = |item| {
             let job = job(item);

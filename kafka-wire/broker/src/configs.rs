@@ -33,9 +33,11 @@ pub(crate) use overrides::{ConfigOverrides, DELETE, MIN_IN_SYNC, SET};
 pub(crate) use table::Resource;
 pub(crate) use values::Values;
 
-/// Wire values of the broker config sources.
+/// The wire value of the config source for a dynamic per-node broker config.
 const PER_NODE: i8 = 2;
+/// The wire value of the config source for a dynamic cluster-wide broker config.
 const CLUSTER_WIDE: i8 = 3;
+/// The wire value of the config source for a static broker config.
 const STATIC: i8 = 4;
 
 /// The per-partition rules derived from a topic's configs.
@@ -50,17 +52,19 @@ pub(crate) struct TopicRules {
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Configs {
-    /// Static configs from startup, by node. The empty name applies to all nodes.
+    /// The static configs from startup, keyed by node id. The entry with an empty key applies to
+    /// all nodes.
     fixed: BTreeMap<KafkaString, ConfigOverrides>,
     /// Dynamic configs set by clients, by resource type and name. Cluster-wide defaults are stored
     /// under an empty broker name.
     dynamic: BTreeMap<Resource, BTreeMap<KafkaString, ConfigOverrides>>,
     /// The memory used by `dynamic`.
     bytes: usize,
-    /// The node whose per-node configs take effect. Empty if there are several nodes.
+    /// The id of the cluster's only node, whose per-node configs take effect. Empty if the cluster
+    /// has several nodes.
     only_node: KafkaString,
-    /// Whether dynamic changes to security settings are rejected. The test cluster accepts them, as
-    /// Kafka does.
+    /// Whether dynamic changes to security settings are rejected. This is `false` in the test
+    /// cluster, which accepts them as Kafka does.
     pub(crate) locks_security: bool,
     /// Custom topic configs declared by the application.
     declared: Vec<CustomTopicConfig>,
@@ -95,8 +99,8 @@ impl Configs {
         self.fixed.entry(node.into()).or_default().set(Resource::Broker, name, value);
     }
 
-    /// Finishes static configuration. As in Kafka, a new cluster has a cluster-wide default for
-    /// `min.insync.replicas`.
+    /// Completes the setup after all static configs are set. This also creates a cluster-wide
+    /// default for `min.insync.replicas`, as Kafka does for a new cluster.
     pub(crate) fn start(&mut self, only_node: Option<i32>) {
         self.only_node = only_node.map(|id| id.to_string().into()).unwrap_or_default();
         let value = self.text(MIN_IN_SYNC).to_owned();
@@ -107,7 +111,8 @@ impl Configs {
         self.dynamic.get(&resource).and_then(|all| all.get(name)).unwrap_or(&NO_OVERRIDES)
     }
 
-    /// Sets or removes an already validated value.
+    /// Applies a config record, which sets or removes one dynamic config. The value must already be
+    /// validated.
     pub(crate) fn apply(&mut self, record: &ConfigRecord) -> Result<(), Refused> {
         let resource = Resource::of(record.resource_type)?;
         self.put(resource, &record.resource_name, &record.name, record.value.as_deref());
@@ -137,7 +142,8 @@ impl Configs {
         self.dynamic.get(&resource).map(|all| all.keys().collect()).unwrap_or_default()
     }
 
-    /// A node's config layers with their sources, highest precedence first.
+    /// Returns each set of configs that applies to a node, paired with its config source. The set
+    /// with the highest precedence comes first.
     fn layers(&self, node: &str) -> [(&ConfigOverrides, i8); 4] {
         let fixed = |node| self.fixed.get(node).unwrap_or(&NO_OVERRIDES);
         let (dynamic, own) = match node {
@@ -148,8 +154,8 @@ impl Configs {
         [(dynamic, PER_NODE), (cluster_wide, CLUSTER_WIDE), (own, STATIC), (fixed(""), STATIC)]
     }
 
-    /// Returns the name, value and source of each synonym that is set for a node, highest
-    /// precedence first.
+    /// Looks up the broker configs `names` for a node. Returns the name, value and source of every
+    /// explicit setting, highest precedence first.
     fn of_node<'a, 'n>(
         &'a self,
         node: &str,

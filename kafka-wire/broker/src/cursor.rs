@@ -65,8 +65,9 @@ impl Broker {
 
     /// Like [`cursor_at`](Self::cursor_at), but takes an offset without a leader epoch.
     ///
-    /// If a restore truncated the log below that offset and the log has since grown past it, this
-    /// cursor silently skips records.
+    /// Without an epoch, the cursor cannot always detect a restore. If a restore truncated the log
+    /// below `offset` and the log has since grown past `offset` again, the cursor silently skips
+    /// records.
     #[must_use]
     pub fn cursor(&self, topic: &TopicInfo, partition: i32, offset: Option<i64>) -> Cursor {
         self.cursor_at(topic, partition, offset.map(Position::without_epoch))
@@ -78,8 +79,9 @@ impl Cursor {
     /// deleted. Keeps waiting while the store is failing or the broker has no lease.
     ///
     /// The decompressed keys, values and headers total at most `max_bytes`, unless the first record
-    /// alone is larger. Any excess is buffered for the next call. The read-ahead buffers of all
-    /// cursors together are limited to [`max_cached_bytes`](crate::Limits::max_cached_bytes).
+    /// alone is larger. Records that were read but do not fit are buffered for the next call. The
+    /// read-ahead buffers of all cursors together are limited to
+    /// [`max_cached_bytes`](crate::Limits::max_cached_bytes).
     ///
     /// This method is cancel safe: dropping the future does not advance the cursor.
     ///
@@ -114,7 +116,8 @@ impl Cursor {
         self.broker.0.read_ahead.lock().take(buffer_id)
     }
 
-    /// Returns the log and, if `reads` is set, the next batches.
+    /// Returns the partition's log. If `reads` is set, also waits for the next batches and returns
+    /// them.
     async fn find(
         &self,
         reads: bool,
@@ -204,7 +207,8 @@ fn gap(log: &LogState, position: Position) -> Option<Gap> {
     match log.epochs.end_of(leader_epoch, log.end.offset) {
         Some((_, end)) if end < offset => Some(Gap::Cut(position_at(log, end))),
         None if leader_epoch >= 0 || offset > log.end.offset => Some(Gap::Cut(start)),
-        // The position comes from a history that branched off earlier, and the log cannot tell where.
+        // The position belongs to a version of the log that diverged from this one before `offset`.
+        // The point of divergence is unknown.
         Some(_) if offset > 0 && log.epochs.is_older_at(offset - 1, leader_epoch) => {
             Some(Gap::Cut(start))
         }

@@ -26,7 +26,8 @@ pub struct Error {
 struct Details {
     text: String,
     gap: Option<Gap>,
-    /// The wrapper keeps `Error` unwind safe regardless of the store's error type.
+    /// The underlying error. `AssertUnwindSafe` keeps `Error` unwind safe regardless of the store's
+    /// error type.
     source: AssertUnwindSafe<Option<Box<dyn std::error::Error + Send + Sync>>>,
 }
 
@@ -54,7 +55,8 @@ pub enum ErrorKind {
     WentBack,
     /// A broker task panicked, which is a bug. The message identifies the task.
     Panicked,
-    /// The store is empty, and [`Config::with_create_cluster`](crate::Config::with_create_cluster) is off or
+    /// The store is empty, but an existing cluster was expected, because
+    /// [`Config::with_create_cluster`](crate::Config::with_create_cluster) is off or
     /// [`Config::with_restored`](crate::Config::with_restored) is on.
     NoCluster,
 }
@@ -141,8 +143,9 @@ impl Error {
         Self::new(ErrorKind::WentBack, text)
     }
 
-    /// Creates the error for a record that has a valid checksum but cannot be decoded. Only an
-    /// unknown metadata record type or version is taken as proof of a newer format.
+    /// Creates the error for a record that has a valid checksum but cannot be decoded. The error
+    /// kind is `NewerFormat` for a metadata record of an unknown type or version, and `Damaged`
+    /// otherwise.
     pub(crate) fn undecodable(
         log: &LogName,
         offset: i64,

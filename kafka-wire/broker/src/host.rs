@@ -94,8 +94,9 @@ impl Broker {
         self.storage().retry_until_stopped(changed).await
     }
 
-    /// Creates a SCRAM-SHA-256 and SCRAM-SHA-512 user, or changes the user's password. Only salted
-    /// hashes are stored. Deriving them blocks the calling thread for several milliseconds.
+    /// Creates a user with SCRAM-SHA-256 and SCRAM-SHA-512 credentials, or changes the user's
+    /// password. Only salted hashes are stored. Deriving them blocks the calling thread for several
+    /// milliseconds.
     ///
     /// # Errors
     /// Fails if the name is empty or longer than 1,000 bytes, the limit of 10,000 users is reached,
@@ -212,8 +213,9 @@ impl Broker {
         self.under_lease(records).await
     }
 
-    /// Confirms the lease before and after `call`. The second check is essential, because the
-    /// process can be paused at any point before it.
+    /// Runs `call`, and checks before and after it that the broker holds its ownership lease. The
+    /// second check is essential, because the process could be paused after the first check while
+    /// another broker takes over.
     pub(crate) async fn under_lease<T>(
         &self,
         call: impl Future<Output = Result<T, Error>>,

@@ -59,16 +59,17 @@ pub(crate) struct Metadata {
     /// reconfigure it.
     pub(crate) gate: Gate,
     visible: RankedRwLock<State>,
-    /// The log offset up to which `visible` is current. Held while publishing changes.
+    /// The metadata log offset up to which changes have been applied to `visible`. This lock is
+    /// held while changes are applied.
     published: Lock<i64>,
-    /// The state including pending writes, and the log generation in which it was copied from
-    /// `visible`. `None` if it must be copied again.
+    /// A copy of `visible` plus the changes that are still being written. It is paired with the
+    /// log's generation (failure count) at the time of the copy. `None` if a new copy is needed.
     ahead: Lock<Option<(State, Generation)>>,
     authors: Authors,
     copying: AsyncLock,
     deleting: AsyncLock,
-    /// Deleted topics whose logs must be removed a second time, because an `open` call with an
-    /// unknown outcome could still recreate them.
+    /// The deleted topics whose logs were removed once and must be removed again. An earlier `open`
+    /// call with an unknown outcome could still complete and recreate those logs.
     deleted_once: Lock<BTreeSet<Uuid>>,
     pub(crate) listener: OnceLock<TopicListener>,
     /// Notified whenever a change becomes visible.
@@ -96,7 +97,8 @@ impl Metadata {
         })
     }
 
-    /// Applies the stored log to `empty`. After a failure, this can be called again.
+    /// Rebuilds the visible state by replaying the metadata log on top of the initial state
+    /// `empty`. After a failure, this can be called again.
     pub(crate) async fn load(&self, empty: State) -> Result<(), Error> {
         *self.visible.write() = empty;
         let end = self.journal.load(|batch| self.publish(batch)).await?;
@@ -110,15 +112,17 @@ impl Metadata {
         self.visible.read()
     }
 
-    /// Runs `work` while blocking the publication of changes.
+    /// Runs `work`, and prevents metadata changes from becoming visible until it returns.
     pub(crate) fn paused<R>(&self, work: impl FnOnce() -> R) -> R {
         let _published = self.published.lock();
         work()
     }
 
-    /// Atomically stores the changes made by `decide`, and returns its result once they are
-    /// visible. Waits even if nothing was written, because the result may depend on pending
-    /// changes.
+    /// Calls `decide` to make metadata changes, and stores them atomically. Returns the result of
+    /// `decide` once the changes are visible to clients.
+    ///
+    /// This waits even if `decide` changes nothing, because its result may depend on earlier
+    /// changes that are still being written.
     pub(crate) fn change<R>(
         &self,
         decide: impl FnOnce(&mut Draft<'_>) -> R,
@@ -167,8 +171,8 @@ impl Metadata {
         Ok(result)
     }
 
-    /// Publishes everything in the log. After a failed write, this may include unacknowledged
-    /// changes.
+    /// Applies all stored metadata changes to the visible state. This can include a change whose
+    /// write reported a failure but was stored anyway.
     pub(crate) async fn catch_up(&self) -> Result<(), Error> {
         let end = self.journal.log.state().end.offset;
         loop {
@@ -253,7 +257,8 @@ impl Metadata {
         Ok(())
     }
 
-    /// Resets the ahead state from the visible state if a write has failed since the last reset.
+    /// Replaces `ahead` with a fresh copy of the visible state if a metadata write has failed since
+    /// the last copy.
     async fn refresh(&self) -> Result<(), Error> {
         let is_fresh = || {
             let generation = self.journal.log.state().generation;

@@ -12,15 +12,15 @@ use crate::position::Position;
 
 /// The version of OffsetCommit and OffsetFetch that names topics by their ids.
 const TOPIC_ID_VERSION: ApiVersion = 10;
-/// The maximum length of a protocol string.
+/// The maximum length of a group id in bytes, which is the limit for any string in the protocol.
 const MAX_GROUP_ID_LEN: usize = i16::MAX as usize;
 
 impl Broker {
     /// Commits a group's offset for a partition, and returns once the commit is durable. Kafka's
     /// tools then show the group and its lag.
     ///
-    /// As for any group without members, the offset expires `offsets.retention.minutes` after its last
-    /// commit, which is 7 days by default.
+    /// The offset expires `offsets.retention.minutes` (7 days by default) after its last commit,
+    /// like the offsets of any group that has no members.
     ///
     /// # Errors
     /// Returns `Refused(UNKNOWN_TOPIC_ID)` if the topic was deleted, `Refused(UNKNOWN_MEMBER_ID)`

@@ -22,8 +22,9 @@ pub enum Gap {
     /// The log was truncated, for example by a restore, and lost records that the cursor had
     /// already read. Discard your data from this offset onward, because the offsets will be reused.
     ///
-    /// If the log cannot tell where it was cut, this is the log start, and your copies of records before the
-    /// log start may be stale too. That happens in three cases:
+    /// If the broker cannot determine where the log was truncated, this position is the log start.
+    /// Your copies of records before the log start may then be stale too. That happens in three
+    /// cases:
     ///
     /// - The position is past the log end and has no epoch.
     /// - The position's epoch is newer than the partition's.

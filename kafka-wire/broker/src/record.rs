@@ -27,8 +27,8 @@ impl Record {
         Self { offset: -1, timestamp: -1, key, value, headers: Vec::new() }
     }
 
-    /// Decodes the records of a stored batch, starting at `offset`. Returns none if `filter`
-    /// excludes the batch.
+    /// Decodes the records of a stored batch, starting at `offset`. Returns an empty vector if
+    /// `filter` excludes the batch.
     pub(crate) fn all_of(
         batch: &RecordBatch<'_>,
         offset: i64,

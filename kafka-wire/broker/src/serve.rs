@@ -76,8 +76,8 @@ impl Broker {
     /// Denials go to the audit log. If no authorizer is configured, everything is allowed.
     ///
     /// # Errors
-    /// Kafka's error code for the type of `target`, such as `TOPIC_AUTHORIZATION_FAILED`. A handler can
-    /// return it with `?`.
+    /// If access is denied, returns Kafka's authorization error code for the type of `target`, such
+    /// as `TOPIC_AUTHORIZATION_FAILED`. A handler can propagate it with `?`.
     pub fn authorize(
         &self,
         context: &Context,
@@ -95,9 +95,9 @@ impl Broker {
     /// also indexes the tail of each log, so the next startup has no records to replay.
     ///
     /// # Errors
-    /// Drops `serving` and returns as soon as a fatal error occurs: [`Fenced`](ErrorKind::Fenced)
-    /// if another broker has taken over, [`WentBack`](ErrorKind::WentBack) or
-    /// [`Panicked`](ErrorKind::Panicked).
+    /// If a fatal error occurs, drops `serving` and returns immediately. The error kind is
+    /// [`Fenced`](ErrorKind::Fenced) (another broker has taken over),
+    /// [`WentBack`](ErrorKind::WentBack) or [`Panicked`](ErrorKind::Panicked).
     pub async fn run<T>(&self, serving: impl Future<Output = T>) -> Result<T, Error> {
         let storage = self.storage();
         let result = tokio::select! {
@@ -144,8 +144,8 @@ impl Broker {
     }
 }
 
-/// The SCRAM users in the store, for [`Passwords`](kafka_wire::sasl::Passwords). As in Kafka, the
-/// store has no passwords for PLAIN.
+/// Lets [`Passwords`](kafka_wire::sasl::Passwords) authenticate the SCRAM users in the store. As in
+/// Kafka, passwords for PLAIN are not stored.
 impl Credentials for Broker {
     fn password(&self, user: &str) -> Option<SecretBytes> {
         self.state().users.passwords.get(user).cloned()

@@ -25,8 +25,9 @@ use crate::store::memory::MemoryStore;
 use crate::validator::Validator;
 use crate::validator::calls::AnyValidator;
 
-/// Defaults that differ from Kafka's. One process combines the writes of all groups into one
-/// append, so extra partitions would only add logs to open at startup.
+/// The config defaults that differ from Kafka's. Each internal topic has one partition, because the
+/// broker combines the writes of all groups into one append. More partitions would only add logs to
+/// open at startup.
 const DEFAULTS: [(&str, &str); 4] = [
     ("node.id", "1"),
     ("offsets.topic.num.partitions", "1"),
@@ -67,7 +68,8 @@ pub struct Config {
 /// Settings used only by the test cluster and the simulation.
 #[derive(Clone, Default)]
 pub(crate) struct TestSettings {
-    /// The nodes and their per-node settings. Overrides the single node derived from the address.
+    /// The nodes of a test cluster, each with its per-node settings. If this is empty, the broker
+    /// has one node with the address in `Config`.
     pub(crate) nodes: Vec<(Node, Pairs)>,
     pub(crate) first_node_id: Option<i32>,
     pub(crate) users: Users,
@@ -77,8 +79,8 @@ pub(crate) struct TestSettings {
     pub(crate) has_late_topics: bool,
     /// Whether `Broker::append` may write to coordinator logs.
     pub(crate) may_append_to_internal_topics: bool,
-    /// Whether producer ids start at 1000 and survive restarts, as in Kafka. Safe only for a store
-    /// that is never rolled back.
+    /// Whether producer ids start at 1000 and are kept across restarts, as in Kafka. This is safe
+    /// only if the store is never restored to an earlier state.
     pub(crate) has_small_producer_ids: bool,
     pub(crate) tuning: Tuning,
     pub(crate) simulated: Option<Simulated>,
@@ -90,9 +92,10 @@ pub enum Cleaning {
     /// Retention and compaction run periodically, as in Kafka.
     #[default]
     Always,
-    /// As in Kafka, except that `retention.ms` applies only if it is explicitly set.
+    /// Retention and compaction run periodically, but `retention.ms` applies only if it is
+    /// explicitly set.
     IfSet,
-    /// Only when a test triggers them.
+    /// Time-based retention and compaction run only when a test triggers them.
     OnCall,
 }
 
@@ -135,8 +138,8 @@ impl Config {
         }
     }
 
-    /// Sets a config by its name in Kafka's `server.properties`. Any value for
-    /// `authorizer.class.name` makes the broker enforce its ACLs.
+    /// Sets a config by its name in Kafka's `server.properties`. Setting `authorizer.class.name` to
+    /// any non-empty value makes the broker enforce its ACLs.
     ///
     /// An unknown name is an error. Kafka configs that have no effect in this broker are listed in
     /// a single warning.
@@ -148,10 +151,11 @@ impl Config {
     /// Makes DescribeConfigs report a setting that your application applies itself, such as
     /// `listeners`, `ssl.client.auth` or `log.dirs`.
     ///
-    /// The value overrides one from [`set`](Self::set), is not validated and causes no warning. The
-    /// values of passwords and unknown configs are hidden.
+    /// The value is not validated, and the broker does not warn that it has no effect. It overrides
+    /// a value given to [`set`](Self::set) for the same name. DescribeConfigs hides the values of
+    /// passwords and unknown configs.
     ///
-    /// It is an error to pass a config that the broker applies, such as `super.users`.
+    /// Passing a config that the broker itself applies, such as `super.users`, is an error.
     pub fn with_described(mut self, name: &str, value: impl fmt::Display) -> Self {
         self.described.push((name.into(), value.to_string()));
         self
@@ -188,9 +192,9 @@ impl Config {
     /// read it with [`TopicInfo::config`](crate::TopicInfo::config). Choose a prefix that Kafka
     /// does not use.
     ///
-    /// `check` validates each new value, with surrounding whitespace removed. If it fails, the
-    /// client receives `INVALID_CONFIG` with the error message. It must not block or call the
-    /// broker.
+    /// `check` validates each new value, with surrounding whitespace removed. If `check` returns an
+    /// error, the client receives `INVALID_CONFIG` with that error's message. `check` must not
+    /// block or call the broker.
     ///
     /// ```
     /// # let config = kafka_broker::Config::new("localhost:9092");
@@ -250,8 +254,9 @@ impl Config {
     /// Sets the cluster id for a new store. The id must be 1 to 255 bytes long, and is random by
     /// default.
     ///
-    /// If the store was created with a different explicit id, the broker fails to start. Any other
-    /// existing store keeps its id, and a mismatch logs a warning.
+    /// If the store was created with an explicit id that differs from `id`, the broker fails to
+    /// start. Any other existing store keeps its current id, and the broker logs a warning if that
+    /// id differs from `id`.
     pub fn with_cluster_id(self, id: impl Into<String>) -> Self {
         Self { cluster_id: Some(id.into()), ..self }
     }
@@ -277,8 +282,8 @@ impl Config {
         self.checked().map(drop)
     }
 
-    /// Returns an error message that suggests the closest known name if [`set`](Self::set) does not
-    /// recognize `name`. Returns `None` for a known name.
+    /// Checks whether [`set`](Self::set) recognizes the config `name`. Returns `None` if it does,
+    /// and otherwise an error message that suggests the closest known name.
     #[must_use]
     pub fn explain_unknown(name: &str) -> Option<String> {
         configs::unknown(name)

@@ -33,11 +33,12 @@ use crate::store::erased::AnyStore;
 use crate::store::{LogName, METADATA, Store};
 use crate::validator::calls::Calls;
 
-/// The maximum amount by which startup raises its epoch between attempts to claim the store: about
-/// five centuries, in milliseconds.
+/// The maximum epoch increase between two attempts to claim the store: about five centuries, in
+/// milliseconds.
 ///
-/// The step grows 16-fold with each attempt. The cap keeps epochs from growing too fast on a host
-/// whose clock always resets to 1970.
+/// Startup guesses its epoch from the clock, and retries with a higher epoch if the guess was too
+/// low. The increase grows 16-fold with each attempt. This cap keeps epochs from growing too fast
+/// on a host whose clock always resets to 1970.
 const MAX_EPOCH_STEP: u64 = 1 << 44;
 
 impl Broker {
@@ -145,7 +146,8 @@ impl Broker {
         storage.spawn("lease renewal", Arc::clone(&metadata).keep_lease());
 
         // From here on, the previous broker can acknowledge only produced records, and only in logs
-        // that this broker has not opened. They are found when those logs are opened.
+        // that this broker has not opened yet. This broker finds those records when it opens the
+        // logs.
         let producer_ids = Arc::new(ProducerIds::new(claim.producer_ids));
         let broker = Self::assemble(running, metadata, groups, transactions, &producer_ids, config);
         let parts = &*broker.0;
@@ -257,14 +259,15 @@ impl Broker {
     }
 }
 
-/// Fences the previous owner of the metadata log. Returns a time by which it was certainly fenced.
+/// Fences the previous owner by opening the metadata log. Returns the time just after fencing took
+/// effect.
 async fn fence(storage: &Arc<Storage>) -> Result<Instant, Error> {
     retry_startup_step(storage, || Handle::open(storage, LogName::own(METADATA))).await?;
     Ok(Instant::now())
 }
 
-/// Retries a startup step until the startup timeout. The previous owner is already fenced, so
-/// aborting would leave no broker at all.
+/// Retries a startup step until the startup timeout expires. Giving up early would leave the store
+/// without any broker, because the previous owner is already fenced.
 async fn retry_startup_step<T, F: Future<Output = Result<T, Error>>>(
     storage: &Storage,
     step: impl FnMut() -> F,

@@ -22,18 +22,19 @@ pub struct Status {
     /// Whether the broker is serving clients: it is running and its
     /// [lease](crate::Config::with_lease) is valid.
     pub has_lease: bool,
-    /// The logs that failed in the last minute, each with its latest error. A log is removed sooner
-    /// if the store method that failed succeeds again.
+    /// The logs that failed in the last minute, each with its latest error. A log leaves this map
+    /// earlier if the store method that failed on it succeeds again.
     pub failing_logs: BTreeMap<LogName, Error>,
     /// How overdue each housekeeping task is: `retention`, `compaction` and `internal_compaction`
     /// (for internal topics).
     ///
-    /// The value is zero until an unfinished round has delayed the next by three intervals. The
-    /// store may grow while a task is overdue.
+    /// The value is zero until a round of the task runs so long that the next round is three
+    /// intervals late. The store may grow while a task is overdue.
     pub overdue: BTreeMap<&'static str, Duration>,
-    /// The topics whose batches are being rejected because a validator call failed slowly or exceeded
-    /// [`validator_timeout`](crate::Limits::validator_timeout). A topic is removed when the
-    /// validator recovers, or one minute after the last timed-out call.
+    /// The topics whose batches are being rejected because the validator is not responding. A topic
+    /// is added when a validator call exceeds
+    /// [`validator_timeout`](crate::Limits::validator_timeout) or takes a long time to fail. It is
+    /// removed when the validator recovers, or one minute after the last timed-out call.
     pub validator_hangs: BTreeSet<KafkaString>,
     /// The number of open connections across all servers created by [`Broker::server`].
     pub connections: usize,
@@ -155,8 +156,9 @@ impl Broker {
     /// Returns the epoch in which this broker [opens](crate::Store::open) its logs. A new owner
     /// always has a higher epoch, so an external sink can use it as a fencing token.
     ///
-    /// The epoch is at least the startup time in Unix milliseconds. After a backup is restored,
-    /// only the clock keeps it above the epochs that the store has lost.
+    /// The epoch is at least the startup time in Unix milliseconds. A restored backup has no record
+    /// of the epochs that were used after it was taken. After a restore, only the system clock
+    /// keeps the new epoch above those lost epochs.
     #[must_use]
     pub fn epoch(&self) -> u64 {
         self.storage().epoch

@@ -45,7 +45,8 @@ pub fn add_node(config: &mut Config, host: &str, port: u16, settings: Vec<(Strin
     config.testing.nodes.push((Node::new(id, host, port), settings));
 }
 
-/// Adds a listener to the last node. Its server must be named `ID/NAME`.
+/// Adds a listener to the most recently added node. The listener's server must be named `ID/NAME`,
+/// where `ID` is the node id.
 pub fn add_listener(config: &mut Config, name: &str, host: &str, port: u16) {
     if let Some((node, _)) = config.testing.nodes.last_mut() {
         node.named.push(Endpoint { listener: name.into(), host: host.into(), port });
@@ -91,9 +92,11 @@ pub fn set_late_topics(config: &mut Config, are_late: bool) {
     config.testing.has_late_topics = are_late;
 }
 
-/// Uses `now` as the clock and derives ids from `seed`, which must differ for each startup. Index
-/// entries and snapshots are written every `span_bytes` instead of every MiB, and block and write
-/// size limits scale accordingly.
+/// Prepares the broker for a deterministic simulation. `now` replaces the clock, and ids are
+/// derived from `seed`, which must differ for each startup.
+///
+/// Index entries and snapshots are written every `span_bytes` bytes instead of every MiB. The size
+/// limits for blocks and writes scale accordingly.
 pub fn simulate(
     config: &mut Config,
     now: impl Fn() -> i64 + Send + Sync + 'static,
@@ -152,8 +155,8 @@ impl Controls {
             config.testing.tuning.verifies_checksums = false;
             config.testing.tuning.store_lends_slices = false;
             config.testing.tuning.compacts_inline = true;
-            // Disable the block limit: store calls are free here, and tests read the internal
-            // topics.
+            // Do not write index entries or snapshots based on the block count: store calls are
+            // free here, and tests read the internal topics.
             config.testing.tuning.span_blocks = usize::MAX;
             Ok(Self { broker: Broker::open(store.clone(), config).await?, store, max_bytes })
         })
@@ -355,7 +358,7 @@ impl Controls {
         described.into_iter().map(|config| (config.name, config.value)).collect()
     }
 
-    /// Sets configs of a topic or a group, and deletes those without a value.
+    /// Changes the configs of a topic or group. A value of `None` deletes that config.
     ///
     /// # Errors
     /// If a name or value is invalid, in which case nothing is changed.
@@ -428,9 +431,9 @@ impl Controls {
         self.store.size() + self.broker.storage().producers.load(Relaxed) * PRODUCER_BYTES
     }
 
-    /// Evicts the oldest records from each partition larger than `per_partition` bytes, and then
-    /// from the largest partitions until total memory is within the limit. Metadata and coordinator
-    /// state are never evicted.
+    /// Evicts the oldest records to enforce the memory limits. First shrinks each partition that is
+    /// larger than `per_partition` bytes. Then shrinks the largest partitions until total memory is
+    /// within the limit. Metadata and coordinator state are never evicted.
     pub async fn make_room(&self, per_partition: usize) -> Vec<Dropped> {
         let mut logs = Vec::new();
         for topic in self.broker.state().topics.by_name.values().filter(|it| !is_internal(&it.name))
@@ -482,7 +485,7 @@ impl Controls {
         })
     }
 
-    /// Loads the coordinators that have moved.
+    /// Reloads each group and transaction coordinator whose partition has a new leader.
     fn load_coordinators(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
             let parts = &self.broker.0;

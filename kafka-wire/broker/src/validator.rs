@@ -14,8 +14,9 @@ mod breakers;
 pub(crate) mod calls;
 mod wait_budget;
 
-/// The maximum number of record errors in a [`BatchError`], and of characters in each message.
+/// The maximum number of record errors in a [`BatchError`].
 const MAX_RECORD_ERRORS: usize = 1000;
+/// The maximum length of a validator's error message, in characters.
 const MAX_MESSAGE_CHARS: usize = 1000;
 
 /// Decides which batches clients may store. Install it with
@@ -44,19 +45,20 @@ const MAX_MESSAGE_CHARS: usize = 1000;
 ///
 /// # Timeouts and outages
 /// The batches of one request are validated concurrently, and the connection's next request waits
-/// for them. A validator must not block its thread. The broker returns a retriable error after half
-/// of the request's timeout, or if the records being validated exceed
-/// [`max_waiting_bytes`](crate::Limits::max_waiting_bytes).
+/// for them. A validator must not block its thread. The producer gets a retriable error if
+/// validation takes longer than half of the request's timeout, or if the records being validated
+/// exceed [`max_waiting_bytes`](crate::Limits::max_waiting_bytes).
 ///
 /// Each topic has a circuit breaker. It opens when the broker cancels a call after
-/// [`validator_timeout`](crate::Limits::validator_timeout), or when a call takes at least a quarter
-/// of that time and then panics or returns [`BatchError::retriable`]. The topic's producers then
-/// get a retriable error immediately. One batch at a time is still validated in the background, as
-/// a probe, until the validator responds in time.
+/// [`validator_timeout`](crate::Limits::validator_timeout). It also opens when a call takes at
+/// least a quarter of that time and then panics or returns [`BatchError::retriable`]. While the
+/// breaker is open, the topic's producers get a retriable error immediately. The broker still
+/// validates one batch at a time in the background, as a probe, until the validator responds in
+/// time.
 ///
-/// An outage delays a connection by about two timeouts in total, however many topics it affects.
-/// After that, the connection waits for a topic only once a probe has succeeded. Topics for which
-/// the validator returns without waiting are unaffected.
+/// A validator outage delays a connection by about two timeouts in total, no matter how many topics
+/// are affected. After that, the connection waits for a topic's validation only once a probe for
+/// that topic has succeeded. A topic is unaffected if the validator returns for it without waiting.
 ///
 /// If a call panics, its batch fails with `UNKNOWN_SERVER_ERROR`, and the broker keeps running.
 pub trait Validator: Send + Sync + 'static {
@@ -85,7 +87,8 @@ pub struct ProducedBatch {
 pub struct BatchError {
     pub(crate) code: ErrorCode,
     pub(crate) message: KafkaString,
-    /// Sorted by record index, because librdkafka expects that order.
+    /// The error message for each invalid record, keyed by its index in the batch. The map is
+    /// sorted because librdkafka expects the errors in index order.
     pub(crate) records: BTreeMap<usize, KafkaString>,
 }
 
@@ -137,8 +140,8 @@ impl BatchError {
     /// down. The producer retries, and the batches of an idempotent producer stay in order.
     ///
     /// The error code is `NOT_ENOUGH_REPLICAS`, which is retriable and tells the client that
-    /// nothing was written. If librdkafka has later batches of a transaction in flight, it must
-    /// abort that transaction.
+    /// nothing was written. A transactional librdkafka producer must still abort its transaction if
+    /// it has later batches in flight.
     #[must_use]
     pub fn retriable(message: impl fmt::Display) -> Self {
         Self::new(ErrorCode::NOT_ENOUGH_REPLICAS, message)

@@ -115,14 +115,15 @@ impl Builder {
         Self { racks: racks.iter().map(|rack| (*rack).into()).collect(), ..self }
     }
 
-    /// Sets the id of the first node; `Cluster::address` still counts from 1. Unstable, for the
-    /// `broker` binary only.
+    /// Sets the id of the first node. `Cluster::address` ignores this setting and still numbers the
+    /// nodes from 1. Unstable, for the `broker` binary only.
     #[doc(hidden)]
     pub fn __first_node_id(self, first_id: i32) -> Self {
         Self { first_id, ..self }
     }
 
-    /// Sets all listeners. The first provides the bootstrap servers. For the `broker` binary only.
+    /// Replaces all listeners. The addresses of the first listener become the bootstrap servers.
+    /// For the `broker` binary only.
     #[doc(hidden)]
     pub fn __listeners(self, listeners: Vec<Listener>) -> Self {
         Self { listeners, ..self }
@@ -147,8 +148,8 @@ impl Builder {
         self
     }
 
-    /// Delays an auto-created topic until the next Metadata response. The first response reports
-    /// `UNKNOWN_TOPIC_OR_PARTITION`, as in Kafka.
+    /// Makes an auto-created topic appear only in the next Metadata response. The request that
+    /// creates the topic gets `UNKNOWN_TOPIC_OR_PARTITION`, as in Kafka.
     pub fn late_topics(self) -> Self {
         Self { has_late_topics: true, ..self }
     }
@@ -203,7 +204,7 @@ impl Builder {
     }
 
     /// Serves the APIs of your request enum `A` on all nodes, overriding built-in APIs with the
-    /// same key. Faults also apply to them. The handler can get its node id from
+    /// same key. Injected faults also apply to your APIs. The handler can get its node id from
     /// `Context::listener`.
     pub fn apis<A: ServedBy<H> + 'static, H: Send + Sync + 'static>(
         mut self,
@@ -241,8 +242,8 @@ impl Builder {
     }
 
     /// Passes each line of the [transcript](Cluster::transcript) to `log`, which must not block or
-    /// call the cluster. A request is logged when its response is ready, and also earlier if it
-    /// triggers a fault.
+    /// call the cluster. A request is logged when its response is ready. A request that triggers a
+    /// fault is also logged when the fault fires.
     pub fn log(self, log: impl Fn(&str) + Send + Sync + 'static) -> Self {
         Self { log: Some(Box::new(log)), ..self }
     }
@@ -373,7 +374,7 @@ impl Builder {
         config
     }
 
-    /// The configs in which the cluster differs from Kafka's defaults.
+    /// Returns the configs for which the test cluster's defaults differ from Kafka's.
     fn defaults(&self) -> Pairs {
         let mut defaults = vec![("group.initial.rebalance.delay.ms", 0)];
         defaults

@@ -54,8 +54,8 @@ pub struct Cluster {
     ports: Arc<Mutex<Vec<Port>>>,
     crashes: Crashes,
     runtime: Runtime,
-    /// Propagates panics to the test. Declared last so that it is dropped after the cluster's
-    /// thread has exited.
+    /// Propagates panics on the cluster's thread to the test. Declared last so that it is dropped
+    /// after that thread has exited.
     _panic_guard: Option<PanicGuard>,
 }
 
@@ -120,9 +120,10 @@ impl Cluster {
         expect(self.call(self.controls.set_running(node, false)), format_args!("stop node {node}"));
     }
 
-    /// Same as [`stop_node`](Self::stop_node), but the node stays in the metadata, as the leader of its
-    /// partitions, until `listed_for` has passed on the [cluster's clock](Self::advance). Kafka lists a
-    /// crashed broker for `broker.session.timeout.ms`, which is 9 seconds by default.
+    /// Simulates a crash. Like [`stop_node`](Self::stop_node), but the metadata still lists the
+    /// node as the leader of its partitions until `listed_for` has passed on the [cluster's
+    /// clock](Self::advance). Kafka lists a crashed broker for `broker.session.timeout.ms`, which
+    /// is 9 seconds by default.
     #[track_caller]
     pub fn crash_node(&self, node: i32, listed_for: Duration) {
         self.with_ports(node, Port::close);
@@ -130,8 +131,8 @@ impl Cluster {
         self.crashes.add(node, listed_for);
     }
 
-    /// Restarts a stopped or crashed node on the same port. It takes over its leaderless
-    /// partitions.
+    /// Restarts a stopped or crashed node on the same port. The node becomes the leader of each
+    /// partition that it replicates and that has no leader.
     #[track_caller]
     pub fn start_node(&self, node: i32) {
         expect(self.try_start_node(node), format_args!("start node {node}"));
@@ -169,8 +170,8 @@ impl Cluster {
     }
 
     /// Simulates an unclean leader election. Like [`move_leader`](Self::move_leader), but also
-    /// drops the batch that contains `end_offset` and all later ones. A client that has read them
-    /// sees a diverging epoch.
+    /// drops the batch that contains `end_offset` and all later batches. A client that has already
+    /// read the dropped records sees a diverging epoch.
     #[track_caller]
     pub fn elect_unclean(&self, topic: &str, partition: i32, node: i32, end_offset: i64) {
         let moved = self.elect(topic, partition, node, Some(end_offset));
@@ -275,7 +276,7 @@ impl Cluster {
         call(&self.runtime.handle, future)
     }
 
-    /// Runs `work` on the node's port for each listener.
+    /// Runs `work` on each of the node's ports. A node has one port per listener.
     #[track_caller]
     fn with_ports<R>(&self, node: i32, work: impl FnMut(&mut Port) -> R) -> Vec<R> {
         let exists = self.interceptor.cluster_state().nodes.contains(&node).then_some(());

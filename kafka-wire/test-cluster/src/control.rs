@@ -61,21 +61,22 @@ impl Control {
         Self { address: address.into(), token: None, render: page::plain_frames }
     }
 
-    /// Requires this token on every request, either as `Authorization: Bearer` or, in a browser, as
-    /// the password with any user name.
+    /// Requires this token on every request. Clients send it in an `Authorization: Bearer` header.
+    /// In a browser, enter it as the password, with any user name.
     pub fn token(self, token: &str) -> Self {
         Self { token: Some(token.into()), ..self }
     }
 
-    /// Sets the renderer for request detail pages. `render` receives the title and the frame trees,
-    /// with secrets zeroed. It returns HTML, and must escape all text. By default, bytes and trees
-    /// are shown as plain text.
+    /// Sets the function that renders the dashboard's detail page for a request. `render` receives
+    /// the page title and the decoded request and response frames, with secrets zeroed. It returns
+    /// HTML, and must escape all text. By default, each frame's bytes and field tree are shown as
+    /// plain text.
     pub fn frames(self, render: fn(&str, &[Tree<'_>]) -> String) -> Self {
         Self { render, ..self }
     }
 
-    /// Starts the server and returns its URL. It needs a dedicated thread because some cluster
-    /// methods block on the cluster's thread.
+    /// Starts the control server and returns its URL and runtime. The server runs on a dedicated
+    /// thread, because some `Cluster` methods block while they wait for the cluster's thread.
     pub(crate) fn start(self, cluster: Cluster, hosts: &[String]) -> io::Result<(String, Runtime)> {
         let given = self.address.clone();
         self.listen(cluster, hosts).map_err(|error| {

@@ -39,8 +39,10 @@ pub enum AnyRequest {}
 /// and returns its [`Fault`] handle.
 ///
 /// A fault fires once by default. It applies to the whole request, so an error is reported for all
-/// its partitions. If several faults match a request, only the oldest fires, except that a delay or
-/// throttle with [`always`](Self::always) also lets the next fault fire.
+/// partitions in the request.
+///
+/// If several faults match a request, only the oldest fires. There is one exception: after a delay
+/// or throttle with [`always`](Self::always), the next matching fault also fires.
 #[must_use = "the fault is not installed until you call an action such as `.error(code)`"]
 pub struct FaultBuilder<M> {
     rules: Arc<Rules>,
@@ -91,8 +93,8 @@ impl<M> FaultBuilder<M> {
         self
     }
 
-    /// Matches only requests that refer to this partition, within the selected topic if there is
-    /// one.
+    /// Matches only requests that refer to this partition index. If a topic filter is also set, the
+    /// partition must belong to that topic.
     pub fn partition(mut self, partition: i32) -> Self {
         self.request_filter.partition = Some(partition);
         self
@@ -110,12 +112,12 @@ impl<M> FaultBuilder<M> {
         self
     }
 
-    /// Fires for this many requests.
+    /// Makes the fault fire for this many matching requests.
     pub fn times(self, times: usize) -> Self {
         Self { times, ..self }
     }
 
-    /// Fires until it is [removed](Fault::remove).
+    /// Makes the fault fire for every matching request until the fault is [removed](Fault::remove).
     pub fn always(self) -> Self {
         self.times(ALWAYS)
     }
@@ -128,9 +130,10 @@ impl<M> FaultBuilder<M> {
 
     /// Responds with an error code, in the field where Kafka reports that code.
     ///
-    /// A topic or partition error needs an entry to be reported on, so it does not fire for
-    /// Metadata, Fetch, ShareFetch or ShareAcknowledge requests that list no topics. Likewise,
-    /// `INVALID_RECORD_STATE` does not fire for a ShareFetch without acknowledgements.
+    /// A topic or partition error can be reported only for a topic that the request lists. With
+    /// such a code, the fault therefore does not fire for Metadata, Fetch, ShareFetch or
+    /// ShareAcknowledge requests that list no topics. Likewise, `INVALID_RECORD_STATE` does not
+    /// fire for a ShareFetch without acknowledgements.
     pub fn error(mut self, code: ErrorCode) -> Fault {
         self.conditions
             .push(Box::new(move |call, context| errors::has_place(call, context.version(), code)));
@@ -196,8 +199,9 @@ impl<M> FaultBuilder<M> {
     }
 }
 
-/// The closures run on the cluster's thread. They must not block, set faults, or stop a node. If
-/// one panics, its connection closes, and dropping the cluster fails the test.
+/// These methods take closures, which run on the cluster's thread. A closure must not block, set
+/// faults, or stop a node. If a closure panics, the request's connection closes, and the test fails
+/// when the cluster is dropped.
 impl<M: Request + 'static> FaultBuilder<M>
 where
     M::Response: Codec<'static> + Send + 'static,
@@ -290,7 +294,7 @@ impl Fault {
         format!("{} for {}", self.state.name, self.state.request_filter)
     }
 
-    /// Number of remaining firings, or `None` if unlimited.
+    /// How many more times the fault can fire, or `None` if there is no limit.
     #[cfg(feature = "control")]
     pub(crate) fn left(&self) -> Option<usize> {
         Some(self.state.left.load(Relaxed)).filter(|left| *left < ALWAYS / 2)
@@ -303,7 +307,8 @@ impl Fault {
     }
 
     /// Describes the fault for a timeout message, including any reason why it cannot fire. Also
-    /// lists recent requests to the fault's API, falling back to recent requests of any type.
+    /// lists the latest requests to the fault's API, or the latest requests of any type if that API
+    /// has received none.
     fn explain(&self) -> String {
         let summary = self.summary();
         let request_filter = &self.state.request_filter;

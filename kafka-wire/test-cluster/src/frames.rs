@@ -16,7 +16,7 @@ use crate::sync::lock;
 pub(crate) const FRAME_BYTES: usize = 64 << 10;
 /// Memory limit for all retained frames.
 const ALL_BYTES: usize = 16 << 20;
-/// Memory overhead per pair, excluding the frames.
+/// The memory used by each retained request and response pair in addition to its frames, in bytes.
 const OVERHEAD: usize = 256;
 
 #[derive(Default)]

@@ -8,7 +8,7 @@ use tracing::{info, warn};
 
 use crate::sockets::bind;
 
-/// A listener on every node. Unstable, for the `broker` binary only.
+/// The settings of a listener that every node opens. Unstable, for the `broker` binary only.
 #[derive(Debug, Clone)]
 pub struct Listener {
     /// The listener name. If empty, the security protocol's name is used.
@@ -37,8 +37,9 @@ pub(crate) struct Socket {
     pub(crate) advertised: (String, u16),
 }
 
-/// Binds the listeners. Only the first must succeed, because configs written for containers often
-/// have another listener on a hostname that does not exist locally.
+/// Binds the listeners. A failure is an error only for the first listener; any other listener that
+/// fails is skipped with a warning. This is because configs written for containers often have an
+/// extra listener on a hostname that does not exist locally.
 pub(crate) fn bind_all(listeners: Vec<Listener>, nodes: usize) -> io::Result<Vec<Bound>> {
     let mut all: Vec<Bound> = Vec::new();
     for listener in listeners {

@@ -39,7 +39,8 @@ pub(crate) struct Node {
 pub(crate) struct Port {
     pub(crate) node: Node,
     pub(crate) address: SocketAddr,
-    /// Reserves the port and refuses connections while the node is stopped.
+    /// A socket that is bound but not listening. While the node is stopped, it keeps the port
+    /// reserved, and connections are refused.
     reserved: Option<TcpSocket>,
     serving: Option<task::JoinHandle<()>>,
 }

@@ -15,9 +15,11 @@ use uuid::Uuid;
 use crate::faults::Names;
 use crate::transcript::{Subject, kept};
 
-/// Maximum number of names kept per request.
+/// The maximum number of topic names, group ids and transactional ids that the transcript shows per
+/// request.
 const SUBJECTS: usize = 8;
-/// Size limit for schema-based inspection, because a tree is many times larger than its message.
+/// The maximum number of message bytes to inspect through the schema. A limit is needed because the
+/// decoded field tree is many times larger than the message.
 const MOST_BYTES: usize = 256 << 10;
 
 pub(crate) fn subjects(

@@ -9,8 +9,9 @@ pub(crate) use kafka_wire::server::__lock as lock;
 use tokio::runtime::Handle;
 use tokio::task::unconstrained;
 
-/// Calls the broker from any thread, including the cluster's. The in-memory store never waits, so
-/// the call runs on this thread, and needs the cluster's runtime only for the tasks that it spawns.
+/// Runs a broker call to completion on the current thread, which may be the cluster's own thread.
+/// This works because the in-memory store never waits. The cluster's runtime is needed only for
+/// tasks that the call spawns.
 pub(crate) fn call<F: Future>(runtime: &Handle, future: F) -> F::Output {
     let _inside = runtime.enter();
     block_on(future)

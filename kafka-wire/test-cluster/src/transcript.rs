@@ -14,7 +14,7 @@ use crate::sync::lock;
 pub(crate) const ENTRIES: usize = 4096;
 /// Client-supplied names are truncated to this many bytes.
 const NAME_BYTES: usize = 255;
-/// Number of entries to search for the client id of a closed connection.
+/// How many recent entries are searched to find the client id of a connection that has closed.
 const LOOK_BACK: usize = 256;
 
 /// A callback that receives each line as it is logged.

@@ -18,7 +18,7 @@ pub struct Wait<T> {
     until: Boxed<T>,
     /// Describes the expected condition and the current state.
     describe: Box<dyn FnOnce() -> String + Send>,
-    /// Describes the events leading up to a timeout, on multiple lines.
+    /// Returns a multi-line description of the events that led up to a timeout.
     details: Box<dyn FnOnce() -> String + Send>,
     timeout: Duration,
 }

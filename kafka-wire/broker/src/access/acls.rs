@@ -17,12 +17,15 @@ use index::{AclRule, Index, Principals};
 
 /// The wire value that matches anything in an enum field of an ACL filter.
 pub(crate) const ANY: i8 = 1;
-/// The wire values of the pattern types.
+/// The wire value of the filter-only pattern type that selects every ACL that applies to a name.
 const MATCH: i8 = 2;
+/// The wire value of the pattern type that matches a resource name exactly.
 pub(crate) const LITERAL: i8 = 3;
+/// The wire value of the pattern type that matches a resource name prefix.
 pub(crate) const PREFIXED: i8 = 4;
-/// The wire values of the permission types.
+/// The wire value of the `DENY` permission type.
 pub(crate) const DENY: i8 = 2;
+/// The wire value of the `ALLOW` permission type.
 pub(crate) const ALLOW: i8 = 3;
 /// The operation that matches every other operation.
 const ALL: i8 = 2;
@@ -51,7 +54,7 @@ pub(crate) struct Acls {
     /// Each ACL with its id in the metadata.
     pub(crate) all: BTreeMap<Acl, Uuid>,
     pub(crate) by_id: HashMap<Uuid, Acl>,
-    /// The same ACLs, indexed by resource type and pattern type.
+    /// Lookup indexes over all ACLs, keyed by resource type and pattern type.
     pub(crate) indexes: BTreeMap<(i8, i8), Index>,
     pub(crate) is_enforced: bool,
     pub(crate) super_users: Vec<String>,
@@ -83,8 +86,9 @@ impl From<&AccessControlEntryRecord> for Acl {
 }
 
 impl AclRule {
-    /// Whether the rule applies to `operation`. Permission to use a resource implies permission to
-    /// describe it; deny rules have no such implication.
+    /// Whether the rule applies to `operation`. A rule that allows an operation such as `Read` or
+    /// `Write` also allows describing the resource. Denying such an operation does not deny
+    /// describing it.
     fn applies_to(&self, operation: Operation) -> bool {
         use Operation::*;
         let implied_by: &[Operation] = match operation {

@@ -1,9 +1,9 @@
 //! Throttles clients that exceed their byte rate quotas (KIP-13, KIP-55).
 //!
-//! Each meter is a leaky bucket, the mirror image of a token bucket: it fills with client bytes and
-//! drains at the quota rate. As in Kafka, its capacity (the burst allowance) is `quota.window.num`
-//! minus one windows of traffic. Anything above the capacity is debt, and clients are throttled
-//! until it has drained.
+//! A *meter* tracks the usage of one quota. It is a leaky bucket: it fills with the client's bytes
+//! and drains at the quota rate. As in Kafka, its capacity (the burst allowance) is the traffic
+//! that the quota allows in `quota.window.num - 1` windows. Bytes above the capacity are *debt*,
+//! and clients are throttled until the debt has drained.
 
 use std::collections::HashMap;
 use std::hash::{BuildHasher, RandomState};
@@ -17,14 +17,16 @@ use crate::metadata::state::{QuotaEntity, State};
 use crate::runtime::clock::{Clock, duration};
 use crate::runtime::locks::Lock;
 
-/// The quota keys that the broker enforces.
+/// The key of the quota that limits produced bytes per second.
 pub(crate) const PRODUCER_BYTE_RATE: &str = "producer_byte_rate";
+/// The key of the quota that limits fetched bytes per second.
 pub(crate) const CONSUMER_BYTE_RATE: &str = "consumer_byte_rate";
 
-/// How often empty meters are removed, in milliseconds.
+/// How often fully drained quota buckets are removed, in milliseconds.
 const PURGE_INTERVAL: i64 = 10_000;
 
-/// Quota precedence by user and client id, from most to least specific.
+/// The order in which a client's quota is looked up, from most to least specific. Each pair says
+/// how to match the user and the client id.
 const PRECEDENCE: [(EntityMatch, EntityMatch); 8] = {
     use EntityMatch::{Absent, Default, Exact};
     [
@@ -49,10 +51,11 @@ enum EntityMatch {
     Absent,
 }
 
-/// The meters of recently active clients.
+/// The leaky buckets (*meters*) that track the quota usage of recently active clients.
 #[derive(Default)]
 pub(crate) struct QuotaBuckets {
-    /// Meters are keyed by hash, so that memory use is independent of name length.
+    /// Hashes the bucket keys, so that memory use does not depend on the length of user names and
+    /// client ids.
     hasher: RandomState,
     table: Lock<Table>,
 }
@@ -66,7 +69,8 @@ struct Table {
 struct LeakyBucket {
     bytes: f64,
     charged_at: Timestamp,
-    /// When the meter will be empty, at the rate in effect when it was last charged.
+    /// When the bucket will be empty, assuming the quota rate that applied when bytes were last
+    /// added.
     empty_at: Timestamp,
 }
 
@@ -112,7 +116,8 @@ impl QuotaBuckets {
 }
 
 impl Quota<'_> {
-    /// Charges a Produce request, and returns the throttle time in milliseconds.
+    /// Counts the `bytes` of a Produce request against the quota, and returns the throttle time in
+    /// milliseconds.
     pub(crate) fn charge_produce(&self, bytes: usize) -> i32 {
         let level = self.add(&mut self.meters.table.lock(), amount(bytes));
         self.throttle_time(level, 0.0)
@@ -124,12 +129,13 @@ impl Quota<'_> {
         self.available_bytes(self.capacity / 2.0)
     }
 
-    /// Charges a Fetch response if the meter has enough capacity left. Returns the throttle time in
-    /// milliseconds, which is 0 unless the response exceeds the whole burst allowance.
+    /// Counts the `bytes` of a Fetch response against the quota, if they fit. Returns the throttle
+    /// time in milliseconds, which is 0 unless the response exceeds the whole burst allowance.
     ///
     /// # Errors
-    /// Returns the number of milliseconds until the response would fit. The caller must withhold
-    /// it, because its debt would stall every consumer that shares the meter.
+    /// If the response does not fit, returns the number of milliseconds until it would. The caller
+    /// must not send the response, because exceeding the quota would stall every consumer that
+    /// shares it.
     pub(crate) fn charge_fetch(&self, bytes: usize) -> Result<i32, i32> {
         let mut table = self.meters.table.lock();
         if let wait @ 1.. = self.throttle_time(self.level(&table), amount(bytes)) {
@@ -145,10 +151,11 @@ impl Quota<'_> {
         self.available_bytes(self.level(&self.meters.table.lock()))
     }
 
-    /// Calls `acquire` with the number of bytes that the quota still allows, and charges the byte
-    /// count that it returns. The two steps are atomic, because records that a ShareFetch has
-    /// acquired cannot be withheld later. `acquire` runs under the quota lock and must not take
-    /// other locks.
+    /// Calls `acquire` with the number of bytes that the quota still allows. `acquire` returns the
+    /// number of bytes that it used, which is counted against the quota.
+    ///
+    /// The two steps are atomic, because records that a ShareFetch has acquired cannot be withheld
+    /// later. `acquire` runs under the quota lock and must not take other locks.
     pub(crate) fn spend<T>(&self, acquire: impl FnOnce(usize) -> (T, usize)) -> T {
         let mut table = self.meters.table.lock();
         let (result, bytes) =

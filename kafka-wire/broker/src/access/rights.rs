@@ -62,7 +62,8 @@ impl Permissions {
         Err(ErrorCode::CLUSTER_AUTHORIZATION_FAILED)
     }
 
-    /// Returns the authorized operations bit field, if the client requested it (KIP-430).
+    /// Returns the operations that the client may perform on `target`, as a bit field (KIP-430).
+    /// Returns `i32::MIN` if the client did not request them.
     pub(crate) fn operations(&self, context: &Context, target: Target<'_>, is_asked: bool) -> i32 {
         if !is_asked {
             return i32::MIN;

@@ -166,8 +166,8 @@ fn delete(
         return Err(too_many_matches());
     }
 
-    // Each filter reports all its matches, including ACLs that another filter deletes. These
-    // duplicates count against the request's memory limit.
+    // Each filter reports all its matches, so an ACL that matches several filters appears several
+    // times in the response. These duplicates count against the request's memory limit.
     let mut budget = context.memory_limit();
     let mut deleted = BTreeSet::new();
     let mut filter_results = Vec::new();

@@ -16,8 +16,8 @@ use crate::runtime::distinct::{distinct, repeated};
 /// A config name, operation and value.
 type Alteration<'a> = (&'a KafkaString, i8, Option<&'a str>);
 
-/// Implements the handler for AlterConfigs or IncrementalAlterConfigs, whose request and response
-/// types use the same names.
+/// Implements the handler for AlterConfigs or IncrementalAlterConfigs. One macro serves both APIs
+/// because their messages use the same type and field names.
 macro_rules! alters {
     ($api:ident, $request:ident, $response:ident, replaces: $replaces:literal, $operation:expr) => {
         answers!($api::$request => async |broker: &Broker, request: $api::$request, context| {

@@ -21,9 +21,11 @@ const CLIENT_QUOTA_KEYS: &[&str] =
 const FRACTIONAL: [&str; 2] = ["request_percentage", "controller_mutation_rate"];
 const IP_QUOTA_KEYS: &[&str] = &["connection_creation_rate"];
 
-/// The match types of a filter component.
+/// The filter match type that selects the entity with a given name.
 const EXACT: i8 = 0;
+/// The filter match type that selects the default entity.
 const DEFAULT: i8 = 1;
+/// The filter match type that selects every entity of a type.
 const SPECIFIED: i8 = 2;
 
 reads!(DescribeClientQuotasRequest => describe);

@@ -61,8 +61,9 @@ fn grow(
         }
     };
     if layout.size() != (partitions, replicas) {
-        let text =
-            format!("expected an assignment of {partitions} partitions with {replicas} replicas");
+        let text = format!(
+            "expected assignments for {partitions} new partitions, with {replicas} replicas each"
+        );
         return Err(Refused::new(ErrorCode::INVALID_REPLICA_ASSIGNMENT, text));
     }
     state.check_layout(&asked.name, &layout)?;

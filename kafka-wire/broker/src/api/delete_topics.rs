@@ -13,7 +13,7 @@ use crate::metadata::draft::Draft;
 use crate::metadata::state::State;
 use crate::runtime::distinct::{distinct, repeated};
 
-/// The first version that supports `TOPIC_DELETION_DISABLED`.
+/// The first DeleteTopics version that supports the `TOPIC_DELETION_DISABLED` error code.
 const DISABLED: ApiVersion = 3;
 
 answers!(DeleteTopicsRequest => delete_all);
@@ -39,7 +39,10 @@ fn answer(
             ..DISABLED => ErrorCode::INVALID_REQUEST,
             _ => ErrorCode::TOPIC_DELETION_DISABLED,
         };
-        return Err(Refused::new(code, "delete.topic.enable is false"));
+        return Err(Refused::new(
+            code,
+            "topic deletion is disabled because delete.topic.enable is false",
+        ));
     }
 
     let request = request.batched();
@@ -75,8 +78,9 @@ fn answer(
     Ok(DeleteTopicsResponse { responses, ..Default::default() })
 }
 
-/// Resolves a topic and checks that the client may delete it. `result` contains the requested name
-/// or id; the other is filled in if the client is authorized to see it.
+/// Resolves a topic and checks that the client may delete it. On entry, `result` contains either
+/// the topic name or the topic id. The missing field is filled in if the client is authorized to
+/// see it.
 fn find(
     state: &State,
     context: &Context,
@@ -84,7 +88,7 @@ fn find(
 ) -> Result<KafkaString, Refused> {
     let is_by_name = result.topic_id.is_nil();
     if result.name.is_some() != is_by_name {
-        return Err(invalid_request("give either the topic's name or its id"));
+        return Err(invalid_request("specify exactly one of the topic name and the topic id"));
     }
     let name = result.name.clone().unwrap_or_default();
     let name = state.topics.name(&name, result.topic_id)?.clone();

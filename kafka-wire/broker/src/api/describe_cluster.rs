@@ -8,8 +8,9 @@ use super::with_default_message;
 use crate::access::authorizer::Target;
 use crate::metadata::state::State;
 
-/// Endpoint types.
+/// The endpoint type that requests the brokers.
 const BROKERS: i8 = 1;
+/// The endpoint type that requests the controllers.
 const CONTROLLERS: i8 = 2;
 
 reads!(DescribeClusterRequest => answer);

@@ -11,16 +11,16 @@ use crate::configs::{ConfigDescription, Resource};
 use crate::metadata::state::State;
 use crate::metadata::topics::check_name;
 
-/// The memory counted against the request's limit for each config or synonym, in bytes, excluding
-/// its strings.
+/// The fixed cost of each described config or synonym, in bytes. It counts against the request's
+/// memory limit, in addition to the name and value.
 const ENTRY_OVERHEAD: usize = 16;
 
 reads!(DescribeConfigsRequest => answer);
 
 /// Describes the configs of the requested resources, within the request's memory limit.
 ///
-/// The first description of each topic or node is exempt from the limit, because the cluster size
-/// already bounds those.
+/// The first description of each topic or node is exempt from the limit, because the number of
+/// topics and nodes already bounds their total size.
 fn answer(
     state: &State,
     request: DescribeConfigsRequest,
@@ -93,7 +93,7 @@ pub(super) fn check_owner(
         Resource::Broker | Resource::Logger if name != state.nodes.of(context).to_string() => {
             return Err(invalid_request("the resource name must be the id of this node"));
         }
-        _ if name.is_empty() => return Err(invalid_request("the resource needs a name")),
+        _ if name.is_empty() => return Err(invalid_request("the resource name must not be empty")),
         _ => {}
     }
     Ok(())

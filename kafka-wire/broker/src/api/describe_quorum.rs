@@ -1,4 +1,4 @@
-//! DescribeQuorum. Each node is shown as a voter of a quorum whose log is empty.
+//! DescribeQuorum. The response lists every node as a voter and reports an empty metadata log.
 
 use kafka_wire::ErrorCode;
 use kafka_wire::messages::describe_quorum::*;

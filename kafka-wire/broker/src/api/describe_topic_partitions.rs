@@ -11,7 +11,8 @@ use crate::access::authorizer::{Operation, Target};
 use crate::metadata::state::State;
 use crate::metadata::topics::{Topic, check_name, is_internal};
 
-/// Kafka's `max.request.partition.size.limit`.
+/// The maximum number of partitions in one response, like Kafka's
+/// `max.request.partition.size.limit`.
 const PAGE: usize = 2000;
 
 reads!(DescribeTopicPartitionsRequest => answer);

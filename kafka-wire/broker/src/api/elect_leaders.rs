@@ -10,8 +10,9 @@ use crate::metadata::draft::Draft;
 use crate::metadata::partition::NO_LEADER;
 use crate::metadata::records::Change;
 
-/// Election types.
+/// The election type that moves leadership to the preferred replica.
 const PREFERRED: i8 = 0;
+/// The election type that may elect an out-of-sync replica.
 const UNCLEAN: i8 = 1;
 
 changes!(ElectLeadersRequest => answer);
@@ -23,7 +24,7 @@ fn answer(
 ) -> Result<ElectLeadersResponse, Refused> {
     state.permissions.check(context, Operation::Alter, Target::Cluster)?;
     if !matches!(request.election_type, PREFERRED | UNCLEAN) {
-        return Err(invalid_request("unknown election type"));
+        return Err(invalid_request("unknown election type; expected preferred or unclean"));
     }
     let is_for_all = request.topic_partitions.is_none();
     let asked = request.topic_partitions.unwrap_or_else(|| {
@@ -66,7 +67,8 @@ fn elect(
     let partition = state.topics.partition(topic, index)?;
     let preferred = partition.replicas.first().copied().unwrap_or(NO_LEADER);
     match election_type {
-        // Every running replica is in sync, so one would already have been elected.
+        // No replica is running. A running replica is always in sync, so it would already have been
+        // elected.
         UNCLEAN if partition.leader == NO_LEADER => Err(ErrorCode::ELIGIBLE_LEADERS_NOT_AVAILABLE),
         PREFERRED if partition.leader != preferred && state.nodes.is_running(preferred) => {
             state.write(Change::Partition(partition.led_by(preferred)));

@@ -1,11 +1,12 @@
-//! Splits requests whose ids may belong to different coordinators.
+//! Splits a request by coordinator, because its group ids or transactional ids may belong to
+//! different coordinators.
 
 use std::collections::BTreeMap;
 
 use crate::metadata::state::State;
 
-/// Groups request items by the partition of the internal `topic` that owns their id. An empty
-/// request is routed to partition 0.
+/// Splits `items` by coordinator. Each item is listed under the partition of the internal `topic`
+/// that its id maps to. If there are no items, the result is an empty list for partition 0.
 pub(super) fn by_partition<T>(
     state: &State,
     topic: &str,

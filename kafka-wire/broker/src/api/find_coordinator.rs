@@ -12,11 +12,12 @@ use crate::metadata::state::State;
 use crate::metadata::topics::TRANSACTIONS_TOPIC;
 use crate::runtime::distinct::distinct;
 
-/// Coordinator key types.
+/// The coordinator key type of a group id.
 const GROUP: i8 = 0;
+/// The coordinator key type of a transactional id.
 const TRANSACTION: i8 = 1;
 
-/// The first version with a list of keys.
+/// The first FindCoordinator version that can look up several keys in one request.
 const SEVERAL_KEYS: ApiVersion = 4;
 
 answers!(FindCoordinatorRequest => answer);
@@ -57,7 +58,8 @@ async fn answer(
     Ok(response)
 }
 
-/// Authorizes the lookup of a key, and returns the internal topic for its type.
+/// Checks that the client may look up the coordinator for `key`. Returns the internal topic that
+/// stores the state for this key type.
 fn admit(
     state: &State,
     context: &Context,

@@ -15,7 +15,7 @@ use super::transactions::verify;
 use crate::access::authorizer::{Operation, Target};
 use crate::broker::Broker;
 
-/// The first version of OffsetFetch with several groups.
+/// The first OffsetFetch version that can query several groups in one request.
 const SEVERAL_GROUPS: ApiVersion = 8;
 
 /// Implements handlers for requests that name a single group. With `Request => CODE`, the handler
@@ -42,8 +42,8 @@ for_one!(
     OffsetDeleteRequest
 );
 
-/// Defines the handler for a multi-group request. It splits the `$asked` list by coordinator and
-/// merges the results into `$answered`.
+/// Defines the handler for a request that names several groups. The handler splits the request's
+/// `$asked` list by coordinator, and merges the results into the response's `$answered` list.
 macro_rules! for_several {
     ($name:ident: $request:ty, $asked:ident => $answered:ident, $id:expr) => {
         async fn $name(
@@ -73,8 +73,9 @@ for_several!(describe_consumers: ConsumerGroupDescribeRequest, group_ids => grou
 for_several!(delete_others: DeleteGroupsRequest, groups_names => results, |id| id);
 for_several!(fetch_offsets: OffsetFetchRequest, groups => groups, |group| &group.group_id);
 
-/// Implements a handler that describes groups. If authorized operations are requested, the
-/// coordinator reports all of them, so the handler removes those that the client may not perform.
+/// Implements a handler that describes groups. If the client requests its authorized operations,
+/// the coordinator reports every operation as allowed. The handler therefore removes the operations
+/// that the client may not perform.
 macro_rules! describes {
     ($request:ty => $describe:ident) => {
         answers!($request => async |broker: &Broker, request, context| {

@@ -16,16 +16,17 @@ use crate::error::Error;
 use crate::log::PartitionLog;
 use crate::runtime::work::is_light;
 
-/// Sentinel timestamps.
+/// The sentinel timestamp that requests the latest offset.
 const LATEST: i64 = -1;
 const EARLIEST: i64 = -2;
 const MAX_TIMESTAMP: i64 = -3;
 const EARLIEST_LOCAL: i64 = -4;
-/// Sentinel timestamps for tiered storage, which the cluster does not support.
+/// The sentinel timestamp that requests the latest offset in tiered storage. The broker does not
+/// support tiered storage.
 const LATEST_TIERED: i64 = -5;
 const EARLIEST_PENDING_UPLOAD: i64 = -6;
 
-/// The offset and timestamp; -1 for none.
+/// The result of a lookup, as `(offset, timestamp)`. A value that is not available is -1.
 type OffsetAndTimestamp = (i64, i64);
 const NOTHING: OffsetAndTimestamp = (-1, -1);
 
@@ -142,8 +143,8 @@ impl Broker {
             let found = self.0.work.run(context.peer().ip(), light, search).await?;
             match found.map_err(|_| ErrorCode::CORRUPT_MESSAGE)? {
                 Some(found) => return Ok(if found.0 < end { found } else { NOTHING }),
-                // Only the first batch can fail to match, because DeleteRecords may have removed
-                // the record.
+                // DeleteRecords has removed the matching record, so try the next batch. This can
+                // happen only in the first batch.
                 None => from = next,
             }
         }
@@ -161,7 +162,8 @@ impl Broker {
             return Ok(newest);
         };
 
-        // The first batch's header still counts any records that DeleteRecords has cut from it.
+        // The first batch's maximum timestamp may belong to a record that DeleteRecords has
+        // removed, so scan the remaining records.
         let light = is_light(&first);
         let mut decompressor = self.storage().limits.decompressor();
         let search = move || {
@@ -177,7 +179,8 @@ impl Broker {
     }
 }
 
-/// The first API version that supports this timestamp value.
+/// The first ListOffsets version that accepts `timestamp`, or `None` if it is an unknown sentinel
+/// value.
 fn first_version(timestamp: i64) -> Option<i16> {
     match timestamp {
         EARLIEST.. => Some(1),

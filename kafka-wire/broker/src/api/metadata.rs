@@ -21,7 +21,8 @@ use crate::runtime::sync::with_timeout;
 /// existing topics.
 const AUTO_CREATE_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The first version that supports lookup by topic id, although versions 10 and 11 have the field.
+/// The first Metadata version that can look up a topic by id. Versions 10 and 11 have the topic id
+/// field, but do not support the lookup.
 const BY_ID: ApiVersion = 12;
 
 answers!(MetadataRequest => answer);
@@ -65,7 +66,7 @@ async fn answer(
     Ok(describe(&broker.state(), &request, context, &refusals))
 }
 
-/// The topics that the request may create.
+/// Returns the requested topics that do not exist and that this request is allowed to auto-create.
 fn missing<'a>(
     state: &State,
     request: &'a MetadataRequest,

@@ -1,5 +1,5 @@
-//! AlterPartitionReassignments and ListPartitionReassignments. All nodes share one log, so
-//! reassignments complete immediately.
+//! AlterPartitionReassignments and ListPartitionReassignments. All replicas of a partition share
+//! one log, so reassignments complete immediately.
 
 use kafka_wire::ErrorCode;
 use kafka_wire::messages::alter_partition_reassignments::*;

@@ -27,7 +27,8 @@ mod start;
 
 use member::{Acknowledgements, Member};
 
-/// The mode in which a member gets no more records than it asks for (KIP-1206).
+/// The `record_limit` acquire mode, in which a member never gets more records than it requested
+/// (KIP-1206).
 const RECORD_LIMIT: i8 = 1;
 
 /// The response data for each partition.
@@ -166,8 +167,8 @@ async fn acknowledge(
     })
 }
 
-/// Opens or continues the session, and returns its partitions. Only existing partitions are added,
-/// which bounds the session's size.
+/// Opens or continues the member's share session, and returns the session's partitions. Partitions
+/// that do not exist are never added, so the session cannot grow without limit.
 fn enter_session(
     member: &Member<'_>,
     request: &ShareFetchRequest,
@@ -259,8 +260,8 @@ async fn wait_for_records(
     }
 }
 
-/// Acquires the records that are available now. Returns the end offsets of the partitions that
-/// yielded none.
+/// Acquires the records that are available now and adds them to `answers`. Returns the end offset
+/// of each partition in which no records were acquired.
 async fn acquire(
     member: &Member<'_>,
     request: &ShareFetchRequest,

@@ -33,8 +33,8 @@ pub(super) async fn admit(
     broker.0.shares.groups.of(id).await
 }
 
-/// Checks that the share group `id` exists or can be created, and creates the state topic if
-/// needed.
+/// Checks that `id` is an existing share group or an unused group id. For an unused id, also
+/// creates the `__share_group_state` topic if it is missing.
 pub(super) async fn prepare_group(broker: &Broker, id: &str) -> Result<(), Refused> {
     let shares = &broker.0.shares;
     if shares.members(id).await?.is_some() {
@@ -46,8 +46,9 @@ pub(super) async fn prepare_group(broker: &Broker, id: &str) -> Result<(), Refus
     Ok(shares.partitions.ensure_topic().await?)
 }
 
-/// Checks that the share group `id` exists or fits within the group limit. Do not await between
-/// this check and creating the group, or any number of concurrent requests could pass it.
+/// Checks that the share group `id` already exists, or that creating it would not exceed the group
+/// limit. Do not await between this check and creating the group, because concurrent requests could
+/// then all pass the check.
 pub(super) fn check_group_limit(
     broker: &Broker,
     coordinator: &ShareService<ShareGroups>,
@@ -72,8 +73,8 @@ pub(super) async fn refuse_share_group(
     id: &str,
     code: ErrorCode,
 ) -> Result<(), ErrorCode> {
-    // Leave unauthorized clients to the group coordinator, so that the group's existence is not
-    // revealed.
+    // Skip the check for an unauthorized client, so that it cannot learn that the group exists. The
+    // group coordinator will reject its request.
     let may_know = || broker.state().permissions.allows(context, Describe, Target::Group(id));
     let shares = &broker.0.shares;
     if shares.are_in_use() && may_know() && Box::pin(shares.members(id)).await?.is_some() {

@@ -109,7 +109,8 @@ async fn describe_group(
     Ok(topics.collect())
 }
 
-/// Returns the partitions that a group tracks, with the progress of those that have a start offset.
+/// Returns a share group's progress in each partition that it tracks. The progress is `None` if the
+/// partition has no start offset yet.
 async fn progress_of(
     broker: &Broker,
     group: &str,

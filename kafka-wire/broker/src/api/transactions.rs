@@ -20,8 +20,8 @@ use crate::broker::Broker;
 use crate::metadata::state::State;
 use crate::metadata::topics::{TRANSACTIONS_TOPIC, is_internal};
 
-/// The first AddPartitionsToTxn version that is reserved for brokers and can carry several
-/// transactions.
+/// The first AddPartitionsToTxn version that only brokers may send. From this version on, a request
+/// can carry several transactions.
 const FROM_BROKERS: ApiVersion = 4;
 
 answers!(InitProducerIdRequest => init);
@@ -41,7 +41,8 @@ pub(super) async fn verify(broker: &Broker, writes: &[Write<'_>]) -> Vec<Result<
     }
 }
 
-/// Checks that the client may use an id on this node, and returns the id's partition.
+/// Checks that the client may use the transactional id `id` and that this node is its coordinator.
+/// Returns the `__transaction_state` partition that the id maps to.
 async fn admit(broker: &Broker, context: &Context, id: &str) -> Result<i32, ErrorCode> {
     broker.state().permissions.check(context, Operation::Write, Target::Transaction(id))?;
     broker.0.transactions.ensure_topic().await?;
@@ -73,7 +74,8 @@ async fn ask<R: TryFrom<TransactionResponse>>(
     response.try_into().map_err(|_| ErrorCode::UNKNOWN_SERVER_ERROR.into())
 }
 
-/// Handles a stateless request with a temporary empty coordinator, which avoids waiting for a log.
+/// Handles a request that needs no stored transaction state. A temporary, empty coordinator serves
+/// it, so the request does not wait for a coordinator's log to load.
 fn handle_stateless<R: TryFrom<TransactionResponse>>(
     broker: &Broker,
     request: impl Into<TransactionRequest>,
@@ -141,8 +143,8 @@ async fn add_partitions(
     Ok(response)
 }
 
-/// Builds the error response if the client may not write to one of the topics. In that case no
-/// partition is added.
+/// Returns an error response if the request names a topic that the client may not write to. In that
+/// case, none of the partitions are added to the transaction.
 fn refuse_topics(
     state: &State,
     request: &AddPartitionsToTxnRequest,

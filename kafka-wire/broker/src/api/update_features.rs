@@ -44,6 +44,6 @@ fn check(state: &State, update: &FeatureUpdateKey) -> Result<(), String> {
         Some((name, .., level)) => {
             Err(format!("{name} is fixed at level {level} while the broker is running"))
         }
-        None => Err("the broker does not have this feature".into()),
+        None => Err("the broker does not support this feature".into()),
     }
 }

@@ -2,9 +2,9 @@
 //! from the start, and shrinks the index. The next chunk is prefetched while the current one is
 //! processed.
 //!
-//! Replacements are written in offset order, so a key's older records are always removed before its
-//! tombstone. Each step retries a few store failures. After a crash, the next pass rewrites the
-//! same range; until then, that range does not count toward `retention.bytes`.
+//! Blocks are rewritten in offset order, so a key's older records are always removed before its
+//! tombstone. Each step is retried a few times if the store fails. After a crash, the next pass
+//! rewrites the same range. Until then, that range does not count toward `retention.bytes`.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -22,12 +22,12 @@ use crate::log::{LogOffset, PartitionLog, Replacement, RewriteBase};
 use crate::runtime::work::is_light;
 use crate::store::Block;
 
-/// The read size, in bytes.
+/// How many bytes compaction reads from the log at a time.
 const READ_BYTES: usize = 4 << 20;
 /// Chunks larger than this many bytes are processed on a blocking thread.
 const MAX_INLINE_BYTES: usize = 1 << 20;
 
-/// A run of log blocks, with a filter that identifies their aborted batches.
+/// Consecutive log blocks, with a filter that identifies their aborted batches.
 struct Chunk {
     /// The blocks that were read. Empty if the chunk's offsets were skipped because of corruption.
     blocks: Vec<Block>,
@@ -45,7 +45,8 @@ pub(super) struct Pass<'a> {
 }
 
 impl<'a> Pass<'a> {
-    /// Builds the key map up to `end`, or until the map is full.
+    /// Prepares a compaction pass by mapping each key to its latest offset. The pass ends at `end`,
+    /// or earlier if the map fills up.
     pub(super) async fn plan(
         log: &'a Arc<PartitionLog>,
         settings: &Compaction,
@@ -100,7 +101,7 @@ impl<'a> Pass<'a> {
     }
 }
 
-/// Writes the retained records of each chunk.
+/// Writes the records that survive compaction back to the log, one chunk at a time.
 struct Writer<'a> {
     log: &'a Arc<PartitionLog>,
     original: RewriteBase,
@@ -142,7 +143,7 @@ impl Writer<'_> {
         Ok(filter)
     }
 
-    /// Flushes the merger.
+    /// Writes the blocks that are still buffered in the merger to the log.
     async fn finish(&mut self) -> Result<(), Error> {
         let rest = self.merger.finish();
         self.store(rest).await

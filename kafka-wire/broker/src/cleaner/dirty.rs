@@ -12,12 +12,14 @@ use crate::log::{LogOffset, PartitionLog, Segment};
 #[derive(Debug, Clone, Copy)]
 pub(super) struct DirtyRange {
     start: LogOffset,
-    /// The first segment that is not eligible.
+    /// The first segment that is not yet eligible for compaction. The dirty range ends where this
+    /// segment starts.
     next: Segment,
-    /// The earliest first timestamp of any eligible segment.
+    /// When the oldest eligible segment began, based on each segment's first timestamp. Used to
+    /// enforce `max.compaction.lag.ms`.
     since: Option<Timestamp>,
-    /// The settings from which this range was computed. The range is stale if they or `truncations`
-    /// change.
+    /// The compaction settings that were used to compute this range. The range must be recomputed
+    /// if the settings change or the log is truncated.
     settings: Compaction,
     truncations: u64,
 }
@@ -74,7 +76,8 @@ impl DirtyRange {
     }
 }
 
-/// Returns the end of the cleanable range, as if a segment rolled at the last stable offset.
+/// Returns the offset at which a forced compaction stops. The active segment is included, as if it
+/// had rolled at the last stable offset.
 pub(super) async fn forced_compaction_end(
     log: &Arc<PartitionLog>,
     settings: &Compaction,
@@ -87,7 +90,8 @@ pub(super) async fn forced_compaction_end(
     log.locate_offset(stable).await
 }
 
-/// Returns the offset to compact a journal up to, or `None` if compaction is not due.
+/// Returns the offset to compact a journal (a coordinator's log) up to, or `None` if compaction is
+/// not due.
 pub(super) async fn end_of_journal(log: &PartitionLog) -> Result<Option<LogOffset>, Error> {
     let (start, dirty, covered, stable) = {
         let state = log.state();
@@ -101,9 +105,9 @@ pub(super) async fn end_of_journal(log: &PartitionLog) -> Result<Option<LogOffse
     }
     let end = if stable < covered.offset { log.locate_offset(stable).await? } else { covered };
 
-    // A pass also rewrites the clean range, so wait until the dirty range is half that size. The
-    // threshold must not be higher: markers survive two passes, so each wait would leave a larger
-    // clean range and lengthen the next wait.
+    // A pass also rewrites the clean range, so wait until the dirty range is half as large as the
+    // clean range. Do not raise this threshold. Transaction markers survive two passes, so each
+    // wait would leave a larger clean range and make the next wait longer.
     let is_due = 2 * (end.position - dirty.position) >= dirty.position - start.position;
     Ok(is_due.then_some(end))
 }

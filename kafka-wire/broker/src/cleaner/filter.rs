@@ -24,8 +24,8 @@ pub(super) struct RecordFilter {
     /// (KIP-534).
     horizon: Timestamp,
     last_batches: HashMap<i64, LastBatch>,
-    /// The ids of producers that have a retained batch since their last transaction marker.
-    /// Compaction must also retain the marker that ends each of these transactions.
+    /// The ids of the producers for which compaction has kept a batch since their last transaction
+    /// marker. The next marker of each of these producers must be kept too.
     in_transaction: HashSet<i64>,
     decompressor: Decompressor,
 }
@@ -37,7 +37,8 @@ struct OffsetMap {
     latest: HashMap<[u64; 2], i64>,
 }
 
-/// A producer's last batch. At least its header is retained, to preserve the sequence or epoch.
+/// Identifies a producer's last batch. Compaction keeps at least the header of that batch, to
+/// preserve the producer's sequence number or epoch.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum LastBatch {
     Data { last_offset: i64 },
@@ -98,7 +99,8 @@ impl RecordFilter {
         Ok(offsets.end)
     }
 
-    /// Filters a block. Batches before `offsets` are dropped, and later batches are left unchanged.
+    /// Compacts the batches of `block` that lie within `offsets`. Earlier batches are dropped, and
+    /// later batches are left unchanged.
     pub(super) fn apply(
         &mut self,
         block: Block,
@@ -139,8 +141,8 @@ impl RecordFilter {
         Ok(filtered)
     }
 
-    /// Filters a transaction marker. Its delete horizon is set once its transaction has no batches
-    /// left.
+    /// Returns the bytes to keep for a transaction marker, or no bytes if the marker is removed.
+    /// The marker gets a delete horizon once all batches of its transaction have been removed.
     fn filter_marker(&mut self, batch: &RecordBatch<'_>) -> Result<Vec<u8>, BatchReadError> {
         let is_expired = self.is_expired(batch);
         let records = batch.records(&mut self.decompressor)?;
@@ -160,7 +162,8 @@ impl RecordFilter {
         Ok(builder.build()?)
     }
 
-    /// Keeps only the latest record of each key in a batch. Returns no bytes if no record remains.
+    /// Rebuilds a batch with only the records that are the latest for their key. Returns no bytes
+    /// if no record remains.
     fn filter_records(&mut self, batch: &RecordBatch<'_>) -> Result<Vec<u8>, BatchReadError> {
         let is_expired = self.is_expired(batch);
         let stays =

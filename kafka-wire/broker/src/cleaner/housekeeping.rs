@@ -64,7 +64,7 @@ impl Housekeeping {
         });
     }
 
-    /// The logs of all partitions that are in use.
+    /// Returns the log of each partition that has been used since startup.
     pub(crate) fn logs(&self) -> Vec<Arc<PartitionLog>> {
         self.metadata
             .state()

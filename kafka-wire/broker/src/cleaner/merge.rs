@@ -1,7 +1,8 @@
-//! Merges filtered blocks into larger blocks, and groups those into replacements.
+//! Merges compacted blocks into larger blocks, and groups the merged blocks into *replacements*.
+//! Each replacement overwrites a range of the log.
 //!
-//! A block's last offset must belong to a batch, so if compaction removes that batch, its header is
-//! kept. Merging blocks makes these empty batches rare.
+//! A block must end with a batch that covers its last offset. If compaction removes that batch, the
+//! batch header is kept as an empty batch. Merging blocks makes these empty batches rare.
 
 use kafka_wire::records::RecordBatch;
 
@@ -9,17 +10,18 @@ use crate::log::storage::Tuning;
 use crate::log::{BlockSizes, Replacement};
 use crate::store::Block;
 
-/// The maximum size of a merged block. Every block must contain a batch, so each may retain an
-/// empty batch that Kafka would remove.
+/// The maximum size of a merged block, in bytes. Every block must contain a batch, so each merged
+/// block may keep one empty batch that Kafka would remove.
 const MAX_BLOCK: usize = 256 << 10;
-/// The maximum number of bytes that one replacement removes or writes, unless one block is larger.
+/// The maximum number of bytes that compaction removes or writes in one `replace` call. A single
+/// block that is larger may exceed this limit.
 const MAX_REPLACEMENT: usize = 4 << 20;
 
-/// The retained contents of a stored block.
+/// The part of a stored block that survives compaction.
 pub(super) struct FilteredBlock {
     pub(super) original: Block,
-    /// The size in bytes of the batches that lie past the compaction pass's end offset and are
-    /// copied unchanged.
+    /// The number of bytes that were copied unchanged because their batches come after the end of
+    /// the compaction pass.
     pub(super) untouched: usize,
     bytes: Vec<u8>,
     /// The header of the last batch, if that batch was removed.
@@ -54,7 +56,7 @@ impl FilteredBlock {
         self.header = Some(header);
     }
 
-    /// Keeps the header of the last batch if that batch was removed.
+    /// If the block's last batch was removed, keeps its header as an empty batch.
     pub(super) fn keep_header(&mut self) {
         self.bytes.extend(self.header.take().into_iter().flatten());
     }
@@ -108,7 +110,8 @@ impl Merger {
         Some(replacement).filter(|it| it.blocks != originals)
     }
 
-    /// The sizes of all finished blocks, up to the end of the pass.
+    /// The sizes of the merged blocks that are complete, excluding any batches after the end of the
+    /// compaction pass.
     pub(super) fn sizes(&self) -> &BlockSizes {
         &self.sizes
     }

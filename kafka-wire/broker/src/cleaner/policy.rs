@@ -7,7 +7,8 @@ use crate::log::RollPolicy;
 use crate::metadata::topics::is_internal;
 use crate::settings::Cleaning;
 
-/// Peak memory per key during a pass. The peak occurs while the hash table resizes.
+/// The peak memory that compaction's key map uses per key, in bytes. The peak occurs while the hash
+/// table resizes.
 const KEY_BYTES: usize = 96;
 
 #[derive(Debug, Clone, Copy)]
@@ -25,9 +26,10 @@ pub(super) struct Compaction {
     pub(super) min_dirty_ratio: f64,
     pub(super) min_lag: i64,
     pub(super) max_lag: i64,
-    /// How long tombstones and markers are retained after the pass that first finds them removable.
+    /// How long tombstones and transaction markers are kept, from `delete.retention.ms`. The period
+    /// starts with the first compaction pass that finds them removable.
     pub(super) delete_retention: i64,
-    /// The key map memory shared by all concurrent passes, in bytes.
+    /// The memory limit for key maps, in bytes. All concurrent compaction passes share it.
     key_bytes: usize,
 }
 
@@ -54,8 +56,8 @@ impl Retention {
 }
 
 impl Compaction {
-    /// Reads a topic's compaction settings. Returns `None` for uncompacted topics, and for journals
-    /// (coordinator logs), where snapshots trigger compaction.
+    /// Reads a topic's compaction settings. Returns `None` if the topic is not compacted. Also
+    /// returns `None` for an internal topic, whose compaction is triggered by snapshots instead.
     pub(super) fn of(configs: &Configs, topic: &str) -> Option<Self> {
         let is_compacted =
             !is_internal(topic) && TopicConfigs(configs, topic).has_policy("compact");
@@ -68,7 +70,7 @@ impl Compaction {
         is_internal(topic).then(|| Self::from_configs(configs, topic))
     }
 
-    /// The maximum number of keys in one pass.
+    /// The maximum number of distinct keys that one compaction pass can track.
     pub(super) fn max_keys(&self) -> usize {
         (self.key_bytes / KEY_BYTES).max(1)
     }
@@ -107,8 +109,8 @@ impl TopicConfigs<'_> {
         self.read("cleanup.policy", |text| text.contains(policy))
     }
 
-    /// Parses a numeric config. Validation rejects other values, but the fallback is -1 because 0
-    /// would delete records.
+    /// Parses a numeric topic config. Validation should have rejected non-numeric values. If
+    /// parsing still fails, returns -1, because a limit of 0 would delete records.
     fn number<N: FromStr + From<i8>>(&self, name: &str) -> N {
         self.read(name, |text| text.parse().unwrap_or_else(|_| N::from(-1)))
     }

@@ -10,12 +10,14 @@ use crate::log::{LogOffset, LogState, PartitionLog, RollPolicy, Segment};
 #[derive(Debug, Clone, Copy)]
 pub(super) struct OldestRetained {
     segment: Segment,
-    /// The roll settings and truncation count. The result is valid only while both are unchanged.
+    /// The segment roll settings and the log's truncation count at the time `segment` was found.
+    /// The cached segment is valid only while both are unchanged.
     basis: (RollPolicy, u64),
 }
 
 impl OldestRetained {
-    /// Finds the segment, resuming from the previous round's result if it is still valid.
+    /// Finds the oldest segment that retention keeps. The search resumes from `last`, the previous
+    /// round's result, if that is still valid.
     pub(super) async fn find(
         log: &Arc<PartitionLog>,
         settings: Retention,

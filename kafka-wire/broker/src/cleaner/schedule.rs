@@ -19,8 +19,8 @@ use crate::runtime::sync::AsyncLock;
 const MAX_INITIAL_DELAY_MS: i64 = 30_000;
 /// The shortest pause between two rounds.
 const MIN_PAUSE_MS: i64 = 10;
-/// A round is overdue once it is this many intervals late. An interval counts as at least one
-/// second.
+/// How many intervals late a cleaner round must be to count as overdue. For this purpose, intervals
+/// shorter than one second are rounded up to one second.
 const OVERDUE_INTERVALS: u32 = 3;
 /// The interval between repeated warnings about an overdue task.
 const OVERDUE_WARNING_INTERVAL: Duration = Duration::from_secs(300);
@@ -34,7 +34,7 @@ pub(super) struct Schedule {
     next: AtomicI64,
     /// When the running round started, or `None` between rounds. Used to detect an overdue task.
     began: Lock<Option<Instant>>,
-    /// Held for the duration of a round.
+    /// The lock that is held during each round, so that rounds never overlap.
     pub(super) turn: AsyncLock,
 }
 

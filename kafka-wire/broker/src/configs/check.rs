@@ -24,7 +24,8 @@ const SELECTORS: [&str; 6] = [
     "client_source_port",
 ];
 
-/// Checks a name and its value.
+/// Checks that `name` is a known config for this resource type, and that `written` is a valid value
+/// for it.
 pub(super) fn value(resource: Resource, name: &str, written: &str) -> Result<(), Refused> {
     let config = resource.find(name).ok_or_else(|| invalid(resource.unknown(name)))?;
     let expected =
@@ -106,8 +107,8 @@ impl Configs {
         used.parse().map_or(Ok(()), |number| self.check_bounds(&format!("group.{name}"), number))
     }
 
-    /// Checks `group.TYPE.NAME` against `group.TYPE.min.NAME` and `group.TYPE.max.NAME`, if they
-    /// exist.
+    /// Checks that `number`, the value of a config named `group.TYPE.NAME`, is within the bounds
+    /// `group.TYPE.min.NAME` and `group.TYPE.max.NAME`. A bound that does not exist is ignored.
     fn check_bounds(&self, name: &str, number: i64) -> Result<(), Refused> {
         let parts = name.strip_prefix("group.").and_then(|rest| rest.split_once('.'));
         let Some((kind, rest)) = parts else { return Ok(()) };
@@ -128,7 +129,7 @@ impl Configs {
             let time = |name| self.effective(Resource::Group, new, name).parse::<i64>().ok();
             let is_set = new.0.contains_key(session.as_str()) || new.0.contains_key(pause.as_str());
             require(!is_set || time(&session) > time(&pause), || {
-                format!("{session} must be more than {pause}")
+                format!("{session} must be greater than {pause}")
             })
         })
     }

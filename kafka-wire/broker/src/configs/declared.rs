@@ -14,7 +14,8 @@ use super::table::Resource;
 use super::{Configs, check};
 use crate::runtime::sync::catch_panic;
 
-/// The maximum number of names in the warning about stale stored values.
+/// The maximum number of config names to list in the warning about stored topic configs that are
+/// undeclared or invalid.
 const MAX_LOGGED_NAMES: usize = 200;
 
 type Check = dyn Fn(&str) -> Result<(), String> + Send + Sync;

@@ -10,7 +10,7 @@ use super::row::{Definition, Mode};
 use super::table::{Resource, of_listener};
 use super::{CLUSTER_WIDE, Configs, STATIC};
 
-/// The config source for a default value.
+/// The wire value of the config source for a default value.
 const DEFAULT: i8 = 5;
 
 /// A name, value and config source. The value is `None` if it is null or sensitive.
@@ -37,7 +37,8 @@ pub(crate) fn is_sensitive(name: &str) -> bool {
 }
 
 impl Configs {
-    /// Describes the configs of the resource `owner` that `is_asked` selects, sorted by name.
+    /// Describes the configs of the resource named `owner`, sorted by config name. Includes only
+    /// the names for which `is_asked` returns `true`.
     pub(crate) fn describe(
         &self,
         resource: Resource,
@@ -70,8 +71,9 @@ impl Configs {
 
     /// Describes a new topic's configs for a CreateTopics response.
     ///
-    /// This differs from DescribeConfigs in two ways. Values are not normalized, and a value
-    /// inherited from a broker config in hours or minutes reports that broker config's source.
+    /// This differs from DescribeConfigs in two ways. First, values are not normalized. Second, if
+    /// a value is inherited from a broker config in hours or minutes, the source of that broker
+    /// config is reported.
     pub(crate) fn describe_new(
         &self,
         overrides: &ConfigOverrides,
@@ -99,7 +101,8 @@ impl Configs {
         of_kafka.chain(self.declared.iter().map(|it| self.describe_declared(overrides, &it.name)))
     }
 
-    /// Describes a custom topic config, which may have been declared only in an earlier run.
+    /// Describes a custom topic config. This also works for a stored config that the application no
+    /// longer declares.
     fn describe_declared(&self, overrides: &ConfigOverrides, name: &str) -> ConfigDescription {
         let own = overrides.0.get(name).map(|entry| (&entry.used, source(Resource::Topic)));
         let default = self.declared(name).map(|config| (&config.default, DEFAULT));
@@ -198,8 +201,9 @@ impl Configs {
         }
     }
 
-    /// Builds the synonym list for the config `name`: the node's explicit values for `names` in
-    /// precedence order, then their defaults. Entries before the first one for `name` are omitted.
+    /// Builds the synonym list for the config `name`. The list has the values that the node sets
+    /// explicitly for any of `names`, in precedence order, followed by the defaults of `names`. It
+    /// starts at the first entry for `name`; earlier entries are omitted.
     fn synonyms(&self, node: &str, name: &str, names: &[&str]) -> Vec<Synonym> {
         let set = self.of_node(node, names).map(|(name, Entry { written, .. }, source)| {
             (KafkaString::from(name), Some(written.clone()), source)
@@ -222,7 +226,7 @@ fn first_source(synonyms: &[Synonym]) -> i8 {
     synonyms.first().map_or(DEFAULT, |(.., source)| *source)
 }
 
-/// The config source for a dynamic config on this resource type.
+/// Returns the wire value of the config source for a dynamic config on this resource type.
 fn source(resource: Resource) -> i8 {
     match resource {
         Resource::Topic => 1,

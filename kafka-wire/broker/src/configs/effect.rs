@@ -1,5 +1,5 @@
-//! The configs that affect broker behavior. Other configs are stored and described, and setting one
-//! logs a warning.
+//! Lists the configs that affect broker behavior. Any other config is only stored and reported by
+//! DescribeConfigs, and setting it logs a warning.
 
 use kafka_wire::server::__truncated as truncated;
 use tracing::warn;
@@ -8,7 +8,8 @@ use super::Configs;
 use super::overrides::ConfigOverrides;
 use super::table::Resource;
 
-/// Broker configs that take effect, in addition to those that `Config` reads only at startup.
+/// The broker configs that affect behavior. This list omits the configs that `Config` reads only at
+/// startup.
 const EFFECTIVE_BROKER_CONFIGS: &[&str] = &[
     "allow.everyone.if.no.acl.found",
     "authorizer.class.name",
@@ -33,7 +34,8 @@ const EFFECTIVE_BROKER_CONFIGS: &[&str] = &[
     "transaction.state.log.num.partitions",
 ];
 
-/// Topic configs that take effect, along with their broker synonyms.
+/// The topic configs that affect behavior. The broker configs that supply their defaults take
+/// effect too.
 const EFFECTIVE_TOPIC_CONFIGS: &[&str] = &[
     "cleanup.policy",
     "compression.type",
@@ -53,7 +55,8 @@ const EFFECTIVE_TOPIC_CONFIGS: &[&str] = &[
     "segment.ms",
 ];
 
-/// Group configs that take effect, along with their broker synonyms and min/max bounds.
+/// The group configs that affect behavior. The broker configs that supply their defaults and their
+/// minimum and maximum values take effect too.
 const EFFECTIVE_GROUP_CONFIGS: &[&str] = &[
     "consumer.assignment.interval.ms",
     "consumer.heartbeat.interval.ms",
@@ -68,11 +71,12 @@ const EFFECTIVE_GROUP_CONFIGS: &[&str] = &[
     "share.session.timeout.ms",
 ];
 
-/// The maximum number of names per warning, because clients can set arbitrary names on a node.
+/// The maximum number of config names in one warning. A limit is needed because clients can set
+/// configs with arbitrary names on a node.
 const MAX_LOGGED_NAMES: usize = 200;
 
 impl Configs {
-    /// Warns about the configs that `new` sets but that have no effect.
+    /// Logs a warning if `new` adds or changes any config that has no effect in this broker.
     pub(crate) fn warn_ineffective(&self, resource: Resource, owner: &str, new: &ConfigOverrides) {
         let is_idle = |name: &&str| match resource {
             Resource::Topic => {

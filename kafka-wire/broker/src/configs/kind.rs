@@ -4,7 +4,7 @@ use std::collections::HashSet;
 
 use super::offset_reset::OffsetReset;
 
-/// The upper bound of a range that is limited only by its type.
+/// The upper bound for a config that has no maximum other than that of its integer type.
 pub(super) const MAX: i64 = i64::MAX;
 
 /// A config type. The discriminants are the wire values.
@@ -30,7 +30,8 @@ pub(crate) enum Rule {
     Between(f64, f64),
     OneOf(&'static [&'static str]),
     AnyCase(&'static [&'static str]),
-    /// A deduplicated list of these values. If the slice is empty, any non-empty item is allowed.
+    /// A list whose items must be among the given values. Duplicate items are removed. If no values
+    /// are given, any non-empty item is allowed.
     SetOf(&'static [&'static str]),
     /// `*`, or a list of `PARTITION:NODE`.
     Replicas,

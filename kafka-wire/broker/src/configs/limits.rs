@@ -21,12 +21,14 @@ const QUEUED: &str = "queued.max.request.bytes";
 const LOGIN: &str = "sasl.server.max.receive.size";
 const FAILED_LOGIN: &str = "connection.failed.authentication.delay.ms";
 
-/// Headroom for request overhead on top of one batch of `message.max.bytes`.
+/// The extra bytes that a request may need in addition to one batch of `message.max.bytes`.
 const REQUEST_MARGIN: usize = 64 << 10;
-/// The size of a frame's length prefix. It counts toward the queue limit but not the request limit.
+/// The size of a frame's length prefix. The prefix counts toward `queued.max.request.bytes`, but
+/// not toward `socket.request.max.bytes`.
 const LENGTH_PREFIX_BYTES: usize = 4;
 
-/// Sets a server limit from a validated value. Returns whether `name` is a server limit.
+/// If the config `name` corresponds to a server limit, sets that limit and returns `true`. `value`
+/// must already be validated.
 pub(crate) fn set_limit(server: &mut server::Limits, name: &str, value: &str) -> bool {
     let number = value.parse().unwrap_or(usize::MAX);
     // A negative time means never.

@@ -8,7 +8,7 @@ use kafka_wire::{ErrorCode, KafkaString};
 use super::kind::{Kind, trim};
 use super::table::Resource;
 
-/// The operations of IncrementalAlterConfigs.
+/// The IncrementalAlterConfigs operation that sets a value.
 pub(crate) const SET: i8 = 0;
 pub(crate) const DELETE: i8 = 1;
 const APPEND: i8 = 2;
@@ -16,7 +16,7 @@ const SUBTRACT: i8 = 3;
 
 pub(crate) const MIN_IN_SYNC: &str = "min.insync.replicas";
 
-/// Memory overhead per entry, excluding its strings.
+/// The memory used by one stored config in addition to its name and value, in bytes.
 const ENTRY_OVERHEAD: usize = 128;
 
 #[derive(Debug, Clone, Default)]
@@ -26,7 +26,8 @@ pub(crate) struct ConfigOverrides(pub(super) BTreeMap<KafkaString, Entry>);
 pub(super) struct Entry {
     /// The raw value, as stored in the metadata log.
     pub(super) written: KafkaString,
-    /// The normalized value. Synonyms of millisecond configs are converted to milliseconds.
+    /// The normalized value. For a config in hours or minutes, such as `log.retention.hours`, the
+    /// value is converted to milliseconds.
     pub(super) used: KafkaString,
 }
 
@@ -71,7 +72,7 @@ impl ConfigOverrides {
                 return Err(invalid(format!("{name:.100} needs a value")));
             }
             _ => {
-                let text = format!("unknown operation {operation}");
+                let text = format!("unknown config operation {operation}");
                 return Err(Refused::new(ErrorCode::INVALID_REQUEST, text));
             }
         }
@@ -87,7 +88,8 @@ impl ConfigOverrides {
         self.0.insert(name.into(), Entry { written: written.into(), used: used.into() });
     }
 
-    /// Returns the configs that differ in `new`, with their new values.
+    /// Returns the changes that turn `self` into `new`, as pairs of config name and new value. The
+    /// value is `None` for a removed config.
     pub(crate) fn changes_to<'a>(
         &'a self,
         new: &'a Self,

@@ -10,7 +10,7 @@ pub(crate) enum Mode {
     Dynamic,
     /// Can be set dynamically per node, but not cluster-wide.
     PerNode,
-    /// Kafka accepts it only as a dynamic config.
+    /// Kafka accepts the config only dynamically, not at startup.
     OnlyDynamic,
 }
 
@@ -21,7 +21,7 @@ pub(crate) struct Definition {
     pub(crate) rule: Rule,
     pub(crate) mode: Mode,
     pub(crate) default: Option<&'static str>,
-    /// The broker configs that supply its value, highest precedence first.
+    /// The broker configs that can supply this config's value, highest precedence first.
     pub(crate) synonyms: &'static [&'static str],
     is_internal: bool,
 }
@@ -45,7 +45,7 @@ impl Definition {
         Self { is_internal: true, ..self }
     }
 
-    /// Whether the config is described even when it is not set.
+    /// Whether DescribeConfigs lists this config even when it is not set.
     pub(crate) fn is_listed(&self) -> bool {
         !self.is_internal && self.mode != Mode::OnlyDynamic
     }

@@ -7,7 +7,7 @@ use super::Configs;
 use super::overrides::{ConfigOverrides, invalid};
 use super::table::{LISTENER, Resource};
 
-/// Security settings whose names do not contain `ssl` or `sasl`.
+/// The security settings that cannot be recognized by `ssl` or `sasl` in their name.
 const NAMES: [&str; 6] = [
     "connections.max.reauth.ms",
     "listener.security.protocol.map",
@@ -23,7 +23,8 @@ impl Configs {
         self.locks_security && is_startup_only(name)
     }
 
-    /// Rejects new values for locked configs. Deleting a stored value is allowed.
+    /// Rejects new values for security settings that are locked to their startup value. Deleting a
+    /// stored value is allowed.
     pub(super) fn check_locked(&self, owner: &str, new: &ConfigOverrides) -> Result<(), Refused> {
         let mut changes = self.overrides(Resource::Broker, owner).changes_to(new);
         match changes.find(|(name, value)| value.is_some() && self.is_locked(name)) {
@@ -34,7 +35,8 @@ impl Configs {
         }
     }
 
-    /// Warns about locked configs that an earlier version stored.
+    /// Warns about security settings that an earlier release stored as dynamic configs. The broker
+    /// ignores these stored values.
     pub(crate) fn warn_locked(&self) {
         for node in self.names(Resource::Broker) {
             let names = self.overrides(Resource::Broker, node).0.keys();

@@ -45,7 +45,8 @@ static LOGGER: &[Definition] = &[row("root", Text, OneOf(LEVELS), Dynamic, Some(
 /// The prefix of per-listener configs.
 pub(super) const LISTENER: &str = "listener.name.";
 
-/// Prefixes of configs that belong to a listener, a plugin or an older Kafka version.
+/// Name prefixes of the configs that are accepted at startup without validation. These configs
+/// belong to a listener, a plugin or an older Kafka version.
 const UNCHECKED_PREFIXES: [&str; 6] = [
     "config.providers.",
     "group.share.enable",
@@ -86,7 +87,8 @@ impl Resource {
         self.unknown_among(name, [].into_iter())
     }
 
-    /// Like `unknown`, but also considers the names in `more`.
+    /// Builds the error message for an unknown config. The suggested name can be a built-in config
+    /// or one of the names in `more`.
     pub(super) fn unknown_among<'a>(
         self,
         name: &str,
@@ -118,7 +120,7 @@ pub(super) fn is_foreign(name: &str) -> bool {
     UNCHECKED_PREFIXES.iter().any(|start| name.starts_with(start))
 }
 
-/// The config that `listener.name.LISTENER.CONFIG` sets for one listener.
+/// For a name of the form `listener.name.LISTENER.CONFIG`, returns the definition of `CONFIG`.
 pub(super) fn of_listener(name: &str) -> Option<&'static Definition> {
     let (_, config) = name.strip_prefix(LISTENER)?.split_once('.')?;
     Resource::Broker.find(config)

@@ -12,7 +12,7 @@ use super::{Configs, NO_OVERRIDES};
 pub(crate) type Values = BTreeMap<KafkaString, KafkaString>;
 
 impl Configs {
-    /// The values that are set on a topic.
+    /// Returns the normalized values of the configs that are explicitly set on a topic.
     pub(crate) fn set_on_topic(&self, topic: &str) -> Values {
         let overrides = self.overrides(Resource::Topic, topic).0.iter();
         overrides.map(|(name, entry)| (name.clone(), entry.used.clone())).collect()

@@ -56,8 +56,8 @@ impl GroupCoordinators {
         }
     }
 
-    /// Commits or aborts a transaction's offsets by writing a marker to `log`, which is partition
-    /// `index`.
+    /// Commits or aborts a transaction's offsets by writing a transaction marker. `log` must be the
+    /// log of partition `index` of `__consumer_offsets`.
     pub(crate) async fn write_marker(
         &self,
         log: &Arc<PartitionLog>,
@@ -65,8 +65,8 @@ impl GroupCoordinators {
         marker: Marker,
     ) -> Result<(), Error> {
         let service = self.get(index).await?;
-        // Do both under the service lock, so that memory and the log see the marker in the same
-        // order.
+        // Apply and queue the marker under the service lock, so that memory and the log see it in
+        // the same order.
         let receipt = service.with(|groups, _| {
             (!groups.has_resigned()).then(|| {
                 groups.apply_marker(&marker);

@@ -20,7 +20,7 @@ use crate::runtime::sync::{AsyncLock, back_off, start, with_timeout};
 /// How long a request waits for its coordinator before failing with a retriable error.
 const LOAD_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// A kind of coordinator, with its settings.
+/// A kind of coordinator (group, transaction or share), with its settings.
 pub(crate) trait CoordinatorKind: Send + Sync + Sized + 'static {
     const TOPIC: &'static str;
     type Service: Clone + Send + Sync + 'static;
@@ -43,11 +43,13 @@ pub(crate) trait CoordinatorKind: Send + Sync + Sized + 'static {
 pub(crate) struct StateLog {
     pub(crate) metadata: Arc<Metadata>,
     pub(crate) journal: Arc<Journal>,
-    /// The generation of the log from which the coordinator was loaded.
+    /// The log's generation when the coordinator was loaded. The generation increases whenever the
+    /// log fails, so a mismatch means that the coordinator must be reloaded.
     generation: AtomicU64,
 }
 
-/// The coordinators of one kind.
+/// All coordinators of one kind, such as the group coordinators. There is one for each partition of
+/// the kind's internal topic.
 pub(crate) struct Coordinators<K: CoordinatorKind> {
     pub(crate) kind: Arc<K>,
     pub(super) metadata: Arc<Metadata>,
@@ -60,13 +62,14 @@ struct Slot<K: CoordinatorKind> {
     kind: Arc<K>,
     state_log: Arc<StateLog>,
     service: K::Service,
-    /// The leader epoch in which the coordinator was loaded; `None` if it has resigned.
+    /// The leader epoch in which the coordinator was loaded, or `None` if it is not active.
     epoch: Lock<Option<i32>>,
     loading: AsyncLock,
 }
 
 impl StateLog {
-    /// Replays all stored batches. Writes are then accepted until one fails.
+    /// Calls `apply` for each stored batch. After the replay, the coordinator can write to the log
+    /// until a write fails.
     pub(crate) async fn replay(
         &self,
         apply: impl FnMut(&RecordBatch<'_>) -> Result<(), BatchReadError>,
@@ -139,7 +142,8 @@ impl<K: CoordinatorKind> Coordinators<K> {
         self.get(index).await
     }
 
-    /// The coordinator of a partition.
+    /// Returns the coordinator for partition `index` of the internal topic, loading it if
+    /// necessary.
     pub(crate) async fn get(&self, index: i32) -> Result<K::Service, ErrorCode> {
         let slot = self.slot(index)?;
         if !slot.is_loaded() {
@@ -157,7 +161,8 @@ impl<K: CoordinatorKind> Coordinators<K> {
         }
     }
 
-    /// The partitions that have a coordinator. The others have no state.
+    /// Returns the indexes of the internal topic's partitions that have a coordinator. All other
+    /// partitions contain no state.
     pub(crate) fn indexes(&self) -> Vec<i32> {
         self.slots.lock().keys().copied().collect()
     }
@@ -237,8 +242,9 @@ impl<K: CoordinatorKind> Slot<K> {
         self.loading.run(load).await
     }
 
-    /// Drives timers and writes, and reloads the coordinator after each failure. Reloading is eager
-    /// because transactions must complete even if no request arrives.
+    /// Runs the coordinator's timers and writes, and reloads the coordinator after each failure.
+    /// The reload does not wait for a request, because transactions must complete even if none
+    /// arrives.
     async fn supervise(self: Arc<Self>) {
         let monitor = &self.state_log.metadata.storage.monitor;
         let mut failures = 0;

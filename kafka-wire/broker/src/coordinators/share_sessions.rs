@@ -1,5 +1,5 @@
-//! Share sessions, which track the partitions that a member fetches from a node and its next
-//! request epoch.
+//! Share sessions. Each session tracks the partitions that one member fetches from one node, and
+//! the epoch expected in that member's next request.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Weak};
@@ -11,14 +11,15 @@ use kafka_wire::{ErrorCode, KafkaString};
 use crate::metadata::Metadata;
 use crate::runtime::locks::{Lock, Rank};
 
-/// The request epochs that open and close a session.
+/// The request epoch that opens a share session.
 pub(crate) const OPEN: i32 = 0;
+/// The request epoch that closes a share session.
 pub(crate) const CLOSE: i32 = -1;
 
-/// A group id and a member id.
+/// Identifies the member that owns a share session, as `(group id, member id)`.
 pub(crate) type Owner = (KafkaString, KafkaString);
 
-/// The sessions of each node.
+/// The open share sessions of all nodes.
 pub(crate) struct ShareSessions {
     by_node: Lock<BTreeMap<i32, BTreeMap<Owner, Session>>>,
     metadata: Arc<Metadata>,
@@ -27,15 +28,16 @@ pub(crate) struct ShareSessions {
 struct Session {
     next_epoch: i32,
     partitions: BTreeSet<PartitionId>,
-    /// The first partition that returned records in the last non-empty fetch.
+    /// The first partition that returned records in the last non-empty fetch. The next fetch starts
+    /// after this partition.
     served: Option<PartitionId>,
-    /// The coordinator that has the member's locks.
+    /// The coordinator that tracks the member's record acquisition locks.
     locks: ShareService<SharePartitions>,
     /// The connection that opened the session.
     connection: Weak<Lock<ConnectionSessions>>,
 }
 
-/// The sessions opened by a connection. They are closed when it disconnects.
+/// The share sessions that one connection has opened. They are closed when the client disconnects.
 #[derive(Default)]
 struct ConnectionSessions {
     sessions: Weak<ShareSessions>,
@@ -107,12 +109,14 @@ impl ShareSessions {
         })
     }
 
-    /// Records the first partition that returned records. A no-op if the session is closed.
+    /// Remembers `id` as the first partition that returned records in this fetch, so that the next
+    /// fetch starts after it. Does nothing if the session is closed.
     pub(crate) fn set_served(&self, key: (i32, &Owner), id: PartitionId) {
         let _ = self.with(key, |session| session.served = Some(id));
     }
 
-    /// Ends a session, and releases the records that its member holds in its partitions.
+    /// Closes a session, and releases the records that the member has acquired in the session's
+    /// partitions.
     pub(crate) fn close(&self, key: (i32, &Owner)) {
         self.close_if(key, |_| true);
     }

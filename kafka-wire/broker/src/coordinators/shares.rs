@@ -1,5 +1,6 @@
-//! Connects share coordinators to their logs. Membership is stored with the other groups, and
-//! partition state in a dedicated topic. Both are partitioned by group id.
+//! Connects share coordinators to their logs. Share group membership is stored in
+//! `__consumer_offsets`, like that of other groups, and partition state in `__share_group_state`.
+//! Both topics are partitioned by group id.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -30,7 +31,7 @@ pub(crate) struct Shares {
     metadata: Arc<Metadata>,
 }
 
-/// A factory for the empty share coordinator state that log replay then populates.
+/// Creates the empty state of a share coordinator, which is then filled by replaying the log.
 pub(crate) struct ShareKind<S>(Box<dyn Fn() -> S + Send + Sync>);
 
 /// A share state machine and the internal topic that stores it.
@@ -54,8 +55,8 @@ impl Shares {
         }
     }
 
-    /// Whether any share groups can exist. The state topic is created before the first group, so a
-    /// broker without that topic skips all share group work.
+    /// Whether any share groups can exist. `__share_group_state` is created before the first share
+    /// group, so a broker without that topic skips all share group work.
     pub(crate) fn are_in_use(&self) -> bool {
         let state = self.metadata.state();
         [SHARES_TOPIC, OFFSETS_TOPIC].iter().all(|topic| state.topics.get(topic).is_ok())
@@ -75,8 +76,8 @@ impl Shares {
         self.groups.of(id).await?.call(|groups, _| groups.members(id)).await
     }
 
-    /// Applies a group's new configs to its acquired records. Only loaded coordinators have
-    /// acquired records.
+    /// Applies a share group's changed configs to the records that its members have acquired.
+    /// Coordinators that are not loaded are skipped, because they have no acquired records.
     pub(crate) fn reconfigure(&self, group: &str) {
         for service in self.partitions.services() {
             let _ = service.with(|partitions, _| {

@@ -174,7 +174,8 @@ impl TransactionHost for BrokerTransactionHost {
     }
 }
 
-/// Treats a marker write as successful if the partition was deleted or has a newer marker.
+/// Treats a failed transaction marker write as successful if the marker is no longer needed,
+/// because the partition was deleted or already has a newer marker.
 fn ignore_obsolete_marker(written: Result<(), Error>) -> io::Result<()> {
     const NEEDLESS: [ErrorCode; 3] = [
         ErrorCode::UNKNOWN_TOPIC_OR_PARTITION,

@@ -12,7 +12,7 @@ use kafka_wire::records::{Batches, Decompressor, ReadCommitted};
 
 use crate::record::Record;
 
-/// The unconsumed records of one read.
+/// The records from one log read that a cursor has not returned yet.
 pub(super) struct ReadAheadBuffer {
     /// The remaining records of the last decoded batch.
     decoded: VecDeque<Record>,
@@ -20,8 +20,8 @@ pub(super) struct ReadAheadBuffer {
     offset: i64,
     batches: Bytes,
     filter: ReadCommitted,
-    /// The memory used by `decoded` when it was filled, in bytes. Like `read_bytes`, this does not
-    /// decrease as records are consumed.
+    /// The memory used by `decoded` when it was filled, in bytes. This value does not decrease as
+    /// records are consumed, and neither does `read_bytes`.
     decoded_bytes: usize,
     read_bytes: usize,
 }
@@ -105,8 +105,8 @@ impl ReadAhead {
         Self { by_id: BTreeMap::new(), last_id: 0, bytes: 0, max_bytes }
     }
 
-    /// Stores a buffer, evicting older ones as needed. The newest buffer is always kept, so a lone
-    /// cursor decodes a batch only once even if it exceeds the limit.
+    /// Stores a buffer, evicting older ones as needed. The newest buffer is kept even if it exceeds
+    /// the memory limit, so a lone cursor never decodes a batch twice.
     pub(super) fn keep(&mut self, buffer: ReadAheadBuffer) -> BufferId {
         self.bytes += buffer.bytes();
         while self.bytes > self.max_bytes

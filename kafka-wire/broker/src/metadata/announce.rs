@@ -25,8 +25,8 @@ const RESOURCES: &str = "Unknown Any Topic Group Cluster TransactionalId Delegat
 const OPERATIONS: &str = "Unknown Any All Read Write Create Delete Alter Describe ClusterAction \
     DescribeConfigs AlterConfigs IdempotentWrite CreateTokens DescribeTokens TwoPhaseCommit";
 
-/// The clients that made the pending changes, in log order. Batches are identified by their first
-/// record's value, because offsets are not assigned until the write.
+/// The clients that made the pending metadata changes, in log order. Each change is identified by
+/// the value of its first record, because it has no offset until it is written.
 #[derive(Default)]
 pub(super) struct Authors(Lock<VecDeque<(Bytes, Author)>>);
 
@@ -69,7 +69,8 @@ impl Authors {
     }
 }
 
-/// Logs what a durable batch is about to change in `state`.
+/// Writes audit log entries for a stored batch of metadata changes. `state` is the metadata before
+/// the batch is applied.
 pub(super) fn announce(state: &State, batch: &RecordBatch<'_>, authors: &Authors) {
     let mut decompressor = Decompressor::default();
     let Ok(records) = batch.records(&mut decompressor) else { return };

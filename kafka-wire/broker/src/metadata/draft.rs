@@ -24,11 +24,12 @@ use crate::metadata::topics::{
     METADATA_TOPIC, SHARES_TOPIC, TRANSACTIONS_TOPIC, check_name, is_internal,
 };
 
-/// The maximum number of partitions in an internal topic. They do not count toward
+/// The maximum number of partitions in an internal topic. Internal partitions do not count toward
 /// `max_partitions`.
 const MAX_INTERNAL_PARTITIONS: usize = 10_000;
 
-/// A metadata transaction. It sees all pending changes, and is not visible to clients.
+/// A set of metadata changes that is being built and will be stored atomically. A draft sees all
+/// earlier changes, even those that are not durable yet. Clients do not see the draft.
 pub(crate) struct Draft<'a> {
     state: &'a mut State,
     records: Result<Vec<Record>, Error>,
@@ -37,9 +38,9 @@ pub(crate) struct Draft<'a> {
 /// The replica placement for new partitions.
 #[derive(Debug)]
 pub(crate) enum ReplicaPlacement {
-    /// The cluster places `partitions` partitions with `replicas` replicas each.
+    /// The broker chooses the nodes for `partitions` partitions with `replicas` replicas each.
     Count { partitions: usize, replicas: usize },
-    /// The replicas of each partition.
+    /// An explicit list of replica node ids for each partition.
     Assigned(Vec<Vec<i32>>),
 }
 
@@ -79,7 +80,7 @@ impl<'a> Draft<'a> {
         }
     }
 
-    /// The layout given by the default partition count and replication factor.
+    /// The replica placement that uses the default partition count and replication factor.
     pub(crate) fn default_layout(&self) -> ReplicaPlacement {
         let partitions = self.configs.number("num.partitions");
         ReplicaPlacement::Count {
@@ -88,7 +89,8 @@ impl<'a> Draft<'a> {
         }
     }
 
-    /// Creates a topic and returns its id. With `validate_only`, only checks that it can.
+    /// Creates a topic and returns its id. With `validate_only`, only checks that the topic could
+    /// be created, and returns a nil id.
     pub(crate) fn create_topic(
         &mut self,
         name: &str,
@@ -126,8 +128,10 @@ impl<'a> Draft<'a> {
                 Err(Refused::new(ErrorCode::TOPIC_ALREADY_EXISTS, text))
             }
             Some(known) => {
-                let text =
-                    format!("topic {name} collides with {known}: `.` and `_` count as the same");
+                let text = format!(
+                    "topic {name} collides with the existing topic {known}, because `.` and `_` \
+                     are treated as the same character"
+                );
                 Err(Refused::new(ErrorCode::INVALID_TOPIC_EXCEPTION, text))
             }
             None => Ok(()),
@@ -218,7 +222,7 @@ impl<'a> Draft<'a> {
         }
     }
 
-    /// Writes the record of a partition with these replicas.
+    /// Writes the partition `record` with its replicas and ISR set to `replicas`.
     pub(crate) fn reassign(&mut self, mut record: PartitionRecord, replicas: Vec<i32>) {
         record.isr.clone_from(&replicas);
         record.replicas = replicas;
@@ -286,9 +290,11 @@ impl<'a> Draft<'a> {
         self.write(Change::Skipped(SkippedRecord { topic_id, partition_id, ranges }));
     }
 
-    /// Records that a partition and its index are compacted up to `clean`, along with the new byte
-    /// position of `start`. A no-op if the log start has moved, because its position is then
-    /// unknown until the next pass.
+    /// Records that a partition and its index are compacted up to `clean`. Also records the byte
+    /// position that the log start offset, `start`, has after compaction.
+    ///
+    /// Does nothing if the log start offset has moved in the meantime, because its byte position is
+    /// then unknown until the next compaction pass.
     pub(crate) fn set_compacted(
         &mut self,
         topic_id: Uuid,

@@ -30,7 +30,7 @@ pub(crate) struct Endpoint {
 #[derive(Debug, Clone)]
 pub(crate) struct Nodes {
     pub(crate) all: Vec<Node>,
-    /// Whether consumers are sent to a replica in their rack.
+    /// Whether consumers are redirected to fetch from a replica in their own rack.
     pub(crate) selects_by_rack: bool,
     /// The number of partitions placed so far, for round-robin placement.
     pub(crate) placed: usize,
@@ -96,7 +96,8 @@ impl Nodes {
         self.running().any(|node| node.id == id)
     }
 
-    /// The node advertised as the controller, although every node handles controller requests.
+    /// The id of the node that is advertised as the controller. In practice, every node handles
+    /// controller requests.
     pub(crate) fn controller(&self) -> i32 {
         self.running().next().map_or(-1, |node| node.id)
     }

@@ -3,8 +3,9 @@
 //! Fencing protects stored data, and the lease prevents stale responses. A new owner fences the
 //! metadata log, then waits for the lease period that the previous owner recorded.
 //!
-//! A restored store may have no record of recent startups. Counters that must never repeat
-//! therefore use the larger of the stored value and a value derived from the clock.
+//! A store that was restored from a backup may have no record of recent startups. Some counters,
+//! such as leader epochs and producer ids, must never repeat. They therefore start from the stored
+//! value or from a value derived from the clock, whichever is larger.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -25,16 +26,17 @@ use crate::runtime::clock::{duration, milliseconds};
 /// The ownership check interval when the lease is disabled.
 const OWNERSHIP_CHECK_INTERVAL: Duration = Duration::from_secs(5);
 
-/// The origin for clock-derived counters: 2020-01-01, in Unix milliseconds. Seconds since then fit
-/// in a leader epoch until 2087.
+/// The time from which clock-derived leader epochs and producer ids are counted: 2020-01-01, in
+/// Unix milliseconds. The number of seconds since then fits in a leader epoch until 2087.
 const ORIGIN: i64 = 1_577_836_800_000;
 const LATEST: i64 = 1000 * ((1 << 31) - (1 << 24));
 
-/// The number of producer ids per reservation. The clock-derived minimum id grows by this much per
-/// millisecond, so reservations made at different times never overlap.
+/// The number of producer ids that the broker reserves at a time. At startup, the lowest id is
+/// derived from the clock and grows by this amount per millisecond, so reservations made at
+/// different times never overlap.
 pub(crate) const IDS_PER_RESERVATION: i64 = 1 << 20;
-/// The lowest clock-derived producer id, which corresponds to the time `ORIGIN`. It is far above
-/// the ids of the original storage format, which reserved 2^40 ids per startup.
+/// The lowest producer id that can be derived from the clock; it corresponds to the time `ORIGIN`.
+/// It is far above any id in a store of the original format, which reserved 2^40 ids per startup.
 const FIRST_PRODUCER_ID: i64 = 1 << 61;
 
 /// The result of claiming the store.
@@ -45,7 +47,7 @@ pub(crate) struct Claim {
 }
 
 impl Metadata {
-    /// Rejects an empty store that is supposed to contain a restored backup.
+    /// Fails if `is_restored` is set but the store is empty.
     pub(crate) fn check_restore(&self, is_restored: bool) -> Result<(), Error> {
         if is_restored && self.journal.log.end_offset() == 0 {
             let text = "--restored (Config::with_restored) is set, but the store is empty; check the \
@@ -125,8 +127,8 @@ impl Metadata {
         claim.await?
     }
 
-    /// Records how long this broker may keep responding after it is fenced. All earlier leases must
-    /// have expired.
+    /// Stores this broker's lease period, which is how long it may keep responding after it is
+    /// fenced. Call this only after the leases of all earlier brokers have expired.
     pub(crate) async fn record_lease(&self, lease: Duration) -> Result<(), Error> {
         let lease_ms = milliseconds(lease);
         self.change(|draft| {
@@ -151,7 +153,8 @@ impl Metadata {
         Ok(())
     }
 
-    /// Starts three renewals per lease period, so that the lease survives one that hangs or fails.
+    /// Renews the lease three times per lease period, so that a single renewal that hangs or fails
+    /// does not lose the lease.
     pub(crate) async fn keep_lease(self: Arc<Self>) {
         let lease = &self.storage.lease;
         let mut had_lapsed = false;
@@ -173,7 +176,7 @@ impl Metadata {
     }
 }
 
-/// Reserves producer ids, none of which is below `lowest`.
+/// Reserves the next range of producer ids, starting at `lowest` or above.
 pub(crate) fn reserve_producer_ids(draft: &mut Draft<'_>, lowest: i64) -> Range<i64> {
     let first = draft.next_producer_id.max(lowest);
     let ids = first..first.saturating_add(IDS_PER_RESERVATION);
@@ -186,7 +189,8 @@ pub(crate) fn reserve_producer_ids(draft: &mut Draft<'_>, lowest: i64) -> Range<
     ids
 }
 
-/// Returns a leader epoch higher than any in the store and any used by a startup before `time`.
+/// Returns the leader epoch for this startup. It is higher than every stored epoch, and higher than
+/// the epoch of any startup before `time`.
 fn next_leader_epoch(draft: &Draft<'_>, time: i64) -> i32 {
     // In the original format, the transaction coordinator epoch was the leader epoch plus the
     // number of earlier startups.

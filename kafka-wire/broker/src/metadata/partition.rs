@@ -27,7 +27,7 @@ pub(crate) struct Partition {
     pub(crate) start: LogOffset,
     /// The end of the compacted range.
     pub(crate) clean: LogOffset,
-    /// Whether the index of the compacted range has not been shrunk yet.
+    /// Whether the index still needs to be shrunk for the range that is already compacted.
     pub(crate) has_long_index: bool,
     /// The end of the range that compaction has started to rewrite.
     pub(crate) rewritten: LogOffset,
@@ -53,8 +53,8 @@ impl Partition {
         }
     }
 
-    /// Checks that `node` is the leader and that the client's `epoch` is current. -1 matches any
-    /// epoch.
+    /// Checks that `node` is the leader and that `epoch`, the client's leader epoch, is current. An
+    /// `epoch` of -1 skips the epoch check.
     pub(crate) fn check_leader(&self, node: i32, epoch: i32) -> Result<(), ErrorCode> {
         let is_checked = epoch != -1 && self.replicas.contains(&node);
         match epoch.cmp(&self.epoch) {

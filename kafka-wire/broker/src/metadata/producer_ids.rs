@@ -14,7 +14,8 @@ impl ProducerIds {
         Self(Lock::new(Rank::Leaf, reserved))
     }
 
-    /// Takes up to `count` ids. If the pool is empty, the client retries.
+    /// Takes up to `count` ids from the pool. Returns an empty range if the pool is exhausted, in
+    /// which case the client retries.
     pub(crate) fn take(&self, count: i64) -> Range<i64> {
         let mut left = self.0.lock();
         let taken = left.start..left.end.min(left.start + count);

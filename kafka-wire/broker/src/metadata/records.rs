@@ -13,8 +13,8 @@ use uuid::Uuid;
 use crate::error::Error;
 use crate::log::batches::encode_error;
 
-/// A metadata change. Any other record type or version comes from a newer broker and causes startup
-/// to fail.
+/// A metadata change. If the log contains an unknown record type or version, a newer broker has
+/// written it, and startup fails.
 #[derive(Debug, Clone, KafkaMessage)]
 #[kafka(records)]
 pub(crate) enum Change {
@@ -49,8 +49,8 @@ pub(crate) struct StartRecord {
     /// The minimum leader epoch of every partition from this startup onward.
     #[kafka(versions = "1+")]
     pub(crate) leader_epoch: i32,
-    /// How long this or an earlier broker may keep responding after it is fenced. A clean shutdown
-    /// sets it to 0.
+    /// How long this broker, or an earlier one, may keep responding after it is fenced, in
+    /// milliseconds. A clean shutdown sets the value to 0.
     #[kafka(versions = "1+")]
     pub(crate) lease_ms: i64,
     /// Whether the cluster id was explicitly configured. Release 0.1.3 ignores this field and does
@@ -66,12 +66,13 @@ pub(crate) struct LogStartRecord {
     pub(crate) topic_id: Uuid,
     pub(crate) partition_id: i32,
     pub(crate) offset: i64,
-    /// The byte position of the log start: the total bytes appended before its batch, plus the
-    /// bytes that compaction has removed from the rest of the log.
+    /// The byte position of the log start offset. This is the number of bytes appended before the
+    /// batch at that offset, plus the number of bytes that compaction has removed from the rest of
+    /// the log.
     pub(crate) position: i64,
 }
 
-/// The records of a partition before an offset have been compacted.
+/// Marks a partition as compacted up to `offset`.
 #[derive(Debug, Clone, KafkaMessage)]
 #[kafka(metadata, api_key = 10_020, versions = "0", flexible = "0+", log = "__cluster_metadata")]
 pub(crate) struct CompactedRecord {
@@ -85,7 +86,7 @@ pub(crate) struct CompactedRecord {
     pub(crate) is_index_shrunk: bool,
 }
 
-/// A compaction is about to rewrite the records of a partition before an offset.
+/// Marks the start of a compaction pass that will rewrite a partition up to `offset`.
 #[derive(Debug, Clone, KafkaMessage)]
 #[kafka(metadata, api_key = 10_021, versions = "0", flexible = "0+", log = "__cluster_metadata")]
 pub(crate) struct RewrittenRecord {
@@ -130,7 +131,8 @@ pub(crate) enum Key<'a> {
     Quota(&'a ClientQuotaRecord),
 }
 
-/// The `StartRecord` version to write. Brokers that predate it reject the store.
+/// The `StartRecord` version to write, which is also the store's format version. A broker that does
+/// not know this version refuses to open the store.
 const FORMAT: i16 = 1;
 const REMOVED: u8 = 6;
 
@@ -204,8 +206,8 @@ impl Key<'_> {
     }
 }
 
-/// Concatenates strings using terminator bytes that never occur in UTF-8 and that distinguish null
-/// from empty.
+/// Concatenates strings, ending each with a byte that never occurs in UTF-8. A null string gets a
+/// different terminator, so that it cannot be confused with an empty string.
 fn texts<'a>(texts: impl IntoIterator<Item = Option<&'a KafkaString>>) -> Vec<u8> {
     let mut bytes = Vec::new();
     for text in texts {

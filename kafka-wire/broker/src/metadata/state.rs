@@ -17,7 +17,8 @@ use crate::metadata::partition::NO_LEADER;
 use crate::metadata::records::{Change, StartRecord};
 use crate::metadata::topics::{Topic, Topics};
 
-/// A quota entity: a name for each entity type. `None` is the default entity.
+/// The clients that a quota applies to, as a map from entity type (such as `user`) to name. A name
+/// of `None` means the default for that type.
 pub(crate) type QuotaEntity = BTreeMap<KafkaString, Option<KafkaString>>;
 
 /// The first producer id of a new cluster.
@@ -90,8 +91,8 @@ impl State {
         }
     }
 
-    /// Applies a change without side effects. Logs and coordinators are notified only once it is
-    /// durable.
+    /// Applies a change to this in-memory state only. Logs and coordinators are notified later,
+    /// once the change is durable.
     ///
     /// Fails only if the change has an unknown config resource type.
     pub(crate) fn apply(&mut self, change: &Change) -> Result<(), Refused> {

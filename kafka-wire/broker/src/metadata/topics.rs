@@ -19,7 +19,8 @@ pub(crate) const SHARES_TOPIC: &str = "__share_group_state";
 pub(crate) struct Topics {
     pub(crate) by_name: BTreeMap<KafkaString, Topic>,
     by_id: HashMap<Uuid, KafkaString>,
-    /// Topic names keyed by their metric name, in which `.` and `_` collide.
+    /// Topic names, keyed by the name with each `.` replaced by `_`. Used to detect topics that
+    /// would have the same name in Kafka's metrics.
     by_metric: HashMap<String, KafkaString>,
     /// The total number of partitions, excluding internal topics.
     pub(crate) partitions: usize,
@@ -36,8 +37,8 @@ pub(crate) struct Topic {
 }
 
 impl Topics {
-    /// Resolves a topic name from `id`, or returns `name` if `id` is nil, as in older request
-    /// versions.
+    /// Returns the name of the topic with this `id`. If `id` is nil, as it is in older request
+    /// versions, returns `name` instead.
     pub(crate) fn name<'a>(
         &'a self,
         name: &'a KafkaString,
@@ -74,12 +75,13 @@ impl Topics {
         self.by_metric.get(&name.replace('.', "_"))
     }
 
-    /// The partition of an internal topic that owns a group id or transactional id.
+    /// Returns the partition of the internal `topic` that a group id or transactional id maps to.
     pub(crate) fn partition_of(&self, topic: &str, id: &str) -> i32 {
         partition_for(id, self.get(topic).map_or(1, Topic::count))
     }
 
-    /// The leader of the id's partition, which is its coordinator.
+    /// Returns the node that coordinates a group id or transactional id. This is the leader of the
+    /// id's partition in the internal `topic`.
     pub(crate) fn coordinator(&self, topic: &str, id: &str) -> Result<i32, ErrorCode> {
         let leader =
             self.partition(topic, self.partition_of(topic, id)).map(|partition| partition.leader);
@@ -95,8 +97,9 @@ impl Topics {
         self.by_name.insert(topic.name.clone(), topic);
     }
 
-    /// Returns a partition, extending the topic if necessary. Partitions can arrive out of order,
-    /// because snapshots list them by last modification.
+    /// Returns a partition, first adding any missing partitions up to `index`. This is needed
+    /// because partition records can arrive out of order: a snapshot lists them by last
+    /// modification.
     pub(crate) fn ensure_partition(&mut self, id: Uuid, index: i32) -> Option<&mut Partition> {
         let topic = self.by_name.get_mut(self.by_id.get(&id)?)?;
         for missing in topic.count()..=index {

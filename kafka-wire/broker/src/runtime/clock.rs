@@ -1,4 +1,4 @@
-//! The broker's clock and id generator. Simulations replace both to be deterministic.
+//! The broker's clock and id generator. Simulation tests replace both, to make runs deterministic.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, AtomicU64, Ordering::Relaxed};

@@ -19,8 +19,11 @@ pub(crate) fn repeated<K: Copy + Eq + Hash>(keys: impl IntoIterator<Item = K>) -
     keys.into_iter().filter(|key| !seen.insert(*key)).collect()
 }
 
-/// Keeps the last entry for each partition in a request, as Kafka does. `split` returns a topic's
-/// key and entries. A topic may appear more than once.
+/// Removes duplicate partitions from a request and keeps the last entry for each, as Kafka does.
+/// Duplicates are also detected when a topic is listed more than once.
+///
+/// `split` returns a topic's name or id and its partition entries. `index` returns an entry's
+/// partition index.
 pub(crate) fn keep_last<T, K: Eq + Hash, P>(
     topics: &mut Vec<T>,
     split: impl Fn(&mut T) -> (K, &mut Vec<P>),

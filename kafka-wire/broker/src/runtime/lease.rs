@@ -14,7 +14,7 @@ use super::locks::{Lock, Rank};
 use super::sync::BoxFuture;
 
 pub(crate) struct OwnerLease {
-    /// Zero disables the lease, which makes it always valid.
+    /// The lease period. Zero disables the lease, which then always counts as valid.
     pub(crate) length: Duration,
     clock: Arc<Clock>,
     term: Lock<LeaseState>,
@@ -22,8 +22,8 @@ pub(crate) struct OwnerLease {
     lost: Notify,
 }
 
-/// A reading of both clocks. The monotonic clock may pause during suspend, and the wall clock can
-/// be set back.
+/// A reading of the monotonic clock and the wall clock. The lease needs both, because the monotonic
+/// clock may pause during suspend and the wall clock can be set back.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct ClockReading {
     monotonic: Instant,
@@ -32,10 +32,10 @@ pub(crate) struct ClockReading {
 
 #[derive(Debug, Clone, Copy)]
 enum LeaseState {
-    /// The lease is valid for one period from this time, when the last successful ownership check
-    /// began. After that, responses wait for the next successful check.
+    /// Holds the time at which the last successful ownership check began. The lease is valid for
+    /// one lease period from that time. After that, responses wait for the next successful check.
     Since(ClockReading),
-    /// No check has succeeded recently, so clients are disconnected until one does.
+    /// No ownership check has succeeded recently. Clients are disconnected until a check succeeds.
     Lost,
     /// The broker has permanently stopped responding.
     Ended,
@@ -55,8 +55,8 @@ impl OwnerLease {
         ClockReading { monotonic: Instant::now(), wall: self.clock.wall() }
     }
 
-    /// Renews the lease after a successful check that started at `began`. Returns whether it had
-    /// been lost.
+    /// Renews the lease after a successful ownership check that started at `began`. Returns `true`
+    /// if the lease had been lost and is now regained.
     pub(crate) fn renew(&self, began: ClockReading) -> bool {
         let mut term = self.term.lock();
         let was_lost = match *term {
@@ -70,8 +70,8 @@ impl OwnerLease {
         was_lost
     }
 
-    /// Marks the lease as lost, disconnecting clients until it is renewed. Returns whether it was
-    /// held.
+    /// Marks the lease as lost, which disconnects clients until the lease is renewed. Returns
+    /// `true` if the lease was held before this call.
     pub(crate) fn lose(&self) -> bool {
         let mut term = self.term.lock();
         let was_held = matches!(*term, LeaseState::Since(_));

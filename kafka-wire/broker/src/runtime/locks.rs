@@ -11,33 +11,36 @@ use std::sync::{Mutex, MutexGuard, PoisonError, RwLock, RwLockReadGuard, RwLockW
 /// call a coordinator while holding `Ahead` or a later lock.
 #[derive(Debug, Clone, Copy)]
 pub enum Rank {
-    /// The published offset of the metadata log. Held while notifying logs and coordinators of
-    /// changes.
+    /// The lock on the offset up to which the metadata log has been applied. Held while notifying
+    /// logs and coordinators of changes.
     Published,
-    /// The coordinators of one kind.
+    /// The lock on the table of coordinators of one kind, such as the group coordinators.
     Coordinators,
-    /// The metadata, including changes that are not durable yet.
+    /// The lock on the copy of the metadata that includes changes that are not durable yet.
     Ahead,
-    /// The share sessions of all nodes.
+    /// The lock on the share sessions of all nodes.
     ShareSessions,
-    /// The metadata that clients see. Recursive read locking can deadlock with a waiting writer.
+    /// The lock on the metadata that clients see. Do not read-lock it recursively, because that can
+    /// deadlock with a waiting writer.
     Visible,
-    /// The state of one log.
+    /// The lock on the state of one log.
     Log,
-    /// Any lock under which only the cache lock may be acquired.
+    /// An innermost lock. While holding it, a thread may acquire only the block cache lock.
     Leaf,
-    /// The block cache. Dropping an open log acquires it, which can happen under any other lock.
+    /// The lock on the block cache. It ranks last because dropping an open log acquires it, and
+    /// that can happen while any other lock is held.
     Cache,
 }
 
-/// A ranked mutex that ignores poisoning.
+/// A mutex with a rank in the lock order, which debug builds check. It ignores poisoning.
 #[derive(Debug)]
 pub struct Lock<T> {
     rank: Rank,
     mutex: Mutex<T>,
 }
 
-/// A ranked reader-writer lock that ignores poisoning.
+/// A reader-writer lock with a rank in the lock order, which debug builds check. It ignores
+/// poisoning.
 pub(crate) struct RankedRwLock<T> {
     rank: Rank,
     lock: RwLock<T>,

@@ -1,4 +1,5 @@
-//! Future combinators that avoid tasks and timers when the store returns immediately.
+//! Future combinators that avoid spawning a task or creating a timer when a store call completes
+//! immediately.
 
 use std::future::poll_fn;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -11,12 +12,14 @@ use tokio::sync::Notify;
 use tokio::task::{JoinHandle, unconstrained};
 use tokio::time::timeout;
 
-/// The number of partitions that a housekeeping job processes concurrently. This leaves half of the
-/// store read permits for clients.
+/// The number of partitions that a housekeeping job processes concurrently. This is half of the
+/// default `max_store_reads`, which leaves the other half of the concurrent store reads for
+/// clients.
 const MAX_CONCURRENT_JOBS: usize = 32;
 
-/// A boxed future, used to reduce compile time. An `async fn`, and everything it awaits or spawns,
-/// is recompiled in each crate that awaits it. A function that returns this type is compiled once.
+/// A boxed future, used to reduce compile time. Each crate that awaits an `async fn` recompiles
+/// that function and everything it awaits or spawns. A function that returns this type is compiled
+/// only once.
 pub(crate) type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 
 /// A running or completed future. Dropping this handle does not cancel it.
@@ -116,7 +119,8 @@ pub(crate) fn catch_panic<T>(work: impl FnOnce() -> T) -> Result<T, String> {
     })
 }
 
-/// Exponential backoff after consecutive failures: zero after the first, and capped at two seconds.
+/// Returns the delay before the next retry, given the number of consecutive failures. The delay is
+/// zero after the first failure, and then grows exponentially up to two seconds.
 pub(crate) fn back_off(failures: u32) -> Duration {
     match failures {
         0 | 1 => Duration::ZERO,
@@ -126,9 +130,9 @@ pub(crate) fn back_off(failures: u32) -> Duration {
 
 /// An async lock that runs one future at a time.
 ///
-/// Unlike tokio's mutex, it is unfair: it never hands the lock to a waiting future. A thread that
-/// blocks on it, as in the test cluster, therefore cannot deadlock with a waiter on the same
-/// thread.
+/// Unlike tokio's mutex, this lock is unfair: releasing it never hands it directly to a waiting
+/// future. This matters in the test cluster, where a thread can block on the lock. With a fair
+/// lock, that thread could deadlock with a future that is waiting on the same thread.
 #[derive(Debug, Default)]
 pub(crate) struct AsyncLock {
     is_taken: AtomicBool,

@@ -68,8 +68,9 @@ pub async fn check_store_with<S: Store>(
     check(first, second, Some(options)).await
 }
 
-/// Like [`check_store_with`], but with 8 rounds and no timeout, so it does not need timers. It does
-/// not check that an append at the wrong offset is rejected.
+/// Runs the store conformance tests like [`check_store_with`], but with 8 rounds and no timeout, so
+/// the runtime does not need timers. It skips the test that an append at the wrong offset is
+/// rejected.
 ///
 /// # Errors
 /// Returns the first violated rule. An unexpected store error counts as a violation of the rule

@@ -173,7 +173,7 @@ impl Stored {
         self.blocks.front().map_or(self.end, |first| first.offsets.start)..self.end
     }
 
-    /// The number of blocks that end at `offset` or before.
+    /// The number of blocks that end at or before `offset`.
     fn position(&self, offset: i64) -> usize {
         self.blocks.partition_point(|block| block.offsets.end <= offset)
     }

@@ -1,4 +1,5 @@
-//! One circuit breaker per topic. While it is open, no connection waits for the topic's validation.
+//! Per-topic circuit breakers for the validator. While a topic's breaker is open, no connection
+//! waits for the validation of that topic's batches.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -13,10 +14,12 @@ use crate::runtime::locks::Lock;
 
 /// The minimum time that a breaker stays open after a timeout.
 ///
-/// One successful probe does not prove recovery, because it may have hit the validator's cache.
-/// This delay gives the client time to retry the batch that hung, which it does within a second.
+/// One successful probe does not prove that the validator has recovered, because the result may
+/// have come from the validator's cache. This delay gives the client time to retry the batch that
+/// timed out. Clients retry within a second.
 const COOLDOWN: Duration = Duration::from_secs(2);
-/// How long a failure is remembered if no probe follows, for example because the producers have left.
+/// How long a validator failure is remembered if no further call tests the validator, for example
+/// because the producers have disconnected.
 pub(super) const EXPIRY: Duration = Duration::from_secs(60);
 
 /// The open breakers, by topic id.
@@ -29,24 +32,29 @@ struct Breaker {
     is_probing: bool,
 }
 
-/// How a batch is validated.
+/// Whether the validator is called for a batch, and whether the connection waits for the result.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Admission {
     /// The connection waits for the call.
     Wait,
-    /// The connection has spent its wait budget, so it waits at most this long.
+    /// The connection has already lost too much time to failed validator calls, so it waits at most
+    /// this long.
     WaitAtMost(Duration),
     /// The topic's breaker is open. The call runs in the background to detect recovery.
     TopicProbe,
-    /// The connection has spent its wait budget. The call runs in the background to test the topic.
+    /// The connection has already lost too much time to failed validator calls, so it does not
+    /// wait. The call runs in the background to find out whether the validator works for this
+    /// topic.
     ConnectionProbe,
-    /// The batch is rejected without a call, because a probe is already running.
+    /// The batch is rejected without calling the validator, because a background call (a probe) is
+    /// already running.
     Reject,
 }
 
 impl CircuitBreakers {
-    /// Returns `None` if the topic's breaker is closed. After [`Admission::TopicProbe`], call
-    /// [`end_probe`](Self::end_probe).
+    /// Decides how to handle a batch if the topic's breaker is open. Returns `None` if the breaker
+    /// is closed. If this returns [`Admission::TopicProbe`], call [`end_probe`](Self::end_probe)
+    /// when the probe finishes.
     pub(super) fn admit(&self, topic: &TopicInfo) -> Option<Admission> {
         let mut breakers = self.0.lock();
         let breaker = breakers.get_mut(&topic.id).filter(|it| it.is_open())?;

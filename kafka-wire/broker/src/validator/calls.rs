@@ -18,7 +18,7 @@ use crate::limits::Limits;
 use crate::runtime::locks::Lock;
 use crate::runtime::sync::{BoxFuture, Started, catch_panic_async, poll_once, start, with_timeout};
 
-/// The memory charged for a call in flight, in addition to its records.
+/// The memory reserved for each running validator call in addition to its records, in bytes.
 const CALL_OVERHEAD: usize = 4 << 10;
 
 /// A type-erased [`Validator`].
@@ -63,8 +63,8 @@ struct MemoryBudget {
 /// A validator call that has been started.
 pub(crate) struct Call {
     started: Started<ValidationResult>,
-    /// When the connection stops waiting. The call continues, because only its outcome shows whether
-    /// the validator works.
+    /// The time at which the connection stops waiting for the result. The call keeps running after
+    /// that, because its outcome shows whether the validator works.
     deadline: Instant,
 }
 
@@ -124,7 +124,8 @@ impl Calls {
         result?
     }
 
-    /// Calls the validator and records the outcome. The outer error means that the call timed out or
+    /// Calls the validator, and records the outcome in the circuit breaker and the connection's
+    /// wait budget. Returns the outer `Err` if the call timed out, took too long to fail, or
     /// exceeded the memory budget.
     async fn run_within_limits(
         &self,
@@ -134,7 +135,8 @@ impl Calls {
     ) -> Result<ValidationResult, BatchError> {
         let reserved = match admission {
             Admission::TopicProbe => Ok(self.topic_probe_memory.reserve(batch)?),
-            // This error is deferred, so that a topic that needs no lookup passes during any outage.
+            // Defer this error until after the first poll, so that a batch that the validator
+            // decides immediately still passes during an outage.
             Admission::ConnectionProbe => self.connection_probe_memory.reserve(batch),
             _ => Ok(self.memory.reserve(batch)?),
         };

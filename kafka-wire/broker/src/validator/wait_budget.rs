@@ -1,8 +1,9 @@
 //! Bounds the total time that one connection loses to failing validator calls.
 //!
-//! Circuit breakers alone would cost one timeout per topic, and quick failures never open them. So a
-//! connection may lose one timeout on a single topic, and about two on all topics together. After
-//! that, it waits for a topic only once a background probe has succeeded.
+//! Circuit breakers alone are not enough: a connection would still wait one timeout per topic, and
+//! quick failures never open a breaker. Each connection therefore has a *wait budget*. It may lose
+//! one timeout on a single topic, and about two timeouts on all topics together. After that, it
+//! waits for a topic's validation only once a background probe has succeeded.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -24,12 +25,12 @@ pub(super) struct WaitBudget {
     /// The total time spent waiting for failed calls. Each topic contributes at most one timeout,
     /// so that a single broken topic never affects the others.
     lost: Duration,
-    /// The time spent waiting for failed calls on topics that appeared to have recovered. Reaching
-    /// half a timeout indicates a new outage.
+    /// The time spent waiting for failed calls on topics that appeared to have recovered. When this
+    /// reaches half a timeout, a new outage is assumed to have begun.
     lost_again: Duration,
     last_failure: Option<Instant>,
-    /// When the last failed call counted in `lost` ended. Used to avoid counting the time of
-    /// overlapping calls twice.
+    /// The end time of the last failed call that was added to `lost`. It prevents the time of
+    /// overlapping calls from being counted twice.
     charged_until: Option<Instant>,
     has_warned: bool,
 }
@@ -117,8 +118,9 @@ impl WaitBudget {
         self.lost += topic.lost.min(timeout);
     }
 
-    /// Whether the topic's or the connection's wait budget is exhausted. The connection's limit is
-    /// 1.5 timeouts, because the last call can exceed it by a full timeout.
+    /// Whether the wait budget is exhausted, either for this topic or for the whole connection. The
+    /// connection's threshold is 1.5 timeouts, because the call that crosses it can add up to one
+    /// more full timeout.
     fn is_spent(&self, id: Uuid, timeout: Duration) -> bool {
         self.lost > timeout.saturating_add(timeout / 2)
             || self.topics.get(&id).is_some_and(|topic| topic.lost >= timeout)

@@ -11,7 +11,8 @@ use tokio::time::sleep_until;
 use crate::sync::{call, lock};
 use crate::transcript::Transcript;
 
-/// Longer than any test, but small enough to add to an `Instant` without overflow.
+/// The longest time that a crashed node stays in the metadata. It is longer than any test, but can
+/// be added to an `Instant` without overflow.
 const FOREVER: Duration = Duration::from_secs(1 << 28);
 
 #[derive(Clone)]
@@ -59,7 +60,8 @@ impl Crashes {
         self.fence();
     }
 
-    /// Removes expired nodes from the metadata. Holding the lock prevents a concurrent restart.
+    /// Removes the crashed nodes whose deadline has passed from the metadata. The `deadlines` lock
+    /// is held throughout, so that a node cannot be restarted at the same time.
     fn fence(&self) {
         let now = Instant::now();
         lock(&self.deadlines).retain(|node, deadline| {

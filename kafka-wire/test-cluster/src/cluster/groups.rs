@@ -1,4 +1,5 @@
-//! Clock control, and inspecting and waiting for groups and their offsets.
+//! Methods that advance the cluster's clock, inspect groups and their offsets, and wait for group
+//! changes.
 
 use std::time::Duration;
 
@@ -28,8 +29,8 @@ impl Cluster {
     /// Advances the cluster's clock, which otherwise ticks in real time. Sessions, transactions and
     /// offsets that become due expire before this returns.
     ///
-    /// This clock drives the coordinators, timestamps and crashed nodes. Fetches, faults and
-    /// connections use real time.
+    /// The cluster's clock drives the coordinators, timestamps and the removal of crashed nodes.
+    /// Fetches, faults and connections use real time.
     pub fn advance(&self, time: Duration) {
         self.note(format_args!("clock advanced by {time:?}"));
         self.crashes.advance(time);
@@ -157,8 +158,8 @@ impl Cluster {
         self.call(service.ask_as_host(version, request.into()))?.try_into().ok()
     }
 
-    /// Waits until `look` returns `Ok`. Its `Err` describes the current state for the timeout
-    /// message.
+    /// Waits until `look` returns `Ok`. An `Err` from `look` describes the current state, and is
+    /// included in the timeout message.
     fn wait<T: Send + 'static>(
         &self,
         what: String,

@@ -33,8 +33,8 @@ pub struct Record {
     pub headers: Vec<(Bytes, Option<Bytes>)>,
 }
 
-/// The part of a partition to read: about `max_bytes`, starting at `offset`. The read returns no
-/// records only at the end of the partition.
+/// The part of a partition to read: about `max_bytes` of records, starting at `offset`. The result
+/// is empty only at the end of the partition.
 #[derive(Clone, Copy)]
 pub(crate) struct Part {
     pub(crate) offset: i64,
@@ -136,8 +136,8 @@ impl Cluster {
         expect(appended, format_args!("append to {topic}-{partition}"))
     }
 
-    /// Returns a partition's records as `read_uncommitted` sees them, including aborted and open
-    /// transactions.
+    /// Returns the records that a `read_uncommitted` consumer would see in a partition, including
+    /// those of aborted and open transactions.
     #[must_use]
     #[track_caller]
     pub fn records(&self, topic: &str, partition: i32) -> Vec<Record> {
@@ -145,7 +145,7 @@ impl Cluster {
         expect(records, format_args!("read {topic}-{partition}"))
     }
 
-    /// The records of a partition as `read_committed` sees them.
+    /// Returns the records that a `read_committed` consumer would see in a partition.
     #[must_use]
     #[track_caller]
     pub fn committed_records(&self, topic: &str, partition: i32) -> Vec<Record> {
@@ -160,8 +160,8 @@ impl Cluster {
         expect(self.call(read_all(&self.controls, topic, false)), format_args!("read {topic}"))
     }
 
-    /// Waits until `read_committed` sees at least `count` records in a topic, which need not exist
-    /// yet. Returns all the records, ordered by partition.
+    /// Waits until a `read_committed` consumer would see at least `count` records in a topic. The
+    /// topic does not have to exist yet. Returns all the records, ordered by partition.
     pub fn wait_for_records(&self, topic: &str, count: usize) -> Wait<Vec<Record>> {
         let seen = Arc::new(AtomicUsize::new(0));
         let describe = {

@@ -17,7 +17,8 @@ impl Cluster {
         self.control.as_ref().map(|(url, _)| url.as_str())
     }
 
-    /// Starts the control server with a non-owning handle, which does not stop the cluster on drop.
+    /// Calls `start` to start the control server. `start` receives a second handle to this cluster,
+    /// which does not stop the cluster when it is dropped.
     pub(crate) fn with_control(
         self,
         start: impl FnOnce(Self) -> std::io::Result<(String, Runtime)>,
@@ -48,8 +49,9 @@ impl Cluster {
         Fault::active(self.interceptor.rules(), &self.runtime.handle)
     }
 
-    /// Closes all connections, restores the initial nodes and empty topics, and clears groups,
-    /// transactions, faults and the transcript.
+    /// Resets the cluster to its initial state. Closes all connections, restarts all nodes, and
+    /// recreates the initial topics without records. Also clears groups, transactions, faults and
+    /// the transcript.
     pub(crate) fn reset(&self) -> Result<(), Box<dyn std::error::Error>> {
         let mut ports = lock(&self.ports);
         ports.iter_mut().for_each(Port::close);

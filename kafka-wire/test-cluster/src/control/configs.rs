@@ -6,8 +6,9 @@ use super::input::{Input, configs};
 use super::reply::{Answer, Problem, Reply};
 use super::state::State;
 
-/// Kafka's resource type ids.
+/// Kafka's config resource type id for topics.
 const TOPIC: i8 = 2;
+/// Kafka's config resource type id for groups.
 const GROUP: i8 = 32;
 
 pub(super) fn of_topic(state: &State, topic: &str, input: &Input) -> Answer {

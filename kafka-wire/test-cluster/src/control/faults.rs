@@ -24,7 +24,8 @@ pub(super) const KEYS: &[&str] = &[
     "delay_ms",
     "throttle_ms",
 ];
-/// Maximum number of faults. Each is retained until it is deleted.
+/// The maximum number of faults set through the control server. A fault counts toward this limit
+/// until it is deleted.
 const MOST_FAULTS: usize = 10_000;
 
 pub(super) fn set(state: &State, _: &str, input: &Input) -> Answer {

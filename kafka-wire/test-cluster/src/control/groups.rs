@@ -62,7 +62,8 @@ pub(super) fn names(state: &State) -> Vec<String> {
     names
 }
 
-/// Returns the committed offsets. If an assigned partition has none, all its records count as lag.
+/// Returns a group's committed offset and lag for each partition. If an assigned partition has no
+/// committed offset, all its records count as lag.
 pub(super) fn positions(state: &State, group: &str) -> Vec<Position> {
     let asked =
         OffsetFetchRequestGroup { group_id: group.into(), topics: None, ..Default::default() };

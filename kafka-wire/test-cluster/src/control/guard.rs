@@ -16,7 +16,8 @@ const FETCH_SITE: HeaderName = HeaderName::from_static("sec-fetch-site");
 
 pub(super) struct Guard {
     is_loopback: bool,
-    /// Allowed hostnames. Any other name could be a DNS rebinding attack.
+    /// The hostnames allowed in the `Host` header. Any other name could come from a DNS rebinding
+    /// attack.
     names: Vec<String>,
     token: Option<String>,
 }
@@ -80,7 +81,8 @@ impl Guard {
     }
 }
 
-/// Strips the port, which can differ behind a container's port mapping.
+/// Returns the host part of `authority`. The port is ignored, because a container's port mapping
+/// can change it.
 fn host_of(authority: &str) -> Option<String> {
     Some(authority.parse::<Authority>().ok()?.host().to_ascii_lowercase())
 }

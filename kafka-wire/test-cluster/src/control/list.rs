@@ -8,7 +8,8 @@ use bytes::Bytes;
 use hyper::body::{Body, Frame, SizeHint};
 use serde_json::Value;
 
-/// Chunk size. An array that fits in one chunk is sent with a `Content-Length`.
+/// The size of each chunk of a streamed array, in bytes. An array that fits in one chunk is sent
+/// with a `Content-Length`.
 const CHUNK_BYTES: usize = 256 << 10;
 
 pub(super) type Elements = Box<dyn Iterator<Item = io::Result<Value>> + Send>;

@@ -90,7 +90,7 @@ fn mark_hidden_configs(message: &mut Value) {
     }
 }
 
-/// The unredacted trees of the request and response.
+/// Decodes the request and response frames into field trees. Secrets are not redacted.
 pub(super) fn trees(pair: &Pair) -> [Option<Tree<'_>>; 2] {
     let Pair { api, version, request, response, .. } = pair;
     let options = DecodeOptions::new();

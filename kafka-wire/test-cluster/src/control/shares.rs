@@ -14,7 +14,7 @@ pub(super) struct Position {
     topic: String,
     partition: i32,
     progress: Progress,
-    /// Number of records that have not been completed.
+    /// The number of records that the share group has not finished processing.
     pub(super) lag: i64,
 }
 

@@ -10,7 +10,7 @@ use kafka_wire::{ApiVersion, Codec, DecodeOptions, ErrorCode as E, KafkaMessage}
 
 use super::shares;
 
-/// Top-level Fetch errors (KIP-227).
+/// The fetch session errors, which a Fetch response reports at the top level (KIP-227).
 const OF_SESSION: [E; 3] = [
     E::FETCH_SESSION_ID_NOT_FOUND,
     E::INVALID_FETCH_SESSION_EPOCH,
@@ -31,7 +31,8 @@ const OF_PARTITION: [E; 12] = [
     E::UNKNOWN_TOPIC_OR_PARTITION,
     E::UNSTABLE_OFFSET_COMMIT,
 ];
-/// Metadata errors that concern one replica. Other errors are reported per topic.
+/// The errors that a Metadata response reports per partition, because they concern one replica.
+/// Other errors are reported per topic.
 const OF_REPLICA: [E; 2] = [E::LISTENER_NOT_FOUND, E::REPLICA_NOT_AVAILABLE];
 const OF_MEMBER: [E; 2] = [E::FENCED_INSTANCE_ID, E::UNKNOWN_MEMBER_ID];
 const OF_USER: [E; 2] = [E::DUPLICATE_RESOURCE, E::RESOURCE_NOT_FOUND];
@@ -136,7 +137,8 @@ fn in_parts(call: &Call<'_>, version: ApiVersion, code: E) -> Option<Outcome> {
         .or_else(|| refusal(call, version, code, reassignments))
 }
 
-/// Builds the error response and applies `edit` to it, if the response type is `R`.
+/// Builds the error response for `code` and applies `edit` to it. Returns `None` if `R` is not the
+/// response type of this request.
 fn refusal<R>(call: &Call<'_>, version: ApiVersion, code: E, edit: fn(&mut R)) -> Option<Outcome>
 where
     R: kafka_wire::Response + KafkaMessage + for<'de> Codec<'de> + Send + 'static,

@@ -12,7 +12,8 @@ const TRANSACTION: i8 = 1;
 #[derive(Debug, Default)]
 pub(crate) struct Names {
     pub(crate) topics: Vec<KafkaString>,
-    /// Partition indexes, each paired with the preceding topic in the request.
+    /// The partitions in the request, as pairs of topic name and partition index. Each index is
+    /// paired with the last topic that precedes it in the request.
     pub(super) partitions: Vec<(KafkaString, i64)>,
     pub(crate) groups: Vec<KafkaString>,
     pub(crate) transactional_ids: Vec<KafkaString>,

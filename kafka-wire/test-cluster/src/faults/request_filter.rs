@@ -19,7 +19,8 @@ pub(super) struct RequestFilter {
 }
 
 impl RequestFilter {
-    /// Whether a request matches. `names` is expensive, so it is evaluated last.
+    /// Whether a request with API key `key`, sent to node `id`, matches the filter. `names` is
+    /// expensive, so it is called only if the API and the node match.
     pub(super) fn selects<'a>(&self, key: ApiKey, id: i32, names: impl Fn() -> &'a Names) -> bool {
         let Self { api, node, topic, partition, group, transactional_id } = self;
         let is_partition = |index: i32, (of, named): &(KafkaString, i64)| {
@@ -61,7 +62,7 @@ impl RequestFilter {
         Some(format!("a {} request names no {name}", api_name(key)))
     }
 
-    /// Describes a topic or partition in the filter that does not exist yet.
+    /// Returns a message if the filter names a topic or partition that does not exist yet.
     pub(super) fn missing(&self, cluster_state: &ClusterState) -> Option<String> {
         let topic = self.topic.as_ref()?;
         if cluster_state.controls.leader(topic, 0).is_err() {

@@ -97,7 +97,8 @@ impl Rules {
         states.filter(|state| state.left.load(Relaxed) > 0).cloned().collect()
     }
 
-    /// Fires the oldest matching fault, and continues with the next while `passes_on` is set.
+    /// Fires the oldest fault that matches the request. If that fault has `passes_on` set, the next
+    /// matching fault fires too, and so on.
     pub(crate) fn fire(&self, call: &Call<'_>, context: &Context) -> Option<Firings> {
         let names =
             LazyCell::new(|| Names::of(call, context.version(), &self.cluster_state.controls));

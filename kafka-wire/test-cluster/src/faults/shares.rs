@@ -1,6 +1,7 @@
 //! Puts an injected error into the partitions of a ShareFetch or a ShareAcknowledge.
 //!
-//! The client advances its share session with each request, so the broker must still process it.
+//! The broker must still process the request, because the client advances its share session epoch
+//! with every request.
 
 use std::collections::BTreeSet;
 
@@ -9,7 +10,7 @@ use kafka_wire::ErrorCode as E;
 use kafka_wire::messages::*;
 use kafka_wire::server::{Call, Outcome};
 
-/// Top-level errors (KIP-932).
+/// The errors that ShareFetch and ShareAcknowledge responses report at the top level (KIP-932).
 const OF_SESSION: [E; 4] = [
     E::GROUP_AUTHORIZATION_FAILED,
     E::INVALID_SHARE_SESSION_EPOCH,
@@ -55,7 +56,7 @@ pub(super) async fn answer(mut call: Call<'_>, code: E, is_after: bool) -> Outco
     outcome
 }
 
-/// The partitions for which a fetch has acknowledgements.
+/// The partitions for which a ShareFetch request contains acknowledgements.
 fn acknowledged(request: &ShareFetchRequest) -> BTreeSet<PartitionId> {
     let ids = request.topics.iter().flat_map(|topic| {
         let partitions =

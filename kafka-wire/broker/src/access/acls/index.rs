@@ -22,7 +22,8 @@ pub(super) type Principals = BTreeMap<KafkaString, BTreeMap<Uuid, AclRule>>;
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Index {
     names: BTreeMap<KafkaString, Principals>,
-    /// The number of rules for each resource name length.
+    /// Counts the rules by the length of their resource name, so that a prefix lookup tries only
+    /// the lengths that are in use.
     lengths: BTreeMap<usize, usize>,
 }
 

@@ -23,11 +23,12 @@ type Batch = (Range<i64>, usize);
 
 #[derive(Default)]
 pub(super) struct Acquisition {
-    /// The batches from the first acquired record to the last.
+    /// The encoded batches to send, from the batch with the first acquired record through the batch
+    /// with the last.
     pub(super) bytes: Bytes,
     pub(super) acquired: Vec<AcquiredRecords>,
-    /// The offset to compare with the group's next offset before retrying. A retry can acquire
-    /// records only if the group's next offset is below this value.
+    /// Tells the caller when a retry is worthwhile: a retry can acquire records only if the group's
+    /// next offset is below this offset.
     pub(super) end: i64,
 }
 
@@ -100,8 +101,9 @@ pub(super) async fn acquire(
     Ok(Acquisition { bytes, acquired, end })
 }
 
-/// The offsets of the leading batches that fit in `allowance` bytes. Any nonzero allowance admits the
-/// first batch, so that an oversized batch cannot block the partition.
+/// Returns the offset ranges of the first batches that together fit in `allowance` bytes. If
+/// `allowance` is not zero, the first batch is always included, so that an oversized batch cannot
+/// block the partition.
 fn affordable(batches: &[Batch], allowance: usize) -> Vec<Range<i64>> {
     let mut total = 0;
     let fitting = batches.iter().take_while(|(_, size)| {
@@ -134,7 +136,8 @@ fn aborted(read: &ReadBatches) -> Vec<Range<i64>> {
     hidden
 }
 
-/// The byte range of the batches from the first acquired record to the last.
+/// Returns the byte range of the batches to send, from the batch with the first acquired record
+/// through the batch with the last.
 fn byte_range(batches: &[Batch], acquired: &[AcquiredRecords]) -> Range<usize> {
     let (Some(first), Some(last)) = (acquired.first(), acquired.last()) else { return 0..0 };
     let mut from = 0;

@@ -34,7 +34,7 @@ pub(super) struct Member<'a> {
     owner: Owner,
 }
 
-/// A partition that the request's node leads, with its log.
+/// A partition and its log. The node that received the request is the partition's leader.
 pub(super) struct LeaderPartition {
     pub(super) id: PartitionId,
     pub(super) log: Arc<PartitionLog>,
@@ -80,8 +80,8 @@ impl<'a> Member<'a> {
         (self.node, &self.owner)
     }
 
-    /// Checks that a partition exists. A missing partition is revealed only to members that may
-    /// read the topic.
+    /// Checks that a partition exists. A member that may not read the topic gets an authorization
+    /// error instead of learning that the partition is missing.
     pub(super) fn find(&self, id: PartitionId) -> Result<(), ErrorCode> {
         let exists = self.broker.state().topics.partition_by_id(id.0, id.1).is_ok();
         if exists { Ok(()) } else { self.led(id).map(drop) }
@@ -106,7 +106,8 @@ impl<'a> Member<'a> {
         opened.collect()
     }
 
-    /// Applies acknowledgements in one write, and returns each partition's code when that is durable.
+    /// Applies the acknowledgements in one write. Once the write is durable, returns an error code
+    /// for each partition.
     pub(super) async fn acknowledge(
         &self,
         all: Acknowledgements,

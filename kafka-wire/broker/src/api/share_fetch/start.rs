@@ -1,4 +1,5 @@
-//! Initializes a share group's start offset in partitions that it has not consumed before.
+//! Initializes a share group's start offset for each partition that the group has not consumed
+//! before.
 
 use std::collections::BTreeMap;
 

@@ -45,7 +45,8 @@ impl Configs {
             .try_for_each(|rule| rule(&after))
     }
 
-    /// Validates the durations that topics inherit, in whichever unit they were set.
+    /// Validates the broker-level retention and segment roll times that topics inherit, whether
+    /// they were set in hours, minutes or milliseconds.
     pub(crate) fn check_times(&self) -> Result<(), Refused> {
         require(self.inherited("retention.ms") != 0, || {
             "the retention time cannot be 0; write -1 to keep records forever".into()
@@ -56,7 +57,8 @@ impl Configs {
         })
     }
 
-    /// Returns a node's configs with the dynamic configs of `owner` replaced by `overrides`.
+    /// Returns a copy of the broker configs in which `overrides` replaces the dynamic configs of
+    /// the node `owner`. An empty `owner` means the cluster-wide configs.
     fn with(&self, owner: &str, overrides: &ConfigOverrides) -> Self {
         let node = if owner.is_empty() { self.only_node.as_str() } else { owner };
         let mut dynamic: BTreeMap<_, _> = ["", node]
@@ -132,7 +134,7 @@ impl Configs {
             "invalid max.connections.per.ip.overrides; write a list of HOST:COUNT".into()
         })?;
         require(self.text("max.connections.per.ip") != "0" || !overrides.is_empty(), || {
-            "max.connections.per.ip can be 0 only with max.connections.per.ip.overrides".into()
+            "max.connections.per.ip can be 0 only if max.connections.per.ip.overrides is set".into()
         })
     }
 
@@ -142,7 +144,8 @@ impl Configs {
     }
 }
 
-/// Checks that a client may set this config to this value on `owner`.
+/// Checks that a client may set the broker config `name` to `written` on the node `owner`, or
+/// cluster-wide if `owner` is empty.
 fn check_written(owner: &str, name: &str, written: &str) -> Result<(), Refused> {
     let own = Resource::Broker.find(name);
     require(own.is_none_or(|config| config.mode != Mode::ReadOnly), || {

@@ -18,8 +18,8 @@ impl From<StoreError> for Violation {
     }
 }
 
-/// Two simulated processes that alternate as owner. Epochs only increase, and only the current
-/// owner deletes logs, because a store may have a single epoch for all logs.
+/// Two simulated processes that take turns owning the store. A store may keep a single epoch for
+/// all its logs, so the epoch only ever increases, and only the current owner deletes logs.
 pub(super) struct Processes<'a, S> {
     first: &'a S,
     second: &'a S,
@@ -71,7 +71,7 @@ impl<'a, S: Store> Case<'a, S> {
         self.owner().open(&self.name, self.epoch()).await
     }
 
-    /// Opens the log in the other process, in the next epoch.
+    /// Makes the other process the owner, and opens the log there with the next epoch.
     pub(super) async fn take_over(&self) -> Result<S::Log, StoreError> {
         self.hand_over(1);
         self.open().await

@@ -13,9 +13,11 @@ const MAX_SLEEP: Duration = Duration::from_millis(500);
 
 #[derive(Debug, Clone, Copy)]
 pub(super) enum PausePoint {
-    /// After the call has returned `Pending` this many times, for example once per SQL statement.
+    /// Pauses after the call has returned `Pending` this many times. A SQL store, for example,
+    /// returns `Pending` once per statement.
     Waits(u32),
-    /// After this much time, which can also interrupt a single statement.
+    /// Pauses after this much time. This can interrupt a call in the middle of a single step, such
+    /// as a SQL statement.
     After(Duration),
 }
 

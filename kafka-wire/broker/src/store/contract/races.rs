@@ -8,8 +8,9 @@ use super::case::{Case, Violation, equal, is_fenced, read_all};
 use super::pause_points::{pause_points, sleep};
 use crate::store::{Block, Log, Store, StoreError};
 
-/// The number of blocks per write, and the size of each block.
+/// The number of blocks per write.
 const BLOCKS: i64 = 6;
+/// The size of each block, in bytes.
 const SIZE: usize = 256 << 10;
 
 impl<S: Store> Case<'_, S> {
@@ -144,8 +145,9 @@ impl<S: Store> Case<'_, S> {
         }
     }
 
-    /// Checks that an append stored all of `blocks` or none, and all of them if it succeeded. `end`
-    /// is the log's end offset after reopening.
+    /// Checks that an append was atomic: the log must contain either all of `blocks` or none of
+    /// them. If the append succeeded, it must contain all of them. `end` is the log's end offset
+    /// after reopening.
     async fn check_append(
         &self,
         log: &S::Log,
