@@ -29,14 +29,15 @@ pub struct Limits {
     pub max_waiting_bytes_per_log: usize,
     /// The maximum number of produced bytes queued across all logs. Defaults to 256 MiB.
     ///
-    /// The same limit applies separately to decompressed bytes waiting for a
-    /// [`Validator`](crate::Validator), plus 25% for topics on which the validator has timed out.
+    /// A separate budget of the same size limits the decompressed bytes waiting for a
+    /// [`Validator`](crate::Validator). An additional 25% is available for topics on which the
+    /// validator has timed out.
     pub max_waiting_bytes: usize,
-    /// The size of the block cache shared by all logs. Defaults to 64 MiB. Reads that outlive their
-    /// fetch request deliver their blocks to this cache, so leave space for them if the store is
-    /// slow.
+    /// The size of the block cache shared by all logs. Defaults to 64 MiB. If a store read finishes
+    /// after its fetch request has ended, its blocks go into this cache for the next fetch. With a
+    /// slow store, leave space for these blocks.
     ///
-    /// The same limit applies separately to the combined read-ahead buffers of all
+    /// A separate budget of the same size limits the combined read-ahead buffers of all
     /// [cursors](crate::Cursor).
     pub max_cached_bytes: usize,
     /// The maximum number of concurrent store reads, excluding metadata reads. Defaults to 64.
@@ -46,10 +47,12 @@ pub struct Limits {
     /// How long each startup step is retried while the store is failing. Defaults to 60 seconds.
     pub start_timeout: Duration,
     /// The timeout for each [`Validator`](crate::Validator) call. After a timeout, the topic's
-    /// batches are rejected until the validator recovers. A retriable error after a quarter of this
-    /// time also counts as a timeout. Defaults to 10 seconds.
+    /// batches are rejected until the validator recovers. A call that runs for at least a quarter
+    /// of this time and then returns a retriable error also counts as a timeout. Defaults to 10
+    /// seconds.
     pub validator_timeout: Duration,
-    /// `fetch.max.bytes`.
+    /// The maximum number of record bytes in a Fetch response: Kafka's `fetch.max.bytes` broker
+    /// config.
     pub(crate) max_fetch_bytes: i32,
 }
 
@@ -88,7 +91,8 @@ impl Limits {
 const MAX_ENTRIES: usize = 10_000;
 const MAX_NAME_BYTES: usize = 1000;
 
-/// Checks that an entry with these names can be added to a table that has `entries` entries.
+/// Checks the limits for adding an entry to the ACL, user, quota or config table. `entries` is the
+/// table's current size, and `names` are the names in the new entry.
 pub(crate) fn check_capacity<'a>(
     entries: usize,
     names: impl IntoIterator<Item = &'a str>,

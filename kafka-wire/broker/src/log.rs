@@ -1,4 +1,5 @@
-//! A partition log, which exclusively owns the partition's records and index in the store.
+//! A partition's log. It is the only code that accesses the partition's records and index in the
+//! store.
 //!
 //! - `write`: group commit. Writes are queued, and the task that finds the log idle becomes its
 //!   driver and combines the queued writes into one append.
@@ -60,7 +61,8 @@ use single_flight::Readers;
 use span::Spans;
 pub(crate) use write::{Appended, Job, Receipt};
 
-/// A log's failure count. State loaded in an earlier generation may be stale.
+/// A counter that increases each time a log fails. State that was loaded from the log in an earlier
+/// generation may be stale.
 pub(crate) type Generation = u64;
 
 /// A log offset and its byte position.
@@ -70,8 +72,9 @@ pub(crate) struct LogOffset {
     /// The byte position of the batch that contains `offset`, counted from the first byte ever
     /// appended.
     ///
-    /// In the compacted range, positions are instead counted backward from the end of that range.
-    /// Subtracting two positions therefore always gives the size of the data between them.
+    /// Compaction removes bytes, so positions in the compacted range are instead counted backward
+    /// from the end of that range. Subtracting two positions therefore always gives the size of the
+    /// data between them.
     pub(crate) position: i64,
 }
 
@@ -81,7 +84,7 @@ pub(crate) struct PartitionLog {
     /// Write queue capacity, with one permit per byte.
     queue_capacity: Arc<Semaphore>,
     state: Lock<LogState>,
-    /// Held during compaction and retention checks.
+    /// A lock that is held while the log is being compacted or checked for retention.
     pub(crate) cleaning: AsyncLock,
     this: Weak<Self>,
 }
@@ -105,12 +108,14 @@ pub(crate) struct LogState {
     pub(crate) producers: PartitionProducers,
     pub(crate) epochs: LeaderEpochCache,
     readers: Readers,
-    /// Incremented on every failure. State derived from the log must then be reloaded.
+    /// Incremented each time the log fails. Any state derived from the log must then be reloaded.
     pub(crate) generation: Generation,
-    /// Incremented on every unclean election, which invalidates cached facts about stored records.
+    /// The number of times an unclean election has truncated the log. When it changes, cached
+    /// information about the stored records is no longer valid.
     pub(crate) truncations: u64,
     corruption: CorruptionState,
-    /// `None` until the log is loaded. Readers keep using these handles after a failure.
+    /// The store handles for the records and the index, or `None` until the log is loaded. After a
+    /// failure, readers keep using these handles until the log is reopened.
     handles: Option<Handles>,
     health: Health,
     /// The number of consecutive failures.
@@ -119,7 +124,8 @@ pub(crate) struct LogState {
     is_driven: bool,
     is_writing: bool,
     spans: Spans,
-    /// This log's contribution to [`Storage::producers`].
+    /// The number of this log's producers that are included in the broker-wide count,
+    /// [`Storage::producers`].
     counted_producers: usize,
 }
 
@@ -185,13 +191,15 @@ impl PartitionLog {
         [name.clone(), LogName::own(&format!("{name}-index"))]
     }
 
-    /// Locks the state. Offsets and producers are valid only after [`load`](Self::load).
+    /// Locks the log's in-memory state. Its offsets and producer state are valid only after
+    /// [`load`](Self::load) has succeeded.
     #[track_caller]
     pub(crate) fn state(&self) -> Locked<'_, LogState> {
         self.state.lock()
     }
 
-    /// Loads the log from the store if necessary. Logs that a write is waiting for have priority.
+    /// Loads the log from the store, unless it is already loaded. Only a limited number of these
+    /// loads run concurrently, so that logs needed for a write have priority.
     pub(crate) async fn load(self: &Arc<Self>) -> Result<(), Error> {
         let mut turn = None;
         loop {
@@ -219,7 +227,8 @@ impl PartitionLog {
         self.run_maintenance(Box::new(|_, _| Box::pin(end_turn))).await.map(drop)
     }
 
-    /// Like `load`, but does not queue behind logs being opened for readers.
+    /// Loads the log for a write. Unlike `load`, this does not queue behind logs that are being
+    /// opened for readers.
     pub(crate) async fn load_for_write(self: &Arc<Self>) -> Result<(), Error> {
         if self.loaded().is_err() {
             self.settle().await?;
@@ -272,7 +281,8 @@ pub(crate) async fn load_all(logs: impl IntoIterator<Item = Arc<PartitionLog>>) 
     load_with(logs, |log| async move { log.load().await }).await;
 }
 
-/// Like `load_all`, for logs that a write is waiting for.
+/// Opens logs concurrently for a write. Unlike `load_all`, this does not queue behind logs that are
+/// being opened for readers.
 pub(crate) async fn load_all_for_write(logs: impl IntoIterator<Item = Arc<PartitionLog>>) {
     load_with(logs, |log| async move { log.load_for_write().await }).await;
 }
@@ -329,7 +339,8 @@ impl LogState {
         (self.end.position - self.start.position).try_into().unwrap_or(0)
     }
 
-    /// Makes durable blocks visible. The producer state must already include them.
+    /// Advances the log end past `blocks`, which must be durable, so that readers can see them. The
+    /// caller must already have applied the blocks to the producer state.
     fn extend(&mut self, storage: &Storage, blocks: &[Block]) -> Result<(), Error> {
         let mut has_marker = false;
         let mut size = 0;

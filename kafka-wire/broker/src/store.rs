@@ -14,7 +14,8 @@ pub(crate) mod memory;
 
 /// The name of the metadata log. The process that opens it with the highest epoch owns the store.
 pub(crate) const METADATA: &str = "metadata";
-/// The maximum number of sources in an error message, in case the source chain is cyclic.
+/// The maximum number of source errors to include in an error message. The limit guards against a
+/// cyclic source chain.
 const MAX_ERROR_SOURCES: usize = 32;
 
 /// A storage backend: a set of append-only logs. Implement the methods as `async fn`.
@@ -28,23 +29,24 @@ const MAX_ERROR_SOURCES: usize = 32;
 /// Methods must never block the thread, even before their first `.await`, because that code can run
 /// under a coordinator lock. Move blocking work to another thread.
 ///
-/// The broker renews its lease by calling [`offsets`](Log::offsets) on a
-/// [`Metadata`](LogKind::Metadata) log. Use a dedicated connection for this call: it must not queue
-/// behind reads, writes, `open` calls or the `offsets` call that follows each `open`. It must also
-/// reach the primary server, because a replica may not know about a newer owner.
+/// The broker periodically confirms that it still owns the store (renews its lease) by calling
+/// [`offsets`](Log::offsets) on a [`Metadata`](LogKind::Metadata) log. Use a dedicated connection
+/// for this call: it must not queue behind reads, writes, `open` calls or the `offsets` call that
+/// follows each `open`. It must also reach the primary server, because a replica may not know about
+/// a newer owner.
 ///
-/// A store may use a single epoch for all its logs. An `open` with a higher epoch then fences every
-/// handle from a lower epoch.
+/// A store may record one epoch for all its logs instead of one per log. In that case, opening any
+/// log with a higher epoch fences all handles that were opened with a lower epoch.
 pub trait Store: Send + Sync + 'static {
     /// An open log.
     type Log: Log;
 
     /// Opens a log for a writer in `epoch`, or creates it with the offsets `0..0`.
     ///
-    /// The log must durably record the highest epoch it has seen. Once this returns, no append or
-    /// replacement through an earlier handle may take effect, in any process, even if that call
-    /// failed or was cancelled. This also applies to handles with the same epoch, because the
-    /// broker reopens a log after each failure.
+    /// The log must durably record the highest epoch it has seen. Once this call returns, all
+    /// earlier handles to the log must be fenced, in every process: none of their appends or
+    /// replacements may take effect, including calls that failed or were cancelled. This also
+    /// applies to handles with the same epoch, because the broker reopens a log after each failure.
     ///
     /// Do not wait for an earlier handle or for its locks, because its process may be frozen.
     ///
@@ -99,7 +101,8 @@ pub trait Log: Send + Sync + 'static {
     /// Appends the blocks atomically, and returns once they are durable.
     ///
     /// `blocks` is never empty and starts at the log's end offset. The total size is at most 8 MiB,
-    /// except that a larger record batch is appended alone and unsplit.
+    /// unless a single record batch is larger. Such a batch is never split, and is appended by
+    /// itself.
     ///
     /// Return an error of any kind if the append does not start at the log's end offset. This
     /// happens only if the storage has lost writes, for example after restoring a backup, and the
@@ -118,9 +121,9 @@ pub trait Log: Send + Sync + 'static {
     ///
     /// If the storage verifies its own checksums and will not return corrupt data, return
     /// [`Damaged`](StoreError::Damaged). The broker then probes individual blocks with a
-    /// `max_bytes` of 1. A probe should not touch other blocks, because an operator can choose to
-    /// discard every offset that fails. If you know where the corrupt block ends, return
-    /// [`DamagedUntil`](StoreError::DamagedUntil) instead.
+    /// `max_bytes` of 1. Such a read should not touch other blocks: if it fails because of a
+    /// neighboring block, an operator may choose to discard readable data. If you know where the
+    /// corrupt block ends, return [`DamagedUntil`](StoreError::DamagedUntil) instead.
     fn read(
         &self,
         offset: i64,
@@ -133,8 +136,9 @@ pub trait Log: Send + Sync + 'static {
     /// Trimming only frees space, so a store may keep some of these blocks. A delayed trim is
     /// harmless, even from a fenced handle, as long as the log keeps its epoch and end offset.
     ///
-    /// If a corrupt block cannot be removed, leave it behind and remove the later ones. If its start offset is
-    /// unreadable, [`offsets`](Self::offsets) may start at 0.
+    /// If a corrupt block cannot be removed, leave it in place and remove the later blocks. If that
+    /// block's start offset is unreadable, the range that [`offsets`](Self::offsets) returns may
+    /// start at 0.
     fn trim(&self, offset: i64) -> impl Future<Output = Result<(), StoreError>> + Send;
 
     /// Atomically replaces stored blocks with blocks that cover the same offsets, and returns once
@@ -159,7 +163,7 @@ pub struct Block {
     pub bytes: Bytes,
 }
 
-/// Omits the bytes, which may contain secrets.
+/// Prints only the block's offsets and size, because its bytes may contain secrets.
 impl fmt::Debug for Block {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "Block({:?}, {} bytes)", self.offsets, self.bytes.len())

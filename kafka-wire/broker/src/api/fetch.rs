@@ -1,4 +1,4 @@
-//! Fetch.
+//! The Fetch request handler.
 
 use std::sync::Arc;
 
@@ -69,7 +69,7 @@ fn throttled(mut response: FetchResponse, wait_ms: i32) -> Answer<FetchResponse>
 }
 
 /// Long-polls until `min_bytes` are available or `max_wait_ms` expires. Returns the response, the
-/// size of its records and their memory reservation.
+/// size of its records in bytes, and the memory reserved for those records.
 async fn wait_for_records(
     broker: &Broker,
     request: &FetchRequest,
@@ -121,7 +121,7 @@ fn size(bytes: i32) -> usize {
     usize::try_from(bytes).unwrap_or_default()
 }
 
-/// The sum of the per-partition limits.
+/// Returns the sum of `partition_max_bytes` over all partitions in the request.
 fn max_record_bytes(request: &FetchRequest) -> usize {
     let partitions = request.topics.iter().flat_map(|topic| &topic.partitions);
     let limits = partitions.map(|asked| size(asked.partition_max_bytes));
@@ -136,12 +136,14 @@ struct FetchAttempt<'a> {
     only_committed: bool,
     /// The request's `max_bytes`, capped by the broker limit, the quota and the available memory.
     budget: usize,
-    /// The number of record bytes.
+    /// The number of record bytes added to the response so far.
     bytes: usize,
-    /// The bytes that count towards `min_bytes`.
+    /// The number of bytes that count towards the request's `min_bytes`. This can exceed `bytes`,
+    /// because a partition with more data available counts with its full size limit.
     available: usize,
-    /// Whether to respond immediately, because the request is empty or a partition requires client
-    /// action.
+    /// Whether to respond without waiting for more data. This is set if the request names no
+    /// partitions, or if the client must act on a partition's result, such as an error or a
+    /// redirect.
     is_final: bool,
 }
 
@@ -149,7 +151,7 @@ struct FetchAttempt<'a> {
 struct PendingPartition {
     log: Arc<PartitionLog>,
     read: Read,
-    /// The visible end offset before the read.
+    /// The partition's end offset as visible to this consumer, taken before the read started.
     end: i64,
     /// The preferred read replica to redirect the client to.
     preferred: Option<i32>,
@@ -174,7 +176,7 @@ impl<'a> FetchAttempt<'a> {
         }
     }
 
-    /// Caps `min_bytes` at the budget, as Kafka does.
+    /// Returns the request's `min_bytes`, capped at the response size limit, as in Kafka.
     fn min_bytes(&self) -> usize {
         size(self.request.min_bytes).min(self.budget)
     }
@@ -325,8 +327,8 @@ impl<'a> FetchAttempt<'a> {
     }
 }
 
-/// Checks authorization and leadership. Returns the log and the leader epoch at the time of the
-/// check.
+/// Checks that the client may read the partition and that this node may serve it. Returns the
+/// partition's log and its leader epoch at the time of the check.
 fn admit(
     state: &State,
     context: &Context,

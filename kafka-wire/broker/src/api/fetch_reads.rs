@@ -18,7 +18,8 @@ use crate::log::single_flight::{AppendedBytes, Read, ReadId, SharedRead};
 use crate::log::{PartitionLog, ReadBatches, ReadRequest};
 use crate::runtime::clock::duration;
 
-/// A read that takes longer than this is slow, and no longer delays other partitions.
+/// How long a fetch waits for one partition's read. After this time, the read counts as slow, and
+/// the fetch can respond with the other partitions' records.
 const SLOW_READ_THRESHOLD: Duration = Duration::from_millis(500);
 /// The upper limit on `max_wait_ms`.
 const MAX_WAIT: Duration = Duration::from_secs(60);
@@ -28,11 +29,13 @@ pub(super) struct FetchReads {
     /// When the request's `max_wait_ms` expires.
     pub(super) deadline: Instant,
     round_began: Instant,
-    /// Bytes appended since the round began, so that no wakeup is lost between reading and waiting.
+    /// Counts the bytes appended to the requested partitions since the round began. Counting starts
+    /// before the reads, so that an append between reading and waiting still wakes the request.
     pub(super) appended: Arc<AppendedBytes>,
     /// The remaining response budget, in bytes.
     budget: usize,
-    /// The bytes that this round expects from pending store reads, excluding slow reads.
+    /// The total number of bytes requested by this round's pending store reads. Reads that have
+    /// exceeded the slow-read threshold are not counted.
     expected: usize,
     /// Whether a read in this round has already returned records.
     has_records: bool,
@@ -74,11 +77,13 @@ impl FetchReads {
         self.earlier = std::mem::take(&mut self.running);
     }
 
-    /// Decides whether a Fetch leaves a partition unread because its next batch exceeds `limit`.
+    /// Returns whether a Fetch should skip reading a partition for now, because the batch at
+    /// `offset` is oversized: larger than the partition's size limit, `limit`.
     ///
     /// Only the first batch of a response may exceed its partition's limit (KIP-74), so any other
-    /// oversized batch would be read and then discarded. The batch that follows an oversized one is
-    /// probably oversized too, and is read only while the read-ahead budget lasts.
+    /// oversized batch would be read and then discarded. A batch that follows a known oversized
+    /// batch is probably oversized too. It is read ahead into the cache only while the read-ahead
+    /// budget lasts.
     pub(super) fn defer_oversized(
         &mut self,
         log: &PartitionLog,
@@ -96,8 +101,8 @@ impl FetchReads {
         is_wasted && !log.is_cached(offset)
     }
 
-    /// Starts or joins a read, limited to the remaining response budget. If the budget is
-    /// exhausted, only opens the log.
+    /// Starts a read of `log`, or joins an identical read that is in progress. The read is limited
+    /// to the remaining response budget. If no budget remains, this only opens the log.
     pub(super) fn start(&mut self, log: &Arc<PartitionLog>, mut read_request: ReadRequest) -> Read {
         // Request at most one response's worth of data from the store. Cache hits are exempt.
         let is_free = self.expected == 0 || log.is_cached(read_request.offset);
@@ -123,7 +128,8 @@ impl FetchReads {
         read
     }
 
-    /// Waits until every read has completed or become slow, for at most [`SLOW_READ_THRESHOLD`] per round.
+    /// Waits until every read has either completed or run for longer than [`SLOW_READ_THRESHOLD`].
+    /// The total wait in one round is also limited to that threshold.
     pub(super) async fn wait(&self) {
         for read in self.running.values() {
             let late = read.began.min(self.round_began) + SLOW_READ_THRESHOLD;
@@ -153,8 +159,8 @@ impl FetchReads {
 
     /// Returns the deadline for a response that contains `bytes` of records so far.
     ///
-    /// An empty response waits for pending reads even if `max_wait_ms` is 0. Without that wait,
-    /// such a client could fetch only cached records.
+    /// An empty response waits for pending reads even if `max_wait_ms` is 0. Otherwise, a client
+    /// with that setting could fetch only cached records.
     pub(super) fn end(&self, bytes: usize) -> Instant {
         match self.may_fill(bytes) {
             true => self.deadline.max(self.began + SLOW_READ_THRESHOLD),

@@ -1,5 +1,6 @@
-//! Produce. The handler returns once every batch is queued, and the response is sent once they are
-//! durable. Pipelined requests therefore stay in order but can share a group commit.
+//! The Produce request handler. It returns as soon as every batch is queued, and the response is
+//! sent later, when the batches are durable. Pipelined requests therefore stay in order but can
+//! share a group commit.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -41,7 +42,8 @@ const MIN_TIMEOUT: Duration = Duration::from_secs(1);
 /// Longer Produce timeouts are lowered to this value.
 const MAX_TIMEOUT: Duration = Duration::from_secs(120);
 
-/// The minimum memory charged per record error, including its message and encoded form.
+/// The minimum number of bytes that each per-record error counts against a request's memory budget.
+/// This covers the error's message and its encoded form.
 const RECORD_ERROR_BYTES: usize = 256;
 
 /// A validated batch that is not queued yet.
@@ -67,7 +69,7 @@ enum ValidationOutcome {
     Failed(ErrorCode),
 }
 
-/// A batch in its log's queue.
+/// A batch that is in its log's write queue, waiting to become durable.
 struct QueuedBatch {
     place: (usize, usize),
     receipt: Receipt,
@@ -140,8 +142,8 @@ fn request_timeout(request: &ProduceRequest) -> Duration {
     duration(request.timeout_ms).clamp(MIN_TIMEOUT, MAX_TIMEOUT)
 }
 
-/// Authorizes the transactional id if the request has a transactional batch. Returns whether it has
-/// one.
+/// Returns whether the request contains a transactional batch. If it does, also checks that the
+/// client is authorized to use the transactional id.
 fn authorize_transaction(
     broker: &Broker,
     request: &ProduceRequest,
@@ -162,7 +164,8 @@ fn authorize_transaction(
 }
 
 impl Broker {
-    /// Returns a response with the errors so far, and the batches that are valid.
+    /// Validates the records for every partition in the request. Returns the valid batches, and a
+    /// response in which the rejected partitions already have their errors.
     async fn validate_all(
         &self,
         request: &ProduceRequest,
@@ -183,7 +186,8 @@ impl Broker {
                 let place = (topic_number, number);
                 let verdict = self.validate(request, context, topic, data, place, &mut info).await;
                 let answer = match verdict {
-                    // Over budget. The client retries this batch without the ones that fit.
+                    // This batch exceeds the remaining memory budget. The client will retry it
+                    // without the batches that were accepted.
                     ValidationOutcome::Accepted(valid)
                         if valid.batch.size() > capacity && !all.is_empty() =>
                     {
@@ -284,8 +288,8 @@ impl Broker {
         })
     }
 
-    /// Verifies with the transaction coordinator each batch that is its transaction's first write
-    /// to a partition. Stores the result in the batch's `verified` field.
+    /// Asks the transaction coordinator to verify transactional batches. Only a transaction's first
+    /// write to a partition needs verification. Stores each result in the batch's `verified` field.
     async fn verify_all(
         &self,
         transactional_id: &str,
@@ -326,7 +330,8 @@ impl Broker {
     }
 }
 
-/// Runs the checks that do not depend on the records. Returns the topic name and the log.
+/// Runs the checks for one partition that do not depend on its records, such as authorization and
+/// leadership. Returns the topic name and the partition's log.
 fn admit<'a>(
     state: &'a State,
     request: &ProduceRequest,
@@ -487,8 +492,8 @@ fn refusal(index: i32, error_code: ErrorCode) -> PartitionProduceResponse {
     }
 }
 
-/// Builds the response for a partition rejected before validation, with a leader hint if another
-/// node leads it.
+/// Builds the response for a partition that was rejected before its records were validated. If
+/// another node is the partition's leader, the response includes a leader hint.
 fn failed(
     state: &State,
     context: &Context,

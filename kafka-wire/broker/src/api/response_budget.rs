@@ -4,12 +4,13 @@ use kafka_wire::server::{__Reservation, Answer, Context};
 use tokio::select;
 use tokio::time::{Instant, sleep_until};
 
-/// An optional reservation from `queued_max_response_bytes`. A fetch releases it while waiting for
-/// appends.
+/// The memory reserved for one fetch response, taken from the server's `queued_max_response_bytes`
+/// limit. It is empty if no memory was available. A fetch releases its reservation while it waits
+/// for appends.
 #[derive(Default)]
 pub(super) struct ResponseBudget {
     reservation: Option<__Reservation>,
-    /// The number of bytes granted, if less than requested.
+    /// The number of bytes granted, or `None` if the full requested amount was granted.
     limit: Option<usize>,
 }
 

@@ -31,8 +31,9 @@ pub(crate) fn encode_batch<'a>(
     builder.build().map_err(encode_error)
 }
 
-/// Builds a block for `offsets` that contains one keyless record, whose value is the
-/// version-prefixed `message`. Wrapping it in a batch gives it a checksum like any other block.
+/// Builds a block that covers `offsets` and stores `message`. The message is encoded with a version
+/// prefix, as the value of a single record without a key. Wrapping it in a record batch gives the
+/// block a checksum, like any other block.
 pub(crate) fn block_of<'de, M: KafkaMessage + Codec<'de>>(
     offsets: std::ops::Range<i64>,
     message: &M,

@@ -16,7 +16,8 @@ use crate::store::Block;
 const INDEX_READ_BYTES: usize = 64 << 10;
 
 impl PartitionLog {
-    /// Calls `visit` on each batch that overlaps `offsets`, until it breaks with a value.
+    /// Calls `visit` on each batch that overlaps `offsets`. If `visit` returns `Break`, stops and
+    /// returns the break value.
     pub(crate) async fn scan<T>(
         &self,
         offsets: Range<i64>,
@@ -60,7 +61,8 @@ impl PartitionLog {
         Ok(None)
     }
 
-    /// Returns the aborted transactions that overlap `offsets`, in marker order.
+    /// Returns the aborted transactions that overlap `offsets`, in the order of their abort
+    /// markers.
     pub(crate) async fn aborted(
         &self,
         offsets: Range<i64>,
@@ -131,8 +133,9 @@ impl PartitionLog {
         Ok(stored)
     }
 
-    /// Reads records from the store, up to the next skipped range. Returns a placeholder if the
-    /// read starts in a skipped range.
+    /// Reads records from the store, stopping before the next range that was skipped because of
+    /// corruption. If the read starts in a skipped range, returns an empty placeholder block for
+    /// that range.
     async fn read_stored(
         &self,
         records: &Handle,
@@ -174,7 +177,8 @@ impl PartitionLog {
         self.state().handles.as_ref().is_some_and(|handles| handles.records.is_cached(offset))
     }
 
-    /// Returns low-priority handles for readers.
+    /// Returns the store handles for consumer and background reads. Reads through these handles
+    /// have lower priority than reads that a pending write depends on.
     pub(super) fn handles(&self) -> Result<Handles, Error> {
         let mut handles = self.state().handles.clone().ok_or(ErrorCode::NOT_LEADER_OR_FOLLOWER)?;
         (handles.records.is_low_priority, handles.index.is_low_priority) = (true, true);
@@ -193,8 +197,8 @@ impl PartitionLog {
         error
     }
 
-    /// Fails if `offset` is no longer in the log. This distinguishes concurrent deletion from store
-    /// failure.
+    /// Fails if `offset` is no longer in the log. After a failed read, this tells whether the
+    /// records were deleted concurrently or the store really failed.
     fn check_readable(&self, offset: i64) -> Result<(), ErrorCode> {
         let state = self.state();
         if state.is_closed() {

@@ -19,7 +19,7 @@ type Key = (LogId, i64);
 
 #[derive(Debug)]
 pub(crate) struct Cache {
-    /// Each block with its key in `arrivals`.
+    /// The cached blocks. Each is stored with its arrival number, which is its key in `arrivals`.
     blocks: BTreeMap<Key, (u64, Block)>,
     arrivals: BTreeMap<u64, Key>,
     next_number: u64,
@@ -44,8 +44,8 @@ impl Cache {
         self.next_number
     }
 
-    /// Returns consecutive blocks from the start of `offsets`, up to and including the block that
-    /// reaches `max_bytes`. The bytes are not copied.
+    /// Returns consecutive cached blocks, starting with the block that contains the start of
+    /// `offsets`. The last block returned may exceed `max_bytes`. The bytes are not copied.
     pub(super) fn get(&self, log: LogId, offsets: &Range<i64>, max_bytes: usize) -> Vec<Block> {
         let mut found: Vec<Block> = Vec::new();
         let mut bytes = 0;

@@ -1,7 +1,8 @@
 //! Tracks the corrupt record blocks of a log, and the offsets skipped because of them.
 //!
-//! A skipped block reads as an empty batch. A single read never extends past it, because it may
-//! have contained a transaction marker that the consumer would wait for forever.
+//! A skipped block is returned to readers as an empty batch. A single read never continues past a
+//! skipped block, because the block may have contained a transaction marker, and the consumer would
+//! wait for that marker forever.
 
 use std::ops::Range;
 
@@ -18,8 +19,9 @@ use crate::store::Block;
 pub(super) struct CorruptionState {
     /// The offset ranges skipped because of corruption.
     skipped: Vec<Range<i64>>,
-    /// Corruption after the last index entry. It makes the producer state unreliable, so the log
-    /// rejects writes until the corrupt range is skipped or deleted.
+    /// The corrupt ranges found after the last index entry. Their records cannot be replayed, so
+    /// the producer state is unreliable. The log rejects writes until these ranges are skipped or
+    /// deleted.
     unindexed: Vec<UnindexedCorruption>,
 }
 
@@ -31,12 +33,14 @@ struct UnindexedCorruption {
 }
 
 impl CorruptionState {
-    /// Fails if unindexed corruption prevents writes.
+    /// Fails if the log must reject writes because there are corrupt records after its last index
+    /// entry.
     pub(super) fn check_writable(&self) -> Result<(), Error> {
         self.unindexed.first().map_or(Ok(()), |first| Err(first.damage.error()))
     }
 
-    /// An upper bound on the last stable offset.
+    /// Returns an upper bound on the last stable offset. The bound is the start of the oldest
+    /// transaction whose outcome is unknown because of corruption.
     pub(super) fn stable_offset(&self) -> i64 {
         self.unindexed.iter().filter_map(|it| it.first_in_doubt).min().unwrap_or(i64::MAX)
     }
@@ -96,9 +100,11 @@ impl PartitionLog {
         Ok(found)
     }
 
-    /// Replays the batches within `offsets` into `producers`. If `offsets` starts in the corrupt
-    /// range `skipped`, first aborts all open transactions. `blocks` may be a placeholder for that
-    /// range.
+    /// Applies the batches of `blocks` that lie within `offsets` to the producer state,
+    /// `producers`.
+    ///
+    /// If `offsets` starts in the corrupt range `skipped`, all open transactions are aborted first.
+    /// In that case, `blocks` may be an empty placeholder for the corrupt range.
     pub(super) fn replay_producers(
         &self,
         producers: &mut PartitionProducers,
@@ -127,8 +133,9 @@ pub(super) fn placeholder(offsets: Range<i64>) -> Result<Block, Error> {
     Ok(Block { offsets, bytes: batch.map_err(encode_error)?.to_vec().into() })
 }
 
-/// Aborts all open transactions as if their abort markers were in `lost`. Otherwise a producer's
-/// next commit could expose aborted records. Returns the first offset of the oldest transaction.
+/// Aborts all open transactions, as if their abort markers were in the corrupt range `lost`.
+/// Otherwise, a producer's next commit could expose records whose abort marker was lost. Returns
+/// the first offset of the oldest transaction that was aborted.
 fn abort_open_transactions(producers: &mut PartitionProducers, lost: &Range<i64>) -> Option<i64> {
     let mut open = producers.describe();
     open.retain(|producer| producer.current_txn_start_offset >= 0);

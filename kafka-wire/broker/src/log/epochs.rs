@@ -9,7 +9,8 @@ pub(crate) struct LeaderEpochCache {
     present: i32,
     /// The maximum length of `starts`.
     limit: usize,
-    /// The newest epochs that have records, in order.
+    /// The start offsets of the most recent leader epochs in which records were written, oldest
+    /// first.
     pub(super) starts: Vec<EpochStart>,
 }
 
@@ -44,9 +45,12 @@ impl LeaderEpochCache {
         is_new
     }
 
-    /// Records the leader epoch of `batch`, which follows a batch that ended at `previous_end`. An
-    /// epoch above the current one is ignored as corrupt, because the batch checksum does not cover
-    /// that field.
+    /// Records the leader epoch of `batch`. `previous_end` is the end offset of the preceding
+    /// batch.
+    ///
+    /// If the batch's epoch is higher than the current epoch, it is assumed to be corrupt and is
+    /// ignored. Such corruption can go undetected, because the batch checksum does not cover the
+    /// epoch field.
     pub(super) fn note(&mut self, previous_end: i64, batch: &RecordBatch<'_>) {
         let epoch = batch.partition_leader_epoch();
         let is_new =
@@ -66,9 +70,9 @@ impl LeaderEpochCache {
         }
     }
 
-    /// Loads the leader epochs from an index entry. If the entry lists none, epoch 0 is assumed.
-    /// That is correct for the original format, which used only epoch 0, but only a guess for an
-    /// entry rebuilt without any readable batch.
+    /// Loads the leader epochs from an index entry. If the entry lists no epochs, epoch 0 is
+    /// assumed. This is correct for an entry in the original storage format, which used only epoch
+    /// 0. It is only a guess for an entry that was rebuilt without any readable batch.
     pub(super) fn restore(&mut self, starts: &[EpochStart]) {
         let assumed = EpochStart { epoch: 0, offset: 0, uncertain_from: 0 };
         self.starts = if starts.is_empty() { vec![assumed] } else { starts.into() };
@@ -90,7 +94,8 @@ impl LeaderEpochCache {
         (0..self.present).contains(&epoch).then(|| (found.map_or(epoch, |it| it.epoch), end))
     }
 
-    /// Whether `offset`, which is before the log end, was certainly written in an epoch older than `epoch`.
+    /// Whether the record at `offset` is known to have been written in a leader epoch older than
+    /// `epoch`. `offset` must be before the log end.
     pub(crate) fn is_older_at(&self, offset: i64, epoch: i32) -> bool {
         let start = self.starts.iter().rfind(|start| start.offset <= offset);
         start.is_some_and(|start| {

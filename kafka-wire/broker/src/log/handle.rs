@@ -1,4 +1,4 @@
-//! A handle to an open store log that verifies and caches the blocks it reads.
+//! A handle to an open log in the store. The handle verifies and caches the blocks that it reads.
 
 use std::ops::{Deref, Range};
 use std::pin::pin;
@@ -20,7 +20,7 @@ mod probe;
 #[derive(Clone)]
 pub(crate) struct Handle {
     open: Arc<OpenLog>,
-    /// Whether this handle's reads yield to the reads that pending writes depend on.
+    /// Whether this handle's reads have lower priority than reads that a pending write depends on.
     pub(super) is_low_priority: bool,
 }
 
@@ -36,7 +36,8 @@ pub(crate) struct OpenLog {
 /// State that store reads use for cache invalidation and read sizing.
 #[derive(Default, Clone, Copy)]
 struct ReadState {
-    /// The number of finished replacements. If it changes during a read, the blocks may be stale.
+    /// The number of `replace` calls that have finished. If it changes during a read, the blocks
+    /// from that read may be stale and are not cached.
     replacements: u64,
     /// The size of the last block that was read.
     block_size: usize,
@@ -119,8 +120,9 @@ impl Handle {
             && !self.storage.cache.lock().get(self.id, &(offset..offset + 1), 0).is_empty()
     }
 
-    /// Reads one or more blocks from the start of `offsets`, which must be durable, and none beyond
-    /// the range. If the first block is cached, returns only cached blocks.
+    /// Reads one or more consecutive blocks from the start of `offsets`. The range must be durable,
+    /// and no block after it is returned. If the first block is cached, this returns only cached
+    /// blocks and does not call the store.
     pub(crate) async fn read(
         &self,
         offsets: Range<i64>,

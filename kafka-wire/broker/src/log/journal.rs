@@ -1,9 +1,9 @@
 //! A journal: a log that is replayed to load the metadata or a coordinator's state.
 //!
 //! Records are keyed, and the latest record for each key wins. Live records are periodically copied
-//! to a snapshot and the log is trimmed, so a restart reads roughly the size of the state. Because
-//! clients can read internal topics, the cleaner compacts those logs instead if the store supports
-//! compaction.
+//! to a snapshot and the log is trimmed, so a restart reads roughly the size of the state. The logs
+//! of internal topics are an exception, because clients can read them. If the store supports
+//! compaction, they are compacted instead of trimmed.
 
 use std::ops::{ControlFlow, Range};
 use std::sync::Arc;
@@ -44,8 +44,8 @@ impl Journal {
         LogName::own(&format!("{name}-snapshot"))
     }
 
-    /// Waits for the writes in flight, and applies all stored batches. Returns the log's end and its
-    /// generation.
+    /// Loads the journal: waits for the writes in flight, and then calls `apply` on every stored
+    /// batch. Returns the log's end offset and generation.
     pub(crate) async fn load(
         &self,
         apply: impl FnMut(&RecordBatch<'_>) -> Result<(), BatchReadError>,
@@ -65,7 +65,8 @@ impl Journal {
         self.snapshotting.run(load).await
     }
 
-    /// Queues records as one batch, unless the log has failed since `generation`.
+    /// Queues `records` for writing as one batch. The write is rejected if the log has failed since
+    /// `generation`, because the records may then be based on stale state.
     pub(crate) fn push(
         &self,
         records: &[Record],
@@ -76,8 +77,9 @@ impl Journal {
         Ok(self.log.push(Job::of_built(batch, Some(generation))))
     }
 
-    /// Starts a background snapshot of the records before `offset` if the log has outgrown the
-    /// previous snapshot. Writes are not blocked.
+    /// Starts a background snapshot of the records before `offset`, if a snapshot is due. It is due
+    /// once the records after the previous snapshot cost more to replay than the snapshot itself.
+    /// Writes continue during the snapshot.
     pub(crate) fn snapshot_if_due(self: &Arc<Self>, offset: i64) {
         // Every snapshot adds an index entry, whose size grows with the number of producers.
         let producers = self.log.state().producers.len();
@@ -159,8 +161,8 @@ impl Journal {
         Ok((snapshots, last))
     }
 
-    /// Applies a snapshot and the log batches after it, up to `end`. Returns the number of log
-    /// batches.
+    /// Calls `apply` on each batch in `snapshot`, and then on the log's later batches up to the
+    /// offset `end`. Returns the number of batches that were read from the log.
     async fn replay(
         &self,
         snapshots: &Snapshots,
@@ -195,7 +197,8 @@ impl Journal {
         self.replace_snapshot(&snapshots, last, offset, log_start).await
     }
 
-    /// Stores a snapshot of the records before `offset`, and only then trims what it replaces.
+    /// Stores a snapshot of the records before `offset`. Once the new snapshot is durable, trims
+    /// the data that it replaces.
     async fn replace_snapshot(
         &self,
         snapshots: &Snapshots,
@@ -223,8 +226,8 @@ impl Journal {
         snapshots.trim().await
     }
 
-    /// Skips all corruption before `end`. To make this permanent, writes a new snapshot and moves
-    /// the log start past it.
+    /// Skips all corrupt ranges before the offset `end`. To make this permanent, writes a new
+    /// snapshot and advances the log start offset to `end`.
     async fn skip_damage(&self, end: i64) -> Result<(), Error> {
         let (snapshots, mut last) = self.last_snapshot().await?;
         let start = self.log.state().start.offset;

@@ -19,7 +19,8 @@ const FAILURE_WINDOW: Duration = Duration::from_secs(60);
 const BURST: u32 = 5;
 
 const METHODS: [&str; 7] = ["open", "delete", "offsets", "append", "read", "trim", "replace"];
-/// The method name for failures that no store call caused, such as corruption.
+/// The placeholder method name for a failure that did not come from a store call, such as corrupt
+/// data.
 const NO_METHOD: &str = "";
 
 /// Call statistics for one store method.
@@ -74,7 +75,8 @@ impl Monitor {
         recent.map(|(log, failure)| (log.clone(), failure.error.clone())).collect()
     }
 
-    /// Registers a topic name. Pass `None` once the topic's logs are deleted.
+    /// Records the name of the topic `id`, so that errors about its logs can name the topic. Pass
+    /// `None` to forget the name once the topic's logs are deleted.
     pub(crate) fn name_topic(&self, id: Uuid, name: Option<&str>) {
         let topics = &mut self.0.lock().topics;
         match name {
@@ -120,8 +122,9 @@ impl Monitor {
         }
     }
 
-    /// Records that a log cannot be read or written. Ignores store call failures, which are already
-    /// recorded.
+    /// Records that a log cannot be read or written because its data is corrupt or has a newer
+    /// format. Other errors are ignored here; a failed store call is already recorded when it
+    /// completes.
     pub(crate) fn failed(&self, log: &LogName, error: &Error) {
         if matches!(error.kind(), ErrorKind::Damaged | ErrorKind::NewerFormat) {
             self.fail(NO_METHOD, log, error);
@@ -158,9 +161,9 @@ impl Monitor {
 }
 
 impl MonitorState {
-    /// Applies the rate limit to `message`. Returns `None` if it must be suppressed. The inner
-    /// value is the number of occurrences suppressed since it was last logged, or `None` if there
-    /// were none.
+    /// Applies the rate limit to `message`. Returns `None` if the message must be suppressed.
+    /// Otherwise returns `Some(count)`, where `count` is the number of occurrences suppressed since
+    /// the message was last logged, or `None` if nothing was suppressed.
     fn admit(&mut self, message: &'static str) -> Option<Option<u64>> {
         let since = Instant::now();
         let rate =

@@ -12,8 +12,8 @@ use super::PartitionLog;
 use crate::error::Error;
 
 /// How many offsets past the returned records a read searches for aborted transactions. This
-/// approximates Kafka, which searches up to its next index entry: 4 KiB, or 60 minimum-size
-/// batches.
+/// approximates Kafka, which searches up to its next index entry. Kafka's index entries are 4 KiB
+/// apart, which is 60 batches of the minimum size.
 const ABORTED_LOOKAHEAD: i64 = 60;
 
 #[derive(Debug, Clone, Copy)]
@@ -29,13 +29,14 @@ pub(crate) struct ReadRequest {
 /// The whole batches returned by a read.
 #[derive(Debug, Clone)]
 pub(crate) struct ReadBatches {
-    /// One part per block. Whole blocks are not copied.
+    /// The bytes of the batches, with one buffer for each block that was read. A block that is
+    /// returned whole is not copied.
     parts: Vec<Bytes>,
     size: usize,
     /// The offset after the batches.
     pub(crate) next: i64,
-    /// With `only_committed`, the aborted transactions that overlap the batches, and possibly later
-    /// ones.
+    /// The aborted transactions that overlap the batches. The list may also include later
+    /// transactions. It is empty unless the read had `only_committed` set.
     pub(crate) aborted: Vec<AbortedTransaction>,
 }
 
@@ -133,8 +134,9 @@ impl ReadBatches {
         Records::__from_parts(self.parts)
     }
 
-    /// Adds a block's batches from `next` to `end` while they fit in `max_bytes`. Returns whether
-    /// the whole block was consumed.
+    /// Adds the batches of `block` that lie between the offsets `self.next` and `end`, as long as
+    /// the total size stays within `max_bytes`. The first batch of a read is always added. Returns
+    /// whether the whole block was consumed.
     fn push(&mut self, block: &Bytes, end: i64, max_bytes: usize) -> bool {
         let mut from = 0;
         let mut to = 0;
@@ -158,8 +160,9 @@ impl ReadBatches {
     }
 }
 
-/// Returns a range of `bytes`. A partial range is copied, so that a response never retains more
-/// memory than it accounts for.
+/// Returns a range of `bytes`. If the range is only part of the buffer, it is copied. A shared
+/// slice would keep the whole buffer alive, so a response could hold more memory than it has
+/// reserved.
 pub(crate) fn detached_slice(bytes: &Bytes, range: Range<usize>) -> Bytes {
     let part = bytes.slice(range);
     if part.len() < bytes.len() { Bytes::copy_from_slice(&part) } else { part }

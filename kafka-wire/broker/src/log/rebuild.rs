@@ -69,7 +69,8 @@ impl PartitionLog {
         Ok(span)
     }
 
-    /// Returns the entry just before the corrupt range, if it and the records after it still exist.
+    /// Returns the index entry just before the corrupt range of the index. Returns `None` if that
+    /// entry is unavailable, or if the records that follow it have been deleted.
     async fn entry_before(
         &self,
         handles: &Handles,

@@ -133,9 +133,12 @@ impl PartitionLog {
         Ok(())
     }
 
-    /// Returns the end offset of the records. If the index or metadata refers to later offsets, the
-    /// tail of the log was lost. When skipping corruption is enabled, the gap is filled with a
-    /// corrupt block, which is then skipped like any other.
+    /// Checks whether the store has lost the end of the log, and returns the log's end offset.
+    /// `stored` is the end offset that the store reports.
+    ///
+    /// Records were lost if the index or the metadata refers to later offsets. This is an error
+    /// unless the broker is configured to skip corruption. In that case, the gap is filled with a
+    /// deliberately corrupt block, which is then skipped like any other corrupt block.
     async fn fill_lost_end(&self, records: &Handle, stored: i64) -> Result<i64, Error> {
         let known = {
             let state = self.state();
@@ -156,8 +159,9 @@ impl PartitionLog {
         Ok(known)
     }
 
-    /// Replays the next blocks that are missing from the in-memory state: either records after the
-    /// last index entry, or a write that was stored despite failing.
+    /// Reads the next blocks in `offsets` and applies them to the in-memory state. The state can be
+    /// behind the store for two reasons: the records come after the last index entry, or a write
+    /// was stored even though it returned an error.
     async fn replay(&self, records: &Handle, offsets: Range<i64>) -> Result<(), Error> {
         let stored = self.read_for_replay(records, offsets.clone()).await?;
 

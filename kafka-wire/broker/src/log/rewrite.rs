@@ -1,7 +1,8 @@
 //! Replaces log blocks with their compacted versions.
 //!
-//! Only indexed blocks are replaced, so a restart never replays a compacted block. Index entries
-//! keep the original sizes; byte positions in the compacted range count back from its end.
+//! A block is replaced only after an index entry covers it, so a restart never replays a compacted
+//! block. Index entries keep the sizes from before compaction. Byte positions in the compacted
+//! range are instead counted backward from the end of that range.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
@@ -70,7 +71,8 @@ impl PartitionLog {
         Ok(RewriteBase { start: state.start, truncations: state.truncations })
     }
 
-    /// Writes a replacement. Idempotent, but fails if the blocks were since trimmed or truncated.
+    /// Replaces stored blocks with their compacted versions. The call is idempotent. It fails if
+    /// the blocks have been trimmed or truncated since `original` was captured.
     pub(crate) async fn replace(
         self: &Arc<Self>,
         original: RewriteBase,
@@ -109,9 +111,10 @@ impl PartitionLog {
         }
     }
 
-    /// Removes the aborted transactions with these markers from the index. Otherwise a consumer
-    /// would learn of an aborted transaction, never see its marker, and skip all later transactions
-    /// from that producer.
+    /// Removes aborted transactions from the index when compaction removes their abort markers.
+    /// `markers` holds the offsets of those markers. If a transaction stayed in the index, a
+    /// consumer would learn of it, never see its marker, and skip all later transactions from that
+    /// producer.
     async fn forget_aborted(&self, markers: &[i64], handles: &Handles) -> Result<(), Error> {
         let mut next = 0;
         for &marker in markers {
@@ -135,7 +138,8 @@ impl PartitionLog {
         Ok(())
     }
 
-    /// Runs `question` on the write queue and returns its result.
+    /// Runs the operation `question` through the log's write queue, so that it never overlaps a
+    /// write, and returns its result.
     async fn run_queued<F: Future<Output = Result<bool, Error>> + Send + 'static>(
         self: &Arc<Self>,
         question: impl FnOnce(Arc<Self>, Handles) -> F + Send + 'static,

@@ -1,8 +1,9 @@
 //! Computes where Kafka would roll each log segment. Retention and compaction operate on whole
 //! segments.
 //!
-//! Segments are not stored; they are derived from the batches and the topic configs. An index
-//! search skips spans that cannot contain a segment boundary.
+//! Segments are not stored; they are derived from the batches and the topic configs. To avoid
+//! reading every batch, the search uses the index to skip ranges that cannot contain a segment
+//! boundary.
 
 use std::ops::ControlFlow::{self, Break, Continue};
 
@@ -28,7 +29,7 @@ pub(crate) struct Segment {
     pub(crate) end: LogOffset,
     /// The first valid batch timestamp in the segment.
     pub(crate) first_timestamp: Option<Timestamp>,
-    /// Whether another segment follows it.
+    /// Whether the segment is complete, so that the next batch belongs to a new segment.
     pub(crate) is_rolled: bool,
     roll: RollPolicy,
     max_timestamp: Timestamp,
@@ -133,7 +134,8 @@ impl PartitionLog {
         Ok(())
     }
 
-    /// Extends a segment by all whole spans that fit, in a logarithmic number of reads.
+    /// Extends a segment by as many whole spans as fit. A span is the range that one index entry
+    /// covers. The number of index reads is logarithmic in the number of spans.
     async fn skip_spans(&self, segment: &mut Segment, end: i64) -> Result<(), Error> {
         let from = segment.end.offset;
         if segment.is_empty() {

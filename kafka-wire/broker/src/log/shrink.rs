@@ -1,8 +1,8 @@
 //! Shrinks the index of a compacted range by merging entries until each covers about 1 MiB again.
 //!
 //! A merged entry has the same format and meaning as the entries it replaces, so any mix of old and
-//! new entries is a valid index. It keeps their aborted transactions even though the records are
-//! gone, because a fetch may have read those records just before they were replaced.
+//! new entries is a valid index. A merged entry still lists aborted transactions whose records were
+//! removed, because a fetch may have read those records just before compaction replaced them.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -96,9 +96,10 @@ impl PartitionLog {
         Ok(())
     }
 
-    /// Returns the start offset of the last two stored entries, or `start` if that is higher. These
-    /// entries keep the full producer state: a restart loads it from the last entry, or from the
-    /// previous one if the last is corrupt.
+    /// Returns the offset at which the second-to-last stored index entry starts, or `start` if that
+    /// is higher. The last two entries must not be merged, because they need the full producer
+    /// state. A restart loads that state from the last entry, or from the previous entry if the
+    /// last is corrupt.
     async fn start_of_last_entries(&self, start: i64) -> Result<i64, Error> {
         let mut offset = self.state().spans.stored_end();
         for _ in 0..2 {
@@ -120,7 +121,8 @@ impl PartitionLog {
     }
 }
 
-/// Merges adjacent entries that cover at most `max_bytes` together, and drops their idle producers.
+/// Merges adjacent index entries, as long as each merged entry covers at most `max_bytes` of
+/// records. Also removes the producers that have no open transaction from each entry.
 fn join(
     index: &LogName,
     entries: &[Block],

@@ -18,13 +18,16 @@ use crate::error::Error;
 use crate::runtime::sync::{BoxFuture, catch_panic_async, poll_once};
 use crate::store::LogName;
 
-/// Once a log has this many reads, starting another cancels those that have no waiters.
+/// The number of shared reads at which a log starts pruning them. At this limit, starting another
+/// read cancels all reads that no consumer is waiting for.
 const READ_PRUNE_THRESHOLD: usize = 16;
-/// How many oversized batches a log remembers, because its consumers may be at different offsets.
+/// The number of oversized batches (batches that exceeded a read's size limit) that a log
+/// remembers. It remembers several, because its consumers may be at different offsets.
 const MAX_OVERSIZED: usize = 16;
 
-/// Wakes a waiting consumer. Each byte appended to its partitions adds a permit. Closing the
-/// semaphore forces the consumer to read again, regardless of how much was appended.
+/// A semaphore that wakes a waiting consumer when enough data has arrived. Each byte appended to
+/// one of the consumer's partitions adds a permit. Closing the semaphore forces the consumer to
+/// read again, regardless of how much was appended.
 pub(crate) type AppendedBytes = Semaphore;
 
 #[derive(Default)]
@@ -42,7 +45,8 @@ pub(crate) struct OversizedBatch {
     pub(crate) size: usize,
 }
 
-/// The single-flight key: consumers with equal keys share a read.
+/// Identifies a read for deduplication (single-flight). Consumers whose requests have the same id
+/// share one read.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct ReadId {
     offset: i64,
@@ -69,8 +73,11 @@ pub(crate) struct SharedRead {
 }
 
 impl PartitionLog {
-    /// Subscribes `appended` to future appends. `epoch` is the leader epoch in which the consumer
-    /// saw this node as leader. Returns the end offset currently visible to the consumer.
+    /// Registers a consumer's `appended` semaphore to be notified of future appends. Returns the
+    /// end offset that is currently visible to the consumer.
+    ///
+    /// `epoch` is the leader epoch in which the consumer found this node to be the leader. If the
+    /// epoch has changed since then, the consumer is woken immediately.
     pub(crate) fn watch(
         &self,
         epoch: i32,
@@ -111,7 +118,8 @@ impl PartitionLog {
         }
     }
 
-    /// The known oversized batch that contains `offset`, or else the one that ends there.
+    /// Looks up a batch that exceeded the size limit of an earlier read. Returns the batch that
+    /// contains `offset` or, failing that, the batch that ends at `offset`.
     pub(crate) fn oversized_batch(&self, offset: i64) -> Option<OversizedBatch> {
         let known = &self.state().readers.oversized;
         let containing = known.iter().find(|it| it.offsets.contains(&offset));

@@ -1,8 +1,9 @@
 //! The log index. Each entry describes a span: about 1 MiB of records, or 256 small appends.
 //!
-//! The index is itself a store log, and each of its blocks has the offset range of its span. This
-//! lets the store look up the entry for an offset, lets both logs be trimmed at the same offset,
-//! and keeps only the latest entries in memory.
+//! The index is itself a log in the store. Each entry is one block, which has the same offset range
+//! as the span that it describes. As a result, the store can look up the entry for an offset, the
+//! records and the index can be trimmed at the same offset, and only the latest entries need to
+//! stay in memory.
 
 use std::collections::VecDeque;
 use std::ops::Range;
@@ -25,11 +26,13 @@ use crate::store::{Block, LogName};
 /// producer adds up to 276 bytes to an entry, so this keeps the index below a tenth of the log
 /// size.
 const BYTES_PER_PRODUCER: usize = 3 << 10;
-/// Each time a log gains this many producers, its spans may contain `span_blocks` more blocks. More
-/// producers make an index entry larger, so entries are written less often.
+/// Scales a span's block limit with the number of producers. For every this many producers in a
+/// log, a span may contain another `span_blocks` blocks. More producers make each index entry
+/// larger, so entries are written less often.
 const PRODUCERS_PER_SPAN: usize = 16;
 
-/// An index entry: a run of whole appends and the log state at its end. Part of the storage format.
+/// An index entry. It describes a span, which is a range of consecutive whole appends, and records
+/// the log's state at the end of that range. Part of the storage format.
 #[derive(Debug, Clone, KafkaMessage)]
 #[kafka(data, versions = "0", flexible = "0+")]
 pub(crate) struct Span {
@@ -40,8 +43,8 @@ pub(crate) struct Span {
     /// The highest timestamp in the span.
     #[kafka(default = -1)]
     pub(crate) max_timestamp: i64,
-    /// The running maximum timestamp since the log's first record. `newest_offset` is the base
-    /// offset of the first batch with this timestamp.
+    /// The highest timestamp from the log's first record through the end of this span.
+    /// `newest_offset` is the base offset of the first batch with this timestamp.
     #[kafka(default = -1)]
     pub(crate) newest_timestamp: i64,
     pub(crate) newest_offset: i64,
@@ -49,8 +52,9 @@ pub(crate) struct Span {
     pub(crate) stable_offset: i64,
     /// The transactions whose abort markers are in the span.
     pub(crate) aborted: Vec<AbortedTransaction>,
-    /// The producer state, in Kafka's snapshot format. Empty for in-memory entries. Shrunk entries
-    /// keep only producers with an open transaction.
+    /// The producer state at the end of the span, in Kafka's snapshot format. It is empty in
+    /// entries that are cached in memory. When the index is shrunk after compaction, an entry keeps
+    /// only the producers that have an open transaction.
     pub(crate) producers: Bytes,
     /// The log's leader epochs.
     #[kafka(tagged = 0)]
@@ -71,7 +75,7 @@ pub(super) struct Spans {
     pub(super) open_blocks: usize,
     /// Closed spans whose entries are not stored yet.
     recent: VecDeque<Span>,
-    /// The entries that are not stored yet.
+    /// The encoded index entries that have not been written to the store yet.
     pub(super) unwritten: Vec<Block>,
     /// The span most recently rebuilt because its stored entry was corrupt.
     pub(super) rebuilt: Option<Span>,
@@ -115,9 +119,9 @@ impl Span {
         }
     }
 
-    /// Removes the producers that have no open transaction from this entry. The rest are needed to
-    /// rebuild the next entry if it becomes corrupt, because they record where each transaction
-    /// began.
+    /// Removes the producers that have no open transaction from this index entry. Producers with an
+    /// open transaction are kept, because their state records where each transaction began. That
+    /// offset is needed to rebuild the next entry if it becomes corrupt.
     pub(super) fn forget_idle_producers(&mut self, index: &LogName) -> Result<(), Error> {
         let mut snapshot = self.snapshot(index)?;
         snapshot.producer_entries.retain(|entry| entry.current_txn_first_offset >= 0);
@@ -145,7 +149,8 @@ impl Span {
         }
     }
 
-    /// Completes the entry for this span, moving the aborted transactions out of `producers`.
+    /// Builds the index entry for this span, which ends at `end`. The span's aborted transactions
+    /// are moved out of `producers` and into the entry.
     pub(super) fn closed_at(
         &self,
         end: LogOffset,
@@ -216,7 +221,7 @@ impl Spans {
         }
     }
 
-    /// Where the stored entries end.
+    /// Returns the offset up to which index entries have been written to the store.
     pub(super) fn stored_end(&self) -> i64 {
         self.unwritten.first().map_or(self.open.start_offset, |first| first.offsets.start)
     }
@@ -243,8 +248,8 @@ impl LogState {
         Ok(())
     }
 
-    /// Returns the open span up to the log end. Its aborted transactions are still in the producer
-    /// state.
+    /// Returns the span that is still being appended to, with the current log end as its end. The
+    /// result does not list aborted transactions, because they are still in the producer state.
     fn open_span(&self) -> Span {
         Span {
             end_offset: self.end.offset,
@@ -298,7 +303,8 @@ impl PartitionLog {
         }
     }
 
-    /// Reads the first stored entries for `offsets`.
+    /// Reads about `max_bytes` of stored index entries, starting with the entry for the start of
+    /// `offsets`.
     pub(super) async fn entries(
         &self,
         offsets: Range<i64>,

@@ -1,4 +1,5 @@
-//! Wraps the store for one epoch, adding call timeouts, retries and broker shutdown.
+//! Wraps the store for one run of the broker (one epoch). The wrapper adds timeouts and retries to
+//! store calls, and stops the broker after a fatal error.
 
 use std::fmt::Display;
 use std::ops::Range;
@@ -23,10 +24,11 @@ use crate::store::{LogName, StoreError};
 
 /// The maximum number of store logs being opened concurrently. One request can name thousands.
 const MAX_CONCURRENT_OPENS: usize = 256;
-/// The maximum number of partitions being opened concurrently for readers. Each has two logs, so
-/// this leaves some capacity for writers.
+/// The maximum number of partitions being opened concurrently for readers. Each partition opens two
+/// store logs, so this value leaves part of `MAX_CONCURRENT_OPENS` for writers.
 const MAX_CONCURRENT_LOADS: usize = 96;
-/// The maximum number of attempts per step of a long job. Together they take about two seconds.
+/// The maximum number of attempts for each step of a long-running job, such as a log scan. With
+/// backoff, the attempts take about two seconds in total.
 const MAX_ATTEMPTS: u32 = 8;
 /// How long a store call may still take effect after it has failed or its process has exited. The
 /// broker assumes that it cannot take effect later.
@@ -38,7 +40,8 @@ const MAX_LEADER_EPOCHS: usize = 100;
 /// A callback invoked whenever a store call completes.
 pub(crate) type Progress = Arc<dyn Fn() + Send + Sync>;
 
-/// The store in one epoch, with the state shared by all its logs.
+/// The store as used by one run of the broker (one epoch), together with the state that all logs
+/// share.
 pub(crate) struct Storage {
     store: Arc<dyn AnyStore>,
     pub(crate) epoch: u64,
@@ -64,7 +67,8 @@ pub(crate) struct Storage {
     /// Limits concurrent low-priority reads. They acquire a permit here before queuing for `reads`,
     /// so that they cannot crowd out other reads.
     low_priority_reads: Semaphore,
-    /// When an `open` last ended with an unknown outcome.
+    /// The last time that a store `open` call ended with an unknown outcome. Such a call may still
+    /// take effect later.
     open_in_doubt: Lock<Option<Instant>>,
     stopped: OnceLock<Error>,
     on_stop: Notify,
@@ -95,7 +99,8 @@ pub(crate) struct Tuning {
     pub(crate) store_lends_slices: bool,
     /// Whether reads verify checksums, which dominates fetch time in debug builds.
     pub(crate) verifies_checksums: bool,
-    /// Whether compaction runs on the calling thread. Needed if the caller blocks the runtime.
+    /// Whether compaction runs on the calling thread instead of a background thread. This is needed
+    /// if the caller blocks the async runtime.
     pub(crate) compacts_inline: bool,
 }
 
@@ -163,8 +168,9 @@ impl Storage {
 
     /// Opens a log in this epoch, and returns it with its offsets.
     ///
-    /// This is the only call where `Fenced` stops the broker. Other calls may be fenced because the
-    /// broker itself reopened the log, so they trigger a reopen to find out.
+    /// If this call returns `Fenced`, the broker stops. Other store calls can also be fenced
+    /// because this broker reopened the log itself. They therefore only trigger a reopen, which
+    /// shows whether the store has a new owner.
     pub(super) async fn open(
         &self,
         name: &LogName,
@@ -191,7 +197,8 @@ impl Storage {
         Ok((log, offsets))
     }
 
-    /// Acquires the permits for one store read. Metadata logs bypass the limit.
+    /// Acquires the permits that limit the number of concurrent store reads. Reads of the metadata
+    /// logs need no permit.
     pub(super) async fn acquire_read_permits(
         &self,
         name: &LogName,
@@ -220,12 +227,14 @@ impl Storage {
         *self.open_in_doubt.lock() = Some(Instant::now());
     }
 
-    /// Whether an in-doubt `open` could still take effect and recreate a deleted log.
+    /// Whether a recent `open` call with an unknown outcome could still take effect, and so
+    /// recreate a log that has been deleted.
     pub(crate) fn may_open_late(&self) -> bool {
         self.open_in_doubt.lock().is_some_and(|since| since.elapsed() < IN_DOUBT_WINDOW)
     }
 
-    /// Confirms the lease, which guarantees that no new owner has responded to a client yet.
+    /// Checks that the broker holds a valid lease on the store. While it does, no new owner can
+    /// have responded to a client.
     pub(crate) async fn confirm_lease(&self) -> Result<(), Error> {
         if self.lease.confirm().await {
             return Ok(());

@@ -7,7 +7,8 @@ use super::handle::{Handle, ReadOutcome};
 use super::{Handles, LogOffset, PartitionLog};
 use crate::error::Error;
 
-/// The maximum number of spans trimmed per step, which bounds both bytes and appends.
+/// The maximum number of spans (ranges covered by one index entry) to trim in one step. This limits
+/// both the bytes and the number of appends that a step removes.
 const SPANS_PER_STEP: usize = 16;
 /// The number of index bytes read per step.
 const INDEX_READ_BYTES: usize = SPANS_PER_STEP << 10;
@@ -90,7 +91,8 @@ impl PartitionLog {
     }
 }
 
-/// Returns the end offset of the first step in trimming `offsets`.
+/// Returns the offset up to which the next step should trim. A large range `offsets` is trimmed in
+/// several steps.
 async fn end_of_step(index: &Handle, offsets: Range<i64>) -> Result<i64, Error> {
     if offsets.is_empty() {
         return Ok(offsets.end);

@@ -24,7 +24,8 @@ const MARKER_BYTES: usize = 78;
 
 /// A queued write.
 pub(crate) enum Job {
-    /// A client batch. It holds its queue capacity until it is durable.
+    /// A batch from a producer. The job holds its reserved queue capacity until the batch is
+    /// durable.
     Produce { batch: ValidatedBatch, verification: Option<Verification>, capacity: QueuePermits },
     /// A transaction marker.
     Marker(Marker),
@@ -48,7 +49,8 @@ pub(super) enum QueueEntry {
 
 type Sender = oneshot::Sender<Result<Appended, Error>>;
 
-/// The result of an append. For a duplicate batch, it describes the original.
+/// The result of an append. If the batch was a duplicate, the offset and timestamp are those of the
+/// original batch.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct Appended {
     pub(crate) offset: i64,
@@ -74,10 +76,11 @@ enum Step {
 #[derive(Default)]
 struct GroupCommit {
     blocks: Vec<Block>,
-    /// Index entries for earlier appends.
+    /// The index entries for earlier appends, which are written concurrently with `blocks`.
     entries: Vec<Block>,
-    /// Transactional offset commits built by the broker. They bypass the producer check, so they
-    /// still have to be applied to the producer state.
+    /// The transactional offset commit batches in this append. The broker builds these batches
+    /// itself, so they skip the check that updates the producer state. They are applied to the
+    /// producer state after the write instead.
     unchecked: Vec<Vec<u8>>,
     answers: Vec<(Sender, Result<Appended, Error>, Option<QueuePermits>)>,
 }
@@ -143,8 +146,8 @@ impl PartitionLog {
         Receipt { log: Arc::clone(self), result }
     }
 
-    /// Starts the driver unless it is already running. It runs on this thread until a store call is
-    /// pending.
+    /// Starts the driver, the task that processes this log's write queue, unless it is already
+    /// running. The driver runs on the current thread until it first has to wait for the store.
     pub(crate) fn drive(self: &Arc<Self>) {
         let mut state = self.state();
         if !state.is_driven && (!state.queue.is_empty() || state.must_reopen()) {
@@ -221,8 +224,8 @@ impl PartitionLog {
         step
     }
 
-    /// Combines queued jobs, starting with `first`, into one append. Validates them and assigns
-    /// offsets.
+    /// Combines queued jobs, starting with `first`, into one append. Each job is validated and
+    /// assigned its offsets.
     fn gather(&self, state: &mut LogState, mut first: Option<QueueEntry>) -> GroupCommit {
         let mut gathered =
             GroupCommit { entries: state.unwritten_entries().into(), ..GroupCommit::default() };
@@ -419,14 +422,14 @@ impl OpenBlock {
 }
 
 impl LogState {
-    /// Whether the log must be reopened now. Reopening right after a failure shows what was stored
-    /// and whether the log is fenced.
+    /// Whether the log has failed and must be reopened, even if no write is queued. Reopening
+    /// immediately reveals whether a failed write was stored, and whether the log has been fenced.
     fn must_reopen(&self) -> bool {
         self.health == Health::Unopened && self.handles.is_some()
     }
 
-    /// The index entries for the next write. Empty while corruption makes the producer state
-    /// unreliable.
+    /// Returns the index entries to store with the next write. While corruption makes the producer
+    /// state unreliable, no entries are returned.
     fn unwritten_entries(&self) -> &[Block] {
         if self.corruption.check_writable().is_ok() { &self.spans.unwritten } else { &[] }
     }

@@ -7,8 +7,9 @@ use super::Handle;
 use crate::error::Error;
 
 impl Handle {
-    /// Returns the corrupt range around `offset`, whose read has just failed. Probes for the end of the
-    /// range unless the store has reported it.
+    /// Returns the corrupt range around `offset`, after a read at that offset has failed. If the
+    /// store did not report where the corruption ends (`reported_end`), this finds the end by trial
+    /// reads.
     pub(super) async fn corrupt_range_at(
         &self,
         offset: i64,
@@ -30,8 +31,9 @@ impl Handle {
         }
     }
 
-    /// Searches from `damaged` towards `limit`, in steps that grow by the factor `growth`. Returns the
-    /// readable offset next to the last corrupt one, or `limit` if it finds none.
+    /// Finds the edge of a corrupt range by trial reads, starting at the corrupt offset `damaged`
+    /// and moving towards `limit`. The step size is multiplied by `growth` after each read. Returns
+    /// the readable offset that borders the corrupt range, or `limit` if no offset was readable.
     async fn first_readable(
         &self,
         mut damaged: i64,

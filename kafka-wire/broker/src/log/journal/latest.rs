@@ -12,7 +12,8 @@ use crate::error::BatchReadError;
 /// matters because committing a transaction must not overwrite a record that was written later.
 #[derive(Debug, Default)]
 pub(super) struct LiveRecords {
-    /// Records by sequence number. The producer is set while the record's transaction is open.
+    /// The live records, keyed by a sequence number that gives their log order. A record has a
+    /// `Producer` only while its transaction is open.
     records: BTreeMap<u64, (Option<Producer>, Record)>,
     count: u64,
     by_key: HashMap<Bytes, KeyVersions>,
@@ -44,8 +45,8 @@ impl LiveRecords {
         Ok(())
     }
 
-    /// Splits the records, in order, into runs that share a producer and have up to about
-    /// `max_bytes`.
+    /// Splits the records into runs of consecutive records, preserving their order. All records in
+    /// a run have the same producer, and a run holds up to about `max_bytes`.
     pub(super) fn runs(&self, max_bytes: usize) -> Vec<(Option<Producer>, Vec<&Record>)> {
         let mut runs: Vec<(Option<Producer>, Vec<&Record>)> = Vec::new();
         let mut size = 0;

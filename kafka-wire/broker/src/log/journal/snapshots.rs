@@ -31,7 +31,8 @@ pub(super) struct Snapshot {
     pub(super) damage: Vec<CorruptRange>,
     /// The snapshot covers the journal up to this offset.
     pub(super) covered: LogOffset,
-    /// The journal's log start offset, if the journal retains records that the snapshot covers.
+    /// The journal's log start offset. It is `None` if the journal is trimmed up to the snapshot,
+    /// and set if the journal keeps records that the snapshot covers.
     pub(super) log_start: Option<LogOffset>,
 }
 
@@ -61,8 +62,8 @@ impl Snapshots {
         &self.handle.name
     }
 
-    /// Reads the latest complete snapshot. Tolerates corruption in other snapshots and delayed
-    /// trims.
+    /// Reads the latest complete snapshot. The snapshot log may still contain older snapshots that
+    /// have not been trimmed yet. Corruption in any other snapshot is ignored.
     pub(super) async fn last(&mut self) -> Result<Snapshot, Error> {
         let mut last = None;
         let mut since = Snapshot::default();
