@@ -9,8 +9,8 @@ use tokio_postgres::config::Host;
 
 use crate::Failure;
 
-/// The supported connection parameters. Names are checked before the driver sees them, because its
-/// error would print an unknown name, which may be part of a password.
+/// The supported connection parameters. We validate the names ourselves because the driver prints
+/// unknown names in its errors, which could leak part of a password.
 const SUPPORTED: [&str; 20] = [
     "application_name",
     "channel_binding",

@@ -247,7 +247,8 @@ fn only(
     if message.kind != MessageKind::CoordinatorKey || versions == only {
         return None;
     }
-    let text = Text::new("the only ").push(what).push(" of a coordinator key is ").range(only);
+    let text =
+        Text::new("the only allowed ").push(what).push(" of a coordinator key is ").range(only);
     Some(Verdict::value(key, text.fix("write ").new_range(key, only)))
 }
 

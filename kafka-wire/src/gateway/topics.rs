@@ -133,7 +133,8 @@ impl TopicNames {
         }
     }
 
-    /// Permanently removes a deleted topic.
+    /// Removes a deleted topic. Its id is remembered for a while, so that a stale response cannot
+    /// add it again.
     pub fn remove(&mut self, id: Uuid) {
         self.forget(id);
         self.bury(id);

@@ -89,8 +89,8 @@ impl<M: ClientMechanism> Client<M> {
     /// Falls back to raw tokens if the server does not support SaslAuthenticate.
     ///
     /// # Errors
-    /// If requests are in flight, if an exchange is in progress or has failed, or if the server has
-    /// no SaslHandshake. Nothing is appended then.
+    /// Fails without appending anything if requests are in flight, or if an exchange is in progress
+    /// or has failed.
     pub fn start(
         &mut self,
         requests: &mut Requests,

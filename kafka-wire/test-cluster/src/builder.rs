@@ -155,7 +155,7 @@ impl Builder {
     }
 
     /// Sets a config on all nodes, by its name in Kafka's `server.properties`. Setting
-    /// `authorizer.class.name` to any value enables ACL enforcement.
+    /// `authorizer.class.name` to any non-empty value enables ACL enforcement.
     pub fn config(mut self, key: &str, value: impl fmt::Display) -> Self {
         self.configs.push((key.into(), value.to_string()));
         self

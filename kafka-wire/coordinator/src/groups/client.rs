@@ -18,8 +18,10 @@ pub enum Resource<'a> {
     /// A topic in a subscription or an offset request. To deny access, return
     /// `TOPIC_AUTHORIZATION_FAILED`.
     ///
-    /// A regex subscription is evaluated during the heartbeat of one group member, and does not
-    /// match the topics that you deny to that member. ConsumerGroupDescribe fails for a group whose
+    /// Denied topics are excluded from the matches of a regex subscription. That check is made for
+    /// the member whose heartbeat triggers the regex evaluation.
+    ///
+    /// ConsumerGroupDescribe fails for a group whose
     /// assignments include a denied topic.
     Topic(&'a str),
     /// The transaction of a TxnOffsetCommit request. Return an error unless the transaction is open

@@ -8,7 +8,7 @@ pub(super) use crate::usage::Charge;
 
 /// The estimated size of a group or member, including timers and index entries but not strings.
 pub(super) const ENTRY_BYTES: usize = 1024;
-/// The estimated size of an offset, protocol or subscribed topic, excluding strings.
+/// The estimated memory per committed offset, protocol or subscribed topic, excluding strings.
 pub(super) const ITEM_BYTES: usize = 192;
 
 #[derive(Debug)]

@@ -40,7 +40,7 @@ pub trait OnTheWire<T> {}
 #[diagnostic::on_unimplemented(
     message = "a `Duration` needs an adapter; add `#[kafka(with = kafka_wire::Millis)]` if the schema has int32 milliseconds, or `with = kafka_wire::Millis<i64>` for int64; for a `Vec<Duration>`, wrap the adapter in `kafka_wire::Each<…>`",
     label = "needs an adapter",
-    note = "an `Option<Duration>` also needs `none = <value>` with the wire value that peers send for `None`, or `optional` if `None` means absent; a tuple struct must hold the integer itself"
+    note = "for `Option<Duration>`, also add `none = <value>` (the value that peers send for `None`), or `optional` if `None` means absent; in a tuple struct, use an integer instead of `Duration`"
 )]
 pub trait Milliseconds {}
 
