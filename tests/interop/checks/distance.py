@@ -1,8 +1,10 @@
 """Makes a store slow: a relay that delays a server's answers, and a library that delays each sync of a file."""
 
+import collections
 import contextlib
 import pathlib
 import queue
+import re
 import socket
 import threading
 import time
@@ -10,6 +12,7 @@ import time
 from programs import run
 from standby import Relay
 
+HTTP_REQUEST = re.compile(rb"([A-Z]+) (/\S*) HTTP/")
 SLOW_SYNC = b"""
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -27,10 +30,11 @@ def slow_sync(folder: pathlib.Path, milliseconds: int) -> pathlib.Path:
 
 
 class FarRelay(Relay):
-    """Adds `milliseconds` to each round trip, and does not limit the bandwidth."""
+    """Adds `milliseconds` to each round trip, and does not limit the bandwidth. Counts S3 requests by kind."""
 
     def __init__(self, target: int, milliseconds: int) -> None:
         self.one_way = milliseconds / 2000
+        self.requests: collections.Counter[str] = collections.Counter()
         super().__init__(target)
 
     def copy(self, source: socket.socket, sink: socket.socket) -> None:
@@ -48,4 +52,6 @@ class FarRelay(Relay):
         with contextlib.suppress(OSError):
             while data := source.recv(1 << 20):
                 travelling.put((time.monotonic() + self.one_way, data))
+                if request := HTTP_REQUEST.match(data):
+                    self.requests["LIST" if b"list-type=" in request[2] else request[1].decode()] += 1
         travelling.put(None)
