@@ -225,6 +225,12 @@ impl<'m> Context<'m> {
         self.fields.iter().any(|planned| planned.field.tag.is_some())
     }
 
+    /// Whether the generated `decode` stops before the tag section. The runtime then reads the
+    /// section into an array element that is already in place.
+    pub(super) fn leaves_tags(&self) -> bool {
+        self.knows_tags() && self.shape.message.is_none()
+    }
+
     /// Whether the struct is a candidate for encoding as one fixed-size block in its newer
     /// versions. Block encoding also requires fixed-width field types and an empty tag section.
     pub(super) fn may_be_fixed(&self) -> bool {

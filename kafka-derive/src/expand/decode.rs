@@ -57,11 +57,14 @@ pub(super) fn straight(context: &Context<'_>) -> TokenStream {
 
 /// Generates the end of `decode`, which reads the tag section and builds the struct. The section is
 /// checked first because it is nearly always empty, and the struct can then be built without a
-/// move.
+/// move. A nested struct that declares tags leaves its section to the runtime.
 fn end(context: &Context<'_>) -> TokenStream {
     let local = |planned: &FieldPlan<'_>| planned.local().into_token_stream();
     if context.knows_tags() {
         let built = context.construct(local, None);
+        if context.leaves_tags() {
+            return quote!(__kafka::Ok(#built));
+        }
         return quote! {
             if __cursor.no_tagged_fields() { __kafka::Ok(#built) } else { __cursor.tagged_fields(#built) }
         };

@@ -14,8 +14,10 @@ use crate::types::{self, Kind, classify};
 pub(super) fn expand(context: &Context<'_>) -> TokenStream {
     let cfg = context.straight_cfg();
     let nested = nested(context);
-    let layout =
-        quote!(#cfg const LAYOUT: __kafka::WireLayout = __kafka::WireLayout::straight(#nested));
+    let leaves_tags = context.leaves_tags();
+    let layout = quote! {
+        #cfg const LAYOUT: __kafka::WireLayout = __kafka::WireLayout::straight(#nested, #leaves_tags)
+    };
     if !context.may_be_fixed() {
         return quote!(#layout;);
     }

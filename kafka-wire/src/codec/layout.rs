@@ -20,6 +20,8 @@ pub struct WireLayout {
     /// Whether this is a struct with straight-line code, the inlined fast path for flexible
     /// versions. Arrays of these structs get a dedicated loop.
     pub(super) straight: bool,
+    /// Whether [`Struct::decode`](super::Struct::decode) stops before the tag section.
+    pub(super) leaves_tags: bool,
     /// Whether the type contains an array of variable-width elements, which needs a dedicated loop.
     pub nested: bool,
     /// Whether the codec is hand-written, or directly calls a hand-written codec. If so, it may
@@ -35,6 +37,7 @@ impl WireLayout {
         fixed_from: i16::MIN,
         is_struct: false,
         straight: false,
+        leaves_tags: false,
         nested: false,
         by_hand: false,
     };
@@ -53,10 +56,11 @@ impl WireLayout {
     }
 
     /// The layout of a struct with an inlined fast path. `nested` says whether it contains an array
-    /// that needs a dedicated loop.
+    /// that needs a dedicated loop, and `leaves_tags` whether its `decode` stops before the tag
+    /// section.
     #[must_use]
-    pub const fn straight(nested: bool) -> Self {
-        Self { straight: true, nested, ..Self::WALKED }
+    pub const fn straight(nested: bool, leaves_tags: bool) -> Self {
+        Self { straight: true, nested, leaves_tags, ..Self::WALKED }
     }
 
     /// Marks the struct as fixed-size starting at version `from`, given its field `widths`. Has no

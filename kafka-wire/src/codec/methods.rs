@@ -29,6 +29,10 @@ pub struct Methods<'de, T> {
     /// Decodes in a flexible version. A struct's fast path calls this for each field, so that only
     /// the outermost struct includes code for non-flexible versions.
     pub(super) decode_flexible: Decode<'de, T>,
+    /// Same as [`Struct::decode`]. Called only for a struct with an inlined fast path.
+    pub(super) decode_fields: Decode<'de, T>,
+    /// Same as [`Struct::read_tags`]. Called only if `decode_fields` leaves the tag section.
+    pub(super) read_tags: fn(&mut T, &mut FieldReader<'de>),
     /// Encodes in a flexible version.
     pub(super) encode_flexible: Encode<T>,
     /// Fast path that needs no stack frame: writes the value if it fits in the spare capacity. If
@@ -51,6 +55,8 @@ impl<'de, T: Codec<'de>> Methods<'de, T> {
         read_fields: |value, fields| field_reader::read_value(value, fields, NO_FIELD),
         write_fields: |value, fields| field_writer::write_value(value, fields, NO_FIELD),
         decode_flexible: T::decode,
+        decode_fields: T::decode,
+        read_tags: |_, _| {},
         encode_flexible: T::encode,
         encode_in_room: block_in_room,
         from_block: |_| T::default(),
@@ -82,13 +88,25 @@ impl<'de, T: Struct<'de>> Methods<'de, T> {
         write_field: field_writer::write_struct,
         read_fields: T::read,
         write_fields: T::write,
-        decode_flexible: <T as Struct>::decode,
+        decode_flexible: match T::LAYOUT.leaves_tags {
+            true => decode_with_tags,
+            false => <T as Struct>::decode,
+        },
+        decode_fields: <T as Struct>::decode,
+        read_tags: T::read_tags,
         encode_flexible: <T as Struct>::encode,
         encode_in_room: block_in_room,
         from_block: T::from_block,
         to_block: T::to_block,
         has_tagged_fields: T::has_tagged_fields,
     };
+}
+
+/// Decodes a struct whose [`Struct::decode`] stops before the tag section, and then that section.
+#[inline(always)]
+fn decode_with_tags<'de, T: Struct<'de>>(reader: &mut Reader<'de>) -> Result<T, DecodeError> {
+    let value = <T as Struct>::decode(reader)?;
+    if reader.no_tagged_fields() { Ok(value) } else { reader.tagged_fields(value) }
 }
 
 /// Writes a fixed-width value if it fits in the spare capacity. Returns whether it was written.
@@ -107,6 +125,7 @@ pub(crate) trait MethodsOf<'de>: Codec<'de> {
     const FIXED_FROM: i16 = Self::METHODS.layout.fixed_from;
     const IS_STRUCT: bool = Self::METHODS.layout.is_struct;
     const STRAIGHT: bool = Self::METHODS.layout.straight;
+    const LEAVES_TAGS: bool = Self::METHODS.layout.leaves_tags;
     const NESTED: bool = Self::METHODS.layout.nested;
     const BY_HAND: bool = Self::METHODS.layout.by_hand;
     const READ_FIELD: fn(&mut Self, &mut FieldReader<'de>, u16) = Self::METHODS.read_field;
@@ -125,6 +144,8 @@ pub(crate) trait MethodsOf<'de>: Codec<'de> {
     };
     const DECODE_FLEXIBLE: Decode<'de, Self> =
         if Self::BY_HAND { Self::DECODE } else { Self::METHODS.decode_flexible };
+    const DECODE_FIELDS: Decode<'de, Self> = Self::METHODS.decode_fields;
+    const READ_TAGS: fn(&mut Self, &mut FieldReader<'de>) = Self::METHODS.read_tags;
     const ENCODE_FLEXIBLE: Encode<Self> =
         if Self::BY_HAND { Self::ENCODE } else { Self::METHODS.encode_flexible };
     const ENCODE_IN_ROOM: fn(&Self, &mut Writer) -> bool = Self::METHODS.encode_in_room;

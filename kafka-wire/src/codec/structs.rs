@@ -32,7 +32,8 @@ pub trait Struct<'de>: Codec<'de> {
         false
     }
 
-    /// Decodes in a flexible version. Generated for structs with an inlined fast path.
+    /// Decodes in a flexible version. Generated for structs with an inlined fast path. A nested
+    /// struct that declares tagged fields stops before its tag section, as its layout says.
     #[inline(always)]
     fn decode(reader: &mut Reader<'de>) -> Result<Self, DecodeError> {
         Codec::decode(reader)

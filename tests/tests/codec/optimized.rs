@@ -112,6 +112,27 @@ macro_rules! messages {
                 pub unknown_tagged_fields: TaggedFields,
             }
 
+            /// Holds structs that declare tagged fields, in an array and on their own.
+            #[derive(Debug, Clone, PartialEq, KafkaMessage)]
+            #[kafka(optimize_for = $goal)]
+            #[kafka(data, versions = "0", flexible = "0+")]
+            pub struct Replicas {
+                pub followers: Vec<Replica>,
+                pub leader: Replica,
+                pub candidate: Option<Box<Replica>>,
+            }
+
+            #[derive(Debug, Clone, PartialEq, KafkaMessage)]
+            #[kafka(optimize_for = $goal)]
+            pub struct Replica {
+                pub rack: KafkaString,
+                #[kafka(tagged = 0)]
+                pub id: NodeId,
+                #[kafka(tagged = 1)]
+                pub directories: Vec<KafkaString>,
+                pub unknown_tagged_fields: TaggedFields,
+            }
+
             /// A fixed width from version 3 on, except for tags.
             #[derive(Debug, Clone, PartialEq, KafkaMessage)]
             #[kafka(optimize_for = $goal)]
@@ -215,6 +236,13 @@ fn both_goals_agree_on_a_borrowing_message() {
     type Small<'a> = small::Borrowed<'a, Vec<small::NodeId>>;
     values::<Large<'static>, Small<'static>>(|bytes, version| {
         agree::<Large<'_>, Small<'_>>(bytes, version);
+    });
+}
+
+#[test]
+fn both_goals_agree_on_tagged_fields_of_nested_structs() {
+    values::<large::Replicas, small::Replicas>(|bytes, version| {
+        agree::<large::Replicas, small::Replicas>(bytes, version);
     });
 }
 

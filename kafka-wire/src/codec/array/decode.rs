@@ -162,10 +162,18 @@ fn each<'de, T: Codec<'de>>(
     let mut elements = Vec::with_capacity(count);
     while elements.len() < count {
         reader.set_version(version, flexible);
-        let decode = one_of!(T::STRAIGHT, T::DECODE_FLEXIBLE, T::decode);
+        let decode = one_of!(T::STRAIGHT, T::DECODE_FIELDS, T::decode);
         match decode(reader) {
             Ok(element) => push_in_capacity(&mut elements, element),
             Err(error) => return Err(error.at_index(elements.len())),
+        }
+        // Reading tags after the push lets LLVM store the defaults of tagged fields as constants.
+        if T::LEAVES_TAGS
+            && !reader.no_tagged_fields()
+            && let [earlier @ .., element] = elements.as_mut_slice()
+            && let Err(error) = reader.tagged_fields_of(element)
+        {
+            return Err(error.at_index(earlier.len()));
         }
     }
     Ok(elements)

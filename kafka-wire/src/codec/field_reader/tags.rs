@@ -2,7 +2,7 @@
 
 use super::{FieldReader, NO_FIELD};
 use crate::codec::reader::Known;
-use crate::codec::{Reader, Struct, struct_of};
+use crate::codec::{Codec, MethodsOf, Reader, Struct, struct_of};
 use crate::error::DecodeError;
 use crate::schema::StructSchema;
 use crate::tagged::TaggedFields;
@@ -91,6 +91,27 @@ impl<'de> Reader<'de> {
         self.restore(&rest);
         Ok(value)
     }
+
+    /// Same as [`tagged_fields`](Self::tagged_fields), for an array element that is already in place.
+    #[inline(always)]
+    pub(in crate::codec) fn tagged_fields_of<T: Codec<'de>>(
+        &mut self,
+        element: &mut T,
+    ) -> Result<(), DecodeError> {
+        self.with_copy(|reader| read_tags_in_place(element, reader))
+    }
+}
+
+#[cold]
+#[inline(never)]
+fn read_tags_in_place<'de, T: Codec<'de>>(
+    value: &mut T,
+    reader: &mut Reader<'de>,
+) -> Result<(), DecodeError> {
+    let mut fields = FieldReader::new(reader.clone());
+    T::READ_TAGS(value, &mut fields);
+    reader.restore(fields.finish(const { struct_of::<T>() })?);
+    Ok(())
 }
 
 /// Reads a tag section into `value`. Takes and returns the reader by value, so that the caller's
