@@ -177,7 +177,12 @@ impl<'de> Reader<'de> {
     #[inline(always)]
     pub fn share(&mut self, part: &'de [u8]) -> Result<Bytes, DecodeError> {
         match self.shared {
-            Some(whole) => Ok(whole.slice_ref(part)),
+            Some(_) if part.is_empty() => Ok(Bytes::new()),
+            // Same as `slice_ref`, which cannot be inlined and checks the bounds twice.
+            Some(whole) => {
+                let start = part.as_ptr().addr().wrapping_sub(whole.as_ptr().addr());
+                Ok(whole.slice(start..start.wrapping_add(part.len())))
+            }
             None => {
                 self.reserve(part.len())?;
                 Ok(Bytes::copy_from_slice(part))
@@ -290,7 +295,7 @@ impl<'de> Reader<'de> {
     /// Passes a copy of the cursor to an out-of-line call. The address of `self` is never taken, so
     /// it can stay in registers. On error, `self` does not advance.
     #[inline(always)]
-    pub(super) fn with_copy<T>(
+    pub(crate) fn with_copy<T>(
         &mut self,
         read: impl FnOnce(&mut Self) -> Result<T, DecodeError>,
     ) -> Result<T, DecodeError> {

@@ -56,7 +56,13 @@ fn from_tagged<'de, T: Codec<'de>, const N: usize>(run: &[u8]) -> Option<Vec<T>>
     // In a long loop body, LLVM spills the counts to memory, so each element would wait for the
     // previous one. For short elements, a second loop would cost more.
     if const { N > LARGE } {
-        return has_no_tags(run).then(|| run.iter().map(read).collect());
+        if !has_no_tags(run) {
+            return None;
+        }
+        // `collect` would be a call that derives the count from the size by division.
+        let mut elements = Vec::with_capacity(run.len());
+        elements.extend(run.iter().map(read));
+        return Some(elements);
     }
     let mut tags = 0;
     let read = |element: &[u8; N]| {

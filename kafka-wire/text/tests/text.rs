@@ -143,6 +143,17 @@ fn every_byte_of_a_prefix_counts() {
 }
 
 #[test]
+fn every_byte_of_a_long_text_counts() {
+    for length in [15, 16, 17, 31, 32, 33, 63, 64, 65] {
+        assert!(ascii(&vec![0x7f; length]).is_some());
+        for bad in 0..length {
+            let bytes: Vec<u8> = (0..length).map(|at| if at == bad { 0x80 } else { 0 }).collect();
+            assert_eq!(ascii(&bytes), None);
+        }
+    }
+}
+
+#[test]
 fn texts_compare_and_hash_as_str() {
     fn hash(value: &impl Hash) -> u64 {
         let mut hasher = DefaultHasher::new();

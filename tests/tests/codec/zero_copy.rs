@@ -3,12 +3,13 @@
 
 use std::borrow::Cow;
 use std::ops::Range;
+use std::panic::catch_unwind;
 
 use bytes::Bytes;
 use kafka_wire::frame::{RequestFrame, decode_request, encode_request, request_segments};
 use kafka_wire::messages::{EndQuorumEpochRequest, EndQuorumEpochResponse};
 use kafka_wire::{
-    ApiKey, Codec, DecodeOptions, IntArray, KafkaMessage, KafkaString, LazyArray, Records,
+    ApiKey, Codec, DecodeOptions, IntArray, KafkaMessage, KafkaString, LazyArray, Reader, Records,
     RecordsRef, RequestHeader, TaggedFields, Writer,
 };
 
@@ -127,6 +128,24 @@ fn untagged(message: Shared) -> Shared {
     };
     message.holders.iter_mut().for_each(|holder| holder.tagged = None);
     message
+}
+
+#[test]
+fn a_reader_shares_exactly_the_parts_of_its_input() {
+    let all = Bytes::from_static(b"0123456789");
+    let input = all.slice(2..6);
+    for start in 0..=all.len() {
+        for end in start..=all.len() {
+            let part = all.get(start..end).expect("a range");
+            let share = || Reader::shared(&input, &DecodeOptions::new()).share(part).ok();
+            let shared = catch_unwind(share).ok().flatten();
+            let expected = catch_unwind(|| input.slice_ref(part)).ok();
+            assert_eq!(shared, expected);
+            if let Some(shared) = shared.filter(|shared| !shared.is_empty()) {
+                assert_eq!(range(&shared), range(part));
+            }
+        }
+    }
 }
 
 #[test]
