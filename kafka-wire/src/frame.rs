@@ -269,9 +269,24 @@ fn write_sized(
     writer: &mut Writer,
     write: impl FnOnce(&mut Writer) -> Result<(), EncodeError>,
 ) -> Result<(), EncodeError> {
+    patch_size(
+        writer,
+        #[inline(always)]
+        |writer| {
+            writer.put_array([0; SIZE_LENGTH]);
+            write(writer)
+        },
+    )
+}
+
+/// Calls `write`, which must start with a placeholder for the size, and then fills in the size.
+#[inline(always)]
+fn patch_size(
+    writer: &mut Writer,
+    write: impl FnOnce(&mut Writer) -> Result<(), EncodeError>,
+) -> Result<(), EncodeError> {
     let at = writer.encoded();
     let before = writer.written();
-    writer.put_array([0; SIZE_LENGTH]);
     write(writer)?;
     let size = writer.written() - before - SIZE_LENGTH;
     match i32::try_from(size) {

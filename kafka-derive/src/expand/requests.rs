@@ -45,6 +45,8 @@ pub(super) fn expand(ident: &Ident, generics: &Generics, shape: &Requests) -> To
                     Self::#idents(::core::convert::From::from(__value))
                 });
             })*
+            // Without an unwind path that drops the header, LLVM does not copy it to the stack.
+            ::core::mem::forget(__header);
             ::core::unreachable!()
         }
         #(fn fallback(__value: __kafka::RequestFrame) -> __kafka::Option<Self> {

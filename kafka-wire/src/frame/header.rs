@@ -27,9 +27,9 @@ pub(crate) fn read_request_header(
     reader: &mut Reader<'_>,
     version: i16,
 ) -> Result<RequestHeader, DecodeError> {
-    match read_plain(reader, version) {
+    match read_plain_header(reader, version) {
         Some(header) => Ok(header),
-        None => read_any(reader, version),
+        None => reader.with_copy(|reader| read_any(reader, version)),
     }
 }
 
@@ -42,7 +42,7 @@ fn read_any(reader: &mut Reader<'_>, version: i16) -> Result<RequestHeader, Deco
 /// Fast path that reads a version 1 or 2 header with no tagged fields and a null or short client
 /// id. Returns `None` without advancing `reader` for any other header, including a malformed one.
 #[inline(always)]
-fn read_plain(reader: &mut Reader<'_>, version: i16) -> Option<RequestHeader> {
+pub(super) fn read_plain_header(reader: &mut Reader<'_>, version: i16) -> Option<RequestHeader> {
     let (&[a, b, c, d, e, f, g, h, i, j], rest) = reader.peek().split_first_chunk()?;
     let (client_id, rest) = match i16::from_be_bytes([i, j]) {
         -1 => (None, rest),
@@ -180,6 +180,26 @@ pub(super) fn read_response_header(
 #[inline(never)]
 fn read_any_response(reader: &mut Reader<'_>, version: i16) -> Result<ResponseHeader, DecodeError> {
     ResponseHeader::read(reader, version)
+}
+
+/// Writes the placeholder for a frame's size and a response header without tagged fields, with one
+/// capacity check.
+#[inline(always)]
+pub(super) fn start_plain_response(
+    correlation_id: i32,
+    version: i16,
+    writer: &mut Writer,
+) -> Result<(), EncodeError> {
+    let [a, b, c, d] = correlation_id.to_be_bytes();
+    match version {
+        0 => writer.put_array([0, 0, 0, 0, a, b, c, d]),
+        1 => writer.put_array([0, 0, 0, 0, a, b, c, d, 0]),
+        _ => {
+            writer.put_array([0; SIZE_LENGTH]);
+            return ResponseHeader { correlation_id, ..Default::default() }.write(writer, version);
+        }
+    }
+    Ok(())
 }
 
 /// Writes a response header of `version`.

@@ -5,7 +5,9 @@ use core::fmt;
 
 use bytes::Bytes;
 
-use super::header::{append_request, peek_api, read_request_header, write_request_header};
+use super::header::{
+    append_request, peek_api, read_plain_header, read_request_header, write_request_header,
+};
 use super::{SIZE_LENGTH, encode_into, expects_response, reader, segments, whole_frame};
 use crate::api_key::ApiKey;
 use crate::codec::{Codec, Reader, Writer};
@@ -81,7 +83,19 @@ impl RequestFrame {
     /// # Errors
     /// Same as `from_bytes`. Also fails if a limit is exceeded.
     pub fn from_bytes_with(frame: &Bytes, options: &DecodeOptions) -> Result<Self, DecodeError> {
-        Self::split(&mut reader(frame, options)?)
+        let reader = &mut reader(frame, options)?;
+        let version = peek_header_version(reader);
+        match read_plain_header(reader, version) {
+            Some(header) => Self::with_rest(header, SIZE_LENGTH, reader),
+            // A separate call keeps the usual header in registers.
+            None => Self::from_any_bytes(frame, options),
+        }
+    }
+
+    #[cold]
+    #[inline(never)]
+    fn from_any_bytes(frame: &Bytes, options: &DecodeOptions) -> Result<Self, DecodeError> {
+        Self::read(&mut reader(frame, options)?)
     }
 
     /// Splits a request that has no size prefix, consuming the rest of `reader`. Use it for the
@@ -90,15 +104,17 @@ impl RequestFrame {
     /// # Errors
     /// If the header is malformed.
     pub fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        Self::split(reader)
+        let offset = reader.offset();
+        Self::with_rest(read_header(reader)?, offset, reader)
     }
 
-    /// Reads the header and takes the rest as the body. Inlined so that the header is built in
-    /// place.
+    /// Takes the rest of `reader` as the body. Inlined so that the header is built in place.
     #[inline(always)]
-    fn split(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        let offset = reader.offset();
-        let header = read_header(reader)?;
+    fn with_rest(
+        header: RequestHeader,
+        offset: usize,
+        reader: &mut Reader<'_>,
+    ) -> Result<Self, DecodeError> {
         let body_offset = reader.offset();
         let body = reader.take(reader.remaining())?;
         Ok(Self { header, body: reader.share(body)?, offset, body_offset })
@@ -318,9 +334,14 @@ pub(super) fn write_header<M: Request>(
 /// Reads a request header, deriving the header version from its API key and API version.
 #[inline(always)]
 pub(crate) fn read_header(reader: &mut Reader<'_>) -> Result<RequestHeader, DecodeError> {
-    // If the input is too short to contain a version, the read below fails.
-    let version = peek_api(reader).map_or(0, |(key, version)| header_version(key, version));
-    read_request_header(reader, version)
+    read_request_header(reader, peek_header_version(reader))
+}
+
+/// The version of the header at the start of `reader`. If the input is too short to tell, reading
+/// the header fails in any version.
+#[inline(always)]
+fn peek_header_version(reader: &Reader<'_>) -> i16 {
+    peek_api(reader).map_or(0, |(key, version)| header_version(key, version))
 }
 
 /// The request header version. An unknown API gets version 0, whose fields begin every header.

@@ -5,9 +5,10 @@ use core::mem;
 
 use bytes::{Buf, Bytes};
 
+use super::header::start_plain_response;
 use super::request::{write_header, write_request};
 use super::response::write_response;
-use super::{expects_response, write_sized};
+use super::{expects_response, patch_size, write_sized};
 use crate::codec::{Codec, Reader, Writer};
 use crate::debug::Length;
 use crate::error::{EncodeError, EncodeErrorKind};
@@ -119,6 +120,25 @@ impl SendBuffer {
         version: ApiVersion,
     ) -> Result<(), EncodeError> {
         self.put_frame(|writer| write_response(header, message, version, writer))
+    }
+
+    /// Same as [`put_response`](Self::put_response), for a header without tagged fields.
+    #[inline]
+    pub(crate) fn put_plain_response<'de, M: Response + Codec<'de>>(
+        &mut self,
+        correlation_id: i32,
+        message: &M,
+        version: ApiVersion,
+    ) -> Result<(), EncodeError> {
+        let write = |writer: &mut Writer| {
+            start_plain_response(
+                correlation_id,
+                M::SCHEMA.response_header_version(version),
+                writer,
+            )?;
+            message.write(writer, version)
+        };
+        self.append(|writer| patch_size(writer, write))
     }
 
     /// Appends a frame: the size, followed by what `write` writes. To forward a

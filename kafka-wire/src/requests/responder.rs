@@ -7,7 +7,9 @@ use crate::api_key::ApiKey;
 use crate::codec::{Codec, Reader};
 use crate::error::{EncodeError, EncodeErrorKind};
 use crate::frame::{SendBuffer, expects_response};
-use crate::header::{RequestHeader, ResponseHeader};
+use crate::header::RequestHeader;
+#[cfg(feature = "gateway")]
+use crate::header::ResponseHeader;
 use crate::message::{KafkaMessage, Request, Response};
 use crate::version::ApiVersion;
 
@@ -30,7 +32,7 @@ impl Responder {
     #[inline(always)]
     pub(super) fn new(api_key: ApiKey, header: &RequestHeader, body: &Reader<'_>) -> Self {
         let expects_response = expects_response(api_key, header.request_api_version, body);
-        Self { expects_response, ..Self::of(header) }
+        Self { api_key, expects_response, ..Self::of(header) }
     }
 
     pub(super) fn of(header: &RequestHeader) -> Self {
@@ -79,11 +81,7 @@ impl Responder {
         if !self.expects_response {
             return Ok(());
         }
-        out.put_response(&self.header(), response, self.version)
-    }
-
-    fn header(&self) -> ResponseHeader {
-        ResponseHeader { correlation_id: self.correlation_id, ..ResponseHeader::default() }
+        out.put_plain_response(self.correlation_id, response, self.version)
     }
 }
 
@@ -126,7 +124,8 @@ impl<M: Request> ResponseTo<M> {
     /// The response's header.
     #[cfg(feature = "gateway")]
     pub(crate) fn header(&self) -> ResponseHeader {
-        self.responder.header()
+        let correlation_id = self.responder.correlation_id;
+        ResponseHeader { correlation_id, ..ResponseHeader::default() }
     }
 
     /// The API version of the request. The response uses the same version.

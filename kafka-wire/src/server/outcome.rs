@@ -162,7 +162,6 @@ impl Outcome {
     /// Appends the response, if one is expected. An error means that the connection must close.
     pub(super) fn write(self, asked: &RequestMeta<'_>, out: &mut SendBuffer) -> io::Result<()> {
         let &RequestMeta { api, version, correlation_id, .. } = asked;
-        let header = ResponseHeader { correlation_id, ..ResponseHeader::default() };
         if !asked.expects_response && !self.closes() {
             return self.check_unanswered(version);
         }
@@ -172,7 +171,8 @@ impl Outcome {
             if self.throttle_time_ms > 0 {
                 body = with_throttle_time(body, api.response, version, self.throttle_time_ms);
             }
-            ResponseFrame::new(api.response, version, header.clone(), body)
+            let header = ResponseHeader { correlation_id, ..ResponseHeader::default() };
+            ResponseFrame::new(api.response, version, header, body)
         };
         let frame = match self.kind {
             Kind::Close(error) => return Err(error),
@@ -188,7 +188,7 @@ impl Outcome {
             }
             // Fast path: encode directly into the send buffer.
             Kind::Response(keyed) if self.throttle_time_ms == 0 => {
-                return keyed.response.put(&header, version, out).map_err(unencodable);
+                return keyed.response.put(correlation_id, version, out).map_err(unencodable);
             }
             Kind::Response(keyed) => {
                 Some(frame_of(keyed.response.body(version).map_err(unencodable)?))
@@ -277,7 +277,7 @@ trait AnyResponse: Any + Send {
     fn body(&self, version: ApiVersion) -> Result<Bytes, EncodeError>;
     fn put(
         &self,
-        header: &ResponseHeader,
+        correlation_id: i32,
         version: ApiVersion,
         out: &mut SendBuffer,
     ) -> Result<(), EncodeError>;
@@ -290,10 +290,10 @@ impl<R: Response + Codec<'static> + Send + 'static> AnyResponse for R {
 
     fn put(
         &self,
-        header: &ResponseHeader,
+        correlation_id: i32,
         version: ApiVersion,
         out: &mut SendBuffer,
     ) -> Result<(), EncodeError> {
-        out.put_response(header, self, version)
+        out.put_plain_response(correlation_id, self, version)
     }
 }
