@@ -71,10 +71,11 @@ impl<'a> BlockMut<'a> {
     #[cfg(feature = "records")]
     #[inline(always)]
     pub(crate) fn put_uvarint(&mut self, value: u64) {
-        let [low, high, ..] = value.to_le_bytes();
+        // Adding its upper bits to a number shifts them left, which frees a continuation bit.
+        let [low, high, ..] = value.wrapping_add(value & 0x3f80).to_le_bytes();
         match value {
             0..0x80 => self.put_array([low]),
-            0x80..0x4000 => self.put_array([low | 0x80, high << 1 | low >> 7]),
+            0x80..0x4000 => self.put_array([low | 0x80, high]),
             _ => {
                 let (bytes, length) = uvarint_bytes(value);
                 self.put_slice(bytes.get(..length).unwrap_or_default());

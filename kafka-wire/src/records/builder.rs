@@ -1,6 +1,7 @@
 //! Builds a batch, record by record.
 
 mod legacy;
+mod usual;
 
 use alloc::vec::Vec;
 use core::fmt;
@@ -44,7 +45,7 @@ const ESTIMATION_FACTOR: f32 = 1.05;
 pub struct RecordBatchBuilder {
     options: BatchOptions,
     /// The output buffer: any existing content, space for the batch header, then the encoded
-    /// records. Bytes from index `at` onward are zero-filled spare space.
+    /// records. Bytes from index `at` onward are spare space.
     buf: Vec<u8>,
     start: usize,
     at: usize,
@@ -137,7 +138,10 @@ impl RecordBatchBuilder {
     /// headers in magic 0 or 1, or the batch is a control batch. On error, the batch is unchanged.
     #[inline]
     pub fn append_record(&mut self, record: &Record<'_>) -> Result<(), EncodeError> {
-        self.put(record, false)
+        match self.put_usual(record) {
+            Some(()) => Ok(()),
+            None => self.put(record, false),
+        }
     }
 
     /// Appends a control record with this type and encoded value. Its key has version 0.
@@ -161,7 +165,7 @@ impl RecordBatchBuilder {
         Ok(offset)
     }
 
-    #[inline]
+    /// Appends any record.
     fn put(&mut self, record: &Record<'_>, control: bool) -> Result<(), EncodeError> {
         let batch = self.options.control;
         let put = match batch == control {

@@ -56,11 +56,12 @@ impl<'a> Cursor<'a> {
         }
     }
 
-    /// Reads a one- or two-byte uvarint. Returns `None` if it is longer or truncated.
+    /// Reads a one- or two-byte uvarint. Returns `None` if it is longer, or if fewer than two
+    /// bytes remain. That takes one bounds check, and most varints are followed by another field.
     #[inline(always)]
     fn short_uvarint(&mut self) -> Option<u32> {
         let (value, rest) = match *self.rest {
-            [a, ref rest @ ..] if a < 0x80 => (u32::from(a), rest),
+            [a, _, ..] if a < 0x80 => (u32::from(a), self.rest.get(1..)?),
             [a, b, ref rest @ ..] if b < 0x80 => (u32::from(a & 0x7f) | u32::from(b) << 7, rest),
             _ => return None,
         };
@@ -68,15 +69,32 @@ impl<'a> Cursor<'a> {
         Some(value)
     }
 
-    /// Reads a zig-zag varint of up to 32 bits.
+    /// Consumes the next byte if it equals `byte`.
     #[inline(always)]
-    pub(super) fn varint(&mut self) -> Result<i32, DecodeErrorKind> {
+    pub(super) fn skip_if(&mut self, byte: u8) -> bool {
+        match *self.rest {
+            [first, ref rest @ ..] if first == byte => {
+                self.rest = rest;
+                true
+            }
+            _ => false,
+        }
+    }
+
+    #[inline(always)]
+    fn uvarint(&mut self) -> Result<u32, DecodeErrorKind> {
         if let Some(value) = self.short_uvarint() {
-            return Ok(varint::unzigzag32(value));
+            return Ok(value);
         }
         let (value, rest) = varint::long_uvarint(self.rest)?;
         self.rest = rest;
-        Ok(varint::unzigzag32(value))
+        Ok(value)
+    }
+
+    /// Reads a zig-zag varint of up to 32 bits.
+    #[inline(always)]
+    pub(super) fn varint(&mut self) -> Result<i32, DecodeErrorKind> {
+        self.uvarint().map(varint::unzigzag32)
     }
 
     /// Reads a zig-zag varint of up to 64 bits.
@@ -93,18 +111,17 @@ impl<'a> Cursor<'a> {
     /// Reads bytes with a varint length prefix; -1 means null.
     #[inline(always)]
     pub(super) fn nullable(&mut self) -> Result<Option<&'a [u8]>, DecodeErrorKind> {
-        let length = self.varint()?;
-        self.nullable_take(length)
+        // Zig-zag encoding doubles a length, and makes negative numbers odd.
+        match self.uvarint()? {
+            doubled if doubled & 1 == 0 => self.take((doubled >> 1) as usize).map(Some),
+            1 => Ok(None),
+            odd => Err(DecodeErrorKind::NegativeLength { length: varint::unzigzag32(odd) }),
+        }
     }
 
     /// Reads bytes with an int32 length prefix; -1 means null.
     pub(super) fn nullable_int32(&mut self) -> Result<Option<&'a [u8]>, DecodeErrorKind> {
         let length = i32::from_be_bytes(self.array()?);
-        self.nullable_take(length)
-    }
-
-    #[inline(always)]
-    fn nullable_take(&mut self, length: i32) -> Result<Option<&'a [u8]>, DecodeErrorKind> {
         match usize::try_from(length) {
             Ok(length) => self.take(length).map(Some),
             Err(_) if length == -1 => Ok(None),

@@ -16,6 +16,9 @@ pub(super) const SMALLEST_RECORD: usize = 7;
 /// The minimum size of a record header: one byte each for the key length and value length.
 const SMALLEST_HEADER: usize = 2;
 
+/// The varint -1, which is the length of a null key.
+const NULL: u8 = 1;
+
 /// A decoded record whose offset and timestamp are still relative to its batch.
 pub(crate) struct Deltas<'a> {
     pub(crate) timestamp: i64,
@@ -48,13 +51,14 @@ pub(crate) fn record<'a>(
     trace.at(Part::OffsetDelta, cursor.remaining());
     let offset = cursor.varint()?;
     trace.at(Part::Key, cursor.remaining());
-    let key = cursor.nullable()?;
+    let key = if cursor.skip_if(NULL) { None } else { cursor.nullable()? };
     trace.at(Part::Value, cursor.remaining());
     let value = cursor.nullable()?;
     trace.at(Part::HeadersCount, cursor.remaining());
-    let headers = match cursor.varint()? {
-        0 => RecordHeaders::default(),
-        count => {
+    let headers = match cursor.skip_if(0) {
+        true => RecordHeaders::default(),
+        false => {
+            let count = cursor.varint()?;
             let (headers, rest) = headers(cursor, count, trace)?;
             cursor = rest;
             headers

@@ -33,6 +33,7 @@ mod sealed;
 mod seeded;
 mod tree;
 mod validation;
+mod varints;
 
 use counting::Counting;
 
