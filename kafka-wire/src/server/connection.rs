@@ -291,7 +291,10 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         if self.in_flight.len() + 1 >= self.most_in_flight {
             self.count_as_extra(&mut request, cx);
         }
-        self.in_flight.push_back(request);
+        match self.in_flight.is_empty() && request.is_done() {
+            true => self.respond(request),
+            false => self.in_flight.push_back(request),
+        }
         Ok(())
     }
 
@@ -338,43 +341,46 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
 
     /// Moves completed responses into the send buffer, in request order.
     fn answer(&mut self) {
-        while let Some(front) = self.in_flight.front().filter(|front| front.is_done()) {
-            if front.extra.is_some() {
-                self.most_in_flight -= 1;
-                self.extra_bytes -= front.bytes() + REQUEST_MEMORY;
-            }
-            let Some(InFlight { asked, progress: Progress::Done(mut outcome), .. }) =
-                self.in_flight.pop_front()
-            else {
-                break;
-            };
-
-            self.is_active = true;
-            let metered = self.config.meter.as_deref().map(|meter| {
-                meter.count(&asked, &mut outcome);
-                (meter, self.output.buffer.remaining())
-            });
-            if let Ok(time @ 1..) = outcome.throttle_time_ms.try_into() {
-                self.pause(Duration::from_millis(time));
-            }
-            if self.output.state != Writing::Open {
-                // A throttled client that has disconnected will resend its remaining requests.
-                let has_given_up = outcome.throttle_time_ms > 0 && asked.expects_response;
-                if outcome.closes() || has_given_up {
-                    self.stop_reading(None);
-                }
-                continue;
-            }
-
-            if let Err(error) = outcome.write(&asked, &mut self.output.buffer) {
-                self.output.state = Writing::Closing;
-                self.stop_reading(Some(error));
-            }
-            if let Some((meter, before)) = metered {
-                meter.count_response(self.output.buffer.remaining().saturating_sub(before));
-            }
+        while self.in_flight.front().is_some_and(InFlight::is_done)
+            && let Some(request) = self.in_flight.pop_front()
+        {
+            self.respond(request);
         }
         self.follow_authentication();
+    }
+
+    /// Moves the response of the oldest request, which must be done, into the send buffer.
+    fn respond(&mut self, request: InFlight<'a>) {
+        if request.extra.is_some() {
+            self.most_in_flight -= 1;
+            self.extra_bytes -= request.bytes() + REQUEST_MEMORY;
+        }
+        let InFlight { asked, progress: Progress::Done(mut outcome), .. } = request else { return };
+
+        self.is_active = true;
+        let metered = self.config.meter.as_deref().map(|meter| {
+            meter.count(&asked, &mut outcome);
+            (meter, self.output.buffer.remaining())
+        });
+        if let Ok(time @ 1..) = outcome.throttle_time_ms.try_into() {
+            self.pause(Duration::from_millis(time));
+        }
+        if self.output.state != Writing::Open {
+            // A throttled client that has disconnected will resend its remaining requests.
+            let has_given_up = outcome.throttle_time_ms > 0 && asked.expects_response;
+            if outcome.closes() || has_given_up {
+                self.stop_reading(None);
+            }
+            return;
+        }
+
+        if let Err(error) = outcome.write(&asked, &mut self.output.buffer) {
+            self.output.state = Writing::Closing;
+            self.stop_reading(Some(error));
+        }
+        if let Some((meter, before)) = metered {
+            meter.count_response(self.output.buffer.remaining().saturating_sub(before));
+        }
     }
 
     fn pause(&mut self, time: Duration) {

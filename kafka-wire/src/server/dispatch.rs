@@ -89,20 +89,26 @@ impl<'a> InFlight<'a> {
         let correlation_id = header.correlation_id;
         let body_offset = reader.offset();
         let expects_response = expects_response(api_key, version, &reader);
-        // Trailing bytes are ignored, as in Kafka.
-        let memory = reader.memory();
-        let decoded = endpoint.decode(&mut reader, version)?;
-        let decoded_bytes = memory.saturating_sub(reader.memory());
-        let asked =
-            RequestMeta { api, version, correlation_id, expects_response, frame: frame.clone() };
+        let context = Context {
+            header,
+            frame: frame.clone(),
+            expects_response,
+            principal,
+            session: Arc::clone(session),
+        };
 
         session.begin_request();
-        let session = Arc::clone(session);
-        let context = Context { header, frame, expects_response, principal, session };
+        // Trailing bytes are ignored, as in Kafka.
+        let memory = reader.memory();
         let mut future = match &config.hook {
-            Some(hook) => hook.around(Call { api, decoded, context, body_offset }),
-            None => decoded.run(context),
+            Some(hook) => {
+                let decoded = endpoint.decode(&mut reader, version)?;
+                hook.around(Call { api, decoded, context, body_offset })
+            }
+            None => endpoint.start(&mut reader, version, context)?,
         };
+        let decoded_bytes = memory.saturating_sub(reader.memory());
+        let asked = RequestMeta { api, version, correlation_id, expects_response, frame };
         if api_key == ApiKey::SASL_AUTHENTICATE {
             future = within_login_time(config, future);
         }

@@ -310,6 +310,11 @@ impl Frames {
         ready!(Pin::new(stream).poll_read(cx, &mut room))?;
 
         let bytes = room.filled();
+        // Usually there is no buffer yet, and so nothing to copy over.
+        if self.buffer.capacity() == 0 {
+            self.buffer = BytesMut::from(bytes);
+            return Poll::Ready(Ok(bytes.len()));
+        }
         if bytes.len() > self.room() {
             let have = self.buffer.len();
             self.reallocate((have + bytes.len()).max(most.min(2 * have)));

@@ -185,6 +185,14 @@ pub(super) trait Endpoint: Send + Sync {
         reader: &mut Reader<'_>,
         version: ApiVersion,
     ) -> Result<Box<dyn Decoded<'a> + 'a>, DecodeError>;
+
+    /// Same as [`decode`](Self::decode) followed by [`Decoded::run`], without boxing the request.
+    fn start<'a>(
+        &'a self,
+        reader: &mut Reader<'_>,
+        version: ApiVersion,
+        context: Context,
+    ) -> Result<BoxFuture<'a, Outcome>, DecodeError>;
 }
 
 /// A type-erased decoded request, paired with the handler that will run it.
@@ -206,8 +214,24 @@ impl<M: OwnedRequest, H: Handle<M>> Endpoint for Typed<M, H> {
         version: ApiVersion,
     ) -> Result<Box<dyn Decoded<'a> + 'a>, DecodeError> {
         let handler: &H = (*self.handler).as_ref();
-        Ok(Box::new((M::read(reader, version)?, handler)))
+        Ok(Box::new((read::<M>(reader, version)?, handler)))
     }
+
+    fn start<'a>(
+        &'a self,
+        reader: &mut Reader<'_>,
+        version: ApiVersion,
+        context: Context,
+    ) -> Result<BoxFuture<'a, Outcome>, DecodeError> {
+        let handler: &H = (*self.handler).as_ref();
+        Ok(run(read::<M>(reader, version)?, handler, context))
+    }
+}
+
+/// Decodes a request. Not inlined, so that both methods of [`Endpoint`] share the code.
+#[inline(never)]
+fn read<M: OwnedRequest>(reader: &mut Reader<'_>, version: ApiVersion) -> Result<M, DecodeError> {
+    M::read(reader, version)
 }
 
 impl<'a, M: OwnedRequest, H: Handle<M>> Decoded<'a> for (M, &'a H) {
@@ -220,25 +244,34 @@ impl<'a, M: OwnedRequest, H: Handle<M>> Decoded<'a> for (M, &'a H) {
     }
 
     fn run(self: Box<Self>, context: Context) -> BoxFuture<'a, Outcome> {
-        Box::pin(async move {
-            let (request, handler) = *self;
-            let (future, throttle_time_ms) = match handler.handle(request, &context).await {
-                Ok(Answer { when: When::Now(response), throttle_time_ms, reservation }) => {
-                    let outcome = Outcome::respond(response).holding(reservation);
-                    return outcome.with_throttle_time_ms(throttle_time_ms);
-                }
-                Ok(Answer { when: When::Later(future), throttle_time_ms, .. }) => {
-                    (future, throttle_time_ms)
-                }
-                Err(refused) => return Outcome::refuse(refused),
-            };
-            // A throttled response pauses the connection when sent, so no request may start before
-            // it.
-            if throttle_time_ms == 0 {
-                context.session.defer();
-            }
-            let outcome = future.await.map_or_else(Outcome::refuse, Outcome::respond);
-            outcome.with_throttle_time_ms(throttle_time_ms)
-        })
+        let (request, handler) = *self;
+        run(request, handler, context)
     }
+}
+
+/// Creates the future that runs `handler` and turns its reply into an outcome.
+fn run<M: OwnedRequest, H: Handle<M>>(
+    request: M,
+    handler: &H,
+    context: Context,
+) -> BoxFuture<'_, Outcome> {
+    Box::pin(async move {
+        let (future, throttle_time_ms) = match handler.handle(request, &context).await {
+            Ok(Answer { when: When::Now(response), throttle_time_ms, reservation }) => {
+                let outcome = Outcome::respond(response).holding(reservation);
+                return outcome.with_throttle_time_ms(throttle_time_ms);
+            }
+            Ok(Answer { when: When::Later(future), throttle_time_ms, .. }) => {
+                (future, throttle_time_ms)
+            }
+            Err(refused) => return Outcome::refuse(refused),
+        };
+        // A throttled response pauses the connection when sent, so no request may start before
+        // it.
+        if throttle_time_ms == 0 {
+            context.session.defer();
+        }
+        let outcome = future.await.map_or_else(Outcome::refuse, Outcome::respond);
+        outcome.with_throttle_time_ms(throttle_time_ms)
+    })
 }

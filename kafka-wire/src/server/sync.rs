@@ -22,6 +22,7 @@ impl Signal {
         }
     }
 
+    #[inline]
     pub(super) fn is_set(&self) -> bool {
         self.is_set.load(Ordering::SeqCst)
     }

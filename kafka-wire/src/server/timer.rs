@@ -1,24 +1,44 @@
 //! A timer for a deadline that moves with every request.
 
-use std::pin::Pin;
-use std::task::{Context, Poll, ready};
+use std::pin::{Pin, pin};
+use std::task::{Context, Poll, Waker, ready};
 use std::time::Duration;
 
+#[allow(deprecated, reason = "its new path needs tokio 1.44")]
+use ::tokio::task::unconstrained;
 use ::tokio::time::{Instant, Sleep, sleep_until};
 
 /// A timer whose deadline is cheap to extend. An earlier deadline resets the tokio timer
-/// immediately; a later deadline is applied only when the tokio timer fires.
+/// immediately; a later deadline is applied only when the tokio timer fires. The tokio timer is
+/// polled again only if it has fired or the waker has changed.
 #[derive(Debug, Default)]
-pub(super) struct Timer(Option<Pin<Box<Sleep>>>);
+pub(super) struct Timer(Option<(Pin<Box<Sleep>>, Waker)>);
 
 impl Timer {
     pub(super) fn poll(&mut self, deadline: Instant, cx: &mut Context<'_>) -> Poll<()> {
-        let sleep = self.0.get_or_insert_with(|| Box::pin(sleep_until(deadline)));
+        match &self.0 {
+            // The tokio timer already has this waker, and fires in time.
+            Some((sleep, waker))
+                if waker.will_wake(cx.waker())
+                    && sleep.deadline() <= deadline
+                    && !sleep.is_elapsed() =>
+            {
+                Poll::Pending
+            }
+            _ => self.register(deadline, cx),
+        }
+    }
+
+    fn register(&mut self, deadline: Instant, cx: &mut Context<'_>) -> Poll<()> {
+        let new = || (Box::pin(sleep_until(deadline)), cx.waker().clone());
+        let (sleep, waker) = self.0.get_or_insert_with(new);
+        waker.clone_from(cx.waker());
         if deadline < sleep.deadline() {
             sleep.as_mut().reset(deadline);
         }
         loop {
-            ready!(sleep.as_mut().poll(cx));
+            // If the task's cooperative budget is exhausted, a plain poll does not store the waker.
+            ready!(pin!(unconstrained(sleep.as_mut())).poll(cx));
             if sleep.deadline() >= deadline {
                 return Poll::Ready(());
             }

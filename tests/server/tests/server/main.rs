@@ -15,6 +15,7 @@ mod schedules;
 #[path = "../../../support/seeded.rs"]
 mod seeded;
 mod support;
+mod timers;
 #[cfg(feature = "tls")]
 mod tls;
 mod waiting_login;
