@@ -1,8 +1,8 @@
-//! The third stage: generates the impls.
+//! The third stage of the derive: generates the impls.
 //!
-//! The generated code stays small by calling the runtime, which it imports as `__kafka`: each field
-//! takes one statement to encode and one to decode. Generated locals also start with `__`, except
-//! for parameters that appear in rustdoc.
+//! The generated code stays small by calling the runtime (`kafka-wire`), which it imports as
+//! `__kafka`. Each field takes one statement to encode and one to decode. The names of generated
+//! locals also start with `__`, except for parameters that appear in rustdoc.
 
 use proc_macro2::{Span, TokenStream};
 use quote::{quote, quote_spanned};
@@ -101,8 +101,9 @@ fn assertions(assertions: &[Assertion]) -> TokenStream {
     const_checks::evaluated(all)
 }
 
-/// Wraps `impls` in a block that imports the runtime, or its re-export from `crate = …`. If the
-/// path does not resolve, rustc reports this import instead of every name in the expansion.
+/// Wraps `impls` in a block that imports the runtime as `__kafka`, from either `kafka_wire` or the
+/// path in `crate = …`. If the path does not resolve, rustc reports only this import instead of
+/// every name in the generated code.
 fn imported(impls: TokenStream, re_export: Option<&Path>) -> TokenStream {
     let import = re_export.map_or_else(
         || quote!(::kafka_wire::__private as __kafka),

@@ -75,16 +75,17 @@ pub use writer::Writer;
 
 /// A type that can be encoded and decoded as a message field.
 ///
-/// Kafka's types implement it ([`FieldType`] shows the bytes of each), and
-/// `#[derive(KafkaMessage)]` implements it for structs, tuple structs and enums. You call it
-/// yourself only in a hand-written implementation; messages have
-/// [`KafkaMessage`](crate::KafkaMessage). `'de` is the lifetime of the bytes that a borrowing type
-/// borrows from.
+/// Kafka's types implement this trait ([`FieldType`] shows the encoding of each), and
+/// `#[derive(KafkaMessage)]` implements it for structs, tuple structs and enums. Call its methods
+/// only from a hand-written implementation; to encode or decode a whole message, use
+/// [`KafkaMessage`](crate::KafkaMessage). `'de` is the lifetime of the input bytes, which a type
+/// such as `&str` borrows.
 ///
 /// For a foreign type that converts to a wire type, such as a `Duration`, write an
-/// [`Adapter`](crate::Adapter) instead. Implement `Codec` by hand for a type that needs the cursor, such as a
-/// message inside a field of bytes. The codec may change the cursor's version; the next field gets the version
-/// of its own message again.
+/// [`Adapter`](crate::Adapter) instead. Implement `Codec` by hand for a type that needs direct
+/// access to the `Reader` or `Writer`, such as a message embedded in a bytes field. Your
+/// implementation may change the reader's or writer's version; the enclosing message's version is
+/// restored before the next field.
 ///
 /// ```
 /// use kafka_wire::messages::EndQuorumEpochResponse as Inner;
@@ -146,9 +147,11 @@ pub trait Codec<'de>: Default {
     /// If the value cannot be encoded in the writer's version.
     fn encode(&self, writer: &mut Writer) -> Result<(), EncodeError>;
 
-    /// Whether the value equals `default`, a field's default in the schema.
-    /// [`Unset`](DefaultValue::Unset) stands for the type's own default. Such a value is not
-    /// encoded in a tagged field, and can be omitted in a version without the field.
+    /// Whether the value equals `default`, the field's default in the schema.
+    /// [`Unset`](DefaultValue::Unset) stands for the type's own default.
+    ///
+    /// A tagged field that holds its default is not encoded. A default value can also be omitted
+    /// without an error in a version that does not have the field.
     fn is_default(&self, default: DefaultValue) -> bool;
 
     /// Builds the value for a field's schema default. The provided method ignores `default` and

@@ -1,7 +1,8 @@
 //! Size-prefixed request and response frames.
 //!
-//! A frame consists of an int32, the number of bytes that follow it; then a header; then a message
-//! (Kafka's protocol guide, "Common Request and Response Structure"):
+//! A frame consists of a size prefix, a header and a message. The size prefix is an int32 that
+//! counts the bytes after it. See "Common Request and Response Structure" in Kafka's protocol
+//! guide. For example:
 //!
 //! ```text
 //! 00 00 00 10                       size: 16 bytes follow
@@ -109,8 +110,8 @@ impl fmt::Debug for Split<'_> {
 /// ```
 ///
 /// # Errors
-/// If the size is negative, exceeds [`DecodeOptions::frame_limit`], or is the start of HTTP or TLS.
-/// Then the stream cannot be read any further.
+/// If the size prefix is negative, exceeds [`DecodeOptions::frame_limit`], or looks like the start
+/// of HTTP or TLS traffic. After an error, the stream cannot be read any further.
 #[inline(always)]
 pub fn split<'a>(bytes: &'a [u8], options: &DecodeOptions) -> Result<Split<'a>, DecodeError> {
     let Some((size, rest)) = bytes.split_first_chunk() else {
@@ -192,8 +193,8 @@ fn bad_size(bytes: [u8; SIZE_LENGTH], options: &DecodeOptions) -> DecodeError {
     in_size(DecodeError::new(kind, 0))
 }
 
-/// Detects HTTP or TLS from the bytes of the size prefix. Call this only for sizes over the frame
-/// limit, because the same bytes are a valid size under a higher limit.
+/// Detects HTTP or TLS from the bytes of the size prefix. Call this only after the size has been
+/// rejected: with a high enough frame limit, the same bytes are a valid frame size.
 fn other_protocol(bytes: [u8; SIZE_LENGTH]) -> Option<Protocol> {
     match &bytes {
         b"HTTP" | b"GET " | b"POST" | b"PUT " | b"HEAD" | b"DELE" | b"OPTI" | b"PATC" | b"CONN"

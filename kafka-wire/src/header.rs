@@ -11,9 +11,12 @@ use kafka_derive::KafkaMessage;
 
 /// The header of a request, at least 8 bytes.
 ///
-/// Version 0 consists of API key, version and correlation id, `00 36 00 01 00 00 00 07`. Version 1
-/// adds the client id, `00 01 63`, or `ff ff` for null. Version 2 adds a tag section, `00` if it is
-/// empty (KIP-482); the client id keeps its int16 length.
+/// Each header version extends the previous one:
+///
+/// - Version 0 has the API key, API version and correlation id, such as `00 36 00 01 00 00 00 07`.
+/// - Version 1 adds the client id, such as `00 01 63`, or `ff ff` for null.
+/// - Version 2 adds a tag section, which is `00` if it is empty (KIP-482). The client id keeps its
+///   int16 length.
 ///
 /// Version 3, which Kafka 4.4 does not have, adds a tagged field to version 2 (KIP-1313). This
 /// crate reads and writes version 3 as version 2, and keeps the new field as an unknown tagged

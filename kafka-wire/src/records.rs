@@ -1,10 +1,10 @@
 //! Record batches: the data format of Produce, Fetch and Kafka's logs.
 //!
-//! A [`Records`](crate::Records) field holds a sequence of batches. [`Batches`] iterates over them
-//! and looks at only 61 bytes of each. A [`RecordBatch`] gives access to that header, and its
-//! [`records`](RecordBatch::records) verify the checksum, decompress, and decode records one by
-//! one. A [`RecordBatchBuilder`] writes a batch. All formats are supported: magic 2, and the
-//! messages of magic 0 and 1.
+//! A [`Records`](crate::Records) field holds a sequence of batches. [`Batches`] iterates over them,
+//! reading only the 61-byte header of each. A [`RecordBatch`] gives access to that header. Its
+//! [`records`](RecordBatch::records) method verifies the checksum, decompresses the batch, and
+//! decodes the records one by one. A [`RecordBatchBuilder`] writes a batch. All record formats are
+//! supported: magic 2, and the legacy messages of magic 0 and 1.
 //!
 //! ```
 //! use kafka_wire::Records;
@@ -57,11 +57,13 @@
 //! | `lz4` | `lz4`, the C library | it has Kafka's levels, which `lz4_flex` lacks, and is faster |
 //! | `zstd` | `zstd-safe`, the C library | it has Kafka's levels, which `ruzstd` lacks, and is faster |
 //!
-//! [`RecordsOptions`] limits decompression. A decompression bomb is stopped as soon as it exceeds
-//! the limit, using little more memory than that (for LZ4, at most one extra block of 4 MiB). This
-//! module reads everything that Kafka's clients do, including multiple members or frames, raw
-//! Snappy, and the incorrect LZ4 checksum of magic 0. As in Kafka, only the first LZ4 frame is
-//! read.
+//! [`RecordsOptions`] limits the decompressed size. A decompression bomb is stopped as soon as it
+//! exceeds the limit, so it uses little more memory than the limit (for LZ4, at most one extra
+//! block of 4 MiB).
+//!
+//! This module can read all compressed data that Kafka's clients can read, including multiple gzip
+//! members or zstd frames, raw Snappy, and the incorrect LZ4 checksum of magic 0. As in Kafka, only
+//! the first LZ4 frame is read.
 
 mod attributes;
 mod batch;

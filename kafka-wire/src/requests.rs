@@ -83,9 +83,9 @@ pub use variant::{FallbackVisitor, Variant, VisitVariants, Visitor};
 /// Each variant holds one message of kind `request`, or a `Box` of one. A variant with
 /// `#[kafka(fallback)]` holds a [`RequestFrame`], and receives every other request undecoded.
 ///
-/// A variant can also hold another enum of requests, and then includes all its APIs but not its
-/// fallback. The type in such a variant cannot depend on a type or const parameter. A variant with
-/// `#[kafka(replaces)]` takes the place of the same API in an included enum.
+/// A variant can also hold another request enum. The outer enum then includes all APIs of the inner
+/// enum, but not its fallback. The inner enum's type cannot depend on a type or const parameter. To
+/// override an API of an included enum, add a variant for that API with `#[kafka(replaces)]`.
 #[diagnostic::on_unimplemented(
     message = "`{Self}` is not an enum of requests; derive `KafkaMessage` with `#[kafka(requests)]`",
     label = "not an enum of requests"
@@ -95,8 +95,9 @@ pub trait Requests<'de>: Sized {
     /// versions, these are the stable versions common to the request and its response.
     const APIS: &'static [RequestApi];
 
-    /// Always `Self`. rustc checks bounds on this type only if the trait is implemented, so a
-    /// missing derive causes one error instead of several.
+    /// Always `Self`. rustc checks the bounds on an associated type only if the trait is
+    /// implemented. Placing further bounds on this type therefore makes a missing derive cause one
+    /// error instead of several.
     #[doc(hidden)]
     type Enum;
 
@@ -158,8 +159,10 @@ pub trait Requests<'de>: Sized {
     /// # Errors
     /// If the size does not match the bytes, if the header or message is malformed, or if the API
     /// or version is not in [`APIS`](Self::APIS) and there is no fallback. Trailing bytes are
-    /// [tolerated](Received::trailing_bytes). An unsupported version of ApiVersions is an error
-    /// even with a fallback, because the protocol defines a response for it.
+    /// [tolerated](Received::trailing_bytes).
+    ///
+    /// An unsupported version of ApiVersions is an error even if the enum has a fallback. The
+    /// protocol defines a response for that case, which `RequestError::answer` writes.
     #[inline(always)]
     fn from_frame(frame: &'de Bytes) -> Result<Received<Self>, RequestError> {
         Self::from_frame_with(frame, &DecodeOptions::new())
@@ -203,9 +206,11 @@ pub trait Requests<'de>: Sized {
 
 /// Re-encodes a request enum as a frame, so that a proxy can forward a request it has modified.
 ///
-/// The frame uses `header` and its version, with the API key replaced by the request's. An
-/// undecoded (fallback) request keeps its own version. If its API is unknown to [`ApiKey`], only
-/// the correlation id is taken from `header`.
+/// The frame uses `header`, with its API key replaced by the request's API key. The request is
+/// encoded in the version given in `header`.
+///
+/// An undecoded (fallback) request keeps its original version. If its API is also unknown to
+/// [`ApiKey`], only the correlation id is taken from `header`.
 ///
 /// ```
 /// use bytes::Bytes;
@@ -248,9 +253,9 @@ pub struct Received<R> {
     pub request: R,
     /// Encodes the response.
     pub responder: Responder,
-    /// The number of bytes after the request. This should be zero, but Kafka does not check it, and
-    /// librdkafka 2.16 sends 3 extra bytes in a Metadata request for all topics. Ignore them to
-    /// stay compatible with real clients.
+    /// The number of extra bytes in the frame after the request. This should be zero, but Kafka
+    /// does not check it, and librdkafka 2.16 sends 3 extra bytes in a Metadata request for all
+    /// topics. Ignore trailing bytes to stay compatible with real clients.
     pub trailing_bytes: usize,
 }
 

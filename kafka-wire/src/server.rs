@@ -114,8 +114,9 @@ pub struct Server {
 impl Server {
     /// Creates a server for the enum `A`. It serves ApiVersions even if `A` does not list it.
     ///
-    /// The requests must own their data; `Bytes`, `Records` and `KafkaString` do so without a copy.
-    /// `A` cannot have a fallback: as in Kafka, any other request closes the connection.
+    /// The request types must own their data. Use `Bytes`, `Records` and `KafkaString` for their
+    /// fields; `Bytes` and `Records` are still zero-copy. `A` cannot have a fallback variant: as in
+    /// Kafka, an unsupported request closes the connection.
     #[must_use]
     pub fn new<A: ServedBy<H>, H: Send + Sync + 'static>(handler: H) -> Self {
         Self::from_arc::<A, H>(Arc::new(handler))
@@ -128,7 +129,8 @@ impl Server {
         server.with(Config::add_built_in::<ApiVersionsRequest>).with_apis::<A, H>(handler)
     }
 
-    /// Adds the APIs of another enum, with their own handler. They replace APIs with the same keys.
+    /// Adds the APIs of the request enum `A`, served by `handler`. They replace any existing APIs
+    /// with the same keys.
     #[must_use]
     pub fn with_apis<A: ServedBy<H>, H: Send + Sync + 'static>(self, handler: Arc<H>) -> Self {
         self.with(|config| A::routes(handler).into_iter().for_each(|route| config.add(route)))
@@ -152,7 +154,8 @@ impl Server {
         self.with_gate(Gate::new(limits))
     }
 
-    /// Uses the limits of `gate`, sharing its connection and memory budgets with its other users.
+    /// Applies the limits of `gate`. All servers and proxies that use the same gate share its
+    /// connection and memory budgets.
     #[must_use]
     pub fn with_gate(self, gate: Gate) -> Self {
         self.with(|config| config.gate = gate)
@@ -228,8 +231,8 @@ impl Server {
         self.with(|config| config.hook = Some(Arc::new(hook)))
     }
 
-    /// Adds a hook around the earlier ones. It sees each request first and each outcome last, and its
-    /// [`Call::run`] runs the others.
+    /// Adds a hook that wraps the existing hooks. The new hook sees each request first and each
+    /// outcome last. When it calls [`Call::run`], the existing hooks run.
     #[must_use]
     pub fn with_outer_hook(self, hook: impl Hook) -> Self {
         match self.config.hook.clone() {
@@ -246,7 +249,7 @@ impl Server {
         self.with(|config| config.lease = Some(lease))
     }
 
-    /// Counts the requests of all connections in `meter`. This is for `kafka-broker`.
+    /// Counts the requests of all connections in `meter`. Internal API for `kafka-broker`.
     #[doc(hidden)]
     #[must_use]
     pub fn __with_meter(self, meter: Arc<__Meter>) -> Self {
@@ -293,9 +296,10 @@ impl Server {
         self.serve_with_peer(listener, shutdown, wrap).await;
     }
 
-    /// Same as [`serve_with`](Self::serve_with), but `wrap` also gets the connection's [`Peer`], and
-    /// returns the peer that handlers see. For mutual TLS, return
-    /// [`peer.with_principal(name)`](Peer::with_principal) with the name in the client's certificate.
+    /// Same as [`serve_with`](Self::serve_with), but `wrap` also receives the connection's
+    /// [`Peer`], and returns it along with the stream. Handlers see the returned peer. For mutual
+    /// TLS, return [`peer.with_principal(name)`](Peer::with_principal) with the name from the
+    /// client certificate.
     ///
     /// If the server uses [SASL](Self::with_sasl), the principal comes from SASL instead, as in Kafka.
     pub async fn serve_with_peer<S, F>(

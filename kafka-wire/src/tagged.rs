@@ -16,10 +16,10 @@ use crate::debug::Brief;
 /// a newer peer passes through unchanged. The type is pointer-sized, and does not allocate when
 /// empty.
 ///
-/// In flexible versions, every struct ends with a tag section (KIP-482). It starts with the number
-/// of fields, including known ones, as a uvarint. Each field has its tag, a uvarint up to
-/// 2147483647; the size of its value in bytes, a uvarint; and the value. An empty section is the
-/// byte `00`.
+/// In flexible versions, every struct ends with a tag section (KIP-482). The section starts with
+/// the number of tagged fields, both known and unknown, as a uvarint. Each field consists of its
+/// tag (a uvarint up to 2147483647), the size of its value in bytes (a uvarint), and the value. An
+/// empty section is the byte `00`.
 ///
 /// Dropping the fields never unwinds: if a value comes from `Bytes::from_owner`, and the owner's destructor
 /// panics, the process aborts.
@@ -51,7 +51,8 @@ struct Fields {
     start: usize,
 }
 
-/// Below this many fields, no spare slots are kept at the front.
+/// The minimum number of fields for which `Fields` keeps spare slots at the front of its vector. A
+/// smaller set just shifts its fields on insertion and removal.
 const MANY: usize = 64;
 
 impl Fields {
@@ -193,8 +194,8 @@ impl TaggedFields {
 
     /// Sets the value of `tag`, and returns the previous value, if any.
     ///
-    /// It is fast for tags in ascending or descending order. Insert many tags in another order with
-    /// `collect` or `extend`, which sort once.
+    /// Inserting is fast if tags are added in ascending or descending order. To insert many tags in
+    /// any other order, use `collect` or `extend`, which sort only once.
     pub fn insert(&mut self, tag: u32, value: impl Into<Bytes>) -> Option<Bytes> {
         let fields = self.0.get_or_insert_default();
         match fields.find(tag) {

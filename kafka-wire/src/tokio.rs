@@ -1,9 +1,9 @@
 //! Frames over tokio's streams.
 //!
-//! A [`Connection`] reads frames from a stream and writes those of a [`SendBuffer`] to it, for a
-//! server or a proxy. It splits into [two halves](Connection::into_halves) for two tasks. A
-//! [`Client`] sends typed requests over a connection. [`FrameCodec`] is for `Framed` and
-//! `FramedRead` of `tokio_util`.
+//! A [`Connection`] reads frames from a stream, and writes the frames queued in a [`SendBuffer`] to
+//! that stream. Use it for a server or a proxy. It can be split into [two
+//! halves](Connection::into_halves) that run in separate tasks. A [`Client`] sends typed requests
+//! over a connection. [`FrameCodec`] works with `Framed` and `FramedRead` from `tokio_util`.
 //!
 //! [`SendBuffer`]: crate::frame::SendBuffer
 

@@ -51,7 +51,8 @@ pub(super) fn expand<'t>(
 /// Generates the `DoesNotContainItself` bounds for one field.
 struct Proof<'p> {
     impls: &'p Impl,
-    /// The type inside the field's arrays, boxes and options. rustc reports a cycle there.
+    /// The field's type, with any arrays, boxes and options removed. rustc reports a cycle at this
+    /// type's span.
     field: &'p Type,
     /// A lifetime added to the bounds so that rustc defers checking them until the impl is used. It
     /// is set only if the field belongs to a message.
@@ -59,9 +60,9 @@ struct Proof<'p> {
 }
 
 impl Proof<'_> {
-    /// Generates the bounds for `ty` and its type arguments. `around` lists the enclosing generic
-    /// types. The bounds apply only if all enclosing types use the derive, because other types
-    /// might not store their type argument.
+    /// Generates the `DoesNotContainItself` bounds for `ty` and its type arguments. `around` lists
+    /// the generic types that enclose `ty`. A bound applies only if all enclosing types use the
+    /// derive, because any other generic type might not store its type argument.
     fn bounds(&self, ty: &Type, around: &[&TokenStream]) -> TokenStream {
         let Some(ty @ Type::Path(path)) = nested(ty) else { return TokenStream::new() };
         let inside = self.impls.statically(ty);

@@ -10,8 +10,9 @@ use super::presence::Presence;
 /// The maximum number of fields that size-optimized code passes to one runtime call.
 const MOST_IN_CALL: usize = 5;
 
-/// A group of adjacent untagged fields that share one bounds check if they all have a fixed width.
-/// A field with a known variable width is always alone in its group.
+/// A group of adjacent untagged fields. If they all have a fixed width, they are read or written
+/// with a single bounds check. A field that is known to have a variable width always forms a run by
+/// itself.
 pub(super) struct Run<'p, 'm> {
     pub(super) fields: Vec<&'p FieldPlan<'m>>,
     /// The versions that contain all fields in the run.
@@ -21,8 +22,9 @@ pub(super) struct Run<'p, 'm> {
 impl<'p, 'm> Run<'p, 'm> {
     /// Splits the untagged fields into runs, in wire order.
     ///
-    /// For `Form::Walk`, the fields of a run must exist in the same versions. For `Form::Straight`,
-    /// they may start in different versions if they all exist in the newest one.
+    /// In size-optimized code (`Form::Walk`), all fields of a run must exist in the same versions.
+    /// In the fast path (`Form::Straight`), they may start in different versions, as long as they
+    /// all exist in the struct's newest version.
     pub(super) fn all(context: &'p Context<'m>, form: Form) -> Vec<Self> {
         let mut runs: Vec<Self> = Vec::new();
         for planned in context.fields.iter().filter(|p| p.positional != Presence::Never) {
@@ -107,14 +109,14 @@ pub(super) fn width(planned: &FieldPlan<'_>) -> TokenStream {
     quote!(#layout.width)
 }
 
-/// The statement that writes a field to `__block`.
+/// Generates the statement that writes a fixed-width field to `__block`, the buffer for its run.
 pub(super) fn to_block(planned: &FieldPlan<'_>) -> TokenStream {
     let to_block = planned.item("to_block");
     let ident = &planned.field.ident;
     quote!(#to_block(&self.#ident, __block);)
 }
 
-/// The expression that reads a field from `__block`.
+/// Generates the expression that reads a fixed-width field from `__block`, the buffer for its run.
 pub(super) fn from_block(planned: &FieldPlan<'_>) -> TokenStream {
     let from_block = planned.item("from_block");
     quote!(#from_block(__block))

@@ -12,7 +12,8 @@ pub(super) fn default(impls: &Impl, bounds: &[TokenStream], value: &TokenStream)
     impls.plain(quote!(::core::default::Default), bounds, default)
 }
 
-/// The bodies of the required items of `Codec`. They can use `reader` and `writer`.
+/// The generated code for the required items of a `Codec` impl. The `decode` body can use the
+/// parameter `reader`, and the `encode` body can use `writer`.
 pub(super) struct Codec {
     pub(super) ty: TokenStream,
     /// The `#[inline]` attribute to put on `decode`, `encode` and `is_default`.
@@ -53,8 +54,9 @@ impl Codec {
     }
 }
 
-/// Generates a `Nullable` impl with an unsatisfiable bound, so that putting a numeric type in an
-/// `Option` produces a custom error that names the type.
+/// Generates a `Nullable` impl for a numeric type, which can never be null. The impl has an
+/// unsatisfiable bound, so that wrapping the type in an `Option` produces a custom compile error
+/// that names the type.
 pub(super) fn never_null(impls: &Impl, span: Span) -> TokenStream {
     let Impl { ty, de, .. } = impls;
     let bound = quote!(__kafka::Misplaced<#de, #ty>: __kafka::NumberInOption<#ty>);

@@ -10,8 +10,9 @@ use super::spans::at;
 use crate::model::Absence;
 use crate::types::{self, classify};
 
-/// Generates the const checks, each with the span of the type that it checks. For a generic type,
-/// the checks go in associated constants instead, so that rustc evaluates them per instantiation.
+/// Generates a message's const checks as standalone constants. Each check has the span of the type
+/// that it checks. This is not used for a generic message: its checks go in associated constants,
+/// so that rustc evaluates them for each instantiation.
 pub(super) fn checks(context: &Context<'_>) -> TokenStream {
     let own = context.impls.statically(&context.impls.ty);
     let fields = field_checks(context, &quote!(<#own as __kafka::KafkaMessage>::SCHEMA));
@@ -42,9 +43,9 @@ pub(super) fn pair_check(context: &Context<'_>, own: &TokenStream) -> Option<Tok
     Some(at(quote!(__kafka::check_pair::<#own>()), response.span()))
 }
 
-/// Whether the field needs a const check because the macro cannot fully validate it. That is the
-/// case for user-defined types, and for tags and flexible versions, whose validity depends on the
-/// enclosing message.
+/// Whether the field needs a const check because the macro cannot fully validate it. This applies
+/// to a field with a user-defined type. It also applies to a field with a tag or a `flexible`
+/// attribute, because their validity depends on the enclosing message.
 fn may_be_wrong(planned: &FieldPlan<'_>) -> bool {
     let field = planned.field;
     !matches!(planned.width, Width::Bytes(_))
@@ -59,8 +60,8 @@ fn may_be_ones_own(ty: &Type) -> bool {
     ["Bytes", "Records", "String", "Uuid"].iter().any(|name| types::is_named(ty, name))
 }
 
-/// Generates const checks for the defaults and `Box`es of fields whose types the macro cannot
-/// resolve.
+/// Generates const checks for fields whose types the macro cannot resolve. They check that each
+/// default fits its field's type, and that each `Box` holds a struct.
 pub(super) fn default_checks(context: &Context<'_>) -> TokenStream {
     if !context.impls.is_one_type() {
         return TokenStream::new();

@@ -35,22 +35,25 @@ pub(super) struct FieldPlan<'m> {
     pub(super) index: usize,
     pub(super) field: &'m Field,
     qualified: Qualified,
-    /// For a field with `nullable = empty`, the `OptionalField` path used to decode it.
+    /// The path `<T as OptionalField>::`, set only for a field with `nullable = empty`. Such a
+    /// field is decoded as an `Option`, and null is then replaced with an empty value.
     pub(super) or_null: Option<Qualified>,
     has_codec: bool,
     /// Whether the type on the wire mentions a type parameter.
     pub(super) is_generic: bool,
-    /// The adapter type and the Rust type that it converts, with the impl's lifetime substituted.
+    /// The field's `with` adapter, and the Rust type that it converts. In both types, the struct's
+    /// lifetimes are replaced with the lifetime of the input buffer.
     pub(super) adapter: Option<(TokenStream, TokenStream)>,
-    /// The wire type with the impl's lifetime substituted, wrapped in `Option` if the field is
-    /// nullable.
+    /// The field's wire type, wrapped in `Option` if the field is nullable. The struct's lifetimes
+    /// are replaced with the lifetime of the input buffer.
     pub(super) wire: TokenStream,
     pub(super) width: Width,
     pub(super) existing: Presence,
     pub(super) positional: Presence,
     pub(super) tagged: Presence,
     pub(super) nullable: Presence,
-    /// The versions that use compact lengths, if the field overrides them with `flexible`.
+    /// The versions in which the field has a compact length. Set only if the field has a `flexible`
+    /// attribute, which overrides the message's flexible versions.
     pub(super) own_lengths: Option<Presence>,
 }
 
@@ -107,9 +110,10 @@ impl<'m> Context<'m> {
 
     /// Whether to generate the straight-line fast path for this struct.
     ///
-    /// The fast path encodes a field that overrides `flexible` through its public codec, which does
-    /// not know the field's nullable versions. So the fast path is omitted unless every such field
-    /// has a built-in type and needs no special handling of null or `None`.
+    /// Fields with their own `flexible` attribute can prevent this. The fast path encodes such a
+    /// field through its public codec, which does not know the field's nullable versions. The fast
+    /// path is therefore generated only if every such field has a built-in type and needs no
+    /// special handling of null or `None`.
     pub(super) fn is_straight(&self) -> bool {
         let is_simple = |field: &Field| {
             types::is_known(&field.inner)
@@ -165,7 +169,7 @@ impl<'m> Context<'m> {
     }
 
     /// Generates a `Self { … }` expression, calling `value` for each field. `kept` is the
-    /// expression for the unknown tagged fields, which are empty by default.
+    /// expression for the struct's unknown tagged fields. If `kept` is `None`, they are left empty.
     pub(super) fn construct(
         &self,
         value: impl Fn(&FieldPlan<'_>) -> TokenStream,
@@ -203,8 +207,8 @@ impl<'m> Context<'m> {
         }
     }
 
-    /// `#[inline]` if the struct has the `inline` attribute, which defers code generation to the
-    /// crates that use it.
+    /// Returns `#[inline]` if the struct has `#[kafka(inline)]`, and no tokens otherwise. The
+    /// attribute defers code generation to the crates that use the struct.
     pub(super) fn inline(&self) -> TokenStream {
         match self.model.inline {
             true => quote!(#[inline]),
@@ -244,7 +248,8 @@ impl<'m> Context<'m> {
             })
     }
 
-    /// The bounds on the type parameters for a codec with the lifetime `de`.
+    /// Generates the `where` bounds that a generic struct's codec impls need. `de` is the lifetime
+    /// of the input buffer.
     pub(super) fn bounds(&self, de: &Lifetime) -> Vec<TokenStream> {
         let generic: Vec<_> =
             self.fields.iter().filter(|p| self.impls.is_generic(&p.field.inner)).collect();
@@ -307,7 +312,7 @@ impl FieldPlan<'_> {
         self.has_codec && matches!(self.width, Width::Bytes(_))
     }
 
-    /// Whether the type is spelled like a UUID and not optional.
+    /// Whether the field's type is named `Uuid` and is not wrapped in an `Option`.
     pub(super) fn is_uuid(&self) -> bool {
         self.width == Width::Unknown && matches!(classify(&self.field.inner), types::Kind::Uuid)
     }
@@ -337,8 +342,8 @@ impl FieldPlan<'_> {
         self.qualified.item(name)
     }
 
-    /// Generates the runtime call's arguments that identify this field. For an `Option`, they also
-    /// say whether the current version allows null.
+    /// Generates the arguments that identify this field in a runtime call. For a nullable field, an
+    /// extra argument says whether the current version allows null.
     pub(super) fn arguments(&self, form: Form) -> TokenStream {
         let index = self.number();
         let null = self.field.is_nullable.then(|| {

@@ -55,9 +55,9 @@ pub(super) fn straight(context: &Context<'_>) -> TokenStream {
     }
 }
 
-/// Generates the end of `decode`, which reads the tag section and builds the struct. The section is
-/// checked first because it is nearly always empty, and the struct can then be built without a
-/// move. A nested struct that declares tags leaves its section to the runtime.
+/// Generates the end of `decode`, which reads the tag section and builds the struct. The generated
+/// code first checks for an empty tag section. That is nearly always the case, and it lets the
+/// struct be built without a move. A nested struct that declares tags leaves its section to the runtime.
 fn end(context: &Context<'_>) -> TokenStream {
     let local = |planned: &FieldPlan<'_>| planned.local().into_token_stream();
     if context.knows_tags() {

@@ -65,7 +65,8 @@ fn literal(planned: &FieldPlan<'_>) -> Option<TokenStream> {
     }
 }
 
-/// The runtime's `Conversion` for a field with `none`, `optional` or `with`.
+/// Generates the `Conversion` that maps between a field's Rust value and its wire value. Returns
+/// `None` unless the field has a `none`, `optional` or `with` attribute.
 pub(super) fn conversion(planned: &FieldPlan<'_>) -> Option<TokenStream> {
     let field = planned.field;
     let wire = &planned.wire;
@@ -84,8 +85,8 @@ pub(super) fn conversion(planned: &FieldPlan<'_>) -> Option<TokenStream> {
     })
 }
 
-/// For a field with an adapter, generates a function that checks whether the field can hold a given
-/// default.
+/// Generates a closure that checks whether the field's Rust type can represent a given schema
+/// default. Returns `None` if the field has no adapter.
 pub(super) fn holds(planned: &FieldPlan<'_>) -> Option<TokenStream> {
     planned.adapter.as_ref()?;
     let conversion = conversion(planned);
@@ -196,16 +197,16 @@ pub(super) fn is_default(context: &Context<'_>) -> TokenStream {
     let is_small = context.fields.iter().all(FieldPlan::is_primitive);
     let is_rare = context.model.inline && !is_small || context.shape.message.is_some();
     match context.model.std_traits && is_rare && has_one_default(context) {
-        // Emit one call instead of a branch per field. This function ends up in the metadata of
-        // every library that uses the struct, but is rarely called.
+        // Emit one call instead of a branch per field. The generated method is rarely called, but
+        // it ends up in the metadata of every library that uses the struct.
         true => quote!(__kafka::Struct::is_default(self)),
         false => test_all(context, context.fields.iter().collect()),
     }
 }
 
-/// Whether every value other than `Default::default()` is known to encode differently from it.
-/// Skipped or converted fields can break this guarantee, even inside a nested struct. The built-in
-/// messages have no such fields.
+/// Whether `Default::default()` is known to be the only value of the struct that encodes as the
+/// default. A skipped or converted field, even in a nested struct, can make different values encode
+/// the same. The built-in messages have no such fields.
 fn has_one_default(context: &Context<'_>) -> bool {
     let is_plain = |field: &Field| {
         !field.is_converted() && !matches!(classify(&field.inner), Kind::Other | Kind::Box(_))

@@ -30,8 +30,8 @@ pub(super) fn expand(model: &Model, shape: &Struct) -> TokenStream {
     }
 }
 
-/// Whether the macro is running in rustc, clippy or rust-analyzer. They discard `cfg(doc)` items,
-/// so generating the docs would waste time.
+/// Whether the macro is running in rustc, clippy or rust-analyzer. These tools discard `cfg(doc)`
+/// items, so generating the docs would waste time.
 fn is_compiler() -> bool {
     static IS_COMPILER: LazyLock<bool> = LazyLock::new(|| {
         let program = std::env::current_exe().unwrap_or_default();

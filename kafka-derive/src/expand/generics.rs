@@ -104,8 +104,9 @@ impl Impl {
         }
     }
 
-    /// The lifetime to use for `'de` in a [`plain`](Self::plain) impl, which does not declare it:
-    /// the type's first lifetime, or `'static` if it has none.
+    /// Returns the input lifetime to use in bounds of a [`plain`](Self::plain) impl, which has no
+    /// `'de` parameter. This is the type's first lifetime, or `'static` if the type has no
+    /// lifetimes.
     pub(super) fn plain_de(&self) -> Lifetime {
         self.lifetimes
             .first()
@@ -132,7 +133,8 @@ impl Impl {
         replace(ty.to_token_stream(), self.lifetimes.get(1..).unwrap_or_default(), &self.de)
     }
 
-    /// Builds the qualified path `<ty as through>::`.
+    /// Builds the qualified path prefix `<Type as Trait>::` from the type `ty` and the trait
+    /// `through`.
     pub(super) fn through(&self, ty: &Type, through: &TokenStream) -> Qualified {
         let written = self.ty(ty);
         let mut spans = written.clone().into_iter().map(|token| token.span());
@@ -141,7 +143,8 @@ impl Impl {
         Qualified { path, end: spans.last().unwrap_or(first) }
     }
 
-    /// Whether `ty` mentions a type parameter, so that its traits are unknown at the definition.
+    /// Whether `ty` mentions a type parameter. If it does, the traits that it implements are not
+    /// known until the type is instantiated.
     pub(super) fn is_generic(&self, ty: &Type) -> bool {
         mentions(ty, &self.type_params)
     }
@@ -155,8 +158,8 @@ impl Impl {
         !self.lifetimes.is_empty()
     }
 
-    /// Whether the type has no type or const parameters, so that constants can be evaluated at its
-    /// definition.
+    /// Whether the derived type has no type or const parameters. In that case, const checks can be
+    /// evaluated where the type is defined, instead of for each instantiation.
     pub(super) fn is_one_type(&self) -> bool {
         self.params.is_empty()
     }

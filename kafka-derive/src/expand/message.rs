@@ -34,7 +34,8 @@ pub(super) fn expand(context: &Context<'_>) -> TokenStream {
 
 /// The input for generating `KafkaMessage` and kind-specific impls such as `Request`.
 pub(super) struct Traits<'m> {
-    /// The message kinds to implement. A stub implements several if an error left the kind unknown.
+    /// The message kinds whose traits to implement. This is normally one kind. If an error left the
+    /// kind unknown, the stub impls cover several kinds.
     pub(super) kinds: &'m [Kind],
     pub(super) schema: TokenStream,
     pub(super) api_key: TokenStream,

@@ -58,7 +58,8 @@ fn size_of_inner(own: &TokenStream, method: &TokenStream) -> TokenStream {
     }
 }
 
-/// Whether the name identifies a Kafka type that is never null.
+/// Whether `ty` is, judging by its name, a built-in type that can never be null, such as an
+/// integer.
 fn is_number(ty: &Type) -> bool {
     types::is_known(ty) && !classify(ty).primitive().can_be_null()
 }

@@ -10,7 +10,8 @@ use crate::model::{Field, Versions};
 pub(super) enum Presence {
     Never,
     Always,
-    /// Only in `versions`, which is a strict subset of the struct's version range `of`.
+    /// Some but not all of the struct's versions. `versions` is the subset, and `of` is the
+    /// struct's full version range.
     In {
         versions: Versions,
         of: Versions,
@@ -27,7 +28,8 @@ impl Presence {
         }
     }
 
-    /// The versions in which the field is positional, not tagged.
+    /// Returns the versions in which the field is encoded inline rather than as a tagged field.
+    /// `of` is the struct's version range.
     pub(super) fn positional(field: &Field, of: Versions) -> Self {
         let tagged = field.tagged_versions.intersect(field.versions);
         // The tagged range is open-ended, so the remaining versions are contiguous.
@@ -99,7 +101,8 @@ impl Presence {
         }
     }
 
-    /// Generates `then` for these versions, and `otherwise` for the others.
+    /// Generates code that runs `then` if the current version is in this set, and `otherwise` if it
+    /// is not.
     pub(super) fn if_else(self, then: TokenStream, otherwise: TokenStream) -> TokenStream {
         let test = match self {
             Self::Always => return then,

@@ -60,8 +60,9 @@ pub(super) fn expand(ident: &Ident, generics: &Generics, shape: &Requests) -> To
     quote!(#included #requests #variant #visit #checks)
 }
 
-/// Generates the `APIS` table and its lookup function, `position`. `own` is a table with one row
-/// per variant, before included enums are flattened.
+/// Generates the `APIS` table and its lookup function, `position`. `own` is an expression for a
+/// table with one row per variant. If a variant holds another request enum, `APIS` replaces that
+/// variant's row with the nested enum's APIs.
 fn lookup(variants: &Variants, shape: &Requests, own: &TokenStream) -> TokenStream {
     let de = &variants.impls.de;
     let count = shape.variants.len();
@@ -130,8 +131,9 @@ fn as_variant(variants: &Variants, shape: &Requests) -> TokenStream {
     }
 }
 
-/// Generates `__INCLUDED`, which lists the APIs of each included enum. A generic variant is treated
-/// as a single request, because an array length cannot depend on a generic parameter.
+/// Generates `__INCLUDED`, which lists the APIs of each request enum nested in this enum. A variant
+/// with a generic type is treated as a single request, because an array length cannot depend on a
+/// generic parameter.
 fn included(impls: &Impl, shape: &Requests) -> TokenStream {
     let types = shape.variants.iter().map(|variant| &variant.request);
     let apis = types.map(|ty| match impls.has_params(ty) {

@@ -75,8 +75,8 @@ fn field(context: &Context<'_>, planned: &FieldPlan<'_>) -> TokenStream {
 }
 
 /// Generates the `FieldType` expression for a user-defined type. The expression compiles even if
-/// the type has no codec. Returns `None` if the type is built in, or uses a lifetime or generic
-/// parameter.
+/// the type has no codec. Returns `None` for a built-in type, and for a type that uses a lifetime
+/// or generic parameter.
 pub(super) fn if_known(impls: &Impl, ty: &Type) -> Option<TokenStream> {
     let is_plain = || types::lifetimes(ty).is_some_and(|names| names.is_empty());
     (!types::is_known(ty) && !impls.has_params(ty) && is_plain())
@@ -106,7 +106,7 @@ pub(super) fn item(context: &Context<'_>) -> Option<TokenStream> {
     Some(quote!(static __STRUCT: __kafka::StructSchema = #schema;))
 }
 
-/// A reference to the struct's schema.
+/// Generates an expression for a reference to the struct's schema.
 pub(super) fn of_struct(context: &Context<'_>) -> TokenStream {
     if is_static(context) {
         return quote!(&__STRUCT);

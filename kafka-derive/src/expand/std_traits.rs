@@ -1,8 +1,8 @@
 //! Generates `Debug` and `PartialEq` for structs with the `std_traits` attribute.
 //!
-//! Both impls share one branch-free method that visits the fields. This is less code than the
-//! standard derive, whose `eq` has a branch and an inlined comparison per field, all stored in the
-//! crate metadata.
+//! Both impls share one branch-free method that visits the fields. This produces less code than the
+//! standard derive. The standard `eq` has a branch and an inlined comparison for each field, and
+//! all of that code is stored in the crate metadata.
 
 use proc_macro2::TokenStream;
 use quote::quote;

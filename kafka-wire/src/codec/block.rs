@@ -5,8 +5,8 @@ use super::varint::uvarint_bytes;
 
 /// A read cursor over adjacent fixed-width fields.
 ///
-/// The caller has already checked the length. An out-of-bounds read would return zeros instead of
-/// failing, so the compiler emits no error path.
+/// The caller must check the length beforehand. Reads cannot fail, so the compiler emits no error
+/// path: an out-of-bounds read would return zeros.
 #[derive(Debug)]
 pub struct Block<'a> {
     rest: &'a [u8],
@@ -32,8 +32,8 @@ impl<'a> Block<'a> {
     }
 }
 
-/// A write cursor for adjacent fixed-width fields. The caller sizes the buffer, so an out-of-bounds
-/// write cannot happen; it would be ignored.
+/// A write cursor for adjacent fixed-width fields. The caller must provide a buffer that is large
+/// enough for all of them. An out-of-bounds write would be silently ignored.
 #[derive(Debug)]
 pub struct BlockMut<'a> {
     rest: &'a mut [u8],

@@ -1,7 +1,8 @@
 //! Schema-driven encoding and decoding, for code that has no Rust type for a value.
 //!
-//! Each function here implements one rule of Kafka's grammar. Byte trees, the gateway's visitors
-//! and error responses all use them, each with its own traversal order.
+//! Each function here implements one rule of Kafka's wire format. They are shared by the byte trees
+//! of the `inspect` feature, the gateway's visitors and the code that builds error responses. Each
+//! of these callers traverses a message in its own order.
 
 use uuid::Uuid;
 
@@ -103,8 +104,8 @@ impl<'de> Reader<'de> {
 }
 
 impl Writer {
-    /// Writes a value of an integer type. Returns `false` if it is out of range, or if `ty` is another
-    /// type.
+    /// Writes `value` as the integer type `ty`. Returns `false` and writes nothing if `value` is
+    /// out of range, or if `ty` is not an integer type.
     #[must_use]
     pub(crate) fn put_int(&mut self, ty: &FieldType, value: i64) -> bool {
         let fits = ty.range().is_some_and(|range| range.contains(&value));

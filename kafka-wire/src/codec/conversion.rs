@@ -31,8 +31,9 @@ impl<W> Conversion<W> {
         Self { default: WireDefault { make, test }, step: Same }
     }
 
-    /// Adds an adapter's functions. They are passed as values because a trait bound would make
-    /// rustc repeat the error for a wrong adapter at every later call.
+    /// Adds a step that converts with an adapter's functions. The functions are passed as values
+    /// instead of through a trait bound. With a bound, rustc would repeat the error for a wrong
+    /// adapter at every later call.
     #[inline(always)]
     pub fn with<T>(
         self,
@@ -71,8 +72,8 @@ impl<W, S: Step<W>> Conversion<W, S> {
         Conversion { default: self.default, step: Sentinel(self.step) }
     }
 
-    /// Whether `wire` survives conversion to the Rust type and back. Both conversions must succeed,
-    /// and `test` must return the same result before and after.
+    /// Whether `wire` survives a round trip to the Rust type and back. Both conversions must
+    /// succeed, and `test` must return the same result for the round-tripped value as for `wire`.
     pub fn holds(self, wire: W, test: impl Fn(&W) -> bool) -> bool {
         let before = test(&wire);
         let Ok(value) = self.step.take(wire, &self.default) else { return false };

@@ -171,8 +171,8 @@ fn fail<M>(result: &mut Result<M, DecodeError>, error: DecodeError) {
     drop(core::mem::replace(result, Err(error)));
 }
 
-/// Decodes `message` and rejects trailing bytes. Borrows the caller's cursor, because copying it
-/// would be a large part of the cost for a small message.
+/// Decodes into `message` and rejects trailing bytes. `fields` is passed by reference, because
+/// copying it would be a large part of the cost of decoding a small message.
 #[inline(never)]
 fn read_whole<'de>(
     schema: &'static MessageSchema,
@@ -241,8 +241,9 @@ pub(crate) fn append<'de>(
 
 /// Checks the version and appends the fields that `write` produces to `buf`.
 ///
-/// This setup dominates the cost of encoding a small message. Error handling is therefore out of
-/// line, and inlining into [`encode_into`] turns the version ranges into constants.
+/// For a small message, setting up the writer here is most of the encoding cost. To keep it cheap,
+/// error handling is out of line, and this function is inlined into [`encode_into`], where the
+/// schema's version ranges are constants.
 #[inline(always)]
 fn append_by(
     schema: &'static MessageSchema,

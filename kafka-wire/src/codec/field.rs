@@ -1,9 +1,10 @@
 //! The traits through which generated code reads and writes a field.
 //!
 //! Generated code accesses a field's type through only one trait, so that rustc reports a missing
-//! codec only once. The blanket impls seal the traits. `read` and `write` handle any version and
-//! are never inlined, so they are compiled once per type. `decode` and `encode` are the inlined
-//! fast path for flexible versions.
+//! codec only once. The traits have blanket impls, so other crates cannot implement them.
+//!
+//! `read` and `write` handle any version and are never inlined, so they are compiled once per type.
+//! `decode` and `encode` are the inlined fast path for flexible versions.
 
 use super::nullable::has_presence_byte;
 use super::{
@@ -66,7 +67,8 @@ pub trait Field<'de>: Sized {
     /// Writes a value of fixed width.
     fn to_block(&self, block: &mut BlockMut<'_>);
 
-    // A tuple struct with its own bounds accesses its field through these instead of `Codec`.
+    // When a tuple struct declares its own trait bounds, its generated code calls the methods below
+    // instead of those of `Codec`.
 
     /// Same as [`Codec::min_size`].
     fn min_size(version: i16, flexible: bool) -> usize;
@@ -193,7 +195,8 @@ fn write_any_tagged_number<'de, T: Codec<'de>>(
     write_tagged_value(value, section, tag, fields, index);
 }
 
-/// Same as [`Field`], for the type in an `Option`. `null` says whether the version allows null.
+/// Same as [`Field`], but for a field of type `Option<Self>`. The `null` argument of the methods
+/// says whether the field can be null in the current version.
 #[allow(missing_docs, reason = "the items are those of `Field`")]
 #[diagnostic::on_unimplemented(
     message = "`{Self}` cannot be null in Kafka's protocol; remove the `Option`, or add `#[derive(kafka_wire::KafkaMessage)]` (in place of `Default`) to `{Self}` if it is your own struct",
@@ -230,7 +233,8 @@ pub trait OptionalField<'de>: Sized {
         null: Null,
     ) -> Result<(), EncodeError>;
 
-    // A tuple struct with its own bounds accesses its field through these instead of `Nullable`.
+    // When a tuple struct declares its own trait bounds, its generated code calls the methods below
+    // instead of those of `Nullable`.
 
     fn min_nullable_size(version: i16, flexible: bool) -> usize;
     fn decode_nullable(reader: &mut Reader<'de>) -> Result<Option<Self>, DecodeError>;

@@ -1,4 +1,5 @@
-//! `Debug` and `PartialEq` for structs with the `std_traits` attribute, sharing one field list.
+//! Implements `Debug` and `PartialEq` for structs with the `std_traits` attribute. Both traits use
+//! the same generated function, which visits each field.
 //!
 //! Generated code calls [`FieldPairs::pair`] with each field of two structs. That function is
 //! compiled once per field type and never inlined, so a struct adds only a list of calls to the
@@ -28,8 +29,9 @@ impl FieldPairs<'_> {
         matches!(pairs.0, Task::Compare(true))
     }
 
-    /// Prints the first value of each pair. Field names come from `schema`, followed by the
-    /// space-separated names in `others`.
+    /// Formats a struct for `Debug`, printing the first value of each field pair that `list`
+    /// visits. Field names come from `schema`. `others` holds the space-separated names of any
+    /// further fields, which are not in the schema.
     pub(super) fn print(
         mut to: fmt::DebugStruct<'_, '_>,
         schema: &StructSchema,

@@ -1,8 +1,9 @@
 //! Reads the fields of structs in any version. The derive generates one call for each field.
 //!
-//! The derive decides which versions have a field. The calls do everything else, out of line, to
-//! keep the generated code small. They return nothing and need no error checks: the first error is
-//! stored, and all later reads fail immediately.
+//! The generated code only checks whether the current version has a field. The functions in this
+//! module do everything else, and are not inlined, to keep the generated code small. They return
+//! nothing, so the generated code needs no error checks: the first error is stored, and all later
+//! reads fail immediately.
 
 use super::Reader;
 use crate::error::DecodeError;

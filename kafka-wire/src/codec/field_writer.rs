@@ -50,8 +50,8 @@ impl FieldWriter {
         }
     }
 
-    /// Slow path for writing a byte when the buffer is full. Takes the byte by value, because a
-    /// slice would give every caller a stack frame.
+    /// Slow path for writing a byte when the buffer is full. Takes the byte by value, because
+    /// passing a slice would force every caller to set up a stack frame.
     #[cold]
     #[inline(never)]
     fn put_any_byte(&mut self, byte: u8) {

@@ -20,8 +20,9 @@ use crate::schema::{DefaultValue, FieldType};
 )]
 pub trait IntElement: for<'de> Codec<'de> + Copy + fmt::Debug {}
 
-/// An element type for which `IntArray` implements `Debug`. This includes invalid element types
-/// that the derive already reports, so that `derive(Debug)` does not add a second error.
+/// An element type for which `IntArray` implements `Debug`. Some invalid element types implement
+/// this trait too. The `KafkaMessage` derive already reports them, and `derive(Debug)` would
+/// otherwise add a second error.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
     message = "an `IntArray` holds i8, i16, i32, i64, u16 or u32, not `{Self}`; use `kafka_wire::LazyArray` for other Kafka types",
@@ -48,9 +49,9 @@ no_integers! {
 
 /// A view of an array of big-endian integers, borrowed from the message's bytes.
 ///
-/// Decoding allocates nothing and reads no element; an element is converted when you read it. The
-/// encoding is that of a `Vec`: the count, an int32, or in flexible versions a uvarint of the count
-/// plus 1; then the elements.
+/// Decoding allocates nothing; each element is converted only when you access it. The encoding is
+/// the same as for a `Vec`: the element count, followed by the elements. The count is an int32, or
+/// in flexible versions a uvarint of the count plus 1.
 ///
 /// ```
 /// use kafka_wire::{Codec, DecodeOptions, IntArray, Reader};
@@ -72,7 +73,8 @@ pub struct IntArray<'a, T> {
 impl<'a, T: IntElement> IntArray<'a, T> {
     const ELEMENT: usize = <T as MethodsOf<'static>>::WIDTH;
 
-    /// Creates an array from big-endian elements; `None` if the last one is incomplete.
+    /// Creates an array from the bytes of big-endian integers. Returns `None` if the length of
+    /// `bytes` is not a multiple of the element size.
     #[must_use]
     pub fn from_be_bytes(bytes: &'a [u8]) -> Option<Self> {
         bytes.len().is_multiple_of(Self::ELEMENT).then_some(Self { bytes, element: PhantomData })
@@ -143,7 +145,7 @@ impl<'de, T: IntElement> IntArray<'de, T> {
     #[inline(always)]
     fn take(reader: &mut Reader<'de>, count: usize) -> Result<Self, DecodeError> {
         if const { Self::ELEMENT == 0 } {
-            let why = "an `IntArray` cannot call a hand-written codec; write `LazyArray`";
+            let why = "`IntArray` elements cannot have a hand-written codec; write `LazyArray`";
             return Err(reader.error(DecodeErrorKind::Other(why)));
         }
         let bytes = reader.take(count.saturating_mul(Self::ELEMENT))?;

@@ -16,8 +16,10 @@ use crate::schema::{DefaultValue, FieldType};
 /// A zero-copy bytes field that shares the message's buffer.
 ///
 /// It works like [`Bytes`], except that `Debug` prints only the length and the first sixteen bytes,
-/// so that you can log any message. Encoding: the length, an int32, or in flexible versions a
-/// uvarint of the length plus 1; then the bytes.
+/// so that you can log any message.
+///
+/// It is encoded as a length prefix followed by the bytes. The prefix is an int32, or in flexible
+/// versions a uvarint of the length plus 1.
 ///
 /// ```
 /// use kafka_wire::KafkaBytes;
@@ -31,10 +33,10 @@ pub struct KafkaBytes(Bytes);
 
 /// A zero-copy bytes field that holds a secret, such as a password hash.
 ///
-/// `Debug` prints only the number of bytes, so that logging a message reveals no secret. In Kafka's
-/// messages, these are SASL tokens, SCRAM salts and keys, the HMACs of delegation tokens, and the
-/// messages inside an `Envelope`, which may contain any of these. The encoding is that of
-/// [`KafkaBytes`].
+/// `Debug` prints only the number of bytes, so that logging a message reveals no secret. Kafka's
+/// messages use this type for SASL tokens, SCRAM salts and keys, and delegation token HMACs. The
+/// message inside an `Envelope` uses it too, because it may contain any of these secrets. The
+/// encoding is the same as for [`KafkaBytes`].
 ///
 /// The protection has limits:
 ///

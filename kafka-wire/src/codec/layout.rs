@@ -7,13 +7,14 @@ const MOST: usize = 64;
 /// A type's wire layout, used to select its encoder and decoder at compile time.
 #[derive(Debug, Clone, Copy)]
 pub struct WireLayout {
-    /// The size of a number, bool or UUID in bytes, which is the same in every version; 0 for others.
+    /// The encoded size in bytes if the type is a number, bool or UUID, or 0 for any other type.
+    /// This size is the same in every version.
     pub width: usize,
     /// The encoded size of a fixed-size struct in bytes, excluding its tag section. A struct
     /// qualifies if it has only numbers, bools and UUIDs, and its size is constant from version
     /// `fixed_from` on. For other types, this equals `width`.
     pub(super) fixed: usize,
-    /// The first version in which the size is `fixed`.
+    /// The first message version in which the encoded size equals the `fixed` field.
     pub(super) fixed_from: i16,
     /// Whether this is a derived struct, which implements `Struct`.
     pub(super) is_struct: bool,
@@ -24,8 +25,9 @@ pub struct WireLayout {
     pub(super) leaves_tags: bool,
     /// Whether the type contains an array of variable-width elements, which needs a dedicated loop.
     pub nested: bool,
-    /// Whether the codec is hand-written, or directly calls a hand-written codec. If so, it may
-    /// change the cursor's version, which the caller must restore.
+    /// Whether the codec is hand-written, or directly calls a hand-written codec. A hand-written
+    /// codec may change the reader's or writer's version, so the caller must restore the version
+    /// afterwards.
     pub(super) by_hand: bool,
 }
 

@@ -18,11 +18,13 @@ use crate::schema::{DefaultValue, FieldType};
 
 /// An array that stays encoded, borrowed from the message's bytes.
 ///
-/// Decoding checks every element once and keeps none. Iterating decodes them again, one at a time.
-/// Encoding in the same version copies the bytes; in another version, it converts the elements.
+/// Decoding validates every element but does not store the decoded values. Iterating decodes the
+/// elements again, one at a time. Encoding copies the original bytes if the version is the same,
+/// and otherwise re-encodes each element.
 ///
-/// For encoding, it can also be created from a slice of elements. The encoding is that of a `Vec`:
-/// the count, an int32, or in flexible versions a uvarint of the count plus 1; then the elements.
+/// To encode your own elements, create the array from a slice. The encoding is the same as for a
+/// `Vec`: the element count, followed by the elements. The count is an int32, or in flexible
+/// versions a uvarint of the count plus 1.
 ///
 /// ```
 /// use kafka_wire::LazyArray;
@@ -134,9 +136,9 @@ impl<'a, T: LazyElement<'a> + Clone> LazyArray<'a, T> {
     }
 }
 
-/// An element type for which `LazyArray` implements `Debug` and `PartialEq`. This includes invalid
-/// element types that the derive already reports, so that `derive(Debug)` does not add a second
-/// error.
+/// An element type for which `LazyArray` implements `Debug` and `PartialEq`. Some invalid element
+/// types implement this trait too. The `KafkaMessage` derive already reports them, and
+/// `derive(Debug)` would otherwise add a second error.
 #[doc(hidden)]
 pub trait LazyElement<'a>: Sized {
     /// Decodes the next element. Always returns `None` for a type that has no codec.

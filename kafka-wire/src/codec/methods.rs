@@ -1,8 +1,8 @@
 //! Fast paths that supplement a type's `decode` and `encode`.
 //!
-//! They live in a constant table, so that [`Codec`] has only the methods that users implement. The
-//! table does not exist at run time: each call selects its entry through a separate constant, so
-//! rustc compiles only that function and LLVM sees a direct call.
+//! The fast paths are stored in a constant table, so that [`Codec`] has only the methods that users
+//! implement. The table does not exist at run time: each call selects its entry through a separate
+//! constant, so rustc compiles only that function and LLVM sees a direct call.
 
 use super::{
     Block, BlockMut, Codec, FieldReader, FieldWriter, Reader, Struct, WireLayout, Writer,
@@ -18,16 +18,17 @@ type Encode<T> = fn(&T, &mut Writer) -> Result<(), EncodeError>;
 #[derive(Debug)]
 pub struct Methods<'de, T> {
     pub(super) layout: WireLayout,
-    /// Decodes the field with this index in place; the value already holds the field's default.
+    /// Decodes a struct field in place; the value already holds the field's default. The `u16`
+    /// argument is the field's index, used in errors.
     pub(super) read_field: fn(&mut T, &mut FieldReader<'de>, u16),
-    /// Writes the field with this index.
+    /// Writes the value as a struct field. The `u16` argument is the field's index, used in errors.
     pub(super) write_field: fn(&T, &mut FieldWriter, u16),
     /// Same as [`Struct::read`]. Called only for a struct or a message.
     pub(super) read_fields: fn(&mut T, &mut FieldReader<'de>),
     /// Same as [`Struct::write`]. Called only for a struct or a message.
     pub(super) write_fields: fn(&T, &mut FieldWriter),
-    /// Decodes in a flexible version. A struct's fast path calls this for each field, so that only
-    /// the outermost struct includes code for non-flexible versions.
+    /// Decodes a value, assuming a flexible version. A struct's fast path calls this for each
+    /// field, so only the outermost struct needs code for non-flexible versions.
     pub(super) decode_flexible: Decode<'de, T>,
     /// Same as [`Struct::decode`]. Called only for a struct with an inlined fast path.
     pub(super) decode_fields: Decode<'de, T>,
@@ -38,9 +39,11 @@ pub struct Methods<'de, T> {
     /// Fast path that needs no stack frame: writes the value if it fits in the spare capacity. If
     /// it returns `false`, the caller falls back to `encode`.
     pub(super) encode_in_room: fn(&T, &mut Writer) -> bool,
-    /// Reads the value from a block. Called only if the layout has a fixed size.
+    /// Reads the value from a block of bytes whose length is already checked. Called only for
+    /// fixed-size types.
     pub(super) from_block: fn(&mut Block<'_>) -> T,
-    /// Writes the value to a block. Called only if the layout has a fixed size.
+    /// Writes the value to a block of bytes that is already reserved. Called only for fixed-size
+    /// types.
     pub(super) to_block: fn(&T, &mut BlockMut<'_>),
     /// Whether the value's tag section has fields. Called only if the layout has a fixed size.
     pub(super) has_tagged_fields: fn(&T) -> bool,

@@ -1,5 +1,6 @@
-//! Custom compile errors for types that are valid only in certain positions. They apply when an
-//! alias hides the type from the derive.
+//! Custom compile errors for types that are valid only in certain positions, such as `Option` and
+//! `TaggedFields`. The derive normally recognizes these types by name; the errors here cover the
+//! case where a type alias hides the name.
 
 use core::marker::PhantomData;
 
@@ -9,8 +10,8 @@ use crate::error::{DecodeError, DecodeErrorKind, EncodeError, EncodeErrorKind};
 use crate::schema::{DefaultValue, StructSchema};
 use crate::tagged::TaggedFields;
 
-/// A wrapper used in unsatisfiable bounds to trigger a custom diagnostic. Without it, rustc prints
-/// only the generic message for a missing codec.
+/// A wrapper type for trait bounds that can never be satisfied. The failing bound makes rustc print
+/// a custom diagnostic, instead of only the generic message for a missing codec.
 #[doc(hidden)]
 #[derive(Debug)]
 pub struct Misplaced<'de, T>(PhantomData<(&'de (), T)>);
@@ -38,7 +39,8 @@ pub trait OptionInOption: OptionInField<Number = <Self as OptionInOption>::Same>
     type Same;
 }
 
-/// The unsatisfiable bound on the `Codec` impl for `Option<T>`.
+/// A bound that can never be satisfied. The `Codec` impl for `Option<T>` requires it, to produce a
+/// custom compile error when a type alias hides an `Option`.
 #[doc(hidden)]
 pub trait Disguised<T> {}
 
@@ -52,7 +54,7 @@ impl<'de, T: OptionInOption<Same: OptionOfNumber>> DisguisedInOption<T>
 {
 }
 
-/// Reports the inner `Option` of a nested pair.
+/// For nested `Option`s, makes the compile error refer to the inner `Option`.
 impl<T: OptionInField> OptionInField for Option<T> {
     type Number = T::Number;
 }

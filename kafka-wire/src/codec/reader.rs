@@ -74,7 +74,8 @@ impl<'de> Reader<'de> {
         Self { shared: Some(bytes), ..Self::new(bytes, options) }
     }
 
-    /// Sets the version, with compact lengths and tag sections if it is `flexible`.
+    /// Sets the message version. If `flexible` is true, the reader expects compact lengths and tag
+    /// sections.
     #[must_use]
     pub fn at_version(self, version: i16, flexible: bool) -> Self {
         Self { version, flexible, ..self }
@@ -101,8 +102,8 @@ impl<'de> Reader<'de> {
         self.flexible
     }
 
-    /// Whether a known tag is kept as an unknown tagged field, instead of rejected, when it appears
-    /// in a version that does not define it.
+    /// Whether misplaced tags are kept as unknown tagged fields instead of causing an error. A tag
+    /// is misplaced if the schema defines it, but not for the version being decoded.
     #[must_use]
     #[inline]
     pub fn keeps_misplaced_tags(&self) -> bool {
@@ -292,8 +293,9 @@ impl<'de> Reader<'de> {
         self.rest = rest;
     }
 
-    /// Passes a copy of the cursor to an out-of-line call. The address of `self` is never taken, so
-    /// it can stay in registers. On error, `self` does not advance.
+    /// Calls `read` with a copy of the reader, and then copies the new position and memory budget
+    /// back. Use this for calls that are not inlined: the address of `self` is never taken, so it
+    /// can stay in registers. On error, `self` does not advance.
     #[inline(always)]
     pub(crate) fn with_copy<T>(
         &mut self,
@@ -316,16 +318,16 @@ impl<'de> Reader<'de> {
         result
     }
 
-    /// Copies the position and memory budget from `other`, a clone of this cursor. The version is
-    /// not copied, so the compiler knows that it is unchanged.
+    /// Copies the position and memory budget from `other`, a clone of this reader. The version is
+    /// deliberately not copied, so that the compiler knows that the version of `self` is unchanged.
     #[inline(always)]
     pub(crate) fn restore(&mut self, other: &Self) {
         self.rest = other.rest;
         self.memory = other.memory;
     }
 
-    /// Restricts the cursor to `part`, which must be the bytes just consumed. Pass the result to
-    /// [`leave`](Self::leave) to resume after them.
+    /// Restricts the reader to `part`, which must be the bytes just consumed. Pass the result to
+    /// [`leave`](Self::leave) to resume reading after `part`.
     #[inline]
     pub(crate) fn enter(&mut self, part: &'de [u8]) -> Outer<'de> {
         let outer = Outer { rest: self.rest, end: self.end };

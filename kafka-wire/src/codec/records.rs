@@ -15,11 +15,12 @@ use crate::schema::{DefaultValue, FieldType};
 #[cfg(feature = "server")]
 mod parts;
 
-/// The encoded record batches of a field, sharing the message's bytes. Decoding the message does
-/// not parse them; `batches` does.
+/// A `records` field: encoded record batches, stored as a zero-copy slice of the message's bytes.
+/// Decoding the message does not parse the batches; call `batches` to do that.
 ///
-/// Encoding: the length in bytes, an int32, or in flexible versions a uvarint of the length plus 1;
-/// then the batches. In a fetch response, the last batch may be incomplete.
+/// The field is encoded as its length in bytes, followed by the batches. The length is an int32, or
+/// in flexible versions a uvarint of the length plus 1. In a fetch response, the last batch may be
+/// incomplete.
 #[derive(Clone)]
 pub struct Records(Held);
 
@@ -60,8 +61,8 @@ impl Records {
         self.len() == 0
     }
 
-    /// Concatenates `parts` lazily: they are copied only if the records are read. This is for
-    /// `kafka-broker`.
+    /// Creates records from several buffers without copying them. The buffers are concatenated only
+    /// if the records are read. Internal API for `kafka-broker`.
     #[cfg(feature = "server")]
     #[doc(hidden)]
     #[must_use]

@@ -4,8 +4,9 @@ use alloc::vec::Vec;
 
 use super::{Block, BlockMut, Codec, MethodsOf, Writer, one_of};
 
-/// Element size, in bytes, above which the check for empty tag sections runs as a separate pass
-/// before decoding.
+/// A size threshold for array elements, in bytes. For larger elements, a separate pass checks that
+/// all tag sections are empty before decoding starts. For smaller elements, the decoding loop does
+/// that check.
 const LARGE: usize = 32;
 
 /// Expands to the function `$of::<T, N>` where `N` equals `$size`.
@@ -35,8 +36,9 @@ pub(super) fn from_run<'de, T: Codec<'de>>(run: &[u8]) -> Option<Vec<T>> {
     one_of!(T::IS_STRUCT, sized!(T::STRIDE, from_tagged), sized!(T::STRIDE, from_plain))(run)
 }
 
-/// Fallback for oversized elements. Never called, because [`WireLayout`](super::WireLayout) does
-/// not mark them as fixed-size.
+/// Fills the `match` arm of `sized!` for elements that are too large for the fixed-size fast path.
+/// Never called, because [`WireLayout`](super::WireLayout) does not mark these elements as
+/// fixed-size.
 fn too_long<'de, T: Codec<'de>>(_: &[u8]) -> Option<Vec<T>> {
     None
 }
@@ -53,8 +55,9 @@ fn from_plain<'de, T: Codec<'de>, const N: usize>(run: &[u8]) -> Option<Vec<T>> 
 fn from_tagged<'de, T: Codec<'de>, const N: usize>(run: &[u8]) -> Option<Vec<T>> {
     let run = run.as_chunks::<N>().0;
     let read = |element: &[u8; N]| T::FROM_BLOCK(&mut Block::new(element));
-    // In a long loop body, LLVM spills the counts to memory, so each element would wait for the
-    // previous one. For short elements, a second loop would cost more.
+    // For large elements, check the tag counts in a separate loop. In a long loop body, LLVM spills
+    // the counts to memory, so each element would wait for the previous element. For small
+    // elements, a second loop would cost more than it saves.
     if const { N > LARGE } {
         if !has_no_tags(run) {
             return None;
@@ -93,8 +96,8 @@ fn has_no_tags<const N: usize>(run: &[[u8; N]]) -> bool {
     rest.iter().map(tag_count).fold(tags, |tags, count| tags | count) == 0
 }
 
-/// Drops `elements`. Not inlined, because LLVM would otherwise maintain the drop loop's counters
-/// inside the decoding loop.
+/// Drops `elements`. Not inlined, because LLVM would otherwise update the counters of the drop loop
+/// in every iteration of the caller's decoding loop.
 #[cold]
 #[inline(never)]
 fn discard<T>(elements: Vec<T>) {

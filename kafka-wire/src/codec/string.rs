@@ -14,8 +14,10 @@ use crate::schema::{DefaultValue, FieldType};
 /// A string that is cheap to clone: up to 23 bytes are inline, and longer text is
 /// reference-counted.
 ///
-/// It does not keep its frame alive. Encoding: the length in bytes, an int16, or in flexible
-/// versions a uvarint of the length plus 1; then UTF-8, at most 32767 bytes.
+/// A decoded string is a copy, so it does not keep the frame's buffer alive.
+///
+/// It is encoded as its length in bytes, followed by at most 32767 bytes of UTF-8. The length is an
+/// int16, or in flexible versions a uvarint of the length plus 1.
 ///
 /// ```
 /// use kafka_wire::KafkaString;

@@ -45,12 +45,14 @@ pub trait Struct<'de>: Codec<'de> {
         Codec::encode(self, writer)
     }
 
-    /// Reads the fields from a block. Generated for fixed-size structs.
+    /// Reads the fields from a block of bytes whose length is already checked. Generated for
+    /// fixed-size structs.
     fn from_block(_: &mut Block<'_>) -> Self {
         Self::default()
     }
 
-    /// Writes the fields to a block. Generated for fixed-size structs.
+    /// Writes the fields to a block of bytes that is already reserved. Generated for fixed-size
+    /// structs.
     fn to_block(&self, _: &mut BlockMut<'_>) {}
 
     /// Visits the corresponding fields of two values, for `Debug` and `PartialEq`. Generated for

@@ -5,9 +5,9 @@ use crate::error::{DecodeError, EncodeError};
 use crate::schema::StructSchema;
 use crate::tagged::TaggedFields;
 
-/// Storage for a struct's unknown tagged fields. As with [`Field`](super::Field), generated code
-/// accesses the field only through this trait, because the name `TaggedFields` may refer to a
-/// user's type.
+/// Storage for a struct's unknown tagged fields. Generated code accesses the storage only through
+/// this trait, as it does with [`Field`](super::Field) for other fields. It cannot rely on the
+/// concrete type, because a type named `TaggedFields` may be the user's own.
 #[diagnostic::on_unimplemented(
     message = "this `{Self}` is not `kafka_wire::TaggedFields`, so it cannot store unknown tagged fields; write `kafka_wire::TaggedFields`",
     label = "cannot store unknown tagged fields",

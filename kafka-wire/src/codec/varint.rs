@@ -1,8 +1,10 @@
 //! Varints: seven bits per byte, least significant first. The top bit is a continuation bit.
 //!
-//! `uvarint` is Kafka's unsigned varint (lengths, counts, tags), one to five bytes. `varint` and
-//! `varlong` are zig-zag (records), one to five and one to ten bytes: Kafka's protocol guide,
-//! "Protocol Primitive Types". Values with too many bits are rejected; padding with zeros is not.
+//! `uvarint` is Kafka's unsigned varint of one to five bytes, used for lengths, counts and tags.
+//! Records use the zig-zag encoded `varint` (one to five bytes) and `varlong` (one to ten bytes).
+//! See "Protocol Primitive Types" in Kafka's protocol guide.
+//!
+//! Values with too many bits are rejected. Zero-padded encodings are accepted.
 
 use crate::error::{DecodeError, DecodeErrorKind};
 

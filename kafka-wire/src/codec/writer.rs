@@ -21,14 +21,15 @@ pub(in crate::codec) use cold::put_any_length;
 use super::BlockMut;
 use crate::debug::Length;
 
-/// Minimum size at which a byte string is not copied. A counting writer only adds its length, and a
-/// segment writer keeps shared bytes by reference.
+/// Byte strings of at least this size are not copied when that can be avoided. A counting writer
+/// only adds their length to its count, and a segment writer keeps a reference to a `Bytes` value.
 const LONG: usize = 1024;
 
 /// Minimum allocation in bytes.
 const FIRST_ROOM: usize = 128;
 
-/// Scratch buffer size of a counting writer. A full buffer is added to the count and reused.
+/// The size of a counting writer's scratch buffer. When the buffer is full, its length is added to
+/// the count, and the buffer is cleared and reused.
 const COUNTED_ROOM: usize = 1024;
 
 /// Maximum size of a block of adjacent fixed-width fields, in bytes: five UUIDs.
@@ -53,9 +54,9 @@ const BLOCK: usize = 80;
 /// # Ok::<(), kafka_wire::EncodeError>(())
 /// ```
 pub struct Writer {
-    /// The output buffer. It is not freed on drop, because a destructor would keep the writer out
-    /// of registers. The function that creates a writer must take the buffer and any segments back
-    /// out to free them.
+    /// The output buffer. It is not freed on drop, because a destructor would prevent the compiler
+    /// from keeping the writer in registers. The function that creates a writer must take the
+    /// buffer and any segments back out to free them.
     ///
     /// Only the slow path grows the buffer. A write within its capacity is one check, one store,
     /// and one addition.
@@ -235,8 +236,9 @@ impl Writer {
         }
     }
 
-    /// Moves the writer into a temporary for an out-of-line call, and then back. The address of
-    /// `self` is never taken, so it can stay in registers.
+    /// Moves the writer into a temporary, calls `write` on it, and moves it back. Use this for
+    /// calls that are not inlined: the address of `self` is never taken, so it can stay in
+    /// registers.
     #[inline(always)]
     pub(super) fn with_moved<R>(&mut self, write: impl FnOnce(&mut Self) -> R) -> R {
         let mut own = self.take();
@@ -267,8 +269,8 @@ impl Writer {
         }
     }
 
-    /// Restores the state of a writer taken with [`take`](Self::take). The version is not copied,
-    /// so the compiler knows that it is unchanged.
+    /// Restores the state of a writer taken with [`take`](Self::take). The version is deliberately
+    /// not copied, so that the compiler knows that the version of `self` is unchanged.
     #[inline(always)]
     pub(crate) fn restore(&mut self, other: Self) {
         self.buf = other.buf;
@@ -286,7 +288,7 @@ impl Writer {
         self.buf.get(start..).unwrap_or_default()
     }
 
-    /// Overwrites earlier bytes at `at` with `bytes`.
+    /// Overwrites already written bytes, starting at buffer position `at`.
     #[inline(always)]
     pub(crate) fn patch(&mut self, at: usize, bytes: &[u8]) {
         if let Some(place) = self.buf.get_mut(at..at + bytes.len()) {

@@ -4,11 +4,13 @@ use crate::api_key::ApiKey;
 use crate::codec::Reader;
 use crate::version::ApiVersion;
 
-/// Whether a request expects a response. All do, except Produce with `acks = 0`. Peeks at the start
-/// of `body` without advancing it, and leaves malformed bytes for the decoder to report.
+/// Whether a request expects a response. Every request does, except Produce with `acks = 0`. This
+/// peeks at the start of `body` without advancing it. A malformed body is not an error here; the
+/// decoder reports it later.
 ///
-/// Produce starts with `acks`, an int16. Since version 3, the transactional id precedes it, a
-/// nullable string (KIP-98) whose length is compact since version 9.
+/// `acks` is an int16 at the start of a Produce request. From version 3 on, it comes after the
+/// transactional id (KIP-98), which is a nullable string. From version 9 on, that string has a
+/// compact length.
 #[inline]
 pub(crate) fn expects_response(api_key: ApiKey, version: ApiVersion, body: &Reader<'_>) -> bool {
     api_key != ApiKey::PRODUCE || acks(version, body) != Some(0)

@@ -62,9 +62,10 @@ pub(super) fn read_plain_header(reader: &mut Reader<'_>, version: i16) -> Option
     })
 }
 
-/// Fast path for a version 1 or 2 request header with a typical client id and no tagged fields.
-/// Returns the bytes before the client id (the fixed-width fields and its length prefix) and the
-/// bytes after it (the tag section).
+/// Fast path for encoding a version 1 or 2 request header without tagged fields. Returns the bytes
+/// that go before and after the client id: first the fixed-width fields with the client id's length
+/// prefix, and then the tag section. Returns `None` for any other header, or if the client id is
+/// too long.
 #[inline(always)]
 fn plain(header: &RequestHeader, version: i16) -> Option<([u8; 10], &'static [u8])> {
     let length = match &header.client_id {

@@ -139,8 +139,8 @@ impl RequestFrame {
         })
     }
 
-    /// Re-frames the undecoded request held by a request enum's fallback variant. The result uses
-    /// `header`, but keeps the API key and version of `frame`.
+    /// Rebuilds the undecoded request `frame` with a new `header`, keeping the API key and version
+    /// of `frame`. Generated code calls this for the fallback variant of a request enum.
     #[doc(hidden)]
     #[must_use]
     pub fn write_variant(frame: &Self, header: RequestHeader) -> Option<Result<Self, EncodeError>> {
@@ -222,10 +222,10 @@ impl RequestFrame {
     }
 }
 
-/// Decodes a whole frame, including its size, whose request is known to be an `M`.
+/// Decodes a whole frame, including its size prefix, as a request of type `M`.
 ///
-/// Unlike [`RequestFrame`], it takes the header version from the schema of `M` and not from the
-/// table of APIs, so it also decodes unknown APIs.
+/// Unlike [`RequestFrame`], this function takes the header version from the schema of `M` instead
+/// of the built-in API table, so it can also decode APIs that are not in that table.
 ///
 /// ```
 /// use bytes::Bytes;
@@ -260,8 +260,8 @@ pub fn decode_request<'de, M: Request + Codec<'de>>(
     Ok((header, whole(&mut reader, version)?))
 }
 
-/// Encodes a frame, including its size, and appends it to `buf`: `header`, then `message` in the
-/// version that the header names.
+/// Appends a request frame to `buf`: the size prefix, `header` and `message`. The message is
+/// encoded in the API version given in `header`.
 ///
 /// ```
 /// use kafka_wire::messages::EndQuorumEpochRequest;
@@ -344,7 +344,8 @@ fn peek_header_version(reader: &Reader<'_>) -> i16 {
     peek_api(reader).map_or(0, |(key, version)| header_version(key, version))
 }
 
-/// The request header version. An unknown API gets version 0, whose fields begin every header.
+/// The request header version for an API key and version. Returns 0 for an unknown API, because
+/// every header version starts with the fields of version 0.
 fn header_version(key: ApiKey, version: ApiVersion) -> i16 {
     key.request_header_version(version).map_or(0, header_layout)
 }

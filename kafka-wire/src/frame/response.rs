@@ -41,9 +41,9 @@ use crate::version::ApiVersion;
 pub struct ResponseFrame {
     /// The request's API.
     pub api_key: ApiKey,
-    /// The version of the body, normally the request's version. The exception, which is detected
-    /// automatically, is an `ApiVersions` response with `UNSUPPORTED_VERSION` (35): it is always
-    /// version 0 (KIP-511).
+    /// The API version in which the body is encoded. This is normally the request's version. The
+    /// exception is an `ApiVersions` response with `UNSUPPORTED_VERSION` (35), which is always in
+    /// version 0 (KIP-511). Decoding detects that case automatically.
     pub version: ApiVersion,
     /// The header.
     pub header: ResponseHeader,
@@ -162,7 +162,8 @@ impl ResponseFrame {
         whole(reader, self.version)
     }
 
-    /// The encoded message; `None` if the header before it is malformed.
+    /// Returns the encoded message without any header bytes. For an unknown API, `body` may start
+    /// with the header's tagged fields; returns `None` if those are malformed.
     pub(crate) fn message_bytes(&self, schema: &MessageSchema) -> Option<&[u8]> {
         let mut reader = Reader::new(&self.body, &DecodeOptions::new());
         self.skip_rest_of_header(schema, &mut reader).ok().map(|()| reader.peek())
@@ -202,11 +203,13 @@ impl ResponseFrame {
     }
 }
 
-/// Decodes a whole frame, including its size, whose response is known to be an `M` in `version`.
+/// Decodes a whole frame, including its size prefix, as a response of type `M` in `version`.
 ///
-/// Unlike [`ResponseFrame`], it takes the header version from the schema of `M` instead of the API
-/// table, so it also decodes unknown APIs. It detects the version 0 error response to an
-/// unsupported `ApiVersions` request (KIP-511).
+/// Unlike [`ResponseFrame`], this function takes the header version from the schema of `M` instead
+/// of the built-in API table, so it can also decode APIs that are not in that table.
+///
+/// A server that does not support the requested `ApiVersions` version responds with an error in
+/// version 0 (KIP-511). This function detects that case automatically.
 ///
 /// ```
 /// use bytes::Bytes;
@@ -239,8 +242,8 @@ pub fn decode_response<'de, M: Response + Codec<'de>>(
     Ok((header, whole(&mut reader, version)?))
 }
 
-/// Encodes a frame, including its size, and appends it to `buf`: `header`, then `message` in
-/// `version`.
+/// Appends a response frame to `buf`: the size prefix, `header` and `message`. The message is
+/// encoded in `version`.
 ///
 /// ```
 /// use kafka_wire::messages::EndQuorumEpochResponse;
@@ -303,7 +306,8 @@ fn answered_version(key: ApiKey, version: ApiVersion, body: &[u8]) -> ApiVersion
     }
 }
 
-/// The response header version. An unknown API gets version 0, whose fields begin every header.
+/// The response header version for an API key and version. Returns 0 for an unknown API, because
+/// every header version starts with the fields of version 0.
 fn header_version(key: ApiKey, version: ApiVersion) -> i16 {
     key.response_header_version(version).unwrap_or(0)
 }

@@ -22,10 +22,12 @@ const KEPT: usize = 64 << 10;
 
 /// A queue of outgoing frames. `Bytes` and `Records` of 1024 bytes or more are zero-copy.
 ///
-/// It is a [`Buf`]: tokio's `AsyncWriteExt::write_all_buf` accepts it and uses vectored writes if
-/// the socket has them, and so does anything that calls `chunks_vectored`. One buffer can serve a
-/// connection for its whole life. It holds the frames that are not yet written, and keeps at most
-/// 64 KiB of memory when it is empty.
+/// It implements [`Buf`], so you can pass it to tokio's `AsyncWriteExt::write_all_buf`, which uses
+/// vectored writes if the socket supports them. Any other code that calls `chunks_vectored` can do
+/// the same.
+///
+/// You can reuse one buffer for the lifetime of a connection. It holds only the frames that are not
+/// yet written, and keeps at most 64 KiB of memory when it is empty.
 ///
 /// ```
 /// use bytes::Buf;
@@ -42,10 +44,11 @@ const KEPT: usize = 64 << 10;
 /// # Ok::<(), kafka_wire::EncodeError>(())
 /// ```
 pub struct SendBuffer {
-    /// The encoded bytes, the shared segments between them, and the remaining length.
+    /// Holds the encoded bytes, the zero-copy segments between them, and the remaining length of
+    /// those segments.
     ///
-    /// The writer is stored permanently. Moving a buffer into a writer and back causes a
-    /// store-forwarding stall that costs as much as writing a small frame.
+    /// The writer is kept here instead of being created for each frame. Moving a buffer into a
+    /// writer and back causes a store-forwarding stall that costs as much as writing a small frame.
     writer: Writer,
     /// How many of the writer's own bytes have been consumed, excluding shared segments.
     written: usize,
@@ -216,8 +219,8 @@ impl SendBuffer {
         self.written += count;
     }
 
-    /// Consumes `count` bytes. This is the path of `advance` for a partial write, which leaves data
-    /// in the buffer.
+    /// Consumes `count` bytes. `advance` calls this after a partial write, when data remains in the
+    /// buffer.
     fn advance_within(&mut self, count: usize) {
         assert!(count <= self.remaining(), "cannot advance past the end of the send buffer");
         let mut left = count;

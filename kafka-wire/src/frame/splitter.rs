@@ -31,10 +31,13 @@ const ROOM: usize = 1 << 10;
 /// ```
 ///
 /// # Memory
-/// The size prefix is validated as soon as it arrives, but does not cause an allocation. The buffer
-/// grows with the data, to at most twice the data plus 64 KiB. A peer that claims 100 MiB and sends
-/// a byte a minute costs only those bytes. Frames share the buffer's allocation, so it stays alive
-/// as long as any frame or any field that shares it.
+/// The size prefix is validated as soon as it arrives, but no memory is allocated for the size that
+/// it claims. The buffer grows as data arrives, to at most twice the received data plus 64 KiB. A
+/// peer that announces 100 MiB and then sends one byte per minute uses memory only for the bytes
+/// that it has sent.
+///
+/// Frames share the buffer's allocation. The allocation is not freed while any frame, or any
+/// zero-copy field decoded from a frame, is still alive.
 pub struct Splitter {
     buffer: BytesMut,
     options: DecodeOptions,
@@ -75,14 +78,14 @@ impl Splitter {
     /// Returns the next frame, including its size; `None` if it is incomplete.
     ///
     /// # Errors
-    /// If the size is negative, exceeds the limit, or is the start of HTTP or TLS. The error is
-    /// permanent: close the connection.
+    /// If the size prefix is negative, exceeds the limit, or looks like the start of HTTP or TLS
+    /// traffic. The error is permanent: close the connection.
     #[inline(always)]
     pub fn next_frame(&mut self) -> Result<Option<Bytes>, DecodeError> {
         take(&mut self.buffer, &self.options)
     }
 
-    /// Whether there is a complete frame or an error.
+    /// Whether `next_frame` would return a frame or an error without needing more input.
     #[must_use]
     pub fn is_ready(&self) -> bool {
         !matches!(split(&self.buffer, &self.options), Ok(Split::Incomplete { .. }))

@@ -55,8 +55,8 @@ impl<'a> RecordBatch<'a> {
         Self::only(bytes, None).map_err(|error| in_batch(error, 0))
     }
 
-    /// Same as [`from_slice`](Self::from_slice), with keys and values that can be
-    /// [shared](super::BatchRecords::share).
+    /// Same as [`from_slice`](Self::from_slice), but record keys and values can then be
+    /// [shared](super::BatchRecords::share) as zero-copy slices of `bytes`.
     ///
     /// # Errors
     /// Same as [`from_slice`](Self::from_slice).
@@ -128,7 +128,7 @@ impl<'a> RecordBatch<'a> {
     /// The offset of the batch's original first record, which compaction may have removed.
     ///
     /// For a compressed message of magic 0 or 1, this returns the offset of the last record,
-    /// because the header stores no other.
+    /// because that is the only offset in its header.
     /// [`BatchRecords::base_offset`](super::BatchRecords::base_offset) returns the first record's
     /// offset in every format.
     #[must_use]
@@ -173,8 +173,9 @@ impl<'a> RecordBatch<'a> {
         (self.magic() > 0).then(|| self.header.attributes.timestamp_type())
     }
 
-    /// The base for the records' timestamp deltas, which is the delete horizon if one is set.
-    /// Returns the message's timestamp in magic 1, and -1 in magic 0.
+    /// The timestamp to which the records' timestamp deltas are added. If the batch has a delete
+    /// horizon, this is the delete horizon. Returns the message's timestamp in magic 1, and -1 in
+    /// magic 0.
     #[must_use]
     pub fn base_timestamp(&self) -> i64 {
         self.header.base_timestamp
@@ -188,7 +189,7 @@ impl<'a> RecordBatch<'a> {
     }
 
     /// The time at which tombstones and transaction markers in the batch may be dropped (KIP-534),
-    /// in milliseconds since the Unix epoch; set by compaction.
+    /// in milliseconds since the Unix epoch. Returns `None` unless compaction has set it.
     #[must_use]
     pub fn delete_horizon(&self) -> Option<i64> {
         let set = self.magic() > 1 && self.header.attributes.has_delete_horizon();
@@ -247,7 +248,7 @@ impl<'a> RecordBatch<'a> {
     /// Verifies the checksum: CRC-32C in magic 2, CRC-32 in magic 0 and 1.
     ///
     /// # Errors
-    /// If it does not match the bytes.
+    /// If the stored checksum does not match the batch's bytes.
     pub fn verify_crc(&self) -> Result<(), DecodeError> {
         let stored = self.crc();
         let computed = self.computed_crc();
@@ -266,7 +267,8 @@ impl<'a> RecordBatch<'a> {
         }
     }
 
-    /// Whether this is a compressed message of magic 0 or 1 that contains others.
+    /// Whether this is a wrapper message: a compressed message of magic 0 or 1 that contains other
+    /// messages.
     pub(super) fn is_wrapper(&self) -> bool {
         self.magic() < 2 && self.compression() != Compression::NONE
     }

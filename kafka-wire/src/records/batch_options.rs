@@ -99,7 +99,8 @@ impl BatchOptions {
         Self { magic, ..self }
     }
 
-    /// Sets the base offset, which is the first record's offset unless that record sets its own.
+    /// Sets the batch's base offset. The first record gets this offset, unless it is appended with
+    /// an explicit offset.
     #[must_use]
     pub const fn with_base_offset(self, base_offset: i64) -> Self {
         Self { base_offset, ..self }
@@ -143,7 +144,7 @@ impl BatchOptions {
     }
 
     /// Sets the id and epoch of an idempotent or transactional producer, and the first record's
-    /// sequence number, which is -1 in a control batch.
+    /// sequence number. For a control batch, pass -1 as `base_sequence`.
     #[must_use]
     pub const fn with_producer(self, id: i64, epoch: i16, base_sequence: i32) -> Self {
         Self { producer_id: id, producer_epoch: epoch, base_sequence, ..self }
@@ -161,16 +162,16 @@ impl BatchOptions {
         Self { control, ..self }
     }
 
-    /// Sets the batch size limit in bytes that
-    /// [`has_room_for`](super::RecordBatchBuilder::has_room_for) checks, like a producer's
-    /// `batch.size`.
+    /// Sets the batch size limit in bytes, like a producer's `batch.size`.
+    /// [`has_room_for`](super::RecordBatchBuilder::has_room_for) checks records against this limit.
     #[must_use]
     pub const fn with_max_size(self, bytes: usize) -> Self {
         Self { max_size: bytes, ..self }
     }
 
-    /// Sets the expected compression ratio, 1.0 for none; use the ratio of earlier batches. Only
-    /// [`has_room_for`](super::RecordBatchBuilder::has_room_for) uses it.
+    /// Sets the expected ratio of compressed size to uncompressed size; 1.0 means no reduction. Use
+    /// the ratio that earlier batches achieved. It affects only the size estimate that
+    /// [`has_room_for`](super::RecordBatchBuilder::has_room_for) uses.
     #[must_use]
     pub const fn with_compression_ratio(self, ratio: f32) -> Self {
         Self { compression_ratio: ratio, ..self }

@@ -178,8 +178,8 @@ impl<'a> BatchRecords<'a> {
         &self.batch
     }
 
-    /// The record count in the header, or the number of messages in a compressed message of magic 0
-    /// or 1.
+    /// The number of records. For magic 2, this is the count in the batch header. For a compressed
+    /// message of magic 0 or 1, it is the number of inner messages.
     #[must_use]
     pub fn len(&self) -> usize {
         self.count
@@ -224,9 +224,9 @@ impl<'a> BatchRecords<'a> {
         }
     }
 
-    /// Checks that the offsets ascend and lie between [`base_offset`](Self::base_offset) and the
-    /// batch's last offset. A broker checks this for produced batches. Iterating does not, and
-    /// neither do Kafka's consumers.
+    /// Checks that the record offsets ascend and lie between [`base_offset`](Self::base_offset) and
+    /// the batch's last offset. A broker performs this check on produced batches. Iterating over
+    /// the records does not check offsets, and Kafka's consumers do not check them either.
     ///
     /// # Errors
     /// If an offset is wrong, or if reading the records fails.

@@ -25,13 +25,13 @@ impl<'a> RecordsRef<'a> {
     }
 }
 
-/// An iterator over record batches. It looks at the 61 bytes of each header, and not at the
-/// records.
+/// An iterator over record batches. It reads only the 61-byte header of each batch, and does not
+/// parse the records.
 ///
 /// A broker truncates a fetch at a byte limit, so the last batch may be partial. The iterator stops
 /// before a partial batch, and [`partial`](Self::partial) describes it. Use [`whole`](Self::whole)
-/// to make it an error instead. Iteration ends after an error, because the start of the next batch
-/// is unknown.
+/// to treat a partial batch as an error instead. Iteration ends after an error, because the start
+/// of the next batch is unknown.
 ///
 /// ```
 /// use kafka_wire::records::{BatchOptions, Batches};
@@ -61,7 +61,8 @@ pub struct PartialBatch {
     pub offset: usize,
     /// The number of bytes that are present.
     pub available: usize,
-    /// The full size, if enough bytes are present to know it.
+    /// The size of the complete batch in bytes, or `None` if the input ends before the end of the
+    /// batch's length field.
     pub size: Option<usize>,
 }
 

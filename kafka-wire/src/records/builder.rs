@@ -253,9 +253,12 @@ impl RecordBatchBuilder {
     }
 
     /// Whether a record fits within the maximum batch size, using the same estimate as Kafka's
-    /// producer. The first record always fits. In a compressed batch, existing records are scaled
-    /// by the [expected ratio](BatchOptions::with_compression_ratio) plus 5 percent, and the new
-    /// record counts at full size. [`append`](Self::append) does not check this.
+    /// producer. The first record always fits. [`append`](Self::append) does not check the size
+    /// limit, so call this first.
+    ///
+    /// For a compressed batch, the size of the existing records is multiplied by the [expected
+    /// ratio](BatchOptions::with_compression_ratio), with a 5 percent margin. The new record counts
+    /// at its uncompressed size.
     #[must_use]
     pub fn has_room_for<'h>(
         &self,

@@ -29,8 +29,8 @@ pub(super) use custom::Custom;
 pub use custom::{CompressionCodec, Decompressed};
 use fault::Fault;
 
-/// The outcome that Kafka's Java decompression stream would have for the same input. Validation
-/// uses it to return the same error code as Kafka.
+/// How Kafka's Java decompression stream would end when reading the same compressed data.
+/// Validation uses this to return the same error code as Kafka.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[cfg_attr(
     not(any(feature = "gzip", feature = "snappy", feature = "lz4", feature = "zstd")),
@@ -46,8 +46,9 @@ pub(super) enum End {
 }
 
 impl Decompressor {
-    /// Decompresses a magic 2 batch for validation. Corrupt data is not an error here: the result
-    /// holds the bytes that Kafka would read before failing, and the reason for the failure.
+    /// Decompresses the records of a magic 2 batch for validation. Corrupt data is not an error
+    /// here. Instead, the result holds the bytes that Kafka would decompress before failing, and
+    /// the reason for the failure.
     ///
     /// Fails only if a size limit is exceeded or the codec is not built in.
     pub(super) fn deliver(
@@ -159,7 +160,8 @@ impl Decompressor {
         buffer
     }
 
-    /// Charges the decompressed bytes to the limit, and keeps them until the next batch.
+    /// Charges the decompressed bytes against the total limit, and stores `buffer` until the next
+    /// batch is decompressed.
     fn keep(&mut self, buffer: Vec<u8>) -> &Bytes {
         self.total = self.total.saturating_add(buffer.len());
         self.buffer = Bytes::from(buffer);
@@ -213,8 +215,8 @@ fn read(
     }
 }
 
-/// Decompresses the part of a corrupt payload that Kafka's Java stream would return before ending
-/// or failing. The stream reads in chunks, and a chunk that hits an error is discarded.
+/// Decompresses as much of a corrupt payload as Kafka's Java stream would return before it ends or
+/// fails. The Java stream reads in chunks, and discards the chunk in which an error occurs.
 #[cold]
 #[cfg_attr(
     not(all(feature = "gzip", feature = "snappy", feature = "lz4", feature = "zstd")),

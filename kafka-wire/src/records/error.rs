@@ -7,10 +7,10 @@ use crate::error::{DecodeError, DecodeErrorKind};
 
 /// Why a record batch cannot be decoded. Wrapped in [`DecodeErrorKind::Records`].
 ///
-/// The error's path contains the indices of batch and record, `batches[2].records[7].key`, and its
-/// offset counts from the first byte of the first batch. For a compressed batch, the path is
-/// `batches[2].decompressed.records[7].key`, and the offset counts from the first decompressed
-/// byte.
+/// The error's path contains the batch index and the record index, as in
+/// `batches[2].records[7].key`. Its offset counts from the first byte of the first batch. For a
+/// compressed batch, the path is `batches[2].decompressed.records[7].key`, and the offset counts
+/// from the first decompressed byte.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum RecordsErrorKind {
@@ -33,7 +33,7 @@ pub enum RecordsErrorKind {
         /// The checksum computed from the bytes.
         computed: u32,
     },
-    /// A negative record count.
+    /// A batch's record count or a record's header count is negative.
     NegativeCount {
         /// The count.
         count: i32,
@@ -104,8 +104,9 @@ pub enum RecordsErrorKind {
         /// The magic.
         magic: i8,
     },
-    /// A compressed magic 1 wrapper message has a lower offset than its last inner message's
-    /// relative offset, which would make the base offset negative.
+    /// The offset of a compressed magic 1 wrapper message is lower than the relative offset of its
+    /// last inner message. The base offset, which is the difference between the two, would be
+    /// negative.
     WrapperOffset {
         /// The compressed message's offset.
         offset: i64,

@@ -27,7 +27,8 @@ pub(crate) mod at {
 /// The size of the base offset and length fields, which the batch length excludes.
 pub(crate) const LOG_OVERHEAD: usize = 12;
 
-/// The minimum valid batch length in any format, reached by a magic 0 message with no key or value.
+/// The minimum valid batch length in any format. This is the length of a magic 0 message with no
+/// key or value.
 pub(super) const LEAST_LENGTH: i32 = 14;
 
 /// A batch's header fields. Fields that do not exist in magic 0 and 1 hold placeholders, usually
@@ -147,7 +148,8 @@ pub(super) fn split(bytes: &[u8], offset: usize) -> Result<Split, DecodeError> {
     Ok(if size > bytes.len() { Split::Partial(Some(size)) } else { Split::Batch(size) })
 }
 
-/// The error for a partial batch of `remaining` bytes where only whole batches are allowed.
+/// Builds the error for a truncated batch, for callers that require whole batches. `remaining` is
+/// the number of bytes that are present, and `size` is the batch's full size, if known.
 #[cold]
 pub(super) fn partial(size: Option<usize>, remaining: usize, offset: usize) -> DecodeError {
     let of = |needed, remaining| DecodeErrorKind::UnexpectedEnd { needed, remaining };

@@ -38,7 +38,8 @@ impl<'a> RecordBatchMut<'a> {
         Self::of_magic_2(bytes).map_err(|error| in_batch(error, 0))
     }
 
-    /// Splits off the batch at the start of `bytes`; `None` if they are empty or a partial batch.
+    /// Splits off the batch at the start of `bytes`, and returns it with the remaining bytes.
+    /// Returns `None` if `bytes` is empty or holds only a partial batch.
     ///
     /// # Errors
     /// If the bytes do not start with a batch, or if its magic is 0 or 1.
@@ -84,8 +85,9 @@ impl<'a> RecordBatchMut<'a> {
     /// Sets the timestamp type and the maximum timestamp. Pass the highest record timestamp for
     /// `CreateTime`, or the broker's time for `LogAppendTime`.
     ///
-    /// As in Kafka, a change clears undefined attribute bits. It also recomputes the checksum, so
-    /// verify the old checksum first.
+    /// If either value changes, this clears the undefined attribute bits, as Kafka does, and
+    /// recomputes the checksum. Verify the old checksum first, because the new checksum would hide
+    /// any corruption.
     ///
     /// ```
     /// use kafka_wire::records::{RecordBatchBuilder, RecordBatchMut, TimestampType};

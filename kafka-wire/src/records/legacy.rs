@@ -31,8 +31,8 @@ pub(super) struct Inner {
 
 /// Decodes the legacy message at the start of `bytes`, and returns it with the remaining bytes.
 ///
-/// Passing `inner` also checks that the message is uncompressed and has magic 0 or 1. Pass it for
-/// messages inside a compressed wrapper, and for any other unvalidated bytes.
+/// If `inner` is `Some`, this also checks that the message is uncompressed and has magic 0 or 1.
+/// Pass `Some` for messages inside a compressed wrapper, and for any other unvalidated bytes.
 pub(crate) fn message<'a>(
     bytes: &'a [u8],
     inner: Option<&Inner>,

@@ -5,7 +5,8 @@ use alloc::collections::{BTreeMap, VecDeque};
 use super::validate::ValidatedBatch;
 use crate::error_code::ErrorCode;
 
-/// The number of batches kept per producer to detect retries. It matches the in-flight limit.
+/// The number of batches kept per producer to detect retries. It matches the maximum number of
+/// in-flight requests of an idempotent producer.
 const BATCHES: usize = 5;
 
 /// The idempotent producer state of a partition (KIP-98). It keeps the sequence numbers of each
@@ -30,10 +31,10 @@ const BATCHES: usize = 5;
 /// ```
 ///
 /// # Memory
-/// It tracks up to the number of producers passed to [`new`](Self::new), at a few hundred bytes
-/// each. Beyond that, it evicts the least recently active producer, which is treated as new if it
-/// returns. To expire idle producers as Kafka does, call [`forget_expired`](Self::forget_expired)
-/// periodically.
+/// The state tracks at most as many producers as the limit passed to [`new`](Self::new), and uses a
+/// few hundred bytes for each. Beyond that limit, it evicts the least recently active producer. An
+/// evicted producer is treated as new if it returns. To expire idle producers as Kafka does, call
+/// [`forget_expired`](Self::forget_expired) periodically.
 #[derive(Debug)]
 pub struct ProducerSequences {
     by_id: BTreeMap<i64, Producer>,
@@ -95,8 +96,10 @@ impl ProducerSequences {
     /// at `base_offset`.
     ///
     /// # Errors
-    /// `OUT_OF_ORDER_SEQUENCE_NUMBER` (45) for a gap, or for a new epoch that does not start with
-    /// 0; `INVALID_PRODUCER_EPOCH` (47) for an epoch older than the last one.
+    /// - `OUT_OF_ORDER_SEQUENCE_NUMBER` (45) if there is a gap in the sequence numbers, or if the
+    ///   first batch of a new producer epoch does not start at sequence 0.
+    /// - `INVALID_PRODUCER_EPOCH` (47) if the batch's epoch is older than the producer's latest
+    ///   epoch.
     pub fn check(
         &mut self,
         batch: &ValidatedBatch,

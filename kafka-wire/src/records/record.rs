@@ -45,7 +45,8 @@ impl fmt::Debug for Record<'_> {
 /// A header of a record.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct RecordHeader<'a> {
-    /// The key. It should be UTF-8, but no broker checks that: see [`key_str`](Self::key_str).
+    /// The header key. It should be UTF-8, but brokers do not check that. Use
+    /// [`key_str`](Self::key_str) to get it as a string.
     pub key: &'a [u8],
     /// The value, or null.
     pub value: Option<&'a [u8]>,
@@ -80,8 +81,8 @@ impl fmt::Debug for RecordHeader<'_> {
 
 /// The headers of a record, in order. A key can occur more than once.
 ///
-/// The headers either come from a decoded record, in which case they are already validated and are
-/// decoded lazily, or from a slice that you provide:
+/// The headers come either from a decoded record or from a slice that you provide. The headers of a
+/// decoded record are already validated, and are decoded lazily. This example uses a slice:
 ///
 /// ```
 /// use kafka_wire::records::{RecordHeader, RecordHeaders};

@@ -67,9 +67,10 @@ impl From<EncodeError> for RoundTripError {
 impl RecordBatch<'_> {
     /// Decodes every record, builds a batch from the records and compares it with this one.
     ///
-    /// All bytes must be the same. Two compressors rarely write the same bytes, so for a compressed
-    /// batch this compares the decompressed records, and the header without size and checksum. Use
-    /// it to prove that nothing is lost between decoding and encoding.
+    /// Use this to check that decoding and re-encoding loses nothing. An uncompressed batch must
+    /// match byte for byte. Different compressors rarely produce the same bytes, so for a
+    /// compressed batch this compares the decompressed records and all header fields except the
+    /// size and checksum.
     ///
     /// ```
     /// use kafka_wire::records::{Decompressor, RecordBatch, RecordBatchBuilder};
@@ -95,8 +96,9 @@ impl RecordBatch<'_> {
             let records = self.records(decompressor)?;
             return same(&records, &rebuild(self, &records)?, &mut again);
         }
-        // With LogAppendTime, iterating returns the broker's time for every record. CreateTime in
-        // the header reveals the encoded timestamps, which the rebuilt batch needs.
+        // With LogAppendTime, iterating returns the broker's time for every record, but the rebuilt
+        // batch needs the timestamps that are encoded in the records. Switch a copy of the batch to
+        // CreateTime to read them.
         self.verify_crc()?;
         let mut bytes = self.as_bytes().to_vec();
         let mut batch = RecordBatchMut::from_slice(&mut bytes)?;

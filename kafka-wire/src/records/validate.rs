@@ -1,9 +1,9 @@
 //! Broker-side validation of produced batches.
 //!
-//! The checks run in Kafka's order, because the order determines the error code for a batch with
-//! several problems: `ProduceRequest.validateRecords`, the size and checksum checks in
-//! `UnifiedLog`, then `LogValidator` with `DefaultRecordBatch`, `DefaultRecord` and the
-//! decompression streams.
+//! The checks run in the same order as in Kafka, because the order determines the error code for a
+//! batch with several problems. Kafka first runs `ProduceRequest.validateRecords`, then the size
+//! and checksum checks in `UnifiedLog`, and finally `LogValidator`, which uses
+//! `DefaultRecordBatch`, `DefaultRecord` and the decompression streams.
 
 mod batch;
 mod error;
@@ -40,8 +40,9 @@ impl ValidationOptions {
     /// appends them, and returns the batch to store.
     ///
     /// `version` is the version of the request, and `now` is the broker's clock in milliseconds
-    /// since the Unix epoch. Nothing here needs the partition: validate before you lock it, then
-    /// [assign the offsets](ValidatedBatch::set_base_offset).
+    /// since the Unix epoch. Validation needs no partition state, so you can call this before you
+    /// lock the partition, and then [assign the offsets](ValidatedBatch::set_base_offset) under the
+    /// lock.
     ///
     /// The checks and error codes match Kafka 4.4 (`ProduceRequest.validateRecords`, then
     /// `LogValidator`):
@@ -53,11 +54,13 @@ impl ValidationOptions {
     /// - A compacted topic requires keys.
     /// - Timestamps must be close enough to the broker's clock (KIP-32, KIP-937).
     ///
-    /// If the codec is unchanged, the batch shares the request's memory and only its header is
-    /// rewritten, with the topic's timestamp type and the maximum timestamp. That timestamp is
-    /// computed from the records, because clients send incorrect ones. If the topic uses a
-    /// different codec, the records are re-encoded. They are decompressed at most once, within the
-    /// limits of the [`Decompressor`]. A partial batch after the first batch is dropped.
+    /// If the batch keeps its compression codec, the result shares the request's memory. Only the
+    /// header is rewritten, with the topic's timestamp type and the maximum timestamp. The maximum
+    /// timestamp is computed from the records, because some clients send an incorrect value. If the
+    /// topic uses a different codec, the records are re-encoded.
+    ///
+    /// The records are decompressed at most once, within the limits of the [`Decompressor`]. A
+    /// partial batch after the first batch is dropped.
     ///
     /// ```
     /// use kafka_wire::records::{

@@ -17,8 +17,9 @@ pub struct RequestApi {
     pub schema: &'static MessageSchema,
     /// The response's schema.
     pub response: &'static MessageSchema,
-    /// The last request version before header version 2 applies, cached to avoid a schema lookup.
-    /// `i16::MAX` means that the header version must always be looked up.
+    /// The highest request version that does not use header version 2. It is cached here so that
+    /// newer versions need no schema lookup. `i16::MAX` means that the header version must always
+    /// be looked up.
     before_flexible_header: i16,
 }
 
@@ -57,10 +58,10 @@ impl RequestApi {
 
     /// The versions to advertise in an ApiVersions response.
     ///
-    /// These are the versions that the server decodes, except for Produce. If its range starts at
-    /// or below version 3 (the oldest since Kafka 4.0), it is advertised from version 0. Kafka does
-    /// the same, because librdkafka otherwise disables compression (KAFKA-18659). Clients that
-    /// support newer versions never send 0 to 2.
+    /// These are the versions that the server decodes, with one exception. If the server supports
+    /// Produce version 3 (the oldest since Kafka 4.0) or lower, the advertised Produce range starts
+    /// at version 0. Kafka does the same, because librdkafka otherwise disables compression
+    /// (KAFKA-18659). Clients that support newer versions never send versions 0 to 2.
     #[must_use]
     #[inline]
     pub const fn advertised(&self) -> VersionRange {
@@ -77,9 +78,9 @@ pub(super) fn advertised(apis: &[RequestApi]) -> SupportedVersions {
     apis.iter().map(|api| (api.api_key, api.advertised())).collect()
 }
 
-/// Computes the versions to serve: those supported by both the request and the response, limited to
-/// the variant's `versions` attribute (`given`). An unstable latest version is served only if the
-/// attribute includes it in a closed range.
+/// Computes the versions to serve. These are the versions that both the request and the response
+/// support, limited to `given`, the variant's `versions` attribute. If the latest version is
+/// unstable, it is served only if `given` includes it and has an explicit upper bound.
 const fn served(
     request: &MessageSchema,
     response: &MessageSchema,

@@ -17,7 +17,7 @@ use kafka_derive::KafkaMessage;
 
 /// An error while decoding a frame into a request enum.
 ///
-/// It is one machine word and is built on a cold path.
+/// The details are boxed, so the error is pointer-sized. It is constructed on a cold path.
 #[derive(Clone, PartialEq)]
 pub struct RequestError(Box<Inner>);
 
@@ -78,10 +78,10 @@ impl RequestError {
     /// Appends the response that the protocol defines for this error. Returns `false` if there is
     /// none, in which case you should close the connection.
     ///
-    /// The only such error is an ApiVersions request in an unsupported version. It gets a version 0
-    /// response with `UNSUPPORTED_VERSION` (35). As in Kafka, the response lists only the
-    /// ApiVersions API, so that the client learns which version to try next (KIP-511). In this
-    /// example the correlation id is 7:
+    /// The protocol defines a response only for an ApiVersions request in an unsupported version.
+    /// That request gets a version 0 response with `UNSUPPORTED_VERSION` (35). As in Kafka, the
+    /// response lists only the ApiVersions API, so that the client learns which version to try next
+    /// (KIP-511). In this example the correlation id is 7:
     ///
     /// ```text
     /// 00 00 00 07  00 23  00 00 00 01  00 12 00 00 00 05

@@ -5,8 +5,9 @@ use crate::error_code::ErrorCode;
 use crate::messages::{ApiVersionsRequest, ApiVersionsResponse};
 use crate::version::ApiVersion;
 
-/// A server's cluster and node id. A client can name both in ApiVersions, to learn whether an
-/// address still belongs to the node in its metadata (KIP-1242).
+/// A server's cluster id and node id. A client can send the ids that it expects in an ApiVersions
+/// request, to check that an address from its cached metadata still belongs to the same node
+/// (KIP-1242).
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct NodeIdentity {
@@ -28,9 +29,9 @@ impl NodeIdentity {
 /// cluster id and node id are accepted.
 ///
 /// # Errors
-/// `INVALID_REQUEST` (42) if the name or version of the client's software is malformed (KIP-511),
-/// or if the request has only one of cluster id and node id. `REBOOTSTRAP_REQUIRED` (129) if it
-/// expects another cluster or node (KIP-1242).
+/// - `INVALID_REQUEST` (42) if the client software name or version is malformed (KIP-511), or if
+///   the request has a cluster id without a node id, or the reverse.
+/// - `REBOOTSTRAP_REQUIRED` (129) if the client expects a different cluster or node (KIP-1242).
 pub fn check_api_versions(
     request: &ApiVersionsRequest,
     version: ApiVersion,

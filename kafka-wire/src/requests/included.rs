@@ -20,7 +20,8 @@ pub(super) const NAMELESS: &MessageSchema =
 #[doc(hidden)]
 #[derive(Debug, Clone, Copy)]
 pub struct Included {
-    /// For each variant, the APIs of the enum that it holds; none if it holds a request.
+    /// For each variant, the APIs of the included enum. The list is empty for a variant that holds
+    /// a single request.
     pub apis: &'static [&'static [RequestApi]],
     /// For each variant, whether it has the `replaces` attribute.
     pub replaces: &'static [bool],
@@ -89,9 +90,12 @@ impl Included {
         None
     }
 
-    /// Validates variant `index`. A variant with `replaces` must replace something. A variant that
-    /// holds an enum must not declare `versions`, and may share an API key with another variant
-    /// only if one of them is replaced.
+    /// Validates variant `index`, and panics at compile time if it breaks one of these rules:
+    ///
+    /// - A variant with `replaces` must replace an API of an included enum.
+    /// - A variant that holds an enum must not declare `versions`.
+    /// - An included enum may share an API key with another variant only if `replaces` determines
+    ///   which of the two serves it.
     #[track_caller]
     #[inline]
     pub const fn check(self, own: &[RequestApi], names: &[&str], index: usize, has_versions: bool) {

@@ -7,8 +7,8 @@ use crate::message::Request;
 /// A request that can be decoded, implemented by the derive.
 #[doc(hidden)]
 pub trait RequestCodec<'de>: Request + Codec<'de> {
-    /// Marks whether the request borrows from its frame: a reference type if it does, and `()` if
-    /// not. This turns a lifetime error into a trait bound error, which can have a custom
-    /// diagnostic.
+    /// A reference type if the request borrows from its frame, and `()` if it owns its data. A
+    /// bound on this type rejects a borrowing request with a trait bound error. Unlike a lifetime
+    /// error, that error can have a custom diagnostic.
     type Frame;
 }

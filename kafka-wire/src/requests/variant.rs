@@ -12,7 +12,8 @@ use crate::schema::MessageSchema;
 
 /// The contents of a request enum's variant: a request or a nested request enum. The derive
 /// implements it.
-// The expansion reaches a variant's type only through this trait, so that rustc reports a wrong type once.
+// Generated code accesses a variant's type only through this trait, so that rustc reports a wrong
+// type only once.
 #[diagnostic::on_unimplemented(
     message = "`{Self}` is not a request; remove the variant, or make your struct a request: derive `KafkaMessage` (in place of `Default`) with `#[kafka(request, …)]`. If the type is an alias for a `Box`, use `Box<…>` directly",
     label = "not a request"
@@ -21,8 +22,9 @@ pub trait Variant<'de>: Sized {
     /// The APIs of an included enum. Empty if this type is a single request.
     const INCLUDED: &'static [RequestApi];
 
-    /// Marker type, either `Single` or `Included`. Traits dispatch on it because separate blanket
-    /// impls for requests and for enums would overlap.
+    /// Either `Single` for a request, or `Included` for a request enum. Other traits are
+    /// implemented on this marker type, because separate blanket impls for requests and for enums
+    /// would overlap.
     #[doc(hidden)]
     type Kind;
 
@@ -106,8 +108,9 @@ pub trait Visitor<T> {
     /// Called for the variant that holds a `T`.
     fn visit(&mut self);
 
-    /// Called instead of [`visit`](Self::visit) for a variant with `#[kafka(replaces)]`. The included
-    /// enum still lists the request that is replaced.
+    /// Called instead of [`visit`](Self::visit) for a variant with `#[kafka(replaces)]`. The
+    /// replaced request is not removed from the included enum, so visiting that enum's variants
+    /// still finds it.
     fn visit_replacing(&mut self) {
         self.visit();
     }

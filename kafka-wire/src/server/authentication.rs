@@ -54,7 +54,8 @@ impl Authentication {
         lock(&self.state).failure.take()
     }
 
-    /// Checks that the client may send this frame now. Nothing is written to `out`.
+    /// Checks whether the connection's SASL state allows the client to send this frame. The SASL
+    /// state machine requires the `out` buffer, but this check writes nothing to it.
     pub(super) fn admit(&self, frame: &Bytes, out: &mut SendBuffer) -> Admitted {
         let mut state = lock(&self.state);
         state.admit(frame, self.now_ms(), out).unwrap_or_else(|error| {

@@ -1,8 +1,8 @@
 //! The request memory budget shared by all connections of a gate.
 //!
 //! A frame is charged as its bytes arrive, so partially received frames could exhaust the budget
-//! and deadlock. To prevent this, one frame per [`Share`] may overdraw the budget. That right
-//! passes to waiting frames in FIFO order.
+//! and deadlock. To prevent this, one frame per [`Share`] may overdraw, that is, exceed the budget.
+//! When that frame is released, the frame that has waited longest may overdraw next.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -13,7 +13,7 @@ use super::sync::lock;
 /// The fraction of the budget available to one class of frames.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Share {
-    /// The whole budget, for frames that never wait behind a long poll.
+    /// The whole budget. Used for frames that cannot be held up by a long poll.
     Whole,
     /// Half of the budget, for requests that may be long polls or queued behind a long poll.
     Half,
@@ -32,7 +32,7 @@ struct State {
     next_ticket: u64,
 }
 
-/// The free capacity, in total and per share.
+/// The free bytes of the request memory budget, in total and for each `Share`.
 #[derive(Debug, Clone, Copy)]
 struct Capacity {
     all: usize,
@@ -95,8 +95,9 @@ impl Charge {
         Self { budget, share, bytes: 0, overdraws: false, ticket: None }
     }
 
-    /// Grows the reservation and returns the number of bytes granted. Grants the preferred size,
-    /// `wanted`, if memory is plentiful. If memory is scarce, waits for the minimum size, `needed`.
+    /// Grows the reservation, and returns the granted size in bytes. If memory is plentiful, this
+    /// grants the preferred size, `wanted`. Otherwise, it waits until it can grant the minimum
+    /// size, `needed`.
     pub(super) fn poll_raise(
         &mut self,
         needed: usize,
@@ -181,8 +182,9 @@ impl Drop for Charge {
 impl State {
     /// Wakes the frames that can proceed, oldest first.
     fn wake(&mut self) {
-        // Capacity is not reserved for a woken frame, so a new frame may take it first. The right
-        // to overdraw is handed over directly, which prevents starvation.
+        // Capacity is not reserved for a woken frame, so a new frame may take that capacity first.
+        // Waiting frames still cannot starve, because the right to overdraw is handed directly to
+        // them.
         let mut left = self.capacity;
         for waiter in self.waiting.values_mut().filter(|waiter| !waiter.may_overdraw) {
             waiter.may_overdraw = self.capacity.overdraw(waiter.share);

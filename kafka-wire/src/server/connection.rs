@@ -34,7 +34,7 @@ const TURN: usize = 64 << 10;
 /// Bytes added to each request's size when counting towards `TURN`, so that a run of tiny requests
 /// also makes the task yield.
 const REQUEST_COST: usize = TURN / 32;
-/// Memory overhead of a pending request: its hook and handler futures.
+/// The memory overhead of an in-flight request in bytes, for the futures of its hook and handler.
 const REQUEST_MEMORY: usize = 2 << 10;
 /// A decoded request up to this size does not count against the memory budget.
 const UNCOUNTED_DECODED: usize = 64 << 10;
@@ -99,14 +99,16 @@ struct Connection<'a, S> {
     error: Option<io::Error>,
     /// Whether the peer's stream has ended or an error has occurred.
     is_ending: bool,
-    /// Whether a request has started or ended, or bytes were written, since `active_at`.
+    /// Whether there has been activity since `active_at`: a request started or ended, or bytes were
+    /// written.
     is_active: bool,
     active_at: Instant,
     idle_deadline: Instant,
     authentication_deadline: Option<Instant>,
     /// No request starts before this time.
     paused_until: Option<Instant>,
-    /// Whether the pause also delays responses, as after an authentication failure.
+    /// Whether responses are also held back until `paused_until`. This is set after an
+    /// authentication failure.
     is_muted: bool,
     lease: Option<Box<LeaseWatch<'a>>>,
     timer: Timer,
@@ -298,8 +300,9 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         Ok(())
     }
 
-    /// Charges the decoded request to the budget and returns whether it fits. If not, the frame is
-    /// put back and decoded again once memory is available.
+    /// Charges the decoded request against the memory budget, and returns whether it fits. If it
+    /// does not fit, its frame is returned to the frame reader, to be decoded again once memory is
+    /// available.
     #[cold]
     fn charge_decoded(&mut self, request: &mut InFlight<'a>, cx: &Context<'_>) -> bool {
         let frame = &request.asked.frame;
@@ -320,8 +323,9 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         request.charge.is_some()
     }
 
-    /// Exempts a Produce request from `max_in_flight`, so that it does not take the last slot. The
-    /// request must fit in `max_in_flight_produce_bytes`, and request memory must be plentiful.
+    /// Exempts a Produce request from `max_in_flight`, so that the connection can start another
+    /// request. This happens only if the request fits in `max_in_flight_produce_bytes`, and at
+    /// least half of its share of the request memory budget stays free.
     #[cold]
     fn count_as_extra(&mut self, request: &mut InFlight<'a>, cx: &Context<'_>) {
         let bytes = request.bytes() + REQUEST_MEMORY;
@@ -546,8 +550,9 @@ impl<S> Drop for Connection<'_, S> {
 
 /// Chooses how much of the memory budget a frame may use, given its first bytes in `start`.
 ///
-/// A frame may use the whole budget only if it and all `earlier` requests are Produce requests. Any
-/// other request could be a long poll, which would keep the frame in memory for a long time.
+/// A frame may use the whole budget only if it is a Produce request, and all `earlier` requests are
+/// Produce requests too. A request of any other type could be a long poll, which would keep the
+/// frame in memory for a long time.
 fn share_of(start: &[u8], earlier: &VecDeque<InFlight<'_>>) -> Share {
     let only_produces = api_key_of(start) == Some(ApiKey::PRODUCE)
         && earlier.iter().all(|request| request.asked.api.api_key == ApiKey::PRODUCE);

@@ -121,8 +121,10 @@ impl Context {
     /// The memory limit, in bytes, that applied when decoding this request. See
     /// [`Limits::request_memory`](super::Limits::request_memory).
     ///
-    /// The server cannot track a handler's allocations. If duplicate entries in a request can
-    /// amplify the response, count their size and reject the request once it exceeds this limit.
+    /// The server cannot track a handler's allocations. A small request can cause a large response,
+    /// for example by listing the same entry many times. If your handler is affected, track the
+    /// size of the response as you build it, and reject the request once that size exceeds this
+    /// limit.
     #[must_use]
     pub fn memory_limit(&self) -> usize {
         self.session.options.memory_limit(self.frame.len())
@@ -167,8 +169,8 @@ impl Context {
     /// server is shutting down. A long poll should then return early. Its response is still sent if
     /// the peer can read it.
     ///
-    /// The server reads at most 64 KiB ahead, so it cannot detect a disconnect behind more unread
-    /// data than that.
+    /// The server reads at most 64 KiB ahead. If the client sent more unread data than that before
+    /// it disconnected, the server does not see the disconnect.
     pub async fn closed(&self) {
         self.session.closed.wait().await;
     }
@@ -180,7 +182,8 @@ impl Context {
     }
 
     /// Waits for response memory and returns how many of the `wanted` bytes were granted. Pass the
-    /// reservation to [`Answer::__holding`](super::Answer::__holding). This is for `kafka-broker`.
+    /// reservation to [`Answer::__holding`](super::Answer::__holding). Internal API for
+    /// `kafka-broker`.
     #[doc(hidden)]
     pub async fn __reserve(&self, wanted: usize) -> (usize, Reservation) {
         self.session.responses.reserve(wanted).await

@@ -116,7 +116,8 @@ impl<'a> InFlight<'a> {
         Ok(Self::new(asked, progress, decoded_bytes))
     }
 
-    /// Creates the future for a raw SASL token, which counts as part of SaslHandshake.
+    /// Starts processing a raw SASL token, which a client sends without a request header after
+    /// SaslHandshake version 0. The token is tracked as a SaslHandshake request.
     #[cold]
     pub(super) fn start_raw_token(
         config: &'a Config,
@@ -219,7 +220,8 @@ impl<'a> InFlight<'a> {
     }
 }
 
-/// Closes the connection if a SASL step times out. Clients would treat an error response as fatal.
+/// Applies `authentication_timeout` to a SASL step. On timeout, the connection is closed without a
+/// response, because clients would treat an error response as fatal.
 #[cold]
 fn within_login_time<'a>(config: &Config, step: BoxFuture<'a, Outcome>) -> BoxFuture<'a, Outcome> {
     let step = timeout(config.gate.limits().authentication_timeout, step);

@@ -27,8 +27,8 @@ use crate::sasl::UNAUTHENTICATED_FRAME_LIMIT;
 const READ_AHEAD: usize = 64 << 10;
 /// A frame up to this size does not count against the memory budget.
 const UNCOUNTED: usize = 8 << 10;
-/// The size up to which a buffer grows by a factor of 16, which avoids repeatedly copying a typical
-/// batch. Above this size, or when memory is scarce, the buffer doubles.
+/// A frame buffer grows by a factor of 16 until it reaches this size, so that a typical batch is
+/// not copied repeatedly. Above this size, or when memory is scarce, the buffer doubles instead.
 const FAST_GROWTH: usize = 2 << 20;
 
 /// Reads the frames of one connection; [`Gate::frames`] creates it.
@@ -49,12 +49,14 @@ pub struct Frames {
     charge: Option<Box<Charge>>,
     /// A frame that is waiting for enough memory to be decoded, and the number of bytes it needs.
     put_back: Option<Box<(Bytes, usize)>>,
-    /// Set while the reader waits for the rest of a frame.
+    /// The progress and deadline of a partially received frame. Set only while the reader waits for
+    /// the rest of that frame.
     pace: Option<Pace>,
     /// When a part of an unfinished frame last arrived.
     last_arrival: Option<Instant>,
     timer: Timer,
-    /// How the stream ended. It is reported after the frames in the buffer.
+    /// How the stream ended, or `None` if it is still open. The result is reported only after all
+    /// buffered frames have been returned.
     end: Option<io::Result<()>>,
 }
 
@@ -119,7 +121,10 @@ impl Frames {
     }
 
     /// Resolves when the stream ends or fails; [`next`](Self::next) still returns any buffered
-    /// frames. It reads at most 64 KiB ahead, and never resolves if more data is pending.
+    /// frames.
+    ///
+    /// This method reads at most 64 KiB ahead. If the peer has sent more unread data than that, it
+    /// cannot see the end of the stream and never resolves.
     pub async fn closed<S: AsyncRead + Unpin>(&mut self, stream: &mut S) {
         poll_fn(|cx| self.poll_closed(stream, cx)).await;
     }
@@ -269,14 +274,14 @@ impl Frames {
         self.timer.poll(pace.deadline, cx)
     }
 
-    /// The read-ahead limit. It is small before authentication, because no budget covers these
-    /// bytes.
+    /// The read-ahead limit in bytes. It is smaller before authentication, because read-ahead bytes
+    /// do not count against any memory budget.
     fn read_ahead(&self) -> usize {
         if self.is_authenticated { READ_AHEAD } else { UNCOUNTED }
     }
 
-    /// Performs one read: directly into the buffer if it is sized for a large frame, and otherwise
-    /// through a stack buffer.
+    /// Performs one read from `stream`. If the buffer has already been grown for a large frame,
+    /// this reads directly into it. Otherwise, it reads into a stack buffer and copies the bytes.
     fn poll_read<S: AsyncRead + Unpin>(
         &mut self,
         stream: &mut S,

@@ -47,8 +47,8 @@ struct Usage {
     budget: Arc<Budget>,
     responses: Arc<Pool>,
     has_small_buffers: AtomicBool,
-    /// Authentication failures have a separate log limit, so that other errors cannot crowd them
-    /// out.
+    /// The rate limit for logging authentication failures. It is separate from the limit for other
+    /// errors, so that they cannot crowd out these failures.
     login_lines: LogLimit,
     closing_lines: LogLimit,
 }
@@ -107,25 +107,26 @@ impl Gate {
     }
 
     /// Sets whether new sockets get a small receive buffer. With a large buffer, a throttled
-    /// producer's requests queue up until it times out and resends them. This is for
-    /// `kafka-broker`.
+    /// producer's requests queue up in the socket until the producer times out and resends them.
+    /// Internal API for `kafka-broker`.
     #[doc(hidden)]
     pub fn __set_small_buffers(&self, are_small: bool) {
         self.0.has_small_buffers.store(are_small, Relaxed);
     }
 
-    /// Runs the accept loop, spawning the future from `serve` for each connection and logging its
-    /// error. It sets `TCP_NODELAY`, immediately closes connections over the limits, and backs off
-    /// if accepting fails, for example when file descriptors run out.
+    /// Runs the accept loop. For each connection, it sets `TCP_NODELAY`, calls `serve`, and spawns
+    /// the returned future as a task. If the task fails, its error is logged. Connections over the
+    /// limits are closed immediately. If accepting fails, for example because file descriptors have
+    /// run out, the loop backs off.
     ///
-    /// Logging is rate-limited per minute to 10 identical errors per address, 100 errors per
-    /// address, and 1,000 in total. The next line logged reports how many were `skipped`.
-    /// Authentication failures are counted separately. A plain disconnect, such as a TCP probe, is
-    /// logged only at DEBUG level.
+    /// Logging is rate-limited. Each minute, it logs at most 10 identical errors per address, 100
+    /// errors per address, and 1,000 errors in total. The next logged line reports the number of
+    /// suppressed lines in its `skipped` field. Authentication failures are counted separately. A
+    /// plain disconnect, such as a TCP probe, is logged only at DEBUG level.
     ///
-    /// When `shutdown` resolves, it closes the listener and [tells the tasks](Peer::stopping). It
-    /// aborts those that remain after [`Limits::shutdown_grace`], and returns. Dropping the future
-    /// aborts all tasks.
+    /// When `shutdown` resolves, this closes the listener and [notifies the connection
+    /// tasks](Peer::stopping). It aborts any tasks that are still running after
+    /// [`Limits::shutdown_grace`], and returns. Dropping the future aborts all tasks.
     pub async fn accept<F>(
         &self,
         listener: TcpListener,

@@ -133,8 +133,8 @@ impl<R> Answer<R> {
     }
 
     /// Throttles the client, as [`Outcome::throttled`](super::Outcome::throttled) does in a hook.
-    /// If `time` is at least a millisecond, the next request waits even if this response is
-    /// [deferred](Self::later).
+    /// If `time` is at least a millisecond, the connection's next request does not start until the
+    /// throttle time has passed, even if this response is [deferred](Self::later).
     #[must_use]
     pub fn throttled(self, time: Duration) -> Self {
         Self { throttle_time_ms: throttle_millis(time), ..self }
@@ -159,8 +159,8 @@ impl<R> Answer<R> {
     /// deferred, the connection's next request waits for `change` to finish.
     ///
     /// # Errors
-    /// If the response is not deferred and `change` fails. The other handler's effects are not
-    /// rolled back.
+    /// If the response is not deferred and `change` fails. The effects of the handler that produced
+    /// the response are not rolled back.
     pub async fn and_then<T, F>(self, change: impl FnOnce(R) -> F + Send + 'static) -> Reply<T>
     where
         R: Send + 'static,
@@ -174,8 +174,8 @@ impl<R> Answer<R> {
         Ok(Answer { when, throttle_time_ms, reservation })
     }
 
-    /// Keeps `bytes` reserved while a completed response waits behind earlier ones. This is for
-    /// `kafka-broker`.
+    /// Keeps `bytes` of the response memory budget reserved while this response waits for earlier
+    /// responses on the connection. Internal API for `kafka-broker`.
     #[doc(hidden)]
     #[must_use]
     pub fn __holding(self, mut reservation: Reservation, bytes: usize) -> Self {

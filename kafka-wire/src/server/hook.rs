@@ -38,13 +38,16 @@ use crate::requests::RequestApi;
 /// version 0.
 ///
 /// # Rejecting Produce
-/// Do not reject Produce with a retriable error, except for fault injection. The handler never sees
-/// the rejected batch, so it may store later batches from the same idempotent producer. librdkafka
-/// then reports the rejected records as delivered, although they are lost.
+/// Do not reject Produce with a retriable error, except for fault injection, because it can lose
+/// records. The handler never sees the rejected batch, so it may store later batches from the same
+/// idempotent producer. librdkafka then reports the rejected records as delivered, although they
+/// were never stored.
 ///
 /// To make a producer retry, return [`Outcome::close`], which keeps later requests on the
-/// connection from running. Delaying a request also preserves order. With `kafka-broker`, check
-/// records in a `Validator`, which gets the topic name even if Produce carries only the id.
+/// connection from running. Delaying a request is also safe, because it preserves the order.
+///
+/// With `kafka-broker`, check records in a `Validator` instead. A validator receives the topic name
+/// even if the Produce request has only the topic id.
 pub trait Hook: Send + Sync + 'static {
     /// Decides the outcome of a request. The handler runs only if this calls [`Call::run`]. To delay
     /// the request or its response, wait before or after that call.
@@ -74,7 +77,8 @@ impl Call<'_> {
     }
 
     /// Mutable access to the request, if it is an `M`. The handler sees your changes, but the raw
-    /// frame and body are not updated. Error responses and SASL use those original bytes.
+    /// frame and body are not updated. Error responses and SASL authentication use the original
+    /// bytes, so your changes do not affect them.
     pub fn request_mut<M: 'static>(&mut self) -> Option<&mut M> {
         self.decoded.request_mut().downcast_mut()
     }
@@ -92,7 +96,8 @@ impl Call<'_> {
     }
 
     /// Runs any inner hooks and then the handler. If the handler [defers](super::Answer::later) its
-    /// response, this waits for it while the connection's next request starts.
+    /// response, this method waits for that response, and the connection's next request can start
+    /// in the meantime.
     pub async fn run(self) -> Outcome {
         self.decoded.run(self.context).await
     }

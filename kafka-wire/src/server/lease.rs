@@ -19,8 +19,8 @@ pub trait Lease: Send + Sync {
     fn until_lost(&self) -> Waiting<'_>;
 }
 
-/// The connection closed because the lease was lost. The lease holder logs this once, so individual
-/// connections do not.
+/// The error for a connection that closed because the lease was lost. It is not logged for each
+/// connection, because the lease holder already logs the loss once.
 #[derive(Debug)]
 pub(super) struct LeaseLost;
 

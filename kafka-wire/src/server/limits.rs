@@ -32,7 +32,8 @@ pub struct Limits {
     pub connections_max_idle: Duration,
     /// Maximum request frame size. Default: 100 MiB.
     pub socket_request_max_bytes: usize,
-    /// Maximum frame size before authentication. It can only be lowered. Default: 512 KiB.
+    /// Maximum frame size before authentication. Default: 512 KiB. You can lower this limit, but
+    /// values above the default have no effect.
     pub sasl_server_max_receive_size: usize,
     /// Memory budget for requests across all connections. It covers both the frame and the decoded
     /// request, from arrival until the response. Frames up to 8 KiB and decoded requests up to 64
@@ -42,8 +43,9 @@ pub struct Limits {
     /// if a single frame exceeds the whole budget, or if the wait lasts `connections_max_idle`.
     ///
     /// Produce requests may use the whole budget. Other requests may use half, so that long polls
-    /// cannot starve producers. Unauthenticated connections may use 1/64. One frame in each of
-    /// these three classes may exceed the limit, so that partially received frames cannot deadlock.
+    /// cannot starve producers. Unauthenticated connections may use 1/64. In each of these three
+    /// classes, one frame at a time may exceed the limit, so that partially received frames cannot
+    /// deadlock waiting for each other's memory.
     pub queued_max_request_bytes: usize,
     /// Memory budget for unsent responses across all connections. Responses up to 8 KiB are exempt.
     /// Default: 256 MiB.
@@ -55,15 +57,15 @@ pub struct Limits {
     /// Memory limit for one decoded request, excluding its frame. Default: `None`, which uses
     /// [`DecodeOptions::memory_limit`].
     pub request_memory: Option<usize>,
-    /// Timeout for receiving a frame once it has started. Every `min_frame_rate` bytes received
-    /// extend the deadline by one second, but the remaining time never exceeds this timeout.
-    /// Default: 1 minute.
+    /// Timeout for receiving the rest of a frame after its first bytes arrive. The deadline is
+    /// extended by one second for every `min_frame_rate` bytes received, but the remaining time
+    /// never exceeds this timeout. Default: 1 minute.
     pub frame_timeout: Duration,
     /// Minimum transfer rate in bytes per second. A frame that arrives at least this fast never
     /// times out. Default: 16 KiB.
     pub min_frame_rate: usize,
-    /// Timeout for SASL authentication. A transport handshake, such as TLS, and each
-    /// re-authentication step get a separate timeout of the same length. Default: 30 seconds.
+    /// Timeout for SASL authentication. The same duration applies separately to a transport
+    /// handshake, such as TLS, and to each re-authentication step. Default: 30 seconds.
     pub authentication_timeout: Duration,
     /// Delay before responding to a failed authentication. Default: 100 ms.
     pub connection_failed_authentication_delay: Duration,
@@ -73,10 +75,12 @@ pub struct Limits {
     pub half_close_timeout: Duration,
     /// Maximum in-flight requests per connection. Further requests wait. Default: 16.
     pub max_in_flight: usize,
-    /// Per-connection memory for in-flight Produce requests beyond `max_in_flight`. This helps
-    /// clients that send one request per partition. Each extra request is charged its size plus 2
-    /// KiB, both here and against `queued_max_request_bytes`, and is admitted only if half of that
-    /// budget stays free. Default: 0.
+    /// Memory that each connection may use for additional in-flight Produce requests once it has
+    /// reached `max_in_flight`. This helps clients that send one request per partition. Default: 0.
+    ///
+    /// Each additional request is charged its size plus 2 KiB, against both this limit and
+    /// `queued_max_request_bytes`. It is admitted only if half of the `queued_max_request_bytes`
+    /// budget stays free.
     pub max_in_flight_produce_bytes: usize,
     /// How long in-flight requests may keep running after shutdown begins. Default: 10 seconds.
     pub shutdown_grace: Duration,

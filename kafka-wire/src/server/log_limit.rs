@@ -13,9 +13,9 @@ use super::peer::network_of;
 use super::sync::lock;
 
 const WINDOW: Duration = Duration::from_secs(60);
-/// Maximum identical lines per address in one window. The three limits are tiered, so that one
-/// noisy client cannot crowd out others at its address, and one address cannot crowd out other
-/// addresses.
+/// Maximum number of identical log lines per address in one window. Two higher limits apply to all
+/// lines of an address, and to all lines in total. With these tiers, one noisy client cannot crowd
+/// out other clients at its address, and one address cannot crowd out other addresses.
 const EQUAL_LINES: u32 = 10;
 const LINES_OF_ADDRESS: u32 = 100;
 const ALL_LINES: u32 = 1000;

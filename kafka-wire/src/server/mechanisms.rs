@@ -33,8 +33,9 @@ pub(super) struct AnyMechanisms {
     immediate: Option<Arc<dyn Mechanisms<Mechanism = Exchange> + Send + Sync>>,
 }
 
-/// The mechanism state of one SASL exchange. The sans-I/O state machine cannot await, so an async
-/// step runs first and stores its result here.
+/// The mechanism state of one SASL exchange. The sans-I/O SASL state machine cannot await. So the
+/// server runs an async mechanism's step first, and stores the result here for the state machine to
+/// pick up.
 pub(super) enum Exchange {
     Immediate(Box<dyn ServerMechanism + Send>),
     /// An async mechanism waiting for the client's next token.

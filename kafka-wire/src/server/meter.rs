@@ -39,8 +39,8 @@ impl Meter {
     }
 }
 
-/// The first error code in a response. Data-path responses are inspected directly; others are
-/// encoded and then scanned by schema.
+/// The first error code in a response. Produce, Fetch and ShareFetch responses are inspected
+/// directly. Any other response is encoded, and its bytes are then scanned using its schema.
 fn error_of(asked: &RequestMeta<'_>, outcome: &mut Outcome) -> Option<ErrorCode> {
     if let Some(refused) = outcome.refused() {
         Some(refused.code)

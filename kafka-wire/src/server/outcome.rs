@@ -45,8 +45,8 @@ enum Kind {
 
 /// A response with its API key.
 ///
-/// Storing the key also speeds up boxing. Without it, the compiler allocates an all-zero response
-/// with `calloc`, which bypasses the allocator's cache.
+/// Storing the key also makes boxing faster, because the boxed value is then usually not all zeros.
+/// The compiler allocates an all-zero value with `calloc`, which bypasses the allocator's cache.
 struct Keyed<R: ?Sized> {
     api_key: ApiKey,
     response: R,
@@ -73,9 +73,9 @@ impl Outcome {
         Self::new(Kind::Refused(refused.into()))
     }
 
-    /// Closes the connection without responding to this request, after sending earlier responses.
-    /// No further request runs, unless this request's handler already
-    /// [deferred](super::Answer::later) its response.
+    /// Closes the connection without responding to this request. Responses to earlier requests are
+    /// sent first. Later requests do not run, with one exception: if this request's handler
+    /// [deferred](super::Answer::later) its response, they may already have started.
     pub fn close() -> Self {
         Self::fail(io::Error::new(io::ErrorKind::ConnectionAborted, "closed by the hook"))
     }
@@ -149,7 +149,8 @@ impl Outcome {
         keyed.response.body(version).ok()
     }
 
-    /// Same as [`body`](Self::body), and keeps the bytes for [`write`](Self::write).
+    /// Same as [`body`](Self::body), but also caches the encoded bytes, so that
+    /// [`write`](Self::write) does not encode the response again.
     pub(super) fn encode(&mut self, asked: &RequestMeta<'_>) -> Option<Bytes> {
         let Kind::Response(keyed) = &self.kind else { return None };
         let body = keyed.response.body(asked.version).ok()?;

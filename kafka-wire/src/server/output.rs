@@ -34,8 +34,8 @@ pub(super) struct Output {
 
 /// Tracks responses that are still buffered because the peer has not read them.
 struct Backlog {
-    /// Memory charged for the unsent bytes. It never shrinks, because the buffer frees no memory
-    /// until it is empty.
+    /// The memory charged for the unsent bytes. The reservation never shrinks, because the send
+    /// buffer frees no memory until it is empty.
     reservation: Reservation,
     /// Bytes written in the window that ends at `period_end`.
     written: usize,
@@ -100,7 +100,8 @@ impl Output {
         Poll::Ready(Ok(()))
     }
 
-    /// Charges the unsent bytes to `pool`. Returns when to call
+    /// Charges the unsent bytes against `pool`. If there is a backlog, returns the end of the
+    /// current rate measurement window, at which the caller should call
     /// [`is_slower_than`](Self::is_slower_than).
     #[cold]
     pub(super) fn count_backlog(&mut self, pool: &Arc<Pool>) -> Option<Instant> {

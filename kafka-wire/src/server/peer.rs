@@ -44,8 +44,8 @@ impl Peer {
     }
 }
 
-/// The key for per-address limits: an IPv4 address itself, or the /64 network of an IPv6 address,
-/// because a host can use any address in its /64.
+/// Returns the key under which `address` is counted for per-address limits. For IPv4, this is the
+/// address itself. For IPv6, it is the /64 network, because a host can use any address in its /64.
 #[must_use]
 pub fn network_of(address: IpAddr) -> IpAddr {
     match address.to_canonical() {

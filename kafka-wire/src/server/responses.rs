@@ -11,11 +11,11 @@ use ::tokio::sync::Notify;
 
 /// A response up to this size is not charged to the budget.
 pub(super) const UNCOUNTED: usize = 8 << 10;
-/// The lower bound on a response's size limit, so that a fetch can return a useful amount of data
-/// even when memory is scarce.
+/// The minimum number of bytes that a response is allowed to use, so that a fetch can return a
+/// useful amount of data even when memory is scarce.
 const LEAST_GRANTED: usize = 64 << 10;
-/// The smallest reservation. A fetch always returns its first batch in full, which can be 1 MiB
-/// with Kafka's defaults.
+/// The minimum number of bytes to reserve for a response, even if fewer were granted. A fetch
+/// always returns its first batch in full, and that batch can be 1 MiB with Kafka's defaults.
 const LEAST_RESERVED: usize = 1 << 20;
 
 #[derive(Debug)]

@@ -15,8 +15,9 @@ use crate::requests::{
 };
 use crate::version::ApiVersion;
 
-/// An enum of requests that `H` serves: `H` implements [`Handle`] for each request in it, and
-/// [`Include`] for each enum in it. This trait is implemented automatically.
+/// A request enum whose requests can all be served by the handler `H`. This trait is implemented
+/// automatically if `H` implements [`Handle`] for each request in the enum, and [`Include`] for
+/// each included enum.
 #[diagnostic::on_unimplemented(
     message = "`{Self}` is not an enum of requests; list the requests in an enum that derives `KafkaMessage` with `#[kafka(requests)]`",
     label = "not an enum of requests"
@@ -42,8 +43,9 @@ where
     }
 }
 
-/// Exposes a request's `Frame` type indirectly, because a direct `M: RequestCodec<'static>` bound
-/// would be ambiguous with the bounds of `OwnedRequest`.
+/// Provides the `Frame` type of request `M`, which indicates whether `M` borrows from its frame.
+/// This indirection is needed because a direct `M: RequestCodec<'static>` bound would be ambiguous
+/// with the bounds of `OwnedRequest`.
 pub trait FrameOf<M> {
     type Frame;
 }
@@ -266,8 +268,8 @@ fn run<M: OwnedRequest, H: Handle<M>>(
             }
             Err(refused) => return Outcome::refuse(refused),
         };
-        // A throttled response pauses the connection when sent, so no request may start before
-        // it.
+        // A throttled response pauses the connection only once it is sent, so do not let the next
+        // request start before then.
         if throttle_time_ms == 0 {
             context.session.defer();
         }

@@ -41,8 +41,8 @@ pub fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Yields until the runtime has polled for I/O. A task that simply wakes itself runs dozens of
-/// times before other sockets are checked.
+/// Schedules the task to run again after the runtime has polled for I/O. If the task woke itself
+/// directly, it would run dozens of times before other sockets are checked.
 #[cold]
 pub(super) fn wake_after_others(cx: &mut Context<'_>) {
     if pin!(yield_now()).poll(cx).is_ready() {

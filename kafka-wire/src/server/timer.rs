@@ -8,8 +8,9 @@ use std::time::Duration;
 use ::tokio::task::unconstrained;
 use ::tokio::time::{Instant, Sleep, sleep_until};
 
-/// A timer whose deadline is cheap to extend. An earlier deadline resets the tokio timer
-/// immediately; a later deadline is applied only when the tokio timer fires. The tokio timer is
+/// A timer whose deadline is cheap to extend. Moving the deadline earlier resets the underlying
+/// tokio timer immediately. Moving it later does not: the tokio timer is reset only when it fires
+/// at the old deadline. The tokio timer is
 /// polled again only if it has fired or the waker has changed.
 #[derive(Debug, Default)]
 pub(super) struct Timer(Option<(Pin<Box<Sleep>>, Waker)>);

@@ -146,12 +146,13 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
     }
 
     /// Sends a request in the newest version that both sides support, and waits for the response.
-    /// A request with topic names and without ids gets the newest version that has names.
+    /// If the request identifies topics by name and has no topic ids, it is sent in the newest
+    /// version that still uses topic names.
     ///
     /// # Errors
-    /// If there is no such version, if a value cannot be encoded in it, if the request has no
-    /// response (see [`send_one_way`](Self::send_one_way)), if the connection fails, or if the
-    /// response is malformed.
+    /// If no suitable version is supported by both sides, if a value cannot be encoded in the
+    /// chosen version, if the request has no response (see [`send_one_way`](Self::send_one_way)),
+    /// if the connection fails, or if the response is malformed.
     pub async fn send<M>(&mut self, request: &M) -> Result<M::Response, ClientError>
     where
         M: Request + for<'de> Codec<'de>,

@@ -24,14 +24,14 @@ use crate::options::DecodeOptions;
 /// # Ok::<(), std::io::Error>(())
 /// ```
 ///
-/// The encoder takes any `Buf`, for example a [`SendBuffer`](crate::frame::SendBuffer), and copies
-/// it into the buffer of `Framed`, which has no vectored writes. A server that sends records can
-/// use `FramedRead` for one direction and `write_all_buf` of a `SendBuffer` for the other. A
-/// [`Connection`](super::Connection) does both.
+/// The encoder takes any `Buf`, for example a [`SendBuffer`](crate::frame::SendBuffer). It copies
+/// the bytes into the write buffer of `Framed`, because `Framed` does not use vectored writes. To
+/// send records without that copy, read with `FramedRead`, and write a `SendBuffer` with
+/// `write_all_buf`. A [`Connection`](super::Connection) handles both directions without the copy.
 ///
-/// A decoding error is `InvalidData`, or `UnexpectedEof` inside a frame, and contains the
-/// [`DecodeError`](crate::DecodeError). Memory is limited as in a
-/// [`Splitter`](crate::frame::Splitter).
+/// A decoding error has the kind `InvalidData`, or `UnexpectedEof` if the stream ends inside a
+/// frame. It wraps a [`DecodeError`](crate::DecodeError). Memory use is limited in the same way as
+/// for a [`Splitter`](crate::frame::Splitter).
 #[derive(Debug, Clone, Default)]
 pub struct FrameCodec {
     options: DecodeOptions,

@@ -41,10 +41,12 @@ use crate::options::DecodeOptions;
 /// function again. Nothing is lost.
 ///
 /// # Memory
-/// A connection's memory is its [`Splitter`] and its [`SendBuffer`]: at most twice the received
-/// part of the incoming frame plus 64 KiB, and the unsent frames. A server that flushes each
-/// response before reading the next request buffers only one of each, however slow the peer is. Use
-/// `timeout` to bound the wait.
+/// A connection allocates memory in two places. Its [`Splitter`] holds at most twice the received
+/// part of the incoming frame, plus 64 KiB. Its [`SendBuffer`] holds the unsent frames.
+///
+/// If a server flushes each response before reading the next request, it buffers only one request
+/// and one response, however slow the peer is. Use `timeout` to limit how long it waits for the
+/// peer.
 #[derive(Debug)]
 pub struct Connection<S> {
     stream: S,
@@ -83,8 +85,9 @@ impl<S: AsyncRead + Unpin> Connection<S> {
     /// frame.
     ///
     /// # Errors
-    /// If reading fails; `InvalidData` with the [`DecodeError`](crate::DecodeError) if a size is wrong; `UnexpectedEof`
-    /// with a `DecodeError` if the stream ends inside a frame. Then close the connection.
+    /// Fails if reading fails, with `InvalidData` if a size prefix is invalid, or with
+    /// `UnexpectedEof` if the stream ends inside a frame. The last two errors wrap a
+    /// [`DecodeError`](crate::DecodeError). Close the connection after any error.
     pub async fn next_frame(&mut self) -> io::Result<Option<Bytes>> {
         loop {
             if let Some(frame) = self.splitter.next_frame().map_err(invalid)? {
@@ -99,8 +102,9 @@ impl<S: AsyncRead + Unpin> Connection<S> {
 }
 
 impl<S: AsyncRead + Unpin> Connection<S> {
-    /// Resolves when the peer closes the connection, so that a server can cancel a long poll. It
-    /// reads at most one frame ahead; if that frame has arrived, it never resolves.
+    /// Resolves when the peer closes the connection, so that a server can cancel a long poll. This
+    /// method reads at most one frame ahead. Once the next complete frame has arrived, it stops
+    /// reading and never resolves.
     ///
     /// # Errors
     /// If reading fails, for example because the connection was reset.

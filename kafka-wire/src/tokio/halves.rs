@@ -20,10 +20,10 @@ use crate::frame::{SendBuffer, Splitter};
 /// [`Connection::into_halves`](super::Connection::into_halves). The two halves can run in the same
 /// task or in separate tasks.
 ///
-/// Two peers that only write deadlock once the buffers between them are full, because each waits
-/// for the other to read. To prevent this, a waiting half drives I/O in both directions. While
-/// [`SendHalf::flush`] is blocked, it reads incoming frames and queues them for
-/// [`ReceiveHalf::next_frame`], so that the peer can finish writing.
+/// If both peers write without reading, they deadlock once the buffers between them are full,
+/// because each waits for the other to read. To prevent this, whichever half is waiting performs
+/// I/O in both directions. While [`SendHalf::flush`] is blocked, it reads incoming frames and
+/// queues them for [`ReceiveHalf::next_frame`], so that the peer can finish writing.
 #[derive(Debug)]
 pub struct ReceiveHalf<S> {
     shared: Arc<Shared<S>>,
@@ -107,8 +107,9 @@ impl<S> Shared<S> {
 }
 
 impl<S: AsyncRead + AsyncWrite + Unpin> ReceiveHalf<S> {
-    /// Reads the next frame, including its size. Returns `None` if the stream ended after the last
-    /// frame. Meanwhile, it writes frames of the other half that are not yet flushed.
+    /// Reads the next frame, including its size prefix. Returns `None` if the stream ended after
+    /// the last frame. While it waits, it also writes any frames that the send half has buffered
+    /// but not yet flushed.
     ///
     /// It is cancel safe: you can drop the future and call the function again. Nothing is lost.
     ///
@@ -302,8 +303,8 @@ enum Half {
     Send,
 }
 
-/// The wakers of both halves. The stream gets a single waker that wakes both, because the half that
-/// polled last may be gone by the time the stream is ready.
+/// The task wakers of both halves. The stream is always polled with a combined waker that wakes
+/// both tasks, because the half that polled last may be gone by the time the stream is ready.
 #[derive(Debug, Default)]
 struct Wakers {
     tasks: Mutex<[Option<Waker>; 2]>,

@@ -79,8 +79,9 @@ impl Buffer {
     /// Appends `bytes`. Returns `false` and appends nothing if they do not fit in the spare
     /// capacity.
     ///
-    /// Unlike [`Vec::extend_from_slice`], this has no path on which the buffer grows, so its address
-    /// does not escape, and a buffer on the stack can live in registers.
+    /// Unlike [`Vec::extend_from_slice`], this never calls a function to grow the buffer. The
+    /// buffer's address therefore does not escape, and the compiler can keep a local buffer in
+    /// registers.
     #[must_use]
     #[inline(always)]
     pub fn append(&mut self, bytes: &[u8]) -> bool {
@@ -163,7 +164,7 @@ impl Buffer {
 /// along with a result. On error, `vec` is truncated to its previous length. If `write` panics,
 /// `vec` is left empty.
 ///
-/// `vec` is not reset during the call; it is overwritten once, with the returned buffer.
+/// `vec` is not modified while `write` runs. It is overwritten only once, with the returned buffer.
 ///
 /// # Errors
 /// The error that `write` returns.
@@ -194,9 +195,11 @@ pub fn lend<R, E>(
     }
 }
 
-/// Stores a buffer in `place`, truncated to the previous length of `place`. It takes the fields
-/// separately, so that the caller can keep them in registers, and reloads the previous length to
-/// save another register.
+/// The error path of `lend`: stores a buffer in `place`, truncated to the length that the vector in
+/// `place` had before.
+///
+/// The buffer's fields are passed separately, so that the caller can keep them in registers. The
+/// old length is read from `place` instead of being passed, which saves another register.
 ///
 /// # Safety
 /// `place` must be valid, and its allocation must have been moved into the buffer.

@@ -6,8 +6,8 @@ use core::mem::{ManuallyDrop, forget, replace};
 /// Replaces the unallocated vector `place` with `count` default elements, calling `fill` on each as
 /// it is created. If `fill` returns false, stops after that element and returns false.
 ///
-/// Using `push` would add a grow path and a drop path, which rustc and LLVM would compile for each
-/// of the hundreds of element types in Kafka's messages.
+/// This avoids `push`, which includes code to grow the vector and to drop the element. rustc and
+/// LLVM would compile that code for each of the hundreds of element types in Kafka's messages.
 #[must_use]
 #[inline(always)]
 pub fn fill_defaults<T: Default>(
@@ -36,7 +36,7 @@ pub fn fill_defaults<T: Default>(
     true
 }
 
-/// Same as `push`, without a path that grows the vector, so that LLVM builds the element in place.
+/// Same as `Vec::push`, but never grows the vector, so that LLVM can build the element in place.
 ///
 /// # Panics
 /// If the vector is full. The element is then leaked, so that its destructor is not compiled here.

@@ -2,8 +2,8 @@
 //! initialization.
 //!
 //! These items make strings and arrays cheap to decode, and every value cheap to encode. More than
-//! half of the `unsafe` blocks belong to the buffer and the arrays, so every encode and decode runs
-//! some, with or without strings. The project's other crates forbid `unsafe`.
+//! half of the `unsafe` blocks are in the buffer and array code, so even a message without strings
+//! runs `unsafe` code when it is encoded or decoded. The project's other crates forbid `unsafe`.
 //!
 //! - [`Text`] is assembled from three words in registers. Copying a string byte by byte and then
 //!   moving it with wider loads would cause a store-forwarding stall, a cost that instruction

@@ -49,8 +49,8 @@ const SHARED: u8 = u8::MAX;
 
 impl Tail {
     const EMPTY: Self = Self::of_tag(1);
-    /// The tail of a `Text` that points to a `&'static str`. Its tag byte is `SHARED`, as for
-    /// reference-counted text, so one comparison distinguishes both from inline text.
+    /// The tail of a `Text` that points to a `&'static str`. It has the same tag byte, `SHARED`, as
+    /// reference-counted text, so a single comparison tells whether a `Text` is inline.
     const STATIC: Self = Self(NonZero::<u64>::MAX);
     const SHARED: Self = Self::of_tag(SHARED);
 
@@ -112,10 +112,12 @@ impl Text {
             .then(|| unsafe { Self::inline(words, bytes.len()) })
     }
 
-    /// Appends the length prefix that `size` builds, then the text. Returns `false` unless the text
-    /// is inline and there is capacity to copy all 24 bytes of it.
+    /// Appends a length prefix and then the text to `buf`. `size` builds the prefix from the text's
+    /// length. Returns `false` and appends nothing if the text is not inline, or if `buf` lacks
+    /// spare capacity for the prefix plus 24 bytes.
     ///
-    /// A fixed 24-byte copy takes a few instructions, while a variable-length copy calls `memcpy`.
+    /// This always copies 24 bytes, because a fixed-size copy takes a few instructions, while a
+    /// variable-length copy calls `memcpy`.
     #[must_use]
     #[inline(always)]
     pub fn append_inline<const SIZE: usize>(
@@ -142,8 +144,8 @@ impl Text {
     /// Creates inline text from three words.
     ///
     /// # Safety
-    /// The first `length` bytes of the words in little-endian order must be UTF-8, the others zeros,
-    /// and `length` at most [`INLINE`].
+    /// With the words read in little-endian order, the first `length` bytes must be UTF-8 and the
+    /// remaining bytes must be zero. `length` must be at most [`INLINE`].
     #[inline(always)]
     unsafe fn inline([head, middle, tail]: [u64; 3], length: usize) -> Self {
         let tail = (tail | (length as u64 + 1) << 56).to_le();

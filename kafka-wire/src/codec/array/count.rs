@@ -35,8 +35,9 @@ fn count_of_values<'de, T: Codec<'de>>(
     reader.nullable_count_in(T::min_size(reader.version(), flexible), flexible)
 }
 
-/// Reads the count of a struct array. Nearly every count passes a check against a constant element
-/// size; the exact minimum size for this version is computed only if that check fails.
+/// Reads the count of a struct array, and checks that the remaining bytes can hold that many
+/// structs. The first check uses a compile-time element size, and nearly every count passes it. The
+/// exact minimum size for this version is computed only if that check fails.
 #[inline(always)]
 fn count_of_structs<'de, T: Codec<'de>>(
     reader: &mut Reader<'de>,

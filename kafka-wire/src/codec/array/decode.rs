@@ -143,8 +143,8 @@ fn one_by_one<'de, T: Codec<'de>>(
     read(reader, count)
 }
 
-/// Charges the elements against the memory limit. Each decoder calls this itself, so that for
-/// [`nested`] arrays the check stays out of the inlined code.
+/// Charges the memory for `count` elements against the memory limit. Each decoder calls this
+/// separately, so that [`nested`] can do so in its out-of-line loop instead of in inlined code.
 #[inline(always)]
 fn charge<T>(reader: &mut Reader<'_>, count: usize) -> Result<(), DecodeError> {
     reader.reserve(count.saturating_mul(size_of::<T>()))

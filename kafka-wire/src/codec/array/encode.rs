@@ -98,7 +98,7 @@ fn fixed_in_later_versions<'de, T: Codec<'de>>(
 }
 
 /// Encodes fixed-size elements with a single capacity check. Falls back to one element at a time if
-/// any has tagged fields.
+/// any element has tagged fields.
 #[inline(always)]
 fn fixed<'de, T: Codec<'de>>(
     elements: &[T],

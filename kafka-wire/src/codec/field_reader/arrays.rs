@@ -7,12 +7,14 @@ use crate::codec::{Codec, MethodsOf, Reader, struct_of};
 use crate::error::DecodeError;
 use crate::schema::{StructSchema, largest_min_size, min_size};
 
-/// Type-erased element information, so that the array count check is compiled only once.
+/// The schema and sizes of an array's element type. This struct is not generic, so the code that
+/// checks an array's count is compiled only once.
 struct Element {
     schema: &'static StructSchema,
-    /// Conservative element sizes for validating an array count, as `[non-flexible, flexible]`.
-    /// Each is at least the element's minimum size in any such version, so a count that fits at
-    /// this size needs no per-version check.
+    /// Conservative element sizes for validating an array count, as `[non-flexible, flexible]`. An
+    /// element's minimum size depends on the version, and each entry is an upper bound over all
+    /// versions of its kind. If the elements fit in the input at this size, no per-version check is
+    /// needed.
     sizes: [u32; 2],
     memory: usize,
 }
@@ -64,9 +66,9 @@ pub(in crate::codec) fn read_nullable_array<'de, T: Codec<'de>>(
 }
 
 impl FieldReader<'_> {
-    /// Reads the count of field `index`, and charges the elements against the memory limit. Returns
-    /// `None` for null, or after storing an error. Nearly every count is small and passes a check
-    /// that needs no stack frame.
+    /// Reads the element count of the array in field `index`, and charges the elements against the
+    /// memory limit. Returns `None` if the array is null, or if there was an error, which is then
+    /// stored in `self`. Small counts, the usual case, take a fast path that needs no stack frame.
     #[inline(never)]
     fn count(&mut self, element: &Element, index: u16, null: Null) -> Option<usize> {
         let [old, flexible] = element.sizes;

@@ -17,7 +17,7 @@ impl<'de> FieldReader<'de> {
         }
     }
 
-    /// Whether the next tag section has fields. Consumes an empty one.
+    /// Whether a non-empty tag section follows. If the section is empty, this consumes it.
     #[inline(always)]
     pub(in crate::codec) fn has_tagged_fields(&mut self) -> bool {
         self.reader.is_flexible() && !self.reader.no_tagged_fields()

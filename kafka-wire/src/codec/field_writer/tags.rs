@@ -48,8 +48,9 @@ impl FieldWriter {
         Some(OpenSection { start: self.writer.encoded(), count: 0, unknown })
     }
 
-    /// Checks that the version has tag sections, and that no unknown tag collides with a known one.
-    /// Stores the error instead of returning it, so that callers need no stack frame.
+    /// Checks that the `unknown` tagged fields can be written: the version must be flexible, and no
+    /// unknown tag may collide with a known tag. Stores the error instead of returning it, so that
+    /// callers need no stack frame.
     #[cold]
     #[inline(never)]
     fn check_unknown(&mut self, schema: &'static StructSchema, unknown: &TaggedFields) {

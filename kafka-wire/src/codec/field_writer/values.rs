@@ -21,8 +21,8 @@ pub(in crate::codec) fn write_value<'de, T: Codec<'de>>(
 }
 
 /// Writes field `index` as an array of variable-width values. Short values, the common case, are
-/// written directly, because the array's [`Codec::encode`] would move the writer to the stack and
-/// back.
+/// written directly. This bypasses the array's [`Codec::encode`], which would move the writer to
+/// the stack and back.
 #[inline(always)]
 pub(in crate::codec) fn write_values<'de, T: Codec<'de>>(
     elements: &Vec<T>,

@@ -1,6 +1,6 @@
-//! Custom compile errors for library types that Kafka does not support. The derive recognizes these
-//! types by name. These impls apply when an alias hides one, or when the name could be a
-//! user-defined type.
+//! Custom compile errors for library types that Kafka does not support, such as `HashMap`. The
+//! derive normally recognizes these types by name. The impls here produce the error when a type
+//! alias hides the name, or when the name could also refer to a user-defined type.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::collections::{BinaryHeap, LinkedList, VecDeque};

@@ -1,5 +1,5 @@
-//! Constructors for decoding errors. They are out of line and take numbers by value, so that the
-//! hot path never takes a cursor's address.
+//! Constructors for decoding errors. They are never inlined, and they take plain numbers instead of
+//! a `&Reader`, so that the hot path can keep the reader in registers.
 
 use crate::error::{DecodeError, DecodeErrorKind, PathSegment};
 use crate::schema::StructSchema;

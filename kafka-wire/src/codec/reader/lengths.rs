@@ -57,7 +57,7 @@ impl<'de> Reader<'de> {
     /// null.
     ///
     /// # Errors
-    /// If it is incomplete, below -1, or 2^31 or more.
+    /// If the length is truncated, below -1, or 2^31 or more.
     #[inline(always)]
     pub fn length(&mut self) -> Result<Option<usize>, DecodeError> {
         self.length_in(self.flexible)
@@ -135,7 +135,7 @@ impl<'de> Reader<'de> {
     /// the length plus 1. Returns `None` for null.
     ///
     /// # Errors
-    /// If it is incomplete, longer than 32767 bytes, or not UTF-8.
+    /// If the string is truncated, longer than 32767 bytes, or not UTF-8.
     #[inline(always)]
     pub fn nullable_str(&mut self) -> Result<Option<&'de str>, DecodeError> {
         self.nullable_str_in(self.flexible)
@@ -245,7 +245,8 @@ impl<'de> Reader<'de> {
         let smallest = element.max(1);
         match count.checked_mul(smallest) {
             Some(bytes) if bytes <= self.rest.len() => {
-                // Empty elements consume no bytes, so without this charge they would be free.
+                // Zero-size elements consume no input, so charge one byte each against the memory
+                // limit.
                 if element == 0 {
                     self.reserve(count)?;
                 }
@@ -255,10 +256,11 @@ impl<'de> Reader<'de> {
         }
     }
 
-    /// Reads an array's count, which cannot be null.
+    /// Reads the element count of a non-nullable array. `element` is the minimum encoded size of
+    /// one element.
     ///
     /// # Errors
-    /// Same as [`nullable_count`](Self::nullable_count). Also fails if it is null.
+    /// Same as [`nullable_count`](Self::nullable_count). Also fails if the array is null.
     #[inline(always)]
     pub fn count(&mut self, element: usize) -> Result<usize, DecodeError> {
         self.count_in(element, self.flexible)

@@ -14,8 +14,8 @@ pub(crate) struct Tags {
     left: usize,
     /// The lowest tag that can follow, because tags must ascend.
     lowest: u32,
-    /// The field index at which the next tag lookup starts. This is just after the previous match,
-    /// because tags usually follow field order.
+    /// The index of the schema field at which the next tag lookup starts. It points just after the
+    /// previous match, because tags are usually in the same order as the fields.
     next: usize,
 }
 
@@ -39,7 +39,8 @@ pub(crate) enum Known {
     /// No field declares the tag. With `keep_misplaced_tags`, this also covers tags that are
     /// declared only for other versions.
     Unknown,
-    /// The field is tagged only in other versions. Holds the tag's byte offset for the error.
+    /// The schema defines the tag, but only for other versions. Holds the tag's byte offset, for
+    /// the error message.
     Misplaced(usize),
 }
 

@@ -5,12 +5,13 @@ use kafka_text::{INLINE, Text};
 use super::Reader;
 use crate::error::DecodeError;
 
-/// The memory overhead of shared text: two reference counts and padding.
+/// The heap overhead of a reference-counted string in bytes: the two counters of its `Arc`, plus
+/// padding.
 const COUNTS: usize = 3 * size_of::<usize>();
 
 impl Reader<'_> {
-    /// Reads a non-nullable string. `flexible` must match the reader's; it is an argument to allow
-    /// constant folding.
+    /// Reads a non-nullable string. `flexible` must equal `self.is_flexible()`; it is passed as an
+    /// argument to allow constant folding.
     #[inline(always)]
     pub(in crate::codec) fn text(&mut self, flexible: bool) -> Result<Text, DecodeError> {
         if let Some(text) = self.usual_text(flexible) {
@@ -40,8 +41,9 @@ impl Reader<'_> {
         }
     }
 
-    /// Fast path for a valid string whose length is not a multi-byte varint. For any other input,
-    /// returns `None` without advancing or charging memory.
+    /// Fast path for reading a valid, non-null string. In a flexible version, the length prefix
+    /// must be a single byte. For any other input, returns `None` without advancing or charging
+    /// memory.
     #[inline(always)]
     fn usual_text(&mut self, flexible: bool) -> Option<Text> {
         let (length, rest) = match (flexible, self.rest) {

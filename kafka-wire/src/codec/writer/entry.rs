@@ -28,8 +28,9 @@ impl Writer {
         })
     }
 
-    /// Same as [`append`](Self::append), for a `BytesMut`. It writes [segments](Self::segments) and then copies
-    /// them, so large bytes are copied only once.
+    /// Same as [`append`](Self::append), for a `BytesMut`. It first encodes into
+    /// [segments](Self::segments) and then copies them to `buf`, so large byte strings are copied
+    /// only once.
     ///
     /// ```
     /// use kafka_wire::bytes::BytesMut;
@@ -56,7 +57,8 @@ impl Writer {
         Ok(())
     }
 
-    /// Counts the written bytes without keeping them. Uses a 1 KiB scratch buffer.
+    /// Returns the number of bytes that `write` writes, without keeping them. Uses a 1 KiB scratch
+    /// buffer.
     ///
     /// # Errors
     /// Returns any error from `write`.
@@ -157,8 +159,9 @@ impl Writer {
         self.buf.get(start..end).unwrap_or_default()
     }
 
-    /// Truncates the output to `at` buffer bytes. Shared segments at exactly that position are
-    /// kept: they belong to an earlier frame, because every frame starts with its size.
+    /// Truncates the buffer to `at` bytes, and drops the zero-copy segments after that position. A
+    /// segment at exactly `at` is kept. It must belong to an earlier frame, because a new frame
+    /// starts with its size prefix and never with a segment.
     #[cold]
     pub(crate) fn rewind(&mut self, at: usize) {
         self.buf.truncate(at);

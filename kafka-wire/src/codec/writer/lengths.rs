@@ -44,7 +44,7 @@ impl Writer {
     /// `length + 1`.
     ///
     /// # Errors
-    /// If it is 2^31 or more.
+    /// If `length` is 2^31 or more.
     #[inline(always)]
     pub fn put_length(&mut self, length: usize) -> Result<(), EncodeError> {
         self.put_length_in(length, self.flexible)
@@ -78,7 +78,9 @@ impl Writer {
         }
     }
 
-    /// Writes a null length prefix for a string or another type, if it fits in the spare capacity.
+    /// Writes a null length prefix if it fits in the spare capacity, and returns whether it did.
+    /// `string` selects the prefix for a string, which is an int16 instead of an int32 in
+    /// non-flexible versions.
     #[inline(always)]
     pub(in crate::codec) fn put_null_in_room(&mut self, string: bool) -> bool {
         match (self.flexible, string) {
@@ -121,7 +123,7 @@ impl Writer {
     /// uvarint of the length plus 1.
     ///
     /// # Errors
-    /// If it is longer than 32767 bytes.
+    /// If `text` is longer than 32767 bytes.
     #[inline(always)]
     pub fn put_str(&mut self, text: &str) -> Result<(), EncodeError> {
         self.put_str_in(text, self.flexible)
@@ -147,8 +149,8 @@ impl Writer {
     }
 
     /// Same as [`put_str_in`](Self::put_str_in), for a `Text`. An inline string is written with a
-    /// fixed-size copy, which takes two instructions instead of a call. The next field overwrites
-    /// the excess bytes.
+    /// fixed-size copy, which takes two instructions instead of a `memcpy` call. The copy may go
+    /// past the end of the string; the next field overwrites those extra bytes.
     #[inline(always)]
     pub(in crate::codec) fn put_text_in(
         &mut self,

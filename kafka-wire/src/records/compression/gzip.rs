@@ -14,7 +14,8 @@ const MEMBER: [u8; 3] = [0x1f, 0x8b, 8];
 /// Initial capacity. It doubles as the buffer fills.
 const FIRST_ROOM: usize = 4 << 10;
 
-/// Decompresses all members. Like Kafka's reader, it skips trailing bytes that are not a member.
+/// Decompresses all gzip members in `input`. As in Kafka, trailing bytes that do not start a gzip
+/// member are ignored.
 pub(super) fn decompress(input: &[u8], out: &mut Vec<u8>, limit: usize) -> Result<(), Fault> {
     let mut rest = input;
     loop {
@@ -66,8 +67,8 @@ const TRAILER: usize = 8;
 /// current member's compressed data. The count includes the trailer.
 const LEAST_REST: usize = 27;
 
-/// Reproduces the output of Java's `GZIPInputStream` for malformed input. After a member, anything
-/// without a valid header ends the stream.
+/// Reproduces the output of Java's `GZIPInputStream` for malformed input. If the bytes after a
+/// complete gzip member are not a valid gzip header, the stream ends without an error.
 pub(super) fn delivered(input: &[u8], out: &mut Vec<u8>, limit: usize) -> End {
     const BROKEN: End = End::Broken("corrupt header, block or checksum");
     let Some(mut at) = header_size(input) else { return BROKEN };

@@ -16,7 +16,8 @@ const MAGIC: [u8; 4] = [0x04, 0x22, 0x4d, 0x18];
 const HEADER: [u8; 2] = [0x60, 0x40];
 const BLOCK_SIZE: usize = 64 << 10;
 
-/// The checksum of `HEADER`. Magic 0 batches use `BROKEN_HEADER_CHECKSUM` instead.
+/// The checksum of the frame descriptor in `HEADER`. Magic 0 batches use `BROKEN_HEADER_CHECKSUM`
+/// instead.
 const HEADER_CHECKSUM: u8 = 0x82;
 const BROKEN_HEADER_CHECKSUM: u8 = 0x1a;
 
@@ -186,8 +187,9 @@ fn take<const N: usize>(rest: &mut &[u8]) -> Result<[u8; N], Fault> {
     Ok(*head)
 }
 
-/// Compresses into a frame for a batch of `magic`. As with Kafka's `compression.lz4.level`, 9
-/// selects the fast compressor, and every other level selects high compression.
+/// Compresses `input` into one LZ4 frame; `magic` is the batch's format version. As with Kafka's
+/// `compression.lz4.level`, level 9 selects the fast compressor, and every other level selects high
+/// compression.
 pub(super) fn compress(
     input: &[u8],
     out: &mut Vec<u8>,

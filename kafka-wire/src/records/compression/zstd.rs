@@ -11,8 +11,8 @@ use zstd_safe::{compress_bound, decompress_bound, get_error_name};
 use super::{End, Fault};
 use context::{with_compression_context, with_decompression_context};
 
-/// Decompresses all frames in one pass. The output doubles as the window, so no window buffer is
-/// allocated even if a frame requests 128 MiB.
+/// Decompresses all zstd frames in one pass. zstd uses the output buffer as its window, so no
+/// separate window buffer is allocated, even if a frame requests a 128 MiB window.
 pub(super) fn decompress(input: &[u8], out: &mut Vec<u8>, limit: usize) -> Result<(), Fault> {
     // An upper bound on the decompressed size, computed without decompressing.
     let bound = decompress_bound(input).map_err(|_| Fault::Malformed("corrupt frame"))?;
@@ -22,8 +22,9 @@ pub(super) fn decompress(input: &[u8], out: &mut Vec<u8>, limit: usize) -> Resul
     match with_decompression_context(|context| context.decompress(out, input)) {
         Ok(_) if out.len() <= limit => Ok(()),
         Ok(_) => Err(Fault::Limit),
-        // Any other error means malformed data. An upper bound above the limit is not itself an
-        // error.
+        // The limit was exceeded only if the capped buffer turned out to be too small. `bound` is
+        // just an upper bound, so it may exceed the limit for valid data. Any other error means
+        // malformed data.
         Err(code) if room < bound && is_too_small(code) => Err(Fault::Limit),
         Err(code) => Err(Fault::Malformed(get_error_name(code))),
     }

@@ -9,7 +9,8 @@ use crate::records::Record;
 
 /// The type of a control record: the second int16 of its key, after the key's version.
 ///
-/// Every number is a valid type. The types of Kafka 4.4 have constants; consumers skip the others.
+/// Every number is a valid `ControlRecordType`. The types that Kafka 4.4 defines have constants.
+/// Consumers skip control records of any other type.
 ///
 /// ```
 /// use kafka_wire::records::{ControlRecordType, Record};

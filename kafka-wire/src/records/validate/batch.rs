@@ -12,8 +12,9 @@ use crate::records::in_place::put;
 /// stored. It owns a copy of the header. The records share the request's buffer, unless they were
 /// re-encoded with the topic's codec.
 ///
-/// Only the offsets are missing, and the checksum does not cover them. A broker validates before it
-/// locks the partition, and assigns offsets while it holds the lock:
+/// The batch has no offsets yet. The checksum does not cover them, so they can be assigned without
+/// recomputing it. A broker validates a batch before it locks the partition, and assigns the
+/// offsets while it holds the lock:
 ///
 /// ```
 /// use kafka_wire::Records;

@@ -83,8 +83,8 @@ pub enum ValidationErrorKind {
         /// The base offset.
         base_offset: i64,
     },
-    /// A batch that is larger than [`max_batch_size`](super::ValidationOptions::max_batch_size), as
-    /// produced or after the codec was changed.
+    /// The batch is larger than [`max_batch_size`](super::ValidationOptions::max_batch_size),
+    /// either as the producer sent it or after recompression with the topic's codec.
     BatchTooLarge {
         /// The size of the batch.
         size: usize,
@@ -110,7 +110,7 @@ pub enum ValidationErrorKind {
     },
     /// A control batch, which only a broker may write.
     ControlBatch,
-    /// A producer id without a sequence number.
+    /// The batch has a producer id but no sequence number.
     NoSequence {
         /// The producer id.
         producer_id: i64,

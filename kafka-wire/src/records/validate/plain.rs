@@ -26,9 +26,9 @@ pub struct PlainRecords {
 }
 
 impl PlainRecords {
-    /// Collects a batch's decompressed records without decompressing them again. Call this directly
-    /// after [`ValidationOptions::validate`], with its input (`produced`), its result (`batch`) and
-    /// the same `decompressor`.
+    /// Takes the records that validation has already decompressed, so that they are not
+    /// decompressed twice. Call this directly after [`ValidationOptions::validate`], with its input
+    /// (`produced`), its result (`batch`) and the same `decompressor`.
     fn of(produced: &Bytes, batch: &ValidatedBatch, decompressor: &Decompressor) -> Self {
         let header = Header::read(produced);
         let bytes = match header.attributes.compression() {

@@ -173,8 +173,8 @@ fn put_length(length: usize, out: &mut Vec<u8>) {
     BlockMut::new(out.get_mut(start..).unwrap_or_default()).put_uvarint(value);
 }
 
-/// Writes a header's key. Kafka decodes it as a string and encodes that, so invalid UTF-8 is
-/// replaced.
+/// Writes a record header's key, replacing any invalid UTF-8. Kafka does the same, because it
+/// decodes the key to a Java string and then encodes it again.
 fn put_header_key(key: &[u8], out: &mut Vec<u8>) {
     match core::str::from_utf8(key) {
         Ok(_) => put_nullable(Some(key), out),

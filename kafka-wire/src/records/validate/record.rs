@@ -1,10 +1,12 @@
 //! Parses magic 2 records the way Kafka's broker does during validation.
 //!
 //! Kafka's broker is more lenient than [`decode`](crate::records::decode), and validation must
-//! match it. It reads every negative length as null and drops overflowing varint bits. When it
-//! stores a compressed batch unchanged, it skips through the records without checking their
-//! lengths. Nearly all records are well-formed, so the strict decoder runs first, and this module
-//! rereads only what it rejects.
+//! match the broker. The broker reads every negative length as null and drops overflowing varint
+//! bits. When it stores a compressed batch unchanged, it skips through the records without checking
+//! their lengths.
+//!
+//! Nearly all records are well-formed, so the strict decoder runs first. The lenient parser in this
+//! module rereads only the records that the strict decoder rejects.
 
 use crate::codec::varint::{unzigzag32, unzigzag64};
 use crate::records::compression::End;
