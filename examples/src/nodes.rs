@@ -52,6 +52,7 @@ impl<const N: usize> Nodes<N> {
 
 /// Responds to each frame in order, until the peer closes the connection.
 ///
+/// # Errors
 /// If the connection fails, or if the `answer` callback returns an error.
 pub async fn answer_frames(
     stream: TcpStream,

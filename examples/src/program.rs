@@ -55,6 +55,7 @@ pub fn complain(lines: &str) {
 
 /// Checks the result of writing and flushing standard output.
 ///
+/// # Errors
 /// If the write failed. A broken pipe is not an error, because a reader such as `head` may close
 /// the pipe early.
 pub fn written(result: io::Result<()>) -> io::Result<()> {

@@ -95,6 +95,7 @@ impl Settings {
     /// Reads the properties file, the environment variables if `from_env` is set, and the flags.
     /// Invalid environment variables are recorded in `errors`.
     ///
+    /// # Errors
     /// Fails immediately if the properties file cannot be read, because validating the remaining
     /// settings without it would report misleading errors.
     pub fn read_sources(

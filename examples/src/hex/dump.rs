@@ -137,6 +137,7 @@ impl Dump {
 
     /// Ends the current block and returns it.
     ///
+    /// # Errors
     /// If the block is ambiguous, or if it ends with a `*` line (repeated rows) that no offset
     /// follows.
     pub fn finish(&mut self) -> Result<Option<Pasted>, Error> {

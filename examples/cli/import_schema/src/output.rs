@@ -70,6 +70,7 @@ impl File {
 /// Writes the files whose content has changed, and returns how many there are. Either all of them
 /// are written or none is.
 ///
+/// # Errors
 /// If a file cannot be written, or would replace a file that the importer did not generate.
 pub fn write(files: &[File]) -> io::Result<usize> {
     let mut changes = Changes::new(false);
@@ -95,6 +96,7 @@ pub(crate) fn prepare(files: &[File], changes: &mut Changes) -> io::Result<usize
 
 /// Removes a generated message file.
 ///
+/// # Errors
 /// If the file cannot be removed, or if the importer did not generate it. The error includes the
 /// file's path.
 pub fn remove(path: &Path) -> io::Result<()> {
