@@ -2,7 +2,7 @@
 
 use std::pin::pin;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering::Relaxed};
+use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 
 use deadpool::managed::{Manager, Metrics, Object, Pool, PoolError, RecycleError, RecycleResult};
@@ -19,6 +19,8 @@ use crate::servers::Servers;
 
 /// How long to wait for a connection to respond after its statements are cancelled.
 const CANCEL_TIMEOUT: Duration = Duration::from_secs(2);
+/// The additional time allowed for cancelling each further statement of a pipeline.
+const CANCEL_TIMEOUT_PER_STATEMENT: Duration = Duration::from_millis(250);
 /// How often a cancel request is repeated. Each request cancels only the running statement, and
 /// others may be pipelined behind it.
 const CANCEL_INTERVAL: Duration = Duration::from_millis(50);
@@ -49,7 +51,7 @@ pub(crate) struct Checkout {
     /// The connection. It is `None` only during `drop`.
     connection: Option<Object<Source>>,
     /// The number of statements that are running, or whose callers stopped waiting for them.
-    unfinished: AtomicUsize,
+    unfinished: AtomicU32,
     /// Whether to close the connection instead of returning it to the pool.
     has_failed: AtomicBool,
 }
@@ -64,7 +66,7 @@ impl Checkout {
         Ok(Self {
             source: pool.manager().clone(),
             connection: Some(connection),
-            unfinished: AtomicUsize::new(0),
+            unfinished: AtomicU32::new(0),
             has_failed: AtomicBool::new(false),
         })
     }
@@ -114,10 +116,11 @@ impl Checkout {
 impl Drop for Checkout {
     fn drop(&mut self) {
         let Some(connection) = self.connection.take() else { return };
-        if *self.unfinished.get_mut() > 0
+        if let Some(further) = self.unfinished.get_mut().checked_sub(1)
             && let Ok(runtime) = Handle::try_current()
         {
-            runtime.spawn(self.source.clone().cancel(connection));
+            let limit = CANCEL_TIMEOUT + CANCEL_TIMEOUT_PER_STATEMENT * further;
+            runtime.spawn(self.source.clone().cancel(connection, limit));
         } else if *self.has_failed.get_mut() {
             drop(Object::take(connection));
         }
@@ -138,7 +141,7 @@ impl Source {
     /// Asks the server to cancel the connection's statements. Closing the connection is not enough,
     /// because the server does not notice that while it waits for a lock. The connection keeps its
     /// pool slot during the cancellation, so that server sessions do not pile up.
-    async fn cancel(self, connection: Object<Self>) {
+    async fn cancel(self, connection: Object<Self>, limit: Duration) {
         let Connection { client, era } = &*connection;
         let ended = async {
             // The server responds to this empty query after all earlier statements have ended.
@@ -150,7 +153,7 @@ impl Source {
                 }
             }
         };
-        if !matches!(timeout(CANCEL_TIMEOUT, ended).await, Ok(Ok(()))) {
+        if !matches!(timeout(limit, ended).await, Ok(Ok(()))) {
             self.end_era(*era);
         }
         // A late cancellation would hit the connection's next statement.

@@ -25,8 +25,8 @@ pub struct Database {
     pipeline: Arc<Mutex<Weak<Pipeline>>>,
 }
 
-/// The connection that a group of statements will share.
-type Pipeline = OnceCell<Checkout>;
+/// The connection that a group of statements will share, or the reason why connecting failed.
+type Pipeline = OnceCell<Result<Checkout, String>>;
 
 impl Database {
     /// Connects to the writable server in `url`, and creates the tables if the database is empty.
@@ -92,10 +92,18 @@ impl Database {
         values: &[&(dyn ToSql + Sync)],
     ) -> Result<Vec<Row>, StoreError> {
         let pipeline = self.join_pipeline();
-        pipeline.get_or_try_init(|| Checkout::new(&self.pool)).await?.query(sql, values).await
+        let checkout = async || Checkout::new(&self.pool).await.map_err(|error| error.to_string());
+        match pipeline.get_or_init(checkout).await {
+            Ok(connection) => connection.query(sql, values).await,
+            Err(text) => Err(StoreError::failed(text.as_str())),
+        }
     }
 
     fn join_pipeline(&self) -> Arc<Pipeline> {
+        // The newest pipeline may be waiting for a slow connect, so prefer an idle connection.
+        if self.pool.status().available > 0 {
+            return Arc::default();
+        }
         let mut newest = self.pipeline.lock().unwrap_or_else(PoisonError::into_inner);
         let can_join =
             |it: &Arc<Pipeline>| !it.initialized() && Arc::strong_count(it) <= MAX_PIPELINED;
