@@ -100,7 +100,7 @@ fn deltas_of_every_size_round_trip() {
 #[test]
 fn keys_and_values_of_every_size_round_trip() {
     let bytes: Vec<u8> = (1..=u8::MAX).cycle().take(1 << 20).collect();
-    // The length of the record passes each step a few bytes before that of its key or value.
+    // A record is a few bytes longer than its key or value, so its length reaches each step first.
     let near = |step: usize| step - 12..=step;
     for length in (0..=64).chain(near(8192)).chain(near(1 << 20)) {
         let bytes = Some(&bytes[..length]);

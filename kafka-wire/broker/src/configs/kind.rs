@@ -4,7 +4,7 @@ use std::collections::HashSet;
 
 use super::offset_reset::OffsetReset;
 
-/// The upper bound for a config that has no maximum other than that of its integer type.
+/// The upper bound for a config that is limited only by its integer type.
 pub(super) const MAX: i64 = i64::MAX;
 
 /// A config type. The discriminants are the wire values.

@@ -1,5 +1,5 @@
 //! Connects share coordinators to their logs. Share group membership is stored in
-//! `__consumer_offsets`, like that of other groups, and partition state in `__share_group_state`.
+//! `__consumer_offsets`, as for other groups. Partition state is stored in `__share_group_state`.
 //! Both topics are partitioned by group id.
 
 use std::collections::BTreeSet;

@@ -65,16 +65,16 @@ impl RecordBatchBuilder {
         let body = 2 + varints.size + key.len() + value_length.size + value.len();
         let length = Packed::length(body)?;
 
-        let room = self.buf.get_mut(self.at..)?;
+        let spare = self.buf.get_mut(self.at..)?;
         // Checking `HEAD` lets LLVM drop the bounds checks up to the key.
-        if varints.size > size_of::<u64>() || room.len() < HEAD {
+        if varints.size > size_of::<u64>() || spare.len() < HEAD {
             return None;
         }
         // The padding after the length provides the attributes byte.
-        let room = length.put(room)?.get_mut(1..)?;
-        let (key_room, room) = varints.put(room)?.split_at_mut_checked(key.len())?;
-        let (value_room, room) = value_length.put(room)?.split_at_mut_checked(value.len())?;
-        *room.first_mut()? = 0;
+        let spare = length.put(spare)?.get_mut(1..)?;
+        let (key_out, spare) = varints.put(spare)?.split_at_mut_checked(key.len())?;
+        let (value_out, spare) = value_length.put(spare)?.split_at_mut_checked(value.len())?;
+        *spare.first_mut()? = 0;
 
         self.at += length.size + body;
         self.count += 1;
@@ -83,8 +83,8 @@ impl RecordBatchBuilder {
         self.last_offset_delta = offset_delta;
         self.max_timestamp = self.max_timestamp.max(timestamp);
         // The copies come last, so that few values must survive the calls.
-        key_room.copy_from_slice(key);
-        value_room.copy_from_slice(value);
+        key_out.copy_from_slice(key);
+        value_out.copy_from_slice(value);
         Some(())
     }
 }
@@ -126,10 +126,10 @@ impl Packed {
         Self { word: self.word << (8 * size) | bytes, size: self.size + size }
     }
 
-    /// Writes the whole word, and returns the room after the uvarints.
+    /// Writes the whole word, and returns the spare space after the uvarints.
     #[inline(always)]
-    fn put(self, room: &mut [u8]) -> Option<&mut [u8]> {
-        *room.first_chunk_mut()? = self.word.to_le_bytes();
-        room.get_mut(self.size..)
+    fn put(self, spare: &mut [u8]) -> Option<&mut [u8]> {
+        *spare.first_chunk_mut()? = self.word.to_le_bytes();
+        spare.get_mut(self.size..)
     }
 }

@@ -137,7 +137,7 @@ impl Cluster {
     }
 
     /// Returns the records that a `read_uncommitted` consumer would see in a partition, including
-    /// those of aborted and open transactions.
+    /// records from aborted and open transactions.
     #[must_use]
     #[track_caller]
     pub fn records(&self, topic: &str, partition: i32) -> Vec<Record> {
