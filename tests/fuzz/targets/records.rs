@@ -10,7 +10,8 @@ mod counting;
 use counting::{Counting, usage};
 use kafka_wire::DecodeError;
 use kafka_wire::records::{
-    BatchOptions, Batches, Compression, Decompressor, RecordBatch, RecordBatchBuilder, RecordsOptions,
+    BatchOptions, Batches, Compression, Decompressor, RecordBatch, RecordBatchBuilder,
+    RecordsOptions,
 };
 use libfuzzer_sys::fuzz_target;
 
@@ -32,8 +33,9 @@ fuzz_target!(|data: &[u8]| {
 });
 
 fn read(bytes: &[u8]) {
-    let mut decompressor =
-        Decompressor::new(RecordsOptions::default().with_batch_limit(LIMIT).with_total_limit(LIMIT));
+    let mut decompressor = Decompressor::new(
+        RecordsOptions::default().with_batch_limit(LIMIT).with_total_limit(LIMIT),
+    );
     let (result, used) = usage(|| read_all(bytes, &mut decompressor));
     assert!(used.peak <= LIMIT * 2 + BESIDE, "{used:?}");
     if let Err(error) = result {
@@ -71,14 +73,21 @@ fn again(batch: &RecordBatch<'_>, decompressor: &mut Decompressor) -> Result<(),
         }
     }
     let bytes = builder.build().expect("records that were taken");
-    let mut read = Vec::new();
+    // A compressed legacy message may mix magic 0 and 1, so its timestamps may change.
+    let keeps_timestamps = batch.magic() == 2 || batch.compression() == Compression::NONE;
+    let mut expected = built.into_iter();
     let mut decompressor = Decompressor::default();
     for batch in Batches::new(&bytes).whole() {
         let batch = batch.expect("it was built");
         for record in batch.records(&mut decompressor).expect("it was built") {
-            read.push(record.expect("it was built").offset);
+            let mut record = record.expect("it was built");
+            let original = expected.next().expect("no more records than were appended");
+            if !keeps_timestamps {
+                record.timestamp = original.timestamp;
+            }
+            assert_eq!(record, original);
         }
     }
-    assert!(built.iter().map(|record| record.offset).eq(read));
+    assert_eq!(expected.next(), None);
     Ok(())
 }
