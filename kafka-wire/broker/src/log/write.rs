@@ -21,6 +21,11 @@ const MAX_APPEND: usize = 8 << 20;
 const MAX_BLOCK: usize = 256 << 10;
 /// The size of a transaction marker batch, in bytes.
 const MARKER_BYTES: usize = 78;
+/// The error for a batch that looks like a retry, although the original's transaction has ended.
+/// librdkafka and KafkaJS send new records like this after an abort, so acknowledging the batch
+/// would lose them. This code makes librdkafka abort and bump its epoch, whereas
+/// `OUT_OF_ORDER_SEQUENCE_NUMBER` is fatal to it.
+const REUSED_SEQUENCE: ErrorKind = ErrorKind::Refused(ErrorCode::UNKNOWN_PRODUCER_ID);
 
 /// A queued write.
 pub(crate) enum Job {
@@ -283,6 +288,13 @@ impl PartitionLog {
         match job {
             Job::Produce { mut batch, verification, capacity } => {
                 let checked = state.producers.check(&batch, offset, verification);
+                if let Ok(Checked::Repeated { base_offset, .. }) = checked
+                    && batch.is_transactional()
+                    && self.storage.tuning.rejects_reused_sequences
+                    && !state.producers.__is_in_open_transaction(batch.producer_id(), base_offset)
+                {
+                    return (Err(reused_sequence(&batch)), Some(capacity));
+                }
                 let result = checked.map_err(Error::from).map(|checked| match checked {
                     Checked::Next => {
                         block.offsets.end = batch.set_base_offset(offset);
@@ -375,12 +387,25 @@ impl PartitionLog {
 
         for (sender, result, _capacity) in answers {
             if let Err(error) = &result {
-                self.storage.monitor.failed(&self.name, error);
+                self.report_rejection(error);
             }
             // The receiver may have been dropped.
             let _ = sender.send(stored.clone().and(result));
         }
         stored.and(indexed)
+    }
+
+    fn report_rejection(&self, error: &Error) {
+        let monitor = &self.storage.monitor;
+        monitor.failed(&self.name, error);
+        if error.kind() == REUSED_SEQUENCE
+            && let Some((topic, partition)) = monitor.owner(&self.name)
+        {
+            let message = "rejected a batch that reuses the sequence numbers of an ended transaction; \
+                           with librdkafka or KafkaJS, create a new producer after aborting \
+                           unacknowledged records";
+            monitor.warn(message, &format!("{topic}-{partition}"), error);
+        }
     }
 
     /// Marks the log for reopening and fails all queued jobs. Returns the backoff before the next
@@ -399,6 +424,11 @@ impl PartitionLog {
         state.failures += 1;
         back_off(state.failures)
     }
+}
+
+fn reused_sequence(batch: &ValidatedBatch) -> Error {
+    let (id, sequence) = (batch.producer_id(), batch.base_sequence());
+    Error::new(REUSED_SEQUENCE, format!("producer {id} reused sequence number {sequence}"))
 }
 
 async fn both<A, B>(first: impl Future<Output = A>, second: impl Future<Output = B>) -> (A, B) {

@@ -27,6 +27,7 @@ mod remote;
 mod restores;
 #[path = "../../../../tests/support/seeded.rs"]
 mod seeded;
+mod sequences;
 mod shrinking;
 mod simulation;
 mod starts;

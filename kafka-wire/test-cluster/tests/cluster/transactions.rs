@@ -205,3 +205,22 @@ async fn an_operator_finds_and_aborts_a_transaction() {
         producer.client.send(&abort).await.unwrap();
     }
 }
+
+#[tokio::test]
+async fn acknowledges_and_drops_a_batch_that_reuses_an_aborted_sequence_like_kafka() {
+    let cluster = orders(1);
+    let mut producer = Producer::new(&cluster).await;
+    for committed in [false, true] {
+        assert_eq!(producer.write(12, "a").await, E::NONE);
+        // Version 3 keeps the producer's epoch.
+        let request = EndTxnRequest {
+            transactional_id: producer.name.into(),
+            producer_id: producer.id,
+            producer_epoch: producer.epoch,
+            committed,
+            ..Default::default()
+        };
+        assert_eq!(producer.client.send_at(&request, 3).await.unwrap().error_code, E::NONE);
+    }
+    assert_eq!((cluster.records("orders", 0).len(), committed(&cluster)), (1, vec![]));
+}
