@@ -33,8 +33,8 @@ pub struct Status {
     pub overdue: BTreeMap<&'static str, Duration>,
     /// The topics whose batches are being rejected because the validator is not responding. A topic
     /// is added when a validator call exceeds
-    /// [`validator_timeout`](crate::Limits::validator_timeout) or takes a long time to fail. It is
-    /// removed when the validator recovers, or one minute after the last timed-out call.
+    /// [`validator_timeout`](crate::Limits::validator_timeout), or fails slowly for an `acks=0`
+    /// request. It is removed when the validator recovers, or one minute after the last such call.
     pub validator_hangs: BTreeSet<KafkaString>,
     /// The number of open connections across all servers created by [`Broker::server`].
     pub connections: usize,

@@ -275,7 +275,7 @@ impl Broker {
         let call = validator.zip(plain).map(|((calls, topic), records)| {
             let batch = ProducedBatch { topic, partition: index, records };
             // Leave half of the timeout for writing the request's other batches.
-            calls.start(batch, context, request_timeout(request) / 2)
+            calls.start(batch, context, request.acks, request_timeout(request) / 2)
         });
         ValidationOutcome::Accepted(AcceptedBatch {
             place,

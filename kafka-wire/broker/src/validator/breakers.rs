@@ -62,8 +62,8 @@ impl CircuitBreakers {
         Some(if was_probing { Admission::Reject } else { Admission::TopicProbe })
     }
 
-    /// Opens the topic's breaker, or keeps it open, after a call timed out or took too long to
-    /// fail.
+    /// Opens the topic's breaker, or keeps it open, after a call timed out or an `acks=0` request
+    /// failed slowly.
     pub(super) fn trip(&self, topic: &TopicInfo, timeout: Duration) {
         let last_timeout = Instant::now();
         let mut breakers = self.0.lock();

@@ -85,6 +85,7 @@ impl Calls {
         self: &Arc<Self>,
         batch: ProducedBatch,
         context: &Context,
+        acks: i16,
         mut max_wait: Duration,
     ) -> Call {
         let admission = self.breakers.admit(&batch.topic).unwrap_or_else(|| {
@@ -96,7 +97,7 @@ impl Calls {
         let deadline = Instant::now() + max_wait;
 
         let call = (admission != Admission::Reject)
-            .then(|| start(Arc::clone(self).run(batch, context.clone(), admission)));
+            .then(|| start(Arc::clone(self).run(batch, context.clone(), acks, admission)));
         let started = match (call, admission) {
             (Some(call), Admission::Wait | Admission::WaitAtMost(_))
             | (Some(call @ Started::Done(_)), _) => call,
@@ -113,9 +114,10 @@ impl Calls {
         self: Arc<Self>,
         batch: ProducedBatch,
         context: Context,
+        acks: i16,
         admission: Admission,
     ) -> ValidationResult {
-        let result = self.run_within_limits(&batch, &context, admission).await;
+        let result = self.run_within_limits(&batch, &context, acks, admission).await;
         match admission {
             Admission::TopicProbe => self.breakers.end_probe(&batch.topic, result.is_ok()),
             Admission::ConnectionProbe => wait_budget(&context).lock().end_probe(batch.topic.id),
@@ -131,6 +133,7 @@ impl Calls {
         &self,
         batch: &ProducedBatch,
         context: &Context,
+        acks: i16,
         admission: Admission,
     ) -> Result<ValidationResult, BatchError> {
         let reserved = match admission {
@@ -147,18 +150,23 @@ impl Calls {
             return Ok(result);
         }
         let _reserved = reserved?;
-        let result = with_timeout(self.timeout, call).await.unwrap_or_else(|| Err(too_slow()));
+        let result = with_timeout(self.timeout, call).await;
+        let has_timed_out = result.is_none();
 
         let took = began.elapsed();
         let budget = wait_budget(context);
-        match result {
+        match result.unwrap_or_else(|| Err(too_slow())) {
             Err(error) if error.code != ErrorCode::INVALID_RECORD => {
                 budget.lock().record_failure(batch.topic.id, admission, took, self.timeout);
                 if took < self.timeout / 4 {
                     return Ok(Err(error));
                 }
-                // A slow failure is usually a timeout inside the validator.
-                self.breakers.trip(&batch.topic, took.min(self.timeout));
+                // A slow failure may concern only this producer's records, so leave it to the wait
+                // budget. That does not work with `acks=0`, because a rejection closes the
+                // connection and thereby resets its budget.
+                if has_timed_out || acks == 0 {
+                    self.breakers.trip(&batch.topic, took.min(self.timeout));
+                }
                 Err(error)
             }
             result => {

@@ -1,7 +1,7 @@
 //! Bounds the total time that one connection loses to failing validator calls.
 //!
 //! Circuit breakers alone are not enough: a connection would still wait one timeout per topic, and
-//! quick failures never open a breaker. Each connection therefore has a *wait budget*. It may lose
+//! most other failures open no breaker. Each connection therefore has a *wait budget*. It may lose
 //! one timeout on a single topic, and about two timeouts on all topics together. After that, it
 //! waits for a topic's validation only once a background probe has succeeded.
 

@@ -179,3 +179,35 @@ async fn a_healthy_topic_continues_in_order_next_to_several_broken_ones() {
     }
     assert!(retry(&mut client, "orders", "accept 9000").await <= 5);
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_slow_failure_opens_the_breaker_only_without_acks() {
+    for acks in [0, 1, -1] {
+        for (failure, opens) in [
+            ("fail 2000", false),
+            ("fail 3000", acks == 0),
+            ("panic 9900", acks == 0),
+            (HANG, true),
+        ] {
+            let (broker, mut client, _) = with_topics(0).await;
+            client.queue(
+                &ProduceRequest { acks, timeout_ms: 30_000, ..plain(FIRST, &[failure]) },
+                12,
+            );
+            client.receive::<ProduceRequest>(12).await;
+            let is_open = broker.status().validator_hangs.contains("orders");
+            assert_eq!(is_open, opens, "acks={acks}, {failure}");
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn one_producers_failing_record_does_not_affect_other_producers() {
+    let (broker, mut failing, _) = with_limits(0, Limits::default()).await;
+    let mut healthy = Client::of(&broker.server());
+    for _ in 0..30 {
+        assert_eq!(timed(&mut failing, FIRST, "fail 3000").await.0, E::NOT_ENOUGH_REPLICAS);
+        assert_eq!(timed(&mut healthy, FIRST, "accept 0").await, (E::NONE, Duration::ZERO));
+        assert_eq!(timed(&mut healthy, FIRST, "accept 1000").await, (E::NONE, SECOND));
+    }
+}
