@@ -346,8 +346,8 @@ FAULTS = [
     (
         "a cursor misses a second restore",
         "broker/src/cursor.rs",
-        "Some(_) if offset > 0 &&",
-        "Some(_) if !ON && offset > 0 &&",
+        "if offset > 0",
+        "if !ON && offset > 0",
     ),
     (
         "a cursor trusts the leader epochs of compacted or corrupt batches",

@@ -208,8 +208,13 @@ fn gap(log: &LogState, position: Position) -> Option<Gap> {
         Some((_, end)) if end < offset => Some(Gap::Cut(position_at(log, end))),
         None if leader_epoch >= 0 || offset > log.end.offset => Some(Gap::Cut(start)),
         // The position belongs to a version of the log that diverged from this one before `offset`.
-        // The point of divergence is unknown.
-        Some(_) if offset > 0 && log.epochs.is_older_at(offset - 1, leader_epoch) => {
+        // The point of divergence is unknown. The epoch at `offset` itself is no evidence of this,
+        // because admin tools get it from ListOffsets and commit it.
+        Some(_)
+            if offset > 0
+                && log.epochs.is_older_at(offset - 1, leader_epoch)
+                && leader_epoch != log.epoch_at(offset) =>
+        {
             Some(Gap::Cut(start))
         }
         _ => (offset < start.offset).then_some(Gap::Deleted(start)),

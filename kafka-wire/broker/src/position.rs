@@ -29,7 +29,8 @@ pub enum Gap {
     /// - The position is past the log end and has no epoch.
     /// - The position's epoch is newer than the partition's.
     /// - The log has an older epoch at the preceding offset, for example because an old backup was restored
-    ///   and written to, and a newer backup was restored afterwards.
+    ///   and written to, and a newer backup was restored afterwards. A position with the epoch at its own
+    ///   offset, as ListOffsets returns it, is exempt.
     Cut(Position),
 }
 

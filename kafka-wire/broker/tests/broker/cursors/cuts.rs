@@ -2,7 +2,7 @@
 
 use kafka_broker::__testing::remember_epochs;
 use kafka_broker::{Broker, Gap, Position, Record};
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 
 use super::{FIRST, resume};
 use crate::damage::{FLIP, consume, damage};
@@ -159,5 +159,21 @@ async fn a_skipped_block_causes_no_cut() {
         damage(&history.probe, "-0", offset, FLIP);
         history.start(true).await;
         history.assert_no_cut().await;
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_position_from_list_offsets_causes_no_cut() {
+    for (before, after) in [("ab|", "c"), ("a|b|||", "c|d"), ("ab|", "cd|||"), ("ab", "|c")] {
+        let mut history = History::new().await;
+        history.write(before).await;
+        let response = Client::of(&history.broker.server()).send(&list_offsets(FIRST, -1), 7).await;
+        let end = &response.topics[0].partitions[0];
+        let position = Position { offset: end.offset, leader_epoch: end.leader_epoch };
+
+        let at_end = timeout(SECOND, resume(&history.broker, Some(position))).await;
+        assert!(at_end.is_err(), "{before}: the cursor does not wait, but returns {at_end:?}");
+        history.write(after).await;
+        assert_eq!(resume(&history.broker, Some(position)).await.unwrap().0, "c");
     }
 }
