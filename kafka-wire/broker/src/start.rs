@@ -278,7 +278,10 @@ async fn retry_startup_step<T, F: Future<Output = Result<T, Error>>>(
 /// Waits for the previous owner's lease to expire, plus a margin for clock drift.
 async fn wait_for_previous_lease(metadata: &Metadata, fenced: Instant, lease: Duration) {
     if !lease.is_zero() {
-        info!(?lease, "previous broker did not shut down cleanly; waiting for its lease to expire");
+        info!(
+            ?lease,
+            "previous broker is still running or did not shut down cleanly; waiting for its lease to expire"
+        );
         sleep_until(fenced + lease + lease / 16).await;
     }
     let own = metadata.storage.lease.length;

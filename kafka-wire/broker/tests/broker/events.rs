@@ -95,7 +95,7 @@ async fn a_start_says_what_it_has_loaded_and_repeats_no_old_change() {
     shut_down(second).await;
     assert_logged(&[
         "INFO lease acquired",
-        "INFO previous broker did not shut down cleanly; waiting for its lease to expire lease=5s",
+        "INFO previous broker is still running or did not shut down cleanly; waiting for its lease to expire lease=5s",
         "INFO broker started cluster_id=… starts=2 topics=1 partitions=2 groups=1 took=5.3…",
         "ERROR broker stopped error=another broker has taken over…",
         "INFO broker shut down",
