@@ -1,8 +1,10 @@
 //! Finds the writable primary among the hosts in the URL, and connects to it.
 
-use std::fmt;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
+use std::error::Error as _;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
+use std::{fmt, io, mem};
 
 use deadpool_postgres::ClientWrapper;
 use tokio::time::timeout;
@@ -36,9 +38,9 @@ struct Server {
     name: String,
     config: Config,
     attempts: &'static [SslMode],
-    /// Whether the latest connection fell back to plaintext. This is tracked so that the warning is
-    /// logged once instead of for every pooled connection.
-    has_fallen_back: AtomicBool,
+    /// The warning for the latest connection, if it fell back to plaintext. This is tracked so that
+    /// the warning is logged once instead of for every pooled connection.
+    last_warning: Mutex<Option<&'static str>>,
 }
 
 impl Servers {
@@ -121,7 +123,7 @@ impl Server {
                     (folder.display().to_string(), attempts)
                 }
             };
-            Self { name, config, attempts, has_fallen_back: AtomicBool::new(false) }
+            Self { name, config, attempts, last_warning: Mutex::default() }
         };
         Ok(hosts.into_iter().zip(ports).enumerate().map(server).collect())
     }
@@ -143,26 +145,40 @@ impl Server {
                     });
                     return Ok(ClientWrapper::new(client, task));
                 }
-                Err(error) => errors.push(with_causes(&error)),
+                Err(error) => errors.push(error),
             }
         }
-        errors.dedup();
-        Err(errors.join(", and then "))
+        let mut causes = Vec::from_iter(errors.iter().map(|error| with_causes(error)));
+        causes.dedup();
+        Err(causes.join(", and then "))
     }
 
-    /// Warns if a new connection is unencrypted because the TLS attempt failed with `cause`.
-    fn log_fallback(&self, cause: Option<&String>) {
-        let has_warned = self.has_fallen_back.swap(cause.is_some(), Relaxed);
-        if let Some(cause) = cause.filter(|_| !has_warned) {
+    /// Warns if a new connection is unencrypted because the first attempt failed with `error`.
+    fn log_fallback(&self, error: Option<&tokio_postgres::Error>) {
+        let warning = error.map(fallback_warning);
+        let mut last_warning = self.last_warning.lock().unwrap_or_else(PoisonError::into_inner);
+        let is_new = mem::replace(&mut *last_warning, warning) != warning;
+        if is_new && let Some((error, warning)) = error.zip(warning) {
             tracing::warn!(
                 server = self.name,
-                cause,
-                "TLS connection to PostgreSQL failed; falling back to plaintext. For TLS, the server \
-                 needs an X.509 version 3 certificate with CA:FALSE and an RSA, P-256, P-384 or \
-                 Ed25519 key, signed by a CA in sslrootcert if that is set. Set sslmode=require to \
-                 forbid the fallback, or sslmode=disable to accept plaintext"
+                cause = with_causes(error),
+                "{warning}. Set sslmode=require to forbid the fallback, or sslmode=disable to accept \
+                 plaintext"
             );
         }
+    }
+}
+
+/// Blames TLS only if rustls reported the error. Any server can drop a connection, with or without
+/// TLS.
+fn fallback_warning(error: &tokio_postgres::Error) -> &'static str {
+    let io_error = error.source().and_then(|source| source.downcast_ref::<io::Error>());
+    if io_error.and_then(io::Error::get_ref).is_some_and(|inner| inner.is::<rustls::Error>()) {
+        "TLS connection to PostgreSQL failed; falling back to plaintext. For TLS, the server needs an \
+         X.509 version 3 certificate with CA:FALSE and an RSA, P-256, P-384 or Ed25519 key, signed by \
+         a CA in sslrootcert if that is set"
+    } else {
+        "first attempt to connect to PostgreSQL failed; falling back to plaintext"
     }
 }
 

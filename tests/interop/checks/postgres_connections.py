@@ -84,6 +84,7 @@ def like_libpq(programs: pathlib.Path) -> str:
         verifies_certificates(clients)
         rejects_invalid_signer(clients)
         follows_ca_rotation(clients)
+        blames_tls_only_for_a_handshake_error(clients)
         for kind in ("hostssl", "hostnossl"):
             clients.serve("signed", kind)
             for mode in MODES[:4]:
@@ -162,11 +163,23 @@ def follows_ca_rotation(clients: Clients) -> None:
         check(has_tls, "new connections do not use the updated sslrootcert")
         warning = settled(host.output.read_text, lambda log: "falling back to plaintext" in log)
         check("falling back to plaintext" in warning and "no valid chain" in warning, "the fallback was not logged")
+        check("TLS connection to PostgreSQL failed" in warning, "a handshake error is not reported as one")
 
         shell("rm -r .postgresql", postgres.folder)
         postgres.query("postgres", disconnect)
         log = settled(host.output.read_text, lambda log: "cannot read sslrootcert" in log)
         check("cannot read sslrootcert" in log, "losing the root certificate disabled verification")
+
+
+def blames_tls_only_for_a_handshake_error(clients: Clients) -> None:
+    """The server completes the handshake, and then rejects the role unless it connects in plaintext."""
+    clients.serve("signed", "hostnossl")
+    host = Host(clients.postgres.folder)
+    command = [clients.program, f"--url={clients.url('')}", f"--listen={host.address}", "--lease-ms=0"]
+    with host.running(command, clients.variables({})):
+        log = settled(host.output.read_text, lambda log: "falling back to plaintext" in log)
+    check("falling back to plaintext" in log and "pg_hba.conf" in log, f"no fallback with its cause: {log}")
+    check("TLS connection" not in log and "certificate" not in log, f"TLS is blamed: {log}")
 
 
 def only_the_primary(programs: pathlib.Path) -> str:
