@@ -33,6 +33,42 @@ const SUPPORTED: [&str; 20] = [
     "tcp_user_timeout",
     "user",
 ];
+/// The other keywords of libpq 18. An error can name these without revealing a password.
+const UNSUPPORTED: [&str; 33] = [
+    "client_encoding",
+    "fallback_application_name",
+    "gssdelegation",
+    "gssencmode",
+    "gsslib",
+    "keepalives_count",
+    "krbsrvname",
+    "max_protocol_version",
+    "min_protocol_version",
+    "oauth_client_id",
+    "oauth_client_secret",
+    "oauth_issuer",
+    "oauth_scope",
+    "passfile",
+    "replication",
+    "require_auth",
+    "requirepeer",
+    "requiressl",
+    "scram_client_key",
+    "scram_server_key",
+    "service",
+    "ssl",
+    "ssl_max_protocol_version",
+    "ssl_min_protocol_version",
+    "sslcert",
+    "sslcertmode",
+    "sslcompression",
+    "sslcrl",
+    "sslcrldir",
+    "sslkey",
+    "sslkeylogfile",
+    "sslpassword",
+    "sslsni",
+];
 /// The TLS parameters. This crate handles them itself, because `tokio-postgres` does not fully
 /// support them.
 const TLS_PARAMETERS: [&str; 2] = ["sslmode", "sslrootcert"];
@@ -88,14 +124,8 @@ impl Parameters {
         } else {
             ("", split_pairs(url)?)
         };
-        if let Some(index) = pairs.iter().position(|(key, _)| !SUPPORTED.contains(&key.as_str())) {
-            let number = index + 1;
-            let supported = SUPPORTED.join(", ");
-            return Err(format!(
-                "parameter {number} of the connection string is unknown; quote or percent-encode \
-                 special characters in the password, and use only {supported}"
-            )
-            .into());
+        for (number, (key, _)) in (1..).zip(&pairs) {
+            check_supported(number, key)?;
         }
         let for_driver = pairs.iter().filter(|(key, _)| !TLS_PARAMETERS.contains(&key.as_str()));
         let explicit = parse(base, for_driver)?;
@@ -206,6 +236,21 @@ impl Parameters {
         let after_ipv6 = hosts.rsplit(']').next().unwrap_or_default();
         after_ipv6.contains(':') || self.get("port").is_some()
     }
+}
+
+/// Checks the name of a parameter. `number` is its position in the connection string, from 1.
+fn check_supported(number: usize, key: &str) -> Result<(), String> {
+    if SUPPORTED.contains(&key) {
+        return Ok(());
+    }
+    let supported = SUPPORTED.join(", ");
+    if UNSUPPORTED.contains(&key) {
+        return Err(format!("the connection parameter {key} is unsupported; use only {supported}"));
+    }
+    Err(format!(
+        "parameter {number} of the connection string is unknown; quote or percent-encode special \
+         characters in the password, and use only {supported}"
+    ))
 }
 
 /// Reassembles `base` and `pairs` into a connection string, and parses it with the driver.
