@@ -13,16 +13,15 @@ use crate::connection::{Checkout, Source};
 use crate::servers::Servers;
 use crate::{Failure, with_causes};
 
-/// The maximum number of statements pipelined on one connection. The limit spreads a burst over the
-/// pool, because the server runs a connection's statements one at a time.
+/// The maximum number of statements pipelined on one connection.
 const MAX_PIPELINED: usize = 16;
 
 /// A connection pool for a database that contains the broker's tables.
 #[derive(Debug, Clone)]
 pub struct Database {
     pool: Pool<Source>,
-    /// The newest pipeline. Statements can join it until it gets its connection.
-    pipeline: Arc<Mutex<Weak<Pipeline>>>,
+    /// The waiting pipelines. Statements can join one until it is full or gets its connection.
+    pipelines: Arc<Mutex<Vec<Weak<Pipeline>>>>,
 }
 
 /// The connection that a group of statements will share, or the reason why connecting failed.
@@ -70,7 +69,7 @@ impl Database {
     fn new(source: Source, size: usize) -> Self {
         let pool = Pool::builder(source).max_size(size).build();
         let pool = pool.expect("building a pool without timeouts cannot fail");
-        Self { pool, pipeline: Arc::default() }
+        Self { pool, pipelines: Arc::default() }
     }
 
     /// Runs `sql` in its own transaction. The server commits without waiting for the client, so a
@@ -83,7 +82,7 @@ impl Database {
         Checkout::new(&self.pool).await?.query(sql, values).await
     }
 
-    /// Like [`query`](Self::query), but if no connection is free, shares the next one with other
+    /// Like [`query`](Self::query), but if no connection is free, may share one with other
     /// waiting statements, so that they take one round trip together. Use this only for short
     /// statements with small parameters, because each statement delays those behind it.
     pub(crate) async fn query_pipelined(
@@ -99,16 +98,28 @@ impl Database {
         }
     }
 
+    /// Spreads the waiting statements evenly over one pipeline per connection, because the server
+    /// runs a connection's statements one at a time.
     fn join_pipeline(&self) -> Arc<Pipeline> {
-        // The newest pipeline may be waiting for a slow connect, so prefer an idle connection.
-        if self.pool.status().available > 0 {
+        // A pipeline may be waiting for a slow connect, so prefer an idle connection.
+        let status = self.pool.status();
+        if status.available > 0 {
             return Arc::default();
         }
-        let mut newest = self.pipeline.lock().unwrap_or_else(PoisonError::into_inner);
-        let can_join =
-            |it: &Arc<Pipeline>| !it.initialized() && Arc::strong_count(it) <= MAX_PIPELINED;
-        let pipeline = newest.upgrade().filter(can_join).unwrap_or_default();
-        *newest = Arc::downgrade(&pipeline);
+        let can_join = |pipeline: Arc<Pipeline>| {
+            !pipeline.initialized() && Arc::strong_count(&pipeline) <= MAX_PIPELINED
+        };
+        let mut waiting = self.pipelines.lock().unwrap_or_else(PoisonError::into_inner);
+        waiting.retain(|pipeline| pipeline.upgrade().is_some_and(can_join));
+
+        let shortest = waiting.iter().min_by_key(|pipeline| pipeline.strong_count());
+        if waiting.len() >= status.max_size
+            && let Some(pipeline) = shortest.and_then(Weak::upgrade)
+        {
+            return pipeline;
+        }
+        let pipeline = Arc::default();
+        waiting.push(Arc::downgrade(&pipeline));
         pipeline
     }
 

@@ -189,7 +189,7 @@ async fn a_dropped_call_ends_its_statement_on_the_server() {
 async fn waiting_opens_share_connections_and_fail_independently() {
     let (url, client) = create("pipelined", "").await;
     let store = store(&url).await;
-    let sql = "ALTER TABLE kafka.logs ADD CHECK (name <> 'log-20');
+    let sql = "ALTER TABLE kafka.logs ADD CHECK (name <> 'log-20'), ADD session int DEFAULT pg_backend_pid();
         INSERT INTO kafka.logs (name, epoch) VALUES ('log-21', 2)";
     client.batch_execute(sql).await.unwrap();
 
@@ -202,10 +202,25 @@ async fn waiting_opens_share_connections_and_fail_independently() {
     assert_eq!(Vec::from_iter(BTreeSet::from_iter(failed.into_iter().flatten())), [20, 21]);
     assert_eq!(number(&client, "SELECT count(*) FROM kafka.logs").await, 64);
 
-    // One open finds an idle connection, and the others form four pipelines.
-    let sql = "SELECT count(*) FROM pg_stat_activity
-        WHERE datname = 'pipelined' AND query LIKE 'INSERT%'";
-    assert!((1..=5).contains(&number(&client, sql).await));
+    // One open finds an idle connection, and the others are dealt to 15 pipelines in turn.
+    let sql = "SELECT count(DISTINCT (substr(name, 5)::int % 15, session)) FROM kafka.logs
+        WHERE name NOT IN ('log-0', 'log-21')";
+    assert_eq!(number(&client, sql).await, 15);
+}
+
+#[tokio::test]
+#[ignore = "needs PostgreSQL"]
+async fn slow_reads_use_every_connection_of_the_pool() {
+    let (url, client) = create("spread", "").await;
+    let log = open(&store(&url).await, "log").await;
+    let locker = connect(&url).await;
+    locker.batch_execute("BEGIN; LOCK kafka.blocks").await.unwrap();
+
+    let reads = (0..15).map(|_| Arc::clone(&log)).map(|log| async move { log.read(0, 1).await });
+    let reads = JoinSet::from_iter(reads);
+    until_sessions(&client, "wait_event_type = 'Lock'", 15).await;
+    locker.batch_execute("COMMIT").await.unwrap();
+    assert!(reads.join_all().await.iter().all(Result::is_ok));
 }
 
 #[tokio::test]
@@ -217,10 +232,10 @@ async fn dropped_calls_end_all_statements_of_their_pipeline() {
     let locker = connect(&url).await;
     locker.batch_execute("BEGIN; LOCK kafka.blocks").await.unwrap();
 
-    // One read finds an idle connection, and the others share a new one.
-    let reads = (0..5).map(|_| Arc::clone(&log)).map(|log| async move { log.read(0, 1).await });
+    // One read finds an idle connection, and the others form 15 pipelines of three.
+    let reads = (0..46).map(|_| Arc::clone(&log)).map(|log| async move { log.read(0, 1).await });
     let reads = JoinSet::from_iter(reads);
-    until_sessions(&client, "wait_event_type = 'Lock'", 2).await;
+    until_sessions(&client, "wait_event_type = 'Lock'", 15).await;
     drop(reads);
 
     // Only the two sessions of this test remain.
@@ -344,6 +359,10 @@ fn errors_never_quote_the_password_of_a_connection_string() {
         ("postgres://127.0.0.1/db?typo=1&password=a@secret", "parameter 1 "),
         ("postgres://127.0.0.1/db?password=a&secret=b", "parameter 2 "),
         ("host=127.0.0.1 password=a secret user=app", "parameter 3 "),
+        ("postgres://127.0.0.1/db?sslpassword=secret", "parameter sslpassword is unsupported"),
+        ("host=127.0.0.1 client_encoding=secret", "parameter client_encoding is unsupported"),
+        ("host=127.0.0.1 password=a secret sslcert=b", "parameter 3 "),
+        ("postgres://127.0.0.1/db?password=a&sslcertsecret=b", "parameter 2 "),
         ("postgres://app:a@secret@127.0.0.1/db", "malformed"),
         ("postgres://app:a@secret/b@127.0.0.1/db", "malformed"),
         ("postgres://127.0.0.1/db&password=secret", "malformed"),
