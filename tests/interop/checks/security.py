@@ -232,7 +232,7 @@ def compose_with_key_stores(command: list[str], folder: pathlib.Path) -> str:
     stores = ["ssl.keystore.location=broker.jks", "ssl.client.auth=required", "ssl.truststore.location=old.jks"]
     check("password is missing or wrong" in refusal(command, folder, *stores), "no error names the password")
     convert = advice(refusal(command, folder, *stores, "ssl.keystore.password=secret"))
-    shell(f"{convert} -srcstorepass secret -deststorepass secret; mv new.p12 trusted.jks", folder)
+    shell(f"{convert} -srcstorepass secret -deststorepass secret; mv old.jks.p12 trusted.jks", folder)
 
     host = Host(folder)
     variables = compose_variables(host, 0, "SSL") | {"KAFKA_SSL_ENDPOINT_IDENTIFICATION_ALGORITHM": ""}

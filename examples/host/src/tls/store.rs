@@ -93,14 +93,28 @@ fn load<T>(
 ) -> Result<T, String> {
     let path = path.display();
     let contents = match bytes {
+        // Each file needs a separate destination, because keytool merges into an existing store.
         [0xfe, 0xed, 0xfe, 0xed, ..] | [0xce, 0xce, 0xce, 0xce, ..] => Err(format!(
             "the JKS and JCEKS formats are unsupported; convert the file with `keytool \
-             -importkeystore -srckeystore {path} -destkeystore new.p12 -deststoretype PKCS12`"
+             -importkeystore -srckeystore {} -destkeystore {} -deststoretype PKCS12`",
+            shell_quote(&path.to_string()),
+            shell_quote(&format!("{path}.p12")),
         )),
         _ if is_der(bytes) => parse_pkcs12(bytes, password),
         _ => parse_pem(bytes),
     };
     contents.and_then(make).map_err(|error| format!("{path}: {error}"))
+}
+
+/// Quotes `path` if a shell could split or expand it.
+fn shell_quote(path: &str) -> String {
+    if path.chars().all(|char| char.is_alphanumeric() || "/._-".contains(char)) {
+        path.into()
+    } else if cfg!(windows) {
+        format!("\"{path}\"")
+    } else {
+        format!("'{}'", path.replace('\'', r#"'"'"'"#))
+    }
 }
 
 /// Whether `bytes` looks like binary DER rather than PEM text. Checks for a long-form ASN.1
@@ -183,4 +197,23 @@ fn find_issuer<'a>(child: &Certificate, bags: &'a [CertificateBag]) -> Option<&'
         let has_signed = signed.verify_signature(Some(issuer.public_key())).is_ok();
         Some((has_signed, issuer.validity().is_valid()))
     })
+}
+
+#[cfg(all(test, unix))]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn jks_conversion_command_has_a_separate_quoted_destination_per_file() {
+        for (path, expected) in [
+            ("/etc/kafka.keystore", "/etc/kafka.keystore -destkeystore /etc/kafka.keystore.p12 "),
+            ("kafka.truststore", "kafka.truststore -destkeystore kafka.truststore.p12 "),
+            ("my $keys.jks", "'my $keys.jks' -destkeystore 'my $keys.jks.p12' "),
+            ("a'b", r#"'a'"'"'b' -destkeystore 'a'"'"'b.p12' "#),
+        ] {
+            let loaded = load(Path::new(path), &[0xfe, 0xed, 0xfe, 0xed], "", |_| Ok(()));
+            let error = loaded.expect_err("JKS is unsupported");
+            assert!(error.contains(expected), "{error}");
+        }
+    }
 }
