@@ -68,7 +68,13 @@ pub struct Setting {
 
 /// The settings from all sources. Later entries override earlier ones.
 #[expect(missing_debug_implementations, reason = "values may be secret")]
-pub struct Settings(Vec<Setting>);
+pub struct Settings(Vec<LocatedSetting>);
+
+struct LocatedSetting {
+    setting: Setting,
+    /// The line number, if the setting comes from the properties file.
+    line: Option<usize>,
+}
 
 impl Settings {
     /// Combines [`read_sources`](Self::read_sources) and [`remove_unknown`](Self::remove_unknown).
@@ -104,22 +110,27 @@ impl Settings {
         flags: &[(String, String)],
         errors: &mut Errors,
     ) -> Result<Self, String> {
-        let sources = [
-            (Source::File, file.map(read_properties).transpose()?.unwrap_or_default()),
-            (Source::Environment, if from_env { variables::read(errors) } else { Vec::new() }),
-            (Source::Flag, flags.to_vec()),
-        ];
-        let settings = sources.into_iter().flat_map(|(source, pairs)| {
-            pairs.into_iter().map(move |(name, value)| Setting { name, value, source })
-        });
-        Ok(Self(settings.collect()))
+        let properties = file.map(read_properties).transpose()?.unwrap_or_default();
+        let variables = if from_env { variables::read(errors) } else { Vec::new() };
+
+        let entry = |(name, value), source, line| LocatedSetting {
+            setting: Setting { name, value, source },
+            line,
+        };
+        let entries = properties
+            .into_iter()
+            .map(|(pair, line)| entry(pair, Source::File, Some(line)))
+            .chain(variables.into_iter().map(|pair| entry(pair, Source::Environment, None)))
+            .chain(flags.iter().map(|pair| entry(pair.clone(), Source::Flag, None)));
+        Ok(Self(entries.collect()))
     }
 
     /// Removes the unknown settings. A setting is unknown if `explain_unknown` returns a message
     /// for its name.
     ///
     /// An unknown setting is recorded in `errors` if it comes from a command-line flag or may
-    /// affect security. Other unknown settings only cause a warning, as in Kafka.
+    /// affect security. Other unknown settings only cause a warning, as in Kafka. If a name in the
+    /// file could be part of a secret, the message has its line number instead.
     ///
     /// Pass an empty `listeners` slice if the listener configuration is invalid.
     pub fn remove_unknown(
@@ -128,9 +139,15 @@ impl Settings {
         listeners: &[Listener],
         errors: &mut Errors,
     ) {
-        self.0.retain(|setting| {
+        self.0.retain(|LocatedSetting { setting, line }| {
             let text = explain_foreign(setting).or_else(|| explain_unknown(&setting.name));
-            let Some(text) = text.as_deref().map(escape::line) else { return true };
+            let Some(text) = text else { return true };
+            let text = match line {
+                Some(line) if may_be_secret(&setting.name) => {
+                    format!("unknown setting on line {line} of the properties file")
+                }
+                _ => escape::line(&text).into_owned(),
+            };
             if setting.name == "security.protocol" {
                 check_client_protocol(&setting.value, listeners, errors);
             } else if setting.source == Source::Flag {
@@ -147,13 +164,17 @@ impl Settings {
     /// Returns the setting in effect for `name`.
     #[must_use]
     pub fn get(&self, name: &str) -> Option<&Setting> {
-        self.0.iter().rfind(|setting| setting.name == name)
+        self.iter().rfind(|setting| setting.name == name)
     }
 
     /// Returns the settings to pass to the broker's `Config`: all settings except those that define
     /// the [listeners](Self::listeners).
     pub fn of_broker(&self) -> impl Iterator<Item = &Setting> {
-        self.0.iter().filter(|setting| !listeners::SETTINGS.contains(&setting.name.as_str()))
+        self.iter().filter(|setting| !listeners::SETTINGS.contains(&setting.name.as_str()))
+    }
+
+    fn iter(&self) -> impl DoubleEndedIterator<Item = &Setting> {
+        self.0.iter().map(|entry| &entry.setting)
     }
 }
 
@@ -219,13 +240,20 @@ pub fn read_password(path: &Path) -> Result<String, String> {
     Ok(password.into())
 }
 
-fn read_properties(path: &Path) -> Result<Vec<(String, String)>, String> {
+fn read_properties(path: &Path) -> Result<Vec<properties::Property>, String> {
     let text = text::decode_or_latin1(&read_file(path)?);
     properties::read(&text).map_err(|error| cannot_read(path, error))
 }
 
 fn cannot_read(path: &Path, why: impl Display) -> String {
     format!("cannot read {}: {why}", path.display())
+}
+
+/// Whether an unknown name could be a line of a pasted PEM key rather than a misspelled setting.
+/// Base64 has no `.` or `_`, and is rarely a short lowercase word.
+fn may_be_secret(name: &str) -> bool {
+    let is_short_word = name.len() <= 16 && name.bytes().all(|byte| byte.is_ascii_lowercase());
+    !name.contains(['.', '_']) && !is_short_word
 }
 
 /// Validates `security.protocol`, a client setting that many compose files pass to the broker.

@@ -4,7 +4,7 @@ use std::net::IpAddr;
 
 use tracing::warn;
 
-use super::{Errors, Setting, Settings, Source};
+use super::{Errors, LocatedSetting, Setting, Settings, Source};
 use crate::address::HostPort;
 
 /// The settings that only describe listeners.
@@ -158,7 +158,8 @@ impl Settings {
             let all = advertised.iter().map(|it| format!("{}://:{}", it.name, it.address.port));
             let name = "listeners".into();
             let value = Vec::from_iter(all).join(",");
-            self.0.insert(0, Setting { name, value, source: Source::Environment });
+            let setting = Setting { name, value, source: Source::Environment };
+            self.0.insert(0, LocatedSetting { setting, line: None });
         }
 
         let written = errors.check(self.entries(self.get("listeners"), "listen on"))?;
@@ -213,7 +214,7 @@ impl Settings {
             return Ok(Some(advertised.clone()));
         }
 
-        let written = self.0.iter().rfind(|it| it.name == "listeners" && it.source != Source::Flag);
+        let written = self.iter().rfind(|it| it.name == "listeners" && it.source != Source::Flag);
         let written = self.entries(written, "listen on")?;
         let (host, port) = match written.iter().find(is_its) {
             Some(entry) => (entry.address.host.as_str(), entry.address.port),

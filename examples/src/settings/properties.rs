@@ -2,8 +2,11 @@
 
 const WHITESPACE: [char; 3] = [' ', '\t', '\x0c'];
 
-/// Returns the key-value pairs in file order. An error includes the line number.
-pub(super) fn read(text: &str) -> Result<Vec<(String, String)>, String> {
+/// A key-value pair, and the number of the line on which it starts.
+pub(super) type Property = ((String, String), usize);
+
+/// Returns the properties in file order. An error includes the line number.
+pub(super) fn read(text: &str) -> Result<Vec<Property>, String> {
     let mut lines = (1_usize..).zip(text.lines().map(|it| it.trim_start_matches(WHITESPACE)));
     let mut pairs = Vec::new();
 
@@ -19,7 +22,7 @@ pub(super) fn read(text: &str) -> Result<Vec<(String, String)>, String> {
             line = lines.next().map_or("", |(_, line)| line);
             whole.push_str(line);
         }
-        pairs.push(pair(&whole).map_err(|why| format!("line {number}: {why}"))?);
+        pairs.push((pair(&whole).map_err(|why| format!("line {number}: {why}"))?, number));
     }
     Ok(pairs)
 }

@@ -249,3 +249,23 @@ fn the_released_settings_functions_return_their_errors() {
     assert_eq!(listeners("colour", "blue").unwrap_err(), "unknown colour");
     assert!(listeners("security.protocol", "SSL").unwrap_err().contains("no listener uses"));
 }
+
+#[test]
+fn reports_a_pasted_key_by_line_number_and_a_typo_by_name() {
+    let file = "# comment\nlistners=a,\\\n  b\nMIIEvQsecret+/0\nsecretsecretsecre\nSecret==\n\
+                Num.Partition=1\nNUM_PARTITIONS=1\n";
+    let mut broker = Broker::start(file, "--listen 127.0.0.1:0");
+    let log = broker.said();
+    for expected in ["listners", "line 4 ", "line 5 ", "line 6 ", "Num.Partition", "NUM_PARTITIONS"]
+    {
+        assert!(log.contains(expected), "{expected}: {log}");
+    }
+    assert!(!broker.ready.is_null() && !log.contains("ecret"), "{log}");
+
+    for file in ["MIIEsecret+ssl/0", "Secret=SSL://:1"] {
+        let mut broker = Broker::start(file, "--listen 127.0.0.1:0");
+        let log = broker.said();
+        assert!(log.contains("line 1 of the properties file; it may affect security"), "{log}");
+        assert!(broker.ready.is_null() && !log.contains("ecret"), "{log}");
+    }
+}
