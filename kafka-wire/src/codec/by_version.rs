@@ -1,5 +1,5 @@
-//! Dispatches between a struct's two codecs: the inlined fast path for flexible versions
-//! ("straight-line code"), and the field-by-field path for any version ("the walk").
+//! Dispatches between a struct's two codecs: straight-line code for flexible versions, and
+//! the field-by-field path for any version ("the walk").
 
 use super::{Codec, MethodsOf, Reader, Writer, field_reader, field_writer};
 use crate::error::{DecodeError, EncodeError};
@@ -19,8 +19,8 @@ pub fn encode_struct<'de, T: Codec<'de>>(
     encode_inline(value, writer)
 }
 
-/// Decodes a struct with its inlined fast path if it has one and the version is flexible. Otherwise
-/// decodes it field by field.
+/// Decodes a struct with its straight-line code if it has any and the version is flexible.
+/// Otherwise decodes it field by field.
 #[inline(always)]
 pub(super) fn decode_inline<'de, T: Codec<'de>>(
     reader: &mut Reader<'de>,

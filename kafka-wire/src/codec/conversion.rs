@@ -130,7 +130,8 @@ impl<W, S: Step<W>> Conversion<W, S> {
         }
     }
 
-    /// Decodes and converts field `index` of `schema` on the fast path for flexible versions.
+    /// Decodes and converts field `index` of `schema` in the straight-line code for flexible
+    /// versions.
     #[inline(always)]
     pub fn decode<'de>(
         self,
@@ -145,7 +146,8 @@ impl<W, S: Step<W>> Conversion<W, S> {
         })
     }
 
-    /// Converts and encodes field `index` of `schema` on the fast path for flexible versions.
+    /// Converts and encodes field `index` of `schema` in the straight-line code for flexible
+    /// versions.
     #[inline(always)]
     pub fn encode(
         self,

@@ -1,4 +1,4 @@
-//! Entry points for encoding and decoding whole messages. Messages without an inlined fast path
+//! Entry points for encoding and decoding whole messages. Messages without straight-line code
 //! share the non-generic functions here, which are compiled only once.
 
 use alloc::vec::Vec;
@@ -89,7 +89,7 @@ pub(crate) fn encode_into<'de, M: KafkaMessage + Codec<'de>>(
     )
 }
 
-/// Same as [`from_bytes`], for a message with an inlined fast path.
+/// Same as [`from_bytes`], for a message with straight-line code.
 #[inline(always)]
 pub(crate) fn straight_from_bytes<'de, M: KafkaMessage + Codec<'de>>(
     bytes: &'de [u8],
@@ -100,7 +100,7 @@ pub(crate) fn straight_from_bytes<'de, M: KafkaMessage + Codec<'de>>(
     whole(&mut Reader::new(bytes, options).with_shared(shared), version)
 }
 
-/// Implements [`KafkaMessage::read`] for a message with an inlined fast path.
+/// Implements [`KafkaMessage::read`] for a message with straight-line code.
 #[inline(always)]
 pub(crate) fn straight_read<'de, M: KafkaMessage + Codec<'de>>(
     reader: &mut Reader<'de>,
@@ -117,7 +117,7 @@ pub(crate) fn straight_read<'de, M: KafkaMessage + Codec<'de>>(
     }
 }
 
-/// Implements [`KafkaMessage::write`] for a message with an inlined fast path.
+/// Implements [`KafkaMessage::write`] for a message with straight-line code.
 #[inline(always)]
 pub(crate) fn straight_write<'de, M: KafkaMessage + Codec<'de>>(
     message: &M,
@@ -135,7 +135,7 @@ pub(crate) fn straight_write<'de, M: KafkaMessage + Codec<'de>>(
     }
 }
 
-/// Implements [`KafkaMessage::to_bytes`] for a message with an inlined fast path.
+/// Implements [`KafkaMessage::to_bytes`] for a message with straight-line code.
 #[inline(always)]
 pub(crate) fn straight_to_bytes<'de, M: KafkaMessage + Codec<'de>>(
     message: &M,
@@ -146,14 +146,14 @@ pub(crate) fn straight_to_bytes<'de, M: KafkaMessage + Codec<'de>>(
     Ok(Bytes::from(buf))
 }
 
-/// Implements [`KafkaMessage::encode_into`] for a message with an inlined fast path.
+/// Implements [`KafkaMessage::encode_into`] for a message with straight-line code.
 #[inline(always)]
 pub(crate) fn straight_encode_into<'de, M: KafkaMessage + Codec<'de>>(
     message: &M,
     version: i16,
     buf: &mut Vec<u8>,
 ) -> Result<(), EncodeError> {
-    // The fast path handles only flexible versions. Other versions go directly to the
+    // Straight-line code handles only flexible versions. Other versions go directly to the
     // field-by-field encoder, which avoids moving a `Writer` into a `FieldWriter`.
     if !M::SCHEMA.is_flexible(version) {
         return encode_into(message, version, buf);

@@ -4,7 +4,7 @@
 //! codec only once. The traits have blanket impls, so other crates cannot implement them.
 //!
 //! `read` and `write` handle any version and are never inlined, so they are compiled once per type.
-//! `decode` and `encode` are the inlined fast path for flexible versions.
+//! `decode` and `encode` are called by the straight-line code for flexible versions.
 
 use super::nullable::has_presence_byte;
 use super::{

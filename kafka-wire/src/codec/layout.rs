@@ -18,8 +18,8 @@ pub struct WireLayout {
     pub(super) fixed_from: i16,
     /// Whether this is a derived struct, which implements `Struct`.
     pub(super) is_struct: bool,
-    /// Whether this is a struct with straight-line code, the inlined fast path for flexible
-    /// versions. Arrays of these structs get a dedicated loop.
+    /// Whether this is a struct with straight-line code for flexible versions.
+    /// Arrays of these structs get a dedicated loop.
     pub(super) straight: bool,
     /// Whether [`Struct::decode`](super::Struct::decode) stops before the tag section.
     pub(super) leaves_tags: bool,
@@ -57,7 +57,7 @@ impl WireLayout {
         Self { nested, ..Self::VALUE }
     }
 
-    /// The layout of a struct with an inlined fast path. `nested` says whether it contains an array
+    /// The layout of a struct with straight-line code. `nested` says whether it contains an array
     /// that needs a dedicated loop, and `leaves_tags` whether its `decode` stops before the tag
     /// section.
     #[must_use]

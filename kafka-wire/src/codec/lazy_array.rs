@@ -249,7 +249,7 @@ impl<'de, T: Codec<'de>> Nullable<'de> for LazyArray<'de, T> {
     });
 }
 
-/// Same as [`Codec::decode`], but inlines a struct's fast path into the caller's loop.
+/// Same as [`Codec::decode`], but inlines a struct's straight-line code into the caller's loop.
 #[inline(always)]
 fn element<'de, T: Codec<'de>>(reader: &mut Reader<'de>) -> Result<T, DecodeError> {
     let decode = one_of!(T::IS_STRUCT, decode_inline, T::DECODE);

@@ -27,10 +27,10 @@ pub struct Methods<'de, T> {
     pub(super) read_fields: fn(&mut T, &mut FieldReader<'de>),
     /// Same as [`Struct::write`]. Called only for a struct or a message.
     pub(super) write_fields: fn(&T, &mut FieldWriter),
-    /// Decodes a value, assuming a flexible version. A struct's fast path calls this for each
+    /// Decodes a value, assuming a flexible version. Straight-line code calls this for each
     /// field, so only the outermost struct needs code for non-flexible versions.
     pub(super) decode_flexible: Decode<'de, T>,
-    /// Same as [`Struct::decode`]. Called only for a struct with an inlined fast path.
+    /// Same as [`Struct::decode`]. Called only for a struct with straight-line code.
     pub(super) decode_fields: Decode<'de, T>,
     /// Same as [`Struct::read_tags`]. Called only if `decode_fields` leaves the tag section.
     pub(super) read_tags: fn(&mut T, &mut FieldReader<'de>),

@@ -32,14 +32,14 @@ pub trait Struct<'de>: Codec<'de> {
         false
     }
 
-    /// Decodes in a flexible version. Generated for structs with an inlined fast path. A nested
+    /// Decodes in a flexible version. Generated for structs with straight-line code. A nested
     /// struct that declares tagged fields stops before its tag section, as its layout says.
     #[inline(always)]
     fn decode(reader: &mut Reader<'de>) -> Result<Self, DecodeError> {
         Codec::decode(reader)
     }
 
-    /// Encodes in a flexible version. Generated for structs with an inlined fast path.
+    /// Encodes in a flexible version. Generated for structs with straight-line code.
     #[inline(always)]
     fn encode(&self, writer: &mut Writer) -> Result<(), EncodeError> {
         Codec::encode(self, writer)

@@ -64,8 +64,8 @@ fn count_of_structs<'de, T: Codec<'de>>(
     }
 }
 
-/// Reads the count of a struct array in a non-flexible version. Not inlined, because the fast path
-/// handles only flexible versions.
+/// Reads the count of a struct array in a non-flexible version. Not inlined, because straight-line
+/// code handles only flexible versions.
 #[inline(never)]
 fn count_in_old_version(
     reader: &mut Reader<'_>,

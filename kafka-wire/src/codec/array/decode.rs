@@ -21,7 +21,7 @@ pub(super) fn decode_elements<'de, T: Codec<'de>>(
     decode(reader, count, flexible)
 }
 
-/// Selects the decoder for elements of type `T`. For a struct with an inlined fast path, the
+/// Selects the decoder for elements of type `T`. For a struct with straight-line code, the
 /// decoder handles only flexible versions. Callers evaluate this in a constant, so that rustc
 /// instantiates only the selected function.
 pub(super) const fn decoder<'de, T: Codec<'de>>() -> Decode<'de, T> {

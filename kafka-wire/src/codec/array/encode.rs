@@ -17,7 +17,7 @@ pub(in crate::codec) fn encode_elements<'de, T: Codec<'de>>(
     encode(elements, writer, writer.is_flexible())
 }
 
-/// Selects the encoder for elements of type `T`. For a struct with an inlined fast path, the
+/// Selects the encoder for elements of type `T`. For a struct with straight-line code, the
 /// encoder handles only flexible versions. Callers evaluate this in a constant, so that rustc
 /// instantiates only the selected function.
 pub(super) const fn encoder<'de, T: Codec<'de>>() -> Encode<T> {

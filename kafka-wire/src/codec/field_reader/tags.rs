@@ -82,7 +82,7 @@ impl<'de> FieldReader<'de> {
 }
 
 impl<'de> Reader<'de> {
-    /// Reads a non-empty tag section into `value`. The generated fast path calls this for structs
+    /// Reads a non-empty tag section into `value`. Straight-line code calls this for structs
     /// that declare tagged fields.
     #[doc(hidden)]
     #[inline(always)]

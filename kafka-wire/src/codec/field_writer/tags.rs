@@ -174,7 +174,7 @@ impl FieldWriter {
 }
 
 impl Writer {
-    /// Writes the tag section of `value`. The generated fast path calls this for structs that
+    /// Writes the tag section of `value`. Straight-line code calls this for structs that
     /// declare tagged fields.
     #[doc(hidden)]
     #[inline(always)]

@@ -120,8 +120,8 @@ fn write_any_nullable<'de, T: Nullable<'de>>(
         (Some(value), FieldType::Struct(_), Null::Here) => {
             T::encode_nullable(Some(value), &mut fields.writer)
         }
-        // Call `encode_nullable`, as the fast path does, because a hand-written impl can differ
-        // from `encode`.
+        // Call `encode_nullable`, as straight-line code does, because a hand-written impl can
+        // differ from `encode`.
         (Some(value), ..) if const { T::BY_HAND && !has_presence_byte::<T>() } => {
             T::encode_nullable(Some(value), &mut fields.writer)
         }

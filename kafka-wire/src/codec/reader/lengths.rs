@@ -63,8 +63,8 @@ impl<'de> Reader<'de> {
         self.length_in(self.flexible)
     }
 
-    /// Same as [`length`](Self::length), with `flexible` as an argument. The fast path passes a
-    /// constant, so that the other branch is optimized out.
+    /// Same as [`length`](Self::length), with `flexible` as an argument. Straight-line code passes
+    /// a constant, so that the other branch is optimized out.
     #[inline(always)]
     pub(in crate::codec) fn length_in(
         &mut self,

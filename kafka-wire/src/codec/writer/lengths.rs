@@ -50,7 +50,7 @@ impl Writer {
         self.put_length_in(length, self.flexible)
     }
 
-    /// Same as [`put_length`](Self::put_length), with `flexible` as an argument. The fast path
+    /// Same as [`put_length`](Self::put_length), with `flexible` as an argument. Straight-line code
     /// passes a constant, so that the other branch is optimized out.
     #[inline(always)]
     pub(in crate::codec) fn put_length_in(
