@@ -51,16 +51,17 @@ pub(crate) async fn write(
 }
 
 fn of_process(text: &mut Text, role: Role) {
-    text.gauge("kafka_broker_build_info", "1 for the version of kafka-broker.");
+    text.gauge("kafka_broker_build_info", "Always 1, labeled with the broker version.");
     text.add(&[("version", &VERSION)], 1);
 
-    text.gauge("kafka_broker_role", "1 for what the process is doing.");
+    text.gauge("kafka_broker_role", "1 for the current role of the process, 0 for the others.");
     for each in Role::ALL {
         text.add(&[("role", &each.name())], u8::from(each == role));
     }
 
     if let Some(bytes) = resident_bytes() {
-        text.gauge("process_resident_memory_bytes", "The memory of the process.").add(&[], bytes);
+        let help = "Resident memory size in bytes.";
+        text.gauge("process_resident_memory_bytes", help).add(&[], bytes);
     }
 }
 
@@ -73,7 +74,7 @@ fn resident_bytes() -> Option<u64> {
 }
 
 fn of_certificates(text: &mut Text, served: &Served) {
-    let help = "When a listener's certificate expires, as a Unix time.";
+    let help = "Expiry time of the listener certificate, in seconds since the Unix epoch.";
     text.gauge("kafka_broker_certificate_expiry_timestamp_seconds", help);
     for (listener, expiry) in &served.expiries {
         if let Some(time) = *expiry.borrow() {
@@ -83,14 +84,16 @@ fn of_certificates(text: &mut Text, served: &Served) {
 }
 
 fn of_requests(text: &mut Text, status: &Status) {
-    text.gauge("kafka_broker_connections", "Open connections.").add(&[], status.connections);
+    text.gauge("kafka_broker_connections", "Open client connections.").add(&[], status.connections);
 
-    text.counter("kafka_broker_requests_total", "Requests.");
+    let help = "Completed requests, including failed ones, by API.";
+    text.counter("kafka_broker_requests_total", help);
     for (key, api) in &status.apis {
         text.add(&[("api", key)], api.requests);
     }
 
-    text.counter("kafka_broker_request_errors_total", "Requests with an error, by the first one.");
+    let help = "Failed requests, by API and the first error code in the response.";
+    text.counter("kafka_broker_request_errors_total", help);
     for (key, api) in &status.apis {
         for (code, count) in &api.errors {
             let name = code.name().map_or_else(|| code.to_string(), String::from);
@@ -98,32 +101,32 @@ fn of_requests(text: &mut Text, status: &Status) {
         }
     }
 
-    let help = "Bytes of requests (in) and of responses (out).";
+    let help = "Request bytes received (in) and response bytes sent (out).";
     text.counter("kafka_broker_network_bytes_total", help);
     text.add(&[("direction", &"in")], status.bytes_in);
     text.add(&[("direction", &"out")], status.bytes_out);
 }
 
 fn of_store(text: &mut Text, status: &Status) {
-    text.counter("kafka_broker_store_calls_total", "Calls of the store.");
+    text.counter("kafka_broker_store_calls_total", "Store calls, by method.");
     for (method, call) in &status.store {
         text.add(&[("method", method)], call.calls);
     }
-    text.counter("kafka_broker_store_failures_total", "Failed calls.");
+    text.counter("kafka_broker_store_failures_total", "Failed store calls, by method.");
     for (method, call) in &status.store {
         text.add(&[("method", method)], call.failures);
     }
-    text.counter("kafka_broker_store_seconds_total", "Time in calls.");
+    text.counter("kafka_broker_store_seconds_total", "Seconds spent in store calls, by method.");
     for (method, call) in &status.store {
         text.add(&[("method", method)], call.time.as_secs_f64());
     }
 
     let levels = [
         ("failing_logs", "Logs that have failed in the last minute.", status.failing_logs.len()),
-        ("waiting_bytes", "Produced bytes that wait for the store.", status.waiting_bytes),
-        ("cached_bytes", "Bytes of records in memory.", status.cached_bytes),
-        ("request_bytes", "Memory of requests that are not answered.", status.request_bytes),
-        ("response_bytes", "Memory of responses that are not written.", status.response_bytes),
+        ("waiting_bytes", "Produced bytes queued for writing to the store.", status.waiting_bytes),
+        ("cached_bytes", "Bytes in the block cache.", status.cached_bytes),
+        ("request_bytes", "Bytes held by large in-flight requests.", status.request_bytes),
+        ("response_bytes", "Bytes held by large unsent responses.", status.response_bytes),
     ];
     for (name, help, level) in levels {
         text.gauge(&format!("kafka_broker_{name}"), help).add(&[], level);
@@ -131,25 +134,26 @@ fn of_store(text: &mut Text, status: &Status) {
 }
 
 fn of_delays(text: &mut Text, status: &Status) {
-    let help = "How late a task's next round is; 0 until it is late by three intervals.";
+    let help = "Seconds that a housekeeping task is overdue; 0 until it is three intervals late.";
     text.gauge("kafka_broker_overdue_seconds", help);
     for (task, late) in &status.overdue {
         text.add(&[("task", task)], late.as_secs());
     }
 
-    let help = "1 for a topic whose batches are refused, because its validator hangs.";
+    let help = "1 while the validator's circuit breaker rejects batches for the topic. It opens \
+                when validation times out, or fails slowly for an acks=0 request.";
     text.gauge("kafka_broker_validator_hangs", help);
     for topic in &status.validator_hangs {
         text.add(&[("topic", topic)], 1);
     }
 
-    let help = "The age of the oldest open transaction; 0 without one.";
+    let help = "Age of the oldest open transaction in seconds; 0 if none is open.";
     text.gauge("kafka_broker_oldest_transaction_seconds", help);
     text.add(&[], status.oldest_transaction.unwrap_or_default().as_secs_f64());
 }
 
 fn of_latencies(text: &mut Text, traffic: &Traffic) {
-    let help = "The time from the start of a request until its response is ready.";
+    let help = "Request latency in seconds, measured until the response is ready.";
     text.histogram("kafka_broker_request_duration_seconds", help);
     for (key, latency) in traffic.latencies() {
         for (bound, count) in BOUNDS.iter().zip(latency.within) {
@@ -162,7 +166,7 @@ fn of_latencies(text: &mut Text, traffic: &Traffic) {
 }
 
 async fn of_topics(text: &mut Text, traffic: &Traffic) -> Result<(), Abandoned> {
-    let help = "Bytes of batches that producers have stored (in) and consumers have fetched (out).";
+    let help = "Record batch bytes produced (in) and fetched (out), by topic.";
     text.counter("kafka_broker_topic_bytes_total", help);
     for (topic, bytes) in traffic.topics() {
         text.add(&[("direction", &"in"), ("topic", &topic)], bytes.produced);
@@ -173,7 +177,8 @@ async fn of_topics(text: &mut Text, traffic: &Traffic) -> Result<(), Abandoned> 
 }
 
 async fn of_groups(text: &mut Text, status: &Status) -> Result<(), Abandoned> {
-    text.gauge("kafka_broker_group_topic_lag", "The sum of a group's lags in a topic.");
+    let help = "Consumer group lag, summed over the partitions of a topic.";
+    text.gauge("kafka_broker_group_topic_lag", help);
     let is_same = |a: &GroupOffset, b: &GroupOffset| a.group == b.group && a.topic == b.topic;
     for offsets in status.group_offsets.chunk_by(is_same) {
         let sum = offsets.iter().filter_map(|it| it.lag).reduce(i64::saturating_add);
@@ -188,21 +193,21 @@ async fn of_groups(text: &mut Text, status: &Status) -> Result<(), Abandoned> {
 /// Writes per-partition metrics. A partition is omitted until its log is opened, because its
 /// offsets and lag are unknown before then.
 async fn of_partitions(text: &mut Text, status: &Status) -> Result<(), Abandoned> {
-    text.gauge("kafka_broker_start_offset", "A partition's first offset.");
+    text.gauge("kafka_broker_start_offset", "Log start offset of the partition.");
     for it in &status.partitions {
         let Some(offsets) = &it.offsets else { continue };
         text.add(&[("partition", &it.partition), ("topic", &it.topic)], offsets.start);
         text.send_if_full().await?;
     }
 
-    text.gauge("kafka_broker_end_offset", "A partition's next offset.");
+    text.gauge("kafka_broker_end_offset", "Log end offset of the partition.");
     for it in &status.partitions {
         let Some(offsets) = &it.offsets else { continue };
         text.add(&[("partition", &it.partition), ("topic", &it.topic)], offsets.end);
         text.send_if_full().await?;
     }
 
-    let help = "Offsets between a group's commit and the partition's end.";
+    let help = "Consumer group lag: the log end offset minus the committed offset.";
     text.gauge("kafka_broker_group_lag", help);
     for it in &status.group_offsets {
         let Some(lag) = it.lag else { continue };
