@@ -66,7 +66,7 @@ def by_hand():
                     ratio(i, limit),
                     time_ratio(workload, ours, hand, op),
                     f"{ratio(i, best)} `{name}`" if op == "encode" else ""])
-    table(["", "ours", "instructions", "baseline", "ratio", "of times", "to the fastest"], rows)
+    table(["", "ours", "instructions", "baseline", "instruction ratio", "time ratio", "ratio to best baseline"], rows)
 
 
 def writer_or_reader(workload, op):
@@ -88,10 +88,10 @@ def beside_libraries():
             limit = value(icount, workload, "hand/bytes", op)
             if mine is None or best is None:
                 continue
-            rows.append([f"`{workload}` {op}", num(mine), f"`{name}` {num(best)}",
+            rows.append([f"`{workload}` {op}", f"`{ours}`", num(mine), f"`{name}` {num(best)}",
                          ratio(mine, best),
                          time_ratio(workload, ours, name, op), ratio(limit, best)])
-    table(["", "ours", "best library", "ours to it", "of times", "`hand/bytes` to it"], rows)
+    table(["", "ours", "instructions", "best library", "instruction ratio", "time ratio", "`hand/bytes` ratio"], rows)
 
 
 def agreement():
