@@ -48,7 +48,7 @@ impl fmt::Display for Mismatch {
 /// | the number, type and versions of each of your tags | tagged fields that you omit; with `private_tags`, tags that Kafka does not have |
 /// | nullability, in both directions; only a response may use `nullable = empty` | `ignorable`, `map_key`, `entity` and `listeners` |
 /// | the default, if the field or its tag can be absent | the default of a plain field that is always inline |
-/// | the value that an inline `None` encodes to, if Kafka's schema states a non-zero default | an untagged `none`, if the schema states no such default |
+/// | the value that an inline `None` encodes to, if Kafka's schema states a non-zero default or the field is an error code (an int16 whose name in Kafka ends in `ErrorCode`) | an untagged `none` on any other field |
 /// | whether your adapter can decode a default that Kafka's schema states | other values that an adapter rejects |
 /// | swapped fields that use Kafka's names, with or without a unit such as `_ms` | custom names, so **two swapped fields of the same type can go undetected** |
 ///
@@ -132,6 +132,8 @@ pub fn assert_matches_kafka_except<M: KafkaMessage>(accepted: &[&str]) {
 ///
 /// Use this for versions that Kafka 4.0 removed, for a fork, or for a later Kafka release. Generate the
 /// reference with `kafka-wire import-schema`, and pass its [`SCHEMA`](KafkaMessage::SCHEMA).
+/// To accept a difference, call [`differences_from_schema`] instead and filter the result by
+/// [`place`](Mismatch::place).
 ///
 /// # Panics
 /// If there are any [`differences_from_schema`]. The panic message has one line per difference.

@@ -192,7 +192,8 @@ fn each_line_names_the_field_and_what_to_write() {
     assert_eq!(
         lines(ReadRequest::SCHEMA),
         [
-            "ReadRequest.replica: encodes `None` as 0, but Kafka's ReplicaId has the default -1; write `default = -1`",
+            "ReadRequest.replica: encodes `None` as 0, but Kafka's ReplicaId has the default -1; to encode Kafka's default, write `default = -1`; \
+             if 0 is intended, pass this path to `assert_matches_kafka_except`, or filter it out of `differences_from_schema`",
             "ReadRequest.max_wait: is int64, but Kafka's MaxWaitMs is int32; write `i32` as the wire type",
             "ReadRequest.rack: has a different length prefix from Kafka's RackId in versions 12-15; remove `flexible`",
             "ReadRequest.cluster: cannot hold the null that Kafka may send for ClusterId in versions 12-15; \
@@ -402,6 +403,60 @@ fn an_inline_none_must_encode_the_stated_default() {
         );
         assert!(differences.concat().contains(&expected), "{differences:?}");
     }
+}
+
+/// Declares a Heartbeat response with these attributes on its error code, and returns its schema.
+macro_rules! heartbeat {
+    ($($attributes:tt)*) => {{
+        #[derive(KafkaMessage)]
+        #[kafka(response, api_key = 12, versions = "0", flexible = "none")]
+        struct Beat {
+            #[kafka($($attributes)*)]
+            failure: Option<ErrorCode>,
+        }
+        Beat::SCHEMA
+    }};
+}
+
+#[test]
+fn an_error_code_must_encode_none_as_success() {
+    for (schema, fix) in [
+        (heartbeat!(none = -1), "write `none = 0`"),
+        (heartbeat!(optional, default = ErrorCode::UNKNOWN_SERVER_ERROR), "write `default = 0`"),
+    ] {
+        let report = lines(schema).concat();
+        assert!(report.starts_with("Beat.failure: encodes `None` as -1,"), "{report}");
+        assert!(report.contains(fix) && report.contains("if -1 is intended"), "{report}");
+    }
+    assert_eq!(lines(heartbeat!(none = ErrorCode::NONE)), [""; 0]);
+    assert_eq!(lines(heartbeat!(optional)), [""; 0]);
+}
+
+#[test]
+fn an_error_code_is_recognized_by_its_reference_name_and_type() {
+    for (name, ty, expected) in [
+        ("AcknowledgeErrorCode", FieldType::Int16, 1),
+        ("ErrorCodeCount", FieldType::Int16, 0),
+        ("ErrorCode", FieldType::Int32, 0),
+    ] {
+        let mut own = *heartbeat!(none = -1);
+        own.root = copy(&own.root, own.versions, &mut |fields, _| fields[0].ty = ty);
+        let mut reference = own;
+        reference.root.fields = vec![FieldSchema::new("code", name, ty)].leak();
+        assert_eq!(differences_from_schema(&own, &reference).len(), expected, "{name}");
+    }
+}
+
+#[test]
+fn an_inline_none_report_offers_the_default_and_an_exception() {
+    assert_eq!(
+        join!("1", session: i32, #[kafka(none = 0)] rebalance: Option<i32>,),
+        [
+            "JoinRequest.rebalance: encodes `None` as 0, but Kafka's RebalanceTimeoutMs has the default -1; \
+          to encode Kafka's default, write `none = -1`, or `optional, default = -1` if `Some(-1)` must be valid; \
+          if 0 is intended, pass this path to `assert_matches_kafka_except`, or filter it out of `differences_from_schema`"
+        ]
+    );
 }
 
 #[test]

@@ -173,9 +173,15 @@ pub(super) fn refused_default(
     Some(format!("cannot hold {theirs}, the default of Kafka's {}; {advice}", kafka.schema_name))
 }
 
-/// Reports a field that encodes `None` as a value other than the explicit default in Kafka's
-/// schema. This applies to inline (untagged) fields. The `None` can come from the field itself or
-/// from an enclosing optional struct.
+/// Whether an inline `None` must encode to the default of Kafka's field. An implicit default of
+/// zero counts only for an error code, where any other value reports a failure.
+pub(super) fn constrains_none(kafka: &FieldSchema) -> bool {
+    is_stated(kafka) || kafka.ty == FieldType::Int16 && kafka.schema_name.ends_with("ErrorCode")
+}
+
+/// Reports a field that encodes `None` as a value other than Kafka's default. This applies to
+/// inline (untagged) fields. The `None` can come from the field itself or from an enclosing
+/// optional struct.
 pub(super) fn inline_none(own: &FieldSchema, kafka: &FieldSchema) -> Option<String> {
     let ours = words::default(own);
     let theirs = words::default(kafka);
@@ -192,7 +198,12 @@ pub(super) fn inline_none(own: &FieldSchema, kafka: &FieldSchema) -> Option<Stri
         ),
         false => format!("write `default = {theirs}`"),
     };
-    Some(format!("encodes `None` as {ours}, but Kafka's {name} has the default {theirs}; {advice}"))
+    // A schema cannot say what `None` means: in an ACL filter, "any pattern" is not the default.
+    Some(format!(
+        "encodes `None` as {ours}, but Kafka's {name} has the default {theirs}; \
+         to encode Kafka's default, {advice}; if {ours} is intended, pass this path to \
+         `assert_matches_kafka_except`, or filter it out of `differences_from_schema`"
+    ))
 }
 
 /// Reports a field whose default differs from Kafka's. Each side uses its own default when the
@@ -233,7 +244,7 @@ pub(super) fn default(
 }
 
 /// Whether Kafka's schema gives the field a non-null, non-zero default.
-pub(super) fn is_stated(kafka: &FieldSchema) -> bool {
+fn is_stated(kafka: &FieldSchema) -> bool {
     let default = Value::default_of(kafka);
     !matches!(default, Value::Null | Value::Struct(_)) && default != Value::zero(&kafka.ty)
 }

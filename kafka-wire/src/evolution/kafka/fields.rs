@@ -115,7 +115,7 @@ impl Comparison {
         // difference.
         let of_value = field::null(own, kafka, versions, self.is_response)
             .or_else(|| field::refused_default(own, kafka, default_counts))
-            .or_else(|| match has_inline_none && field::is_stated(kafka) {
+            .or_else(|| match has_inline_none && field::constrains_none(kafka) {
                 true => field::inline_none(own, kafka),
                 false => field::default(own, kafka, versions).filter(|_| default_counts),
             });
