@@ -286,6 +286,34 @@ fn a_value_that_only_the_user_knows_is_a_placeholder() {
 }
 
 #[test]
+fn the_none_placeholder_of_a_uuid_spells_the_zero_uuid() {
+    let zero = r#""AAAAAAAAAAAAAAAAAAAAAA""#;
+    let field =
+        |keys: &str| suggestions(&format!("struct A {{ #[kafka({keys})] a: Option<Uuid> }}"));
+    for keys in [
+        "",
+        "none = 0",
+        "none = nil",
+        r#"none = "0""#,
+        "none = Uuid::ZERO",
+        "none = Uuid::default()",
+        "none = [0; 16]",
+    ] {
+        let text = field(keys);
+        assert!(text.contains("`none = <value>`") && text.contains(zero), "{keys}: {text}");
+    }
+    assert_eq!(field(&format!("none = {zero}")), "");
+    assert!(!suggestions("struct A { a: Option<i32> }").contains(zero));
+}
+
+#[test]
+fn skip_serializing_if_suggests_optional_for_tagged_fields() {
+    let text =
+        suggestions(r#"struct A { #[kafka(tagged = 0, skip_serializing_if = "f")] a: Option<B> }"#);
+    assert!(text.contains("`optional` to omit a `None`, which works only in a `tagged`"), "{text}");
+}
+
+#[test]
 fn no_suggestion_names_an_unsupported_integer() {
     for field in [
         "a: Arc<T>",

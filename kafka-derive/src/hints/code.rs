@@ -4,7 +4,7 @@
 use proc_macro2::{TokenStream, TokenTree};
 use syn::{Lit, LitInt};
 
-use super::values::form;
+use super::values::{form, none_form};
 use crate::diagnostic::Fix;
 use crate::keys::Key;
 
@@ -15,7 +15,10 @@ const UNITS: &[(&str, u64)] =
 /// Suggests replacing the Rust expression `code` with the equivalent literal. If the expression's
 /// value is unknown, the suggestion has a placeholder instead.
 pub(crate) fn literal_for_code(key: Key, code: &TokenStream) -> Fix {
-    from_code(key, code).unwrap_or_else(|| form(key))
+    from_code(key, code).unwrap_or_else(|| match key {
+        Key::NoneValue => none_form(None),
+        _ => form(key),
+    })
 }
 
 fn from_code(key: Key, code: &TokenStream) -> Option<Fix> {

@@ -33,6 +33,16 @@ pub(crate) fn form(key: Key) -> Fix {
     Fix::manual(format!("write {form}"))
 }
 
+/// Suggests the form of `none` for the wire type `ty`. If the type is a UUID or is unknown, the
+/// suggestion also spells the zero UUID, because Kafka's base64 notation is hard to guess.
+pub(crate) fn none_form(ty: Option<Primitive>) -> Fix {
+    let fix = form(Key::NoneValue);
+    match ty {
+        Some(Primitive::Uuid) | None => fix.when(&format!("(the zero UUID is `{ZERO_UUID}`)")),
+        Some(_) => fix,
+    }
+}
+
 pub(crate) fn missing_value(key: Key, place: Place) -> Vec<Fix> {
     match key {
         // A serde-style `default` without a value is redundant, because the derive already uses the
