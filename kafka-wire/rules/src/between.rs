@@ -86,6 +86,15 @@ impl Use<'_> {
         }
         let text = Text::new("").push(self.name).push(" exists in versions ").range(self.exists);
         let text = text.push(", but the field exists in versions ").range(here);
+        // Narrowing the versions of a header field would encode a second header in the body. A
+        // nested struct's schema has no kind, so headers are recognized by name.
+        let is_header = matches!(self.name.as_bytes(), b"RequestHeader" | b"ResponseHeader");
+        if is_header && matches!(self.syntax, Syntax::Attribute) {
+            let text = text.fix("the frame carries the header, so remove the field");
+            let text = text.or("make `skip` its only attribute");
+            let text = text.or("correct `versions` if the body contains a header too");
+            return Some(Verdict::value(Key::Versions, text));
+        }
         if self.within.intersect(self.exists).is_empty() {
             let text = self.without_the_field(text.push(", with no version in common"));
             return Some(Verdict::value(Key::Versions, text));

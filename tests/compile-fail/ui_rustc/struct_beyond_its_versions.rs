@@ -12,4 +12,11 @@ pub struct Broker {
     pub endpoints: Vec<Endpoint>,
 }
 
+#[derive(KafkaMessage)]
+#[kafka(data, versions = "2-3", flexible = "2+")]
+pub struct HeadersBelongInTheFrame {
+    pub some_versions_shared: kafka_wire::RequestHeader,
+    pub no_version_shared: Option<kafka_wire::ResponseHeader>,
+}
+
 fn main() {}
