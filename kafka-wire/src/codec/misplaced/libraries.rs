@@ -38,9 +38,9 @@ pub trait OnTheWire<T> {}
 /// Never implemented. Reports that a `Duration` needs an adapter to select its integer width.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
-    message = "a `Duration` needs an adapter; add `#[kafka(with = kafka_wire::Millis)]` if the schema has int32 milliseconds, or `with = kafka_wire::Millis<i64>` for int64; for a `Vec<Duration>`, wrap the adapter in `kafka_wire::Each<…>`",
+    message = "a `Duration` needs an adapter; on a named field, add `#[kafka(with = kafka_wire::Millis)]` if the schema has int32 milliseconds, or `with = kafka_wire::Millis<i64>` for int64; for a `Vec<Duration>`, wrap the adapter in `kafka_wire::Each<…>`; a tuple struct's field takes no attribute, so use the integer there",
     label = "needs an adapter",
-    note = "for `Option<Duration>`, also add `none = <value>` (the value that peers send for `None`), or `optional` if `None` means absent; in a tuple struct, use an integer instead of `Duration`"
+    note = "for `Option<Duration>`, also add `none = <value>` (the value that peers send for `None`), or `optional` if `None` means absent"
 )]
 pub trait Milliseconds {}
 
