@@ -56,15 +56,14 @@ pub struct Verdict {
     pub at: At,
     /// The error: its [problem](Text::problem) and its [fixes](Text::fixes).
     pub text: Text,
-    /// What the suggested fix would change in the schema, so that later checks can take the fix
-    /// into account.
+    /// What the suggested fix would change in the schema. This is informational: no check reads it.
     pub change: Change,
 }
 
 /// The effect of an error's first suggested fix.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Change {
-    /// The fix changes nothing that another rule depends on.
+    /// The effect of the fix is not specified.
     Other,
     /// Sets a property to a version range.
     Write(Key, VersionRange),
