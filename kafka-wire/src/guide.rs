@@ -11,6 +11,9 @@ pub mod evolution {}
 #[doc = include_str!("../docs/from_kafka_protocol.md")]
 pub mod from_kafka_protocol {}
 
+#[doc = include_str!("../docs/from_serde.md")]
+pub mod from_serde {}
+
 #[doc = include_str!("guide/links.md")]
 #[doc = include_str!("../docs/gateways.md")]
 pub mod gateways {}

@@ -19,7 +19,7 @@
 )]
 #![cfg_attr(
     all(doc, feature = "messages", feature = "records", feature = "gateway"),
-    doc = "\n## Guides\n\n- [Coming from kafka-protocol](guide::from_kafka_protocol)\n- [Gateways and proxies](guide::gateways)\n- [KRaft and logs](guide::kraft_and_logs)\n"
+    doc = "\n## Guides\n\n- [Coming from kafka-protocol](guide::from_kafka_protocol)\n- [Coming from serde](guide::from_serde)\n- [Gateways and proxies](guide::gateways)\n- [KRaft and logs](guide::kraft_and_logs)\n"
 )]
 #![cfg_attr(
     all(
