@@ -13,8 +13,8 @@ impl Client {
     /// Enqueues ApiVersions in its newest version, or in the `version` that
     /// [`handle_api_versions`](Self::handle_api_versions) returned.
     ///
-    /// Kafka requires a client software name and version (KIP-511). If the request omits them, this
-    /// crate's name and version are used.
+    /// Kafka requires a client software name and version (KIP-511). If the request omits them,
+    /// `"kafka-wire"` and this crate's version are used.
     ///
     /// # Errors
     /// If the request cannot be encoded in that version.
@@ -31,7 +31,8 @@ impl Client {
             false => given.clone(),
         };
         let request = ApiVersionsRequest {
-            client_software_name: or(&request.client_software_name, env!("CARGO_PKG_NAME")),
+            // Not the package name: it may contain an underscore, which brokers reject.
+            client_software_name: or(&request.client_software_name, "kafka-wire"),
             client_software_version: or(
                 &request.client_software_version,
                 env!("CARGO_PKG_VERSION"),
