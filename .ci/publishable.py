@@ -37,9 +37,12 @@ def main() -> None:
         parser.error(f"{args.directory} already exists; name a new directory")
 
     copy_tracked_files(["Cargo.toml", "Cargo.lock", *paths.values()], args.directory)
+    rename_mentions(args.directory, paths, names)
     rewrite_workspace(args.directory / "Cargo.toml", paths, names)
     for name, path in paths.items():
         rewrite_package(args.directory / path / "Cargo.toml", name, names, args.repository)
+        if args.repository:
+            make_links_absolute(args.directory / path / "README.md", ROOT / path, args.repository)
     rewrite_guide(args.directory / "kafka-wire/README.md", names["kafka-wire"], workspace["package"]["version"])
 
 
@@ -48,6 +51,43 @@ def copy_tracked_files(paths: list[str], directory: Path) -> None:
     for file in filter(None, listed.split("\0")):
         (directory / file).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(ROOT / file, directory / file)
+
+
+def rename_mentions(directory: Path, paths: dict[str, str], names: dict[str, str]) -> None:
+    """Renames the packages in docs, comments, descriptions and error messages."""
+    subcommands = "|".join(it.parent.name.replace("_", "-") for it in ROOT.glob("examples/cli/*/Cargo.toml"))
+    command = rf"kafka-wire(?: (?:{subcommands})\b| --|`? command)"
+    # Excludes the command, paths, longer names, and quoted values such as the client software name.
+    mention = rf'(?<![\w/-])(?!{command})({"|".join(names)})(?![\w/-]|"`)'
+    for file in directory.rglob("*"):
+        if file.suffix not in (".md", ".rs", ".toml"):
+            continue
+        # Cargo commands run in the repository, where the published names do not exist.
+        text = file.read_text(encoding="utf-8")
+        text = re.sub(f"-p {mention}", lambda it: f"--manifest-path {paths[it[1]]}/Cargo.toml", text)
+        lines = []
+        for line in text.splitlines(keepends=True):
+            is_prose = file.suffix == ".md" or re.match(r"\s*//|#[#!]? |description = ", line)
+            # In code, only messages change, such as "the feature `lz4` of kafka-wire".
+            pattern = mention if is_prose else f"(?<= of | in ){mention}|{mention}(?= was )"
+            lines.append(re.sub(pattern, lambda it: names[it[0]], line))
+        file.write_text("".join(lines), encoding="utf-8")
+
+
+def make_links_absolute(readme: Path, source: Path, repository: str) -> None:
+    """Links to the current commit, because crates.io would resolve relative links against the repository root."""
+    commit = subprocess.check_output(["git", "rev-parse", "HEAD"], cwd=ROOT, text=True).strip()
+    base = repository.rstrip("/").removesuffix(".git")
+
+    def absolute(link: re.Match[str]) -> str:
+        target = (source / link[2]).resolve()
+        if not target.exists():
+            return link[0]
+        view = "tree" if target.is_dir() else "blob"
+        return f"{link[1]}{base}/{view}/{commit}/{target.relative_to(ROOT).as_posix()}"
+
+    text = re.sub(r"(\]\(|\]: )([\w.][\w./-]*)", absolute, readme.read_text(encoding="utf-8"))
+    readme.write_text(text, encoding="utf-8")
 
 
 def rewrite_workspace(manifest: Path, paths: dict[str, str], names: dict[str, str]) -> None:
