@@ -144,6 +144,8 @@ fn lists(text: &str) -> Vec<Group<'_>> {
             (_, Some((bracket, start))) => {
                 let content = text.get(start..at).unwrap_or_default();
                 let content = content.strip_prefix("Buffer").unwrap_or(content);
+                // The list belongs to the enclosing braces, where numbers are decimal.
+                let bracket = if is_node_buffer(text, start, at) { '{' } else { bracket };
                 groups.push(Group { bracket, content });
             }
             _ => {}
@@ -162,6 +164,19 @@ fn lists(text: &str) -> Vec<Group<'_>> {
         is_list(group, least) || is_all && text.trim_end().ends_with([']', '}', ')', '>'])
     });
     groups
+}
+
+/// Whether the list at `start..end` is the data of a Node.js `{"type":"Buffer","data":[…]}`, with
+/// any spacing, quoting and key order.
+fn is_node_buffer(text: &str, start: usize, end: usize) -> bool {
+    let significant = |range| {
+        let part: &str = text.get(range).unwrap_or_default();
+        part.chars().filter(|char| !char.is_whitespace() && !matches!(char, '"' | '\''))
+    };
+    [("type:Buffer,data:[", "]"), ("data:[", "],type:Buffer")].iter().any(|(before, after)| {
+        significant(0..start).rev().take(before.len()).eq(before.chars().rev())
+            && significant(end..text.len()).take(after.len()).eq(after.chars())
+    })
 }
 
 /// Replaces comments and casts with spaces, preserving line and column numbers.

@@ -146,6 +146,22 @@ fn short_forms() {
 }
 
 #[test]
+fn node_buffer_json_is_decimal() {
+    for text in [
+        r#"{"type":"Buffer","data":[0,27]}"#,
+        r#"{"data":[0,27],"type":"Buffer"}"#,
+        r#"received {"value":{"type":"Buffer","data":[0,27]}}"#,
+        "{\n  \"type\": \"Buffer\",\n  \"data\": [\n    0,\n    27\n  ]\n}",
+        "{ type: 'Buffer', data: [ 0, 27 ] }",
+        "<Buffer 00 1b>",
+    ] {
+        assert_eq!(read(text), Ok(vec![0, 27]), "{text}");
+    }
+    // Rust's `{:x?}` prints hex numbers in this form.
+    assert!(read("Buffer { data: [0, 27] }").is_err_and(|error| error.contains("ambiguous")));
+}
+
+#[test]
 fn text_is_never_taken_for_bytes() {
     for (text, problem) in [
         (&b"the broker closed the connection\n"[..], "line 1, column 1: 't' is not a hex digit"),
