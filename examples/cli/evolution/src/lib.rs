@@ -3,6 +3,7 @@
 //! `cargo run -p evolution -- OLD NEW`; `--help` lists all options.
 
 mod arguments;
+mod metadata;
 mod of_crate;
 mod report;
 mod sources;

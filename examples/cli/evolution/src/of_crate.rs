@@ -6,9 +6,8 @@ use std::process::{Command, Stdio};
 
 use serde_json::Value;
 
+use crate::metadata::{list, patches, runtime, specification, text};
 use crate::sources::succeeded;
-
-const RUNTIME: &str = "kafka-wire";
 
 /// Builds the crate in `folder` and exports its schemas as JSON. `schemas` is the Rust path of the
 /// crate's schema list, such as `my_crate::SCHEMAS`.
@@ -23,10 +22,9 @@ pub(crate) fn exports(folder: &Path, schemas: &str) -> Result<Vec<(PathBuf, Stri
     }
     let metadata = metadata(folder)?;
     let target = text(&metadata, "target_directory")?;
-    let name = package(&metadata, folder)?;
-    let runtime = runtime(&metadata)?;
+    let package = package(&metadata, folder)?;
     let program = Path::new(target).join("evolution");
-    write(&program.join("Cargo.toml"), &manifest(name, folder, &runtime)?)?;
+    write(&program.join("Cargo.toml"), &manifest(&metadata, package)?)?;
     write(&program.join("src/main.rs"), &main(schemas))?;
     // Uses the dependency versions that the crate was built with.
     let lock = Path::new(text(&metadata, "workspace_root")?).join("Cargo.lock");
@@ -58,19 +56,8 @@ fn metadata(folder: &Path) -> Result<Value, String> {
     serde_json::from_str(&printed).map_err(|error| format!("cargo metadata: {error}"))
 }
 
-fn packages(metadata: &Value) -> impl Iterator<Item = &Value> {
-    metadata.get("packages").and_then(Value::as_array).into_iter().flatten()
-}
-
-fn text<'v>(value: &'v Value, key: &str) -> Result<&'v str, String> {
-    value
-        .get(key)
-        .and_then(Value::as_str)
-        .ok_or_else(|| format!("the output of cargo metadata is missing {key}"))
-}
-
-/// The name of the package in `folder`.
-fn package<'v>(metadata: &'v Value, folder: &Path) -> Result<&'v str, String> {
+/// The package in `folder`.
+fn package<'v>(metadata: &'v Value, folder: &Path) -> Result<&'v Value, String> {
     let manifest = absolute(&folder.join("Cargo.toml"))?;
     let is_it = |package: &&Value| {
         package
@@ -78,41 +65,23 @@ fn package<'v>(metadata: &'v Value, folder: &Path) -> Result<&'v str, String> {
             .and_then(Value::as_str)
             .is_some_and(|it| Path::new(it) == manifest)
     };
-    let package = packages(metadata).find(is_it);
-    text(package.ok_or_else(|| format!("{} is not a Cargo package", folder.display()))?, "name")
+    let package = list(metadata, "packages").find(is_it);
+    package.ok_or_else(|| format!("{} is not a Cargo package", folder.display()))
 }
 
-/// Returns a Cargo dependency specification for the kafka-wire package that the crate uses.
-fn runtime(metadata: &Value) -> Result<String, String> {
-    let is_it = |package: &&Value| package.get("name").and_then(Value::as_str) == Some(RUNTIME);
-    let package = packages(metadata).find(is_it).ok_or("the crate does not use kafka-wire")?;
-    let quoted = |text: &str| Value::from(text).to_string();
-    match package.get("source").and_then(Value::as_str) {
-        None => {
-            let manifest = Path::new(text(package, "manifest_path")?);
-            let folder = manifest.parent().and_then(Path::to_str).ok_or("a path is not UTF-8")?;
-            Ok(format!("path = {}", quoted(folder)))
-        }
-        Some(source) => match source.strip_prefix("git+").and_then(|git| git.split_once('#')) {
-            Some((url, commit)) => {
-                let url = url.split('?').next().unwrap_or(url);
-                Ok(format!("git = {}, rev = {}", quoted(url), quoted(commit)))
-            }
-            None => Ok(format!("version = {}", quoted(&format!("={}", text(package, "version")?)))),
-        },
-    }
-}
-
-fn manifest(name: &str, folder: &Path, runtime: &str) -> Result<String, String> {
-    let folder = absolute(folder)?;
-    let folder = Value::from(folder.to_str().ok_or("a path is not UTF-8")?);
-    let dependencies = match name {
-        RUNTIME => format!("{RUNTIME} = {{ path = {folder}, features = [\"inspect\"] }}"),
-        name => format!(
-            "{name} = {{ path = {folder} }}
-{RUNTIME} = {{ {runtime}, default-features = false, features = [\"inspect\"] }}"
-        ),
+fn manifest(metadata: &Value, package: &Value) -> Result<String, String> {
+    let runtime = runtime(metadata, package).ok_or("the crate does not use kafka-wire")?;
+    let dependency = |package, options: &str| -> Result<String, String> {
+        Ok(format!("{} = {{ {}{options} }}\n", text(package, "name")?, specification(package)?))
     };
+    let dependencies = match runtime == package {
+        true => dependency(runtime, ", features = [\"inspect\"]")?,
+        false => {
+            dependency(package, "")?
+                + &dependency(runtime, ", default-features = false, features = [\"inspect\"]")?
+        }
+    };
+    let patches = patches(metadata, package)?;
     Ok(format!(
         "[package]
 name = \"evolution-export\"
@@ -122,9 +91,10 @@ edition = \"2024\"
 [workspace]
 
 [dependencies]
-{dependencies}
 serde_json = \"1\"
-"
+{dependencies}
+[patch]
+{patches}"
     ))
 }
 

@@ -2,6 +2,7 @@
 
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "a test fails by its panic")]
 
+mod dependencies;
 mod layouts;
 mod limits;
 mod program;

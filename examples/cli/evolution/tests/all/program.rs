@@ -187,7 +187,7 @@ fn a_commit_can_be_the_old_side() {
     );
 }
 
-/// The only slow test, because cargo builds a crate.
+/// Slow, because cargo builds the real library.
 #[test]
 #[ignore = "cargo builds a crate and what it depends on; CI runs it"]
 fn a_crate_can_be_the_new_side() {

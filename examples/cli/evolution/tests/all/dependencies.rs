@@ -1,0 +1,183 @@
+//! Tests `--crate` with each way to depend on the library. The library and `serde_json` are stubs,
+//! and the registries are local directories, so the builds are small and need no network.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+const SCHEMA: &str = r#"{"type": "data", "name": "Empty", "validVersions": "0",
+    "flexibleVersions": "none", "fields": []}"#;
+const LIBRARY_MANIFEST: &str = "[lib]\nname = 'kafka_wire'\n[features]\ninspect = []";
+const LIBRARY: &str = r#"
+    pub struct MessageSchema;
+    impl MessageSchema { pub fn name(&self) -> &str { "Empty" } }
+    pub static SCHEMAS: &[&MessageSchema] = &[&MessageSchema];
+    #[cfg(feature = "inspect")]
+    pub mod inspect { pub fn schema_json(_: &crate::MessageSchema) -> &str { JSON } }
+"#;
+const SERDE_JSON: &str = r#"
+    pub fn to_string((a, b): &(&str, &str)) -> Option<String> { Some(format!("{:?}", [a, b])) }
+"#;
+const CONFIG: &str = "
+    registries.private.index = 'sparse+https://registry.invalid/'
+    [source]
+    crates-io.replace-with = 'public-stub'
+    public-stub.directory = 'public'
+    private = { registry = 'sparse+https://registry.invalid/', replace-with = 'private-stub' }
+    private-stub.directory = 'private'
+";
+
+/// A directory with the crate `user`, two registries, and the git repository `library`.
+struct Project(PathBuf);
+
+impl Project {
+    fn new(name: &str) -> Self {
+        let project = Self(Path::new(env!("CARGO_TARGET_TMPDIR")).join("dependencies").join(name));
+        let _ = fs::remove_dir_all(&project.0);
+        project.write(".cargo/config.toml", CONFIG);
+        project.write("old/Empty.json", SCHEMA);
+        project.package("public/serde_json", "serde_json", "", SERDE_JSON);
+        project.package("public/unrelated", "kafka-wire", "", "");
+        project.library("public/library", "acme-kafka-wire");
+        project.library("private/library", "private-wire");
+        project.library("library", "kafka-wire");
+        project.git("init --initial-branch fix/a+é");
+        project.git("add Cargo.toml src");
+        project.git("commit -m first");
+        project.git("tag v1+a");
+        project
+    }
+
+    /// Writes a file, replacing `GIT` with the quoted URL of the repository.
+    fn write(&self, path: &str, text: &str) {
+        let url = format!("'file://{}/library'", self.0.display());
+        let path = self.0.join(path);
+        fs::create_dir_all(path.parent().unwrap()).unwrap();
+        fs::write(path, text.replace("GIT", &url)).unwrap();
+    }
+
+    fn package(&self, path: &str, name: &str, tables: &str, code: &str) {
+        let package = format!("[package]\nname = '{name}'\nversion = '1.0.0'\nedition = '2024'");
+        self.write(&format!("{path}/Cargo.toml"), &format!("{package}\n{tables}"));
+        self.write(&format!("{path}/src/lib.rs"), code);
+        self.write(&format!("{path}/.cargo-checksum.json"), r#"{"files": {}}"#);
+    }
+
+    fn library(&self, path: &str, name: &str) {
+        self.package(
+            path,
+            name,
+            LIBRARY_MANIFEST,
+            &LIBRARY.replace("JSON", &format!("{SCHEMA:?}")),
+        );
+    }
+
+    /// Runs a program that must succeed, and returns its output.
+    fn run(&self, program: &str, arguments: &str) -> String {
+        let mut command = Command::new(program);
+        command.args(arguments.split(' ')).current_dir(&self.0).env_remove("CARGO_NET_OFFLINE");
+        command
+            .env("CARGO_HOME", self.0.join("home"))
+            .env("CARGO_TARGET_DIR", self.0.join("target"));
+        let output = command.env("GIT_CONFIG_GLOBAL", self.0.join("gitconfig")).output().unwrap();
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+        String::from_utf8(output.stdout).unwrap()
+    }
+
+    fn git(&self, arguments: &str) -> String {
+        self.run("git", &format!("-C library -c user.name=test -c user.email=test {arguments}"))
+    }
+
+    fn compare(&self, folder: &str, library: &str) {
+        let arguments = format!("old --crate {folder} --schemas {library}::SCHEMAS");
+        self.run(env!("CARGO_BIN_EXE_evolution"), &arguments);
+    }
+
+    /// Checks a crate that has these dependencies and re-exports the schemas of `library`.
+    fn check(&self, library: &str, dependencies: &str) {
+        println!("{dependencies}");
+        let tables = format!("[workspace]\n[dependencies]\n{dependencies}");
+        self.package("user", "user", &tables, &format!("pub use {library}::SCHEMAS;"));
+        self.compare("user", "user");
+    }
+}
+
+#[test]
+#[ignore = "runs cargo; part of `.ci/run crate-as-schemas`"]
+fn git_dependency_is_linked_once() {
+    let project = Project::new("git");
+    let commit = project.git("rev-parse HEAD");
+    let rev = |length: usize| format!(", rev = '{}'", &commit[..length]);
+    for reference in ["", ", branch = 'fix/a+é'", ", tag = 'v1+a'", &rev(8), &rev(40)] {
+        project.check("kafka_wire", &format!("kafka-wire = {{ git = GIT{reference} }}"));
+    }
+}
+
+#[test]
+#[ignore = "runs cargo; part of `.ci/run crate-as-schemas`"]
+fn moved_branch_stays_at_the_locked_commit() {
+    for dependency in
+        ["kafka-wire.git = GIT", "kafka-wire = '1'\n[patch.crates-io]\nkafka-wire.git = GIT"]
+    {
+        let project = Project::new("moved");
+        project.check("kafka_wire", dependency);
+        project.write("library/src/lib.rs", "does not compile");
+        project.git("commit -am second");
+        project.compare("user", "user");
+    }
+}
+
+#[test]
+#[ignore = "runs cargo; part of `.ci/run crate-as-schemas`"]
+fn renamed_library_is_found_by_path_and_in_registries() {
+    let project = Project::new("renamed");
+    project.check("kafka_wire", "acme-kafka-wire = '1'");
+    project.check("kafka_wire", "acme-kafka-wire.path = '../public/library'");
+    project.check("kafka_wire", "private-wire = { version = '1', registry = 'private' }");
+    project.check("wire", "wire = { package = 'acme-kafka-wire', version = '1' }");
+    project.write("public/Cargo.toml", "workspace.members = ['library']");
+    project.compare("public/library", "kafka_wire");
+}
+
+#[test]
+#[ignore = "runs cargo; part of `.ci/run crate-as-schemas`"]
+fn other_libraries_with_the_same_name_are_ignored() {
+    let project = Project::new("others");
+    project.check("wire", "kafka-wire = '1'\nwire = { package = 'kafka-wire', git = GIT }");
+    let (tables, code) = ("[dependencies]\nkafka-wire.git = GIT", "pub use kafka_wire::*;");
+    project.package("user/member", "member", tables, code);
+    project.check("member", "member.path = 'member'\n[dev-dependencies]\nacme-kafka-wire = '1'");
+    project.compare("user/member", "member");
+}
+
+#[test]
+#[ignore = "runs cargo; part of `.ci/run crate-as-schemas`"]
+fn patches_apply_to_the_export() {
+    let project = Project::new("patches");
+    project.library("local", "kafka-wire");
+    project.check("kafka_wire", "kafka-wire.git = GIT\n[patch.GIT]\nkafka-wire.path = '../local'");
+    project.package(
+        "fork",
+        "fork",
+        "[dependencies]\nacme-kafka-wire = '1'",
+        "pub use kafka_wire::*;",
+    );
+    project.check("fork", "fork = '1'\n[patch.crates-io]\nfork.path = '../fork'");
+    let patch = "[patch.GIT]\nwire = { package = 'kafka-wire', path = 'local' }";
+    project.write(".cargo/config.toml", &format!("{CONFIG}{patch}"));
+    project.check("kafka_wire", "kafka-wire.git = GIT");
+}
+
+#[test]
+#[ignore = "runs cargo; part of `.ci/run crate-as-schemas`"]
+fn vendored_git_dependency_needs_no_repository() {
+    let project = Project::new("vendored");
+    project.check("kafka_wire", "kafka-wire.git = GIT\nserde_json = '1'");
+    let config =
+        project.run("cargo", "vendor --respect-source-config --manifest-path user/Cargo.toml");
+    project.write(".cargo/config.toml", &config);
+    for folder in ["library", "home"] {
+        fs::remove_dir_all(project.0.join(folder)).unwrap();
+    }
+    project.compare("user", "user");
+}
