@@ -229,7 +229,7 @@ fn hints_name_the_likely_fix() {
 }
 
 #[test]
-fn advice_in_words_keeps_the_meaning() {
+fn prose_suggestions_keep_user_values_and_invent_none() {
     let advice = |source: &str| {
         let errors = diagnose(&syn::parse_str(source).expect("a type"));
         let [error] = errors.all() else { panic!("not one error in {source}") };
@@ -256,7 +256,7 @@ fn advice_in_words_keeps_the_meaning() {
 }
 
 #[test]
-fn a_value_that_only_the_user_knows_is_a_placeholder() {
+fn suggests_placeholder_when_value_cannot_be_inferred() {
     for (message, field, placeholder) in [
         ("", "a: Option<i32>", "`none = <value>`"),
         ("", "#[kafka(none = -1)] a: Option<u32>", "`none = <value>`"),
@@ -286,7 +286,7 @@ fn a_value_that_only_the_user_knows_is_a_placeholder() {
 }
 
 #[test]
-fn the_none_placeholder_of_a_uuid_spells_the_zero_uuid() {
+fn none_suggestion_for_uuid_shows_zero_uuid() {
     let zero = r#""AAAAAAAAAAAAAAAAAAAAAA""#;
     let field =
         |keys: &str| suggestions(&format!("struct A {{ #[kafka({keys})] a: Option<Uuid> }}"));
@@ -337,7 +337,7 @@ fn suggestions(source: &str) -> String {
 }
 
 #[test]
-fn a_wrong_key_or_value_is_one_error() {
+fn invalid_attribute_or_value_causes_exactly_one_error() {
     for source in [
         r#"#[kafka(data, versions = "0-1", flexibel = "0+")] struct A { #[kafka(tagged = 0)] a: i32 }"#,
         r#"#[kafka(dta, versions = "0-1", flexible = "0+")] struct A;"#,

@@ -276,7 +276,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_reference_lists_every_key() {
+    fn attributes_md_lists_every_attribute() {
         let row =
             |keys: &str, Use { on, meaning, .. }: &Use| format!("| {keys} | {on} | {meaning} |\n");
         let kinds: Vec<_> = Key::kinds().map(|kind| format!("`{kind}`")).collect();

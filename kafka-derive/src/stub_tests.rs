@@ -134,14 +134,14 @@ fn is_accepted(source: &str) -> bool {
 }
 
 #[test]
-fn an_item_has_an_error_or_no_stub() {
+fn random_item_is_rejected_or_expands_without_stubs() {
     let mut random = Random(1);
     let accepted = (0..1000).filter(|_| is_accepted(&random.item())).count();
     assert!((200..800).contains(&accepted), "{accepted} of 1000 items have no error");
 }
 
 #[test]
-fn no_spelling_of_a_type_counts_as_a_missing_lifetime() {
+fn accepts_types_that_only_appear_to_miss_a_lifetime() {
     for ty in OWN_TYPES {
         assert!(is_accepted(&format!("struct A<'a> {{ a: {ty} }}")), "{ty}");
     }

@@ -140,7 +140,7 @@ pub(crate) fn model_of(declaration: &str) -> Model {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn the_reference_lists_every_rule() {
+    fn errors_md_lists_every_rule() {
         let table = kafka_rules::table();
         let reference = include_str!("../ERRORS.md");
         assert!(reference.contains(&format!("\n{table}\n")), "the table is:\n{table}");

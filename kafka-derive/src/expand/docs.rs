@@ -231,7 +231,7 @@ mod tests {
     }
 
     #[test]
-    fn a_request_has_its_facts_and_a_row_for_each_field() {
+    fn request_docs_have_summary_and_row_per_field() {
         let docs = docs(
             r#"
             #[kafka(request, api_key = 900, versions = "0-4", flexible = "2+", response = path::Pong)]
@@ -273,7 +273,7 @@ mod tests {
     }
 
     #[test]
-    fn a_nested_struct_has_its_versions() {
+    fn nested_struct_docs_show_versions_and_fields() {
         let docs = docs(
             r#"
             #[kafka(versions = "4+", name = "Inner")]
@@ -295,7 +295,7 @@ mod tests {
     }
 
     #[test]
-    fn headers_follow_kafkas_exceptions() {
+    fn docs_show_header_versions_including_special_cases() {
         let response = |key| {
             docs(&format!(
                 r#"#[kafka(response, api_key = {key}, versions = "0-4", flexible = "3+")] struct R;"#

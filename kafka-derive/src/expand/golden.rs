@@ -46,7 +46,7 @@ fn expands_for_code_size() {
 /// The `cfg` condition keeps the straight-line items in release builds and drops them in debug
 /// builds.
 #[test]
-fn the_default_is_speed_with_a_condition_on_each_straight_line_item() {
+fn default_expansion_omits_straight_line_code_in_debug_builds() {
     let condition = quote::quote!(#[cfg(not(debug_assertions))]).to_string();
     let mut model = model_of("struct Position { partition: i32, offset: i64 }");
     let speed = super::impls(&model).to_string();

@@ -136,7 +136,7 @@ fn exported() -> BTreeSet<String> {
 }
 
 #[test]
-fn all_names_are_listed() {
+fn runtime_txt_lists_every_name_used_by_generated_code() {
     for (kind, names) in used() {
         assert_eq!(listed_under(&kind), names, "{kind}");
     }
@@ -147,6 +147,6 @@ fn all_names_are_listed() {
 
 /// The runtime must not export names that generated code does not use.
 #[test]
-fn the_module_exports_what_is_listed() {
+fn runtime_module_exports_match_runtime_txt() {
     assert_eq!(listed_under("module"), exported());
 }

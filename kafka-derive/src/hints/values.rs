@@ -223,7 +223,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ranges_in_other_notations_are_translated() {
+    fn suggests_kafka_syntax_for_other_range_notations() {
         for (text, ranges) in [
             ("3", &["3+", "3"][..]),
             ("0..=3", &["0-3"]),

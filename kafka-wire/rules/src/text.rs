@@ -328,7 +328,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn settings_use_their_syntax() {
+    fn formats_settings_in_attribute_or_json_syntax() {
         let range = VersionRange::new(2, 4);
         let text = |syntax| Text::new("").setting(syntax, Key::TaggedVersions, range);
         assert_eq!(text(Syntax::Attribute).as_str(), r#"`tagged_versions = "2-4"`"#);
@@ -337,7 +337,7 @@ mod tests {
     }
 
     #[test]
-    fn fixes_are_data() {
+    fn error_text_exposes_fixes_as_structured_edits() {
         let (syntax, range) = (Syntax::Attribute, VersionRange::from(2));
         let text = Text::new("wrong").fix("remove ").removed(syntax, Key::Tag).push(" and write ");
         let text = text.setting(syntax, Key::Versions, range).or("write ");
@@ -355,7 +355,7 @@ mod tests {
     }
 
     #[test]
-    fn a_text_that_is_too_long_ends_in_dots() {
+    fn truncates_overlong_text_with_ellipsis() {
         let long = "ä".repeat(CAPACITY);
         assert_eq!(Text::new("a").push(&long).push("b").as_str(), "a…");
     }

@@ -262,7 +262,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn smallest_sizes_follow_from_width_and_prefix() {
+    fn min_size_is_fixed_width_or_length_prefix_size() {
         let sizes: alloc::vec::Vec<_> = Primitive::ALL
             .iter()
             .map(|one| (one.name(), one.min_size(false), one.min_size(true)))
@@ -289,7 +289,7 @@ mod tests {
     }
 
     #[test]
-    fn ranges_follow_from_width_and_sign() {
+    fn integer_ranges_match_rust_integer_bounds() {
         let ranges: alloc::vec::Vec<_> = Primitive::ALL
             .iter()
             .filter_map(|one| one.range().map(|(least, most)| (one.name(), least, most)))
@@ -308,7 +308,7 @@ mod tests {
     }
 
     #[test]
-    fn types_with_a_length_or_fields_can_be_null() {
+    fn only_variable_width_types_are_nullable() {
         for one in Primitive::ALL {
             assert_eq!(one.can_be_null(), one.width() == 0, "{}", one.name());
         }

@@ -144,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn takes_what_kafka_takes() {
+    fn accepts_url_safe_base64_uuids() {
         for text in ["ASNFZ4mrze_-3LqYdlQyEA", "ASNFZ4mrze_-3LqYdlQyEA==", "AAAAAAAAAAAAAAAAAAAAAB"]
         {
             assert!(misspelled(text, Syntax::Attribute).is_none());
@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn says_what_to_write() {
+    fn invalid_uuid_error_suggests_correct_format() {
         assert_eq!(
             error("01234567-89ab-cdef-fedc-ba9876543210"),
             "Kafka writes UUIDs in base64; write `default = \"ASNFZ4mrze_-3LqYdlQyEA\"`"

@@ -225,7 +225,7 @@ mod tests {
     }
 
     #[test]
-    fn a_schema_is_written_and_then_compared() {
+    fn write_mode_creates_schema_file_that_later_runs_check() {
         let folder = folder("held");
         let path = folder.join("Point.json");
         let missing = format!(
@@ -244,7 +244,7 @@ mod tests {
     }
 
     #[test]
-    fn a_violation_says_how_to_accept_it() {
+    fn breaking_change_error_explains_how_to_accept_it() {
         let folder = folder("violation");
         assert_eq!(run(&folder, released::Point::SCHEMA, true), Ok(()));
         let (place, accepted) = (folder.display(), folder.join(ACCEPTED));

@@ -69,13 +69,13 @@ mod tests {
     use super::{Inversions, moved};
 
     #[test]
-    fn a_field_has_passed_those_that_were_on_its_other_side() {
+    fn inversions_list_fields_whose_relative_order_changed() {
         let passed = |place| Inversions::new(&[0, 4, 1, 3, 2, 5]).of(place).collect::<Vec<_>>();
         assert_eq!([0, 1, 3, 5].map(passed), [vec![], vec![2, 3, 4], vec![1, 4], vec![]]);
     }
 
     #[test]
-    fn as_few_fields_as_possible_move() {
+    fn reports_minimal_set_of_moved_fields() {
         assert!(moved(&[0, 1, 2, 3]).is_empty());
         assert_eq!(moved(&[0, 3, 1, 2]), [1]);
         assert_eq!(moved(&[1, 2, 3, 0]), [3]);

@@ -69,7 +69,7 @@ mod tests {
     }
 
     #[test]
-    fn ranges_that_touch_are_one() {
+    fn merges_adjacent_ranges() {
         let ranges = ["4-5", "none", "0-1", "2", "8+"].map(range);
         let texts: Vec<String> = merged(ranges.to_vec()).iter().map(ToString::to_string).collect();
         assert_eq!(texts, ["0-2", "4-5", "8+"]);

@@ -26,7 +26,7 @@ fn appends_within_the_capacity_only() {
 }
 
 #[test]
-fn appends_a_prefix_with_its_bytes_or_nothing() {
+fn append_prefixed_writes_all_or_nothing() {
     let mut buf = with_capacity(8);
     assert!(buf.append_prefixed([0, 2], b"ab"));
     let too_many = vec![7; buf.room()];
@@ -38,7 +38,7 @@ fn appends_a_prefix_with_its_bytes_or_nothing() {
 }
 
 #[test]
-fn fills_defaults_until_one_fails() {
+fn fill_defaults_stops_at_first_failed_element() {
     for (count, filled) in [(0, 0), (1, 1), (2, 2), (3, 3), (5, 3)] {
         let (mut boxes, mut next) = (Vec::<Box<usize>>::new(), 0);
         let is_whole = fill_defaults(&mut boxes, count, |element| {
@@ -56,7 +56,7 @@ fn fills_defaults_until_one_fails() {
 }
 
 #[test]
-fn pushes_until_the_capacity_is_used() {
+fn push_in_capacity_panics_when_full() {
     let mut numbers = Vec::with_capacity(2);
     push_in_capacity(&mut numbers, 7_u16);
     push_in_capacity(&mut numbers, 8);
@@ -91,7 +91,7 @@ fn appends_all_items_or_none() {
 }
 
 #[test]
-fn appends_inline_text_after_its_size() {
+fn appends_inline_text_with_length_prefix() {
     for length in [0, 1, 7, 8, 9, 22, 23, 24, 40] {
         let text = "kafka".chars().cycle().take(length).collect::<String>();
         let mut buf = with_capacity(40);
@@ -111,7 +111,7 @@ fn appends_inline_text_after_its_size() {
 }
 
 #[test]
-fn changes_its_content_in_place() {
+fn supports_in_place_edit_truncate_and_take() {
     let mut buf = Buffer::from(b"kafka".to_vec());
     buf[0] = b'K';
     buf.truncate(9);
@@ -125,7 +125,7 @@ fn changes_its_content_in_place() {
 }
 
 #[test]
-fn a_vector_is_lent_and_comes_back() {
+fn lend_keeps_appended_bytes_only_on_success() {
     let mut vec = b"so far".to_vec();
     let grow = |mut buf: Buffer| {
         buf.with_vec(|vec| vec.reserve(100));
@@ -147,7 +147,7 @@ fn a_vector_is_lent_and_comes_back() {
 }
 
 #[test]
-fn a_vector_whose_lender_panics_is_empty() {
+fn lend_leaves_vec_empty_if_closure_panics() {
     let mut vec = b"so far".to_vec();
     let panicked = catch_unwind(AssertUnwindSafe(|| {
         lend(&mut vec, |buf| -> (Buffer, Result<(), ()>) {

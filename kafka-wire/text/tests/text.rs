@@ -28,7 +28,7 @@ fn texts() -> Vec<String> {
 }
 
 #[test]
-fn texts_come_back() {
+fn text_round_trips_through_str_and_string() {
     for text in texts() {
         let made = Text::from(text.as_str());
         assert_eq!(made.as_str(), text);
@@ -72,7 +72,7 @@ fn long_text_is_shared_and_short_text_is_not() {
 }
 
 #[test]
-fn texts_go_between_threads() {
+fn text_can_be_sent_and_cloned_across_threads() {
     for text in ["short".to_owned(), "long".repeat(20)] {
         let made = Text::from(text.as_str());
         std::thread::scope(|scope| {
@@ -86,7 +86,7 @@ fn texts_go_between_threads() {
 }
 
 #[test]
-fn ascii_before_other_bytes_is_found() {
+fn ascii_prefix_ignores_trailing_bytes() {
     for text in texts() {
         let behind: &[usize] = if cfg!(miri) { &[0, 24] } else { &[0, 1, 8, 23, 24, 60] };
         for &behind in behind {
@@ -122,7 +122,7 @@ fn text_must_be_utf8() {
 }
 
 #[test]
-fn a_length_beyond_the_bytes_is_none() {
+fn ascii_prefix_rejects_out_of_range_length() {
     for length in [24, 25, 48, 49, usize::MAX] {
         assert_eq!(Text::from_ascii_prefix(&[b'a'; 23], length), None);
         assert_eq!(ascii_prefix(&[b'a'; 23], length), None);
@@ -131,7 +131,7 @@ fn a_length_beyond_the_bytes_is_none() {
 }
 
 #[test]
-fn every_byte_of_a_prefix_counts() {
+fn ascii_prefix_rejects_non_ascii_byte_at_any_position() {
     for length in 0..24 {
         for bad in 0..24 {
             let mut bytes = [b'a'; 24];
@@ -143,7 +143,7 @@ fn every_byte_of_a_prefix_counts() {
 }
 
 #[test]
-fn every_byte_of_a_long_text_counts() {
+fn ascii_rejects_non_ascii_byte_anywhere_in_long_text() {
     for length in [15, 16, 17, 31, 32, 33, 63, 64, 65] {
         assert!(ascii(&vec![0x7f; length]).is_some());
         for bad in 0..length {

@@ -47,7 +47,7 @@ fn modules_without_error(path: &Path) -> Vec<String> {
 
 /// Each case of `ui_rustc` has a file of its own, because rustc's earlier errors hide later ones.
 #[test]
-fn rustc_reports_it_at_the_field() {
+fn rustc_errors_match_expected_stderr() {
     if is_pinned_compiler() {
         let cases = TestCases::new();
         cases.compile_fail("ui_rustc/*.rs");
@@ -71,7 +71,7 @@ fn is_pinned_compiler() -> bool {
 }
 
 #[test]
-fn the_page_shows_the_example() {
+fn compile_fail_guide_quotes_example_files_verbatim() {
     let page = include_str!("../../../docs/compile-fail-tests.md");
     // Without the default feature `messages`, `wrong_response.rs` would fail on its imports instead.
     assert!(page.contains("\ncargo add kafka-wire --path ../CHECKOUT/kafka-wire\n"));

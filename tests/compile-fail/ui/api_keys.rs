@@ -1,7 +1,7 @@
 //! The API key of a message.
 #![allow(nonstandard_style, unused)]
 
-mod api_key_by_its_name {
+mod api_key_as_name_instead_of_number {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -51,7 +51,7 @@ mod api_key_in_quotes {
     }
 }
 
-mod api_key_is_no_number {
+mod api_key_is_not_a_number {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -127,7 +127,7 @@ mod no_api_key {
     }
 }
 
-mod number_of_data {
+mod data_kind_with_numeric_argument {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]

@@ -1,7 +1,7 @@
 //! Attributes that are malformed.
 #![allow(nonstandard_style, unused)]
 
-mod another_sign_behind_a_key {
+mod wrong_punctuation_after_attribute {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -16,7 +16,7 @@ mod another_sign_behind_a_key {
     }
 }
 
-mod comma_too_many {
+mod extra_comma {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -37,7 +37,7 @@ mod crate_in_quotes {
     }
 }
 
-mod example_of_a_value {
+mod missing_or_malformed_values {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -81,7 +81,7 @@ mod flag_with_a_value {
     }
 }
 
-mod given_twice {
+mod duplicate_attribute {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -93,7 +93,7 @@ mod given_twice {
     }
 }
 
-mod key_and_value_without_a_sign {
+mod missing_equals_sign {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -127,7 +127,7 @@ mod kind_with_a_value {
     pub struct PingRequest {}
 }
 
-mod list_of_a_goal {
+mod malformed_optimize_for {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -160,7 +160,7 @@ mod no_comma {
     }
 }
 
-mod no_key {
+mod value_without_attribute_name {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -171,7 +171,7 @@ mod no_key {
     }
 }
 
-mod no_list {
+mod kafka_attribute_without_parentheses {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -197,7 +197,7 @@ mod no_value {
     }
 }
 
-mod nothing_behind_the_equals_sign {
+mod missing_value_after_equals_sign {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -208,7 +208,7 @@ mod nothing_behind_the_equals_sign {
     }
 }
 
-mod nothing_between_items {
+mod missing_equals_signs_and_commas {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -224,7 +224,7 @@ mod nothing_between_items {
     }
 }
 
-mod semicolons_between_keys {
+mod semicolons_between_attributes {
     use kafka_wire::KafkaMessage;
 
     #[derive(Debug, KafkaMessage)]
@@ -235,7 +235,7 @@ mod semicolons_between_keys {
     }
 }
 
-mod value_in_brackets {
+mod value_in_parentheses {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -246,7 +246,7 @@ mod value_in_brackets {
     }
 }
 
-mod value_left_out_before_a_key {
+mod missing_value_before_next_attribute {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -268,7 +268,7 @@ mod value_left_out_before_a_key {
     }
 }
 
-mod values_without_keys {
+mod positional_values {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]

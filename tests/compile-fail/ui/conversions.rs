@@ -17,7 +17,7 @@ mod optional_with_a_value {
     }
 }
 
-mod options_without_the_key {
+mod option_without_optional_attribute {
     #[derive(kafka_wire::KafkaMessage)]
     pub struct Position {
         pub epoch: Option<i32>,
@@ -39,7 +39,7 @@ mod null_in_an_optional_field {
     }
 }
 
-mod on_a_struct {
+mod conversion_attributes_on_struct {
     #[derive(kafka_wire::KafkaMessage)]
     #[kafka(optional, with = kafka_wire::Millis)]
     pub struct Position {
@@ -47,7 +47,7 @@ mod on_a_struct {
     }
 }
 
-mod adapter_that_is_not_named {
+mod missing_or_quoted_adapter {
     use std::time::Duration;
 
     #[derive(kafka_wire::KafkaMessage)]
@@ -75,7 +75,7 @@ mod none_without_an_option {
     }
 }
 
-mod none_beside_other_keys {
+mod none_with_conflicting_attributes {
     #[derive(kafka_wire::KafkaMessage)]
     pub struct Position {
         #[kafka(none = -1, default = 0)]
@@ -109,7 +109,7 @@ mod none_with_a_wrong_value {
     }
 }
 
-mod uuid_in_an_option {
+mod option_of_uuid_without_none_attribute {
     #[derive(kafka_wire::KafkaMessage)]
     pub struct Position {
         pub id: Option<uuid::Uuid>,
@@ -128,7 +128,7 @@ mod null_as_empty_on_a_wrong_type {
     }
 }
 
-mod skip_beside_other_keys {
+mod skip_with_value_or_other_attributes {
     #[derive(kafka_wire::KafkaMessage)]
     pub struct Position {
         #[kafka(skip, versions = "1+")]
@@ -140,7 +140,7 @@ mod skip_beside_other_keys {
     }
 }
 
-mod code_as_a_default {
+mod expression_as_default {
     #[derive(kafka_wire::KafkaMessage)]
     pub struct Position {
         #[kafka(with = kafka_wire::Millis, default = std::time::Duration::from_secs(30))]

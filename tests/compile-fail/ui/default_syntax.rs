@@ -1,7 +1,7 @@
 //! Defaults in another notation.
 #![allow(nonstandard_style, unused)]
 
-mod arithmetic {
+mod arithmetic_expression {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -15,7 +15,7 @@ mod arithmetic {
     }
 }
 
-mod as_a_flag {
+mod default_without_value {
     use kafka_wire::{KafkaMessage, KafkaString};
 
     #[derive(Debug, KafkaMessage)]
@@ -25,7 +25,7 @@ mod as_a_flag {
     }
 }
 
-mod as_rust_writes_it {
+mod unsupported_rust_value_syntax {
     use bytes::Bytes;
     use kafka_wire::{KafkaMessage, KafkaString};
 
@@ -44,7 +44,7 @@ mod as_rust_writes_it {
     }
 }
 
-mod code {
+mod expression_instead_of_literal {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -62,7 +62,7 @@ mod code {
     }
 }
 
-mod empty_number {
+mod empty_default_on_integer {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -72,7 +72,7 @@ mod empty_number {
     }
 }
 
-mod from_a_macro {
+mod out_of_range_literal_from_macro {
     use kafka_wire::KafkaMessage;
 
     macro_rules! row {
@@ -88,7 +88,7 @@ mod from_a_macro {
     row!(Row, 300);
 }
 
-mod in_some {
+mod default_wrapped_in_some {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -107,7 +107,7 @@ mod in_some {
     }
 }
 
-mod rusts_words {
+mod rust_spelling_of_null_or_empty {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -123,7 +123,7 @@ mod rusts_words {
     }
 }
 
-mod with_a_capital_prefix {
+mod uppercase_radix_prefix {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -170,7 +170,7 @@ mod with_a_plus_sign {
     }
 }
 
-mod with_a_sign_before_0x {
+mod negative_hex_literal {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -180,7 +180,7 @@ mod with_a_sign_before_0x {
     }
 }
 
-mod with_a_suffix {
+mod literal_with_type_suffix {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]

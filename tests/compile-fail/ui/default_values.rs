@@ -14,7 +14,7 @@ mod null_in_quotes {
     }
 }
 
-mod null_in_quotes_of_an_array {
+mod quoted_null_on_array_or_bytes {
     use bytes::Bytes;
     use kafka_wire::{KafkaMessage, KafkaString};
 
@@ -29,7 +29,7 @@ mod null_in_quotes_of_an_array {
     }
 }
 
-mod null_in_quotes_where_null_is_not_always_legal {
+mod quoted_null_on_partly_nullable_field {
     use kafka_wire::KafkaMessage;
 
     #[derive(Debug, KafkaMessage)]
@@ -40,7 +40,7 @@ mod null_in_quotes_where_null_is_not_always_legal {
     }
 }
 
-mod null_of_a_wrong_type {
+mod null_default_on_unsupported_type {
     use std::collections::HashSet;
 
     use kafka_wire::KafkaMessage;
@@ -60,7 +60,7 @@ mod null_of_a_wrong_type {
     }
 }
 
-mod null_where_it_is_not_always_legal {
+mod misspelled_null_on_partly_nullable_field {
     use kafka_wire::{KafkaMessage, KafkaString};
 
     #[derive(KafkaMessage)]
@@ -97,7 +97,7 @@ mod null_where_it_is_not_always_legal {
     }
 }
 
-mod of_a_bool {
+mod invalid_bool_default {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -113,7 +113,7 @@ mod of_a_bool {
     }
 }
 
-mod of_a_box_of_text {
+mod default_on_boxed_str_or_integer {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -125,7 +125,7 @@ mod of_a_box_of_text {
     }
 }
 
-mod of_a_float64 {
+mod invalid_float64_default {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -143,7 +143,7 @@ mod of_a_float64 {
     }
 }
 
-mod of_a_string {
+mod invalid_string_default {
     use kafka_wire::{KafkaMessage, KafkaString};
 
     #[derive(KafkaMessage)]
@@ -157,7 +157,7 @@ mod of_a_string {
     }
 }
 
-mod of_a_uint16 {
+mod uint16_default_out_of_range {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -169,7 +169,7 @@ mod of_a_uint16 {
     }
 }
 
-mod of_a_uint32 {
+mod uint32_default_out_of_range {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -181,7 +181,7 @@ mod of_a_uint32 {
     }
 }
 
-mod of_a_uuid {
+mod invalid_uuid_default {
     use kafka_wire::KafkaMessage;
     use uuid::Uuid;
 
@@ -200,7 +200,7 @@ mod of_a_uuid {
     }
 }
 
-mod of_an_array {
+mod invalid_array_default {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -214,7 +214,7 @@ mod of_an_array {
     }
 }
 
-mod of_an_int16 {
+mod int16_default_out_of_range {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -226,7 +226,7 @@ mod of_an_int16 {
     }
 }
 
-mod of_an_int32 {
+mod invalid_int32_default {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -244,7 +244,7 @@ mod of_an_int32 {
     }
 }
 
-mod of_an_int64 {
+mod int64_default_out_of_range {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -256,7 +256,7 @@ mod of_an_int64 {
     }
 }
 
-mod of_an_int8 {
+mod int8_default_out_of_range {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -270,7 +270,7 @@ mod of_an_int8 {
     }
 }
 
-mod of_an_integer_that_kafka_lacks {
+mod default_on_unsupported_integer_type {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -284,7 +284,7 @@ mod of_an_integer_that_kafka_lacks {
     }
 }
 
-mod of_bytes {
+mod invalid_bytes_default {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -298,7 +298,7 @@ mod of_bytes {
     }
 }
 
-mod of_code_for_a_type_of_ones_own {
+mod expression_default_on_custom_or_built_in_type {
     use kafka_wire::{ErrorCode, KafkaMessage, KafkaString};
 
     #[derive(KafkaMessage)]
@@ -349,7 +349,7 @@ mod of_code_for_a_type_of_ones_own {
     }
 }
 
-mod of_records {
+mod invalid_records_default {
     use kafka_wire::{KafkaMessage, Records};
 
     #[derive(KafkaMessage)]

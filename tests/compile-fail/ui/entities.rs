@@ -1,7 +1,7 @@
 //! Entity types.
 #![allow(nonstandard_style, unused)]
 
-mod of_the_other_part {
+mod name_and_id_or_host_and_port_mixed_up {
     use kafka_wire::{KafkaMessage, KafkaString};
     use uuid::Uuid;
 
@@ -31,7 +31,7 @@ mod of_the_other_part {
     }
 }
 
-mod entity_by_another_name {
+mod inexact_entity_name {
     use kafka_wire::{KafkaMessage, KafkaString};
     use uuid::Uuid;
 
@@ -54,7 +54,7 @@ mod entity_by_another_name {
     }
 }
 
-mod entity_in_another_case {
+mod entity_in_snake_case_or_parentheses {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -66,7 +66,7 @@ mod entity_in_another_case {
     }
 }
 
-mod entity_of_a_lazy_array {
+mod entity_mismatches_lazy_array_element {
     use kafka_wire::{KafkaMessage, LazyArray};
 
     #[derive(KafkaMessage)]
@@ -76,7 +76,7 @@ mod entity_of_a_lazy_array {
     }
 }
 
-mod entity_of_an_array {
+mod entity_mismatches_array_element {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -89,7 +89,7 @@ mod entity_of_an_array {
     }
 }
 
-mod entity_of_another_type {
+mod entity_mismatches_field_type {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -110,7 +110,7 @@ mod entity_of_another_type {
     }
 }
 
-mod integer_of_an_entity {
+mod entity_on_unsupported_integer_type {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]

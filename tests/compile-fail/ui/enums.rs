@@ -1,7 +1,7 @@
 //! Enums over an integer.
 #![allow(nonstandard_style, unused)]
 
-mod default_marked_as_in_std {
+mod std_default_attribute_on_variant {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -15,7 +15,7 @@ mod default_marked_as_in_std {
     }
 }
 
-mod default_marked_outside_of_an_enum {
+mod misplaced_std_default_attribute {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -71,7 +71,7 @@ mod default_variant_that_is_not_0 {
     }
 }
 
-mod enum_of_another_integer {
+mod unsupported_repr {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -97,7 +97,7 @@ mod enum_of_strings {
     }
 }
 
-mod enum_of_unsigned_bytes {
+mod repr_u8_with_discriminants_above_127 {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -111,7 +111,7 @@ mod enum_of_unsigned_bytes {
     }
 }
 
-mod enum_of_values {
+mod enum_with_tuple_variants {
     use kafka_wire::{KafkaMessage, KafkaString};
 
     #[derive(Debug, KafkaMessage)]
@@ -121,7 +121,7 @@ mod enum_of_values {
     }
 }
 
-mod enum_wider_than_its_integer {
+mod repr_u8_above_127_without_fallback {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -132,7 +132,7 @@ mod enum_wider_than_its_integer {
     }
 }
 
-mod enum_with_parameters {
+mod generic_enum {
     use std::marker::PhantomData;
 
     use kafka_wire::KafkaMessage;
@@ -199,7 +199,7 @@ mod enum_without_repr {
     }
 }
 
-mod enum_without_the_repr_of_its_fallback {
+mod missing_repr_with_i32_fallback {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -210,7 +210,7 @@ mod enum_without_the_repr_of_its_fallback {
     }
 }
 
-mod fallback_before_uncounted_variants {
+mod fallback_before_implicit_discriminants {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -223,7 +223,7 @@ mod fallback_before_uncounted_variants {
     }
 }
 
-mod fallback_of_another_type {
+mod fallback_type_differs_from_repr {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -255,7 +255,7 @@ mod fallback_that_borrows {
     }
 }
 
-mod fallback_that_holds_nothing {
+mod unit_fallback_with_discriminant {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -276,7 +276,7 @@ mod fallback_that_holds_nothing {
     }
 }
 
-mod fallback_with_a_number_and_no_value {
+mod fallback_with_discriminant_instead_of_field {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -297,7 +297,7 @@ mod fallback_with_a_number_and_no_value {
     }
 }
 
-mod fallback_with_a_number_of_its_own {
+mod fallback_with_explicit_discriminant {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -309,7 +309,7 @@ mod fallback_with_a_number_of_its_own {
     }
 }
 
-mod fallback_with_no_free_number_after_all {
+mod fallback_between_explicit_and_implicit_discriminants {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -323,7 +323,7 @@ mod fallback_with_no_free_number_after_all {
     }
 }
 
-mod fallback_without_a_value_before_others {
+mod unit_fallback_as_first_variant {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -336,7 +336,7 @@ mod fallback_without_a_value_before_others {
     }
 }
 
-mod fallback_without_number {
+mod fallback_without_field {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -348,7 +348,7 @@ mod fallback_without_number {
     }
 }
 
-mod misspelt_fallback_without_a_number {
+mod misspelled_fallback_on_unit_variant {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -369,7 +369,7 @@ mod misspelt_fallback_without_a_number {
     }
 }
 
-mod no_free_number_at_the_end {
+mod missing_fallback_with_next_discriminant_unavailable {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -388,7 +388,7 @@ mod no_free_number_at_the_end {
     }
 }
 
-mod numbers_that_do_not_fit {
+mod out_of_range_discriminants_in_attributes {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -415,7 +415,7 @@ mod numbers_that_do_not_fit {
     }
 }
 
-mod on_enum_with_data {
+mod enum_with_struct_variants {
     use kafka_wire::{KafkaMessage, KafkaString};
 
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
@@ -425,7 +425,7 @@ mod on_enum_with_data {
     }
 }
 
-mod second_fallback_of_another_form {
+mod two_malformed_fallbacks {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -439,7 +439,7 @@ mod second_fallback_of_another_form {
     }
 }
 
-mod union_of_numbers {
+mod enum_used_as_union {
     use kafka_wire::{KafkaMessage, KafkaString};
 
     #[derive(KafkaMessage)]
@@ -463,7 +463,7 @@ mod union_of_numbers {
     }
 }
 
-mod unmarked_fallback_of_another_type {
+mod unmarked_fallback_with_wrong_type {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -480,7 +480,7 @@ mod unmarked_fallback_of_another_type {
     }
 }
 
-mod variant_numbered_by_code {
+mod expression_as_discriminant {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -492,7 +492,7 @@ mod variant_numbered_by_code {
     }
 }
 
-mod variant_that_holds_a_value {
+mod non_fallback_variant_with_fields {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]

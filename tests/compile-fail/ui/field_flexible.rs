@@ -1,7 +1,7 @@
 //! The flexible versions of a field.
 #![allow(nonstandard_style, unused)]
 
-mod flexible_beyond_the_message {
+mod field_flexible_where_message_is_not {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -14,7 +14,7 @@ mod flexible_beyond_the_message {
     }
 }
 
-mod flexible_of_a_number {
+mod flexible_on_integer_array_or_records {
     use kafka_wire::{KafkaMessage, Records};
 
     #[derive(KafkaMessage)]
@@ -28,7 +28,7 @@ mod flexible_of_a_number {
     }
 }
 
-mod flexible_of_an_array {
+mod flexible_on_array {
     use kafka_wire::KafkaMessage;
 
     type Byte = u8;

@@ -37,7 +37,7 @@ mod array_of_records {
     }
 }
 
-mod borrowed_of_an_owned_type {
+mod reference_or_cow_of_owned_type {
     use std::borrow::Cow;
 
     use bytes::Bytes;
@@ -81,7 +81,7 @@ mod fixed_array {
     }
 }
 
-mod float {
+mod unsupported_f32 {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -90,7 +90,7 @@ mod float {
     }
 }
 
-mod function {
+mod function_or_raw_pointer {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -110,7 +110,7 @@ mod int_array_of_bytes {
     }
 }
 
-mod int_array_of_no_integers {
+mod int_array_of_non_integers {
     use kafka_wire::{IntArray, KafkaMessage};
 
     #[derive(KafkaMessage)]
@@ -128,7 +128,7 @@ mod int_array_of_no_integers {
     }
 }
 
-mod integer {
+mod unsupported_integer_types {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -152,7 +152,7 @@ mod lazy_array_of_bytes {
     }
 }
 
-mod map {
+mod unsupported_map_types {
     use std::collections::HashMap;
 
     use kafka_wire::KafkaMessage;
@@ -164,7 +164,7 @@ mod map {
     }
 }
 
-mod of_the_standard_library {
+mod unsupported_std_types {
     use std::net::IpAddr;
     use std::num::{NonZero, NonZeroI64, Wrapping};
     use std::path::PathBuf;
@@ -215,7 +215,7 @@ mod phantom_data {
     pub struct Id<T>(PhantomData<T>);
 }
 
-mod reference {
+mod unsupported_references {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -241,7 +241,7 @@ mod reference_to_a_reference {
     }
 }
 
-mod set {
+mod unsupported_set_or_deque {
     use std::collections::{HashSet, VecDeque};
 
     use kafka_wire::KafkaMessage;
@@ -253,7 +253,7 @@ mod set {
     }
 }
 
-mod shared {
+mod unsupported_arc_mutex_or_phantom_data {
     use std::sync::Arc;
 
     use kafka_wire::KafkaMessage;
@@ -266,7 +266,7 @@ mod shared {
     }
 }
 
-mod shared_text {
+mod arc_of_str_or_bytes {
     use kafka_wire::KafkaMessage;
     use std::sync::Arc;
 
@@ -317,7 +317,7 @@ mod static_lifetime {
     }
 }
 
-mod text {
+mod unsupported_char_or_boxed_str {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -327,7 +327,7 @@ mod text {
     }
 }
 
-mod tuple {
+mod unsupported_tuples {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -339,7 +339,7 @@ mod tuple {
     }
 }
 
-mod u8_in_an_array_behind_a_path {
+mod u8_in_path_qualified_lazy_array {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -348,7 +348,7 @@ mod u8_in_an_array_behind_a_path {
     }
 }
 
-mod uuid_meant_as_an_own_type {
+mod custom_type_named_uuid {
     use kafka_wire::KafkaMessage;
     use uuid::Uuid;
 
@@ -362,7 +362,7 @@ mod uuid_meant_as_an_own_type {
     }
 }
 
-mod without_size {
+mod unsized_types {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]

@@ -1,7 +1,7 @@
 //! Header versions.
 #![allow(nonstandard_style, unused)]
 
-mod header_versions_above_the_valid_ones {
+mod range_starts_above_valid_versions {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::EndQuorumEpochResponse;
 
@@ -13,7 +13,7 @@ mod header_versions_above_the_valid_ones {
     }
 }
 
-mod header_versions_after_version_0 {
+mod first_range_starts_after_version_0 {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::EndQuorumEpochResponse;
 
@@ -25,7 +25,7 @@ mod header_versions_after_version_0 {
     }
 }
 
-mod header_versions_in_another_order {
+mod ranges_out_of_order {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -36,7 +36,7 @@ mod header_versions_in_another_order {
     }
 }
 
-mod header_versions_keep_their_numbers {
+mod suggestions_do_not_change_header_versions {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::EndQuorumEpochResponse;
 
@@ -106,7 +106,7 @@ mod header_versions_keep_their_numbers {
     pub struct FallingRequest {}
 }
 
-mod header_versions_not_flexible {
+mod flexible_version_with_non_flexible_header {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::EndQuorumEpochResponse;
 
@@ -118,7 +118,7 @@ mod header_versions_not_flexible {
     }
 }
 
-mod header_versions_of_api_versions {
+mod api_versions_response_with_nonzero_header_version {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -128,7 +128,7 @@ mod header_versions_of_api_versions {
     }
 }
 
-mod header_versions_of_data {
+mod header_versions_on_data_message {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -138,7 +138,7 @@ mod header_versions_of_data {
     }
 }
 
-mod header_versions_of_no_header {
+mod nonexistent_header_version {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::EndQuorumEpochResponse;
 
@@ -150,7 +150,7 @@ mod header_versions_of_no_header {
     }
 }
 
-mod header_versions_of_one_flexible_to_come {
+mod range_for_future_flexible_version {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -166,7 +166,7 @@ mod header_versions_of_one_flexible_to_come {
     }
 }
 
-mod header_versions_of_the_other_side {
+mod request_and_response_header_versions_swapped {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -180,7 +180,7 @@ mod header_versions_of_the_other_side {
     pub struct PingResponse;
 }
 
-mod header_versions_that_fall {
+mod decreasing_header_versions {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::EndQuorumEpochResponse;
 
@@ -204,7 +204,7 @@ mod header_versions_with_a_gap {
     }
 }
 
-mod header_versions_with_an_end {
+mod last_range_not_open_ended {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::EndQuorumEpochResponse;
 

@@ -22,7 +22,7 @@ mod json_keys_in_quotes {
     }
 }
 
-mod json_keys_of_a_request {
+mod request_schema_pasted_as_attributes {
     use kafka_wire::{KafkaMessage, KafkaString};
 
     #[derive(KafkaMessage)]
@@ -67,7 +67,7 @@ mod json_keys_of_a_request {
     }
 }
 
-mod key_of_kafkas_json {
+mod json_key_as_attribute_name {
     use kafka_wire::{KafkaMessage, KafkaString};
 
     #[derive(KafkaMessage)]
@@ -82,7 +82,7 @@ mod key_of_kafkas_json {
     }
 }
 
-mod kind_and_name_of_kafkas_json {
+mod json_type_key_and_name_without_request_suffix {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]

@@ -1,7 +1,7 @@
 //! The kind of a message, and keys that depend on it.
 #![allow(nonstandard_style, unused)]
 
-mod as_an_enum {
+mod message_kind_on_enum {
     use kafka_wire::{KafkaMessage, KafkaString};
 
     #[derive(KafkaMessage)]
@@ -27,7 +27,7 @@ mod as_an_enum {
     }
 }
 
-mod keys_of_a_message_in_a_nested_struct {
+mod message_attributes_on_nested_struct {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -37,7 +37,7 @@ mod keys_of_a_message_in_a_nested_struct {
     }
 }
 
-mod kind_alone {
+mod request_without_required_attributes {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -81,7 +81,7 @@ mod kind_in_the_plural {
     pub struct Envelope;
 }
 
-mod kind_that_cannot_have_the_keys {
+mod kind_conflicts_with_other_attributes {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -115,7 +115,7 @@ mod latest_version_unstable_on_data {
     }
 }
 
-mod map_key_at_the_top {
+mod map_key_on_top_level_field {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -137,7 +137,7 @@ mod map_key_without_a_kind {
     }
 }
 
-mod nested_as_data {
+mod nested_struct_marked_as_data {
     use kafka_wire::{KafkaMessage, KafkaString};
 
     #[derive(KafkaMessage)]
@@ -175,7 +175,7 @@ mod no_kind {
     }
 }
 
-mod request_named_otherwise {
+mod request_name_without_request_suffix {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]

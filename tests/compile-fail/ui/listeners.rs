@@ -17,7 +17,7 @@ mod listener_twice {
     }
 }
 
-mod listeners_in_another_form {
+mod listeners_as_array_or_strings {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -39,7 +39,7 @@ mod listeners_in_another_form {
     }
 }
 
-mod listeners_of_no_server {
+mod empty_listeners {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -55,7 +55,7 @@ mod listeners_of_no_server {
     }
 }
 
-mod listeners_of_no_server_on_a_response {
+mod empty_listeners_on_response {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -65,7 +65,7 @@ mod listeners_of_no_server_on_a_response {
     }
 }
 
-mod listeners_of_old_kafka {
+mod capitalized_or_zk_broker_listener {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::VoteResponse;
 

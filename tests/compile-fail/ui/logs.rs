@@ -1,7 +1,7 @@
 //! The log of a record.
 #![allow(nonstandard_style, unused)]
 
-mod log_constant {
+mod constant_as_log_name {
     use kafka_wire::KafkaMessage;
 
     const OFFSETS_TOPIC: &str = "__consumer_offsets";
@@ -13,7 +13,7 @@ mod log_constant {
     }
 }
 
-mod log_of_a_request {
+mod log_attribute_on_request {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::EndQuorumEpochResponse;
 
@@ -25,7 +25,7 @@ mod log_of_a_request {
     }
 }
 
-mod log_that_is_no_topic {
+mod log_is_not_a_valid_topic_name {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -35,7 +35,7 @@ mod log_that_is_no_topic {
     }
 }
 
-mod log_with_other_signs {
+mod unquoted_log_with_punctuation {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]

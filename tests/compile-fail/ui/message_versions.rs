@@ -39,7 +39,7 @@ mod coordinator_key_with_two_versions {
     }
 }
 
-mod coordinator_key_without_end {
+mod coordinator_key_with_open_ended_versions {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -49,7 +49,7 @@ mod coordinator_key_without_end {
     }
 }
 
-mod flexible_beside_a_map_key {
+mod flexible_on_nested_struct_with_map_key {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -70,7 +70,7 @@ mod flexible_on_a_nested_struct {
     }
 }
 
-mod flexible_with_an_end {
+mod flexible_not_open_ended {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -110,7 +110,7 @@ mod versions_none {
     }
 }
 
-mod versions_that_others_name {
+mod missing_message_ranges_with_versioned_fields {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -138,7 +138,7 @@ mod versions_that_others_name {
     }
 }
 
-mod versions_without_end {
+mod open_ended_versions {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]

@@ -1,7 +1,7 @@
 //! Schema names.
 #![allow(nonstandard_style, unused)]
 
-mod constant {
+mod constant_as_name {
     use kafka_wire::KafkaMessage;
 
     const ROW_NAME: &str = "TableRow";
@@ -14,7 +14,7 @@ mod constant {
     }
 }
 
-mod in_capitals_of_ascii {
+mod non_ascii_name_with_ascii_uppercase {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -63,7 +63,7 @@ mod not_a_schema_name {
     }
 }
 
-mod of_a_request {
+mod invalid_request_or_response_name {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -91,7 +91,7 @@ mod of_a_request {
     }
 }
 
-mod outside_ascii {
+mod non_ascii_or_numeric_field_name {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -117,7 +117,7 @@ mod request_in_snake_case_without_response {
     }
 }
 
-mod request_inside {
+mod request_name_does_not_end_in_request {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::FetchResponse;
 
@@ -147,7 +147,7 @@ mod struct_without_capital {
     }
 }
 
-mod taken {
+mod duplicate_name {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -158,7 +158,7 @@ mod taken {
     }
 }
 
-mod taken_but_for_case {
+mod names_differ_only_in_first_letter_case {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -169,7 +169,7 @@ mod taken_but_for_case {
     }
 }
 
-mod taken_in_snake_case {
+mod names_collide_in_snake_case {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -180,7 +180,7 @@ mod taken_in_snake_case {
     }
 }
 
-mod taken_in_three_cases {
+mod duplicate_name_in_three_capitalizations {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -195,7 +195,7 @@ mod taken_in_three_cases {
     }
 }
 
-mod with_other_signs {
+mod unquoted_name_with_punctuation {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]

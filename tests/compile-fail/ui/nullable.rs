@@ -1,7 +1,7 @@
 //! Null and `Option`.
 #![allow(nonstandard_style, unused)]
 
-mod as_a_flag {
+mod nullable_without_version_range {
     use kafka_wire::{KafkaMessage, KafkaString};
 
     #[derive(Debug, KafkaMessage)]
@@ -14,7 +14,7 @@ mod as_a_flag {
     }
 }
 
-mod beside_a_wrong_type {
+mod nullable_on_unsupported_type {
     use kafka_wire::KafkaMessage;
     use std::sync::Arc;
 
@@ -34,7 +34,7 @@ mod beside_a_wrong_type {
     }
 }
 
-mod element {
+mod nullable_array_element {
     use kafka_wire::{KafkaMessage, KafkaString};
 
     #[derive(KafkaMessage)]
@@ -43,7 +43,7 @@ mod element {
     }
 }
 
-mod in_no_version {
+mod option_nullable_in_no_version {
     use kafka_wire::{KafkaMessage, KafkaString};
 
     #[derive(KafkaMessage)]
@@ -67,7 +67,7 @@ mod in_parentheses {
     }
 }
 
-mod in_some_versions_of_an_error_code {
+mod partly_nullable_error_code {
     use kafka_wire::{ErrorCode, KafkaMessage};
 
     #[derive(KafkaMessage)]
@@ -77,7 +77,7 @@ mod in_some_versions_of_an_error_code {
     }
 }
 
-mod in_the_versions_of_the_message {
+mod null_default_not_nullable_in_all_field_versions {
     use kafka_wire::{KafkaMessage, KafkaString};
 
     #[derive(KafkaMessage)]
@@ -92,7 +92,7 @@ mod in_the_versions_of_the_message {
     }
 }
 
-mod left_after_the_field_moved {
+mod nullable_range_outside_field_versions {
     use kafka_wire::{KafkaMessage, KafkaString};
 
     #[derive(KafkaMessage)]
@@ -105,7 +105,7 @@ mod left_after_the_field_moved {
     }
 }
 
-mod none_not_legal_in_all_versions {
+mod implicit_null_default_on_partly_nullable_field {
     use kafka_wire::{KafkaMessage, KafkaString};
 
     #[derive(KafkaMessage)]
@@ -134,7 +134,7 @@ mod null_default_of_an_option_of_a_number {
     }
 }
 
-mod null_not_legal_in_all_versions {
+mod null_default_on_partly_nullable_field {
     use kafka_wire::{KafkaMessage, KafkaString};
 
     #[derive(KafkaMessage)]
@@ -178,7 +178,7 @@ mod null_without_option_in_some_versions {
     }
 }
 
-mod number {
+mod nullable_on_integer {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -230,7 +230,7 @@ mod option_of_a_number {
     }
 }
 
-mod option_of_another_number {
+mod option_of_unsupported_integer {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]

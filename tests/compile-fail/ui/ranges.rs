@@ -1,7 +1,7 @@
 //! Version ranges.
 #![allow(nonstandard_style, unused)]
 
-mod backwards {
+mod start_greater_than_end {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -12,7 +12,7 @@ mod backwards {
     }
 }
 
-mod below {
+mod upper_bound_only {
     use kafka_wire::KafkaMessage;
 
     #[derive(Debug, KafkaMessage)]
@@ -29,7 +29,7 @@ mod below {
     }
 }
 
-mod capitals {
+mod uppercase_none {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -40,7 +40,7 @@ mod capitals {
     }
 }
 
-mod closed_where_no_end_is_legal {
+mod malformed_closed_range_where_open_ended_required {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -53,7 +53,7 @@ mod closed_where_no_end_is_legal {
     }
 }
 
-mod digits_of_another_script {
+mod non_ascii_digits {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -75,7 +75,7 @@ mod empty {
     }
 }
 
-mod first_too_large {
+mod start_too_large {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -137,7 +137,7 @@ mod no_end {
     }
 }
 
-mod no_range_for_each_key {
+mod malformed_range_in_each_attribute {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -182,7 +182,7 @@ mod none_without_quotes {
     }
 }
 
-mod number_where_no_end_is_legal {
+mod number_where_open_ended_range_required {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -258,7 +258,7 @@ mod two_ranges {
     }
 }
 
-mod with_a_v {
+mod version_with_v_prefix {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -286,7 +286,7 @@ mod without_quotes {
     }
 }
 
-mod words {
+mod word_instead_of_range {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]

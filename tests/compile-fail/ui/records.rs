@@ -1,7 +1,7 @@
 //! Enums of records.
 #![allow(nonstandard_style, unused)]
 
-mod everything_at_once {
+mod many_errors_in_one_enum {
     use bytes::Bytes;
     use kafka_wire::KafkaMessage;
     use kafka_wire::logs::LogRecords;
@@ -28,7 +28,7 @@ mod everything_at_once {
     }
 }
 
-mod fallback_from_another_module {
+mod wrong_path_qualified_fallback_type {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -48,7 +48,7 @@ mod fallback_from_another_module {
     }
 }
 
-mod fallback_of_another_type {
+mod wrong_fallback_type {
     use kafka_wire::KafkaMessage;
     #[allow(unused_imports)]
     use kafka_wire::coordinator_record::CoordinatorRecord;
@@ -63,7 +63,7 @@ mod fallback_of_another_type {
     }
 }
 
-mod fallback_of_the_other_form {
+mod metadata_and_coordinator_fallbacks_swapped {
     use kafka_wire::KafkaMessage;
     #[allow(unused_imports)]
     use kafka_wire::coordinator_record::CoordinatorRecord;
@@ -103,7 +103,7 @@ mod fallback_on_a_record {
     }
 }
 
-mod key_and_value_with_names {
+mod key_and_value_as_named_fields {
     use kafka_wire::messages::{
         GroupMetadataKey, GroupMetadataValue, OffsetCommitKey, OffsetCommitValue,
     };
@@ -128,7 +128,7 @@ mod no_variant {
     pub enum Record {}
 }
 
-mod on_a_struct {
+mod records_attribute_on_struct {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -138,7 +138,7 @@ mod on_a_struct {
     }
 }
 
-mod one_pair_beside_values {
+mod key_value_variant_among_metadata_variants {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::{
         FeatureLevelRecord, GroupMetadataKey, GroupMetadataValue, TopicRecord,
@@ -166,7 +166,7 @@ mod option_behind_an_alias {
     }
 }
 
-mod pairs_without_the_key {
+mod key_value_variants_without_records_attribute {
     use kafka_wire::KafkaMessage;
     use kafka_wire::coordinator_record::CoordinatorRecord;
     use kafka_wire::messages::{OffsetCommitKey, OffsetCommitValue};
@@ -179,7 +179,7 @@ mod pairs_without_the_key {
     }
 }
 
-mod record_of_a_wrong_log {
+mod record_with_invalid_log_name {
     use kafka_wire::metadata_record::MetadataRecord;
     use kafka_wire::KafkaMessage;
     use uuid::Uuid;
@@ -232,7 +232,7 @@ mod record_of_kind_data {
     }
 }
 
-mod record_without_fallback {
+mod catch_all_variant_without_fallback_attribute {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::TopicRecord;
     use kafka_wire::metadata_record::MetadataRecord;
@@ -245,7 +245,7 @@ mod record_without_fallback {
     }
 }
 
-mod records_without_a_number {
+mod records_without_api_key {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -268,7 +268,7 @@ mod records_without_a_number {
     }
 }
 
-mod requests_meant_as_records {
+mod extra_requests_attribute_on_records_enum {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::TopicRecord;
 
@@ -279,7 +279,7 @@ mod requests_meant_as_records {
     }
 }
 
-mod requests_too {
+mod extra_records_attribute_on_requests_enum {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::EndQuorumEpochRequest;
 
@@ -290,7 +290,7 @@ mod requests_too {
     }
 }
 
-mod second_fallback_of_another_type {
+mod two_malformed_fallbacks {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::TopicRecord;
     #[allow(unused_imports)]
@@ -307,7 +307,7 @@ mod second_fallback_of_another_type {
     }
 }
 
-mod shared_message {
+mod record_in_arc_or_cow {
     use std::borrow::Cow;
     use std::sync::Arc;
 
@@ -346,7 +346,7 @@ mod two_fallbacks {
     }
 }
 
-mod two_forms {
+mod metadata_and_coordinator_records_mixed {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::{GroupMetadataKey, GroupMetadataValue, TopicRecord};
 
@@ -358,7 +358,7 @@ mod two_forms {
     }
 }
 
-mod unit_for_all_others {
+mod unit_variant_as_catch_all {
     #[allow(unused_imports)]
     use kafka_wire::metadata_record::MetadataRecord;
     #[allow(unused_imports)]
@@ -406,7 +406,7 @@ mod value_that_is_not_optional {
     }
 }
 
-mod values_beside_a_fallback_of_pairs {
+mod metadata_variants_with_coordinator_fallback {
     use kafka_wire::KafkaMessage;
     #[allow(unused_imports)]
     use kafka_wire::coordinator_record::CoordinatorRecord;
@@ -433,7 +433,7 @@ mod values_beside_a_fallback_of_pairs {
     }
 }
 
-mod version_beside_the_record {
+mod variant_with_extra_version_field {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::{PartitionRecord, TopicRecord};
 

@@ -11,7 +11,7 @@ mod borrowed_request {
     }
 }
 
-mod copied_on_write_request {
+mod request_in_cow {
     use std::borrow::Cow;
 
     use kafka_wire::KafkaMessage;
@@ -42,7 +42,7 @@ mod enum_of_responses {
     }
 }
 
-mod everything_at_once {
+mod many_errors_in_one_enum {
     use bytes::Bytes;
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::EndQuorumEpochRequest;
@@ -70,7 +70,7 @@ mod everything_at_once {
     }
 }
 
-mod fallback_alone {
+mod fallback_without_field {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::EndQuorumEpochRequest;
     #[derive(KafkaMessage)]
@@ -82,7 +82,7 @@ mod fallback_alone {
     }
 }
 
-mod fallback_of_another_type {
+mod wrong_fallback_type {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::EndQuorumEpochRequest;
     use bytes::Bytes;
@@ -135,7 +135,7 @@ mod fallback_that_borrows {
     }
 }
 
-mod fallback_with_a_path {
+mod malformed_fallback_with_path_qualified_type {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::FetchRequest;
 
@@ -172,7 +172,7 @@ mod fallback_with_a_path {
     }
 }
 
-mod fallback_without_its_key {
+mod integer_catch_all_without_fallback_attribute {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::FetchRequest;
 
@@ -184,7 +184,7 @@ mod fallback_without_its_key {
     }
 }
 
-mod frame_without_fallback {
+mod frame_variant_without_fallback_attribute {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::EndQuorumEpochRequest;
     use kafka_wire::frame::RequestFrame;
@@ -197,7 +197,7 @@ mod frame_without_fallback {
     }
 }
 
-mod header_beside_the_request {
+mod variant_with_extra_header_field {
     use kafka_wire::messages::{FetchRequest, HeartbeatRequest};
     use kafka_wire::{KafkaMessage, RequestHeader};
 
@@ -209,7 +209,7 @@ mod header_beside_the_request {
     }
 }
 
-mod key_on_a_variant {
+mod invalid_attributes_on_variant {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::EndQuorumEpochRequest;
     #[derive(KafkaMessage)]
@@ -220,7 +220,7 @@ mod key_on_a_variant {
     }
 }
 
-mod key_with_a_value {
+mod requests_attribute_with_value {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::EndQuorumEpochRequest;
     #[derive(KafkaMessage)]
@@ -230,7 +230,7 @@ mod key_with_a_value {
     }
 }
 
-mod kind_instead_of_the_key {
+mod request_instead_of_requests_attribute {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::EndQuorumEpochRequest;
     #[derive(KafkaMessage)]
@@ -240,7 +240,7 @@ mod kind_instead_of_the_key {
     }
 }
 
-mod misspelt_key {
+mod misspelled_requests_attribute {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::EndQuorumEpochRequest;
     #[derive(KafkaMessage)]
@@ -268,7 +268,7 @@ mod no_variant {
     pub enum Request {}
 }
 
-mod number {
+mod integer_instead_of_request {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::EndQuorumEpochRequest;
     #[derive(KafkaMessage)]
@@ -279,7 +279,7 @@ mod number {
     }
 }
 
-mod numbers_alone {
+mod only_unit_variants_with_discriminants {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::{FetchRequest, HeartbeatRequest};
 
@@ -292,7 +292,7 @@ mod numbers_alone {
     }
 }
 
-mod on_a_struct {
+mod requests_attribute_on_struct {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -306,7 +306,7 @@ mod on_a_struct {
     pub struct LedgerId(i32);
 }
 
-mod on_an_enum_of_numbers {
+mod requests_attribute_on_integer_enum {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -341,7 +341,7 @@ mod optional_request {
     }
 }
 
-mod records_without_the_key {
+mod record_variants_without_records_attribute {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::{TopicRecord, UnregisterBrokerRecord};
 
@@ -363,7 +363,7 @@ mod request_in_a_variant_with_named_field {
     }
 }
 
-mod request_in_another_type {
+mod request_in_unsupported_wrapper {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::{
         EndQuorumEpochRequest, LeaveGroupRequest, ListGroupsRequest, MetadataRequest, VoteRequest,
@@ -381,7 +381,7 @@ mod request_in_another_type {
     }
 }
 
-mod response_beside_its_request {
+mod response_and_wrapped_requests_as_variants {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::{FetchRequest, FetchResponse, HeartbeatRequest, VoteRequest};
 
@@ -410,7 +410,7 @@ mod response_in_a_variant {
     }
 }
 
-mod shared_request {
+mod request_in_arc {
     use std::sync::Arc;
 
     use kafka_wire::KafkaMessage;
@@ -442,7 +442,7 @@ mod skipped_variant {
     }
 }
 
-mod static_request {
+mod request_with_static_lifetime {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -496,7 +496,7 @@ mod two_fallbacks {
     }
 }
 
-mod unit_for_all_others {
+mod unit_variant_as_catch_all {
     #[allow(unused_imports)]
     use kafka_wire::frame::RequestFrame;
     use kafka_wire::KafkaMessage;
@@ -510,7 +510,7 @@ mod unit_for_all_others {
     }
 }
 
-mod variant_with_a_number {
+mod variant_with_discriminant {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::EndQuorumEpochRequest;
     #[derive(KafkaMessage)]
@@ -552,7 +552,7 @@ mod variant_without_a_request {
     }
 }
 
-mod versions_before_the_type {
+mod versions_on_field_instead_of_variant {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::EndQuorumEpochRequest;
 
@@ -574,7 +574,7 @@ mod versions_none {
     }
 }
 
-mod versions_on_an_integers_variant {
+mod versions_on_integer_enum_variant {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -598,7 +598,7 @@ mod versions_without_quotes {
     }
 }
 
-mod without_the_key_beside_a_number {
+mod missing_requests_attribute_with_integer_fallback {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::VoteRequest;
 
@@ -610,7 +610,7 @@ mod without_the_key_beside_a_number {
     }
 }
 
-mod fallback_that_replaces {
+mod replaces_attribute_on_fallback {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]

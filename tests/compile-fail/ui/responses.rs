@@ -33,7 +33,7 @@ mod response_in_quotes {
     }
 }
 
-mod response_of_another_type {
+mod response_attribute_names_non_response_type {
     use kafka_wire::KafkaMessage;
     use kafka_wire::messages::{VoteRequest, VoteResponse};
 
@@ -62,7 +62,7 @@ mod response_of_another_type {
     pub struct FourthResponse;
 }
 
-mod response_of_itself {
+mod response_attribute_names_own_struct {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -118,7 +118,7 @@ mod response_with_a_lifetime {
     }
 }
 
-mod response_with_a_path {
+mod struct_literal_as_response_type {
     pub mod messages {
         use kafka_wire::KafkaMessage;
 
@@ -151,7 +151,7 @@ mod response_without_a_type {
     }
 }
 
-mod response_of_data {
+mod response_attribute_on_data_message {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]

@@ -1,7 +1,7 @@
 //! Tuple structs, boxes and other shapes.
 #![allow(nonstandard_style, unused)]
 
-mod box_of_no_struct {
+mod box_of_non_struct {
     use kafka_wire::{KafkaMessage, KafkaString};
 
     #[derive(KafkaMessage)]
@@ -40,21 +40,21 @@ mod message_in_empty_parentheses {
     pub struct PingResponse();
 }
 
-mod new_type_of_an_option {
+mod newtype_of_an_option {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
     pub struct Note(Option<String>);
 }
 
-mod new_type_of_an_optional_number {
+mod newtype_of_an_optional_number {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
     pub struct BrokerId(Option<i32>);
 }
 
-mod new_type_of_several_mistakes {
+mod newtypes_of_nested_unsupported_types {
     use std::sync::Arc;
 
     use kafka_wire::{KafkaMessage, TaggedFields};
@@ -78,14 +78,14 @@ mod new_type_of_several_mistakes {
     pub struct Payload(Vec<Option<u8>>);
 }
 
-mod new_type_of_usize {
+mod newtype_of_usize {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
     pub struct Offset(usize);
 }
 
-mod new_type_with_a_marker {
+mod newtype_with_a_marker {
     use std::marker::PhantomData;
 
     use kafka_wire::KafkaMessage;
@@ -94,7 +94,7 @@ mod new_type_with_a_marker {
     pub struct Id<T>(i64, PhantomData<T>);
 }
 
-mod new_type_with_keys_of_a_message {
+mod newtype_with_message_attributes {
     use kafka_wire::{KafkaMessage, KafkaString};
 
     #[derive(KafkaMessage)]
@@ -110,7 +110,7 @@ mod new_type_with_keys_of_a_message {
     pub struct InstanceId(pub KafkaString);
 }
 
-mod packed {
+mod repr_packed_struct {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -131,7 +131,7 @@ mod packed {
     }
 }
 
-mod struct_in_itself {
+mod recursive_struct {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -141,7 +141,7 @@ mod struct_in_itself {
     }
 }
 
-mod tuple_struct {
+mod tuple_struct_with_two_fields {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]

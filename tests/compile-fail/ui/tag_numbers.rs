@@ -1,7 +1,7 @@
 //! The numbers of tags.
 #![allow(nonstandard_style, unused)]
 
-mod beside_json_in_braces {
+mod missing_tag_number_after_pasted_json {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -14,7 +14,7 @@ mod beside_json_in_braces {
     }
 }
 
-mod each_suggestion_is_another_tag {
+mod several_invalid_tags_in_one_struct {
     use kafka_wire::{KafkaMessage, KafkaString};
 
     #[derive(KafkaMessage)]
@@ -215,7 +215,7 @@ mod set_to_false {
     }
 }
 
-mod tag_suggested_that_is_taken {
+mod missing_tag_numbers_with_tag_0_in_use {
     use kafka_wire::KafkaMessage;
 
     #[derive(Debug, KafkaMessage)]
@@ -230,7 +230,7 @@ mod tag_suggested_that_is_taken {
     }
 }
 
-mod taken {
+mod duplicate_tag {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -243,7 +243,7 @@ mod taken {
     }
 }
 
-mod taken_before_a_gap {
+mod duplicate_tag_before_gap {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -258,7 +258,7 @@ mod taken_before_a_gap {
     }
 }
 
-mod taken_beside_a_quoted_tag {
+mod duplicate_tag_and_quoted_tag {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -312,7 +312,7 @@ mod with_a_suffix {
     }
 }
 
-mod private_tag_taken {
+mod duplicate_private_tag {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]

@@ -1,7 +1,7 @@
 //! The versions in which a field is tagged.
 #![allow(nonstandard_style, unused)]
 
-mod before_flexible {
+mod tagged_before_first_flexible_version {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -16,7 +16,7 @@ mod before_flexible {
     }
 }
 
-mod before_its_field {
+mod tagged_before_or_after_field_exists {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -29,7 +29,7 @@ mod before_its_field {
     }
 }
 
-mod flag_before_flexible {
+mod missing_tag_number_in_partly_flexible_message {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -40,7 +40,7 @@ mod flag_before_flexible {
     }
 }
 
-mod flexible_above_the_versions {
+mod flexible_starts_above_valid_versions {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -60,7 +60,7 @@ mod flexible_above_the_versions {
     }
 }
 
-mod flexible_for_all_fields {
+mod two_tagged_fields_in_non_flexible_message {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -99,7 +99,7 @@ mod in_no_version {
     }
 }
 
-mod map_key {
+mod tagged_map_key {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -125,7 +125,7 @@ mod map_key {
     }
 }
 
-mod never_flexible {
+mod tagged_field_in_non_flexible_message {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -164,7 +164,7 @@ mod null_in_some_tagged_versions {
     }
 }
 
-mod null_in_some_versions_of_no_tag {
+mod partly_nullable_tag_in_non_flexible_message {
     use kafka_wire::{KafkaMessage, KafkaString};
 
     #[derive(KafkaMessage)]
@@ -175,7 +175,7 @@ mod null_in_some_versions_of_no_tag {
     }
 }
 
-mod nullable_before_flexible {
+mod nullable_field_tagged_before_flexible {
     use kafka_wire::{KafkaMessage, KafkaString};
 
     #[derive(KafkaMessage)]
@@ -188,7 +188,7 @@ mod nullable_before_flexible {
     }
 }
 
-mod outside_its_versions {
+mod tagged_outside_field_versions {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -201,7 +201,7 @@ mod outside_its_versions {
     }
 }
 
-mod records {
+mod tagged_records_field {
     use kafka_wire::{KafkaMessage, Records};
 
     #[derive(KafkaMessage)]
@@ -212,7 +212,7 @@ mod records {
     }
 }
 
-mod tagged_versions_alone {
+mod tagged_versions_without_tag {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -223,7 +223,7 @@ mod tagged_versions_alone {
     }
 }
 
-mod tagged_versions_with_an_end {
+mod tagged_versions_not_open_ended {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -234,7 +234,7 @@ mod tagged_versions_with_an_end {
     }
 }
 
-mod versions_of_no_use {
+mod malformed_range_in_non_flexible_message {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -245,7 +245,7 @@ mod versions_of_no_use {
     }
 }
 
-mod versions_of_what_has_no_tag {
+mod tagged_versions_on_untaggable_fields {
     use kafka_wire::{KafkaMessage, Records};
 
     #[derive(KafkaMessage)]
@@ -283,7 +283,7 @@ mod versions_that_end_before_flexible {
     }
 }
 
-mod versions_with_an_end {
+mod tagged_field_versions_not_open_ended {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -294,7 +294,7 @@ mod versions_with_an_end {
     }
 }
 
-mod without_a_number_and_never_flexible {
+mod missing_tag_number_in_non_flexible_message {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]

@@ -1,7 +1,7 @@
 //! The field that keeps unknown tagged fields.
 #![allow(nonstandard_style, unused)]
 
-mod new_type_of_tagged_fields {
+mod newtype_of_tagged_fields {
     use kafka_wire::{KafkaMessage, TaggedFields};
 
     #[derive(KafkaMessage)]
@@ -19,7 +19,7 @@ mod tagged_fields_twice {
     }
 }
 
-mod tagged_fields_twice_with_keys {
+mod tagged_fields_twice_with_attributes {
     use kafka_wire::{KafkaMessage, TaggedFields};
 
     #[derive(KafkaMessage)]
@@ -31,7 +31,7 @@ mod tagged_fields_twice_with_keys {
     }
 }
 
-mod unknown_tagged_fields_by_name {
+mod field_named_unknown_tagged_fields_with_wrong_type {
     use std::collections::HashMap;
 
     use kafka_wire::{KafkaMessage, KafkaString, TaggedFields};
@@ -89,7 +89,7 @@ mod unknown_tagged_fields_in_an_option {
     }
 }
 
-mod unknown_tagged_fields_of_another_library {
+mod map_field_named_tagged_fields {
     use kafka_wire::KafkaMessage;
 
     #[derive(KafkaMessage)]
@@ -99,7 +99,7 @@ mod unknown_tagged_fields_of_another_library {
     }
 }
 
-mod unknown_tagged_fields_of_another_type {
+mod unknown_tagged_fields_with_wrong_type {
     use std::collections::BTreeMap;
 
     use kafka_wire::{KafkaMessage, TaggedFields};
