@@ -8,7 +8,7 @@ use kafka_wire::{ApiKey, ErrorCode, Listener, Request, VersionRange};
 use serde_json::Value;
 
 #[test]
-fn apis_are_kafkas() {
+fn api_names_and_versions_match_kafka() {
     let mut rest: BTreeMap<_, _> = ApiKey::ALL.iter().map(|&key| (key, key.versions())).collect();
     let mut lines = 0;
     for row in rows(include_str!("../../data/apis.jsonl")) {
@@ -39,13 +39,13 @@ fn apis_are_kafkas() {
 }
 
 #[test]
-fn apis_ascend() {
+fn api_keys_are_sorted() {
     assert!(ApiKey::ALL.is_sorted());
     assert_eq!(ApiKey::ALL.len(), 91);
 }
 
 #[test]
-fn a_message_and_its_row_agree() {
+fn api_table_matches_the_message_schemas() {
     assert_eq!(EndQuorumEpochRequest::API_KEY, ApiKey::END_QUORUM_EPOCH);
     for &key in ApiKey::ALL {
         let request = messages::request_schema(key).expect("a request");
@@ -71,7 +71,7 @@ fn a_message_and_its_row_agree() {
 }
 
 #[test]
-fn an_api_knows_its_listeners() {
+fn api_key_reports_broker_and_controller_listeners() {
     assert_eq!(ApiKey::METADATA.listeners(), [Listener::Broker]);
     assert_eq!(ApiKey::END_QUORUM_EPOCH.listeners(), [Listener::Controller]);
     assert_eq!(ApiKey::FETCH.listeners(), [Listener::Broker, Listener::Controller]);
@@ -85,7 +85,7 @@ fn an_unstable_version_is_supported_but_not_advertised() {
 }
 
 #[test]
-fn headers_are_known_beyond_the_versions() {
+fn header_version_is_known_for_unsupported_api_versions() {
     // Case AV-09: no broker has this version, but the header can be read.
     assert_eq!(ApiKey::API_VERSIONS.request_header_version(1698), Some(2));
     assert_eq!(ApiKey::API_VERSIONS.response_header_version(1698), Some(0));
@@ -94,7 +94,7 @@ fn headers_are_known_beyond_the_versions() {
 }
 
 #[test]
-fn dropped_apis_have_headers_and_no_versions() {
+fn removed_apis_have_header_versions_but_no_api_versions() {
     let dropped = [
         (4, "LeaderAndIsr", ApiKey::LEADER_AND_ISR, 4),
         (5, "StopReplica", ApiKey::STOP_REPLICA, 2),
@@ -116,7 +116,7 @@ fn dropped_apis_have_headers_and_no_versions() {
 }
 
 #[test]
-fn unknown_apis_are_numbers() {
+fn unknown_api_keys_have_no_metadata_and_print_as_numbers() {
     for number in [-1, 95, 1000, i16::MIN, i16::MAX] {
         let key = ApiKey(number);
         assert_eq!(key.name(), None);
@@ -128,7 +128,7 @@ fn unknown_apis_are_numbers() {
 }
 
 #[test]
-fn error_codes_are_kafkas() {
+fn error_codes_match_kafka() {
     let mut known = ErrorCode::ALL.iter();
     for row in rows(include_str!("../../data/errors.jsonl")) {
         let code = ErrorCode(int16(&row["code"]));
@@ -143,7 +143,7 @@ fn error_codes_are_kafkas() {
 }
 
 #[test]
-fn unknown_error_codes_are_numbers() {
+fn unknown_error_codes_print_as_numbers() {
     for number in [-2, 137, i16::MIN, i16::MAX] {
         let code = ErrorCode(number);
         assert_eq!(code.name(), None);

@@ -20,7 +20,7 @@ const ELSEWHERE: [(&str, usize); 4] = [
 ];
 
 #[test]
-fn every_case_with_a_message_round_trips() {
+fn protocol_edge_cases_round_trip_or_fail_as_expected() {
     let cases = lines("cases.jsonl");
     let mut seen = BTreeMap::new();
     for case in &cases {

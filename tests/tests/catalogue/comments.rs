@@ -44,7 +44,7 @@ fn every_definition_has_a_comment() {
 }
 
 #[test]
-fn few_comments_say_the_same() {
+fn doc_sentences_are_rarely_duplicated() {
     let mut places = BTreeMap::<_, Vec<_>>::new();
     for Definition { place, comment, .. } in definitions() {
         for sentence in comment.split_inclusive(". ") {

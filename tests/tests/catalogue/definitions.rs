@@ -11,7 +11,7 @@ use kafka_wire::{ApiKey, MessageKind, VersionRange};
 use serde_json::{Map, Value};
 
 #[test]
-fn the_export_gives_back_what_was_imported() {
+fn exported_schemas_match_kafkas_after_normalization() {
     let mut kafkas = kafkas_schemas();
     kafkas.retain(|_, schema| schema["validVersions"] != "none");
     assert!(kafkas.len() > 250, "{}", kafkas.len());
@@ -76,7 +76,7 @@ const NOT_EXPORTED: [(&str, &[&str]); 4] = [
 ];
 
 #[test]
-fn an_export_leaves_out_what_is_implied() {
+fn only_listed_schemas_export_differently_from_kafkas_files() {
     let mut kafkas = kafkas_schemas();
     let mut differing = Vec::new();
     for schema in SCHEMAS {

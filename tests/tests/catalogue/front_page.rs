@@ -5,13 +5,13 @@ use kafka_wire::{FieldType, StructSchema, messages};
 include!("front_page/request.rs");
 
 #[test]
-fn the_struct_has_the_bytes_of_kafkas() {
+fn readme_struct_is_wire_compatible_with_kafka() {
     kafka_wire::evolution::assert_matches_kafka::<EndQuorumEpochRequest>();
 }
 
 /// The picture shows the names of the catalogue.
 #[test]
-fn the_struct_has_the_field_names_of_kafkas() {
+fn readme_struct_uses_kafkas_field_names() {
     fn names(schema: &StructSchema) -> Vec<&'static str> {
         let nested = |ty| match ty {
             &FieldType::Array(FieldType::Struct(element)) => names(element),
@@ -30,7 +30,7 @@ fn the_struct_has_the_field_names_of_kafkas() {
 }
 
 #[test]
-fn what_is_no_doc_test_is_quoted_from_a_test() {
+fn readme_blocks_that_are_not_doctests_are_quoted_from_tests() {
     let sources = [
         include_str!("front_page.rs"),
         include_str!("../../compile-fail/example/tag_taken.rs"),

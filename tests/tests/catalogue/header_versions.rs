@@ -14,7 +14,7 @@ use kafka_wire::{
 };
 
 #[test]
-fn a_list_that_says_what_follows_changes_nothing() {
+fn explicit_standard_header_versions_match_the_inferred_ones() {
     let (mut listed, mut versions) = (0, 0);
     for &&schema in SCHEMAS {
         let Some(list) = as_kafka_lists_them(&schema) else {
@@ -88,7 +88,7 @@ enum Served {
 }
 
 #[test]
-fn frames_have_the_headers_that_a_schema_lists() {
+fn frames_use_the_header_versions_declared_in_the_schema() {
     let headers: Vec<_> =
         (0..3).map(|version| PingRequest::SCHEMA.header_version(version)).collect();
     assert_eq!(headers, [Some(1), Some(2), Some(2)]);
@@ -141,7 +141,7 @@ struct DeletedRequest {
 struct DeletedResponse {}
 
 #[test]
-fn header_3_is_header_2_with_a_tagged_field() {
+fn header_v3_encodes_as_v2_with_a_tagged_field() {
     let schema = DeletedRequest::SCHEMA;
     assert_eq!(schema.header_version(1), Some(3));
     let options = DecodeOptions::new();

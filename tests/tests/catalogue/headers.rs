@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 const BROKEN: [&str; 6] = ["HDR-10", "HDR-11", "HDR-13", "HDR-14", "HDR-16", "HDR-19"];
 
 #[test]
-fn headers_of_cases_are_read_and_written_again() {
+fn edge_case_frame_headers_round_trip() {
     let mut frames = 0;
     for case in rows(include_str!("../../data/cases.jsonl")) {
         let id = case["id"].as_str().expect("an id");
@@ -45,7 +45,7 @@ fn headers_of_cases_are_read_and_written_again() {
 }
 
 #[test]
-fn broken_frames_of_cases_are_refused_at_their_place() {
+fn rejects_malformed_headers_with_field_and_offset() {
     let mut frames = 0;
     for case in rows(include_str!("../../data/cases.jsonl")) {
         let id = case["id"].as_str().expect("an id");
@@ -61,7 +61,7 @@ fn broken_frames_of_cases_are_refused_at_their_place() {
 }
 
 #[test]
-fn bare_headers_of_cases_do_what_they_should() {
+fn unframed_headers_round_trip_or_fail_as_expected() {
     let mut headers = 0;
     for case in rows(include_str!("../../data/cases.jsonl")) {
         if case["kind"] != "header" {
@@ -94,7 +94,7 @@ fn bare_headers_of_cases_do_what_they_should() {
 }
 
 #[test]
-fn headers_of_a_real_cluster_are_read_and_written_again() {
+fn captured_headers_round_trip() {
     let mut frames = 0;
     for row in rows(include_str!("../../data/traffic.jsonl")) {
         let bytes = hex(&row["hex"]);

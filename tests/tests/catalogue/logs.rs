@@ -19,7 +19,7 @@ use serde_json::Value;
 use super::lines::{hex, int16, lines, text};
 
 #[test]
-fn records_of_a_clusters_logs_are_read_and_written() {
+fn captured_internal_topic_records_round_trip() {
     let mut counts = BTreeMap::new();
     for line in lines("logs.jsonl") {
         let log = text(&line["log"]);
@@ -69,7 +69,7 @@ where
 }
 
 #[test]
-fn the_vectors_of_every_record_are_read_and_written() {
+fn test_vectors_of_every_record_type_round_trip() {
     let vectors = lines("vectors.jsonl");
     let schemas: BTreeMap<_, _> = SCHEMAS.iter().map(|schema| (schema.name(), *schema)).collect();
     let mut keys: BTreeMap<&str, Bytes> = BTreeMap::new();
@@ -139,7 +139,7 @@ enum Offsets {
 }
 
 #[test]
-fn unknown_numbers_are_kept_or_an_error() {
+fn unknown_record_type_or_version_uses_the_fallback_or_fails() {
     let topic = line_of("Topic");
     let value = hex(&topic["value"]);
     assert!(matches!(

@@ -10,11 +10,11 @@ mod counting;
 mod definitions;
 mod derived;
 mod front_page;
+mod generated_values;
 mod header_versions;
 mod headers;
 mod lines;
 mod logs;
-mod made_up;
 #[path = "../../support/message.rs"]
 mod message;
 #[path = "../../support/random.rs"]

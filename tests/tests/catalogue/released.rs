@@ -17,7 +17,7 @@ fn imported_structs_match_the_schemas_that_they_came_from() {
 }
 
 #[test]
-fn imported_structs_keep_their_bytes() {
+fn structs_from_the_released_importer_encode_the_same_bytes() {
     let shelf = Shelf { name: "a".into(), rows: None, ..Default::default() };
     let request = StockRequest { shelves: vec![shelf], reason: "r".into(), ..Default::default() };
     let bytes = b"\x02\x02a\0\0\xff\xff\xff\xff\x01\0\x02\x02r";

@@ -28,7 +28,7 @@ fn fields(
 }
 
 #[test]
-fn every_field_has_a_class() {
+fn every_field_is_renamable_or_listed_as_nameless() {
     // Fields that name no topic, group, transaction, producer, node, host, principal or cluster.
     // Add a new field to this list, or to the table in `gateway/rename/catalogue.rs`.
     let path = format!("{}/data/nameless_fields.txt", env!("CARGO_MANIFEST_DIR"));
@@ -97,7 +97,7 @@ pub fn change(name: &mut Named<'_>) {
 }
 
 #[test]
-fn unchanged_messages_stay_byte_for_byte() {
+fn no_op_visitor_leaves_messages_unchanged() {
     let mut shown = 0;
     for (schema, version, body) in traffic().into_iter().chain(vectors()) {
         let renamed = rename(schema, version, &body, &OPTIONS, &mut |_| shown += 1);
@@ -111,7 +111,7 @@ fn unchanged_messages_stay_byte_for_byte() {
 }
 
 #[test]
-fn only_named_fields_change() {
+fn only_renamable_fields_change() {
     let mut changed = 0;
     for (schema, version, body) in traffic().into_iter().chain(vectors()) {
         let Ok(renamed) = rename(schema, version, &body, &OPTIONS, &mut change) else {
@@ -178,7 +178,7 @@ fn without_texts(value: &mut StructValue) {
 }
 
 #[test]
-fn no_raw_name_is_left_in_real_frames() {
+fn no_original_name_remains_in_renamed_captured_frames() {
     let frames = traffic();
     // Collect the names in all frames, so that a field missed in one frame is found by its value in
     // another.

@@ -88,7 +88,7 @@ fn renamed((log, record): &Logged, visitor: &mut dyn FnMut(&mut Named<'_>)) -> O
 }
 
 #[test]
-fn unchanged_records_stay_byte_for_byte() {
+fn no_op_visitor_leaves_records_unchanged() {
     let (mut shown, mut records) = (0, 0);
     for record in records_of_a_cluster().iter().chain(&vectors()) {
         assert_eq!(renamed(record, &mut |_| shown += 1), None);
@@ -99,7 +99,7 @@ fn unchanged_records_stay_byte_for_byte() {
 }
 
 #[test]
-fn only_named_fields_change() {
+fn only_renamable_fields_change() {
     let mut changed = 0;
     for logged in records_of_a_cluster().iter().chain(&vectors()) {
         let Some(after) = renamed(logged, &mut change) else { continue };
@@ -133,7 +133,7 @@ fn messages((log, record): &Logged) -> Vec<(&'static MessageSchema, i16, StructV
 }
 
 #[test]
-fn no_raw_name_is_left_in_the_records_of_a_cluster() {
+fn no_original_name_remains_in_renamed_captured_records() {
     let records = records_of_a_cluster();
     let mut raw = BTreeSet::<Vec<u8>>::new();
     for record in &records {
@@ -183,7 +183,7 @@ fn without_client_ids(value: &mut StructValue) {
 }
 
 #[test]
-fn typed_records_become_the_same() {
+fn renaming_typed_records_matches_renaming_their_bytes() {
     let mut changed = 0;
     for logged in &records_of_a_cluster() {
         let expected = renamed(logged, &mut change);
@@ -210,7 +210,7 @@ fn typed<R: for<'de> LogRecords<'de> + Debug>(record: &RecordBytes) -> Option<Re
 }
 
 #[test]
-fn the_endpoints_of_a_broker_belong_to_it() {
+fn visitor_gets_the_node_id_with_each_broker_endpoint() {
     let endpoint = register_broker_record::BrokerEndpoint {
         host: "b1".into(),
         port: 9092,

@@ -12,7 +12,7 @@ use super::derived::{derived, written};
 use super::lines::{hex, int16, lines, text};
 
 #[test]
-fn every_frame_whole_and_back_to_the_same_bytes() {
+fn every_captured_frame_round_trips() {
     let options = DecodeOptions::new();
     let frames = lines("traffic.jsonl");
     let mut seen = BTreeSet::new();

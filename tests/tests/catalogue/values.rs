@@ -28,7 +28,7 @@ fn the_smallest_sample_of_every_version_is_decoded() {
 /// The site shows both samples of every message and version; the leaves of their trees must cover
 /// the bytes without gap or overlap.
 #[test]
-fn the_example_of_every_message_and_version() {
+fn example_of_every_message_and_version_round_trips() {
     for message in CATALOGUE {
         let schema = message.schema;
         for version in schema.versions.iter() {
@@ -54,7 +54,7 @@ fn leaves_tile(tree: &Tree<'_>) {
 }
 
 #[test]
-fn names_are_unique_in_a_message() {
+fn message_names_are_unique() {
     let names: BTreeSet<&str> = CATALOGUE.iter().map(|message| message.schema.name()).collect();
     assert_eq!(names.len(), CATALOGUE.len());
 }

@@ -65,14 +65,14 @@ fn field(name: &str) -> &'static FieldSchema {
 }
 
 #[test]
-fn schema_names_are_in_pascal_case_or_given() {
+fn schema_names_are_pascal_case_unless_overridden() {
     let names: Vec<_> = Ledger::SCHEMA.root.fields.iter().map(|f| f.schema_name).collect();
     assert_eq!(names[..3], ["TopicId", "Type", "ISR"]);
     assert_eq!(field("rows").ty.to_string(), "[]LedgerRow");
 }
 
 #[test]
-fn versions_follow_from_one_another() {
+fn omitted_version_ranges_are_inferred() {
     let range = |text: &str| text.parse::<VersionRange>().expect(text);
     assert_eq!(field("topic_id").versions, VersionRange::ALL);
     assert_eq!(field("never").versions, VersionRange::NONE);
@@ -135,7 +135,7 @@ enum State {
 }
 
 #[test]
-fn defaults_are_rusts_literals() {
+fn default_accepts_rust_literal_syntax() {
     let defaults = Defaults::default();
     assert_eq!((defaults.hex, defaults.octal, defaults.binary), (i32::MAX, 15, 3));
     assert_eq!((defaults.underscores, defaults.lowest), (u32::MAX, i64::MIN));
@@ -163,7 +163,7 @@ macro_rules! message {
 message!(data, "0-1", versions = "1+", i32, -3, Option<KafkaString>, FromAMacro);
 
 #[test]
-fn macros_can_derive_it() {
+fn attributes_accept_macro_fragments() {
     let field = FromAMacro::SCHEMA.root.fields[0];
     assert_eq!(field.default, DefaultValue::Int(-3));
     assert_eq!(field.versions, VersionRange::from(1));
@@ -211,7 +211,7 @@ mod own_names {
 }
 
 #[test]
-fn own_types_can_have_the_names_of_others() {
+fn user_types_can_share_names_with_built_in_types() {
     let sheet = own_names::Sheet::default();
     assert_eq!(own_names::Sheet::from_bytes(&sheet.to_bytes(0).unwrap(), 0).unwrap(), sheet);
     assert_eq!(OverAReexport::default().to_bytes(0).unwrap(), &[0, 0, 0, 0][..]);
@@ -239,7 +239,7 @@ struct KeptByName {
 }
 
 #[test]
-fn the_type_or_the_name_says_that_unknown_tagged_fields_are_kept() {
+fn unknown_tags_field_is_detected_by_its_type_or_name() {
     let bytes = b"\x01\x07\x02ab";
     let kept = Kept::from_slice(bytes, 0).expect("one tagged field");
     assert_eq!(kept.others.get(7).expect("tag 7"), &b"ab"[..]);
@@ -265,7 +265,7 @@ struct ListsThem {
 }
 
 #[test]
-fn a_field_with_the_name_of_unknown_tagged_fields_can_be_on_the_wire() {
+fn ordinary_field_can_be_named_unknown_tagged_fields() {
     let counted = CountsThem { unknown_tagged_fields: 3 };
     assert_eq!(counted.to_bytes(0).expect("a count"), b"\x03\x00"[..]);
     let others = TaggedFields::new();

@@ -21,7 +21,7 @@ fn in_any_room<M: Message>(message: &M, expected: &str) {
 }
 
 #[test]
-fn arrays_of_few_and_many_numbers() {
+fn short_number_arrays_encode_the_same_at_any_buffer_capacity() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0", flexible = "0+", optimize_for = speed)]
     struct Assignment {
@@ -43,7 +43,7 @@ fn arrays_of_few_and_many_numbers() {
 }
 
 #[test]
-fn tagged_numbers_between_unknown_tags() {
+fn tagged_numbers_and_unknown_tags_encode_in_tag_order() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-1", flexible = "0+")]
     struct Tagged {

@@ -37,7 +37,7 @@ macro_rules! tests {
             }
 
             #[test]
-            fn size_of_tagged_value_takes_one_to_three_bytes() {
+            fn size_prefix_of_a_tagged_value_grows_from_one_to_three_bytes() {
                 for (length, size) in [
                     (126, &[0x7f][..]),
                     (127, &[0x81, 0x01]),
@@ -67,7 +67,7 @@ macro_rules! tests {
             }
 
             #[test]
-            fn counts_around_one_byte_round_trip() {
+            fn array_lengths_near_the_varint_boundary_round_trip() {
                 for count in COUNTS {
                     let numbers = Array { elements: vec![0x0102_i16; count] };
                     round_trip(&numbers, 0, &array(count, &[1, 2], false));
@@ -82,7 +82,7 @@ macro_rules! tests {
             }
 
             #[test]
-            fn counts_around_one_byte_charge_memory_once() {
+            fn arrays_count_once_against_the_memory_limit() {
                 for count in COUNTS.into_iter().skip(1) {
                     for (version, element) in [(0, [0, 0]), (1, [1, 0])] {
                         let bytes = array(count, &element, version == 1);

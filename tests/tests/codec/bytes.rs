@@ -29,7 +29,7 @@ fn kafkas<M: Message>(bytes: &Bytes, version: i16) -> M {
 }
 
 #[test]
-fn every_vector_round_trips() {
+fn end_quorum_epoch_test_vectors_round_trip() {
     let vectors = lines("vectors.jsonl");
     let mut seen = 0;
     for line in vectors {
@@ -62,7 +62,7 @@ fn every_vector_round_trips() {
 }
 
 #[test]
-fn decodes_captured_frames_of_a_real_quorum() {
+fn captured_end_quorum_epoch_frames_round_trip() {
     let mut seen = 0;
     for line in lines("traffic.jsonl") {
         if line["api"] != "EndQuorumEpoch" {

@@ -99,7 +99,7 @@ fn rejects_truncated_bytes() {
 }
 
 #[test]
-fn rejects_impossible_lengths() {
+fn rejects_negative_and_oversized_lengths() {
     assert_eq!(
         read(0, "fffe 00000000"),
         "Report.title: negative length -2; only -1 (null) is allowed (offset 0, version 0)"
@@ -115,7 +115,7 @@ fn rejects_impossible_lengths() {
 }
 
 #[test]
-fn rejects_counts_that_the_bytes_cannot_hold() {
+fn rejects_counts_that_exceed_the_remaining_bytes() {
     assert_eq!(
         read(0, "0000 00000001 00"),
         "Report.rows: 1 element of at least 6 bytes cannot fit in the 1 byte that remains (offset \
@@ -134,7 +134,7 @@ fn rejects_counts_that_the_bytes_cannot_hold() {
 }
 
 #[test]
-fn reports_impossible_nulls() {
+fn rejects_null_in_non_nullable_fields() {
     assert_eq!(
         read(0, "ffff 00000000"),
         "Report.title: null is not allowed here (offset 0, version 0)"
@@ -162,7 +162,7 @@ fn rejects_varints_that_are_too_long() {
 }
 
 #[test]
-fn rejects_impossible_tags() {
+fn rejects_duplicate_unordered_oversized_and_misplaced_tags() {
     assert_eq!(
         read(2, "01 01 00000000 02 09 00 09 00"),
         "Report.tagged_fields: duplicate tag 9 (offset 9, version 2)"
@@ -191,13 +191,13 @@ fn reports_left_over_bytes() {
 }
 
 #[test]
-fn rejects_a_version_that_the_message_lacks() {
+fn rejects_an_unsupported_version() {
     assert_eq!(read(4, ""), "Report: unsupported version; supported: 0-3 (offset 0, version 4)");
     assert_eq!(write(-1, |_| {}), "Report: unsupported version; supported: 0-3 (version -1)");
 }
 
 #[test]
-fn reports_limits_by_name() {
+fn names_the_exceeded_memory_or_frame_limit() {
     let options = DecodeOptions::new().with_memory_limit(10).with_frame_limit(10);
     let size = size_of::<Row>();
     let bytes = [1, 2, 0, 0, 1, 0, 0, 0, 0, 0, 0];
@@ -229,7 +229,7 @@ fn rejects_bytes_that_are_not_frames() {
 }
 
 #[test]
-fn rejects_an_unknown_api() {
+fn rejects_a_wrong_api_key_and_a_truncated_response() {
     let options = DecodeOptions::new();
     let bytes = Bytes::from_static(b"\0\0\0\x0a\0\x01\0\0\0\0\0\x07\xff\xff");
     let error = decode_request::<EndQuorumEpochRequest>(&bytes, &options).expect_err("a fetch");
@@ -323,7 +323,7 @@ fn rejects_a_header_of_another_api() {
 }
 
 #[test]
-fn paths_in_the_schemas_words_too() {
+fn alternate_path_format_uses_schema_field_names() {
     let error = error(0, "0000 00000001 0007 00000001 0004 6161");
     assert_eq!(error.path().to_string(), "Report.rows[0].cells[0]");
     assert_eq!(format!("{:#}", error.path()), "Report.Rows[0].Cells[0]");

@@ -12,7 +12,7 @@ const REQUESTS: [(ApiKey, i16, i16); 3] =
     [(ApiKey(32000), 0, 0), (ApiKey::END_QUORUM_EPOCH, 0, 1), (ApiKey::END_QUORUM_EPOCH, 1, 2)];
 
 #[test]
-fn request_headers_are_as_their_schema() {
+fn request_header_fast_path_matches_the_derived_codec() {
     let ids =
         [None, Some(""), Some("c"), Some("client"), Some("a client of 24 bytes ..."), Some("ä")];
     let long = "x".repeat(200);
@@ -73,7 +73,7 @@ fn check_request(bytes: &[u8], version: i16) {
 }
 
 #[test]
-fn response_headers_are_as_their_schema() {
+fn response_header_fast_path_matches_the_derived_codec() {
     for (key, api_version, version) in
         [(ApiKey::END_QUORUM_EPOCH, 0, 0), (ApiKey::END_QUORUM_EPOCH, 1, 1)]
     {

@@ -83,7 +83,7 @@ fn decode_as<M: Message>(version: i16, bytes: &Bytes) -> bool {
 }
 
 #[test]
-fn every_truncation_of_every_vector_is_refused() {
+fn rejects_every_truncation_of_every_test_vector() {
     for (name, version, bytes) in vectors() {
         assert!(decode(name, version, &bytes), "{name} {version}");
         for length in 0..bytes.len() {
@@ -132,7 +132,7 @@ fn mutate(bytes: &mut Vec<u8>, random: &mut Random) {
 
 #[test]
 #[ignore = "`.ci/run long-tests` runs it"]
-fn long_test_a_hundred_thousand_mutations_neither_panic_nor_take_more_memory_than_the_limit() {
+fn long_test_mutated_input_never_panics_or_exceeds_the_memory_limit() {
     let mut random = Random(0x0bad_5eed);
     let vectors = vectors();
     let mut legal = 0;
@@ -149,7 +149,7 @@ fn long_test_a_hundred_thousand_mutations_neither_panic_nor_take_more_memory_tha
 }
 
 #[test]
-fn counting_and_failing_leave_no_memory_behind() {
+fn successful_and_failed_encoding_leak_no_memory() {
     let mut message = EndQuorumEpochRequest::default();
     message.topics.resize_with(100, Default::default);
     message.leader_endpoints.resize_with(3, Default::default);

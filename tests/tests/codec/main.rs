@@ -16,7 +16,7 @@ mod headers;
 mod hostile;
 #[path = "../../support/message.rs"]
 mod message;
-mod optimized;
+mod optimize_for;
 mod properties;
 #[path = "../../support/random.rs"]
 mod random;

@@ -22,11 +22,11 @@ use crate::everything::{EverythingRequest, Leaf, Level, Node, Owner, OwnerId, Pa
 use crate::message::Message;
 
 mod any;
-mod only;
 mod ownership;
-mod versions_of_a_struct;
+mod restrict_to_version;
+mod schema_evolution;
 
-use only::{In, tags_in};
+use restrict_to_version::{In, tags_in};
 
 /// Checks that all ways to encode a message give the same bytes, and that all ways to decode them
 /// give the message.
@@ -58,22 +58,22 @@ proptest! {
     #![proptest_config(cases(1000))]
 
     #[test]
-    fn every_feature_survives(message in any::everything()) {
+    fn message_with_every_derive_feature_round_trips(message in any::everything()) {
         survives(&message)?;
     }
 
     #[test]
-    fn end_quorum_epoch_requests_survive(message in any::end_quorum_epoch_request()) {
+    fn end_quorum_epoch_requests_round_trip(message in any::end_quorum_epoch_request()) {
         survives(&message)?;
     }
 
     #[test]
-    fn end_quorum_epoch_responses_survive(message in any::end_quorum_epoch_response()) {
+    fn end_quorum_epoch_responses_round_trip(message in any::end_quorum_epoch_response()) {
         survives(&message)?;
     }
 
     #[test]
-    fn frames_survive(
+    fn request_frames_round_trip(
         message in any::everything(),
         correlation_id: i32,
         client_id in proptest::option::of(any::text()),
@@ -99,7 +99,7 @@ proptest! {
     }
 
     #[test]
-    fn response_frames_survive(
+    fn response_frames_round_trip(
         body in any::end_quorum_epoch_response(),
         correlation_id: i32,
         tags in any::tags(0),
@@ -119,7 +119,7 @@ proptest! {
     }
 
     #[test]
-    fn a_part_of_a_message_is_an_error(message in any::everything(), version in 0..=4i16, cut: usize) {
+    fn rejects_a_truncated_message(message in any::everything(), version in 0..=4i16, cut: usize) {
         let bytes = message.only(version).to_bytes(version).expect("the version carries it");
         let length = cut % bytes.len();
         let error = EverythingRequest::from_slice(&bytes[..length], version).expect_err("cut short");
@@ -129,7 +129,7 @@ proptest! {
 
 /// The room left in the buffer decides only how a length is written, not its bytes.
 #[test]
-fn writes_lengths_into_any_room() {
+fn length_prefixes_do_not_depend_on_spare_buffer_capacity() {
     for length in [0, 1, 125, 126, 127, 128, 300, 16381, 16382, 16383, 16384, 32767] {
         let text = "z".repeat(length);
         let number = u32::try_from(length).unwrap();

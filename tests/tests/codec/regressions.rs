@@ -11,7 +11,7 @@ use kafka_wire::{
     Writer,
 };
 
-mod by_hand;
+mod custom_codecs;
 
 /// Returns the error of decoding `bytes`, and checks that the schema-driven reader returns the
 /// same.
@@ -30,7 +30,7 @@ fn refused<'de, M: KafkaMessage + Codec<'de> + Debug>(
 /// struct whose fields are all as old as the struct, that must not be version 0, in which the
 /// schema says that they are absent.
 #[test]
-fn explains_a_cut_element_of_a_later_struct() {
+fn truncation_error_names_the_field_in_a_struct_added_after_v0() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-2", flexible = "2+")]
     struct Rows {
@@ -89,7 +89,7 @@ fn an_inflexible_message_nests_in_a_flexible_one() {
 
 /// The tag of a field that becomes tagged only after the last version is not unknown.
 #[test]
-fn rejects_a_tag_beyond_the_messages_versions() {
+fn rejects_a_tag_declared_only_for_future_versions() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-1", flexible = "1+")]
     struct Early {
@@ -108,7 +108,7 @@ fn rejects_a_tag_beyond_the_messages_versions() {
 
 /// A boxed null takes no memory, so it does not count against the memory limit.
 #[test]
-fn a_null_in_a_box_takes_no_memory() {
+fn null_boxed_struct_does_not_count_against_the_memory_limit() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-1", flexible = "1+")]
     struct Rows {
@@ -139,7 +139,7 @@ fn a_null_in_a_box_takes_no_memory() {
 
 /// The array's memory counts once, even if an element of a fixed width has tagged fields.
 #[test]
-fn the_memory_of_an_array_counts_once() {
+fn array_with_unknown_tags_counts_once_against_the_memory_limit() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-0", flexible = "0+")]
     struct Rows {
@@ -167,7 +167,7 @@ fn the_memory_of_an_array_counts_once() {
 /// next array can claim the same bytes again. A lazy array releases its memory, so the memory limit
 /// did not stop this: 1 MiB took quadratic time, five minutes.
 #[test]
-fn a_lazy_array_of_elements_without_bytes_is_bounded() {
+fn lazy_array_of_zero_byte_elements_hits_the_memory_limit() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-2", flexible = "none")]
     struct Rows<'a> {
@@ -291,7 +291,7 @@ fn lowercase_names_of_the_user_do_not_break_the_expansion() {
 }
 
 #[test]
-fn failed_frame_takes_only_its_own_shared_bytes_out_of_a_send_buffer() {
+fn failed_put_frame_keeps_earlier_shared_bytes_in_the_send_buffer() {
     let mut out = SendBuffer::new();
     out.put_bytes(&vec![1; 2000].into());
     let failed = out.put_frame(|writer| {

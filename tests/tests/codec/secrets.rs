@@ -25,7 +25,7 @@ fn hides(text: &str) {
 }
 
 #[test]
-fn every_secret_in_the_catalogue_is_hidden() {
+fn debug_redacts_secrets_in_built_in_messages() {
     let request = SaslAuthenticateRequest { auth_bytes: secret(), ..Default::default() };
     let text = format!("{request:?}");
     hides(&text);
@@ -64,7 +64,7 @@ fn every_secret_in_the_catalogue_is_hidden() {
 }
 
 #[test]
-fn debug_hides_frames() {
+fn debug_of_frames_and_buffers_does_not_leak_secrets() {
     let request = SaslAuthenticateRequest { auth_bytes: secret(), ..Default::default() };
     let header = RequestHeader {
         request_api_key: kafka_wire::ApiKey::SASL_AUTHENTICATE,
@@ -87,7 +87,7 @@ fn debug_hides_frames() {
 }
 
 #[test]
-fn a_secret_is_bytes_on_the_wire() {
+fn secret_encodes_as_plain_bytes() {
     let request = SaslAuthenticateRequest { auth_bytes: secret(), ..Default::default() };
     let bytes = request.to_bytes(2).expect("a request");
     assert_eq!(bytes, [&b"\x0f"[..], SECRET.as_bytes(), b"\0"].concat());
@@ -104,7 +104,7 @@ fn a_secret_is_bytes_on_the_wire() {
 }
 
 #[test]
-fn a_line_can_have_ten_mebibytes() {
+fn debug_truncates_large_byte_fields() {
     let many = vec![0xab; 10 << 20];
     let first = "abababababababababababababababab";
     let shown = format!("10485760 bytes {first}…");

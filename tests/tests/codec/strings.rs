@@ -38,7 +38,7 @@ fn texts() -> Vec<String> {
 }
 
 #[test]
-fn strings_of_each_type_are_alike() {
+fn all_string_types_encode_and_decode_the_same() {
     let texts = texts();
     for first in &texts {
         for last in &texts {
@@ -90,7 +90,7 @@ fn a_buffer_with_enough_capacity_does_not_grow() {
 }
 
 #[test]
-fn rejects_malformed_text_at_its_offset() {
+fn all_string_types_agree_on_corrupt_and_truncated_input() {
     for text in ["", "c", "orders", "0123456789abcdefghijklmn", "ä"] {
         for version in 0..=1 {
             let message =
@@ -112,7 +112,7 @@ fn rejects_malformed_text_at_its_offset() {
 
 /// With enough bytes after it, the first byte of a longer length must not pass for a whole one.
 #[test]
-fn lengths_that_are_padded_negative_or_too_large() {
+fn all_string_types_agree_on_padded_negative_and_huge_lengths() {
     let text = vec![1; 70_000];
     let lengths: [&[u8]; 7] =
         [&[0], &[0x80, 0], &[0x81, 0], &[0x80, 1], &[0x81, 0x80, 2], &[0xff, 0xfe], &[0xff, 0xff]];
@@ -140,7 +140,7 @@ fn alike(bytes: &[u8], version: i16) {
 }
 
 #[test]
-fn options_of_strings_take_no_more_memory() {
+fn option_of_kafka_string_has_no_size_overhead() {
     assert_eq!(size_of::<KafkaString>(), 24);
     assert_eq!(size_of::<Option<KafkaString>>(), 24);
 }

@@ -47,7 +47,7 @@ fn insert_and_remove_behave_like_a_map() {
 
 /// Inserting the tags one by one in these orders would take quadratic time.
 #[test]
-fn a_hundred_thousand_tags_in_any_order_are_sorted_once() {
+fn many_tags_compare_equal_in_any_insertion_order() {
     const COUNT: u32 = 100_000;
     let mut ascending = TaggedFields::new();
     let mut descending = TaggedFields::new();
@@ -67,7 +67,7 @@ fn a_hundred_thousand_tags_in_any_order_are_sorted_once() {
 }
 
 #[test]
-fn the_last_value_of_a_repeated_tag_counts() {
+fn last_value_of_a_repeated_tag_wins() {
     let fields: TaggedFields = [(5, "a"), (3, "b"), (5, "c"), (3, "d")]
         .map(|(tag, text)| (tag, text.as_bytes()))
         .into_iter()

@@ -131,7 +131,7 @@ fn untagged(message: Shared) -> Shared {
 }
 
 #[test]
-fn a_reader_shares_exactly_the_parts_of_its_input() {
+fn reader_share_behaves_like_bytes_slice_ref() {
     let all = Bytes::from_static(b"0123456789");
     let input = all.slice(2..6);
     for start in 0..=all.len() {

@@ -15,7 +15,7 @@ fn framed(header: &[u8], body: &[u8]) -> Bytes {
 }
 
 #[test]
-fn every_api_has_its_variants() {
+fn every_api_round_trips_through_any_request_and_any_response() {
     assert_eq!(AnyRequest::APIS.len(), ApiKey::ALL.len());
     for (api, &key) in AnyRequest::APIS.iter().zip(ApiKey::ALL) {
         assert_eq!((api.api_key, api.versions), (key, key.stable_versions()));
@@ -65,7 +65,7 @@ fn unknown_messages_stay_undecoded() {
 }
 
 #[test]
-fn a_request_gives_the_header_its_api_key_and_takes_its_version() {
+fn to_frame_sets_the_api_key_and_uses_the_header_version() {
     let request = AnyRequest::from(HeartbeatRequest::default());
     let header = |request_api_version| RequestHeader { request_api_version, ..Default::default() };
 
@@ -112,7 +112,7 @@ impl Served {
 }
 
 #[test]
-fn an_own_enum_encodes_an_api_that_kafka_lacks() {
+fn custom_request_enum_encodes_a_custom_api() {
     let header =
         RequestHeader { correlation_id: 7, client_id: Some("c".into()), ..Default::default() };
     let ping = Served::from(Private::Ping(Box::new(PingRequest { id: 5 })));

@@ -11,7 +11,7 @@ use kafka_wire::{ErrorCode, KafkaMessage};
 /// In each version, both forms are read the same way, and the answer can be encoded in that
 /// version.
 #[test]
-fn offset_fetch_moves_its_group_between_forms() {
+fn offset_fetch_converts_between_single_and_batched_groups() {
     let topic = OffsetFetchRequestTopic {
         name: "orders".into(),
         partition_indexes: vec![2, 0],
@@ -69,7 +69,7 @@ fn offset_fetch_moves_its_group_between_forms() {
 }
 
 #[test]
-fn find_coordinator_moves_its_key_between_forms() {
+fn find_coordinator_converts_between_single_and_batched_keys() {
     let request = FindCoordinatorRequest { key: "g".into(), key_type: 1, ..Default::default() };
     let batched = request.batched(3);
     assert_eq!((&batched.coordinator_keys[..], batched.key_type), (&["g".into()][..], 1));
@@ -102,7 +102,7 @@ fn find_coordinator_moves_its_key_between_forms() {
 }
 
 #[test]
-fn delete_topics_moves_its_names_between_forms() {
+fn delete_topics_converts_legacy_names_to_topic_entries() {
     let request = DeleteTopicsRequest { topic_names: vec!["a".into()], ..Default::default() };
     let batched = request.batched();
     assert_eq!(batched.topics[0].name.as_deref(), Some("a"));

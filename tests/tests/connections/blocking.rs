@@ -79,7 +79,7 @@ fn heartbeat(generation_id: i32) -> HeartbeatRequest {
 }
 
 #[test]
-fn a_client_logs_in_twice_and_sends() -> io::Result<()> {
+fn client_authenticates_twice_and_sends_requests() -> io::Result<()> {
     let (stream, server) = connect();
     let mut client = Client::new(stream, None);
     for _ in 0..2 {
@@ -98,7 +98,7 @@ fn a_client_logs_in_twice_and_sends() -> io::Result<()> {
 }
 
 #[test]
-fn a_refused_client_learns_the_mechanisms() {
+fn rejected_client_reports_the_servers_sasl_mechanisms() {
     let (stream, server) = connect();
     let mut client = Client::new(stream, None);
     let error = client.authenticate(alice(PasswordMechanism::SCRAM_SHA_256)).unwrap_err();
@@ -108,7 +108,7 @@ fn a_refused_client_learns_the_mechanisms() {
 }
 
 #[tokio::test]
-async fn the_tokio_client_logs_in_or_learns_the_mechanisms() -> io::Result<()> {
+async fn tokio_client_authenticates_or_reports_server_mechanisms() -> io::Result<()> {
     let client = || {
         let (stream, _) = connect();
         stream.set_nonblocking(true).unwrap();
@@ -149,7 +149,7 @@ impl Write for Scripted {
 }
 
 #[test]
-fn a_timeout_loses_nothing_and_an_end_is_an_error() {
+fn client_recovers_from_a_read_timeout_and_fails_on_eof() {
     let response = |correlation_id| {
         let mut out = SendBuffer::new();
         let header = ResponseHeader { correlation_id, ..Default::default() };

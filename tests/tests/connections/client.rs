@@ -86,7 +86,7 @@ fn enqueues_nothing_without_a_common_version() {
 }
 
 #[test]
-fn a_response_answers_the_oldest_request() {
+fn response_must_match_the_oldest_in_flight_request() {
     let mut client = client();
     let mut out = SendBuffer::new();
     let first = client.enqueue(&MetadataRequest::default(), &mut out).unwrap();
@@ -114,7 +114,7 @@ fn a_response_answers_the_oldest_request() {
 }
 
 #[test]
-fn produce_with_acks_0_waits_for_nothing() {
+fn produce_with_acks_0_expects_no_response() {
     let mut client = client();
     let mut out = SendBuffer::new();
     for id in [None, Some("id".into())] {
@@ -146,7 +146,7 @@ fn produce_with_acks_0_waits_for_nothing() {
 }
 
 #[test]
-fn api_versions_is_asked_again_in_a_version_that_the_server_has() {
+fn retries_api_versions_in_a_version_the_server_supports() {
     let mut client = Client::new(None);
     let mut out = SendBuffer::new();
     let request = ApiVersionsRequest {
@@ -180,7 +180,7 @@ fn api_versions_is_asked_again_in_a_version_that_the_server_has() {
 
 /// From version 3 on, Kafka refuses ApiVersions without a software name.
 #[test]
-fn a_client_that_does_not_name_its_software_is_this_crate() {
+fn client_software_name_defaults_to_this_crate() {
     let named = |request: &ApiVersionsRequest| {
         let mut out = SendBuffer::new();
         let _ = Client::new(None).enqueue_api_versions(request, Some(4), &mut out).unwrap();
@@ -202,7 +202,7 @@ fn a_client_that_does_not_name_its_software_is_this_crate() {
 }
 
 #[test]
-fn negotiation_ends_without_a_common_version() {
+fn negotiation_fails_without_a_common_version() {
     let mut client = Client::new(None);
     let lacks = |versions: Option<(i16, i16)>| ApiVersionsResponse {
         error_code: ErrorCode::UNSUPPORTED_VERSION,
@@ -225,7 +225,7 @@ fn negotiation_ends_without_a_common_version() {
 }
 
 #[test]
-fn the_limits_hold_for_responses_too() {
+fn rejects_a_response_over_the_frame_limit() {
     let options = DecodeOptions::new().with_frame_limit(4);
     let mut client = client().with_options(options);
     let call = client.enqueue(&MetadataRequest::default(), &mut SendBuffer::new()).unwrap();

@@ -77,7 +77,7 @@ fn senders(frames: &[Bytes]) -> Vec<Result<ClientIdentity, IdentityError>> {
 }
 
 #[test]
-fn the_first_request_identifies_later_ones() {
+fn later_requests_inherit_the_identity_of_the_first() {
     let first = request(C, &tagged(ID));
     let known = Ok(identity("c", Some(ID)));
     let later = [request(NULL, b"\0"), request(NULL, &tagged(ID)), request(C, b"\0")];
@@ -91,7 +91,7 @@ fn the_first_request_identifies_later_ones() {
 }
 
 #[test]
-fn the_ids_are_checked() {
+fn rejects_missing_invalid_or_changed_ids() {
     let first = request(C, &tagged(ID));
     let missing = IdentityError::MissingInstanceId;
     assert_eq!(senders(&[request(C, b"\0")]), [Err(missing.clone())]);
@@ -130,7 +130,7 @@ fn the_ids_are_checked() {
 }
 
 #[test]
-fn older_headers_may_come_before_and_between() {
+fn older_header_versions_can_interleave_with_v3() {
     let frames = [
         older(0, b"\0\x01a"),
         older(1, C),
@@ -166,7 +166,7 @@ fn header(version: i16) -> RequestHeader {
 }
 
 #[test]
-fn headers_have_the_sizes_of_kafkas_own_tests() {
+fn header_v3_sizes_match_kafka() {
     let size = |identity: ClientIdentity| {
         let mut header = header(2);
         identity.write(&mut header, PingRequest::SCHEMA.header_version(2));
@@ -206,7 +206,7 @@ fn a_client_sends_its_identity_once() {
 }
 
 #[test]
-fn a_gateway_repeats_the_identity_on_its_own_connections() {
+fn gateway_resends_the_identity_on_each_upstream_connection() {
     let clients = [("a", ID), ("b", OTHER)];
     let mut upstream: Pairing<ClientIdentity> = Pairing::new();
     for (name, id) in clients {
@@ -244,7 +244,7 @@ fn a_gateway_repeats_the_identity_on_its_own_connections() {
 }
 
 #[test]
-fn a_header_inside_an_envelope_speaks_for_itself() {
+fn identity_round_trips_through_a_standalone_v3_header() {
     let mut inside = header(2);
     let whole = ClientIdentity { client_id: Some(KafkaString::from("c")), instance_id: Some(ID) };
     whole.write(&mut inside, 3);

@@ -40,7 +40,7 @@ fn serve(frame: &Bytes) -> Bytes {
 }
 
 #[test]
-fn a_client_and_a_server() -> Result<(), ClientError> {
+fn deprecated_client_and_server_methods_still_work() -> Result<(), ClientError> {
     let (mut client, mut out) = (Client::new(None), SendBuffer::new());
     let call = client.put_api_versions(&ApiVersionsRequest::default(), Some(3), &mut out)?;
     let frame = serve(&taken(&mut out));
@@ -59,7 +59,7 @@ fn a_client_and_a_server() -> Result<(), ClientError> {
 }
 
 #[tokio::test]
-async fn a_client_over_tokio() -> Result<(), ClientError> {
+async fn deprecated_tokio_client_methods_still_work() -> Result<(), ClientError> {
     let (ours, theirs) = tokio::io::duplex(1024);
     let mut client = kafka_wire::tokio::Client::new(ours, None);
     client.core().set_supported(SupportedVersions::of::<Request>());

@@ -29,7 +29,7 @@ const REQUEST: &[u8] = b"\0\0\0\x10\0\x36\0\x01\0\0\0\x07\0\x01c\0\0\x01\x01\0";
 const RESPONSE: &[u8] = b"\0\0\0\x09\0\0\0\x07\0\0\x4a\x01\0";
 
 #[test]
-fn a_stream_is_cut_into_frames_wherever_it_was_torn() {
+fn reassembles_frames_split_at_any_byte() {
     let options = DecodeOptions::new();
     let stream = [REQUEST, b"\0\0\0\0", RESPONSE].concat();
     for torn in 0..stream.len() {
@@ -58,7 +58,7 @@ fn a_split_says_how_many_bytes_are_missing() {
 }
 
 #[test]
-fn rejects_a_size_before_its_bytes_arrive() {
+fn rejects_an_invalid_size_before_the_body_arrives() {
     let options = DecodeOptions::new().with_frame_limit(16);
     let kind = |bytes: &'static [u8]| split(bytes, &options).map_err(|error| error.kind());
     assert_eq!(kind(b"\0\0\0\x10"), Ok(Split::Incomplete { missing: 16 }));
@@ -68,7 +68,7 @@ fn rejects_a_size_before_its_bytes_arrive() {
 }
 
 #[test]
-fn the_frame_limit_is_kafkas() {
+fn default_frame_limit_is_100_mib() {
     let options = DecodeOptions::new();
     assert_eq!(split(&[6, 0x40, 0, 0], &options), Ok(Split::Incomplete { missing: 104_857_600 }));
     assert_eq!(
@@ -79,7 +79,7 @@ fn the_frame_limit_is_kafkas() {
 }
 
 #[test]
-fn other_protocols_are_recognized() {
+fn detects_http_and_tls_traffic() {
     let kind = |bytes: &[u8]| split(bytes, &DecodeOptions::new()).unwrap_err().kind();
     for http in [
         "GET / HTTP/1.1",
@@ -106,7 +106,7 @@ fn other_protocols_are_recognized() {
 }
 
 #[test]
-fn a_size_within_the_limit_is_a_size_whatever_it_spells() {
+fn http_like_size_prefix_within_the_limit_is_accepted() {
     let options = DecodeOptions::new().with_frame_limit(usize::MAX);
     assert_eq!(split(b"GET ", &options), Ok(Split::Incomplete { missing: 0x4745_5420 }));
 }
@@ -119,7 +119,7 @@ fn rejects_trailing_bytes_after_a_frame() {
 }
 
 #[test]
-fn a_request_is_split_changed_and_passed_on() {
+fn request_frame_re_encodes_after_header_changes() {
     let bytes = Bytes::from_static(REQUEST);
     let mut frame = RequestFrame::from_bytes(&bytes).unwrap();
     assert_eq!(frame.body, &b"\0\x01\x01\0"[..]);
@@ -266,7 +266,7 @@ fn a_large_body_is_passed_on_without_a_copy() {
 }
 
 #[test]
-fn errors_in_a_frame_count_from_its_size() {
+fn error_offsets_include_the_size_prefix() {
     let options = DecodeOptions::new();
     // Change the count of topics at byte 17 to one.
     let mut bytes = REQUEST.to_vec();
@@ -291,7 +291,7 @@ fn errors_in_a_frame_count_from_its_size() {
 }
 
 #[test]
-fn another_api_or_version_is_reported_at_its_offset() {
+fn wrong_api_key_or_version_is_reported_at_its_offset() {
     let options = DecodeOptions::new();
     let of = |bytes: &'static [u8]| {
         let bytes = Bytes::from_static(bytes);
@@ -346,7 +346,7 @@ fn a_failed_encode_leaves_the_buffer_as_it_was() {
 }
 
 #[test]
-fn requests_inside_an_envelope_have_no_size() {
+fn enveloped_request_round_trips_without_a_size_prefix() {
     let bytes = Bytes::from_static(REQUEST).slice(4..);
     let frame = RequestFrame::read(&mut Reader::shared(&bytes, &DecodeOptions::new())).unwrap();
     assert_eq!(frame.header.correlation_id, 7);

@@ -81,7 +81,7 @@ async fn receive_all(receive: &mut ReceiveHalf<DuplexStream>) {
 }
 
 #[test]
-fn peers_that_first_write_and_then_read_are_stuck_without_the_halves() {
+fn unsplit_peers_that_write_before_reading_deadlock() {
     let write_then_read = |mut connection: Connection<DuplexStream>| async move {
         for number in 0..FRAMES {
             connection.out.put_bytes(&frame(number));
@@ -96,7 +96,7 @@ fn peers_that_first_write_and_then_read_are_stuck_without_the_halves() {
 }
 
 #[test]
-fn peers_that_first_write_and_then_read_are_not_stuck_with_them() {
+fn split_peers_that_write_before_reading_do_not_deadlock() {
     let write_then_read = |connection| async move {
         let (mut receive, mut send) = halves(connection);
         send_all(&mut send).await;
@@ -109,7 +109,7 @@ fn peers_that_first_write_and_then_read_are_not_stuck_with_them() {
 }
 
 #[test]
-fn halves_in_four_tasks_in_any_order() {
+fn halves_in_separate_tasks_finish_in_any_poll_order() {
     for order in 0..24 {
         let (ours, theirs) = pair();
         let ((our_receive, our_send), (their_receive, their_send)) = (halves(ours), halves(theirs));
@@ -155,7 +155,7 @@ fn waiting_for_a_frame_sends_buffered_frames() {
 }
 
 #[test]
-fn a_flush_that_was_dropped_loses_nothing() {
+fn flush_is_cancel_safe() {
     let (ours, mut theirs) = pair();
     let (mut receive, mut send) = halves(ours);
     for number in 0..FRAMES {
@@ -179,7 +179,7 @@ fn a_flush_that_was_dropped_loses_nothing() {
 }
 
 #[test]
-fn a_peer_that_only_writes_is_an_error_beyond_the_limit() {
+fn flush_fails_when_the_peer_exceeds_the_read_ahead_limit() {
     let (ours, mut theirs) = pair();
     let limit = 10 * frame(0).len();
     let (mut receive, mut send) = ours.into_halves(limit);
@@ -249,7 +249,7 @@ fn the_receiver_gets_the_error_of_a_broken_frame() {
 }
 
 #[test]
-fn an_end_inside_a_frame_is_an_error() {
+fn eof_inside_a_frame_is_an_error() {
     let (mut ours, theirs) = duplex(64);
     let (mut receive, send) = halves(Connection::new(theirs, DecodeOptions::new()));
     let peer = async move { ours.write_all(b"\0\0\0\x04ab").await.unwrap() };

@@ -32,7 +32,7 @@ where
 }
 
 #[test]
-fn errors_of_the_codec() {
+fn codec_errors_map_to_io_error_kinds() {
     let mut splitter = Splitter::new(DecodeOptions::new());
     splitter.push(b"\xff\xff");
     assert_eq!(kind(splitter.finish()), ErrorKind::UnexpectedEof);
@@ -42,7 +42,7 @@ fn errors_of_the_codec() {
 }
 
 #[test]
-fn errors_of_a_server() {
+fn server_errors_map_to_io_error_kinds() {
     let of = |frame| kind(Request::from_frame(&Bytes::from_static(frame)));
     assert_eq!(of(b"\0\0\0\x0a\0\x0c\0\0\0\0\0\x07\xff\xff"), ErrorKind::InvalidData);
     assert_eq!(of(b"\0\0\0\x0a\0\x03\0\0\0\0\0\x07\xff\xff"), ErrorKind::Unsupported);
@@ -51,7 +51,7 @@ fn errors_of_a_server() {
 }
 
 #[test]
-fn errors_of_a_client() {
+fn client_errors_map_to_io_error_kinds() {
     let (mut client, mut out) = (Client::new(None), SendBuffer::new());
     let request = HeartbeatRequest::default();
     assert_eq!(kind(client.enqueue(&request, &mut out)), ErrorKind::Unsupported);

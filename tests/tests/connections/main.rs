@@ -7,23 +7,23 @@ mod client;
 mod client_identity;
 #[path = "../../support/counting.rs"]
 mod counting;
+mod custom_schemas;
 mod deprecated;
+mod error_responses;
 mod frames;
 mod halves;
 mod io_errors;
 #[cfg(feature = "broker")]
 mod members;
-mod neighbours;
-mod other_schemas;
 mod pairing;
-mod refusals;
 mod rename;
 mod requests;
 mod sasl;
+mod serde_support;
 mod streams;
 mod throttling;
 mod topic_ids;
-mod topics;
+mod topic_name_cache;
 mod transport;
 
 use counting::Counting;

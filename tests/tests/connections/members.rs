@@ -10,7 +10,7 @@ use kafka_wire::{ApiKey, DecodeOptions, ErrorCode, RequestHeader};
 use crate::counting::usage;
 
 #[test]
-fn a_member_keeps_nothing_for_the_repeats_of_a_topic() {
+fn broker_retains_no_memory_for_duplicate_subscribed_topics() {
     // One thread, because each thread has its own counts.
     let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build().unwrap();
     let opened = Broker::open(MemoryStore::default(), Config::new("localhost:9092"));

@@ -69,7 +69,7 @@ fn metadata(id: i32) -> Bytes {
 }
 
 #[test]
-fn responses_come_out_with_their_requests() {
+fn pairs_each_response_with_its_request() {
     let mut pairing = Pairing::new();
     assert_eq!(pairing.request(&request(&MetadataRequest::default(), 12, 7), "a"), Ok(None));
     let versions = request(&ApiVersionsRequest::default(), 4, 8);
@@ -102,7 +102,7 @@ fn a_custom_api_is_paired_without_header_versions() {
 }
 
 #[test]
-fn produce_with_acks_0_expects_nothing() {
+fn produce_with_acks_0_expects_no_response() {
     for version in versions(ProduceRequest::SCHEMA.versions) {
         for transactional_id in [None, Some("id".into())] {
             let message = ProduceRequest { acks: 0, transactional_id, ..Default::default() };
@@ -119,7 +119,7 @@ fn produce_with_acks_0_expects_nothing() {
 }
 
 #[test]
-fn a_wrong_response_is_an_error() {
+fn rejects_unsolicited_out_of_order_and_truncated_responses() {
     let mut pairing = Pairing::new();
     let text = |error: PairingError| error.to_string();
     let error = pairing.response(&metadata(0)).unwrap_err();
@@ -157,7 +157,7 @@ fn a_wrong_response_is_an_error() {
 }
 
 #[test]
-fn a_multiplexer_gives_each_client_its_own_id_back() {
+fn restores_each_clients_correlation_id_after_rewriting() {
     let mut upstream = Pairing::new();
     let mut sent = Vec::new();
     for (client, id) in [("a", 7), ("b", 7), ("a", i32::MAX), ("b", -1)] {
@@ -188,7 +188,7 @@ fn a_multiplexer_gives_each_client_its_own_id_back() {
 }
 
 #[test]
-fn every_api_and_version_of_kafka() {
+fn pairs_responses_of_every_api_and_version() {
     for &key in ApiKey::ALL {
         for version in versions(key.versions()) {
             if key == ApiKey::ENVELOPE {
@@ -216,7 +216,7 @@ fn every_api_and_version_of_kafka() {
 /// Pairs frames that real programs and a real Kafka exchanged: each request, and each response
 /// after a request of its API and version.
 #[test]
-fn matches_captured_frames() {
+fn pairs_captured_requests_and_responses() {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/data/traffic.jsonl");
     let text = fs::read_to_string(path).unwrap();
     let lines =

@@ -64,7 +64,7 @@ fn frame<M: Request + for<'de> Codec<'de>>(message: &M, version: i16) -> Request
 }
 
 #[test]
-fn nodes_keep_their_hosts_in_order() {
+fn visitor_gets_the_node_id_with_each_host_and_port() {
     let broker = |id: i32| metadata::MetadataResponseBroker {
         node_id: id,
         host: format!("b{id}").into(),
@@ -110,7 +110,7 @@ fn renaming_adjusts_the_sizes_of_tagged_fields() {
 }
 
 #[test]
-fn resources_are_what_their_type_says() {
+fn resource_names_are_classified_by_resource_type() {
     let creation = |resource_type, name: &str| create_acls::AclCreation {
         resource_type,
         resource_name: name.into(),
@@ -148,7 +148,7 @@ fn resources_are_what_their_type_says() {
 }
 
 #[test]
-fn coordinators_keys_are_what_the_key_type_says() {
+fn coordinator_keys_are_classified_by_key_type() {
     let request = |key_type, key: &str| FindCoordinatorRequest {
         key_type,
         coordinator_keys: vec![key.into()],
@@ -166,7 +166,7 @@ fn coordinators_keys_are_what_the_key_type_says() {
 }
 
 #[test]
-fn renames_inside_a_consumers_metadata() {
+fn renames_topics_inside_a_consumer_subscription() {
     let subscription =
         ConsumerProtocolSubscription { topics: vec!["t".into()], ..Default::default() };
     let metadata: Bytes = [&[0, 1], &*subscription.to_bytes(1).unwrap()].concat().into();
@@ -189,7 +189,7 @@ fn renames_inside_a_consumers_metadata() {
 }
 
 #[test]
-fn an_envelopes_request_and_response_are_explained() {
+fn renames_inside_enveloped_requests_and_responses() {
     let topics =
         vec![metadata::MetadataRequestTopic { name: Some("t".into()), ..Default::default() }];
     let inner = frame(&MetadataRequest { topics: Some(topics), ..Default::default() }, 12);
@@ -231,7 +231,7 @@ fn an_envelopes_request_and_response_are_explained() {
 }
 
 #[test]
-fn envelopes_do_not_nest() {
+fn rejects_nested_envelopes() {
     let mut inner = frame(&EnvelopeRequest::default(), 0);
     for _ in 0..2 {
         let request_data = inner.to_bytes().unwrap().slice(4..).into();
@@ -282,7 +282,7 @@ fn custom_messages_use_the_entity_attribute() {
 }
 
 #[test]
-fn a_message_that_is_cut_short_is_an_error() {
+fn rejects_a_truncated_message() {
     let broker = metadata::MetadataResponseBroker { host: "h".into(), ..Default::default() };
     let response = MetadataResponse { brokers: vec![broker], ..Default::default() };
     let body = response.to_bytes(12).unwrap();

@@ -78,7 +78,7 @@ fn written(mut out: SendBuffer) -> Bytes {
 }
 
 #[test]
-fn a_frame_goes_to_the_variant_of_its_api() {
+fn frame_decodes_into_the_enum_variant_of_its_api() {
     let metadata = MetadataRequest::default();
     let fetch = FetchRequest { max_wait_ms: 5, ..Default::default() };
     let own = OwnRequest { payload: Bytes::from_static(b"x") };
@@ -102,7 +102,7 @@ fn a_frame_goes_to_the_variant_of_its_api() {
 }
 
 #[test]
-fn another_api_or_version_is_an_error_that_says_which() {
+fn error_names_the_unsupported_api_or_version() {
     let unknown = frame(&SaslHandshakeRequest::default(), 1);
     let error = Request::from_frame(&unknown).unwrap_err();
     assert_eq!(error.to_string(), "unsupported API SaslHandshake (version 1)");
@@ -153,7 +153,7 @@ fn the_fallback_keeps_other_requests_undecoded() {
 }
 
 #[test]
-fn a_client_has_an_id_or_null() {
+fn decodes_present_and_null_client_ids() {
     let with = b"\0\0\0\x0f\0\x03\0\x01\0\0\0\x07\0\x01c\0\0\0\0";
     let without = b"\0\0\0\x0e\0\x03\0\x01\0\0\0\x07\xff\xff\0\0\0\0";
     for (bytes, client_id) in [(&with[..], Some("c")), (without, None)] {
@@ -195,7 +195,7 @@ fn produce_with_acks_0_has_no_response() {
 }
 
 #[test]
-fn a_response_of_another_api_is_refused_before_a_byte_is_written() {
+fn rejects_a_response_of_another_api_without_writing() {
     let bytes = frame(&MetadataRequest::default(), 9);
     let mut out = SendBuffer::new();
     out.put_bytes(&Bytes::from_static(b"before"));
@@ -230,7 +230,7 @@ fn a_response_of_another_api_is_refused_before_a_byte_is_written() {
 }
 
 #[test]
-fn errors_have_locations() {
+fn decode_errors_include_field_path_and_offset() {
     // The count of topics is truncated.
     let frame = Bytes::from_static(b"\0\0\0\x0c\0\x03\0\x01\0\0\0\x07\xff\xff\0\0");
     let error = Request::from_frame(&frame).unwrap_err();
@@ -273,7 +273,7 @@ fn skips_bytes_after_a_request_like_kafka() {
 }
 
 #[test]
-fn a_frame_cut_anywhere_is_an_error() {
+fn rejects_every_truncation_of_a_frame() {
     let frames = [
         frame(&ApiVersionsRequest { client_software_name: "n".into(), ..Default::default() }, 3),
         frame(&MetadataRequest::default(), 9),
@@ -295,7 +295,7 @@ proptest! {
     #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn any_bytes_are_a_request_or_an_error(
+    fn arbitrary_bytes_decode_or_fail_without_panicking(
         api_key in prop_oneof![Just(0_i16), Just(1), Just(3), Just(18), Just(30_000), any::<i16>()],
         version in prop_oneof![0_i16..14, any::<i16>()],
         rest in vec(any::<u8>(), 0..200),
@@ -323,7 +323,7 @@ proptest! {
 }
 
 #[test]
-fn the_limits_hold_for_requests_too() {
+fn rejects_a_request_over_the_frame_limit() {
     let bytes = frame(&MetadataRequest::default(), 9);
     let options = DecodeOptions::new().with_frame_limit(4);
     let error = Request::from_frame_with(&bytes, &options).unwrap_err();
@@ -332,7 +332,7 @@ fn the_limits_hold_for_requests_too() {
 }
 
 #[test]
-fn a_request_in_an_envelope_has_no_size() {
+fn decodes_an_enveloped_request_without_a_size_prefix() {
     let bytes = frame(&MetadataRequest::default(), 9).slice(4..);
     let mut reader = Reader::shared(&bytes, &DecodeOptions::new());
     let received = Request::read(&mut reader).unwrap();

@@ -109,7 +109,7 @@ fn alice() -> Server<Listener> {
 }
 
 #[test]
-fn both_mechanisms_with_frames_and_with_raw_tokens() {
+fn authenticates_with_sasl_authenticate_and_with_raw_tokens() {
     let all = VersionRange::new(0, 2);
     for (mechanism, principal, frames) in [("ONE", "bob", 2), ("THREE", "carol", 4)] {
         for (version, authenticate) in [
@@ -137,7 +137,7 @@ fn both_mechanisms_with_frames_and_with_raw_tokens() {
 }
 
 #[test]
-fn raw_tokens_have_neither_header_nor_message() {
+fn handshake_v0_exchanges_raw_tokens_without_headers() {
     let (mut server, mut out) = (Server::new(Listener), SendBuffer::new());
     server.handle_frame(&handshake("THREE", 0), 0, &mut out).unwrap();
     let response: SaslHandshakeResponse = answer(&mut out, 0);
@@ -164,7 +164,7 @@ fn raw_tokens_have_neither_header_nor_message() {
 }
 
 #[test]
-fn only_three_apis_before_authentication() {
+fn rejects_ordinary_requests_before_authentication() {
     for &api_key in ApiKey::ALL {
         let version = api_key.versions().max();
         let header = RequestHeader {
@@ -207,7 +207,7 @@ fn only_three_apis_before_authentication() {
 }
 
 #[test]
-fn a_mechanism_that_is_not_offered_is_named_with_those_that_are() {
+fn unsupported_mechanism_response_lists_the_enabled_ones() {
     for version in [0, 1] {
         let (mut server, mut out) = (Server::new(Listener), SendBuffer::new());
         let error = server.handle_frame(&handshake("TWO", version), 0, &mut out).unwrap_err();
@@ -219,7 +219,7 @@ fn a_mechanism_that_is_not_offered_is_named_with_those_that_are() {
 }
 
 #[test]
-fn a_rejected_client_learns_the_reason() {
+fn failed_authentication_response_includes_the_reason() {
     for version in 0..=2 {
         let (mut server, mut out) = (Server::new(Listener), SendBuffer::new());
         server.handle_frame(&handshake("ONE", 1), 0, &mut out).unwrap();
@@ -244,7 +244,7 @@ fn a_rejected_client_learns_the_reason() {
 }
 
 #[test]
-fn rejects_versions_that_nobody_has() {
+fn rejects_unsupported_sasl_request_versions() {
     let with_version = |frame: Bytes, version: u8| {
         let mut frame = frame.to_vec();
         frame[7] = version;
@@ -262,7 +262,7 @@ fn rejects_versions_that_nobody_has() {
 }
 
 #[test]
-fn a_frame_before_authentication_has_a_limit() {
+fn rejects_an_oversized_frame_before_authentication() {
     let large = raw(&vec![0; UNAUTHENTICATED_FRAME_LIMIT + 1]);
     let mut out = SendBuffer::new();
     let error = Server::new(Listener).handle_frame(&large, 0, &mut out).unwrap_err();
@@ -280,7 +280,7 @@ fn a_frame_before_authentication_has_a_limit() {
 }
 
 #[test]
-fn a_client_keeps_the_order_too() {
+fn client_rejects_out_of_order_sasl_steps() {
     let mut requests = requests(VersionRange::new(0, 2));
     let mut out = SendBuffer::new();
     let mut client = Client::new(User("ONE", "bob"));

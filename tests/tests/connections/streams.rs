@@ -88,7 +88,7 @@ async fn connected(stream: DuplexStream) -> Client<DuplexStream> {
 }
 
 #[tokio::test]
-async fn a_client_and_a_server_that_lacks_its_newest_api_versions() {
+async fn client_negotiates_with_an_older_server_and_sends_requests() {
     // The stream carries seven bytes at a time, so every frame is split.
     let (ours, theirs) = duplex(7);
     let client = async {
@@ -109,7 +109,7 @@ async fn a_client_and_a_server_that_lacks_its_newest_api_versions() {
 }
 
 #[tokio::test]
-async fn a_client_may_ask_anything_first() {
+async fn client_can_send_without_negotiating_versions() {
     let (ours, theirs) = duplex(1024);
     let client = async {
         let mut client = Client::new(ours, None);
@@ -146,7 +146,7 @@ async fn responses_come_in_the_order_of_the_requests() {
 }
 
 #[tokio::test]
-async fn a_call_that_was_dropped_does_not_disturb_the_next() {
+async fn cancelled_send_does_not_affect_the_next_request() {
     let (ours, theirs) = duplex(7);
     let client = async {
         let mut client = connected(ours).await;
@@ -173,7 +173,7 @@ async fn a_call_that_was_dropped_does_not_disturb_the_next() {
 }
 
 #[tokio::test]
-async fn a_server_that_goes_away_is_an_error() {
+async fn send_fails_when_the_server_disconnects() {
     let (ours, theirs) = duplex(1024);
     drop(theirs);
     let mut client = Client::new(ours, None);
@@ -208,7 +208,7 @@ fn decode_error(error: &io::Error) -> DecodeErrorKind {
 }
 
 #[tokio::test]
-async fn wrong_frames_end_the_connection_and_say_why() {
+async fn invalid_frames_close_the_connection_with_a_descriptive_error() {
     assert_eq!(served(b"").await.unwrap(), 0);
     for (bytes, text) in [
         (

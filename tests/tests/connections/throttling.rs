@@ -26,7 +26,7 @@ where
 }
 
 #[test]
-fn the_time_is_found_wherever_the_response_has_it() {
+fn finds_the_throttle_time_at_any_position_in_the_response() {
     // In Produce, it follows the topics.
     let partition = PartitionProduceResponse {
         error_message: Some("a".repeat(200).into()),
@@ -54,7 +54,7 @@ fn the_time_is_found_wherever_the_response_has_it() {
 }
 
 #[test]
-fn in_an_api_of_your_own() {
+fn finds_the_throttle_time_in_a_custom_api() {
     #[derive(KafkaMessage)]
     #[kafka(request, api_key = 900, versions = "0-1", flexible = "1+", response = OwnResponse)]
     struct OwnRequest;
@@ -79,7 +79,7 @@ fn in_an_api_of_your_own() {
 
 /// The clock is paused: it advances only to the next timer.
 #[tokio::test(start_paused = true)]
-async fn the_tokio_client_waits_only_if_asked() {
+async fn tokio_client_waits_out_the_throttle_only_if_enabled() {
     for (waits, expected_ms) in [(false, 0), (true, 500)] {
         let (ours, theirs) = tokio::io::duplex(1024);
         tokio::spawn(async move {

@@ -75,7 +75,7 @@ fn produce(acks: i16, topics: &[(&str, Uuid)], records: &Bytes) -> ProduceReques
 }
 
 #[test]
-fn every_api_that_changed_from_names_to_ids() {
+fn client_picks_a_version_that_keeps_the_topic_name_or_id() {
     check(12, |name, id| produce(1, &[("first", ID), (&name, id)], &"records".into()));
     check(12, |topic, topic_id| FetchRequest {
         topics: vec![FetchTopic { topic, topic_id, ..Default::default() }],
@@ -101,7 +101,7 @@ fn every_api_that_changed_from_names_to_ids() {
 }
 
 #[test]
-fn apis_that_keep_names_beside_ids() {
+fn metadata_and_delete_topics_use_a_version_that_keeps_the_topic() {
     let old = DeleteTopicsRequest { topic_names: vec!["t".into()], ..Default::default() };
     assert_eq!((picked(&old, "0+"), picked(&old, "6+")), (Some(5), None));
     let topics = vec![DeleteTopicState { name: Some("t".into()), ..Default::default() }];
@@ -117,7 +117,7 @@ fn apis_that_keep_names_beside_ids() {
 }
 
 #[test]
-fn an_api_of_your_own() {
+fn custom_api_uses_a_version_that_keeps_the_topic_name_or_id() {
     #[derive(KafkaMessage)]
     #[kafka(request, api_key = 900, versions = "0-3", flexible = "1+", response = SizeResponse)]
     struct SizeRequest {
@@ -138,7 +138,7 @@ fn an_api_of_your_own() {
 }
 
 #[test]
-fn no_version_fits_every_topic_and_field() {
+fn enqueue_fails_if_no_version_fits_every_topic_and_field() {
     let mixed = produce(1, &[("t", NO_ID), ("", ID)], &Bytes::new());
     let mut client = client::<ProduceRequest>(VersionRange::ALL);
     assert_eq!(
@@ -156,7 +156,7 @@ fn no_version_fits_every_topic_and_field() {
 }
 
 #[test]
-fn a_produce_without_acks_keeps_its_name_and_copies_no_records() {
+fn acks_0_produce_keeps_the_topic_name_and_copies_no_records() {
     let request = produce(0, &[("orders", NO_ID)], &Bytes::from(vec![7; 1 << 20]));
     let (mut client, mut out) = (client::<ProduceRequest>(VersionRange::ALL), SendBuffer::new());
     let (result, used) = usage(|| client.put_one_way(&request, &mut out));

@@ -120,7 +120,7 @@ fn sent_bytes_are_not_sent_again_after_a_shorter_frame() {
 }
 
 #[test]
-fn an_empty_buffer_keeps_little_memory() {
+fn drained_send_buffer_releases_excess_memory() {
     let large = Bytes::from(vec![7; 1023]);
     let mut out = SendBuffer::new();
     let ((), after) = usage(|| {
@@ -165,7 +165,7 @@ proptest! {
     #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn written_bytes_are_the_put_bytes(steps in steps()) {
+    fn send_buffer_yields_the_queued_bytes_in_order(steps in steps()) {
         let store: Bytes = (0..3000_u16).map(|n| n.to_be_bytes()[1]).collect();
         let (mut put, mut written) = (Vec::new(), Vec::new());
         let mut out = SendBuffer::new();
@@ -193,7 +193,7 @@ proptest! {
     }
 
     #[test]
-    fn frames_come_out_as_they_went_in(
+    fn splitter_reassembles_frames_from_arbitrary_chunks(
         sizes in vec(0..5000_usize, 0..8),
         tears in vec(1..3000_usize, 1..8),
     ) {
@@ -227,7 +227,7 @@ proptest! {
 }
 
 #[test]
-fn a_size_reserves_nothing() {
+fn splitter_does_not_preallocate_from_the_size_prefix() {
     // The size prefix says 100 MiB, which is within the limit, but few bytes follow.
     let mut splitter = Splitter::new(DecodeOptions::new());
     let ((), used) = usage(|| {
@@ -254,7 +254,7 @@ fn a_size_reserves_nothing() {
 }
 
 #[test]
-fn there_is_always_room_to_read() {
+fn splitter_always_has_spare_read_capacity() {
     let mut splitter = Splitter::new(DecodeOptions::new());
     let mut frames = Vec::new();
     for _ in 0..200 {
@@ -268,7 +268,7 @@ fn there_is_always_room_to_read() {
 }
 
 #[test]
-fn a_wrong_size_stays_wrong() {
+fn splitter_keeps_failing_after_an_invalid_frame_size() {
     let kind = |bytes: &[u8]| {
         let mut splitter = Splitter::new(DecodeOptions::new().with_frame_limit(16));
         splitter.push(bytes);
@@ -306,7 +306,7 @@ fn a_stream_may_end_only_between_frames() {
 }
 
 #[test]
-fn enqueues_the_encoded_request() {
+fn put_request_writes_the_same_bytes_as_encode_request() {
     let header = RequestHeader {
         request_api_key: ApiKey::METADATA,
         request_api_version: 9,

@@ -27,7 +27,7 @@ where
 }
 
 #[test]
-fn a_bound_may_include_a_codec() {
+fn derives_when_a_type_parameter_bound_implies_codec() {
     let stamped = Stamped::<HeartbeatResponse, String>::default();
     both_ways(&stamped, 0, "0000 ff 0000");
 
@@ -48,7 +48,7 @@ struct Found<T> {
 }
 
 #[test]
-fn a_parameter_with_another_bound_may_still_borrow() {
+fn type_parameter_with_a_non_codec_bound_can_borrow() {
     #[derive(KafkaMessage)]
     #[kafka(data, versions = "0", flexible = "none")]
     struct Borrowed<'a> {

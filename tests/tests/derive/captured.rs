@@ -179,7 +179,7 @@ fn captured<Own: KafkaMessageOwned, Kafkas: KafkaMessageOwned>() -> Vec<Captured
 }
 
 #[test]
-fn metadata_responses_decode_and_keep_their_bytes() {
+fn metadata_responses_round_trip() {
     for Captured { own, kafkas, body, version } in captured::<Cluster, MetadataResponse>() {
         assert_eq!(own.to_bytes(version).unwrap(), body);
         assert_eq!(own.header, ResponseHeader::default());

@@ -27,12 +27,12 @@ struct Position {
 }
 
 #[test]
-fn a_version_without_the_field_gives_none() {
+fn optional_field_is_none_in_a_version_without_it() {
     both_ways(&Position { epoch: None, rack: None, state: None }, 0, "");
 }
 
 #[test]
-fn an_inline_none_is_written_as_the_default() {
+fn optional_inline_none_encodes_as_the_default() {
     assert_eq!(written(&Position::default(), 1), &b"\xff\0\0"[..]);
     both_ways(&Position { epoch: Some(-1), rack: Some(None), state: None }, 1, "ff 00 00");
 }
@@ -45,7 +45,7 @@ fn a_tagged_some_is_written_even_if_it_is_the_default() {
 }
 
 #[test]
-fn some_in_a_version_without_the_field_follows_the_rule_of_ignorable() {
+fn non_default_some_in_an_absent_field_fails_unless_ignorable() {
     let droppable = Position { epoch: Some(-1), rack: Some(Some("r".into())), state: None };
     assert_eq!(written(&droppable, 0), "");
 
@@ -54,14 +54,14 @@ fn some_in_a_version_without_the_field_follows_the_rule_of_ignorable() {
 }
 
 #[test]
-fn json_has_no_place_for_a_tag_that_holds_the_default() {
+fn json_round_trip_drops_a_tagged_some_equal_to_the_default() {
     let position = Position { epoch: Some(1), rack: Some(None), state: Some(State { id: 0 }) };
     let again: Position = json::from_json(&json::to_json(&position, 1).unwrap(), 1).unwrap();
     assert_eq!(again, Position { state: None, ..position });
 }
 
 #[test]
-fn a_struct_of_decoded_defaults_is_at_its_default() {
+fn struct_with_some_of_the_default_counts_as_default() {
     #[derive(KafkaMessage)]
     #[kafka(std_traits, inline)]
     struct Leader {
@@ -89,7 +89,7 @@ fn a_struct_of_decoded_defaults_is_at_its_default() {
 }
 
 #[test]
-fn each_converts_the_elements_of_a_vec() {
+fn each_adapter_converts_vec_elements() {
     #[derive(Debug, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0", flexible = "0+")]
     struct Retries {
@@ -124,7 +124,7 @@ fn settings(session: Duration, retention: Option<Duration>) -> Settings {
 }
 
 #[test]
-fn durations_are_milliseconds_and_a_refused_default_is_none() {
+fn millis_round_trips_and_maps_a_negative_default_to_none() {
     let second = Duration::from_secs(1);
     both_ways(&settings(second, Some(second)), 0, "00000001 000003e8 00000000000003e8");
     both_ways(
@@ -136,7 +136,7 @@ fn durations_are_milliseconds_and_a_refused_default_is_none() {
 }
 
 #[test]
-fn a_conversion_fails_with_the_path_of_its_field() {
+fn conversion_error_includes_the_field_path() {
     for version in 0..=1 {
         let error = settings(Duration::from_millis(1 << 31), None).to_bytes(version).unwrap_err();
         let expected = "Settings.groups[0].session: duration is too long for the field";
@@ -153,7 +153,7 @@ fn a_conversion_fails_with_the_path_of_its_field() {
 }
 
 #[test]
-fn the_assertions_allow_what_the_keys_change() {
+fn round_trip_assertions_accept_optional_and_adapted_fields() {
     assert_round_trip::<Position>();
     assert_round_trip::<Settings>();
     assert_round_trip_keeps([
@@ -167,13 +167,13 @@ fn the_assertions_allow_what_the_keys_change() {
 #[should_panic(
     expected = "Settings.groups.session changes from `session: 1.5ms` to `session: 1ms`"
 )]
-fn a_value_that_an_adapter_changes_is_reported() {
+fn round_trip_assertion_reports_a_lossy_adapter() {
     assert_round_trip_keeps([settings(Duration::from_micros(1500), None)]);
 }
 
 #[test]
 #[should_panic(expected = "the type of Join.rebalance cannot build its default, Int(-1)")]
-fn a_default_that_the_adapter_refuses_is_reported() {
+fn round_trip_assertion_reports_a_default_the_adapter_rejects() {
     #[derive(KafkaMessage)]
     #[kafka(data, versions = "0", flexible = "none")]
     struct Join {
@@ -204,7 +204,7 @@ impl<T> Adapter<Id<T>> for Bare {
 }
 
 #[test]
-fn both_keys_work_with_type_parameters() {
+fn adapters_and_optional_work_with_type_parameters() {
     #[derive(KafkaMessage)]
     #[kafka(data, versions = "0-1", flexible = "1+", std_traits)]
     struct Entry<K, V> {

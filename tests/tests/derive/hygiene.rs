@@ -10,7 +10,7 @@ mod inside_functions;
 mod inside_macros;
 mod large;
 mod no_prelude;
-mod own_names;
 mod reexported;
 mod requests;
+mod shadowed_names;
 mod types;

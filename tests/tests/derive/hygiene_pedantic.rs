@@ -251,7 +251,7 @@ mod private {
     }
 
     #[test]
-    fn messages_without_anything_public_have_their_bytes() -> Result<(), EncodeError> {
+    fn private_messages_compile_and_encode_under_strict_lints() -> Result<(), EncodeError> {
         let hidden = Hidden { number: 1, part: Part { tag: 2 } };
         assert_eq!(hidden.to_bytes(1)?, &b"\0\0\0\x01\x01\0\x01\x02\0"[..]);
         Ok(())
@@ -259,7 +259,7 @@ mod private {
 }
 
 #[test]
-fn messages_of_a_strict_crate_have_their_bytes() -> Result<(), EncodeError> {
+fn public_messages_compile_and_encode_under_strict_lints() -> Result<(), EncodeError> {
     let request = StrictRequest::default();
     for version in 0..=3 {
         let bytes = request.to_bytes(version)?;

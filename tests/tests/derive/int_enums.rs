@@ -12,7 +12,7 @@ enum Level {
 }
 
 #[test]
-fn every_number_comes_back() {
+fn every_i8_round_trips_through_the_enum() {
     use kafka_wire::int_enum::IntEnum;
 
     assert_eq!([-1, 0, 1].map(Level::from_number), [Level::Low, Level::Other(0), Level::High]);
@@ -20,7 +20,7 @@ fn every_number_comes_back() {
 }
 
 #[test]
-fn a_programs_own_conversions_do_not_collide() {
+fn user_conversions_do_not_collide_with_derived_ones() {
     trait Numbered {
         fn to_number(&self) -> i8 {
             9

@@ -7,6 +7,7 @@ mod both_ways;
 mod bounds;
 mod captured;
 mod conversions;
+mod custom_codecs;
 mod forbidden_lints;
 mod hygiene;
 pub mod hygiene_pedantic;
@@ -16,14 +17,13 @@ mod message;
 mod model;
 mod named_defaults;
 mod names_of_borrowing_types;
-mod nothing;
-mod own_codecs;
-mod port;
+mod none_and_empty;
+mod ported_client;
 mod private_tags;
 #[path = "../../support/random.rs"]
 #[allow(dead_code, reason = "only the numbers are used")]
 mod random;
-mod round_trip;
+mod round_trip_assertions;
 #[path = "../../support/rustc.rs"]
 mod rustc;
 mod setters;

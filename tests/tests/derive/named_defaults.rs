@@ -30,14 +30,14 @@ struct Status<'a, T> {
 }
 
 #[test]
-fn the_schema_has_their_numbers() {
+fn schema_stores_the_numeric_value_of_a_named_default() {
     let fields = Status::<i8>::SCHEMA.root.fields.iter().take(3);
     let defaults: Vec<_> = fields.map(|field| field.default).collect();
     assert_eq!(defaults, [0, 4_000_000_000, -1].map(DefaultValue::Int));
 }
 
 #[test]
-fn they_are_defaults_like_any_other() {
+fn variants_and_constants_behave_like_literal_defaults() {
     let status = Status::<i8>::default();
     assert_eq!((&status.state, &status.leader), (&State::Stable, &NO_LEADER));
     assert_eq!(Status::from_slice(b"\0\0\0\0\0", 0).as_ref().ok(), Some(&status));
@@ -48,7 +48,7 @@ fn they_are_defaults_like_any_other() {
 const NO_EPOCH: i32 = -1;
 
 #[test]
-fn an_integer_takes_a_constant() {
+fn integer_field_accepts_a_constant_as_its_default() {
     #[derive(Debug, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-1", flexible = "1+")]
     struct Position {

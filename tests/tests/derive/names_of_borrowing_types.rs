@@ -21,13 +21,13 @@ struct Matrix {
 }
 
 #[test]
-fn a_struct_encodes_them() {
+fn user_types_named_cow_and_int_array_round_trip() {
     let matrix = Matrix { id: Cow(7), rows: vec![IntArray { values: vec![9] }] };
     both_ways(&matrix, 0, "07 00000001 00000001 00000009");
 }
 
 #[test]
-fn an_enum_of_requests_lists_them() {
+fn request_enum_accepts_a_user_type_named_lazy_array() {
     type LazyArray = kafka_wire::messages::HeartbeatRequest;
 
     #[derive(KafkaMessage)]

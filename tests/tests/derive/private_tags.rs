@@ -34,7 +34,7 @@ const BYTES: &[u8] =
     b"\x04\0\x01\x07\x01\x01x\x90\x4e\x04\x01\x05\x01\x03\xff\xff\xff\xff\x07\x01\x09";
 
 #[test]
-fn an_unknown_tag_in_a_gap_keeps_its_place() {
+fn unknown_tag_between_known_tags_round_trips() {
     let fork = Fork::from_slice(BYTES, 0).expect("a message");
     assert_eq!((fork.epoch, fork.tier.level, fork.last), (7, 3, 9));
     assert_eq!(fork.unknown_tagged_fields.get(1).expect("tag 1"), &b"x"[..]);

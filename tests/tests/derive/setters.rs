@@ -35,7 +35,7 @@ fn setters_convert_their_argument_and_literals_infer() {
 }
 
 #[test]
-fn the_feature_gives_setters_to_the_catalogue() {
+fn cargo_feature_adds_setters_to_built_in_messages() {
     let fetch = FetchRequest::default().with_isolation_level(1).with_rack_id(String::from("r"));
     assert_eq!(
         fetch,
@@ -47,7 +47,7 @@ fn the_feature_gives_setters_to_the_catalogue() {
 
 /// A generated method would conflict with this one.
 #[test]
-fn the_feature_leaves_other_structs_alone() {
+fn cargo_feature_adds_no_setters_to_user_structs() {
     #[derive(KafkaMessage)]
     pub struct Own {
         pub id: i32,

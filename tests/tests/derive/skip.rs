@@ -41,7 +41,7 @@ fn a_skipped_field_is_neither_in_the_bytes_nor_in_the_schema() {
 }
 
 #[test]
-fn a_skipped_field_does_not_move_its_struct_from_the_default() {
+fn default_check_ignores_skipped_fields() {
     let leader = Leader { seen: Some(Instant::now()), ..Default::default() };
     let reply = Reply::<()> { leader, ..Default::default() };
     assert_eq!(written(&reply, 0), "\0");

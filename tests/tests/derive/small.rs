@@ -23,7 +23,7 @@ enum State {
 }
 
 #[test]
-fn it_derives_the_same_codec() {
+fn deprecated_small_kafka_message_derive_round_trips() {
     let owner = Owner { name: "a".into(), id: Id(2), state: State::Up };
     for (version, bytes) in [(0, &b"\0\x01a\0\x02\x01"[..]), (1, b"\x02a\0\x02\x01\0")] {
         assert_eq!(owner.to_bytes(version).expect("bytes"), bytes);

@@ -84,7 +84,7 @@ structs!(by_std, #[derive(Debug, PartialEq)]);
 structs!(by_key, #[kafka(std_traits)]);
 
 #[test]
-fn debug_prints_what_the_derive_of_std_prints() {
+fn debug_output_matches_the_std_derive() {
     let by_std = by_std::others().into_iter().chain([by_std::everything()]);
     let by_key = by_key::others().into_iter().chain([by_key::everything()]);
     for (expected, value) in by_std.zip(by_key) {
@@ -99,7 +99,7 @@ fn debug_prints_what_the_derive_of_std_prints() {
 }
 
 #[test]
-fn every_field_is_compared() {
+fn partial_eq_compares_every_field() {
     assert_eq!(by_key::everything(), by_key::everything());
     for other in by_key::others() {
         assert_ne!(by_key::everything(), other);

@@ -40,7 +40,7 @@ const STRUCTS: &[&str] =
     &["S", "Vec<S>", "Box<S>", "Careless<S>", "Box<Careless<S>>", "Vec<Careless<S>>"];
 
 #[test]
-fn both_kinds_of_code_agree_on_random_messages() {
+fn speed_and_code_size_codecs_agree_on_random_messages() {
     let mut writer = Source { random: Random(0x5eed), items: String::new(), structs: 0 };
     let names: Vec<_> = (0..MESSAGES).map(|_| writer.structure(0)).collect();
 

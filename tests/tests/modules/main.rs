@@ -19,7 +19,7 @@ const WITH_A_REASON: &[(&str, &str)] = &[
 ];
 
 #[test]
-fn libraries_have_only_the_listed_cycles() {
+fn libraries_have_only_allowlisted_module_cycles() {
     let mut unlisted = Vec::new();
     for (library, sources) in libraries() {
         for cycle in Modules::of(&sources).cycles() {
@@ -34,7 +34,7 @@ fn libraries_have_only_the_listed_cycles() {
 
 /// Also shows that the search finds libraries and their cycles.
 #[test]
-fn cycles_with_a_reason_exist() {
+fn allowlisted_module_cycles_still_exist() {
     let libraries = libraries();
     for (library, modules) in WITH_A_REASON {
         let (_, sources) = libraries.iter().find(|(name, _)| name == library).expect("a library");

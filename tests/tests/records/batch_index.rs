@@ -48,7 +48,7 @@ fn whole_batches_are_read_up_to_a_limit() {
 }
 
 #[test]
-fn the_first_batch_with_a_time_is_found() {
+fn finds_the_first_batch_at_or_after_a_timestamp() {
     let (index, size) = index();
     let batches = [(0..size, 11), (size..2 * size, 13), (2 * size..3 * size, 15)];
     for (timestamp, offset, expected) in [
@@ -68,7 +68,7 @@ fn the_first_batch_with_a_time_is_found() {
 }
 
 #[test]
-fn indexes_of_neighbors_are_joined() {
+fn append_merges_adjacent_indexes() {
     let (mut joined, size) = index();
     let mut after = BatchIndex::new();
     after.push(&batch(16, 9500));

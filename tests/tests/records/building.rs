@@ -27,7 +27,7 @@ fn is_kafkas(built: Built, expected: &str) {
 const ONE: BatchOptions = BatchOptions::new();
 
 #[test]
-fn a_record_of_nulls_round_trips() {
+fn null_key_and_value_encode_like_kafka() {
     is_kafkas(
         build(ONE, |batch| batch.append(0, None, None, &[])),
         "000000000000000000000038ffffffff0234bb927300000000000000000000000000000000000000000000\
@@ -62,7 +62,7 @@ fn log_append_time_replaces_timestamps() {
 }
 
 #[test]
-fn a_delete_horizon_round_trips() {
+fn delete_horizon_encodes_like_kafka() {
     is_kafkas(
         build(ONE.with_delete_horizon(9999), |batch| batch.append(1000, Some(b"a"), None, &[])),
         "00000000000000000000003bffffffff0297668257004000000000000000000000270f00000000000003e8\
@@ -71,7 +71,7 @@ fn a_delete_horizon_round_trips() {
 }
 
 #[test]
-fn decodes_transaction_markers() {
+fn transaction_markers_encode_like_kafka() {
     let options = ONE
         .with_base_offset(50)
         .with_partition_leader_epoch(3)
@@ -105,7 +105,7 @@ fn writes_transactional_records() {
 }
 
 #[test]
-fn messages_of_magic_0_and_1() {
+fn magic_0_and_1_messages_encode_like_kafka() {
     let two = |batch: &mut RecordBatchBuilder| {
         batch.append(1000, Some(b"a"), Some(b"bc"), &[])?;
         batch.append(1001, None, Some(b""), &[])
@@ -161,7 +161,7 @@ fn all_options() -> Vec<BatchOptions> {
 
 /// Records with gaps between their offsets, more than one block of each codec.
 #[test]
-fn every_codec_level_and_format_is_read_again() {
+fn every_codec_level_and_magic_round_trips() {
     let value = |number: i64| format!("value {}", number * 7919).repeat(20).into_bytes();
     for options in all_options() {
         let mut builder = RecordBatchBuilder::new(options.with_base_offset(10)).expect("options");
@@ -223,7 +223,7 @@ fn the_batch_is_appended_to_the_buffer() {
 }
 
 #[test]
-fn has_room_for_answers_like_kafkas_producer() {
+fn has_room_for_matches_kafkas_producer() {
     // The header has 61 bytes and the records 7 and 9: the first record is the smallest possible,
     // and the second has one more byte in key and value.
     let mut builder = RecordBatchBuilder::new(ONE.with_max_size(77)).expect("options");
@@ -294,7 +294,7 @@ fn the_last_offset_can_be_one_that_compaction_removed() {
 }
 
 #[test]
-fn a_failed_build_changes_nothing() {
+fn rejects_invalid_options_and_records_without_side_effects() {
     #[track_caller]
     fn fails(options: BatchOptions, text: &str) {
         assert_eq!(RecordBatchBuilder::new(options).expect_err(text).to_string(), text);

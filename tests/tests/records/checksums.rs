@@ -33,7 +33,7 @@ fn noise(length: usize) -> Vec<u8> {
 
 /// The implementations switch between loops up to 1 KiB, and at 24 KiB.
 #[test]
-fn every_length_at_every_alignment() {
+fn crc32c_is_correct_for_any_length_and_alignment() {
     assert_eq!(!update(!0, b"123456789"), 0xe306_9283);
     let whole = batch(&noise(50_000));
     let mut state = update(!0, &whole[COVERED..HEADER]);
@@ -58,7 +58,7 @@ fn every_length_at_every_alignment() {
 
 /// A broker's timestamp changes the header, which is then summed apart from the records.
 #[test]
-fn a_header_and_records_in_two_parts() {
+fn crc32c_is_correct_after_setting_log_append_time() {
     let options = ValidationOptions::new().with_timestamp_type(TimestampType::LogAppendTime);
     for length in (0..300).chain([1000, 5000, 30_000]) {
         let records = batch(&noise(length)).into();

@@ -36,7 +36,7 @@ fn fails(compression: Compression, records: &[u8], text: &str) {
 }
 
 #[test]
-fn reads_all_members_and_frames_except_in_lz4() {
+fn reads_concatenated_frames_except_in_lz4() {
     for compression in CODECS {
         let (one, two) = (compressed(compression, 0, b"one"), compressed(compression, 1, b"two"));
         let both = [&one[..], &two].concat();
@@ -106,7 +106,7 @@ fn reads_lz4_frames_of_other_clients() {
 }
 
 #[test]
-fn the_header_checksum_of_lz4_counts_from_magic_1_on() {
+fn lz4_header_checksum_is_ignored_only_in_magic_0() {
     let options = |magic| {
         let options = kafka_wire::records::BatchOptions::new().with_compression(Compression::LZ4);
         let mut builder = kafka_wire::records::RecordBatchBuilder::new(options.with_magic(magic))
@@ -157,7 +157,7 @@ const BOMB: usize = 8 << 20;
 const LIMIT: usize = 64 << 10;
 
 #[test]
-fn a_bomb_fails_early_and_takes_little() {
+fn rejects_a_decompression_bomb_with_bounded_memory() {
     for compression in CODECS {
         let bomb = batch(compression, 1, &compressed(compression, 0, &vec![0; BOMB]));
         assert!(bomb.len() < BOMB / 20, "{compression}: {}", bomb.len());
@@ -196,7 +196,7 @@ fn failed_decompression_counts_against_the_limit() {
 
 /// A consumer keeps its decompressor while it runs; good batches must not use it up.
 #[test]
-fn a_decompressor_has_no_total_limit() {
+fn default_decompressor_has_no_total_limit() {
     let value = vec![0; 60 << 20];
     let bytes = batch(Compression::ZSTD, 1, &compressed(Compression::ZSTD, 0, &value));
     let batch = RecordBatch::from_slice(&bytes).expect("a batch").without_crc_check();
@@ -209,7 +209,7 @@ fn a_decompressor_has_no_total_limit() {
 
 /// The limit may be reached, but not exceeded by a single byte.
 #[test]
-fn the_limit_is_exact() {
+fn decompressed_size_limit_is_exact_to_the_byte() {
     for compression in CODECS {
         let value = vec![7; 100_000];
         let bytes = batch(compression, 1, &compressed(compression, 0, &value));
@@ -226,7 +226,7 @@ fn the_limit_is_exact() {
 }
 
 #[test]
-fn all_batches_of_a_fetch_have_a_limit_together() {
+fn total_decompression_limit_spans_batches_until_reset() {
     for compression in CODECS {
         let bytes = batch(compression, 1, &compressed(compression, 0, &[0; 1000]));
         let batch = RecordBatch::from_slice(&bytes).expect("a batch").without_crc_check();
@@ -248,7 +248,7 @@ fn all_batches_of_a_fetch_have_a_limit_together() {
 
 /// The smallest frames with the largest claims about a window and a block.
 #[test]
-fn claims_take_no_memory() {
+fn does_not_preallocate_declared_window_or_block_sizes() {
     // A zstd frame with a window of 128 MiB and an empty block.
     let window = [0x28, 0xb5, 0x2f, 0xfd, 0x00, 0x88, 0x01, 0x00, 0x00];
     // An LZ4 frame with blocks of 4 MiB, which holds a block of one byte.
@@ -264,7 +264,7 @@ fn claims_take_no_memory() {
 
 /// Values taken from decompressed records share their memory, which is then not reused.
 #[test]
-fn decompressed_values_are_shared() {
+fn values_share_the_decompression_buffer_without_copying() {
     for compression in CODECS {
         let bytes = batch(compression, 1, &compressed(compression, 0, &[7; 100]));
         let batch = RecordBatch::from_slice(&bytes).expect("a batch").without_crc_check();

@@ -11,7 +11,7 @@ use super::lines::lines;
 use crate::sealed::seal;
 
 #[test]
-fn a_fetch_is_read_as_kafkas_consumer_does() {
+fn read_committed_returns_the_same_offsets_as_kafkas_consumer() {
     let (mut with_aborted, mut dropped) = (0, 0);
     for line in lines("committed.jsonl") {
         let bytes = hex::decode(line["hex"].as_str().expect("hex")).expect("hex");

@@ -82,7 +82,7 @@ fn reports_a_wrong_checksum() {
 }
 
 #[test]
-fn shows_records_and_their_parts() {
+fn malformed_record_errors_name_the_field_and_offset() {
     let of = |text| move |bytes: &[u8]| records(1, bytes, text);
     records(-1, &[], "batches[1].records_count: negative record count -1 (offset 118)");
     records(
@@ -169,7 +169,7 @@ fn reports_offsets_and_timestamps_out_of_range() {
 }
 
 #[test]
-fn compressed_records_count_from_their_own_start() {
+fn error_offsets_are_relative_to_the_decompressed_data() {
     // The record states three headers but has two.
     let headers = [RecordHeader::new("a", None), RecordHeader::new("b", None)];
     let mut builder = RecordBatchBuilder::new(BatchOptions::new()).expect("options");
@@ -236,7 +236,7 @@ fn message(magic: i8, offset: i64) -> Vec<u8> {
 }
 
 #[test]
-fn messages_of_magic_0_and_1() {
+fn reports_malformed_magic_1_wrapper_messages() {
     let inner = message(1, 3);
     let with = |at: usize, byte: u8| {
         let mut inner = inner.clone();

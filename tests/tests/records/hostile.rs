@@ -72,7 +72,7 @@ fn rejects_every_truncation() {
 
 /// Changes each byte in turn: the checksum detects it, and without the checksum nothing goes wrong.
 #[test]
-fn every_changed_byte_is_handled() {
+fn bit_flips_fail_the_crc_and_never_panic() {
     const LIMIT: usize = 1 << 20;
     let options = RecordsOptions::default().with_batch_limit(LIMIT);
     let (mut read_well, mut refused) = (0, 0);
@@ -145,7 +145,7 @@ fn reading_a_batch_that_is_not_compressed_allocates_nothing() {
 }
 
 #[test]
-fn compressed_batches_share_a_decompressors_memory() {
+fn reused_decompressor_does_not_allocate_per_record() {
     for compression in [Compression::GZIP, Compression::SNAPPY, Compression::LZ4, Compression::ZSTD]
     {
         let options = BatchOptions::new().with_compression(compression);

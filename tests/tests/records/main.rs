@@ -15,13 +15,13 @@ mod committed_support;
 mod compressed_record;
 #[path = "../../support/counting.rs"]
 mod counting;
+mod custom_compression;
 mod errors;
 mod hostile;
-mod laxer;
+mod inspect_tree;
 #[path = "../catalogue/lines.rs"]
 #[allow(dead_code, reason = "not all of it is used here")]
 mod lines;
-mod own_codec;
 mod producers;
 mod properties;
 mod reading;
@@ -31,7 +31,7 @@ mod round_trip;
 mod sealed;
 #[path = "../../support/seeded.rs"]
 mod seeded;
-mod tree;
+mod stricter_than_kafka;
 mod validation;
 mod varints;
 

@@ -42,7 +42,7 @@ fn a_repeated_batch_is_recognized_by_its_sequence() {
 }
 
 #[test]
-fn a_sequence_goes_on_from_0_after_the_greatest_one() {
+fn sequence_wraps_to_0_after_i32_max() {
     let mut producers = ProducerSequences::new(10);
     // An unknown producer may start at any sequence number.
     assert_eq!(producers.check(&batch(7, 3, i32::MAX - 1), 0), Ok(Sequence::Next));
@@ -52,7 +52,7 @@ fn a_sequence_goes_on_from_0_after_the_greatest_one() {
 }
 
 #[test]
-fn batches_without_a_producer_are_always_next() {
+fn batches_without_a_producer_id_skip_sequence_checks() {
     let mut producers = ProducerSequences::new(10);
     for offset in 0..3 {
         assert_eq!(producers.check(&batch(-1, -1, -1), offset), Ok(Sequence::Next));
@@ -61,7 +61,7 @@ fn batches_without_a_producer_are_always_next() {
 }
 
 #[test]
-fn the_producer_that_is_silent_for_longest_is_forgotten_first() {
+fn evicts_the_least_recently_active_producer() {
     let mut producers = ProducerSequences::new(3);
     for (offset, id) in [(0, 1), (2, 2), (4, 3)] {
         producers.check(&batch(id, 0, 0), offset).unwrap();

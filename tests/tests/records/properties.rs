@@ -137,7 +137,7 @@ proptest! {
     }
 
     #[test]
-    fn a_record_that_fits_is_within_the_size(given in vec(given(), 1..12), size in 61..60_000usize) {
+    fn has_room_for_predicts_whether_a_record_fits_the_max_size(given in vec(given(), 1..12), size in 61..60_000usize) {
         let mut builder =
             RecordBatchBuilder::new(BatchOptions::new().with_max_size(size)).expect("options");
         for InputRecord { timestamp, key, value, .. } in &given {

@@ -25,7 +25,7 @@ fn bytes(line: &Value) -> Vec<u8> {
 }
 
 #[test]
-fn reads_what_kafka_reads_in_what_it_wrote() {
+fn decodes_kafka_written_batches_like_kafka() {
     let lines = lines("batches.jsonl");
     assert_eq!(lines.len(), 240);
     for line in lines {
@@ -36,7 +36,7 @@ fn reads_what_kafka_reads_in_what_it_wrote() {
 }
 
 #[test]
-fn control_records_hold_kafkas_messages() {
+fn kafka_written_control_records_round_trip() {
     let mut kinds = BTreeSet::new();
     for line in lines("batches.jsonl") {
         for batch in Batches::new(&bytes(&line)) {
@@ -145,7 +145,7 @@ fn path_of(field: &str) -> String {
 }
 
 #[test]
-fn handles_cases_from_bug_reports() {
+fn batches_from_bug_reports_decode_or_fail_as_expected() {
     let cases = lines("cases.jsonl");
     let mut seen = 0;
     for case in cases.iter().filter(|case| case["kind"] == "record_batch") {

@@ -13,7 +13,7 @@ fn text(lines: usize) -> Vec<u8> {
 }
 
 #[test]
-fn a_used_zstd_context_writes_what_a_new_one_does() {
+fn reused_zstd_context_compresses_like_a_new_one() {
     for (lines, level) in [(3000, 19), (1, 3), (20_000, -5), (3000, 3), (0, 1), (3000, 3)] {
         let compress = move || Compression::ZSTD.compress(&text(lines), Some(level)).unwrap();
         assert_eq!(compress(), thread::spawn(compress).join().unwrap(), "{lines} at {level}");
@@ -21,7 +21,7 @@ fn a_used_zstd_context_writes_what_a_new_one_does() {
 }
 
 #[test]
-fn zstd_reads_on_after_an_error() {
+fn zstd_decompressor_is_reusable_after_an_error() {
     let (short, long) = (text(100), text(1000));
     let compress = |text| Compression::ZSTD.compress(text, None).unwrap();
     let mut decompressor = Decompressor::new(RecordsOptions::new().with_batch_limit(short.len()));

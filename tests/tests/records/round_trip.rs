@@ -13,7 +13,7 @@ fn verify(bytes: &[u8]) -> Result<(), RoundTripError> {
 
 /// Kafka's own batches, in every format and with every codec.
 #[test]
-fn batches_of_kafka_survive() {
+fn kafka_written_batches_round_trip() {
     let mut decompressor = Decompressor::default();
     let mut count = 0;
     for line in lines("batches.jsonl") {
@@ -39,7 +39,7 @@ fn two_records(options: BatchOptions) -> Vec<u8> {
 }
 
 #[test]
-fn the_times_of_a_broker_survive() {
+fn log_append_time_batches_round_trip() {
     let built = BatchOptions::new().with_base_offset(70).with_partition_leader_epoch(3);
     for compression in [Compression::NONE, Compression::GZIP] {
         let mut bytes = two_records(built.with_compression(compression));
@@ -50,14 +50,14 @@ fn the_times_of_a_broker_survive() {
 }
 
 #[test]
-fn what_compaction_leaves_survives() {
+fn compacted_batches_round_trip() {
     let options = BatchOptions::new().with_base_offset(7).with_producer(4, 1, 9);
     assert_eq!(verify(&two_records(options.with_delete_horizon(4000))), Ok(()));
     assert_eq!(verify(&options.empty_batch(20, 3000).expect("a batch")), Ok(()));
 }
 
 #[test]
-fn control_records_survive() {
+fn control_records_round_trip() {
     let options =
         BatchOptions::new().with_producer(4, 1, -1).with_transactional(true).with_control(true);
     let mut builder = RecordBatchBuilder::new(options).expect("options");

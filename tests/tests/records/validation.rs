@@ -45,7 +45,7 @@ fn produced(compression: Compression, count: i64) -> Vec<u8> {
 
 /// Produced batches and Kafka's verdicts; `tests/interop` created both.
 #[test]
-fn verdicts_are_kafkas() {
+fn accepts_and_rejects_the_same_batches_as_kafka() {
     let lines =
         [include_str!("../../data/produce.jsonl"), include_str!("../../data/validation.jsonl")];
     for line in lines.iter().flat_map(|lines| lines.lines()) {
@@ -105,7 +105,7 @@ fn same(found: &ValidatedBatch, stored: &str, line: &Value) {
 }
 
 #[test]
-fn a_batch_with_the_topics_codec_shares_the_request() {
+fn batch_that_needs_no_recompression_is_not_copied() {
     for compression in CODECS {
         let bytes = Bytes::from(produced(compression, 100));
         let records = Records::from(bytes.clone());
@@ -146,7 +146,7 @@ fn records_are_decompressed_once() {
 }
 
 #[test]
-fn a_bomb_ends_at_the_limit() {
+fn rejects_a_decompression_bomb_at_the_limit() {
     for compression in &CODECS[1..] {
         let mut bomb = batch(*compression, 1, &compressed(*compression, 0, &vec![0; 8 << 20]));
         seal(&mut bomb);
@@ -270,7 +270,7 @@ fn invalid_records_are_listed_up_to_a_thousand() {
 
 /// A stored batch is found by time, whatever the client stated.
 #[test]
-fn the_highest_timestamp_is_that_of_the_records() {
+fn max_timestamp_is_recomputed_from_the_records() {
     for compression in CODECS {
         for (claimed, append_time) in [(-1, false), (i64::MAX, false), (4000, true)] {
             let mut bytes = produced(compression, 5);
@@ -291,7 +291,7 @@ fn the_highest_timestamp_is_that_of_the_records() {
 }
 
 #[test]
-fn checks_the_fields_of_the_producer() {
+fn preserves_producer_id_epoch_and_sequence() {
     let options = BatchOptions::new().with_producer(9, 2, i32::MAX).with_transactional(true);
     let mut builder = RecordBatchBuilder::new(options).expect("a producer");
     for _ in 0..3 {
@@ -308,7 +308,7 @@ fn checks_the_fields_of_the_producer() {
 }
 
 #[test]
-fn handles_bytes_after_the_batch() {
+fn ignores_a_partial_second_batch_and_rejects_a_complete_one() {
     let good = produced(Compression::NONE, 2);
     let options = ValidationOptions::new();
     for cut in 0..good.len() {
@@ -323,7 +323,7 @@ fn handles_bytes_after_the_batch() {
 /// Changes each byte in turn and corrects the checksum: there is a verdict, and a batch that is
 /// stored is valid.
 #[test]
-fn rejects_wrong_bytes() {
+fn mutated_batch_is_rejected_or_stored_with_a_valid_crc() {
     let topics: Vec<_> = [TimestampType::CreateTime, TimestampType::LogAppendTime]
         .map(|clock| ValidationOptions::new().with_timestamp_type(clock))
         .into_iter()

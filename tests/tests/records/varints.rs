@@ -111,7 +111,7 @@ fn keys_and_values_of_every_size_round_trip() {
 }
 
 #[test]
-fn a_record_may_end_anywhere_near_the_end_of_the_buffer() {
+fn records_encode_the_same_at_any_buffer_capacity() {
     for key in [None, Some(&[0xff; 20][..])] {
         let records = [record(1, 1, key, Some(&[0xff; 30])), record(2, 2, None, Some(b""))];
         for spare in 0..100 {

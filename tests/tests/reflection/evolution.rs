@@ -12,7 +12,7 @@ fn catalogue() -> Vec<OwnedMessage> {
 }
 
 #[test]
-fn the_catalogue_is_kafkas_schemas() {
+fn built_in_messages_match_kafkas_schema_files() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("data/schemas");
     let schemas = Schemas::read(&folder, true).expect("the folder is there");
     assert_eq!(schemas.errors(), []);
@@ -23,7 +23,7 @@ fn the_catalogue_is_kafkas_schemas() {
 }
 
 #[test]
-fn an_export_is_what_was_exported() {
+fn schemas_round_trip_through_json_export() {
     let exports: Vec<OwnedMessage> = SCHEMAS
         .iter()
         .map(|schema| OwnedMessage::parse(&schema_json(schema)).expect("Kafka would take it"))

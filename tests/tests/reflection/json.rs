@@ -14,7 +14,7 @@ use uuid::Uuid;
 use crate::everything::{BorrowedData, EverythingRequest, Level, Owner, OwnerId};
 use crate::random::Random;
 
-mod refused;
+mod invalid_input;
 
 const EVERYTHING: &MessageSchema = EverythingRequest::SCHEMA;
 
@@ -105,7 +105,7 @@ fn refused(key: &str, value: serde_json::Value) -> String {
 }
 
 #[test]
-fn a_field_of_each_type() {
+fn every_field_type_round_trips() {
     let json = to_json(&types(), 0).expect("a value of version 0");
     assert_eq!(json, json_of_types().into());
     assert_eq!(from_json::<Types>(&json, 0), Ok(types()));
@@ -185,7 +185,7 @@ fn tagged_fields_are_present_unless_default() {
 }
 
 #[test]
-fn fields_that_the_version_lacks() {
+fn field_absent_from_the_version_must_be_default_or_ignorable() {
     // As in Kafka, ignorable fields are dropped; a default value is no error either.
     assert_eq!(from_json::<Types>(&with("ignorable", json!(5)), 0), Ok(types()));
     assert_eq!(from_json::<Types>(&with("later", json!("")), 0), Ok(types()));
@@ -328,7 +328,7 @@ struct Pages {
 struct Blank;
 
 #[test]
-fn rejects_many_structs_without_bytes() {
+fn rejects_a_long_array_of_zero_byte_structs() {
     let pages = Pages { number: 1, pages: vec![Blank; 3] };
     let json = json!({"number": 1, "pages": [{}, {}, {}]});
     let text = "Pages.pages: expected a shorter array (the decoder limits arrays of zero-byte elements), found an \

@@ -76,7 +76,7 @@ fn rejects_a_mebibyte_of_empty_strings() {
 }
 
 #[test]
-fn the_error_names_the_set_limit() {
+fn error_reports_the_configured_memory_limit() {
     let (schema, bytes) = (DescribeGroupsRequest::SCHEMA, empty_strings(100_000));
     for error in [
         DescribeGroupsRequest::from_slice_with(&bytes, 5, &limit(50_000)).expect_err("over it"),
@@ -99,7 +99,7 @@ fn the_error_names_the_set_limit() {
 
 /// Nothing exceeds the limit. A message is decoded if the limit suffices, and refused otherwise.
 #[test]
-fn built_values_stay_within_the_limit() {
+fn tree_value_and_json_decoding_stay_within_the_memory_limit() {
     let mut random = Random(0x11111);
     let messages: [(&'static MessageSchema, i16); 4] = [
         (EverythingRequest::SCHEMA, 4),
@@ -211,7 +211,7 @@ fn mutated(random: &mut Random, bytes: &[u8]) -> Vec<u8> {
 
 #[test]
 #[ignore = "`.ci/run long-tests` runs it"]
-fn long_test_the_same_verdict_under_every_limit() {
+fn long_test_all_decoders_agree_under_every_memory_limit() {
     let mut random = Random(0x5a4e);
     let mut counts = [0; 3];
     let mut add = |more: [usize; 3]| {

@@ -2,11 +2,10 @@
 
 #[path = "../../support/counting.rs"]
 mod counting;
-mod cut_captures;
-mod dressed_copies;
 #[path = "../../support/everything.rs"]
 mod everything;
 mod evolution;
+mod generated_structs;
 mod json;
 mod limits;
 mod matches_kafka;
@@ -18,6 +17,7 @@ mod reference_page;
 #[path = "../../support/rustc.rs"]
 mod rustc;
 mod terminal;
+mod truncated_input;
 mod values;
 
 use counting::Counting;

@@ -56,7 +56,7 @@ fn renamed(kafkas: &MessageSchema) -> MessageSchema {
 }
 
 #[test]
-fn every_message_of_the_catalogue_matches_under_other_names_and_without_its_tags() {
+fn built_in_messages_match_with_fields_renamed_or_tags_removed() {
     for kafkas in SCHEMAS {
         let mut own = renamed(kafkas);
         assert_eq!((lines(kafkas), lines(&own)), (vec![], vec![]), "{}", kafkas.name());
@@ -111,7 +111,7 @@ const MISTAKES: &[Mistake] = &[
 ];
 
 #[test]
-fn seeded_wrong_copies_are_reported() {
+fn reports_random_schema_mutations() {
     let (mut random, mut made) = (Random(7), [0; MISTAKES.len()]);
     for kafkas in SCHEMAS {
         for (kind, mistake) in MISTAKES.iter().enumerate().cycle().take(4 * MISTAKES.len()) {
@@ -156,7 +156,7 @@ struct BeatRequest {
 }
 
 #[test]
-fn the_guide_shows_the_failure() {
+fn guide_quotes_the_actual_failure_message() {
     let failure = std::panic::catch_unwind(assert_matches_kafka::<BeatRequest>).unwrap_err();
     let text = failure.downcast_ref::<String>().unwrap();
     assert!(
@@ -166,7 +166,7 @@ fn the_guide_shows_the_failure() {
 }
 
 #[test]
-fn each_line_names_the_field_and_what_to_write() {
+fn each_difference_names_the_field_and_suggests_a_fix() {
     #[derive(KafkaMessage)]
     #[kafka(request, api_key = 1, versions = "11-15", flexible = "12+", response = kafka_wire::messages::FetchResponse)]
     struct ReadRequest {
@@ -226,7 +226,7 @@ fn one_field_can_be_split_by_version() {
 }
 
 #[test]
-fn a_message_that_kafka_lacks_is_a_difference() {
+fn reports_a_message_unknown_to_kafka() {
     let changed = |name, change: fn(&mut MessageSchema)| {
         let mut own = *kafka_wire::messages::schema(name).unwrap();
         own.root.name = "Own";
@@ -269,7 +269,7 @@ macro_rules! join {
 }
 
 #[test]
-fn an_adapter_must_hold_the_default_that_kafka_states() {
+fn reports_an_adapter_that_cannot_represent_kafkas_default() {
     let refused =
         ["JoinRequest.rebalance: cannot hold -1, the default of Kafka's RebalanceTimeoutMs; \
          put the type into an `Option`, and write `none = -1` in place of any `default`"];
@@ -285,7 +285,7 @@ fn an_adapter_must_hold_the_default_that_kafka_states() {
 }
 
 #[test]
-fn the_default_of_a_field_that_is_always_inline_is_free() {
+fn always_present_field_may_have_any_default() {
     let differences = join!(
         "1-4",
         #[kafka(optional, default = -1)] session: Option<i32>,
@@ -295,7 +295,7 @@ fn the_default_of_a_field_that_is_always_inline_is_free() {
 }
 
 #[test]
-fn fields_with_each_others_names_are_swapped() {
+fn reports_swapped_fields() {
     assert_eq!(
         join!("1", rebalance_timeout_ms: i32, session_timeout_ms: i32,),
         [
@@ -308,7 +308,7 @@ fn fields_with_each_others_names_are_swapped() {
 }
 
 #[test]
-fn structs_add_no_bytes_without_tag_sections() {
+fn struct_nesting_is_ignored_in_non_flexible_versions() {
     #[derive(KafkaMessage)]
     struct Timeouts {
         session: i32,
@@ -338,7 +338,7 @@ fn structs_add_no_bytes_without_tag_sections() {
 }
 
 #[test]
-fn null_as_empty_is_a_difference_in_a_request() {
+fn reports_a_request_field_that_decodes_null_as_empty() {
     #[derive(KafkaMessage)]
     #[kafka(request, api_key = 3, versions = "0-1", flexible = "9+", response = messages::MetadataResponse)]
     struct DescribeRequest {
@@ -355,7 +355,7 @@ fn null_as_empty_is_a_difference_in_a_request() {
 }
 
 #[test]
-fn the_tags_of_a_fork_are_no_difference() {
+fn accepts_extra_private_tags() {
     #[derive(KafkaMessage)]
     #[kafka(response, api_key = 12, versions = "4", flexible = "4+", private_tags)]
     struct Forked {
@@ -385,7 +385,7 @@ fn a_difference_can_be_accepted_by_its_path() {
 }
 
 #[test]
-fn an_inline_none_must_encode_the_stated_default() {
+fn untagged_none_must_encode_as_kafkas_explicit_default() {
     #[derive(KafkaMessage)]
     struct Timeouts {
         session: i32,
@@ -448,7 +448,7 @@ fn an_error_code_is_recognized_by_its_reference_name_and_type() {
 }
 
 #[test]
-fn an_inline_none_report_offers_the_default_and_an_exception() {
+fn none_mismatch_suggests_kafkas_default_or_an_exception() {
     assert_eq!(
         join!("1", session: i32, #[kafka(none = 0)] rebalance: Option<i32>,),
         [
@@ -474,7 +474,7 @@ fn a_consumer_may_send_replica_minus_one_in_offset_for_leader_epoch() {
 }
 
 #[test]
-fn an_untagged_none_is_not_compared_with_an_unstated_default() {
+fn untagged_none_may_be_any_value_if_kafka_declares_no_default() {
     #[derive(KafkaMessage)]
     #[kafka(response, api_key = 12, versions = "0-4", flexible = "4+")]
     struct Throttled {
@@ -487,7 +487,7 @@ fn an_untagged_none_is_not_compared_with_an_unstated_default() {
 }
 
 #[test]
-fn swapped_fields_are_detected_without_their_units() {
+fn detects_swapped_fields_named_without_the_ms_suffix() {
     let differences = join!("1", rebalance_timeout: i32, session_timeout: i32,);
     assert_eq!(differences.iter().filter(|line| line.contains("is swapped")).count(), 2);
     assert_eq!(join!("1", session_timeout: i32, rebalance_timeout: i32,), [""; 0]);
@@ -508,7 +508,7 @@ fn a_reference_schema_replaces_the_built_in_one() {
 /// Makes every field with a stated default `optional`, in each single version. The check must pass
 /// exactly if `None` produces the bytes of Kafka's default.
 #[test]
-fn every_stated_default_is_checked_in_every_single_version() {
+fn none_is_checked_against_every_explicit_default_in_every_version() {
     let mut checked = 0;
     for kafkas in SCHEMAS {
         for version in kafkas.versions.iter() {

@@ -11,7 +11,7 @@ use crate::everything::{BorrowedData, EverythingRequest};
 use crate::random::Random;
 
 #[test]
-fn reports_dropped_values() {
+fn drop_absent_reports_the_fields_it_drops() {
     let schema = EverythingRequest::SCHEMA;
     let mut value = StructValue::new(&schema.root);
     let place = |value: &mut StructValue, name: &str| value.get_mut(name).expect("a field").clone();
@@ -75,7 +75,7 @@ fn list_offsets(timestamp: i64) -> ListOffsetsRequest {
 }
 
 #[test]
-fn a_value_gets_its_oldest_version() {
+fn enqueue_from_enforces_a_minimum_api_version() {
     for (timestamp, least) in SPECIAL {
         let request = list_offsets(timestamp);
         for newest in 1..=12 {

@@ -191,7 +191,7 @@ fn inspect_stop() -> &'static kafka_wire::StructSchema {
 }
 
 #[test]
-fn errors_have_json_paths() {
+fn json_errors_include_the_field_path_and_tag() {
     let refused = |value: serde_json::Value| {
         json::encode(Route::SCHEMA, &value.into(), 3).expect_err("not a route").to_string()
     };

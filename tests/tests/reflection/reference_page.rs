@@ -34,7 +34,7 @@ fn with_tree<T>(schema: &'static MessageSchema, version: i16, f: impl Fn(&Tree<'
 }
 
 #[test]
-fn trees_match_row_by_row() {
+fn field_trees_match_the_reference_layout() {
     let rows = |name: &str, schema| {
         with_tree(schema, 1, |tree| {
             let rows = tree.nodes().iter().map(|node| {
@@ -75,7 +75,7 @@ fn samples_have_the_expected_sizes() {
 }
 
 #[test]
-fn a_page_has_the_facts() {
+fn facts_list_api_key_versions_and_sizes() {
     let facts = with_tree(REQUEST, 1, |tree| tree.facts());
     assert_eq!(
         facts.iter().map(|(name, text)| format!("{name}: {text}")).collect::<Vec<_>>(),
@@ -108,7 +108,7 @@ fn hex_rows_have_sixteen_bytes() {
 
 /// Compares with Kafka's own schemas, except for comments, which the data lacks.
 #[test]
-fn schemas_are_kafkas() {
+fn exported_schemas_match_kafkas_files() {
     for schema in [REQUEST, RESPONSE] {
         let mut json = schema_json(schema);
         while let Some((before, about)) = json.split_once("\"about\": ") {
@@ -150,7 +150,7 @@ fn printed(arguments: &[&str], stdin: &[u8]) -> (String, Option<i32>) {
 const FRAME: &str = "00000011 0036 0001 00000007 0001 63 00 00 01 01 00";
 
 #[test]
-fn the_example_prints_both_pages() {
+fn the_example_prints_request_and_response_pages() {
     let (page, code) = printed(&[], b"");
     assert_eq!(code, Some(0));
     assert!(!page.contains('\x1b'));
@@ -172,7 +172,7 @@ fn the_example_prints_both_pages() {
 }
 
 #[test]
-fn the_example_shows_what_a_controller_sent() {
+fn the_example_prints_captured_controller_frames() {
     let frames = data("traffic.jsonl");
     let frames = frames.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
     let frames = frames.filter(|frame| frame["api"] == "EndQuorumEpoch").map(|frame| {
@@ -198,7 +198,7 @@ fn the_example_shows_what_a_controller_sent() {
 }
 
 #[test]
-fn the_example_colors_bytes_and_tree_alike() {
+fn the_example_uses_the_same_colors_in_hex_dump_and_tree() {
     let page = String::from_utf8(example(&[], b"", true).stdout).expect("UTF-8");
     assert!(page.contains("\x1b[35m00 00 00 3a\x1b[0m \x1b[36m00 36 "), "{page}");
     assert!(page.contains("\x1b[35m    size: int32 = 58 "), "{page}");
@@ -241,7 +241,7 @@ fn the_example_lists_its_options() {
 }
 
 #[test]
-fn the_example_says_what_it_cannot_read() {
+fn the_example_reports_invalid_arguments() {
     for (arguments, code, text) in [
         (&["--versoin", "1"][..], 2, "invalid option '--versoin'; usage: end_quorum_epoch "),
         (&["--version", "2"], 2, "--version 2: EndQuorumEpoch has versions 0-1; usage: "),
@@ -268,7 +268,7 @@ fn the_example_says_what_it_cannot_read() {
 }
 
 #[test]
-fn the_example_reads_hex_as_others_write_it() {
+fn the_example_accepts_common_hex_dump_formats() {
     let frame = FRAME.replacen("11", "10", 1);
     let digits = frame.replace(' ', "");
     let (page, code) = printed(&["--frame", &frame], b"");
@@ -308,7 +308,7 @@ fn the_example_reads_hex_as_others_write_it() {
 }
 
 #[test]
-fn the_example_recognizes_what_it_was_not_told() {
+fn the_example_suggests_a_fix_for_wrong_flags_or_a_missing_size() {
     let frame = FRAME.replacen("11", "10", 1).replace(' ', "");
     let response = "000000090000000700004a0100";
     let old = "0000000a00000007004a00000000";
@@ -347,7 +347,7 @@ fn the_example_recognizes_what_it_was_not_told() {
 }
 
 #[test]
-fn the_example_says_errors_on_standard_error_too() {
+fn the_example_prints_decode_errors_to_stdout_and_stderr() {
     let output = example(&["--frame", &FRAME.replace(' ', "")[..30]], b"", false);
     assert_eq!(output.status.code(), Some(1));
     let errors = String::from_utf8(output.stderr).expect("UTF-8");

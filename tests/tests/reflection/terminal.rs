@@ -19,7 +19,7 @@ fn is_safe(text: &str) {
 }
 
 #[test]
-fn errors_about_json_have_texts() {
+fn json_errors_escape_control_characters() {
     let schema = CreateTopicsRequest::SCHEMA;
     let refused = |value: serde_json::Value| {
         json::encode(schema, &value.into(), 7).expect_err("not a request").to_string()
@@ -45,7 +45,7 @@ fn errors_about_json_have_texts() {
 }
 
 #[test]
-fn a_tree_has_the_expected_rows() {
+fn tree_nodes_escape_control_characters() {
     let schema = MetadataResponse::SCHEMA;
     let mut value = StructValue::new(&schema.root);
     *value.get_mut("ClusterId").expect("a field") = Value::Text(HOSTILE.to_owned());
@@ -57,7 +57,7 @@ fn a_tree_has_the_expected_rows() {
 }
 
 #[test]
-fn texts_of_a_sasl_peer_are_quoted() {
+fn sasl_errors_escape_control_characters() {
     is_safe(&SaslError::UnsupportedMechanism(HOSTILE.into()).to_string());
     is_safe(&SaslError::Rejected(Rejected::new(HOSTILE)).to_string());
     let message = Some(HOSTILE.into());

@@ -13,7 +13,7 @@ use crate::everything::{BorrowedData, EverythingRequest};
 use crate::random::Random;
 
 mod rows;
-mod written_schemas;
+mod schema_export;
 
 fn options() -> DecodeOptions {
     DecodeOptions::default()
@@ -92,7 +92,7 @@ fn written_again<M: KafkaMessage>(bytes: &[u8], version: i16) {
 }
 
 #[test]
-fn values_in_other_versions() {
+fn schema_driven_and_derived_codecs_agree_across_versions() {
     let schema = EverythingRequest::SCHEMA;
     let mut refused = 0;
     for (version, bytes) in random_bytes::<EverythingRequest>(60) {
@@ -178,7 +178,7 @@ fn long_test_random_mutations_never_panic() {
 }
 
 #[test]
-fn the_sample_shows_every_field() {
+fn sample_message_populates_every_untagged_field() {
     let schema = EverythingRequest::SCHEMA;
     for version in schema.versions.iter() {
         let bytes = sample(schema, version).expect("its own version");
@@ -206,7 +206,7 @@ fn the_sample_shows_every_field() {
 }
 
 #[test]
-fn frames_a_private_api() {
+fn tree_decodes_request_frames_of_a_custom_api() {
     let schema = EverythingRequest::SCHEMA;
     for version in schema.versions.iter() {
         let frame = sample_frame(schema, version).expect("a request");
@@ -232,7 +232,7 @@ fn frames_a_private_api() {
 }
 
 #[test]
-fn frames_are_refused_in_the_same_words() {
+fn tree_and_derived_codec_report_the_same_frame_errors() {
     let mut random = Random(0xf);
     let mut refused = 0;
     for version in [0, 1] {
@@ -264,7 +264,7 @@ fn frames_are_refused_in_the_same_words() {
 }
 
 #[test]
-fn sizes_are_refused_in_the_same_words() {
+fn tree_and_derived_codec_report_the_same_size_prefix_errors() {
     let frame = sample_frame(EndQuorumEpochRequest::SCHEMA, 1).expect("a request");
     let sized = |size: [u8; 4]| [&size[..], &frame[4..]].concat();
     let size = u8::try_from(frame.len() - 4).expect("a small one");
@@ -284,7 +284,7 @@ fn sizes_are_refused_in_the_same_words() {
 }
 
 #[test]
-fn a_misplaced_tag_is_kept_if_asked() {
+fn option_keeps_a_known_tag_in_an_untagged_version() {
     // Tag 5 is tagged from version 3 on.
     let bytes = {
         let value = kafka_wire::inspect::sample_value(EverythingRequest::SCHEMA, 2);
@@ -317,7 +317,7 @@ struct Named;
 
 /// A reader refuses a count above the remaining bytes, even if its elements take no bytes.
 #[test]
-fn the_sample_is_legal_for_elements_without_bytes() {
+fn sample_with_zero_byte_array_elements_is_decodable() {
     #[derive(Debug, PartialEq, KafkaMessage)]
     struct Leaf;
 

@@ -45,7 +45,7 @@ fn a_newer_version_is_read_as_the_newest() {
 }
 
 #[test]
-fn skips_bytes_that_follow() {
+fn ignores_trailing_bytes() {
     let (_, bytes) = case("CP-05");
     let longer = Bytes::from([&bytes[..], b"more"].concat());
     assert_eq!(subscription(&longer), subscription(&bytes));

@@ -36,7 +36,7 @@ fn decodes_a_committed_offset() {
 }
 
 #[test]
-fn a_record_without_a_value_round_trips() {
+fn tombstone_value_decodes_as_none() {
     let record = CoordinatorRecord::from_bytes(&Bytes::from_static(KEY), None);
     let record = record.expect("a record");
     assert_eq!(record.decode_value::<OffsetCommitValue>(), Ok(None));
@@ -89,7 +89,7 @@ fn rejects_broken_keys_and_values() {
 }
 
 #[test]
-fn every_type_has_a_key_and_a_value_at_its_own_coordinator() {
+fn every_record_type_has_a_key_and_a_value_schema() {
     let keys = |kind| {
         let mut keys: Vec<_> = CATALOGUE
             .iter()

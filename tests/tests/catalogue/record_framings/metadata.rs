@@ -18,7 +18,7 @@ fn both_ways<M: KafkaMessage + for<'de> Codec<'de>>(bytes: &Bytes) -> M {
 }
 
 #[test]
-fn decodes_records_in_their_frames() {
+fn feature_level_and_partition_records_round_trip() {
     let feature: FeatureLevelRecord = both_ways(&case("KR-03").1);
     assert_eq!((feature.name.as_str(), feature.feature_level), ("metadata.version", 27));
     let partition: PartitionRecord = both_ways(&case("KR-05").1);
@@ -83,7 +83,7 @@ fn rejects_broken_frames() {
 }
 
 #[test]
-fn offsets_count_from_the_frame() {
+fn error_offsets_include_the_frame_prefix() {
     let (_, bytes) = case("KR-03");
     let longer = Bytes::from([&bytes[..], b"\0"].concat());
     let record = MetadataRecord::from_bytes(&longer).expect("a record");
@@ -97,7 +97,7 @@ fn offsets_count_from_the_frame() {
 }
 
 #[test]
-fn rejects_impossible_records() {
+fn encoding_rejects_a_negative_type_or_unsupported_version() {
     let record = MetadataRecord { record_type: -1, version: 0, body: Bytes::new() };
     assert_eq!(
         record.to_bytes().expect_err("below 0").to_string(),

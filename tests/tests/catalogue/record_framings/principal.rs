@@ -8,7 +8,7 @@ use kafka_wire::version_prefixed::{VersionPrefixed, encode};
 use super::encoded;
 
 #[test]
-fn version_0_and_no_other() {
+fn round_trips_version_0_and_rejects_other_versions() {
     let principal = DefaultPrincipalData {
         r#type: "User".into(),
         name: "alice".into(),

@@ -24,7 +24,7 @@ fn file() -> (ProducerSnapshot, Vec<u8>) {
 }
 
 #[test]
-fn a_file_round_trips() {
+fn producer_snapshot_file_round_trips() {
     let (snapshot, file) = file();
     let fields = "0000000000000001 0002 00000003 0000000000000004 00000005 0000000000000006 \
                   00000007 ffffffffffffffff";

@@ -204,7 +204,7 @@ fn full_values_round_trip_in_every_version() {
 }
 
 #[test]
-fn every_truncation_is_an_error_within_the_bytes() {
+fn every_truncation_fails_with_an_in_bounds_offset() {
     for version in 0..=3 {
         let bytes = written(&full(version), version);
         for length in 0..bytes.len() {

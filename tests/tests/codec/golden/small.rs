@@ -8,7 +8,7 @@ struct X {
 }
 
 #[test]
-fn a_nullable_struct_has_a_marker_before_it() {
+fn nullable_struct_is_prefixed_with_a_presence_byte() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-3", flexible = "2+")]
     struct M {
@@ -21,7 +21,7 @@ fn a_nullable_struct_has_a_marker_before_it() {
 }
 
 #[test]
-fn the_presence_byte_starts_with_nullability() {
+fn presence_byte_is_written_only_in_nullable_versions() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-3", flexible = "2+")]
     struct M {
@@ -63,7 +63,7 @@ fn a_tagged_nullable_struct_can_default_to_empty() {
 }
 
 #[test]
-fn a_tagged_nullable_struct_counts_its_marker() {
+fn tag_size_of_a_nullable_struct_includes_the_presence_byte() {
     // KAFKA-18199: old versions of Kafka wrote the size one byte too short when a struct had 127
     // bytes.
     for (length, head) in [
@@ -92,7 +92,7 @@ fn a_tagged_nan_is_written_even_if_it_is_the_default() {
 }
 
 #[test]
-fn minus_zero_is_zero_and_nan_is_not() {
+fn tagged_float_omits_negative_zero_but_writes_nan() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-3", flexible = "2+")]
     struct M {
@@ -127,7 +127,7 @@ fn keeps_an_unknown_tag_after_known_ones() {
 }
 
 #[test]
-fn a_field_can_become_tagged() {
+fn inline_field_can_become_tagged_in_a_later_version() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-3", flexible = "2+")]
     struct M {
@@ -140,7 +140,7 @@ fn a_field_can_become_tagged() {
 }
 
 #[test]
-fn a_tagged_struct_is_written_for_a_field_that_the_version_lacks() {
+fn tagged_struct_is_written_when_only_a_newer_field_is_set() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-3", flexible = "2+")]
     struct M {
@@ -178,7 +178,7 @@ fn a_tagged_array_of_structs_with_tags_round_trips() {
 }
 
 #[test]
-fn fields_can_have_their_own_flexible_versions() {
+fn fields_can_override_flexible_versions() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-3", flexible = "2+")]
     struct M {
@@ -239,7 +239,7 @@ fn an_empty_message_round_trips() {
 }
 
 #[test]
-fn an_api_versions_request() {
+fn api_versions_request_round_trips() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(request, api_key = 18, versions = "0-4", flexible = "3+")]
     #[kafka(response = ApiVersionsResponse)]

@@ -114,7 +114,7 @@ fn responses<M: Message + Response>(version: i16, frames: Frames) {
 }
 
 #[test]
-fn end_quorum_epoch_request_0() {
+fn end_quorum_epoch_request_v0_cannot_exhaust_memory() {
     // The bytes before the topics: a null client id and a null cluster id.
     let mut frames = Frames::new(b"\0\x36\0\0\0\0\0\x2a\xff\xff\xff\xff");
     let [most, two] = [i32::MAX, -2].map(i32::to_be_bytes);
@@ -131,7 +131,7 @@ fn end_quorum_epoch_request_0() {
 }
 
 #[test]
-fn end_quorum_epoch_request_1() {
+fn end_quorum_epoch_request_v1_cannot_exhaust_memory() {
     // The bytes before the cluster id.
     let header = b"\0\x36\0\x01\0\0\0\x2a\xff\xff\0";
     let mut frames = Frames::new(header);
@@ -177,7 +177,7 @@ fn end_quorum_epoch_request_1() {
 }
 
 #[test]
-fn tags_out_of_order_take_no_more_than_those_before_them() {
+fn rejects_duplicate_and_unordered_tags_with_little_memory() {
     let mut frames = Frames::new(b"\0\x36\0\x01\0\0\0\x2a\xff\xff\0\0\x01\x01");
     frames.add("tag twice", Refuse, &[&[2, 9, 0, 9, 0]]);
     frames.add("tag out of order", Refuse, &[&[2, 9, 0, 8, 0]]);
@@ -185,7 +185,7 @@ fn tags_out_of_order_take_no_more_than_those_before_them() {
 }
 
 #[test]
-fn end_quorum_epoch_response_1() {
+fn end_quorum_epoch_response_v1_cannot_exhaust_memory() {
     // The bytes before the topics.
     let head = [0, 0, 0, 42, 0, 0, 0];
     let mut frames = Frames::new(&head);

@@ -51,7 +51,7 @@ fn array(element: &[u8], count: u8) -> Vec<u8> {
 }
 
 #[test]
-fn the_limit_counts_long_strings() {
+fn memory_limit_counts_long_strings() {
     for length in [0, 1, 22, 23, 24, 25, 40, 126] {
         let element = [&[length + 1], &b"x".repeat(length.into())[..]].concat();
         hold::<Array<KafkaString>>(&array(&element, 100), None);
@@ -60,7 +60,7 @@ fn the_limit_counts_long_strings() {
 }
 
 #[test]
-fn the_limit_counts_copied_bytes() {
+fn memory_limit_counts_copied_bytes() {
     for length in [0, 1, 40, 126] {
         let element = [&[length + 1], &b"x".repeat(length.into())[..]].concat();
         let bytes = array(&element, 100);
@@ -76,7 +76,7 @@ struct Keeps {
 }
 
 #[test]
-fn the_limit_counts_unknown_tags() {
+fn memory_limit_counts_unknown_tags() {
     // One empty tag in each of many structs.
     hold::<Array<Keeps>>(&array(&[1, 9, 0], 100), None);
     // Several tags, each with several bytes.
@@ -103,7 +103,7 @@ struct Wide {
 }
 
 #[test]
-fn the_limit_counts_boxes() {
+fn memory_limit_counts_boxes() {
     let wide = [0; 16 * 3 + 1];
     hold::<Array<Boxed>>(&array(&[&[0, 1], &wide[..], &[0]].concat(), 100), None);
     hold::<Array<Boxed>>(&array(&[0, 0xff, 0], 100), None);
@@ -111,7 +111,7 @@ fn the_limit_counts_boxes() {
 }
 
 #[test]
-fn the_limit_counts_nested_arrays() {
+fn memory_limit_counts_nested_arrays() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     struct Inner {
         ints: Vec<i32>,
@@ -122,7 +122,7 @@ fn the_limit_counts_nested_arrays() {
 }
 
 #[test]
-fn the_limit_counts_tagged_values() {
+fn memory_limit_counts_tagged_values() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     struct Tagged {
         #[kafka(tagged = 0)]
@@ -145,7 +145,7 @@ fn the_limit_counts_tagged_values() {
 }
 
 #[test]
-fn a_lazy_array_takes_what_one_element_takes() {
+fn lazy_array_needs_memory_for_only_one_element() {
     #[derive(Debug, KafkaMessage)]
     #[kafka(data, versions = "0", flexible = "0+")]
     struct Lazy<'a> {

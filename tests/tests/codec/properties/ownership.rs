@@ -104,7 +104,7 @@ proptest! {
     #![proptest_config(cases(1000))]
 
     #[test]
-    fn a_borrowed_message_is_an_owned_one(owned in owned()) {
+    fn borrowed_and_owned_messages_decode_and_encode_the_same(owned in owned()) {
         for version in 0..=3 {
             let Ok(bytes) = owned.to_bytes(version) else { continue };
             let again = Owned::from_bytes(&bytes, version).expect("it was written");

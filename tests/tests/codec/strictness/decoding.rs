@@ -2,7 +2,7 @@
 
 use super::*;
 
-mod counts;
+mod array_counts;
 mod tags;
 
 #[derive(Debug, Clone, PartialEq, KafkaMessage)]
@@ -124,7 +124,7 @@ fn rejects_a_string_over_32767_bytes() {
 }
 
 #[test]
-fn rejects_null_that_no_version_allows() {
+fn rejects_null_in_non_nullable_fields() {
     let kind = DecodeErrorKind::UnexpectedNull;
     refused::<Report>(1, "00 ffff 00000000", kind, "Report.name", 1);
     refused::<Report>(1, "00 0000 ffffffff", kind, "Report.rows", 3);
@@ -151,7 +151,7 @@ fn a_bool_is_true_unless_it_is_0() {
 }
 
 #[test]
-fn a_marker_before_a_struct_is_null_if_negative() {
+fn negative_presence_byte_decodes_as_a_null_struct() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-1", flexible = "1+")]
     struct Marked {

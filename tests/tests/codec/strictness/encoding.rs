@@ -91,7 +91,7 @@ fn changes() -> Vec<(&'static str, Change)> {
 }
 
 #[test]
-fn rejects_a_value_in_a_field_that_the_version_lacks() {
+fn rejects_a_non_default_field_absent_from_the_version() {
     both_ways(&Late::default(), 0, "");
     // Minus zero equals zero.
     let minus = Late { zero: -0.0, ..Late::default() };
@@ -114,7 +114,7 @@ fn rejects_a_value_in_a_field_that_the_version_lacks() {
 }
 
 #[test]
-fn rejects_a_value_in_a_field_that_a_flexible_version_lacks() {
+fn rejects_a_non_default_field_absent_from_a_flexible_version() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-3", flexible = "2+")]
     struct Dropped {
@@ -139,7 +139,7 @@ fn rejects_a_value_in_a_field_that_a_flexible_version_lacks() {
 }
 
 #[test]
-fn an_ignorable_value_is_dropped() {
+fn drops_an_ignorable_field_absent_from_the_version() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-3", flexible = "2+")]
     struct Ignorable {
@@ -168,7 +168,7 @@ fn an_ignorable_value_is_dropped() {
 }
 
 #[test]
-fn names_the_element_with_a_field_that_the_version_lacks() {
+fn field_not_in_version_error_includes_the_element_index() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-1", flexible = "none")]
     struct Outer {

@@ -36,7 +36,7 @@ fn shared_values_outlive_the_frame() {
 }
 
 #[test]
-fn a_message_in_a_frame_shares_the_frame() {
+fn decoded_records_point_into_the_frame_buffer() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(request, api_key = 920, versions = "0", flexible = "none", response = PutResponse)]
     struct PutRequest {
@@ -65,7 +65,7 @@ fn a_message_in_a_frame_shares_the_frame() {
 }
 
 #[test]
-fn a_borrowed_message_takes_no_memory() {
+fn borrowed_message_does_not_allocate() {
     for (version, message) in [(0, untagged(shared(100))), (1, shared(100))] {
         let mut bytes = Shared { unknown_tagged_fields: TaggedFields::new(), ..message }
             .to_bytes(version)
@@ -94,7 +94,7 @@ fn a_borrowed_message_takes_no_memory() {
 }
 
 #[test]
-fn a_borrowed_message_takes_memory_for_the_users_own_vecs_alone() {
+fn borrowed_message_allocates_only_for_vec_fields() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-1", flexible = "1+")]
     struct Topics<'a> {

@@ -25,7 +25,7 @@ fn takes_nothing<'de, M: KafkaMessage + Codec<'de>>(message: &M, version: i16) {
 }
 
 #[test]
-fn a_warm_buffer_is_enough() {
+fn encoding_into_a_reused_buffer_does_not_allocate() {
     takes_nothing(&EndQuorumEpochRequest::default(), 1);
     takes_nothing(&EndQuorumEpochResponse::default(), 0);
     for length in [0, 1, 100, 127, 128, 1000, 16_384, 100_000] {
@@ -38,7 +38,7 @@ fn a_warm_buffer_is_enough() {
 }
 
 #[test]
-fn a_buffer_of_the_encoded_length_is_enough() {
+fn encoding_into_an_exactly_sized_buffer_does_not_allocate() {
     for length in [0, 100, 1000, 1023, 1024, 16_384, 100_000] {
         for (version, message) in [(0, untagged(shared(length))), (1, shared(length))] {
             let bytes = written(&message, version);
@@ -52,7 +52,7 @@ fn a_buffer_of_the_encoded_length_is_enough() {
 }
 
 #[test]
-fn a_failure_after_long_parts_leaves_the_buffer_unchanged() {
+fn error_after_a_large_payload_leaves_the_buffer_unchanged() {
     let mut buf = b"so far".to_vec();
     let failed = Writer::append(&mut buf, |writer| {
         writer.put_shared(&Bytes::from(vec![7; 5000]));
@@ -71,7 +71,7 @@ fn a_new_buffer_grows_a_few_times_at_most() {
 }
 
 #[test]
-fn large_parts_are_kept_by_reference() {
+fn to_segments_does_not_copy_large_payloads() {
     for length in [1024, 1025, 20_000] {
         for (version, message, count) in [(0, untagged(shared(length)), 7), (1, shared(length), 12)]
         {
@@ -89,7 +89,7 @@ fn large_parts_are_kept_by_reference() {
 }
 
 #[test]
-fn small_parts_are_copied_into_one_piece() {
+fn small_payloads_are_copied_into_one_segment() {
     let message = shared(1023);
     let segments = message.to_segments(1).expect("it can be written");
     assert_eq!(segments.len(), 1);
@@ -97,7 +97,7 @@ fn small_parts_are_copied_into_one_piece() {
 }
 
 #[test]
-fn small_parts_are_between_large_ones() {
+fn copied_segments_alternate_with_large_shared_payloads() {
     let mut message = untagged(shared(10));
     let large = Bytes::from(vec![7; 5000]);
     message.records = large.clone().into();
@@ -110,7 +110,7 @@ fn small_parts_are_between_large_ones() {
 }
 
 #[test]
-fn a_message_without_large_parts_is_one_segment() {
+fn message_without_large_payloads_is_one_segment() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-1", flexible = "1+")]
     struct Empty;
@@ -132,7 +132,7 @@ fn a_message_without_large_parts_is_one_segment() {
 /// field is written. It may take more bytes than were reserved for it, and then the bytes after it
 /// move.
 #[test]
-fn keeps_large_parts_in_nested_tags_by_reference() {
+fn large_payloads_in_nested_tags_get_separate_segments() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0", flexible = "0+")]
     struct Outer {

@@ -54,7 +54,7 @@ fn messages_inside_an_envelope_are_matched_too() {
 }
 
 #[test]
-fn a_broken_request_inside_an_envelope_is_refused() {
+fn rejects_a_malformed_request_inside_an_envelope() {
     for data in [&b""[..], b"\0\x03\0\x0c\0\0", b"\0\x03\0\x0c\0\0\0\x05\0\x09abc"] {
         let envelope = EnvelopeRequest { request_data: data.into(), ..Default::default() };
         let mut pairing = Pairing::new();

@@ -42,7 +42,7 @@ proptest! {
     }
 
     #[test]
-    fn no_bytes_make_it_panic(request in vec(any::<u8>(), 0..40), response in vec(any::<u8>(), 0..40)) {
+    fn arbitrary_bytes_never_panic(request in vec(any::<u8>(), 0..40), response in vec(any::<u8>(), 0..40)) {
         let mut pairing = Pairing::new();
         let framed = |bytes: &[u8]| {
             let size = u32::try_from(bytes.len()).unwrap().to_be_bytes();

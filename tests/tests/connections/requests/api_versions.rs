@@ -3,7 +3,7 @@
 use super::*;
 
 #[test]
-fn the_ranges_are_what_the_variants_say() {
+fn supported_ranges_come_from_the_enum_variants() {
     let range = |name: &str| {
         let api = Request::APIS.iter().find(|api| api.schema.name() == name).unwrap();
         (api.api_key, api.versions)
@@ -22,7 +22,7 @@ fn the_ranges_are_what_the_variants_say() {
 
 /// Same rule as Kafka's `ApiVersionsRequest.isValid`.
 #[test]
-fn a_client_names_its_software_well_or_learns_no_versions() {
+fn rejects_an_invalid_client_software_name_or_version() {
     let error = |name: &str, software_version: &str, version| {
         let request = ApiVersionsRequest {
             client_software_name: name.into(),
@@ -45,7 +45,7 @@ fn a_client_names_its_software_well_or_learns_no_versions() {
 
 /// KIP-1242, with the verdicts of Kafka's broker.
 #[test]
-fn a_client_that_expects_another_node_learns_no_versions() {
+fn rejects_a_mismatched_cluster_or_node_id() {
     let node = kafka_wire::requests::NodeIdentity::new("ours", 1);
     let errors = |cluster_id: Option<&str>, node_id, version| {
         let request = ApiVersionsRequest {
@@ -69,7 +69,7 @@ fn a_client_that_expects_another_node_learns_no_versions() {
 }
 
 #[test]
-fn api_versions_is_answered_with_the_ranges() {
+fn response_lists_the_supported_version_ranges() {
     let response = Request::api_versions();
     assert_eq!(response.error_code, ErrorCode::NONE);
     let api = |api_key, min_version, max_version| ApiVersion {
@@ -108,7 +108,7 @@ fn api_versions_is_answered_with_the_ranges() {
 }
 
 #[test]
-fn an_unsupported_api_versions_is_answered_in_version_0() {
+fn unsupported_request_version_gets_a_v0_response() {
     // KIP-511: version 99 of the request, whose body is unknown here.
     let bytes = b"\0\0\0\x0f\0\x12\0\x63\0\0\0\x07\0\x01c\0\xff\xff\xff";
     let frame = Bytes::from_static(bytes);
@@ -148,7 +148,7 @@ fn an_unsupported_api_versions_is_answered_in_version_0() {
 }
 
 #[test]
-fn error_35_in_the_requested_version_is_decoded() {
+fn decodes_an_unsupported_version_error_in_every_version() {
     let response =
         ApiVersionsResponse { error_code: ErrorCode::UNSUPPORTED_VERSION, ..Default::default() };
     for version in ApiVersionsRequest::SCHEMA.versions.iter() {

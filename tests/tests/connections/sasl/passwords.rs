@@ -87,7 +87,7 @@ impl Peer {
 }
 
 #[test]
-fn keys_are_those_of_another_implementation() {
+fn scram_keys_match_python_hashlib() {
     let credential = Everybody.scram("a", ScramHash::Sha256).unwrap();
     let record = UserScramCredentialRecord {
         stored_key: credential.stored_key,
@@ -120,7 +120,7 @@ fn each_mechanism_admits_only_the_right_password() {
 }
 
 #[test]
-fn users_in_memory_log_in_and_print_no_password() {
+fn in_memory_users_authenticate_and_debug_hides_passwords() {
     let users = Users::new().with("alice", "hunter2");
     let passwords = Passwords::new(users.clone());
     for mechanism in PasswordMechanism::ALL {
@@ -132,7 +132,7 @@ fn users_in_memory_log_in_and_print_no_password() {
 }
 
 #[test]
-fn a_listener_chooses_mechanisms_and_a_lifetime() {
+fn mechanisms_and_session_lifetime_are_configurable() {
     let passwords = Passwords::new(Everybody).with_mechanisms([PasswordMechanism::Plain]);
     assert_eq!(passwords.names(), ["PLAIN"]);
     assert!(passwords.start("SCRAM-SHA-256").is_none());
@@ -146,7 +146,7 @@ fn a_listener_chooses_mechanisms_and_a_lifetime() {
 }
 
 #[test]
-fn plain_refuses_malformed_tokens_and_other_identities() {
+fn plain_rejects_malformed_tokens_and_impersonation() {
     let passwords = Passwords::new(Everybody);
     let send = |token: &[u8]| Peer::new(&passwords, PasswordMechanism::Plain).send(token);
     assert!(send(b"alice\0alice\0secret").is_ok());
@@ -167,7 +167,7 @@ fn plain_refuses_malformed_tokens_and_other_identities() {
 }
 
 #[test]
-fn an_unknown_user_gets_a_steady_challenge() {
+fn unknown_user_gets_a_stable_decoy_scram_salt() {
     let salt = |passwords: &Passwords| {
         let mut peer = Peer::new(passwords, PasswordMechanism::SCRAM_SHA_512);
         peer.send("n,,n=nobody,r=abc").unwrap().split_once(",s=").unwrap().1.to_owned()
@@ -182,7 +182,7 @@ fn an_unknown_user_gets_a_steady_challenge() {
 }
 
 #[test]
-fn scram_refuses_malformed_first_messages() {
+fn scram_rejects_malformed_first_messages() {
     let long = format!("n,,n=alice,r={}", "a".repeat(4096));
     for first in [
         "",
@@ -202,7 +202,7 @@ fn scram_refuses_malformed_first_messages() {
 }
 
 #[test]
-fn a_right_proof_counts_only_with_the_right_nonce_and_header() {
+fn scram_rejects_a_valid_proof_with_a_wrong_nonce_or_header() {
     for (header, extension, start, is_admitted) in [
         ("n,,", "", "c=biws,r=NONCE", true),
         ("y,,", ",x=1", "c=eSws,r=NONCE,y=2", true),
@@ -222,7 +222,7 @@ fn a_right_proof_counts_only_with_the_right_nonce_and_header() {
 }
 
 #[test]
-fn no_changed_or_replayed_proof_is_admitted() {
+fn scram_rejects_tampered_or_replayed_proofs() {
     let prove = |peer: &mut Peer| peer.final_message("n,,", "n=alice,r=abc", "c=biws,r=NONCE");
     let recorded = prove(&mut Peer::scram());
     let refuses = |change: &dyn Fn(String) -> Vec<u8>| {
@@ -250,7 +250,7 @@ fn no_changed_or_replayed_proof_is_admitted() {
 }
 
 #[test]
-fn a_client_refuses_a_server_that_cheats() {
+fn scram_client_rejects_invalid_server_messages() {
     let mut login = Login::new(PasswordMechanism::SCRAM_SHA_256, "alice", "secret");
     let mut error = |challenge: &str, last: &str| {
         let first = login.step(None).unwrap().unwrap();

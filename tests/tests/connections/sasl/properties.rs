@@ -59,7 +59,7 @@ proptest! {
     /// Whatever the order of steps: no request passes without a session, no session starts without
     /// the right token, and nothing continues after an error.
     #[test]
-    fn no_order_lets_a_request_through(steps in vec(step(), 0..12)) {
+    fn no_frame_order_bypasses_authentication(steps in vec(step(), 0..12)) {
         let (mut server, mut out) = (Server::new(Listener), SendBuffer::new());
         let mut failed = false;
         for step in steps {
@@ -85,7 +85,7 @@ proptest! {
     /// With one frame changed or cut, the exchange fails or continues with another token, and
     /// nothing panics. The server sends only whole frames.
     #[test]
-    fn mutated_frames_do_no_harm(
+    fn mutated_frames_never_panic_or_authenticate_unknown_users(
         frames in exchanges(),
         at in any::<prop::sample::Index>(),
         which in any::<prop::sample::Index>(),
@@ -119,7 +119,7 @@ proptest! {
 
     /// The client returns an error and does not panic, whatever a server sends.
     #[test]
-    fn a_client_takes_any_bytes(
+    fn client_never_panics_on_arbitrary_responses(
         answers in vec(vec(any::<u8>(), 0..40), 1..6),
         raw_tokens in any::<bool>(),
         right in any::<bool>(),

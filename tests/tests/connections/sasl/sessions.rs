@@ -51,7 +51,7 @@ fn a_session_ends_unless_it_is_renewed() {
 }
 
 #[test]
-fn a_session_keeps_mechanism_and_principal() {
+fn reauthentication_cannot_change_mechanism_or_principal() {
     let mut out = SendBuffer::new();
     let mut server = alice();
     server.handle_frame(&handshake("THREE", 1), 1, &mut out).unwrap();

@@ -80,7 +80,7 @@ async fn records_go_from_the_store_to_the_socket_without_a_copy() {
 }
 
 #[test]
-fn slow_peers_hold_little_memory() {
+fn server_memory_is_bounded_when_the_peer_does_not_read() {
     let store = Bytes::from(vec![7; 1 << 20]);
     let request = {
         let mut out = SendBuffer::new();

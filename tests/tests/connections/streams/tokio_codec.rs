@@ -3,7 +3,7 @@
 use super::*;
 
 #[tokio::test]
-async fn the_codec_serves_both_sides() {
+async fn frame_codec_works_for_client_and_server() {
     let (ours, theirs) = duplex(7);
     let server = async {
         let mut framed = Framed::new(theirs, FrameCodec::default());
@@ -28,7 +28,7 @@ async fn the_codec_serves_both_sides() {
 }
 
 #[tokio::test]
-async fn the_codec_rejects_the_same_as_a_connection() {
+async fn rejects_truncated_frames_and_invalid_sizes() {
     async fn read(bytes: &[u8]) -> Vec<Result<Bytes, DecodeErrorKind>> {
         let options = DecodeOptions::new().with_frame_limit(16);
         let frames = FramedRead::new(bytes, FrameCodec::new(options));
@@ -46,7 +46,7 @@ async fn the_codec_rejects_the_same_as_a_connection() {
 }
 
 #[test]
-fn the_codec_reserves_nothing_for_a_claimed_size() {
+fn does_not_preallocate_from_the_size_prefix() {
     use tokio_util::codec::Decoder;
     let mut codec = FrameCodec::default();
     let mut read = bytes::BytesMut::new();

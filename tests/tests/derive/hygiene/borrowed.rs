@@ -7,7 +7,7 @@ use kafka_wire::{IntArray, KafkaMessage, KafkaString, LazyArray, TaggedFields};
 use crate::both_ways::written;
 
 #[test]
-fn text_and_bytes_that_are_borrowed_or_owned() {
+fn cow_fields_decode_borrowed_and_encode_the_same_when_owned() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-1", flexible = "1+")]
     struct Cows<'a> {
@@ -40,7 +40,7 @@ fn text_and_bytes_that_are_borrowed_or_owned() {
 }
 
 #[test]
-fn a_lazy_array_in_another_version() {
+fn lazy_array_re_encodes_in_another_version() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-3", flexible = "2+")]
     struct Message<'a> {
@@ -88,7 +88,7 @@ fn a_lazy_array_in_another_version() {
 }
 
 #[test]
-fn a_lazy_array_reads_inflexible_versions() {
+fn lazy_array_from_a_flexible_message_encodes_as_non_flexible() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0", flexible = "0+")]
     struct Compact<'a> {

@@ -79,7 +79,7 @@ struct Underscores {
 }
 
 #[test]
-fn fields_can_have_the_names_of_locals() {
+fn field_names_do_not_clash_with_generated_locals() {
     let fields = Fields {
         version: 1,
         reader: 2,

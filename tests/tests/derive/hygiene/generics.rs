@@ -147,7 +147,7 @@ struct Defaults<N, T, R> {
 }
 
 #[test]
-fn derives_with_defaulted_type_parameters() {
+fn derives_with_default_values_on_generic_fields() {
     let defaults = Defaults::<i16, KafkaString, Row<i8>>::default();
     assert_eq!((defaults.number, defaults.text.as_deref(), defaults.tagged), (7, Some("x"), -1));
     both_ways(&defaults, 0, "000178 01 00 00");
@@ -194,7 +194,7 @@ struct Wrapped<'a, T> {
 }
 
 #[test]
-fn tuple_structs_can_have_parameters() {
+fn tuple_structs_can_be_generic() {
     let wrapped = Wrapped {
         one: Wrapper(1i8),
         maybe: Some(Wrapper("m".into())),

@@ -5,7 +5,7 @@ use kafka_wire::{KafkaMessage, TaggedFields};
 use crate::both_ways::both_ways;
 
 #[test]
-fn a_message_and_its_parts_in_a_function() {
+fn derives_types_declared_in_a_function() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(request, api_key = 901, versions = "0", flexible = "none", response = PingResponse)]
     struct PingRequest {
@@ -77,7 +77,7 @@ fn derives_types_of_one_name_in_two_scopes() {
 
 /// Types in the body of a method, of a closure, and of a constant.
 #[test]
-fn a_message_in_other_bodies() {
+fn derives_in_method_closure_and_const_bodies() {
     struct Holder;
     impl Holder {
         fn size(&self) -> usize {

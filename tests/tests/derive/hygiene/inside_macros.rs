@@ -109,7 +109,7 @@ fn derives_in_a_macro_with_the_callers_names() {
 }
 
 #[test]
-fn derives_in_a_macro_with_its_own_names() {
+fn derives_with_field_names_from_both_macro_and_caller() {
     let first = First {
         version: 1,
         value: Some(FirstInner { version: 2 }),
@@ -130,7 +130,7 @@ fn derives_in_a_macro_with_its_own_names() {
 }
 
 #[test]
-fn derives_with_a_macros_wrappers_and_numbers() {
+fn derives_macro_generated_newtypes_and_int_enums() {
     let message = OfMacros {
         id: Id(1),
         name: Some(Name("n".into())),

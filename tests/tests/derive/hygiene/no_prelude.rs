@@ -104,7 +104,7 @@ struct BareSmallInner {
 }
 
 #[::core::prelude::v1::test]
-fn a_small_message_without_the_prelude() {
+fn derives_for_code_size_without_the_prelude() {
     let message = BareSmall {
         kind: BareKind::Other(0),
         inner: ::core::option::Option::Some(::std::boxed::Box::new(BareSmallInner {
@@ -118,7 +118,7 @@ fn a_small_message_without_the_prelude() {
 }
 
 #[::core::prelude::v1::test]
-fn a_message_without_the_prelude() {
+fn derives_without_the_prelude() {
     let message: BareRequest = ::core::default::Default::default();
     both_ways(
         &message,

@@ -126,7 +126,7 @@ mod own_names {
 }
 
 #[test]
-fn derives_beside_types_of_the_same_names() {
+fn derives_when_user_items_shadow_std_and_runtime_names() {
     use own_names::Own;
     let (one, two) = (OneRequest { count: 1 }, TwoRequest { text: "a" });
     assert_eq!(request::<Own<'_>>(&frame(&one, 0)), Own::Some(one.clone()));
@@ -167,7 +167,7 @@ struct FourRequest;
 struct FourResponse;
 
 #[test]
-fn with_lifetimes_and_type_parameters() {
+fn derives_with_lifetimes_and_type_parameters() {
     type Full<'a> = Generic<'a, 'a, FourRequest>;
     assert_eq!(request::<Full<'_>>(&frame(&FourRequest, 0)), Full::Theirs(FourRequest));
     let bytes = frame(&ThreeRequest { bytes: b"x" }, 1);
@@ -200,7 +200,7 @@ fn derives_inside_a_function_and_a_macro() {
 /// The derive reads each variant's request, unless the user expects that nothing does.
 #[test]
 #[deny(dead_code, unfulfilled_lint_expectations)]
-fn dead_code_is_reported_where_it_is_expected() {
+fn expect_dead_code_on_a_variant_is_fulfilled() {
     #[derive(kafka_wire::KafkaMessage)]
     #[kafka(requests)]
     enum Api {

@@ -46,24 +46,24 @@ macro_rules! new_types {
 }
 
 new_types! {
-    a_new_bool: bool, true, "01", "01";
-    a_new_int8: i8, -2, "fe", "fe";
-    a_new_int16: i16, -2, "fffe", "fffe";
-    a_new_int32: i32, -2, "fffffffe", "fffffffe";
-    a_new_int64: i64, -2, "fffffffffffffffe", "fffffffffffffffe";
-    a_new_uint16: u16, 40000, "9c40", "9c40";
-    a_new_uint32: u32, 4_000_000_000, "ee6b2800", "ee6b2800";
-    a_new_float64: f64, 1.5, "3ff8000000000000", "3ff8000000000000";
-    a_new_uuid: Uuid, Uuid::from_u64_pair(1, 2), "00000000000000010000000000000002",
+    bool_newtype_round_trips: bool, true, "01", "01";
+    int8_newtype_round_trips: i8, -2, "fe", "fe";
+    int16_newtype_round_trips: i16, -2, "fffe", "fffe";
+    int32_newtype_round_trips: i32, -2, "fffffffe", "fffffffe";
+    int64_newtype_round_trips: i64, -2, "fffffffffffffffe", "fffffffffffffffe";
+    uint16_newtype_round_trips: u16, 40000, "9c40", "9c40";
+    uint32_newtype_round_trips: u32, 4_000_000_000, "ee6b2800", "ee6b2800";
+    float64_newtype_round_trips: f64, 1.5, "3ff8000000000000", "3ff8000000000000";
+    uuid_newtype_round_trips: Uuid, Uuid::from_u64_pair(1, 2), "00000000000000010000000000000002",
         "00000000000000010000000000000002";
-    a_new_kafka_string: KafkaString, "ab".into(), "00026162", "036162";
-    a_new_string: String, "ab".into(), "00026162", "036162";
-    new_bytes: Bytes, Bytes::from_static(b"ab"), "000000026162", "036162";
-    new_owned_bytes: Vec<u8>, b"ab".to_vec(), "000000026162", "036162";
-    a_new_struct: Fixed, Fixed { x: 1, y: 2 }, "0102", "0102 00";
-    a_new_boxed_struct: Box<Fixed>, Box::new(Fixed { x: 1, y: 2 }), "0102", "0102 00";
-    a_new_enum: Level, Level::High, "02", "02";
-    a_new_new_type: Inner, Inner(3), "0003", "0003";
+    kafka_string_newtype_round_trips: KafkaString, "ab".into(), "00026162", "036162";
+    string_newtype_round_trips: String, "ab".into(), "00026162", "036162";
+    bytes_newtype_round_trips: Bytes, Bytes::from_static(b"ab"), "000000026162", "036162";
+    byte_vec_newtype_round_trips: Vec<u8>, b"ab".to_vec(), "000000026162", "036162";
+    struct_newtype_round_trips: Fixed, Fixed { x: 1, y: 2 }, "0102", "0102 00";
+    box_newtype_round_trips: Box<Fixed>, Box::new(Fixed { x: 1, y: 2 }), "0102", "0102 00";
+    enum_newtype_round_trips: Level, Level::High, "02", "02";
+    nested_newtype_round_trips: Inner, Inner(3), "0003", "0003";
 }
 
 #[derive(Debug, Clone, PartialEq, KafkaMessage)]
@@ -196,10 +196,10 @@ macro_rules! enums {
 }
 
 enums! {
-    an_enum_over_int8: i8, 127 = "7f", "2a";
-    an_enum_over_int16: i16, 32767 = "7fff", "002a";
-    an_enum_over_int32: i32, 2147483647 = "7fffffff", "0000002a";
-    an_enum_over_int64: i64, 9223372036854775807 = "7fffffffffffffff", "000000000000002a";
+    int8_enum_round_trips: i8, 127 = "7f", "2a";
+    int16_enum_round_trips: i16, 32767 = "7fff", "002a";
+    int32_enum_round_trips: i32, 2147483647 = "7fffffff", "0000002a";
+    int64_enum_round_trips: i64, 9223372036854775807 = "7fffffffffffffff", "000000000000002a";
 }
 
 #[test]

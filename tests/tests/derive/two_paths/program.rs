@@ -6,7 +6,7 @@ use std::sync::Arc;
 use kafka_wire::values::{Values, assert_round_trip};
 use kafka_wire::{Adapter, Codec, KafkaMessage, KafkaString, LazyArray};
 
-#[path = "own_codecs/types.rs"]
+#[path = "custom_codecs/types.rs"]
 mod types;
 
 use types::{Careless, Name};

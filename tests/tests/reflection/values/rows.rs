@@ -3,7 +3,7 @@
 use super::*;
 
 #[test]
-fn a_tree_has_rows_of_all_kinds() {
+fn tree_displays_every_kind_of_node() {
     let schema = EverythingRequest::SCHEMA;
     let bytes = {
         let mut value = kafka_wire::inspect::sample_value(schema, 4);

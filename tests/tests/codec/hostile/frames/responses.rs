@@ -40,7 +40,7 @@ struct SupportedFeature {
 }
 
 #[test]
-fn api_versions_response_4() {
+fn api_versions_response_v4_cannot_exhaust_memory() {
     // Its header never has tags.
     let mut frames = Frames::new(&[0, 0, 0, 42, 0, 0]);
     frames.add_compact_arrays();
@@ -124,7 +124,7 @@ struct Partition {
 }
 
 #[test]
-fn metadata_response_12() {
+fn metadata_response_v12_cannot_exhaust_memory() {
     // The bytes before the brokers.
     let head = [0, 0, 0, 42, 0, 0, 0, 0, 0];
     let mut frames = Frames::new(&head);
@@ -161,7 +161,7 @@ fn metadata_response_12() {
 }
 
 #[test]
-fn metadata_response_0() {
+fn metadata_response_v0_cannot_exhaust_memory() {
     let mut frames = Frames::new(&[0, 0, 0, 42, 0, 0, 0, 0]);
     let most = i32::MAX.to_be_bytes();
     frames.add_padded("topics of 2^31 - 1", Refuse, &[&most], 64);

@@ -3,7 +3,7 @@
 use super::*;
 
 #[test]
-fn rejects_tags_twice_or_out_of_order() {
+fn rejects_duplicate_or_unordered_tags() {
     let order = |tag, previous| DecodeErrorKind::TagOrder { tag, previous };
     let of = "Report.tagged_fields";
     refused::<Report>(2, "00 01 01 02 09 00 09 00 ", order(9, 9), of, 6);
@@ -103,7 +103,7 @@ fn rejects_a_known_tag_in_an_untagged_version() {
 }
 
 #[test]
-fn a_proxy_keeps_a_known_tag_in_an_untagged_version() {
+fn option_keeps_a_known_tag_in_an_untagged_version() {
     let bytes = hex::decode(MISPLACED.replace(' ', "")).expect("hex digits");
     let options = DecodeOptions::new().with_misplaced_tags_kept(true);
     let report = Report::from_slice_with(&bytes, 2, &options).expect("kept");
@@ -128,7 +128,7 @@ fn a_proxy_keeps_a_known_tag_in_an_untagged_version() {
 }
 
 #[test]
-fn a_tag_before_its_tagged_versions_is_misplaced() {
+fn rejects_the_tag_of_a_field_that_is_still_inline() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-3", flexible = "2+")]
     struct Mix {

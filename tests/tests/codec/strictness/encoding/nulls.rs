@@ -3,7 +3,7 @@
 use super::*;
 
 #[test]
-fn null_only_in_versions_that_allow_it() {
+fn rejects_null_outside_the_nullable_versions() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-3", flexible = "2+")]
     struct Nulls {
@@ -66,7 +66,7 @@ fn encodes_a_tagged_null_if_the_default_differs() {
 }
 
 #[test]
-fn encodes_a_value_if_null_is_the_default() {
+fn encodes_an_empty_tagged_value_if_the_default_is_null() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0", flexible = "0+")]
     struct Empties {

@@ -19,7 +19,7 @@ struct Tags {
 }
 
 #[test]
-fn known_and_unknown_tags_ascend_together() {
+fn merges_known_and_unknown_tags_in_ascending_order() {
     let tags = |tags: &[u32]| tags.iter().map(|tag| (*tag, &b"\xff"[..])).collect();
     let known = Tags { a: 1, b: 2, c: 3, d: 4, rest: TaggedFields::new() };
     both_ways(&known, 1, "04 000101 010102 020103 030104");
@@ -35,7 +35,7 @@ fn known_and_unknown_tags_ascend_together() {
 }
 
 #[test]
-fn rejects_an_unknown_tag_with_a_known_number() {
+fn rejects_an_unknown_tag_that_collides_with_a_declared_one() {
     for tag in [0, 1, 2, 3] {
         let rest = TaggedFields::from_iter([(tag, &b"\x09"[..])]);
         // Whether or not the known field holds its default.

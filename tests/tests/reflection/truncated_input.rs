@@ -36,7 +36,7 @@ fn metadata() -> Bytes {
 }
 
 #[test]
-fn shows_the_complete_elements_of_a_cut_array() {
+fn tree_shows_the_complete_elements_of_a_truncated_array() {
     let bytes = metadata();
     let cut = &bytes[..bytes.len() - 40];
     let options = DecodeOptions::new();
@@ -57,7 +57,7 @@ fn shows_the_complete_elements_of_a_cut_array() {
 }
 
 #[test]
-fn every_truncation_of_metadata_is_explained() {
+fn tree_of_truncated_metadata_shows_complete_names_and_the_error() {
     let bytes = metadata();
     let whole = Tree::body(MetadataResponse::SCHEMA, &bytes, 12, &DecodeOptions::new());
     let names: Vec<(usize, String)> = whole
@@ -81,7 +81,7 @@ fn every_truncation_of_metadata_is_explained() {
 }
 
 #[test]
-fn shows_the_complete_part_of_a_cut_frame() {
+fn tree_shows_the_complete_fields_of_a_truncated_frame() {
     let frame = sample_frame(EndQuorumEpochRequest::SCHEMA, 1).expect("a request");
     for length in 4..frame.len() {
         let bytes = Bytes::copy_from_slice(&frame[..length]);
@@ -102,7 +102,7 @@ fn shows_the_complete_part_of_a_cut_frame() {
 }
 
 #[test]
-fn shows_the_complete_part_of_cut_tags() {
+fn tree_shows_the_complete_tags_of_a_truncated_tag_section() {
     // The section announces three tagged fields, but holds one and half of the second.
     let bytes = b"\0\0\x01\x03\x07\x01\xaa\x08";
     let schema = kafka_wire::messages::EndQuorumEpochResponse::SCHEMA;
@@ -113,7 +113,7 @@ fn shows_the_complete_part_of_cut_tags() {
 }
 
 #[test]
-fn shows_the_complete_part_of_cut_records() {
+fn tree_shows_the_complete_batches_of_truncated_records() {
     let mut batch = RecordBatchBuilder::default();
     batch.append(0, None, Some(b"value"), &[][..]).expect("a record");
     let batch = batch.build().expect("a batch");

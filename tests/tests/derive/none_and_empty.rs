@@ -23,7 +23,7 @@ struct Partition {
 }
 
 #[test]
-fn none_is_its_value_in_both_directions() {
+fn none_round_trips_as_its_sentinel_value() {
     let nothing = Partition { leader: None, wait: None, epoch: None };
     assert_eq!(Partition::default(), nothing);
     both_ways(&nothing, 0, "ff");
@@ -38,13 +38,13 @@ fn none_is_its_value_in_both_directions() {
 }
 
 #[test]
-fn a_tag_that_holds_the_value_is_none() {
+fn tagged_sentinel_value_decodes_as_none() {
     let partition = Partition::from_slice(b"\0\0\0\0\0\x01\0\x01\xff", 1).unwrap();
     assert_eq!(partition.epoch, None);
 }
 
 #[test]
-fn some_of_the_value_is_an_error_with_the_path() {
+fn encoding_some_of_the_sentinel_fails_with_the_field_path() {
     for (partition, path) in [
         (Partition { leader: Some(-1), ..Default::default() }, "Partition.leader: "),
         (Partition { epoch: Some(-1), ..Default::default() }, "Partition.epoch (tag 0): "),
@@ -56,7 +56,7 @@ fn some_of_the_value_is_an_error_with_the_path() {
 }
 
 #[test]
-fn none_takes_what_default_takes() {
+fn sentinel_can_be_a_uuid_a_constant_empty_or_nan() {
     #[derive(Debug, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0", flexible = "none")]
     struct Values<'a> {
@@ -100,7 +100,7 @@ fn null_decodes_as_empty_and_is_never_written() {
 }
 
 #[test]
-fn nan_as_none_is_the_default_in_json_and_round_trips() {
+fn nan_sentinel_is_the_default_in_json_and_round_trips() {
     #[derive(KafkaMessage)]
     struct Limit {
         #[kafka(none = NaN)]

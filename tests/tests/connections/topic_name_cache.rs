@@ -39,7 +39,7 @@ fn unknown_topic_id(topic_id: Uuid) -> FetchResponse {
 }
 
 #[test]
-fn learns_from_each_answer_with_name_and_id() {
+fn learns_topic_names_and_ids_from_responses_and_records() {
     let mut topics = TopicNames::new();
     observe(&mut topics, &metadata(ONE, "one", ErrorCode::NONE));
     assert_eq!((topics.name(ONE), topics.id("one")), (Some("one"), Some(ONE)));
@@ -80,7 +80,7 @@ fn learns_nothing_from_an_error_or_a_missing_name() {
 }
 
 #[test]
-fn a_recreated_topic_is_a_different_topic() {
+fn recreated_topic_replaces_the_old_id_permanently() {
     let mut topics = TopicNames::new();
     observe(&mut topics, &metadata(ONE, "t", ErrorCode::NONE));
     observe(&mut topics, &metadata(TWO, "t", ErrorCode::NONE));
@@ -107,7 +107,7 @@ fn a_recreated_topic_is_a_different_topic() {
 }
 
 #[test]
-fn an_unknown_id_is_forgotten_until_it_appears_again() {
+fn unknown_topic_id_error_evicts_the_topic_until_seen_again() {
     let mut topics = TopicNames::new();
     observe(&mut topics, &metadata(ONE, "one", ErrorCode::NONE));
     observe(&mut topics, &metadata(TWO, "two", ErrorCode::NONE));
@@ -120,7 +120,7 @@ fn an_unknown_id_is_forgotten_until_it_appears_again() {
 }
 
 #[test]
-fn missing_returns_ids_without_names() {
+fn missing_lists_topic_ids_with_no_cached_name() {
     let mut topics = TopicNames::new();
     observe(&mut topics, &metadata(ONE, "one", ErrorCode::NONE));
     let topic = |topic_id| fetch::FetchTopic { topic_id, ..Default::default() };
@@ -134,7 +134,7 @@ fn missing_returns_ids_without_names() {
 }
 
 #[test]
-fn a_full_table_forgets_and_renaming_moves() {
+fn evicts_when_full_and_replaces_the_name_of_a_known_id() {
     let mut topics = TopicNames::with_limit(2);
     for id in 1..=5 {
         assert!(topics.insert(Uuid::from_u128(id << 64), &format!("t{id}")));
@@ -146,7 +146,7 @@ fn a_full_table_forgets_and_renaming_moves() {
 }
 
 #[test]
-fn a_broken_answer_is_an_error() {
+fn rejects_a_truncated_response() {
     let body = metadata(ONE, "one", ErrorCode::NONE).to_bytes(12).unwrap();
     for end in 0..body.len() {
         let mut topics = TopicNames::new();
@@ -155,7 +155,7 @@ fn a_broken_answer_is_an_error() {
 }
 
 #[test]
-fn ranges_end_before_ids_alone() {
+fn versions_with_topic_names_excludes_id_only_versions() {
     let named = versions_with_topic_names;
     assert_eq!(named(ApiKey::PRODUCE), VersionRange::new(3, 12));
     assert_eq!(named(ApiKey::FETCH), VersionRange::new(4, 12));
@@ -172,7 +172,7 @@ fn ranges_end_before_ids_alone() {
 }
 
 #[test]
-fn a_passing_response_is_narrowed() {
+fn narrow_versions_restricts_an_api_versions_response() {
     let api = |key: i16, min_version, max_version| api_versions::ApiVersion {
         api_key: key,
         min_version,

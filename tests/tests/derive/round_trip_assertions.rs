@@ -37,7 +37,7 @@ struct Holder<T> {
 }
 
 #[test]
-fn floats_and_borrowed_text_pass() {
+fn accepts_floats_and_borrowed_strings() {
     #[derive(KafkaMessage)]
     #[kafka(data, versions = "0-1", flexible = "1+", optimize_for = code_size)]
     struct Quota<'a> {
@@ -55,7 +55,7 @@ fn floats_and_borrowed_text_pass() {
 
 #[test]
 #[should_panic(expected = "decoding failed: Holder.value: a negative count")]
-fn a_codec_that_refuses_a_value_is_reported() {
+fn reports_a_codec_that_rejects_a_value() {
     assert_round_trip::<Holder<Count<true>>>();
 }
 
@@ -68,19 +68,19 @@ fn a_codec_that_changes_a_value_is_reported() {
 }
 
 #[test]
-fn own_values_pass_in_the_versions_that_carry_them() {
+fn skips_versions_that_cannot_encode_a_supplied_value() {
     assert_round_trip_of([0, 5].map(|count| Holder { value: Count::<true>(count) }));
 }
 
 #[test]
 #[should_panic(expected = "the Holder at index 1 failed to round-trip in version 1")]
-fn an_own_value_that_does_not_come_back_is_reported() {
+fn reports_a_supplied_value_that_does_not_round_trip() {
     assert_round_trip_of([5, -5].map(|count| Holder { value: Count::<false>(count) }));
 }
 
 #[test]
 #[should_panic(expected = "the Holder at index 0 cannot be encoded in any version")]
-fn an_own_value_that_no_version_carries_is_reported() {
+fn reports_a_supplied_value_that_no_version_can_encode() {
     assert_round_trip_of([Holder { value: "a".repeat(40_000) }]);
 }
 
@@ -108,7 +108,7 @@ impl<'de> Codec<'de> for Timeout {
 #[should_panic(
     expected = "failed to round-trip in version 0: Wait.time changes from `30s` to `0ns`"
 )]
-fn a_value_that_encoding_loses_is_reported() {
+fn reports_lossy_encoding() {
     #[derive(Debug, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0", flexible = "none")]
     struct Wait {
@@ -120,7 +120,7 @@ fn a_value_that_encoding_loses_is_reported() {
 
 #[test]
 #[should_panic(expected = "the type of Holder.value.time cannot build its default, Int(500)")]
-fn a_default_that_a_codec_cannot_make_is_reported_without_a_value() {
+fn reports_an_unbuildable_default_even_in_an_empty_array() {
     #[derive(KafkaMessage)]
     struct Wait {
         #[kafka(default = 500)]

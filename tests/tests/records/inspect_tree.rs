@@ -50,7 +50,7 @@ fn are(rows: &[String], expected: &str) {
 }
 
 #[test]
-fn the_smallest_sample_is_decoded() {
+fn shows_the_header_fields_of_an_empty_batch() {
     let bytes = sample(Log::SCHEMA, 1).expect("a sample");
     assert_eq!(bytes, message(&EMPTY_BATCH, 1));
     are(
@@ -88,7 +88,7 @@ fn two() -> Vec<u8> {
 }
 
 #[test]
-fn records_keep_keys_values_and_headers() {
+fn shows_record_keys_values_and_headers() {
     let rows = rows(&message(&two(), 0), 0);
     are(
         &rows[15..],
@@ -122,7 +122,7 @@ fn records_keep_keys_values_and_headers() {
 }
 
 #[test]
-fn bytes_that_are_not_records_get_a_reason() {
+fn shows_malformed_records_as_unread_bytes_with_a_reason() {
     // The value of the first record extends beyond the record.
     let mut bytes = two();
     bytes[66] = 40;
@@ -144,7 +144,7 @@ fn bytes_that_are_not_records_get_a_reason() {
 }
 
 #[test]
-fn compressed_records_get_one_row() {
+fn shows_compressed_records_as_one_node() {
     let mut builder =
         RecordBatchBuilder::new(BatchOptions::new().with_compression(Compression::SNAPPY))
             .expect("options");
@@ -156,7 +156,7 @@ fn compressed_records_get_one_row() {
 }
 
 #[test]
-fn messages_of_magic_1_are_read() {
+fn shows_the_fields_of_a_magic_1_message() {
     let options = BatchOptions::new().with_magic(1).with_base_offset(5);
     let mut builder = RecordBatchBuilder::new(options).expect("options");
     builder.append(1000, Some(b"k"), None, &[]).expect("a record");
@@ -178,7 +178,7 @@ fn messages_of_magic_1_are_read() {
 
 /// The rows cover all bytes, whatever they are, and the value equals that of decoding.
 #[test]
-fn every_changed_byte_of_a_batch_is_handled() {
+fn tree_covers_all_bytes_of_a_corrupt_batch() {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/data/batches.jsonl");
     let text = fs::read_to_string(path).expect("the data is in the repository");
     for line in text.lines() {
@@ -204,7 +204,7 @@ fn every_changed_byte_of_a_batch_is_handled() {
 
 /// A row is larger than its record, so it is left out if it does not fit into the memory limit.
 #[test]
-fn records_without_memory_get_one_row() {
+fn shows_records_over_the_memory_limit_as_one_node() {
     let count = 100_000;
     let bytes =
         message(&batch(Compression::NONE, count, &[12, 0, 0, 0, 1, 1, 0].repeat(100_000)), 1);

@@ -66,7 +66,7 @@ proptest! {
     #![proptest_config(cases(1000))]
 
     #[test]
-    fn unknown_messages_are_forwarded(
+    fn older_struct_preserves_tagged_fields_of_a_newer_one(
         name in any::text(),
         rows in vec(row(), 0..4),
         names in vec(any::text(), 0..3),

@@ -69,24 +69,24 @@ enum Open {
 }
 
 smallest_element! {
-    bools_fit_exactly: bool, [1, 1];
-    int8s_fit_exactly: i8, [1, 1];
-    int16s_fit_exactly: i16, [2, 2];
-    uint16s_fit_exactly: u16, [2, 2];
-    int32s_fit_exactly: i32, [4, 4];
-    uint32s_fit_exactly: u32, [4, 4];
-    int64s_fit_exactly: i64, [8, 8];
-    float64s_fit_exactly: f64, [8, 8];
-    uuids_fit_exactly: Uuid, [16, 16];
-    new_types_fit_exactly: NewType, [2, 2];
-    enums_fit_exactly: Open, [4, 4];
-    structs_fit_exactly: Fixed, [12, 13];
-    boxes_fit_exactly: Box<Fixed>, [12, 13];
-    structs_of_structs_fit_exactly: Row, [6, 6];
+    bool_count_must_fit_the_input: bool, [1, 1];
+    int8_count_must_fit_the_input: i8, [1, 1];
+    int16_count_must_fit_the_input: i16, [2, 2];
+    uint16_count_must_fit_the_input: u16, [2, 2];
+    int32_count_must_fit_the_input: i32, [4, 4];
+    uint32_count_must_fit_the_input: u32, [4, 4];
+    int64_count_must_fit_the_input: i64, [8, 8];
+    float64_count_must_fit_the_input: f64, [8, 8];
+    uuid_count_must_fit_the_input: Uuid, [16, 16];
+    newtype_count_must_fit_the_input: NewType, [2, 2];
+    enum_count_must_fit_the_input: Open, [4, 4];
+    fixed_size_struct_count_must_fit_the_input: Fixed, [12, 13];
+    boxed_struct_count_must_fit_the_input: Box<Fixed>, [12, 13];
+    variable_size_struct_count_must_fit_the_input: Row, [6, 6];
 }
 
 #[test]
-fn strings_fit_exactly() {
+fn string_count_must_fit_the_input() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-1", flexible = "1+")]
     struct Message {
@@ -115,7 +115,7 @@ struct Wide {
 }
 
 #[test]
-fn the_smallest_struct_is_that_of_its_version() {
+fn minimum_element_size_depends_on_the_version() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-1", flexible = "1+")]
     struct Message {
@@ -139,7 +139,7 @@ fn the_smallest_struct_is_that_of_its_version() {
 }
 
 #[test]
-fn rejects_a_views_count_that_cannot_fit() {
+fn int_array_and_lazy_array_counts_must_fit_the_input() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-1", flexible = "1+")]
     struct Views<'a> {
@@ -163,7 +163,7 @@ fn rejects_a_views_count_that_cannot_fit() {
 }
 
 #[test]
-fn the_memory_of_all_rows_counts() {
+fn all_elements_count_against_the_memory_limit() {
     // Each row takes more memory than bytes.
     let bytes =
         hex::decode(format!("000000 00000064 {}", "000000000000".repeat(100)).replace(' ', ""))

@@ -48,7 +48,7 @@ fn structs_with_equal_names_are_numbered_in_json() {
 
 /// Kafka's generator copies docs and defaults unescaped into Java's quotes.
 #[test]
-fn docs_and_defaults_of_any_text_as_json() {
+fn escapes_docs_and_defaults_for_kafkas_java_generator() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0", flexible = "none")]
     struct Matched {

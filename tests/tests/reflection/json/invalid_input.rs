@@ -125,7 +125,7 @@ fn rejects_malformed_bytes() {
 
 /// Java accepts it but writes `?`, which loses the input.
 #[test]
-fn half_a_surrogate_pair_is_refused() {
+fn serde_json_rejects_unpaired_surrogates() {
     for text in [r#"{"text":"\ud800"}"#, r#"{"text":"\udc00x"}"#, r#"{"text":"\ud800\ud800"}"#] {
         let error = serde_json::from_str::<serde_json::Value>(text).expect_err("no text");
         assert!(error.to_string().contains("hex escape"), "{error}");

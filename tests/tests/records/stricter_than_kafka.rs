@@ -55,7 +55,7 @@ fn rejects_bytes_in_a_batch_without_records() {
 }
 
 #[test]
-fn ignores_a_broken_codec_end_after_the_last_record() {
+fn rejects_corrupt_compressed_data_after_the_last_record() {
     let mut records = compressed(Compression::SNAPPY, 0, b"value");
     records.extend([0, 0, 0]);
     refuses(
@@ -84,7 +84,7 @@ fn rejects_negative_lengths() {
 }
 
 #[test]
-fn rejects_varint_bits_that_do_not_fit() {
+fn rejects_an_overflowing_varint() {
     // The length is -1, with more than 32 bits.
     let key = [0x81, 0x80, 0x80, 0x80, 0x70];
     let bytes = batch(Compression::NONE, 1, &record(&[&key[..], &[1, 0]].concat()));

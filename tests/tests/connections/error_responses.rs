@@ -33,7 +33,7 @@ fn frame<M: Request + for<'de> kafka_wire::Codec<'de>>(message: &M, version: i16
 
 /// The answers of Kafka's own request classes, for nearly every version.
 #[test]
-fn kafka_answers_the_same() {
+fn error_responses_match_kafka_byte_for_byte() {
     let mut versions = 0;
     for line in fs::read_to_string("data/refusals.jsonl").unwrap().lines() {
         let case: serde_json::Value = serde_json::from_str(line).unwrap();
@@ -68,7 +68,7 @@ fn codes(value: &StructValue, found: &mut Vec<i64>) {
 }
 
 #[test]
-fn every_sample_is_refused_with_the_code() {
+fn error_response_of_every_api_carries_the_error_code() {
     let mut refused = 0;
     for &key in ApiKey::ALL {
         let (request, response) = (request_schema(key).unwrap(), response_schema(key).unwrap());
@@ -92,7 +92,7 @@ fn every_sample_is_refused_with_the_code() {
 }
 
 #[test]
-fn a_broken_request_is_refused_unless_the_answer_repeats_it() {
+fn truncated_request_gets_an_error_response_or_a_decode_error() {
     for &key in ApiKey::ALL {
         let (request, response) = (request_schema(key).unwrap(), response_schema(key).unwrap());
         let version = key.versions().max();
@@ -124,7 +124,7 @@ enum Served {
 }
 
 #[test]
-fn a_decoded_request_is_refused_through_its_responder() {
+fn responder_encodes_an_error_response_for_a_decoded_request() {
     let request = DescribeGroupsRequest { groups: vec!["g".into()], ..Default::default() };
     let bytes = frame(&request, 6);
     let Received { request, responder, .. } = Served::from_frame(&bytes).unwrap();
@@ -143,7 +143,7 @@ fn a_decoded_request_is_refused_through_its_responder() {
 }
 
 #[test]
-fn produce_without_acks_has_no_answer() {
+fn produce_with_acks_0_gets_no_error_response() {
     let bytes = frame(&ProduceRequest { acks: 0, ..Default::default() }, 9);
     let frame = RequestFrame::from_bytes(&bytes).unwrap();
     assert_eq!(frame.refuse(DENIED, None).unwrap(), None);
@@ -158,7 +158,7 @@ fn produce_without_acks_has_no_answer() {
 }
 
 #[test]
-fn api_versions_in_an_unknown_version_is_answered_in_version_0() {
+fn unsupported_api_versions_request_gets_a_v0_response() {
     let bytes = Bytes::from_static(b"\0\0\0\x0b\0\x12\0\x63\0\0\0\x07\xff\xff\0");
     let frame = RequestFrame::from_bytes(&bytes).unwrap();
     let answer = frame.refuse(ErrorCode::UNSUPPORTED_VERSION, None).unwrap().unwrap();
@@ -172,7 +172,7 @@ fn api_versions_in_an_unknown_version_is_answered_in_version_0() {
 }
 
 #[test]
-fn an_unknown_api_needs_its_schemas() {
+fn fails_for_an_unknown_api_without_schemas() {
     let bytes = Bytes::from_static(b"\0\0\0\x08\x03\xe9\0\0\0\0\0\x07");
     let frame = RequestFrame::from_bytes(&bytes).unwrap();
     let error = frame.refuse(DENIED, None).unwrap_err();
@@ -231,7 +231,7 @@ struct RangeResult {
 }
 
 #[test]
-fn custom_messages_are_refused_by_their_schemas() {
+fn builds_error_responses_from_custom_schemas() {
     let lease = Lease { lease_id: 5, ranges: vec![8, 9], ..Default::default() };
     let request = LeasesRequest { owner: "o".into(), leases: vec![lease], ..Default::default() };
     for version in 0..=1 {
@@ -262,7 +262,7 @@ fn custom_messages_are_refused_by_their_schemas() {
 }
 
 #[test]
-fn an_answer_that_grows_beyond_the_frame_limit_is_an_error() {
+fn fails_if_the_response_exceeds_the_frame_limit() {
     let groups = vec!["g".into(); 5000];
     let body = DescribeGroupsRequest { groups, ..Default::default() }.to_bytes(6).unwrap();
     let (request, response) = (DescribeGroupsRequest::SCHEMA, DescribeGroupsResponse::SCHEMA);

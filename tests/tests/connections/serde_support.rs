@@ -28,7 +28,7 @@ struct Event {
 }
 
 #[test]
-fn a_struct_derives_serde_beside_the_codec() {
+fn struct_can_derive_both_serde_and_kafka_message() {
     let event = Event {
         text: "a text that is too long to be inline".parse().unwrap(),
         bytes: "a".into(),
@@ -58,7 +58,7 @@ fn a_struct_derives_serde_beside_the_codec() {
 }
 
 #[test]
-fn a_version_range_is_its_text_in_a_schema() {
+fn version_range_serializes_as_its_schema_string() {
     for text in ["none", "3", "0-4", "2+"] {
         let range: VersionRange = serde_json::from_value(json!(text)).unwrap();
         assert_eq!(range, text.parse().unwrap());
@@ -84,9 +84,9 @@ fn the_text_of_a_uuid_is_url_safe_base64() {
 
 /// The guide's example is no doc test, because those must pass without the feature.
 #[test]
-fn the_example_of_the_guide_runs() {
+fn readme_serde_example_runs() {
     mod guide {
-        include!("neighbours/guide.rs");
+        include!("serde_support/guide.rs");
 
         pub(super) fn run() {
             main().unwrap();
@@ -94,5 +94,5 @@ fn the_example_of_the_guide_runs() {
     }
     guide::run();
     let guide = include_str!("../../../kafka-wire/README.md");
-    assert!(guide.contains(include_str!("neighbours/guide.rs")));
+    assert!(guide.contains(include_str!("serde_support/guide.rs")));
 }

@@ -224,14 +224,14 @@ where
 }
 
 #[test]
-fn both_goals_agree_on_an_owning_message() {
+fn speed_and_code_size_agree_on_an_owned_message() {
     values::<large::Owned, small::Owned>(|bytes, version| {
         agree::<large::Owned, small::Owned>(bytes, version);
     });
 }
 
 #[test]
-fn both_goals_agree_on_a_borrowing_message() {
+fn speed_and_code_size_agree_on_a_borrowed_message() {
     type Large<'a> = large::Borrowed<'a, Vec<large::NodeId>>;
     type Small<'a> = small::Borrowed<'a, Vec<small::NodeId>>;
     values::<Large<'static>, Small<'static>>(|bytes, version| {
@@ -240,14 +240,14 @@ fn both_goals_agree_on_a_borrowing_message() {
 }
 
 #[test]
-fn both_goals_agree_on_tagged_fields_of_nested_structs() {
+fn speed_and_code_size_agree_on_nested_tagged_fields() {
     values::<large::Replicas, small::Replicas>(|bytes, version| {
         agree::<large::Replicas, small::Replicas>(bytes, version);
     });
 }
 
 #[test]
-fn both_goals_agree_on_many_fields() {
+fn speed_and_code_size_agree_on_a_struct_with_many_fields() {
     values::<large::Wide, small::Wide>(|bytes, version| {
         agree::<large::Wide, small::Wide>(bytes, version);
     });

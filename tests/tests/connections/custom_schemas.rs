@@ -42,7 +42,7 @@ fn prefix(named: &mut Named<'_>) {
 }
 
 #[test]
-fn a_request_is_renamed_also_inside_an_envelope() {
+fn renames_topics_in_plain_and_enveloped_custom_requests() {
     let envelope = |inside: Bytes| {
         bytes_of(&EnvelopeRequest { request_data: inside.slice(4..).into(), ..Default::default() })
     };
@@ -55,7 +55,7 @@ fn a_request_is_renamed_also_inside_an_envelope() {
 }
 
 #[test]
-fn a_refusal_is_built_and_renamed() {
+fn builds_and_renames_error_responses_of_a_custom_api() {
     let request = RequestFrame::from_bytes(&pin("t")).expect("a frame");
     let error_code = ErrorCode::POLICY_VIOLATION;
     let refused = request.refuse_by(error_code, None, PinRequest::SCHEMA, PinResponse::SCHEMA);
@@ -72,13 +72,13 @@ fn a_refusal_is_built_and_renamed() {
 }
 
 #[test]
-fn versions_with_names_come_from_the_schemas() {
+fn finds_the_versions_with_topic_names_of_a_custom_api() {
     let versions = versions_with_topic_names_by(PinRequest::SCHEMA, PinResponse::SCHEMA);
     assert_eq!(versions, VersionRange::new(0, 2));
 }
 
 #[test]
-fn produce_keeps_its_lowest_version_unless_the_caller_raises_it() {
+fn narrowing_keeps_produce_v0_unless_the_minimum_is_raised() {
     for (wanted, kept) in [((3, 12), (0, 12)), ((7, 12), (7, 12))] {
         let produce = api_versions::ApiVersion { max_version: 13, ..Default::default() };
         let mut response = ApiVersionsResponse { api_keys: vec![produce], ..Default::default() };

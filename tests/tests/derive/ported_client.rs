@@ -220,7 +220,7 @@ fn assert_exchanges<Own: KafkaMessageOwned, Kafkas: KafkaMessageOwned>() {
 }
 
 #[test]
-fn a_heartbeat_of_ones_own_is_kafkas() {
+fn custom_heartbeat_structs_are_wire_compatible_with_kafka() {
     assert_is_kafkas::<BeatRequest, HeartbeatRequest>();
     let bytes =
         HeartbeatResponse { throttle_time_ms: 1500, ..Default::default() }.to_bytes(4).unwrap();
@@ -228,7 +228,7 @@ fn a_heartbeat_of_ones_own_is_kafkas() {
 }
 
 #[test]
-fn a_fetch_of_ones_own_is_kafkas() {
+fn custom_fetch_structs_are_wire_compatible_with_kafka() {
     assert_is_kafkas::<ReadRequest, FetchRequest>();
     let bytes =
         ReadRequest { wait: Duration::from_secs(2), ..Default::default() }.to_bytes(12).unwrap();
@@ -241,7 +241,7 @@ fn a_fetch_of_ones_own_is_kafkas() {
 }
 
 #[test]
-fn a_sync_group_of_ones_own_is_kafkas() {
+fn custom_sync_group_structs_are_wire_compatible_with_kafka() {
     assert_is_kafkas::<SyncRequest<Vec<u8>>, SyncGroupRequest>();
     assert_eq!(
         Synced::from_bytes(&SyncGroupResponse::default().to_bytes(0).unwrap(), 0).unwrap().kind,
@@ -250,7 +250,7 @@ fn a_sync_group_of_ones_own_is_kafkas() {
 }
 
 #[test]
-fn a_typed_assignment_has_the_bytes_of_an_untyped_one() {
+fn typed_sync_group_assignment_encodes_like_raw_bytes() {
     fn request<A: Default>(assignment: fn() -> A) -> SyncRequest<A> {
         let share = |id: &str| Share {
             member: id.into(),

@@ -122,7 +122,7 @@ fn a_hand_written_codec_can_be_null() {
 
 /// A hand-written type must see the default of its field, not only the type's own.
 #[test]
-fn a_hand_written_codec_sees_the_default() {
+fn a_hand_written_codec_receives_the_field_default() {
     #[derive(Debug, Clone, Default, PartialEq)]
     struct Timeout(u64);
 

@@ -15,11 +15,11 @@ use crate::rustc::run_program;
 
 #[test]
 #[ignore = "`.ci/run long-tests` runs it"]
-fn long_test_dressed_copies_of_the_catalogue_obey_the_laws() {
+fn long_test_matches_kafka_accepts_only_equivalent_structs() {
     let mut tailor = Tailor {
         random: Random(7),
         message: SCHEMAS[0],
-        source: include_str!("dressed_copies/laws.rs").to_owned(),
+        source: include_str!("generated_structs/laws.rs").to_owned(),
         none_checks: String::new(),
         names: 0,
         mistake: Mistake::Unwanted,

@@ -18,7 +18,7 @@ use proptest::test_runner::{Config, RngAlgorithm, TestError, TestRng, TestRunner
 use crate::derived::CATALOGUE;
 
 #[test]
-fn all_implementations_agree() {
+fn derived_schema_driven_and_json_codecs_agree() {
     let mut longest = 0;
     for derived in CATALOGUE {
         let schema = derived.schema;
@@ -56,7 +56,7 @@ fn a_seed_determines_the_values() {
 }
 
 #[test]
-fn no_value_is_smaller_than_the_smallest() {
+fn smallest_value_is_no_longer_than_sample_or_random_values() {
     for derived in CATALOGUE {
         let schema = derived.schema;
         let mut values = Values::new(7);
@@ -72,7 +72,7 @@ fn no_value_is_smaller_than_the_smallest() {
 }
 
 #[test]
-fn the_smallest_in_each_form() {
+fn smallest_value_is_the_same_as_bytes_struct_and_json() {
     let (schema, version) = (MetadataResponse::SCHEMA, 12);
     let bytes = smallest_bytes(schema, version).expect("a version");
     let message = smallest_message::<MetadataResponse>(version).expect("a version");
@@ -105,7 +105,7 @@ struct Inner {
 }
 
 #[test]
-fn values_reach_what_breaks_codecs() {
+fn generator_covers_boundary_values() {
     let mut values = Values::new(3);
     let made: Vec<_> = (0..10_000).map(|_| values.value(Stress::SCHEMA, 0)).collect();
     let field = |name: &'static str| made.iter().filter_map(move |value| value.get(name));
@@ -140,7 +140,7 @@ fn values_reach_what_breaks_codecs() {
 }
 
 #[test]
-fn less_data_makes_simpler_values() {
+fn empty_fuzz_input_generates_default_or_zero_values() {
     for derived in CATALOGUE {
         let schema = derived.schema;
         for version in schema.versions.iter() {
@@ -159,7 +159,7 @@ fn less_data_makes_simpler_values() {
 }
 
 #[test]
-fn the_input_of_a_fuzz_target() {
+fn arbitrary_generates_messages_that_round_trip() {
     let mut versions = HashSet::new();
     let mut noise = Values::new(5);
     for _ in 0..200 {
@@ -187,7 +187,7 @@ fn runner() -> TestRunner {
 }
 
 #[test]
-fn strategies_for_property_tests() {
+fn proptest_strategies_generate_valid_messages() {
     runner()
         .run(&any::<Versioned<ProduceRequest>>(), |versioned| {
             comes_back(&versioned);
@@ -229,6 +229,6 @@ fn a_failing_property_shrinks() {
 
 #[test]
 #[should_panic = "MetadataResponse has no version 99; it has 0-13"]
-fn a_strategy_for_an_unsupported_version() {
+fn strategy_panics_for_an_unsupported_version() {
     let _ = strategy::message::<MetadataResponse>(99);
 }

@@ -31,7 +31,7 @@ struct Nulls {
 }
 
 #[test]
-fn provided_methods_write_the_null_of_the_type() {
+fn default_nullable_methods_encode_the_wire_types_null() {
     both_ways(&Nulls::default(), 0, "ffff ffffffff ffffffff ff");
     both_ways(&Nulls::default(), 1, "00 00 00 ff 01 00");
 
@@ -48,7 +48,7 @@ fn provided_methods_write_the_null_of_the_type() {
 }
 
 #[test]
-fn provided_methods_give_a_tagged_string_no_presence_byte() {
+fn nullable_tagged_string_has_no_presence_byte() {
     let mut bytes = Vec::new();
     let text = Careless(String::from("a"));
     Writer::append(&mut bytes, |writer| Nullable::encode_tagged_nullable(Some(&text), writer))
@@ -61,7 +61,7 @@ fn provided_methods_give_a_tagged_string_no_presence_byte() {
 }
 
 #[test]
-fn a_number_is_never_null() {
+fn rejects_encoding_none_for_a_numeric_codec() {
     #[derive(Debug, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-1", flexible = "1+")]
     struct Count {
@@ -91,14 +91,14 @@ impl Copy for Careless<i16> {}
 impl IntElement for Careless<i16> {}
 
 #[test]
-fn an_int_array_refuses_a_hand_written_element() {
+fn int_array_rejects_a_custom_element_codec() {
     let mut reader = Reader::new(b"\0\0\0\x01\0\x07", &DecodeOptions::new());
     let error = IntArray::<Careless<i16>>::decode(&mut reader).unwrap_err();
     assert!(error.to_string().contains("write `LazyArray`"), "{error}");
 }
 
 #[test]
-fn a_bytes_mut_gets_the_message_or_stays_unchanged() {
+fn append_to_writes_the_whole_message_or_nothing() {
     let nulls = Nulls {
         bytes: Some(Careless(vec![7; 2000].into())),
         last: "z".into(),

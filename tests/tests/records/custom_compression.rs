@@ -94,7 +94,7 @@ fn values(
 }
 
 #[test]
-fn batches_are_written_and_read() {
+fn batches_round_trip_with_a_custom_codec() {
     let expected = vec![Some(VALUE.to_vec()), None];
     for (codec, magic) in
         [(&OWN, 2), (&FOR_GZIP, 2), (&FOR_ZSTD, 2), (&FOR_GZIP, 1), (&FOR_GZIP, 0)]
@@ -118,7 +118,7 @@ fn batches_are_written_and_read() {
 }
 
 #[test]
-fn without_the_codec_its_number_is_unknown_or_another_codec() {
+fn reading_fails_unless_the_custom_codec_is_registered() {
     let error = values(&batch(BatchOptions::new().with_codec(&OWN)), &mut Decompressor::default())
         .expect_err("unknown");
     assert!(error.to_string().contains("codec"), "{error}");
@@ -135,7 +135,7 @@ fn without_the_codec_its_number_is_unknown_or_another_codec() {
 }
 
 #[test]
-fn limits_hold_whatever_the_codec_does() {
+fn decompression_limits_apply_to_custom_codecs() {
     for codec in [&OWN as &'static dyn CompressionCodec, &Written] {
         let records = batch(BatchOptions::new().with_codec(codec));
         let options = RecordsOptions::new().with_batch_limit(20);
