@@ -19,7 +19,7 @@ fn batch_json(batch: &RecordBatch<'_>) -> Result<Value, DecodeError> {
         "base_offset": records.base_offset(),
         "last_offset": batch.last_offset(),
         "compression": batch.compression().to_string(),
-        "timestamp_type": batch.timestamp_type().map_or("NoTimestampType", |of| of.as_str()),
+        "timestamp_type": batch.timestamp_type().map_or("NoTimestampType", |kind| kind.as_str()),
         "max_timestamp": batch.max_timestamp(),
         "size": batch.size(),
     });
@@ -35,9 +35,9 @@ fn batch_json(batch: &RecordBatch<'_>) -> Result<Value, DecodeError> {
             json["delete_horizon"] = horizon.into();
         }
     }
-    let all: Result<Vec<Value>, _> =
+    let records_json: Result<Vec<Value>, _> =
         records.iter().map(|record| record_json(&record?, batch.is_control())).collect();
-    json["records"] = Value::Array(all?);
+    json["records"] = Value::Array(records_json?);
     Ok(json)
 }
 

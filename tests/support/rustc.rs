@@ -23,31 +23,31 @@ pub(crate) struct Diagnostic {
 }
 
 /// Type checks a library. `root` is the code of its root; the paths of its modules start at
-/// `folder`.
-pub(crate) fn check_library(name: &str, folder: &Path, root: &str) -> Vec<Diagnostic> {
-    let mut rustc = rustc(name, folder);
+/// `directory`.
+pub(crate) fn check_library(name: &str, directory: &Path, root: &str) -> Vec<Diagnostic> {
+    let mut rustc = rustc(name, directory);
     rustc.args(["--crate-type=lib", "--emit=metadata"]);
     diagnostics_of_root(rustc, root)
 }
 
 /// Builds and runs the program with this code as its root; the paths of its modules start at
-/// `folder`.
-pub(crate) fn run_program(name: &str, folder: &Path, root: &str) {
-    let program = build_root(name, folder, root, &[]);
+/// `directory`.
+pub(crate) fn run_program(name: &str, directory: &Path, root: &str) {
+    let program = build_root(name, directory, root, &[]);
     let status = Command::new(program).status().expect("the program runs");
     assert!(status.success(), "{status}");
 }
 
 /// Same as [`run_program`] with these flags, but returns the program's path instead of running it.
-pub(crate) fn build_root(name: &str, folder: &Path, root: &str, flags: &[&str]) -> PathBuf {
-    let mut rustc = rustc(name, folder);
+pub(crate) fn build_root(name: &str, directory: &Path, root: &str, flags: &[&str]) -> PathBuf {
+    let mut rustc = rustc(name, directory);
     rustc.arg("--emit=link").args(flags);
     program(name, &diagnostics_of_root(rustc, root))
 }
 
-/// Builds the program `file` of `folder` and returns its path.
-pub(crate) fn build_program(name: &str, folder: &Path, file: &str) -> PathBuf {
-    let mut rustc = rustc(name, folder);
+/// Builds the program `file` of `directory` and returns its path.
+pub(crate) fn build_program(name: &str, directory: &Path, file: &str) -> PathBuf {
+    let mut rustc = rustc(name, directory);
     rustc.args(["--emit=link", file]);
     program(name, &diagnostics(&rustc.output().expect("rustc runs")))
 }
@@ -56,25 +56,25 @@ fn program(name: &str, found: &[Diagnostic]) -> PathBuf {
     let errors = found.iter().filter(|found| found.is_error);
     let errors: String = errors.map(|found| found.rendered.as_str()).collect();
     assert!(errors.is_empty(), "{errors}");
-    output_folder().join(format!("{name}{}", env::consts::EXE_SUFFIX))
+    output_directory().join(format!("{name}{}", env::consts::EXE_SUFFIX))
 }
 
-fn rustc(name: &str, folder: &Path) -> Command {
+fn rustc(name: &str, directory: &Path) -> Command {
     let mut command = Command::new(RUSTC);
     command
-        .current_dir(folder)
+        .current_dir(directory)
         .args(LIBRARIES)
         .args(["--error-format=json", "--diagnostic-width=140", "--crate-name", name, "--out-dir"])
-        .arg(output_folder())
+        .arg(output_directory())
         .stdout(Stdio::null())
         .stderr(Stdio::piped());
     command
 }
 
-fn output_folder() -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("rustc");
-    fs::create_dir_all(&folder).expect("a folder for what rustc writes");
-    folder
+fn output_directory() -> PathBuf {
+    let directory = Path::new(env!("CARGO_TARGET_TMPDIR")).join("rustc");
+    fs::create_dir_all(&directory).expect("a folder for what rustc writes");
+    directory
 }
 
 /// Passes the root to rustc by standard input, because rustc then looks for modules in the current

@@ -16,11 +16,11 @@ impl Random {
         usize::try_from(self.next() >> 33).expect("31 bits") % end
     }
 
-    pub fn one_in(&mut self, of: usize) -> bool {
-        self.below(of) == 0
+    pub fn one_in(&mut self, odds: usize) -> bool {
+        self.below(odds) == 0
     }
 
-    pub fn pick<T: Copy>(&mut self, all: &[T]) -> T {
-        *all.get(self.below(all.len())).expect("an index below the length")
+    pub fn pick<T: Copy>(&mut self, choices: &[T]) -> T {
+        *choices.get(self.below(choices.len())).expect("an index below the length")
     }
 }

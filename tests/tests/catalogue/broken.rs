@@ -13,7 +13,7 @@ use super::random::Random;
 const ERROR: usize = 1024;
 
 /// The most memory that one byte can justify, as an element whose struct is this large.
-const A_BYTE: usize = 32;
+const MAX_MEMORY_PER_BYTE: usize = 32;
 
 /// The number of mutations of a message, over all its versions. CI tries ten times as many.
 fn mutations() -> usize {
@@ -21,7 +21,7 @@ fn mutations() -> usize {
 }
 
 /// The number of mutations of one value.
-const OF_ONE: usize = 40;
+const MUTATIONS_PER_VALUE: usize = 40;
 
 #[test]
 #[ignore = "`.ci/run long-tests` runs it"]
@@ -29,7 +29,8 @@ fn long_test_rejects_every_truncation_of_vectors() {
     let mut truncations = 0;
     for vector in lines("vectors.jsonl") {
         let message = derived(text(&vector["message"]));
-        truncations += refused(message, &hex(&vector["hex"]), int16(&vector["version"]));
+        truncations +=
+            assert_truncations_rejected(message, &hex(&vector["hex"]), int16(&vector["version"]));
     }
     assert!(truncations > 200_000, "{truncations}");
 }
@@ -41,8 +42,12 @@ fn rejects_every_truncation_of_samples_and_random_values() {
     for message in CATALOGUE {
         for version in message.schema.versions.iter() {
             let sample = inspect::sample(message.schema, version).expect("its own version");
-            truncations += refused(message, &sample.into(), version);
-            truncations += refused(message, &bytes(message, version, &mut random), version);
+            truncations += assert_truncations_rejected(message, &sample.into(), version);
+            truncations += assert_truncations_rejected(
+                message,
+                &bytes(message, version, &mut random),
+                version,
+            );
         }
     }
     assert!(truncations > 75_000, "{truncations}");
@@ -50,9 +55,10 @@ fn rejects_every_truncation_of_samples_and_random_values() {
 
 /// Truncates a value after each of its first and last 256 bytes, and after every eleventh byte
 /// between them. Checks that no part decodes, and returns the number of parts.
-fn refused(message: &Derived, bytes: &Bytes, version: i16) -> usize {
-    let all = bytes.len();
-    let lengths = (0..all).filter(|at| *at < 256 || at % 11 == 0 || all - at <= 256);
+fn assert_truncations_rejected(message: &Derived, bytes: &Bytes, version: i16) -> usize {
+    let full_length = bytes.len();
+    let lengths =
+        (0..full_length).filter(|at| *at < 256 || at % 11 == 0 || full_length - at <= 256);
     let mut parts = 0;
     for length in lengths {
         let part = bytes.slice(..length);
@@ -70,13 +76,13 @@ fn long_test_mutations_of_every_message_never_panic() {
     let mut good = 0;
     for message in CATALOGUE {
         let versions: Vec<i16> = message.schema.versions.iter().collect();
-        for &version in versions.iter().cycle().take(mutations / OF_ONE) {
+        for &version in versions.iter().cycle().take(mutations / MUTATIONS_PER_VALUE) {
             let bytes = bytes(message, version, &mut random);
-            for round in 0..OF_ONE {
+            for round in 0..MUTATIONS_PER_VALUE {
                 let mutated = mutated(&bytes, &mut random);
                 good += usize::from(read(message, &mutated, version));
                 if round % 8 == 0 {
-                    agree(message, &mutated, version);
+                    assert_codecs_agree(message, &mutated, version);
                 }
             }
         }
@@ -112,8 +118,8 @@ fn mutated(bytes: &Bytes, random: &mut Random) -> Bytes {
 /// value must survive a round trip.
 fn read(message: &Derived, bytes: &Bytes, version: i16) -> bool {
     let (result, usage) = usage(|| (message.from_bytes)(bytes, version));
-    let most = bytes.len() * A_BYTE + ERROR;
-    assert!(usage.peak <= most, "{} {version}: {usage:?}", message.schema.name());
+    let max_memory = bytes.len() * MAX_MEMORY_PER_BYTE + ERROR;
+    assert!(usage.peak <= max_memory, "{} {version}: {usage:?}", message.schema.name());
     message.check_walk(bytes, version, result.as_deref());
     match result {
         Err(error) => {
@@ -130,7 +136,7 @@ fn read(message: &Derived, bytes: &Bytes, version: i16) -> bool {
 }
 
 /// Checks that the schema-driven codec agrees with the derived one.
-fn agree(message: &Derived, bytes: &Bytes, version: i16) {
+fn assert_codecs_agree(message: &Derived, bytes: &Bytes, version: i16) {
     let by_schema = inspect::read(message.schema, bytes, version, &DecodeOptions::new());
     match ((message.from_bytes)(bytes, version), by_schema) {
         (Ok(value), Ok(by_schema)) => {

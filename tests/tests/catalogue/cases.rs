@@ -86,7 +86,7 @@ fn prefixed(case: &Json) -> Read {
 
 fn request(case: &Json) -> Read {
     let bytes = hex(&case["hex"]);
-    let mut frame = RequestFrame::from_bytes(&bytes).map_err(at)?;
+    let mut frame = RequestFrame::from_bytes(&bytes).map_err(with_offset)?;
     let tree = Tree::request_frame(schema(case), &bytes, &DecodeOptions::new());
     let before = bytes.len() - frame.body.len();
     let (value, again) = framed(&tree, case, &frame.body, before)?;
@@ -97,7 +97,7 @@ fn request(case: &Json) -> Read {
 fn response(case: &Json) -> Read {
     let (bytes, version) = (hex(&case["hex"]), int16(&case["version"]));
     let key = ApiKey(int16(&case["api_key"]));
-    let mut frame = ResponseFrame::from_bytes(&bytes, key, version).map_err(at)?;
+    let mut frame = ResponseFrame::from_bytes(&bytes, key, version).map_err(with_offset)?;
     let tree = Tree::response_frame(schema(case), &bytes, version, &DecodeOptions::new());
     let before = bytes.len() - frame.body.len();
     let (value, again) = framed(&tree, case, &frame.body, before)?;
@@ -117,13 +117,13 @@ fn framed(tree: &Tree<'_>, case: &Json, bytes: &Bytes, before: usize) -> Read {
             if !matches!(error.kind(), DecodeErrorKind::UnsupportedVersion { .. }) {
                 assert_eq!(*offset, other.offset(), "{case}");
             }
-            Err(at(other.clone()))
+            Err(with_offset(other.clone()))
         }
         (_, error) => panic!("{case}: {:?} {error:?}", result.err()),
     }
 }
 
-fn at(error: DecodeError) -> (DecodeError, usize) {
+fn with_offset(error: DecodeError) -> (DecodeError, usize) {
     let offset = error.offset();
     (error, offset)
 }
@@ -167,7 +167,7 @@ fn compare(case: &Json, value: &StructValue) {
             None => find(value, path),
         };
         let found = found.unwrap_or_else(|| panic!("{case}: {path} is not there"));
-        assert!(is(&found, expected), "{case}: {path}: {found:?}");
+        assert!(matches_json(&found, expected), "{case}: {path}: {found:?}");
     }
 }
 
@@ -189,7 +189,7 @@ fn find(value: &StructValue, path: &str) -> Option<Value> {
     }
 }
 
-fn is(found: &Value, expected: &Json) -> bool {
+fn matches_json(found: &Value, expected: &Json) -> bool {
     match (found, expected) {
         (Value::Null, Json::Null) => true,
         (Value::Bool(found), Json::Bool(expected)) => found == expected,
@@ -208,7 +208,8 @@ fn is(found: &Value, expected: &Json) -> bool {
             }
         }
         (Value::Array(found), Json::Array(expected)) => {
-            found.len() == expected.len() && found.iter().zip(expected).all(|(a, b)| is(a, b))
+            found.len() == expected.len()
+                && found.iter().zip(expected).all(|(a, b)| matches_json(a, b))
         }
         _ => false,
     }

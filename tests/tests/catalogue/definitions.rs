@@ -12,18 +12,18 @@ use serde_json::{Map, Value};
 
 #[test]
 fn exported_schemas_match_kafkas_after_normalization() {
-    let mut kafkas = kafkas_schemas();
-    kafkas.retain(|_, schema| schema["validVersions"] != "none");
-    assert!(kafkas.len() > 250, "{}", kafkas.len());
+    let mut upstream = kafkas_schemas();
+    upstream.retain(|_, schema| schema["validVersions"] != "none");
+    assert!(upstream.len() > 250, "{}", upstream.len());
     for schema in SCHEMAS {
         let exported: Value = serde_json::from_str(&schema_json(schema)).expect("JSON");
-        let mut imported = kafkas.remove(schema.name()).expect("one of Kafka's schemas, once");
+        let mut imported = upstream.remove(schema.name()).expect("one of Kafka's schemas, once");
         if schema.name() == "RequestHeader" {
             with_version_0(&mut imported);
         }
         assert_eq!(normal(&exported), normal(&imported), "{}", schema.name());
     }
-    assert!(kafkas.is_empty(), "missing: {:?}", kafkas.keys());
+    assert!(upstream.is_empty(), "missing: {:?}", upstream.keys());
 }
 
 /// What Kafka's files state and an export omits: the messages concerned, and why nothing is lost.
@@ -77,11 +77,11 @@ const NOT_EXPORTED: [(&str, &[&str]); 4] = [
 
 #[test]
 fn only_listed_schemas_export_differently_from_kafkas_files() {
-    let mut kafkas = kafkas_schemas();
+    let mut upstream = kafkas_schemas();
     let mut differing = Vec::new();
     for schema in SCHEMAS {
         let exported: Value = serde_json::from_str(&schema_json(schema)).expect("JSON");
-        let imported = kafkas.remove(schema.name()).expect("one of Kafka's schemas, once");
+        let imported = upstream.remove(schema.name()).expect("one of Kafka's schemas, once");
         if exact(&exported) != exact(&imported) {
             differing.push(schema.name());
         }
@@ -167,8 +167,8 @@ fn schemas_are_found_by_name_and_by_api() {
 
 #[test]
 fn message_files_contain_only_definitions() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../kafka-wire/src/messages");
-    for entry in fs::read_dir(folder).expect("the folder") {
+    let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("../kafka-wire/src/messages");
+    for entry in fs::read_dir(directory).expect("the folder") {
         let path = entry.expect("a file").path();
         let text = fs::read_to_string(&path).expect("text");
         for line in text.lines().map(str::trim_start) {
@@ -191,9 +191,9 @@ fn with_version_0(header: &mut Value) {
 
 /// Kafka's schemas by name.
 fn kafkas_schemas() -> BTreeMap<String, Value> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("data/schemas");
+    let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("data/schemas");
     let mut schemas = BTreeMap::new();
-    for module in fs::read_dir(folder).expect("the folder of schemas") {
+    for module in fs::read_dir(directory).expect("the folder of schemas") {
         for file in fs::read_dir(module.expect("a folder").path()).expect("a folder") {
             let text = fs::read_to_string(file.expect("a file").path()).expect("a schema");
             let schema: Value = serde_json::from_str(&text).expect("JSON");

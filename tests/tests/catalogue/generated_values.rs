@@ -48,8 +48,10 @@ fn derived_schema_driven_and_json_codecs_agree() {
 fn a_seed_determines_the_values() {
     let bytes = |seed: u64| -> Vec<Vec<u8>> {
         let mut values = Values::new(seed);
-        let all = CATALOGUE.iter().map(|derived| derived.schema);
-        all.map(|schema| values.bytes(schema, schema.versions.max()).expect("the newest")).collect()
+        let schemas = CATALOGUE.iter().map(|derived| derived.schema);
+        schemas
+            .map(|schema| values.bytes(schema, schema.versions.max()).expect("the newest"))
+            .collect()
     };
     assert_eq!(bytes(1), bytes(1));
     assert_ne!(bytes(1), bytes(2));
@@ -107,8 +109,8 @@ struct Inner {
 #[test]
 fn generator_covers_boundary_values() {
     let mut values = Values::new(3);
-    let made: Vec<_> = (0..10_000).map(|_| values.value(Stress::SCHEMA, 0)).collect();
-    let field = |name: &'static str| made.iter().filter_map(move |value| value.get(name));
+    let generated: Vec<_> = (0..10_000).map(|_| values.value(Stress::SCHEMA, 0)).collect();
+    let field = |name: &'static str| generated.iter().filter_map(move |value| value.get(name));
     let numbers: HashSet<i64> = field("Number")
         .filter_map(|value| if let Value::Int(number) = value { Some(*number) } else { None })
         .collect();
@@ -136,7 +138,7 @@ fn generator_covers_boundary_values() {
     assert!(inner.filter(|inner| elements(inner).len() > 1).count() > 100);
     assert!(field("Deep").any(|deep| elements(deep).is_empty()));
     assert!(field("Nullable").any(|value| *value == Value::Null));
-    assert!(made.iter().any(|value| value.unknown_tagged_fields.iter().count() > 1));
+    assert!(generated.iter().any(|value| value.unknown_tagged_fields.iter().count() > 1));
 }
 
 #[test]
@@ -166,15 +168,17 @@ fn arbitrary_generates_messages_that_round_trip() {
         let data = noise.bytes(MetadataResponse::SCHEMA, 12).expect("a version");
         let mut input = Unstructured::new(&data);
         let first = Versioned::<FetchRequest>::arbitrary(&mut input).expect("any data will do");
-        comes_back(&first);
+        assert_round_trips(&first);
         let last = Versioned::<FetchRequest>::arbitrary_take_rest(input).expect("any data will do");
-        comes_back(&last);
+        assert_round_trips(&last);
         versions.extend([first.version, last.version]);
     }
     assert!(versions.len() > 3, "{versions:?}");
 }
 
-fn comes_back<M: KafkaMessage + for<'de> kafka_wire::Codec<'de> + PartialEq + std::fmt::Debug>(
+fn assert_round_trips<
+    M: KafkaMessage + for<'de> kafka_wire::Codec<'de> + PartialEq + std::fmt::Debug,
+>(
     Versioned { version, message }: &Versioned<M>,
 ) {
     let bytes = message.to_bytes(*version).expect("it was made for the version");
@@ -190,7 +194,7 @@ fn runner() -> TestRunner {
 fn proptest_strategies_generate_valid_messages() {
     runner()
         .run(&any::<Versioned<ProduceRequest>>(), |versioned| {
-            comes_back(&versioned);
+            assert_round_trips(&versioned);
             Ok(())
         })
         .expect("all come back");
@@ -220,8 +224,8 @@ fn a_failing_property_shrinks() {
                 topics: vec![MetadataResponseTopic::default(); 2],
                 ..MetadataResponse::default()
             };
-            let least = simplest.to_bytes(12).expect("a response").len();
-            assert!(length <= 2 * least, "{length} bytes: {response:?}");
+            let min_length = simplest.to_bytes(12).expect("a response").len();
+            assert!(length <= 2 * min_length, "{length} bytes: {response:?}");
         }
         other => panic!("{other:?}"),
     }

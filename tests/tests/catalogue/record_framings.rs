@@ -21,7 +21,7 @@ fn case(id: &str) -> (Value, Bytes) {
 
 /// Checks that the error is where the case says.
 #[track_caller]
-fn refused<T>(id: &str, read: impl Fn(&Bytes) -> Result<T, DecodeError>) {
+fn assert_rejected<T>(id: &str, read: impl Fn(&Bytes) -> Result<T, DecodeError>) {
     let (case, bytes) = case(id);
     let error = read(&bytes).err().expect(id);
     let path = format!("{:#}", error.path());

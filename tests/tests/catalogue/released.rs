@@ -12,8 +12,8 @@ use kafka_wire::evolution::assert_compatible;
 
 #[test]
 fn imported_structs_match_the_schemas_that_they_came_from() {
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/released/files/schemas");
-    assert_compatible(folder, &[StockRequest::SCHEMA, StockResponse::SCHEMA]);
+    let directory = concat!(env!("CARGO_MANIFEST_DIR"), "/released/files/schemas");
+    assert_compatible(directory, &[StockRequest::SCHEMA, StockResponse::SCHEMA]);
 }
 
 #[test]

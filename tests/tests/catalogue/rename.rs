@@ -39,9 +39,12 @@ fn every_field_is_renamable_or_listed_as_nameless() {
     for message in SCHEMAS {
         fields(&message.root, &mut |structure, field| {
             let name = field.schema_name;
-            let cannot =
+            let cannot_be_a_name =
                 matches!(field.ty, FieldType::Bool | FieldType::Float64 | FieldType::Records);
-            if field.ty.nested().is_some() || cannot || is_renamed(message, structure, field) {
+            if field.ty.nested().is_some()
+                || cannot_be_a_name
+                || is_renamed(message, structure, field)
+            {
                 return;
             }
             match nameless.contains(name) {
@@ -98,16 +101,16 @@ pub fn change(name: &mut Named<'_>) {
 
 #[test]
 fn no_op_visitor_leaves_messages_unchanged() {
-    let mut shown = 0;
+    let mut visited = 0;
     for (schema, version, body) in traffic().into_iter().chain(vectors()) {
-        let renamed = rename(schema, version, &body, &OPTIONS, &mut |_| shown += 1);
+        let renamed = rename(schema, version, &body, &OPTIONS, &mut |_| visited += 1);
         // Random bytes are not a valid request inside an Envelope.
         match renamed {
             Ok(renamed) => assert_eq!(renamed, None, "{}", schema.name()),
             Err(_) => assert_eq!(schema.name(), "EnvelopeRequest"),
         }
     }
-    assert!(shown > 15_000, "{shown}");
+    assert!(visited > 15_000, "{visited}");
 }
 
 #[test]

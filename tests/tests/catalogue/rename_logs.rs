@@ -27,7 +27,7 @@ const OPTIONS: DecodeOptions = DecodeOptions::new();
 type Logged = (&'static str, RecordBytes);
 
 /// The records of `logs.jsonl`, which a cluster wrote.
-fn records_of_a_cluster() -> Vec<Logged> {
+fn captured_records() -> Vec<Logged> {
     let lines = lines("logs.jsonl");
     let record = |line: &serde_json::Value| {
         let part = |name: &str| (!line[name].is_null()).then(|| hex(&line[name]));
@@ -89,19 +89,19 @@ fn renamed((log, record): &Logged, visitor: &mut dyn FnMut(&mut Named<'_>)) -> O
 
 #[test]
 fn no_op_visitor_leaves_records_unchanged() {
-    let (mut shown, mut records) = (0, 0);
-    for record in records_of_a_cluster().iter().chain(&vectors()) {
-        assert_eq!(renamed(record, &mut |_| shown += 1), None);
+    let (mut visited, mut records) = (0, 0);
+    for record in captured_records().iter().chain(&vectors()) {
+        assert_eq!(renamed(record, &mut |_| visited += 1), None);
         records += 1;
     }
     assert!(records > 400, "{records}");
-    assert!(shown > 1_000, "{shown}");
+    assert!(visited > 1_000, "{visited}");
 }
 
 #[test]
 fn only_renamable_fields_change() {
     let mut changed = 0;
-    for logged in records_of_a_cluster().iter().chain(&vectors()) {
+    for logged in captured_records().iter().chain(&vectors()) {
         let Some(after) = renamed(logged, &mut change) else { continue };
         let (before, after) = (messages(logged), messages(&(logged.0, after)));
         assert_eq!(before.len(), after.len());
@@ -134,7 +134,7 @@ fn messages((log, record): &Logged) -> Vec<(&'static MessageSchema, i16, StructV
 
 #[test]
 fn no_original_name_remains_in_renamed_captured_records() {
-    let records = records_of_a_cluster();
+    let records = captured_records();
     let mut raw = BTreeSet::<Vec<u8>>::new();
     for record in &records {
         renamed(record, &mut |name| match &name.value {
@@ -166,9 +166,9 @@ fn without_client_ids(value: &mut StructValue) {
     let group = value.schema().name == "GroupMetadataValue";
     for (field, value) in value.fields_mut() {
         let is = |name: &str| field.schema_name.eq_ignore_ascii_case(name);
-        let of_a_client = is("ClientId") || is("MemberId") || (group && is("Leader"));
+        let has_client_id = is("ClientId") || is("MemberId") || (group && is("Leader"));
         match value {
-            Value::Text(text) if of_a_client => text.clear(),
+            Value::Text(text) if has_client_id => text.clear(),
             Value::Struct(value) => without_client_ids(value),
             Value::Array(values) => {
                 for value in values {
@@ -185,7 +185,7 @@ fn without_client_ids(value: &mut StructValue) {
 #[test]
 fn renaming_typed_records_matches_renaming_their_bytes() {
     let mut changed = 0;
-    for logged in &records_of_a_cluster() {
+    for logged in &captured_records() {
         let expected = renamed(logged, &mut change);
         let (log, record) = logged;
         let typed = match *log {
@@ -220,9 +220,9 @@ fn visitor_gets_the_node_id_with_each_broker_endpoint() {
         RegisterBrokerRecord { broker_id: 1, end_points: vec![endpoint], ..Default::default() };
     let record = ClusterMetadataRecord::RegisterBroker(message);
     let mut record = LogRecord { record, version: RegisterBrokerRecord::SCHEMA.versions.max() };
-    let mut shown = Vec::new();
+    let mut visited = Vec::new();
     rename_record(&mut record, &mut |name| {
-        shown.push((name.entity, name.node_id));
+        visited.push((name.entity, name.node_id));
         if let NameValue::Text(host) = &mut name.value {
             *host = "gateway".into();
         }
@@ -230,7 +230,7 @@ fn visitor_gets_the_node_id_with_each_broker_endpoint() {
     .expect("renamed");
     let of_node = Some(1);
     assert_eq!(
-        shown,
+        visited,
         [
             (EntityType::BrokerId, None),
             (EntityType::NodeHost, of_node),

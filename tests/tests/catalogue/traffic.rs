@@ -22,14 +22,14 @@ fn every_captured_frame_round_trips() {
         let again = if line["direction"] == "request" {
             let schema = request_schema(key).expect("a known API");
             let mut frame = RequestFrame::from_bytes(&bytes).expect("a request");
-            frame.body = same(schema, &frame.body, version);
+            frame.body = re_encode(schema, &frame.body, version);
             let tree = Tree::request_frame(schema, &bytes, &options);
             assert_eq!(tree.error(), None, "{line}");
             frame.to_bytes()
         } else {
             let schema = response_schema(key).expect("a known API");
             let mut frame = ResponseFrame::from_bytes(&bytes, key, version).expect("a response");
-            frame.body = same(schema, &frame.body, version);
+            frame.body = re_encode(schema, &frame.body, version);
             let tree = Tree::response_frame(schema, &bytes, version, &options);
             assert_eq!(tree.error(), None, "{line}");
             frame.to_bytes()
@@ -42,7 +42,7 @@ fn every_captured_frame_round_trips() {
 
 /// Encodes a decoded body again with the derived codec, and checks that a detour through JSON gives
 /// the same bytes.
-fn same(schema: &'static MessageSchema, body: &Bytes, version: i16) -> Bytes {
+fn re_encode(schema: &'static MessageSchema, body: &Bytes, version: i16) -> Bytes {
     let name = schema.name();
     let value = (derived(name).from_bytes)(body, version).expect(name);
     let json = json::decode(schema, body, version, &DecodeOptions::new()).expect(name);

@@ -18,7 +18,7 @@ fn the_smallest_sample_of_every_version_is_decoded() {
     for message in CATALOGUE {
         for version in message.schema.versions.iter() {
             let bytes = inspect::sample(message.schema, version).expect("its own version");
-            agree(message, &bytes.into(), version);
+            assert_codecs_agree(message, &bytes.into(), version);
             samples += 1;
         }
     }
@@ -34,16 +34,21 @@ fn example_of_every_message_and_version_round_trips() {
         for version in schema.versions.iter() {
             let value = values::example(schema, version);
             let bytes = inspect::write(schema, &value, version).expect("its own version");
-            agree(message, &bytes.clone().into(), version);
+            assert_codecs_agree(message, &bytes.clone().into(), version);
             let smallest = inspect::sample(schema, version).expect("its own version");
             for bytes in [bytes, smallest] {
-                leaves_tile(&Tree::body(schema, &bytes, version, &DecodeOptions::new()));
+                assert_leaves_cover_bytes(&Tree::body(
+                    schema,
+                    &bytes,
+                    version,
+                    &DecodeOptions::new(),
+                ));
             }
         }
     }
 }
 
-fn leaves_tile(tree: &Tree<'_>) {
+fn assert_leaves_cover_bytes(tree: &Tree<'_>) {
     assert_eq!(tree.error(), None);
     let mut end = 0;
     for leaf in tree.leaves() {
@@ -71,7 +76,7 @@ fn long_test_a_hundred_random_values_of_every_version_round_trip() {
                 let bytes = inspect::write(schema, &value, version).unwrap_or_else(|error| {
                     panic!("{error}: {value:?}");
                 });
-                agree(message, &bytes.into(), version);
+                assert_codecs_agree(message, &bytes.into(), version);
             }
         }
     }
@@ -79,7 +84,7 @@ fn long_test_a_hundred_random_values_of_every_version_round_trip() {
 
 /// Checks that the derived and the schema-driven codec decode the same from these bytes, and that
 /// both encode them again, also through JSON.
-fn agree(message: &Derived, bytes: &Bytes, version: i16) {
+fn assert_codecs_agree(message: &Derived, bytes: &Bytes, version: i16) {
     let options = DecodeOptions::new();
     let place = || format!("{} {version} {}", message.schema.name(), hex::encode(bytes));
     let by_schema = inspect::read(message.schema, bytes, version, &options).unwrap_or_else(|e| {

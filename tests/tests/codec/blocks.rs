@@ -9,7 +9,7 @@ use crate::message::Message;
 
 /// Checks the bytes of version 0 in buffers of every capacity, and that a buffer grows only if it must.
 #[track_caller]
-fn in_any_room<M: Message>(message: &M, expected: &str) {
+fn assert_encodes_at_any_capacity<M: Message>(message: &M, expected: &str) {
     both_ways(message, 0, expected);
     let expected = hex::decode(expected.replace(' ', "")).expect("hex digits");
     for capacity in 0..expected.len() + 64 {
@@ -38,7 +38,7 @@ fn short_number_arrays_encode_the_same_at_any_buffer_capacity() {
             let elements: Vec<_> = (1..=count).map(|id| format!("{id:0digits$x}")).collect();
             format!("{:02x} {}", count + 1, elements.concat())
         };
-        in_any_room(&message, &format!("{} {} 00", array(8), array(32)));
+        assert_encodes_at_any_capacity(&message, &format!("{} {} 00", array(8), array(32)));
     }
 }
 
@@ -57,9 +57,9 @@ fn tagged_numbers_and_unknown_tags_encode_in_tag_order() {
     }
 
     let mut message = Tagged { first: 7, second: -2, ..Tagged::default() };
-    in_any_room(&message, "02 00 02 0007 02 08 fffffffffffffffe");
+    assert_encodes_at_any_capacity(&message, "02 00 02 0007 02 08 fffffffffffffffe");
     message.unknown.insert(3, vec![0xaa]);
-    in_any_room(&message, "03 00 02 0007 02 08 fffffffffffffffe 03 01 aa");
+    assert_encodes_at_any_capacity(&message, "03 00 02 0007 02 08 fffffffffffffffe 03 01 aa");
 
     // A tag of a later version is unknown here. Decoding would reject it by default.
     message.unknown.insert(1, vec![0xbb]);

@@ -133,11 +133,11 @@ fn round_trip<M: Message>(message: &M, version: i16, bytes: &[u8]) {
     assert_eq!(M::from_slice(bytes, version).as_ref(), Ok(message));
     assert_eq!(message.encoded_len(version), Ok(bytes.len()));
     assert_eq!(message.to_segments(version).expect("a legal value").concat(), bytes);
-    for room in (0..8).chain(bytes.len().saturating_sub(8)..bytes.len() + 8) {
-        let mut buf = Vec::with_capacity(1 + room);
+    for spare in (0..8).chain(bytes.len().saturating_sub(8)..bytes.len() + 8) {
+        let mut buf = Vec::with_capacity(1 + spare);
         buf.push(0xee);
         message.encode_into(version, &mut buf).expect("a legal value");
-        assert_eq!(buf.split_first(), Some((&0xee, bytes)), "room for {room} bytes");
+        assert_eq!(buf.split_first(), Some((&0xee, bytes)), "room for {spare} bytes");
     }
 }
 

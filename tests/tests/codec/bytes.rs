@@ -22,7 +22,7 @@ fn bytes(line: &Value) -> Bytes {
 }
 
 /// Decodes Kafka's bytes, and checks every way to decode and encode them.
-fn kafkas<M: Message>(bytes: &Bytes, version: i16) -> M {
+fn decode_and_round_trip<M: Message>(bytes: &Bytes, version: i16) -> M {
     let message = M::from_bytes(bytes, version).expect("Kafka wrote it");
     both_ways(&message, version, &hex::encode(bytes));
     message
@@ -49,10 +49,16 @@ fn end_quorum_epoch_test_vectors_round_trip() {
         };
         match line["message"].as_str().expect("a name") {
             "EndQuorumEpochRequest" => {
-                tags(&kafkas::<EndQuorumEpochRequest>(&bytes, version).unknown_tagged_fields);
+                tags(
+                    &decode_and_round_trip::<EndQuorumEpochRequest>(&bytes, version)
+                        .unknown_tagged_fields,
+                );
             }
             "EndQuorumEpochResponse" => {
-                tags(&kafkas::<EndQuorumEpochResponse>(&bytes, version).unknown_tagged_fields);
+                tags(
+                    &decode_and_round_trip::<EndQuorumEpochResponse>(&bytes, version)
+                        .unknown_tagged_fields,
+                );
             }
             _ => continue,
         }
@@ -77,7 +83,7 @@ fn captured_end_quorum_epoch_frames_round_trip() {
             let header = RequestHeader::read(&mut reader, header_version).expect("a header");
             assert_eq!(header.request_api_key, key);
             header.encode_into(header_version, &mut again).expect("it was read");
-            kafkas::<EndQuorumEpochRequest>(&frame.slice(again.len()..), 1)
+            decode_and_round_trip::<EndQuorumEpochRequest>(&frame.slice(again.len()..), 1)
                 .encode_into(1, &mut again)
                 .expect("it was read");
         } else {
@@ -85,7 +91,8 @@ fn captured_end_quorum_epoch_frames_round_trip() {
             let mut reader = kafka_wire::Reader::shared(&frame, &Default::default());
             let header = ResponseHeader::read(&mut reader, header_version).expect("a header");
             header.encode_into(header_version, &mut again).expect("it was read");
-            let body = kafkas::<EndQuorumEpochResponse>(&frame.slice(again.len()..), 1);
+            let body =
+                decode_and_round_trip::<EndQuorumEpochResponse>(&frame.slice(again.len()..), 1);
             assert_eq!(body.node_endpoints[0].host, "127.0.0.1");
             body.encode_into(1, &mut again).expect("it was read");
         }

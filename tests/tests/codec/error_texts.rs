@@ -216,14 +216,15 @@ fn names_the_exceeded_memory_or_frame_limit() {
 
 #[test]
 fn rejects_bytes_that_are_not_frames() {
-    let of = |bytes: &[u8]| split(bytes, &DecodeOptions::new()).expect_err("no frame").to_string();
-    assert_eq!(of(b"\xff\xff\xff\xfb"), "frame_size: negative frame size -5 (offset 0)");
+    let split_error =
+        |bytes: &[u8]| split(bytes, &DecodeOptions::new()).expect_err("no frame").to_string();
+    assert_eq!(split_error(b"\xff\xff\xff\xfb"), "frame_size: negative frame size -5 (offset 0)");
     assert_eq!(
-        of(b"GET / HTTP/1.1"),
+        split_error(b"GET / HTTP/1.1"),
         "frame_size: this is HTTP, not Kafka's protocol; is it the right port? (offset 0)"
     );
     assert_eq!(
-        of(b"\x16\x03\x01\x02\0\x01"),
+        split_error(b"\x16\x03\x01\x02\0\x01"),
         "frame_size: received TLS data, but expected plaintext Kafka protocol (offset 0)"
     );
 }

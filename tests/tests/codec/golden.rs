@@ -22,16 +22,16 @@ fn varints_and_floats_match_the_reference_cases() {
         let case: Value = serde_json::from_str(line).expect("a line of JSON");
         let bytes = hex::decode(case["hex"].as_str().expect("hex")).expect("hex digits");
         let read = match case["api"].as_str() {
-            Some("uvarint") => one(&bytes, Reader::uvarint, |value, writer| {
+            Some("uvarint") => round_trip(&bytes, Reader::uvarint, |value, writer| {
                 writer.put_uvarint(*value);
             }),
-            Some("varint") => one(&bytes, Reader::varint, |value, writer| {
+            Some("varint") => round_trip(&bytes, Reader::varint, |value, writer| {
                 writer.put_varint(*value);
             }),
-            Some("varlong") => one(&bytes, Reader::varlong, |value, writer| {
+            Some("varlong") => round_trip(&bytes, Reader::varlong, |value, writer| {
                 writer.put_varlong(*value);
             }),
-            Some("float64") => one(&bytes, f64::decode, |value, writer| {
+            Some("float64") => round_trip(&bytes, f64::decode, |value, writer| {
                 value.encode(writer).expect("any float64 can be written");
             }),
             _ => continue,
@@ -54,7 +54,7 @@ fn varints_and_floats_match_the_reference_cases() {
 }
 
 /// Decodes all of `bytes` as one value, and encodes it again.
-fn one<'a, T: Into<Value>>(
+fn round_trip<'a, T: Into<Value>>(
     bytes: &'a [u8],
     read: impl Fn(&mut Reader<'a>) -> Result<T, DecodeError>,
     write: impl Fn(&T, &mut Writer),

@@ -25,7 +25,7 @@ const MIB: usize = 1 << 20;
 
 /// EndQuorumEpoch messages that Kafka wrote, and random values of a message with every feature.
 fn vectors() -> Vec<(&'static str, i16, Bytes)> {
-    let mut all = Vec::new();
+    let mut samples = Vec::new();
     let lines = include_str!("../../data/vectors.jsonl").lines();
     for line in lines.filter(|line| line.contains("EndQuorumEpoch")) {
         let line: serde_json::Value = serde_json::from_str(line).expect("a line of JSON");
@@ -35,19 +35,19 @@ fn vectors() -> Vec<(&'static str, i16, Bytes)> {
         };
         let version = i16::try_from(line["version"].as_i64().expect("a version")).expect("int16");
         let bytes = hex::decode(line["hex"].as_str().expect("hex")).expect("hex digits");
-        all.push((name, version, bytes.into()));
+        samples.push((name, version, bytes.into()));
     }
-    assert_eq!(all.len(), 16);
+    assert_eq!(samples.len(), 16);
     let schema = EverythingRequest::SCHEMA;
     let mut random = Random(0x600d);
     for version in schema.versions.iter() {
         for _ in 0..4 {
             let value = random.structure(&schema.root, version, schema.is_flexible(version));
             let bytes = inspect::write(schema, &value, version).expect("made for the version");
-            all.push(("EverythingRequest", version, bytes.into()));
+            samples.push(("EverythingRequest", version, bytes.into()));
         }
     }
-    all
+    samples
 }
 
 /// Decodes the bytes in every way, each within the memory limit. Returns whether they are legal.

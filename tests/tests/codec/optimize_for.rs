@@ -168,7 +168,7 @@ messages!(large, speed);
 messages!(small, code_size);
 
 /// Checks that `L` and `S`, which have the same schema, agree on bytes, whole or broken.
-fn agree<'de, L, S>(bytes: &'de [u8], version: i16)
+fn assert_codecs_agree<'de, L, S>(bytes: &'de [u8], version: i16)
 where
     L: KafkaMessage + Codec<'de> + std::fmt::Debug,
     S: KafkaMessage + Codec<'de> + std::fmt::Debug,
@@ -197,7 +197,7 @@ where
     }
 }
 
-fn values<L, S>(check: impl Fn(&[u8], i16))
+fn for_each_input<L, S>(check: impl Fn(&[u8], i16))
 where
     L: KafkaMessage,
     S: KafkaMessage,
@@ -225,8 +225,8 @@ where
 
 #[test]
 fn speed_and_code_size_agree_on_an_owned_message() {
-    values::<large::Owned, small::Owned>(|bytes, version| {
-        agree::<large::Owned, small::Owned>(bytes, version);
+    for_each_input::<large::Owned, small::Owned>(|bytes, version| {
+        assert_codecs_agree::<large::Owned, small::Owned>(bytes, version);
     });
 }
 
@@ -234,22 +234,22 @@ fn speed_and_code_size_agree_on_an_owned_message() {
 fn speed_and_code_size_agree_on_a_borrowed_message() {
     type Large<'a> = large::Borrowed<'a, Vec<large::NodeId>>;
     type Small<'a> = small::Borrowed<'a, Vec<small::NodeId>>;
-    values::<Large<'static>, Small<'static>>(|bytes, version| {
-        agree::<Large<'_>, Small<'_>>(bytes, version);
+    for_each_input::<Large<'static>, Small<'static>>(|bytes, version| {
+        assert_codecs_agree::<Large<'_>, Small<'_>>(bytes, version);
     });
 }
 
 #[test]
 fn speed_and_code_size_agree_on_nested_tagged_fields() {
-    values::<large::Replicas, small::Replicas>(|bytes, version| {
-        agree::<large::Replicas, small::Replicas>(bytes, version);
+    for_each_input::<large::Replicas, small::Replicas>(|bytes, version| {
+        assert_codecs_agree::<large::Replicas, small::Replicas>(bytes, version);
     });
 }
 
 #[test]
 fn speed_and_code_size_agree_on_a_struct_with_many_fields() {
-    values::<large::Wide, small::Wide>(|bytes, version| {
-        agree::<large::Wide, small::Wide>(bytes, version);
+    for_each_input::<large::Wide, small::Wide>(|bytes, version| {
+        assert_codecs_agree::<large::Wide, small::Wide>(bytes, version);
     });
 }
 

@@ -26,13 +26,13 @@ mod ownership;
 mod restrict_to_version;
 mod schema_evolution;
 
-use restrict_to_version::{In, tags_in};
+use restrict_to_version::{RestrictToVersion, tags_in};
 
 /// Checks that all ways to encode a message give the same bytes, and that all ways to decode them
 /// give the message.
-fn survives<M: In>(message: &M) -> Result<(), TestCaseError> {
+fn check_round_trip<M: RestrictToVersion>(message: &M) -> Result<(), TestCaseError> {
     for version in M::SCHEMA.versions.iter() {
-        let message = message.clone().only(version);
+        let message = message.clone().restrict_to(version);
         let bytes = message.to_bytes(version).expect("the version carries it");
         prop_assert_eq!(message.encoded_len(version).expect("as above"), bytes.len());
         prop_assert_eq!(message.to_segments(version).expect("as above").concat(), &bytes[..]);
@@ -59,17 +59,17 @@ proptest! {
 
     #[test]
     fn message_with_every_derive_feature_round_trips(message in any::everything()) {
-        survives(&message)?;
+        check_round_trip(&message)?;
     }
 
     #[test]
     fn end_quorum_epoch_requests_round_trip(message in any::end_quorum_epoch_request()) {
-        survives(&message)?;
+        check_round_trip(&message)?;
     }
 
     #[test]
     fn end_quorum_epoch_responses_round_trip(message in any::end_quorum_epoch_response()) {
-        survives(&message)?;
+        check_round_trip(&message)?;
     }
 
     #[test]
@@ -80,7 +80,7 @@ proptest! {
         tags in any::tags(0),
         version in 0..=4i16,
     ) {
-        let message = message.only(version);
+        let message = message.restrict_to(version);
         let header = RequestHeader {
             request_api_key: EverythingRequest::API_KEY,
             request_api_version: version,
@@ -105,7 +105,7 @@ proptest! {
         tags in any::tags(0),
         version in 0..=1i16,
     ) {
-        let body = body.only(version);
+        let body = body.restrict_to(version);
         let unknown_tagged_fields = tags_in(version >= 1, tags);
         let header = ResponseHeader { correlation_id, unknown_tagged_fields };
         let mut buf = Vec::new();
@@ -120,7 +120,7 @@ proptest! {
 
     #[test]
     fn rejects_a_truncated_message(message in any::everything(), version in 0..=4i16, cut: usize) {
-        let bytes = message.only(version).to_bytes(version).expect("the version carries it");
+        let bytes = message.restrict_to(version).to_bytes(version).expect("the version carries it");
         let length = cut % bytes.len();
         let error = EverythingRequest::from_slice(&bytes[..length], version).expect_err("cut short");
         prop_assert!(error.offset() <= length);

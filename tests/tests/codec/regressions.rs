@@ -16,7 +16,7 @@ mod custom_codecs;
 /// Returns the error of decoding `bytes`, and checks that the schema-driven reader returns the
 /// same.
 #[track_caller]
-fn refused<'de, M: KafkaMessage + Codec<'de> + Debug>(
+fn decode_error<'de, M: KafkaMessage + Codec<'de> + Debug>(
     bytes: &'de [u8],
     version: i16,
 ) -> DecodeError {
@@ -51,11 +51,11 @@ fn truncation_error_names_the_field_in_a_struct_added_after_v0() {
     let row = Row { low: 1, high: 2, name };
     let bytes = Rows { rows: vec![row.clone(), row] }.to_bytes(2).expect("version 2 has them");
     assert_eq!(
-        refused::<Rows>(&bytes[..58], 2).to_string(),
+        decode_error::<Rows>(&bytes[..58], 2).to_string(),
         "Rows.rows[1].low: needed 4 bytes, 3 remain (offset 55, version 2)"
     );
     assert_eq!(
-        refused::<Rows>(&bytes[..59], 2).to_string(),
+        decode_error::<Rows>(&bytes[..59], 2).to_string(),
         "Rows.rows[1].high: needed 8 bytes, 0 remain (offset 59, version 2)"
     );
 }
@@ -99,7 +99,7 @@ fn rejects_a_tag_declared_only_for_future_versions() {
         unknown_tagged_fields: TaggedFields,
     }
 
-    let error = refused::<Early>(b"\x07\x01\x00\x01\x07", 1);
+    let error = decode_error::<Early>(b"\x07\x01\x00\x01\x07", 1);
     assert_eq!(error.kind(), DecodeErrorKind::MisplacedTag { tag: 0 });
     let options = DecodeOptions::new().with_misplaced_tags_kept(true);
     let kept = Early::from_slice_with(b"\x07\x01\x00\x01\x07", 1, &options).expect("it is kept");

@@ -18,7 +18,7 @@ fn secret() -> SecretBytes {
 }
 
 #[track_caller]
-fn hides(text: &str) {
+fn assert_no_secret(text: &str) {
     for shown in ["hunter2", "68756e746572", "104, 117, 110", "aHVudGVy", "\\x68"] {
         assert!(!text.contains(shown), "{text}");
     }
@@ -28,10 +28,10 @@ fn hides(text: &str) {
 fn debug_redacts_secrets_in_built_in_messages() {
     let request = SaslAuthenticateRequest { auth_bytes: secret(), ..Default::default() };
     let text = format!("{request:?}");
-    hides(&text);
+    assert_no_secret(&text);
     assert!(text.contains("auth_bytes: SecretBytes(14 bytes)"), "{text}");
-    hides(&format!("{request:#?}"));
-    hides(&format!(
+    assert_no_secret(&format!("{request:#?}"));
+    assert_no_secret(&format!(
         "{:?}",
         SaslAuthenticateResponse { auth_bytes: secret(), ..Default::default() }
     ));
@@ -42,8 +42,8 @@ fn debug_redacts_secrets_in_built_in_messages() {
         salted_password: secret(),
         ..Default::default()
     };
-    hides(&format!("{upsertion:?}"));
-    hides(&format!(
+    assert_no_secret(&format!("{upsertion:?}"));
+    assert_no_secret(&format!(
         "{:?}",
         UserScramCredentialRecord {
             salt: secret(),
@@ -52,15 +52,30 @@ fn debug_redacts_secrets_in_built_in_messages() {
             ..Default::default()
         }
     ));
-    hides(&format!("{:?}", CreateDelegationTokenResponse { hmac: secret(), ..Default::default() }));
-    hides(&format!("{:?}", RenewDelegationTokenRequest { hmac: secret(), ..Default::default() }));
-    hides(&format!("{:?}", ExpireDelegationTokenRequest { hmac: secret(), ..Default::default() }));
+    assert_no_secret(&format!(
+        "{:?}",
+        CreateDelegationTokenResponse { hmac: secret(), ..Default::default() }
+    ));
+    assert_no_secret(&format!(
+        "{:?}",
+        RenewDelegationTokenRequest { hmac: secret(), ..Default::default() }
+    ));
+    assert_no_secret(&format!(
+        "{:?}",
+        ExpireDelegationTokenRequest { hmac: secret(), ..Default::default() }
+    ));
     use kafka_wire::messages::describe_delegation_token::DescribedDelegationToken;
-    hides(&format!("{:?}", DescribedDelegationToken { hmac: secret(), ..Default::default() }));
+    assert_no_secret(&format!(
+        "{:?}",
+        DescribedDelegationToken { hmac: secret(), ..Default::default() }
+    ));
     // The requests and responses in an Envelope can be any of the above.
-    hides(&format!("{:?}", EnvelopeRequest { request_data: secret(), ..Default::default() }));
+    assert_no_secret(&format!(
+        "{:?}",
+        EnvelopeRequest { request_data: secret(), ..Default::default() }
+    ));
     let response = EnvelopeResponse { response_data: Some(secret()), ..Default::default() };
-    hides(&format!("{response:?}"));
+    assert_no_secret(&format!("{response:?}"));
 }
 
 #[test]
@@ -73,17 +88,17 @@ fn debug_of_frames_and_buffers_does_not_leak_secrets() {
     };
     let mut out = SendBuffer::new();
     out.put_request(&header, &request).expect("a request");
-    hides(&format!("{out:?}"));
+    assert_no_secret(&format!("{out:?}"));
     let mut bytes = Vec::new();
     kafka_wire::frame::encode_request(&header, &request, &mut bytes).expect("a request");
     let bytes = Bytes::from(bytes);
-    hides(&format!("{:?}", RequestFrame::from_bytes(&bytes).expect("a frame")));
-    hides(&format!("{:?}", split(&bytes, &DecodeOptions::new())));
+    assert_no_secret(&format!("{:?}", RequestFrame::from_bytes(&bytes).expect("a frame")));
+    assert_no_secret(&format!("{:?}", split(&bytes, &DecodeOptions::new())));
     assert_eq!(format!("{:?}", Split::Incomplete { missing: 3 }), "Incomplete { missing: 3 }");
     let mut splitter = Splitter::new(DecodeOptions::new());
     splitter.push(&bytes);
-    hides(&format!("{splitter:?}"));
-    hides(&format!("{:?}", Reader::new(&bytes, &DecodeOptions::new())));
+    assert_no_secret(&format!("{splitter:?}"));
+    assert_no_secret(&format!("{:?}", Reader::new(&bytes, &DecodeOptions::new())));
 }
 
 #[test]

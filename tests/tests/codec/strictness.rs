@@ -18,7 +18,7 @@ mod encoding;
 
 /// Checks that `bytes`, in hex, are refused for this reason, in this field, at this byte.
 #[track_caller]
-fn refused<M: Message>(
+fn assert_rejected<M: Message>(
     version: i16,
     bytes: &str,
     kind: DecodeErrorKind,
@@ -45,14 +45,14 @@ fn read<M: Message>(version: i16, bytes: &str) -> M {
 /// Checks that every way to encode `message` at `version` fails, and that the content of a buffer
 /// is left unchanged.
 #[track_caller]
-fn unwritable<M: Message>(message: &M, version: i16, kind: EncodeErrorKind, path: &str) {
+fn assert_encode_fails<M: Message>(message: &M, version: i16, kind: EncodeErrorKind, path: &str) {
     let error = message.to_bytes(version).expect_err("the version cannot carry it");
     assert_eq!((error.kind(), error.path().to_string()), (kind, path.to_owned()));
     assert_eq!(error.version(), Some(version));
     assert_eq!(message.to_segments(version).as_ref(), Err(&error));
     assert_eq!(message.encoded_len(version).as_ref(), Err(&error));
-    for room in [0, 7, 100_000] {
-        let mut buf = Vec::with_capacity(6 + room);
+    for spare in [0, 7, 100_000] {
+        let mut buf = Vec::with_capacity(6 + spare);
         buf.extend_from_slice(b"before");
         let (capacity, start) = (buf.capacity(), buf.as_ptr());
         assert_eq!(message.encode_into(version, &mut buf).as_ref(), Err(&error));

@@ -102,9 +102,9 @@ fn all_string_types_agree_on_corrupt_and_truncated_input() {
                     if let Some(byte) = changed.get_mut(at) {
                         *byte = other;
                     }
-                    alike(&changed, version);
+                    assert_string_types_agree(&changed, version);
                 }
-                alike(whole.get(..at).unwrap_or_default(), version);
+                assert_string_types_agree(whole.get(..at).unwrap_or_default(), version);
             }
         }
     }
@@ -118,7 +118,7 @@ fn all_string_types_agree_on_padded_negative_and_huge_lengths() {
         [&[0], &[0x80, 0], &[0x81, 0], &[0x80, 1], &[0x81, 0x80, 2], &[0xff, 0xfe], &[0xff, 0xff]];
     for length in lengths {
         for (version, before) in [(0, &[][..]), (0, &[0, 0]), (1, &[]), (1, &[1])] {
-            alike(&[before, length, &text].concat(), version);
+            assert_string_types_agree(&[before, length, &text].concat(), version);
         }
     }
     let padded_null = Inline::from_slice(&[1, 0x80, 0, 1, 0], 1).expect("Kafka accepts it");
@@ -126,17 +126,18 @@ fn all_string_types_agree_on_padded_negative_and_huge_lengths() {
 }
 
 /// Checks that all types decode the same text, or return the same error.
-fn alike(bytes: &[u8], version: i16) {
-    fn told(value: &impl std::fmt::Debug, name: &str) -> String {
+fn assert_string_types_agree(bytes: &[u8], version: i16) {
+    fn debug_without_name(value: &impl std::fmt::Debug, name: &str) -> String {
         format!("{value:?}").replace(name, "")
     }
-    let expected = told(&Owned::from_slice(bytes, version).map_err(|e| e.to_string()), "Owned");
+    let expected =
+        debug_without_name(&Owned::from_slice(bytes, version).map_err(|e| e.to_string()), "Owned");
     let inline = Inline::from_slice(bytes, version).map_err(|e| e.to_string());
-    assert_eq!(told(&inline, "Inline"), expected, "{bytes:?}");
+    assert_eq!(debug_without_name(&inline, "Inline"), expected, "{bytes:?}");
     let borrowed = Borrowed::from_slice(bytes, version).map_err(|e| e.to_string());
-    assert_eq!(told(&borrowed, "Borrowed"), expected, "{bytes:?}");
+    assert_eq!(debug_without_name(&borrowed, "Borrowed"), expected, "{bytes:?}");
     let either = Either::from_slice(bytes, version).map_err(|e| e.to_string());
-    assert_eq!(told(&either, "Either"), expected, "{bytes:?}");
+    assert_eq!(debug_without_name(&either, "Either"), expected, "{bytes:?}");
 }
 
 #[test]

@@ -13,7 +13,7 @@ fn value(tag: u32) -> Bytes {
 }
 
 #[track_caller]
-fn same(fields: &TaggedFields, model: &BTreeMap<u32, Bytes>) {
+fn assert_matches_model(fields: &TaggedFields, model: &BTreeMap<u32, Bytes>) {
     assert!(fields.iter().eq(model.iter().map(|(tag, value)| (*tag, value))));
     assert_eq!((fields.len(), fields.is_empty()), (model.len(), model.is_empty()));
 }
@@ -21,10 +21,10 @@ fn same(fields: &TaggedFields, model: &BTreeMap<u32, Bytes>) {
 #[test]
 fn insert_and_remove_behave_like_a_map() {
     let mut random = Random(0x7a6);
-    for most in [10, 100, 1000] {
+    for tag_limit in [10, 100, 1000] {
         let (mut fields, mut model) = (TaggedFields::new(), BTreeMap::new());
         for step in 0..4000 {
-            let tag = u32::try_from(random.below(most)).expect("small");
+            let tag = u32::try_from(random.below(tag_limit)).expect("small");
             // The list grows at first, and shrinks later.
             if random.below(4000) < step {
                 assert_eq!(fields.remove(tag), model.remove(&tag));
@@ -34,7 +34,7 @@ fn insert_and_remove_behave_like_a_map() {
             }
             assert_eq!(fields.get(tag), model.get(&tag));
             if step % 100 == 0 {
-                same(&fields, &model);
+                assert_matches_model(&fields, &model);
                 let collected: TaggedFields = model.clone().into_iter().rev().collect();
                 assert_eq!(fields, collected);
                 assert_eq!(fields.clone(), collected);

@@ -19,7 +19,7 @@ use crate::counting::{Usage, usage};
 mod decoding;
 mod encoding;
 
-const NOTHING: Usage = Usage { peak: 0, held: 0, calls: 0 };
+const NO_ALLOCATIONS: Usage = Usage { peak: 0, held: 0, calls: 0 };
 
 /// The address range of bytes.
 fn range(bytes: &[u8]) -> Range<usize> {
@@ -28,7 +28,7 @@ fn range(bytes: &[u8]) -> Range<usize> {
 }
 
 #[track_caller]
-fn lies_within(part: &[u8], whole: &[u8]) {
+fn assert_points_into(part: &[u8], whole: &[u8]) {
     let (part, whole) = (range(part), range(whole));
     assert!(whole.start <= part.start && part.end <= whole.end, "{part:?} is not in {whole:?}");
 }
@@ -132,11 +132,11 @@ fn untagged(message: Shared) -> Shared {
 
 #[test]
 fn reader_share_behaves_like_bytes_slice_ref() {
-    let all = Bytes::from_static(b"0123456789");
-    let input = all.slice(2..6);
-    for start in 0..=all.len() {
-        for end in start..=all.len() {
-            let part = all.get(start..end).expect("a range");
+    let buffer = Bytes::from_static(b"0123456789");
+    let input = buffer.slice(2..6);
+    for start in 0..=buffer.len() {
+        for end in start..=buffer.len() {
+            let part = buffer.get(start..end).expect("a range");
             let share = || Reader::shared(&input, &DecodeOptions::new()).share(part).ok();
             let shared = catch_unwind(share).ok().flatten();
             let expected = catch_unwind(|| input.slice_ref(part)).ok();

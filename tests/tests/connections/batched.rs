@@ -23,11 +23,15 @@ fn offset_fetch_converts_between_single_and_batched_groups() {
         let batched = request.batched(7);
         let [group] = &batched.groups[..] else { panic!("{batched:?}") };
         assert_eq!((&*group.group_id, group.member_epoch), ("g", -1));
-        let asked = |topic: &kafka_wire::messages::offset_fetch::OffsetFetchRequestTopics| {
-            (topic.name.clone(), topic.partition_indexes.clone())
-        };
+        let name_and_partitions =
+            |topic: &kafka_wire::messages::offset_fetch::OffsetFetchRequestTopics| {
+                (topic.name.clone(), topic.partition_indexes.clone())
+            };
         let expected = request.topics.as_ref().map(|_| vec![("orders".into(), vec![2, 0])]);
-        assert_eq!(group.topics.as_ref().map(|t| t.iter().map(asked).collect()), expected);
+        assert_eq!(
+            group.topics.as_ref().map(|t| t.iter().map(name_and_partitions).collect()),
+            expected
+        );
         // A request that is already batched is unchanged.
         assert_eq!(*batched.batched(8), *batched);
     }
@@ -52,15 +56,15 @@ fn offset_fetch_converts_between_single_and_batched_groups() {
     };
     let response = OffsetFetchResponse { groups: vec![group], ..Default::default() };
     for version in OffsetFetchResponse::SCHEMA.versions.iter() {
-        let answer = response.clone().for_version(version);
-        answer.to_bytes(version).unwrap();
+        let converted = response.clone().for_version(version);
+        converted.to_bytes(version).unwrap();
         if version >= 8 {
-            assert_eq!(answer, response);
+            assert_eq!(converted, response);
             continue;
         }
-        assert_eq!(answer.error_code, ErrorCode::COORDINATOR_LOAD_IN_PROGRESS);
-        let [topic] = &answer.topics[..] else { panic!("{answer:?}") };
-        let [partition] = &topic.partitions[..] else { panic!("{answer:?}") };
+        assert_eq!(converted.error_code, ErrorCode::COORDINATOR_LOAD_IN_PROGRESS);
+        let [topic] = &converted.topics[..] else { panic!("{converted:?}") };
+        let [partition] = &topic.partitions[..] else { panic!("{converted:?}") };
         assert_eq!((&*topic.name, partition.partition_index), ("orders", 2));
         assert_eq!((partition.committed_offset, partition.committed_leader_epoch), (7, 3));
         assert_eq!(partition.metadata.as_deref(), Some("m"));
@@ -87,15 +91,15 @@ fn find_coordinator_converts_between_single_and_batched_keys() {
     };
     let response = FindCoordinatorResponse { coordinators: vec![found], ..Default::default() };
     for version in FindCoordinatorResponse::SCHEMA.versions.iter() {
-        let answer = response.clone().for_version(version);
-        answer.to_bytes(version).unwrap();
+        let converted = response.clone().for_version(version);
+        converted.to_bytes(version).unwrap();
         match version {
-            4.. => assert_eq!(answer, response),
+            4.. => assert_eq!(converted, response),
             _ => {
-                let node = (answer.node_id, &*answer.host, answer.port);
+                let node = (converted.node_id, &*converted.host, converted.port);
                 assert_eq!(node, (3, "broker.example", 9092));
-                assert_eq!(answer.error_code, ErrorCode::INVALID_REQUEST);
-                assert_eq!(answer.error_message.as_deref(), Some("why"));
+                assert_eq!(converted.error_code, ErrorCode::INVALID_REQUEST);
+                assert_eq!(converted.error_message.as_deref(), Some("why"));
             }
         }
     }

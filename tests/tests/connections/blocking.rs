@@ -119,9 +119,9 @@ async fn tokio_client_authenticates_or_reports_server_mechanisms() -> io::Result
         assert_eq!(admitted.authenticate(alice(PasswordMechanism::Plain)).await?, Some(LIFETIME));
         assert_eq!(admitted.send(&heartbeat(5)).await?.throttle_time_ms, 5);
     }
-    let mut refused = client();
-    refused.authenticate(alice(PasswordMechanism::SCRAM_SHA_512)).await.unwrap_err();
-    assert_eq!(refused.server_mechanisms(), ["PLAIN"]);
+    let mut rejected = client();
+    rejected.authenticate(alice(PasswordMechanism::SCRAM_SHA_512)).await.unwrap_err();
+    assert_eq!(rejected.server_mechanisms(), ["PLAIN"]);
     Ok(())
 }
 

@@ -31,7 +31,7 @@ fn client() -> Client {
 }
 
 /// Returns the content of the buffer, and empties it.
-fn taken(out: &mut SendBuffer) -> Bytes {
+fn drain(out: &mut SendBuffer) -> Bytes {
     out.copy_to_bytes(out.remaining())
 }
 
@@ -43,7 +43,7 @@ fn response<'de, M: Response + kafka_wire::Codec<'de>>(
     let mut out = SendBuffer::new();
     let header = ResponseHeader { correlation_id: id, ..Default::default() };
     out.put_response(&header, message, version).unwrap();
-    taken(&mut out)
+    drain(&mut out)
 }
 
 #[test]
@@ -52,7 +52,7 @@ fn requests_use_the_newest_common_version() {
     let mut out = SendBuffer::new();
     let call = client.enqueue(&MetadataRequest::default(), &mut out).unwrap();
     assert_eq!(call.version(), 9);
-    let frame = RequestFrame::from_bytes(&taken(&mut out)).unwrap();
+    let frame = RequestFrame::from_bytes(&drain(&mut out)).unwrap();
     assert_eq!(frame.header.request_api_version, 9);
     assert_eq!(frame.header.client_id.as_deref(), Some("c"));
     assert_eq!(frame.message::<MetadataRequest>().unwrap(), MetadataRequest::default());
@@ -138,8 +138,8 @@ fn produce_with_acks_0_expects_no_response() {
         assert_eq!(client.in_flight(), 0);
         let call = client.enqueue(&with, &mut out).unwrap();
         assert_eq!(client.in_flight(), 1);
-        let answer = response(call.correlation_id(), &ProduceResponse::default(), 13);
-        let frame = client.handle_frame(&answer).unwrap();
+        let response_bytes = response(call.correlation_id(), &ProduceResponse::default(), 13);
+        let frame = client.handle_frame(&response_bytes).unwrap();
         assert_eq!(call.decode(&frame).unwrap(), ProduceResponse::default());
         out.advance(out.remaining());
     }
@@ -157,21 +157,21 @@ fn retries_api_versions_in_a_version_the_server_supports() {
     let call = client.enqueue_api_versions(&request, None, &mut out).unwrap();
     assert_eq!(call.version(), 5);
     // The server supports versions up to 3.
-    let asked = taken(&mut out);
-    assert!(Request::from_frame(&asked).unwrap_err().answer(&mut out));
-    let frame = client.handle_frame(&taken(&mut out)).unwrap();
+    let request_bytes = drain(&mut out);
+    assert!(Request::from_frame(&request_bytes).unwrap_err().answer(&mut out));
+    let frame = client.handle_frame(&drain(&mut out)).unwrap();
     assert_eq!(frame.version, 0);
     let response = call.decode(&frame).unwrap();
     assert_eq!(client.handle_api_versions(5, &response).unwrap(), Some(3));
     assert_eq!(client.supported(), &SupportedVersions::default());
 
     let call = client.enqueue_api_versions(&request, Some(3), &mut out).unwrap();
-    let asked = taken(&mut out);
-    let Received { request, responder, .. } = Request::from_frame(&asked).unwrap();
+    let request_bytes = drain(&mut out);
+    let Received { request, responder, .. } = Request::from_frame(&request_bytes).unwrap();
     let Request::ApiVersions(request) = request else { panic!("another variant") };
     assert_eq!(request.client_software_name, "tests");
     responder.for_request(&request).encode(&Request::api_versions(), &mut out).unwrap();
-    let frame = client.handle_frame(&taken(&mut out)).unwrap();
+    let frame = client.handle_frame(&drain(&mut out)).unwrap();
     assert_eq!(client.handle_api_versions(3, &call.decode(&frame).unwrap()).unwrap(), None);
     assert_eq!(client.supported(), &SupportedVersions::from(&Request::api_versions()));
     let produce = client.supported().newest_of::<ProduceRequest>();
@@ -184,7 +184,7 @@ fn client_software_name_defaults_to_this_crate() {
     let named = |request: &ApiVersionsRequest| {
         let mut out = SendBuffer::new();
         let _ = Client::new(None).enqueue_api_versions(request, Some(4), &mut out).unwrap();
-        let frame = RequestFrame::from_bytes(&taken(&mut out)).unwrap();
+        let frame = RequestFrame::from_bytes(&drain(&mut out)).unwrap();
         let request: ApiVersionsRequest = frame.message().unwrap();
         (request.client_software_name, request.client_software_version)
     };
@@ -204,7 +204,7 @@ fn client_software_name_defaults_to_this_crate() {
 #[test]
 fn negotiation_fails_without_a_common_version() {
     let mut client = Client::new(None);
-    let lacks = |versions: Option<(i16, i16)>| ApiVersionsResponse {
+    let unsupported = |versions: Option<(i16, i16)>| ApiVersionsResponse {
         error_code: ErrorCode::UNSUPPORTED_VERSION,
         api_keys: (&versions
             .map(|(min, max)| (ApiKey::API_VERSIONS, VersionRange::new(min, max)))
@@ -214,13 +214,13 @@ fn negotiation_fails_without_a_common_version() {
         ..Default::default()
     };
     // Before KIP-511, the answer had no versions.
-    assert_eq!(client.handle_api_versions(5, &lacks(None)).unwrap(), Some(0));
-    assert!(client.handle_api_versions(0, &lacks(None)).is_err());
+    assert_eq!(client.handle_api_versions(5, &unsupported(None)).unwrap(), Some(0));
+    assert!(client.handle_api_versions(0, &unsupported(None)).is_err());
     // The same version again, or a higher one, would never end.
-    assert!(client.handle_api_versions(3, &lacks(Some((0, 3)))).is_err());
-    assert!(client.handle_api_versions(3, &lacks(Some((0, 4)))).is_err());
-    let refused = ApiVersionsResponse { error_code: ErrorCode(42), ..Default::default() };
-    let error = client.handle_api_versions(5, &refused).unwrap_err();
+    assert!(client.handle_api_versions(3, &unsupported(Some((0, 3)))).is_err());
+    assert!(client.handle_api_versions(3, &unsupported(Some((0, 4)))).is_err());
+    let error_response = ApiVersionsResponse { error_code: ErrorCode(42), ..Default::default() };
+    let error = client.handle_api_versions(5, &error_response).unwrap_err();
     assert_eq!(error.to_string(), "ApiVersions failed: INVALID_REQUEST (42)");
 }
 
@@ -229,8 +229,8 @@ fn rejects_a_response_over_the_frame_limit() {
     let options = DecodeOptions::new().with_frame_limit(4);
     let mut client = client().with_options(options);
     let call = client.enqueue(&MetadataRequest::default(), &mut SendBuffer::new()).unwrap();
-    let answer = response(call.correlation_id(), &MetadataResponse::default(), 9);
-    assert!(matches!(client.handle_frame(&answer), Err(ClientError::Decode(_))));
+    let response_bytes = response(call.correlation_id(), &MetadataResponse::default(), 9);
+    assert!(matches!(client.handle_frame(&response_bytes), Err(ClientError::Decode(_))));
 }
 
 #[test]
@@ -258,7 +258,7 @@ fn an_envelopes_inner_response_is_paired() {
     client.set_supported([(ApiKey::ENVELOPE, VersionRange::new(0, 0))].into_iter().collect());
     let mut out = SendBuffer::new();
     assert_eq!(client.enqueue(&request, &mut out).unwrap().version(), 0);
-    taken(&mut out);
+    drain(&mut out);
 
     let inner = response(41, &MetadataResponse { controller_id: 5, ..Default::default() }, 12);
     let envelope =
@@ -274,12 +274,13 @@ fn an_envelopes_inner_response_is_paired() {
     assert_eq!(client.in_flight(), 0);
 
     // The request inside is broken: nothing is enqueued, and nothing is in flight.
-    let request = EnvelopeRequest { request_data: inner_is_broken().into(), ..Default::default() };
+    let request =
+        EnvelopeRequest { request_data: malformed_inner_request().into(), ..Default::default() };
     assert!(matches!(client.enqueue(&request, &mut out), Err(ClientError::Decode(_))));
     assert_eq!((out.remaining(), client.in_flight()), (0, 0));
 }
 
-fn inner_is_broken() -> Bytes {
+fn malformed_inner_request() -> Bytes {
     Bytes::from_static(b"\0\x03\0\x0c\0")
 }
 
@@ -292,5 +293,5 @@ fn frame_of(request: &MetadataRequest, version: i16, correlation_id: i32) -> Byt
     };
     let mut out = SendBuffer::new();
     out.put_request(&header, request).unwrap();
-    taken(&mut out)
+    drain(&mut out)
 }

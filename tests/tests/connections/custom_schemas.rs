@@ -58,9 +58,10 @@ fn renames_topics_in_plain_and_enveloped_custom_requests() {
 fn builds_and_renames_error_responses_of_a_custom_api() {
     let request = RequestFrame::from_bytes(&pin("t")).expect("a frame");
     let error_code = ErrorCode::POLICY_VIOLATION;
-    let refused = request.refuse_by(error_code, None, PinRequest::SCHEMA, PinResponse::SCHEMA);
-    let refused = refused.expect("schemas").expect("a response");
-    assert_eq!(refused.message::<PinResponse>().expect("a message").error_code, error_code);
+    let error_response =
+        request.refuse_by(error_code, None, PinRequest::SCHEMA, PinResponse::SCHEMA);
+    let error_response = error_response.expect("schemas").expect("a response");
+    assert_eq!(error_response.message::<PinResponse>().expect("a message").error_code, error_code);
 
     let mut bytes = Vec::new();
     let response = PinResponse { error_code, topic: "t".into() };

@@ -16,7 +16,7 @@ enum Request {
     Produce(ProduceRequest),
 }
 
-fn taken(out: &mut SendBuffer) -> Bytes {
+fn drain(out: &mut SendBuffer) -> Bytes {
     out.copy_to_bytes(out.remaining())
 }
 
@@ -36,24 +36,24 @@ fn serve(frame: &Bytes) -> Bytes {
             response.encode(&Default::default(), &mut out).unwrap();
         }
     }
-    taken(&mut out)
+    drain(&mut out)
 }
 
 #[test]
 fn deprecated_client_and_server_methods_still_work() -> Result<(), ClientError> {
     let (mut client, mut out) = (Client::new(None), SendBuffer::new());
     let call = client.put_api_versions(&ApiVersionsRequest::default(), Some(3), &mut out)?;
-    let frame = serve(&taken(&mut out));
+    let frame = serve(&drain(&mut out));
     let response = call.decode(&client.accept(&frame)?)?;
     assert_eq!(client.take_api_versions(3, &response)?, None);
-    let unasked = client.accept(&frame).unwrap_err();
-    assert_eq!(unasked.to_string(), ClientError::NothingAsked.to_string());
+    let unsolicited = client.accept(&frame).unwrap_err();
+    assert_eq!(unsolicited.to_string(), ClientError::NothingAsked.to_string());
 
     client.put_unanswered(&ProduceRequest::default(), &mut out)?;
-    assert!(serve(&taken(&mut out)).is_empty());
+    assert!(serve(&drain(&mut out)).is_empty());
     let request = ProduceRequest { acks: 1, ..Default::default() };
     assert_eq!(client.put(&request, &mut out)?.version(), 13);
-    assert!(!serve(&taken(&mut out)).is_empty());
+    assert!(!serve(&drain(&mut out)).is_empty());
     assert_eq!(client.put_at(&request, 7, &mut out)?.version(), 7);
     Ok(())
 }

@@ -43,8 +43,13 @@ fn error_responses_match_kafka_byte_for_byte() {
         let refusal = Refusal::new(ErrorCode(int("code")), case["text"].as_str())
             .with_throttle_time_ms(int("throttle").into());
         let (request, response) = (request_schema(key).unwrap(), response_schema(key).unwrap());
-        let answer = refusal.answer(request, response, version, &body, &OPTIONS).unwrap().unwrap();
-        assert_eq!(hex::encode(answer), case["refusal"].as_str().unwrap(), "{key} {version}");
+        let error_response =
+            refusal.answer(request, response, version, &body, &OPTIONS).unwrap().unwrap();
+        assert_eq!(
+            hex::encode(error_response),
+            case["refusal"].as_str().unwrap(),
+            "{key} {version}"
+        );
         versions += 1;
     }
     assert!(versions >= 300, "{versions}");
@@ -69,26 +74,26 @@ fn codes(value: &StructValue, found: &mut Vec<i64>) {
 
 #[test]
 fn error_response_of_every_api_carries_the_error_code() {
-    let mut refused = 0;
+    let mut checked = 0;
     for &key in ApiKey::ALL {
         let (request, response) = (request_schema(key).unwrap(), response_schema(key).unwrap());
         for version in key.versions().min()..=key.versions().max() {
             let body = sample(request, version).unwrap();
-            let answer = Refusal::new(DENIED, Some("no"))
+            let error_response = Refusal::new(DENIED, Some("no"))
                 .answer(request, response, version, &body, &OPTIONS)
                 .unwrap();
-            let Some(answer) = answer else { continue };
+            let Some(error_response) = error_response else { continue };
             let mut found = Vec::new();
-            codes(&read(response, &answer, version, &OPTIONS).unwrap(), &mut found);
+            codes(&read(response, &error_response, version, &OPTIONS).unwrap(), &mut found);
             // The first versions of the DescribeLogDirs response have no error.
             let silent = matches!(key, ApiKey::DESCRIBE_LOG_DIRS);
             assert!(silent || !found.is_empty(), "{key} {version}");
             found.retain(|&code| code != 0);
             assert!(found.iter().all(|&code| code == i64::from(DENIED.0)), "{key} {version}");
-            refused += 1;
+            checked += 1;
         }
     }
-    assert!(refused > 290, "{refused}");
+    assert!(checked > 290, "{checked}");
 }
 
 #[test]
@@ -100,8 +105,8 @@ fn truncated_request_gets_an_error_response_or_a_decode_error() {
         let refusal = Refusal::new(DENIED, None);
         for end in 0..body.len() {
             match refusal.answer(request, response, version, &body[..end], &OPTIONS) {
-                Ok(Some(answer)) => {
-                    read(response, &answer, version, &OPTIONS).unwrap();
+                Ok(Some(error_response)) => {
+                    read(response, &error_response, version, &OPTIONS).unwrap();
                 }
                 Ok(None) => assert_eq!(key, ApiKey::PRODUCE),
                 Err(GatewayError::Decode(_)) => {}
@@ -112,8 +117,9 @@ fn truncated_request_gets_an_error_response_or_a_decode_error() {
     let (request, response) =
         (request_schema(ApiKey::HEARTBEAT).unwrap(), response_schema(ApiKey::HEARTBEAT).unwrap());
     let refusal = Refusal::new(DENIED, None);
-    let answer = refusal.answer(request, response, 4, b"garbage", &OPTIONS).unwrap().unwrap();
-    assert_eq!(answer, &b"\0\0\0\0\0\x1d\0"[..]);
+    let error_response =
+        refusal.answer(request, response, 4, b"garbage", &OPTIONS).unwrap().unwrap();
+    assert_eq!(error_response, &b"\0\0\0\0\0\x1d\0"[..]);
 }
 
 #[derive(Debug, KafkaMessage)]
@@ -161,9 +167,9 @@ fn produce_with_acks_0_gets_no_error_response() {
 fn unsupported_api_versions_request_gets_a_v0_response() {
     let bytes = Bytes::from_static(b"\0\0\0\x0b\0\x12\0\x63\0\0\0\x07\xff\xff\0");
     let frame = RequestFrame::from_bytes(&bytes).unwrap();
-    let answer = frame.refuse(ErrorCode::UNSUPPORTED_VERSION, None).unwrap().unwrap();
+    let error_response = frame.refuse(ErrorCode::UNSUPPORTED_VERSION, None).unwrap().unwrap();
     let bytes = b"\0\0\0\x10\0\0\0\x07\0\x23\0\0\0\x01\0\x12\0\0\0\x05";
-    assert_eq!(answer.to_bytes().unwrap(), &bytes[..]);
+    assert_eq!(error_response.to_bytes().unwrap(), &bytes[..]);
     let error = frame.refuse(DENIED, None).unwrap_err().to_string();
     assert_eq!(
         error.split(" (").next().unwrap(),
@@ -237,11 +243,11 @@ fn builds_error_responses_from_custom_schemas() {
     for version in 0..=1 {
         let frame = RequestFrame::from_bytes(&frame(&request, version)).unwrap();
         let refusal = Refusal::new(DENIED, Some("no")).with_throttle_time_ms(3);
-        let answer = refusal
+        let error_response = refusal
             .answer_frame_by(&frame, LeasesRequest::SCHEMA, LeasesResponse::SCHEMA)
             .unwrap()
             .unwrap();
-        let bytes = answer.to_bytes().unwrap();
+        let bytes = error_response.to_bytes().unwrap();
         let (header, response) =
             kafka_wire::frame::decode_response::<LeasesResponse>(&bytes, version, &OPTIONS)
                 .unwrap();

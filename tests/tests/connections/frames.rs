@@ -32,10 +32,10 @@ const RESPONSE: &[u8] = b"\0\0\0\x09\0\0\0\x07\0\0\x4a\x01\0";
 fn reassembles_frames_split_at_any_byte() {
     let options = DecodeOptions::new();
     let stream = [REQUEST, b"\0\0\0\0", RESPONSE].concat();
-    for torn in 0..stream.len() {
+    for split_at in 0..stream.len() {
         let mut buffer = BytesMut::new();
         let mut frames = Vec::new();
-        for part in [&stream[..torn], &stream[torn..]] {
+        for part in [&stream[..split_at], &stream[split_at..]] {
             buffer.put_slice(part);
             while let Some(frame) = take(&mut buffer, &options).expect("a frame") {
                 frames.push(frame);
@@ -173,7 +173,7 @@ fn the_oldest_controlled_shutdown_has_no_client_id() {
 #[test]
 fn a_custom_api_is_read_by_its_schema() {
     let message = OwnRequest { payload: Bytes::from_static(b"xyz") };
-    let answer = OwnResponse { payload: Bytes::from_static(b"uvw") };
+    let response = OwnResponse { payload: Bytes::from_static(b"uvw") };
     let options = DecodeOptions::new();
     for version in [0, 1] {
         let mut header = RequestHeader {
@@ -198,11 +198,11 @@ fn a_custom_api_is_read_by_its_schema() {
             header.unknown_tagged_fields.insert(3, &b"t"[..]);
         }
         let mut buf = Vec::new();
-        encode_response(&header, &answer, version, &mut buf).unwrap();
+        encode_response(&header, &response, version, &mut buf).unwrap();
         let bytes = Bytes::from(buf);
-        assert_eq!(decode_response(&bytes, version, &options), Ok((header, answer.clone())));
+        assert_eq!(decode_response(&bytes, version, &options), Ok((header, response.clone())));
         let frame = ResponseFrame::from_bytes(&bytes, OwnRequest::API_KEY, version).unwrap();
-        assert_eq!(frame.message(), Ok(answer.clone()));
+        assert_eq!(frame.message(), Ok(response.clone()));
     }
 }
 
@@ -293,7 +293,7 @@ fn error_offsets_include_the_size_prefix() {
 #[test]
 fn wrong_api_key_or_version_is_reported_at_its_offset() {
     let options = DecodeOptions::new();
-    let of = |bytes: &'static [u8]| {
+    let decode_error = |bytes: &'static [u8]| {
         let bytes = Bytes::from_static(bytes);
         let error = decode_request::<EndQuorumEpochRequest>(&bytes, &options).unwrap_err();
         let frame = RequestFrame::from_bytes(&bytes).unwrap();
@@ -302,11 +302,11 @@ fn wrong_api_key_or_version_is_reported_at_its_offset() {
     };
     let versions = EndQuorumEpochRequest::SCHEMA.versions;
     assert_eq!(
-        of(b"\0\0\0\x0b\0\x36\0\x02\0\0\0\x07\xff\xff\0"),
+        decode_error(b"\0\0\0\x0b\0\x36\0\x02\0\0\0\x07\xff\xff\0"),
         (6, DecodeErrorKind::UnsupportedVersion { versions }),
     );
     assert_eq!(
-        of(b"\0\0\0\x0a\0\x35\0\0\0\0\0\x07\xff\xff"),
+        decode_error(b"\0\0\0\x0a\0\x35\0\0\0\0\0\x07\xff\xff"),
         (4, DecodeErrorKind::UnexpectedApiKey { api_key: 53 }),
     );
     let bytes = Bytes::from_static(RESPONSE);

@@ -43,9 +43,15 @@ fn codec_errors_map_to_io_error_kinds() {
 
 #[test]
 fn server_errors_map_to_io_error_kinds() {
-    let of = |frame| kind(Request::from_frame(&Bytes::from_static(frame)));
-    assert_eq!(of(b"\0\0\0\x0a\0\x0c\0\0\0\0\0\x07\xff\xff"), ErrorKind::InvalidData);
-    assert_eq!(of(b"\0\0\0\x0a\0\x03\0\0\0\0\0\x07\xff\xff"), ErrorKind::Unsupported);
+    let request_error_kind = |frame| kind(Request::from_frame(&Bytes::from_static(frame)));
+    assert_eq!(
+        request_error_kind(b"\0\0\0\x0a\0\x0c\0\0\0\0\0\x07\xff\xff"),
+        ErrorKind::InvalidData
+    );
+    assert_eq!(
+        request_error_kind(b"\0\0\0\x0a\0\x03\0\0\0\0\0\x07\xff\xff"),
+        ErrorKind::Unsupported
+    );
     let rejected = SaslError::from(Rejected::new("wrong user or password"));
     assert_eq!(kind(Err::<(), _>(rejected)), ErrorKind::PermissionDenied);
 }
@@ -56,9 +62,9 @@ fn client_errors_map_to_io_error_kinds() {
     let request = HeartbeatRequest::default();
     assert_eq!(kind(client.enqueue(&request, &mut out)), ErrorKind::Unsupported);
     assert_eq!(kind(client.enqueue_at(&request, 99, &mut out)), ErrorKind::InvalidInput);
-    let unasked = Bytes::from_static(b"\0\0\0\x04\0\0\0\x07");
-    assert_eq!(kind(client.handle_frame(&unasked)), ErrorKind::InvalidData);
+    let unsolicited = Bytes::from_static(b"\0\0\0\x04\0\0\0\x07");
+    assert_eq!(kind(client.handle_frame(&unsolicited)), ErrorKind::InvalidData);
 
-    let of_the_socket = ClientError::from(io::Error::from_raw_os_error(104));
-    assert_eq!(io::Error::from(of_the_socket).raw_os_error(), Some(104));
+    let socket_error = ClientError::from(io::Error::from_raw_os_error(104));
+    assert_eq!(io::Error::from(socket_error).raw_os_error(), Some(104));
 }

@@ -18,7 +18,7 @@ use kafka_wire::{
     VersionRange,
 };
 
-fn taken(mut out: SendBuffer) -> Bytes {
+fn drain(mut out: SendBuffer) -> Bytes {
     out.copy_to_bytes(out.remaining())
 }
 
@@ -35,14 +35,14 @@ fn header(api_key: ApiKey, version: i16, correlation_id: i32) -> RequestHeader {
 fn request<M: Request + for<'de> Codec<'de>>(message: &M, version: i16, id: i32) -> RequestFrame {
     let mut out = SendBuffer::new();
     out.put_request(&header(M::API_KEY, version, id), message).unwrap();
-    RequestFrame::from_bytes(&taken(out)).unwrap()
+    RequestFrame::from_bytes(&drain(out)).unwrap()
 }
 
 fn response<M: Response + for<'de> Codec<'de>>(message: &M, version: i16, id: i32) -> Bytes {
     let mut out = SendBuffer::new();
     let header = ResponseHeader { correlation_id: id, ..ResponseHeader::default() };
     out.put_response(&header, message, version).unwrap();
-    taken(out)
+    drain(out)
 }
 
 /// The beginning of Produce with `acks = 1`. Pairing reads no other messages except Envelope.
@@ -84,8 +84,8 @@ fn pairs_each_response_with_its_request() {
     assert_eq!(paired.response.message::<MetadataResponse>().unwrap().controller_id, 7);
 
     // The response to ApiVersions always has header version 0.
-    let answer = response(&kafka_wire::messages::ApiVersionsResponse::default(), 4, 8);
-    let paired = pairing.response(&answer).unwrap();
+    let response_bytes = response(&kafka_wire::messages::ApiVersionsResponse::default(), 4, 8);
+    let paired = pairing.response(&response_bytes).unwrap();
     assert_eq!(paired.request.response_header_version(), Some(0));
     assert_eq!(paired.value, "b");
     assert!(pairing.is_empty());
@@ -270,11 +270,11 @@ fn an_exchange_records_sizes_and_times() {
 
     let frame = request(&MetadataRequest::default(), 12, 2);
     pairing.request(&frame, Exchange::start(&frame.header, 30, 6)).unwrap();
-    let answer = metadata(2);
-    let paired = pairing.response(&answer).unwrap();
-    let exchange = paired.value.finish(answer.len(), 9, Handling::PassedOn);
+    let response_bytes = metadata(2);
+    let paired = pairing.response(&response_bytes).unwrap();
+    let exchange = paired.value.finish(response_bytes.len(), 9, Handling::PassedOn);
     assert_eq!((exchange.started, exchange.finished), (6, Some(9)));
-    assert_eq!((exchange.request_size, exchange.response_size), (30, Some(answer.len())));
+    assert_eq!((exchange.request_size, exchange.response_size), (30, Some(response_bytes.len())));
     assert_eq!(exchange.handling, Some(Handling::PassedOn));
 }
 

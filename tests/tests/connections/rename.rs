@@ -20,9 +20,9 @@ use uuid::Uuid;
 const OPTIONS: DecodeOptions = DecodeOptions::new();
 
 /// Lists what `rename` visits in a message.
-fn shown<M: KafkaMessage + for<'de> Codec<'de>>(message: &M, version: i16) -> Vec<String> {
+fn visited<M: KafkaMessage + for<'de> Codec<'de>>(message: &M, version: i16) -> Vec<String> {
     let body = message.to_bytes(version).unwrap();
-    let mut shown = Vec::new();
+    let mut visited = Vec::new();
     rename(M::SCHEMA, version, &body, &OPTIONS, &mut |name| {
         let value = match &name.value {
             NameValue::Text(text) => text.to_string(),
@@ -31,10 +31,10 @@ fn shown<M: KafkaMessage + for<'de> Codec<'de>>(message: &M, version: i16) -> Ve
             other => format!("{other:?}"),
         };
         let node = name.node_id.map(|id| format!(" of node {id}")).unwrap_or_default();
-        shown.push(format!("{} {value}{node}", name.entity.as_str()));
+        visited.push(format!("{} {value}{node}", name.entity.as_str()));
     })
     .unwrap();
-    shown
+    visited
 }
 
 /// Shifts node ids, prefixes texts, and inverts topic ids.
@@ -85,7 +85,7 @@ fn visitor_gets_the_node_id_with_each_host_and_port() {
         "nodePort 9092 of node 2",
         "brokerId 2",
     ];
-    assert_eq!(shown(&response, 12), expected);
+    assert_eq!(visited(&response, 12), expected);
     assert!(rename_message(&mut response, 12, &mut change).unwrap());
     assert_eq!(response.brokers[1].node_id, 1002);
     assert_eq!(response.brokers[1].host, "p.b2");
@@ -125,7 +125,7 @@ fn resource_names_are_classified_by_resource_type() {
     for name in ["topicName t", "groupId g", "transactionalId x", "resourceName c"] {
         expected.extend([name, rest[0], rest[1]]);
     }
-    assert_eq!(shown(&acls, 3), expected);
+    assert_eq!(visited(&acls, 3), expected);
     let resource = |resource_type, name: &str| alter_configs::AlterConfigsResource {
         resource_type,
         resource_name: name.into(),
@@ -133,7 +133,7 @@ fn resource_names_are_classified_by_resource_type() {
     };
     let resources = vec![resource(2, "t"), resource(4, "17"), resource(4, ""), resource(32, "g")];
     let mut configs = AlterConfigsRequest { resources, ..Default::default() };
-    assert_eq!(shown(&configs, 2), ["topicName t", "brokerId 17", "groupId g"]);
+    assert_eq!(visited(&configs, 2), ["topicName t", "brokerId 17", "groupId g"]);
     assert!(rename_message(&mut configs, 2, &mut change).unwrap());
     let names: Vec<_> = configs.resources.iter().map(|it| it.resource_name.as_str()).collect();
     assert_eq!(names, ["p.t", "1017", "", "p.g"]);
@@ -144,7 +144,7 @@ fn resource_names_are_classified_by_resource_type() {
     };
     let components = vec![component("user"), component("ip"), component("client-id")];
     let quotas = DescribeClientQuotasRequest { components, ..Default::default() };
-    assert_eq!(shown(&quotas, 1), ["principalName m", "clientHost m"]);
+    assert_eq!(visited(&quotas, 1), ["principalName m", "clientHost m"]);
 }
 
 #[test]
@@ -154,15 +154,15 @@ fn coordinator_keys_are_classified_by_key_type() {
         coordinator_keys: vec![key.into()],
         ..Default::default()
     };
-    assert_eq!(shown(&request(0, "g"), 6), ["groupId g"]);
-    assert_eq!(shown(&request(1, "t"), 6), ["transactionalId t"]);
+    assert_eq!(visited(&request(0, "g"), 6), ["groupId g"]);
+    assert_eq!(visited(&request(1, "t"), 6), ["transactionalId t"]);
     let mut share = request(2, "g:1:AAAAAAAAAAEAAAAAAAAAAg:5");
     let id = Uuid::from_u128(0x0000_0000_0000_0001_0000_0000_0000_0002);
-    assert_eq!(shown(&share, 6), ["groupId g:1".to_owned(), format!("topicId {id}")]);
+    assert_eq!(visited(&share, 6), ["groupId g:1".to_owned(), format!("topicId {id}")]);
     assert!(rename_message(&mut share, 6, &mut change).unwrap());
     assert_eq!(share.coordinator_keys[0], "p.g:1:__________7__________Q:5");
     let old = FindCoordinatorRequest { key: "g".into(), ..Default::default() };
-    assert_eq!(shown(&old, 0), ["groupId g"]);
+    assert_eq!(visited(&old, 0), ["groupId g"]);
 }
 
 #[test]
@@ -181,7 +181,7 @@ fn renames_topics_inside_a_consumer_subscription() {
         protocols: vec![protocol(metadata), protocol(other.clone())],
         ..Default::default()
     };
-    assert_eq!(shown(&request, 9), ["groupId g", "topicName t"]);
+    assert_eq!(visited(&request, 9), ["groupId g", "topicName t"]);
     assert!(rename_message(&mut request, 9, &mut change).unwrap());
     let body = request.protocols[0].metadata.slice(2..);
     assert_eq!(ConsumerProtocolSubscription::from_bytes(&body, 1).unwrap().topics, ["p.t"]);
@@ -266,7 +266,7 @@ fn custom_messages_use_the_entity_attribute() {
     };
     let id = Uuid::from_u128(1);
     assert_eq!(
-        shown(&placement, 0),
+        visited(&placement, 0),
         [format!("topicId {id}"), "nodeHost a".into(), "nodePort 65535".into()]
     );
     let mut changed = placement.clone();

@@ -307,11 +307,11 @@ proptest! {
         match Request::from_frame(&frame) {
             Ok(received) => prop_assert_eq!(received.header.request_api_key, ApiKey(api_key)),
             Err(error) => {
-                let is_answered = error.answer(&mut out);
+                let has_response = error.answer(&mut out);
                 let is_unsupported =
                     matches!(error.kind(), RequestErrorKind::UnsupportedVersion { .. });
-                prop_assert_eq!(is_answered, api_key == 18 && is_unsupported);
-                prop_assert_eq!(is_answered, out.has_remaining());
+                prop_assert_eq!(has_response, api_key == 18 && is_unsupported);
+                prop_assert_eq!(has_response, out.has_remaining());
                 prop_assert!(!error.to_string().is_empty());
             }
         }

@@ -31,7 +31,7 @@ fn request<M: Request + for<'de> Codec<'de>>(message: &M, version: i16) -> Bytes
         ..RequestHeader::default()
     };
     out.put_request(&header, message).unwrap();
-    taken(&mut out)
+    drain(&mut out)
 }
 
 fn handshake(mechanism: &'static str, version: i16) -> Bytes {
@@ -48,12 +48,12 @@ fn raw(bytes: &[u8]) -> Bytes {
     Bytes::from([&size[..], bytes].concat())
 }
 
-fn taken(out: &mut SendBuffer) -> Bytes {
+fn drain(out: &mut SendBuffer) -> Bytes {
     out.copy_to_bytes(out.remaining())
 }
 
-fn answer<R: Response + for<'de> Codec<'de>>(out: &mut SendBuffer, version: i16) -> R {
-    let frame = taken(out);
+fn take_response<R: Response + for<'de> Codec<'de>>(out: &mut SendBuffer, version: i16) -> R {
+    let frame = drain(out);
     let options = DecodeOptions::new();
     let (header, message) =
         kafka_wire::frame::decode_response::<R>(&frame, version, &options).unwrap();
@@ -89,8 +89,8 @@ fn exchange(
         Some(version) => client.start_at(version, requests, &mut up)?,
     }
     for frames in 1.. {
-        let event = server.handle_frame(&taken(&mut up), now, &mut down)?;
-        let progress = client.handle_frame(&taken(&mut down), now, requests, &mut up)?;
+        let event = server.handle_frame(&drain(&mut up), now, &mut down)?;
+        let progress = client.handle_frame(&drain(&mut down), now, requests, &mut up)?;
         assert_eq!(event == ServerEvent::Authenticated, progress == Progress::Authenticated);
         if progress == Progress::Authenticated {
             assert!(!up.has_remaining());
@@ -140,15 +140,15 @@ fn authenticates_with_sasl_authenticate_and_with_raw_tokens() {
 fn handshake_v0_exchanges_raw_tokens_without_headers() {
     let (mut server, mut out) = (Server::new(Listener), SendBuffer::new());
     server.handle_frame(&handshake("THREE", 0), 0, &mut out).unwrap();
-    let response: SaslHandshakeResponse = answer(&mut out, 0);
+    let response: SaslHandshakeResponse = take_response(&mut out, 0);
     assert_eq!(response.error_code, ErrorCode::NONE);
     assert_eq!(response.mechanisms, Listener.names());
     assert_eq!(server.handle_frame(&raw(b"a"), 0, &mut out).unwrap(), ServerEvent::Continue);
-    assert_eq!(taken(&mut out), &b"\0\0\0\x011"[..]);
+    assert_eq!(drain(&mut out), &b"\0\0\0\x011"[..]);
     server.handle_frame(&raw(b"a"), 0, &mut out).unwrap();
-    assert_eq!(taken(&mut out), &b"\0\0\0\x012"[..]);
+    assert_eq!(drain(&mut out), &b"\0\0\0\x012"[..]);
     assert_eq!(server.handle_frame(&raw(b"a"), 0, &mut out).unwrap(), ServerEvent::Authenticated);
-    assert_eq!(taken(&mut out), &b"\0\0\0\x03bye"[..]);
+    assert_eq!(drain(&mut out), &b"\0\0\0\x03bye"[..]);
 
     // An empty token is an empty frame, and a refusal only ends the connection.
     let mut server = Server::new(Listener);
@@ -157,7 +157,7 @@ fn handshake_v0_exchanges_raw_tokens_without_headers() {
     let mut again = Server::new(Listener);
     again.handle_frame(&handshake("ONE", 0), 0, &mut SendBuffer::new()).unwrap();
     assert_eq!(server.handle_frame(&raw(b"bob"), 0, &mut out).unwrap(), ServerEvent::Authenticated);
-    assert_eq!(taken(&mut out), &b"\0\0\0\0"[..]);
+    assert_eq!(drain(&mut out), &b"\0\0\0\0"[..]);
     let error = again.handle_frame(&raw(b"eve"), 0, &mut out).unwrap_err();
     assert_eq!(error.to_string(), "authentication failed: \"nobody\"");
     assert!(!out.has_remaining() && again.session().is_none());
@@ -212,7 +212,7 @@ fn unsupported_mechanism_response_lists_the_enabled_ones() {
         let (mut server, mut out) = (Server::new(Listener), SendBuffer::new());
         let error = server.handle_frame(&handshake("TWO", version), 0, &mut out).unwrap_err();
         assert_eq!(error.to_string(), "unsupported SASL mechanism \"TWO\"");
-        let response: SaslHandshakeResponse = answer(&mut out, version);
+        let response: SaslHandshakeResponse = take_response(&mut out, version);
         assert_eq!(response.error_code, ErrorCode::UNSUPPORTED_SASL_MECHANISM);
         assert_eq!(response.mechanisms, Listener.names());
     }
@@ -226,7 +226,7 @@ fn failed_authentication_response_includes_the_reason() {
         out.advance(out.remaining());
         let error = server.handle_frame(&token(b"eve", version), 0, &mut out).unwrap_err();
         assert!(matches!(error, SaslError::Rejected(_)));
-        let response: SaslAuthenticateResponse = answer(&mut out, version);
+        let response: SaslAuthenticateResponse = take_response(&mut out, version);
         assert_eq!(response.error_code, ErrorCode::SASL_AUTHENTICATION_FAILED);
         assert_eq!(response.error_message.as_deref(), Some("nobody"));
         assert!(server.session().is_none());
@@ -289,23 +289,23 @@ fn client_rejects_out_of_order_sasl_steps() {
     let call = requests.enqueue(&MetadataRequest::default(), &mut out).unwrap();
     let error = client.start(&mut requests, &mut out).unwrap_err();
     assert_eq!(error.to_string(), "requests are in flight; read their responses first");
-    let mut answered = SendBuffer::new();
+    let mut incoming = SendBuffer::new();
     let header = ResponseHeader { correlation_id: call.correlation_id(), ..Default::default() };
-    answered.put_response(&header, &MetadataResponse::default(), call.version()).unwrap();
-    let frame = requests.handle_frame(&taken(&mut answered)).unwrap();
+    incoming.put_response(&header, &MetadataResponse::default(), call.version()).unwrap();
+    let frame = requests.handle_frame(&drain(&mut incoming)).unwrap();
     assert!(call.decode(&frame).is_ok());
     client.start(&mut requests, &mut out).unwrap();
     let error = client.start(&mut requests, &mut out).unwrap_err();
     assert_eq!(error.to_string(), "a SASL exchange is already in progress");
 
     // The server supports another mechanism.
-    let refused = SaslHandshakeResponse {
+    let error_response = SaslHandshakeResponse {
         error_code: ErrorCode::UNSUPPORTED_SASL_MECHANISM,
         mechanisms: vec!["TWO".into()],
     };
     let header = ResponseHeader { correlation_id: 1, ..Default::default() };
-    answered.put_response(&header, &refused, 1).unwrap();
-    let error = client.handle_frame(&taken(&mut answered), 0, &mut requests, &mut out).unwrap_err();
+    incoming.put_response(&header, &error_response, 1).unwrap();
+    let error = client.handle_frame(&drain(&mut incoming), 0, &mut requests, &mut out).unwrap_err();
     assert_eq!(
         error.to_string(),
         "the server rejected authentication: UNSUPPORTED_SASL_MECHANISM (33)"
@@ -321,12 +321,12 @@ fn the_client_rejects_a_wrong_server_proof() {
     let (mut up, mut down) = (SendBuffer::new(), SendBuffer::new());
     client.start(&mut requests, &mut up).unwrap();
     let mut server = Server::new(Listener);
-    server.handle_frame(&taken(&mut up), 0, &mut down).unwrap();
-    client.handle_frame(&taken(&mut down), 0, &mut requests, &mut up).unwrap();
+    server.handle_frame(&drain(&mut up), 0, &mut down).unwrap();
+    client.handle_frame(&drain(&mut down), 0, &mut requests, &mut up).unwrap();
     let header = ResponseHeader { correlation_id: 1, ..Default::default() };
     let response = SaslAuthenticateResponse { auth_bytes: "9".into(), ..Default::default() };
     down.put_response(&header, &response, 2).unwrap();
-    let error = client.handle_frame(&taken(&mut down), 0, &mut requests, &mut up).unwrap_err();
+    let error = client.handle_frame(&drain(&mut down), 0, &mut requests, &mut up).unwrap_err();
     assert_eq!(error.to_string(), "authentication failed: \"not the server that was meant\"");
 }
 

@@ -43,7 +43,7 @@ async fn serve<S: AsyncRead + AsyncWrite + Unpin>(stream: S, store: Bytes) -> io
         count += 1;
         let out = &mut connection.out;
         match Request::from_frame(&frame) {
-            Ok(received) => answer(received, count, &store, out).map_err(io::Error::other)?,
+            Ok(received) => respond(received, count, &store, out).map_err(io::Error::other)?,
             Err(error) if error.answer(out) => {}
             Err(error) => return Err(io::Error::other(error)),
         }
@@ -52,7 +52,7 @@ async fn serve<S: AsyncRead + AsyncWrite + Unpin>(stream: S, store: Bytes) -> io
     Ok(count)
 }
 
-fn answer(
+fn respond(
     received: Received<Request>,
     count: i32,
     store: &Bytes,

@@ -94,11 +94,11 @@ fn recreated_topic_replaces_the_old_id_permanently() {
         name: Some("t".into()),
         ..Default::default()
     };
-    let refused = delete_topics::DeletableTopicResult {
+    let rejected = delete_topics::DeletableTopicResult {
         error_code: ErrorCode::TOPIC_AUTHORIZATION_FAILED,
         ..deleted.clone()
     };
-    observe(&mut topics, &DeleteTopicsResponse { responses: vec![refused], ..Default::default() });
+    observe(&mut topics, &DeleteTopicsResponse { responses: vec![rejected], ..Default::default() });
     assert_eq!(topics.id("t"), Some(TWO));
     observe(&mut topics, &DeleteTopicsResponse { responses: vec![deleted], ..Default::default() });
     assert_eq!(topics.id("t"), None);
@@ -215,13 +215,13 @@ fn narrow_versions_restricts_an_api_versions_response() {
     assert_eq!(narrowed, before);
 
     // A broker that does not support the version answers in version 0.
-    let refused = ApiVersionsResponse {
+    let rejected = ApiVersionsResponse {
         error_code: ErrorCode::UNSUPPORTED_VERSION,
         api_keys: vec![api(ApiKey::API_VERSIONS.0, 0, 99)],
         ..Default::default()
     };
     let mut bytes = Vec::new();
-    encode_response(&ResponseHeader::default(), &refused, 0, &mut bytes).unwrap();
+    encode_response(&ResponseHeader::default(), &rejected, 0, &mut bytes).unwrap();
     let mut frame = ResponseFrame::from_bytes(&bytes.into(), ApiKey::API_VERSIONS, 4).unwrap();
     assert!(frame.narrow_versions(ApiKey::versions).unwrap());
     let response: ApiVersionsResponse = frame.message().unwrap();

@@ -195,7 +195,7 @@ proptest! {
     #[test]
     fn splitter_reassembles_frames_from_arbitrary_chunks(
         sizes in vec(0..5000_usize, 0..8),
-        tears in vec(1..3000_usize, 1..8),
+        chunk_sizes in vec(1..3000_usize, 1..8),
     ) {
         let frame = |size: &usize| {
             let length = i32::try_from(*size).unwrap().to_be_bytes();
@@ -206,17 +206,17 @@ proptest! {
         let mut splitter = Splitter::new(DecodeOptions::new());
         let mut split = Vec::new();
         let mut rest = &stream[..];
-        for tear in tears.iter().cycle() {
-            let (read, behind) = rest.split_at((*tear).min(rest.len()));
+        for chunk_size in chunk_sizes.iter().cycle() {
+            let (read, tail) = rest.split_at((*chunk_size).min(rest.len()));
             // Alternate between pushing the bytes and reading into the splitter's room.
-            match tear % 2 {
+            match chunk_size % 2 {
                 0 => splitter.push(read),
                 _ => splitter.room().put_slice(read),
             }
             while let Some(frame) = splitter.next_frame().unwrap() {
                 split.push(frame);
             }
-            rest = behind;
+            rest = tail;
             if rest.is_empty() {
                 break;
             }
@@ -258,8 +258,8 @@ fn splitter_always_has_spare_read_capacity() {
     let mut splitter = Splitter::new(DecodeOptions::new());
     let mut frames = Vec::new();
     for _ in 0..200 {
-        let room = splitter.room();
-        assert!(room.capacity() - room.len() >= 1 << 10);
+        let buffer = splitter.room();
+        assert!(buffer.capacity() - buffer.len() >= 1 << 10);
         splitter.push(b"\0\0\0\x04\0\0\0\x07");
         assert!(splitter.is_ready());
         frames.extend(splitter.next_frame().unwrap());

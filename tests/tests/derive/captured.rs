@@ -173,9 +173,9 @@ fn captured<Own: KafkaMessageOwned, Kafkas: KafkaMessageOwned>() -> Vec<Captured
     let lines = include_str!("../../data/traffic.jsonl").lines();
     let lines = lines.map(|line| serde_json::from_str::<serde_json::Value>(line).unwrap());
     let lines = lines.filter(|line| line["api_key"] == key && line["direction"] == direction);
-    let all: Vec<_> = lines.map(decode).collect();
-    assert!(!all.is_empty());
-    all
+    let captures: Vec<_> = lines.map(decode).collect();
+    assert!(!captures.is_empty());
+    captures
 }
 
 #[test]
@@ -189,8 +189,8 @@ fn metadata_responses_round_trip() {
 
 #[test]
 fn heartbeats_decode_with_and_without_a_timeout() {
-    let all = captured::<BeatRequest, ConsumerGroupHeartbeatRequest>();
-    for Captured { own, kafkas, body, version } in &all {
+    let captures = captured::<BeatRequest, ConsumerGroupHeartbeatRequest>();
+    for Captured { own, kafkas, body, version } in &captures {
         assert_eq!(own.to_bytes(*version).unwrap(), body);
         assert_eq!(own.header, RequestHeader::default());
         assert_eq!(
@@ -198,8 +198,8 @@ fn heartbeats_decode_with_and_without_a_timeout() {
             kafkas.rebalance_timeout_ms.try_into().ok().map(Duration::from_millis)
         );
     }
-    assert!(all.iter().any(|it| it.own.timeout.is_none()));
-    assert!(all.iter().any(|it| it.own.timeout.is_some()));
+    assert!(captures.iter().any(|it| it.own.timeout.is_none()));
+    assert!(captures.iter().any(|it| it.own.timeout.is_some()));
 }
 
 #[test]

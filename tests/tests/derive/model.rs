@@ -51,9 +51,9 @@ fn assert_agrees(goal: &str, flags: &[&str]) {
     }
     source += &format!("const CHECKS: &[fn(&Case)] = &[{}];", checks.join(", "));
 
-    let refused = cases.lines().filter(|case| case.contains("refused")).count();
-    let all = cases.lines().count();
-    assert!((all / 10..all / 2).contains(&refused), "{refused} of {all} cases are refused");
+    let rejected = cases.lines().filter(|case| case.contains("refused")).count();
+    let total = cases.lines().count();
+    assert!((total / 10..total / 2).contains(&rejected), "{rejected} of {total} cases are refused");
 
     let program = build_root(&format!("model_{goal}"), Path::new("."), &source, flags);
     let input = program.with_extension("cases");

@@ -24,17 +24,17 @@ struct Partition {
 
 #[test]
 fn none_round_trips_as_its_sentinel_value() {
-    let nothing = Partition { leader: None, wait: None, epoch: None };
-    assert_eq!(Partition::default(), nothing);
-    both_ways(&nothing, 0, "ff");
-    both_ways(&nothing, 1, "ff ffffffff 00");
+    let all_none = Partition { leader: None, wait: None, epoch: None };
+    assert_eq!(Partition::default(), all_none);
+    both_ways(&all_none, 0, "ff");
+    both_ways(&all_none, 1, "ff ffffffff 00");
 
     let zeros = Partition { leader: Some(0), wait: Some(Duration::ZERO), epoch: Some(0) };
     both_ways(&zeros, 1, "00 00000000 01 00 01 00");
 
     assert!(Partition::SCHEMA.root.fields.iter().all(|it| it.default == DefaultValue::Int(-1)));
     assert_round_trip::<Partition>();
-    assert_round_trip_keeps([nothing]);
+    assert_round_trip_keeps([all_none]);
 }
 
 #[test]
@@ -74,8 +74,8 @@ fn sentinel_can_be_a_uuid_a_constant_empty_or_nan() {
 
     let bytes = written(&Values::default(), 0);
     assert_eq!(hex::encode(&bytes), ["00".repeat(18), "800000007ff8000000000000".into()].concat());
-    let nothing = Values { id: None, error: None, operations: None, member: None, quota: None };
-    assert_eq!(Values::from_slice(&bytes, 0).unwrap(), nothing);
+    let all_none = Values { id: None, error: None, operations: None, member: None, quota: None };
+    assert_eq!(Values::from_slice(&bytes, 0).unwrap(), all_none);
 }
 
 #[derive(Debug, PartialEq, KafkaMessage)]

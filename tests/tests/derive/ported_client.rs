@@ -190,12 +190,12 @@ impl<'de> Codec<'de> for Typed {
     }
 }
 
-fn assert_is_kafkas<Own: RequestOwned, Kafkas: RequestOwned>() {
-    assert_exchanges::<Own, Kafkas>();
-    assert_exchanges::<Own::Response, Kafkas::Response>();
+fn assert_api_is_compatible<Own: RequestOwned, Kafkas: RequestOwned>() {
+    assert_message_is_compatible::<Own, Kafkas>();
+    assert_message_is_compatible::<Own::Response, Kafkas::Response>();
 }
 
-fn assert_exchanges<Own: KafkaMessageOwned, Kafkas: KafkaMessageOwned>() {
+fn assert_message_is_compatible<Own: KafkaMessageOwned, Kafkas: KafkaMessageOwned>() {
     assert_matches_kafka::<Own>();
 
     let mut values = Values::new(3);
@@ -221,7 +221,7 @@ fn assert_exchanges<Own: KafkaMessageOwned, Kafkas: KafkaMessageOwned>() {
 
 #[test]
 fn custom_heartbeat_structs_are_wire_compatible_with_kafka() {
-    assert_is_kafkas::<BeatRequest, HeartbeatRequest>();
+    assert_api_is_compatible::<BeatRequest, HeartbeatRequest>();
     let bytes =
         HeartbeatResponse { throttle_time_ms: 1500, ..Default::default() }.to_bytes(4).unwrap();
     assert_eq!(Beaten::from_bytes(&bytes, 4).unwrap().throttle, Some(Duration::from_millis(1500)));
@@ -229,7 +229,7 @@ fn custom_heartbeat_structs_are_wire_compatible_with_kafka() {
 
 #[test]
 fn custom_fetch_structs_are_wire_compatible_with_kafka() {
-    assert_is_kafkas::<ReadRequest, FetchRequest>();
+    assert_api_is_compatible::<ReadRequest, FetchRequest>();
     let bytes =
         ReadRequest { wait: Duration::from_secs(2), ..Default::default() }.to_bytes(12).unwrap();
     let request = FetchRequest::from_bytes(&bytes, 12).unwrap();
@@ -242,7 +242,7 @@ fn custom_fetch_structs_are_wire_compatible_with_kafka() {
 
 #[test]
 fn custom_sync_group_structs_are_wire_compatible_with_kafka() {
-    assert_is_kafkas::<SyncRequest<Vec<u8>>, SyncGroupRequest>();
+    assert_api_is_compatible::<SyncRequest<Vec<u8>>, SyncGroupRequest>();
     assert_eq!(
         Synced::from_bytes(&SyncGroupResponse::default().to_bytes(0).unwrap(), 0).unwrap().kind,
         None

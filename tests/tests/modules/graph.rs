@@ -23,7 +23,7 @@ impl Modules {
     /// Reads the files of a crate.
     pub(crate) fn of(sources: &Path) -> Self {
         let mut modules = BTreeMap::new();
-        read_folder(sources, &[], &mut modules);
+        read_directory(sources, &[], &mut modules);
         Self(modules)
     }
 
@@ -56,7 +56,7 @@ impl Modules {
             direct.keys().map(|module| (module, reached(module, &direct))).collect();
         let together = |module: &Segments| {
             let reach = |from: &Segments, to: &Segments| {
-                reached.get(from).is_some_and(|all| all.contains(to))
+                reached.get(from).is_some_and(|reachable| reachable.contains(to))
             };
             let others = direct.keys().filter(|other| reach(module, other) && reach(other, module));
             others.map(|other| other.join("::")).collect::<Vec<_>>()
@@ -70,25 +70,25 @@ fn reached(
     module: &Segments,
     direct: &BTreeMap<Segments, BTreeSet<Segments>>,
 ) -> BTreeSet<Segments> {
-    let mut all = BTreeSet::new();
+    let mut reachable = BTreeSet::new();
     let mut next = vec![module.clone()];
     while let Some(module) = next.pop() {
         let uses = direct.get(&module).into_iter().flatten();
-        next.extend(uses.filter(|used| all.insert((*used).clone())).cloned());
+        next.extend(uses.filter(|used| reachable.insert((*used).clone())).cloned());
     }
-    all
+    reachable
 }
 
-fn read_folder(folder: &Path, around: &[String], modules: &mut BTreeMap<Segments, Paths>) {
-    for entry in std::fs::read_dir(folder).expect("a folder") {
+fn read_directory(directory: &Path, parent: &[String], modules: &mut BTreeMap<Segments, Paths>) {
+    for entry in std::fs::read_dir(directory).expect("a folder") {
         let path = entry.expect("an entry").path();
         let stem = path.file_stem().and_then(|stem| stem.to_str()).expect("a name").to_owned();
         let module = match stem.as_str() {
-            "lib" | "mod" => around.to_vec(),
-            _ => around.iter().cloned().chain([stem]).collect(),
+            "lib" | "mod" => parent.to_vec(),
+            _ => parent.iter().cloned().chain([stem]).collect(),
         };
         if path.is_dir() {
-            read_folder(&path, &module, modules);
+            read_directory(&path, &module, modules);
         } else if path.extension().is_some_and(|extension| extension == "rs") {
             let text = std::fs::read_to_string(path).expect("a file");
             let mut paths = Paths::default();
@@ -121,8 +121,8 @@ fn read_tokens(tokens: TokenStream, module: &[String], paths: &mut Paths) {
                 }
             }
             TokenTree::Ident(_) if matches!(&*word, "crate" | "super") && before != ":" => {
-                let all = tree_of(rest).into_iter();
-                paths.used.extend(all.filter_map(|path| from_root(&path, module)));
+                let use_paths = tree_of(rest).into_iter();
+                paths.used.extend(use_paths.filter_map(|path| from_root(&path, module)));
             }
             _ => {}
         }

@@ -11,7 +11,7 @@ use serde_json::Value;
 use graph::Modules;
 
 /// The crate and the modules of each cycle that has a reason.
-const WITH_A_REASON: &[(&str, &str)] = &[
+const ALLOWED_CYCLES: &[(&str, &str)] = &[
     // `KafkaMessage` calls the functions for whole messages, which take any `KafkaMessage`.
     ("kafka-wire", "codec::entry message"),
     // An error of decoding can contain an error of a record batch, which converts into one of decoding.
@@ -36,7 +36,7 @@ fn libraries_have_only_allowlisted_module_cycles() {
 #[test]
 fn allowlisted_module_cycles_still_exist() {
     let libraries = libraries();
-    for (library, modules) in WITH_A_REASON {
+    for (library, modules) in ALLOWED_CYCLES {
         let (_, sources) = libraries.iter().find(|(name, _)| name == library).expect("a library");
         let cycles = Modules::of(sources).cycles();
         assert!(cycles.iter().any(|cycle| cycle.join(" ") == *modules), "{modules}: {cycles:?}");
@@ -44,7 +44,7 @@ fn allowlisted_module_cycles_still_exist() {
 }
 
 fn is_listed(library: &str, cycle: &[String]) -> bool {
-    WITH_A_REASON.iter().any(|(name, modules)| {
+    ALLOWED_CYCLES.iter().any(|(name, modules)| {
         let has = |module: &String| modules.split_whitespace().any(|listed| listed == module);
         *name == library && cycle.iter().all(has)
     })

@@ -10,8 +10,8 @@ fn batch(base_offset: i64, timestamp: i64) -> ValidatedBatch {
     builder.append(timestamp - 1, None, Some(b"first"), &[]).unwrap();
     builder.append(timestamp, None, Some(b"second"), &[]).unwrap();
     let records = builder.build().unwrap().into();
-    let valid = ValidationOptions::new().validate(&records, 9, 0, &mut Decompressor::default());
-    let mut batch = valid.unwrap();
+    let validated = ValidationOptions::new().validate(&records, 9, 0, &mut Decompressor::default());
+    let mut batch = validated.unwrap();
     batch.set_base_offset(base_offset);
     batch
 }

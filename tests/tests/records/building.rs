@@ -20,16 +20,16 @@ fn build(
 }
 
 #[track_caller]
-fn is_kafkas(built: Built, expected: &str) {
+fn assert_batch_bytes(built: Built, expected: &str) {
     assert_eq!(hex::encode(built.expect("a batch")), expected);
 }
 
-const ONE: BatchOptions = BatchOptions::new();
+const DEFAULTS: BatchOptions = BatchOptions::new();
 
 #[test]
 fn null_key_and_value_encode_like_kafka() {
-    is_kafkas(
-        build(ONE, |batch| batch.append(0, None, None, &[])),
+    assert_batch_bytes(
+        build(DEFAULTS, |batch| batch.append(0, None, None, &[])),
         "000000000000000000000038ffffffff0234bb927300000000000000000000000000000000000000000000\
          ffffffffffffffffffffffffffff000000010c000000010100",
     );
@@ -37,12 +37,12 @@ fn null_key_and_value_encode_like_kafka() {
 
 #[test]
 fn writes_headers_and_decreasing_timestamps() {
-    let built = build(ONE, |batch| {
+    let built = build(DEFAULTS, |batch| {
         let headers = [RecordHeader::new("h", Some(&[1])), RecordHeader::new("", None)];
         batch.append(1000, Some(b"a"), Some(b"bc"), &headers)?;
         batch.append(999, Some(b""), None, &[])
     });
-    is_kafkas(
+    assert_batch_bytes(
         built,
         "000000000000000000000048ffffffff02ca94e68f00000000000100000000000003e800000000000003e8\
          ffffffffffffffffffffffffffff000000021e0000000261046263040268020100010c000102000100",
@@ -51,8 +51,8 @@ fn writes_headers_and_decreasing_timestamps() {
 
 #[test]
 fn log_append_time_replaces_timestamps() {
-    let options = ONE.with_base_offset(7).with_partition_leader_epoch(2);
-    is_kafkas(
+    let options = DEFAULTS.with_base_offset(7).with_partition_leader_epoch(2);
+    assert_batch_bytes(
         build(options.with_log_append_time(1_700_000_000_123), |batch| {
             batch.append(5, Some(b"a"), Some(b"b"), &[])
         }),
@@ -63,8 +63,10 @@ fn log_append_time_replaces_timestamps() {
 
 #[test]
 fn delete_horizon_encodes_like_kafka() {
-    is_kafkas(
-        build(ONE.with_delete_horizon(9999), |batch| batch.append(1000, Some(b"a"), None, &[])),
+    assert_batch_bytes(
+        build(DEFAULTS.with_delete_horizon(9999), |batch| {
+            batch.append(1000, Some(b"a"), None, &[])
+        }),
         "00000000000000000000003bffffffff0297668257004000000000000000000000270f00000000000003e8\
          ffffffffffffffffffffffffffff000000011200cd8c010002610100",
     );
@@ -72,7 +74,7 @@ fn delete_horizon_encodes_like_kafka() {
 
 #[test]
 fn transaction_markers_encode_like_kafka() {
-    let options = ONE
+    let options = DEFAULTS
         .with_base_offset(50)
         .with_partition_leader_epoch(3)
         .with_producer(1234, 2, -1)
@@ -81,12 +83,12 @@ fn transaction_markers_encode_like_kafka() {
     let marker = |kind| {
         build(options, |batch| batch.append_control(1_700_000_000_000, kind, &[0, 0, 0, 0, 0, 9]))
     };
-    is_kafkas(
+    assert_batch_bytes(
         marker(ControlRecordType::COMMIT),
         "0000000000000032000000420000000302f58e29250030000000000000018bcfe568000000018bcfe56800\
          00000000000004d20002ffffffff000000012000000008000000010c00000000000900",
     );
-    is_kafkas(
+    assert_batch_bytes(
         marker(ControlRecordType::ABORT),
         "000000000000003200000042000000030201b0ff6d0030000000000000018bcfe568000000018bcfe56800\
          00000000000004d20002ffffffff000000012000000008000000000c00000000000900",
@@ -95,8 +97,8 @@ fn transaction_markers_encode_like_kafka() {
 
 #[test]
 fn writes_transactional_records() {
-    is_kafkas(
-        build(ONE.with_producer(77, 3, 5).with_transactional(true), |batch| {
+    assert_batch_bytes(
+        build(DEFAULTS.with_producer(77, 3, 5).with_transactional(true), |batch| {
             batch.append(0, Some(b"a"), Some(b"b"), &[])
         }),
         "00000000000000000000003affffffff0270b126b300100000000000000000000000000000000000000000\
@@ -110,12 +112,12 @@ fn magic_0_and_1_messages_encode_like_kafka() {
         batch.append(1000, Some(b"a"), Some(b"bc"), &[])?;
         batch.append(1001, None, Some(b""), &[])
     };
-    is_kafkas(
-        build(ONE.with_magic(0), |batch| batch.append(-1, Some(b"a"), Some(b"bc"), &[])),
+    assert_batch_bytes(
+        build(DEFAULTS.with_magic(0), |batch| batch.append(-1, Some(b"a"), Some(b"bc"), &[])),
         "0000000000000000000000116eebece400000000000161000000026263",
     );
-    is_kafkas(
-        build(ONE.with_magic(1), two),
+    assert_batch_bytes(
+        build(DEFAULTS.with_magic(1), two),
         "0000000000000000000000194c12f5ab010000000000000003e800000001610000000262630000000000000001\
          000000166f36d589010000000000000003e9ffffffff00000000",
     );
@@ -123,7 +125,7 @@ fn magic_0_and_1_messages_encode_like_kafka() {
 
 #[test]
 fn batches_without_records_keep_their_header() {
-    let options = ONE
+    let options = DEFAULTS
         .with_base_offset(100)
         .with_partition_leader_epoch(3)
         .with_producer(5, 1, 10)
@@ -133,14 +135,14 @@ fn batches_without_records_keep_their_header() {
         "000000000000006400000031000000030293279699001000000004ffffffffffffffff0000018bcfe56800\
          000000000000000500010000000a00000000"
     );
-    assert_eq!(ONE.empty_batch(0, -1).expect("a batch"), EMPTY_BATCH);
+    assert_eq!(DEFAULTS.empty_batch(0, -1).expect("a batch"), EMPTY_BATCH);
     let nothing = RecordBatchBuilder::default().build().expect("nothing");
     assert!(nothing.is_empty());
 }
 
 /// Every codec with representative levels, in every format that supports it.
 fn all_options() -> Vec<BatchOptions> {
-    let mut all = vec![ONE, ONE.with_magic(0), ONE.with_magic(1)];
+    let mut combinations = vec![DEFAULTS, DEFAULTS.with_magic(0), DEFAULTS.with_magic(1)];
     for (compression, levels) in [
         (Compression::GZIP, &[1, 6, 9][..]),
         (Compression::SNAPPY, &[0]),
@@ -148,15 +150,15 @@ fn all_options() -> Vec<BatchOptions> {
         (Compression::ZSTD, &[-7, 3, 19]),
     ] {
         for &level in levels {
-            let options = ONE.with_compression(compression).with_level(level);
-            all.push(options);
+            let options = DEFAULTS.with_compression(compression).with_level(level);
+            combinations.push(options);
             if compression != Compression::ZSTD {
-                all.extend([options.with_magic(0), options.with_magic(1)]);
+                combinations.extend([options.with_magic(0), options.with_magic(1)]);
             }
         }
-        all.push(ONE.with_compression(compression));
+        combinations.push(DEFAULTS.with_compression(compression));
     }
-    all
+    combinations
 }
 
 /// Records with gaps between their offsets, more than one block of each codec.
@@ -204,7 +206,7 @@ fn every_codec_level_and_magic_round_trips() {
 #[test]
 fn the_batch_is_appended_to_the_buffer() {
     for compression in [Compression::NONE, Compression::ZSTD] {
-        let options = ONE.with_compression(compression);
+        let options = DEFAULTS.with_compression(compression);
         let before = Vec::from(*b"before");
         let mut builder = RecordBatchBuilder::with_buffer(options, before).expect("options");
         builder.append(0, None, Some(b"value"), &[]).expect("a record");
@@ -226,7 +228,7 @@ fn the_batch_is_appended_to_the_buffer() {
 fn has_room_for_matches_kafkas_producer() {
     // The header has 61 bytes and the records 7 and 9: the first record is the smallest possible,
     // and the second has one more byte in key and value.
-    let mut builder = RecordBatchBuilder::new(ONE.with_max_size(77)).expect("options");
+    let mut builder = RecordBatchBuilder::new(DEFAULTS.with_max_size(77)).expect("options");
     assert!(builder.has_room_for(0, None, Some(&[0; 100]), &[]), "the first one always does");
     builder.append(0, None, None, &[]).expect("a record");
     assert_eq!(builder.estimated_size(), 68);
@@ -238,7 +240,7 @@ fn has_room_for_matches_kafkas_producer() {
 
     // Compressed records count with their expected size plus 5 percent, while a new record counts
     // whole: 61 + 1000 * 0.5 * 1.05 = 586.
-    let options = ONE.with_compression(Compression::GZIP).with_compression_ratio(0.5);
+    let options = DEFAULTS.with_compression(Compression::GZIP).with_compression_ratio(0.5);
     let mut builder = RecordBatchBuilder::new(options.with_max_size(600)).expect("options");
     builder.append(0, None, Some(&[0; 991]), &[]).expect("a record");
     assert_eq!((builder.uncompressed_size(), builder.estimated_size()), (61 + 1000, 586));
@@ -248,7 +250,7 @@ fn has_room_for_matches_kafkas_producer() {
 
 #[test]
 fn a_broker_sets_offset_epoch_and_time_in_place() {
-    let mut bytes = build(ONE, |batch| {
+    let mut bytes = build(DEFAULTS, |batch| {
         batch.append(1000, None, Some(b"a"), &[])?;
         batch.append(1001, None, Some(b"b"), &[])
     })
@@ -299,25 +301,31 @@ fn rejects_invalid_options_and_records_without_side_effects() {
     fn fails(options: BatchOptions, text: &str) {
         assert_eq!(RecordBatchBuilder::new(options).expect_err(text).to_string(), text);
     }
-    fails(ONE.with_transactional(true), "a transactional batch needs a producer id");
+    fails(DEFAULTS.with_transactional(true), "a transactional batch needs a producer id");
     fails(
-        ONE.with_producer(1, -1, 0),
+        DEFAULTS.with_producer(1, -1, 0),
         "a producer id needs a producer epoch of at least 0, found -1",
     );
     fails(
-        ONE.with_producer(1, 0, -1),
+        DEFAULTS.with_producer(1, 0, -1),
         "a producer id needs a base sequence of at least 0, found -1",
     );
-    fails(ONE.with_magic(3), "unknown magic 3; known: 0, 1, 2");
-    fails(ONE.with_magic(1).with_producer(1, 0, 0), "batches of magic 1 do not have a producer id");
-    fails(ONE.with_magic(0).with_log_append_time(0), "batches of magic 0 do not have timestamps");
-    let zstd = ONE.with_compression(Compression::ZSTD);
+    fails(DEFAULTS.with_magic(3), "unknown magic 3; known: 0, 1, 2");
+    fails(
+        DEFAULTS.with_magic(1).with_producer(1, 0, 0),
+        "batches of magic 1 do not have a producer id",
+    );
+    fails(
+        DEFAULTS.with_magic(0).with_log_append_time(0),
+        "batches of magic 0 do not have timestamps",
+    );
+    let zstd = DEFAULTS.with_compression(Compression::ZSTD);
     fails(zstd.with_magic(1), "batches of magic 1 do not have zstd");
     fails(zstd.with_level(23), "level 23 is outside the range for zstd, -131072 to 22");
-    fails(ONE.with_compression(Compression(5)), "unknown codec Compression(5)");
+    fails(DEFAULTS.with_compression(Compression(5)), "unknown codec Compression(5)");
 
     let at = |offset, timestamp| Record { offset, timestamp, ..Record::default() };
-    let mut builder = RecordBatchBuilder::new(ONE.with_base_offset(5)).expect("options");
+    let mut builder = RecordBatchBuilder::new(DEFAULTS.with_base_offset(5)).expect("options");
     builder.append_record(&at(7, 0)).expect("a record");
     for (record, text) in [
         (at(7, 0), "records[1]: offset 7 is not greater than the previous one, 7"),
@@ -335,12 +343,12 @@ fn rejects_invalid_options_and_records_without_side_effects() {
     let batch = RecordBatch::from_slice(&bytes).expect("a batch");
     assert_eq!((batch.last_offset(), batch.records_count()), (7, Some(1)));
 
-    let mut builder = RecordBatchBuilder::new(ONE.with_control(true)).expect("options");
+    let mut builder = RecordBatchBuilder::new(DEFAULTS.with_control(true)).expect("options");
     assert_eq!(
         builder.append(0, None, None, &[]).expect_err("no control record").to_string(),
         "records[0]: cannot append a data record to a control batch"
     );
-    let mut builder = RecordBatchBuilder::new(ONE.with_magic(1)).expect("options");
+    let mut builder = RecordBatchBuilder::new(DEFAULTS.with_magic(1)).expect("options");
     let headers = [RecordHeader::new("h", None)];
     assert_eq!(
         builder.append(0, None, None, &headers).expect_err("headers").to_string(),

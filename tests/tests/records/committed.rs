@@ -17,9 +17,9 @@ fn read_committed_returns_the_same_offsets_as_kafkas_consumer() {
         let bytes = hex::decode(line["hex"].as_str().expect("hex")).expect("hex");
         let offsets = committed_offsets(&bytes, &line["aborted"]).expect("batches");
         assert_eq!(Value::from(offsets.clone()), line["offsets"], "{line}");
-        let all = committed_offsets(&bytes, &Value::Null).expect("batches");
+        let unfiltered = committed_offsets(&bytes, &Value::Null).expect("batches");
         with_aborted += usize::from(line["aborted"] != Value::Array(vec![]));
-        dropped += usize::from(offsets.len() < all.len());
+        dropped += usize::from(offsets.len() < unfiltered.len());
     }
     assert!(with_aborted > 100 && dropped > 80, "{with_aborted} {dropped}");
 }

@@ -24,7 +24,7 @@ fn error(bytes: &[u8]) -> DecodeError {
 }
 
 #[track_caller]
-fn says(bytes: &[u8], text: &str) {
+fn assert_error(bytes: &[u8], text: &str) {
     assert_eq!(error(bytes).to_string(), text);
 }
 
@@ -32,7 +32,7 @@ fn says(bytes: &[u8], text: &str) {
 #[track_caller]
 fn records(count: i32, records: &[u8], text: &str) {
     let bytes = [&EMPTY_BATCH[..], &batch(Compression::NONE, count, records)].concat();
-    says(&bytes, text);
+    assert_error(&bytes, text);
 }
 
 #[test]
@@ -42,22 +42,25 @@ fn reports_malformed_batches() {
         bytes[at] = byte;
         bytes
     };
-    says(
+    assert_error(
         &changed(11, 13),
         "batches[0].batch_length: batch length 13 is below the minimum of 14 (offset 8)",
     );
-    says(
+    assert_error(
         &changed(11, 48),
         "batches[0].batch_length: batch length 48 is below the minimum of 49 (offset 8)",
     );
-    says(
+    assert_error(
         &changed(8, 0x80),
         "batches[0].batch_length: batch length -2147483599 is below the minimum of 14 (offset 8)",
     );
-    says(&changed(16, 3), "batches[0].magic: unknown magic 3; known: 0, 1, 2 (offset 16)");
-    says(&EMPTY_BATCH[..11], "batches[0]: needed 12 bytes, 11 remain (offset 0)");
-    says(&EMPTY_BATCH[..60], "batches[0].batch_length: needed 49 bytes, 48 remain (offset 8)");
-    says(
+    assert_error(&changed(16, 3), "batches[0].magic: unknown magic 3; known: 0, 1, 2 (offset 16)");
+    assert_error(&EMPTY_BATCH[..11], "batches[0]: needed 12 bytes, 11 remain (offset 0)");
+    assert_error(
+        &EMPTY_BATCH[..60],
+        "batches[0].batch_length: needed 49 bytes, 48 remain (offset 8)",
+    );
+    assert_error(
         &[&EMPTY_BATCH[..], &[0; 70]].concat(),
         "batches[1].batch_length: batch length 0 is below the minimum of 14 (offset 69)",
     );
@@ -83,7 +86,7 @@ fn reports_a_wrong_checksum() {
 
 #[test]
 fn malformed_record_errors_name_the_field_and_offset() {
-    let of = |text| move |bytes: &[u8]| records(1, bytes, text);
+    let fails_with = |text| move |bytes: &[u8]| records(1, bytes, text);
     records(-1, &[], "batches[1].records_count: negative record count -1 (offset 118)");
     records(
         2,
@@ -96,37 +99,41 @@ fn malformed_record_errors_name_the_field_and_offset() {
         &[12, 0, 0, 0, 1, 1, 0, 9],
         "batches[1].records_count: 1 trailing byte (offset 129)",
     );
-    of("batches[1].records[0].length: negative record length -1 (offset 122)")(&[
+    fails_with("batches[1].records[0].length: negative record length -1 (offset 122)")(&[
         1, 0, 0, 0, 1, 1, 0,
     ]);
-    of("batches[1].records[0].length: needed 8 bytes, 6 remain (offset 122)")(&[
+    fails_with("batches[1].records[0].length: needed 8 bytes, 6 remain (offset 122)")(&[
         16, 0, 0, 0, 1, 1, 0,
     ]);
-    of("batches[1].records[0].length: 1 trailing byte (offset 129)")(&[14, 0, 0, 0, 1, 1, 0, 0]);
-    of("batches[1].records[0].attributes: needed 1 byte, 0 remain (offset 123)")(&[
+    fails_with("batches[1].records[0].length: 1 trailing byte (offset 129)")(&[
+        14, 0, 0, 0, 1, 1, 0, 0,
+    ]);
+    fails_with("batches[1].records[0].attributes: needed 1 byte, 0 remain (offset 123)")(&[
         0, 0, 0, 0, 1, 1, 0,
     ]);
-    of("batches[1].records[0].timestamp_delta: needed 1 byte, 0 remain (offset 124)")(&[
+    fails_with("batches[1].records[0].timestamp_delta: needed 1 byte, 0 remain (offset 124)")(&[
         4, 0, 0x80, 0, 0, 1, 1, 0,
     ]);
-    of("batches[1].records[0].offset_delta: varint is too long or too large (offset 125)")(&[
-        22, 0, 0, 0xff, 0xff, 0xff, 0xff, 0x1f, 1, 1, 0, 0,
-    ]);
-    of("batches[1].records[0].key: negative length -2; only -1 (null) is allowed (offset 126)")(&[
-        12, 0, 0, 0, 3, 1, 0,
-    ]);
-    of("batches[1].records[0].value: needed 5 bytes, 1 remain (offset 127)")(&[
+    fails_with("batches[1].records[0].offset_delta: varint is too long or too large (offset 125)")(
+        &[22, 0, 0, 0xff, 0xff, 0xff, 0xff, 0x1f, 1, 1, 0, 0],
+    );
+    fails_with(
+        "batches[1].records[0].key: negative length -2; only -1 (null) is allowed (offset 126)",
+    )(&[12, 0, 0, 0, 3, 1, 0]);
+    fails_with("batches[1].records[0].value: needed 5 bytes, 1 remain (offset 127)")(&[
         12, 0, 0, 0, 1, 10, 0,
     ]);
-    of("batches[1].records[0].headers_count: negative record count -1 (offset 128)")(&[
+    fails_with("batches[1].records[0].headers_count: negative record count -1 (offset 128)")(&[
         12, 0, 0, 0, 1, 1, 1,
     ]);
-    of("batches[1].records[0].headers_count: 3 elements of at least 2 bytes cannot fit in the 5 \
-        bytes that remain (offset 128)")(&[22, 0, 0, 0, 1, 1, 6, 0, 0, 0, 0, 0]);
-    of("batches[1].records[0].headers[1].key: null is not allowed here (offset 131)")(&[
+    fails_with(
+        "batches[1].records[0].headers_count: 3 elements of at least 2 bytes cannot fit in the 5 \
+        bytes that remain (offset 128)",
+    )(&[22, 0, 0, 0, 1, 1, 6, 0, 0, 0, 0, 0]);
+    fails_with("batches[1].records[0].headers[1].key: null is not allowed here (offset 131)")(&[
         20, 0, 0, 0, 1, 1, 4, 0, 1, 1, 1,
     ]);
-    of("batches[1].records[0].headers[0].value: needed 9 bytes, 1 remain (offset 130)")(&[
+    fails_with("batches[1].records[0].headers[0].value: needed 9 bytes, 1 remain (offset 130)")(&[
         18, 0, 0, 0, 1, 1, 2, 0, 18, 0,
     ]);
     // A record extends into the next one.
@@ -146,13 +153,13 @@ fn malformed_record_errors_name_the_field_and_offset() {
 fn reports_offsets_and_timestamps_out_of_range() {
     let mut bytes = batch(Compression::NONE, 1, &[12, 0, 0, 2, 1, 1, 0]);
     bytes[0..8].copy_from_slice(&i64::MAX.to_be_bytes());
-    says(
+    assert_error(
         &bytes,
         "batches[0].records[0]: offset 9223372036854775807 plus 1 does not fit in an int64 (offset 61)",
     );
     let mut bytes = batch(Compression::NONE, 1, &[12, 0, 1, 0, 1, 1, 0]);
     bytes[27..35].copy_from_slice(&i64::MIN.to_be_bytes());
-    says(
+    assert_error(
         &bytes,
         "batches[0].records[0]: timestamp -9223372036854775808 plus -1 does not fit in an int64 (offset 61)",
     );
@@ -180,7 +187,7 @@ fn error_offsets_are_relative_to_the_decompressed_data() {
     // A single stored block.
     let size = u8::try_from(plain.len() * 8 + 1).expect("small");
     let stored = [&zstd.concat()[..], &[size, 0, 0], &plain].concat();
-    says(
+    assert_error(
         &batch(Compression::ZSTD, 1, &stored),
         "batches[0].decompressed.records[0].headers[2].key: needed 1 byte, 0 remain (offset 13)",
     );
@@ -192,7 +199,7 @@ fn error_offsets_are_relative_to_the_decompressed_data() {
 
 #[test]
 fn reports_unknown_codecs() {
-    says(
+    assert_error(
         &batch(Compression(6), 1, &[0; 7]),
         "batches[0].attributes: codec Compression(6) is not valid for magic 2 (offset 21)",
     );
@@ -201,9 +208,9 @@ fn reports_unknown_codecs() {
     builder.append(0, None, None, &[]).expect("a record");
     let mut bytes = builder.build().expect("a batch");
     bytes[17] = 4;
-    says(&bytes, "batches[0].attributes: codec zstd is not valid for magic 1 (offset 17)");
+    assert_error(&bytes, "batches[0].attributes: codec zstd is not valid for magic 1 (offset 17)");
     let zeros = compressed(Compression::LZ4, 0, &vec![0; 65 << 20]);
-    says(
+    assert_error(
         &batch(Compression::LZ4, 1, &zeros),
         "batches[0].records: decompressed records exceed the limit of 67108864 bytes \
          (RecordsOptions::batch_limit) (offset 61)",
@@ -254,26 +261,29 @@ fn reports_malformed_magic_1_wrapper_messages() {
         let read = records.iter().next().expect("a message").expect("it is whole");
         assert_eq!((read.offset, read.value), (base + 3, Some(&b"value"[..])));
     }
-    says(
+    assert_error(
         &wrapper(1, 2, &inner),
         "batches[0].offset: offset 2 of a compressed message is below the relative offset of its last message, 3 \
          (offset 0)",
     );
-    says(
+    assert_error(
         &with(16, 2),
         "batches[0].decompressed.records[0].magic: invalid magic 2 inside a compressed \
          message; only 0 and 1 are allowed (offset 16)",
     );
-    says(
+    assert_error(
         &with(17, 1),
         "batches[0].decompressed.records[0].attributes: nested compression is not allowed (offset 17)",
     );
-    says(
+    assert_error(
         &with(11, 13),
         "batches[0].decompressed.size: batch length 13 is below the minimum of 14 (offset 8)",
     );
-    says(&with(33, 4), "batches[0].decompressed.records[0].length: 1 trailing byte (offset 38)");
-    says(
+    assert_error(
+        &with(33, 4),
+        "batches[0].decompressed.records[0].length: 1 trailing byte (offset 38)",
+    );
+    assert_error(
         &with(11, 99),
         "batches[0].decompressed: compressed wrapper has no inner messages (offset 0)",
     );
@@ -282,7 +292,7 @@ fn reports_malformed_magic_1_wrapper_messages() {
     null[11] -= 5;
     null[17] = 2;
     null[30..34].copy_from_slice(&(-1i32).to_be_bytes());
-    says(&null, "batches[0].value: null is not allowed here (offset 30)");
+    assert_error(&null, "batches[0].value: null is not allowed here (offset 30)");
 
     // A last message that is cut short is skipped, as in Kafka.
     let two = [&inner[..], &inner[..20]].concat();

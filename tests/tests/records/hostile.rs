@@ -13,7 +13,7 @@ use crate::counting::usage;
 use crate::seeded::Random;
 
 /// Batches that Kafka wrote, in every format and with every codec.
-fn kafkas() -> Vec<Vec<u8>> {
+fn kafka_batches() -> Vec<Vec<u8>> {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/data/batches.jsonl");
     let text = fs::read_to_string(path).expect("the data is in the repository");
     let bytes = |line: &str| {
@@ -39,7 +39,7 @@ fn read(bytes: &[u8], decompressor: &mut Decompressor) -> Result<usize, DecodeEr
 
 #[test]
 fn rejects_every_truncation() {
-    for bytes in kafkas() {
+    for bytes in kafka_batches() {
         let whole = Batches::new(&bytes).whole().map(|batch| batch.expect("Kafka wrote it"));
         let ends: Vec<usize> = whole
             .scan(0, |end, batch| {
@@ -53,7 +53,7 @@ fn rejects_every_truncation() {
             let complete: Vec<_> =
                 batches.by_ref().map(|batch| batch.expect("a whole batch")).collect();
             let complete = complete.len();
-            assert_eq!(complete, ends.iter().filter(|of| **of <= end).count());
+            assert_eq!(complete, ends.iter().filter(|batch_end| **batch_end <= end).count());
             let start = if complete == 0 { 0 } else { ends[complete - 1] };
             match batches.partial() {
                 None => assert_eq!(start, end),
@@ -75,8 +75,8 @@ fn rejects_every_truncation() {
 fn bit_flips_fail_the_crc_and_never_panic() {
     const LIMIT: usize = 1 << 20;
     let options = RecordsOptions::default().with_batch_limit(LIMIT);
-    let (mut read_well, mut refused) = (0, 0);
-    for bytes in kafkas() {
+    let (mut accepted, mut rejected) = (0, 0);
+    for bytes in kafka_batches() {
         let mut changed = bytes.clone();
         for at in 0..bytes.len() {
             // Flip one bit, a different one in each byte.
@@ -85,8 +85,8 @@ fn bit_flips_fail_the_crc_and_never_panic() {
             let (result, usage) = usage(|| read(&changed, &mut decompressor));
             assert!(usage.peak < 3 * LIMIT, "{usage:?}");
             match result {
-                Ok(_) => read_well += 1,
-                Err(_) => refused += 1,
+                Ok(_) => accepted += 1,
+                Err(_) => rejected += 1,
             }
             if let Ok(batch) = RecordBatch::from_slice(&changed)
                 && batch.magic() == 2
@@ -98,7 +98,7 @@ fn bit_flips_fail_the_crc_and_never_panic() {
             changed[at] = bytes[at];
         }
     }
-    assert!(read_well > 1000 && refused > 1000, "{read_well} {refused}");
+    assert!(accepted > 1000 && rejected > 1000, "{accepted} {rejected}");
 }
 
 /// Random records, in a batch with a plausible count.
@@ -110,8 +110,9 @@ fn random_bytes_never_panic() {
     for round in 0..20_000 {
         let length = usize::try_from(next() % 80).expect("small");
         // Mostly small numbers, which are more often valid.
-        let byte =
-            |of: u64| if of.is_multiple_of(3) { (of >> 8) as u8 } else { (of >> 8) as u8 % 12 };
+        let byte = |bits: u64| {
+            if bits.is_multiple_of(3) { (bits >> 8) as u8 } else { (bits >> 8) as u8 % 12 }
+        };
         let records: Vec<u8> = (0..length).map(|_| byte(next())).collect();
         let compression = Compression(if round % 2 == 0 { 0 } else { (next() % 5) as u8 });
         let count = i32::try_from(next() % 4).expect("small");

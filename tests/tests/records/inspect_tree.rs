@@ -24,7 +24,7 @@ fn message(records: &[u8], version: i16) -> Vec<u8> {
 fn rows(bytes: &[u8], version: i16) -> Vec<String> {
     let tree = Tree::body(Log::SCHEMA, bytes, version, &DecodeOptions::default());
     assert_eq!(tree.error(), None);
-    covers_all(&tree);
+    assert_leaves_cover_bytes(&tree);
     let row = |node: &Node<'_>| {
         let note = node.note().map_or_else(String::new, |note| format!("  ({note})"));
         let indent = "  ".repeat(node.depth() - 1);
@@ -34,7 +34,7 @@ fn rows(bytes: &[u8], version: i16) -> Vec<String> {
 }
 
 /// Checks that the leaves cover all bytes in order.
-fn covers_all(tree: &Tree<'_>) {
+fn assert_leaves_cover_bytes(tree: &Tree<'_>) {
     let mut end = 0;
     for leaf in tree.leaves() {
         assert_eq!(leaf.offset(), end, "{leaf}");
@@ -45,7 +45,7 @@ fn covers_all(tree: &Tree<'_>) {
 }
 
 #[track_caller]
-fn are(rows: &[String], expected: &str) {
+fn assert_rows(rows: &[String], expected: &str) {
     assert_eq!(rows.join("\n"), expected.trim_start_matches('\n').trim_end());
 }
 
@@ -53,7 +53,7 @@ fn are(rows: &[String], expected: &str) {
 fn shows_the_header_fields_of_an_empty_batch() {
     let bytes = sample(Log::SCHEMA, 1).expect("a sample");
     assert_eq!(bytes, message(&EMPTY_BATCH, 1));
-    are(
+    assert_rows(
         &rows(&bytes, 1),
         "
 Records: records = 61 bytes 000000000000000000000031ffffffff… (compact, len+1=62) [0, 62]  (nullable)
@@ -90,7 +90,7 @@ fn two() -> Vec<u8> {
 #[test]
 fn shows_record_keys_values_and_headers() {
     let rows = rows(&message(&two(), 0), 0);
-    are(
+    assert_rows(
         &rows[15..],
         r#"
     RecordsCount: int32 = 2 [61, 4]
@@ -133,7 +133,7 @@ fn shows_malformed_records_as_unread_bytes_with_a_reason() {
         row.starts_with(&format!("    Crc: uint32 = {crc} [21, 4]  (wrong checksum; computed ")),
         "{row}"
     );
-    are(
+    assert_rows(
         &broken[14..],
         "
     RecordsCount: int32 = 2 [61, 4]
@@ -160,7 +160,7 @@ fn shows_the_fields_of_a_magic_1_message() {
     let options = BatchOptions::new().with_magic(1).with_base_offset(5);
     let mut builder = RecordBatchBuilder::new(options).expect("options");
     builder.append(1000, Some(b"k"), None, &[]).expect("a record");
-    are(
+    assert_rows(
         &rows(&message(&builder.build().expect("a batch"), 0), 0)[2..],
         "
   RecordBatch[0]: struct [4, 35]
@@ -189,7 +189,7 @@ fn tree_covers_all_bytes_of_a_corrupt_batch() {
             let bytes = message(&records, 1);
             let tree = Tree::body(Log::SCHEMA, &bytes, 1, &DecodeOptions::default());
             assert_eq!(tree.error(), None);
-            covers_all(&tree);
+            assert_leaves_cover_bytes(&tree);
             if at % 50 == 0 {
                 let value = tree.to_value().expect("a value");
                 assert_eq!(
@@ -211,7 +211,7 @@ fn shows_records_over_the_memory_limit_as_one_node() {
     let options = DecodeOptions::default().with_memory_limit(1 << 20);
     let tree = Tree::body(Log::SCHEMA, &bytes, 1, &options);
     assert_eq!(tree.error(), None);
-    covers_all(&tree);
+    assert_leaves_cover_bytes(&tree);
     let last = tree.nodes().iter().rev().nth(1).expect("a row");
     assert!(matches!(last.content(), Content::Bytes(rest) if rest.len() > 600_000), "{last}");
     let note = last.note().expect("it says why");

@@ -32,7 +32,7 @@ fn bytes() -> impl Strategy<Value = Vec<u8>> {
     ]
 }
 
-fn given() -> impl Strategy<Value = InputRecord> {
+fn input() -> impl Strategy<Value = InputRecord> {
     let hole = prop_oneof![4 => Just(0), 1 => 0..100_000i64];
     let timestamp = prop_oneof![4 => 0..5000i64, 1 => -1..i64::MAX - 1];
     let headers = vec((".{0,5}", option::of(vec(any::<u8>(), 0..5))), 0..4);
@@ -71,19 +71,19 @@ fn options() -> impl Strategy<Value = BatchOptions> {
     )
 }
 
-fn build(options: BatchOptions, given: &[InputRecord]) -> Vec<u8> {
+fn build(options: BatchOptions, inputs: &[InputRecord]) -> Vec<u8> {
     let mut builder = RecordBatchBuilder::new(options).expect("options");
-    for given in given {
-        let headers: Vec<_> = given
+    for input in inputs {
+        let headers: Vec<_> = input
             .headers
             .iter()
             .map(|(key, value)| RecordHeader::new(key, value.as_deref()))
             .collect();
         let record = Record {
-            offset: builder.next_offset() + given.hole,
-            timestamp: given.timestamp,
-            key: given.key.as_deref(),
-            value: given.value.as_deref(),
+            offset: builder.next_offset() + input.hole,
+            timestamp: input.timestamp,
+            key: input.key.as_deref(),
+            value: input.value.as_deref(),
             headers: RecordHeaders::from(&headers[..]),
         };
         builder.append_record(&record).expect("a record");
@@ -95,12 +95,12 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(200))]
 
     #[test]
-    fn a_built_batch_is_read_back(options in options(), given in vec(given(), 1..12)) {
-        let records = Records::from(Bytes::from(build(options, &given)));
+    fn a_built_batch_is_read_back(options in options(), input in vec(input(), 1..12)) {
+        let records = Records::from(Bytes::from(build(options, &input)));
         let mut batches = records.batches().whole();
         let batch = batches.next().expect("a batch").expect("it was built");
         prop_assert!(batches.next().is_none());
-        prop_assert_eq!(batch.records_count(), i32::try_from(given.len()).ok());
+        prop_assert_eq!(batch.records_count(), i32::try_from(input.len()).ok());
         let mut decompressor = Decompressor::default();
         let read = batch.records(&mut decompressor).expect("it was built");
         read.verify_offsets().expect("they ascend");
@@ -108,28 +108,28 @@ proptest! {
         let mut offset = batch.base_offset() - 1;
         let append_time = (batch.timestamp_type() == Some(TimestampType::LogAppendTime))
             .then(|| batch.max_timestamp());
-        for (record, given) in read.iter().zip(&given) {
+        for (record, input) in read.iter().zip(&input) {
             let record = record.expect("it was built");
-            offset += 1 + given.hole;
+            offset += 1 + input.hole;
             prop_assert_eq!(record.offset, offset);
-            prop_assert_eq!(record.timestamp, append_time.unwrap_or(given.timestamp));
-            prop_assert_eq!(record.key, given.key.as_deref());
-            prop_assert_eq!(record.value, given.value.as_deref());
+            prop_assert_eq!(record.timestamp, append_time.unwrap_or(input.timestamp));
+            prop_assert_eq!(record.key, input.key.as_deref());
+            prop_assert_eq!(record.value, input.value.as_deref());
             let headers = record.headers.iter();
             let headers: Vec<Header> = headers
                 .map(|header| {
                     (header.key_str().expect("text").to_owned(), header.value.map(Vec::from))
                 })
                 .collect();
-            prop_assert_eq!(&headers, &given.headers);
+            prop_assert_eq!(&headers, &input.headers);
         }
         prop_assert_eq!(batch.last_offset(), offset);
-        let highest = given.iter().map(|given| given.timestamp).max().expect("a record");
+        let highest = input.iter().map(|input| input.timestamp).max().expect("a record");
         prop_assert_eq!(batch.max_timestamp(), append_time.unwrap_or(highest));
 
         // Records that were read can be written again with the same bytes, including their headers.
         let mut again = RecordBatchBuilder::new(options).expect("options");
-        let times = given.iter().map(|given| given.timestamp);
+        let times = input.iter().map(|input| input.timestamp);
         for (record, timestamp) in read.iter().zip(times) {
             again.append_record(&Record { timestamp, ..record.expect("a record") }).expect("it");
         }
@@ -137,10 +137,10 @@ proptest! {
     }
 
     #[test]
-    fn has_room_for_predicts_whether_a_record_fits_the_max_size(given in vec(given(), 1..12), size in 61..60_000usize) {
+    fn has_room_for_predicts_whether_a_record_fits_the_max_size(input in vec(input(), 1..12), size in 61..60_000usize) {
         let mut builder =
             RecordBatchBuilder::new(BatchOptions::new().with_max_size(size)).expect("options");
-        for InputRecord { timestamp, key, value, .. } in &given {
+        for InputRecord { timestamp, key, value, .. } in &input {
             let (key, value) = (key.as_deref(), value.as_deref());
             let first = builder.is_empty();
             let fits = builder.has_room_for(*timestamp, key, value, &[]);

@@ -59,29 +59,32 @@ fn kafka_written_control_records_round_trip() {
 
 #[test]
 fn decodes_control_records_of_newer_kafkas() {
-    let of = |key: &'static [u8], value: &'static [u8]| Record {
+    let record_with = |key: &'static [u8], value: &'static [u8]| Record {
         key: Some(key),
         value: Some(value),
         ..Record::default()
     };
     // A later version of the key, and an unknown type.
-    let record = of(&[0, 1, 0, 9, 7], b"value");
+    let record = record_with(&[0, 1, 0, 9, 7], b"value");
     let unknown = ControlRecord::read(&record).expect("what is not known is kept");
     assert_eq!(unknown, ControlRecord::Unknown(ControlRecordType(9), b"value"));
     // A later version of the value, with another field.
-    let record = of(&[0, 0, 0, 1], &[0, 5, 0, 0, 0, 3, 0xff]);
+    let record = record_with(&[0, 0, 0, 1], &[0, 5, 0, 0, 0, 3, 0xff]);
     let commit = ControlRecord::read(&record).expect("what is known is read");
     assert_eq!(commit, ControlRecord::Commit(EndTxnMarker { coordinator_epoch: 3 }));
 
     for (record, text) in [
         (Record::default(), "key: null is not allowed here (offset 0)"),
-        (of(&[0, 0, 0], b""), "key: needed 2 bytes, 1 remain (offset 2)"),
-        (of(&[0xff, 0xff, 0, 0], b""), "key: control record key has a negative version (offset 0)"),
+        (record_with(&[0, 0, 0], b""), "key: needed 2 bytes, 1 remain (offset 2)"),
         (
-            of(&[0, 0, 0, 0], &[0, 0]),
+            record_with(&[0xff, 0xff, 0, 0], b""),
+            "key: control record key has a negative version (offset 0)",
+        ),
+        (
+            record_with(&[0, 0, 0, 0], &[0, 0]),
             "EndTxnMarker.coordinator_epoch: needed 4 bytes, 0 remain (offset 2, version 0)",
         ),
-        (of(&[0, 0, 0, 0], &[0, 0, 0, 0, 0, 1, 9]), "1 trailing byte (offset 6)"),
+        (record_with(&[0, 0, 0, 0], &[0, 0, 0, 0, 0, 1, 9]), "1 trailing byte (offset 6)"),
     ] {
         assert_eq!(ControlRecord::read(&record).expect_err(text).to_string(), text);
     }
@@ -94,7 +97,7 @@ fn decodes_records_in_captured_frames() {
         let api_key =
             ApiKey(line["api_key"].as_i64().and_then(|key| key.try_into().ok()).expect("a key"));
         let version =
-            line["version"].as_i64().and_then(|of| of.try_into().ok()).expect("a version");
+            line["version"].as_i64().and_then(|number| number.try_into().ok()).expect("a version");
         let (bytes, options) = (bytes(&line), DecodeOptions::default());
         let tree = match line["direction"].as_str() {
             Some("request") => {
@@ -156,14 +159,14 @@ fn batches_from_bug_reports_decode_or_fail_as_expected() {
                 let read = read.unwrap_or_else(|error| panic!("{id}: {error}"));
                 compare(case, &read, &bytes(case));
             }
-            (Some("error"), Err(error)) => is_where_the_case_says(case, &error),
+            (Some("error"), Err(error)) => assert_error_location(case, &error),
             (_, read) => panic!("{id}: {read:?}"),
         }
     }
     assert_eq!(seen, 31);
 }
 
-fn is_where_the_case_says(case: &Value, error: &DecodeError) {
+fn assert_error_location(case: &Value, error: &DecodeError) {
     let id = &case["id"];
     if id == "REC-29" || id == "REC-31" {
         // A count above what the bytes can hold is reported before any record is read.

@@ -14,7 +14,7 @@ fn record(rest: &[u8]) -> Vec<u8> {
 }
 
 #[track_caller]
-fn refuses(mut bytes: Vec<u8>, error: &str) {
+fn assert_rejected(mut bytes: Vec<u8>, error: &str) {
     seal(&mut bytes);
     let mut decompressor = Decompressor::default();
     let mut read = || {
@@ -39,16 +39,16 @@ fn rejects_bytes_after_the_fields_of_a_message() {
         bytes.extend([1, 2, 3]);
         bytes[11] += 3;
         let error = format!("batches[0].records[0].length: 3 trailing bytes (offset {end})");
-        refuses(bytes, &error);
+        assert_rejected(bytes, &error);
     }
 }
 
 #[test]
 fn rejects_bytes_in_a_batch_without_records() {
     let bytes = batch(Compression::NONE, 0, &record(&[1, 1, 0]));
-    refuses(bytes, "batches[0].records_count: 7 trailing bytes (offset 61)");
+    assert_rejected(bytes, "batches[0].records_count: 7 trailing bytes (offset 61)");
     let bytes = batch(Compression::GZIP, 0, b"not gzip data");
-    refuses(
+    assert_rejected(
         bytes,
         "batches[0].records: invalid gzip data: corrupt header, block or checksum (offset 61)",
     );
@@ -58,7 +58,7 @@ fn rejects_bytes_in_a_batch_without_records() {
 fn rejects_corrupt_compressed_data_after_the_last_record() {
     let mut records = compressed(Compression::SNAPPY, 0, b"value");
     records.extend([0, 0, 0]);
-    refuses(
+    assert_rejected(
         batch(Compression::SNAPPY, 1, &records),
         "batches[0].records: invalid snappy data: truncated block length (offset 61)",
     );
@@ -67,7 +67,7 @@ fn rejects_corrupt_compressed_data_after_the_last_record() {
     let mut records = compressed(Compression::GZIP, 0, b"value");
     records.extend([0x1f, 0x8b, 8, 1 << 2]);
     records.extend([0xff; 30]);
-    refuses(
+    assert_rejected(
         batch(Compression::GZIP, 1, &records),
         "batches[0].records: invalid gzip data: truncated member (offset 61)",
     );
@@ -77,7 +77,7 @@ fn rejects_corrupt_compressed_data_after_the_last_record() {
 fn rejects_negative_lengths() {
     // The length of a key is -2.
     let bytes = batch(Compression::NONE, 1, &record(&[3, 1, 0]));
-    refuses(
+    assert_rejected(
         bytes,
         "batches[0].records[0].key: negative length -2; only -1 (null) is allowed (offset 65)",
     );
@@ -88,5 +88,8 @@ fn rejects_an_overflowing_varint() {
     // The length is -1, with more than 32 bits.
     let key = [0x81, 0x80, 0x80, 0x80, 0x70];
     let bytes = batch(Compression::NONE, 1, &record(&[&key[..], &[1, 0]].concat()));
-    refuses(bytes, "batches[0].records[0].key: varint is too long or too large (offset 65)");
+    assert_rejected(
+        bytes,
+        "batches[0].records[0].key: varint is too long or too large (offset 65)",
+    );
 }

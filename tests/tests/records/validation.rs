@@ -56,14 +56,18 @@ fn accepts_and_rejects_the_same_batches_as_kafka() {
         let options = options(&line);
         let version = i16::try_from(int("produce", 9)).expect("a version");
         let mut decompressor = Decompressor::default();
-        let found = options.validate(&records, version, int("now", 0), &mut decompressor);
-        match (found, &line["kafka"]) {
+        let validated = options.validate(&records, version, int("now", 0), &mut decompressor);
+        match (validated, &line["kafka"]) {
             (Err(error), kafka) => assert_eq!(kafka["code"], error.code().0, "{error}: {line}"),
-            (Ok(mut found), kafka) => {
-                found.set_base_offset(int("base", 0));
-                found.set_partition_leader_epoch(0);
-                assert_eq!(kafka["max_timestamp"], found.max_timestamp(), "{line}");
-                same(&found, kafka["stored"].as_str().unwrap_or_default(), &line);
+            (Ok(mut validated), kafka) => {
+                validated.set_base_offset(int("base", 0));
+                validated.set_partition_leader_epoch(0);
+                assert_eq!(kafka["max_timestamp"], validated.max_timestamp(), "{line}");
+                assert_matches_stored(
+                    &validated,
+                    kafka["stored"].as_str().unwrap_or_default(),
+                    &line,
+                );
             }
         }
     }
@@ -87,9 +91,9 @@ fn options(line: &Value) -> ValidationOptions {
 }
 
 /// Checks that the bytes are the same, or the records if the bytes depend on the compressor.
-fn same(found: &ValidatedBatch, stored: &str, line: &Value) {
-    let bytes = found.to_bytes();
-    if !found.is_rebuilt() || found.compression() == Compression::NONE {
+fn assert_matches_stored(validated: &ValidatedBatch, stored: &str, line: &Value) {
+    let bytes = validated.to_bytes();
+    if !validated.is_rebuilt() || validated.compression() == Compression::NONE {
         assert_eq!(hex::encode(&bytes), stored, "{line}");
         return;
     }
@@ -110,18 +114,18 @@ fn batch_that_needs_no_recompression_is_not_copied() {
         let bytes = Bytes::from(produced(compression, 100));
         let records = Records::from(bytes.clone());
         let mut decompressor = Decompressor::default();
-        let mut found = ValidationOptions::new()
+        let mut validated = ValidationOptions::new()
             .validate(&records, 13, 0, &mut decompressor)
             .expect("a good batch");
-        assert_eq!(found.records().as_ptr(), bytes[61..].as_ptr(), "{compression}");
-        assert!(!found.is_rebuilt());
-        assert_eq!(found.set_base_offset(500), 600);
-        assert_eq!((found.base_offset(), found.last_offset()), (500, 599));
-        assert_eq!((found.records_count(), found.max_timestamp()), (100, 99_000));
-        found.set_partition_leader_epoch(4);
+        assert_eq!(validated.records().as_ptr(), bytes[61..].as_ptr(), "{compression}");
+        assert!(!validated.is_rebuilt());
+        assert_eq!(validated.set_base_offset(500), 600);
+        assert_eq!((validated.base_offset(), validated.last_offset()), (500, 599));
+        assert_eq!((validated.records_count(), validated.max_timestamp()), (100, 99_000));
+        validated.set_partition_leader_epoch(4);
 
-        let stored = found.to_bytes();
-        assert_eq!(stored.len(), found.size());
+        let stored = validated.to_bytes();
+        assert_eq!(stored.len(), validated.size());
         let batch = RecordBatch::from_slice(&stored).expect("a batch");
         assert_eq!(batch.partition_leader_epoch(), 4);
         let read = batch.records(&mut decompressor).expect("records");
@@ -137,10 +141,14 @@ fn records_are_decompressed_once() {
             let records = Records::from(produced(source, 100));
             let mut decompressor = Decompressor::default();
             let options = ValidationOptions::new().with_compression(target);
-            let found = options.validate(&records, 13, 0, &mut decompressor).expect("a good batch");
+            let validated =
+                options.validate(&records, 13, 0, &mut decompressor).expect("a good batch");
             let decompressed = if source == Compression::NONE { 0 } else { size };
             assert_eq!(decompressor.total(), decompressed, "{source} to {target}");
-            assert_eq!((found.compression(), found.is_rebuilt()), (target, source != target));
+            assert_eq!(
+                (validated.compression(), validated.is_rebuilt()),
+                (target, source != target)
+            );
         }
     }
 }
@@ -154,8 +162,8 @@ fn rejects_a_decompression_bomb_at_the_limit() {
         let options = RecordsOptions::new().with_batch_limit(1 << 20);
         let mut decompressor = Decompressor::new(options);
         let ((), used) = usage(|| {
-            let found = ValidationOptions::new().validate(&records, 13, 0, &mut decompressor);
-            let error = found.expect_err("a bomb");
+            let validated = ValidationOptions::new().validate(&records, 13, 0, &mut decompressor);
+            let error = validated.expect_err("a bomb");
             let limit = 1 << 20;
             assert_eq!(error.kind(), ValidationErrorKind::DecompressedTooLarge { limit });
             assert_eq!(error.code(), ErrorCode::MESSAGE_TOO_LARGE);
@@ -206,7 +214,7 @@ fn rejects_a_record_over_the_limit() {
     let reason = "it exceeds the size limit";
     let malformed = ValidationErrorKind::MalformedRecord { index: 1, reason };
     assert_eq!(kind(&options.with_max_record_size(108), &bytes), malformed);
-    assert_eq!(validate(&options, &bytes).map(|found| found.records_count()), Ok(3));
+    assert_eq!(validate(&options, &bytes).map(|validated| validated.records_count()), Ok(3));
     // In Kafka, this limit does not apply to uncompressed batches.
     assert!(validate(&options.with_max_record_size(1), &produced(Compression::NONE, 3)).is_ok());
 }
@@ -238,8 +246,8 @@ fn rejects_timestamps_far_from_the_brokers_clock() {
         "4 invalid records; the first is record 0: timestamp 0 is not within 2000 to 7000"
     );
     let options = options.with_timestamp_type(TimestampType::LogAppendTime);
-    let found = options.validate(&bytes, 13, 5000, &mut Decompressor::default());
-    assert_eq!(found.expect("the broker's clock counts").max_timestamp(), 5000);
+    let validated = options.validate(&bytes, 13, 5000, &mut Decompressor::default());
+    assert_eq!(validated.expect("the broker's clock counts").max_timestamp(), 5000);
 }
 
 #[test]
@@ -280,10 +288,10 @@ fn max_timestamp_is_recomputed_from_the_records() {
                 false => TimestampType::CreateTime,
             };
             batch.set_max_timestamp(timestamp_type, claimed);
-            let found = validate(&ValidationOptions::new(), &bytes).expect("a good batch");
-            assert_eq!(found.max_timestamp(), 4000, "{compression}");
-            assert_eq!(found.timestamp_type(), TimestampType::CreateTime);
-            let stored = found.to_bytes();
+            let validated = validate(&ValidationOptions::new(), &bytes).expect("a good batch");
+            assert_eq!(validated.max_timestamp(), 4000, "{compression}");
+            assert_eq!(validated.timestamp_type(), TimestampType::CreateTime);
+            let stored = validated.to_bytes();
             RecordBatch::from_slice(&stored).and_then(|batch| batch.verify_crc()).expect("a crc");
             assert_eq!(stored, produced(compression, 5));
         }
@@ -300,10 +308,10 @@ fn preserves_producer_id_epoch_and_sequence() {
     let bytes = builder.build().expect("a batch");
     for compression in [Compression::NONE, Compression::SNAPPY] {
         let options = ValidationOptions::new().with_compression(compression);
-        let found = validate(&options, &bytes).expect("a good batch");
-        assert_eq!((found.producer_id(), found.producer_epoch()), (9, 2));
-        assert_eq!((found.base_sequence(), found.last_sequence()), (i32::MAX, 1));
-        assert!(found.is_transactional());
+        let validated = validate(&options, &bytes).expect("a good batch");
+        assert_eq!((validated.producer_id(), validated.producer_epoch()), (9, 2));
+        assert_eq!((validated.base_sequence(), validated.last_sequence()), (i32::MAX, 1));
+        assert!(validated.is_transactional());
     }
 }
 
@@ -313,8 +321,8 @@ fn ignores_a_partial_second_batch_and_rejects_a_complete_one() {
     let options = ValidationOptions::new();
     for cut in 0..good.len() {
         let bytes = [&good[..], &good[..cut]].concat();
-        let found = validate(&options, &bytes).expect("the second one is not complete");
-        assert_eq!(found.to_bytes(), good);
+        let validated = validate(&options, &bytes).expect("the second one is not complete");
+        assert_eq!(validated.to_bytes(), good);
     }
     let twice = [&good[..], &good[..]].concat();
     assert_eq!(kind(&options, &twice), ValidationErrorKind::SeveralBatches);
@@ -336,8 +344,8 @@ fn mutated_batch_is_rejected_or_stored_with_a_valid_crc() {
             bytes[at] = bytes[at].wrapping_add(1 << (at % 8));
             seal(&mut bytes);
             for options in &topics {
-                if let Ok(found) = validate(options, &bytes) {
-                    let stored = found.to_bytes();
+                if let Ok(validated) = validate(options, &bytes) {
+                    let stored = validated.to_bytes();
                     let mut batches = Batches::new(&stored).whole();
                     let batch = batches.next().expect("one").expect("a batch");
                     batch.verify_crc().expect("its checksum");
@@ -397,12 +405,12 @@ fn errors_have_the_expected_texts() {
             ErrorCode::INVALID_RECORD,
         ),
     ];
-    for ((text, code), wanted_text, wanted_code) in cases {
-        assert_eq!((&*text, code), (wanted_text, wanted_code));
+    for ((text, code), expected_text, expected_code) in cases {
+        assert_eq!((&*text, code), (expected_text, expected_code));
     }
-    let mut damaged = produced(Compression::NONE, 1);
-    damaged[17..21].copy_from_slice(&[0; 4]);
-    let (text, code) = texts(&damaged);
+    let mut corrupt = produced(Compression::NONE, 1);
+    corrupt[17..21].copy_from_slice(&[0; 4]);
+    let (text, code) = texts(&corrupt);
     assert!(text.starts_with("checksum mismatch: stored 00000000, computed "), "{text}");
     assert_eq!(code, ErrorCode::CORRUPT_MESSAGE);
 }

@@ -13,8 +13,8 @@ fn catalogue() -> Vec<OwnedMessage> {
 
 #[test]
 fn built_in_messages_match_kafkas_schema_files() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("data/schemas");
-    let schemas = Schemas::read(&folder, true).expect("the folder is there");
+    let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("data/schemas");
+    let schemas = Schemas::read(&directory, true).expect("the folder is there");
     assert_eq!(schemas.errors(), []);
     let mut differences = compare_all(&schemas.messages(), &catalogue());
     // Kafka's file starts at version 1 since 4.0; ours still has version 0.

@@ -100,7 +100,7 @@ fn with(key: &str, value: serde_json::Value) -> Json {
     json.into()
 }
 
-fn refused(key: &str, value: serde_json::Value) -> String {
+fn from_json_error(key: &str, value: serde_json::Value) -> String {
     from_json::<Types>(&with(key, value), 0).expect_err("it is not a message's").to_string()
 }
 
@@ -190,7 +190,7 @@ fn field_absent_from_the_version_must_be_default_or_ignorable() {
     assert_eq!(from_json::<Types>(&with("ignorable", json!(5)), 0), Ok(types()));
     assert_eq!(from_json::<Types>(&with("later", json!("")), 0), Ok(types()));
     assert_eq!(
-        refused("tagged", json!(8)),
+        from_json_error("tagged", json!(8)),
         "Types.tagged: the field exists only in versions 1+, and its value is not the default (version 0)"
     );
     let written = |name: &str, value: Value| {
@@ -247,7 +247,7 @@ fn unknown_tagged_fields_have_the_path_of_their_struct() {
     assert_eq!(json.unknown_tagged_fields, tags);
     assert_eq!(from_json::<EverythingRequest>(&json, 2), Ok(request));
 
-    let refused = |tags: &[UnknownTaggedField]| {
+    let encode_error = |tags: &[UnknownTaggedField]| {
         let json = Json { value: json.value.clone(), unknown_tagged_fields: tags.to_vec() };
         encode(EVERYTHING, &json, 2).expect_err("it has no place").to_string()
     };
@@ -255,22 +255,22 @@ fn unknown_tagged_fields_have_the_path_of_their_struct() {
         ["nodes[2]", "nodes", "nodes[1", "nodes[x]", "nodes[0].name", "Nodes[0]", ".", "pairs[0]"]
     {
         assert_eq!(
-            refused(&[tag(9, path)]),
+            encode_error(&[tag(9, path)]),
             format!(
                 "EverythingRequest: expected an unknown tagged field's path to name a struct, found {path:?} with tag 9 (version 2)"
             )
         );
     }
     assert_eq!(
-        refused(&[tag(9, "owner"), tag(9, "owner")]),
+        encode_error(&[tag(9, "owner"), tag(9, "owner")]),
         "EverythingRequest: expected each tag once, found tag 9 twice at \"owner\" (version 2)"
     );
     assert_eq!(
-        refused(&[tag(0, "taggedOwner")]),
+        encode_error(&[tag(0, "taggedOwner")]),
         "EverythingRequest.taggedOwner (tag 1).aliases (tag 0): unknown tag 0 collides with a declared tag in this version (version 2)"
     );
     assert_eq!(
-        refused(&[tag(0x8000_0000, "")]),
+        encode_error(&[tag(0x8000_0000, "")]),
         "EverythingRequest.tagged_fields (tag 2147483648): tag 2147483648 exceeds the limit of 2147483647 (version 2)"
     );
 }

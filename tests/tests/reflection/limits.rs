@@ -58,14 +58,14 @@ fn rejects_a_mebibyte_of_empty_strings() {
         let derived = DescribeGroupsRequest::from_slice_with(&bytes, 5, &options)
             .expect_err("24 bytes for each");
         assert!(is_over_limit(&derived), "{derived}");
-        let (tree, of_tree) = usage(|| Tree::body(schema, &bytes, 5, &options));
+        let (tree, tree_usage) = usage(|| Tree::body(schema, &bytes, 5, &options));
         let tree = tree.error().expect("over the limit").clone();
-        let (value, of_value) = usage(|| read(schema, &bytes, 5, &options));
-        let (json, of_json) = usage(|| decode_json(schema, &bytes, 5, &options));
+        let (value, value_usage) = usage(|| read(schema, &bytes, 5, &options));
+        let (json, json_usage) = usage(|| decode_json(schema, &bytes, 5, &options));
         for (error, usage) in [
-            (tree, of_tree),
-            (value.expect_err("over the limit"), of_value),
-            (json.expect_err("over the limit"), of_json),
+            (tree, tree_usage),
+            (value.expect_err("over the limit"), value_usage),
+            (json.expect_err("over the limit"), json_usage),
         ] {
             assert_eq!(error.path(), derived.path());
             assert_eq!((error.offset(), error.version()), (derived.offset(), derived.version()));
@@ -112,12 +112,16 @@ fn tree_value_and_json_decoding_stay_within_the_memory_limit() {
             let value = random.structure(&schema.root, version, schema.is_flexible(version));
             let bytes = write(schema, &value, version).expect("it was made for the version");
             for options in (0..24).map(|power| limit(100 << power >> 2)) {
-                let most = options.memory_limit(0);
-                let (tree, of_tree) = usage(|| Tree::body(schema, &bytes, version, &options));
-                let (value, of_value) = usage(|| read(schema, &bytes, version, &options));
-                let (json, of_json) = usage(|| decode_json(schema, &bytes, version, &options));
-                for usage in [of_tree, of_value, of_json] {
-                    assert!(usage.peak <= most + ERROR, "{most} {usage:?} {}", bytes.len());
+                let max_memory = options.memory_limit(0);
+                let (tree, tree_usage) = usage(|| Tree::body(schema, &bytes, version, &options));
+                let (value, value_usage) = usage(|| read(schema, &bytes, version, &options));
+                let (json, json_usage) = usage(|| decode_json(schema, &bytes, version, &options));
+                for usage in [tree_usage, value_usage, json_usage] {
+                    assert!(
+                        usage.peak <= max_memory + ERROR,
+                        "{max_memory} {usage:?} {}",
+                        bytes.len()
+                    );
                 }
                 // JSON takes more memory than the value, so it is refused whenever the value is.
                 assert!(value.is_ok() || json.is_err());
@@ -129,7 +133,7 @@ fn tree_value_and_json_decoding_stay_within_the_memory_limit() {
 }
 
 /// Checks that all readers return the same error, or an earlier error of the memory limit.
-fn verdicts<'de, M: KafkaMessage + Codec<'de> + Debug>(
+fn compare_decoders<'de, M: KafkaMessage + Codec<'de> + Debug>(
     bytes: &'de [u8],
     version: i16,
 ) -> [usize; 3] {
@@ -148,20 +152,20 @@ fn verdicts<'de, M: KafkaMessage + Codec<'de> + Debug>(
         let tree = Tree::body(M::SCHEMA, bytes, version, &options);
         let value = read(M::SCHEMA, bytes, version, &options).map(drop);
         let json = decode_json(M::SCHEMA, bytes, version, &options).map(drop);
-        follows(&derived, &value, &options);
-        follows(&value, &json, &options);
+        assert_agrees_or_hits_limit(&derived, &value, &options);
+        assert_agrees_or_hits_limit(&value, &json, &options);
         let tree = tree.error().map_or(Ok(()), |error| Err(error.clone()));
-        follows(&derived, &tree, &options);
-        let of = |verdict: &Result<(), DecodeError>| match verdict {
+        assert_agrees_or_hits_limit(&derived, &tree, &options);
+        let category = |result: &Result<(), DecodeError>| match result {
             Ok(()) => 0,
             Err(error) if is_over_limit(error) => 1,
             Err(_) => 2,
         };
-        counts[of(&derived)] += 1;
+        counts[category(&derived)] += 1;
         // With enough memory, all error texts are equal.
         if options.memory_limit(0) >= 1 << 20 {
-            let text = |verdict: &Result<(), DecodeError>| {
-                verdict.as_ref().map_err(ToString::to_string).err()
+            let text = |result: &Result<(), DecodeError>| {
+                result.as_ref().map_err(ToString::to_string).err()
             };
             assert_eq!(text(&derived), text(&value));
             assert_eq!(text(&derived), text(&json));
@@ -173,7 +177,7 @@ fn verdicts<'de, M: KafkaMessage + Codec<'de> + Debug>(
 
 /// Checks that `second`, which takes more memory, agrees with `first` unless it runs out of memory
 /// earlier.
-fn follows(
+fn assert_agrees_or_hits_limit(
     first: &Result<(), DecodeError>,
     second: &Result<(), DecodeError>,
     options: &DecodeOptions,
@@ -223,7 +227,7 @@ fn long_test_all_decoders_agree_under_every_memory_limit() {
         let value = random.structure(&everything.root, version, flexible);
         let bytes = write(everything, &value, version).expect("it was made for the version");
         for _ in 0..12 {
-            add(verdicts::<EverythingRequest>(&mutated(&mut random, &bytes), version));
+            add(compare_decoders::<EverythingRequest>(&mutated(&mut random, &bytes), version));
         }
     }
     for version in borrowed.versions.iter().flat_map(|version| [version; 40]) {
@@ -231,13 +235,13 @@ fn long_test_all_decoders_agree_under_every_memory_limit() {
         let value = random.structure(&borrowed.root, version, flexible);
         let bytes = write(borrowed, &value, version).expect("it was made for the version");
         for _ in 0..8 {
-            add(verdicts::<BorrowedData<'_>>(&mutated(&mut random, &bytes), version));
+            add(compare_decoders::<BorrowedData<'_>>(&mutated(&mut random, &bytes), version));
         }
     }
     for version in MetadataResponse::SCHEMA.versions.iter() {
         let bytes = inspect::sample(MetadataResponse::SCHEMA, version).expect("its own version");
         for _ in 0..40 {
-            add(verdicts::<MetadataResponse>(&mutated(&mut random, &bytes), version));
+            add(compare_decoders::<MetadataResponse>(&mutated(&mut random, &bytes), version));
         }
     }
     let [read, over, broken] = counts;

@@ -40,9 +40,9 @@ fn copy(
 }
 
 /// The message with names that say nothing, and without the keys that decide no byte.
-fn renamed(kafkas: &MessageSchema) -> MessageSchema {
-    let (mut own, mut count) = (*kafkas, 0);
-    own.root = copy(&kafkas.root, kafkas.versions, &mut |fields, _| {
+fn renamed(upstream: &MessageSchema) -> MessageSchema {
+    let (mut own, mut count) = (*upstream, 0);
+    own.root = copy(&upstream.root, upstream.versions, &mut |fields, _| {
         for field in fields {
             count += 1;
             field.name = format!("f{count}_").leak();
@@ -57,18 +57,18 @@ fn renamed(kafkas: &MessageSchema) -> MessageSchema {
 
 #[test]
 fn built_in_messages_match_with_fields_renamed_or_tags_removed() {
-    for kafkas in SCHEMAS {
-        let mut own = renamed(kafkas);
-        assert_eq!((lines(kafkas), lines(&own)), (vec![], vec![]), "{}", kafkas.name());
+    for upstream in SCHEMAS {
+        let mut own = renamed(upstream);
+        assert_eq!((lines(upstream), lines(&own)), (vec![], vec![]), "{}", upstream.name());
 
         own.root = copy(&own.root, own.versions, &mut |fields, _| {
             fields.retain(|field| field.tag.is_none() || field.tagged_versions != field.versions);
         });
-        assert_eq!(lines(&own), [""; 0], "{}", kafkas.name());
+        assert_eq!(lines(&own), [""; 0], "{}", upstream.name());
     }
 }
 
-/// Makes one mistake in field `at`, which exists in `here`. Returns words of the advice; `None` if that mistake
+/// Makes one mistake in field `at`, which exists in `here`. Returns words of the suggestion; `None` if that mistake
 /// does not apply to the field.
 type Mistake = fn(&mut Vec<FieldSchema>, usize, VersionRange) -> Option<&'static str>;
 
@@ -112,29 +112,29 @@ const MISTAKES: &[Mistake] = &[
 
 #[test]
 fn reports_random_schema_mutations() {
-    let (mut random, mut made) = (Random(7), [0; MISTAKES.len()]);
-    for kafkas in SCHEMAS {
+    let (mut random, mut mistake_counts) = (Random(7), [0; MISTAKES.len()]);
+    for upstream in SCHEMAS {
         for (kind, mistake) in MISTAKES.iter().enumerate().cycle().take(4 * MISTAKES.len()) {
-            let (mut own, mut advice) = (renamed(kafkas), None);
+            let (mut own, mut suggestion) = (renamed(upstream), None);
             own.root = copy(&own.root, own.versions, &mut |fields, versions| {
-                if advice.is_none() && !fields.is_empty() && random.below(2) == 0 {
+                if suggestion.is_none() && !fields.is_empty() && random.below(2) == 0 {
                     let at = random.below(fields.len());
                     let here = fields[at].versions.intersect(versions);
-                    advice = (!here.is_empty()).then(|| mistake(fields, at, here)).flatten();
+                    suggestion = (!here.is_empty()).then(|| mistake(fields, at, here)).flatten();
                 }
             });
 
-            let Some(advice) = advice else { continue };
-            made[kind] += 1;
+            let Some(suggestion) = suggestion else { continue };
+            mistake_counts[kind] += 1;
             let lines = lines(&own);
             assert!(
-                lines.iter().any(|line| line.contains(advice)),
+                lines.iter().any(|line| line.contains(suggestion)),
                 "{kind} in {}: {lines:?}",
-                kafkas.name()
+                upstream.name()
             );
         }
     }
-    assert!(made.iter().all(|count| *count >= 5), "{made:?}");
+    assert!(mistake_counts.iter().all(|count| *count >= 5), "{mistake_counts:?}");
 }
 
 #[derive(KafkaMessage)]
@@ -244,10 +244,10 @@ fn reports_a_message_unknown_to_kafka() {
     let nameless = changed("ConsumerProtocolAssignment", |_| {});
     assert!(nameless.contains("write Kafka's name in `name"), "{nameless}");
     assert_eq!(changed("TransactionLogKey", |_| {}), "");
-    let of_no_log = changed("TransactionLogKey", |own| own.log = None);
+    let without_log = changed("TransactionLogKey", |own| own.log = None);
     assert!(
-        of_no_log.contains("`log = \"__transaction_state\"` for TransactionLogKey"),
-        "{of_no_log}"
+        without_log.contains("`log = \"__transaction_state\"` for TransactionLogKey"),
+        "{without_log}"
     );
 }
 
@@ -270,13 +270,13 @@ macro_rules! join {
 
 #[test]
 fn reports_an_adapter_that_cannot_represent_kafkas_default() {
-    let refused =
+    let expected =
         ["JoinRequest.rebalance: cannot hold -1, the default of Kafka's RebalanceTimeoutMs; \
          put the type into an `Option`, and write `none = -1` in place of any `default`"];
-    assert_eq!(join!("1", session: i32, #[kafka(with = Millis)] rebalance: Duration,), refused);
+    assert_eq!(join!("1", session: i32, #[kafka(with = Millis)] rebalance: Duration,), expected);
     assert_eq!(
         join!("0-1", session: i32, #[kafka(versions = "1+", with = Millis, default = -1)] rebalance: Duration,),
-        refused
+        expected
     );
     assert_eq!(
         join!("0-1", session: i32, #[kafka(versions = "1+", with = Millis, none = -1)] rebalance: Option<Duration>,),
@@ -510,13 +510,13 @@ fn a_reference_schema_replaces_the_built_in_one() {
 #[test]
 fn none_is_checked_against_every_explicit_default_in_every_version() {
     let mut checked = 0;
-    for kafkas in SCHEMAS {
-        for version in kafkas.versions.iter() {
-            let (mut own, mut changed) = (**kafkas, 0);
+    for upstream in SCHEMAS {
+        for version in upstream.versions.iter() {
+            let (mut own, mut changed) = (**upstream, 0);
             own.versions = VersionRange::new(version, version);
             let mut with_none = |keeps_default: bool| {
                 changed = 0;
-                own.root = copy(&kafkas.root, own.versions, &mut |fields, within| {
+                own.root = copy(&upstream.root, own.versions, &mut |fields, within| {
                     for field in fields
                         .iter_mut()
                         .filter(|it| !within.is_empty() && it.is_positional(version))

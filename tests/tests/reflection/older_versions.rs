@@ -76,19 +76,21 @@ fn list_offsets(timestamp: i64) -> ListOffsetsRequest {
 
 #[test]
 fn enqueue_from_enforces_a_minimum_api_version() {
-    for (timestamp, least) in SPECIAL {
+    for (timestamp, min_version) in SPECIAL {
         let request = list_offsets(timestamp);
         for newest in 1..=12 {
             let mut client = Client::new(None);
             let versions = VersionRange::new(1, newest);
             client.set_supported([(ApiKey::LIST_OFFSETS, versions)].into_iter().collect());
             let mut out = SendBuffer::new();
-            match client.enqueue_from(&request, least, &mut out) {
-                Ok(call) => assert_eq!((call.version(), newest >= least), (newest.min(11), true)),
+            match client.enqueue_from(&request, min_version, &mut out) {
+                Ok(call) => {
+                    assert_eq!((call.version(), newest >= min_version), (newest.min(11), true))
+                }
                 Err(ClientError::NotSupported { api_key, server, client }) => {
-                    assert!(newest < least, "{newest} {least}");
+                    assert!(newest < min_version, "{newest} {min_version}");
                     assert_eq!((api_key, server), (ApiKey::LIST_OFFSETS, versions));
-                    assert_eq!(client, VersionRange::new(least, 11));
+                    assert_eq!(client, VersionRange::new(min_version, 11));
                     assert!(!out.has_remaining());
                 }
                 Err(error) => panic!("{error}"),

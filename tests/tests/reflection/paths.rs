@@ -35,7 +35,7 @@ struct Stop {
 
 /// Returns the error of decoding these bytes, after checking that values and JSON return the same.
 #[track_caller]
-fn refused(bytes: &[u8]) -> String {
+fn decode_error(bytes: &[u8]) -> String {
     let options = DecodeOptions::new();
     let derived = Route::from_slice(bytes, 3).expect_err("broken").to_string();
     let value = read(Route::SCHEMA, bytes, 3, &options).expect_err("broken").to_string();
@@ -48,36 +48,36 @@ fn refused(bytes: &[u8]) -> String {
 fn paths_of_decoding_errors_have_tags() {
     // The size is 8, but 5 bytes remain.
     assert_eq!(
-        refused(b"\x01\x01\0\x08\0\0\0\0\0"),
+        decode_error(b"\x01\x01\0\x08\0\0\0\0\0"),
         "Route.weight (tag 0): needed 8 bytes, 5 remain (offset 3, version 3)"
     );
     // The size is 5, but the value takes 8 bytes.
     assert_eq!(
-        refused(b"\x01\x01\0\x05\0\0\0\0\0"),
+        decode_error(b"\x01\x01\0\x05\0\0\0\0\0"),
         "Route.weight (tag 0): needed 8 bytes, 5 remain (offset 4, version 3)"
     );
     assert_eq!(
-        refused(b"\x01\x01\0\x09\0\0\0\0\0\0\0\0\0"),
+        decode_error(b"\x01\x01\0\x09\0\0\0\0\0\0\0\0\0"),
         "Route.weight (tag 0): 1 trailing byte (offset 12, version 3)"
     );
     // A nested tag: a tagged field of an element of a tagged array.
     assert_eq!(
-        refused(b"\x01\x01\x01\x06\x02\x01\x01\x00\x01\x00"),
+        decode_error(b"\x01\x01\x01\x06\x02\x01\x01\x00\x01\x00"),
         "Route.stops (tag 1)[0].minutes (tag 0): needed 4 bytes, 1 remain (offset 9, version 3)"
     );
     // An unknown tag, at the top level and in the element.
     assert_eq!(
-        refused(b"\x01\x01\x07\x05\0"),
+        decode_error(b"\x01\x01\x07\x05\0"),
         "Route.tagged_fields (tag 7): needed 5 bytes, 1 remain (offset 3, version 3)"
     );
     assert_eq!(
-        refused(b"\x01\x01\x01\x06\x02\x01\x01\x63\x7f\x00"),
+        decode_error(b"\x01\x01\x01\x06\x02\x01\x01\x63\x7f\x00"),
         "Route.stops (tag 1)[0].tagged_fields (tag 99): needed 127 bytes, 1 remain (offset 8, \
          version 3)"
     );
     // The error occurs before any tag is read.
     assert_eq!(
-        refused(b"\x01\x02\x07\0\x07\0"),
+        decode_error(b"\x01\x02\x07\0\x07\0"),
         "Route.tagged_fields: duplicate tag 7 (offset 4, version 3)"
     );
     // A field that is tagged only in other versions has no tag here.
@@ -112,7 +112,7 @@ fn a_path_has_segments_and_schema_names() {
 /// Returns the error of encoding this route, after checking that the value's writer returns the
 /// same.
 #[track_caller]
-fn unwritable(
+fn encode_error(
     route: &Route,
     version: i16,
     value: impl FnOnce(&mut inspect::StructValue),
@@ -133,7 +133,7 @@ fn paths_of_encoding_errors_have_tags() {
         stops: vec![Stop { name: text.as_str().into(), ..Stop::default() }],
         ..Route::default()
     };
-    let error = unwritable(&route, 3, |value| {
+    let error = encode_error(&route, 3, |value| {
         let mut stop = stop();
         *stop.get_mut("Name").expect("a field") = Value::Text(text.clone());
         *value.get_mut("Stops").expect("a field") = Value::Array(vec![Value::Struct(stop)]);
@@ -144,7 +144,7 @@ fn paths_of_encoding_errors_have_tags() {
     );
 
     let rest = |tag: u32| TaggedFields::from_iter([(tag, &b"x"[..])]);
-    let error = unwritable(&Route { rest: rest(1), ..Route::default() }, 3, |value| {
+    let error = encode_error(&Route { rest: rest(1), ..Route::default() }, 3, |value| {
         value.unknown_tagged_fields = rest(1);
     });
     let text = "unknown tag 1 collides with a declared tag in this version (version 3)";
@@ -152,7 +152,7 @@ fn paths_of_encoding_errors_have_tags() {
 
     let nested = Stop { rest: rest(0), ..Stop::default() };
     let route = Route { stops: vec![nested], ..Route::default() };
-    let error = unwritable(&route, 3, |value| {
+    let error = encode_error(&route, 3, |value| {
         let mut stop = stop();
         stop.unknown_tagged_fields = rest(0);
         *value.get_mut("Stops").expect("a field") = Value::Array(vec![Value::Struct(stop)]);
@@ -160,14 +160,14 @@ fn paths_of_encoding_errors_have_tags() {
     let text = "unknown tag 0 collides with a declared tag in this version (version 3)";
     assert_eq!(error, format!("Route.stops (tag 1)[0].minutes (tag 0): {text}"));
 
-    let error = unwritable(&Route { rest: rest(9), ..Route::default() }, 1, |value| {
+    let error = encode_error(&Route { rest: rest(9), ..Route::default() }, 1, |value| {
         value.unknown_tagged_fields = rest(9);
     });
     assert_eq!(
         error,
         "Route.tagged_fields (tag 9): cannot encode tag 9 in a version without tagged fields (version 1)"
     );
-    let error = unwritable(&Route { rest: rest(1 << 31), ..Route::default() }, 3, |value| {
+    let error = encode_error(&Route { rest: rest(1 << 31), ..Route::default() }, 3, |value| {
         value.unknown_tagged_fields = rest(1 << 31);
     });
     assert_eq!(
@@ -192,21 +192,21 @@ fn inspect_stop() -> &'static kafka_wire::StructSchema {
 
 #[test]
 fn json_errors_include_the_field_path_and_tag() {
-    let refused = |value: serde_json::Value| {
+    let json_error = |value: serde_json::Value| {
         json::encode(Route::SCHEMA, &value.into(), 3).expect_err("not a route").to_string()
     };
     assert_eq!(
-        refused(json!({"name": "", "weight": "heavy"})),
+        json_error(json!({"name": "", "weight": "heavy"})),
         "Route.weight (tag 0): expected an int64, -9223372036854775808 to 9223372036854775807, \
          found \"heavy\" (version 3)"
     );
     assert_eq!(
-        refused(json!({"name": "", "stops": [{"name": "", "minutes": 1.5}]})),
+        json_error(json!({"name": "", "stops": [{"name": "", "minutes": 1.5}]})),
         "Route.stops (tag 1)[0].minutes (tag 0): expected an int32, -2147483648 to 2147483647, \
          found 1.5 (version 3)"
     );
     assert_eq!(
-        refused(json!({"name": "", "stops": [{"name": "x".repeat(40_000)}]})),
+        json_error(json!({"name": "", "stops": [{"name": "x".repeat(40_000)}]})),
         "Route.stops (tag 1)[0].name: string length 40000 exceeds the limit of 32767 (version 3)"
     );
     let mut value = sample_value(Route::SCHEMA, 3);

@@ -123,8 +123,8 @@ fn exported_schemas_match_kafkas_files() {
 /// Runs the example with `arguments`.
 fn example(arguments: &[&str], stdin: &[u8], colors: bool) -> Output {
     static PROGRAM: LazyLock<PathBuf> = LazyLock::new(|| {
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../examples");
-        build_program("end_quorum_epoch", &folder, "end_quorum_epoch/main.rs")
+        let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("../examples");
+        build_program("end_quorum_epoch", &directory, "end_quorum_epoch/main.rs")
     });
     let mut child = Command::new(&*PROGRAM)
         .args(arguments)

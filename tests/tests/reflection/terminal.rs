@@ -10,10 +10,10 @@ use kafka_wire::{DecodeOptions, ErrorCode, KafkaMessage};
 const HOSTILE: &str = "\x1b[2J\u{9b}2J\x1b]0;owned\x07\u{202e}\u{2066}\u{7f}\r\n";
 
 #[track_caller]
-fn is_safe(text: &str) {
+fn assert_escaped(text: &str) {
     for c in text.chars() {
-        let turns = matches!(c, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
-        assert!(!c.is_control() && !turns, "{text:?}");
+        let is_bidi_control = matches!(c, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+        assert!(!c.is_control() && !is_bidi_control, "{text:?}");
     }
     assert!(text.contains("[2J"), "{text:?}");
 }
@@ -21,13 +21,13 @@ fn is_safe(text: &str) {
 #[test]
 fn json_errors_escape_control_characters() {
     let schema = CreateTopicsRequest::SCHEMA;
-    let refused = |value: serde_json::Value| {
+    let encode_error = |value: serde_json::Value| {
         json::encode(schema, &value.into(), 7).expect_err("not a request").to_string()
     };
-    is_safe(&refused(serde_json::json!({ HOSTILE: 1 })));
-    is_safe(&refused(serde_json::json!({ "topics": HOSTILE })));
-    is_safe(&refused(serde_json::json!({ "topics": [{ HOSTILE: 2 }] })));
-    is_safe(&refused(serde_json::json!({ "timeoutMs": HOSTILE.repeat(9) })));
+    assert_escaped(&encode_error(serde_json::json!({ HOSTILE: 1 })));
+    assert_escaped(&encode_error(serde_json::json!({ "topics": HOSTILE })));
+    assert_escaped(&encode_error(serde_json::json!({ "topics": [{ HOSTILE: 2 }] })));
+    assert_escaped(&encode_error(serde_json::json!({ "timeoutMs": HOSTILE.repeat(9) })));
     let unknown = |path: &str| Json {
         value: serde_json::json!({ "topics": [], "timeoutMs": 1, "validateOnly": false }),
         unknown_tagged_fields: vec![UnknownTaggedField {
@@ -36,9 +36,9 @@ fn json_errors_escape_control_characters() {
             value: Default::default(),
         }],
     };
-    is_safe(&json::encode(schema, &unknown(HOSTILE), 7).expect_err("no path").to_string());
+    assert_escaped(&json::encode(schema, &unknown(HOSTILE), 7).expect_err("no path").to_string());
     assert_eq!(
-        refused(serde_json::json!({ "a\u{1b}": 1 })),
+        encode_error(serde_json::json!({ "a\u{1b}": 1 })),
         "CreateTopicsRequest: expected the keys `topics`, `timeoutMs`, `validateOnly`, found \
          \"a\\u{1b}\" (version 7)"
     );
@@ -52,15 +52,15 @@ fn tree_nodes_escape_control_characters() {
     let bytes = write(schema, &value, 12).expect("a response");
     let tree = Tree::body(schema, &bytes, 12, &DecodeOptions::new());
     let row = tree.nodes().iter().find(|node| node.name() == "ClusterId").expect("a row");
-    is_safe(&row.to_string());
-    is_safe(&format!("{row:?}"));
+    assert_escaped(&row.to_string());
+    assert_escaped(&format!("{row:?}"));
 }
 
 #[test]
 fn sasl_errors_escape_control_characters() {
-    is_safe(&SaslError::UnsupportedMechanism(HOSTILE.into()).to_string());
-    is_safe(&SaslError::Rejected(Rejected::new(HOSTILE)).to_string());
+    assert_escaped(&SaslError::UnsupportedMechanism(HOSTILE.into()).to_string());
+    assert_escaped(&SaslError::Rejected(Rejected::new(HOSTILE)).to_string());
     let message = Some(HOSTILE.into());
     let error_code = ErrorCode::SASL_AUTHENTICATION_FAILED;
-    is_safe(&SaslError::Refused { error_code, message }.to_string());
+    assert_escaped(&SaslError::Refused { error_code, message }.to_string());
 }

@@ -33,7 +33,7 @@ fn random_bytes<M: KafkaMessage>(values: usize) -> Vec<(i16, Vec<u8>)> {
         .collect()
 }
 
-fn leaves_tile(tree: &Tree<'_>) {
+fn assert_leaves_cover_bytes(tree: &Tree<'_>) {
     let mut end = 0;
     for leaf in tree.leaves() {
         assert_eq!(leaf.offset(), end, "{leaf}");
@@ -49,7 +49,7 @@ fn leaves_tile(tree: &Tree<'_>) {
 /// bytes.
 fn agree<'de, M: KafkaMessage + Codec<'de> + Debug>(bytes: &'de [u8], version: i16) -> bool {
     let tree = Tree::body(M::SCHEMA, bytes, version, &options());
-    leaves_tile(&tree);
+    assert_leaves_cover_bytes(&tree);
     match (M::from_slice(bytes, version), tree.error()) {
         (Ok(message), None) => {
             let value = tree.to_value().expect("the tree has no error");
@@ -70,23 +70,23 @@ fn agree<'de, M: KafkaMessage + Codec<'de> + Debug>(bytes: &'de [u8], version: i
 fn random_values_round_trip() {
     for (version, bytes) in random_bytes::<EverythingRequest>(300) {
         assert!(agree::<EverythingRequest>(&bytes, version));
-        written_again::<EverythingRequest>(&bytes, version);
+        assert_round_trips::<EverythingRequest>(&bytes, version);
     }
     for (version, bytes) in random_bytes::<BorrowedData<'_>>(100) {
         assert!(agree::<BorrowedData<'_>>(&bytes, version));
-        written_again::<BorrowedData<'_>>(&bytes, version);
+        assert_round_trips::<BorrowedData<'_>>(&bytes, version);
     }
     for (version, bytes) in random_bytes::<EndQuorumEpochRequest>(100) {
         assert!(agree::<EndQuorumEpochRequest>(&bytes, version));
-        written_again::<EndQuorumEpochRequest>(&bytes, version);
+        assert_round_trips::<EndQuorumEpochRequest>(&bytes, version);
     }
     for (version, bytes) in random_bytes::<EndQuorumEpochResponse>(100) {
         assert!(agree::<EndQuorumEpochResponse>(&bytes, version));
-        written_again::<EndQuorumEpochResponse>(&bytes, version);
+        assert_round_trips::<EndQuorumEpochResponse>(&bytes, version);
     }
 }
 
-fn written_again<M: KafkaMessage>(bytes: &[u8], version: i16) {
+fn assert_round_trips<M: KafkaMessage>(bytes: &[u8], version: i16) {
     let value = read(M::SCHEMA, bytes, version, &options()).expect("it was written");
     assert_eq!(write(M::SCHEMA, &value, version).expect("it was read"), bytes);
 }
@@ -94,7 +94,7 @@ fn written_again<M: KafkaMessage>(bytes: &[u8], version: i16) {
 #[test]
 fn schema_driven_and_derived_codecs_agree_across_versions() {
     let schema = EverythingRequest::SCHEMA;
-    let mut refused = 0;
+    let mut rejected = 0;
     for (version, bytes) in random_bytes::<EverythingRequest>(60) {
         let message = EverythingRequest::from_slice(&bytes, version).expect("it was written");
         let value = read(schema, &bytes, version, &options()).expect("it was written");
@@ -116,13 +116,13 @@ fn schema_driven_and_derived_codecs_agree_across_versions() {
                         reflected = write(schema, &value, other).err();
                         assert!(reflected.is_some(), "{version} {other}: {derived}");
                     }
-                    refused += 1;
+                    rejected += 1;
                 }
                 (derived, reflected) => panic!("{version} {other}: {derived:?} {reflected:?}"),
             }
         }
     }
-    assert!(refused > 100);
+    assert!(rejected > 100);
 }
 
 #[test]
@@ -212,7 +212,7 @@ fn tree_decodes_request_frames_of_a_custom_api() {
         let frame = sample_frame(schema, version).expect("a request");
         let tree = Tree::request_frame(schema, &frame, &options());
         assert_eq!((tree.error(), tree.version()), (None, Some(version)));
-        leaves_tile(&tree);
+        assert_leaves_cover_bytes(&tree);
         let key = tree.nodes().iter().find(|node| node.name() == "request_api_key");
         assert_eq!(key.and_then(|node| node.value()).as_deref(), Some("30001 (Everything)"));
 
@@ -220,7 +220,7 @@ fn tree_decodes_request_frames_of_a_custom_api() {
         for length in 0..frame.len() {
             let tree = Tree::request_frame(schema, &frame[..length], &options());
             assert!(tree.error().is_some());
-            leaves_tile(&tree);
+            assert_leaves_cover_bytes(&tree);
         }
     }
     let mut frame = sample_frame(schema, 1).expect("a request");
@@ -234,7 +234,7 @@ fn tree_decodes_request_frames_of_a_custom_api() {
 #[test]
 fn tree_and_derived_codec_report_the_same_frame_errors() {
     let mut random = Random(0xf);
-    let mut refused = 0;
+    let mut rejected = 0;
     for version in [0, 1] {
         let request = sample_frame(EndQuorumEpochRequest::SCHEMA, version).expect("a request");
         let response = sample_frame(EndQuorumEpochResponse::SCHEMA, version).expect("a response");
@@ -250,7 +250,7 @@ fn tree_and_derived_codec_report_the_same_frame_errors() {
             let bytes = Bytes::copy_from_slice(&request);
             let decoded = frame::decode_request::<EndQuorumEpochRequest>(&bytes, &options());
             assert_eq!(decoded.err().as_ref(), tree.error(), "{request:02x?}");
-            refused += usize::from(tree.error().is_some());
+            rejected += usize::from(tree.error().is_some());
 
             let schema = EndQuorumEpochResponse::SCHEMA;
             let tree = Tree::response_frame(schema, &response, version, &options());
@@ -260,7 +260,7 @@ fn tree_and_derived_codec_report_the_same_frame_errors() {
             assert_eq!(decoded.err().as_ref(), tree.error(), "{response:02x?}");
         }
     }
-    assert!(refused > 500);
+    assert!(rejected > 500);
 }
 
 #[test]

@@ -5,7 +5,7 @@ use kafka_wire::messages::{ConsumerProtocolAssignment, ConsumerProtocolSubscript
 use kafka_wire::version_prefixed::{VersionPrefixed, encode};
 use kafka_wire::{DecodeError, DecodeErrorKind, KafkaString};
 
-use super::{case, encoded, refused};
+use super::{assert_rejected, case, encoded};
 
 fn subscription(bytes: &Bytes) -> Result<ConsumerProtocolSubscription, DecodeError> {
     VersionPrefixed::from_bytes(bytes)?.newest()
@@ -23,8 +23,8 @@ fn decodes_subscriptions_of_the_oldest_and_newest_version() {
 
 #[test]
 fn rejects_malformed_subscriptions() {
-    refused("CP-02", subscription);
-    refused("CP-03", subscription);
+    assert_rejected("CP-02", subscription);
+    assert_rejected("CP-03", subscription);
     // The bytes are an assignment.
     let assignment = VersionPrefixed::from_bytes(&case("CP-02").1)
         .and_then(|prefixed| prefixed.newest().map(|value: ConsumerProtocolAssignment| value));

@@ -8,7 +8,7 @@ use kafka_wire::messages::{
 use kafka_wire::version_prefixed::{VersionPrefixed, encode};
 use kafka_wire::{DecodeErrorKind, KafkaMessage, MessageKind};
 
-use super::{encoded, refused};
+use super::{assert_rejected, encoded};
 use crate::derived::CATALOGUE;
 
 const KEY: &[u8] = b"\0\x01\0\x01g\0\x01t\0\0\0\x07";
@@ -85,7 +85,9 @@ fn rejects_broken_keys_and_values() {
         let error = key.expect("a type").message::<OffsetCommitKey>().expect_err("cut short");
         assert!((2..=length).contains(&error.offset()), "{error}");
     }
-    refused("CP-07", |bytes| VersionPrefixed::from_bytes(bytes)?.message::<GroupMetadataValue>());
+    assert_rejected("CP-07", |bytes| {
+        VersionPrefixed::from_bytes(bytes)?.message::<GroupMetadataValue>()
+    });
 }
 
 #[test]

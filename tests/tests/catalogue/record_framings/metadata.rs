@@ -5,7 +5,7 @@ use kafka_wire::messages::{FeatureLevelRecord, PartitionRecord};
 use kafka_wire::metadata_record::{MetadataRecord, encode};
 use kafka_wire::{Codec, DecodeErrorKind, KafkaMessage, MessageKind};
 
-use super::{case, encoded, refused};
+use super::{assert_rejected, case, encoded};
 use crate::derived::{CATALOGUE, derived};
 use crate::lines::{hex, int16, lines, text};
 
@@ -68,7 +68,7 @@ fn unknown_types_and_versions_pass_through() {
 
 #[test]
 fn rejects_broken_frames() {
-    refused("KR-06", MetadataRecord::from_bytes);
+    assert_rejected("KR-06", MetadataRecord::from_bytes);
     for (bytes, text) in [
         (&b""[..], "frame_version: needed 1 byte, 0 remain (offset 0)"),
         (b"\0\x0c\0", "frame_version: unsupported version; expected 1 (offset 0)"),

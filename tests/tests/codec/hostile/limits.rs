@@ -5,7 +5,10 @@ use super::*;
 
 /// Decodes with limits from 0 until one suffices, and checks that each run stays within its limit.
 #[track_caller]
-fn hold<'de, M: KafkaMessage + Codec<'de>>(bytes: &'de [u8], shared: Option<&'de Bytes>) {
+fn assert_respects_memory_limit<'de, M: KafkaMessage + Codec<'de>>(
+    bytes: &'de [u8],
+    shared: Option<&'de Bytes>,
+) {
     let decode = |limit| {
         let options = DecodeOptions::new().with_memory_limit(limit);
         usage(|| match shared {
@@ -13,11 +16,11 @@ fn hold<'de, M: KafkaMessage + Codec<'de>>(bytes: &'de [u8], shared: Option<&'de
             None => M::from_slice_with(bytes, 0, &options),
         })
     };
-    let (all, whole) = decode(usize::MAX);
-    assert!(all.is_ok(), "{:?}", all.err());
-    drop(all);
-    let mut refused = 0;
-    let step = (whole.peak / 200).max(1);
+    let (unlimited, unlimited_usage) = decode(usize::MAX);
+    assert!(unlimited.is_ok(), "{:?}", unlimited.err());
+    drop(unlimited);
+    let mut rejected = 0;
+    let step = (unlimited_usage.peak / 200).max(1);
     let mut limit = 0;
     loop {
         let (result, usage) = decode(limit);
@@ -29,14 +32,14 @@ fn hold<'de, M: KafkaMessage + Codec<'de>>(bytes: &'de [u8], shared: Option<&'de
             Err(error) => {
                 assert!(matches!(error.kind(), DecodeErrorKind::MemoryLimit { .. }), "{error}");
                 assert!(usage.peak <= limit + ERROR, "{usage:?} of {limit}: {error}");
-                refused += 1;
+                rejected += 1;
             }
         }
         limit += step;
     }
     // The counted memory may exceed the used memory, but not by much, except for lists of tags.
-    assert!(limit <= 3 * whole.peak + step, "{limit} for {whole:?}");
-    assert!(refused > 0 || whole.peak == 0);
+    assert!(limit <= 3 * unlimited_usage.peak + step, "{limit} for {unlimited_usage:?}");
+    assert!(rejected > 0 || unlimited_usage.peak == 0);
 }
 
 /// A message that holds only an array.
@@ -54,8 +57,8 @@ fn array(element: &[u8], count: u8) -> Vec<u8> {
 fn memory_limit_counts_long_strings() {
     for length in [0, 1, 22, 23, 24, 25, 40, 126] {
         let element = [&[length + 1], &b"x".repeat(length.into())[..]].concat();
-        hold::<Array<KafkaString>>(&array(&element, 100), None);
-        hold::<Array<String>>(&array(&element, 100), None);
+        assert_respects_memory_limit::<Array<KafkaString>>(&array(&element, 100), None);
+        assert_respects_memory_limit::<Array<String>>(&array(&element, 100), None);
     }
 }
 
@@ -64,8 +67,8 @@ fn memory_limit_counts_copied_bytes() {
     for length in [0, 1, 40, 126] {
         let element = [&[length + 1], &b"x".repeat(length.into())[..]].concat();
         let bytes = array(&element, 100);
-        hold::<Array<Bytes>>(&bytes, None);
-        hold::<Array<Bytes>>(&bytes, Some(&bytes.clone().into()));
+        assert_respects_memory_limit::<Array<Bytes>>(&bytes, None);
+        assert_respects_memory_limit::<Array<Bytes>>(&bytes, Some(&bytes.clone().into()));
     }
 }
 
@@ -78,14 +81,14 @@ struct Keeps {
 #[test]
 fn memory_limit_counts_unknown_tags() {
     // One empty tag in each of many structs.
-    hold::<Array<Keeps>>(&array(&[1, 9, 0], 100), None);
+    assert_respects_memory_limit::<Array<Keeps>>(&array(&[1, 9, 0], 100), None);
     // Several tags, each with several bytes.
-    hold::<Array<Keeps>>(&array(&[2, 9, 1, 7, 10, 2, 7, 7], 100), None);
+    assert_respects_memory_limit::<Array<Keeps>>(&array(&[2, 9, 1, 7, 10, 2, 7, 7], 100), None);
     for tags in [1, 4, 5, 8, 9, 100] {
         let section = (0..tags).flat_map(|tag| [tag, 1, 7]).collect::<Vec<_>>();
         let bytes = [&[1, tags], &section[..]].concat();
-        hold::<Array<Keeps>>(&bytes, None);
-        hold::<Array<Keeps>>(&bytes, Some(&bytes.clone().into()));
+        assert_respects_memory_limit::<Array<Keeps>>(&bytes, None);
+        assert_respects_memory_limit::<Array<Keeps>>(&bytes, Some(&bytes.clone().into()));
     }
 }
 
@@ -105,9 +108,12 @@ struct Wide {
 #[test]
 fn memory_limit_counts_boxes() {
     let wide = [0; 16 * 3 + 1];
-    hold::<Array<Boxed>>(&array(&[&[0, 1], &wide[..], &[0]].concat(), 100), None);
-    hold::<Array<Boxed>>(&array(&[0, 0xff, 0], 100), None);
-    hold::<Array<Box<Keeps>>>(&array(&[1, 9, 1, 7], 100), None);
+    assert_respects_memory_limit::<Array<Boxed>>(
+        &array(&[&[0, 1], &wide[..], &[0]].concat(), 100),
+        None,
+    );
+    assert_respects_memory_limit::<Array<Boxed>>(&array(&[0, 0xff, 0], 100), None);
+    assert_respects_memory_limit::<Array<Box<Keeps>>>(&array(&[1, 9, 1, 7], 100), None);
 }
 
 #[test]
@@ -118,7 +124,7 @@ fn memory_limit_counts_nested_arrays() {
         names: Option<Vec<KafkaString>>,
     }
     let inner = [3, 0, 0, 0, 1, 0, 0, 0, 2, 2, 2, b'x', 0];
-    hold::<Array<Inner>>(&array(&inner, 100), None);
+    assert_respects_memory_limit::<Array<Inner>>(&array(&inner, 100), None);
 }
 
 #[test]
@@ -140,8 +146,8 @@ fn memory_limit_counts_tagged_values() {
         &[2, 5, 1, 1, 9, 1, 7],
         &[3, 2, 8, 8],
     ];
-    hold::<Array<Tagged>>(&array(&tags.concat(), 100), None);
-    hold::<Array<Tagged>>(&array(&[1, 0, 3, 3, b'x', b'y'], 100), None);
+    assert_respects_memory_limit::<Array<Tagged>>(&array(&tags.concat(), 100), None);
+    assert_respects_memory_limit::<Array<Tagged>>(&array(&[1, 0, 3, 3, b'x', b'y'], 100), None);
 }
 
 #[test]

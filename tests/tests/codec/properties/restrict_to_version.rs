@@ -3,10 +3,10 @@
 use super::*;
 
 /// A message with fields of all versions, which can be reduced to a single version.
-pub(super) trait In: Message + Clone {
+pub(super) trait RestrictToVersion: Message + Clone {
     /// Resets each field that `version` lacks to its default, and replaces nulls that it does not
     /// allow.
-    fn only(self, version: i16) -> Self;
+    fn restrict_to(self, version: i16) -> Self;
 }
 
 pub(super) fn tags_in(flexible: bool, tags: TaggedFields) -> TaggedFields {
@@ -17,8 +17,8 @@ fn each<T>(elements: &mut [T], change: impl FnMut(&mut T)) {
     elements.iter_mut().for_each(change);
 }
 
-impl In for EverythingRequest {
-    fn only(mut self, version: i16) -> Self {
+impl RestrictToVersion for EverythingRequest {
+    fn restrict_to(mut self, version: i16) -> Self {
         let default = Self::default();
         let flexible = version >= 2;
         let owner = |owner: &mut Owner| {
@@ -73,8 +73,8 @@ impl In for EverythingRequest {
     }
 }
 
-impl In for EndQuorumEpochRequest {
-    fn only(mut self, version: i16) -> Self {
+impl RestrictToVersion for EndQuorumEpochRequest {
+    fn restrict_to(mut self, version: i16) -> Self {
         let flexible = version >= 1;
         if !flexible {
             self.leader_endpoints.clear();
@@ -97,8 +97,8 @@ impl In for EndQuorumEpochRequest {
     }
 }
 
-impl In for EndQuorumEpochResponse {
-    fn only(mut self, version: i16) -> Self {
+impl RestrictToVersion for EndQuorumEpochResponse {
+    fn restrict_to(mut self, version: i16) -> Self {
         if version >= 1 {
             return self;
         }

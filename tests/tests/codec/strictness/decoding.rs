@@ -36,9 +36,9 @@ fn rejects_a_version_that_the_message_does_not_have() {
     let versions = VersionRange::new(1, 3);
     for version in [i16::MIN, -1, 0, 4, i16::MAX] {
         let kind = DecodeErrorKind::UnsupportedVersion { versions };
-        refused::<Report>(version, "00 0000 00000000", kind, "Report", 0);
+        assert_rejected::<Report>(version, "00 0000 00000000", kind, "Report", 0);
         let kind = EncodeErrorKind::UnsupportedVersion { versions };
-        unwritable(&Report::default(), version, kind, "Report");
+        assert_encode_fails(&Report::default(), version, kind, "Report");
     }
     let error = Report::from_slice(&[], 4).expect_err("no such version");
     assert_eq!(
@@ -52,9 +52,9 @@ fn rejects_a_version_that_the_message_does_not_have() {
 #[test]
 fn rejects_text_that_is_not_utf8() {
     let kind = |valid_up_to| DecodeErrorKind::InvalidUtf8 { valid_up_to };
-    refused::<Report>(1, "00 0002 61ff 00000000", kind(1), "Report.name", 1);
-    refused::<Report>(2, "00 02 c3 01 00", kind(0), "Report.name", 1);
-    refused::<Report>(
+    assert_rejected::<Report>(1, "00 0002 61ff 00000000", kind(1), "Report.name", 1);
+    assert_rejected::<Report>(2, "00 02 c3 01 00", kind(0), "Report.name", 1);
+    assert_rejected::<Report>(
         1,
         "00 0000 00000001 00000007 0003 eda080",
         kind(0),
@@ -62,9 +62,9 @@ fn rejects_text_that_is_not_utf8() {
         11,
     );
     // Java's encodings of a surrogate and of U+0000 are not UTF-8.
-    refused::<Report>(2, "00 04 eda080 01 00", kind(0), "Report.name", 1);
-    refused::<Report>(2, "00 03 c080 01 00", kind(0), "Report.name", 1);
-    refused::<Report>(2, "00 01 01 01 01 02 02ff", kind(0), "Report.label (tag 1)", 6);
+    assert_rejected::<Report>(2, "00 04 eda080 01 00", kind(0), "Report.name", 1);
+    assert_rejected::<Report>(2, "00 03 c080 01 00", kind(0), "Report.name", 1);
+    assert_rejected::<Report>(2, "00 01 01 01 01 02 02ff", kind(0), "Report.label (tag 1)", 6);
     assert_eq!(read::<Report>(2, "00 05 f09f9880 01 00").name, "\u{1f600}");
     assert_eq!(read::<Report>(2, "00 02 00 01 00").name, "\0");
 }
@@ -72,12 +72,18 @@ fn rejects_text_that_is_not_utf8() {
 #[test]
 fn rejects_a_uvarint_that_is_too_long_or_too_large() {
     let kind = DecodeErrorKind::VarintOverflow;
-    refused::<Report>(2, "00 808080808000 01 00", kind, "Report.name", 1);
-    refused::<Report>(2, "00 8080808010 01 00", kind, "Report.name", 1);
-    refused::<Report>(2, "00 01 ffffffff7f 00", kind, "Report.rows", 2);
-    refused::<Report>(2, "00 01 01 8080808070", kind, "Report.tagged_fields", 3);
-    refused::<Report>(2, "00 01 01 01 8080808010 00", kind, "Report.tagged_fields", 4);
-    refused::<Report>(2, "00 01 01 01 09 8080808010 00", kind, "Report.tagged_fields (tag 9)", 5);
+    assert_rejected::<Report>(2, "00 808080808000 01 00", kind, "Report.name", 1);
+    assert_rejected::<Report>(2, "00 8080808010 01 00", kind, "Report.name", 1);
+    assert_rejected::<Report>(2, "00 01 ffffffff7f 00", kind, "Report.rows", 2);
+    assert_rejected::<Report>(2, "00 01 01 8080808070", kind, "Report.tagged_fields", 3);
+    assert_rejected::<Report>(2, "00 01 01 01 8080808010 00", kind, "Report.tagged_fields", 4);
+    assert_rejected::<Report>(
+        2,
+        "00 01 01 01 09 8080808010 00",
+        kind,
+        "Report.tagged_fields (tag 9)",
+        5,
+    );
     // As in Kafka, padding zeros are accepted and not written again.
     let report = read::<Report>(2, "00 8180808000 81808000 808000");
     assert_eq!(report, Report::default());
@@ -95,22 +101,34 @@ fn rejects_a_length_below_minus_one() {
         ints: Option<Vec<i32>>,
     }
     let negative = |length| DecodeErrorKind::NegativeLength { length };
-    refused::<Lengths>(0, "fffe", negative(-2), "Lengths.text", 0);
-    refused::<Lengths>(0, "8000", negative(-32768), "Lengths.text", 0);
-    refused::<Lengths>(0, "ffff fffffffe", negative(-2), "Lengths.bytes", 2);
-    refused::<Lengths>(0, "ffff ffffffff 80000000", negative(i32::MIN), "Lengths.records", 6);
-    refused::<Lengths>(0, "ffff ffffffff ffffffff fffffffe", negative(-2), "Lengths.ints", 10);
+    assert_rejected::<Lengths>(0, "fffe", negative(-2), "Lengths.text", 0);
+    assert_rejected::<Lengths>(0, "8000", negative(-32768), "Lengths.text", 0);
+    assert_rejected::<Lengths>(0, "ffff fffffffe", negative(-2), "Lengths.bytes", 2);
+    assert_rejected::<Lengths>(
+        0,
+        "ffff ffffffff 80000000",
+        negative(i32::MIN),
+        "Lengths.records",
+        6,
+    );
+    assert_rejected::<Lengths>(
+        0,
+        "ffff ffffffff ffffffff fffffffe",
+        negative(-2),
+        "Lengths.ints",
+        10,
+    );
     both_ways(&Lengths::default(), 0, "ffffffffffffffffffffffffffff");
 
     // Read as unsigned, a length below -1 is 2^31 or more.
     let large = |length| DecodeErrorKind::LengthTooLarge { length };
     let long = DecodeErrorKind::StringTooLong { length: 0xffff_fffe };
-    refused::<Lengths>(1, "ffffffff0f", long, "Lengths.text", 0);
-    refused::<Lengths>(1, "00 ffffffff0f", large(0xffff_fffe), "Lengths.bytes", 1);
-    refused::<Lengths>(1, "00 00 8180808008", large(0x8000_0000), "Lengths.records", 2);
-    refused::<Lengths>(1, "00 00 00 ffffffff0f", large(0xffff_fffe), "Lengths.ints", 3);
+    assert_rejected::<Lengths>(1, "ffffffff0f", long, "Lengths.text", 0);
+    assert_rejected::<Lengths>(1, "00 ffffffff0f", large(0xffff_fffe), "Lengths.bytes", 1);
+    assert_rejected::<Lengths>(1, "00 00 8180808008", large(0x8000_0000), "Lengths.records", 2);
+    assert_rejected::<Lengths>(1, "00 00 00 ffffffff0f", large(0xffff_fffe), "Lengths.ints", 3);
     let end = |needed, remaining| DecodeErrorKind::UnexpectedEnd { needed, remaining };
-    refused::<Lengths>(1, "00 8080808008 00", end(0x7fff_ffff, 1), "Lengths.bytes", 1);
+    assert_rejected::<Lengths>(1, "00 8080808008 00", end(0x7fff_ffff, 1), "Lengths.bytes", 1);
     both_ways(&Lengths::default(), 1, "0000000000");
 }
 
@@ -118,7 +136,7 @@ fn rejects_a_length_below_minus_one() {
 fn rejects_a_string_over_32767_bytes() {
     let kind = DecodeErrorKind::StringTooLong { length: 32768 };
     let long = format!("00 818002 {} 01 00", "61".repeat(32768));
-    refused::<Report>(2, &long, kind, "Report.name", 1);
+    assert_rejected::<Report>(2, &long, kind, "Report.name", 1);
     let longest = format!("00 808002 {} 01 00", "61".repeat(32767));
     assert_eq!(read::<Report>(2, &longest).name.len(), 32767);
 }
@@ -126,12 +144,12 @@ fn rejects_a_string_over_32767_bytes() {
 #[test]
 fn rejects_null_in_non_nullable_fields() {
     let kind = DecodeErrorKind::UnexpectedNull;
-    refused::<Report>(1, "00 ffff 00000000", kind, "Report.name", 1);
-    refused::<Report>(1, "00 0000 ffffffff", kind, "Report.rows", 3);
-    refused::<Report>(2, "00 00 01 00", kind, "Report.name", 1);
-    refused::<Report>(2, "00 01 00 00", kind, "Report.rows", 2);
-    refused::<Report>(2, "00 01 01 01 01 01 00", kind, "Report.label (tag 1)", 6);
-    refused::<Report>(
+    assert_rejected::<Report>(1, "00 ffff 00000000", kind, "Report.name", 1);
+    assert_rejected::<Report>(1, "00 0000 ffffffff", kind, "Report.rows", 3);
+    assert_rejected::<Report>(2, "00 00 01 00", kind, "Report.name", 1);
+    assert_rejected::<Report>(2, "00 01 00 00", kind, "Report.rows", 2);
+    assert_rejected::<Report>(2, "00 01 01 01 01 01 00", kind, "Report.label (tag 1)", 6);
+    assert_rejected::<Report>(
         2,
         "00 01 02 00000007 01 01 00 01 00 00",
         kind,
@@ -181,8 +199,8 @@ fn negative_presence_byte_decodes_as_a_null_struct() {
 #[test]
 fn rejects_trailing_bytes() {
     let kind = DecodeErrorKind::TrailingBytes { remaining: 2 };
-    refused::<Report>(1, "00 0000 00000000 aabb", kind, "Report", 7);
-    refused::<Report>(2, "00 01 01 00 aabb", kind, "Report", 4);
+    assert_rejected::<Report>(1, "00 0000 00000000 aabb", kind, "Report", 7);
+    assert_rejected::<Report>(2, "00 01 01 00 aabb", kind, "Report", 4);
     // A caller with the reader sees the trailing bytes.
     let bytes = [0, 1, 1, 0, 0xaa, 0xbb];
     let mut reader = Reader::new(&bytes, &DecodeOptions::new());

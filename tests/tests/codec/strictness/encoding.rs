@@ -102,14 +102,14 @@ fn rejects_a_non_default_field_absent_from_the_version() {
         let mut message = Late::default();
         change(&mut message);
         let kind = EncodeErrorKind::FieldNotInVersion { versions };
-        unwritable(&message, 0, kind, &format!("Late.{name}"));
+        assert_encode_fails(&message, 0, kind, &format!("Late.{name}"));
         // The other versions have the field and encode it.
         assert!(!message.to_bytes(3).expect("it has the field").is_empty());
     }
     let tagged = Late { tagged: 8, ..Late::default() };
     for version in [0, 1] {
         let kind = EncodeErrorKind::FieldNotInVersion { versions: VersionRange::from(2) };
-        unwritable(&tagged, version, kind, "Late.tagged");
+        assert_encode_fails(&tagged, version, kind, "Late.tagged");
     }
 }
 
@@ -130,12 +130,27 @@ fn rejects_a_non_default_field_absent_from_a_flexible_version() {
     both_ways(&Dropped { old: 1, ..Dropped::default() }, 2, "0000000100");
     let not_in = |versions| EncodeErrorKind::FieldNotInVersion { versions };
     let (old, never) = (VersionRange::new(0, 2), VersionRange::NONE);
-    unwritable(&Dropped { old: 1, ..Dropped::default() }, 3, not_in(old), "Dropped.old");
-    unwritable(&Dropped { never: 1, ..Dropped::default() }, 3, not_in(never), "Dropped.never");
+    assert_encode_fails(&Dropped { old: 1, ..Dropped::default() }, 3, not_in(old), "Dropped.old");
+    assert_encode_fails(
+        &Dropped { never: 1, ..Dropped::default() },
+        3,
+        not_in(never),
+        "Dropped.never",
+    );
     let later = VersionRange::from(9);
-    unwritable(&Dropped { later: 1, ..Dropped::default() }, 3, not_in(later), "Dropped.later");
+    assert_encode_fails(
+        &Dropped { later: 1, ..Dropped::default() },
+        3,
+        not_in(later),
+        "Dropped.later",
+    );
     let tagged = VersionRange::from(3);
-    unwritable(&Dropped { tagged: 1, ..Dropped::default() }, 2, not_in(tagged), "Dropped.tagged");
+    assert_encode_fails(
+        &Dropped { tagged: 1, ..Dropped::default() },
+        2,
+        not_in(tagged),
+        "Dropped.tagged",
+    );
 }
 
 #[test]
@@ -164,7 +179,7 @@ fn drops_an_ignorable_field_absent_from_the_version() {
     // Version 1 has the field, so its unknown tags must be encoded, but this version is not
     // flexible.
     let kind = EncodeErrorKind::TagsNotFlexible { tag: 4 };
-    unwritable(&message, 1, kind, "Ignorable.inner.tagged_fields (tag 4)");
+    assert_encode_fails(&message, 1, kind, "Ignorable.inner.tagged_fields (tag 4)");
 }
 
 #[test]
@@ -186,7 +201,7 @@ fn field_not_in_version_error_includes_the_element_index() {
     let cells = vec![Cell { new: 0 }, Cell { new: 1 }];
     let message = Outer { rows: vec![Row::default(), Row::default(), Row { cells }] };
     let kind = EncodeErrorKind::FieldNotInVersion { versions: VersionRange::from(1) };
-    unwritable(&message, 0, kind, "Outer.rows[2].cells[1].new");
+    assert_encode_fails(&message, 0, kind, "Outer.rows[2].cells[1].new");
 }
 
 #[test]
@@ -198,7 +213,7 @@ fn a_nan_is_never_the_default() {
         nan: f64,
     }
     let kind = EncodeErrorKind::FieldNotInVersion { versions: VersionRange::from(1) };
-    unwritable(&Nan::default(), 0, kind, "Nan.nan");
+    assert_encode_fails(&Nan::default(), 0, kind, "Nan.nan");
     assert_eq!(hex::encode(written(&Nan::default(), 1)), "7ff800000000000000");
     // The payload of a NaN survives too.
     let payload = "fff80000deadbeef";
@@ -259,17 +274,17 @@ fn rejects_a_string_over_32767_bytes() {
     };
     let kind = EncodeErrorKind::StringTooLong { length: 32768 };
     for version in [0, 1] {
-        unwritable(&texts(|t, s| t.shared = s.into()), version, kind, "Texts.shared");
-        unwritable(&texts(|t, s| t.owned = Some(s)), version, kind, "Texts.owned");
-        unwritable(&texts(|t, s| t.old = s.into()), version, kind, "Texts.old");
+        assert_encode_fails(&texts(|t, s| t.shared = s.into()), version, kind, "Texts.shared");
+        assert_encode_fails(&texts(|t, s| t.owned = Some(s)), version, kind, "Texts.owned");
+        assert_encode_fails(&texts(|t, s| t.old = s.into()), version, kind, "Texts.old");
         let many = texts(|t, s| t.many = vec!["".into(), s.into()]);
-        unwritable(&many, version, kind, "Texts.many[1]");
+        assert_encode_fails(&many, version, kind, "Texts.many[1]");
         let held = texts(|t, s| t.holders = vec![Holder { text: Some(Text(s)) }]);
-        unwritable(&held, version, kind, "Texts.holders[0].text");
+        assert_encode_fails(&held, version, kind, "Texts.holders[0].text");
     }
-    unwritable(&texts(|t, s| t.tagged = s.into()), 1, kind, "Texts.tagged (tag 0)");
+    assert_encode_fails(&texts(|t, s| t.tagged = s.into()), 1, kind, "Texts.tagged (tag 0)");
     let many = texts(|t, s| t.tagged_many = vec!["a".into(), "b".into(), s]);
-    unwritable(&many, 1, kind, "Texts.tagged_many (tag 1)[2]");
+    assert_encode_fails(&many, 1, kind, "Texts.tagged_many (tag 1)[2]");
 
     let mut texts = texts(|t, s| t.shared = s.into());
     texts.shared = "a".repeat(32767).into();

@@ -12,7 +12,7 @@ fn a_message_shares_the_bytes_that_it_is_decoded_from() {
             assert_eq!(parts(&again).len(), if version == 0 { 8 } else { 12 });
             for part in parts(&again).into_iter().filter(|part| !part.is_empty()) {
                 assert_eq!(part.len(), length);
-                lies_within(part, &bytes);
+                assert_points_into(part, &bytes);
             }
             // Decoded from a slice, the message has copies that outlive the slice.
             let again = Shared::from_slice(&bytes, version).expect("it was written");
@@ -53,11 +53,11 @@ fn decoded_records_point_into_the_frame_buffer() {
     let frame = Bytes::from(buf);
     let (_, again) =
         decode_request::<PutRequest>(&frame, &DecodeOptions::new()).expect("it was written");
-    lies_within(again.records.as_bytes(), &frame);
+    assert_points_into(again.records.as_bytes(), &frame);
     let split = RequestFrame::from_bytes(&frame).expect("it was written");
-    lies_within(&split.body, &frame);
+    assert_points_into(&split.body, &frame);
     let again: PutRequest = split.message().expect("it was written");
-    lies_within(again.records.as_bytes(), &frame);
+    assert_points_into(again.records.as_bytes(), &frame);
 
     let segments = request_segments(&header, &message).expect("it can be written");
     assert_eq!(segments.concat(), frame);
@@ -73,20 +73,20 @@ fn borrowed_message_does_not_allocate() {
         for _ in 0..2 {
             let (borrowed, used) = usage(|| Borrowed::from_slice(&bytes, version));
             let borrowed = borrowed.expect("it was written");
-            assert_eq!(used, NOTHING);
+            assert_eq!(used, NO_ALLOCATIONS);
             let (sums, used) = usage(|| {
                 let chunks: usize = borrowed.chunks.iter().map(<[u8]>::len).sum();
                 let holders = borrowed.holders.iter().map(|holder| holder.payload.len());
                 (chunks, holders.sum::<usize>())
             });
-            assert_eq!((sums, used), ((200, 100), NOTHING));
-            lies_within(borrowed.bytes, &bytes);
-            lies_within(borrowed.records.as_bytes(), &bytes);
+            assert_eq!((sums, used), ((200, 100), NO_ALLOCATIONS));
+            assert_points_into(borrowed.bytes, &bytes);
+            assert_points_into(borrowed.records.as_bytes(), &bytes);
             if version == 1 {
-                lies_within(borrowed.tagged, &bytes);
+                assert_points_into(borrowed.tagged, &bytes);
             }
             let (borrowed, used) = usage(|| Borrowed::from_bytes(&bytes, version));
-            assert_eq!((borrowed.is_ok(), used), (true, NOTHING));
+            assert_eq!((borrowed.is_ok(), used), (true, NO_ALLOCATIONS));
             // Repeat with a buffer that nobody else references.
             bytes = Bytes::copy_from_slice(&bytes);
         }
@@ -140,7 +140,7 @@ fn short_strings_are_kept_inline() {
         let (again, used) = usage(|| Text::from_bytes(&bytes, 0));
         assert_eq!((again.as_ref(), used.calls), (Ok(&message), calls));
         let (_, used) = usage(|| again.clone());
-        assert_eq!(used, NOTHING, "a clone counts references");
+        assert_eq!(used, NO_ALLOCATIONS, "a clone counts references");
     }
 }
 
@@ -149,5 +149,5 @@ fn empty_tagged_fields_allocate_nothing() {
     assert_eq!(size_of::<TaggedFields>(), size_of::<usize>());
     let bytes = written(&EndQuorumEpochResponse::default(), 1);
     let (_, used) = usage(|| EndQuorumEpochResponse::from_bytes(&bytes, 1).is_ok());
-    assert_eq!(used, NOTHING);
+    assert_eq!(used, NO_ALLOCATIONS);
 }

@@ -3,7 +3,7 @@
 use super::*;
 
 #[track_caller]
-fn takes_nothing<'de, M: KafkaMessage + Codec<'de>>(message: &M, version: i16) {
+fn assert_encodes_without_allocating<'de, M: KafkaMessage + Codec<'de>>(message: &M, version: i16) {
     let mut buf = Vec::new();
     message.encode_into(version, &mut buf).expect("it can be written");
     let expected = buf.clone();
@@ -14,7 +14,7 @@ fn takes_nothing<'de, M: KafkaMessage + Codec<'de>>(message: &M, version: i16) {
         buf.extend_from_slice(before);
         let start = buf.as_ptr();
         let (result, used) = usage(|| message.encode_into(version, &mut buf));
-        assert_eq!((result, used), (Ok(()), NOTHING));
+        assert_eq!((result, used), (Ok(()), NO_ALLOCATIONS));
         assert_eq!(buf.strip_prefix(before), Some(&expected[..]));
         assert_eq!(buf.as_ptr(), start);
     }
@@ -26,14 +26,20 @@ fn takes_nothing<'de, M: KafkaMessage + Codec<'de>>(message: &M, version: i16) {
 
 #[test]
 fn encoding_into_a_reused_buffer_does_not_allocate() {
-    takes_nothing(&EndQuorumEpochRequest::default(), 1);
-    takes_nothing(&EndQuorumEpochResponse::default(), 0);
+    assert_encodes_without_allocating(&EndQuorumEpochRequest::default(), 1);
+    assert_encodes_without_allocating(&EndQuorumEpochResponse::default(), 0);
     for length in [0, 1, 100, 127, 128, 1000, 16_384, 100_000] {
-        takes_nothing(&untagged(shared(length)), 0);
-        takes_nothing(&shared(length), 1);
+        assert_encodes_without_allocating(&untagged(shared(length)), 0);
+        assert_encodes_without_allocating(&shared(length), 1);
         let bytes = written(&shared(length), 1);
-        takes_nothing(&Shared::from_bytes(&bytes, 1).expect("it was written"), 1);
-        takes_nothing(&Borrowed::from_slice(&bytes, 1).expect("it was written"), 1);
+        assert_encodes_without_allocating(
+            &Shared::from_bytes(&bytes, 1).expect("it was written"),
+            1,
+        );
+        assert_encodes_without_allocating(
+            &Borrowed::from_slice(&bytes, 1).expect("it was written"),
+            1,
+        );
     }
 }
 

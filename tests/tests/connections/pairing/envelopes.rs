@@ -17,7 +17,7 @@ fn forwarded() -> Pairing {
     pairing
 }
 
-fn answered(response_data: Option<Bytes>) -> Paired<()> {
+fn pair_response(response_data: Option<Bytes>) -> Paired<()> {
     let error_code = match response_data {
         None => ErrorCode::NOT_CONTROLLER,
         Some(_) => ErrorCode::NONE,
@@ -29,7 +29,7 @@ fn answered(response_data: Option<Bytes>) -> Paired<()> {
 
 #[test]
 fn messages_inside_an_envelope_are_matched_too() {
-    let paired = answered(Some(without_size(&metadata(5))));
+    let paired = pair_response(Some(without_size(&metadata(5))));
     assert_eq!(paired.request.api_key, ApiKey::ENVELOPE);
     let enveloped = paired.enveloped.unwrap();
     assert_eq!((enveloped.api_key, enveloped.version), (ApiKey::METADATA, 12));
@@ -40,11 +40,11 @@ fn messages_inside_an_envelope_are_matched_too() {
     assert!(paired.response.body.as_ptr_range().contains(&response.body.as_ptr()));
 
     // If the Envelope itself fails, there is no response inside.
-    assert_eq!(answered(None).enveloped_response(), Ok(None));
+    assert_eq!(pair_response(None).enveloped_response(), Ok(None));
     // The response inside answers another request.
-    let error = answered(Some(without_size(&metadata(6)))).enveloped_response().unwrap_err();
+    let error = pair_response(Some(without_size(&metadata(6)))).enveloped_response().unwrap_err();
     assert_eq!(error, PairingError::UnknownCorrelationId { expected: 5, received: 6 });
-    let error = answered(Some(Bytes::from_static(b"\0\0"))).enveloped_response().unwrap_err();
+    let error = pair_response(Some(Bytes::from_static(b"\0\0"))).enveloped_response().unwrap_err();
     assert!(matches!(error, PairingError::Decode(_)));
 
     // A request outside an envelope has no enveloped response.

@@ -96,13 +96,14 @@ fn response_lists_the_supported_version_ranges() {
         let Request::ApiVersions(request) = request else { panic!("another variant") };
         let mut out = SendBuffer::new();
         responder.for_request(&request).encode(&response, &mut out).unwrap();
-        let answer = written(out);
+        let response_bytes = written(out);
         // The header is version 0 in every version: a correlation id and no tag section.
         let body = response.to_bytes(version).unwrap();
-        assert_eq!(answer[4..8], [0, 0, 0, 7]);
-        assert_eq!(answer[8..], body);
+        assert_eq!(response_bytes[4..8], [0, 0, 0, 7]);
+        assert_eq!(response_bytes[8..], body);
         let options = DecodeOptions::new();
-        let (_, back) = decode_response::<ApiVersionsResponse>(&answer, version, &options).unwrap();
+        let (_, back) =
+            decode_response::<ApiVersionsResponse>(&response_bytes, version, &options).unwrap();
         assert_eq!(back, response);
     }
 }
@@ -125,18 +126,19 @@ fn unsupported_request_version_gets_a_v0_response() {
     }
     // With or without a fallback, the server of ApiVersions must answer this.
     let error = Seen::from_frame(&frame).unwrap_err();
-    let mut of_seen = SendBuffer::new();
-    assert!(error.answer(&mut of_seen));
-    assert_eq!(written(of_seen), &b"\0\0\0\x10\0\0\0\x07\0\x23\0\0\0\x01\0\x12\0\0\0\x05"[..]);
+    let mut proxy_out = SendBuffer::new();
+    assert!(error.answer(&mut proxy_out));
+    assert_eq!(written(proxy_out), &b"\0\0\0\x10\0\0\0\x07\0\x23\0\0\0\x01\0\x12\0\0\0\x05"[..]);
 
     // A client that requested version 99, or 4, reads the answer as version 0.
-    let answers = written(out);
-    let answer = answers.slice(..answers.len() / 2);
-    assert_eq!(answer, answers[answers.len() / 2..]);
+    let responses = written(out);
+    let response_bytes = responses.slice(..responses.len() / 2);
+    assert_eq!(response_bytes, responses[responses.len() / 2..]);
     let options = DecodeOptions::new();
-    for asked in [0, 3, 4, 99] {
+    for requested_version in [0, 3, 4, 99] {
         let (header, response) =
-            decode_response::<ApiVersionsResponse>(&answer, asked, &options).unwrap();
+            decode_response::<ApiVersionsResponse>(&response_bytes, requested_version, &options)
+                .unwrap();
         assert_eq!(header.correlation_id, 7);
         assert_eq!(response.error_code, ErrorCode::UNSUPPORTED_VERSION);
         // Only ApiVersions, as in Kafka: the answer to the second request lists the others.

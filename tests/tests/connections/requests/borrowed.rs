@@ -34,7 +34,7 @@ fn a_request_can_borrow_from_its_frame() {
     let mut out = SendBuffer::new();
     responder.encode_untyped(&BorrowedResponse { payload }, &mut out).unwrap();
     let options = DecodeOptions::new();
-    let answer = written(out);
-    let (_, response) = decode_response::<OwnResponse>(&answer, 1, &options).unwrap();
+    let response_bytes = written(out);
+    let (_, response) = decode_response::<OwnResponse>(&response_bytes, 1, &options).unwrap();
     assert_eq!(response.payload, &b"payload"[..]);
 }

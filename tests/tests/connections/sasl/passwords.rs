@@ -58,11 +58,11 @@ impl Peer {
         let result = self.0.handle_frame(&raw(token.as_ref()), 0, &mut out);
         assert_eq!(self.0.session().is_some(), matches!(result, Ok(ServerEvent::Authenticated)));
         result.map_err(|error| error.to_string())?;
-        Ok(String::from_utf8(taken(&mut out)[4..].to_vec()).unwrap())
+        Ok(String::from_utf8(drain(&mut out)[4..].to_vec()).unwrap())
     }
 
     /// Runs a whole exchange, and returns the principal.
-    fn log_in(passwords: &Passwords, mut login: Login) -> Result<String, String> {
+    fn authenticate(passwords: &Passwords, mut login: Login) -> Result<String, String> {
         let mut peer = Self::new(passwords, login.name().parse().unwrap());
         let mut next = login.step(None).unwrap();
         while let Some(token) = next {
@@ -111,11 +111,11 @@ fn scram_keys_match_python_hashlib() {
 fn each_mechanism_admits_only_the_right_password() {
     let passwords = Passwords::new(Everybody);
     for mechanism in PasswordMechanism::ALL {
-        let log_in =
-            |user, password| Peer::log_in(&passwords, Login::new(mechanism, user, password));
-        assert_eq!(log_in("a=2C,\u{e9}", "secret").unwrap(), "a=2C,\u{e9}", "{mechanism}");
-        assert_eq!(log_in("alice", "secreT").unwrap_err(), WRONG, "{mechanism}");
-        assert_eq!(log_in("nobody", "secret").unwrap_err(), WRONG, "{mechanism}");
+        let authenticate =
+            |user, password| Peer::authenticate(&passwords, Login::new(mechanism, user, password));
+        assert_eq!(authenticate("a=2C,\u{e9}", "secret").unwrap(), "a=2C,\u{e9}", "{mechanism}");
+        assert_eq!(authenticate("alice", "secreT").unwrap_err(), WRONG, "{mechanism}");
+        assert_eq!(authenticate("nobody", "secret").unwrap_err(), WRONG, "{mechanism}");
     }
 }
 
@@ -126,7 +126,7 @@ fn in_memory_users_authenticate_and_debug_hides_passwords() {
     for mechanism in PasswordMechanism::ALL {
         let login = Login::new(mechanism, "alice", "hunter2");
         assert!(!format!("{login:?} {users:?} {passwords:?}").contains("hunter2"));
-        assert_eq!(Peer::log_in(&passwords, login).unwrap(), "alice");
+        assert_eq!(Peer::authenticate(&passwords, login).unwrap(), "alice");
     }
     assert!(users.password("bob").is_none() && users.scram("bob", ScramHash::Sha256).is_none());
 }
@@ -225,22 +225,22 @@ fn scram_rejects_a_valid_proof_with_a_wrong_nonce_or_header() {
 fn scram_rejects_tampered_or_replayed_proofs() {
     let prove = |peer: &mut Peer| peer.final_message("n,,", "n=alice,r=abc", "c=biws,r=NONCE");
     let recorded = prove(&mut Peer::scram());
-    let refuses = |change: &dyn Fn(String) -> Vec<u8>| {
+    let assert_rejected = |change: &dyn Fn(String) -> Vec<u8>| {
         let mut peer = Peer::scram();
         let last = change(prove(&mut peer));
         assert!(peer.send(&last).is_err(), "{}", last.escape_ascii());
     };
-    refuses(&|_| recorded.clone().into());
+    assert_rejected(&|_| recorded.clone().into());
     for at in 0..recorded.len() {
-        refuses(&|last| last[..at].into());
-        refuses(&|last| {
+        assert_rejected(&|last| last[..at].into());
+        assert_rejected(&|last| {
             let mut last = last.into_bytes();
             last[at] ^= 1;
             last
         });
     }
     for length in [1, 31, 33, 64] {
-        refuses(&|last| {
+        assert_rejected(&|last| {
             let (start, proof) = last.split_once(",p=").unwrap();
             let mut proof = BASE64.decode(proof).unwrap();
             proof.resize(length, 0);

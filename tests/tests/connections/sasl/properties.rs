@@ -9,7 +9,7 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 
 use super::mechanisms::{Listener, User};
-use super::{handshake, raw, request, requests, taken, token};
+use super::{drain, handshake, raw, request, requests, token};
 
 /// A step of a client, at the right time or not.
 #[derive(Debug, Clone, Copy)]
@@ -109,7 +109,7 @@ proptest! {
                 prop_assert!(["alice", "bob", "carol"].contains(&&**principal));
             }
         }
-        let sent = taken(&mut out);
+        let sent = drain(&mut out);
         let mut rest = &sent[..];
         while let Ok(Split::Frame { rest: after, .. }) = split(rest, &DecodeOptions::new()) {
             rest = after;
@@ -120,24 +120,24 @@ proptest! {
     /// The client returns an error and does not panic, whatever a server sends.
     #[test]
     fn client_never_panics_on_arbitrary_responses(
-        answers in vec(vec(any::<u8>(), 0..40), 1..6),
+        responses in vec(vec(any::<u8>(), 0..40), 1..6),
         raw_tokens in any::<bool>(),
-        right in any::<bool>(),
+        completes_handshake in any::<bool>(),
     ) {
         let mut requests = requests(VersionRange::new(0, 2));
         let mut out = SendBuffer::new();
         let mut client = Client::new(User("THREE", ""));
         let version = i16::from(!raw_tokens);
         client.start_at(version, &mut requests, &mut out).unwrap();
-        if right {
+        if completes_handshake {
             let header = ResponseHeader::default();
             let mut down = SendBuffer::new();
             down.put_response(&header, &SaslHandshakeResponse::default(), version).unwrap();
-            client.handle_frame(&taken(&mut down), 0, &mut requests, &mut out).unwrap();
+            client.handle_frame(&drain(&mut down), 0, &mut requests, &mut out).unwrap();
         }
-        for answer in answers {
-            let id = if raw_tokens && right { &[][..] } else { &[0, 0, 0, u8::from(right)] };
-            let frame = raw(&[id, &answer].concat());
+        for response in responses {
+            let id = if raw_tokens && completes_handshake { &[][..] } else { &[0, 0, 0, u8::from(completes_handshake)] };
+            let frame = raw(&[id, &response].concat());
             if client.handle_frame(&frame, 0, &mut requests, &mut out).is_err() {
                 prop_assert!(!client.is_authenticated());
                 break;

@@ -7,7 +7,7 @@ use kafka_wire::sasl::{Client, SaslError, Server, ServerEvent};
 use kafka_wire::{ApiKey, ErrorCode, VersionRange};
 
 use super::mechanisms::{Listener, User};
-use super::{alice, answer, exchange, handshake, request, requests, token};
+use super::{alice, exchange, handshake, request, requests, take_response, token};
 
 #[test]
 fn a_session_ends_unless_it_is_renewed() {
@@ -44,7 +44,7 @@ fn a_session_ends_unless_it_is_renewed() {
         server.handle_frame(&handshake("ONE", 1), 0, &mut out).unwrap();
         out.advance(out.remaining());
         server.handle_frame(&token(b"alice", version), 0, &mut out).unwrap();
-        let response: SaslAuthenticateResponse = answer(&mut out, version);
+        let response: SaslAuthenticateResponse = take_response(&mut out, version);
         assert_eq!(response.session_lifetime_ms, if version == 0 { 0 } else { 1000 });
         assert!(server.handle_frame(&metadata, 1000, &mut out).is_err());
     }
@@ -58,7 +58,7 @@ fn reauthentication_cannot_change_mechanism_or_principal() {
     out.advance(out.remaining());
     let error = server.handle_frame(&token(b"a", 2), 1, &mut out).unwrap_err();
     assert_eq!(error.to_string(), "re-authentication cannot change the SASL mechanism");
-    let response: SaslAuthenticateResponse = answer(&mut out, 2);
+    let response: SaslAuthenticateResponse = take_response(&mut out, 2);
     assert_eq!(response.error_code, ErrorCode::SASL_AUTHENTICATION_FAILED);
     assert_eq!(response.error_message.as_deref(), Some(&*error.to_string()));
     assert!(server.session().is_none());
@@ -68,7 +68,7 @@ fn reauthentication_cannot_change_mechanism_or_principal() {
     out.advance(out.remaining());
     let error = server.handle_frame(&token(b"bob", 2), 1, &mut out).unwrap_err();
     assert_eq!(error.to_string(), "re-authentication cannot change the principal");
-    let response: SaslAuthenticateResponse = answer(&mut out, 2);
+    let response: SaslAuthenticateResponse = take_response(&mut out, 2);
     assert_eq!(response.error_code, ErrorCode::SASL_AUTHENTICATION_FAILED);
     assert!(server.session().is_none());
 

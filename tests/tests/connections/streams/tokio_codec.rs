@@ -10,7 +10,7 @@ async fn frame_codec_works_for_client_and_server() {
         while let Some(frame) = framed.next().await {
             let mut out = SendBuffer::new();
             let received = Request::from_frame(frame.as_ref().unwrap()).unwrap();
-            answer(received, 1, &Bytes::new(), &mut out).unwrap();
+            respond(received, 1, &Bytes::new(), &mut out).unwrap();
             framed.send(out).await.unwrap();
         }
     };

@@ -27,12 +27,12 @@ impl Value {
 
     /// The value as the compiled program reads it.
     pub(super) fn numbers(&self) -> String {
-        let all = |values: &[Self]| values.iter().map(Self::numbers).collect::<String>();
+        let concatenate = |values: &[Self]| values.iter().map(Self::numbers).collect::<String>();
         match self {
             Self::Int(number) => format!("{number} "),
             Self::Text(text) => format!("{} {}", text.len(), super::numbers(text.as_bytes())),
-            Self::Array(elements) => format!("{} {}", elements.len(), all(elements)),
-            Self::Struct(fields) => all(fields),
+            Self::Array(elements) => format!("{} {}", elements.len(), concatenate(elements)),
+            Self::Struct(fields) => concatenate(fields),
             Self::None => "0 ".to_owned(),
             Self::Some(value) => format!("1 {}", value.numbers()),
         }
@@ -85,14 +85,14 @@ fn default_or_placeholder(field: &Field) -> Value {
 fn is_wire_default(field: &Field, wire: &Value) -> bool {
     match (&field.wire, wire) {
         (Wire::Struct(nested), Value::Struct(values)) if field.default != Literal::Null => {
-            nested.fields.iter().zip(values).all(|(field, value)| adds_nothing(field, value))
+            nested.fields.iter().zip(values).all(|(field, value)| counts_as_default(field, value))
         }
         _ => *wire == wire_default(field),
     }
 }
 
 /// Whether the value needs no tag, and leaves its struct at the default.
-fn adds_nothing(field: &Field, value: &Value) -> bool {
+fn counts_as_default(field: &Field, value: &Value) -> bool {
     match field.outer {
         _ if field.skip => true,
         Outer::Optional if field.tag.is_some() => *value == Value::None,
@@ -110,11 +110,11 @@ fn adapted(value: &Value) -> Value {
     }
 }
 
-fn adapter_takes(ty: &Wire, wire: &Value) -> bool {
+fn adapter_accepts(ty: &Wire, wire: &Value) -> bool {
     match (ty, wire) {
         (Wire::Int(bytes), Value::Int(millis)) => *millis >= 0 && millis >> (bytes * 8 - 1) == 0,
-        (Wire::Array(element), Value::Array(all)) => {
-            all.iter().all(|it| adapter_takes(element, it))
+        (Wire::Array(element), Value::Array(items)) => {
+            items.iter().all(|it| adapter_accepts(element, it))
         }
         _ => *wire != Value::Text("no".to_owned()),
     }
@@ -128,9 +128,9 @@ fn to_wire(field: &Field, mut value: &Value) -> Option<Value> {
 
     let value = value.unwrapped();
     let wire = if field.has_adapter { adapted(value) } else { value.clone() };
-    let is_refused = field.has_adapter && !adapter_takes(&field.wire, &wire);
+    let is_rejected = field.has_adapter && !adapter_accepts(&field.wire, &wire);
     let stands_for_none = field.outer == Outer::None && is_wire_default(field, &wire);
-    (!is_refused && !stands_for_none).then_some(wire)
+    (!is_rejected && !stands_for_none).then_some(wire)
 }
 
 fn from_wire(field: &Field, wire: Value) -> Option<Value> {
@@ -145,7 +145,7 @@ fn from_wire(field: &Field, wire: Value) -> Option<Value> {
 /// The Rust value inside the `Option` of `none` or `optional`.
 fn inner_value(field: &Field, wire: Value) -> Option<Value> {
     let value = match field.has_adapter {
-        true => adapter_takes(&field.wire, &wire).then(|| adapted(&wire))?,
+        true => adapter_accepts(&field.wire, &wire).then(|| adapted(&wire))?,
         false => wire,
     };
     Some(if matches!(field.null, Null::From(_)) && value != Value::None {
@@ -179,7 +179,7 @@ pub(super) fn encode(shape: &Struct, value: &Value, at: At) -> Option<Vec<u8>> {
         if is_inline(field, at) {
             bytes.extend(encode_field(field, value, at)?);
         } else if let Some(tag) = tag_in(field, at) {
-            if !adds_nothing(field, value) {
+            if !counts_as_default(field, value) {
                 let body = encode_field(field, value, at)?;
                 tagged.push([vec![tag], varint(body.len()), body].concat());
             }
@@ -223,10 +223,10 @@ fn encode_value(ty: &Wire, wire: &Value, at: At) -> Option<Vec<u8>> {
         (_, Value::Text(text)) => {
             Some([length(Some(text.len())), text.clone().into_bytes()].concat())
         }
-        (Wire::Array(element), Value::Array(all)) => {
+        (Wire::Array(element), Value::Array(items)) => {
             let elements: Option<Vec<_>> =
-                all.iter().map(|it| encode_value(element, it, at)).collect();
-            Some([length(Some(all.len())), elements?.concat()].concat())
+                items.iter().map(|it| encode_value(element, it, at)).collect();
+            Some([length(Some(items.len())), elements?.concat()].concat())
         }
         _ => Some(length(None)),
     }

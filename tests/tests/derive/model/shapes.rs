@@ -85,18 +85,18 @@ impl Struct {
         let Self { name, keys, .. } = self;
         let mut nested = String::new();
         let mut fields = String::new();
-        let mut made = String::new();
+        let mut initializers = String::new();
         for (index, field) in self.fields.iter().enumerate() {
             nested.extend(field.wire.nested().map(|it| it.declaration(goal, "")));
             fields += &format!("    #[kafka({})] f{index}: {},\n", field.keys(), field.ty());
-            made += &format!("f{index}: Make::make(numbers), ");
+            initializers += &format!("f{index}: Make::make(numbers), ");
         }
 
         let traits = if keys.is_empty() { "Debug, PartialEq, " } else { "" };
         format!(
             "{nested}#[derive({traits}KafkaMessage)]\n#[kafka(optimize_for = {goal}, {keys} {message})]\n\
              struct {name} {{\n{fields}}}\n\
-             impl Make for {name} {{ fn make(numbers: &mut Numbers) -> Self {{ Self {{ {made} }} }} }}\n\n"
+             impl Make for {name} {{ fn make(numbers: &mut Numbers) -> Self {{ Self {{ {initializers} }} }} }}\n\n"
         )
     }
 }

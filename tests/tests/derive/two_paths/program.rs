@@ -64,8 +64,9 @@ fn compare<A: Message, B: Message, C: Message>() {
 
     let mut values = Values::new(1);
     for version in A::SCHEMA.versions.iter() {
-        let all = std::iter::repeat_with(|| values.bytes(A::SCHEMA, version).expect("a version"));
-        for good in all.filter(|bytes| bytes.len() < 400).take(10) {
+        let samples =
+            std::iter::repeat_with(|| values.bytes(A::SCHEMA, version).expect("a version"));
+        for good in samples.filter(|bytes| bytes.len() < 400).take(10) {
             let mut inputs = vec![good.clone()];
             for at in (0..good.len()).step_by(good.len() / 8 + 1) {
                 inputs.push(good[..at].to_vec());

@@ -23,19 +23,19 @@ fn none_encodes_to<M: KafkaMessageOwned>(message: M, default: &[u8]) {
     assert_eq!(message.to_bytes(0).unwrap(), default, "{}", M::SCHEMA.name());
 }
 
-/// A wrong copy does not pass. The advice undoes its mistake, and leaves all other fields alone.
-fn is_told(own: &MessageSchema, wrong_fields: &[&str], advice: &str) {
+/// A wrong copy does not pass. The suggestion undoes its mistake, and leaves all other fields alone.
+fn is_told(own: &MessageSchema, wrong_fields: &[&str], suggestion: &str) {
     let differences = differences_from_kafka(own);
     assert!(
         !differences.is_empty(),
-        "{} passes, although {wrong_fields:?} need {advice}",
+        "{} passes, although {wrong_fields:?} need {suggestion}",
         own.name()
     );
     for difference in differences {
         let is_wrong = wrong_fields.iter().any(|field| difference.place.ends_with(field));
         assert!(
-            is_wrong && difference.text.contains(advice),
-            "{difference}, but {wrong_fields:?} need {advice}"
+            is_wrong && difference.text.contains(suggestion),
+            "{difference}, but {wrong_fields:?} need {suggestion}"
         );
     }
 }

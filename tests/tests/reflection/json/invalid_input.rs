@@ -51,14 +51,17 @@ fn rejects_json_that_does_not_match_the_fields() {
         ("iSR", json!({}), "an array of int32, found an object"),
         ("maybe", json!(5), "an object of type Part, or null, found 5"),
     ] {
-        assert_eq!(refused(key, value), format!("Types.{key}: expected {text} (version 0)"));
+        assert_eq!(
+            from_json_error(key, value),
+            format!("Types.{key}: expected {text} (version 0)")
+        );
     }
     assert_eq!(
-        refused("iSR", json!([1, null])),
+        from_json_error("iSR", json!([1, null])),
         "Types.iSR[1]: expected an int32, -2147483648 to 2147483647, found null (version 0)"
     );
     assert_eq!(
-        refused("maybe", json!({"number": 300})),
+        from_json_error("maybe", json!({"number": 300})),
         "Types.maybe.number: expected an int8, -128 to 127, found 300 (version 0)"
     );
 }
@@ -66,11 +69,11 @@ fn rejects_json_that_does_not_match_the_fields() {
 #[test]
 fn rejects_missing_and_unknown_keys() {
     assert_eq!(
-        refused("maybe", json!({})),
+        from_json_error("maybe", json!({})),
         "Types.maybe.number: expected an int8, -128 to 127, found no such key (version 0)"
     );
     assert_eq!(
-        refused("maybe", json!({"number": 1, "Number": 1})),
+        from_json_error("maybe", json!({"number": 1, "Number": 1})),
         "Types.maybe: expected the keys `number`, found \"Number\" (version 0)"
     );
     let error = from_json::<Types>(&json!([]).into(), 0).expect_err("an array");
@@ -88,7 +91,7 @@ fn rejects_missing_and_unknown_keys() {
     assert_eq!(error.version(), Some(0));
     // The names in the schema and in Rust are different keys.
     for key in ["ISR", "isr", "recordsSizeInBytes", ""] {
-        assert!(refused(key, json!([])).ends_with(&format!("found {key:?} (version 0)")));
+        assert!(from_json_error(key, json!([])).ends_with(&format!("found {key:?} (version 0)")));
     }
 }
 

@@ -129,8 +129,8 @@ fn metadata_response_v12_cannot_exhaust_memory() {
     let head = [0, 0, 0, 42, 0, 0, 0, 0, 0];
     let mut frames = Frames::new(&head);
     frames.add_compact_arrays();
-    let (most, mega) = (uvarint(1 << 31), uvarint(1 << 20));
-    frames.add_padded("cluster id of 2^31 - 1", Refuse, &[&[1], &most], 64);
+    let (max_length, mega) = (uvarint(1 << 31), uvarint(1 << 20));
+    frames.add_padded("cluster id of 2^31 - 1", Reject, &[&[1], &max_length], 64);
     responses::<MetadataResponse>(12, frames);
 
     // The bytes before the topics: no brokers, a null cluster id, a controller.
@@ -138,11 +138,11 @@ fn metadata_response_v12_cannot_exhaust_memory() {
     frames.add_compact_arrays();
     frames.add_padded(
         "counts of a million in each other",
-        Refuse,
+        Reject,
         &[&mega, &[0; 20], &mega, &[0; 14], &mega],
         MIB,
     );
-    frames.add_padded("a million topics in 1 MiB", Refuse, &[&uvarint(1_000_001)], MIB);
+    frames.add_padded("a million topics in 1 MiB", Reject, &[&uvarint(1_000_001)], MIB);
     let topic = [0; 20];
     let partition = [0; 14];
     frames.add("bool of 2", Accept, &[&[2], &[0; 19], &[2, 1, 0, 0, 0, 0, 0, 0]]);
@@ -155,17 +155,17 @@ fn metadata_response_v12_cannot_exhaust_memory() {
     let mut frames = Frames::new(
         &[&head[..], &[1, 0, 0, 0, 0, 1, 2], &topic[..], &[2], &partition[..]].concat(),
     );
-    frames.add_padded("int array of 2^31 - 1", Refuse, &[&most], 80);
-    frames.add_padded("int array of a million", Refuse, &[&uvarint(1_000_000)], 80);
+    frames.add_padded("int array of 2^31 - 1", Reject, &[&max_length], 80);
+    frames.add_padded("int array of a million", Reject, &[&uvarint(1_000_000)], 80);
     responses::<MetadataResponse>(12, frames);
 }
 
 #[test]
 fn metadata_response_v0_cannot_exhaust_memory() {
     let mut frames = Frames::new(&[0, 0, 0, 42, 0, 0, 0, 0]);
-    let most = i32::MAX.to_be_bytes();
-    frames.add_padded("topics of 2^31 - 1", Refuse, &[&most], 64);
-    frames.add_padded("topics of 2^31 - 1 in 1 MiB", Refuse, &[&most], MIB);
+    let max_length = i32::MAX.to_be_bytes();
+    frames.add_padded("topics of 2^31 - 1", Reject, &[&max_length], 64);
+    frames.add_padded("topics of 2^31 - 1 in 1 MiB", Reject, &[&max_length], MIB);
     let topics = u32::try_from((MIB - 64) / 8).expect("a count");
     let many = [0; 8].repeat(topics as usize);
     frames.add("131,000 topics", WithinTheLimit, &[&topics.to_be_bytes(), &many]);

@@ -9,11 +9,17 @@ fn rejects_a_count_whose_elements_cannot_fit() {
     // A row takes at least 6 bytes in version 1, and also in version 2, whose length prefix is one
     // byte shorter but which adds a tag count.
     let rows = |count: &str, bytes| format!("{count} {}", "00".repeat(bytes));
-    refused::<Report>(1, &rows("00 0000 00000003", 17), large(3, 6, 17), "Report.rows", 3);
+    assert_rejected::<Report>(1, &rows("00 0000 00000003", 17), large(3, 6, 17), "Report.rows", 3);
     assert_eq!(read::<Report>(1, &rows("00 0000 00000003", 18)).rows.len(), 3);
-    refused::<Report>(2, &rows("00 01 04", 17), large(3, 6, 17), "Report.rows", 2);
+    assert_rejected::<Report>(2, &rows("00 01 04", 17), large(3, 6, 17), "Report.rows", 2);
     assert_eq!(read::<Report>(2, &rows("00 01 04", 18 + 1)).rows.len(), 3);
-    refused::<Report>(1, &rows("00 0000 7fffffff", 4), large(0x7fff_ffff, 6, 4), "Report.rows", 3);
+    assert_rejected::<Report>(
+        1,
+        &rows("00 0000 7fffffff", 4),
+        large(0x7fff_ffff, 6, 4),
+        "Report.rows",
+        3,
+    );
 }
 
 /// Declares an element by its smallest size in version 0 and in version 1, and the number of zeros
@@ -44,7 +50,7 @@ macro_rules! smallest_element {
                     let kind =
                         DecodeErrorKind::CountTooLarge { count, element: width, remaining };
                     let short = &bytes[..bytes.len() - 2];
-                    refused::<Message>(version, short, kind, "Message.array", 0);
+                    assert_rejected::<Message>(version, short, kind, "Message.array", 0);
                 }
             }
         }
@@ -97,8 +103,8 @@ fn string_count_must_fit_the_input() {
     both_ways(&message, 1, "04 01 01 01 00");
     let large =
         |element, remaining| DecodeErrorKind::CountTooLarge { count: 3, element, remaining };
-    refused::<Message>(0, "00000003 0000 0000 00", large(2, 5), "Message.array", 0);
-    refused::<Message>(1, "04 01 01", large(1, 2), "Message.array", 0);
+    assert_rejected::<Message>(0, "00000003 0000 0000 00", large(2, 5), "Message.array", 0);
+    assert_rejected::<Message>(1, "04 01 01", large(1, 2), "Message.array", 0);
 }
 
 #[derive(Debug, Clone, PartialEq, KafkaMessage)]
@@ -129,13 +135,13 @@ fn minimum_element_size_depends_on_the_version() {
     let large =
         |element, remaining| DecodeErrorKind::CountTooLarge { count: 2, element, remaining };
     let short = format!("00000002{wide}{}", &wide[2..]);
-    refused::<Message>(0, &short, large(27, 53), "Message.wide", 0);
+    assert_rejected::<Message>(0, &short, large(27, 53), "Message.wide", 0);
 
     let wide = null(16 + 8 + 4, "00");
     let message = read::<Message>(1, &format!("03{wide}{wide}00"));
     assert_eq!(message.wide, vec![Wide::default(); 2]);
     let short = format!("03{wide}{}", &wide[2..]);
-    refused::<Message>(1, &short, large(30, 59), "Message.wide", 0);
+    assert_rejected::<Message>(1, &short, large(30, 59), "Message.wide", 0);
 }
 
 #[test]
@@ -146,20 +152,20 @@ fn int_array_and_lazy_array_counts_must_fit_the_input() {
         ints: Option<IntArray<'a, i64>>,
         rows: Option<LazyArray<'a, Row>>,
     }
-    let of = |version, bytes: &str| {
+    let decode_error = |version, bytes: &str| {
         let bytes = hex::decode(bytes.replace(' ', "")).expect("hex digits");
         let error = Views::from_slice(&bytes, version).expect_err("they cannot fit");
         (error.kind(), error.path().to_string(), error.offset())
     };
     let large =
         |count, element, remaining| DecodeErrorKind::CountTooLarge { count, element, remaining };
-    assert_eq!(of(0, "00000002 00"), (large(2, 8, 1), "Views.ints".into(), 0));
-    assert_eq!(of(0, "ffffffff 00000002 00"), (large(2, 6, 1), "Views.rows".into(), 4));
-    assert_eq!(of(1, "00 03 0000"), (large(2, 6, 2), "Views.rows".into(), 1));
+    assert_eq!(decode_error(0, "00000002 00"), (large(2, 8, 1), "Views.ints".into(), 0));
+    assert_eq!(decode_error(0, "ffffffff 00000002 00"), (large(2, 6, 1), "Views.rows".into(), 4));
+    assert_eq!(decode_error(1, "00 03 0000"), (large(2, 6, 2), "Views.rows".into(), 1));
     // Decoding a lazy array checks each of its structs.
     let kind = DecodeErrorKind::InvalidUtf8 { valid_up_to: 1 };
     let bytes = "00 03 00000007 01 00 00000008 03 61ff 00 00";
-    assert_eq!(of(1, bytes), (kind, "Views.rows[1].note".into(), 12));
+    assert_eq!(decode_error(1, bytes), (kind, "Views.rows[1].note".into(), 12));
 }
 
 #[test]

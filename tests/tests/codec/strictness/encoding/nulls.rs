@@ -25,26 +25,26 @@ fn rejects_null_outside_the_nullable_versions() {
     both_ways(&default(), 2, "01 01 01 0100 00");
 
     let text = Nulls { text: None, ..default() };
-    unwritable(&text, 0, null(1, i16::MAX), "Nulls.text");
+    assert_encode_fails(&text, 0, null(1, i16::MAX), "Nulls.text");
     both_ways(&text, 1, "ffff 00000000 00000000 01");
     both_ways(&text, 3, "00 01 01 0100 00");
     let bytes = Nulls { bytes: None, ..default() };
-    unwritable(&bytes, 3, null(0, 2), "Nulls.bytes");
+    assert_encode_fails(&bytes, 3, null(0, 2), "Nulls.bytes");
     both_ways(&bytes, 0, "0000 ffffffff 00000000");
     let ints = Nulls { ints: None, ..default() };
     for version in [0, 1, 3] {
-        unwritable(&ints, version, null(2, 2), "Nulls.ints");
+        assert_encode_fails(&ints, version, null(2, 2), "Nulls.ints");
     }
     both_ways(&ints, 2, "01 01 00 0100 00");
     let inner = Nulls { inner: None, ..default() };
-    unwritable(&inner, 0, null(1, i16::MAX), "Nulls.inner");
+    assert_encode_fails(&inner, 0, null(1, i16::MAX), "Nulls.inner");
     both_ways(&inner, 2, "01 01 01 ff 00");
 
     // Decoding null where it is not allowed fails too.
     let kind = DecodeErrorKind::UnexpectedNull;
-    refused::<Nulls>(0, "ffff 00000000 00000000", kind, "Nulls.text", 0);
-    refused::<Nulls>(3, "01 00 01 0100 00", kind, "Nulls.bytes", 1);
-    refused::<Nulls>(3, "01 01 00 0100 00", kind, "Nulls.ints", 2);
+    assert_rejected::<Nulls>(0, "ffff 00000000 00000000", kind, "Nulls.text", 0);
+    assert_rejected::<Nulls>(3, "01 00 01 0100 00", kind, "Nulls.bytes", 1);
+    assert_rejected::<Nulls>(3, "01 01 00 0100 00", kind, "Nulls.ints", 2);
 }
 
 #[test]

@@ -31,7 +31,7 @@ fn merges_known_and_unknown_tags_in_ascending_order() {
     let between = Tags { c: 0, rest: tags(&[2, 9]), ..known };
     let bytes = "05 000101 010102 0201ff 030104 0901ff".replace(' ', "");
     assert_eq!(hex::encode(written(&between, 0)), bytes);
-    unwritable(&between, 1, EncodeErrorKind::TagTaken { tag: 2 }, "Tags.c (tag 2)");
+    assert_encode_fails(&between, 1, EncodeErrorKind::TagTaken { tag: 2 }, "Tags.c (tag 2)");
 }
 
 #[test]
@@ -43,7 +43,7 @@ fn rejects_an_unknown_tag_that_collides_with_a_declared_one() {
             let message = Tags { a, b: a, rest: rest.clone(), ..Tags::default() };
             let kind = EncodeErrorKind::TagTaken { tag };
             let path = format!("Tags.{} (tag {tag})", ["a", "b", "c", "d"][tag as usize]);
-            unwritable(&message, 1, kind, &path);
+            assert_encode_fails(&message, 1, kind, &path);
         }
     }
     let rest = TaggedFields::from_iter([(4, &b"\x09"[..])]);
@@ -93,12 +93,12 @@ fn rejects_unknown_tags_in_a_version_without_tags() {
     let kind = EncodeErrorKind::TagsNotFlexible { tag: 8 };
     let with_tags = Inner { x: 0, rest: rest.clone() };
     let message = Message { rest: rest.clone(), ..Message::default() };
-    unwritable(&message, 0, kind, "Message.tagged_fields (tag 8)");
+    assert_encode_fails(&message, 0, kind, "Message.tagged_fields (tag 8)");
     let message = Message { inner: with_tags.clone(), ..Message::default() };
-    unwritable(&message, 0, kind, "Message.inner.tagged_fields (tag 8)");
+    assert_encode_fails(&message, 0, kind, "Message.inner.tagged_fields (tag 8)");
     let message = Message { inners: vec![Inner::default(), with_tags], ..Message::default() };
-    unwritable(&message, 0, kind, "Message.inners[1].tagged_fields (tag 8)");
-    unwritable(&Never { rest }, 0, kind, "Never.tagged_fields (tag 8)");
+    assert_encode_fails(&message, 0, kind, "Message.inners[1].tagged_fields (tag 8)");
+    assert_encode_fails(&Never { rest }, 0, kind, "Never.tagged_fields (tag 8)");
     both_ways(&Never::default(), 0, "");
 }
 
@@ -107,5 +107,5 @@ fn rejects_unknown_tags_of_2_to_the_31_or_more() {
     let rest = TaggedFields::from_iter([(1 << 31, &b""[..])]);
     let kind = EncodeErrorKind::TagTooLarge { tag: 1 << 31 };
     let path = "Tags.tagged_fields (tag 2147483648)";
-    unwritable(&Tags { rest, ..Tags::default() }, 0, kind, path);
+    assert_encode_fails(&Tags { rest, ..Tags::default() }, 0, kind, path);
 }
