@@ -49,8 +49,8 @@ pub(crate) enum Fix {
 
 impl Fix {
     /// A suggestion that is not machine-applicable, such as "move the inner array into a struct".
-    pub(crate) fn manual(advice: impl Into<String>) -> Self {
-        Self::Sentence(advice.into(), Vec::new())
+    pub(crate) fn manual(suggestion: impl Into<String>) -> Self {
+        Self::Sentence(suggestion.into(), Vec::new())
     }
 
     /// Suggests changing the type to `ty`. If `ty` contains a number type that Kafka does not
@@ -168,10 +168,10 @@ impl Diagnostics {
         &mut self,
         at: impl ToTokens,
         rule: &'static str,
-        verdict: &Text,
+        violation: &Text,
     ) -> &mut Diagnostic {
-        self.push(at.into_token_stream(), verdict.problem().to_owned(), Origin::Rule(rule))
-            .fixes(verdict.fixes().into_iter().map(Fix::from_rule))
+        self.push(at.into_token_stream(), violation.problem().to_owned(), Origin::Rule(rule))
+            .fixes(violation.fixes().into_iter().map(Fix::from_rule))
     }
 
     fn push(&mut self, at: TokenStream, problem: String, origin: Origin) -> &mut Diagnostic {

@@ -90,7 +90,7 @@ fn stubs(input: &DeriveInput, stubs: &Stubs) -> TokenStream {
 
 /// Generates the checks that are deferred to rustc, each spanned at the offending tokens.
 fn assertions(assertions: &[Assertion]) -> TokenStream {
-    let all = assertions.iter().map(|Assertion { ty, key, also, on }| {
+    let checks = assertions.iter().map(|Assertion { ty, key, also, on }| {
         let known = quote!(__kafka::Known::<#ty>);
         let written = types::spelled(ty);
         let check = quote! {
@@ -98,7 +98,7 @@ fn assertions(assertions: &[Assertion]) -> TokenStream {
         };
         spans::at(check, on.span())
     });
-    const_checks::evaluated(all)
+    const_checks::evaluated(checks)
 }
 
 /// Wraps `impls` in a block that imports the runtime as `__kafka`, from either `kafka_wire` or the

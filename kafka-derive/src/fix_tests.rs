@@ -27,10 +27,12 @@ fn range(tokens: &impl Spanned) -> Range<usize> {
 fn owner(input: &mut DeriveInput, at: usize) -> (&mut Vec<Attribute>, Option<&mut Type>) {
     let (fields, attrs) = match &mut input.data {
         Data::Struct(data) => (Some(&mut data.fields), &mut input.attrs),
-        Data::Enum(data) => match data.variants.iter_mut().find(|it| range(it).contains(&at)) {
-            Some(variant) => (Some(&mut variant.fields), &mut variant.attrs),
-            None => (None, &mut input.attrs),
-        },
+        Data::Enum(data) => {
+            match data.variants.iter_mut().find(|variant| range(variant).contains(&at)) {
+                Some(variant) => (Some(&mut variant.fields), &mut variant.attrs),
+                None => (None, &mut input.attrs),
+            }
+        }
         Data::Union(_) => (None, &mut input.attrs),
     };
     match fields.into_iter().flatten().find(|field| range(field).contains(&at)) {
@@ -46,7 +48,7 @@ fn take_entries(attrs: &mut Vec<Attribute>) -> Vec<TokenStream> {
         let Meta::List(list) = &attr.meta else { return true };
         let tokens: Vec<_> = list.tokens.clone().into_iter().collect();
         let parts =
-            tokens.split(|it| matches!(it, TokenTree::Punct(sign) if sign.as_char() == ','));
+            tokens.split(|token| matches!(token, TokenTree::Punct(sign) if sign.as_char() == ','));
         let is_ours = list.path.is_ident("kafka");
         entries.extend(parts.filter(|_| is_ours).map(|part| part.iter().cloned().collect()));
         !is_ours
@@ -115,9 +117,9 @@ fn declarations(items: &[Item], file: &str, found: &mut Vec<String>) {
 
 #[test]
 fn each_fix_in_the_compile_fail_cases_removes_its_error() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/compile-fail/ui");
+    let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/compile-fail/ui");
     let mut sources = Vec::new();
-    for entry in std::fs::read_dir(folder).expect("the cases") {
+    for entry in std::fs::read_dir(directory).expect("the cases") {
         let path = entry.expect("a file").path();
         if path.extension().is_some_and(|extension| extension == "rs") {
             let file = std::fs::read_to_string(path).expect("a case");
@@ -230,7 +232,7 @@ fn hints_name_the_likely_fix() {
 
 #[test]
 fn prose_suggestions_keep_user_values_and_invent_none() {
-    let advice = |source: &str| {
+    let suggestion = |source: &str| {
         let errors = diagnose(&syn::parse_str(source).expect("a type"));
         let [error] = errors.all() else { panic!("not one error in {source}") };
         error.fixes.first().expect("a fix").to_string()
@@ -244,14 +246,17 @@ fn prose_suggestions_keep_user_values_and_invent_none() {
         (r#"ignorable, "nullableVersions" = "2+""#, r#"write `nullable = "2+"`"#),
         ("tagged = TAG", "write `tagged = <tag>` with the field's tag from the schema"),
     ] {
-        assert_eq!(advice(&format!("struct A {{ #[kafka({keys})] a: Option<String> }}")), expected);
+        assert_eq!(
+            suggestion(&format!("struct A {{ #[kafka({keys})] a: Option<String> }}")),
+            expected
+        );
     }
 
     for key in ["api_key = ApiKey::HEARTBEAT", "api_key = -1", "api_key", ""] {
-        let advice = advice(&format!(
+        let suggestion = suggestion(&format!(
             r#"#[kafka(response, versions = "0", flexible = "none", {key})] struct A;"#
         ));
-        assert!(!advice.contains(|c: char| c.is_ascii_digit()), "{advice}");
+        assert!(!suggestion.contains(|c: char| c.is_ascii_digit()), "{suggestion}");
     }
 }
 

@@ -234,15 +234,15 @@ impl Key {
     /// Returns the places where the attribute is allowed. The same place may be returned more than
     /// once.
     pub(crate) fn places(self) -> impl Iterator<Item = Place> {
-        self.uses().iter().flat_map(|one| one.places).copied()
+        self.uses().iter().flat_map(|usage| usage.places).copied()
     }
 
     pub(crate) fn belongs_on(self, place: Place) -> bool {
-        self.places().any(|one| one == place)
+        self.places().any(|allowed| allowed == place)
     }
 
     pub(crate) fn is_flag(self) -> bool {
-        self.uses().iter().all(|one| one.example.is_empty())
+        self.uses().iter().all(|usage| usage.example.is_empty())
     }
 
     /// Whether this attribute is valid only on messages, not on nested structs.
@@ -284,7 +284,9 @@ mod tests {
             + &row(&kinds.join(" "), &KIND);
         for key in Key::WITHOUT_KINDS {
             table.extend(
-                key.uses().iter().map(|one| row(&format!("`{}`", key.entry(one.example)), one)),
+                key.uses()
+                    .iter()
+                    .map(|usage| row(&format!("`{}`", key.entry(usage.example)), usage)),
             );
         }
         let reference = include_str!("../ATTRIBUTES.md");

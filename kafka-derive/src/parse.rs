@@ -68,7 +68,13 @@ pub(crate) fn item<'a>(syntax: &'a DeriveInput, errors: &mut Diagnostics) -> Ite
                 (_, true) => Place::RecordVariant,
                 _ => Place::NumberVariant,
             };
-            (Vec::new(), data.variants.iter().map(|one| variant(one, place, errors)).collect())
+            (
+                Vec::new(),
+                data.variants
+                    .iter()
+                    .map(|declaration| variant(declaration, place, errors))
+                    .collect(),
+            )
         }
         Data::Union(_) => (Vec::new(), Vec::new()),
     };

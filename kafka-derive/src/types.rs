@@ -49,7 +49,7 @@ pub(crate) fn classify(ty: &Type) -> Kind<'_> {
 pub(crate) fn is_known(ty: &Type) -> bool {
     match classify(ty) {
         // A path can lead to the user's own type with the same name.
-        _ if is_behind_a_path(ty) => false,
+        _ if has_custom_path(ty) => false,
         Kind::Bool | Kind::Int(_) | Kind::Float64 | Kind::Uuid | Kind::Str | Kind::Bytes => true,
         Kind::Array(element) => is_known(element),
         Kind::Records | Kind::Option(_) | Kind::Box(_) | Kind::Other => false,
@@ -58,7 +58,7 @@ pub(crate) fn is_known(ty: &Type) -> bool {
 
 /// Whether the type has a qualified path that does not start with a known crate such as `std` or
 /// `bytes`.
-fn is_behind_a_path(ty: &Type) -> bool {
+fn has_custom_path(ty: &Type) -> bool {
     let Type::Path(ty) = bare(ty) else { return false };
     let mut segments = ty.path.segments.iter();
     let first = segments.next();
@@ -133,7 +133,7 @@ impl Int {
     }
 
     /// Kafka's integer types that are Rust primitives. Errors suggest only these.
-    fn of_rust() -> impl Iterator<Item = Self> {
+    fn rust_primitives() -> impl Iterator<Item = Self> {
         Self::all().filter(|int| int.rust().starts_with(['i', 'u']))
     }
 
@@ -144,7 +144,7 @@ impl Int {
 
     /// Formats the supported integer types as a list: `i8, i16 or u32`.
     pub(crate) fn list() -> String {
-        let mut names: Vec<&str> = Self::of_rust().map(Self::rust).collect();
+        let mut names: Vec<&str> = Self::rust_primitives().map(Self::rust).collect();
         let last = names.pop().unwrap_or_default();
         format!("{} or {last}", names.join(", "))
     }
@@ -190,7 +190,7 @@ fn path(path: &Path) -> Kind<'_> {
     let Some(last) = path.segments.last() else {
         return Kind::Other;
     };
-    if is_of_ones_own(path) {
+    if is_self_qualified(path) {
         return Kind::Other;
     }
     let name = last.ident.to_string();
@@ -223,7 +223,7 @@ fn path(path: &Path) -> Kind<'_> {
 
 /// Whether the path has the form `self::Name`. Users write this to indicate that a type such as
 /// `Bytes` is their own rather than the built-in type with that name.
-fn is_of_ones_own(path: &Path) -> bool {
+fn is_self_qualified(path: &Path) -> bool {
     path.segments.len() == 2 && path.segments.first().is_some_and(|first| first.ident == "self")
 }
 

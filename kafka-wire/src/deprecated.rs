@@ -63,10 +63,10 @@ impl Client {
     #[inline]
     pub fn take_api_versions(
         &mut self,
-        asked: ApiVersion,
+        request_version: ApiVersion,
         response: &ApiVersionsResponse,
     ) -> Result<Option<ApiVersion>, ClientError> {
-        self.handle_api_versions(asked, response)
+        self.handle_api_versions(request_version, response)
     }
 
     #[doc(hidden)]

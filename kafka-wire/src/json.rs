@@ -151,7 +151,7 @@ pub fn to_json<'de, M: KafkaMessage + Codec<'de>>(
     version: ApiVersion,
 ) -> Result<Json, Error> {
     let bytes = message.to_bytes(version)?;
-    decode(M::SCHEMA, &bytes, version, &unlimited()).map_err(of_own_bytes)
+    decode(M::SCHEMA, &bytes, version, &unlimited()).map_err(read_back_error)
 }
 
 /// Converts JSON into a message of type `M`, by encoding it in `version` and decoding the result.
@@ -163,14 +163,14 @@ pub fn from_json<M: KafkaMessage + for<'de> Codec<'de>>(
     version: ApiVersion,
 ) -> Result<M, Error> {
     let bytes = Bytes::from(encode(M::SCHEMA, json, version)?);
-    M::from_bytes_with(&bytes, version, &unlimited()).map_err(|error| of_own_bytes(error.into()))
+    M::from_bytes_with(&bytes, version, &unlimited()).map_err(|error| read_back_error(error.into()))
 }
 
 /// Converts an error from decoding bytes that this module has just encoded.
 ///
 /// Such an error occurs only for an array whose elements encode to zero bytes, because the decoder
 /// limits the length of those arrays.
-fn of_own_bytes(error: Error) -> Error {
+fn read_back_error(error: Error) -> Error {
     match error.kind() {
         ErrorKind::Decode(error) => match error.kind() {
             DecodeErrorKind::CountTooLarge { count, .. } => Error::unreadable_array(error, count),

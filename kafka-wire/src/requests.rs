@@ -238,8 +238,8 @@ pub fn to_frame<'de, R: Variant<'de>>(
     header: RequestHeader,
 ) -> Result<RequestFrame, EncodeError> {
     R::write_variant(request, header).unwrap_or_else(|| {
-        let why = "cannot encode this variant; remove its `#[expect(dead_code)]`";
-        Err(EncodeError::new(EncodeErrorKind::Other(why)))
+        let reason = "cannot encode this variant; remove its `#[expect(dead_code)]`";
+        Err(EncodeError::new(EncodeErrorKind::Other(reason)))
     })
 }
 

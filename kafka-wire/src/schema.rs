@@ -296,7 +296,7 @@ impl FieldType {
     #[must_use]
     pub const fn range(&self) -> Option<RangeInclusive<i64>> {
         match self.primitive().range() {
-            Some((least, most)) => Some(RangeInclusive::new(least, most)),
+            Some((min, max)) => Some(RangeInclusive::new(min, max)),
             None => None,
         }
     }

@@ -70,8 +70,8 @@ impl Schemas {
     ///
     /// # Errors
     /// If a file or directory cannot be read.
-    pub fn read(folder: &Path, strict: bool) -> io::Result<Self> {
-        let texts = disk::texts(folder, disk::read)?;
+    pub fn read(directory: &Path, strict: bool) -> io::Result<Self> {
+        let texts = disk::texts(directory, disk::read)?;
         Ok(Self::parse_as(borrowed(&texts), strict))
     }
 

@@ -261,9 +261,9 @@ impl fmt::Debug for TaggedFields {
 
 impl<V: Into<Bytes>> FromIterator<(u32, V)> for TaggedFields {
     fn from_iter<I: IntoIterator<Item = (u32, V)>>(fields: I) -> Self {
-        let mut all = Self::new();
-        all.extend(fields);
-        all
+        let mut tagged_fields = Self::new();
+        tagged_fields.extend(fields);
+        tagged_fields
     }
 }
 
@@ -271,17 +271,17 @@ impl<V: Into<Bytes>> FromIterator<(u32, V)> for TaggedFields {
 impl<V: Into<Bytes>> Extend<(u32, V)> for TaggedFields {
     fn extend<I: IntoIterator<Item = (u32, V)>>(&mut self, fields: I) {
         let fields = fields.into_iter().map(|(tag, value)| (tag, value.into()));
-        let mut all: Vec<(u32, Bytes)> = self.as_slice().to_vec();
-        all.extend(fields);
+        let mut merged: Vec<(u32, Bytes)> = self.as_slice().to_vec();
+        merged.extend(fields);
         // The sort is stable, so the last value of a duplicate tag wins below.
-        all.sort_by_key(|(tag, _)| *tag);
-        all.dedup_by(|later, earlier| {
+        merged.sort_by_key(|(tag, _)| *tag);
+        merged.dedup_by(|later, earlier| {
             let twice = later.0 == earlier.0;
             if twice {
                 earlier.1 = core::mem::take(&mut later.1);
             }
             twice
         });
-        *self.0 = (!all.is_empty()).then(|| Box::new(Fields { all, start: 0 }));
+        *self.0 = (!merged.is_empty()).then(|| Box::new(Fields { all: merged, start: 0 }));
     }
 }

@@ -167,8 +167,8 @@ impl Values {
             let is_present = field.versions.contains(at.version);
             // A records field can default to null. It must get a value if this version does not
             // allow null.
-            let must = is_present && *place == Value::Null && !field.is_nullable(at.version);
-            if must || (is_present || field.ignorable) && self.random.below(5) > 0 {
+            let needs_value = is_present && *place == Value::Null && !field.is_nullable(at.version);
+            if needs_value || (is_present || field.ignorable) && self.random.below(5) > 0 {
                 *place = self.field(field, at);
             }
         }
@@ -207,8 +207,8 @@ impl Values {
                 Value::Array((0..count).map(|_| self.of_type(element, at)).collect())
             }
             integer => {
-                let (least, most) = integer.primitive().range().unwrap_or_default();
-                Value::Int(self.random.int(least, most))
+                let (min, max) = integer.primitive().range().unwrap_or_default();
+                Value::Int(self.random.int(min, max))
             }
         }
     }

@@ -34,8 +34,8 @@ pub(super) fn expand<'t>(
         (is_message && !types.is_empty()).then(|| Lifetime::new("'__through", Span::mixed_site()));
     let bounds = types.into_iter().map(|field| Proof { impls, field, through: through.as_ref() });
     let bounds = bounds.map(|proof| proof.bounds(proof.field, &[]));
-    let [own, params, predicates] =
-        [&impls.ty, &impls.params, &impls.predicates].map(|tokens| impls.statically(tokens));
+    let [own, params, predicates] = [&impls.ty, &impls.params, &impls.predicates]
+        .map(|tokens| impls.with_static_lifetimes(tokens));
     // Without generated angle brackets, rustc suggests adding an unknown type as a parameter of the
     // user's struct.
     let lifetime = through.iter();
@@ -60,21 +60,21 @@ struct Proof<'p> {
 }
 
 impl Proof<'_> {
-    /// Generates the `DoesNotContainItself` bounds for `ty` and its type arguments. `around` lists
+    /// Generates the `DoesNotContainItself` bounds for `ty` and its type arguments. `outer` lists
     /// the generic types that enclose `ty`. A bound applies only if all enclosing types use the
     /// derive, because any other generic type might not store its type argument.
-    fn bounds(&self, ty: &Type, around: &[&TokenStream]) -> TokenStream {
+    fn bounds(&self, ty: &Type, outer: &[&TokenStream]) -> TokenStream {
         let Some(ty @ Type::Path(path)) = nested(ty) else { return TokenStream::new() };
-        let inside = self.impls.statically(ty);
-        let all = [&[&inside], around].concat();
+        let inside = self.impls.with_static_lifetimes(ty);
+        let chain = [&[&inside], outer].concat();
         let arguments = path.path.segments.last().into_iter().flat_map(|last| arguments(last).1);
-        let of_arguments = arguments.map(|argument| self.bounds(argument, &all));
-        [self.bound(&inside, &all)].into_iter().chain(of_arguments).collect()
+        let of_arguments = arguments.map(|argument| self.bounds(argument, &chain));
+        [self.bound(&inside, &chain)].into_iter().chain(of_arguments).collect()
     }
 
-    /// Generates the bound that `inside` is not recursive. It applies only if every type in `all`
+    /// Generates the bound that `inside` is not recursive. It applies only if every type in `chain`
     /// uses the derive.
-    fn bound(&self, inside: &TokenStream, all: &[&TokenStream]) -> TokenStream {
+    fn bound(&self, inside: &TokenStream, chain: &[&TokenStream]) -> TokenStream {
         // The names of types keep their spans, so that rustc reports an unknown one only once.
         let span = self.field.span();
         let last = self.field.to_token_stream().into_iter().last().map_or(span, |last| last.span());
@@ -82,15 +82,16 @@ impl Proof<'_> {
         // A function parameter may elide its lifetime, so rustc reports a missing lifetime only at
         // the field.
         let nested_if = |test| quote_spanned!(span=> __kafka::Nested<fn(#inside), { #test }>);
-        let derived = nested_if(quote_spanned!(span=> #(__kafka::Known::<#all>::IS_DERIVED)&&*));
+        let derived = nested_if(quote_spanned!(span=> #(__kafka::Known::<#chain>::IS_DERIVED)&&*));
         let Some(through) = self.through else {
             return quote_spanned!(span=> #derived: __kafka::#acyclic,);
         };
         // For a message, the full check of the fields is deferred to the types that nest the
         // message. The message itself checks only for direct recursion, because its fields may
         // contain a cycle that it is not part of.
-        let own = self.impls.statically(&self.impls.ty);
-        let same = nested_if(quote_spanned!(span=> __kafka::Known::<(#own, #inside)>::IS_SAME));
+        let self_type = self.impls.with_static_lifetimes(&self.impls.ty);
+        let same =
+            nested_if(quote_spanned!(span=> __kafka::Known::<(#self_type, #inside)>::IS_SAME));
         let same =
             self.impls.is_one_type().then(|| quote_spanned!(span=> #same: __kafka::#acyclic,));
         quote_spanned!(span=> #derived: __kafka::Through<#through>, #same)

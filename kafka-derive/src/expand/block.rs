@@ -63,8 +63,8 @@ impl<'p, 'm> Run<'p, 'm> {
         let call = |fields: &[&FieldPlan<'_>]| {
             let idents = fields.iter().map(|planned| &planned.field.ident);
             let places = quote!(#(#reference self.#idents),*);
-            if let [one] = fields {
-                return one.walk(method, places, quote!(), Form::Walk);
+            if let [field] = fields {
+                return field.walk(method, places, quote!(), Form::Walk);
             }
             let first = fields.first().map(|planned| planned.number());
             let run = format_ident!("run_{}", fields.len());

@@ -35,7 +35,9 @@ impl FieldPlan<'_> {
             let plain = plain(place);
             match self.own_lengths.map(Presence::test) {
                 None => plain,
-                Some(own) => quote!(__cursor.in_own_lengths(#own, |__cursor| #plain)),
+                Some(own_lengths) => {
+                    quote!(__cursor.in_own_lengths(#own_lengths, |__cursor| #plain))
+                }
             }
         };
 

@@ -14,9 +14,9 @@ use crate::types::{self, classify};
 /// that it checks. This is not used for a generic message: its checks go in associated constants,
 /// so that rustc evaluates them for each instantiation.
 pub(super) fn checks(context: &Context<'_>) -> TokenStream {
-    let own = context.impls.statically(&context.impls.ty);
-    let fields = field_checks(context, &quote!(<#own as __kafka::KafkaMessage>::SCHEMA));
-    let pair = pair_check(context, &own);
+    let self_type = context.impls.with_static_lifetimes(&context.impls.ty);
+    let fields = field_checks(context, &quote!(<#self_type as __kafka::KafkaMessage>::SCHEMA));
+    let pair = pair_check(context, &self_type);
     evaluated(fields.into_iter().chain(pair))
 }
 
@@ -37,10 +37,10 @@ pub(super) fn field_checks(context: &Context<'_>, schema: &TokenStream) -> Vec<T
     fields.map(check).collect()
 }
 
-/// Generates the const check that the request type `own` matches its response type.
-pub(super) fn pair_check(context: &Context<'_>, own: &TokenStream) -> Option<TokenStream> {
+/// Generates the const check that the request type `self_type` matches its response type.
+pub(super) fn pair_check(context: &Context<'_>, self_type: &TokenStream) -> Option<TokenStream> {
     let response = context.shape.message.as_ref()?.response.as_ref()?;
-    Some(at(quote!(__kafka::check_pair::<#own>()), response.span()))
+    Some(at(quote!(__kafka::check_pair::<#self_type>()), response.span()))
 }
 
 /// Whether the field needs a const check because the macro cannot fully validate it. This applies
@@ -52,11 +52,11 @@ fn may_be_wrong(planned: &FieldPlan<'_>) -> bool {
         && (!types::is_known(&field.inner)
             || field.tag.is_some()
             || field.flexible_versions.is_some()
-            || field.entity.is_some() && may_be_ones_own(innermost(&field.inner)))
+            || field.entity.is_some() && may_be_shadowed(innermost(&field.inner)))
 }
 
 /// Whether `ty` has a built-in name, such as `Bytes`, that a user-defined type might shadow.
-fn may_be_ones_own(ty: &Type) -> bool {
+fn may_be_shadowed(ty: &Type) -> bool {
     ["Bytes", "Records", "String", "Uuid"].iter().any(|name| types::is_named(ty, name))
 }
 
@@ -66,8 +66,8 @@ pub(super) fn default_checks(context: &Context<'_>) -> TokenStream {
     if !context.impls.is_one_type() {
         return TokenStream::new();
     }
-    let own = context.impls.statically(&context.impls.ty);
-    let schema = quote!(__kafka::struct_of::<#own>());
+    let self_type = context.impls.with_static_lifetimes(&context.impls.ty);
+    let schema = quote!(__kafka::struct_of::<#self_type>());
     let boxes = context.fields.iter().filter_map(|planned| {
         let index = planned.index;
         box_check(&planned.field.inner, &quote!(#schema.fields[#index].ty))
@@ -116,7 +116,7 @@ pub(super) fn defaults_of(context: &Context<'_>, schema: &TokenStream) -> Vec<To
         let index = planned.index;
         let field = planned.field;
         let is_unknown = matches!(classify(&field.inner), types::Kind::Other);
-        if !is_unknown && !may_be_ones_own(&field.inner) {
+        if !is_unknown && !may_be_shadowed(&field.inner) {
             return None;
         }
         let written = types::spelled(&field.inner);

@@ -82,7 +82,10 @@ impl<'m> Context<'m> {
             or_null: field.null_as_empty.then(|| impls.through(&field.inner, &optional)),
             has_codec: has_codec(&field.inner) && !impls.is_generic(&field.inner),
             is_generic: impls.is_generic(&field.inner),
-            adapter: field.adapter.as_ref().map(|it| (impls.ty(&it.by), impls.ty(&it.of))),
+            adapter: field
+                .adapter
+                .as_ref()
+                .map(|adapter| (impls.ty(&adapter.by), impls.ty(&adapter.of))),
             wire: match (field.is_nullable, impls.ty(&field.inner)) {
                 (true, inner) => quote!(__kafka::Option<#inner>),
                 (false, inner) => inner,
@@ -140,9 +143,9 @@ impl<'m> Context<'m> {
     /// Generates the `__version` and `__schema` locals, if the function needs them.
     pub(super) fn locals(&self, form: Form) -> TokenStream {
         let varies = |p: &FieldPlan<'_>| {
-            let mut all =
+            let mut presences =
                 [p.existing, p.positional, p.tagged, p.nullable].into_iter().chain(p.own_lengths);
-            all.any(|presence| matches!(presence, Presence::In { .. }))
+            presences.any(|presence| matches!(presence, Presence::In { .. }))
         };
         let version =
             self.fields.iter().any(varies).then(|| quote!(let __version = __cursor.version();));
@@ -189,11 +192,11 @@ impl<'m> Context<'m> {
         quote!(Self { #(#idents: #values,)* #(#skipped,)* #kept })
     }
 
-    /// Generates bounds that require each generic `skip` field to implement the trait `of`.
-    pub(super) fn skipped_bounds(&self, of: &TokenStream) -> Vec<TokenStream> {
+    /// Generates bounds that require each generic `skip` field to implement the trait `trait_path`.
+    pub(super) fn skipped_bounds(&self, trait_path: &TokenStream) -> Vec<TokenStream> {
         let types = self.shape.skipped.iter().map(|(_, ty)| ty);
         let generic = types.filter(|ty| self.impls.has_params(ty)).map(|ty| self.impls.ty(ty));
-        generic.map(|ty| quote!(#ty: #of)).collect()
+        generic.map(|ty| quote!(#ty: #trait_path)).collect()
     }
 
     /// Chooses the `#[inline]` attribute for the fast path. `small` is the attribute to use for a
@@ -268,11 +271,11 @@ impl<'m> Context<'m> {
             if seen.contains(&name) {
                 continue;
             }
-            let alike =
+            let same_type =
                 || generic.iter().filter(|p| self.impls.ty(&p.field.inner).to_string() == name);
-            let nullable = alike().any(|p| p.field.is_nullable || p.field.null_as_empty);
+            let nullable = same_type().any(|p| p.field.is_nullable || p.field.null_as_empty);
             bounds.extend(planned.adapter_bound());
-            bounds.push(match alike().any(|p| p.has_default_value() || p.adapter.is_some()) {
+            bounds.push(match same_type().any(|p| p.has_default_value() || p.adapter.is_some()) {
                 true => self.impls.any_bound(&inner, nullable),
                 false => self.impls.bound(&planned.field.inner, de, nullable),
             });

@@ -75,18 +75,18 @@ fn end(context: &Context<'_>) -> TokenStream {
 }
 
 fn run_of(run: &Run<'_, '_>) -> TokenStream {
-    let all = match run.fields.as_slice() {
+    let combined = match run.fields.as_slice() {
         // In a `Result<Uuid, _>`, the error overlaps the UUID from its eighth byte, so LLVM moves
         // the UUID in pieces. The first seven bytes take two loads, which stall on the preceding
         // stores.
-        [one] if !one.is_uuid() => single(one),
+        [field] if !field.is_uuid() => single(field),
         _ => run.block(|width| block(run, &width), single),
     };
     let others = run.fields.iter().map(|planned| match planned.positional == run.together {
         true => absent(planned),
         false => run_of(&Run::of(planned)),
     });
-    run.together.if_else(all, others.collect())
+    run.together.if_else(combined, others.collect())
 }
 
 fn block(run: &Run<'_, '_>, width: &TokenStream) -> TokenStream {
@@ -101,14 +101,14 @@ fn block(run: &Run<'_, '_>, width: &TokenStream) -> TokenStream {
 
 fn single(planned: &FieldPlan<'_>) -> TokenStream {
     let local = planned.local();
-    if let Some(own) = planned.own_lengths.map(Presence::test) {
+    if let Some(own_lengths) = planned.own_lengths.map(Presence::test) {
         let index = planned.number();
         let decode = match planned.field.is_nullable {
             true => quote!(__kafka::Nullable::decode_nullable),
             false => quote!(__kafka::Codec::decode),
         };
         let decode = quote!(#[inline(always)] |__cursor| #decode(__cursor));
-        return quote!(#local = __cursor.in_own_lengths(#own, __schema, #index, #decode)?;);
+        return quote!(#local = __cursor.in_own_lengths(#own_lengths, __schema, #index, #decode)?;);
     }
     let decode = planned.decode();
     quote!(#local = #decode?;)

@@ -80,7 +80,8 @@ fn facts(message: &Message, versions: Versions) -> String {
     let mut text = facts.join(", ") + ".";
     text.push_str(&headers(message, versions));
     if !message.listeners.is_empty() {
-        let listeners: Vec<_> = message.listeners.iter().map(|one| one.as_str()).collect();
+        let listeners: Vec<_> =
+            message.listeners.iter().map(|listener| listener.as_str()).collect();
         text.push_str(&format!(" Listeners: {}.", listeners.join(", ")));
     }
     if message.latest_version_unstable {

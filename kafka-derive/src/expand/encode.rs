@@ -47,9 +47,9 @@ fn body(context: &Context<'_>, form: Form, method: &str) -> TokenStream {
 }
 
 fn run_of(run: &Run<'_, '_>, form: Form) -> TokenStream {
-    let all = match run.fields.as_slice() {
+    let combined = match run.fields.as_slice() {
         _ if form == Form::Walk => run.walk("write", &quote!(&)),
-        [one] => single(one),
+        [field] => single(field),
         fields => {
             let puts = fields.iter().copied().map(to_block);
             let fill = quote!(#[inline(always)] |__block| { #(#puts)* });
@@ -60,19 +60,19 @@ fn run_of(run: &Run<'_, '_>, form: Form) -> TokenStream {
         true => absent(planned, form),
         false => run_of(&Run::of(planned), form),
     });
-    run.together.if_else(all, others.collect())
+    run.together.if_else(combined, others.collect())
 }
 
 fn single(planned: &FieldPlan<'_>) -> TokenStream {
     let ident = &planned.field.ident;
-    if let Some(own) = planned.own_lengths.map(Presence::test) {
+    if let Some(own_lengths) = planned.own_lengths.map(Presence::test) {
         let index = planned.number();
         let encode = match planned.field.is_nullable {
             true => quote!(__kafka::Nullable::encode_nullable(self.#ident.as_ref(), __cursor)),
             false => quote!(__kafka::Codec::encode(&self.#ident, __cursor)),
         };
         let encode = quote!(#[inline(always)] |__cursor| #encode);
-        return quote!(__cursor.in_own_lengths(#own, __schema, #index, #encode)?;);
+        return quote!(__cursor.in_own_lengths(#own_lengths, __schema, #index, #encode)?;);
     }
     let encode = planned.encode();
     quote!(#encode?;)

@@ -20,7 +20,8 @@ pub(super) fn expand(input: &DeriveInput, stubs: &Stubs) -> TokenStream {
         Shape::Struct(shape) => Some(Context::new(model, shape)),
         _ => None,
     });
-    let types = known.iter().flat_map(|it| &it.fields).map(|planned| &planned.field.inner);
+    let types =
+        known.iter().flat_map(|variant| &variant.fields).map(|planned| &planned.field.inner);
     let impls = &Impl::new(ident, &input.generics, types);
     let asserted = known.as_ref().map(asserted);
     // Skip generic structs, whose schemas need `Codec` bounds that the stubs do not have.

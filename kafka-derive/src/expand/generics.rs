@@ -62,28 +62,28 @@ impl Impl {
     /// Generates an impl of a trait that takes the input lifetime.
     pub(super) fn with_de(
         &self,
-        of: TokenStream,
+        trait_path: TokenStream,
         bounds: &[TokenStream],
         items: TokenStream,
     ) -> TokenStream {
         let de = &self.de;
-        self.declaring(true, quote!(#of<#de>), bounds, items)
+        self.declaring(true, quote!(#trait_path<#de>), bounds, items)
     }
 
     /// Generates an impl of a trait that has no lifetime parameter.
     pub(super) fn plain(
         &self,
-        of: TokenStream,
+        trait_path: TokenStream,
         bounds: &[TokenStream],
         items: TokenStream,
     ) -> TokenStream {
-        self.declaring(self.has_lifetimes(), of, bounds, items)
+        self.declaring(self.has_lifetimes(), trait_path, bounds, items)
     }
 
     fn declaring(
         &self,
         has_de: bool,
-        of: TokenStream,
+        trait_path: TokenStream,
         bounds: &[TokenStream],
         items: TokenStream,
     ) -> TokenStream {
@@ -100,7 +100,7 @@ impl Impl {
         quote! {
             #[automatically_derived]
             #unlisted
-            impl #params #of for #ty where #predicates #(#bounds),* { #items }
+            impl #params #trait_path for #ty where #predicates #(#bounds),* { #items }
         }
     }
 
@@ -124,7 +124,7 @@ impl Impl {
     }
 
     /// Replaces the type's lifetimes in `tokens` with `'static`, for use outside the impls.
-    pub(super) fn statically(&self, tokens: impl ToTokens) -> TokenStream {
+    pub(super) fn with_static_lifetimes(&self, tokens: impl ToTokens) -> TokenStream {
         self.with_lifetime(tokens, "'static")
     }
 

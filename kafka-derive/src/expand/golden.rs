@@ -23,7 +23,7 @@ fn expansion(goal: &str) -> String {
     prettyplease::unparse(&file)
 }
 
-fn is_as_committed(goal: &str) {
+fn assert_matches_golden_file(goal: &str) {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("src/expand/golden/{goal}.txt"));
     let written = expansion(goal);
     if std::env::var_os("BLESS").is_some() {
@@ -35,12 +35,12 @@ fn is_as_committed(goal: &str) {
 
 #[test]
 fn expands_for_speed() {
-    is_as_committed("speed");
+    assert_matches_golden_file("speed");
 }
 
 #[test]
 fn expands_for_code_size() {
-    is_as_committed("code_size");
+    assert_matches_golden_file("code_size");
 }
 
 /// The `cfg` condition keeps the straight-line items in release builds and drops them in debug

@@ -54,7 +54,7 @@ impl Traits<'_> {
                 (!impls.is_one_type()).then(|| quote!(Self: #message + __kafka::Codec<#de>));
             impls.with_de(codec, bound.as_slice(), items)
         };
-        let mut all = impls.plain(quote!(__kafka::KafkaMessage), bounds, schema);
+        let mut tokens = impls.plain(quote!(__kafka::KafkaMessage), bounds, schema);
         for kind in kinds {
             match kind {
                 Kind::Request => {
@@ -71,23 +71,23 @@ impl Traits<'_> {
                     let response =
                         response.map_or_else(|| quote!(__kafka::NoResponse), |ty| impls.ty(ty));
                     let response = at(quote!(type Response = #response;), span);
-                    all.extend(impls.plain(
+                    tokens.extend(impls.plain(
                         quote!(__kafka::Request),
                         &bounds,
                         quote!(#api_key #response),
                     ));
                     let frame = if impls.has_lifetimes() { quote!(&#de ()) } else { quote!(()) };
-                    all.extend(in_variants(
+                    tokens.extend(in_variants(
                         quote!(__kafka::RequestCodec),
                         quote!(__kafka::Request),
                         quote!(type Frame = #frame;),
                     ));
                 }
                 Kind::Response => {
-                    all.extend(impls.plain(quote!(__kafka::Response), bounds, api_key.clone()))
+                    tokens.extend(impls.plain(quote!(__kafka::Response), bounds, api_key.clone()))
                 }
                 Kind::Metadata | Kind::CoordinatorKey | Kind::CoordinatorValue => {
-                    all.extend(in_variants(
+                    tokens.extend(in_variants(
                         quote!(__kafka::RecordCodec),
                         quote!(__kafka::KafkaMessage),
                         quote!(),
@@ -96,6 +96,6 @@ impl Traits<'_> {
                 _ => {}
             }
         }
-        all
+        tokens
     }
 }

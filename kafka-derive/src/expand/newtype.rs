@@ -40,7 +40,7 @@ fn nullable(impls: &Impl, ty: &Type) -> TokenStream {
         true => quote!(<#inner as __kafka::OptionalField<#de>>),
         false => quote!(<#inner as __kafka::Nullable<#de>>),
     };
-    let each = ["nullable", "tagged_nullable"].map(|of| null_or_inner(de, &own, of));
+    let each = ["nullable", "tagged_nullable"].map(|suffix| null_or_inner(de, &own, suffix));
     let min_size = size_of_inner(&own, &quote!(min_nullable_size));
     impls.with_de(quote!(__kafka::Nullable), &[bound], quote!(#min_size #(#each)*))
 }
@@ -66,9 +66,9 @@ fn is_number(ty: &Type) -> bool {
 
 /// Generates `decode_nullable` and `encode_nullable`, or their tagged counterparts, by delegating
 /// to the inner type.
-fn null_or_inner(de: &Lifetime, own: &TokenStream, of: &str) -> TokenStream {
-    let decode = format_ident!("decode_{of}");
-    let encode = format_ident!("encode_{of}");
+fn null_or_inner(de: &Lifetime, own: &TokenStream, suffix: &str) -> TokenStream {
+    let decode = format_ident!("decode_{suffix}");
+    let encode = format_ident!("encode_{suffix}");
     quote! {
         #[inline(always)]
         fn #decode(

@@ -19,18 +19,18 @@ pub(super) enum Presence {
 }
 
 impl Presence {
-    /// Intersects `versions` with the struct's version range `of`.
-    pub(super) fn of(versions: Versions, of: Versions) -> Self {
-        match versions.intersect(of) {
+    /// Intersects `versions` with the struct's version range `struct_versions`.
+    pub(super) fn of(versions: Versions, struct_versions: Versions) -> Self {
+        match versions.intersect(struct_versions) {
             versions if versions.is_empty() => Self::Never,
-            versions if versions == of => Self::Always,
-            versions => Self::In { versions, of },
+            versions if versions == struct_versions => Self::Always,
+            versions => Self::In { versions, of: struct_versions },
         }
     }
 
     /// Returns the versions in which the field is encoded inline rather than as a tagged field.
-    /// `of` is the struct's version range.
-    pub(super) fn positional(field: &Field, of: Versions) -> Self {
+    /// `struct_versions` is the struct's version range.
+    pub(super) fn positional(field: &Field, struct_versions: Versions) -> Self {
         let tagged = field.tagged_versions.intersect(field.versions);
         // The tagged range is open-ended, so the remaining versions are contiguous.
         let versions = match tagged.is_empty() {
@@ -39,20 +39,20 @@ impl Presence {
         };
         match tagged.min() == 0 && !tagged.is_empty() {
             true => Self::Never,
-            false => Self::of(versions, of),
+            false => Self::of(versions, struct_versions),
         }
     }
 
-    pub(super) fn tagged(field: &Field, of: Versions) -> Self {
-        Self::of(field.tagged_versions, of)
+    pub(super) fn tagged(field: &Field, struct_versions: Versions) -> Self {
+        Self::of(field.tagged_versions, struct_versions)
     }
 
-    pub(super) fn existing(field: &Field, of: Versions) -> Self {
-        Self::of(field.versions, of)
+    pub(super) fn existing(field: &Field, struct_versions: Versions) -> Self {
+        Self::of(field.versions, struct_versions)
     }
 
-    pub(super) fn nullable(field: &Field, of: Versions) -> Self {
-        Self::of(field.nullable_versions, of)
+    pub(super) fn nullable(field: &Field, struct_versions: Versions) -> Self {
+        Self::of(field.nullable_versions, struct_versions)
     }
 
     /// Intersects two version sets. Returns `None` if either set excludes the struct's newest

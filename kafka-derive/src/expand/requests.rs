@@ -28,7 +28,7 @@ pub(super) fn expand(ident: &Ident, generics: &Generics, shape: &Requests) -> To
     // Try `replaces` variants first, because an included enum would also decode their APIs.
     let mut by_precedence: Vec<_> = shape.variants.iter().collect();
     by_precedence.sort_by_key(|variant| !variant.replaces);
-    let held: Vec<_> =
+    let messages: Vec<_> =
         by_precedence.iter().map(|variant| variants.message(&variant.request)).collect();
     let idents = by_precedence.iter().map(|variant| &variant.ident);
     let fallback = shape.fallback.iter();
@@ -40,8 +40,8 @@ pub(super) fn expand(ident: &Ident, generics: &Generics, shape: &Requests) -> To
             __header: __kafka::RequestHeader,
             __cursor: &mut __kafka::Reader<#de>,
         ) -> __kafka::Result<__kafka::Received<Self>, __kafka::RequestError> {
-            #(if #held::position(__header.request_api_key).is_some() {
-                return #held::read_variant(__header, __cursor, |__value| {
+            #(if #messages::position(__header.request_api_key).is_some() {
+                return #messages::read_variant(__header, __cursor, |__value| {
                     Self::#idents(::core::convert::From::from(__value))
                 });
             })*
@@ -73,14 +73,14 @@ fn lookup(variants: &Variants, shape: &Requests, own: &TokenStream) -> TokenStre
         apis = quote!(__kafka::Included::trim(#apis));
         quote!(__kafka::Included::position(<Self as __kafka::Requests<#de>>::APIS, __value))
     } else {
-        let held = shape.variants.iter().map(|variant| variants.message(&variant.request));
+        let messages = shape.variants.iter().map(|variant| variants.message(&variant.request));
         quote! {
             let __first = 0;
             #(
-                if let __kafka::Some(__position) = #held::position(__value) {
+                if let __kafka::Some(__position) = #messages::position(__value) {
                     return __kafka::Some(__first + __position);
                 }
-                let __first = __first + ::core::cmp::max(#held::INCLUDED.len(), 1);
+                let __first = __first + ::core::cmp::max(#messages::INCLUDED.len(), 1);
             )*
             __kafka::None
         }
@@ -97,7 +97,7 @@ fn lookup(variants: &Variants, shape: &Requests, own: &TokenStream) -> TokenStre
 /// Generates this enum's encode function, and the items needed to nest it in another request enum.
 fn as_variant(variants: &Variants, shape: &Requests) -> TokenStream {
     let read = shape.variants.iter().filter(|variant| !variant.expects_dead_code);
-    let (idents, held): (Vec<_>, Vec<_>) =
+    let (idents, messages): (Vec<_>, Vec<_>) =
         read.map(|variant| (&variant.ident, variants.message(&variant.request))).unzip();
     let de = &variants.impls.de;
     let fallback = shape.fallback.iter().filter(|_| !shape.fallback_expects_dead_code);
@@ -123,7 +123,7 @@ fn as_variant(variants: &Variants, shape: &Requests) -> TokenStream {
             __header: __kafka::RequestHeader,
         ) -> __kafka::Option<__kafka::Result<__kafka::RequestFrame, __kafka::EncodeError>> {
             match __value {
-                #(Self::#idents(__field) => #held::write_variant(__field, __header),)*
+                #(Self::#idents(__field) => #messages::write_variant(__field, __header),)*
                 #(Self::#fallback(__field) => __kafka::RequestFrame::write_variant(__field, __header),)*
                 _ => __kafka::None,
             }
@@ -138,7 +138,7 @@ fn included(impls: &Impl, shape: &Requests) -> TokenStream {
     let types = shape.variants.iter().map(|variant| &variant.request);
     let apis = types.map(|ty| match impls.has_params(ty) {
         true => quote!(&[]),
-        false => impls.statically(quote!(__kafka::Known::<#ty>::INCLUDED)),
+        false => impls.with_static_lifetimes(quote!(__kafka::Known::<#ty>::INCLUDED)),
     });
     let replaces = shape.variants.iter().map(|variant| variant.replaces);
     quote! {
@@ -155,7 +155,7 @@ fn visit(ident: &Ident, impls: &Impl, shape: &Requests) -> TokenStream {
     let Impl { ty, de, params, predicates, .. } = impls;
     let de = impls.has_lifetimes().then_some(de).into_iter();
     // A qualified path with the user's span would trigger `unused_qualifications`, so use an alias.
-    let of = quote_spanned!(ident.span()=> __VisitVariants<__Visitor>);
+    let trait_path = quote_spanned!(ident.span()=> __VisitVariants<__Visitor>);
     let ty = ty.clone().into_iter().map(|token| match token {
         TokenTree::Punct(_) => as_written(token.into(), ident.span()),
         token => token.into(),
@@ -169,8 +169,8 @@ fn visit(ident: &Ident, impls: &Impl, shape: &Requests) -> TokenStream {
         (quote_spanned!(span=> #visitor<#ty>), method)
     });
     let fallback = shape.fallback.iter();
-    let fallback = fallback.map(|it| {
-        (allow_qualified(quote_spanned!(it.span()=> __kafka::FallbackVisitor)), quote!(visit))
+    let fallback = fallback.map(|ident| {
+        (allow_qualified(quote_spanned!(ident.span()=> __kafka::FallbackVisitor)), quote!(visit))
     });
     let (traits, methods): (Vec<_>, Vec<_>) = requests.chain(fallback).unzip();
 
@@ -180,7 +180,7 @@ fn visit(ident: &Ident, impls: &Impl, shape: &Requests) -> TokenStream {
     quote! {
         use __kafka::VisitVariants as __VisitVariants;
         #[automatically_derived]
-        impl<#(#de,)* #params __Visitor> #of for #(#ty)* where #predicates #(__Visitor: #traits),* {
+        impl<#(#de,)* #params __Visitor> #trait_path for #(#ty)* where #predicates #(__Visitor: #traits),* {
             fn visit_variants(__visitor: &mut __Visitor) {
                 let _ = |__value: &Self| match __value { #(Self::#read(__field) => {})* _ => {} };
                 #(<__Visitor as #traits>::#methods(__visitor);)*
@@ -192,12 +192,12 @@ fn visit(ident: &Ident, impls: &Impl, shape: &Requests) -> TokenStream {
 /// Generates the `RequestApi` table, with one row per variant.
 fn table(shape: &Requests, path: &dyn Fn(&Type) -> TokenStream) -> TokenStream {
     let requests = shape.variants.iter().map(|variant| path(&variant.request));
-    let given = shape.variants.iter().map(given);
-    quote!(&[#(__kafka::RequestApi::new(#requests::SCHEMAS, #given)),*])
+    let declared = shape.variants.iter().map(declared_versions);
+    quote!(&[#(__kafka::RequestApi::new(#requests::SCHEMAS, #declared)),*])
 }
 
 /// Generates the variant's `versions` attribute as an `Option<VersionRange>` expression.
-fn given(variant: &RequestVariant) -> TokenStream {
+fn declared_versions(variant: &RequestVariant) -> TokenStream {
     match variant.versions {
         Some((versions, _)) => {
             let range = schema::range(versions);
@@ -215,11 +215,12 @@ fn checks(apis: &TokenStream, shape: &Requests) -> Vec<TokenStream> {
     // ranges.
     let has_ranges = shape.variants.iter().any(|variant| variant.versions.is_some());
     let open = shape.variants.iter().filter(|_| has_ranges);
-    let open: Vec<_> = open.map(|v| v.versions.is_none_or(|(it, _)| it.is_open_ended())).collect();
+    let open: Vec<_> =
+        open.map(|v| v.versions.is_none_or(|(range, _)| range.is_open_ended())).collect();
     let checks = shape.variants.iter().enumerate().map(|(index, variant)| {
-        let given = given(variant);
+        let declared = declared_versions(variant);
         let names = quote!(&[#(#variants),*]);
-        let versions = quote!(__kafka::check_served(#apis, #names, #index, #given));
+        let versions = quote!(__kafka::check_served(#apis, #names, #index, #declared));
         let key = quote!(__kafka::check_api_key(#apis, #names, #index, &[#(#open),*]));
         let has_versions = variant.versions.is_some();
         let included =

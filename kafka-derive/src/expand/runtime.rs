@@ -38,12 +38,12 @@ fn listed_under(kind: &str) -> BTreeSet<String> {
 /// Collects the runtime names used by every `quote!` in this crate.
 fn used() -> Sections {
     let mut sections = Sections::new();
-    let mut folders = vec![manifest().join("src")];
-    while let Some(folder) = folders.pop() {
-        for entry in std::fs::read_dir(folder).expect("a folder") {
+    let mut directories = vec![manifest().join("src")];
+    while let Some(directory) = directories.pop() {
+        for entry in std::fs::read_dir(directory).expect("a folder") {
             let path = entry.expect("an entry").path();
             if path.is_dir() {
-                folders.push(path);
+                directories.push(path);
             } else if path.extension().is_some_and(|extension| extension == "rs") {
                 quotes(tokens_of(&path), &mut sections);
             }

@@ -44,7 +44,7 @@ fn field(context: &Context<'_>, planned: &FieldPlan<'_>) -> TokenStream {
         let value = default::in_schema(field);
         quote!(.default(#value))
     });
-    let made = (planned.has_default_value() && !types::is_known(&field.inner)).then(|| {
+    let make_default = (planned.has_default_value() && !types::is_known(&field.inner)).then(|| {
         let inner = context.impls.ty(&field.inner);
         quote!(.made_by::<#inner>())
     });
@@ -69,7 +69,7 @@ fn field(context: &Context<'_>, planned: &FieldPlan<'_>) -> TokenStream {
     };
     quote! {
         __kafka::FieldSchema::new(#name, #schema_name, #ty)
-            #versions #tagged #repeats_versions #nullable #flexible #default #made #holds #absence
+            #versions #tagged #repeats_versions #nullable #flexible #default #make_default #holds #absence
             #null_as_empty #private #ignorable #map_key #entity #docs
     }
 }

@@ -57,7 +57,7 @@ impl Variants {
         }
         // The real table does not compile if a variant holds the wrong type, so check a lenient
         // copy.
-        let known = rows(&|ty| self.impls.statically(quote!(__kafka::Known::<#ty>)));
+        let known = rows(&|ty| self.impls.with_static_lifetimes(quote!(__kafka::Known::<#ty>)));
         let checks = evaluated(checks(&quote!(__KNOWN)));
         (table, quote!(const __KNOWN: &[#row] = #known; #checks))
     }

@@ -80,19 +80,19 @@ pub(crate) fn unknown_key(name: &str, value: Option<&str>, place: Place) -> (Str
         return (problem, vec![skip, ignorable]);
     }
     if is_conversion(name) && value.is_some() {
-        let advice = "write `with = …` and name a type that implements `kafka_wire::Adapter`, such as `kafka_wire::Millis`";
-        return (format!("{problem}: conversions use an adapter"), vec![Fix::manual(advice)]);
+        let suggestion = "write `with = …` and name a type that implements `kafka_wire::Adapter`, such as `kafka_wire::Millis`";
+        return (format!("{problem}: conversions use an adapter"), vec![Fix::manual(suggestion)]);
     }
     if OWN_CODEC.contains(&word.as_str()) {
-        let advice = "write `with = …` and name an `Adapter`, or give the field a type with its own `Codec` (see \"Writing a `Codec`\" in ATTRIBUTES.md, the docs of this derive)";
+        let suggestion = "write `with = …` and name an `Adapter`, or give the field a type with its own `Codec` (see \"Writing a `Codec`\" in ATTRIBUTES.md, the docs of this derive)";
         return (
             format!("{problem}: the field's type determines its encoding"),
-            vec![Fix::manual(advice)],
+            vec![Fix::manual(suggestion)],
         );
     }
-    if let Some((_, why, also)) = WITHOUT_KEY.iter().find(|(name, ..)| normalize(name) == word) {
+    if let Some((_, reason, also)) = WITHOUT_KEY.iter().find(|(name, ..)| normalize(name) == word) {
         let fix = Fix::Sentence(format!("remove it{also}"), vec![Fix::RemoveEntry]);
-        return (format!("{problem}: {why}"), vec![fix]);
+        return (format!("{problem}: {reason}"), vec![fix]);
     }
     let here = || Key::all().filter(|key| key.belongs_on(place));
     let alias = alias(&word).filter(|key| key.belongs_on(place));
@@ -102,9 +102,9 @@ pub(crate) fn unknown_key(name: &str, value: Option<&str>, place: Place) -> (Str
     let mut names: Vec<_> =
         here().map(|key| if let Key::Kind(_) = key { "a kind" } else { key.name() }).collect();
     names.dedup();
-    let advice =
+    let suggestion =
         "write one of these, or remove it if it does not affect the wire format".to_owned();
-    let fix = Fix::Sentence(advice, vec![Fix::RemoveEntry]);
+    let fix = Fix::Sentence(suggestion, vec![Fix::RemoveEntry]);
     (format!("{problem} ({place} takes: {})", names.join(", ")), vec![fix])
 }
 
@@ -179,7 +179,7 @@ fn rewritten_entry(word: &str, value: Option<&str>, place: Place) -> Option<Fix>
 
 /// Suggests fixes for the attribute `key`, which was found on a `place` where it is not allowed.
 pub(crate) fn misplaced_key(key: Key, place: Place) -> Vec<Fix> {
-    let advice = match place {
+    let suggestion = match place {
         Place::Enum if key == Key::Kind(Kind::Request) => return vec![Fix::Rename(Key::Requests)],
         Place::Field if key.belongs_on(Place::Struct) => "move it to the struct",
         Place::Struct if key.belongs_on(Place::Field) => "move it to a field",
@@ -197,7 +197,7 @@ pub(crate) fn misplaced_key(key: Key, place: Place) -> Vec<Fix> {
         }
         _ => return vec![Fix::RemoveEntry],
     };
-    vec![Fix::manual(advice), Fix::RemoveEntry]
+    vec![Fix::manual(suggestion), Fix::RemoveEntry]
 }
 
 /// Suggests adding a message kind, such as `request`, to a struct that has none. `keys` lists the

@@ -106,8 +106,10 @@ fn by_name(segment: &PathSegment) -> Option<(&'static str, Vec<Fix>)> {
             Types(_) if !types.iter().all(|ty| is_sized(ty)) => {
                 unsupported_type(types.first()?).map(|(_, fixes)| fixes).unwrap_or_default()
             }
-            Types(all) => all.iter().map(|ty| change(&ty.replace('T', &argument))).collect(),
-            Advice(advice) => vec![Fix::manual(*advice)],
+            Types(replacements) => {
+                replacements.iter().map(|ty| change(&ty.replace('T', &argument))).collect()
+            }
+            Advice(suggestion) => vec![Fix::manual(*suggestion)],
         };
         return Some((problem, fixes));
     }

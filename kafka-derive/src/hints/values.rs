@@ -85,11 +85,11 @@ pub(crate) fn flag_with_value(key: Key, value: &str) -> Vec<Fix> {
         }
         // Dropping the value would add the field to all versions.
         (Key::Optional, Some(versions @ Fix::Set(_, range))) => {
-            let advice = format!(
+            let suggestion = format!(
                 "write `optional, versions = {range}` if only those versions have the field"
             );
             vec![
-                Fix::Sentence(advice, vec![Fix::RemoveEntry, flag, versions.clone()]),
+                Fix::Sentence(suggestion, vec![Fix::RemoveEntry, flag, versions.clone()]),
                 form(Key::NoneValue),
             ]
         }
@@ -145,14 +145,14 @@ pub(crate) fn version_range(key: Key, text: &str) -> Vec<Fix> {
 }
 
 pub(crate) fn entity(word: &str) -> Vec<Fix> {
-    let all = || Entity::ALL.iter().copied();
+    let entities = || Entity::ALL.iter().copied();
     let start = normalize(word);
     let longer =
-        all().find(|entity| start.len() > 3 && normalize(entity.as_str()).starts_with(&start));
-    match longer.or_else(|| nearest(word, all(), Entity::as_str)) {
+        entities().find(|entity| start.len() > 3 && normalize(entity.as_str()).starts_with(&start));
+    match longer.or_else(|| nearest(word, entities(), Entity::as_str)) {
         Some(entity) => vec![Fix::set_quoted(Key::Entity, entity.as_str())],
         None => {
-            let names: Vec<_> = all().map(Entity::as_str).collect();
+            let names: Vec<_> = entities().map(Entity::as_str).collect();
             vec![
                 Fix::manual(format!("write one of {}", names.join(", "))),
                 Fix::Remove(Key::Entity),
@@ -164,9 +164,11 @@ pub(crate) fn entity(word: &str) -> Vec<Fix> {
 /// Suggests the listeners whose names are closest to `words`.
 pub(crate) fn listeners(words: &str) -> Fix {
     let words = words.split(|c: char| !c.is_alphanumeric() && c != '_');
-    let all = || Listener::ALL.iter().copied();
-    let near: Vec<_> = words.filter_map(|word| nearest(word, all(), Listener::as_str)).collect();
-    let names: Vec<_> = all().filter(|it| near.contains(it)).map(Listener::as_str).collect();
+    let listeners = || Listener::ALL.iter().copied();
+    let near: Vec<_> =
+        words.filter_map(|word| nearest(word, listeners(), Listener::as_str)).collect();
+    let names: Vec<_> =
+        listeners().filter(|listener| near.contains(listener)).map(Listener::as_str).collect();
     match names.is_empty() {
         true => form(Key::Listeners),
         false => Fix::Set(Key::Listeners, names.join(", ")),
@@ -204,7 +206,9 @@ pub(crate) fn unquoted_default(key: Key, text: &str, ty: Primitive) -> Option<Fi
             None => octal(text).or_else(|| text.parse().ok())?.to_string(),
         },
         (Json::Float, "NaN" | "Infinity" | "-Infinity") => text.to_owned(),
-        (Json::Float, _) => format!("{:?}", text.parse::<f64>().ok().filter(|it| it.is_finite())?),
+        (Json::Float, _) => {
+            format!("{:?}", text.parse::<f64>().ok().filter(|number| number.is_finite())?)
+        }
         _ => return None,
     };
     Some(Fix::Set(key, value))
@@ -240,7 +244,7 @@ mod tests {
             ("0,3", &[]),
         ] {
             let fixes: Vec<_> =
-                ranges.iter().map(|it| Fix::set_quoted(Key::Versions, it)).collect();
+                ranges.iter().map(|range| Fix::set_quoted(Key::Versions, range)).collect();
             assert_eq!(version_range(Key::Versions, text), fixes, "{text}");
         }
     }

@@ -136,7 +136,7 @@ impl Attrs {
             }
             _ if *form != expected => {
                 let problem = format!("expected `{}`", key.entry("…"));
-                errors.report(value, problem).fixes(Self::in_its_form(&entry, place));
+                errors.report(value, problem).fixes(Self::syntax_fixes(&entry, place));
             }
             _ => self.parse_value(Value { key: *key, tokens: value, place, errors }),
         }
@@ -144,7 +144,7 @@ impl Attrs {
     }
 
     /// Suggests fixes for writing `key(value)` instead of `key = value`, or the reverse.
-    fn in_its_form(Entry { key, value, .. }: &Entry, place: Place) -> Vec<Fix> {
+    fn syntax_fixes(Entry { key, value, .. }: &Entry, place: Place) -> Vec<Fix> {
         let mut errors = Diagnostics::default();
         Self::default().parse_value(Value { key: *key, tokens: value, place, errors: &mut errors });
         match errors.all().first() {
@@ -192,7 +192,7 @@ impl Attrs {
     }
 
     /// Returns the field's `none` or `default` attribute and its parsed value.
-    pub(crate) fn given_default(&self) -> Option<(&Entry, &DefaultLiteral)> {
+    pub(crate) fn declared_default(&self) -> Option<(&Entry, &DefaultLiteral)> {
         match self.entry(Key::NoneValue) {
             Some(entry) => Some((entry, self.none.as_ref()?)),
             None => self.entry(Key::Default).zip(self.default.as_ref()),

@@ -38,7 +38,9 @@ impl Value<'_> {
         let key = self.key;
         let hint = match literal::in_tokens(self.tokens) {
             Some((negative, Lit::Int(digits))) => {
-                match literal::integer(negative, &digits).and_then(|it| i64::try_from(it).ok()) {
+                match literal::integer(negative, &digits)
+                    .and_then(|number| i64::try_from(number).ok())
+                {
                     Some(number) if digits.suffix().is_empty() => return Some(number),
                     Some(number) => Some(number),
                     None => return self.reject("this number is too large", None),
@@ -162,6 +164,7 @@ fn header_version(pair: &str) -> Option<HeaderVersion> {
     let (range, header) = pair.split_once(':')?;
     let versions = range.trim().parse().ok().filter(|range: &Versions| !range.is_empty())?;
     // `parse` alone would accept a sign.
-    let digits = Some(header.trim()).filter(|it| it.bytes().all(|byte| byte.is_ascii_digit()))?;
+    let digits =
+        Some(header.trim()).filter(|text| text.bytes().all(|byte| byte.is_ascii_digit()))?;
     Some(HeaderVersion::new(versions, digits.parse().ok()?))
 }

@@ -2,14 +2,14 @@
 
 use syn::Type;
 
-use super::{Kind, arguments, bare, classify, is_of_ones_own};
+use super::{Kind, arguments, bare, classify, is_self_qualified};
 
 /// Whether the type is `TaggedFields`, which holds only unknown tagged fields.
 pub(crate) fn is_tagged_fields(ty: &Type) -> bool {
     let Type::Path(ty) = bare(ty) else { return false };
     let last = ty.path.segments.last();
     last.is_some_and(|last| last.ident == "TaggedFields" && last.arguments.is_none())
-        && !is_of_ones_own(&ty.path)
+        && !is_self_qualified(&ty.path)
 }
 
 /// Whether the type is `TaggedFields`, or a container around it.

@@ -30,10 +30,10 @@ pub(super) fn layers<'t>(
         (Some(entry), _) => {
             let (problem, other) = match entry.key {
                 Key::NoneValue => {
-                    let advice = "write `default` in place of `none`".to_owned();
+                    let suggestion = "write `default` in place of `none`".to_owned();
                     (
                         "`none` requires an `Option` field",
-                        Fix::Sentence(advice, vec![Fix::Rename(Key::Default)]),
+                        Fix::Sentence(suggestion, vec![Fix::Rename(Key::Default)]),
                     )
                 }
                 _ => ("`optional` requires an `Option` field", Fix::Remove(Key::Optional)),
@@ -53,7 +53,7 @@ pub(super) fn layers<'t>(
 
     // Catches a constant of the unconverted type, such as `Duration::MAX`. rustc type-checks other
     // constants.
-    if let Some((entry, DefaultLiteral::Named(path))) = attrs.given_default()
+    if let Some((entry, DefaultLiteral::Named(path))) = attrs.declared_default()
         && let Some(owner) = path.segments.iter().nth_back(1)
         && !matches!(classify(value), Kind::Int(_))
         && ends_in(value, &owner.ident.to_string())

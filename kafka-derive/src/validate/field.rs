@@ -197,7 +197,7 @@ fn check_rules(
 }
 
 fn default(attrs: &Attrs, inner: &Type) -> Option<FieldDefault> {
-    let (entry, literal) = attrs.given_default()?;
+    let (entry, literal) = attrs.declared_default()?;
     let value = match (literal.clone(), classify(inner)) {
         // Integers up to 2^53 are exact; larger ones are rounded, as in Kafka.
         (DefaultLiteral::Int(value), Kind::Float64) => DefaultLiteral::Float(value as f64),

@@ -77,14 +77,14 @@ impl List {
         let Self { what, place, frame } = self;
         let ident = &variant.syntax.ident;
         if let Some(versions) =
-            variant.attrs.entry(Key::Versions).filter(|it| it.key.belongs_on(*place))
+            variant.attrs.entry(Key::Versions).filter(|entry| entry.key.belongs_on(*place))
         {
             errors
                 .report(&versions.ident, "the fallback cannot have `versions`, because it receives all unmatched versions")
                 .fix(Fix::Remove(Key::Versions));
         }
         if let Some(replaces) =
-            variant.attrs.entry(Key::Replaces).filter(|it| it.key.belongs_on(*place))
+            variant.attrs.entry(Key::Replaces).filter(|entry| entry.key.belongs_on(*place))
         {
             errors
                 .report(&replaces.ident, "the fallback cannot replace an API, because it receives only unmatched requests")

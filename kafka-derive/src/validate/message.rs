@@ -124,7 +124,7 @@ fn check_message(
         api_key: attrs
             .api_key
             .filter(|_| is_right(Property::ApiKey))
-            .and_then(|it| it.try_into().ok()),
+            .and_then(|api_key| api_key.try_into().ok()),
         // Assume that all versions are flexible, which avoids follow-on errors on fields.
         flexible: flexible.unwrap_or(Versions::ALL),
         response: response.cloned(),
@@ -147,7 +147,8 @@ fn check_message(
 fn facts<'a>(item: &'a Item<'_>, kind: Kind, name: Option<&'a str>) -> facts::Message<'a> {
     let attrs = &item.attrs;
     let of_fields = item.fields.iter().map(|field| &field.attrs);
-    let ranges = of_fields.flat_map(|it| [it.versions, it.tagged_versions, it.nullable]);
+    let ranges =
+        of_fields.flat_map(|attrs| [attrs.versions, attrs.tagged_versions, attrs.nullable]);
     let ranges = ranges.chain([attrs.flexible]).flatten().filter(|range| !range.is_empty());
     facts::Message {
         syntax: Syntax::Attribute,
@@ -159,7 +160,9 @@ fn facts<'a>(item: &'a Item<'_>, kind: Kind, name: Option<&'a str>) -> facts::Me
             Fact::Absent if !attrs.is_complete => Fact::Unknown,
             flexible => flexible,
         },
-        newest: ranges.map(|it| if it.is_open_ended() { it.min() } else { it.max() }).max(),
+        newest: ranges
+            .map(|range| if range.is_open_ended() { range.min() } else { range.max() })
+            .max(),
         first_tagged: first_tagged_version(item),
         response: attrs.has(Key::Response),
         listeners: attrs.has(Key::Listeners),
@@ -171,8 +174,10 @@ fn facts<'a>(item: &'a Item<'_>, kind: Kind, name: Option<&'a str>) -> facts::Me
 
 /// The first version in which any field of the struct is tagged.
 pub(super) fn first_tagged_version(item: &Item<'_>) -> Option<i16> {
-    let tagged = item.fields.iter().map(|field| &field.attrs).filter(|it| it.has(Key::Tagged));
-    let ranges = tagged.map(|it| it.tagged_versions.or(it.versions).unwrap_or(Versions::ALL));
+    let tagged =
+        item.fields.iter().map(|field| &field.attrs).filter(|attrs| attrs.has(Key::Tagged));
+    let ranges =
+        tagged.map(|attrs| attrs.tagged_versions.or(attrs.versions).unwrap_or(Versions::ALL));
     ranges.filter(|range| !range.is_empty()).map(Versions::min).min()
 }
 

@@ -35,8 +35,9 @@ pub(super) fn check_field_names(
     let names: Vec<_> = fields.iter().map(name).collect();
     let idents: Vec<_> = fields.iter().map(|(ident, _)| ident.to_string()).collect();
     // rustc already reports duplicate field names.
-    let is_first =
-        |index: usize| idents.iter().position(|it| Some(it) == idents.get(index)) == Some(index);
+    let is_first = |index: usize| {
+        idents.iter().position(|ident| Some(ident) == idents.get(index)) == Some(index)
+    };
     let known =
         names.iter().enumerate().filter_map(|(index, name)| Some((index, name.as_deref()?)));
     let describe = |index: usize| idents.get(index).map(String::as_str);

@@ -49,7 +49,10 @@ pub(super) fn check_null(
             Fix::Remove(Key::Default).when("for an empty default, or use an `Option` for null")
         };
         errors
-            .report(default.map(|it| &it.value), "the text \"null\" means null in Kafka's schemas")
+            .report(
+                default.map(|entry| &entry.value),
+                "the text \"null\" means null in Kafka's schemas",
+            )
             .fix(fix);
         facts.default = Fact::Unknown;
     }
@@ -59,7 +62,7 @@ pub(super) fn check_null(
                 vec![Fix::ChangeType(field_type(spelled(inner))), Fix::Remove(Key::Nullable)];
             errors
                 .report(
-                    nullable.map(|it| &it.value),
+                    nullable.map(|entry| &entry.value),
                     "this `Option` is not nullable in any of its versions",
                 )
                 .fix(Fix::Sentence("remove `nullable` and the `Option`".to_owned(), without_option))
@@ -76,7 +79,7 @@ pub(super) fn check_null(
         .nullable
         .known()
         .zip(facts.versions)
-        .is_some_and(|(null, all)| !null.contains_range(all));
+        .is_some_and(|(null, versions)| !null.contains_range(versions));
     let mut report = |key: Key, on: TokenStream, also| {
         if !optional && !attrs.has(Key::With) && may_hide_option(present, &item.syntax.generics) {
             assertions.push(Assertion { ty: present.clone(), key: key.name(), also, on });
@@ -145,7 +148,10 @@ pub(super) fn check_null_as_empty(present: &Type, attrs: &Attrs, errors: &mut Di
 /// Whether the `nullable` range excludes all of the field's versions.
 fn is_never_null(facts: &facts::Field<'_>, parent: &Parent<'_>) -> bool {
     let Fact::Is(nullable) = facts.nullable else { return false };
-    let reached = facts.versions.zip(parent.versions).map(|(own, valid)| own.intersect(valid));
+    let reached = facts
+        .versions
+        .zip(parent.versions)
+        .map(|(field_versions, valid_versions)| field_versions.intersect(valid_versions));
     // A range outside the field's versions is harmless if the field has an explicit default.
     let is_apart = |reached: Versions| {
         !facts.default.is_given() && !reached.is_empty() && nullable.intersect(reached).is_empty()
@@ -157,7 +163,8 @@ fn is_never_null(facts: &facts::Field<'_>, parent: &Parent<'_>) -> bool {
 /// cannot check them at the struct's definition.
 fn may_hide_option(ty: &Type, generics: &Generics) -> bool {
     let types = generics.type_params().map(|param| param.ident.clone());
-    let params: Vec<_> = types.chain(generics.const_params().map(|it| it.ident.clone())).collect();
+    let params: Vec<_> =
+        types.chain(generics.const_params().map(|param| param.ident.clone())).collect();
     matches!(classify(ty), Kind::Other)
         && !mentions(ty, &params)
         && lifetimes(ty).is_some_and(|names| names.is_empty())

@@ -79,9 +79,10 @@ fn check_fallback<'i>(
     let first = fallbacks.next();
     let name = int.map_or("…", Int::rust);
     // An attribute that failed to parse may be `fallback`.
-    let unmarked = item.variants.iter().filter(|it| !it.is_fallback() && it.attrs.is_complete);
+    let unmarked =
+        item.variants.iter().filter(|variant| !variant.is_fallback() && variant.attrs.is_complete);
     let with_value: Vec<_> =
-        unmarked.filter(|it| !matches!(it.syntax.fields, Fields::Unit)).collect();
+        unmarked.filter(|variant| !matches!(variant.syntax.fields, Fields::Unit)).collect();
     for variant in &with_value {
         errors
             .report(

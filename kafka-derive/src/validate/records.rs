@@ -26,8 +26,11 @@ pub(super) fn check(item: &Item<'_>, errors: &mut Diagnostics) -> Body {
 /// Infers the enum's record framing from its first record variant, or from the fallback if it has
 /// no record variants.
 fn framing(item: &Item<'_>) -> Framing {
-    let first =
-        item.variants.iter().filter(|it| !it.fields.is_empty()).min_by_key(|it| it.is_fallback());
+    let first = item
+        .variants
+        .iter()
+        .filter(|variant| !variant.fields.is_empty())
+        .min_by_key(|variant| variant.is_fallback());
     match first.map(|variant| variant.fields.as_slice()) {
         Some([only]) if ends_in(only.ty, COORDINATOR.frame) => Framing::Coordinator,
         Some([_, _]) => Framing::Coordinator,

@@ -16,8 +16,10 @@ const REQUESTS: List =
 pub(super) fn check(item: &Item<'_>, errors: &mut Diagnostics) -> Body {
     let (variants, fallback) =
         REQUESTS.check(item, errors, |variant, errors| check_variant(item, variant, errors));
-    let fallback_expects_dead_code =
-        item.variants.iter().any(|it| it.is_fallback() && expects_dead_code(item, it));
+    let fallback_expects_dead_code = item
+        .variants
+        .iter()
+        .any(|variant| variant.is_fallback() && expects_dead_code(item, variant));
     let shape = Requests { variants, fallback, fallback_expects_dead_code };
     Body { role: Role::Requests, shape: Some(Shape::Requests(shape)) }
 }

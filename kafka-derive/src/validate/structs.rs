@@ -29,14 +29,14 @@ pub(super) fn check(
     let head = message::check(item, name.as_deref(), errors);
 
     let named = item.fields.iter().filter_map(|field| Some((field.ident?, field)));
-    let (skipped, all): (Vec<Named<'_>>, Vec<Named<'_>>) =
+    let (skipped, wire_fields): (Vec<Named<'_>>, Vec<Named<'_>>) =
         named.partition(|(_, field)| field.attrs.has(Key::Skip));
     for (_, field) in &skipped {
         check_places(&field.attrs, Place::Skipped, errors);
     }
 
     let (sections, fields): (Vec<Named<'_>>, Vec<Named<'_>>) =
-        all.iter().partition(|field| keeps_unknown_tags(field, &all));
+        wire_fields.iter().partition(|field| keeps_unknown_tags(field, &wire_fields));
     let unknown_tagged_fields = check_tag_sections(&sections, errors);
     let parent = facts::Parent {
         syntax: Syntax::Attribute,
@@ -79,13 +79,13 @@ pub(super) fn check(
 }
 
 /// Whether the field stores unknown tagged fields, as indicated by its attribute, type or name.
-fn keeps_unknown_tags((ident, field): &Named<'_>, all: &[Named<'_>]) -> bool {
+fn keeps_unknown_tags((ident, field): &Named<'_>, fields: &[Named<'_>]) -> bool {
     // A schema may have a regular field with this name. Unknown tagged fields then go into another
     // field.
     let is_named = || {
         *ident == Key::UnknownTaggedFields.name()
             && !is_value(field.ty)
-            && !all.iter().any(|(_, other)| holds_tagged_fields(other.ty))
+            && !fields.iter().any(|(_, other)| holds_tagged_fields(other.ty))
     };
     field.attrs.has(Key::UnknownTaggedFields) || holds_tagged_fields(field.ty) || is_named()
 }
@@ -134,9 +134,10 @@ fn check_tag_numbers(
     let tag = |(index, (_, Field { attrs, .. })): (usize, &Named<'_>)| {
         (is_tagged(attrs) || !attrs.is_complete).then(|| (index, valid_tag(attrs)))
     };
-    let given: Vec<_> = fields.iter().enumerate().filter_map(tag).collect();
+    let declared_tags: Vec<_> = fields.iter().enumerate().filter_map(tag).collect();
     let name = |index: usize| fields.get(index).map(|(ident, _)| ident.to_string());
-    let names: Vec<_> = (0..fields.len()).filter(|_| !given.is_empty()).filter_map(name).collect();
+    let names: Vec<_> =
+        (0..fields.len()).filter(|_| !declared_tags.is_empty()).filter_map(name).collect();
     let name = |index: usize| names.get(index).map_or("", String::as_str);
     let free_tag = |_| free.next().unwrap_or_default();
     let report = |index: usize, verdict: kafka_rules::Verdict| {
@@ -144,7 +145,7 @@ fn check_tag_numbers(
         errors.report_rule(entry.map(Entry::value_or_key), "tag_numbers", &verdict.text);
     };
     match item.attrs.has(Key::PrivateTags) || !item.attrs.is_complete {
-        true => tags::are_distinct(Syntax::Attribute, &given, name, free_tag, report),
-        false => tags::of_struct(Syntax::Attribute, &given, name, free_tag, report),
+        true => tags::are_distinct(Syntax::Attribute, &declared_tags, name, free_tag, report),
+        false => tags::of_struct(Syntax::Attribute, &declared_tags, name, free_tag, report),
     }
 }

@@ -24,9 +24,9 @@ pub(super) fn check(item: &Item<'_>, syntax: &FieldsUnnamed, errors: &mut Diagno
                 true => "a message cannot be a tuple struct",
                 false => "a tuple struct must have exactly one field",
             };
-            let advice =
+            let suggestion =
                 if fields.is_empty() { "remove the parentheses" } else { "name the fields" };
-            errors.report(syntax, problem).fix(Fix::manual(advice));
+            errors.report(syntax, problem).fix(Fix::manual(suggestion));
             return Body::unknown(Role::AnyMessage);
         }
     };

@@ -75,11 +75,11 @@ impl Use<'_> {
             if !self.within.is_empty() {
                 return Some(Verdict::value(Key::Versions, self.outside(text)));
             }
-            let meant = self.within.intersect(self.exists);
-            if meant.is_empty() {
+            let suggested = self.within.intersect(self.exists);
+            if suggested.is_empty() {
                 return Some(Verdict::value(Key::Versions, self.without_the_field(text)));
             }
-            return Some(self.verdict(text.fix("write "), meant));
+            return Some(self.verdict(text.fix("write "), suggested));
         }
         if self.exists.contains_range(here) {
             return None;
@@ -102,17 +102,17 @@ impl Use<'_> {
         let both = self.field.intersect(self.exists);
         let both = if both.is_empty() { self.exists } else { both };
         let open = VersionRange::from(both.min());
-        let meant = if self.is_tagged { open } else { both };
+        let suggested = if self.is_tagged { open } else { both };
         if self.is_tagged && !self.exists.contains_range(open.intersect(self.within)) {
             return Some(Verdict::value(Key::Versions, self.without_the_field(text)));
         }
         if matches!(self.syntax, Syntax::Json) {
             let text = text.fix("widen the versions of ").push(self.name);
-            return Some(self.verdict(text.or("write "), meant));
+            return Some(self.verdict(text.or("write "), suggested));
         }
         // Suggest widening the struct first, because that keeps the field in all of its versions.
         let text = self.widen(text.fix("write ")).or("write ");
-        let text = text.setting(self.syntax, Key::Versions, meant);
+        let text = text.setting(self.syntax, Key::Versions, suggested);
         Some(Verdict::value(
             Key::Versions,
             match self.place {
@@ -130,9 +130,9 @@ impl Use<'_> {
         }
         let text = match (self.syntax, self.place) {
             (Syntax::Attribute, None) => {
-                let meant = VersionRange::new(self.within.min(), self.field.min());
+                let suggested = VersionRange::new(self.within.min(), self.field.min());
                 text.fix("write ")
-                    .setting(self.syntax, Key::Versions, meant)
+                    .setting(self.syntax, Key::Versions, suggested)
                     .push(" on the message")
                     .mark(Part::Elsewhere)
             }
@@ -153,7 +153,9 @@ impl Use<'_> {
     #[inline]
     const fn name_the_field(&self, text: Text) -> Text {
         match self.place {
-            Some((field, of)) => text.push(" `").push(field).push("` of `").push(of).push("`"),
+            Some((field, parent)) => {
+                text.push(" `").push(field).push("` of `").push(parent).push("`")
+            }
             None => text,
         }
     }
@@ -183,8 +185,8 @@ impl Use<'_> {
     }
 
     #[inline]
-    const fn verdict(&self, text: Text, meant: VersionRange) -> Verdict {
-        let text = text.setting(self.syntax, Key::Versions, meant);
+    const fn verdict(&self, text: Text, suggested: VersionRange) -> Verdict {
+        let text = text.setting(self.syntax, Key::Versions, suggested);
         Verdict::value(Key::Versions, text.place(self.place))
     }
 }

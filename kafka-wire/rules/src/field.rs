@@ -176,11 +176,11 @@ pub const fn an_entity_has_its_type(field: &Field<'_>, parent: &Parent<'_>) -> O
         .push(wanted.word(parent.syntax))
         .push(close)
         .mark_since(text.end(), Part::Type);
-    let aside = match found {
+    let note = match found {
         Primitive::Struct => " (a field of the struct can have the entity instead)",
         _ => "",
     };
-    Some(Verdict::value(Key::Entity, text.push("` as the type").push(aside)))
+    Some(Verdict::value(Key::Entity, text.push("` as the type").push(note)))
 }
 
 /// Returns the entity type that the user probably meant, given the field's type `ty`. For example,

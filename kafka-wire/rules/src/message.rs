@@ -74,10 +74,10 @@ pub fn a_request_is_called_so(message: &Message<'_>) -> Option<Verdict> {
     if name.ends_with("Request") {
         return None;
     }
-    let meant: String = [&pascal_case(api_name(name)), "Request"].concat();
+    let suggested: String = [&pascal_case(api_name(name)), "Request"].concat();
     let text = Text::new("the schema name of a request must end in `Request`, but ").quoted(name);
     let text = text.push(" does not").fix("write ");
-    Some(Verdict::value(Key::Name, text.text_setting(message.syntax, Key::Name, &meant)))
+    Some(Verdict::value(Key::Name, text.text_setting(message.syntax, Key::Name, &suggested)))
 }
 
 /// Extracts the API name from a request name: `Fetch` from `FetchRequest`, `FetchRequestRef` or
@@ -281,8 +281,8 @@ fn only_a_request_is_unstable(message: &Message<'_>) -> Option<Verdict> {
 }
 
 #[inline]
-fn only_a_request(message: &Message<'_>, given: bool, key: Key) -> Option<Verdict> {
-    if !given || message.kind == MessageKind::Request {
+fn only_a_request(message: &Message<'_>, is_set: bool, key: Key) -> Option<Verdict> {
+    if !is_set || message.kind == MessageKind::Request {
         return None;
     }
     let text = Text::new("only a request can have ").key(message.syntax, key);

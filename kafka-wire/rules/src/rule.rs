@@ -115,10 +115,10 @@ impl Verdict {
     }
 
     /// Creates a violation that points at the value of the property `at`, and suggests setting the
-    /// property `key` to the version range `meant`.
+    /// property `key` to the version range `suggested`.
     #[inline]
-    pub(crate) const fn range(at: Key, text: Text, key: Key, meant: VersionRange) -> Self {
-        Self { at: At::Value(at), text, change: Change::Write(key, meant) }
+    pub(crate) const fn range(at: Key, text: Text, key: Key, suggested: VersionRange) -> Self {
+        Self { at: At::Value(at), text, change: Change::Write(key, suggested) }
     }
 }
 

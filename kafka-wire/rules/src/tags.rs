@@ -7,7 +7,9 @@ use crate::{Key, Primitive, Syntax, Text, VersionRange};
 mod advice;
 mod numbers;
 
-use advice::{decisive, from_later, has_none, reached, tagged_later, without_its_own};
+use advice::{
+    from_later, has_none, reached, suggest_removing_flexible, tagged_later, tagged_range_key,
+};
 pub(crate) use numbers::OF_STRUCT;
 pub use numbers::{are_distinct, first_gap, of_struct};
 
@@ -71,15 +73,15 @@ const fn never_tagged(field: &Field<'_>, parent: &Parent<'_>) -> Option<Text> {
     if !reached.is_empty() {
         return None;
     }
-    let text =
-        Text::new("tagged fields require flexible versions, but ").push(whose(field, parent));
+    let text = Text::new("tagged fields require flexible versions, but ")
+        .push(flexible_source(field, parent));
     Some(has_none(text, flexible, parent))
 }
 
 /// Names what determines the field's flexible versions, for use in an error message: "the field",
 /// "the message" or "a coordinator key".
 #[inline]
-const fn whose(field: &Field<'_>, parent: &Parent<'_>) -> &'static str {
+const fn flexible_source(field: &Field<'_>, parent: &Parent<'_>) -> &'static str {
     match field.flexible {
         Fact::Absent if parent.is_never_flexible => "a coordinator key",
         Fact::Absent => "the message",
@@ -145,7 +147,7 @@ pub const fn a_tag_is_tagged_somewhere(field: &Field<'_>, parent: &Parent<'_>) -
         (true, Some(versions)) if versions.is_empty() => {}
         _ => return None,
     }
-    let key = decisive(field);
+    let key = tagged_range_key(field);
     let text = Text::new("the field has a tag but is not tagged in any version");
     let text = match (key, field.versions) {
         (Key::Versions, Some(versions)) if versions.is_empty() => {
@@ -169,23 +171,23 @@ pub const fn tagged_versions_have_no_end(
     if tagged.is_open_ended() {
         return None;
     }
-    let key = decisive(field);
-    let meant = match flexible_in(field, parent) {
+    let key = tagged_range_key(field);
+    let suggested = match flexible_in(field, parent) {
         // Without flexible versions, no tagged versions are legal; another rule reports that.
         Some(flexible) if flexible.is_empty() => return None,
         Some(flexible) => from_later(flexible.min(), Some(tagged)),
         None => VersionRange::from(tagged.min()),
     };
-    let meant = from_later(meant.min(), field.versions);
+    let suggested = from_later(suggested.min(), field.versions);
     let text = Text::new("tagged versions must be open-ended, but ")
         .range(tagged)
         .push(" is not")
         .fix("write ");
-    if matches!(key, Key::Versions) && meant.min() > tagged.min() {
-        let text = tagged_later(text, meant, field, parent).push(NEVER_RETIRED);
-        return Some(Verdict::range(key, text, Key::TaggedVersions, meant));
+    if matches!(key, Key::Versions) && suggested.min() > tagged.min() {
+        let text = tagged_later(text, suggested, field, parent).push(NEVER_RETIRED);
+        return Some(Verdict::range(key, text, Key::TaggedVersions, suggested));
     }
-    let text = text.setting(parent.syntax, key, meant);
+    let text = text.setting(parent.syntax, key, suggested);
     // The field's `versions` must be open-ended too.
     let text = match (key, field.written_versions) {
         (Key::TaggedVersions, Fact::Is(versions)) if !versions.is_open_ended() => {
@@ -194,7 +196,7 @@ pub const fn tagged_versions_have_no_end(
         }
         _ => text,
     };
-    Some(Verdict::range(key, text.push(NEVER_RETIRED), key, meant))
+    Some(Verdict::range(key, text.push(NEVER_RETIRED), key, suggested))
 }
 
 /// A field can only be tagged in versions in which it exists.
@@ -214,7 +216,7 @@ pub const fn tagged_versions_lie_within_versions(
         .range(tagged)
         .push(", but the field exists in versions ");
     let text = text.range(versions).fix("write ");
-    let (key, meant) = match (versions.is_open_ended(), flexible_in(field, parent)) {
+    let (key, suggested) = match (versions.is_open_ended(), flexible_in(field, parent)) {
         (true, Some(flexible)) if !flexible.is_empty() => {
             (Key::TaggedVersions, from_later(flexible.min(), Some(versions)))
         }
@@ -227,7 +229,7 @@ pub const fn tagged_versions_lie_within_versions(
         }
         (false, _) => (Key::TaggedVersions, VersionRange::from(versions.min())),
     };
-    let text = text.setting(parent.syntax, key, meant);
+    let text = text.setting(parent.syntax, key, suggested);
     // The field's `versions` must be open-ended too.
     let text = match (key, versions.is_open_ended()) {
         (Key::TaggedVersions, false) => {
@@ -238,7 +240,7 @@ pub const fn tagged_versions_lie_within_versions(
     };
     let text = if versions.is_open_ended() { text } else { text.push(NEVER_RETIRED) };
     let text = text.or("correct the other range");
-    Some(Verdict::range(Key::TaggedVersions, text, key, meant))
+    Some(Verdict::range(Key::TaggedVersions, text, key, suggested))
 }
 
 /// A field can only be tagged in flexible versions.
@@ -256,10 +258,10 @@ pub const fn tagged_versions_are_flexible(
     if flexible.contains_range(tagged) {
         return None;
     }
-    let key = decisive(field);
+    let key = tagged_range_key(field);
     let syntax = parent.syntax;
-    let whose = whose(field, parent);
-    let text = Text::new("tagged fields require flexible versions, but ").push(whose);
+    let subject = flexible_source(field, parent);
+    let text = Text::new("tagged fields require flexible versions, but ").push(subject);
     if reached(flexible, tagged, parent).is_empty() {
         let text = has_none(text, flexible, parent);
         let text = text.fix("remove ").removed(syntax, Key::Tag);
@@ -279,11 +281,11 @@ pub const fn tagged_versions_are_flexible(
             return Some(Verdict::change(Key::Tag, text, Change::Remove(Key::Tag)));
         }
         if field.flexible.is_given() {
-            let text = without_its_own(text, field, tagged, parent);
+            let text = suggest_removing_flexible(text, field, tagged, parent);
             return Some(Verdict::key(Key::Tag, text));
         }
         let text = text.or("write ").placeholder(syntax, Key::Flexible, "\"<first>+\"");
-        let text = text.push(" on ").push(whose).push(" with its first flexible version");
+        let text = text.push(" on ").push(subject).push(" with its first flexible version");
         let change = Change::RemoveOrMakeFlexible(Key::Tag);
         return Some(Verdict::change(Key::Tag, text, change));
     }
@@ -326,13 +328,14 @@ pub const fn tagged_versions_are_nullable_or_not(
         .range(nullable)
         .fix("write ");
     // A null default must be legal in the versions without the tag too.
-    let meant = match (field.default, parent.syntax, field.versions) {
+    let suggested = match (field.default, parent.syntax, field.versions) {
         (Fact::Is(Value::Null), _, Some(versions)) => versions,
         (Fact::Absent, Syntax::Attribute, Some(versions)) => versions,
         _ => tagged,
     };
-    let text = text.setting(parent.syntax, Key::Nullable, meant).or("make the field non-nullable");
-    Some(Verdict::range(Key::Nullable, text, Key::Nullable, meant))
+    let text =
+        text.setting(parent.syntax, Key::Nullable, suggested).or("make the field non-nullable");
+    Some(Verdict::range(Key::Nullable, text, Key::Nullable, suggested))
 }
 
 /// Returns the flexible versions that apply to the field. A `flexible` attribute on the field

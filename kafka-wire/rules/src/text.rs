@@ -178,8 +178,8 @@ impl Text {
                 CUT
             }
         };
-        let room = self.bytes.split_at_mut(self.len).1;
-        room.split_at_mut(text.len()).0.copy_from_slice(text.as_bytes());
+        let spare = self.bytes.split_at_mut(self.len).1;
+        spare.split_at_mut(text.len()).0.copy_from_slice(text.as_bytes());
         self.len += text.len();
         self
     }
@@ -298,11 +298,11 @@ impl Text {
     #[inline]
     pub const fn place(self, place: Place<'_>) -> Self {
         match place {
-            Some((field, of)) => self
+            Some((field, parent)) => self
                 .push(" on `")
                 .push(field)
                 .push("` in `")
-                .push(of)
+                .push(parent)
                 .push("`")
                 .mark(Part::Elsewhere),
             None => self,

@@ -181,8 +181,10 @@ impl Primitive {
     #[must_use]
     #[inline]
     pub fn named(name: &str) -> Option<Self> {
-        let mut all = Self::ALL.iter().copied();
-        all.find(|one| one.name() == name && !matches!(one, Self::Struct | Self::Array))
+        let mut primitives = Self::ALL.iter().copied();
+        primitives.find(|primitive| {
+            primitive.name() == name && !matches!(primitive, Self::Struct | Self::Array)
+        })
     }
 
     /// The type's name in `syntax`. A Rust type that may not be in scope is qualified.
@@ -265,7 +267,9 @@ mod tests {
     fn min_size_is_fixed_width_or_length_prefix_size() {
         let sizes: alloc::vec::Vec<_> = Primitive::ALL
             .iter()
-            .map(|one| (one.name(), one.min_size(false), one.min_size(true)))
+            .map(|primitive| {
+                (primitive.name(), primitive.min_size(false), primitive.min_size(true))
+            })
             .collect();
         assert_eq!(
             sizes,
@@ -292,7 +296,9 @@ mod tests {
     fn integer_ranges_match_rust_integer_bounds() {
         let ranges: alloc::vec::Vec<_> = Primitive::ALL
             .iter()
-            .filter_map(|one| one.range().map(|(least, most)| (one.name(), least, most)))
+            .filter_map(|primitive| {
+                primitive.range().map(|(min, max)| (primitive.name(), min, max))
+            })
             .collect();
         assert_eq!(
             ranges,
@@ -309,8 +315,8 @@ mod tests {
 
     #[test]
     fn only_variable_width_types_are_nullable() {
-        for one in Primitive::ALL {
-            assert_eq!(one.can_be_null(), one.width() == 0, "{}", one.name());
+        for primitive in Primitive::ALL {
+            assert_eq!(primitive.can_be_null(), primitive.width() == 0, "{}", primitive.name());
         }
     }
 }

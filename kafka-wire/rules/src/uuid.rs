@@ -17,7 +17,7 @@ pub(crate) const fn misspelled(text: &str, syntax: Syntax) -> Option<Text> {
     Some(if let Some(bytes) = from_hex(text) {
         with(Text::new("Kafka writes UUIDs in base64").fix("write "), &to_base64(bytes), syntax)
     } else if is_base64(text, true) {
-        let text_in_urls = in_urls(text);
+        let text_in_urls = to_url_safe(text);
         with(
             Text::new("Kafka uses URL-safe base64, with - and _ instead of + and /").fix("write "),
             &text_in_urls,
@@ -58,7 +58,7 @@ const fn is_base64(text: &str, other: bool) -> bool {
 }
 
 #[inline]
-const fn in_urls(text: &str) -> [u8; LENGTH] {
+const fn to_url_safe(text: &str) -> [u8; LENGTH] {
     let mut digits = [b'A'; LENGTH];
     let mut rest = text.as_bytes();
     let mut to: &mut [u8] = &mut digits;

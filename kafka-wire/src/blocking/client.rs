@@ -87,9 +87,9 @@ impl<S: Read + Write> Client<S> {
             self.skip_responses()?;
             let call =
                 self.inner.enqueue_api_versions(request, version, &mut self.connection.out)?;
-            let asked = call.version();
-            let response = self.answer(call)?;
-            version = self.inner.handle_api_versions(asked, &response)?;
+            let request_version = call.version();
+            let response = self.receive_response(call)?;
+            version = self.inner.handle_api_versions(request_version, &response)?;
             if version.is_none() {
                 return Ok(());
             }
@@ -160,7 +160,7 @@ impl<S: Read + Write> Client<S> {
     {
         self.skip_responses()?;
         let call = self.inner.enqueue_from(request, least, &mut self.connection.out)?;
-        self.answer(call)
+        self.receive_response(call)
     }
 
     /// Same as [`send`](Self::send), in a version that you choose.
@@ -178,7 +178,7 @@ impl<S: Read + Write> Client<S> {
     {
         self.skip_responses()?;
         let call = self.inner.enqueue_at(request, version, &mut self.connection.out)?;
-        self.answer(call)
+        self.receive_response(call)
     }
 
     /// Sends a request that has no response: Produce with `acks = 0`.
@@ -194,7 +194,7 @@ impl<S: Read + Write> Client<S> {
         Ok(self.connection.flush()?)
     }
 
-    fn answer<M>(&mut self, call: Call<M>) -> Result<M::Response, ClientError>
+    fn receive_response<M>(&mut self, call: Call<M>) -> Result<M::Response, ClientError>
     where
         M: Request,
         M::Response: for<'de> Codec<'de>,

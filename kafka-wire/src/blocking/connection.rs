@@ -66,7 +66,7 @@ impl<S: Read> Connection<S> {
             if let Some(frame) = self.splitter.next_frame()? {
                 return Ok(Some(frame));
             }
-            match uninterrupted(|| self.stream.read(&mut buffer))? {
+            match retry_on_interrupt(|| self.stream.read(&mut buffer))? {
                 0 => return Ok(self.splitter.finish().map(|()| None)?),
                 count => self.splitter.push(buffer.get(..count).unwrap_or_default()),
             }
@@ -84,17 +84,17 @@ impl<S: Write> Connection<S> {
             let mut pieces = [IoSlice::new(&[]); PIECES];
             let count = self.out.chunks_vectored(&mut pieces);
             let pieces = pieces.get(..count).unwrap_or_default();
-            match uninterrupted(|| self.stream.write_vectored(pieces))? {
+            match retry_on_interrupt(|| self.stream.write_vectored(pieces))? {
                 0 => return Err(ErrorKind::WriteZero.into()),
                 count => self.out.advance(count),
             }
         }
-        uninterrupted(|| self.stream.flush())
+        retry_on_interrupt(|| self.stream.flush())
     }
 }
 
 /// Retries a call that was interrupted by a signal.
-fn uninterrupted<T>(mut call: impl FnMut() -> io::Result<T>) -> io::Result<T> {
+fn retry_on_interrupt<T>(mut call: impl FnMut() -> io::Result<T>) -> io::Result<T> {
     loop {
         match call() {
             Err(error) if error.kind() == ErrorKind::Interrupted => {}

@@ -57,14 +57,14 @@ fn identified(
 ) -> Option<Vec<bool>> {
     let mut topics = Vec::new();
     scan(schema, version, bytes, &mut |owner, found| {
-        let is_given = match found {
+        let is_set = match found {
             Found::Element(field) if holds_topics(field) => return topics.push(false),
             Found::Length(field, length) if is_name(field) => length != Some(0),
             Found::Fixed(field, id) if is_id(field, owner) => id != 0,
             _ => return,
         };
         if let Some(topic) = topics.last_mut() {
-            *topic |= is_given;
+            *topic |= is_set;
         }
     })?;
     Some(topics)

@@ -40,11 +40,11 @@ pub struct BlockMut<'a> {
 }
 
 impl<'a> BlockMut<'a> {
-    /// Creates a cursor that writes into `room`.
+    /// Creates a cursor that writes into `dst`.
     #[inline]
     #[must_use]
-    pub(crate) fn new(room: &'a mut [u8]) -> Self {
-        Self { rest: room }
+    pub(crate) fn new(dst: &'a mut [u8]) -> Self {
+        Self { rest: dst }
     }
 
     /// Writes `N` bytes.
@@ -60,8 +60,8 @@ impl<'a> BlockMut<'a> {
     #[cfg(feature = "records")]
     #[inline(always)]
     pub(crate) fn put_slice(&mut self, bytes: &[u8]) {
-        let room = core::mem::take(&mut self.rest).split_at_mut_checked(bytes.len());
-        if let Some((head, rest)) = room {
+        let dst = core::mem::take(&mut self.rest).split_at_mut_checked(bytes.len());
+        if let Some((head, rest)) = dst {
             head.copy_from_slice(bytes);
             self.rest = rest;
         }

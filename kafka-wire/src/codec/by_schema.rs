@@ -42,7 +42,7 @@ impl<'de> Reader<'de> {
     /// Calls `read` with the length encoding (compact or not) that `field` uses. A field can
     /// override its message's flexible versions.
     #[inline]
-    pub(crate) fn in_lengths_of<T, E>(
+    pub(crate) fn with_length_encoding_of<T, E>(
         &mut self,
         field: &FieldSchema,
         read: impl FnOnce(&mut Self) -> Result<T, E>,
@@ -85,7 +85,7 @@ impl<'de> Reader<'de> {
                 self.nullable_bytes()?.map_or(Scalar::Null, Scalar::Bytes)
             }
             (integer, _) => match integer.primitive().range() {
-                Some((least, _)) => Scalar::Int(self.int(integer.width(), least < 0)?),
+                Some((min, _)) => Scalar::Int(self.int(integer.width(), min < 0)?),
                 None => return Err(self.error(DecodeErrorKind::Other("expected a scalar type"))),
             },
         })

@@ -110,8 +110,8 @@ impl<W, S: Step<W>> Conversion<W, S> {
         }
         match self.step.take(wire, &self.default) {
             Ok(value) => *place = value,
-            Err(why) => {
-                fields.fail(DecodeError::new(DecodeErrorKind::Conversion(why), offset), index)
+            Err(reason) => {
+                fields.fail(DecodeError::new(DecodeErrorKind::Conversion(reason), offset), index)
             }
         }
     }
@@ -125,8 +125,8 @@ impl<W, S: Step<W>> Conversion<W, S> {
         index: u16,
         write: impl FnOnce(&W, &mut FieldWriter),
     ) {
-        if let Err(why) = self.step.lend(value, &self.default, |wire| write(wire, fields)) {
-            fields.fail(EncodeError::new(EncodeErrorKind::Conversion(why)), index);
+        if let Err(reason) = self.step.lend(value, &self.default, |wire| write(wire, fields)) {
+            fields.fail(EncodeError::new(EncodeErrorKind::Conversion(reason)), index);
         }
     }
 
@@ -141,8 +141,8 @@ impl<W, S: Step<W>> Conversion<W, S> {
         decode: impl FnOnce(&mut Reader<'de>) -> Result<W, DecodeError>,
     ) -> Result<S::Value, DecodeError> {
         let offset = reader.offset();
-        self.step.take(decode(reader)?, &self.default).map_err(|why| {
-            DecodeError::new(DecodeErrorKind::Conversion(why), offset).in_field(schema, index)
+        self.step.take(decode(reader)?, &self.default).map_err(|reason| {
+            DecodeError::new(DecodeErrorKind::Conversion(reason), offset).in_field(schema, index)
         })
     }
 
@@ -157,8 +157,8 @@ impl<W, S: Step<W>> Conversion<W, S> {
         index: u16,
         encode: impl FnOnce(&W, &mut Writer) -> Result<(), EncodeError>,
     ) -> Result<(), EncodeError> {
-        self.step.lend(value, &self.default, |wire| encode(wire, writer)).unwrap_or_else(|why| {
-            Err(EncodeError::new(EncodeErrorKind::Conversion(why)).in_field(schema, index))
+        self.step.lend(value, &self.default, |wire| encode(wire, writer)).unwrap_or_else(|reason| {
+            Err(EncodeError::new(EncodeErrorKind::Conversion(reason)).in_field(schema, index))
         })
     }
 }

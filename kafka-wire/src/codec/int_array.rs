@@ -145,8 +145,8 @@ impl<'de, T: IntElement> IntArray<'de, T> {
     #[inline(always)]
     fn take(reader: &mut Reader<'de>, count: usize) -> Result<Self, DecodeError> {
         if const { Self::ELEMENT == 0 } {
-            let why = "`IntArray` elements cannot have a hand-written codec; write `LazyArray`";
-            return Err(reader.error(DecodeErrorKind::Other(why)));
+            let reason = "`IntArray` elements cannot have a hand-written codec; write `LazyArray`";
+            return Err(reader.error(DecodeErrorKind::Other(reason)));
         }
         let bytes = reader.take(count.saturating_mul(Self::ELEMENT))?;
         Ok(Self { bytes, element: PhantomData })

@@ -266,7 +266,7 @@ impl<'de> Reader<'de> {
 
     /// Refunds `bytes` to the memory budget.
     #[cfg(feature = "inspect")]
-    pub(crate) fn give_back(&mut self, bytes: usize) {
+    pub(crate) fn refund(&mut self, bytes: usize) {
         self.memory = self.memory.saturating_add(bytes);
     }
 

@@ -39,12 +39,12 @@ impl<K: fmt::Display> fmt::Display for Located<K> {
 
 impl<K: fmt::Debug> Located<K> {
     pub(super) fn debug(&self, name: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut all = f.debug_struct(name);
-        all.field("kind", &self.kind).field("path", &self.path);
+        let mut debug = f.debug_struct(name);
+        debug.field("kind", &self.kind).field("path", &self.path);
         if let Some(offset) = &self.offset {
-            all.field("offset", offset);
+            debug.field("offset", offset);
         }
-        all.field("version", &self.version).finish()
+        debug.field("version", &self.version).finish()
     }
 }
 

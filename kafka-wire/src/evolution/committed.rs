@@ -15,7 +15,7 @@ use crate::schemas::{OwnedMessage, Schemas, disk};
 const VARIABLE: &str = "KAFKA_SCHEMAS";
 const ACCEPTED: &str = "accepted.txt";
 
-/// Asserts that structs are compatible with the schemas in the directory `folder`. The directory
+/// Asserts that structs are compatible with the schemas in `directory`. The directory
 /// holds one file per message, written by [`schema_json`](crate::inspect::schema_json). A relative
 /// path is resolved against the package under test.
 ///
@@ -28,8 +28,8 @@ const ACCEPTED: &str = "accepted.txt";
 /// If a change breaks wire compatibility, or if a schema is not committed. The message explains how
 /// to proceed.
 #[track_caller]
-pub fn assert_compatible(folder: impl AsRef<Path>, schemas: &[&'static MessageSchema]) {
-    if let Err(text) = check_committed(folder, schemas, Level::Wire) {
+pub fn assert_compatible(directory: impl AsRef<Path>, schemas: &[&'static MessageSchema]) {
+    if let Err(text) = check_committed(directory, schemas, Level::Wire) {
         panic!("{text}");
     }
 }
@@ -40,7 +40,7 @@ pub fn assert_compatible(folder: impl AsRef<Path>, schemas: &[&'static MessageSc
 /// # Errors
 /// Returns the message that [`assert_compatible`] would panic with.
 pub fn check_committed(
-    folder: impl AsRef<Path>,
+    directory: impl AsRef<Path>,
     schemas: &[&'static MessageSchema],
     level: Level,
 ) -> Result<(), String> {
@@ -51,7 +51,7 @@ pub fn check_committed(
         }
         Err(_) => false,
     };
-    Committed { folder: folder.as_ref(), schemas, level }.run(write)
+    Committed { folder: directory.as_ref(), schemas, level }.run(write)
 }
 
 struct Committed<'c> {
@@ -64,13 +64,14 @@ impl Committed<'_> {
     fn run(&self, write: bool) -> Result<(), String> {
         self.distinct()?;
         let old = self.committed()?;
-        let new: Vec<OwnedMessage> = self.schemas.iter().map(|&it| it.into()).collect();
-        let missing = new.iter().find(|it| !old.iter().any(|old| old.name() == it.name()));
+        let new: Vec<OwnedMessage> = self.schemas.iter().map(|&schema| schema.into()).collect();
+        let missing =
+            new.iter().find(|message| !old.iter().any(|old| old.name() == message.name()));
         let accepted = self.accepted()?;
         let mut differences = compare_all(&old, &new);
         differences.retain(|difference| difference.is_violation(self.level));
         let open: Vec<&Difference> =
-            differences.iter().filter(|it| accepted.reason(it).is_none()).collect();
+            differences.iter().filter(|difference| accepted.reason(difference).is_none()).collect();
         if !open.is_empty() {
             return Err(self.violations(&open));
         }
@@ -125,7 +126,7 @@ impl Committed<'_> {
     }
 
     fn violations(&self, open: &[&Difference]) -> String {
-        let folder = self.folder.display();
+        let directory = self.folder.display();
         let accepted = self.folder.join(ACCEPTED);
         let accepted = accepted.display();
         let count = match open.len() {
@@ -133,9 +134,12 @@ impl Committed<'_> {
             count => format!("{count} changes break"),
         };
         let found = lines("    ", open.iter().map(ToString::to_string));
-        let keys = lines("    ", open.iter().map(|it| format!("{}: the reason", it.key())));
+        let keys = lines(
+            "    ",
+            open.iter().map(|difference| format!("{}: the reason", difference.key())),
+        );
         format!(
-            "{count} compatibility with `{folder}`:\n{found}\n\
+            "{count} compatibility with `{directory}`:\n{found}\n\
              Revert each change, or move it to a new version. To accept a change, add its line to `{accepted}`:\n{keys}"
         )
     }
@@ -146,9 +150,10 @@ impl Committed<'_> {
         for schema in self.schemas {
             fs::write(self.path(schema.name()), schema_json(schema))?;
         }
-        let is_gone = |it: &&OwnedMessage| !self.schemas.iter().any(|new| new.name() == it.name());
-        for gone in old.iter().filter(is_gone) {
-            let path = self.path(gone.name());
+        let is_gone =
+            |message: &&OwnedMessage| !self.schemas.iter().any(|new| new.name() == message.name());
+        for removed in old.iter().filter(is_gone) {
+            let path = self.path(removed.name());
             if path.exists() {
                 fs::remove_file(path)?;
             }
@@ -210,44 +215,44 @@ mod tests {
     }
 
     /// Returns a fresh temporary directory path for the test `name`.
-    fn folder(name: &str) -> PathBuf {
-        let folder = env::temp_dir().join(format!("kafka-wire-{name}-{}", std::process::id()));
-        let _ = fs::remove_dir_all(&folder);
-        folder
+    fn temp_directory(name: &str) -> PathBuf {
+        let directory = env::temp_dir().join(format!("kafka-wire-{name}-{}", std::process::id()));
+        let _ = fs::remove_dir_all(&directory);
+        directory
     }
 
-    fn run(folder: &Path, schema: &'static MessageSchema, write: bool) -> Result<(), String> {
-        Committed { folder, schemas: &[schema], level: Level::Wire }.run(write)
+    fn run(directory: &Path, schema: &'static MessageSchema, write: bool) -> Result<(), String> {
+        Committed { folder: directory, schemas: &[schema], level: Level::Wire }.run(write)
     }
 
-    fn accept(folder: &Path, line: &str) {
-        fs::write(folder.join(ACCEPTED), line).expect("the folder is there");
+    fn accept(directory: &Path, line: &str) {
+        fs::write(directory.join(ACCEPTED), line).expect("the folder is there");
     }
 
     #[test]
     fn write_mode_creates_schema_file_that_later_runs_check() {
-        let folder = folder("held");
-        let path = folder.join("Point.json");
+        let directory = temp_directory("held");
+        let path = directory.join("Point.json");
         let missing = format!(
             "{} is missing; to create it, run: KAFKA_SCHEMAS=write cargo test",
             path.display()
         );
-        assert_eq!(run(&folder, released::Point::SCHEMA, false), Err(missing));
-        assert_eq!(run(&folder, released::Point::SCHEMA, true), Ok(()));
+        assert_eq!(run(&directory, released::Point::SCHEMA, false), Err(missing));
+        assert_eq!(run(&directory, released::Point::SCHEMA, true), Ok(()));
         let written = fs::read_to_string(&path).expect("the schema was written");
         assert_eq!(written, schema_json(released::Point::SCHEMA));
 
-        assert_eq!(run(&folder, released::Point::SCHEMA, false), Ok(()));
-        assert_eq!(run(&folder, next::Point::SCHEMA, false), Ok(()));
+        assert_eq!(run(&directory, released::Point::SCHEMA, false), Ok(()));
+        assert_eq!(run(&directory, next::Point::SCHEMA, false), Ok(()));
         assert_eq!(fs::read_to_string(&path).ok(), Some(written), "what passes is not written");
-        fs::remove_dir_all(folder).expect("the folder is there");
+        fs::remove_dir_all(directory).expect("the folder is there");
     }
 
     #[test]
     fn breaking_change_error_explains_how_to_accept_it() {
-        let folder = folder("violation");
-        assert_eq!(run(&folder, released::Point::SCHEMA, true), Ok(()));
-        let (place, accepted) = (folder.display(), folder.join(ACCEPTED));
+        let directory = temp_directory("violation");
+        assert_eq!(run(&directory, released::Point::SCHEMA, true), Ok(()));
+        let (place, accepted) = (directory.display(), directory.join(ACCEPTED));
         let text = format!(
             "1 change breaks compatibility with `{place}`:\n    \
              Point.X, versions 0-1: type changed from int32 to int64; breaks both sides [type]\n\
@@ -255,30 +260,31 @@ mod tests {
              Point.X type 0-1: the reason",
             accepted.display()
         );
-        assert_eq!(run(&folder, broken::Point::SCHEMA, false), Err(text.clone()));
-        assert_eq!(run(&folder, broken::Point::SCHEMA, true), Err(text), "nor is it written");
+        assert_eq!(run(&directory, broken::Point::SCHEMA, false), Err(text.clone()));
+        assert_eq!(run(&directory, broken::Point::SCHEMA, true), Err(text), "nor is it written");
 
-        accept(&folder, "Point.X type 0-1: nothing was released\n");
-        assert_eq!(run(&folder, broken::Point::SCHEMA, false), Ok(()));
-        assert_eq!(run(&folder, broken::Point::SCHEMA, true), Ok(()));
-        let left = run(&folder, broken::Point::SCHEMA, false).expect_err("the line is left over");
+        accept(&directory, "Point.X type 0-1: nothing was released\n");
+        assert_eq!(run(&directory, broken::Point::SCHEMA, false), Ok(()));
+        assert_eq!(run(&directory, broken::Point::SCHEMA, true), Ok(()));
+        let left =
+            run(&directory, broken::Point::SCHEMA, false).expect_err("the line is left over");
         assert!(left.ends_with("`Point.X type 0-1` matches no change; remove the line"));
-        fs::remove_dir_all(folder).expect("the folder is there");
+        fs::remove_dir_all(directory).expect("the folder is there");
     }
 
     #[test]
     fn a_missing_schema_counts_as_removed() {
-        let folder = folder("gone");
-        assert_eq!(run(&folder, released::Point::SCHEMA, true), Ok(()));
-        let none = Committed { folder: &folder, schemas: &[], level: Level::Wire };
+        let directory = temp_directory("gone");
+        assert_eq!(run(&directory, released::Point::SCHEMA, true), Ok(()));
+        let none = Committed { folder: &directory, schemas: &[], level: Level::Wire };
         let text = none.run(false).expect_err("peers still send it");
         assert!(
             text.contains("Point, versions 0-1: was removed; breaks programs with the new schema")
         );
-        accept(&folder, "Point message-gone 0-1: never released\n");
+        accept(&directory, "Point message-gone 0-1: never released\n");
         assert_eq!(none.run(true), Ok(()));
-        assert!(!folder.join("Point.json").exists());
-        fs::remove_dir_all(folder).expect("the folder is there");
+        assert!(!directory.join("Point.json").exists());
+        fs::remove_dir_all(directory).expect("the folder is there");
     }
 
     #[test]

@@ -213,14 +213,14 @@ impl fmt::Display for Difference {
             versions => write!(f, ", versions {versions}")?,
         }
         write!(f, ": {}", self.text)?;
-        let whom = match self.affected {
+        let affected = match self.affected {
             Affected::Old => "programs with the old schema",
             Affected::New => "programs with the new schema",
             Affected::Both => "both sides",
         };
         match self.breaks {
-            Some(Level::Wire) => write!(f, "; breaks {whom}")?,
-            Some(Level::Json) => write!(f, "; breaks JSON for {whom}")?,
+            Some(Level::Wire) => write!(f, "; breaks {affected}")?,
+            Some(Level::Json) => write!(f, "; breaks JSON for {affected}")?,
             Some(Level::Source) => f.write_str("; breaks source code")?,
             None => {}
         }

@@ -3,7 +3,7 @@
 use super::difference::{Affected, Level, Rule};
 use super::message::{Comparison, Within};
 use super::pairs::{same_name, same_type};
-use super::range::{apart, without};
+use super::range::{symmetric_difference, without};
 use crate::schemas::{OwnedDefault, OwnedField, OwnedType};
 use crate::version::VersionRange;
 
@@ -19,9 +19,9 @@ impl Comparison<'_> {
     ) {
         let versions = within.both;
         self.name(old, new, versions, place);
-        let was = old.versions.intersect(versions);
-        let is = new.versions.intersect(versions);
-        let both = was.intersect(is);
+        let old_versions = old.versions.intersect(versions);
+        let new_versions = new.versions.intersect(versions);
+        let both = old_versions.intersect(new_versions);
         self.presence(old, new, within, place);
         self.tag(old, new, both, place);
         if !same_type(&old.ty, &new.ty) {
@@ -35,13 +35,14 @@ impl Comparison<'_> {
         self.length(old, new, both, place);
         self.default(old, new, versions, place);
         self.notes(old, new, both, place);
-        if let (Some(was), Some(is)) = (old.ty.nested(), new.ty.nested()) {
-            if was.name != is.name {
-                let text = format!("struct was renamed from {} to {}", was.name, is.name);
+        if let (Some(old_struct), Some(new_struct)) = (old.ty.nested(), new.ty.nested()) {
+            if old_struct.name != new_struct.name {
+                let text =
+                    format!("struct was renamed from {} to {}", old_struct.name, new_struct.name);
                 self.push(Some(Level::Source), Rule::StructRenamed, place, new.versions, text);
             }
             let newer = within.newer.intersect(new.versions);
-            self.structs(was, is, Within { both, newer }, place);
+            self.structs(old_struct, new_struct, Within { both, newer }, place);
         }
     }
 
@@ -56,18 +57,18 @@ impl Comparison<'_> {
     fn presence(&mut self, old: &OwnedField, new: &OwnedField, within: Within, place: &str) {
         let versions = within.both;
         let text = || format!("versions changed from {} to {}", old.versions, new.versions);
-        let was = old.versions.intersect(versions);
-        let is = new.versions.intersect(versions);
+        let old_versions = old.versions.intersect(versions);
+        let new_versions = new.versions.intersect(versions);
         let mut is_broken = false;
-        for gone in without(was, is) {
+        for removed in without(old_versions, new_versions) {
             is_broken = true;
-            let affected = match old.tagged_versions.contains_range(gone) {
+            let affected = match old.tagged_versions.contains_range(removed) {
                 true => Affected::New,
                 false => Affected::Both,
             };
-            self.wire(Rule::FieldGone, place, gone, affected, text());
+            self.wire(Rule::FieldGone, place, removed, affected, text());
         }
-        for gained in without(is, was) {
+        for gained in without(new_versions, old_versions) {
             for run in without(gained, new.tagged_versions) {
                 is_broken = true;
                 self.wire(Rule::FieldNew, place, run, Affected::Both, text());
@@ -79,40 +80,40 @@ impl Comparison<'_> {
         let newer = |range: VersionRange| !range.intersect(within.newer).is_empty();
         // Ignore changes outside the message's valid versions.
         match (newer(old.versions), newer(new.versions)) {
-            (true, false) => self.fine(Rule::FieldGone, place, new.versions, text()),
-            (false, true) => self.fine(Rule::FieldNew, place, new.versions, text()),
+            (true, false) => self.record_compatible(Rule::FieldGone, place, new.versions, text()),
+            (false, true) => self.record_compatible(Rule::FieldNew, place, new.versions, text()),
             _ => {}
         }
     }
 
     fn tag(&mut self, old: &OwnedField, new: &OwnedField, both: VersionRange, place: &str) {
-        let was = old.tagged_versions.intersect(both);
-        let is = new.tagged_versions.intersect(both);
-        for run in apart(was, is) {
-            let text = match is.contains_range(run) {
+        let old_tagged = old.tagged_versions.intersect(both);
+        let new_tagged = new.tagged_versions.intersect(both);
+        for run in symmetric_difference(old_tagged, new_tagged) {
+            let text = match new_tagged.contains_range(run) {
                 true => "changed from inline to tagged",
                 false => "changed from tagged to inline",
             };
             self.wire(Rule::Tag, place, run, Affected::Both, text.into());
         }
-        let tagged = was.intersect(is);
-        if let (Some(was), Some(is)) = (old.tag, new.tag)
-            && was != is
+        let tagged = old_tagged.intersect(new_tagged);
+        if let (Some(old_tag), Some(new_tag)) = (old.tag, new.tag)
+            && old_tag != new_tag
             && !tagged.is_empty()
         {
-            let text = format!("tag changed from {was} to {is}");
+            let text = format!("tag changed from {old_tag} to {new_tag}");
             self.wire(Rule::Tag, place, tagged, Affected::Both, text);
         }
     }
 
     fn nullability(&mut self, old: &OwnedField, new: &OwnedField, both: VersionRange, place: &str) {
-        let was = old.nullable_versions;
-        let is = new.nullable_versions;
-        let here = was.intersect(both);
-        let there = is.intersect(both);
+        let old_nullable = old.nullable_versions;
+        let new_nullable = new.nullable_versions;
+        let old_shared = old_nullable.intersect(both);
+        let new_shared = new_nullable.intersect(both);
         let has_marker = matches!(new.ty, OwnedType::Struct(_));
         let mut is_found = false;
-        for run in without(here, there) {
+        for run in without(old_shared, new_shared) {
             is_found = true;
             let (affected, text) = match has_marker {
                 true => (
@@ -123,7 +124,7 @@ impl Comparison<'_> {
             };
             self.wire(Rule::Nullability, place, run, affected, text.into());
         }
-        for run in without(there, here) {
+        for run in without(new_shared, old_shared) {
             is_found = true;
             if has_marker {
                 let text = "can be null now, so it gains a byte that marks presence";
@@ -131,22 +132,28 @@ impl Comparison<'_> {
             } else {
                 let text =
                     "can be null now; do not send null until all readers have the new schema";
-                self.nullable_now(was, run, text, place);
+                self.nullable_now(old_nullable, run, text, place);
             }
         }
-        if !is_found && was.is_empty() != is.is_empty() {
-            let text = match is.is_empty() {
+        if !is_found && old_nullable.is_empty() != new_nullable.is_empty() {
+            let text = match new_nullable.is_empty() {
                 true => "is no longer nullable in any version",
                 false => "can be null in newer versions",
             };
-            self.nullable_now(was, is, text, place);
+            self.nullable_now(old_nullable, new_nullable, text, place);
         }
     }
 
     /// Records a wire-compatible nullability change. It breaks source code only if the field gains
     /// or loses its `Option`.
-    fn nullable_now(&mut self, was: VersionRange, run: VersionRange, text: &str, place: &str) {
-        let is_option_now = was.is_empty() || run.is_empty();
+    fn nullable_now(
+        &mut self,
+        old_nullable: VersionRange,
+        run: VersionRange,
+        text: &str,
+        place: &str,
+    ) {
+        let is_option_now = old_nullable.is_empty() || run.is_empty();
         let breaks = is_option_now.then_some(Level::Source);
         self.push(breaks, Rule::NullableNow, place, run, text.into());
     }
@@ -157,19 +164,19 @@ impl Comparison<'_> {
         {
             return;
         }
-        let was = old.flexible_versions.unwrap_or(self.old.flexible).intersect(both);
-        let is = new.flexible_versions.unwrap_or(self.new.flexible).intersect(both);
-        for run in apart(was, is) {
-            let now = if is.contains_range(run) { "is now" } else { "is no longer" };
+        let old_flexible = old.flexible_versions.unwrap_or(self.old.flexible).intersect(both);
+        let new_flexible = new.flexible_versions.unwrap_or(self.new.flexible).intersect(both);
+        for run in symmetric_difference(old_flexible, new_flexible) {
+            let now = if new_flexible.contains_range(run) { "is now" } else { "is no longer" };
             let text = format!("length prefix {now} compact");
             self.wire(Rule::CompactLength, place, run, Affected::Both, text);
         }
     }
 
     fn default(&mut self, old: &OwnedField, new: &OwnedField, versions: VersionRange, place: &str) {
-        let was = Meaning::of(old);
-        let is = Meaning::of(new);
-        if was == is || versions.is_empty() {
+        let old_meaning = Meaning::of(old);
+        let new_meaning = Meaning::of(new);
+        if old_meaning == new_meaning || versions.is_empty() {
             return;
         }
         let text = |default: Meaning<'_>| match default {
@@ -187,11 +194,15 @@ impl Comparison<'_> {
         };
         let always = new.versions.contains_range(versions)
             && new.tagged_versions.intersect(versions).is_empty();
-        let why = match always {
+        let reason = match always {
             true => "senders that leave it unset now send a different value",
             false => "when the field is absent, each side uses its own default",
         };
-        let text = format!("default changed from {} to {}: {why}", text(was), text(is));
+        let text = format!(
+            "default changed from {} to {}: {reason}",
+            text(old_meaning),
+            text(new_meaning)
+        );
         self.wire(Rule::Default, place, versions, Affected::Both, text);
     }
 
@@ -203,16 +214,17 @@ impl Comparison<'_> {
                     "is no longer ignorable, so versions without the field reject a non-default value"
                 }
             };
-            self.fine(Rule::Ignorable, place, both, text.into());
+            self.record_compatible(Rule::Ignorable, place, both, text.into());
         }
         if old.map_key != new.map_key {
             let text = if new.map_key { "is a map key now" } else { "is no longer a map key" };
-            self.fine(Rule::MapKey, place, both, text.into());
+            self.record_compatible(Rule::MapKey, place, both, text.into());
         }
         if old.entity_type != new.entity_type {
-            let name = |field: &OwnedField| field.entity_type.map_or("none", |it| it.as_str());
+            let name =
+                |field: &OwnedField| field.entity_type.map_or("none", |entity| entity.as_str());
             let text = format!("entity type changed from {} to {}", name(old), name(new));
-            self.fine(Rule::EntityType, place, both, text);
+            self.record_compatible(Rule::EntityType, place, both, text);
         }
     }
 }

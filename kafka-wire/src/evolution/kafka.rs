@@ -2,7 +2,7 @@
 
 use core::fmt;
 
-use super::range::apart;
+use super::range::symmetric_difference;
 use crate::message::KafkaMessage;
 use crate::messages::SCHEMAS;
 use crate::schema::{MessageKind, MessageSchema};
@@ -144,8 +144,11 @@ pub fn assert_matches_schema<M: KafkaMessage>(reference: &MessageSchema) {
 
 #[track_caller]
 fn assert_accepted(own: &MessageSchema, differences: &[Mismatch], accepted: &[&str]) {
-    let others = differences.iter().filter(|it| !accepted.contains(&it.place.as_str()));
-    let unused = accepted.iter().filter(|path| differences.iter().all(|it| it.place != **path));
+    let others =
+        differences.iter().filter(|difference| !accepted.contains(&difference.place.as_str()));
+    let unused = accepted
+        .iter()
+        .filter(|path| differences.iter().all(|difference| difference.place != **path));
 
     let mut lines: String = others.map(|difference| format!("\n  {difference}")).collect();
     lines.extend(unused.map(|path| {
@@ -160,7 +163,7 @@ fn assert_accepted(own: &MessageSchema, differences: &[Mismatch], accepted: &[&s
 /// also reported if Kafka has no matching message, or supports none of the versions of `own`.
 #[must_use]
 pub fn differences_from_kafka(own: &MessageSchema) -> Vec<Mismatch> {
-    match kafkas_message(own) {
+    match built_in_message(own) {
         Ok(kafka) => differences_from_schema(own, kafka),
         Err(text) => vec![Mismatch { place: own.name().to_owned(), text }],
     }
@@ -202,18 +205,18 @@ pub fn differences_from_schema(own: &MessageSchema, kafka: &MessageSchema) -> Ve
 }
 
 /// Finds the built-in message that corresponds to `own`.
-fn kafkas_message(own: &MessageSchema) -> Result<&'static MessageSchema, String> {
-    let is_alike = |kafka: &&MessageSchema| {
+fn built_in_message(own: &MessageSchema) -> Result<&'static MessageSchema, String> {
+    let is_match = |kafka: &&MessageSchema| {
         (kafka.kind, kafka.api_key) == (own.kind, own.api_key)
             && (own.log.is_none() || own.log == kafka.log)
     };
-    let alike: Vec<_> = SCHEMAS.iter().copied().filter(is_alike).collect();
-    if let Some(named) = alike.iter().find(|kafka| kafka.name() == own.name()) {
+    let matching: Vec<_> = SCHEMAS.iter().copied().filter(is_match).collect();
+    if let Some(named) = matching.iter().find(|kafka| kafka.name() == own.name()) {
         return Ok(named);
     }
 
     let kind = own.kind.as_str();
-    match (own.api_key, alike.as_slice()) {
+    match (own.api_key, matching.as_slice()) {
         (Some(_), [only]) => Ok(only),
         _ if !cfg!(feature = "messages") => {
             Err("this build does not include Kafka's messages; enable the feature `messages`"
@@ -243,7 +246,10 @@ fn kafkas_message(own: &MessageSchema) -> Result<&'static MessageSchema, String>
 }
 
 fn flexible(own: &MessageSchema, kafka: &MessageSchema, shared: VersionRange) -> Option<String> {
-    let wrong = versions(apart(own.flexible.intersect(shared), kafka.flexible.intersect(shared)))?;
+    let wrong = versions(symmetric_difference(
+        own.flexible.intersect(shared),
+        kafka.flexible.intersect(shared),
+    ))?;
     Some(format!(
         "the use of flexible encoding differs from Kafka's in {wrong}; write `flexible = \"{}\"`",
         kafka.flexible
@@ -252,7 +258,8 @@ fn flexible(own: &MessageSchema, kafka: &MessageSchema, shared: VersionRange) ->
 
 fn header(own: &MessageSchema, kafka: &MessageSchema, shared: VersionRange) -> Option<String> {
     let differs = |version: &i16| own.header_version(*version) != kafka.header_version(*version);
-    let wrong = versions(shared.iter().filter(differs).map(|one| VersionRange::new(one, one)))?;
+    let wrong =
+        versions(shared.iter().filter(differs).map(|version| VersionRange::new(version, version)))?;
     Some(format!(
         "the header version differs from Kafka's in {wrong}; copy `header_versions` from Kafka's schema, or remove it if the schema has none"
     ))

@@ -4,7 +4,7 @@ use std::collections::HashSet;
 use std::sync::Arc;
 
 use super::difference::{Affected, Difference, Level, Rule};
-use super::range::{apart, without};
+use super::range::{symmetric_difference, without};
 use crate::schema::Listener;
 use crate::schemas::{OwnedMessage, OwnedStruct};
 use crate::version::{ApiVersion, VersionRange};
@@ -57,7 +57,7 @@ impl Comparison<'_> {
         }
         if old.versions.is_empty() {
             let text = String::from("was restored; the old schema listed no valid versions");
-            return self.fine(Rule::MessageNew, "", new.versions, text);
+            return self.record_compatible(Rule::MessageNew, "", new.versions, text);
         }
         if old.name() != new.name() {
             let text = format!("was renamed from {}", old.name());
@@ -76,7 +76,7 @@ impl Comparison<'_> {
             self.wire(Rule::ApiKey, "", common, Affected::Both, text);
         }
         let within = |range: VersionRange| range.intersect(common);
-        for versions in apart(within(old.flexible), within(new.flexible)) {
+        for versions in symmetric_difference(within(old.flexible), within(new.flexible)) {
             let now = if new.flexible.contains_range(versions) { "is now" } else { "is no longer" };
             let text = format!("{now} flexible");
             self.wire(Rule::Flexible, "", versions, Affected::Both, text);
@@ -92,7 +92,7 @@ impl Comparison<'_> {
                 names(&old.listeners),
                 names(&new.listeners)
             );
-            self.fine(Rule::Listeners, "", common, text);
+            self.record_compatible(Rule::Listeners, "", common, text);
         }
         if old.latest_version_unstable != new.latest_version_unstable {
             let (newest, now) = match new.latest_version_unstable {
@@ -100,7 +100,7 @@ impl Comparison<'_> {
                 false => (old.versions.max(), "is stable now"),
             };
             let text = String::from(now);
-            self.fine(Rule::Stability, "", VersionRange::new(newest, newest), text);
+            self.record_compatible(Rule::Stability, "", VersionRange::new(newest, newest), text);
         }
         let newer = match old.versions.max().checked_add(1) {
             Some(next) => VersionRange::new(next, new.versions.max()),
@@ -146,27 +146,27 @@ impl Comparison<'_> {
         let old = self.old.versions;
         let new = self.new.versions;
         let common = old.intersect(new);
-        for gone in without(old, new) {
+        for removed in without(old, new) {
             if common.is_empty() {
                 let text = format!(
                     "was removed: versions changed from {old} to {new}, with none in common"
                 );
-                self.wire(Rule::VersionsGone, "", gone, Affected::Both, text);
-            } else if gone.max() > new.max() {
+                self.wire(Rule::VersionsGone, "", removed, Affected::Both, text);
+            } else if removed.max() > new.max() {
                 let text = format!("was removed: versions changed from {old} to {new}");
-                self.wire(Rule::VersionsGone, "", gone, Affected::New, text);
+                self.wire(Rule::VersionsGone, "", removed, Affected::New, text);
             } else {
                 let text = format!(
                     "was removed: versions changed from {old} to {new}; peers that support only the removed versions cannot connect, and data stored in those versions cannot be read"
                 );
-                self.fine(Rule::OldVersionsGone, "", gone, text);
+                self.record_compatible(Rule::OldVersionsGone, "", removed, text);
             }
         }
         for gained in without(new, old) {
             let text = format!("is new: versions changed from {old} to {new}");
             match gained.min() < old.min() {
                 true => self.wire(Rule::OldVersionsBack, "", gained, Affected::Old, text),
-                false => self.fine(Rule::VersionsNew, "", gained, text),
+                false => self.record_compatible(Rule::VersionsNew, "", gained, text),
             }
         }
         common
@@ -206,7 +206,13 @@ impl Comparison<'_> {
     }
 
     /// Records a compatible change.
-    pub(super) fn fine(&mut self, rule: Rule, field: &str, versions: VersionRange, text: String) {
+    pub(super) fn record_compatible(
+        &mut self,
+        rule: Rule,
+        field: &str,
+        versions: VersionRange,
+        text: String,
+    ) {
         self.push(None, rule, field, versions, text);
     }
 

@@ -29,11 +29,12 @@ pub(super) fn pairs<'m>(
     let mut pairs = Pairs { old, new, found: Vec::new() };
     let by_name = |_, _, field: &OwnedField| Some(json_name(&field.schema_name));
     pairs.add(by_name, |pair| {
-        let was = pair.old.versions;
-        let is = pair.new.versions;
-        let was = was.intersect(versions);
-        let is = is.intersect(versions);
-        was.is_empty() && is.is_empty() || !was.intersect(is).is_empty()
+        let old_versions = pair.old.versions;
+        let new_versions = pair.new.versions;
+        let old_versions = old_versions.intersect(versions);
+        let new_versions = new_versions.intersect(versions);
+        old_versions.is_empty() && new_versions.is_empty()
+            || !old_versions.intersect(new_versions).is_empty()
     });
     let mut old_places = Places::new(old);
     let mut new_places = Places::new(new);

@@ -25,7 +25,10 @@ fn between(min: ApiVersion, max: Option<ApiVersion>) -> VersionRange {
 }
 
 /// The versions in exactly one of the two ranges.
-pub(super) fn apart(one: VersionRange, other: VersionRange) -> impl Iterator<Item = VersionRange> {
+pub(super) fn symmetric_difference(
+    one: VersionRange,
+    other: VersionRange,
+) -> impl Iterator<Item = VersionRange> {
     without(one, other).chain(without(other, one))
 }
 

@@ -26,9 +26,9 @@ pub fn compare_all(old: &[OwnedMessage], new: &[OwnedMessage]) -> Vec<Difference
             None => found.extend(added(message, &index)),
         }
     }
-    let gone =
+    let removed =
         old.iter().zip(&matched).filter(|(message, matched)| !**matched && is_alive(message));
-    found.extend(gone.map(|(message, _)| {
+    found.extend(removed.map(|(message, _)| {
         let text = String::from("was removed");
         about(message, Rule::MessageGone, Some(Level::Wire), Affected::New, text)
     }));
@@ -100,13 +100,15 @@ fn same_key(one: &OwnedMessage, other: &OwnedMessage) -> bool {
 
 /// Whether the message's newest version is unstable. A response inherits this from its request.
 fn is_unstable(message: &OwnedMessage, index: &Index<'_>) -> bool {
-    let is_its_request = |other: &&OwnedMessage| {
+    let is_matching_request = |other: &&OwnedMessage| {
         other.kind == MessageKind::Request && other.versions.max() == message.versions.max()
     };
     let mut others = index.with_key(message).map(|(_, other)| other);
     message.latest_version_unstable
         || message.kind == MessageKind::Response
-            && others.find(is_its_request).is_some_and(|it| it.latest_version_unstable)
+            && others
+                .find(is_matching_request)
+                .is_some_and(|request| request.latest_version_unstable)
 }
 
 fn is_alive(message: &OwnedMessage) -> bool {

@@ -35,9 +35,11 @@ impl Comparison<'_> {
             true => name.to_owned(),
             false => format!("{place}.{name}"),
         };
-        for (_, field) in old.fields.iter().enumerate().filter(|(it, _)| !old_paired.contains(it)) {
-            let successor = with_its_tag(field, &new_tags, versions);
-            self.gone(field, successor, versions, &at(&field.schema_name));
+        for (_, field) in
+            old.fields.iter().enumerate().filter(|(index, _)| !old_paired.contains(index))
+        {
+            let successor = find_with_same_tag(field, &new_tags, versions);
+            self.report_removed(field, successor, versions, &at(&field.schema_name));
         }
         self.moved(&pairs, versions, &at);
         for (number, field) in new.fields.iter().enumerate() {
@@ -47,17 +49,17 @@ impl Comparison<'_> {
                 Some(old) => self.field(old, field, within, &at(&old.schema_name)),
                 None => self.added(field, versions, &name),
             }
-            if let Some(owner) = with_its_tag(field, &old_tags, versions)
+            if let Some(owner) = find_with_same_tag(field, &old_tags, versions)
                 && !(partner.is_some() && same_name(&owner.schema_name, &field.schema_name))
             {
-                self.tag_of_another(field, owner, versions, &name);
+                self.report_tag_reuse(field, owner, versions, &name);
             }
         }
     }
 
     /// Reports a removed field. If a `successor` field reuses the removed field's tag, the reuse is
     /// reported on the successor instead.
-    fn gone(
+    fn report_removed(
         &mut self,
         field: &OwnedField,
         successor: Option<&OwnedField>,
@@ -84,13 +86,13 @@ impl Comparison<'_> {
     fn added(&mut self, field: &OwnedField, versions: VersionRange, place: &str) {
         let here = field.versions.intersect(versions);
         let tagged = field.tagged_versions.intersect(versions);
-        let mut is_fine = true;
+        let mut is_compatible = true;
         for run in without(here, tagged) {
-            is_fine = false;
+            is_compatible = false;
             let text = String::from("was added to an existing version");
             self.wire(Rule::FieldNew, place, run, Affected::Both, text);
         }
-        if is_fine {
+        if is_compatible {
             let text = match tagged.is_empty() {
                 true => String::from("is new"),
                 false => String::from("is new and tagged; readers that do not know it skip it"),
@@ -100,7 +102,7 @@ impl Comparison<'_> {
     }
 
     /// Reports that `field` reuses the tag that belonged to `owner`.
-    fn tag_of_another(
+    fn report_tag_reuse(
         &mut self,
         field: &OwnedField,
         owner: &OwnedField,
@@ -166,7 +168,7 @@ fn by_tag(schema: &OwnedStruct) -> HashMap<u32, &OwnedField> {
 }
 
 /// Finds the field in `others` that shares a tag with `field` in any of `versions`.
-fn with_its_tag<'m>(
+fn find_with_same_tag<'m>(
     field: &OwnedField,
     others: &HashMap<u32, &'m OwnedField>,
     versions: VersionRange,

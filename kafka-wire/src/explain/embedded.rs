@@ -131,6 +131,8 @@ pub(super) fn embedded<'a>(
         ProtocolType::Other => None,
         // Assume the consumer protocol if the bytes decode, because another protocol's metadata
         // rarely does so by chance.
-        ProtocolType::Absent => Some(embedded).filter(|it| it.tree(options).error().is_none()),
+        ProtocolType::Absent => {
+            Some(embedded).filter(|embedded| embedded.tree(options).error().is_none())
+        }
     }
 }

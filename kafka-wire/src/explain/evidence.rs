@@ -77,10 +77,10 @@ impl Evidence {
             (Role::TaggedFields, _) => self.points += 5,
             (Role::TagCount | Role::Tag | Role::TagSize, _) => self.points -= 2,
             (Role::UnknownValue, _) => {
-                self.against(12, "an unknown tagged field");
+                self.penalize(12, "an unknown tagged field");
             }
             (Role::UnreadRecords(kind), _) => {
-                self.against(30, &format!("records that cannot be read: {kind}"));
+                self.penalize(30, &format!("records that cannot be read: {kind}"));
             }
             (Role::Field(_) | Role::HeaderField(..) | Role::Element(..), content) => {
                 self.value(tree, leaf, bits, content);
@@ -93,18 +93,18 @@ impl Evidence {
         match content {
             Content::Bool(_) => match tree.bytes().get(leaf.offset()) {
                 Some(0 | 1) => self.points += 6,
-                _ => self.against(24, "a bool that is neither 0 nor 1"),
+                _ => self.penalize(24, "a bool that is neither 0 nor 1"),
             },
             Content::Int(code) if is_error_code(leaf) => self.error_code(code),
             Content::Int(number) => self.number(bits, number),
             Content::Float(number) => match number == 0.0 || (1e-6..1e15).contains(&number.abs()) {
                 true => self.points += 10,
-                false => self.against(10, &format!("the float {number:?}")),
+                false => self.penalize(10, &format!("the float {number:?}")),
             },
             Content::Uuid(uuid) if uuid.is_nil() || uuid.as_u128() < 1 << 16 => self.points += 40,
             Content::Uuid(uuid) => match uuid.get_version_num() {
                 4 => self.points += 6,
-                _ => self.against(10, "a UUID that is not random"),
+                _ => self.penalize(10, "a UUID that is not random"),
             },
             Content::Text(text) => self.text(bits, text),
             Content::Bytes(bytes) => {
@@ -149,7 +149,7 @@ impl Evidence {
                     self.named_errors.push(name);
                 }
             }
-            (_, None) => self.against(30, &format!("error code {code} is unknown")),
+            (_, None) => self.penalize(30, &format!("error code {code} is unknown")),
         }
     }
 
@@ -159,7 +159,7 @@ impl Evidence {
         self.points += if prefix == 8 { 5 } else { prefix - 4 };
         if text.chars().any(char::is_control) {
             let shown: String = text.chars().take(QUOTED_CHARS).collect();
-            return self.against(20, &format!("the text {shown:?}"));
+            return self.penalize(20, &format!("the text {shown:?}"));
         }
         self.points += i64::try_from(text.len()).unwrap_or(i64::MAX).min(64) * 3;
         if text.is_empty() {
@@ -181,11 +181,11 @@ impl Evidence {
                 self.checksums += 1;
                 self.points += 32;
             }
-            false => self.against(16, "a checksum is wrong"),
+            false => self.penalize(16, "a checksum is wrong"),
         }
     }
 
-    fn against(&mut self, points: i64, doubt: &str) {
+    fn penalize(&mut self, points: i64, doubt: &str) {
         self.points -= points;
         if self.doubts.len() < QUOTED && !self.doubts.iter().any(|known| known == doubt) {
             self.doubts.push(doubt.into());

@@ -112,11 +112,11 @@ fn candidates(
     bytes: &[u8],
 ) -> impl Iterator<Item = ApiVersion> {
     let int16 = |at: usize| bytes.get(at..)?.first_chunk().copied().map(i16::from_be_bytes);
-    let all = schema.versions;
+    let valid_versions = schema.versions;
     let versions = match (form, schema.kind) {
-        (Form::Body, _) => Some(all),
-        (Form::Frame, MessageKind::Response) => has_size(bytes).then_some(all),
-        (Form::WithoutSize, MessageKind::Response) => Some(all),
+        (Form::Body, _) => Some(valid_versions),
+        (Form::Frame, MessageKind::Response) => has_size(bytes).then_some(valid_versions),
+        (Form::WithoutSize, MessageKind::Response) => Some(valid_versions),
         (Form::Frame | Form::WithoutSize, MessageKind::Request) => {
             let header = if form == Form::Frame { 4 } else { 0 };
             (schema.api_key == int16(header) && schema.api_key.is_some())
@@ -124,7 +124,7 @@ fn candidates(
                 .flatten()
         }
         (Form::Prefixed, MessageKind::CoordinatorKey) => {
-            (schema.api_key == int16(0)).then_some(all)
+            (schema.api_key == int16(0)).then_some(valid_versions)
         }
         (Form::Prefixed, MessageKind::CoordinatorValue | MessageKind::Data) => int16(0).map(only),
         (Form::MetadataRecord, MessageKind::Metadata) => {
@@ -137,7 +137,7 @@ fn candidates(
         _ => None,
     };
     let versions = versions.into_iter().flat_map(|versions| versions.iter());
-    versions.filter(move |version| all.contains(*version))
+    versions.filter(move |version| valid_versions.contains(*version))
 }
 
 fn only(version: ApiVersion) -> VersionRange {

@@ -68,10 +68,10 @@ pub fn carries_secrets(schema: &MessageSchema) -> bool {
 
 /// Whether a struct looks like a config entry: it has string fields `value` and `name` or `key`.
 fn is_config(schema: &StructSchema) -> bool {
-    let has = |name| {
+    let has_string_field = |name| {
         schema.fields.iter().any(|field| field.name == name && field.ty == FieldType::String)
     };
-    has("value") && (has("name") || has("key"))
+    has_string_field("value") && (has_string_field("name") || has_string_field("key"))
 }
 
 /// The byte ranges of an encoded message or record that contain secrets. `Secrets::default()` has

@@ -122,7 +122,7 @@ impl ResponseFrame {
         version: ApiVersion,
     ) -> Result<Self, DecodeError> {
         let header = read_response_header(reader, header_version(api_key, version))?;
-        let version = answered_version(api_key, version, reader.peek());
+        let version = response_body_version(api_key, version, reader.peek());
         let body_offset = reader.offset();
         let body = reader.take(reader.remaining())?;
         Ok(Self { api_key, version, header, body: reader.share(body)?, body_offset })
@@ -238,7 +238,7 @@ pub fn decode_response<'de, M: Response + Codec<'de>>(
     let mut reader = reader(frame, options)?;
     let header_version = M::SCHEMA.response_header_version(version);
     let header = read_response_header(&mut reader, header_version)?;
-    let version = answered_version(M::API_KEY, version, reader.peek());
+    let version = response_body_version(M::API_KEY, version, reader.peek());
     Ok((header, whole(&mut reader, version)?))
 }
 
@@ -296,7 +296,7 @@ pub(super) fn write_response<'de, M: Response + Codec<'de>>(
 /// that version of ApiVersions. The rejection is in version 0: an int16 error code (35), an int32
 /// count, and 6 bytes per API.
 #[inline]
-fn answered_version(key: ApiKey, version: ApiVersion, body: &[u8]) -> ApiVersion {
+fn response_body_version(key: ApiKey, version: ApiVersion, body: &[u8]) -> ApiVersion {
     match (key, body) {
         (ApiKey::API_VERSIONS, [0, 35, a, b, c, d, apis @ ..]) => {
             let count = u32::from_be_bytes([*a, *b, *c, *d]) as usize;

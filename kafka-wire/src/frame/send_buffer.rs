@@ -189,8 +189,8 @@ impl SendBuffer {
     #[cfg(feature = "std")]
     #[inline]
     fn shared(&self) -> &[(usize, Bytes)] {
-        let all = self.writer.shared().map_or(&[][..], |segments| &segments.shared);
-        all.get(self.next..).unwrap_or_default()
+        let shared = self.writer.shared().map_or(&[][..], |segments| &segments.shared);
+        shared.get(self.next..).unwrap_or_default()
     }
 
     /// The encoded bytes from `start` up to the `next` shared segment, or to the end if there is

@@ -49,9 +49,9 @@ pub fn versions_with_topic_names_by(
 fn has_names(message: &MessageSchema, structure: &StructSchema, version: i16) -> bool {
     let fields = || structure.fields.iter().filter(|field| field.versions.contains(version));
     let has_table = has_table(message);
-    let has =
+    let has_entity =
         |wanted| fields().any(|field| entity(message, has_table, structure, field) == Some(wanted));
     let nested = || fields().filter_map(|field| field.ty.nested());
-    (!has(EntityType::TopicId) || has(EntityType::TopicName))
+    (!has_entity(EntityType::TopicId) || has_entity(EntityType::TopicName))
         && nested().all(|nested| has_names(message, nested, version))
 }

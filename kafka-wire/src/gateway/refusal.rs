@@ -127,10 +127,10 @@ impl<'a> Refusal<'a> {
         }
         let body = request.message_bytes(request_schema).map_err(GatewayError::Decode)?;
         let options = DecodeOptions::new();
-        let answer = self.answer(request_schema, response_schema, version, &body, &options)?;
+        let response = self.answer(request_schema, response_schema, version, &body, &options)?;
         let header =
             ResponseHeader { correlation_id: header.correlation_id, ..ResponseHeader::default() };
-        Ok(answer.map(|body| ResponseFrame::new(response_schema, version, header, body)))
+        Ok(response.map(|body| ResponseFrame::new(response_schema, version, header, body)))
     }
 
     /// Builds the error response body for a request `body`, given both schemas. Returns `None` if

@@ -111,7 +111,7 @@ impl TopicNames {
             && old != id
         {
             self.names.remove(&old);
-            self.bury(old);
+            self.mark_dead(old);
         }
         if let Some(old) = self.names.insert(id, name.clone())
             && old != name
@@ -137,10 +137,10 @@ impl TopicNames {
     /// add it again.
     pub fn remove(&mut self, id: Uuid) {
         self.forget(id);
-        self.bury(id);
+        self.mark_dead(id);
     }
 
-    fn bury(&mut self, id: Uuid) {
+    fn mark_dead(&mut self, id: Uuid) {
         if !id.is_nil() && self.is_dead.insert(id) {
             self.dead.push_back(id);
         }
@@ -214,12 +214,12 @@ struct Observed<'t> {
 }
 
 impl Observed<'_> {
-    /// Reads a struct. `around` is the topic id of the enclosing struct.
+    /// Reads a struct. `outer_id` is the topic id of the enclosing struct.
     fn structure(
         &mut self,
         reader: &mut Reader<'_>,
         structure: &'static StructSchema,
-        around: Option<Uuid>,
+        outer_id: Option<Uuid>,
     ) -> Result<(), DecodeError> {
         let fields = Fields::read(reader, structure)?;
         let mut id = None;
@@ -243,7 +243,7 @@ impl Observed<'_> {
                 _ => {}
             }
         }
-        match (id.or(around), name, code) {
+        match (id.or(outer_id), name, code) {
             (Some(id), _, ErrorCode::UNKNOWN_TOPIC_ID | ErrorCode::INCONSISTENT_TOPIC_ID) => {
                 self.topics.forget(id);
             }
@@ -256,19 +256,23 @@ impl Observed<'_> {
             _ => {}
         }
         for (_, value) in fields.iter() {
-            self.nested(value, id.or(around))?;
+            self.nested(value, id.or(outer_id))?;
         }
         Ok(())
     }
 
-    fn nested(&mut self, mut value: Encoded<'_>, around: Option<Uuid>) -> Result<(), DecodeError> {
+    fn nested(
+        &mut self,
+        mut value: Encoded<'_>,
+        outer_id: Option<Uuid>,
+    ) -> Result<(), DecodeError> {
         match value.ty {
             FieldType::Struct(structure) => match value.reader.is_present(value.null)? {
-                true => self.structure(&mut value.reader, structure, around),
+                true => self.structure(&mut value.reader, structure, outer_id),
                 false => Ok(()),
             },
             FieldType::Array(element) if element.nested().is_some() => {
-                value.elements(|element| self.nested(element, around))
+                value.elements(|element| self.nested(element, outer_id))
             }
             _ => Ok(()),
         }

@@ -158,7 +158,9 @@ fn walk_struct<'a>(
 }
 
 fn skip_field(reader: &mut Reader<'_>, field: &FieldSchema) -> Result<(), DecodeError> {
-    reader.in_lengths_of(field, |reader| skip(reader, &field.ty, field.null(reader.version())))
+    reader.with_length_encoding_of(field, |reader| {
+        skip(reader, &field.ty, field.null(reader.version()))
+    })
 }
 
 /// Returns an `UnsupportedVersion` error unless `schema` supports `version`.

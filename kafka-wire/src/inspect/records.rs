@@ -95,14 +95,14 @@ impl<'a> Walker<'a> {
         for index in
             0..usize::try_from(batch.records_count().unwrap_or_default()).unwrap_or_default()
         {
-            let mut parts = Parts::new(self.most_rows(reader));
+            let mut parts = Parts::new(self.max_additional_rows(reader));
             let (offset, timestamp, size) = match record_parts(batch, reader.peek(), &mut parts) {
                 Ok(record) => record,
                 Err(kind) => return self.unread(reader, reader.remaining(), kind),
             };
             // One row for the record, one per field, and one to group each header's key and value.
             let rows = 2 + parts.parts.len() + parts.parts.len() / 2;
-            if let Err(error) = self.room(reader, rows) {
+            if let Err(error) = self.reserve_rows(reader, rows) {
                 return self.unread(reader, reader.remaining(), error.kind());
             }
             self.record(reader, Role::Record { index, offset, timestamp }, &parts, size)?;

@@ -131,12 +131,12 @@ impl Node<'_> {
     #[must_use]
     pub fn note(&self) -> Option<Cow<'static, str>> {
         let text = match self.role {
-            Role::Message(schema, _) => return Some(what(schema).into()),
+            Role::Message(schema, _) => return Some(describe_kind(schema).into()),
             Role::Body(schema) => first_sentence(schema.root.docs),
             Role::Field(field) | Role::HeaderField(field, _) => {
                 match (self.error_name(field), first_sentence(field.docs)) {
                     (Some(name), _) => name.into(),
-                    (None, text) if text.is_empty() => says(field).into(),
+                    (None, text) if text.is_empty() => describe_field(field).into(),
                     (None, text) => text,
                 }
             }
@@ -216,7 +216,7 @@ fn attributes(content: Content<'_>, magic: i8) -> String {
 }
 
 /// Describes a message's kind: `request, api key 54`.
-fn what(schema: &MessageSchema) -> String {
+fn describe_kind(schema: &MessageSchema) -> String {
     match schema.api_key {
         Some(api_key) => format!("{}, api key {api_key}", schema.kind.as_str()),
         None => String::from(schema.kind.as_str()),
@@ -224,37 +224,37 @@ fn what(schema: &MessageSchema) -> String {
 }
 
 /// Summarizes a field's schema attributes, such as `tag 0, versions 2+, ignorable`.
-fn says(field: &FieldSchema) -> String {
-    let mut says: Vec<String> = Vec::new();
+fn describe_field(field: &FieldSchema) -> String {
+    let mut notes: Vec<String> = Vec::new();
     if let Some(tag) = field.tag {
-        says.push(format!("tag {tag}"));
+        notes.push(format!("tag {tag}"));
     }
     if field.versions != VersionRange::ALL {
-        says.push(format!("versions {}", field.versions));
+        notes.push(format!("versions {}", field.versions));
     }
     match field.nullable_versions {
         versions if versions.is_empty() => {}
-        versions if versions.contains_range(field.versions) => says.push("nullable".into()),
-        versions => says.push(format!("nullable {versions}")),
+        versions if versions.contains_range(field.versions) => notes.push("nullable".into()),
+        versions => notes.push(format!("nullable {versions}")),
     }
     match field.default {
-        DefaultValue::Bool(value) => says.push(format!("default {value}")),
-        DefaultValue::Int(value) => says.push(format!("default {value}")),
-        DefaultValue::Float(value) => says.push(format!("default {value}")),
-        DefaultValue::Text(value) => says.push(format!("default {value:?}")),
-        DefaultValue::Null => says.push("default null".into()),
+        DefaultValue::Bool(value) => notes.push(format!("default {value}")),
+        DefaultValue::Int(value) => notes.push(format!("default {value}")),
+        DefaultValue::Float(value) => notes.push(format!("default {value}")),
+        DefaultValue::Text(value) => notes.push(format!("default {value:?}")),
+        DefaultValue::Null => notes.push("default null".into()),
         DefaultValue::Unset | DefaultValue::Empty => {}
     }
     if field.map_key {
-        says.push("map key".into());
+        notes.push("map key".into());
     }
     if let Some(entity) = field.entity_type {
-        says.push(entity.as_str().into());
+        notes.push(entity.as_str().into());
     }
     if field.ignorable {
-        says.push("ignorable".into());
+        notes.push("ignorable".into());
     }
-    says.join(", ")
+    notes.join(", ")
 }
 
 /// The first sentence of a doc comment, on one line, without its period.

@@ -72,13 +72,17 @@ impl<'a> Walker<'a> {
     }
 
     /// The number of additional rows that fit within the memory limit.
-    pub(super) fn most_rows(&self, reader: &Reader<'a>) -> usize {
+    pub(super) fn max_additional_rows(&self, reader: &Reader<'a>) -> usize {
         self.nodes.capacity() - self.nodes.len() + reader.memory() / ROW
     }
 
     /// Reserves capacity for `rows` more rows and charges it against the memory limit. Grows by
     /// doubling if the limit allows.
-    pub(super) fn room(&mut self, reader: &mut Reader<'a>, rows: usize) -> Result<(), DecodeError> {
+    pub(super) fn reserve_rows(
+        &mut self,
+        reader: &mut Reader<'a>,
+        rows: usize,
+    ) -> Result<(), DecodeError> {
         let spare = self.nodes.capacity() - self.nodes.len();
         if spare >= rows {
             return Ok(());
@@ -104,7 +108,7 @@ impl<'a> Walker<'a> {
         rows: impl FnOnce(&mut Self, &mut Reader<'a>) -> Result<(), DecodeError>,
     ) -> Result<(), DecodeError> {
         let at = self.nodes.len();
-        self.room(reader, 1)?;
+        self.reserve_rows(reader, 1)?;
         self.push(role, content, reader.offset(), 0, reader.is_flexible());
         self.open.push(at);
         rows(self, reader)?;
@@ -121,7 +125,7 @@ impl<'a> Walker<'a> {
         read: impl FnOnce(&mut Reader<'a>) -> Result<Content<'a>, DecodeError>,
     ) -> Result<Content<'a>, DecodeError> {
         let offset = reader.offset();
-        self.room(reader, 1)?;
+        self.reserve_rows(reader, 1)?;
         let content = read(reader)?;
         self.push(role, content, offset, reader.offset() - offset, reader.is_flexible());
         self.read = reader.offset();

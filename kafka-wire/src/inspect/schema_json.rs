@@ -117,7 +117,7 @@ fn field(field: &FieldSchema, within: VersionRange, structs: &Structs, indent: u
     let mut line = format!("{{{}", keys.join(", "));
     if !field.docs.is_empty() {
         let words: Vec<&str> = field.docs.split_whitespace().collect();
-        let about = key("about", in_java(&words.join(" ").replace('"', "'")));
+        let about = key("about", escape_for_java(&words.join(" ").replace('"', "'")));
         let fields = if nested.is_some() { ", \"fields\": [".len() } else { 0 };
         match indent + line.len() + about.len() + fields < COLUMNS {
             true => line.push_str(", "),
@@ -169,7 +169,7 @@ fn default(field: &FieldSchema) -> Option<String> {
             Some(String::from(if value > 0.0 { "Infinity" } else { "-Infinity" }))
         }
         DefaultValue::Float(value) if value.to_bits() != 0 => Some(format!("{value:?}")),
-        DefaultValue::Text(value) if !value.is_empty() => Some(in_java(value)),
+        DefaultValue::Text(value) if !value.is_empty() => Some(escape_for_java(value)),
         _ => None,
     }
 }
@@ -186,9 +186,9 @@ struct Structs {
 
 impl Structs {
     fn of(root: &StructSchema) -> Self {
-        let mut all = Self { common: Vec::new(), names: Vec::new() };
-        all.collect(root, root.name, false);
-        all
+        let mut structs = Self { common: Vec::new(), names: Vec::new() };
+        structs.collect(root, root.name, false);
+        structs
     }
 
     fn collect(&mut self, schema: &StructSchema, message: &str, within_common: bool) {
@@ -235,7 +235,7 @@ fn key(name: &str, value: impl ToString) -> String {
 }
 
 /// Escapes text for a Java string, because Kafka's generator pastes it into one.
-fn in_java(text: &str) -> String {
+fn escape_for_java(text: &str) -> String {
     [("\\", "\\\\"), ("\"", "\\\""), ("\n", "\\n"), ("\r", "\\r")]
         .iter()
         .fold(text.into(), |text: String, (plain, escaped)| text.replace(plain, escaped))

@@ -253,8 +253,8 @@ impl<'a> Tree<'a> {
             walker.group(reader, role, Content::Rows, |walker, reader| {
                 let size = size_prefix(walker, reader)?;
                 let split = split(bytes, options)?;
-                let held = size.min(reader.remaining());
-                let mut frame = reader.sub(held)?;
+                let available = size.min(reader.remaining());
+                let mut frame = reader.sub(available)?;
                 let result = header_and_body(walker, &mut frame, schema, version, check);
                 match split {
                     Split::Frame { .. } => result.and_then(|()| reader.finish()),
@@ -262,7 +262,8 @@ impl<'a> Tree<'a> {
                     // error refers to the frame rather than to its last value.
                     Split::Incomplete { .. } => {
                         walker.close_to(1);
-                        let kind = DecodeErrorKind::UnexpectedEnd { needed: size, remaining: held };
+                        let kind =
+                            DecodeErrorKind::UnexpectedEnd { needed: size, remaining: available };
                         Err(in_size(DecodeError::new(kind, 0)))
                     }
                 }

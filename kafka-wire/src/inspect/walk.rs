@@ -1,7 +1,7 @@
 //! Decodes a message using its schema, and builds a byte tree with one row per value.
 
 use super::cost::{self, Made};
-use super::min_rows::fewest_rows;
+use super::min_rows::min_element_rows;
 use super::node::{Content, Part, Role};
 use super::row_builder::{Purpose, Walker};
 use crate::codec::by_schema::Scalar;
@@ -86,7 +86,7 @@ impl<'a> Walker<'a> {
             None => Role::Field(field),
         };
         let null = field.null(reader.version());
-        reader.in_lengths_of(field, |reader| match &field.ty {
+        reader.with_length_encoding_of(field, |reader| match &field.ty {
             FieldType::Records => self.records_field(reader, role, null),
             ty => self.value(reader, role, ty, null),
         })
@@ -173,7 +173,7 @@ impl<'a> Walker<'a> {
         let kept = reader.memory() / 2;
         reader.reserve(kept)?;
         self.batches(reader, bytes)?;
-        reader.give_back(kept);
+        reader.refund(kept);
         Ok(())
     }
 
@@ -212,8 +212,8 @@ impl<'a> Walker<'a> {
             }
             reader.reserve(count.saturating_mul(cost::element(element)))?;
             walker.reserve(reader, Made::Array(count))?;
-            let rows = fewest_rows(element, reader.version(), reader.is_flexible());
-            walker.room(reader, count.saturating_mul(rows))?;
+            let rows = min_element_rows(element, reader.version(), reader.is_flexible());
+            walker.reserve_rows(reader, count.saturating_mul(rows))?;
             for index in 0..count {
                 walker.element(reader, element, index).map_err(|error| error.at_index(index))?;
             }

@@ -49,8 +49,8 @@ fn structure(
         *place = self::field(field, json, version)
             .map_err(|error| error.inside(PathSegment::Field(field)))?;
     }
-    let given = |field: &FieldSchema| object.keys().any(|name| is_key(field, name));
-    match schema.fields.iter().find(|field| field.is_positional(version) && !given(field)) {
+    let is_present = |field: &FieldSchema| object.keys().any(|name| is_key(field, name));
+    match schema.fields.iter().find(|field| field.is_positional(version) && !is_present(field)) {
         None => Ok(value),
         Some(field) => {
             let expected = expected(&field.ty, is_ever_nullable(field));

@@ -76,7 +76,7 @@ pub(super) fn scalar(ty: &FieldType, json: &Json) -> Option<Value> {
 
 /// Whether the number fits this integer type.
 pub(super) fn fits(ty: &FieldType, value: i64) -> bool {
-    ty.primitive().range().is_some_and(|(least, most)| (least..=most).contains(&value))
+    ty.primitive().range().is_some_and(|(min, max)| (min..=max).contains(&value))
 }
 
 /// Describes the JSON that `ty` accepts, for an error message.
@@ -94,9 +94,9 @@ pub(super) fn expected(ty: &FieldType, nullable: bool) -> String {
         FieldType::Struct(schema) => format!("an object of type {}", schema.name),
         FieldType::Array(element) => format!("an array of {element}"),
         number => {
-            let (least, most) = number.primitive().range().unwrap_or_default();
-            let article = if least == 0 { "a" } else { "an" };
-            format!("{article} {number}, {least} to {most}")
+            let (min, max) = number.primitive().range().unwrap_or_default();
+            let article = if min == 0 { "a" } else { "an" };
+            format!("{article} {number}, {min} to {max}")
         }
     };
     if nullable { words + ", or null" } else { words }

@@ -38,18 +38,18 @@ impl fmt::Debug for UnknownTaggedField {
 /// Recursively collects the unknown tagged fields of `value`, skipping nested structs that do not
 /// exist in `version`.
 pub(super) fn collect(value: &StructValue, version: ApiVersion) -> Vec<UnknownTaggedField> {
-    let mut all = Vec::new();
-    of_struct(value, version, &mut String::new(), &mut all);
-    all
+    let mut found = Vec::new();
+    of_struct(value, version, &mut String::new(), &mut found);
+    found
 }
 
 fn of_struct(
     value: &StructValue,
     version: ApiVersion,
     path: &mut String,
-    all: &mut Vec<UnknownTaggedField>,
+    found: &mut Vec<UnknownTaggedField>,
 ) {
-    all.extend(value.unknown_tagged_fields.iter().map(|(tag, value)| UnknownTaggedField {
+    found.extend(value.unknown_tagged_fields.iter().map(|(tag, value)| UnknownTaggedField {
         path: path.clone(),
         tag,
         value: value.clone(),
@@ -59,7 +59,7 @@ fn of_struct(
         let name = key(field);
         path.push_str(if length == 0 { "" } else { "." });
         path.push_str(&name);
-        of_value(value, version, path, all);
+        of_value(value, version, path, found);
         path.truncate(length);
     }
 }
@@ -68,15 +68,15 @@ fn of_value(
     value: &Value,
     version: ApiVersion,
     path: &mut String,
-    all: &mut Vec<UnknownTaggedField>,
+    found: &mut Vec<UnknownTaggedField>,
 ) {
     match value {
-        Value::Struct(value) => of_struct(value, version, path, all),
+        Value::Struct(value) => of_struct(value, version, path, found),
         Value::Array(elements) => {
             for (index, element) in elements.iter().enumerate() {
                 let length = path.len();
                 path.push_str(&format!("[{index}]"));
-                of_value(element, version, path, all);
+                of_value(element, version, path, found);
                 path.truncate(length);
             }
         }

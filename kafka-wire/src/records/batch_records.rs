@@ -232,17 +232,18 @@ impl<'a> BatchRecords<'a> {
     /// If an offset is wrong, or if reading the records fails.
     pub fn verify_offsets(&self) -> Result<(), DecodeError> {
         let mut records = self.iter();
-        let mut least = self.base_offset();
-        let most = self.batch.last_offset();
+        let mut min_offset = self.base_offset();
+        let max_offset = self.batch.last_offset();
         loop {
             let start = records.byte_offset();
             let Some(record) = records.next() else { return Ok(()) };
             let offset = record?.offset;
-            if offset < least || offset > most {
-                let kind = RecordsErrorKind::OffsetOrder { offset, least, most };
+            if offset < min_offset || offset > max_offset {
+                let kind =
+                    RecordsErrorKind::OffsetOrder { offset, least: min_offset, most: max_offset };
                 return Err(records.fail(kind.at(start)));
             }
-            least = offset.saturating_add(1);
+            min_offset = offset.saturating_add(1);
         }
     }
 

@@ -108,7 +108,7 @@ impl RecordBatchBuilder {
             max_timestamp: -1,
         };
         builder.at += builder.header_size();
-        builder.make_room(builder.at);
+        builder.grow_buffer(builder.at);
         builder
     }
 
@@ -192,7 +192,7 @@ impl RecordBatchBuilder {
         }
         let deltas = self.deltas(record)?;
         let size = record_size(&deltas, record)?;
-        put_record(&deltas, record, &size, self.room(size.total)?);
+        put_record(&deltas, record, &size, self.next_bytes(size.total)?);
         Ok(deltas.offset)
     }
 
@@ -223,14 +223,14 @@ impl RecordBatchBuilder {
 
     /// Returns the next `size` bytes for writing.
     #[inline(always)]
-    fn room(&mut self, size: usize) -> Result<&mut [u8], EncodeError> {
+    fn next_bytes(&mut self, size: usize) -> Result<&mut [u8], EncodeError> {
         let end = self.at + size;
         if end > self.buf.len() {
             self.grow(end)?;
         }
-        let room = self.buf.get_mut(self.at..end).unwrap_or_default();
+        let dst = self.buf.get_mut(self.at..end).unwrap_or_default();
         self.at = end;
-        Ok(room)
+        Ok(dst)
     }
 
     #[cold]
@@ -240,13 +240,13 @@ impl RecordBatchBuilder {
         if length > i32::MAX as usize {
             return Err(too_large(length));
         }
-        self.make_room(end);
+        self.grow_buffer(end);
         Ok(())
     }
 
     /// Grows the buffer to at least `end` bytes, normally to `2 * end`. It does not reallocate if
     /// `end` fits in the current capacity.
-    fn make_room(&mut self, end: usize) {
+    fn grow_buffer(&mut self, end: usize) {
         let doubled = end.saturating_mul(2).max(FIRST_ROOM);
         let capacity = self.buf.capacity();
         self.buf.resize(if end <= capacity { doubled.min(capacity) } else { doubled }, 0);

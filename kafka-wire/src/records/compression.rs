@@ -290,7 +290,7 @@ pub(super) fn compress(
 /// Returns the validated compression level, or Kafka's default if none is set.
 fn level(options: &BatchOptions) -> Result<i32, BuildErrorKind> {
     let compression = options.compression;
-    let (least, most, default) = match compression {
+    let (min, max, default) = match compression {
         Compression::GZIP => (1, 9, 6),
         Compression::LZ4 => (1, 17, 9),
         Compression::ZSTD => (-131_072, 22, 3),
@@ -299,7 +299,7 @@ fn level(options: &BatchOptions) -> Result<i32, BuildErrorKind> {
     };
     match options.level {
         None => Ok(default),
-        Some(level) if (least..=most).contains(&level) => Ok(level),
-        Some(level) => Err(BuildErrorKind::Level { compression, level, least, most }),
+        Some(level) if (min..=max).contains(&level) => Ok(level),
+        Some(level) => Err(BuildErrorKind::Level { compression, level, least: min, most: max }),
     }
 }

@@ -113,7 +113,7 @@ impl<'a> Cursor<'a> {
     pub(super) fn nullable(&mut self) -> Result<Option<&'a [u8]>, DecodeErrorKind> {
         // Zig-zag encoding doubles a length, and makes negative numbers odd.
         match self.uvarint()? {
-            doubled if doubled & 1 == 0 => self.take((doubled >> 1) as usize).map(Some),
+            zigzag if zigzag & 1 == 0 => self.take((zigzag >> 1) as usize).map(Some),
             1 => Ok(None),
             odd => Err(DecodeErrorKind::NegativeLength { length: varint::unzigzag32(odd) }),
         }

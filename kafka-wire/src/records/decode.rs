@@ -83,12 +83,12 @@ pub(super) fn explain_record(bytes: &[u8], end: usize) -> DecodeError {
     // Exclude the bytes after the record's declared length.
     let mut cursor = Cursor::new(bytes);
     let length = cursor.varint().map(usize::try_from);
-    let behind = match length {
+    let trailing = match length {
         Ok(Ok(length)) => cursor.remaining().saturating_sub(length),
         _ => 0,
     };
-    let own = bytes.get(..bytes.len() - behind).unwrap_or_default();
-    explain(own, end - behind, |bytes, trace| record(bytes, trace))
+    let record_bytes = bytes.get(..bytes.len() - trailing).unwrap_or_default();
+    explain(record_bytes, end - trailing, |bytes, trace| record(bytes, trace))
 }
 
 /// Validates `count` record headers. Returns a lazy view of them and the cursor after them.

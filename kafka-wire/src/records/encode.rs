@@ -61,10 +61,10 @@ fn list_size(list: &[RecordHeader<'_>]) -> usize {
     sizes.fold(size_of_uvarint((list.len() as u64) << 1), usize::saturating_add)
 }
 
-/// Writes a record into `room`, which must be `size.total` bytes long.
+/// Writes a record into `dst`, which must be `size.total` bytes long.
 #[inline(always)]
-pub(super) fn put_record(deltas: &Deltas, record: &Record<'_>, size: &Size, room: &mut [u8]) {
-    let mut block = BlockMut::new(room);
+pub(super) fn put_record(deltas: &Deltas, record: &Record<'_>, size: &Size, dst: &mut [u8]) {
+    let mut block = BlockMut::new(dst);
     block.put_uvarint(zigzag32(size.body).into());
     // The record attributes byte, which Kafka does not use.
     block.put_array([0]);

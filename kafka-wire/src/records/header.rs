@@ -130,9 +130,13 @@ pub(super) fn split(bytes: &[u8], offset: usize) -> Result<Split, DecodeError> {
     let mut block = Block::new(head);
     let _: [u8; at::BATCH_LENGTH] = block.take_array();
     let length = i32(&mut block);
-    let at_least = |least| match usize::try_from(length) {
-        Ok(size) if length >= least => Ok(size),
-        _ => Err(part("batch_length", RecordsErrorKind::BatchLength { length, least }, offset + 8)),
+    let at_least = |min_length| match usize::try_from(length) {
+        Ok(size) if length >= min_length => Ok(size),
+        _ => Err(part(
+            "batch_length",
+            RecordsErrorKind::BatchLength { length, least: min_length },
+            offset + 8,
+        )),
     };
     // Check in Kafka's order: length, magic, then truncation.
     let size = LOG_OVERHEAD + at_least(LEAST_LENGTH)?;
@@ -152,15 +156,18 @@ pub(super) fn split(bytes: &[u8], offset: usize) -> Result<Split, DecodeError> {
 /// the number of bytes that are present, and `size` is the batch's full size, if known.
 #[cold]
 pub(super) fn partial(size: Option<usize>, remaining: usize, offset: usize) -> DecodeError {
-    let of = |needed, remaining| DecodeErrorKind::UnexpectedEnd { needed, remaining };
+    let unexpected_end = |needed, remaining| DecodeErrorKind::UnexpectedEnd { needed, remaining };
     match size {
         // Reported relative to the length field.
         Some(size) => DecodeError::new(
-            of(size.saturating_sub(LOG_OVERHEAD), remaining.saturating_sub(LOG_OVERHEAD)),
+            unexpected_end(
+                size.saturating_sub(LOG_OVERHEAD),
+                remaining.saturating_sub(LOG_OVERHEAD),
+            ),
             offset + at::BATCH_LENGTH,
         )
         .inside(PathSegment::Part("batch_length")),
-        None => DecodeError::new(of(LOG_OVERHEAD, remaining), offset),
+        None => DecodeError::new(unexpected_end(LOG_OVERHEAD, remaining), offset),
     }
 }
 

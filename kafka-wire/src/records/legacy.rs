@@ -88,10 +88,10 @@ pub(crate) fn message<'a>(
 /// Reads and validates a message's size field, which counts the bytes that follow it.
 fn size(cursor: &mut Cursor<'_>) -> Result<usize, DecodeErrorKind> {
     let length = i32::from_be_bytes(cursor.array()?);
-    let least = LEAST_LENGTH;
+    let min_length = LEAST_LENGTH;
     match usize::try_from(length) {
-        Ok(size) if length >= least => Ok(size),
-        _ => Err(RecordsErrorKind::BatchLength { length, least }.into()),
+        Ok(size) if length >= min_length => Ok(size),
+        _ => Err(RecordsErrorKind::BatchLength { length, least: min_length }.into()),
     }
 }
 

@@ -144,8 +144,8 @@ fn same(
         for part in
             [0..at::BATCH_LENGTH, at::PARTITION_LEADER_EPOCH..at::CRC, at::ATTRIBUTES..at::RECORDS]
         {
-            let of = |bytes: &'_ [u8]| bytes.get(part.clone()).unwrap_or_default().to_vec();
-            same_bytes(part.start, &of(batch.as_bytes()), &of(rebuilt))?;
+            let part_of = |bytes: &'_ [u8]| bytes.get(part.clone()).unwrap_or_default().to_vec();
+            same_bytes(part.start, &part_of(batch.as_bytes()), &part_of(rebuilt))?;
         }
     }
     same_bytes(at::RECORDS, records.bytes(), again.records(decompressor)?.bytes())

@@ -327,7 +327,7 @@ impl Scan<'_> {
             None => self.header.base_timestamp.wrapping_add(fields.timestamp_delta),
         };
         if let Some(kind) = self.why_invalid(timestamp, fields) {
-            self.refuse(InvalidRecord { index, kind });
+            self.reject_record(InvalidRecord { index, kind });
             return;
         }
         self.max_timestamp = self.max_timestamp.max(timestamp);
@@ -365,7 +365,7 @@ impl Scan<'_> {
     }
 
     #[cold]
-    fn refuse(&mut self, record: InvalidRecord) {
+    fn reject_record(&mut self, record: InvalidRecord) {
         self.invalid_count += 1;
         self.invalid_timestamp |= !matches!(record.kind, InvalidRecordKind::NoKey);
         if self.invalid.len() < MOST_RECORDS {

@@ -24,14 +24,14 @@ pub struct RequestApi {
 }
 
 impl RequestApi {
-    /// Creates an entry from the request and response schemas. `given` is the variant's `versions`
-    /// attribute, if any.
+    /// Creates an entry from the request and response schemas. `declared` is the variant's
+    /// `versions` attribute, if any.
     #[doc(hidden)]
     #[must_use]
     #[inline]
     pub const fn new(
         (request, response): (&'static MessageSchema, &'static MessageSchema),
-        given: Option<VersionRange>,
+        declared: Option<VersionRange>,
     ) -> Self {
         let api_key = match request.api_key {
             Some(api_key) => ApiKey(api_key),
@@ -43,7 +43,7 @@ impl RequestApi {
             true => first.saturating_sub(1),
             false => i16::MAX,
         };
-        let versions = served(request, response, given);
+        let versions = served(request, response, declared);
         Self { api_key, versions, schema: request, response, before_flexible_header }
     }
 
@@ -79,21 +79,21 @@ pub(super) fn advertised(apis: &[RequestApi]) -> SupportedVersions {
 }
 
 /// Computes the versions to serve. These are the versions that both the request and the response
-/// support, limited to `given`, the variant's `versions` attribute. If the latest version is
-/// unstable, it is served only if `given` includes it and has an explicit upper bound.
+/// support, limited to `declared`, the variant's `versions` attribute. If the latest version is
+/// unstable, it is served only if `declared` includes it and has an explicit upper bound.
 const fn served(
     request: &MessageSchema,
     response: &MessageSchema,
-    given: Option<VersionRange>,
+    declared: Option<VersionRange>,
 ) -> VersionRange {
     let both = request.versions.intersect(response.versions);
     let stable = match request.latest_version_unstable {
         true => both.intersect(VersionRange::new(0, request.versions.max() - 1)),
         false => both,
     };
-    match given {
+    match declared {
         None => stable,
-        Some(given) if given.is_open_ended() => stable.intersect(given),
-        Some(given) => both.intersect(given),
+        Some(declared) if declared.is_open_ended() => stable.intersect(declared),
+        Some(declared) => both.intersect(declared),
     }
 }

@@ -44,7 +44,7 @@ impl Included {
     /// slots at the end of the array hold placeholders.
     #[inline]
     pub const fn flatten<const COUNT: usize>(self, own: &[RequestApi]) -> [RequestApi; COUNT] {
-        let mut all = [RequestApi::new((NAMELESS, NAMELESS), None); COUNT];
+        let mut flattened = [RequestApi::new((NAMELESS, NAMELESS), None); COUNT];
         let mut filled = 0;
         let mut index = 0;
         while index < own.len() {
@@ -56,14 +56,14 @@ impl Included {
             let mut apis = self.of_variant(own, index);
             while let [api, rest @ ..] = apis {
                 if !self.is_replaced(own, index, api.api_key) {
-                    all[filled] = *api;
+                    flattened[filled] = *api;
                     filled += 1;
                 }
                 apis = rest;
             }
             index += 1;
         }
-        all
+        flattened
     }
 
     /// Removes the placeholders that `flatten` left.
@@ -122,7 +122,7 @@ impl Included {
             {
                 let text = variant.push("` includes api key ").number(key.0 as i128);
                 let text = text.push(", which `").push(names[other]).push("` has too; ");
-                panic!("{}", self.advice(text, names, index, other).as_str());
+                panic!("{}", self.append_suggestion(text, names, index, other).as_str());
             }
             other += 1;
         }
@@ -130,7 +130,13 @@ impl Included {
 
     /// Appends a suggested fix for an API key conflict between variants `index` and `other`.
     #[inline]
-    const fn advice(self, text: Text, names: &[&str], index: usize, other: usize) -> Text {
+    const fn append_suggestion(
+        self,
+        text: Text,
+        names: &[&str],
+        index: usize,
+        other: usize,
+    ) -> Text {
         let text = match (self.replaces[index], self.is_enum(other)) {
             (true, true) => text.push("keep `replaces` only on the variant that serves it"),
             (true, false) => text.push("write `replaces` on `").push(names[other]).push("` alone"),

@@ -76,7 +76,7 @@ impl Responder {
         out: &mut SendBuffer,
     ) -> Result<(), EncodeError> {
         if self.api_key != R::API_KEY {
-            return Err(another_api::<R>(self.version));
+            return Err(wrong_api_error::<R>(self.version));
         }
         if !self.expects_response {
             return Ok(());
@@ -86,7 +86,7 @@ impl Responder {
 }
 
 #[cold]
-fn another_api<R: KafkaMessage>(version: ApiVersion) -> EncodeError {
+fn wrong_api_error<R: KafkaMessage>(version: ApiVersion) -> EncodeError {
     EncodeError::new(EncodeErrorKind::Other(
         "the response belongs to a different API than the request",
     ))

@@ -130,7 +130,8 @@ impl<M: Mechanisms> Server<M> {
         }
 
         let frame = RequestFrame::from_bytes(frame).ok();
-        let frame = frame.filter(|it| it.header.request_api_key == ApiKey::SASL_AUTHENTICATE)?;
+        let frame =
+            frame.filter(|frame| frame.header.request_api_key == ApiKey::SASL_AUTHENTICATE)?;
         let request: SaslAuthenticateRequest = message(&frame).ok()?;
         Some(Bytes::copy_from_slice(request.auth_bytes.expose()))
     }
@@ -198,7 +199,7 @@ impl<M: Mechanisms> Server<M> {
         let request: SaslHandshakeRequest = message(frame)?;
         let version = frame.header.request_api_version;
         let name = request.mechanism;
-        let answer = |error_code, out: &mut SendBuffer| {
+        let respond = |error_code, out: &mut SendBuffer| {
             let mechanisms = self.mechanisms.names();
             let response = SaslHandshakeResponse { error_code, mechanisms };
             out.put_response(&header(frame), &response, version)
@@ -207,15 +208,15 @@ impl<M: Mechanisms> Server<M> {
         if self.session.is_some() && version == RAW_TOKENS {
             // Reject version 0 for re-authentication, because raw tokens could not be distinguished
             // from requests.
-            answer(ErrorCode::ILLEGAL_SASL_STATE, out)?;
+            respond(ErrorCode::ILLEGAL_SASL_STATE, out)?;
             return Err(SaslError::UnsupportedVersion { api_key: ApiKey::SASL_HANDSHAKE, version });
         }
         let Some(mechanism) = self.mechanisms.start(&name) else {
-            answer(ErrorCode::UNSUPPORTED_SASL_MECHANISM, out)?;
+            respond(ErrorCode::UNSUPPORTED_SASL_MECHANISM, out)?;
             return Err(SaslError::UnsupportedMechanism(name));
         };
 
-        answer(ErrorCode::NONE, out)?;
+        respond(ErrorCode::NONE, out)?;
         self.state = State::Exchange(Exchange { name, mechanism, raw: version == RAW_TOKENS });
         Ok(ServerEvent::Continue)
     }
@@ -245,13 +246,13 @@ impl<M: Mechanisms> Server<M> {
         let version = frame.header.request_api_version;
         let request: SaslAuthenticateRequest = message(&frame)?;
 
-        let mut answer = |response: &SaslAuthenticateResponse| {
+        let mut respond = |response: &SaslAuthenticateResponse| {
             Ok(out.put_response(&header(&frame), response, version)?)
         };
         let result =
             self.step(exchange, request.auth_bytes.expose(), now_ms, |auth_bytes, lifetime_ms| {
                 let session_lifetime_ms = lifetime_ms.try_into().unwrap_or(i64::MAX);
-                answer(&SaslAuthenticateResponse {
+                respond(&SaslAuthenticateResponse {
                     auth_bytes: auth_bytes.into(),
                     session_lifetime_ms,
                     ..SaslAuthenticateResponse::default()
@@ -266,7 +267,7 @@ impl<M: Mechanisms> Server<M> {
             }
             _ => return result,
         };
-        answer(&SaslAuthenticateResponse {
+        respond(&SaslAuthenticateResponse {
             error_code: ErrorCode::SASL_AUTHENTICATION_FAILED,
             error_message: Some(text),
             ..SaslAuthenticateResponse::default()
@@ -274,14 +275,14 @@ impl<M: Mechanisms> Server<M> {
         result
     }
 
-    /// Passes a client token to the mechanism, then calls `answer` with the server's token and the
+    /// Passes a client token to the mechanism, then calls `respond` with the server's token and the
     /// session lifetime in milliseconds.
     fn step(
         &mut self,
         mut exchange: Exchange<M::Mechanism>,
         token: &[u8],
         now_ms: u64,
-        answer: impl FnOnce(Bytes, u64) -> Result<(), SaslError>,
+        respond: impl FnOnce(Bytes, u64) -> Result<(), SaslError>,
     ) -> Result<ServerEvent, SaslError> {
         // As in Kafka, a changed mechanism is reported on the first token, not on the handshake.
         if self.session.as_ref().is_some_and(|session| session.mechanism != exchange.name) {
@@ -290,7 +291,7 @@ impl<M: Mechanisms> Server<M> {
 
         let ServerStep { token, done } = exchange.mechanism.step(token)?;
         let Some(Done { principal, lifetime_ms }) = done else {
-            answer(token, 0)?;
+            respond(token, 0)?;
             self.state = State::Exchange(exchange);
             return Ok(ServerEvent::Continue);
         };
@@ -299,7 +300,7 @@ impl<M: Mechanisms> Server<M> {
             return Err(SaslError::PrincipalChanged);
         }
 
-        answer(token, lifetime_ms.unwrap_or(0))?;
+        respond(token, lifetime_ms.unwrap_or(0))?;
         let expires_at_ms = lifetime_ms.map(|lifetime| now_ms.saturating_add(lifetime));
         self.session = Some(Session { principal, mechanism: exchange.name, expires_at_ms });
         self.state = State::Authenticated;

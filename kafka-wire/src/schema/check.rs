@@ -175,7 +175,7 @@ const fn check_struct(
     versions: VersionRange,
     walk: &mut Walk<'_>,
 ) {
-    let held = Use {
+    let usage = Use {
         syntax: Syntax::Attribute,
         field: field.versions,
         is_tagged: field.tag.is_some(),
@@ -186,9 +186,9 @@ const fn check_struct(
     };
     // Key the error by struct name, because each instantiation of a generic struct can fail
     // separately.
-    context.report(nested.name, held.check(), walk);
+    context.report(nested.name, usage.check(), walk);
     // The versions that remain after applying the suggested fix.
-    let here = held.here().intersect(nested.versions);
+    let here = usage.here().intersect(nested.versions);
     if here.is_empty() {
         return;
     }
@@ -266,15 +266,15 @@ pub const fn check_pair<R: Request>() {
     if !matches!(response.kind, MessageKind::Response) {
         return;
     }
-    if let (Some(asked), Some(answered)) = (request.api_key, response.api_key)
-        && asked != answered
+    if let (Some(request_key), Some(response_key)) = (request.api_key, response.api_key)
+        && request_key != response_key
     {
-        let text = Text::new(response.root.name).push(" has API key ").number(answered as i128);
+        let text = Text::new(response.root.name).push(" has API key ").number(response_key as i128);
         let text = text.push(", but ").push(request.root.name).push(" has ");
         // Either side can be wrong, and the response may belong to another crate.
         let is_apart = request.versions.intersect(response.versions).is_empty();
-        let text = text.number(asked as i128).push("; write ");
-        let mut text = text.number_setting(Syntax::Attribute, Key::ApiKey, answered as i128);
+        let text = text.number(request_key as i128).push("; write ");
+        let mut text = text.number_setting(Syntax::Attribute, Key::ApiKey, response_key as i128);
         if is_apart {
             text = text.push(" and write ").setting(
                 Syntax::Attribute,
@@ -283,7 +283,7 @@ pub const fn check_pair<R: Request>() {
             );
         }
         text = text.push(" if the response is right, or write ");
-        text = text.number_setting(Syntax::Attribute, Key::ApiKey, asked as i128);
+        text = text.number_setting(Syntax::Attribute, Key::ApiKey, request_key as i128);
         text = text.push(" on `").push(response.root.name).push("`");
         if is_apart {
             text = text
@@ -293,11 +293,12 @@ pub const fn check_pair<R: Request>() {
         }
         panic(&text.push(" if that struct is yours, or name the response of the same API"));
     }
-    let asked = request.versions;
-    let answered = response.versions;
-    if let Some(text) =
-        no_common_version((request.root.name, asked), (response.root.name, answered))
-    {
+    let request_versions = request.versions;
+    let response_versions = response.versions;
+    if let Some(text) = no_common_version(
+        (request.root.name, request_versions),
+        (response.root.name, response_versions),
+    ) {
         panic(&text);
     }
 }
@@ -320,10 +321,10 @@ impl<'m> Context<'m> {
         let text = self.path(Text::new("`")).push("`: ").push(verdict.text.as_str());
         match walk.mistakes {
             None => walk.mistakes = Some(self.if_shared(text, verdict.at.key())),
-            Some(all) if all.as_str().len() + text.as_str().len() > MAX_ERROR_BYTES => {
+            Some(mistakes) if mistakes.as_str().len() + text.as_str().len() > MAX_ERROR_BYTES => {
                 walk.more += 1
             }
-            Some(all) => walk.mistakes = Some(all.push("\n").push(text.as_str())),
+            Some(mistakes) => walk.mistakes = Some(mistakes.push("\n").push(text.as_str())),
         }
     }
 

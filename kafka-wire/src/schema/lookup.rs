@@ -11,10 +11,10 @@ impl StructSchema {
         tag: u32,
         first: usize,
     ) -> Option<(u16, &'static FieldSchema)> {
-        let has_it = |(_, field): &(usize, &FieldSchema)| field.tag == Some(tag);
+        let has_tag = |(_, field): &(usize, &FieldSchema)| field.tag == Some(tag);
         let mut later = (first..).zip(self.fields.get(first..)?);
         let (index, field) =
-            later.find(has_it).or_else(|| (0..first).zip(self.fields).find(has_it))?;
+            later.find(has_tag).or_else(|| (0..first).zip(self.fields).find(has_tag))?;
         Some((index.try_into().ok()?, field))
     }
 }

@@ -20,9 +20,9 @@ pub fn read(path: &Path) -> io::Result<String> {
 ///
 /// # Errors
 /// If reading fails.
-pub fn entries(folder: &Path) -> io::Result<Vec<PathBuf>> {
-    let entries = fs::read_dir(folder).map_err(about(folder))?;
-    let paths = entries.map(|entry| Ok(entry.map_err(about(folder))?.path()));
+pub fn entries(directory: &Path) -> io::Result<Vec<PathBuf>> {
+    let entries = fs::read_dir(directory).map_err(about(directory))?;
+    let paths = entries.map(|entry| Ok(entry.map_err(about(directory))?.path()));
     let mut paths = paths.collect::<io::Result<Vec<_>>>()?;
     paths.sort();
     Ok(paths)
@@ -59,11 +59,11 @@ pub fn texts(
 
 /// Recursively collects schema files. Visits each directory once, even if several symlinks lead to
 /// it.
-fn find(folder: &Path, seen: &mut HashSet<PathBuf>, files: &mut Vec<PathBuf>) -> io::Result<()> {
-    if !seen.insert(folder.canonicalize().map_err(about(folder))?) {
+fn find(directory: &Path, seen: &mut HashSet<PathBuf>, files: &mut Vec<PathBuf>) -> io::Result<()> {
+    if !seen.insert(directory.canonicalize().map_err(about(directory))?) {
         return Ok(());
     }
-    for path in entries(folder)? {
+    for path in entries(directory)? {
         if path.is_dir() {
             find(&path, seen, files)?;
         } else if is_schema(&path) {

@@ -89,7 +89,7 @@ impl Authentication {
             server
                 .token_in(frame)
                 .zip(server.mechanism())
-                .and_then(|(token, it)| it.begin_step(token))
+                .and_then(|(token, mechanism)| mechanism.begin_step(token))
         };
         let stepped = match step {
             Some(step) => Some(step.await),

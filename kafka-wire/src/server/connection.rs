@@ -63,7 +63,7 @@ where
             registered = Some(cx.waker().clone());
             let _ = stopping.as_mut().poll(cx);
         }
-        if connection.has_lost_its_lease(cx) {
+        if connection.close_if_lease_lost(cx) {
             return Poll::Ready(());
         }
         connection.poll(cx)
@@ -164,7 +164,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         }
         if !self.in_flight.is_empty() {
             self.in_flight.iter_mut().for_each(|request| request.poll_again(cx));
-            self.answer();
+            self.queue_responses();
         }
 
         self.awaits_frame = false;
@@ -185,7 +185,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
             }
 
             if is_blocked || !self.may_start() {
-                self.watch_for_the_end(cx);
+                self.watch_for_disconnect(cx);
             } else if spent >= TURN {
                 wake_after_others(cx);
             }
@@ -209,7 +209,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
     }
 
     /// Closes the connection if its lease is lost, discarding even completed responses.
-    fn has_lost_its_lease(&mut self, cx: &mut Context<'_>) -> bool {
+    fn close_if_lease_lost(&mut self, cx: &mut Context<'_>) -> bool {
         let is_lost = self.lease.as_mut().is_some_and(|lease| lease.poll_lost(cx).is_ready());
         if is_lost {
             self.stop_writing(io::Error::other(LeaseLost));
@@ -250,7 +250,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
                 if let Err(error) = self.dispatch(frame, charge, cx) {
                     self.stop_reading(Some(error));
                 }
-                self.answer();
+                self.queue_responses();
                 return Some(size);
             }
             Poll::Ready(end) => self.stop_reading(end.err()),
@@ -344,7 +344,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
     }
 
     /// Moves completed responses into the send buffer, in request order.
-    fn answer(&mut self) {
+    fn queue_responses(&mut self) {
         while self.in_flight.front().is_some_and(InFlight::is_done)
             && let Some(request) = self.in_flight.pop_front()
         {
@@ -371,8 +371,8 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         }
         if self.output.state != Writing::Open {
             // A throttled client that has disconnected will resend its remaining requests.
-            let has_given_up = outcome.throttle_time_ms > 0 && asked.expects_response;
-            if outcome.closes() || has_given_up {
+            let will_resend = outcome.throttle_time_ms > 0 && asked.expects_response;
+            if outcome.closes() || will_resend {
                 self.stop_reading(None);
             }
             return;
@@ -412,8 +412,9 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
     }
 
     /// Reads ahead while no request can start, so that handlers learn of a disconnect.
-    fn watch_for_the_end(&mut self, cx: &mut Context<'_>) {
-        if self.frames.as_mut().is_some_and(|it| it.poll_closed(self.stream, cx).is_ready()) {
+    fn watch_for_disconnect(&mut self, cx: &mut Context<'_>) {
+        if self.frames.as_mut().is_some_and(|frames| frames.poll_closed(self.stream, cx).is_ready())
+        {
             self.begin_to_end();
         }
     }
@@ -525,14 +526,15 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
     /// Ends the connection and drops its handlers, unless a frame is still arriving.
     fn expire_idle(&mut self) -> Poll<()> {
         let frames = self.frames.as_ref();
-        if let Some(time) = frames.and_then(Frames::last_arrival).filter(|it| *it > self.active_at)
+        if let Some(time) =
+            frames.and_then(Frames::last_arrival).filter(|arrival| *arrival > self.active_at)
         {
             self.active_at = time;
             self.idle_deadline = after(time, self.limits.connections_max_idle);
             return Poll::Pending;
         }
 
-        let limit = match frames.is_some_and(Frames::waits_for_room) {
+        let limit = match frames.is_some_and(Frames::is_waiting_for_budget) {
             true => Limit::QueuedMaxRequestBytes,
             false => Limit::ConnectionsMaxIdle,
         };

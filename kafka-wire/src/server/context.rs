@@ -68,7 +68,7 @@ impl Session {
         responses: Arc<Pool>,
     ) -> Self {
         Self {
-            authentication: mechanisms.map(|it| Box::new(Authentication::new(it))),
+            authentication: mechanisms.map(|mechanisms| Box::new(Authentication::new(mechanisms))),
             node,
             peer,
             options,

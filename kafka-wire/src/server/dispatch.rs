@@ -80,7 +80,8 @@ impl<'a> InFlight<'a> {
         // If the input is too short to contain an API key, reading the header fails.
         let (api_key, version) = frame::peek_api(&reader).unwrap_or((ApiKey(-1), -1));
         let route = config.route(api_key);
-        let Some(Route { api, endpoint }) = route.filter(|it| it.api.versions.contains(version))
+        let Some(Route { api, endpoint }) =
+            route.filter(|route| route.api.versions.contains(version))
         else {
             return Self::unsupported(route, &frame, options);
         };
@@ -108,12 +109,12 @@ impl<'a> InFlight<'a> {
             None => endpoint.start(&mut reader, version, context)?,
         };
         let decoded_bytes = memory.saturating_sub(reader.memory());
-        let asked = RequestMeta { api, version, correlation_id, expects_response, frame };
+        let meta = RequestMeta { api, version, correlation_id, expects_response, frame };
         if api_key == ApiKey::SASL_AUTHENTICATE {
-            future = within_login_time(config, future);
+            future = with_authentication_timeout(config, future);
         }
         let progress = Progress::Running(future);
-        Ok(Self::new(asked, progress, decoded_bytes))
+        Ok(Self::new(meta, progress, decoded_bytes))
     }
 
     /// Starts processing a raw SASL token, which a client sends without a request header after
@@ -127,7 +128,7 @@ impl<'a> InFlight<'a> {
     ) -> io::Result<Self> {
         let api = &config.route(ApiKey::SASL_HANDSHAKE).ok_or(io::ErrorKind::Unsupported)?.api;
         let token = frame.clone();
-        let asked = RequestMeta {
+        let meta = RequestMeta {
             api,
             version: RAW_TOKENS,
             correlation_id: 0,
@@ -137,8 +138,8 @@ impl<'a> InFlight<'a> {
 
         session.begin_request();
         let future = async move { Outcome::token(authentication.exchange_raw(&token).await) };
-        let progress = Progress::Running(within_login_time(config, Box::pin(future)));
-        Ok(Self::new(asked, progress, 0))
+        let progress = Progress::Running(with_authentication_timeout(config, Box::pin(future)));
+        Ok(Self::new(meta, progress, 0))
     }
 
     /// Handles an unsupported API or version. Only ApiVersions gets a response, which is in version
@@ -152,7 +153,7 @@ impl<'a> InFlight<'a> {
         let header = RequestFrame::from_bytes_with(frame, options)?.header;
         match route.map(|route| &route.api) {
             Some(api) if api.api_key == ApiKey::API_VERSIONS => {
-                let asked = RequestMeta {
+                let meta = RequestMeta {
                     api,
                     version: UNDERSTOOD_BY_ALL,
                     correlation_id: header.correlation_id,
@@ -165,14 +166,14 @@ impl<'a> InFlight<'a> {
                     ..ApiVersionsResponse::default()
                 });
                 let progress = Progress::Done(outcome);
-                Ok(Self::new(asked, progress, 0))
+                Ok(Self::new(meta, progress, 0))
             }
             api => Err(RequestError::not_served(header, api, &[]).into()),
         }
     }
 
-    fn new(asked: RequestMeta<'a>, progress: Progress<'a>, decoded_bytes: usize) -> Self {
-        Self { asked, progress, charge: None, decoded_bytes, extra: None }
+    fn new(meta: RequestMeta<'a>, progress: Progress<'a>, decoded_bytes: usize) -> Self {
+        Self { asked: meta, progress, charge: None, decoded_bytes, extra: None }
     }
 
     pub(super) fn is_done(&self) -> bool {
@@ -192,14 +193,14 @@ impl<'a> InFlight<'a> {
 
     /// Same as [`poll`](Self::poll), but a request with a dedicated waker is polled only if woken.
     pub(super) fn poll_again(&mut self, cx: &mut task::Context<'_>) {
-        let Some(own) = &mut self.extra else { return self.poll(cx) };
+        let Some(extra) = &mut self.extra else { return self.poll(cx) };
 
-        if !own.connection.will_wake(cx.waker()) {
-            *own = RequestWaker::woken(cx);
+        if !extra.connection.will_wake(cx.waker()) {
+            *extra = RequestWaker::woken(cx);
         }
-        if own.is_woken.load(Ordering::SeqCst) {
-            own.is_woken.store(false, Ordering::SeqCst);
-            let waker = Waker::from(Arc::clone(own));
+        if extra.is_woken.load(Ordering::SeqCst) {
+            extra.is_woken.store(false, Ordering::SeqCst);
+            let waker = Waker::from(Arc::clone(extra));
             self.poll(&mut task::Context::from_waker(&waker));
         }
     }
@@ -223,7 +224,10 @@ impl<'a> InFlight<'a> {
 /// Applies `authentication_timeout` to a SASL step. On timeout, the connection is closed without a
 /// response, because clients would treat an error response as fatal.
 #[cold]
-fn within_login_time<'a>(config: &Config, step: BoxFuture<'a, Outcome>) -> BoxFuture<'a, Outcome> {
+fn with_authentication_timeout<'a>(
+    config: &Config,
+    step: BoxFuture<'a, Outcome>,
+) -> BoxFuture<'a, Outcome> {
     let step = timeout(config.gate.limits().authentication_timeout, step);
     Box::pin(async {
         step.await.unwrap_or_else(|_| Outcome::fail(Limit::AuthenticationTimeout.into()))

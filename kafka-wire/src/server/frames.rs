@@ -94,11 +94,11 @@ impl Frames {
     /// [`sasl_server_max_receive_size`]: super::Limits::sasl_server_max_receive_size
     pub fn set_authenticated(&mut self, is_authenticated: bool) {
         let limits = self.gate.limits();
-        let most = match is_authenticated {
+        let max_size = match is_authenticated {
             true => usize::MAX,
             false => limits.sasl_server_max_receive_size.min(UNAUTHENTICATED_FRAME_LIMIT),
         };
-        self.options = self.options.with_frame_limit(limits.socket_request_max_bytes.min(most));
+        self.options = self.options.with_frame_limit(limits.socket_request_max_bytes.min(max_size));
         self.is_authenticated = is_authenticated;
     }
 
@@ -146,7 +146,7 @@ impl Frames {
                 Ok(Split::Frame { frame, .. }) => {
                     let size = frame.len();
                     if size > UNCOUNTED {
-                        ready!(self.poll_room(size, cx, &share))?;
+                        ready!(self.poll_reserve(size, cx, &share))?;
                     }
                     return Poll::Ready(Ok(Some(self.take(size))));
                 }
@@ -162,7 +162,7 @@ impl Frames {
             }
 
             if self.buffer.len() >= UNCOUNTED {
-                ready!(self.poll_room(size, cx, &share))?;
+                ready!(self.poll_reserve(size, cx, &share))?;
             }
             if self.poll_read(stream, cx).is_pending() {
                 if self.buffer.is_empty() {
@@ -214,7 +214,7 @@ impl Frames {
         self.last_arrival
     }
 
-    pub(super) fn waits_for_room(&self) -> bool {
+    pub(super) fn is_waiting_for_budget(&self) -> bool {
         self.charge.as_ref().is_some_and(|charge| charge.is_waiting())
     }
 
@@ -226,7 +226,7 @@ impl Frames {
 
     /// Reserves budget for the buffer that is receiving a large frame of `size` bytes, and grows
     /// the buffer if it is full.
-    fn poll_room(
+    fn poll_reserve(
         &mut self,
         size: usize,
         cx: &Context<'_>,
@@ -237,7 +237,7 @@ impl Frames {
         }
 
         let capacity = self.buffer.capacity();
-        let (needed, wanted) = match self.room() {
+        let (needed, wanted) = match self.spare_capacity() {
             0 => (2 * capacity, (2 * capacity).max(FAST_GROWTH.min(capacity.saturating_mul(16)))),
             _ => (capacity, capacity),
         };
@@ -287,7 +287,7 @@ impl Frames {
         stream: &mut S,
         cx: &mut Context<'_>,
     ) -> Poll<()> {
-        let read = match self.buffer.len() >= UNCOUNTED && self.room() > 0 {
+        let read = match self.buffer.len() >= UNCOUNTED && self.spare_capacity() > 0 {
             true => poll_read_buf(Pin::new(stream), cx, &mut self.buffer),
             false => self.poll_copy(stream, cx),
         };
@@ -309,26 +309,26 @@ impl Frames {
         cx: &mut Context<'_>,
     ) -> Poll<io::Result<usize>> {
         let mut stack = [const { MaybeUninit::uninit() }; READ_AHEAD];
-        let most = self.read_ahead();
-        let (room, _) = stack.split_at_mut(most - self.buffer.len().min(most - 1));
-        let mut room = ReadBuf::uninit(room);
-        ready!(Pin::new(stream).poll_read(cx, &mut room))?;
+        let limit = self.read_ahead();
+        let (spare, _) = stack.split_at_mut(limit - self.buffer.len().min(limit - 1));
+        let mut read_buf = ReadBuf::uninit(spare);
+        ready!(Pin::new(stream).poll_read(cx, &mut read_buf))?;
 
-        let bytes = room.filled();
+        let bytes = read_buf.filled();
         // Usually there is no buffer yet, and so nothing to copy over.
         if self.buffer.capacity() == 0 {
             self.buffer = BytesMut::from(bytes);
             return Poll::Ready(Ok(bytes.len()));
         }
-        if bytes.len() > self.room() {
+        if bytes.len() > self.spare_capacity() {
             let have = self.buffer.len();
-            self.reallocate((have + bytes.len()).max(most.min(2 * have)));
+            self.reallocate((have + bytes.len()).max(limit.min(2 * have)));
         }
         self.buffer.extend_from_slice(bytes);
         Poll::Ready(Ok(bytes.len()))
     }
 
-    fn room(&self) -> usize {
+    fn spare_capacity(&self) -> usize {
         self.buffer.capacity() - self.buffer.len()
     }
 

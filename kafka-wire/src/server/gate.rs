@@ -225,7 +225,7 @@ impl Gate {
         if is_hangup(error) {
             debug!(%peer, cause = %error.kind(), "client disconnected");
         } else if let Some(SaslError::Rejected(rejected)) =
-            error.get_ref().and_then(|it| it.downcast_ref())
+            error.get_ref().and_then(|inner| inner.downcast_ref())
         {
             let user = rejected.user().map(truncated);
             if let Some(line) = self.0.login_lines.admit(peer.ip(), &user) {
@@ -237,8 +237,8 @@ impl Gate {
     }
 
     fn count(&self, address: IpAddr) -> Result<ConnectionGuard, Limit> {
-        let (network, most) = match self.limits().max_connections_per_ip_overrides.get(&address) {
-            Some(most) => (address, *most),
+        let (network, limit) = match self.limits().max_connections_per_ip_overrides.get(&address) {
+            Some(limit) => (address, *limit),
             None => (network_of(address), self.limits().max_connections_per_ip),
         };
 
@@ -247,7 +247,7 @@ impl Gate {
         if connections.all >= self.limits().max_connections {
             return Err(Limit::MaxConnections);
         }
-        if from_network >= most {
+        if from_network >= limit {
             return Err(Limit::MaxConnectionsPerIp);
         }
 

@@ -57,7 +57,7 @@ impl LogLimit {
             (hasher.hash_one((1, network)), LINES_OF_ADDRESS),
             (hasher.hash_one(2), ALL_LINES),
         ];
-        if limits.iter().any(|(key, most)| window.counts.get(key) >= Some(most)) {
+        if limits.iter().any(|(key, limit)| window.counts.get(key) >= Some(limit)) {
             window.skipped += 1;
             return None;
         }

@@ -28,10 +28,10 @@ impl Meter {
     /// Records a completed request. Not inlined, so that a server without a meter pays only for a
     /// branch.
     #[inline(never)]
-    pub(super) fn count(&self, asked: &RequestMeta<'_>, outcome: &mut Outcome) {
-        let error = error_of(asked, outcome).unwrap_or(ErrorCode::NONE);
-        *lock(&self.requests).entry((asked.api.api_key, error)).or_default() += 1;
-        self.bytes_in.fetch_add(asked.frame.len() as u64, Relaxed);
+    pub(super) fn count(&self, meta: &RequestMeta<'_>, outcome: &mut Outcome) {
+        let error = error_of(meta, outcome).unwrap_or(ErrorCode::NONE);
+        *lock(&self.requests).entry((meta.api.api_key, error)).or_default() += 1;
+        self.bytes_in.fetch_add(meta.frame.len() as u64, Relaxed);
     }
 
     pub(super) fn count_response(&self, bytes: usize) {
@@ -41,27 +41,28 @@ impl Meter {
 
 /// The first error code in a response. Produce, Fetch and ShareFetch responses are inspected
 /// directly. Any other response is encoded, and its bytes are then scanned using its schema.
-fn error_of(asked: &RequestMeta<'_>, outcome: &mut Outcome) -> Option<ErrorCode> {
+fn error_of(meta: &RequestMeta<'_>, outcome: &mut Outcome) -> Option<ErrorCode> {
     if let Some(refused) = outcome.refused() {
         Some(refused.code)
     } else if let Some(response) = outcome.response::<ProduceResponse>() {
         let partitions = response.responses.iter().flat_map(|topic| &topic.partition_responses);
-        partitions.map(|it| it.error_code).find(|code| code.is_error())
+        partitions.map(|partition| partition.error_code).find(|code| code.is_error())
     } else if let Some(response) = outcome.response::<FetchResponse>() {
         let partitions = response.responses.iter().flat_map(|topic| &topic.partitions);
-        let codes = partitions.map(|it| it.error_code);
+        let codes = partitions.map(|partition| partition.error_code);
         [response.error_code].into_iter().chain(codes).find(|code| code.is_error())
     } else if let Some(response) = outcome.response::<ShareFetchResponse>() {
         let partitions = response.responses.iter().flat_map(|topic| &topic.partitions);
-        let codes = partitions.flat_map(|it| [it.error_code, it.acknowledge_error_code]);
+        let codes = partitions
+            .flat_map(|partition| [partition.error_code, partition.acknowledge_error_code]);
         [response.error_code].into_iter().chain(codes).find(|code| code.is_error())
     } else if outcome.is_token() {
         None
     } else {
-        let schema = asked.api.response;
-        let version = asked.version;
+        let schema = meta.api.response;
+        let version = meta.version;
         // There is no response to send, so the connection will close. Count that as a server error.
-        let Some(body) = outcome.encode(asked) else {
+        let Some(body) = outcome.encode(meta) else {
             return Some(ErrorCode::UNKNOWN_SERVER_ERROR);
         };
         let options = DecodeOptions::new();

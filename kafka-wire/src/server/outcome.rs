@@ -151,19 +151,19 @@ impl Outcome {
 
     /// Same as [`body`](Self::body), but also caches the encoded bytes, so that
     /// [`write`](Self::write) does not encode the response again.
-    pub(super) fn encode(&mut self, asked: &RequestMeta<'_>) -> Option<Bytes> {
+    pub(super) fn encode(&mut self, meta: &RequestMeta<'_>) -> Option<Bytes> {
         let Kind::Response(keyed) = &self.kind else { return None };
-        let body = keyed.response.body(asked.version).ok()?;
-        if asked.expects_response && keyed.api_key == asked.api.api_key {
+        let body = keyed.response.body(meta.version).ok()?;
+        if meta.expects_response && keyed.api_key == meta.api.api_key {
             self.kind = Kind::Encoded(body.clone());
         }
         Some(body)
     }
 
     /// Appends the response, if one is expected. An error means that the connection must close.
-    pub(super) fn write(self, asked: &RequestMeta<'_>, out: &mut SendBuffer) -> io::Result<()> {
-        let &RequestMeta { api, version, correlation_id, .. } = asked;
-        if !asked.expects_response && !self.closes() {
+    pub(super) fn write(self, meta: &RequestMeta<'_>, out: &mut SendBuffer) -> io::Result<()> {
+        let &RequestMeta { api, version, correlation_id, .. } = meta;
+        if !meta.expects_response && !self.closes() {
             return self.check_unanswered(version);
         }
 
@@ -198,7 +198,7 @@ impl Outcome {
             // An error response echoes the request's topics and partitions.
             Kind::Refused(Refused { code, message }) => {
                 let options = DecodeOptions::new().with_frame_limit(usize::MAX);
-                let request = RequestFrame::from_bytes_with(&asked.frame, &options)?;
+                let request = RequestFrame::from_bytes_with(&meta.frame, &options)?;
                 Refusal::new(code, message.as_deref())
                     .with_throttle_time_ms(self.throttle_time_ms)
                     .answer_frame_by(&request, api.schema, api.response)
@@ -261,9 +261,10 @@ fn with_throttle_time(
     let options = DecodeOptions::new();
     let mut reader = Reader::new(&body, &options).at_version(version, schema.is_flexible(version));
     let mut known = schema.root.fields.iter();
-    let known = known.find(|it| it.schema_name == "ThrottleTimeMs" && it.ty == FieldType::Int32);
-    let field =
-        known.and_then(|it| Fields::read(&mut reader, &schema.root).ok()?.get(it.schema_name));
+    let known =
+        known.find(|field| field.schema_name == "ThrottleTimeMs" && field.ty == FieldType::Int32);
+    let field = known
+        .and_then(|field| Fields::read(&mut reader, &schema.root).ok()?.get(field.schema_name));
     let Some(offset) = field.map(|field| field.reader.offset()) else { return body };
 
     let mut body = Vec::from(body);

@@ -100,9 +100,9 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
             self.pause().await;
             let call =
                 self.inner.enqueue_api_versions(request, version, &mut self.connection.out)?;
-            let asked = call.version();
-            let response = self.answer(call).await?;
-            version = self.inner.handle_api_versions(asked, &response)?;
+            let request_version = call.version();
+            let response = self.receive_response(call).await?;
+            version = self.inner.handle_api_versions(request_version, &response)?;
             if version.is_none() {
                 return Ok(());
             }
@@ -160,7 +160,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
     {
         self.pause().await;
         let call = self.inner.enqueue(request, &mut self.connection.out)?;
-        self.answer(call).await
+        self.receive_response(call).await
     }
 
     /// Same as [`send`](Self::send), in version `least` or newer: see
@@ -179,7 +179,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
     {
         self.pause().await;
         let call = self.inner.enqueue_from(request, least, &mut self.connection.out)?;
-        self.answer(call).await
+        self.receive_response(call).await
     }
 
     /// Same as [`send`](Self::send), in a version that you choose.
@@ -197,7 +197,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
     {
         self.pause().await;
         let call = self.inner.enqueue_at(request, version, &mut self.connection.out)?;
-        self.answer(call).await
+        self.receive_response(call).await
     }
 
     /// Sends a request that has no response: Produce with `acks = 0`.
@@ -230,7 +230,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
         Ok(())
     }
 
-    async fn answer<M>(&mut self, call: Call<M>) -> Result<M::Response, ClientError>
+    async fn receive_response<M>(&mut self, call: Call<M>) -> Result<M::Response, ClientError>
     where
         M: Request,
         M::Response: for<'de> Codec<'de>,

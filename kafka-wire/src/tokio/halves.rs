@@ -188,9 +188,9 @@ impl<S: AsyncRead + AsyncWrite + Unpin> SendHalf<S> {
                 return Poll::Ready(result);
             }
 
-            let held = link.inbox.len();
+            let buffered = link.inbox.len();
             let result = link.read_ahead(context);
-            if link.inbox.len() > held || !matches!(link.reading, Direction::Open) {
+            if link.inbox.len() > buffered || !matches!(link.reading, Direction::Open) {
                 self.shared.wakers.wake_half(Half::Receive);
             }
             result.map_or_else(|error| Poll::Ready(Err(error)), |()| Poll::Pending)

@@ -21,8 +21,8 @@ pub(crate) fn poll_send<S: AsyncWrite + Unpin>(
         let stream = Pin::new(&mut *stream);
         let written = match out.chunk() {
             // A plain write costs the kernel less than a vectored one.
-            all if all.len() == out.remaining() => {
-                ready!(stream.poll_write(context, all)).inspect(|count| out.advance(*count))
+            bytes if bytes.len() == out.remaining() => {
+                ready!(stream.poll_write(context, bytes)).inspect(|count| out.advance(*count))
             }
             _ => ready!(poll_write_buf(stream, context, out)),
         };

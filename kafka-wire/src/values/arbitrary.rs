@@ -9,16 +9,16 @@ use crate::message::KafkaMessage;
 impl<'a, M: KafkaMessage + for<'de> Codec<'de>> Arbitrary<'a> for Versioned<M> {
     fn arbitrary(input: &mut Unstructured<'a>) -> Result<Self> {
         let length = input.arbitrary_len::<u8>()?;
-        made(input.bytes(length)?)
+        generate(input.bytes(length)?)
     }
 
     fn arbitrary_take_rest(input: Unstructured<'a>) -> Result<Self> {
-        made(input.take_rest())
+        generate(input.take_rest())
     }
 }
 
 /// Generates a message from fuzzer input. The first byte selects the version; 0 is the newest.
-fn made<M: KafkaMessage + for<'de> Codec<'de>>(data: &[u8]) -> Result<Versioned<M>> {
+fn generate<M: KafkaMessage + for<'de> Codec<'de>>(data: &[u8]) -> Result<Versioned<M>> {
     let (first, data) = data.split_first().unwrap_or((&0, &[]));
     let versions = M::SCHEMA.versions;
     let count = versions.iter().count().max(1);

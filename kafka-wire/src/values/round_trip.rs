@@ -166,20 +166,20 @@ fn generated_round_trips<M: KafkaMessage + Codec<'static>>(
     version: ApiVersion,
 ) -> Result<(), String> {
     let mut passed = 0;
-    let mut refusal = String::new();
+    let mut last_error = String::new();
     for _ in 0..ATTEMPTS {
         let bytes = values.bytes(M::SCHEMA, version);
         let bytes = bytes.map_err(|error| format!("schema-driven encoding failed: {error}"))?;
         match round_trip::<M>(bytes, version) {
             Ok(_) => passed += 1,
-            Err(Failure::NotConverted(text)) => refusal = text,
+            Err(Failure::NotConverted(text)) => last_error = text,
             Err(Failure::Wrong(text)) => return Err(text),
         }
         if passed == CASES {
             break;
         }
     }
-    if passed == 0 { Err(refusal) } else { Ok(()) }
+    if passed == 0 { Err(last_error) } else { Ok(()) }
 }
 
 /// Why a round trip failed.

@@ -58,7 +58,7 @@ where
     M: KafkaMessage + for<'de> Codec<'de> + fmt::Debug,
 {
     check_version(M::SCHEMA, version);
-    data().prop_map(move |data| made(&data, version))
+    data().prop_map(move |data| generate(&data, version))
 }
 
 /// Returns a strategy that generates dynamic values of `schema`, which
@@ -88,7 +88,7 @@ where
         // Integers shrink towards 0, so count back from the newest version.
         let versions = (0..=newest.saturating_sub(oldest)).prop_map(move |back| newest - back);
         (versions, data())
-            .prop_map(|(version, data)| Self { version, message: made(&data, version) })
+            .prop_map(|(version, data)| Self { version, message: generate(&data, version) })
             .boxed()
     }
 }
@@ -97,7 +97,7 @@ fn data() -> impl Strategy<Value = Vec<u8>> + Clone {
     vec(any::<u8>(), 0..=DATA)
 }
 
-fn made<M: KafkaMessage + for<'de> Codec<'de>>(data: &[u8], version: ApiVersion) -> M {
+fn generate<M: KafkaMessage + for<'de> Codec<'de>>(data: &[u8], version: ApiVersion) -> M {
     match Values::from_data(data).message(version) {
         Ok(message) => message,
         Err(error) => panic!("a `Codec` rejected a value that is valid for its wire type: {error}"),

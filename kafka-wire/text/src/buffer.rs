@@ -85,9 +85,9 @@ impl Buffer {
     #[must_use]
     #[inline(always)]
     pub fn append(&mut self, bytes: &[u8]) -> bool {
-        let Some(room) = self.first_room(bytes.len()) else { return false };
+        let Some(spare) = self.spare_ptr(bytes.len()) else { return false };
         // SAFETY: the spare capacity holds `bytes.len()` bytes and is not aliased.
-        unsafe { room.copy_from_nonoverlapping(bytes.as_ptr(), bytes.len()) };
+        unsafe { spare.copy_from_nonoverlapping(bytes.as_ptr(), bytes.len()) };
         // SAFETY: the capacity suffices, and the copy has initialized these bytes.
         unsafe { self.initialized(bytes.len()) };
         true
@@ -97,14 +97,14 @@ impl Buffer {
     #[must_use]
     #[inline(always)]
     pub fn append_prefixed<const N: usize>(&mut self, prefix: [u8; N], bytes: &[u8]) -> bool {
-        let Some(room) = self.first_room(N + bytes.len()) else { return false };
+        let Some(spare) = self.spare_ptr(N + bytes.len()) else { return false };
         // Update the length first, so that `memcpy` can be a tail call. Nothing can observe it
         // before the copy.
         self.length += N + bytes.len();
         // SAFETY: the spare capacity holds at least `N` bytes and is not aliased.
-        unsafe { room.copy_from_nonoverlapping(prefix.as_ptr(), N) };
+        unsafe { spare.copy_from_nonoverlapping(prefix.as_ptr(), N) };
         // SAFETY: `bytes.len()` bytes of capacity remain, and this copy initializes them.
-        unsafe { room.wrapping_add(N).copy_from_nonoverlapping(bytes.as_ptr(), bytes.len()) };
+        unsafe { spare.wrapping_add(N).copy_from_nonoverlapping(bytes.as_ptr(), bytes.len()) };
         true
     }
 
@@ -126,7 +126,7 @@ impl Buffer {
             return false;
         }
         let Some(length) = items.len().checked_mul(size) else { return false };
-        let Some(room) = self.first_room(length) else { return false };
+        let Some(spare) = self.spare_ptr(length) else { return false };
         for (at, item) in items.iter().enumerate() {
             let mut bytes = [0; MOST_OF_ITEM];
             let Some(bytes) = bytes.get_mut(..size) else { return false };
@@ -134,7 +134,7 @@ impl Buffer {
                 return false;
             }
             // SAFETY: the spare capacity holds `size` bytes per item.
-            let place = unsafe { room.add(at * size) };
+            let place = unsafe { spare.add(at * size) };
             // SAFETY: both have `size` bytes, and nothing else refers to the array.
             unsafe { place.copy_from_nonoverlapping(bytes.as_ptr(), size) };
         }
@@ -145,7 +145,7 @@ impl Buffer {
 
     /// A pointer to the spare capacity, if it holds at least `length` bytes.
     #[inline(always)]
-    pub(crate) fn first_room(&mut self, length: usize) -> Option<*mut u8> {
+    pub(crate) fn spare_ptr(&mut self, length: usize) -> Option<*mut u8> {
         // SAFETY: `self.length` is at most the capacity, so the offset stays within the allocation.
         (length <= self.room()).then(|| unsafe { self.start.add(self.length) })
     }

@@ -129,13 +129,13 @@ impl Text {
             return false;
         }
         let tag = self.tail.tag();
-        let Some(room) = buf.first_room(SIZE + BLOCK) else { return false };
+        let Some(spare) = buf.spare_ptr(SIZE + BLOCK) else { return false };
         // SAFETY: the spare capacity holds at least `SIZE` bytes and is not aliased.
-        unsafe { room.copy_from_nonoverlapping(size(tag - 1).as_ptr(), SIZE) };
+        unsafe { spare.copy_from_nonoverlapping(size(tag - 1).as_ptr(), SIZE) };
         let text = from_ref(self).cast::<u8>();
-        let room = room.wrapping_add(SIZE);
+        let spare = spare.wrapping_add(SIZE);
         // SAFETY: `BLOCK` bytes of capacity remain, and inline text is fully initialized.
-        unsafe { room.copy_from_nonoverlapping(text, BLOCK) };
+        unsafe { spare.copy_from_nonoverlapping(text, BLOCK) };
         // SAFETY: the capacity covers `SIZE` plus at most `INLINE` bytes, all initialized.
         unsafe { buf.initialized(SIZE + usize::from(tag) - 1) };
         true

@@ -30,11 +30,11 @@ fn texts() -> Vec<String> {
 #[test]
 fn text_round_trips_through_str_and_string() {
     for text in texts() {
-        let made = Text::from(text.as_str());
-        assert_eq!(made.as_str(), text);
+        let value = Text::from(text.as_str());
+        assert_eq!(value.as_str(), text);
         assert_eq!(Text::from(text.clone()).as_str(), text);
-        assert_eq!(String::from(made.clone()), text);
-        let moved = [Some(made), None];
+        assert_eq!(String::from(value.clone()), text);
+        let moved = [Some(value), None];
         assert_eq!(moved.iter().flatten().map(Text::as_str).collect::<Vec<_>>(), [text]);
     }
 }
@@ -42,9 +42,9 @@ fn text_round_trips_through_str_and_string() {
 #[test]
 fn static_texts_are_not_copied_and_equal_other_texts() {
     for text in ["", "short", "a text that is too long to be inline, with 🦀"] {
-        let made = Text::from_static(text);
-        let clone = made.clone();
-        drop(made);
+        let value = Text::from_static(text);
+        let clone = value.clone();
+        drop(value);
         assert!(std::ptr::eq(clone.as_str(), text));
         assert_eq!(clone, Text::from(text));
     }
@@ -74,13 +74,13 @@ fn long_text_is_shared_and_short_text_is_not() {
 #[test]
 fn text_can_be_sent_and_cloned_across_threads() {
     for text in ["short".to_owned(), "long".repeat(20)] {
-        let made = Text::from(text.as_str());
+        let value = Text::from(text.as_str());
         std::thread::scope(|scope| {
             for _ in 0..3 {
-                let made = made.clone();
-                scope.spawn(move || assert_eq!(made.as_str().len(), made.clone().as_str().len()));
+                let value = value.clone();
+                scope.spawn(move || assert_eq!(value.as_str().len(), value.clone().as_str().len()));
             }
-            assert_eq!(made.as_str(), text);
+            assert_eq!(value.as_str(), text);
         });
     }
 }
@@ -88,18 +88,18 @@ fn text_can_be_sent_and_cloned_across_threads() {
 #[test]
 fn ascii_prefix_ignores_trailing_bytes() {
     for text in texts() {
-        let behind: &[usize] = if cfg!(miri) { &[0, 24] } else { &[0, 1, 8, 23, 24, 60] };
-        for &behind in behind {
+        let trailing_lengths: &[usize] = if cfg!(miri) { &[0, 24] } else { &[0, 1, 8, 23, 24, 60] };
+        for &trailing in trailing_lengths {
             for other in [0, b'a', 0xff] {
-                let bytes = [text.as_bytes(), &vec![other; behind]].concat();
-                let room = bytes.len() >= 24 && text.is_ascii();
-                let inline = (room && text.len() <= INLINE).then_some(text.as_str());
+                let bytes = [text.as_bytes(), &vec![other; trailing]].concat();
+                let is_eligible = bytes.len() >= 24 && text.is_ascii();
+                let inline = (is_eligible && text.len() <= INLINE).then_some(text.as_str());
                 let found = Text::from_ascii_prefix(&bytes, text.len());
                 assert_eq!(found.as_ref().map(Text::as_str), inline);
                 if let Some(found) = found {
                     assert_eq!(found, Text::from(text.as_str()));
                 }
-                let borrowed = (room && text.len() <= 24).then_some(text.as_str());
+                let borrowed = (is_eligible && text.len() <= 24).then_some(text.as_str());
                 assert_eq!(ascii_prefix(&bytes, text.len()), borrowed);
             }
         }

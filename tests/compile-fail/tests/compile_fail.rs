@@ -15,8 +15,8 @@ const PINNED: &str = "rustc 1.95.";
 fn the_derive_reports_each_mistake() {
     // trybuild compiles the cases when `TestCases` is dropped.
     TestCases::new().compile_fail("ui/*.rs");
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("ui");
-    for entry in fs::read_dir(folder).expect("the cases") {
+    let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("ui");
+    for entry in fs::read_dir(directory).expect("the cases") {
         let path = entry.expect("a file").path();
         if path.extension().is_some_and(|extension| extension == "rs") {
             assert_eq!(modules_without_error(&path), [""; 0], "in {}", path.display());

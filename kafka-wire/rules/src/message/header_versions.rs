@@ -70,11 +70,12 @@ fn headers_have_no_end(message: &Message<'_>) -> Option<Verdict> {
 
 fn headers_are_of_valid_versions(message: &Message<'_>) -> Option<Verdict> {
     let first = ranges(message)?.last()?.versions.min();
-    let valid = message.versions.known().filter(|valid| !valid.is_empty())?;
-    if first <= valid.max() {
+    let valid_versions =
+        message.versions.known().filter(|valid_versions| !valid_versions.is_empty())?;
+    if first <= valid_versions.max() {
         return None;
     }
-    let text = Text::new("the valid versions end at ").number(valid.max().into());
+    let text = Text::new("the valid versions end at ").number(valid_versions.max().into());
     let text = text.push(", but the last range of header versions starts at ");
     Some(wrong(message, text.number(first.into())))
 }
@@ -113,11 +114,15 @@ fn the_response_of_api_versions_has_header_0(message: &Message<'_>) -> Option<Ve
 fn a_flexible_version_has_a_flexible_header(message: &Message<'_>) -> Option<Verdict> {
     let flexible = message.flexible.known()?;
     // Only the message's valid versions need a header.
-    let flexible = message.versions.known().map_or(flexible, |valid| valid.intersect(flexible));
-    let least = least_flexible(message.kind);
+    let flexible = message
+        .versions
+        .known()
+        .map_or(flexible, |valid_versions| valid_versions.intersect(flexible));
+    let min_header = min_flexible_header(message.kind);
     let mut ranges = ranges(message)?.iter().filter(|_| !is_pinned(message));
-    let wrong_range = ranges
-        .find(|range| range.header < least && !range.versions.intersect(flexible).is_empty())?;
+    let wrong_range = ranges.find(|range| {
+        range.header < min_header && !range.versions.intersect(flexible).is_empty()
+    })?;
     let version = wrong_range.versions.intersect(flexible).min();
     let text = Text::new("version ").number(version.into()).push(" is flexible, but header ");
     let text = text.number(wrong_range.header.into()).push(" has no tagged fields");
@@ -143,7 +148,7 @@ const fn newest(kind: MessageKind) -> ApiVersion {
     if matches!(kind, MessageKind::Request) { 3 } else { 1 }
 }
 
-const fn least_flexible(kind: MessageKind) -> ApiVersion {
+const fn min_flexible_header(kind: MessageKind) -> ApiVersion {
     if matches!(kind, MessageKind::Request) { 2 } else { 1 }
 }
 
@@ -166,13 +171,13 @@ fn wrong(message: &Message<'_>, text: Text) -> Verdict {
 #[must_use]
 #[inline]
 pub fn follow_from_flexible(message: &Message<'_>, text: Text) -> Text {
-    write(message, text, &usual_headers(message))
+    write(message, text, &default_headers(message))
 }
 
 /// Returns the message's default header versions, which are derived from its flexible versions.
-fn usual_headers(message: &Message<'_>) -> Vec<HeaderVersion> {
+fn default_headers(message: &Message<'_>) -> Vec<HeaderVersion> {
     let reachable = |flexible: &VersionRange| {
-        message.versions.known().is_none_or(|valid| flexible.min() <= valid.max())
+        message.versions.known().is_none_or(|valid_versions| flexible.min() <= valid_versions.max())
     };
     let flexible = match (message.flexible, message.first_tagged) {
         // Assume flexible headers, which are valid for any choice of flexible versions.
@@ -181,14 +186,14 @@ fn usual_headers(message: &Message<'_>) -> Vec<HeaderVersion> {
         (flexible, _) => flexible.known().unwrap_or(VersionRange::NONE),
     };
     let flexible = if reachable(&flexible) { flexible } else { VersionRange::NONE };
-    let least = least_flexible(message.kind);
+    let min_header = min_flexible_header(message.kind);
     let headers = match flexible.min() {
         _ if is_pinned(message) => [None, Some((VersionRange::ALL, 0))],
-        _ if flexible.is_empty() => [None, Some((VersionRange::ALL, least - 1))],
-        0 => [None, Some((VersionRange::ALL, least))],
+        _ if flexible.is_empty() => [None, Some((VersionRange::ALL, min_header - 1))],
+        0 => [None, Some((VersionRange::ALL, min_header))],
         first => [
-            Some((VersionRange::new(0, first - 1), least - 1)),
-            Some((VersionRange::from(first), least)),
+            Some((VersionRange::new(0, first - 1), min_header - 1)),
+            Some((VersionRange::from(first), min_header)),
         ],
     };
     let headers = headers.into_iter().flatten();

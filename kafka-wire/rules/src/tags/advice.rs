@@ -20,7 +20,7 @@ pub(super) const fn reached(
 /// Appends a suggestion for a field that cannot be tagged because of its own `flexible` attribute.
 /// The suggestion is to remove that attribute, so that the message's flexible versions apply.
 #[inline]
-pub(super) const fn without_its_own(
+pub(super) const fn suggest_removing_flexible(
     text: Text,
     field: &Field<'_>,
     tagged: VersionRange,
@@ -39,25 +39,25 @@ pub(super) const fn without_its_own(
     }
     let both = from_later(flexible.min(), Some(tagged));
     let text = text.push(" and write ");
-    match decisive(field) {
+    match tagged_range_key(field) {
         Key::Versions => inline_before(text, both, field, parent),
         key => text.setting(syntax, key, both),
     }
 }
 
 /// Suggests fixes for a field that is tagged in all its versions, although a tag is valid only in
-/// the range `meant`. In older versions, the field could be either encoded inline or omitted. Only
-/// the schema's author knows which is right, so both fixes are suggested.
+/// the range `suggested`. In older versions, the field could be either encoded inline or omitted.
+/// Only the schema's author knows which is right, so both fixes are suggested.
 #[inline]
 pub(super) const fn tagged_later(
     text: Text,
-    meant: VersionRange,
+    suggested: VersionRange,
     field: &Field<'_>,
     parent: &Parent<'_>,
 ) -> Text {
-    let text = inline_before(text, meant, field, parent).place(parent.place);
+    let text = inline_before(text, suggested, field, parent).place(parent.place);
     let text = text.or("write ");
-    let text = text.setting(parent.syntax, Key::Versions, meant);
+    let text = text.setting(parent.syntax, Key::Versions, suggested);
     let text = match parent.place {
         Some(_) => text.push(" there"),
         None => text,
@@ -65,13 +65,13 @@ pub(super) const fn tagged_later(
     text.push(" if older versions do not have the field")
 }
 
-/// Appends the attributes that make a field tagged in the range `meant` and inline in earlier
+/// Appends the attributes that make a field tagged in the range `suggested` and inline in earlier
 /// versions. Unless the field already has an open-ended `versions` attribute, one is appended too,
 /// because `versions` defaults to the tagged versions.
 #[inline]
 pub(super) const fn inline_before(
     text: Text,
-    meant: VersionRange,
+    suggested: VersionRange,
     field: &Field<'_>,
     parent: &Parent<'_>,
 ) -> Text {
@@ -83,10 +83,10 @@ pub(super) const fn inline_before(
     match versions {
         Some(versions) => {
             let versions = (Key::Versions, versions);
-            let tagged = (Key::TaggedVersions, meant);
+            let tagged = (Key::TaggedVersions, suggested);
             text.settings(parent.syntax, versions, tagged)
         }
-        None => text.setting(parent.syntax, Key::TaggedVersions, meant),
+        None => text.setting(parent.syntax, Key::TaggedVersions, suggested),
     }
 }
 
@@ -107,7 +107,7 @@ pub(super) const fn has_none(text: Text, flexible: VersionRange, parent: &Parent
 /// Returns the attribute that determines when the field is tagged: `tagged_versions` if it is set,
 /// and `versions` if not.
 #[inline]
-pub(super) const fn decisive(field: &Field<'_>) -> Key {
+pub(super) const fn tagged_range_key(field: &Field<'_>) -> Key {
     match field.tagged_versions {
         Fact::Absent => Key::Versions,
         _ => Key::TaggedVersions,

@@ -65,7 +65,7 @@ impl FieldWriter {
         unknown: &TaggedFields,
     ) -> Result<(), EncodeError> {
         if !self.writer.is_flexible() {
-            return self.writer.refuse_tagged_fields(unknown);
+            return self.writer.reject_tagged_fields(unknown);
         }
         let version = self.version();
         for (tag, _) in unknown.iter() {

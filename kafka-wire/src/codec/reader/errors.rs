@@ -36,7 +36,7 @@ pub(super) fn short_block(
 
 #[cold]
 #[inline(never)]
-pub(super) fn tags_too_many(count: u32, remaining: usize, offset: usize) -> DecodeError {
+pub(super) fn too_many_tags(count: u32, remaining: usize, offset: usize) -> DecodeError {
     count_too_large(count as usize, 2, remaining, offset).inside(PathSegment::TaggedFields)
 }
 

@@ -1,7 +1,7 @@
 //! Tag sections: the count, then a tag, a size and a value for each field (KIP-482).
 
 use super::Reader;
-use super::errors::tags_too_many;
+use super::errors::too_many_tags;
 use crate::error::{DecodeError, DecodeErrorKind, PathSegment};
 use crate::schema::{FieldSchema, StructSchema};
 use crate::tagged::TaggedFields;
@@ -65,7 +65,7 @@ impl<'de> Reader<'de> {
         match self.uvarint() {
             // Each tagged field takes at least two bytes.
             Ok(count) if count as usize <= self.rest.len() / 2 => Ok(Tags::new(count)),
-            Ok(count) => Err(tags_too_many(count, self.rest.len(), self.end - before)),
+            Ok(count) => Err(too_many_tags(count, self.rest.len(), self.end - before)),
             Err(error) => Err(error.inside(PathSegment::TaggedFields)),
         }
     }

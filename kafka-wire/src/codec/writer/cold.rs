@@ -9,7 +9,7 @@ use crate::error::{EncodeError, EncodeErrorKind};
 #[cold]
 #[inline(never)]
 pub(super) fn grow(writer: &mut Writer, length: usize) {
-    let least = match &mut writer.target {
+    let min_capacity = match &mut writer.target {
         Target::Counter(counted) => {
             *counted += writer.buf.len();
             writer.buf.truncate(0);
@@ -17,7 +17,7 @@ pub(super) fn grow(writer: &mut Writer, length: usize) {
         }
         Target::Buffer | Target::Segments(_) => FIRST_ROOM,
     };
-    writer.buf.with_vec(|buf| buf.reserve(length.max(least)));
+    writer.buf.with_vec(|buf| buf.reserve(length.max(min_capacity)));
 }
 
 #[cold]

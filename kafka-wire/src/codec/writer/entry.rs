@@ -171,25 +171,25 @@ impl Writer {
         }
     }
 
-    /// Clears the output, keeping at most `most` bytes of capacity.
+    /// Clears the output, keeping at most `max_capacity` bytes of capacity.
     #[inline(always)]
-    pub(crate) fn clear(&mut self, most: usize) {
+    pub(crate) fn clear(&mut self, max_capacity: usize) {
         self.buf.truncate(0);
         let shared = self.shared().is_some_and(|segments| !segments.shared.is_empty());
-        if shared || self.buf.capacity() > most {
-            self.release(most);
+        if shared || self.buf.capacity() > max_capacity {
+            self.release(max_capacity);
         }
     }
 
     #[cold]
-    fn release(&mut self, most: usize) {
-        if self.buf.capacity() > most {
-            self.buf.with_vec(|buf| buf.shrink_to(most));
+    fn release(&mut self, max_capacity: usize) {
+        if self.buf.capacity() > max_capacity {
+            self.buf.with_vec(|buf| buf.shrink_to(max_capacity));
         }
         if let Some(segments) = self.shared_mut() {
             segments.length = 0;
             segments.shared.clear();
-            segments.shared.shrink_to(most / size_of::<(usize, Bytes)>());
+            segments.shared.shrink_to(max_capacity / size_of::<(usize, Bytes)>());
         }
     }
 }

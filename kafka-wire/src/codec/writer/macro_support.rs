@@ -106,7 +106,7 @@ impl Writer {
     }
 
     /// Rejects unknown tagged fields in a version without tag sections.
-    pub(in crate::codec) fn refuse_tagged_fields(
+    pub(in crate::codec) fn reject_tagged_fields(
         &self,
         unknown: &TaggedFields,
     ) -> Result<(), EncodeError> {
@@ -124,6 +124,6 @@ impl Writer {
 fn put_unknown(writer: &mut Writer, fields: &TaggedFields) -> Result<(), EncodeError> {
     match writer.flexible {
         true => writer.put_unknown_tagged_fields(fields),
-        false => writer.refuse_tagged_fields(fields),
+        false => writer.reject_tagged_fields(fields),
     }
 }

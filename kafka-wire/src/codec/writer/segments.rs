@@ -25,18 +25,18 @@ impl Segments {
     /// Splits `buf` at the segment positions, and returns all pieces in output order.
     pub(super) fn interleave(self, buf: Vec<u8>) -> Vec<Bytes> {
         let mut rest = Bytes::from(buf);
-        let mut all = Vec::with_capacity(2 * self.shared.len() + 1);
+        let mut segments = Vec::with_capacity(2 * self.shared.len() + 1);
         let mut split = 0;
         for (at, shared) in self.shared {
             if at > split {
-                all.push(rest.split_to(at - split));
+                segments.push(rest.split_to(at - split));
                 split = at;
             }
-            all.push(shared);
+            segments.push(shared);
         }
-        if !rest.is_empty() || all.is_empty() {
-            all.push(rest);
+        if !rest.is_empty() || segments.is_empty() {
+            segments.push(rest);
         }
-        all
+        segments
     }
 }

@@ -2,7 +2,7 @@
 
 use super::pairs::Placement;
 use super::words::{self, versions};
-use crate::evolution::range::{apart, without};
+use crate::evolution::range::{symmetric_difference, without};
 use crate::inspect::Value;
 use crate::schema::{FieldSchema, FieldType};
 use crate::version::VersionRange;
@@ -32,8 +32,8 @@ pub(super) fn placement(
 ) -> Option<String> {
     let spots = |version| (Placement::of(own, version), Placement::of(kafka, version));
     let first = within.iter().map(spots).find(|(own, kafka)| own != kafka)?;
-    let alike = within.iter().filter(|version| spots(*version) == first);
-    let wrong = versions(alike.map(|version| VersionRange::new(version, version)))?;
+    let same_placement = within.iter().filter(|version| spots(*version) == first);
+    let wrong = versions(same_placement.map(|version| VersionRange::new(version, version)))?;
 
     let word = |spot| match spot {
         Placement::Absent => "absent".to_owned(),
@@ -84,7 +84,7 @@ pub(super) fn null(
     };
 
     let has_outer_option = own.optional || own.rust.has_sentinel;
-    let advice = match (own.nullable_versions.is_empty(), has_outer_option) {
+    let suggestion = match (own.nullable_versions.is_empty(), has_outer_option) {
         (_, false) if theirs.is_empty() => {
             "add `optional` if `None` means absent, or remove the `Option`".to_owned()
         }
@@ -100,7 +100,7 @@ pub(super) fn null(
         (true, true) => format!("write an `Option<Option<…>>` with {keys}"),
         (false, _) => format!("write {keys}"),
     };
-    Some(format!("{problem}; {advice}"))
+    Some(format!("{problem}; {suggestion}"))
 }
 
 /// Reports versions in which only one of the two fields has a compact length prefix. Uses Kafka's
@@ -113,13 +113,13 @@ pub(super) fn length(
 ) -> Option<String> {
     let compact =
         |field: &FieldSchema| field.flexible_versions.unwrap_or(flexible).intersect(within);
-    let wrong = versions(apart(compact(own), compact(kafka)))?;
-    let advice = match kafka.flexible_versions {
+    let wrong = versions(symmetric_difference(compact(own), compact(kafka)))?;
+    let suggestion = match kafka.flexible_versions {
         Some(versions) => format!("write `flexible = \"{versions}\"`"),
         None => "remove `flexible`".to_owned(),
     };
     Some(format!(
-        "has a different length prefix from Kafka's {} in {wrong}; {advice}",
+        "has a different length prefix from Kafka's {} in {wrong}; {suggestion}",
         kafka.schema_name
     ))
 }
@@ -148,7 +148,7 @@ pub(super) fn default_counts(
 /// An explicit default in Kafka's schema is always checked. The implicit default, zero, is checked
 /// only if `counts` is set, meaning that the field can be absent. For a field that is always
 /// present, zero might never occur.
-pub(super) fn refused_default(
+pub(super) fn rejected_default(
     own: &FieldSchema,
     kafka: &FieldSchema,
     counts: bool,
@@ -159,7 +159,7 @@ pub(super) fn refused_default(
         return None;
     }
 
-    let advice = if own.rust.has_sentinel {
+    let suggestion = if own.rust.has_sentinel {
         format!(
             "write `none = {theirs}` if that value means `None`, or use an adapter that accepts it"
         )
@@ -170,7 +170,10 @@ pub(super) fn refused_default(
             "put the type into an `Option`, and write `none = {theirs}` in place of any `default`"
         )
     };
-    Some(format!("cannot hold {theirs}, the default of Kafka's {}; {advice}", kafka.schema_name))
+    Some(format!(
+        "cannot hold {theirs}, the default of Kafka's {}; {suggestion}",
+        kafka.schema_name
+    ))
 }
 
 /// Whether an inline `None` must encode to the default of Kafka's field. An implicit default of
@@ -192,7 +195,7 @@ pub(super) fn inline_none(own: &FieldSchema, kafka: &FieldSchema) -> Option<Stri
         return None;
     }
 
-    let advice = match own.rust.has_sentinel {
+    let suggestion = match own.rust.has_sentinel {
         true => format!(
             "write `none = {theirs}`, or `optional, default = {theirs}` if `Some({theirs})` must be valid"
         ),
@@ -201,7 +204,7 @@ pub(super) fn inline_none(own: &FieldSchema, kafka: &FieldSchema) -> Option<Stri
     // A schema cannot say what `None` means: in an ACL filter, "any pattern" is not the default.
     Some(format!(
         "encodes `None` as {ours}, but Kafka's {name} has the default {theirs}; \
-         to encode Kafka's default, {advice}; if {ours} is intended, pass this path to \
+         to encode Kafka's default, {suggestion}; if {ours} is intended, pass this path to \
          `assert_matches_kafka_except`, or filter it out of `differences_from_schema`"
     ))
 }
@@ -227,7 +230,7 @@ pub(super) fn default(
         return None;
     }
 
-    let advice = match own.rust.has_sentinel {
+    let suggestion = match own.rust.has_sentinel {
         false if own.optional && is_untagged && own.nullable_versions.is_empty() => format!(
             "write `default = {theirs}` to encode `None` as {theirs}, or replace `optional` and `default` \
              with `none = {ours}` to keep encoding it as {ours}"
@@ -238,7 +241,7 @@ pub(super) fn default(
         true => format!("write `optional, default = {theirs}` in place of `none`"),
     };
     Some(format!(
-        "has the default {ours}, but Kafka's {} has {theirs}; {advice}",
+        "has the default {ours}, but Kafka's {} has {theirs}; {suggestion}",
         kafka.schema_name
     ))
 }

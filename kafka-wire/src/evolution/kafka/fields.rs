@@ -36,18 +36,20 @@ impl Scope<'_> {
 
 impl Comparison {
     pub(super) fn structs(&mut self, mut own: Vec<Member>, kafka: &[Member], scope: Scope<'_>) {
-        own.retain(|field| !is_of_a_fork(field, kafka, scope.versions));
+        own.retain(|field| !is_fork_extension(field, kafka, scope.versions));
         let Some(pairs) = pairs::by_bytes(&own, kafka, scope.versions, self.flexible) else {
             return self.different_structs(&own, kafka, scope);
         };
 
         for &((index, partner), versions) in &pairs {
-            let Some((field, kafkas)) = own.get(index).zip(kafka.get(partner)) else { continue };
+            let Some((field, kafka_field)) = own.get(index).zip(kafka.get(partner)) else {
+                continue;
+            };
             match swaps::swapped(((index, partner), versions), &pairs, &own, kafka) {
                 // Report only the swap, because any other suggestion would make the field match the
                 // wrong Kafka field.
                 Some(text) => self.report(scope, field, Some(text)),
-                None => self.values(field, kafkas, versions, scope),
+                None => self.values(field, kafka_field, versions, scope),
             }
         }
     }
@@ -56,11 +58,11 @@ impl Comparison {
     /// from Kafka's.
     fn different_structs(&mut self, own: &[Member], kafka: &[Member], scope: Scope<'_>) {
         let Guess { in_order, elsewhere } = pairs::guess(own, kafka, scope.versions);
-        let all = [in_order.as_slice(), &elsewhere].concat();
+        let all_pairs = [in_order.as_slice(), &elsewhere].concat();
 
         for (index, field) in own.iter().enumerate() {
-            let pair = all.iter().find(|pair| pair.0 == index);
-            let Some((pair, kafkas)) = pair.and_then(|pair| Some((pair, kafka.get(pair.1)?)))
+            let pair = all_pairs.iter().find(|pair| pair.0 == index);
+            let Some((pair, kafka_field)) = pair.and_then(|pair| Some((pair, kafka.get(pair.1)?)))
             else {
                 self.report(scope, field, field::extra(field, scope.versions));
                 continue;
@@ -68,24 +70,26 @@ impl Comparison {
 
             if elsewhere.contains(pair)
                 && is_inline(field, scope.versions)
-                && is_inline(kafkas, scope.versions)
+                && is_inline(kafka_field, scope.versions)
             {
                 let text = format!("is out of order; put it {}", position(own, &in_order, pair.1));
                 self.report(scope, field, Some(text));
             }
-            self.report(scope, field, field::placement(field, kafkas, scope.versions));
+            self.report(scope, field, field::placement(field, kafka_field, scope.versions));
 
-            let both = scope.versions.intersect(field.versions).intersect(kafkas.versions);
-            match same_bytes(field, kafkas, both, self.flexible) {
-                true => self.values(field, kafkas, both, scope),
-                false => self.report(scope, field, Some(field::other_type(field, kafkas))),
+            let both = scope.versions.intersect(field.versions).intersect(kafka_field.versions);
+            match same_bytes(field, kafka_field, both, self.flexible) {
+                true => self.values(field, kafka_field, both, scope),
+                false => self.report(scope, field, Some(field::other_type(field, kafka_field))),
             }
         }
 
-        for (partner, kafkas) in kafka.iter().enumerate() {
-            if is_inline(kafkas, scope.versions) && all.iter().all(|pair| pair.1 != partner) {
-                let name = kafkas.schema_name;
-                let declaration = words::declaration(kafkas, scope.versions);
+        for (partner, kafka_field) in kafka.iter().enumerate() {
+            if is_inline(kafka_field, scope.versions)
+                && all_pairs.iter().all(|pair| pair.1 != partner)
+            {
+                let name = kafka_field.schema_name;
+                let declaration = words::declaration(kafka_field, scope.versions);
                 let text = format!(
                     "is missing Kafka's {name}; add `{declaration}` {}",
                     position(own, &in_order, partner)
@@ -114,7 +118,7 @@ impl Comparison {
         // The fix for each of these differences also changes the default, so report only the first
         // difference.
         let of_value = field::null(own, kafka, versions, self.is_response)
-            .or_else(|| field::refused_default(own, kafka, default_counts))
+            .or_else(|| field::rejected_default(own, kafka, default_counts))
             .or_else(|| match has_inline_none && field::constrains_none(kafka) {
                 true => field::inline_none(own, kafka),
                 false => field::default(own, kafka, versions).filter(|_| default_counts),
@@ -152,10 +156,10 @@ fn is_inline(field: &FieldSchema, versions: VersionRange) -> bool {
 
 /// Whether the field is a fork's extension: a tag that Kafka does not define, in a struct with
 /// `private_tags`.
-fn is_of_a_fork(field: &FieldSchema, kafka: &[Member], versions: VersionRange) -> bool {
+fn is_fork_extension(field: &FieldSchema, kafka: &[Member], versions: VersionRange) -> bool {
     field.rust.has_private_tag
         && !is_inline(field, versions)
-        && kafka.iter().all(|kafkas| kafkas.tag != field.tag)
+        && kafka.iter().all(|kafka_field| kafka_field.tag != field.tag)
 }
 
 /// Describes where Kafka's field at index `partner` belongs in the user's struct: first, or after a

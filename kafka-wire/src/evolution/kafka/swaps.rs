@@ -10,12 +10,13 @@ use crate::version::VersionRange;
 /// field at the other position also has a name that belongs elsewhere.
 pub(super) fn swapped(
     (pair, versions): (Pair, VersionRange),
-    all: &[(Pair, VersionRange)],
+    all_pairs: &[(Pair, VersionRange)],
     own: &[Member],
     kafka: &[Member],
 ) -> Option<String> {
     let together = || {
-        all.iter()
+        all_pairs
+            .iter()
             .filter(|(_, others)| !others.intersect(versions).is_empty())
             .map(|(pair, _)| *pair)
     };

@@ -10,7 +10,7 @@ pub(super) fn versions(ranges: impl Iterator<Item = VersionRange>) -> Option<Str
     let texts: Vec<_> = ranges.iter().map(ToString::to_string).collect();
     match ranges.as_slice() {
         [] => None,
-        [one] if one.min() == one.max() => Some(format!("version {one}")),
+        [range] if range.min() == range.max() => Some(format!("version {range}")),
         _ => Some(format!("versions {}", texts.join(", "))),
     }
 }

@@ -101,15 +101,16 @@ impl Search {
     }
 
     /// Searches the record batches in a tree.
-    fn records(&mut self, tree: &Tree<'_>, start: usize, given: Option<&str>) {
-        let mut log = given;
+    fn records(&mut self, tree: &Tree<'_>, start: usize, known_log: Option<&str>) {
+        let mut log = known_log;
         let mut batch = 0..0;
         let mut key = None;
         let mut has_data = false;
-        let mut is_damaged = false;
+        let mut is_corrupt = false;
         for node in tree.nodes() {
             match (node.role(), node.content()) {
-                (Role::Field(field), content) if given.is_none() => match (field.name, content) {
+                (Role::Field(field), content) if known_log.is_none() => match (field.name, content)
+                {
                     ("topic" | "name", Content::Text(name)) => log = Some(name),
                     // Only the metadata log has a well-known id. Treat others as ordinary topics.
                     ("topic_id", Content::Uuid(id)) => {
@@ -119,7 +120,7 @@ impl Search {
                 },
                 (Role::RecordBatch(_), _) => batch = node.offset()..node.offset() + node.size(),
                 (Role::RecordsCrc { computed }, Content::Int(crc)) => {
-                    is_damaged = crc != i64::from(computed);
+                    is_corrupt = crc != i64::from(computed);
                 }
                 (Role::BatchAttributes { magic }, Content::Int(bits)) => {
                     has_data = magic < 2 || bits & CONTROL == 0;
@@ -133,7 +134,7 @@ impl Search {
                     if let (Some(key), Content::Bytes(value), true) =
                         (key.take(), content, has_data)
                     {
-                        match is_damaged && may_hold_records(log, value) {
+                        match is_corrupt && may_hold_records(log, value) {
                             true => self.add(value_range(node), start),
                             false => self.record(log, key, value, start + value_range(node).start),
                         }

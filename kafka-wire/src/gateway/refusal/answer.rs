@@ -45,12 +45,12 @@ impl Answer<'_> {
     fn structure(
         &mut self,
         schema: &'static StructSchema,
-        asked: &mut Asked<'_>,
+        request: &mut Asked<'_>,
     ) -> Result<(), GatewayError> {
-        let is_root = matches!(asked, Asked::Request { .. });
-        let tells_error = has_error_code(schema, self.version);
+        let is_root = matches!(request, Asked::Request { .. });
+        let reports_error = has_error_code(schema, self.version);
         // A number or string from the request goes into the first field that can hold it.
-        let key = match asked {
+        let key = match request {
             Asked::Scalar(value) => schema.fields.iter().find(|field| {
                 field.is_positional(self.version) && field.ty == value.ty && !is_error(field)
             }),
@@ -58,16 +58,16 @@ impl Answer<'_> {
         };
         let version = self.version;
         for field in schema.fields.iter().filter(|field| field.is_positional(version)) {
-            self.in_lengths_of(field, |answer| {
+            self.with_length_encoding_of(field, |answer| {
                 let rule = rule(answer.rules, schema.name, field.schema_name, version);
                 match (rule, &field.ty) {
                     (Some(Source::Int(value)), ty) => answer.int(ty, value)?,
                     (Some(Source::Text(text)), _) => answer.text(text)?,
                     (Some(Source::Asked(names)), FieldType::Array(element)) => {
-                        answer.mirror(element, names, asked)?;
+                        answer.mirror(element, names, request)?;
                     }
                     (Some(Source::Asked(name)), _) => {
-                        answer.copy_or_default(field, asked.field(name)?)?;
+                        answer.copy_or_default(field, request.field(name)?)?;
                     }
                     (Some(Source::Default | Source::AskedUpTo(..)), _) => answer.default(field)?,
                     (Some(Source::Empty), _) => answer.writer.put_length(0)?,
@@ -83,19 +83,19 @@ impl Answer<'_> {
                         answer.int(&field.ty, answer.refusal.throttle_time_ms.into())?;
                     }
                     (None, FieldType::Array(element))
-                        if !tells_error && needs_error_code(element, answer.version) =>
+                        if !reports_error && needs_error_code(element, answer.version) =>
                     {
-                        let name = asked.array_like(field, element, answer.version)?;
-                        answer.mirror(element, name.unwrap_or_default(), asked)?;
+                        let name = request.array_like(field, element, answer.version)?;
+                        answer.mirror(element, name.unwrap_or_default(), request)?;
                     }
                     (None, _) if key.is_some_and(|key| core::ptr::eq(key, field)) => {
-                        let Asked::Scalar(value) = asked else { return Ok(()) };
+                        let Asked::Scalar(value) = request else { return Ok(()) };
                         answer.copy(value.clone())?;
                     }
                     (None, FieldType::Struct(_) | FieldType::Array(_)) => answer.default(field)?,
                     // Echo only identifiers. A field with an explicit default holds other data.
                     (None, _) if !is_root && !has_default(field) => {
-                        let value = asked.field(field.schema_name)?;
+                        let value = request.field(field.schema_name)?;
                         let value = value.filter(|value| value.ty == field.ty);
                         match value.as_ref().is_some_and(Encoded::is_null) {
                             true => answer.null_or_default(field, &field.ty)?,
@@ -146,30 +146,30 @@ impl Answer<'_> {
         &mut self,
         element: &FieldType,
         names: &str,
-        asked: &mut Asked<'_>,
+        request: &mut Asked<'_>,
     ) -> Result<(), GatewayError> {
         let FieldType::Struct(schema) = element else {
             self.writer.put_length(0)?;
             return Ok(());
         };
         let mut count = 0_usize;
-        asked.elements(names, &mut |_| {
+        request.elements(names, &mut |_| {
             count += 1;
             Ok(())
         })?;
         self.writer.put_length(count)?;
-        asked.elements(names, &mut |mut value| {
+        request.elements(names, &mut |mut value| {
             let length = self.writer.written();
             if length > self.limit {
                 return Err(EncodeError::new(EncodeErrorKind::TooLarge { length }).into());
             }
-            let mut asked = match value.ty {
+            let mut request = match value.ty {
                 FieldType::Struct(schema) => {
                     Asked::Struct(Fields::read(&mut value.reader, schema)?)
                 }
                 _ => Asked::Scalar(value),
             };
-            self.structure(schema, &mut asked)
+            self.structure(schema, &mut request)
         })
     }
 
@@ -229,7 +229,7 @@ impl Answer<'_> {
 
     /// Runs `write` with the length encoding of `field`, which can be compact or not, independently
     /// of the enclosing struct.
-    fn in_lengths_of(
+    fn with_length_encoding_of(
         &mut self,
         field: &FieldSchema,
         write: impl FnOnce(&mut Self) -> Result<(), GatewayError>,
@@ -277,7 +277,7 @@ impl Answer<'_> {
                 }
                 let version = self.version;
                 for field in schema.fields.iter().filter(|field| field.is_positional(version)) {
-                    self.in_lengths_of(field, |answer| answer.default(field))?;
+                    self.with_length_encoding_of(field, |answer| answer.default(field))?;
                 }
                 if self.writer.is_flexible() {
                     self.writer.put_uvarint(0);

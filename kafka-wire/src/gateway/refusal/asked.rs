@@ -1,6 +1,6 @@
 //! Reads the parts of a request that its error response echoes.
 
-use super::error_fields::is_alike;
+use super::error_fields::can_echo;
 use crate::codec::Reader;
 use crate::error::DecodeError;
 use crate::gateway::GatewayError;
@@ -43,10 +43,12 @@ impl<'a> Asked<'a> {
     ) -> Result<Option<&'static str>, DecodeError> {
         let Some(fields) = self.fields()? else { return Ok(None) };
         let arrays = || fields.iter().filter(|(_, value)| matches!(value.ty, FieldType::Array(_)));
-        let mut same_name = arrays().filter(|(asked, _)| asked.schema_name == field.schema_name);
-        let mut alike = arrays().filter(|(asked, _)| is_alike(asked, element, version));
-        let found = same_name.next().or_else(|| alike.next());
-        Ok(found.map(|(asked, _)| asked.schema_name))
+        let mut same_name =
+            arrays().filter(|(request_field, _)| request_field.schema_name == field.schema_name);
+        let mut matching =
+            arrays().filter(|(request_field, _)| can_echo(request_field, element, version));
+        let found = same_name.next().or_else(|| matching.next());
+        Ok(found.map(|(request_field, _)| request_field.schema_name))
     }
 
     /// Calls `each` for every element of the arrays selected by `names`. `A+B` selects arrays `A`

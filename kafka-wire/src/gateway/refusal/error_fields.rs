@@ -2,19 +2,25 @@
 
 use crate::schema::{DefaultValue, FieldSchema, FieldType, StructSchema};
 
-/// Whether response elements of type `element` can echo the entries of the request array `asked`.
+/// Whether response elements of type `element` can echo the entries of the request array
+/// `request_field`.
 ///
 /// For an array of structs, the two structs must have a field name in common. For an array of
 /// scalars, `element` must have a field of that scalar type.
-pub(super) fn is_alike(asked: &FieldSchema, element: &FieldType, version: i16) -> bool {
-    let (FieldType::Array(asked), Some(element)) = (asked.ty, element.nested()) else {
+pub(super) fn can_echo(request_field: &FieldSchema, element: &FieldType, version: i16) -> bool {
+    let (FieldType::Array(request_element), Some(element)) = (request_field.ty, element.nested())
+    else {
         return false;
     };
     let repeated = element.fields.iter().filter(|field| field.is_positional(version));
     let mut repeated = repeated.filter(|field| !is_error(field));
-    match asked {
-        FieldType::Struct(asked) => repeated
-            .any(|field| asked.fields.iter().any(|asked| asked.schema_name == field.schema_name)),
+    match request_element {
+        FieldType::Struct(request_struct) => repeated.any(|field| {
+            request_struct
+                .fields
+                .iter()
+                .any(|request_field| request_field.schema_name == field.schema_name)
+        }),
         scalar => repeated.any(|field| field.ty == *scalar),
     }
 }

@@ -63,8 +63,9 @@ impl Lookup<'_> {
         kind: MessageKind,
         key: ApiKey,
     ) -> Result<&'static MessageSchema, GatewayError> {
-        let mut all = self.schemas.iter().chain(messages::SCHEMAS).copied();
-        all.find(|schema| schema.kind == kind && schema.api_key == Some(key.0))
+        let mut schemas = self.schemas.iter().chain(messages::SCHEMAS).copied();
+        schemas
+            .find(|schema| schema.kind == kind && schema.api_key == Some(key.0))
             .ok_or(GatewayError::UnknownApi(key))
     }
 }

@@ -42,7 +42,7 @@ impl Visit<'_> {
         schema: &'static StructSchema,
         copy: &mut Copy<'a>,
     ) -> Result<(), GatewayError> {
-        let around = self.node_id;
+        let outer_node_id = self.node_id;
         let start = reader.clone();
         let version = reader.version();
         for (index, field) in (0..).zip(schema.fields) {
@@ -55,7 +55,7 @@ impl Visit<'_> {
             let mut tags = reader.tags()?;
             while self.tagged_field(reader, (schema, &start), &mut tags, copy)? {}
         }
-        self.node_id = around;
+        self.node_id = outer_node_id;
         Ok(())
     }
 
@@ -102,7 +102,7 @@ impl Visit<'_> {
     ) -> Result<(), GatewayError> {
         let class = class(self.message, self.has_table, structure, field);
         let site = Site { field, class, start, structure };
-        reader.in_lengths_of(field, |reader| {
+        reader.with_length_encoding_of(field, |reader| {
             self.value(reader, &field.ty, field.null(reader.version()), site, copy)
         })
     }

@@ -29,7 +29,7 @@ impl RecordBatchBuilder {
         let attributes = self.options.attributes().with_compression(Compression::NONE);
         let size = self.message_size(record)?;
         let message = Message { magic, attributes, timestamp, key: record.key };
-        message.put(offset, record.value, self.room(size)?)?;
+        message.put(offset, record.value, self.next_bytes(size)?)?;
         Ok(delta)
     }
 
@@ -63,8 +63,8 @@ impl RecordBatchBuilder {
         };
         let offset = self.last_offset();
         self.buf.resize(self.start + self.wrapper_size() + compressed.len(), 0);
-        let room = self.buf.get_mut(self.start..).unwrap_or_default();
-        wrapper.put(offset, Some(&compressed), room)?;
+        let dst = self.buf.get_mut(self.start..).unwrap_or_default();
+        wrapper.put(offset, Some(&compressed), dst)?;
         Ok(self.buf)
     }
 }
@@ -82,14 +82,14 @@ struct Message<'a> {
 }
 
 impl Message<'_> {
-    /// Writes the message into `room`, which must have exactly the message's encoded size.
-    fn put(&self, offset: i64, value: Option<&[u8]>, room: &mut [u8]) -> Result<(), EncodeError> {
+    /// Writes the message into `dst`, which must have exactly the message's encoded size.
+    fn put(&self, offset: i64, value: Option<&[u8]>, dst: &mut [u8]) -> Result<(), EncodeError> {
         let int32 = |length: usize| {
             i32::try_from(length)
                 .map_err(|_| EncodeError::new(EncodeErrorKind::TooLarge { length }))
         };
-        let size = int32(room.len().saturating_sub(LOG_OVERHEAD))?;
-        let mut block = BlockMut::new(room);
+        let size = int32(dst.len().saturating_sub(LOG_OVERHEAD))?;
+        let mut block = BlockMut::new(dst);
         block.put_array(offset.to_be_bytes());
         block.put_array(size.to_be_bytes());
         block.put_array([0; 4]);
@@ -103,7 +103,7 @@ impl Message<'_> {
             block.put_array(bytes.map_or(Ok(-1), |bytes| int32(bytes.len()))?.to_be_bytes());
             block.put_slice(bytes.unwrap_or_default());
         }
-        if let Some((head, covered)) = room.split_at_mut_checked(at::MAGIC)
+        if let Some((head, covered)) = dst.split_at_mut_checked(at::MAGIC)
             && let Some(place) = head.last_chunk_mut()
         {
             *place = crc32(covered).to_be_bytes();

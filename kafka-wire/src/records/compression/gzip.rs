@@ -33,9 +33,9 @@ fn read_all(decoder: &mut impl Read, out: &mut Vec<u8>, limit: usize) -> Result<
     let mut filled = out.len();
     loop {
         if filled == out.len() {
-            let room = filled.max(FIRST_ROOM).min(limit.saturating_add(1) - filled);
-            out.reserve_exact(room);
-            out.resize(filled + room, 0);
+            let additional = filled.max(FIRST_ROOM).min(limit.saturating_add(1) - filled);
+            out.reserve_exact(additional);
+            out.resize(filled + additional, 0);
         }
         match decoder.read(out.get_mut(filled..).unwrap_or_default()) {
             Ok(0) => {

@@ -77,11 +77,12 @@ pub(super) fn decompress(
         };
         rest = after;
         let start = out.len();
-        let room = if stored { size } else { blocks.size.min(size.saturating_mul(MOST_RATIO)) };
-        make_room(out, room, limit);
+        let additional =
+            if stored { size } else { blocks.size.min(size.saturating_mul(MOST_RATIO)) };
+        grow_buffer(out, additional, limit);
         match stored {
             true => out.extend_from_slice(block),
-            false => decompress_block(block, out, room)?,
+            false => decompress_block(block, out, additional)?,
         }
         // Verify the checksum after decompressing the block, as Kafka does.
         if blocks.checksums {
@@ -103,19 +104,19 @@ pub(super) fn decompress(
     }
 }
 
-/// Reserves `room` more bytes. Capacity grows by doubling, capped at `limit + room`.
-fn make_room(out: &mut Vec<u8>, room: usize, limit: usize) {
-    if out.capacity() - out.len() < room {
-        out.reserve_exact(out.len().min(limit.saturating_sub(out.len())).max(room));
+/// Reserves `additional` more bytes. Capacity grows by doubling, capped at `limit + additional`.
+fn grow_buffer(out: &mut Vec<u8>, additional: usize, limit: usize) {
+    if out.capacity() - out.len() < additional {
+        out.reserve_exact(out.len().min(limit.saturating_sub(out.len())).max(additional));
     }
 }
 
-/// Decompresses a block of at most `room` bytes and appends it to `out`.
-fn decompress_block(block: &[u8], out: &mut Vec<u8>, room: usize) -> Result<(), Fault> {
+/// Decompresses a block of at most `max_size` bytes and appends it to `out`.
+fn decompress_block(block: &[u8], out: &mut Vec<u8>, max_size: usize) -> Result<(), Fault> {
     let start = out.len();
-    out.resize(start + room, 0);
+    out.resize(start + max_size, 0);
     let place = out.get_mut(start..).unwrap_or_default();
-    match decompress_to_buffer(block, room.try_into().ok(), place) {
+    match decompress_to_buffer(block, max_size.try_into().ok(), place) {
         Ok(size) => {
             out.truncate(start + size);
             Ok(())
@@ -216,17 +217,17 @@ fn compress_block(
     out: &mut Vec<u8>,
     mode: CompressionMode,
 ) -> Result<(), &'static str> {
-    let fault = "output buffer too small";
+    let reason = "output buffer too small";
     let start = out.len() + size_of::<u32>();
-    out.resize(start + compress_bound(block.len()).map_err(|_| fault)?, 0);
-    let (before, room) = out.split_at_mut_checked(start).unwrap_or_default();
-    let size = compress_to_buffer(block, Some(mode), false, room).map_err(|_| fault)?;
+    out.resize(start + compress_bound(block.len()).map_err(|_| reason)?, 0);
+    let (before, dst) = out.split_at_mut_checked(start).unwrap_or_default();
+    let size = compress_to_buffer(block, Some(mode), false, dst).map_err(|_| reason)?;
     let stored = size >= block.len();
     let size = size.min(block.len());
     if let (Some(place), Ok(field)) = (before.last_chunk_mut(), u32::try_from(size)) {
         *place = (if stored { field | STORED } else { field }).to_le_bytes();
     }
-    if stored && let Some(place) = room.get_mut(..size) {
+    if stored && let Some(place) = dst.get_mut(..size) {
         place.copy_from_slice(block);
     }
     out.truncate(start + size);

@@ -118,8 +118,8 @@ fn block(compressed: &[u8], out: &mut Vec<u8>, limit: usize) -> Result<(), Fault
         out.reserve_exact(size.max(start).min(limit - start));
     }
     out.resize(start + size, 0);
-    let room = out.get_mut(start..).unwrap_or_default();
-    match Decoder::new().decompress(compressed, room) {
+    let dst = out.get_mut(start..).unwrap_or_default();
+    match Decoder::new().decompress(compressed, dst) {
         Ok(_) => Ok(()),
         Err(_) => {
             out.truncate(start);
@@ -135,8 +135,8 @@ pub(super) fn compress(input: &[u8], out: &mut Vec<u8>) -> Result<(), &'static s
     for block in input.chunks(BLOCK_SIZE) {
         let start = out.len() + size_of::<i32>();
         out.resize(start + max_compress_len(block.len()), 0);
-        let (before, room) = out.split_at_mut_checked(start).unwrap_or_default();
-        let Ok(size) = encoder.compress(block, room) else {
+        let (before, dst) = out.split_at_mut_checked(start).unwrap_or_default();
+        let Ok(size) = encoder.compress(block, dst) else {
             return Err("output buffer too small");
         };
         if let (Some(length), Ok(size)) = (before.last_chunk_mut(), i32::try_from(size)) {

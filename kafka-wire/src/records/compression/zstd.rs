@@ -18,14 +18,14 @@ pub(super) fn decompress(input: &[u8], out: &mut Vec<u8>, limit: usize) -> Resul
     let bound = decompress_bound(input).map_err(|_| Fault::Malformed("corrupt frame"))?;
     let bound = usize::try_from(bound).unwrap_or(usize::MAX);
     out.reserve_exact(bound.min(limit));
-    let room = out.capacity();
+    let capacity = out.capacity();
     match with_decompression_context(|context| context.decompress(out, input)) {
         Ok(_) if out.len() <= limit => Ok(()),
         Ok(_) => Err(Fault::Limit),
         // The limit was exceeded only if the capped buffer turned out to be too small. `bound` is
         // just an upper bound, so it may exceed the limit for valid data. Any other error means
         // malformed data.
-        Err(code) if room < bound && is_too_small(code) => Err(Fault::Limit),
+        Err(code) if capacity < bound && is_too_small(code) => Err(Fault::Limit),
         Err(code) => Err(Fault::Malformed(get_error_name(code))),
     }
 }

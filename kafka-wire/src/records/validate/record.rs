@@ -117,10 +117,10 @@ impl<'a> Source<'a> {
     fn next_in_stream(&mut self) -> Result<Fields<'a>, Flaw> {
         let mut cursor = Lax { rest: self.rest, cut: self.at_end() };
         let size = self.size(&mut cursor)?;
-        let Some((own, rest)) = cursor.rest.split_at_checked(size) else {
+        let Some((record_bytes, rest)) = cursor.rest.split_at_checked(size) else {
             return Err(self.at_end());
         };
-        let mut cursor = Lax { rest: own, cut: CUT };
+        let mut cursor = Lax { rest: record_bytes, cut: CUT };
         let fields = cursor.fields()?;
         if !cursor.rest.is_empty() {
             return Err(Flaw::Invalid("its length does not match its contents"));
@@ -223,9 +223,9 @@ impl<'a> Lax<'a> {
     }
 
     /// Reads a uvarint and drops the bits that do not fit.
-    fn uvarint(&mut self, most: u32) -> Result<u64, Flaw> {
+    fn uvarint(&mut self, max_bytes: u32) -> Result<u64, Flaw> {
         let mut value = 0;
-        for at in 0..most {
+        for at in 0..max_bytes {
             let byte = self.byte()?;
             value |= u64::from(byte & 0x7f) << (7 * at);
             if byte < 0x80 {

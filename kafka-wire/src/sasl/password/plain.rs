@@ -33,7 +33,7 @@ pub(super) fn verify<'t>(
     // An unknown user gets the empty password, which no valid token contains. Comparing digests
     // hides the password's length.
     let stored = credentials.password(user).unwrap_or_default();
-    let [stored, given] =
+    let [stored, supplied] =
         [stored.expose(), password.as_bytes()].map(|bytes| ScramHash::Sha256.digest(bytes));
-    bool::from(stored.ct_eq(&given)).then_some(user).ok_or_else(|| wrong_credentials(user))
+    bool::from(stored.ct_eq(&supplied)).then_some(user).ok_or_else(|| wrong_credentials(user))
 }

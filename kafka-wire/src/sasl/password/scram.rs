@@ -170,8 +170,8 @@ impl Started {
         let salt = decode(value(attributes.next(), "s=")?)?;
         let iterations = value(attributes.next(), "i=")?.parse().ok();
         let Some(iterations) = iterations.filter(|count| ITERATIONS.contains(count)) else {
-            let (least, most) = ITERATIONS.into_inner();
-            return Err(malformed(&format!("{least} to {most} iterations")));
+            let (min, max) = ITERATIONS.into_inner();
+            return Err(malformed(&format!("{min} to {max} iterations")));
         };
 
         let hash = self.hash;

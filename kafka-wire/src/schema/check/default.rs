@@ -35,7 +35,7 @@ pub const fn check_default(schema: &StructSchema, index: usize, also: &str) {
             }
             // If only the quotes are wrong, suggest the same number without them.
             if let Value::Text(quoted) = value
-                && let Ok(number) = in_kafkas_json(quoted)
+                && let Ok(number) = parse_json_integer(quoted)
                 && defaults::misfit(ty, &Value::Int(number), Syntax::Attribute).is_none()
             {
                 let text = defaults::mismatch(ty, &value, Syntax::Attribute);
@@ -54,7 +54,7 @@ pub const fn check_default(schema: &StructSchema, index: usize, also: &str) {
 /// Parses an integer default as in Kafka's JSON schemas: `0x` means hexadecimal and a leading 0
 /// means octal.
 #[inline]
-const fn in_kafkas_json(text: &str) -> Result<i128, ParseIntError> {
+const fn parse_json_integer(text: &str) -> Result<i128, ParseIntError> {
     match text.as_bytes() {
         [b'0', b'x', ..] => i128::from_str_radix(text.split_at(2).1, 16),
         [b'0', ..] | [b'-' | b'+', b'0', ..] => i128::from_str_radix(text, 8),

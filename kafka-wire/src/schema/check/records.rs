@@ -271,16 +271,16 @@ const fn log_of(first: &MessageSchema, schema: &MessageSchema, is_taken: bool) -
             let text = text.push(name).push("` if that is its log, or remove the variant");
             text.push(" (or correct the `log` of ").push(other).push(")")
         }
-        (Some(log), None) => lacks_log(other, log, name),
+        (Some(log), None) => missing_log(other, log, name),
         _ => return None,
     })
 }
 
 #[inline]
-const fn lacks_log(name: &str, log: &str, lacking: &str) -> Text {
+const fn missing_log(name: &str, log: &str, without_log: &str) -> Text {
     let text = Text::new(name).push(" belongs to the log ").quoted(log).push(", but ");
-    let text = text.push(lacking).push(" has no `log` attribute; add ");
-    text.text_setting(Syntax::Attribute, Key::Log, log).push(" to `").push(lacking).push("`")
+    let text = text.push(without_log).push(" has no `log` attribute; add ");
+    text.text_setting(Syntax::Attribute, Key::Log, log).push(" to `").push(without_log).push("`")
 }
 
 /// Whether `log` is the placeholder that the derive emits after reporting an invalid log name.

@@ -29,13 +29,16 @@ pub const fn check_api_key(apis: &[RequestApi], variants: &[&str], index: usize,
             if !is_same_name(api.schema.root.name, other.schema.root.name) {
                 panic(&text.push(", or correct the API key of one request and its response"));
             }
-            let all = served_by_all(apis, api);
-            let text = match other.versions.contains_range(all) {
+            let combined = served_by_all(apis, api);
+            let text = match other.versions.contains_range(combined) {
                 true => text,
                 false => {
-                    let all = with_open_end(all, apis, open, api);
-                    let text =
-                        text.push(", and write ").setting(Syntax::Attribute, Key::Versions, all);
+                    let combined = with_open_end(combined, apis, open, api);
+                    let text = text.push(", and write ").setting(
+                        Syntax::Attribute,
+                        Key::Versions,
+                        combined,
+                    );
                     text.push(" on `").push(other_name).push("`")
                 }
             };
@@ -52,7 +55,7 @@ pub const fn check_served(
     apis: &[RequestApi],
     variants: &[&str],
     index: usize,
-    given: Option<VersionRange>,
+    declared: Option<VersionRange>,
 ) {
     let ([api, ..], [name, ..]) = (apis.split_at(index).1, variants.split_at(index).1) else {
         return;
@@ -62,19 +65,19 @@ pub const fn check_served(
         return;
     }
     let both = api.schema.versions.intersect(api.response.versions);
-    if let Some(given) = given
-        && !(if given.is_open_ended() {
-            both.contains(given.min())
+    if let Some(declared) = declared
+        && !(if declared.is_open_ended() {
+            both.contains(declared.min())
         } else {
-            both.contains_range(given)
+            both.contains_range(declared)
         })
     {
-        let writable = given.intersect(both);
-        let text = variant(name).push(" is served in versions ").range(given).push(", but ");
+        let writable = declared.intersect(both);
+        let text = variant(name).push(" is served in versions ").range(declared).push(", but ");
         let text =
             text.push(api.schema.root.name).push(" and its response support only ").range(both);
-        let meant = if writable.is_empty() { both } else { writable };
-        let text = text.push("; write ").setting(Syntax::Attribute, Key::Versions, meant);
+        let suggested = if writable.is_empty() { both } else { writable };
+        let text = text.push("; write ").setting(Syntax::Attribute, Key::Versions, suggested);
         panic(&text);
     }
     if api.versions.is_empty() && !both.is_empty() {
@@ -91,36 +94,36 @@ pub const fn check_served(
 /// `api`.
 #[inline]
 const fn served_by_all(mut apis: &[RequestApi], api: &RequestApi) -> VersionRange {
-    let mut all = VersionRange::NONE;
+    let mut combined = VersionRange::NONE;
     while let [RequestApi { schema, versions, .. }, rest @ ..] = apis {
         if is_same_name(schema.root.name, api.schema.root.name) && !versions.is_empty() {
-            let known = if all.is_empty() { *versions } else { all };
+            let known = if combined.is_empty() { *versions } else { combined };
             let min = if known.min() < versions.min() { known.min() } else { versions.min() };
             let max = if known.max() > versions.max() { known.max() } else { versions.max() };
-            all = VersionRange::new(min, max);
+            combined = VersionRange::new(min, max);
         }
         apis = rest;
     }
-    all
+    combined
 }
 
-/// Makes the suggested version range `all` open-ended, for example `0+` instead of `0-5`. This
+/// Makes the suggested version range `combined` open-ended, for example `0+` instead of `0-5`. This
 /// happens only if a variant for `api` has an open-ended range that contains the highest version in
-/// `all`.
+/// `combined`.
 #[inline]
 const fn with_open_end(
-    all: VersionRange,
+    combined: VersionRange,
     mut apis: &[RequestApi],
     mut open: &[bool],
     api: &RequestApi,
 ) -> VersionRange {
     while let ([other, others @ ..], [is_open, rest @ ..]) = (apis, open) {
-        if *is_open && other.api_key.0 == api.api_key.0 && other.versions.contains(all.max()) {
-            return VersionRange::new(all.min(), i16::MAX);
+        if *is_open && other.api_key.0 == api.api_key.0 && other.versions.contains(combined.max()) {
+            return VersionRange::new(combined.min(), i16::MAX);
         }
         (apis, open) = (others, rest);
     }
-    all
+    combined
 }
 
 #[inline]

@@ -101,10 +101,10 @@ impl Errors {
 
     /// All errors and all notes, sorted by file and line.
     pub fn into_sorted(self) -> [Vec<Error>; 2] {
-        [self.all, self.notes].map(|all| {
-            let mut all = all.into_inner();
-            all.sort_by(|a, b| (&a.file, a.line).cmp(&(&b.file, b.line)));
-            all
+        [self.all, self.notes].map(|diagnostics| {
+            let mut diagnostics = diagnostics.into_inner();
+            diagnostics.sort_by(|a, b| (&a.file, a.line).cmp(&(&b.file, b.line)));
+            diagnostics
         })
     }
 }

@@ -52,7 +52,7 @@ pub fn message(file: &Rc<Path>, text: &str, errors: &Errors) -> Option<Message> 
 fn read(object: &Object<'_>) -> Option<Message> {
     let name = required(object, "name");
     let kind = required(object, "type").unwrap_or_default();
-    let versions = given_range(object, "validVersions");
+    let versions = declared_range(object, "validVersions");
     if versions.is_none() {
         missing(object, "validVersions");
     }
@@ -153,7 +153,7 @@ fn field(object: &Object<'_>) -> Option<Field> {
     let name = required(object, "name");
     let ty = required(object, "type").map(|text| Type::parse(&text));
     let tagged_versions = range_or_none(object, "taggedVersions");
-    let versions = given_range(object, "versions").unwrap_or_else(|| {
+    let versions = declared_range(object, "versions").unwrap_or_else(|| {
         if tagged_versions.is_none() {
             missing(object, "versions");
         }
@@ -222,18 +222,18 @@ fn missing(object: &Object<'_>, key: &str) {
 }
 
 fn range_or_none(object: &Object<'_>, key: &str) -> Range {
-    given_range(object, key).unwrap_or_else(|| Range::of(VersionRange::NONE))
+    declared_range(object, key).unwrap_or_else(|| Range::of(VersionRange::NONE))
 }
 
 /// Reads the version range at `key`; `None` if it is missing or blank.
-fn given_range(object: &Object<'_>, key: &str) -> Option<Range> {
+fn declared_range(object: &Object<'_>, key: &str) -> Option<Range> {
     let text = object.text(key).filter(|text| !java_trim(text).is_empty())?;
     Some(range(object, key, text))
 }
 
 /// Validates `deprecatedVersions`, as Kafka's generator does, and discards the value.
 fn check_ignored_keys(object: &Object<'_>) {
-    let _ = given_range(object, "deprecatedVersions");
+    let _ = declared_range(object, "deprecatedVersions");
 }
 
 fn range(object: &Object<'_>, key: &str, text: String) -> Range {

@@ -50,14 +50,17 @@ pub(super) fn message(message: &Message) -> Option<facts::Message<'_>> {
 
 /// Describes the message or struct that contains `fields`, for the field rules.
 pub(super) fn parent(message: &Message, is_message: bool, fields: &[Field]) -> Parent<'static> {
-    let tagged = fields.iter().filter(|it| it.tag.is_some()).filter_map(|it| field(it).tagged_in());
+    let tagged = fields
+        .iter()
+        .filter(|declared| declared.tag.is_some())
+        .filter_map(|declared| field(declared).tagged_in());
     Parent {
         syntax: Syntax::Json,
         is_message,
         versions: message.valid(),
         flexible: message.flexible(),
         is_never_flexible: message.kind.value == Some(MessageKind::CoordinatorKey),
-        first_tagged: tagged.filter(|it| !it.is_empty()).map(|it| it.min()).min(),
+        first_tagged: tagged.filter(|range| !range.is_empty()).map(|range| range.min()).min(),
         next_tag: free_tags(fields).next().unwrap_or_default(),
         place: None,
     }

@@ -23,18 +23,19 @@ pub(super) fn check(messages: &[Message], broken: &[Rc<Path>], errors: &Errors) 
     // Names that differ only in case would map to the same generated file.
     let mut by_name = HashMap::new();
     for message in messages {
-        let with_its_key =
-            message.api_key.and_then(|key| by_key.get(&(message.folder(), Some(key))));
-        let with_its_key = with_its_key.map_or(&[][..], Vec::as_slice);
+        let same_key = message.api_key.and_then(|key| by_key.get(&(message.folder(), Some(key))));
+        let same_key = same_key.map_or(&[][..], Vec::as_slice);
         let first = || *by_name.entry(message.name.to_ascii_lowercase()).or_insert(message);
-        if let Some(other) = (!message.is_gone()).then(first).filter(|it| !ptr::eq(*it, message)) {
+        if let Some(other) =
+            (!message.is_gone()).then(first).filter(|other| !ptr::eq(*other, message))
+        {
             let reason = format!(
                 "duplicate message name; also defined in {}",
                 other.place.at.file.display()
             );
             errors.at(&message.place.of("name"), reason);
         }
-        let mut before = with_its_key.iter().take_while(|other| !ptr::eq(**other, message));
+        let mut before = same_key.iter().take_while(|other| !ptr::eq(**other, message));
         if let Some(other) = before.find(|other| collide(other, message)) {
             let reason = format!(
                 "{} has the same `apiKey`; put the schemas of each Kafka module in a separate directory",
@@ -42,7 +43,7 @@ pub(super) fn check(messages: &[Message], broken: &[Rc<Path>], errors: &Errors) 
             );
             errors.at(&message.place.of("apiKey"), reason);
         }
-        pair(message, with_its_key, messages, broken, errors);
+        pair(message, same_key, messages, broken, errors);
     }
 }
 
@@ -59,7 +60,7 @@ fn collide(one: &Message, other: &Message) -> bool {
 /// Checks that requests and responses come in pairs, as do coordinator keys and values.
 fn pair(
     message: &Message,
-    with_its_key: &[&Message],
+    same_key: &[&Message],
     messages: &[Message],
     broken: &[Rc<Path>],
     errors: &Errors,
@@ -72,7 +73,7 @@ fn pair(
         _ => return,
     };
     let Some(key) = message.api_key else { return };
-    let partners = with_its_key
+    let partners = same_key
         .iter()
         .filter(|other| pairs::pairs(message, other) || pairs::pairs(other, message));
     let found = partners.min_by_key(|other| other.is_gone());
@@ -90,8 +91,9 @@ fn pair(
         let reason = format!("the matching {wanted}, {}, has no valid versions", other.name);
         errors.at(&message.place.of("apiKey"), reason);
     } else if message.kind.value == Some(MessageKind::Request)
-        && let (Some(asked), Some(answered)) = (message.valid(), other.valid())
-        && let Some(text) = no_common_version((&message.name, asked), (&other.name, answered))
+        && let (Some(request_versions), Some(response_versions)) = (message.valid(), other.valid())
+        && let Some(text) =
+            no_common_version((&message.name, request_versions), (&other.name, response_versions))
     {
         errors.at(&message.place.of("validVersions"), text);
     }
@@ -102,14 +104,14 @@ fn pair(
 fn is_broken(message: &Message, wanted: &str, messages: &[Message], broken: &[Rc<Path>]) -> bool {
     let suffix = wanted.rsplit('-').next().unwrap_or(wanted);
     let name = pairs::base(message).to_owned() + &first_upper(suffix);
-    let is_it = |stem: &str| stem.eq_ignore_ascii_case(&name);
+    let matches_name = |stem: &str| stem.eq_ignore_ascii_case(&name);
     let by_file = |file: &&Rc<Path>| {
         file.parent() == message.folder()
-            && file.file_stem().and_then(|stem| stem.to_str()).is_some_and(is_it)
+            && file.file_stem().and_then(|stem| stem.to_str()).is_some_and(matches_name)
     };
     let by_name = |other: &&Message| {
         other.folder() == message.folder()
-            && is_it(&other.name)
+            && matches_name(&other.name)
             && (other.kind.value.is_none() || other.api_key.is_none())
     };
     broken.iter().any(|file| by_file(&file)) || messages.iter().any(|other| by_name(&other))

@@ -19,7 +19,9 @@ pub(super) fn check(message: &Message, errors: &Errors) {
         let reason = format!("structs can be nested at most {DEEPEST} deep; flatten the message");
         errors.at(at, reason);
     }
-    for common in message.common.iter().filter(|it| walk.circular.contains(it.name.as_str())) {
+    for common in
+        message.common.iter().filter(|common| walk.circular.contains(common.name.as_str()))
+    {
         errors.at(&common.place.at, "the struct contains itself, which is not supported");
     }
 }

@@ -125,7 +125,8 @@ impl<'m> Checker<'m> {
     fn together(&self, fields: &[Field]) {
         let names = fields.iter().map(|field| field.name.as_str()).enumerate();
         let names = with_few_repeats(names, |(_, name)| snake_case(name));
-        let at = |i: usize, key: Key| fields.get(i).map(|it| it.place.of(key.name(Syntax::Json)));
+        let at =
+            |i: usize, key: Key| fields.get(i).map(|field| field.place.of(key.name(Syntax::Json)));
         are_distinct(
             names,
             Syntax::Json,
@@ -136,9 +137,9 @@ impl<'m> Checker<'m> {
                 }
             },
         );
-        let given = fields.iter().enumerate().filter(|(_, field)| field.tag.is_some());
-        let given = given.map(|(i, field)| (i, field.tag.filter(|tag| *tag >= 0)));
-        let given: Vec<_> = with_few_repeats(given, |(_, tag)| *tag).collect();
+        let declared_tags = fields.iter().enumerate().filter(|(_, field)| field.tag.is_some());
+        let declared_tags = declared_tags.map(|(i, field)| (i, field.tag.filter(|tag| *tag >= 0)));
+        let declared_tags: Vec<_> = with_few_repeats(declared_tags, |(_, tag)| *tag).collect();
         let name = |i: usize| fields.get(i).map_or("", |field| field.name.as_str());
         let mut free = facts::free_tags(fields);
         let free_tag = |_| free.next().unwrap_or_default();
@@ -148,11 +149,11 @@ impl<'m> Checker<'m> {
             }
         };
         if self.errors.is_strict() {
-            return tags::of_struct(Syntax::Json, &given, name, free_tag, report);
+            return tags::of_struct(Syntax::Json, &declared_tags, name, free_tag, report);
         }
-        tags::are_distinct(Syntax::Json, &given, name, free_tag, report);
-        if let Some(gap) = tags::first_gap(given.iter().filter_map(|(_, tag)| *tag))
-            && let Some((i, _)) = given.iter().find(|(_, tag)| *tag > Some(gap))
+        tags::are_distinct(Syntax::Json, &declared_tags, name, free_tag, report);
+        if let Some(gap) = tags::first_gap(declared_tags.iter().filter_map(|(_, tag)| *tag))
+            && let Some((i, _)) = declared_tags.iter().find(|(_, tag)| *tag > Some(gap))
             && let Some(at) = at(*i, Key::Tag)
         {
             let note = format!(

@@ -50,7 +50,7 @@ fn inside<'m>(
             (&common.fields, common.versions.value?)
         }
     };
-    let held = Use {
+    let usage = Use {
         syntax: Syntax::Json,
         field: field.versions.value?,
         is_tagged: field.tag.is_some(),
@@ -59,9 +59,9 @@ fn inside<'m>(
         exists,
         place: None,
     };
-    if let Some(verdict) = held.check() {
+    if let Some(verdict) = usage.check() {
         facts::report(&verdict, &field.place, errors);
         return None;
     }
-    Some((inside, held.here()))
+    Some((inside, usage.here()))
 }
