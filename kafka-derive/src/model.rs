@@ -97,7 +97,7 @@ pub(crate) struct Model {
 /// What a struct's generated code is optimized for.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Goal {
-    /// Generates the same code as `CodeSize`, plus an inlined fast path for flexible versions.
+    /// Generates the same code as `CodeSize`, plus straight-line code for flexible versions.
     Speed,
     /// Generates only compact code that makes one runtime call per field.
     CodeSize,

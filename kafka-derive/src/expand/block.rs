@@ -23,8 +23,8 @@ impl<'p, 'm> Run<'p, 'm> {
     /// Splits the untagged fields into runs, in wire order.
     ///
     /// In size-optimized code (`Form::Walk`), all fields of a run must exist in the same versions.
-    /// In the fast path (`Form::Straight`), they may start in different versions, as long as they
-    /// all exist in the struct's newest version.
+    /// In the straight-line code (`Form::Straight`), they may start in different versions, as long
+    /// as they all exist in the struct's newest version.
     pub(super) fn all(context: &'p Context<'m>, form: Form) -> Vec<Self> {
         let mut runs: Vec<Self> = Vec::new();
         for planned in context.fields.iter().filter(|p| p.positional != Presence::Never) {
@@ -79,9 +79,9 @@ impl<'p, 'm> Run<'p, 'm> {
         self.fields.chunks(self.fields.len().div_ceil(calls)).map(call).collect()
     }
 
-    /// Generates the fast-path code for this group of fields. The `block` callback receives their
-    /// total width and generates code for all of them. The `single` callback generates per-field
-    /// code, which is used if any field has a variable width.
+    /// Generates the straight-line code for this group of fields. The `block` callback receives
+    /// their total width and generates code for all of them. The `single` callback generates
+    /// per-field code, which is used if any field has a variable width.
     pub(super) fn block(
         &self,
         block: impl FnOnce(TokenStream) -> TokenStream,

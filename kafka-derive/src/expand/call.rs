@@ -50,7 +50,7 @@ impl FieldPlan<'_> {
         quote!(#conversion.#method(#place, __cursor, #index, |__wire, __cursor| #call);)
     }
 
-    /// Generates the expression that decodes the field in the inlined fast path. It evaluates to a
+    /// Generates the expression that decodes the field in the straight-line code. It evaluates to a
     /// `Result`.
     pub(super) fn decode(&self) -> TokenStream {
         let arguments = self.arguments(Form::Straight);
@@ -73,7 +73,7 @@ impl FieldPlan<'_> {
         }
     }
 
-    /// Generates the expression that encodes the field in the inlined fast path. It evaluates to a
+    /// Generates the expression that encodes the field in the straight-line code. It evaluates to a
     /// `Result`.
     pub(super) fn encode(&self) -> TokenStream {
         let encode = self.item("encode");

@@ -26,7 +26,7 @@ pub(super) enum Form {
     Walk,
     /// Compact code that calls the runtime for each tagged field.
     Tagged,
-    /// Straight-line code: the inlined fast path for flexible versions.
+    /// Straight-line code for flexible versions.
     Straight,
 }
 
@@ -111,12 +111,12 @@ impl<'m> Context<'m> {
         Self { model, shape, impls, fields, section }
     }
 
-    /// Whether to generate the straight-line fast path for this struct.
+    /// Whether to generate the straight-line code for this struct.
     ///
-    /// Fields with their own `flexible` attribute can prevent this. The fast path encodes such a
-    /// field through its public codec, which does not know the field's nullable versions. The fast
-    /// path is therefore generated only if every such field has a built-in type and needs no
-    /// special handling of null or `None`.
+    /// Fields with their own `flexible` attribute can prevent this. The straight-line code encodes
+    /// such a field through its public codec, which does not know the field's nullable versions.
+    /// The straight-line code is therefore generated only if every such field has a built-in type
+    /// and needs no special handling of null or `None`.
     pub(super) fn is_straight(&self) -> bool {
         let is_simple = |field: &Field| {
             types::is_known(&field.inner)
@@ -132,8 +132,8 @@ impl<'m> Context<'m> {
                 .all(|field| field.flexible_versions.is_none() || is_simple(field))
     }
 
-    /// The `cfg` attribute that omits the fast path from unoptimized builds, where it gains
-    /// nothing. A macro cannot see the optimization level, so the attribute tests
+    /// The `cfg` attribute that omits the straight-line code from unoptimized builds, where it
+    /// gains nothing. A macro cannot see the optimization level, so the attribute tests
     /// `debug_assertions`.
     pub(super) fn straight_cfg(&self) -> Option<TokenStream> {
         (self.model.optimize_for == Goal::SpeedInRelease)
@@ -199,8 +199,8 @@ impl<'m> Context<'m> {
         generic.map(|ty| quote!(#ty: #trait_path)).collect()
     }
 
-    /// Chooses the `#[inline]` attribute for the fast path. `small` is the attribute to use for a
-    /// message without variable-width fields. Nested structs get `#[inline(always)]`.
+    /// Chooses the `#[inline]` attribute for the straight-line code. `small` is the attribute to
+    /// use for a message without variable-width fields. Nested structs get `#[inline(always)]`.
     pub(super) fn inline_straight(&self, small: TokenStream) -> TokenStream {
         match &self.shape.message {
             Some(message) if message.kind == Kind::Header => quote!(#[inline]),

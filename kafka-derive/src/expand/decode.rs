@@ -31,8 +31,8 @@ pub(super) fn walk(context: &Context<'_>) -> TokenStream {
     }
 }
 
-/// Generates `decode`, the fast path for flexible versions. It returns the struct by value and
-/// inlines most of the work.
+/// Generates `decode`, the straight-line code for flexible versions. It returns the struct by value
+/// and inlines most of the work.
 pub(super) fn straight(context: &Context<'_>) -> TokenStream {
     let de = &context.impls.de;
     let locals = context.locals(Form::Straight);

@@ -19,7 +19,7 @@ pub(super) fn walk(context: &Context<'_>) -> TokenStream {
     }
 }
 
-/// Generates `encode`, the inlined fast path for flexible versions.
+/// Generates `encode`, the straight-line code for flexible versions.
 pub(super) fn straight(context: &Context<'_>) -> TokenStream {
     let inline = context.inline_straight(quote!(#[inline]));
     let body = body(context, Form::Straight, "encode");

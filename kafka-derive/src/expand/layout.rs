@@ -8,9 +8,9 @@ use super::presence::Presence;
 use super::{block, default};
 use crate::types::{self, Kind, classify};
 
-/// Generates the `LAYOUT` constant, which tells the runtime that the struct has an inlined fast
-/// path. If every field may have a fixed width, this also generates functions that read and write
-/// the whole struct as one fixed-size block.
+/// Generates the `LAYOUT` constant, which tells the runtime that the struct has straight-line code.
+/// If every field may have a fixed width, this also generates functions that read and write the
+/// whole struct as one fixed-size block.
 pub(super) fn expand(context: &Context<'_>) -> TokenStream {
     let cfg = context.straight_cfg();
     let nested = nested(context);
