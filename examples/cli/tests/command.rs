@@ -39,7 +39,7 @@ fn each_subcommand_has_its_name_and_an_example_in_its_help() {
 }
 
 #[test]
-fn the_version_of_explain_is_that_of_the_message() {
+fn explain_version_flag_selects_the_message_version() {
     let arguments = ["explain", "-m", "HeartbeatResponse", "--version", "0", "-f", "body", "001b"];
     let (status, text) = kafka_wire(&arguments, &[]);
     assert_eq!(status, Some(0));
@@ -47,7 +47,7 @@ fn the_version_of_explain_is_that_of_the_message() {
 }
 
 #[test]
-fn no_color_wins() {
+fn no_color_overrides_clicolor_force() {
     let arguments = ["explain", "00000010 0012 0000 00000007 0006 636c69656e74"];
     let forced = ("CLICOLOR_FORCE", "1");
     assert!(kafka_wire(&arguments, &[forced]).1.contains('\x1b'));

@@ -12,7 +12,7 @@ fn broker(arguments: &[&str]) -> Command {
 }
 
 #[test]
-fn a_failure_is_one_line_and_exit_code_2() {
+fn startup_failure_prints_one_line_and_exits_with_2() {
     let held = TcpListener::bind("127.0.0.1:0").expect("a free port");
     let taken = held.local_addr().expect("an address").to_string();
     for (arguments, begin) in [
@@ -35,7 +35,7 @@ fn a_failure_is_one_line_and_exit_code_2() {
 }
 
 #[test]
-fn the_number_of_partitions_has_limits() {
+fn rejects_invalid_partition_counts() {
     for count in ["0", "10001", "-1", "x"] {
         let output = broker(&[&format!("--partitions={count}")]).output().expect("the broker runs");
         let text = String::from_utf8(output.stderr).expect("text");
@@ -46,7 +46,7 @@ fn the_number_of_partitions_has_limits() {
 }
 
 /// Starts a broker and returns its advertised address. The rest of its log is not read.
-fn started(arguments: &[&str]) -> (Child, String) {
+fn start_broker(arguments: &[&str]) -> (Child, String) {
     let mut broker = broker(arguments).spawn().expect("the broker runs");
     let mut log = BufReader::new(broker.stderr.take().expect("a pipe"));
     let mut line = String::new();
@@ -58,7 +58,7 @@ fn started(arguments: &[&str]) -> (Child, String) {
 }
 
 #[test]
-fn it_says_when_it_is_ready_and_ends_with_its_input() {
+fn prints_ready_line_and_exits_when_stdin_closes() {
     let arguments = "--listen 127.0.0.1:0 --nodes 2 --topic orders:3 --control 127.0.0.1:0 \
                      --exit-with-stdin --log --cluster-id mine";
     let mut command = broker(&arguments.split_whitespace().collect::<Vec<_>>());
@@ -88,13 +88,13 @@ fn it_says_when_it_is_ready_and_ends_with_its_input() {
 }
 
 #[test]
-fn it_reads_a_server_properties() {
+fn reads_listeners_from_server_properties() {
     let path = format!("{}/server-{}.properties", env!("CARGO_TARGET_TMPDIR"), std::process::id());
     let text = "\u{feff}# Saved on Windows\r\nnode.id = 7\r\n\r\n\
                 listeners=CONTROLLER://:9093,\\\r\n    PLAINTEXT://:0\r\n\
                 advertised.listeners: PLAINTEXT\\://kafka.example:29092 \r\n";
     std::fs::write(&path, text).expect("a file");
-    let (mut running, address) = started(&[&path]);
+    let (mut running, address) = start_broker(&[&path]);
     running.kill().and_then(|()| running.wait()).expect("the broker ends");
     assert_eq!(address, "kafka.example:29092");
 
@@ -108,14 +108,14 @@ fn it_reads_a_server_properties() {
 fn further_nodes_are_advertised_on_the_next_ports() {
     let arguments =
         ["--listen", "127.0.0.1:0", "--advertise", "[2001:db8::1]:19092", "--nodes", "2"];
-    let (mut broker, address) = started(&arguments);
+    let (mut broker, address) = start_broker(&arguments);
     broker.kill().and_then(|()| broker.wait()).expect("the broker ends");
     assert_eq!(address, "[2001:db8::1]:19092,[2001:db8::1]:19093");
 }
 
 #[test]
-fn ctrl_c_ends_it_with_its_connections() {
-    let (mut broker, address) = started(&["--listen", "127.0.0.1:0"]);
+fn sigint_closes_connections_and_exits_with_0() {
+    let (mut broker, address) = start_broker(&["--listen", "127.0.0.1:0"]);
     let mut idle = TcpStream::connect(address).expect("a connection");
     // ApiVersions 0 with correlation id 7.
     idle.write_all(b"\0\0\0\x0a\0\x12\0\0\0\0\0\x07\xff\xff").expect("it is read");
@@ -132,9 +132,9 @@ fn ctrl_c_ends_it_with_its_connections() {
 }
 
 #[test]
-fn one_address_does_not_take_all_connections() {
+fn enforces_max_connections_per_address() {
     let arguments = ["--listen", "127.0.0.1:0", "--max-connections-per-address", "2"];
-    let (mut broker, address) = started(&arguments);
+    let (mut broker, address) = start_broker(&arguments);
     let asks = |from: &mut TcpStream| {
         // ApiVersions 0 with correlation id 7.
         let _ = from.write_all(b"\0\0\0\x0a\0\x12\0\0\0\0\0\x07\xff\xff");

@@ -45,12 +45,12 @@ impl Broker {
     }
 
     /// The log up to the end of the start.
-    fn said(&mut self) -> String {
+    fn startup_log(&mut self) -> String {
         let lines = self.log.by_ref().map(Result::unwrap);
         Vec::from_iter(lines.take_while(|line| !line.contains("listens on"))).join("\n")
     }
 
-    fn ask(&self, route: &str, body: &str) -> Value {
+    fn control_request(&self, route: &str, body: &str) -> Value {
         let address = self.ready["control"].as_str().unwrap().strip_prefix("http://").unwrap();
         let mut stream = TcpStream::connect(address).unwrap();
         let head = format!("{route} HTTP/1.0\r\nHost: localhost\r\nContent-Length: {}", body.len());
@@ -71,20 +71,20 @@ fn client(address: &str) -> Client<TcpStream> {
 }
 
 /// The nodes' addresses, as Metadata tells them to a client of `address` that has not logged in.
-fn told(address: &str) -> Option<String> {
+fn advertised_brokers(address: &str) -> Option<String> {
     let nodes = client(address).send_at(&MetadataRequest::default(), 12).ok()?.brokers;
     Some(Vec::from_iter(nodes.iter().map(|it| format!("{}:{}", it.host, it.port))).join(","))
 }
 
 #[test]
-fn a_flag_that_moves_the_listener_moves_the_advertised_address() {
+fn overriding_the_listener_drops_the_files_advertised_address() {
     let file = "listeners=PLAINTEXT://:9092,CONTROLLER://:9093\n\
                 advertised.listeners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093";
     for option in ["--listen 127.0.0.1:0", "--config listeners=PLAINTEXT://:0"] {
         let mut broker = Broker::start(file, option);
-        assert!(broker.said().contains("not advertising localhost:9092"));
+        assert!(broker.startup_log().contains("not advertising localhost:9092"));
         assert!(broker.servers().starts_with("127.0.0.1:"));
-        assert_eq!(told(broker.servers()).unwrap(), broker.servers());
+        assert_eq!(advertised_brokers(broker.servers()).unwrap(), broker.servers());
     }
 
     for option in ["--advertise kafka:1", "--config advertised.listeners=PLAINTEXT://kafka:1"] {
@@ -96,22 +96,22 @@ fn a_flag_that_moves_the_listener_moves_the_advertised_address() {
 }
 
 #[test]
-fn an_address_that_leads_elsewhere_gets_a_warning() {
+fn warns_about_an_unreachable_advertised_address() {
     let mut broker = Broker::start("", "--listen 127.0.0.1:0 --advertise 0.0.0.0:1");
-    assert!(broker.said().contains("clients cannot connect to"));
+    assert!(broker.startup_log().contains("clients cannot connect to"));
     assert_eq!(broker.servers(), "localhost:1");
 
     let file = "listeners=PLAINTEXT://:0\nadvertised.listeners=PLAINTEXT://localhost:1";
-    assert!(Broker::start(file, "").said().contains("advertises port 1,"));
+    assert!(Broker::start(file, "").startup_log().contains("advertises port 1,"));
 }
 
 #[test]
-fn each_listener_has_its_own_address_and_protocol_on_nodes_with_any_ids() {
+fn nodes_serve_each_listener_with_its_address_and_protocol() {
     let file = "node.id=7\nlisteners=INNER://:0,OUTER://:0,LOGIN://:0,SSL://:0\n\
                 advertised.listeners=INNER://inner.invalid:0,OUTER://127.0.0.1:0\n\
                 listener.security.protocol.map=INNER:PLAINTEXT,OUTER:PLAINTEXT,LOGIN:SASL_PLAINTEXT";
     let mut broker = Broker::start(file, "--nodes 2 --sasl-plain alice:secret --topic orders");
-    let log = broker.said();
+    let log = broker.startup_log();
     assert!(log.contains("the listener SSL is not served, because it needs TLS"), "{log}");
     let servers_of = |name: &str| {
         let line = log.lines().find(|line| line.contains(&format!("started listener {name}")));
@@ -121,27 +121,27 @@ fn each_listener_has_its_own_address_and_protocol_on_nodes_with_any_ids() {
 
     let (outer, inner) = (broker.servers(), servers_of("INNER"));
     assert!(outer.starts_with("127.0.0.1:") && inner.starts_with("inner.invalid:"));
-    assert_eq!(told(&second(outer)).unwrap(), outer);
-    assert_eq!(told(&second(inner)).unwrap(), inner);
-    assert_eq!(told(&second(servers_of("LOGIN"))), None);
-    assert_eq!(broker.ask("GET /requests?api=Metadata", "")[1]["node"], 8);
+    assert_eq!(advertised_brokers(&second(outer)).unwrap(), outer);
+    assert_eq!(advertised_brokers(&second(inner)).unwrap(), inner);
+    assert_eq!(advertised_brokers(&second(servers_of("LOGIN"))), None);
+    assert_eq!(broker.control_request("GET /requests?api=Metadata", "")[1]["node"], 8);
 
     // A node stops and starts with all its listeners.
-    broker.ask("POST /nodes/7/stop", "");
-    assert_eq!(broker.ask("GET /topics", "")[0]["partitions"][0]["leader"], 8);
-    broker.ask("POST /nodes/8/stop", "");
+    broker.control_request("POST /nodes/7/stop", "");
+    assert_eq!(broker.control_request("GET /topics", "")[0]["partitions"][0]["leader"], 8);
+    broker.control_request("POST /nodes/8/stop", "");
     assert!(TcpStream::connect(second(inner)).is_err());
-    broker.ask("POST /reset", "");
-    assert_eq!(told(&second(inner)).unwrap(), inner);
-    assert_eq!(broker.ask("GET /nodes", "")[0]["id"], 7);
+    broker.control_request("POST /reset", "");
+    assert_eq!(advertised_brokers(&second(inner)).unwrap(), inner);
+    assert_eq!(broker.control_request("GET /nodes", "")[0]["id"], 7);
 }
 
 #[test]
-fn an_unknown_name_is_a_warning_in_a_file_unless_it_is_about_security() {
+fn unknown_config_in_a_file_only_warns_unless_security_related() {
     let file = "port=1\nnum.partition=3\n\
                 group.consumer.assignors=org.apache.kafka.coordinator.group.assignor.RangeAssignor";
     let mut broker = Broker::start(file, "--listen 127.0.0.1:0");
-    assert!(broker.said().contains("config num.partition; the nearest is num.partitions"));
+    assert!(broker.startup_log().contains("config num.partition; the nearest is num.partitions"));
     assert!(broker.ready.is_object());
 
     for (file, options, error) in [
@@ -156,45 +156,47 @@ fn an_unknown_name_is_a_warning_in_a_file_unless_it_is_about_security() {
         ("listeners=A://:1\nlistener.security.protocol.map=A:SLL", "", "unknown protocol"),
     ] {
         let mut broker = Broker::start(file, &format!("--listen 127.0.0.1:0 {options}"));
-        assert!(broker.ready.is_null() && broker.said().contains(error), "{file} {options}");
+        assert!(broker.ready.is_null() && broker.startup_log().contains(error), "{file} {options}");
     }
 }
 
 #[cfg(feature = "tls")]
 #[test]
-fn a_listener_that_demands_certificates_is_not_served_without_them() {
+fn startup_fails_if_the_listener_requires_client_certificates() {
     for setting in ["ssl.client.auth=required", "listener.name.ssl.ssl.client.auth="] {
         let mut broker = Broker::start(&format!("listeners=SSL://:0\n{setting}"), "--tls");
-        assert!(broker.ready.is_null() && broker.said().contains("needs client certificates"));
+        assert!(
+            broker.ready.is_null() && broker.startup_log().contains("needs client certificates")
+        );
     }
 }
 
 #[test]
-fn variables_win_over_the_file_and_flags_over_both() {
+fn environment_overrides_file_and_flags_override_both() {
     let file = "listeners=PLAINTEXT://:0\nnode.id=2";
     let variables = "KAFKA_NODE_ID=3 KAFKA_HEAP_OPTS=-Xmx1G KAFKA_WIRE_OTHER=1";
     for (options, id) in [("", 2), ("--from-env", 3), ("--from-env --config node.id=0", 0)] {
         let mut broker = Broker::start(file, &format!("{variables} {options}"));
-        assert_eq!(broker.said(), "");
-        assert_eq!(broker.ask("GET /nodes", "")[0]["id"], id);
+        assert_eq!(broker.startup_log(), "");
+        assert_eq!(broker.control_request("GET /nodes", "")[0]["id"], id);
     }
     let mut broker = Broker::start(file, "--from-env KAFKA_A_B__C___D=1");
-    assert!(broker.said().contains("unknown config a.b_c-d"));
+    assert!(broker.startup_log().contains("unknown config a.b_c-d"));
 }
 
 #[test]
-fn the_variables_of_kubernetes_services_are_ignored_silently() {
+fn ignores_kubernetes_service_environment_variables() {
     let links = "KAFKA_SERVICE_HOST=10.0.0.1 KAFKA_SERVICE_PORT=9092 KAFKA_SERVICE_PORT_SASL_SSL=9093 \
         KAFKA_PORT=tcp://10.0.0.1:9092 KAFKA_AUTH_SERVICE_HOST=fd00::1 \
         KAFKA_AUTH_PORT_80_TCP=tcp://[fd00::1]:80 KAFKA_AUTH_PORT_80_TCP_PROTO=tcp \
         KAFKA_AUTH_PORT_80_TCP_PORT=80 KAFKA_AUTH_PORT_80_TCP_ADDR=fd00::1";
     let mut broker = Broker::start("listeners=PLAINTEXT://:0", &format!("--from-env {links}"));
-    assert_eq!(broker.said(), "");
+    assert_eq!(broker.startup_log(), "");
     assert!(broker.ready.is_object());
 }
 
 #[test]
-fn the_cleaner_follows_the_clock_where_a_setting_asks_for_it() {
+fn retention_and_compaction_run_only_when_configured() {
     let records = r#"{"records": [{"key": "a"}, {"key": "a", "value": "new"}]}"#;
     for (file, configs, left) in [
         ("", json!({}), 3),
@@ -203,22 +205,31 @@ fn the_cleaner_follows_the_clock_where_a_setting_asks_for_it() {
         ("", json!({ "cleanup.policy": "compact" }), 2),
     ] {
         let broker = Broker::start(file, "--listen 127.0.0.1:0");
-        broker.ask("POST /topics", &json!({ "name": "t", "configs": configs }).to_string());
-        broker.ask("POST /topics/t/records", records);
+        broker.control_request(
+            "POST /topics",
+            &json!({ "name": "t", "configs": configs }).to_string(),
+        );
+        broker.control_request("POST /topics/t/records", records);
         // A record after eight days ends the first segment.
-        broker.ask("POST /clock", r#"{"advance_ms": 691200000}"#);
-        broker.ask("POST /topics/t/records", r#"{"records": [{"key": "b", "value": "last"}]}"#);
-        broker.ask("POST /clock", r#"{"advance_ms": 600000}"#);
+        broker.control_request("POST /clock", r#"{"advance_ms": 691200000}"#);
+        broker.control_request(
+            "POST /topics/t/records",
+            r#"{"records": [{"key": "b", "value": "last"}]}"#,
+        );
+        broker.control_request("POST /clock", r#"{"advance_ms": 600000}"#);
 
-        let found = broker.ask("GET /topics/t/records", "");
+        let found = broker.control_request("GET /topics/t/records", "");
         assert_eq!(found.as_array().unwrap().len(), left, "{file} {configs}");
     }
 }
 
 #[test]
-fn a_topic_takes_a_batch_of_its_max_message_bytes() {
+fn accepts_a_large_batch_within_the_topics_max_message_bytes() {
     let broker = Broker::start("", "--listen 127.0.0.1:0");
-    broker.ask("POST /topics", r#"{"name": "t", "configs": {"max.message.bytes": 30000000}}"#);
+    broker.control_request(
+        "POST /topics",
+        r#"{"name": "t", "configs": {"max.message.bytes": 30000000}}"#,
+    );
     let mut batch = RecordBatchBuilder::default();
     batch.append(0, None, Some(&vec![0; 17 << 20]), &[]).unwrap();
 
@@ -233,11 +244,11 @@ fn a_topic_takes_a_batch_of_its_max_message_bytes() {
         ..Default::default()
     };
     client(broker.servers()).send_at(&request, 12).unwrap();
-    assert_eq!(broker.ask("GET /topics", "")[0]["partitions"][0]["end_offset"], 1);
+    assert_eq!(broker.control_request("GET /topics", "")[0]["partitions"][0]["end_offset"], 1);
 }
 
 #[test]
-fn the_released_settings_functions_return_their_errors() {
+fn settings_read_and_strict_listeners_reject_invalid_configs() {
     let listeners = |name: &str, value: &str| {
         let unknown = |name: &str| (name != "listeners").then(|| format!("unknown {name}"));
         examples::settings::Settings::read(None, false, &[(name.into(), value.into())], unknown)?
@@ -251,11 +262,11 @@ fn the_released_settings_functions_return_their_errors() {
 }
 
 #[test]
-fn reports_a_pasted_key_by_line_number_and_a_typo_by_name() {
+fn logs_a_pasted_secret_by_line_number_and_a_typo_by_name() {
     let file = "# comment\nlistners=a,\\\n  b\nMIIEvQsecret+/0\nsecretsecretsecre\nSecret==\n\
                 Num.Partition=1\nNUM_PARTITIONS=1\n";
     let mut broker = Broker::start(file, "--listen 127.0.0.1:0");
-    let log = broker.said();
+    let log = broker.startup_log();
     for expected in ["listners", "line 4 ", "line 5 ", "line 6 ", "Num.Partition", "NUM_PARTITIONS"]
     {
         assert!(log.contains(expected), "{expected}: {log}");
@@ -264,7 +275,7 @@ fn reports_a_pasted_key_by_line_number_and_a_typo_by_name() {
 
     for file in ["MIIEsecret+ssl/0", "Secret=SSL://:1"] {
         let mut broker = Broker::start(file, "--listen 127.0.0.1:0");
-        let log = broker.said();
+        let log = broker.startup_log();
         assert!(log.contains("line 1 of the properties file; it may affect security"), "{log}");
         assert!(broker.ready.is_null() && !log.contains("ecret"), "{log}");
     }

@@ -56,14 +56,14 @@ fn assert_all_pass(report: &Report) {
 
 /// `tests/interop` runs the versions between the ends.
 #[test]
-fn the_test_cluster_keeps_every_rule() {
+fn test_cluster_passes_every_check() {
     let cluster = cluster();
     let options = options(&cluster, &[]).versions(Versions::Ends);
     assert_all_pass(&kafka_check::run(&options).expect("a broker"));
 }
 
 #[test]
-fn timeouts_sizes_and_topic_configs_follow_the_settings() {
+fn checks_pass_with_non_default_broker_configs() {
     // The timeouts are just below those that the checks prefer, so that a busy machine misses none.
     let builder = Cluster::builder()
         .config("group.max.session.timeout.ms", 44_000)
@@ -80,7 +80,7 @@ fn timeouts_sizes_and_topic_configs_follow_the_settings() {
 }
 
 #[test]
-fn a_member_joins_again_if_the_broker_forgets_its_id() {
+fn check_rejoins_the_group_after_unknown_member_id() {
     let cluster = cluster();
     let with_id = cluster.fault::<JoinGroupRequest>().when(|join| !join.member_id.is_empty());
     let fault = with_id.times(2).error(ErrorCode::UNKNOWN_MEMBER_ID);
@@ -90,7 +90,7 @@ fn a_member_joins_again_if_the_broker_forgets_its_id() {
 }
 
 #[test]
-fn a_disturbed_setup_starts_again_but_a_broken_rule_does_not() {
+fn rebalance_error_is_retried_in_setup_but_not_in_the_check() {
     let cluster = cluster();
     let disturb = || cluster.fault::<SyncGroupRequest>().error(ErrorCode::REBALANCE_IN_PROGRESS);
 
@@ -103,7 +103,7 @@ fn a_disturbed_setup_starts_again_but_a_broken_rule_does_not() {
 }
 
 #[test]
-fn each_node_gets_its_first_request_for_a_producer_id_alone() {
+fn setup_sends_init_producer_id_to_each_node_before_checks() {
     let cluster = Cluster::builder().nodes(2).start().expect("a cluster");
     assert_all_pass(&run(&cluster, &["idempotence/new_epoch"]));
 
@@ -114,27 +114,27 @@ fn each_node_gets_its_first_request_for_a_producer_id_alone() {
 }
 
 #[test]
-fn a_rebalance_may_last_longer_than_the_time_limit() {
+fn join_group_may_take_longer_than_the_timeout_flag() {
     let builder = Cluster::builder().config("group.initial.rebalance.delay.ms", 3000);
-    let text = hurried(&builder.start().expect("a cluster"), "first_member_leads");
+    let text = check_with_short_timeout(&builder.start().expect("a cluster"), "first_member_leads");
     assert!(!text.contains("no response to JoinGroup"), "{text}");
 }
 
 #[test]
-fn a_fetch_that_must_not_wait_gets_no_extra_time() {
+fn non_blocking_fetch_gets_no_extra_timeout() {
     let cluster = cluster();
     let _fault = cluster.fault::<FetchRequest>().silence();
-    let text = hurried(&cluster, "fetch_of_nothing");
+    let text = check_with_short_timeout(&cluster, "fetch_of_nothing");
     assert!(text.contains("within the time limit of 1s"), "{text}");
 }
 
 /// What a run with a time limit of a second prints. On a busy machine, any request may miss that limit.
-fn hurried(cluster: &Cluster, pattern: &str) -> String {
+fn check_with_short_timeout(cluster: &Cluster, pattern: &str) -> String {
     check(&[&address(cluster), "--only", pattern, "--versions", "newest", "--timeout", "1"]).1
 }
 
 #[test]
-fn a_change_that_must_be_refused_is_only_validated() {
+fn checks_send_invalid_admin_changes_as_validate_only() {
     // An existing topic is the check's own, so a broker may do with it what it likes.
     fn is_harmless(code: ErrorCode) -> bool {
         matches!(code, ErrorCode::NONE | ErrorCode::TOPIC_ALREADY_EXISTS)
@@ -159,7 +159,7 @@ fn a_change_that_must_be_refused_is_only_validated() {
 }
 
 #[test]
-fn a_deletion_of_records_may_time_out_once() {
+fn delete_records_is_retried_once_after_a_timeout() {
     for (timeouts, passes) in [(1, true), (2, false)] {
         let cluster = cluster();
         let deletions = cluster.fault::<DeleteRecordsRequest>().times(timeouts);
@@ -172,7 +172,7 @@ fn a_deletion_of_records_may_time_out_once() {
 }
 
 #[test]
-fn a_topic_that_may_not_be_deleted_is_reported() {
+fn undeletable_topic_is_reported_as_a_leftover() {
     let cluster = cluster();
     let deletions = cluster.fault::<DeleteTopicsRequest>().always();
     let _fault = deletions.error(ErrorCode::TOPIC_DELETION_DISABLED);
@@ -184,7 +184,7 @@ fn a_topic_that_may_not_be_deleted_is_reported() {
 }
 
 #[test]
-fn the_report_ends_with_causes_and_areas() {
+fn report_ends_with_failure_causes_and_counts_per_area() {
     let cluster = cluster();
     let _writes = cluster.fault::<ProduceRequest>().always().error(ErrorCode::REQUEST_TIMED_OUT);
     let patterns =
@@ -213,7 +213,7 @@ all                    1     2       3     0     0"
 }
 
 #[test]
-fn an_older_release_skips_the_later_rules() {
+fn kafka_flag_skips_rules_of_newer_releases() {
     let cluster = cluster();
     let _writes = cluster.fault::<ProduceRequest>().always().error(ErrorCode::CORRUPT_MESSAGE);
     let judged_by = |release| {
@@ -233,7 +233,7 @@ fn an_older_release_skips_the_later_rules() {
 }
 
 #[test]
-fn junit_tells_failures_from_blocked_and_skipped_checks() {
+fn junit_distinguishes_failed_blocked_and_skipped_checks() {
     let cluster = cluster();
     let _writes = cluster.fault::<ProduceRequest>().always().error(ErrorCode::CORRUPT_MESSAGE);
     let _names = cluster.fault::<MetadataRequest>().always().edit(|response| {
@@ -264,7 +264,7 @@ fn junit_tells_failures_from_blocked_and_skipped_checks() {
 }
 
 #[test]
-fn each_rule_has_its_own_name_and_one_sentence() {
+fn rules_have_unique_names_and_one_sentence_descriptions() {
     let rules = kafka_check::rules(&Options::new("")).expect("all rules");
     let names: std::collections::BTreeSet<_> = rules.iter().map(|rule| rule.name()).collect();
     assert!(names.len() == rules.len() && rules.len() >= 200);
@@ -274,7 +274,7 @@ fn each_rule_has_its_own_name_and_one_sentence() {
 }
 
 #[test]
-fn logs_in_and_follows_leaders_and_coordinators() {
+fn authenticates_and_finds_leaders_and_coordinators() {
     let cluster = Cluster::builder().nodes(3).user("alice", "secret").start().expect("a cluster");
     let only = "transactions/commit_reaches_every_partition";
     let run = |login| check(&[&address(&cluster), "--only", only, "--json", "--sasl-plain", login]);
@@ -286,7 +286,7 @@ fn logs_in_and_follows_leaders_and_coordinators() {
 }
 
 #[test]
-fn a_failure_has_the_rule_the_field_and_both_values() {
+fn failure_shows_rule_field_and_expected_and_actual_values() {
     let cluster = cluster();
     let _fault = cluster.fault::<ProduceRequest>().always().error(ErrorCode::CORRUPT_MESSAGE);
 
@@ -313,7 +313,7 @@ fn a_known_failure_is_accepted_and_reported_once_it_passes() {
 }
 
 #[test]
-fn a_missing_version_or_right_is_a_skip() {
+fn skips_checks_on_unsupported_version_or_missing_permission() {
     let cluster = Cluster::builder().max_version(ApiKey::FETCH, 6).start().expect("a cluster");
     let _fault = cluster
         .fault::<CreateTopicsRequest>()
@@ -328,7 +328,7 @@ fn a_missing_version_or_right_is_a_skip() {
 }
 
 #[test]
-fn an_interrupted_run_leaves_nothing() {
+fn interrupted_run_deletes_its_topics_and_groups() {
     let cluster = cluster();
     let interrupted = AtomicBool::new(false);
     let options =
@@ -350,7 +350,7 @@ fn an_interrupted_run_leaves_nothing() {
 }
 
 #[test]
-fn wrong_usage_and_no_broker_have_status_2() {
+fn usage_error_or_unreachable_broker_exits_with_2() {
     assert_eq!(check(&[]).0, Some(2));
     assert_eq!(check(&["--list", "--only", "no such check"]).0, Some(2));
     assert!(kafka_check::rules(&Options::new("").known("no/such_check")).is_err());
@@ -362,7 +362,7 @@ fn wrong_usage_and_no_broker_have_status_2() {
 }
 
 #[test]
-fn silence_garbage_and_a_closed_connection_fail_only_their_checks() {
+fn timeout_bad_frame_or_disconnect_fails_only_its_check() {
     // It advertises ApiVersions 0, and then treats each connection worse than the last.
     const VERSIONS: &[u8] = b"\0\0\0\x10\0\0\0\x01\0\0\0\0\0\x01\0\x12\0\0\0\0";
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");

@@ -34,69 +34,69 @@ fn convert(lines: &str) -> Vec<String> {
 
 /// Returns the output line for this input line.
 #[track_caller]
-fn becomes(line: &str, expected: &str) {
+fn assert_converts(line: &str, expected: &str) {
     assert_eq!(convert(line), [expected]);
 }
 
 /// Returns the error for this line, which otherwise stays unchanged.
 #[track_caller]
-fn fails(line: &str, error: &str) {
+fn assert_fails(line: &str, error: &str) {
     let end = format!(",\"error\":{}}}", json!(error));
-    becomes(line, &[line.strip_suffix('}').expect("an object"), &end].concat());
+    assert_converts(line, &[line.strip_suffix('}').expect("an object"), &end].concat());
 }
 
 #[test]
-fn bytes_become_json() {
-    becomes(
+fn converts_hex_to_json() {
+    assert_converts(
         r#"{"message":"EndQuorumEpochResponse","version":0,"hex":"004A00000000"}"#,
         r#"{"message":"EndQuorumEpochResponse","version":0,"hex":"004A00000000","json":{"errorCode":74,"topics":[]},"again":"004a00000000"}"#,
     );
 }
 
 #[test]
-fn json_becomes_bytes() {
-    becomes(
+fn converts_json_to_hex() {
+    assert_converts(
         r#"{"message":"EndQuorumEpochResponse","version":0,"json":{"topics":[],"errorCode":74}}"#,
         r#"{"message":"EndQuorumEpochResponse","version":0,"json":{"topics":[],"errorCode":74},"hex":"004a00000000"}"#,
     );
 }
 
 #[test]
-fn tags_are_inserted_and_removed() {
+fn converts_unknown_tagged_fields_in_both_directions() {
     let tags = r#"[[9,"cafe"],[5,"","topics[0]"]]"#;
     let json = r#"{"errorCode":0,"topics":[{"topicName":"t","partitions":[]}]}"#;
     let hex = "0000020274010105000109 02cafe".replace(' ', "");
     let line = |rest: &str| format!(r#"{{"message":"EndQuorumEpochResponse","version":1,{rest}}}"#);
-    becomes(
+    assert_converts(
         &line(&format!(r#""json":{json},"tags":{tags}"#)),
         &line(&format!(r#""json":{json},"tags":{tags},"hex":"{hex}""#)),
     );
-    becomes(
+    assert_converts(
         &line(&format!(r#""hex":"{hex}""#)),
         &line(&format!(r#""hex":"{hex}","json":{json},"tags":{tags},"again":"{hex}""#)),
     );
 }
 
 #[test]
-fn earlier_results_are_replaced() {
+fn overwrites_stale_output_keys_in_an_input_line() {
     let line = |rest: &str| format!(r#"{{"message":"EndQuorumEpochResponse","version":1,{rest}}}"#);
     let json = r#""json":{"errorCode":0,"topics":[]}"#;
-    becomes(
+    assert_converts(
         &line(r#""error":"hex: Odd number of digits","tags":[[1,""]],"hex":"00000100""#),
         &line(&format!(r#""hex":"00000100",{json},"again":"00000100""#)),
     );
-    becomes(
+    assert_converts(
         &line(&format!(r#""hex":"0001","error":"…",{json},"again":"0001""#)),
         &line(&format!(r#""hex":"00000100",{json}"#)),
     );
-    becomes(
+    assert_converts(
         &line(r#""error":"old","hex":"0""#),
         &line(r#""error":"hex: Odd number of digits","hex":"0""#),
     );
 }
 
 #[test]
-fn a_line_that_is_not_utf8_or_deep_fails_alone() {
+fn invalid_utf8_or_deep_nesting_fails_only_that_line() {
     let deep = format!("{{\"message\":{}{}}}", "[".repeat(100_000), "]".repeat(100_000));
     let lines = convert(&format!("{deep}\n{{\"message\":\"\\ud800\"}}\n[[[\n"));
     assert!(
@@ -112,7 +112,7 @@ fn a_line_that_is_not_utf8_or_deep_fails_alone() {
 }
 
 #[test]
-fn an_explicit_default_is_not_written_again() {
+fn reencoding_omits_a_tagged_field_with_its_default_value() {
     let [line] = &convert(
         r#"{"message":"ApiVersionsResponse","version":3,"hex":"0000010000000001010 8ffffffffffffffff"}"#
             .replace(' ', "")
@@ -125,28 +125,34 @@ fn an_explicit_default_is_not_written_again() {
 }
 
 #[test]
-fn other_keys_stay_as_they_are() {
-    becomes(
+fn preserves_unrelated_json_keys() {
+    assert_converts(
         r#"{"z": 1.50, "message":"ApiVersionsRequest","version":0,"hex":"","a":{"k":12345678901234567890123, "k":[ 1 ]}}"#,
         r#"{"z":1.50,"message":"ApiVersionsRequest","version":0,"hex":"","a":{"k":12345678901234567890123, "k":[ 1 ]},"json":{},"again":""}"#,
     );
 }
 
 #[test]
-fn lines_that_fail_say_why() {
-    fails(r#"{"message":"FooRequest","version":0,"hex":""}"#, "unknown message \"FooRequest\"");
-    fails(r#"{"version":0,"hex":""}"#, "missing key \"message\"");
-    fails(
+fn invalid_lines_get_a_specific_error_message() {
+    assert_fails(
+        r#"{"message":"FooRequest","version":0,"hex":""}"#,
+        "unknown message \"FooRequest\"",
+    );
+    assert_fails(r#"{"version":0,"hex":""}"#, "missing key \"message\"");
+    assert_fails(
         r#"{"message":"FetchRequest","version":"4","hex":""}"#,
         "version: invalid type: string \"4\", expected i16",
     );
-    fails(r#"{"message":"FetchRequest","version":4}"#, "missing key \"hex\" or \"json\"");
-    fails(
+    assert_fails(r#"{"message":"FetchRequest","version":4}"#, "missing key \"hex\" or \"json\"");
+    assert_fails(
         r#"{"message":"FetchRequest","version":99,"json":{}}"#,
         "FetchRequest: unsupported version; supported: 4-18 (version 99)",
     );
-    fails(r#"{"message":"ApiVersionsRequest","version":0,"hex":"0"}"#, "hex: Odd number of digits");
-    fails(
+    assert_fails(
+        r#"{"message":"ApiVersionsRequest","version":0,"hex":"0"}"#,
+        "hex: Odd number of digits",
+    );
+    assert_fails(
         r#"{"message":"ApiVersionsRequest","version":0,"hex":"00"}"#,
         "ApiVersionsRequest: 1 trailing byte (offset 0, version 0)",
     );
@@ -155,28 +161,28 @@ fn lines_that_fail_say_why() {
             r#"{{"message":"DeleteTopicsRequest","version":6,"json":{{"topics":[{topic}],"timeoutMs":1}}}}"#
         )
     };
-    fails(
+    assert_fails(
         &topics(r#"{"name":"t","topicId":5}"#),
         "DeleteTopicsRequest.topics[0].topicId: expected a uuid, 16 bytes in URL-safe base64, found 5 (version 6)",
     );
-    fails(
+    assert_fails(
         &topics(r#"{"name":"t","topicId":"AAAAAAAAAAAAAAAAAAAAAA","id":1}"#),
         "DeleteTopicsRequest.topics[0]: expected the keys `name`, `topicId`, found \"id\" (version 6)",
     );
-    fails(
+    assert_fails(
         &topics(r#"{"name":"t","name":"u","topicId":"AAAAAAAAAAAAAAAAAAAAAA"}"#),
         "json.topics[0]: duplicate key \"name\"",
     );
-    fails(
+    assert_fails(
         r#"{"message":"ApiVersionsRequest","version":0,"json":{},"tags":[[1]]}"#,
         "tags: expected [tag, \"hex\", \"path\"], found [1]",
     );
-    fails(
+    assert_fails(
         r#"{"message":"ApiVersionsRequest","version":0,"json":{},"tags":[[1,""]]}"#,
         "ApiVersionsRequest.tagged_fields (tag 1): cannot encode tag 1 in a version without tagged fields (version 0)",
     );
     let deep = format!("{}{}", "[".repeat(200), "]".repeat(200));
-    fails(
+    assert_fails(
         &format!(r#"{{"message":"ApiVersionsRequest","version":0,"json":{deep}}}"#),
         &format!("json{}: nested too deeply", "[0]".repeat(128)),
     );
@@ -194,7 +200,7 @@ fn a_line_that_fails_does_not_stop_the_run() {
 }
 
 #[test]
-fn all_vectors_of_kafka_round_trip() {
+fn all_kafka_test_vectors_round_trip() {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../tests/data/vectors.jsonl");
     let vectors = fs::read_to_string(path).expect("the data is in the repository");
     let vectors: Vec<Value> =
@@ -220,7 +226,7 @@ fn all_vectors_of_kafka_round_trip() {
 }
 
 #[test]
-fn arguments() {
+fn prints_help_and_rejects_positional_arguments() {
     let help = run(&["--help"], "");
     assert!(help.status.success());
     assert!(String::from_utf8_lossy(&help.stdout).contains("\nExamples:\n"));
@@ -239,7 +245,7 @@ fn strict_fails_if_any_line_does() {
 }
 
 #[test]
-fn lines_are_read_as_windows_saves_them() {
+fn accepts_bom_crlf_and_utf16_input() {
     let expected = convert(&format!("{HEARTBEAT}\n{HEARTBEAT}"));
     assert!(expected[1].ends_with(r#""json":{"errorCode":27},"again":"001b"}"#), "{expected:?}");
     let saved = format!("\u{feff}{HEARTBEAT}\r{HEARTBEAT}\r\n");
@@ -250,7 +256,7 @@ fn lines_are_read_as_windows_saves_them() {
 }
 
 #[test]
-fn indented_json_is_named() {
+fn multiline_json_error_suggests_one_object_per_line() {
     let line: Value = serde_json::from_str(HEARTBEAT).expect("JSON");
     let lines = convert(&format!("{line:#}\n[{line}]\n{line}{line}"));
     assert_eq!(lines.len(), 7);
@@ -275,7 +281,7 @@ fn a_full_disk_is_an_error() {
 
 /// Control characters survive the round trip, but are escaped in the output.
 #[test]
-fn no_control_character_comes_out() {
+fn output_escapes_control_characters() {
     let hostile = "\u{1b}[2J\u{9b}2J\u{7f}\u{202e}\u{2066}";
     let cluster = serde_json::to_string(hostile).expect("a string");
     let json = format!(r#"{{"clusterId":{cluster},"topics":[],"leaderEndpoints":[]}}"#);

@@ -65,7 +65,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_say_the_kind() {
+    fn infers_file_kind_from_extension() {
         for (name, expected) in [
             ("00000000000000000000.log", Some(Kind::Segment)),
             ("00000000000000000000.log.deleted", Some(Kind::Segment)),
@@ -80,7 +80,7 @@ mod tests {
     }
 
     #[test]
-    fn folders_say_the_topic() {
+    fn infers_topic_from_directory_name() {
         for (folder, expected) in [
             ("__cluster_metadata-0", Some("__cluster_metadata")),
             ("a.b-c-12", Some("a.b-c")),

@@ -94,7 +94,7 @@ pub(crate) fn only_zeros(input: &mut impl Read) -> Result<bool, DumpError> {
 mod tests {
     use super::*;
 
-    fn all(bytes: &[u8]) -> Result<Vec<(u64, usize)>, String> {
+    fn batch_spans(bytes: &[u8]) -> Result<Vec<(u64, usize)>, String> {
         let mut segment = Segment::new(bytes);
         let mut cuts = Vec::new();
         loop {
@@ -110,14 +110,14 @@ mod tests {
     const TWO: &[u8] = b"\0\0\0\0\0\0\0\x01\0\0\0\x02ab\0\0\0\0\0\0\0\x02\0\0\0\x01c";
 
     #[test]
-    fn batches_are_cut_at_their_size() {
-        assert_eq!(all(TWO), Ok(vec![(0, 14), (14, 13)]));
-        assert_eq!(all(&[TWO, &[0; 5000]].concat()), Ok(vec![(0, 14), (14, 13)]));
-        assert_eq!(all(b""), Ok(vec![]));
+    fn splits_batches_by_their_length_field() {
+        assert_eq!(batch_spans(TWO), Ok(vec![(0, 14), (14, 13)]));
+        assert_eq!(batch_spans(&[TWO, &[0; 5000]].concat()), Ok(vec![(0, 14), (14, 13)]));
+        assert_eq!(batch_spans(b""), Ok(vec![]));
     }
 
     #[test]
-    fn a_break_is_reported_with_its_place() {
+    fn reports_corruption_with_its_byte_position() {
         let cut = |at| TWO.split_at(at).0;
         for (bytes, expected) in [
             (cut(26), "the batch is truncated: needed 13 bytes, 12 remain (byte 14)"),
@@ -126,7 +126,7 @@ mod tests {
             (b"\0\0\0\0\0\0\0\0\x7f\xff\xff\xff", "invalid batch size 2147483647 (byte 0)"),
             (&[[0; 12], [1; 12]].concat(), "unexpected data after zero padding (byte 0)"),
         ] {
-            assert_eq!(all(bytes), Err(expected.to_owned()));
+            assert_eq!(batch_spans(bytes), Err(expected.to_owned()));
         }
     }
 }

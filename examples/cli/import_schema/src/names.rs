@@ -131,7 +131,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_are_split_like_a_person_would() {
+    fn snake_case_handles_acronyms_and_digits() {
         for (name, snake, kafkas) in [
             ("TopicId", "topic_id", "topic_id"),
             ("protocolType", "protocol_type", "protocol_type"),
@@ -147,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn keywords_can_be_names() {
+    fn escapes_rust_keywords() {
         assert_eq!([ident("type"), ident("self"), ident("topic")], ["r#type", "self_", "topic"]);
     }
 }

@@ -92,12 +92,12 @@ impl Quorum {
                 return Err(io::ErrorKind::ConnectionAborted.into());
             }
             let received = Request::from_frame(frame).map_err(io::Error::other)?;
-            self.answer(node_id, received, out).map_err(io::Error::other)
+            self.respond(node_id, received, out).map_err(io::Error::other)
         })
         .await
     }
 
-    fn answer(
+    fn respond(
         &self,
         node_id: i32,
         received: Received<Request>,
@@ -259,7 +259,7 @@ async fn describe_prints_leader_voters_and_observers() -> io::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn each_voter_but_the_leader_is_first_in_its_own_request() -> io::Result<()> {
+async fn end_epoch_lists_each_recipient_as_the_first_candidate() -> io::Result<()> {
     let quorum = Quorum::start(ErrorCode::NONE).await?;
     let output = quorum.run(&["end-epoch", "--yes"]).await;
     assert_eq!(output.status.code(), Some(0));
@@ -276,7 +276,7 @@ async fn each_voter_but_the_leader_is_first_in_its_own_request() -> io::Result<(
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_preferred_order_is_the_same_for_all() -> io::Result<()> {
+async fn end_epoch_sends_the_preferred_order_to_every_voter() -> io::Result<()> {
     let quorum = Quorum::start(ErrorCode::NONE).await?;
     let output = quorum.run(&["end-epoch", "--yes", "--preferred", "3"]).await;
     assert_eq!(output.status.code(), Some(0));
@@ -298,7 +298,7 @@ async fn a_preferred_order_is_the_same_for_all() -> io::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_refusal_is_shown_and_nothing_is_waited_for() -> io::Result<()> {
+async fn end_epoch_fails_immediately_if_all_voters_reject_it() -> io::Result<()> {
     let quorum = Quorum::start(ErrorCode::FENCED_LEADER_EPOCH).await?;
     let output = quorum.run(&["end-epoch", "--yes", "--wait", "3600"]).await;
     assert_eq!(output.status.code(), Some(1));
@@ -314,7 +314,7 @@ async fn a_refusal_is_shown_and_nothing_is_waited_for() -> io::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_voter_that_is_gone_does_not_keep_the_others_from_an_election() -> io::Result<()> {
+async fn end_epoch_succeeds_with_one_unreachable_voter() -> io::Result<()> {
     // This socket holds the port of the second voter, and does not listen.
     let held = TcpSocket::new_v4()?;
     held.bind(([127, 0, 0, 1], 0).into())?;
@@ -352,7 +352,7 @@ async fn watch_finds_the_next_leader_without_its_bootstrap_node() -> io::Result<
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_closed_output_is_no_error() -> io::Result<()> {
+async fn closed_stdout_is_not_an_error() -> io::Result<()> {
     let quorum = Quorum::start(ErrorCode::NONE).await?;
     let [.., last] = quorum.ports;
     for arguments in [&["describe"][..], &["--json", "describe"], &["end-epoch", "--yes"]] {
@@ -371,7 +371,7 @@ async fn a_closed_output_is_no_error() -> io::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn without_a_terminal_nothing_is_sent_without_yes() -> io::Result<()> {
+async fn end_epoch_requires_yes_without_a_terminal() -> io::Result<()> {
     let quorum = Quorum::start(ErrorCode::NONE).await?;
     let output = quorum.run(&["end-epoch"]).await;
     assert_eq!(output.status.code(), Some(2));
@@ -381,7 +381,7 @@ async fn without_a_terminal_nothing_is_sent_without_yes() -> io::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_epoch_above_the_current_one_is_not_sent() -> io::Result<()> {
+async fn end_epoch_rejects_an_epoch_above_the_current_one() -> io::Result<()> {
     let quorum = Quorum::start(ErrorCode::NONE).await?;
     let output = quorum.run(&["end-epoch", "--yes", "--epoch", "8"]).await;
     assert_eq!(output.status.code(), Some(2));
@@ -391,7 +391,7 @@ async fn an_epoch_above_the_current_one_is_not_sent() -> io::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_controller_is_followed_to_its_leader_and_a_lost_leader_is_reported() -> io::Result<()> {
+async fn finds_the_leader_via_a_follower_and_reports_a_lost_leader() -> io::Result<()> {
     let quorum = Quorum::start(ErrorCode::NONE).await?;
     quorum.state.lock().expect("no panic").only_leader_describes = true;
     let output = quorum.run(&["describe"]).await;
@@ -422,7 +422,7 @@ fn configs(high_watermark: i64, configs: &[(i64, i32, &str)]) -> PartitionData {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn after_a_divergence_watch_goes_on_from_the_last_committed_record() -> io::Result<()> {
+async fn watch_resumes_from_the_committed_offset_after_divergence() -> io::Result<()> {
     let quorum = Quorum::start(ErrorCode::NONE).await?;
     let diverging_epoch = EpochEndOffset { epoch: 1, end_offset: 39, ..Default::default() };
     quorum.state.lock().expect("no panic").script = [
@@ -439,7 +439,7 @@ async fn after_a_divergence_watch_goes_on_from_the_last_committed_record() -> io
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn watch_hides_secrets_unless_asked_for() -> io::Result<()> {
+async fn watch_hides_secrets_without_show_secrets() -> io::Result<()> {
     let quorum = Quorum::start(ErrorCode::NONE).await?;
     for (flag, value) in [("--json", "(hidden)"), ("--show-secrets", "v\\u009b")] {
         quorum.state.lock().expect("no panic").script =
@@ -458,7 +458,7 @@ enum Unauthenticated {
 }
 
 /// Node 0 wants SASL, and node 1 TLS.
-async fn guarded(number: usize, mut stream: TcpStream) -> io::Result<()> {
+async fn serve_sasl_or_tls(number: usize, mut stream: TcpStream) -> io::Result<()> {
     if number == 1 {
         _ = stream.read(&mut [0; 512]).await?;
         return stream.write_all(b"\x15\x03\x03\x00\x02\x02\x32").await;
@@ -483,10 +483,10 @@ async fn guarded(number: usize, mut stream: TcpStream) -> io::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_listener_that_wants_sasl_or_tls_is_named() -> io::Result<()> {
+async fn reports_that_a_listener_requires_sasl_or_tls() -> io::Result<()> {
     let nodes = Nodes::<2>::bind().await?;
     let ports = nodes.ports;
-    nodes.serve(guarded);
+    nodes.serve(serve_sasl_or_tls);
     for (port, wanted) in
         ports.into_iter().zip(["requires SASL authentication (PLAIN)", "requires TLS"])
     {
@@ -500,7 +500,7 @@ async fn a_listener_that_wants_sasl_or_tls_is_named() -> io::Result<()> {
 }
 
 #[test]
-fn wrong_usage_ends_with_2() {
+fn usage_errors_exit_with_2() {
     for (arguments, line) in [
         (&["describe"][..], "--bootstrap <HOST:PORT>"),
         (&["--bootstrap", "127.0.0.1:1"], "requires a subcommand"),

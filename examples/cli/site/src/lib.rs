@@ -164,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn its_own_files_are_recognized_and_replaced() {
+    fn recognizes_and_overwrites_previously_generated_files() {
         let out = tempfile::tempdir().unwrap();
         assert_eq!(site(out.path(), &[]), ExitCode::SUCCESS);
         for entry in fs::read_dir(out.path()).unwrap() {
@@ -179,7 +179,7 @@ mod tests {
     }
 
     #[test]
-    fn a_foreign_file_stops_all_until_it_is_forced() {
+    fn hand_written_file_blocks_generation_without_force() {
         for name in ["index.html", "pages.css", "pages.js"] {
             let out = tempfile::tempdir().unwrap();
             let path = out.path().join(name);
@@ -194,7 +194,7 @@ mod tests {
     }
 
     #[test]
-    fn without_the_sources_one_line_says_how_to_get_the_box() {
+    fn missing_decoder_sources_give_a_one_line_build_hint() {
         assert!(Path::new(BOX_SOURCES).is_dir());
         let advice = build_box("no/such/folder".as_ref()).unwrap_err();
         assert!(advice.contains("cargo run -p site") && !advice.contains('\n'), "{advice}");

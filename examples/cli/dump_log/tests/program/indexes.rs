@@ -5,7 +5,7 @@ use std::fs;
 use kafka_wire::messages::EndTxnMarker;
 use kafka_wire::records::{BatchOptions, ControlRecord, RecordBatchBuilder};
 
-use crate::{NOW, batch, dump_log, folder};
+use crate::{NOW, batch, dump_log, partition_dir};
 
 /// A batch with a marker of producer 7.
 pub(crate) fn marker(offset: i64, record: &ControlRecord<'_>) -> Vec<u8> {
@@ -31,7 +31,7 @@ fn aborted(producer_id: i64) -> Vec<u8> {
 
 #[test]
 fn indexes_are_printed_and_compared_with_their_segment() {
-    let folder = folder("indexes", "orders-0");
+    let folder = partition_dir("indexes", "orders-0");
     let first = batch(100, &[vec![1], vec![2]]);
     let (at, abort) = (first.len(), marker(102, &ControlRecord::Abort(EndTxnMarker::default())));
     fs::write(folder.join("100.log"), [first, abort].concat()).expect("written");

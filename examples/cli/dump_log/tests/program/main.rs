@@ -1,8 +1,8 @@
 //! Runs the program on files that the tests write.
 
 mod indexes;
+mod secret_detection;
 mod selection;
-mod what_is_secret;
 
 use std::fs;
 use std::io::Write as _;
@@ -23,7 +23,7 @@ use kafka_wire::{metadata_record, producer_snapshot, version_prefixed};
 const NOW: i64 = 1_700_000_000_000;
 
 /// Creates a separate folder for each test.
-fn folder(test: &str, partition: &str) -> PathBuf {
+fn partition_dir(test: &str, partition: &str) -> PathBuf {
     let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(test).join(partition);
     fs::create_dir_all(&path).expect("a folder");
     path
@@ -76,8 +76,8 @@ fn metadata_log() -> Vec<u8> {
 }
 
 #[test]
-fn the_metadata_log_is_printed_with_its_messages() {
-    let file = folder("metadata", "__cluster_metadata-0").join("00000000000000000000.log");
+fn prints_decoded_metadata_log_records() {
+    let file = partition_dir("metadata", "__cluster_metadata-0").join("00000000000000000000.log");
     fs::write(&file, metadata_log()).expect("written");
     let (code, out, error) = dump_log(&[], &[&file]);
     assert_eq!((code, error.as_str()), (Some(0), ""));
@@ -108,8 +108,8 @@ fn the_metadata_log_is_printed_with_its_messages() {
 }
 
 #[test]
-fn a_coordinators_log_shows_keys_values_and_deletions() {
-    let file = folder("offsets", "__consumer_offsets-7").join("00000000000000000000.log");
+fn prints_consumer_offsets_keys_values_and_tombstones() {
+    let file = partition_dir("offsets", "__consumer_offsets-7").join("00000000000000000000.log");
     let (mut key, mut value) = (Vec::new(), Vec::new());
     let committed = OffsetCommitKey { group: "g".into(), topic: "t".into(), partition: 0 };
     encode_key(&committed, &mut key).expect("a key");
@@ -139,8 +139,8 @@ fn a_coordinators_log_shows_keys_values_and_deletions() {
 }
 
 #[test]
-fn keys_values_and_headers_of_other_topics_cannot_disturb_a_terminal() {
-    let file = folder("plain", "orders-0").join("00000000000000000000.log");
+fn escapes_and_truncates_plain_records_for_the_terminal() {
+    let file = partition_dir("plain", "orders-0").join("00000000000000000000.log");
     let mut batch = RecordBatchBuilder::new(BatchOptions::new()).expect("options");
     let header = RecordHeader::new("h\x1b", None);
     batch.append(NOW, Some(b"k"), Some(b"\x1b[2J"), &[header]).expect("a record");
@@ -167,8 +167,8 @@ fn keys_values_and_headers_of_other_topics_cannot_disturb_a_terminal() {
 }
 
 #[test]
-fn a_broken_file_is_printed_up_to_the_break() {
-    let folder = folder("broken", "__cluster_metadata-0");
+fn corrupt_file_is_printed_up_to_the_corruption() {
+    let folder = partition_dir("broken", "__cluster_metadata-0");
     let whole = metadata_log();
     let first = control(0, &[ControlRecord::LeaderChange(LeaderChangeMessage::default())]).len();
     let mut checksum = whole.clone();
@@ -208,8 +208,8 @@ fn a_broken_file_is_printed_up_to_the_break() {
 }
 
 #[test]
-fn a_snapshot_needs_its_footer() {
-    let folder = folder("checkpoint", "__cluster_metadata-0");
+fn verify_rejects_a_snapshot_without_footer() {
+    let folder = partition_dir("checkpoint", "__cluster_metadata-0");
     let header = control(0, &[ControlRecord::SnapshotHeader(SnapshotHeaderRecord::default())]);
     let footer = control(2, &[ControlRecord::SnapshotFooter(SnapshotFooterRecord::default())]);
     let body = batch(1, &[topic("t")]);
@@ -228,8 +228,8 @@ fn a_snapshot_needs_its_footer() {
 }
 
 #[test]
-fn a_producer_snapshot_is_checked_too() {
-    let file = folder("producers", "orders-0").join("00000000000000000042.snapshot");
+fn accepts_valid_and_rejects_corrupt_producer_snapshot() {
+    let file = partition_dir("producers", "orders-0").join("00000000000000000042.snapshot");
     let mut bytes = Vec::new();
     producer_snapshot::encode(&ProducerSnapshot::default(), &mut bytes).expect("encoded");
     fs::write(&file, &bytes).expect("written");
@@ -267,7 +267,7 @@ fn memory_does_not_grow_with_the_file() {
 #[cfg(target_os = "linux")]
 #[test]
 fn a_full_disk_is_reported_once() {
-    let file = folder("full", "__cluster_metadata-0").join("00000000000000000000.log");
+    let file = partition_dir("full", "__cluster_metadata-0").join("00000000000000000000.log");
     fs::write(&file, metadata_log()).expect("written");
     let full = fs::File::options().write(true).open("/dev/full").expect("a device");
     let output = Command::new(env!("CARGO_BIN_EXE_dump_log"))
@@ -282,8 +282,8 @@ fn a_full_disk_is_reported_once() {
 }
 
 #[test]
-fn wrong_usage_ends_with_2() {
-    let folder = folder("wrong-usage", "orders-0");
+fn usage_errors_exit_with_2() {
+    let folder = partition_dir("wrong-usage", "orders-0");
     let file = folder.join("leader-epoch-checkpoint");
     fs::write(&file, b"").expect("written");
     for (arguments, files, line) in [
@@ -300,14 +300,14 @@ fn wrong_usage_ends_with_2() {
 }
 
 #[test]
-fn a_time_before_1970_is_valid() {
+fn verify_accepts_negative_timestamps() {
     let mut bytes = batch(0, &[b"value".to_vec()]);
     // The builder refuses such a time, so this overwrites the first timestamp.
     bytes.splice(27..35, (-5000_i64).to_be_bytes());
     let mut patched = RecordBatchMut::from_slice(&mut bytes).expect("a batch");
     patched.set_max_timestamp(TimestampType::CreateTime, -5000);
 
-    let file = folder("before-1970", "orders-0").join("00000000000000000000.log");
+    let file = partition_dir("before-1970", "orders-0").join("00000000000000000000.log");
     fs::write(&file, bytes).expect("written");
     let (code, _, error) = dump_log(&["--verify"], &[&file]);
     assert_eq!((code, error.as_str()), (Some(0), ""));

@@ -7,16 +7,16 @@ use kafka_wire::messages::{EndTxnMarker, SnapshotFooterRecord};
 use kafka_wire::records::ControlRecord;
 
 use crate::indexes::marker;
-use crate::what_is_secret::config_record;
-use crate::{batch, control, dump_log, folder, metadata_log, topic};
+use crate::secret_detection::config_record;
+use crate::{batch, control, dump_log, metadata_log, partition_dir, topic};
 
 fn offsets(out: &str) -> Vec<&str> {
     out.lines().filter_map(|line| line.strip_prefix("{\"offset\":")?.split(',').next()).collect()
 }
 
 #[test]
-fn markers_are_named() {
-    let file = folder("markers", "orders-0").join("0.log");
+fn prints_transaction_markers_as_commit_or_abort() {
+    let file = partition_dir("markers", "orders-0").join("0.log");
     let end = EndTxnMarker::default;
     let batches =
         [marker(0, &ControlRecord::Commit(end())), marker(1, &ControlRecord::Abort(end()))];
@@ -31,14 +31,14 @@ fn markers_are_named() {
 }
 
 #[test]
-fn the_topic_is_found_from_inside_its_folder_and_for_the_bootstrap_file() {
-    let inside = folder("inside", "__cluster_metadata-0");
+fn infers_topic_for_relative_path_and_bootstrap_checkpoint() {
+    let inside = partition_dir("inside", "__cluster_metadata-0");
     fs::write(inside.join("0.log"), metadata_log()).expect("written");
     let mut command = Command::new(env!("CARGO_BIN_EXE_dump_log"));
     let out = command.current_dir(inside).arg("0.log").output().expect("the program runs").stdout;
     assert!(String::from_utf8_lossy(&out).contains("TopicRecord"));
 
-    let file = folder("inside", "data-1").join("bootstrap.checkpoint");
+    let file = partition_dir("inside", "data-1").join("bootstrap.checkpoint");
     let footer = control(1, &[ControlRecord::SnapshotFooter(SnapshotFooterRecord::default())]);
     fs::write(&file, [batch(0, &[topic("t")]), footer].concat()).expect("written");
     let (code, out, _) = dump_log(&[], &[&file]);
@@ -46,8 +46,8 @@ fn the_topic_is_found_from_inside_its_folder_and_for_the_bootstrap_file() {
 }
 
 #[test]
-fn a_folder_is_read_in_order_from_an_offset_up_to_a_count() {
-    let partition = folder("range", "orders-0");
+fn reads_a_directory_in_order_with_from_offset_and_count() {
+    let partition = partition_dir("range", "orders-0");
     let three = [vec![1], vec![2], vec![3]];
     fs::write(partition.join("00.log"), [batch(0, &three), batch(3, &three)].concat())
         .expect("written");
@@ -70,8 +70,8 @@ fn a_folder_is_read_in_order_from_an_offset_up_to_a_count() {
 }
 
 #[test]
-fn a_batch_with_a_wrong_checksum_is_marked_and_the_next_one_follows() {
-    let file = folder("damaged", "orders-0").join("0.log");
+fn marks_a_batch_with_a_bad_crc_and_continues() {
+    let file = partition_dir("damaged", "orders-0").join("0.log");
     let mut damaged = batch(1, &[vec![2]]);
     // The last offset's delta, which must not make the next batch look out of order.
     *damaged.get_mut(24).expect("a header") = 9;
@@ -86,7 +86,7 @@ fn a_batch_with_a_wrong_checksum_is_marked_and_the_next_one_follows() {
 }
 
 #[test]
-fn secrets_are_hidden_unless_asked_for() {
+fn hides_secrets_without_show_secrets() {
     let secret = config_record("ssl.key.password", "hunter2");
     let cut = secret.split_last().expect("bytes").1.to_vec();
     let mut damaged = batch(3, &[config_record("ssl.key.passworx", "hunter2")]);
@@ -96,7 +96,7 @@ fn secrets_are_hidden_unless_asked_for() {
         ("__cluster_metadata-0", [whole.clone(), batch(2, &[cut]), damaged].concat(), 3),
         ("copied", whole, 1),
     ] {
-        let file = folder("secrets", name).join("0.log");
+        let file = partition_dir("secrets", name).join("0.log");
         fs::write(&file, bytes).expect("written");
         for form in [&[][..], &["--json"]] {
             let (_, out, error) = dump_log(form, &[&file]);
@@ -110,8 +110,8 @@ fn secrets_are_hidden_unless_asked_for() {
 }
 
 #[test]
-fn a_segment_of_redpanda_is_named_as_such() {
-    let folder = folder("redpanda", "0_18");
+fn recognizes_and_rejects_redpanda_segments() {
+    let folder = partition_dir("redpanda", "0_18");
     let header = [&crc32c::crc32c(&[7; 57]).to_le_bytes()[..], &[7; 57]].concat();
     for (name, bytes) in [("0-1-v1.log", &[9; 70][..]), ("copy.log", &header)] {
         fs::write(folder.join(name), bytes).expect("written");

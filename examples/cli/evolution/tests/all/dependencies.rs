@@ -152,7 +152,7 @@ fn other_libraries_with_the_same_name_are_ignored() {
 
 #[test]
 #[ignore = "runs cargo; part of `.ci/run crate-as-schemas`"]
-fn patches_apply_to_the_export() {
+fn cargo_patches_apply_to_the_schema_export_build() {
     let project = Project::new("patches");
     project.library("local", "kafka-wire");
     project.check("kafka_wire", "kafka-wire.git = GIT\n[patch.GIT]\nkafka-wire.path = '../local'");

@@ -7,7 +7,7 @@ use kafka_wire::evolution::{Level, compare};
 use kafka_wire::schemas::{OwnedField, OwnedMessage, OwnedStruct, OwnedType};
 use serde_json::Value;
 
-use crate::support::{cases, kafkas, owned};
+use crate::support::{cases, kafka_schemas, owned};
 
 /// The layout of the bytes of one version: the untagged values in order, and the tagged ones by
 /// path and tag. Untagged fields have no names in it.
@@ -103,7 +103,7 @@ fn different_bytes_are_a_wire_break() {
 #[test]
 fn changed_bytes_of_any_field_are_a_wire_break() {
     let mut counts = [0; 2];
-    for schema in kafkas() {
+    for schema in kafka_schemas() {
         let old = owned(&schema);
         if old.latest_version_unstable {
             continue;

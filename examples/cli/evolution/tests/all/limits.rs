@@ -28,7 +28,7 @@ fn chain(depth: usize, innermost: &str, held: &[usize]) -> Value {
 }
 
 #[test]
-fn the_deepest_message_is_compared_and_a_deeper_one_refused() {
+fn compares_63_nesting_levels_and_rejects_more() {
     let [old, new] = ["int32", "string"].map(|ty| owned(&chain(63, ty, &[0])));
     assert_eq!(compare(&old, &new)[0].rule, Rule::Type);
     for deeper in [chain(64, "int32", &[0]), chain(64, "int32", &[40, 0]), chain(10_000, "S0", &[])]
@@ -39,7 +39,7 @@ fn the_deepest_message_is_compared_and_a_deeper_one_refused() {
 }
 
 #[test]
-fn thousands_of_fields_are_matched_by_name_and_by_place() {
+fn thousands_of_fields_are_matched_by_name_and_position() {
     let wide = |prefix: &str, numbers: &mut dyn Iterator<Item = usize>| {
         let fields = numbers.map(|i| field(&format!("{prefix}{i}"), "int32"));
         owned(&message(fields.collect(), Vec::new()))

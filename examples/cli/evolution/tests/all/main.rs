@@ -2,12 +2,12 @@
 
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "a test fails by its panic")]
 
+mod classification;
 mod dependencies;
 mod layouts;
 mod limits;
+mod message_sets;
 mod program;
 mod releases;
-mod run_time;
-mod sets;
+mod runtime_schemas;
 mod support;
-mod verdicts;

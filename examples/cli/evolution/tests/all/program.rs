@@ -17,9 +17,9 @@ const PING: &str = r#"{
 }"#;
 
 /// A folder with an old and a new set of schemas.
-struct Sets(PathBuf);
+struct SchemaDirs(PathBuf);
 
-impl Sets {
+impl SchemaDirs {
     fn new(name: &str) -> Self {
         let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("evolution").join(name);
         let _ = fs::remove_dir_all(&folder);
@@ -53,8 +53,8 @@ fn split(output: Output) -> (Option<i32>, String, String) {
 }
 
 #[test]
-fn nothing_broken_is_success() {
-    let sets = Sets::new("same");
+fn exits_with_0_without_breaking_changes() {
+    let sets = SchemaDirs::new("same");
     let summary = "0 broken, 0 accepted, 0 other differences (level wire)\n";
     assert_eq!(sets.run(&[]), (Some(0), summary.into(), String::new()));
     sets.replace("\"0-1\"", "\"0-2\"");
@@ -70,8 +70,8 @@ fn nothing_broken_is_success() {
 }
 
 #[test]
-fn a_violation_ends_with_1_until_it_is_accepted() {
-    let sets = Sets::new("accepted");
+fn breaking_change_exits_with_1_until_accepted() {
+    let sets = SchemaDirs::new("accepted");
     sets.replace("\"default\": \"1\"", "\"default\": \"2\"");
     let (code, out, err) = sets.run(&[]);
     assert_eq!((code, err.as_str()), (Some(1), ""));
@@ -111,8 +111,8 @@ fn a_violation_ends_with_1_until_it_is_accepted() {
 }
 
 #[test]
-fn each_level_reports_more_than_the_previous_one() {
-    let sets = Sets::new("levels");
+fn wire_json_and_source_levels_are_increasingly_strict() {
+    let sets = SchemaDirs::new("levels");
     sets.replace("\"Payload\"", "\"Content\"");
     let code = |level: &str| sets.run(&["--level", level]).0;
     assert_eq!([code("wire"), code("json"), code("source")], [Some(0), Some(1), Some(1)]);
@@ -123,7 +123,7 @@ fn each_level_reports_more_than_the_previous_one() {
 
 #[test]
 fn prints_json() {
-    let sets = Sets::new("json");
+    let sets = SchemaDirs::new("json");
     sets.replace("\"type\": \"int32\"", "\"type\": \"int64\"");
     let (code, out, _) = sets.run(&["--format", "json"]);
     let all: Value = serde_json::from_str(&out).unwrap();
@@ -138,8 +138,8 @@ fn prints_json() {
 }
 
 #[test]
-fn annotations_are_beside_the_line() {
-    let sets = Sets::new("github");
+fn github_format_annotates_the_changed_line() {
+    let sets = SchemaDirs::new("github");
     sets.replace("\"type\": \"int32\"", "\"type\": \"int64\"");
     let (_, out, _) = sets.run(&["--format", "github"]);
     assert_eq!(
@@ -150,8 +150,8 @@ fn annotations_are_beside_the_line() {
 }
 
 #[test]
-fn a_commit_can_be_the_old_side() {
-    let sets = Sets::new("commit");
+fn compares_against_schemas_in_a_git_commit() {
+    let sets = SchemaDirs::new("commit");
     let git = |arguments: &[&str]| {
         let mut git = Command::new("git");
         git.args(["-c", "user.name=Test", "-c", "user.email=test@example.org"]);
@@ -190,8 +190,8 @@ fn a_commit_can_be_the_old_side() {
 /// Slow, because cargo builds the real library.
 #[test]
 #[ignore = "cargo builds a crate and what it depends on; CI runs it"]
-fn a_crate_can_be_the_new_side() {
-    let sets = Sets::new("of_crate");
+fn a_crate_can_be_the_new_side_of_a_schema_comparison() {
+    let sets = SchemaDirs::new("of_crate");
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..").canonicalize().unwrap();
     let folder = sets.0.join("ping");
     fs::create_dir_all(folder.join("src")).unwrap();
@@ -239,8 +239,8 @@ fn a_crate_can_be_the_new_side() {
 }
 
 #[test]
-fn wrong_usage_says_what_to_write() {
-    let sets = Sets::new("usage");
+fn usage_errors_exit_with_2_and_suggest_a_fix() {
+    let sets = SchemaDirs::new("usage");
     for (arguments, text) in [
         (vec![], "<OLD>"),
         (vec!["old"], "<NEW>"),
@@ -270,7 +270,7 @@ fn wrong_usage_says_what_to_write() {
 
 #[test]
 fn a_malformed_schema_is_reported_by_file_and_line() {
-    let sets = Sets::new("broken");
+    let sets = SchemaDirs::new("broken");
     sets.replace("\"int32\"", "\"int33\"");
     let (code, out, err) = sets.run(&[]);
     assert_eq!((code, out.as_str()), (Some(2), ""));
@@ -282,8 +282,8 @@ fn a_malformed_schema_is_reported_by_file_and_line() {
 }
 
 #[test]
-fn files_are_read_as_windows_saves_them() {
-    let sets = Sets::new("windows");
+fn accepts_bom_crlf_and_utf16_files() {
+    let sets = SchemaDirs::new("windows");
     let save = |name: &str, text: &str| {
         let text = format!("\u{feff}// Ours.\r{}", text.replace('\n', "\r\n"));
         let bytes: Vec<u8> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
@@ -300,7 +300,7 @@ fn files_are_read_as_windows_saves_them() {
 
 #[test]
 fn no_format_prints_control_characters() {
-    let sets = Sets::new("controls");
+    let sets = SchemaDirs::new("controls");
     sets.replace("int32", "int64");
     fs::rename(sets.0.join("new/deeper"), sets.0.join("new/\u{202e}")).unwrap();
     let accepted = "PingRequest.Times type 1: \x1b[2J\u{9b}\nGone\u{2066} type 1: a";
@@ -318,8 +318,8 @@ fn no_format_prints_control_characters() {
 
 #[cfg(target_os = "linux")]
 #[test]
-fn a_full_disk_is_an_error_and_a_closed_pipe_is_none() {
-    let sets = Sets::new("full");
+fn full_disk_is_an_error_but_closed_pipe_is_not() {
+    let sets = SchemaDirs::new("full");
     let run = |stdout: std::process::Stdio| {
         split(program().current_dir(&sets.0).args(["old", "new"]).stdout(stdout).output().unwrap())
     };
@@ -331,8 +331,8 @@ fn a_full_disk_is_an_error_and_a_closed_pipe_is_none() {
 
 #[cfg(unix)]
 #[test]
-fn a_folder_that_links_to_itself_is_read_once() {
-    let sets = Sets::new("links");
+fn directory_with_a_symlink_loop_is_read_once() {
+    let sets = SchemaDirs::new("links");
     for name in ["old/a", "old/b"] {
         std::os::unix::fs::symlink(".", sets.0.join(name)).unwrap();
     }
@@ -340,8 +340,8 @@ fn a_folder_that_links_to_itself_is_read_once() {
 }
 
 #[test]
-fn a_file_past_the_limit_is_refused() {
-    let sets = Sets::new("large");
+fn rejects_an_oversized_schema_file() {
+    let sets = SchemaDirs::new("large");
     fs::File::create(sets.0.join("new/Large.json")).unwrap().set_len((16 << 20) + 1).unwrap();
     let (code, _, err) = sets.run(&[]);
     assert!(code == Some(2) && err.contains("Large.json: schema file is too large"), "{err}");
@@ -349,7 +349,7 @@ fn a_file_past_the_limit_is_refused() {
 
 #[test]
 fn a_new_private_tag_breaks_nothing() {
-    let sets = Sets::new("private_tag");
+    let sets = SchemaDirs::new("private_tag");
     let tagged = r#"{ "name": "Tier", "type": "int8", "taggedVersions": "1+", "tag": 10000 },"#;
     sets.replace("\"fields\": [", &format!("\"fields\": [{tagged}"));
     let (code, out, _) = sets.run(&[]);

@@ -12,7 +12,7 @@ fn message(versions: &str, fields: Value) -> Value {
     })
 }
 
-fn told(old: &Value, new: &Value) -> Vec<(String, Option<Level>)> {
+fn differences(old: &Value, new: &Value) -> Vec<(String, Option<Level>)> {
     let key = |it: Difference| (it.key(), it.breaks);
     compare(&owned(old), &owned(new)).into_iter().map(key).collect()
 }
@@ -32,7 +32,7 @@ fn a_name_that_moved_to_another_field_is_a_rename() {
         { "name": "Lag", "type": "int64", "versions": "1+" },
     ]);
     assert_eq!(
-        told(&message("0", old), &message("0-1", new)),
+        differences(&message("0", old), &message("0-1", new)),
         [
             ("Lag versions-new 1".into(), None),
             ("Lag.Lag field-renamed 0".into(), Some(Level::Json)),
@@ -48,7 +48,7 @@ fn a_name_that_moved_to_another_field_is_a_rename() {
 fn a_renamed_tagged_field_is_reported_once() {
     let field = |name: &str| json!([{ "name": name, "type": "[]int32", "versions": "0+", "taggedVersions": "0+", "tag": 0 }]);
     assert_eq!(
-        told(&message("0", field("LastKnownELR")), &message("0", field("LastKnownElr"))),
+        differences(&message("0", field("LastKnownELR")), &message("0", field("LastKnownElr"))),
         [
             ("Lag.LastKnownElr field-new 0+".into(), Some(Level::Source)),
             ("Lag.LastKnownElr tag-reused 0".into(), Some(Level::Wire)),

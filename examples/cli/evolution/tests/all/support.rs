@@ -32,7 +32,7 @@ pub(crate) fn data() -> PathBuf {
 }
 
 /// Returns the schemas of Kafka 4.4.0 that have at least one version.
-pub(crate) fn kafkas() -> Vec<Value> {
+pub(crate) fn kafka_schemas() -> Vec<Value> {
     let mut all = Vec::new();
     let folders = fs::read_dir(data().join("schemas")).unwrap();
     for folder in folders {
@@ -75,20 +75,20 @@ fn apply(change: &Value, schema: &mut Value) {
     if let Some(field) = change.get("add") {
         let to = text("to").unwrap();
         let fields = fields(schema, to);
-        let at = text("before").map_or(fields.len(), |before| place(fields, before));
+        let at = text("before").map_or(fields.len(), |before| index_of(fields, before));
         return fields.insert(at, field.clone());
     }
     let (parent, name) =
         text("field").map(|path| path.rsplit_once('.').unwrap_or(("", path))).unwrap();
     let fields = fields(schema, parent);
-    let at = place(fields, name);
+    let at = index_of(fields, name);
     if let Some(keys) = change.get("set") {
         set(keys, fields[at].as_object_mut().unwrap());
     } else if change.contains_key("remove") {
         fields.remove(at);
     } else {
         let field = fields.remove(at);
-        let at = place(fields, text("before").unwrap());
+        let at = index_of(fields, text("before").unwrap());
         fields.insert(at, field);
     }
 }
@@ -107,7 +107,7 @@ fn set(keys: &Value, object: &mut Map<String, Value>) {
     }
 }
 
-fn place(fields: &[Value], name: &str) -> usize {
+fn index_of(fields: &[Value], name: &str) -> usize {
     fields.iter().position(|field| field["name"] == name).unwrap_or_else(|| panic!("no {name}"))
 }
 
@@ -117,14 +117,14 @@ fn fields<'s>(schema: &'s mut Value, path: &str) -> &'s mut Vec<Value> {
     let mut pointer = String::from("/fields");
     for name in path.split('.').filter(|name| !name.is_empty()) {
         let here = schema.pointer(&pointer).and_then(Value::as_array).unwrap();
-        let at = place(here, name);
+        let at = index_of(here, name);
         let field = &here[at];
         match field.get("fields") {
             Some(_) => pointer.push_str(&format!("/{at}/fields")),
             None => {
                 let name = field["type"].as_str().unwrap().trim_start_matches("[]");
                 let common = common.as_ref().and_then(Value::as_array).unwrap();
-                pointer = format!("/commonStructs/{}/fields", place(common, name));
+                pointer = format!("/commonStructs/{}/fields", index_of(common, name));
             }
         }
     }

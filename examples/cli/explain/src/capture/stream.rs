@@ -208,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn each_byte_comes_once_and_in_order() {
+    fn reassembles_reordered_and_overlapping_segments() {
         let mixed = [(16, "gh"), (12, "cd"), (10, "ab"), (10, "abcd"), (13, "defg"), (17, "hi")];
         for (segments, expected) in [
             (&mixed[..], "abcdefghi"),
@@ -221,7 +221,7 @@ mod tests {
     }
 
     #[test]
-    fn bytes_from_before_the_first_are_counted() {
+    fn counts_bytes_before_the_stream_start_as_late() {
         let mut stream = Stream::default();
         assert_eq!(in_order(&mut stream, &[(13, "def")]), "def");
         assert_eq!(in_order(&mut stream, &[(10, "abcd"), (12, "c"), (16, "g")]), "g");

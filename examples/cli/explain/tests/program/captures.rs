@@ -7,7 +7,7 @@ use kafka_wire::messages::{
 };
 use serde_json::Value;
 
-use crate::packets::{Segment, Talk, pcap, pcapng};
+use crate::packets::{Segment, TcpFlow, pcap, pcapng};
 use crate::{explain, file, hex, objects, request, response};
 
 pub(crate) const ETHERNET: u32 = 1;
@@ -35,7 +35,7 @@ fn metadata_response(id: i32) -> Vec<u8> {
 }
 
 /// Sends two requests at once; the responses arrive in order.
-pub(crate) fn talk(mut talk: Talk) -> Talk {
+pub(crate) fn with_sample_traffic(mut talk: TcpFlow) -> TcpFlow {
     talk.client(&[api_versions(1), metadata_request(2)].concat(), 11);
     talk.server(&[versions(1), metadata_response(2)].concat(), 5);
     talk
@@ -60,15 +60,15 @@ fn known(objects: &[Value]) -> Vec<&str> {
 }
 
 /// The objects of a capture in which everything decodes.
-pub(crate) fn whole(capture: &[u8]) -> Vec<Value> {
+pub(crate) fn explain_ok(capture: &[u8]) -> Vec<Value> {
     let done = explain(&["--json"], capture);
     assert_eq!((done.code, done.err.as_str()), (Some(0), ""), "{}", done.out);
     objects(&done)
 }
 
 #[test]
-fn both_formats_and_each_link() {
-    let segments = talk(Talk::new()).segments;
+fn reads_pcap_and_pcapng_with_common_link_types() {
+    let segments = with_sample_traffic(TcpFlow::new()).segments;
     let ip: Vec<Vec<u8>> = segments.iter().map(Segment::ip).collect();
     let before = |bytes: &[u8]| ip.iter().map(|ip| [bytes, ip].concat()).collect::<Vec<_>>();
     let cooked = before(&[0, 0, 0, 1, 0, 6, 0, 0, 0, 0, 0, 0, 0, 0, 8, 0]);
@@ -82,7 +82,7 @@ fn both_formats_and_each_link() {
         pcap(&cooked, 113),
         pcapng(&cooked2, 276),
     ] {
-        let objects = whole(&capture);
+        let objects = explain_ok(&capture);
         assert_eq!(messages(&objects), MESSAGES);
         assert_eq!(objects[3]["body"]["clusterId"], "a cluster");
         assert_eq!(objects[3]["requestPacket"], objects[1]["packet"]);
@@ -94,15 +94,15 @@ fn both_formats_and_each_link() {
 }
 
 #[test]
-fn packets_out_of_order_and_sent_again() {
-    let segments = talk(Talk::new()).segments;
+fn reassembles_reordered_and_retransmitted_packets() {
+    let segments = with_sample_traffic(TcpFlow::new()).segments;
     let mut mixed = segments.clone();
     // Duplicate each segment, and swap neighbors after the two that open the connection.
     mixed.extend_from_slice(&segments[2..]);
     for at in (2..segments.len() - 1).step_by(2) {
         mixed.swap(at, at + 1);
     }
-    let objects = whole(&pcap(&packets(&mixed), ETHERNET));
+    let objects = explain_ok(&pcap(&packets(&mixed), ETHERNET));
     let mut found = messages(&objects);
     found.sort_unstable();
     let mut expected = MESSAGES;
@@ -111,8 +111,8 @@ fn packets_out_of_order_and_sent_again() {
 }
 
 #[test]
-fn a_packet_that_was_not_captured() {
-    let mut segments = talk(Talk::new()).segments;
+fn reports_a_missing_packet_and_decodes_later_frames() {
+    let mut segments = with_sample_traffic(TcpFlow::new()).segments;
     // The second segment of the first response.
     let server = |segment: &Segment| segment.from == crate::packets::SERVER && !segment.syn;
     let at = segments.iter().position(server).expect("a response") + 1;
@@ -128,8 +128,8 @@ fn a_packet_that_was_not_captured() {
 }
 
 #[test]
-fn a_connection_that_was_open_already() {
-    let mut talk = Talk::entered();
+fn decodes_a_capture_that_starts_mid_connection() {
+    let mut talk = TcpFlow::without_handshake();
     // The end of a request that started before the capture.
     talk.client(&[0xff; 7], 100);
     talk.client(&metadata_request(5), 100);
@@ -143,19 +143,19 @@ fn a_connection_that_was_open_already() {
 }
 
 #[test]
-fn correlation_ids_that_look_like_versions() {
+fn response_with_low_correlation_id_is_not_mistaken_for_a_request() {
     // The first four bytes of these responses are those of a Produce request in versions 12 and 13.
-    let mut talk = Talk::entered();
+    let mut talk = TcpFlow::without_handshake();
     talk.server(&metadata_response(12), 100);
     talk.client(&metadata_request(13), 100);
     talk.server(&metadata_response(13), 100);
-    let objects = whole(&pcap(&packets(&talk.segments), ETHERNET));
+    let objects = explain_ok(&pcap(&packets(&talk.segments), ETHERNET));
     assert_eq!(known(&objects), ["MetadataRequest", "MetadataResponse"]);
 }
 
 #[test]
-fn a_response_whose_request_is_missing() {
-    let mut talk = Talk::entered();
+fn unmatched_response_fails_only_if_the_syn_was_captured() {
+    let mut talk = TcpFlow::without_handshake();
     talk.client(&metadata_request(5), 100);
     talk.server(&metadata_response(4), 100);
     talk.server(&metadata_response(5), 100);
@@ -165,7 +165,7 @@ fn a_response_whose_request_is_missing() {
     assert!(done.out.contains("likely "), "{}", done.out);
     assert!(done.out.contains("MetadataResponse v12, answers packet 1"), "{}", done.out);
     // In a connection captured from its start, the same bytes are an error.
-    let mut talk = Talk::new();
+    let mut talk = TcpFlow::new();
     talk.client(&metadata_request(5), 100);
     talk.server(&metadata_response(4), 100);
     let done = explain(&[], &pcap(&packets(&talk.segments), ETHERNET));
@@ -175,7 +175,7 @@ fn a_response_whose_request_is_missing() {
 
 #[test]
 fn tls_is_recognized() {
-    let mut talk = Talk::new();
+    let mut talk = TcpFlow::new();
     talk.client(&[0x16, 3, 1, 0, 5, 1, 0, 0, 1, 3], 100);
     let done = explain(&[], &pcap(&packets(&talk.segments), ETHERNET));
     assert_eq!(done.code, Some(1));
@@ -185,9 +185,9 @@ fn tls_is_recognized() {
 }
 
 #[test]
-fn tokens_without_a_header() {
+fn recognizes_and_hides_raw_sasl_tokens() {
     let handshake = SaslHandshakeRequest { mechanism: "PLAIN".into() };
-    let mut talk = Talk::new();
+    let mut talk = TcpFlow::new();
     talk.client(&request(&handshake, 0, 1), 100);
     talk.server(&response(&SaslHandshakeResponse::default(), 0, 1), 100);
     talk.client(b"\0\0\0\x10\0alice\0swordfish", 100);
@@ -203,13 +203,13 @@ fn tokens_without_a_header() {
 }
 
 #[test]
-fn a_broker_that_answers_in_version_0() {
+fn decodes_the_api_versions_v0_fallback_response() {
     let mut bytes = api_versions(1);
     // A version that does not exist yet.
     bytes[7] = 20;
     let refused =
         ApiVersionsResponse { error_code: ErrorCode::UNSUPPORTED_VERSION, ..Default::default() };
-    let mut talk = Talk::new();
+    let mut talk = TcpFlow::new();
     talk.client(&bytes, 100);
     talk.server(&response(&refused, 0, 1), 100);
     let done = explain(&["--json"], &pcap(&packets(&talk.segments), ETHERNET));
@@ -219,8 +219,8 @@ fn a_broker_that_answers_in_version_0() {
 }
 
 #[test]
-fn one_line_a_frame_and_some_apis_alone() {
-    let capture = pcap(&packets(&talk(Talk::new()).segments), ETHERNET);
+fn list_and_html_show_each_frame_and_only_filters_by_api() {
+    let capture = pcap(&packets(&with_sample_traffic(TcpFlow::new()).segments), ETHERNET);
     let done = explain(&["--list"], &capture);
     assert_eq!(done.code, Some(0));
     assert_eq!(done.out.lines().count(), 6, "{}", done.out);
@@ -235,14 +235,14 @@ fn one_line_a_frame_and_some_apis_alone() {
 }
 
 #[test]
-fn a_list_fails_on_a_removed_version() {
+fn list_reports_apis_and_versions_removed_in_kafka_4() {
     for (header, text) in [
         ([0, 1, 0, 3], "Kafka 4.0 removed version 3 of Fetch"),
         ([0, 4, 0, 7], "Kafka 4.0 removed LeaderAndIsr"),
     ] {
         let mut frame = metadata_request(1);
         frame[4..8].copy_from_slice(&header);
-        let mut talk = Talk::new();
+        let mut talk = TcpFlow::new();
         talk.client(&frame, 100);
         for input in [pcap(&packets(&talk.segments), ETHERNET), frame] {
             let done = explain(&["--list"], &input);
@@ -254,21 +254,21 @@ fn a_list_fails_on_a_removed_version() {
 }
 
 #[test]
-fn a_pasted_dump_of_tcpdump() {
+fn reads_a_pasted_tcpdump_hex_dump() {
     let mut text = String::new();
-    for segment in talk(Talk::new()).segments {
+    for segment in with_sample_traffic(TcpFlow::new()).segments {
         text += "22:13:20.000001 IP localhost.50000 > localhost.9092: Flags [P.], length 4\n";
         for (row, bytes) in segment.ip().chunks(16).enumerate() {
             let words: Vec<String> = bytes.chunks(2).map(hex).collect();
             text += &format!("\t0x{:04x}:  {:<39}  ....\n", row * 16, words.join(" "));
         }
     }
-    assert_eq!(messages(&whole(text.as_bytes())), MESSAGES);
+    assert_eq!(messages(&explain_ok(text.as_bytes())), MESSAGES);
 }
 
 #[test]
-fn a_capture_that_is_cut_short() {
-    let capture = pcap(&packets(&talk(Talk::new()).segments), ETHERNET);
+fn truncated_capture_fails_after_showing_earlier_frames() {
+    let capture = pcap(&packets(&with_sample_traffic(TcpFlow::new()).segments), ETHERNET);
     let done = explain(&[], &capture[..capture.len() - 3]);
     assert_eq!(done.code, Some(1));
     assert!(done.err.contains("the capture is truncated"), "{}", done.err);

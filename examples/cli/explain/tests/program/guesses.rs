@@ -6,7 +6,7 @@ use kafka_wire::{KafkaMessage, version_prefixed};
 use crate::{REQUEST, explain, hex, objects};
 
 #[test]
-fn a_request_leaves_no_doubt() {
+fn request_frame_is_the_top_guess_with_its_reasons() {
     let done = explain(&["--guess", REQUEST], b"");
     assert_eq!(done.code, Some(0));
     let first = done.out.lines().next().expect("a guess");
@@ -18,7 +18,7 @@ fn a_request_leaves_no_doubt() {
 }
 
 #[test]
-fn the_likeliest_is_first() {
+fn ranks_the_correct_headerless_message_first() {
     let groups =
         ["billing", "shipping"].map(|name| kafka_wire::messages::list_groups::ListedGroup {
             group_id: name.into(),
@@ -49,7 +49,7 @@ fn the_likeliest_is_first() {
 }
 
 #[test]
-fn what_decodes_as_nothing() {
+fn fails_if_no_message_type_matches() {
     let done = explain(&["--guess", &hex(&[0xff; 30])], b"");
     assert_eq!(done.code, Some(1), "{}", done.out);
     assert!(done.err.contains("no known message matches the whole input"));

@@ -1,20 +1,20 @@
 //! Runs the program as a user would.
 #![allow(clippy::indexing_slicing, reason = "what is missing fails the test")]
 
-mod broken;
 mod captures;
-mod forms;
-mod growth;
+mod encapsulation;
 mod guesses;
-mod hidden;
+mod large_input;
+mod malformed_input;
 mod nested;
 mod outputs;
 mod packets;
 mod pasted;
+mod redaction;
 mod secrets;
-mod shown;
+mod text_formats;
 mod traffic;
-mod wrappings;
+mod valid_input;
 
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
@@ -25,13 +25,13 @@ use kafka_wire::{Codec, Request, RequestHeader, Response, ResponseHeader};
 
 /// The outcome of a run of the program.
 #[derive(Debug)]
-struct Done {
+struct RunOutput {
     code: Option<i32>,
     out: String,
     err: String,
 }
 
-fn explain(arguments: &[&str], input: &[u8]) -> Done {
+fn explain(arguments: &[&str], input: &[u8]) -> RunOutput {
     let mut child = Command::new(env!("CARGO_BIN_EXE_explain"))
         .args(arguments)
         .env_remove("CLICOLOR_FORCE")
@@ -49,7 +49,7 @@ fn explain(arguments: &[&str], input: &[u8]) -> Done {
     let output = child.wait_with_output().expect("it ends");
     writer.join().expect("no panic");
     let text = |bytes| String::from_utf8(bytes).expect("UTF-8");
-    Done { code: output.status.code(), out: text(output.stdout), err: text(output.stderr) }
+    RunOutput { code: output.status.code(), out: text(output.stdout), err: text(output.stderr) }
 }
 
 /// A file for one test.
@@ -64,7 +64,7 @@ fn hex(bytes: &[u8]) -> String {
 }
 
 /// The JSON objects that a run printed.
-fn objects(done: &Done) -> Vec<serde_json::Value> {
+fn objects(done: &RunOutput) -> Vec<serde_json::Value> {
     let lines = done.out.lines();
     lines.map(|line| serde_json::from_str(line).expect("a JSON object a line")).collect()
 }

@@ -40,15 +40,17 @@ fn fetch(records: &str, arguments: &[&str]) -> (String, Value) {
 }
 
 /// Collects the nodes at any depth that hold this message.
-fn inside<'v>(value: &'v Value, message: &str, found: &mut Vec<&'v Value>) {
+fn find_messages<'v>(value: &'v Value, message: &str, found: &mut Vec<&'v Value>) {
     match value {
         Value::Object(object) => {
             if object.get("message").is_some_and(|name| name == message) {
                 found.push(value);
             }
-            object.values().for_each(|value| inside(value, message, found));
+            object.values().for_each(|value| find_messages(value, message, found));
         }
-        Value::Array(values) => values.iter().for_each(|value| inside(value, message, found)),
+        Value::Array(values) => {
+            values.iter().for_each(|value| find_messages(value, message, found))
+        }
         _ => {}
     }
 }
@@ -66,7 +68,7 @@ pub(crate) fn batch(compression: Compression, records: &[Record]) -> Vec<u8> {
 }
 
 #[test]
-fn records_in_every_codec() {
+fn shows_fetched_records_in_every_compression_codec() {
     for (compression, name) in [
         (Compression::NONE, "none"),
         (Compression::GZIP, "gzip"),
@@ -97,7 +99,7 @@ fn decompression_has_a_limit() {
 }
 
 #[test]
-fn records_of_known_logs() {
+fn decodes_records_of_internal_topics() {
     let mut key = Vec::new();
     let message = OffsetCommitKey { group: "billing".into(), topic: "orders".into(), partition: 3 };
     coordinator_record::encode_key(&message, &mut key).expect("a key");
@@ -114,7 +116,7 @@ fn records_of_known_logs() {
     assert!(out.contains("in these bytes: OffsetCommitKey v0"), "{out}");
     assert!(out.contains("offset: int64 = 42"), "{out}");
     let mut found = Vec::new();
-    inside(&object, "OffsetCommitValue", &mut found);
+    find_messages(&object, "OffsetCommitValue", &mut found);
     assert_eq!(found.len(), 1, "{object}");
     // The same records without a message around them.
     let done =
@@ -134,7 +136,7 @@ fn records_of_known_logs() {
 }
 
 #[test]
-fn control_records() {
+fn decodes_transaction_markers_in_control_records() {
     let options =
         BatchOptions::new().with_control(true).with_transactional(true).with_producer(1, 0, -1);
     let mut batch = RecordBatchBuilder::new(options).expect("options");
@@ -147,7 +149,7 @@ fn control_records() {
 }
 
 #[test]
-fn a_consumer_s_subscription() {
+fn decodes_join_group_subscription_only_for_consumer_protocol() {
     let mut metadata = Vec::new();
     let topics = vec!["orders".into()];
     let subscription = ConsumerProtocolSubscription { topics, ..Default::default() };
@@ -171,7 +173,7 @@ fn a_consumer_s_subscription() {
 }
 
 #[test]
-fn the_request_in_an_envelope_and_its_secret() {
+fn decodes_an_enveloped_request_and_hides_its_secret() {
     let inner =
         SaslAuthenticateRequest { auth_bytes: b"swordfish"[..].into(), ..Default::default() };
     let inner = request(&inner, 2, 1);

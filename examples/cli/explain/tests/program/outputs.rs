@@ -5,7 +5,7 @@ use std::fs;
 use crate::{REQUEST, explain, file, objects};
 
 #[test]
-fn a_page_replaces_only_pages() {
+fn html_output_needs_force_to_overwrite_an_unrelated_file() {
     let path = file("own.txt", REQUEST.as_bytes());
     let name = path.to_str().expect("UTF-8");
     for arguments in [&[name, "--html", name, "--force"][..], &[REQUEST, "--html", name]] {

@@ -17,23 +17,23 @@ pub(crate) const SERVER: u16 = 9_092;
 
 /// The segments of a connection; sequence numbers follow from the bytes sent.
 #[derive(Debug)]
-pub(crate) struct Talk {
+pub(crate) struct TcpFlow {
     client: u32,
     server: u32,
     pub(crate) segments: Vec<Segment>,
 }
 
-impl Talk {
+impl TcpFlow {
     /// Starts with the handshake of the connection.
     pub(crate) fn new() -> Self {
-        let mut talk = Self::entered();
+        let mut talk = Self::without_handshake();
         talk.segments.push(segment(CLIENT, SERVER, talk.client.wrapping_sub(1), true, b""));
         talk.segments.push(segment(SERVER, CLIENT, talk.server.wrapping_sub(1), true, b""));
         talk
     }
 
     /// Starts in an open connection, whose client's sequence numbers are about to wrap around.
-    pub(crate) fn entered() -> Self {
+    pub(crate) fn without_handshake() -> Self {
         Self { client: u32::MAX - 20, server: 1_000, segments: Vec::new() }
     }
 

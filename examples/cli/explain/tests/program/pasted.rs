@@ -4,8 +4,8 @@ use base64::Engine as _;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
 use examples::hex::read;
 
-use crate::forms::{DUMPS, LISTS, Print, STRINGS};
-use crate::packets::{Talk, pcap};
+use crate::packets::{TcpFlow, pcap};
+use crate::text_formats::{DUMPS, LISTS, Print, STRINGS};
 use crate::{REQUEST, explain};
 
 /// Random bytes, among them runs and what looks like hex, quotes and bars in a text column.
@@ -51,22 +51,22 @@ fn round_trip(forms: &[(&str, Print)]) {
 }
 
 #[test]
-fn dumps_are_read_back() {
+fn hex_dump_formats_round_trip() {
     round_trip(&DUMPS);
 }
 
 #[test]
-fn lists_are_read_back() {
+fn byte_list_formats_round_trip() {
     round_trip(&LISTS);
 }
 
 #[test]
-fn escaped_strings_are_read_back() {
+fn escaped_strings_round_trip() {
     round_trip(&STRINGS);
 }
 
 #[test]
-fn base64_is_read_back() {
+fn base64_input_gives_the_same_output_as_raw_bytes() {
     for seed in 0..6 {
         let bytes = framed(&random(seed));
         let shown = |input: &[u8]| explain(&["--show-secrets"], input).out;
@@ -81,7 +81,7 @@ fn base64_is_read_back() {
 }
 
 #[test]
-fn the_program_reads_each_form() {
+fn all_text_formats_and_encodings_give_the_same_output() {
     let bytes = read(REQUEST).expect("hex");
     let expected = explain(&[], &bytes).out;
     for (name, print) in DUMPS.iter().chain(&LISTS).chain(&STRINGS) {
@@ -102,8 +102,8 @@ fn the_program_reads_each_form() {
 }
 
 #[test]
-fn dumps_of_packets_and_of_captures() {
-    let mut talk = Talk::new();
+fn reads_tshark_packet_dumps_and_base64_captures() {
+    let mut talk = TcpFlow::new();
     talk.client(&read(REQUEST).expect("hex"), 10);
     let cooked = [8, 0, 0, 0, 0, 0, 0, 1, 0, 1, 0, 6, 0, 0, 0, 0, 0, 0, 0, 0];
     let ethernet: Vec<Vec<u8>> = talk.segments.iter().map(|it| it.ethernet()).collect();
@@ -124,7 +124,7 @@ fn dumps_of_packets_and_of_captures() {
 }
 
 #[test]
-fn short_forms() {
+fn parses_short_hex_and_decimal_snippets() {
     for (text, bytes) in [
         ("0x0, 0x3", &[0, 3][..]),
         ("0x00017FFF", &[0, 1, 0x7f, 0xff]),
@@ -162,7 +162,7 @@ fn node_buffer_json_is_decimal() {
 }
 
 #[test]
-fn text_is_never_taken_for_bytes() {
+fn rejects_malformed_text_instead_of_reading_it_as_binary() {
     for (text, problem) in [
         (&b"the broker closed the connection\n"[..], "line 1, column 1: 't' is not a hex digit"),
         (b"00 00 00 0e\n00 l2 00 00\n", "line 2, column 4: 'l' is not a hex digit"),

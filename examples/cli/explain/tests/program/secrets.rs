@@ -12,7 +12,7 @@ use kafka_wire::messages::SCHEMAS;
 const MESSAGES: [&str; 2] = ["request_data", "response_data"];
 
 #[test]
-fn all_of_the_catalogue() {
+fn is_secret_matches_the_catalogues_secret_bytes_fields() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../kafka-wire/src/messages");
     let mut declared = BTreeSet::new();
     for file in fs::read_dir(folder).expect("the catalogue") {

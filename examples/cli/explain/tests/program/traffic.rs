@@ -29,7 +29,7 @@ fn frames() -> Vec<(Value, Vec<u8>)> {
 }
 
 #[test]
-fn all_requests_are_explained() {
+fn decodes_every_byte_of_all_captured_requests() {
     let frames = frames();
     let requests: Vec<&(Value, Vec<u8>)> =
         frames.iter().filter(|(frame, _)| frame["direction"] == "request").collect();
@@ -44,12 +44,12 @@ fn all_requests_are_explained() {
         assert_eq!(object["message"], name);
         assert_eq!(object["version"], frame["version"]);
         assert_eq!(object["bytes"], bytes.len());
-        tiles(object["tree"].as_array().expect("nodes"), bytes.len());
+        assert_leaves_cover(object["tree"].as_array().expect("nodes"), bytes.len());
     }
 }
 
 /// Checks that the leaf nodes cover the bytes without gap or overlap.
-fn tiles(nodes: &[Value], length: usize) {
+fn assert_leaves_cover(nodes: &[Value], length: usize) {
     let number =
         |node: &Value, key| usize::try_from(node[key].as_u64().expect("a number")).expect("small");
     let mut end = 0;
@@ -64,7 +64,7 @@ fn tiles(nodes: &[Value], length: usize) {
 }
 
 #[test]
-fn responses_are_explained_and_guessed() {
+fn captured_responses_decode_and_are_usually_the_top_guess() {
     let frames = frames();
     let responses: Vec<&(Value, Vec<u8>)> =
         frames.iter().filter(|(frame, _)| frame["direction"] == "response").collect();
@@ -91,7 +91,7 @@ fn responses_are_explained_and_guessed() {
 }
 
 #[test]
-fn requests_are_guessed_first() {
+fn top_guess_has_the_right_api_for_every_captured_request() {
     for (frame, bytes) in frames().iter().filter(|(frame, _)| frame["direction"] == "request") {
         let guesses = guess(SCHEMAS, bytes, &DecodeOptions::new());
         let best = &guesses[0];

@@ -10,7 +10,7 @@ use crate::support::project::{Project, root};
 
 #[test]
 #[ignore = "`.ci/run long-tests` runs it"]
-fn long_test_every_message_can_borrow_from_a_runtime_that_is_re_exported() {
+fn long_test_all_borrowed_messages_compile_via_a_reexport() {
     let project = Project::new("borrowed");
     import(&project, &[], Some("crate::protocol::wire"));
     let lib = "pub mod messages;\npub mod protocol {\n    pub use kafka_wire as wire;\n}\n";
@@ -18,7 +18,7 @@ fn long_test_every_message_can_borrow_from_a_runtime_that_is_re_exported() {
 }
 
 #[test]
-fn the_runtime_can_be_the_crate_itself_or_above_the_messages() {
+fn output_compiles_with_crate_super_or_absolute_runtime_path() {
     let project = Project::new("runtime");
     for (folder, path) in
         [("below", "crate"), ("beside", "super::super"), ("other", "::kafka_wire")]
@@ -38,7 +38,7 @@ fn the_runtime_can_be_the_crate_itself_or_above_the_messages() {
 
 #[test]
 #[ignore = "`.ci/run long-tests` runs it"]
-fn long_test_an_imported_crate_reads_kafkas_bytes() {
+fn long_test_imported_messages_round_trip_kafka_test_vectors() {
     let project = Project::new("some_borrowed");
     import(&project, &["EndQuorumEpoch", "fetchrequest", "FetchResponse", "Metadata"], None);
     let fetch = fs::read_to_string(project.src.join("messages/fetch.rs")).unwrap();

@@ -1,11 +1,11 @@
 //! An import keeps doc comments that a user wrote.
 #![allow(clippy::unwrap_used, reason = "what is missing fails the test")]
 
-use crate::support::folder::{DISK, DISK_IN_RUST, Folder, VOTE, stdout};
+use crate::support::test_dir::{DISK, DISK_IN_RUST, TestDir, VOTE, stdout};
 
 #[test]
-fn docs_are_kept_and_differences_shown() {
-    let folder = Folder::new("docs");
+fn reimport_keeps_doc_comments_and_check_prints_a_diff() {
+    let folder = TestDir::new("docs");
     folder.write("schemas/DiskReport.json", DISK);
     assert!(folder.import(&[]).status.success());
     let documented = DISK_IN_RUST
@@ -33,10 +33,10 @@ fn docs_are_kept_and_differences_shown() {
 }
 
 #[test]
-fn docs_stay_with_their_struct_where_another_takes_its_name() {
+fn doc_comments_follow_a_struct_renamed_by_a_name_collision() {
     let answer = VOTE.replace("\"request\"", "\"response\"").replace("Request", "Response");
     let without = answer.replace("\"[]TopicData\"", "\"[]Answer\"");
-    let folder = Folder::new("docs_renamed");
+    let folder = TestDir::new("docs_renamed");
     folder.write("schemas/VoteRequest.json", VOTE);
     folder.write("schemas/VoteResponse.json", &without);
     assert!(folder.import(&["--crate", "crate::wire"]).status.success());
@@ -64,13 +64,13 @@ fn docs_stay_with_their_struct_where_another_takes_its_name() {
 }
 
 #[test]
-fn docs_are_kept_whatever_their_place_is_called() {
+fn keeps_doc_comments_on_items_with_keyword_or_long_names() {
     let long = "S".repeat(90);
     let schema = DISK
         .replace("\"BrokerId\"", "\"Crate\"")
         .replace("\"Rack\"", "\"Self\"")
         .replace("[]Disk", &format!("[]{long}"));
-    let folder = Folder::new("docs_names");
+    let folder = TestDir::new("docs_names");
     folder.write("schemas/A.json", &schema);
     // The request has a struct of the same name, so both structs get other names in Rust.
     let other = schema.replace(
@@ -104,7 +104,7 @@ fn docs_are_kept_whatever_their_place_is_called() {
 
 #[test]
 fn orphaned_docs_are_reported() {
-    let folder = Folder::new("docs_lost");
+    let folder = TestDir::new("docs_lost");
     folder.write("schemas/DiskReport.json", DISK);
     assert!(folder.import(&[]).status.success());
     let documented = DISK_IN_RUST.replace(

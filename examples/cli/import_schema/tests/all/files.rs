@@ -3,16 +3,16 @@
 
 use std::fs;
 
-use crate::support::folder::{DISK, DISK_IN_RUST, Folder, stdout};
+use crate::support::test_dir::{DISK, DISK_IN_RUST, TestDir, stdout};
 
-fn imported(name: &str) -> Folder {
-    let folder = Folder::new(name);
+fn imported(name: &str) -> TestDir {
+    let folder = TestDir::new(name);
     folder.write("schemas/DiskReport.json", DISK);
     assert!(folder.import(&[]).status.success());
     folder
 }
 
-fn names(folder: &Folder) -> Vec<String> {
+fn names(folder: &TestDir) -> Vec<String> {
     let entries = fs::read_dir(folder.path.join("rust")).unwrap();
     let mut names: Vec<_> =
         entries.map(|it| it.unwrap().file_name().into_string().unwrap()).collect();
@@ -21,7 +21,7 @@ fn names(folder: &Folder) -> Vec<String> {
 }
 
 #[test]
-fn a_file_of_the_user_stops_all_until_it_is_forced() {
+fn hand_written_file_blocks_the_import_without_force() {
     let with_code = format!("{DISK_IN_RUST}\nimpl DiskReport {{}}\n");
     let by_hand = DISK_IN_RUST.replace("//! DiskReport.", "//! Mine.");
     for (name, mine) in [
@@ -32,7 +32,7 @@ fn a_file_of_the_user_stops_all_until_it_is_forced() {
         ("disk_report.rs", &with_code),
         ("disk_report.rs", &by_hand),
     ] {
-        let folder = Folder::new("foreign");
+        let folder = TestDir::new("foreign");
         folder.write("schemas/DiskReport.json", &DISK.replace("0-2", "0-3"));
         folder.write("rust/helpers.rs", "pub struct Helper;\n");
         let path = format!("rust/{name}");
@@ -47,7 +47,7 @@ fn a_file_of_the_user_stops_all_until_it_is_forced() {
 }
 
 #[test]
-fn a_file_stays_the_importers_with_other_docs_and_another_layout() {
+fn regenerates_a_reformatted_file_and_keeps_its_edited_docs() {
     let folder = imported("reformatted");
     let reformatted = DISK_IN_RUST
         .replace("//! DiskReport.", "//! Mine.")

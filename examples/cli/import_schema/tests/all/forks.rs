@@ -4,9 +4,9 @@
 use import_schema::{Options, Schemas, output};
 use serde_json::json;
 
-use crate::support::folder::{DISK, Folder, VOTE, run, stdout};
 use crate::support::project::Project;
 use crate::support::schema::message;
+use crate::support::test_dir::{DISK, TestDir, VOTE, run, stdout};
 
 const REQUEST: &str = include_str!("data/OldRequest.json");
 const RESPONSE: &str = include_str!("data/OldResponse.json");
@@ -16,8 +16,8 @@ fn stderr(output: &std::process::Output) -> String {
 }
 
 #[test]
-fn words_of_old_generators_and_forks_are_noted() {
-    let folder = Folder::new("old");
+fn unknown_listener_or_entity_type_only_warns_unless_strict() {
+    let folder = TestDir::new("old");
     folder.write("schemas/OldRequest.json", REQUEST);
     folder.write("schemas/OldResponse.json", RESPONSE);
     let output = folder.import(&[]);
@@ -49,8 +49,8 @@ fn words_of_old_generators_and_forks_are_noted() {
 }
 
 #[test]
-fn differences_of_old_schemas_are_noted() {
-    let folder = Folder::new("first");
+fn warns_about_missing_flexible_versions_and_trailing_text() {
+    let folder = TestDir::new("first");
     let schema = DISK.replace(" \"flexibleVersions\": \"2+\",", "") + "  ]\n}\n";
     folder.write("schemas/DiskReport.json", &schema);
     let output = folder.import(&[]);
@@ -70,8 +70,8 @@ fn differences_of_old_schemas_are_noted() {
 }
 
 #[test]
-fn about_is_optional_and_wrapped() {
-    let folder = Folder::new("about");
+fn about_text_becomes_wrapped_docs_unless_no_about() {
+    let folder = TestDir::new("about");
     let long = "word ".repeat(40);
     folder.write("schemas/DiskReport.json", &DISK.replace("Who reports.", &long));
     assert!(folder.import(&["--no-about"]).status.success());
@@ -86,8 +86,8 @@ fn about_is_optional_and_wrapped() {
 }
 
 #[test]
-fn unrequested_files_may_be_wrong() {
-    let folder = Folder::new("not_asked");
+fn only_flag_ignores_errors_in_unselected_schemas() {
+    let folder = TestDir::new("not_asked");
     folder.write("schemas/DiskReport.json", DISK);
     folder.write(
         "schemas/OtherReport.json",
@@ -107,7 +107,7 @@ fn unrequested_files_may_be_wrong() {
 }
 
 #[test]
-fn a_broken_file_is_reported_without_its_partners() {
+fn invalid_request_schema_causes_no_error_for_its_response() {
     let response =
         VOTE.replace("\"request\"", "\"response\"").replace("VoteRequest", "VoteResponse");
     for (name, broken) in [
@@ -115,7 +115,7 @@ fn a_broken_file_is_reported_without_its_partners() {
         ("without_a_key", VOTE.replace("\"apiKey\": 5, ", "")),
         ("of_no_kind", VOTE.replace("\"request\"", "\"requests\"")),
     ] {
-        let folder = Folder::new(name);
+        let folder = TestDir::new(name);
         folder.write("schemas/VoteRequest.json", &broken);
         folder.write("schemas/VoteResponse.json", &response);
         let output = folder.import(&[]);
@@ -128,12 +128,12 @@ fn a_broken_file_is_reported_without_its_partners() {
 }
 
 #[test]
-fn private_tags_are_noted_and_give_the_same_bytes_at_run_time() {
+fn non_consecutive_tags_warn_and_round_trip() {
     let tagged = r#"{ "name": "Tier", "type": "int8", "versions": "2+", "taggedVersions": "2+", "tag": 10000 },"#;
     let schema = DISK
         .replace(r#"{ "name": "Rack""#, &format!(r#"{tagged} {{ "name": "Rack""#))
         .replace(r#"{ "name": "Path""#, &format!(r#"{tagged} {{ "name": "Path""#));
-    let (folder, project) = (Folder::new("private_tags"), Project::new("private_tags"));
+    let (folder, project) = (TestDir::new("private_tags"), Project::new("private_tags"));
     folder.write("schemas/DiskReport.json", &schema);
     let output = folder.import(&["--strict"]);
     assert_eq!(output.status.code(), Some(1));
@@ -167,8 +167,8 @@ fn private_tags_are_noted_and_give_the_same_bytes_at_run_time() {
 }
 
 #[test]
-fn uuids_come_from_the_runtime_unless_the_file_has_its_own_import() {
-    let folder = Folder::new("uuid");
+fn uses_reexported_uuid_unless_the_file_imports_the_uuid_crate() {
+    let folder = TestDir::new("uuid");
     let id = r#"{ "name": "Id", "type": "uuid", "versions": "0+" }, { "name": "Rack""#;
     folder.write("schemas/DiskReport.json", &DISK.replace(r#"{ "name": "Rack""#, id));
     assert!(folder.import(&[]).status.success());
@@ -190,7 +190,7 @@ fn uuids_come_from_the_runtime_unless_the_file_has_its_own_import() {
 
 #[test]
 fn an_api_key_in_a_data_schema_is_ignored_with_a_note() {
-    let folder = Folder::new("data_with_api_key");
+    let folder = TestDir::new("data_with_api_key");
     for name in ["Shelf", "Rack"] {
         let mut schema = message(name, json!([]));
         schema.as_object_mut().expect("an object").insert("apiKey".to_owned(), json!(1));

@@ -126,7 +126,7 @@ fn rejects_what_kafkas_generator_rejects() {
 }
 
 #[test]
-fn kafkas_schemas_have_the_same_tables_with_the_key() {
+fn api_table_changes_only_for_non_default_header_versions() {
     let mut texts = with_headers(|_| None);
     let files = |texts: &[(PathBuf, String)]| {
         let texts = texts.iter().map(|(path, text)| (path.as_path(), text.as_str()));

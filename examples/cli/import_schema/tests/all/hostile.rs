@@ -8,7 +8,7 @@ use import_schema::{Options, Schemas, output};
 use serde_json::{Value, json};
 
 use crate::support::project::Project;
-use crate::support::schema::{errors, message, nowhere};
+use crate::support::schema::{dry_run_options, errors, message};
 
 /// Names that Rust, or a generated file, already uses.
 const TAKEN: &[&str] = &[
@@ -64,7 +64,7 @@ const TAKEN: &[&str] = &[
 
 #[test]
 #[ignore = "`.ci/run long-tests` runs it"]
-fn long_test_names_taken_in_rust_compile() {
+fn long_test_names_that_collide_with_rust_names_compile() {
     let fields = json!([
         {"name": "Text", "type": "string", "versions": "0+"},
         {"name": "Blob", "type": "bytes", "versions": "0+", "nullableVersions": "0+"},
@@ -120,7 +120,7 @@ fn nested_common_structs_are_visited_once() {
     let lattice = with((0..size).map(|i| common(i, last(i))).collect());
     assert_eq!(errors(&lattice), [""; 0]);
     let written = Schemas::parse([(Path::new("m.json"), lattice.as_str())]);
-    let files = written.files(&Options { borrowed: true, ..nowhere() }).unwrap();
+    let files = written.files(&Options { borrowed: true, ..dry_run_options() }).unwrap();
     assert_eq!(files[0].text.matches("pub struct").count(), size + 1);
 }
 
@@ -142,14 +142,14 @@ fn an_unused_common_struct_is_checked() {
 }
 
 #[test]
-fn wide_and_deep_schemas_end_with_a_result() {
+fn imports_very_wide_schemas_and_rejects_very_deep_ones() {
     let fields: Vec<Value> = (0..20_000)
         .map(|i| json!({"name": format!("F{i}"), "type": "string", "versions": "0+"}))
         .collect();
     let wide = serde_json::to_string_pretty(&message("Report", fields.into())).unwrap();
     let schemas = Schemas::parse([(Path::new("m.json"), wide.as_str())]);
     assert_eq!(schemas.errors(), []);
-    let files = schemas.files(&nowhere()).unwrap();
+    let files = schemas.files(&dry_run_options()).unwrap();
     assert_eq!(files[0].text.matches("    pub f").count(), 20_000);
 
     let deep = format!("{}{}", "[".repeat(1_000_000), "]".repeat(1_000_000));
@@ -180,7 +180,7 @@ fn long_lines_are_wrapped_like_rustfmt() {
     let text = text.to_string();
     let schemas = Schemas::parse([(Path::new("m.json"), text.as_str())]);
     let write = |runtime: &str| {
-        let options = Options { runtime: Some(runtime.to_owned()), ..nowhere() };
+        let options = Options { runtime: Some(runtime.to_owned()), ..dry_run_options() };
         schemas.files(&options).unwrap().swap_remove(0).text
     };
     let text = write("crate::wire");
@@ -213,7 +213,7 @@ fn accepts_a_byte_order_mark_and_crlf() {
 }
 
 #[test]
-fn an_error_is_one_line_whatever_the_schema_holds() {
+fn errors_escape_control_characters_from_the_schema() {
     let fields = json!([
         {"name": "F\n", "type": "in\tt", "versions": "0+"},
         {"name": "G", "type": "int16", "versions": "0\r1", "default": "1\n2"},
@@ -225,7 +225,7 @@ fn an_error_is_one_line_whatever_the_schema_holds() {
 }
 
 #[test]
-fn a_request_called_request_has_a_file() {
+fn message_named_request_is_written_to_request_rs() {
     let api = |kind: &str, name: &str| {
         json!({"type": kind, "apiKey": 1, "name": name, "validVersions": "0", "flexibleVersions": "none"}).to_string()
     };
@@ -233,7 +233,7 @@ fn a_request_called_request_has_a_file() {
     let schemas =
         Schemas::parse([&request, &response].map(|text| (Path::new("m.json"), text.as_str())));
     assert_eq!(schemas.errors(), []);
-    let files = schemas.files(&nowhere()).unwrap();
-    assert_eq!(files[0].path, nowhere().out.join("request.rs"));
+    let files = schemas.files(&dry_run_options()).unwrap();
+    assert_eq!(files[0].path, dry_run_options().out.join("request.rs"));
     assert!(files[0].text.contains("response = Response)]\npub struct Request;\n"), "{files:?}");
 }

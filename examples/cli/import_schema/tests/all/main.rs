@@ -2,14 +2,14 @@
 
 mod borrowed;
 mod docs;
+mod escaping;
 mod files;
 mod forks;
+mod generator_conformance;
 mod header_versions;
 mod hostile;
-mod inverse;
 mod program;
 mod release;
+mod round_trip;
 mod rules;
 mod support;
-mod text;
-mod verdicts;

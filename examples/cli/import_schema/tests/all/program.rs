@@ -3,11 +3,11 @@
 
 use std::fs;
 
-use crate::support::folder::{DISK, DISK_IN_RUST, Folder, VOTE, run, stdout};
 use crate::support::project::root;
+use crate::support::test_dir::{DISK, DISK_IN_RUST, TestDir, VOTE, run, stdout};
 
 #[test]
-fn the_catalogue_is_what_kafkas_schemas_say() {
+fn checked_in_messages_match_an_import_of_kafkas_schemas() {
     let errors = root().join("tests/data/errors.jsonl");
     let output = run(&[
         &root().join("tests/data/schemas"),
@@ -24,7 +24,7 @@ fn the_catalogue_is_what_kafkas_schemas_say() {
 
 #[test]
 fn a_custom_schema_becomes_rust() {
-    let folder = Folder::new("own");
+    let folder = TestDir::new("own");
     folder.write("schemas/DiskReport.json", DISK);
     assert!(folder.import(&[]).status.success());
     assert_eq!(folder.read("rust/disk_report.rs"), DISK_IN_RUST);
@@ -36,8 +36,8 @@ fn a_custom_schema_becomes_rust() {
 }
 
 #[test]
-fn adds_files_to_existing_ones() {
-    let folder = Folder::new("only");
+fn only_flag_adds_modules_and_keeps_existing_ones() {
+    let folder = TestDir::new("only");
     for name in ["DiskReport", "OtherReport", "ThirdReport"] {
         folder.write(&format!("schemas/{name}.json"), &DISK.replace("DiskReport", name));
     }
@@ -66,8 +66,8 @@ fn adds_files_to_existing_ones() {
 }
 
 #[test]
-fn a_file_without_a_schema_is_a_difference() {
-    let folder = Folder::new("left_over");
+fn check_fails_on_a_generated_file_without_a_schema() {
+    let folder = TestDir::new("left_over");
     folder.write("schemas/DiskReport.json", DISK);
     assert!(folder.import(&[]).status.success());
     folder.write("rust/old_report.rs", &DISK_IN_RUST.replace("DiskReport", "OldReport"));
@@ -81,8 +81,8 @@ fn a_file_without_a_schema_is_a_difference() {
 /// The importer writes the list of modules from one folder of schemas, so it would drop the module
 /// of any other file.
 #[test]
-fn writing_some_files_reports_files_of_other_schemas() {
-    let folder = Folder::new("other_schemas");
+fn partial_import_reports_generated_files_without_a_schema() {
+    let folder = TestDir::new("other_schemas");
     folder.write("schemas/DiskReport.json", DISK);
     assert!(folder.import(&[]).status.success());
     fs::remove_file(folder.path.join("schemas/DiskReport.json")).unwrap();
@@ -98,8 +98,8 @@ fn writing_some_files_reports_files_of_other_schemas() {
 }
 
 #[test]
-fn a_response_belongs_to_its_own_request_in_a_file_of_several() {
-    let folder = Folder::new("several");
+fn pairs_requests_and_responses_when_apis_share_a_file() {
+    let folder = TestDir::new("several");
     for (name, key) in [("Super", "1"), ("SuperMessage", "2")] {
         for (kind, suffix) in [("request", "Request"), ("response", "Response")] {
             let schema = VOTE
@@ -116,8 +116,8 @@ fn a_response_belongs_to_its_own_request_in_a_file_of_several() {
 }
 
 #[test]
-fn mistakes_are_reported_and_nothing_is_written() {
-    let folder = Folder::new("refused");
+fn schema_errors_are_reported_and_nothing_is_written() {
+    let folder = TestDir::new("refused");
     folder.write("schemas/a/DiskReport.json", DISK);
     let wrong = DISK
         .replace("DiskReport", "OtherReport")
@@ -147,7 +147,7 @@ fn mistakes_are_reported_and_nothing_is_written() {
 
 #[test]
 fn reports_wrong_usage() {
-    let folder = Folder::new("usage");
+    let folder = TestDir::new("usage");
     folder.write("schemas/DiskReport.json", DISK);
     folder.write("empty/README", "");
     folder.write("errors.jsonl", "");

@@ -7,12 +7,12 @@ use std::fs;
 use import_schema::{Options, Schemas};
 use serde_json::{Value, json};
 
-use crate::support::folder::{DISK, Folder, run, stdout};
 use crate::support::project::{Project, root};
+use crate::support::test_dir::{DISK, TestDir, run, stdout};
 
 /// Kafka 4.4's schemas with the invented changes, in the subfolder `schemas`.
-fn invented(name: &str) -> Folder {
-    let folder = Folder::new(name);
+fn fictional_release(name: &str) -> TestDir {
+    let folder = TestDir::new(name);
     for module in fs::read_dir(root().join("tests/data/schemas")).unwrap().flatten() {
         for file in fs::read_dir(module.path()).unwrap().flatten() {
             let name =
@@ -46,8 +46,8 @@ fn invented(name: &str) -> Folder {
 }
 
 #[test]
-fn the_library_negotiates_and_serves_a_new_release_and_old_code_stays() {
-    let folder = invented("release");
+fn new_release_is_negotiated_and_served_alongside_old_messages() {
+    let folder = fictional_release("release");
     let project = Project::new("release");
     let (base, out) = (root().join("tests/data/schemas"), project.src.join("next"));
     let schemas = folder.path.join("schemas");
@@ -62,9 +62,9 @@ fn the_library_negotiates_and_serves_a_new_release_and_old_code_stays() {
 }
 
 #[test]
-fn in_kafka_wire_a_release_leaves_the_catalogue_alone_and_takes_its_docs() {
+fn new_release_copies_catalogue_docs_without_modifying_it() {
     let read = |path: std::path::PathBuf| Schemas::read(&path, true).unwrap();
-    let schemas = read(invented("release_inside").path.join("schemas"));
+    let schemas = read(fictional_release("release_inside").path.join("schemas"));
     let schemas = schemas.over(read(root().join("tests/data/schemas")), None);
     let options =
         |name| Options { out: root().join("kafka-wire/src").join(name), ..Options::default() };
@@ -79,8 +79,8 @@ fn in_kafka_wire_a_release_leaves_the_catalogue_alone_and_takes_its_docs() {
 }
 
 #[test]
-fn a_fork_follows_its_schemas_over_a_module_of_the_user() {
-    let folder = Folder::new("fork");
+fn fork_reexports_unchanged_messages_from_a_custom_base_module() {
+    let folder = TestDir::new("fork");
     let other = DISK.replace("DiskReport", "Other");
     for side in ["base", "schemas"] {
         folder.write(&format!("{side}/DiskReport.json"), DISK);
@@ -107,8 +107,8 @@ fn a_fork_follows_its_schemas_over_a_module_of_the_user() {
 
 /// Kafka's next schemas state the header versions of every API.
 #[test]
-fn restated_header_versions_define_nothing_anew() {
-    let (folder, base) = (Folder::new("restated"), root().join("tests/data/schemas"));
+fn explicit_default_header_versions_do_not_count_as_a_change() {
+    let (folder, base) = (TestDir::new("restated"), root().join("tests/data/schemas"));
     for schema in kafka_wire::messages::SCHEMAS.iter().filter(|it| it.header_version(0).is_some()) {
         let path = format!("clients/{}.json", schema.name());
         let mut json: Value =

@@ -7,10 +7,10 @@ use std::path::Path;
 use import_schema::Schemas;
 use serde_json::{Value, json};
 
-use crate::support::schema::{errors, message, nowhere};
+use crate::support::schema::{dry_run_options, errors, message};
 
 #[test]
-fn rejects_what_only_kafkas_generator_rejects() {
+fn rejects_invalid_about_default_and_version_values() {
     let said = |field: Value, message_key: &str, value: Value| {
         let mut report = message("Report", json!([field]));
         report[message_key] = value;
@@ -61,7 +61,7 @@ fn rejects_what_only_kafkas_generator_rejects() {
 
 /// Kafka copies the default into a Java string literal, so Java's escapes change its value.
 #[test]
-fn escapes_in_a_default_are_javas() {
+fn string_defaults_use_java_escape_sequences() {
     for (kafkas, rusts) in
         [(r"C:\\x", r#""C:\\x""#), (r#"\t\"a\"\n"#, r#""\t\"a\"\n""#), ("\"\n", r#""\"\n""#)]
     {
@@ -69,7 +69,7 @@ fn escapes_in_a_default_are_javas() {
         let text = message("Report", json!([field])).to_string();
         let schemas = Schemas::parse([(Path::new("m.json"), text.as_str())]);
         assert_eq!(schemas.errors(), []);
-        let files = schemas.files(&nowhere()).unwrap();
+        let files = schemas.files(&dry_run_options()).unwrap();
         assert!(files[0].text.contains(&format!("(default = {rusts})]\n")), "{files:?}");
     }
 }
@@ -104,13 +104,13 @@ fn rejects_defaults_that_java_reads_differently() {
 }
 
 #[test]
-fn a_dropped_message_is_checked_and_not_written() {
+fn message_without_versions_is_validated_but_not_generated() {
     let mut gone = message("Report", json!([{"name": "ok", "type": "int32", "versions": "0+"}]));
     gone["validVersions"] = "none".into();
     let text = gone.to_string();
     let schemas = Schemas::parse([(Path::new("m.json"), text.as_str())]);
     assert_eq!(schemas.errors(), []);
-    let written = schemas.files(&nowhere()).unwrap();
+    let written = schemas.files(&dry_run_options()).unwrap();
     assert!(written.iter().all(|file| !file.text.contains("pub struct")), "{written:?}");
     assert_eq!(
         errors(&text.replace("\"ok\"", "\"not ok\"")),
@@ -121,7 +121,7 @@ fn a_dropped_message_is_checked_and_not_written() {
 }
 
 #[test]
-fn a_dropped_message_keeps_its_api_key() {
+fn message_without_versions_still_reserves_its_api_key() {
     let api = |kind: &str, name: &str, versions: &str| json!({"type": kind, "apiKey": 1, "name": name, "validVersions": versions, "flexibleVersions": "none"});
     let said = |messages: &[Value]| -> Vec<String> {
         let texts: Vec<String> = messages.iter().map(Value::to_string).collect();
@@ -168,12 +168,12 @@ fn a_dropped_message_keeps_its_api_key() {
 }
 
 #[test]
-fn a_folder_of_dropped_messages_is_an_empty_module() {
+fn importing_only_removed_messages_gives_an_empty_module() {
     let mut gone = message("Report", json!([]));
     gone["validVersions"] = "none".into();
     let text = gone.to_string();
     let schemas = Schemas::parse([(Path::new("m.json"), text.as_str())]);
-    let [index] = &schemas.files(&nowhere()).unwrap()[..] else { panic!("one file") };
+    let [index] = &schemas.files(&dry_run_options()).unwrap()[..] else { panic!("one file") };
     assert_eq!(index.text, "//! Messages, imported from their schemas.\n");
 }
 
@@ -187,7 +187,7 @@ fn unknown_types_are_written_as_rust_types() {
         let text = message("Report", json!([field])).to_string();
         let schemas = Schemas::parse([(Path::new("m.json"), text.as_str())]);
         assert_eq!(schemas.errors().len(), 1);
-        let files = schemas.files(&nowhere()).unwrap();
+        let files = schemas.files(&dry_run_options()).unwrap();
         assert!(files[0].text.contains(&format!("    pub f: {rusts},\n")), "{files:?}");
     }
 }

@@ -65,12 +65,12 @@ impl Brokers {
             let is_version_0 = frame.get(6..8) == Some(&[0, 0]);
             let received = Request::from_frame(frame).map_err(io::Error::other)?;
             token = is_version_0 && matches!(received.request, Request::SaslHandshake(_));
-            self.answer(node_id, received, out).map_err(io::Error::other)
+            self.respond(node_id, received, out).map_err(io::Error::other)
         })
         .await
     }
 
-    fn answer(
+    fn respond(
         &self,
         node_id: i32,
         received: Received<Request>,

@@ -7,10 +7,10 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
 use crate::brokers::Brokers;
-use crate::promises::{connect, request, response};
+use crate::enforcement::{connect, request, response};
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_stalled_broker_does_not_keep_its_sockets() -> io::Result<()> {
+async fn idle_timeout_closes_both_sockets_when_the_broker_stalls() -> io::Result<()> {
     let (proxy, mut client, mut broker) = connect(&["--idle-timeout=1"]).await?;
     client.send(&request(&HeartbeatRequest::default(), 0)).await;
     assert_eq!(client.next().await, None);
@@ -20,7 +20,7 @@ async fn a_stalled_broker_does_not_keep_its_sockets() -> io::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn connections_and_unfinished_frames_are_limited() -> io::Result<()> {
+async fn enforces_max_connections_and_queued_max_request_bytes() -> io::Result<()> {
     let (proxy, _client, _broker) = connect(&["--max-connections=1"]).await?;
     assert_eq!(TcpStream::connect(&proxy.address).await?.read(&mut [0]).await?, 0);
 
@@ -35,7 +35,7 @@ async fn connections_and_unfinished_frames_are_limited() -> io::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn requests_in_flight_are_answered_after_sigterm() -> io::Result<()> {
+async fn in_flight_requests_complete_after_sigterm() -> io::Result<()> {
     let (proxy, mut client, mut broker) = connect(&[]).await?;
     client.send(&request(&HeartbeatRequest::default(), 0)).await;
     broker.next().await.expect("a request");
@@ -48,7 +48,7 @@ async fn requests_in_flight_are_answered_after_sigterm() -> io::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_log_that_nobody_reads_stops_no_request() -> io::Result<()> {
+async fn unread_log_drops_lines_instead_of_blocking_requests() -> io::Result<()> {
     let brokers = Brokers::start().await?;
     let proxy = brokers.proxy(&["--log=json"]);
     let mut client = proxy.client().await;
@@ -62,7 +62,7 @@ async fn a_log_that_nobody_reads_stops_no_request() -> io::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_answer_before_a_bad_request_arrives() -> io::Result<()> {
+async fn delivers_pending_response_before_closing_on_a_bad_request() -> io::Result<()> {
     let (proxy, mut client, mut broker) = connect(&[]).await?;
     // A negative size, and more than the proxy reads at once.
     client.send(&[request(&HeartbeatRequest::default(), 0), vec![0xff; 80_000]].concat()).await;

@@ -47,7 +47,7 @@ async fn secrets_in_snapshots_and_envelopes_are_left_out() -> io::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_refused_request_is_logged_with_its_answer() -> io::Result<()> {
+async fn rejected_request_is_logged_with_its_response() -> io::Result<()> {
     let brokers = Brokers::start().await?;
     let refuse = ["--refuse=Heartbeat=REBALANCE_IN_PROGRESS", "--refuse=Produce=87"];
     for (form, lines) in [

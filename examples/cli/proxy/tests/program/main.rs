@@ -2,10 +2,10 @@
 #![cfg(unix)]
 
 mod brokers;
-mod flow;
+mod enforcement;
+mod flow_control;
 mod limits;
 mod log;
-mod promises;
 
 use std::fs;
 use std::io;
@@ -59,7 +59,7 @@ async fn clients_reach_each_broker_through_the_proxy() -> io::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn clients_are_told_the_host_of_listen_or_advertise() -> io::Result<()> {
+async fn metadata_returns_the_advertise_or_listen_host() -> io::Result<()> {
     let brokers = Brokers::start().await?;
     let [port, _] = brokers.ports;
     let upstream = format!("127.0.0.1:{port}");
@@ -79,7 +79,7 @@ async fn clients_are_told_the_host_of_listen_or_advertise() -> io::Result<()> {
 
 /// The program itself must have all codecs. The batches are Kafka's.
 #[tokio::test(flavor = "multi_thread")]
-async fn verify_builds_compressed_batches_again() -> io::Result<()> {
+async fn verify_round_trips_compressed_batches() -> io::Result<()> {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../tests/data/batches.jsonl");
     let lines = fs::read_to_string(path)?;
     let brokers = Brokers::start().await?;
@@ -131,7 +131,7 @@ async fn controllers_and_brokers_of_a_node_have_different_ports() -> io::Result<
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn versions_are_narrowed_to_what_is_known() -> io::Result<()> {
+async fn advertises_only_known_api_versions_without_pass_unknown() -> io::Result<()> {
     let brokers = Brokers::start().await?;
     let unknown = ApiKey(12_345);
     for (arguments, newest, passed) in [
@@ -148,7 +148,7 @@ async fn versions_are_narrowed_to_what_is_known() -> io::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn topics_are_renamed_and_requests_refused_in_order() -> io::Result<()> {
+async fn renames_topics_and_keeps_rejections_in_request_order() -> io::Result<()> {
     let brokers = Brokers::start().await?;
     let proxy =
         brokers.proxy(&["--rename-topic", "ours=theirs", "--refuse", "heartbeat=25", "--log"]);
@@ -183,7 +183,7 @@ async fn topics_are_renamed_and_requests_refused_in_order() -> io::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn raw_tokens_pass_after_a_handshake_of_version_0() -> io::Result<()> {
+async fn forwards_raw_tokens_after_sasl_handshake_v0() -> io::Result<()> {
     let brokers = Brokers::start().await?;
     let proxy = brokers.proxy(&["--log=json"]);
     let mut stream = TcpStream::connect(&proxy.address).await?;
@@ -225,7 +225,7 @@ async fn an_unknown_request_closes_the_connection() -> io::Result<()> {
 }
 
 #[test]
-fn wrong_usage_ends_with_2() {
+fn usage_errors_exit_with_2() {
     let both = ["--listen=127.0.0.1:0", "--upstream=127.0.0.1:1"];
     let [listen, upstream] = both;
     for (arguments, line) in [
@@ -236,15 +236,21 @@ fn wrong_usage_ends_with_2() {
         (&["--rename-topic=a=x", "--rename-topic=a=y"], "\"a\" is mapped twice; keep one"),
         (&["--log=xml"], "[possible values: text, json]"),
     ] {
-        wrong(&[&both, arguments].concat(), line);
+        assert_usage_error(&[&both, arguments].concat(), line);
     }
-    wrong(&[listen], "--upstream <HOST:PORT>");
-    wrong(&[listen, "--upstream=nowhere"], "expected HOST:PORT, such as localhost:9092");
-    wrong(&["--listen=:9092", upstream], "expected HOST:PORT, such as localhost:9092");
-    wrong(&["--listen=0.0.0.0:0", upstream], "clients cannot connect to 0.0.0.0; add --advertise");
+    assert_usage_error(&[listen], "--upstream <HOST:PORT>");
+    assert_usage_error(
+        &[listen, "--upstream=nowhere"],
+        "expected HOST:PORT, such as localhost:9092",
+    );
+    assert_usage_error(&["--listen=:9092", upstream], "expected HOST:PORT, such as localhost:9092");
+    assert_usage_error(
+        &["--listen=0.0.0.0:0", upstream],
+        "clients cannot connect to 0.0.0.0; add --advertise",
+    );
 }
 
-fn wrong(arguments: &[&str], line: &str) {
+fn assert_usage_error(arguments: &[&str], line: &str) {
     let output = program().args(arguments).output().expect("the program runs");
     let error = String::from_utf8(output.stderr).expect("text");
     assert_eq!(output.status.code(), Some(2), "{error}");

@@ -17,7 +17,7 @@ pub(crate) fn message(name: &str, fields: Value) -> Value {
 }
 
 /// Options whose output folder does not exist.
-pub(crate) fn nowhere() -> Options {
+pub(crate) fn dry_run_options() -> Options {
     Options { out: Path::new(env!("CARGO_TARGET_TMPDIR")).join("nowhere"), ..Options::default() }
 }
 

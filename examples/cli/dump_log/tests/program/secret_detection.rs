@@ -22,12 +22,12 @@ use serde_json::Value;
 const OPTIONS: DecodeOptions = DecodeOptions::new();
 const SECRET: &str = "QZXJ-QZXJ-QZXJ";
 
-fn shows(bytes: &[u8], text: &str) -> bool {
+fn contains_text(bytes: &[u8], text: &str) -> bool {
     bytes.windows(text.len()).any(|window| window == text.as_bytes())
 }
 
 /// The bytes that may be printed, after checking that the masked tree has no more than these.
-fn shown(tree: &Tree<'_>, log: Option<&str>) -> Vec<u8> {
+fn masked_bytes(tree: &Tree<'_>, log: Option<&str>) -> Vec<u8> {
     let secrets = Secrets::in_tree(tree, log, None);
     let masked = secrets.mask(tree.bytes());
     let copy = secrets.mask_tree(tree, &masked);
@@ -91,7 +91,7 @@ pub(crate) fn config_record(name: &str, value: &str) -> Vec<u8> {
 }
 
 #[test]
-fn names_of_configs() {
+fn detects_secret_config_names() {
     for name in ["ssl.key.password", "X.SECRET.y", "listener.name.in.ssl.keystore.key", "jaas"] {
         assert!(is_secret_config(name), "{name}");
     }
@@ -116,7 +116,7 @@ fn only_the_secret_of_a_valid_message_is_hidden() {
 }
 
 #[test]
-fn a_marked_config_is_hidden_with_its_synonyms() {
+fn sensitive_config_and_its_synonyms_are_hidden() {
     for (is_sensitive, config_type, is_hidden) in
         [(true, 2, true), (false, 9, true), (false, 2, false)]
     {
@@ -133,13 +133,13 @@ fn a_marked_config_is_hidden_with_its_synonyms() {
         let response = DescribeConfigsResponse { results: vec![result], ..Default::default() };
         let bytes = response.to_bytes(4).expect("bytes");
         let tree = Tree::body(DescribeConfigsResponse::SCHEMA, &bytes, 4, &OPTIONS);
-        assert_eq!(shows(&shown(&tree, None), SECRET), !is_hidden);
+        assert_eq!(contains_text(&masked_bytes(&tree, None), SECRET), !is_hidden);
         assert_eq!(hidden_json(&tree).to_string().contains(SECRET), !is_hidden);
     }
 }
 
 #[test]
-fn no_cut_and_no_damage_that_fails_to_decode_shows_a_secret() {
+fn truncated_or_undecodable_frames_leak_no_secret() {
     let auth_bytes = Bytes::from_static(SECRET.as_bytes()).into();
     let authenticate = SaslAuthenticateRequest { auth_bytes, ..Default::default() };
     let request_data = Bytes::from(frame(&create_topics(), 7)).slice(4..).into();
@@ -153,12 +153,17 @@ fn no_cut_and_no_damage_that_fails_to_decode_shows_a_secret() {
     ] {
         for at in 0..=bytes.len() {
             let tree = Tree::request_frame(schema, bytes.split_at(at).0, &OPTIONS);
-            assert!(!shows(&shown(&tree, None), "QZ"), "{} cut at {at}", schema.name());
+            assert!(
+                !contains_text(&masked_bytes(&tree, None), "QZ"),
+                "{} cut at {at}",
+                schema.name()
+            );
             for byte in [0, 1, 9, 30, 60, 0xff] {
                 let mut damaged = bytes.clone();
                 damaged.get_mut(at).into_iter().for_each(|place| *place = byte);
                 let tree = Tree::request_frame(schema, &damaged, &OPTIONS);
-                let leaks = tree.error().is_some() && shows(&shown(&tree, None), "QZ");
+                let leaks =
+                    tree.error().is_some() && contains_text(&masked_bytes(&tree, None), "QZ");
                 assert!(!leaks, "{} with {byte} at {at}", schema.name());
             }
         }
@@ -166,7 +171,7 @@ fn no_cut_and_no_damage_that_fails_to_decode_shows_a_secret() {
 }
 
 #[test]
-fn frames_without_a_tree() {
+fn undecoded_frames_are_hidden_unless_the_api_has_no_secrets() {
     let token = b"\0\0\0\x0a\0bob\0QZXJ!";
     let hidden = |api| Secrets::in_undecoded(token, api).ranges().first().cloned();
     assert_eq!(hidden(None), Some(4..14));
@@ -176,7 +181,7 @@ fn frames_without_a_tree() {
 }
 
 #[test]
-fn records_are_searched_whole_cut_and_compressed() {
+fn hides_secrets_in_complete_truncated_and_compressed_batches() {
     let batch = |compression, name| {
         let options = BatchOptions::new().with_compression(compression);
         let mut batch = RecordBatchBuilder::new(options).expect("options");
@@ -194,14 +199,17 @@ fn records_are_searched_whole_cut_and_compressed() {
     let fetch = fetch.to_bytes(17).expect("bytes");
     for at in 0..=fetch.len() {
         let tree = Tree::body(FetchResponse::SCHEMA, fetch.split_at(at).0, 17, &OPTIONS);
-        assert!(!shows(&shown(&tree, None), "QZ"), "cut at {at}");
+        assert!(!contains_text(&masked_bytes(&tree, None), "QZ"), "cut at {at}");
     }
     for log in [None, Some(CLUSTER_METADATA)] {
         for at in 0..=plain.len() {
             let tree = Tree::batches(plain.split_at(at).0, &OPTIONS);
-            assert!(!shows(&shown(&tree, log), "QZ"), "cut at {at}");
+            assert!(!contains_text(&masked_bytes(&tree, log), "QZ"), "cut at {at}");
         }
-        assert!(shows(&shown(&Tree::batches(&plain, &OPTIONS), log), "ssl.key.password"));
+        assert!(contains_text(
+            &masked_bytes(&Tree::batches(&plain, &OPTIONS), log),
+            "ssl.key.password"
+        ));
         for (name, is_hidden) in [("ssl.key.password", true), ("cleanup.policy", false)] {
             let bytes = batch(Compression::GZIP, name);
             let tree = Tree::batches(&bytes, &OPTIONS);

@@ -13,7 +13,7 @@ fn metadata() -> Vec<u8> {
 }
 
 #[test]
-fn the_tree_shows_the_fields_before_the_cut() {
+fn shows_the_fields_before_the_truncation() {
     let bytes = metadata();
     // The size matches the bytes that are there, so the message is what is cut short.
     let mut cut = bytes[..bytes.len() - 30].to_vec();
@@ -32,7 +32,7 @@ fn the_tree_shows_the_fields_before_the_cut() {
 }
 
 #[test]
-fn the_stated_size_is_compared_with_the_bytes() {
+fn reports_a_size_prefix_that_differs_from_the_frame_length() {
     let bytes = metadata();
     let there = bytes.len() - 4;
     let arguments = ["--response", "--message", "Metadata", "--version", "12"];
@@ -79,7 +79,7 @@ fn a_frame_without_its_size_is_recognized() {
 }
 
 #[test]
-fn a_response_taken_for_a_request_is_recognized() {
+fn suggests_response_flags_for_a_response_parsed_as_a_request() {
     let done = explain(&[], &metadata());
     assert_eq!(done.code, Some(1));
     let advice = "these bytes look like a response, MetadataResponse v";
@@ -91,7 +91,7 @@ fn a_response_taken_for_a_request_is_recognized() {
 }
 
 #[test]
-fn a_request_taken_for_a_response_is_recognized() {
+fn detects_a_request_parsed_as_a_response() {
     let arguments = ["--response", "--message", "EndQuorumEpoch", "--version", "1"];
     let done = explain(&[&arguments[..], &[REQUEST]].concat(), b"");
     assert_eq!(done.code, Some(1));
@@ -103,7 +103,7 @@ fn a_request_taken_for_a_response_is_recognized() {
 }
 
 #[test]
-fn no_guess_follows_that_any_frame_fits() {
+fn decode_error_omits_coincidental_message_type_hints() {
     // An ApiVersions response that ends in its first element, with a size that agrees.
     let arguments =
         ["-r", "-m", "ApiVersions", "-v", "3", "0000000c 00000001 0000 02 0012 0000 00"];
@@ -114,7 +114,7 @@ fn no_guess_follows_that_any_frame_fits() {
 }
 
 #[test]
-fn batches_taken_for_a_request_are_recognized() {
+fn suggests_form_batches_for_batches_parsed_as_a_request() {
     let done = explain(
         &[],
         &crate::nested::batch(kafka_wire::records::Compression::NONE, &[(None, None)]),
@@ -123,7 +123,7 @@ fn batches_taken_for_a_request_are_recognized() {
 }
 
 #[test]
-fn bytes_that_are_nothing() {
+fn reports_that_garbage_matches_no_known_message() {
     let done = explain(&[], &[0xff; 40]);
     assert_eq!(done.code, Some(1));
     assert!(done.out.contains("not a request frame: there is no API with key -1"), "{}", done.out);
@@ -131,7 +131,7 @@ fn bytes_that_are_nothing() {
 }
 
 #[test]
-fn no_bytes_make_it_panic() {
+fn truncated_frames_fail_without_panicking() {
     let bytes = metadata();
     let schema = schema("MetadataResponse").expect("in the catalogue");
     let options = kafka_wire::DecodeOptions::new();

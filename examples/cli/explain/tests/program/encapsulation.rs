@@ -2,9 +2,9 @@
 
 use std::io::Write as _;
 
-use crate::captures::{ETHERNET, MESSAGES, messages, packets, talk, whole};
+use crate::captures::{ETHERNET, MESSAGES, explain_ok, messages, packets, with_sample_traffic};
 use crate::explain;
-use crate::packets::{Segment, Talk, pcap};
+use crate::packets::{Segment, TcpFlow, pcap};
 
 /// Puts an IPv4 header with this protocol before `payload`.
 fn ip(protocol: u8, payload: &[u8]) -> Vec<u8> {
@@ -14,7 +14,7 @@ fn ip(protocol: u8, payload: &[u8]) -> Vec<u8> {
 }
 
 #[test]
-fn links_and_tunnels() {
+fn unwraps_link_layer_headers_and_tunnels() {
     type Wrap = fn(&Segment) -> Vec<u8>;
     let wrappings: [(&str, u32, Wrap); 6] = [
         ("PKTAP", 258, |it| {
@@ -33,15 +33,16 @@ fn links_and_tunnels() {
         ("FCS", 0x2400_0001, |it| [&it.ethernet()[..], b"abcd"].concat()),
     ];
     for (name, link, wrap) in wrappings {
-        let packets: Vec<_> = talk(Talk::new()).segments.iter().map(wrap).collect();
-        let objects = whole(&pcap(&packets, link));
+        let packets: Vec<_> =
+            with_sample_traffic(TcpFlow::new()).segments.iter().map(wrap).collect();
+        let objects = explain_ok(&pcap(&packets, link));
         assert_eq!(messages(&objects), MESSAGES, "{name}");
         assert_eq!(objects[0]["to"], "127.0.0.1:9092", "{name}");
     }
 }
 
 #[test]
-fn another_link_is_named() {
+fn error_names_an_unsupported_link_type() {
     let done = explain(&[], &pcap(&[vec![0; 60]], 127));
     assert_eq!(done.code, Some(1));
     assert!(
@@ -52,33 +53,38 @@ fn another_link_is_named() {
 }
 
 #[test]
-fn a_gzipped_capture() {
+fn reads_a_gzipped_capture() {
     let mut zipped = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
-    zipped.write_all(&pcap(&packets(&talk(Talk::new()).segments), ETHERNET)).expect("memory");
-    assert_eq!(messages(&whole(&zipped.finish().expect("memory"))), MESSAGES);
+    zipped
+        .write_all(&pcap(&packets(&with_sample_traffic(TcpFlow::new()).segments), ETHERNET))
+        .expect("memory");
+    assert_eq!(messages(&explain_ok(&zipped.finish().expect("memory"))), MESSAGES);
 }
 
 #[test]
-fn a_proxy_protocol_header() {
+fn skips_proxy_protocol_v1_and_v2_headers() {
     let second = [&b"\r\n\r\n\0\r\nQUIT\n\x21\x11\0\x0c"[..], &[1; 12]].concat();
     for header in [&b"PROXY TCP4 192.0.2.1 192.0.2.2 50000 9092\r\n"[..], &second] {
-        let mut opened = Talk::new();
+        let mut opened = TcpFlow::new();
         opened.client(header, 100);
-        assert_eq!(messages(&whole(&pcap(&packets(&talk(opened).segments), ETHERNET))), MESSAGES);
+        assert_eq!(
+            messages(&explain_ok(&pcap(&packets(&with_sample_traffic(opened).segments), ETHERNET))),
+            MESSAGES
+        );
         let frame = examples::hex::read(crate::REQUEST).expect("hex");
-        assert_eq!(messages(&whole(&[header, &frame].concat())), ["EndQuorumEpochRequest"]);
+        assert_eq!(messages(&explain_ok(&[header, &frame].concat())), ["EndQuorumEpochRequest"]);
     }
 }
 
 #[test]
-fn times_of_a_big_endian_pcapng() {
+fn reads_timestamps_of_a_big_endian_pcapng() {
     let block = |kind: u32, parts: &[&[u8]]| {
         let mut body = parts.concat();
         body.resize(body.len().next_multiple_of(4), 0);
         let length = u32::try_from(body.len() + 12).expect("small").to_be_bytes();
         [&kind.to_be_bytes()[..], &length, &body, &length].concat()
     };
-    let mut talk = Talk::entered();
+    let mut talk = TcpFlow::without_handshake();
     talk.client(&examples::hex::read(crate::REQUEST).expect("hex"), 100);
     let packet = talk.segments[0].ip();
     let length = u32::try_from(packet.len()).expect("small").to_be_bytes();
@@ -95,6 +101,6 @@ fn times_of_a_big_endian_pcapng() {
             block(1, &[&[0, 101, 0, 0, 0, 0, 0, 0], &options]),
             block(6, &[&[0; 4], &units, &length, &length, &packet]),
         ];
-        assert_eq!(whole(&capture.concat())[0]["time"].as_str(), time);
+        assert_eq!(explain_ok(&capture.concat())[0]["time"].as_str(), time);
     }
 }

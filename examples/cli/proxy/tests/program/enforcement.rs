@@ -96,7 +96,7 @@ fn metadata(topics: &[(&str, ErrorCode)]) -> MetadataResponse {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_request_inside_an_envelope_is_refused_inside_an_envelope() -> io::Result<()> {
+async fn blocked_enveloped_request_gets_an_enveloped_error() -> io::Result<()> {
     let (proxy, mut client, mut broker) = connect(&["--refuse=DeleteTopics=44"]).await?;
     let delete = DeleteTopicsRequest { topic_names: vec!["t".into()], ..Default::default() };
     let request_data = Bytes::from(request(&delete, 1)).slice(4..).into();
@@ -113,7 +113,7 @@ async fn a_request_inside_an_envelope_is_refused_inside_an_envelope() -> io::Res
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_handshake_lets_no_request_pass_as_a_token() -> io::Result<()> {
+async fn blocked_request_cannot_pass_as_a_raw_sasl_token() -> io::Result<()> {
     // DeleteTopics in version 999.
     let delete = b"\0\0\0\x0c\0\x14\x03\xe7\0\0\0\x01\xff\xff\0\0";
     for (error, tokens) in
@@ -132,7 +132,7 @@ async fn a_handshake_lets_no_request_pass_as_a_token() -> io::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_token_without_an_answer_does_not_swallow_a_response() -> io::Result<()> {
+async fn responses_are_still_rewritten_after_a_one_way_sasl_token() -> io::Result<()> {
     let (_proxy, mut client, mut broker) = connect(&[]).await?;
     shake_hands(&mut client, &mut broker, ErrorCode::NONE).await;
     exchange(&mut client, &mut broker, b"\0\0\0\x04\x05\x04\0\xff", b"").await;
@@ -146,8 +146,7 @@ async fn a_token_without_an_answer_does_not_swallow_a_response() -> io::Result<(
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn api_versions_is_narrowed_in_every_version_and_produce_keeps_its_minimum() -> io::Result<()>
-{
+async fn api_versions_caps_max_versions_and_keeps_produce_min_version() -> io::Result<()> {
     let (_proxy, mut client, mut broker) = connect(&[]).await?;
     client.send(b"\0\0\0\x0b\0\x12\0\x63\0\0\0\0\xff\xff\0").await;
     let refused: ApiVersionsResponse = client.response(0).await;
@@ -164,7 +163,7 @@ async fn api_versions_is_narrowed_in_every_version_and_produce_keeps_its_minimum
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn each_name_means_one_topic() -> io::Result<()> {
+async fn rename_topic_hides_the_upstream_name_and_the_shadowed_topic() -> io::Result<()> {
     let (_proxy, mut client, mut broker) = connect(&["--rename-topic=a=b"]).await?;
     let topic = MetadataRequestTopic { name: Some("b".into()), ..Default::default() };
     client
@@ -188,7 +187,7 @@ async fn each_name_means_one_topic() -> io::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_way_to_the_controllers_can_be_closed() -> io::Result<()> {
+async fn no_controllers_removes_nodes_from_describe_quorum() -> io::Result<()> {
     let brokers = Brokers::start().await?;
     let proxy = brokers.proxy(&["--no-controllers"]);
     let quorum = proxy.client().await.send(&DescribeQuorumRequest::default()).await;
@@ -197,7 +196,7 @@ async fn the_way_to_the_controllers_can_be_closed() -> io::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn configs_are_hidden_in_the_log_and_in_the_bytes_of_verify() -> io::Result<()> {
+async fn hides_secret_configs_in_log_and_verify_output() -> io::Result<()> {
     let config = |name: &str, value: &str| create_topics::CreatableTopicConfig {
         name: name.into(),
         value: Some(value.into()),
@@ -225,7 +224,7 @@ async fn configs_are_hidden_in_the_log_and_in_the_bytes_of_verify() -> io::Resul
 
 #[cfg(target_os = "linux")]
 #[tokio::test(flavor = "multi_thread")]
-async fn without_a_file_for_a_listener_no_port_is_advertised() -> io::Result<()> {
+async fn disconnects_the_client_if_a_broker_listener_cannot_be_opened() -> io::Result<()> {
     let (proxy, mut client, mut broker) = connect(&[]).await?;
     let limited = std::process::Command::new("prlimit")
         .args(["--nofile=3", "--pid", &proxy.id()])

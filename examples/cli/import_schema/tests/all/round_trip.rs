@@ -24,7 +24,7 @@ fn paths() -> Vec<(String, PathBuf)> {
 }
 
 #[test]
-fn exports_of_the_catalogue_import_to_the_catalogue() {
+fn importing_exported_schemas_reproduces_the_catalogue() {
     let paths = paths();
     let path_of = |name: &str| -> &Path {
         let own = paths.iter().find(|(stem, _)| stem == name);

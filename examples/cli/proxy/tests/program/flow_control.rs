@@ -84,7 +84,7 @@ fn peak(id: &str) -> u64 {
 
 #[cfg(target_os = "linux")]
 #[tokio::test(flavor = "multi_thread")]
-async fn a_slow_peer_slows_down_the_other_and_takes_no_memory() -> io::Result<()> {
+async fn slow_peer_causes_backpressure_with_bounded_memory() -> io::Result<()> {
     let Pair { proxy, client, broker } = pair().await?;
     let (from_proxy, to_proxy) = client.into_split();
     let (from_client, to_client) = broker.into_split();
@@ -110,7 +110,7 @@ async fn a_slow_peer_slows_down_the_other_and_takes_no_memory() -> io::Result<()
 /// The proxy's own answers are held back like the broker's.
 #[cfg(target_os = "linux")]
 #[tokio::test(flavor = "multi_thread")]
-async fn a_client_that_reads_no_refusals_takes_no_memory() -> io::Result<()> {
+async fn unread_error_responses_cause_backpressure_with_bounded_memory() -> io::Result<()> {
     let listener = TcpListener::bind("127.0.0.1:0").await?;
     let upstream = listener.local_addr()?.to_string();
     let proxy = Proxy::start(&upstream, &["--refuse", "DeleteTopics=41"]);
@@ -158,7 +158,7 @@ fn delete_topics() -> Vec<u8> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn requests_in_flight_are_answered_after_ctrl_c() -> io::Result<()> {
+async fn in_flight_requests_complete_after_sigint() -> io::Result<()> {
     let Pair { proxy, mut client, mut broker } = pair().await?;
     client.write_all(b"\0\0\0\x05token").await?;
     let mut token = [0; 9];

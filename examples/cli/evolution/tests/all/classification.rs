@@ -6,7 +6,7 @@ use kafka_wire::evolution::{Difference, Level, compare};
 use crate::support::cases;
 
 #[test]
-fn a_break_has_field_versions_and_side() {
+fn wire_break_reports_field_versions_and_affected_side() {
     let mut seen = 0;
     for case in cases().iter().filter(|case| case.text("breaks") == "wire") {
         seen += 1;
@@ -40,7 +40,7 @@ fn compatible_changes_have_the_expected_level() {
 /// Most cases change one field, which must be reported once. The exceptions swap two tags, or
 /// replace a tagged field with another.
 #[test]
-fn one_change_is_one_wire_break() {
+fn single_change_reports_no_redundant_wire_breaks() {
     for case in cases().iter().filter(|case| case.text("breaks") == "wire") {
         let [old, new] = case.schemas();
         let found = compare(&old, &new);

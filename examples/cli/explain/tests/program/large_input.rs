@@ -8,20 +8,20 @@ use kafka_wire::records::Compression;
 
 use crate::captures::{ETHERNET, packets};
 use crate::nested::batch;
-use crate::packets::{Talk, pcap};
+use crate::packets::{TcpFlow, pcap};
 use crate::{explain, file, hex, objects, request};
 
 fn small(id: i32) -> Vec<u8> {
     request(&ApiVersionsRequest::default(), 0, id)
 }
 
-fn capture(talk: &Talk) -> Vec<u8> {
+fn capture(talk: &TcpFlow) -> Vec<u8> {
     pcap(&packets(&talk.segments), ETHERNET)
 }
 
 #[test]
-fn gaps_take_no_memory_and_hide_nothing() {
-    let mut talk = Talk::new();
+fn lists_all_frames_between_multi_gigabyte_sequence_gaps() {
+    let mut talk = TcpFlow::new();
     for id in 0..100 {
         talk.client(&small(id), 100);
         talk.lose(3 << 30);
@@ -32,8 +32,8 @@ fn gaps_take_no_memory_and_hide_nothing() {
 }
 
 #[test]
-fn a_first_segment_that_comes_late() {
-    let mut talk = Talk::entered();
+fn reorders_a_first_tcp_segment_that_arrives_late() {
+    let mut talk = TcpFlow::without_handshake();
     (0..3).for_each(|id| talk.client(&small(id), 100));
     talk.segments.rotate_left(1);
     let done = explain(&["--json"], &capture(&talk));
@@ -43,8 +43,8 @@ fn a_first_segment_that_comes_late() {
 }
 
 #[test]
-fn a_small_snap_length() {
-    let mut talk = Talk::new();
+fn reports_bytes_missing_due_to_a_small_snap_length() {
+    let mut talk = TcpFlow::new();
     let message =
         ApiVersionsRequest { client_software_name: "n".repeat(300).into(), ..Default::default() };
     (0..50).for_each(|id| talk.client(&request(&message, 3, id), 200));
@@ -62,10 +62,10 @@ fn a_small_snap_length() {
 }
 
 #[test]
-fn more_connections_than_are_followed_and_reused_ports() {
+fn counts_connections_past_the_tracking_limit_with_port_reuse() {
     let mut segments = Vec::new();
     for id in 0..21_000_u16 {
-        let mut talk = Talk::new();
+        let mut talk = TcpFlow::new();
         talk.client(&small(id.into()), 100);
         for mut segment in talk.segments.into_iter().step_by(2) {
             segment.from = 10_000 + id % 20_500;
@@ -82,12 +82,14 @@ fn more_connections_than_are_followed_and_reused_ports() {
 
 #[test]
 fn a_frame_is_printed_before_the_input_ends() {
-    let dump = |talk: &Talk| {
+    let dump = |talk: &TcpFlow| {
         let row = |(at, row): (usize, &[u8])| format!("\t0x{:04x}:  {}\n", 16 * at, hex(row));
         let rows = |ip: Vec<u8>| ip.chunks(16).enumerate().map(row).collect::<String>();
         talk.segments.iter().map(|it| rows(it.ip())).collect::<String>().into_bytes()
     };
-    for (mut talk, print) in [(Talk::entered(), capture as fn(&Talk) -> _), (Talk::new(), dump)] {
+    for (mut talk, print) in
+        [(TcpFlow::without_handshake(), capture as fn(&TcpFlow) -> _), (TcpFlow::new(), dump)]
+    {
         talk.client(&small(7), 100);
         let mut command = Command::new(env!("CARGO_BIN_EXE_explain"));
         let command = command.arg("--list").stdin(Stdio::piped()).stdout(Stdio::piped());
@@ -102,7 +104,7 @@ fn a_frame_is_printed_before_the_input_ends() {
 }
 
 #[test]
-fn a_segment_is_shown_in_parts() {
+fn large_log_segment_is_printed_in_chunks() {
     let one = batch(Compression::NONE, &[(None, Some(vec![7; 100_000]))]);
     let done = explain(&["--form", "batches", "--json"], &one.repeat(7));
     let objects = objects(&done);
@@ -113,7 +115,7 @@ fn a_segment_is_shown_in_parts() {
 }
 
 #[test]
-fn rows_have_a_limit() {
+fn rows_flag_truncates_the_output() {
     let records = batch(Compression::GZIP, &vec![(None, None); 5_000]);
     let done = explain(&["--form", "batches", "--rows", "1000"], &records);
     assert!(done.out.lines().count() < 1_200, "{}", done.out);
@@ -121,7 +123,7 @@ fn rows_have_a_limit() {
 }
 
 #[test]
-fn a_page_says_what_it_leaves_out() {
+fn html_output_reports_frames_omitted_over_the_limit() {
     let path = file("limit.html", b"");
     let done = explain(&["--html", path.to_str().expect("UTF-8")], &small(1).repeat(1_003));
     let page = std::fs::read_to_string(path).expect("a page");

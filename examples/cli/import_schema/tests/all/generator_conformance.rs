@@ -33,8 +33,8 @@ struct GeneratorResult {
 }
 
 #[test]
-fn the_importer_gives_the_expected_verdicts() {
-    let wrong: Vec<String> = verdicts()
+fn importer_accepts_and_rejects_the_expected_schemas() {
+    let wrong: Vec<String> = generator_results()
         .filter(|verdict| verdict.schemas.errors().is_empty() != verdict.accepted)
         .map(|verdict| format!("{} {:?}", verdict.id, verdict.schemas.errors()))
         .collect();
@@ -43,10 +43,10 @@ fn the_importer_gives_the_expected_verdicts() {
 
 #[test]
 #[ignore = "`.ci/run long-tests` runs it"]
-fn long_test_the_derive_agrees() {
+fn long_test_derive_accepts_and_rejects_the_expected_schemas() {
     let project = Project::new("verdicts");
     let mut expected = BTreeMap::new();
-    for verdict in verdicts() {
+    for verdict in generator_results() {
         let module = verdict.id.to_lowercase().replace(['-', '.'], "_");
         let module = format!("v{module}");
         let options = Options { out: project.src.join(&module), ..Options::default() };
@@ -54,7 +54,7 @@ fn long_test_the_derive_agrees() {
         output::write(&files).unwrap();
         expected.insert(module, (verdict.id, verdict.accepted));
     }
-    let refused = refused(&project, expected.keys().cloned().collect());
+    let refused = rejected_modules(&project, expected.keys().cloned().collect());
     let mut wrong = Vec::new();
     for (module, &(ref id, accepted)) in &expected {
         let accepts = accepted || NOT_IN_RUST.iter().any(|(_, ids)| ids.contains(&id.as_str()));
@@ -65,7 +65,7 @@ fn long_test_the_derive_agrees() {
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
 
-fn verdicts() -> impl Iterator<Item = GeneratorResult> {
+fn generator_results() -> impl Iterator<Item = GeneratorResult> {
     let lines = include_str!("../../../../../tests/data/schema_verdicts.jsonl").lines();
     lines.map(|line| {
         let line: Value = serde_json::from_str(line).unwrap();
@@ -123,7 +123,7 @@ fn counterpart(message: &Value) -> Option<Value> {
 
 /// Returns the modules that do not compile. An error in one phase of the compiler can hide errors
 /// of the next, so this leaves the refused modules out and tries the rest again.
-fn refused(project: &Project, mut modules: BTreeSet<String>) -> BTreeSet<String> {
+fn rejected_modules(project: &Project, mut modules: BTreeSet<String>) -> BTreeSet<String> {
     let mut refused = BTreeSet::new();
     loop {
         let list: String = modules.iter().map(|module| format!("pub mod {module};\n")).collect();

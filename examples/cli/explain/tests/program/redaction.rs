@@ -12,14 +12,14 @@ use kafka_wire::records::Compression;
 
 use crate::captures::{ETHERNET, packets};
 use crate::nested::batch;
-use crate::packets::{Talk, pcap};
+use crate::packets::{TcpFlow, pcap};
 use crate::{explain, file, hex, request, response};
 
 const SECRET: &str = "swordfish";
 const TOKEN: &[u8] = b"\0alice\0swordfish and more";
 
 /// Whether an output has most of the secret: as text, in hex, or in base64 at any alignment.
-fn shows(output: &str) -> bool {
+fn leaks_secret(output: &str) -> bool {
     let part = &SECRET.as_bytes()[1..7];
     let mut in_tag = false;
     let mut is_text = |char| {
@@ -40,10 +40,10 @@ fn assert_hidden(name: &str, arguments: &[&str], input: &[u8]) {
         let done = explain(&[arguments, format].concat(), input);
         assert_ne!(done.code, Some(2), "{name}: {}", done.err);
         let output = done.out + &done.err + &std::fs::read_to_string(&path).expect("a page");
-        assert!(!shows(&output), "{name}, {format:?}: {output}");
+        assert!(!leaks_secret(&output), "{name}, {format:?}: {output}");
     }
     let done = explain(&[arguments, &["--show-secrets"]].concat(), input);
-    assert!(shows(&done.out), "{name}: {}", done.out);
+    assert!(leaks_secret(&done.out), "{name}: {}", done.out);
 }
 
 fn authenticate() -> Vec<u8> {
@@ -62,7 +62,7 @@ fn raw_token() -> Vec<u8> {
 }
 
 #[test]
-fn in_bytes() {
+fn hides_secrets_in_valid_and_malformed_frames() {
     let with = |mut frame: Vec<u8>, at: usize, byte| {
         frame[at] = byte;
         frame
@@ -83,25 +83,25 @@ fn in_bytes() {
         assert_hidden(name, &[], &input);
     }
     assert_hidden("wrong message", &["-r", "-m", "Metadata", "-v", "1"], &alter());
-    assert!(!shows(&explain(&["--guess"], &alter()).out));
-    assert!(shows(&explain(&["--guess", "--show-secrets"], &alter()).out));
+    assert!(!leaks_secret(&explain(&["--guess"], &alter()).out));
+    assert!(leaks_secret(&explain(&["--guess", "--show-secrets"], &alter()).out));
 }
 
 #[test]
-fn in_captures() {
+fn hides_secrets_in_packet_captures() {
     let metadata = request(&MetadataRequest::default(), 12, 2);
     let answer = SaslAuthenticateResponse { auth_bytes: TOKEN.into(), ..Default::default() };
     for (name, mut talk, first, answer) in [
-        ("first frame", Talk::new(), raw_token(), Vec::new()),
-        ("before the first frame", Talk::entered(), TOKEN[7..].to_vec(), Vec::new()),
-        ("unmatched", Talk::entered(), Vec::new(), response(&answer, 1, 1)),
+        ("first frame", TcpFlow::new(), raw_token(), Vec::new()),
+        ("before the first frame", TcpFlow::without_handshake(), TOKEN[7..].to_vec(), Vec::new()),
+        ("unmatched", TcpFlow::without_handshake(), Vec::new(), response(&answer, 1, 1)),
     ] {
         talk.client(&first, 100);
         talk.server(&answer, 100);
         talk.client(&metadata, 100);
         assert_hidden(name, &[], &pcap(&packets(&talk.segments), ETHERNET));
     }
-    let mut talk = Talk::new();
+    let mut talk = TcpFlow::new();
     talk.client(&authenticate(), 100);
     let mut packets = packets(&talk.segments);
     packets[2].pop();
@@ -109,7 +109,7 @@ fn in_captures() {
 }
 
 #[test]
-fn in_batches() {
+fn hides_secrets_in_record_batches() {
     let (name, value) = ("sasl.jaas.config".into(), Some(SECRET.into()));
     let mut record = Vec::new();
     metadata_record::encode(&ConfigRecord { name, value, ..Default::default() }, 0, &mut record)
@@ -121,6 +121,6 @@ fn in_batches() {
         let out = explain(&arguments, &batch).out;
         assert!(out.contains("\"sasl.jaas.config\"") && !out.contains("wrong"), "{out}");
         let out = explain(&["--form", "batches", "--json"], &batch).out;
-        assert!(!shows(&out), "{out}");
+        assert!(!leaks_secret(&out), "{out}");
     }
 }

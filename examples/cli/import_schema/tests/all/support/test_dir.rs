@@ -58,11 +58,11 @@ pub(crate) const VOTE: &str = r#"{
 }"#;
 
 /// A folder that one test owns.
-pub(crate) struct Folder {
+pub(crate) struct TestDir {
     pub(crate) path: PathBuf,
 }
 
-impl Folder {
+impl TestDir {
     pub(crate) fn new(name: &str) -> Self {
         let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join("program").join(name);
         if path.exists() {

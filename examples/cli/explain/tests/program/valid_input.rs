@@ -14,7 +14,7 @@ size: 21 bytes, all there
 EndQuorumEpochRequest: message v1";
 
 #[test]
-fn a_request_as_hex() {
+fn prints_bytes_and_field_tree_of_a_hex_request() {
     let done = explain(&[REQUEST], b"");
     assert_eq!((done.code, done.err.as_str()), (Some(0), ""));
     assert!(done.out.starts_with(TREE), "{}", done.out);
@@ -28,7 +28,7 @@ fn a_request_as_hex() {
 }
 
 #[test]
-fn every_way_to_give_bytes() {
+fn argument_file_and_stdin_give_the_same_output() {
     let expected = explain(&[REQUEST], b"").out;
     let bytes: Vec<u8> = (0..25).map(byte).collect();
     let digits = hex(&bytes);
@@ -78,7 +78,7 @@ fn json_has_the_message_and_the_tree() {
 }
 
 #[test]
-fn html_is_one_page() {
+fn html_flag_writes_an_html_file_and_prints_nothing() {
     let path = file("page.html", b"");
     let done = explain(&["--html", path.to_str().expect("UTF-8"), REQUEST], b"");
     assert_eq!((done.code, done.out.as_str(), done.err.as_str()), (Some(0), "", ""));
@@ -88,7 +88,7 @@ fn html_is_one_page() {
 }
 
 #[test]
-fn frames_one_after_another() {
+fn decodes_consecutive_frames() {
     let two = format!("{REQUEST} {REQUEST}");
     let done = explain(&[&two], b"");
     assert_eq!(done.code, Some(0));
@@ -96,7 +96,7 @@ fn frames_one_after_another() {
 }
 
 #[test]
-fn messages_without_a_header() {
+fn decodes_messages_without_a_header() {
     let topic = TopicRecord { name: "orders".into(), ..Default::default() };
     let bytes = topic.to_bytes(0).expect("a record");
     let arguments = ["--message", "TopicRecord", "--json"];
@@ -111,7 +111,7 @@ fn messages_without_a_header() {
 }
 
 #[test]
-fn a_token_is_shown_as_its_length() {
+fn sasl_token_is_hidden_except_for_its_length() {
     let message = SaslAuthenticateRequest {
         auth_bytes: b"\0alice\0swordfish"[..].into(),
         ..Default::default()
@@ -134,7 +134,7 @@ fn a_token_is_shown_as_its_length() {
 }
 
 #[test]
-fn many_bytes_are_shown_in_part() {
+fn long_hex_dump_is_truncated_without_all_bytes() {
     let message =
         SaslAuthenticateRequest { auth_bytes: vec![7; 4000].into(), ..Default::default() };
     let bytes = request(&message, 2, 1);
@@ -146,7 +146,7 @@ fn many_bytes_are_shown_in_part() {
 }
 
 #[test]
-fn help_and_mistakes() {
+fn help_examples_run_and_usage_errors_exit_with_2() {
     let help = explain(&["--help"], b"");
     assert_eq!(help.code, Some(0));
     let examples = help.out.lines().filter_map(|line| line.strip_prefix("  kafka-wire explain "));

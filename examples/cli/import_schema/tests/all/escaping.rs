@@ -8,9 +8,9 @@ use import_schema::{Options, Schemas, output};
 use pulldown_cmark::{Event, Parser, Tag, TagEnd};
 use serde_json::{Value, json};
 
-use crate::support::folder::{DISK, DISK_IN_RUST, Folder};
 use crate::support::project::Project;
 use crate::support::schema::message;
+use crate::support::test_dir::{DISK, DISK_IN_RUST, TestDir};
 
 #[rustfmt::skip]
 const PIECES: &[&str] = &[
@@ -38,7 +38,7 @@ fn hostile_texts(count: usize) -> Vec<String> {
 }
 
 /// What rustdoc shows for a comment, which must be one paragraph of text.
-fn shown(comment: &str) -> String {
+fn rendered_text(comment: &str) -> String {
     use pulldown_cmark::Options as With;
     let like_rustdoc = With::ENABLE_TABLES
         | With::ENABLE_FOOTNOTES
@@ -62,7 +62,7 @@ fn schemas(texts: &[String]) -> Schemas {
 }
 
 #[test]
-fn hostile_texts_show_as_they_are_and_compile() {
+fn markup_in_about_text_renders_literally_and_compiles() {
     let project = Project::new("hostile_texts");
     let options = Options { out: project.src.join("messages"), ..Options::default() };
     let texts = hostile_texts(5000);
@@ -74,7 +74,7 @@ fn hostile_texts_show_as_they_are_and_compile() {
     for (text, field) in texts.iter().zip(fields) {
         let lines: Vec<&str> = field.lines().filter_map(|it| it.strip_prefix("    /// ")).collect();
         let words: Vec<&str> = text.split_whitespace().collect();
-        assert_eq!(shown(&lines.join("\n")), escape::line(&words.join(" ")), "{text:?}");
+        assert_eq!(rendered_text(&lines.join("\n")), escape::line(&words.join(" ")), "{text:?}");
     }
 
     let few = schemas(&texts[..150]);
@@ -84,8 +84,8 @@ fn hostile_texts_show_as_they_are_and_compile() {
 }
 
 #[test]
-fn a_stored_copy_of_a_harmful_text_is_escaped_and_the_users_markup_stays() {
-    let folder = Folder::new("stored_text");
+fn reimport_escapes_unsafe_about_text_but_keeps_user_markup() {
+    let folder = TestDir::new("stored_text");
     folder.write("schemas/DiskReport.json", &DISK.replace("Who reports.", "<script>"));
     for (stored, kept) in [("<script>", r"\<script\>"), ("`Mine`, <b>", "`Mine`, <b>")] {
         folder.write("rust/disk_report.rs", &DISK_IN_RUST.replace("Who reports.", stored));
@@ -95,8 +95,8 @@ fn a_stored_copy_of_a_harmful_text_is_escaped_and_the_users_markup_stays() {
 }
 
 #[test]
-fn a_hostile_name_does_not_slip_into_a_selected_file() {
-    let folder = Folder::new("hostile_name");
+fn only_flag_rejects_an_invalid_name_in_the_selected_module() {
+    let folder = TestDir::new("hostile_name");
     folder.write("schemas/A.json", DISK);
     folder.write("schemas/B.json", &DISK.replace("DiskReport", "disk\\nreport"));
     assert_eq!(folder.import(&["--only", "DiskReport"]).status.code(), Some(1));

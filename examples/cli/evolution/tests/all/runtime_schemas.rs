@@ -9,11 +9,11 @@ use kafka_wire::schemas::OwnedMessage;
 use kafka_wire::{DecodeOptions, MessageSchema};
 use serde_json::Value;
 
-use crate::support::{data, kafkas, owned};
+use crate::support::{data, kafka_schemas, owned};
 
 #[test]
-fn leaked_and_exported_schemas_equal_the_read_ones() {
-    for schema in kafkas() {
+fn parsed_schemas_are_unchanged_by_leak_and_json_export() {
+    for schema in kafka_schemas() {
         let read = owned(&schema);
         let leaked = read.leak();
         assert_eq!(OwnedMessage::from(leaked), read);
@@ -23,8 +23,8 @@ fn leaked_and_exported_schemas_equal_the_read_ones() {
 }
 
 #[test]
-fn each_version_has_a_sample_and_its_tree() {
-    for schema in kafkas() {
+fn generated_sample_of_every_version_decodes_completely() {
+    for schema in kafka_schemas() {
         let schema = owned(&schema).leak();
         for version in schema.versions.iter() {
             let bytes = sample(schema, version).unwrap();
@@ -35,8 +35,8 @@ fn each_version_has_a_sample_and_its_tree() {
 }
 
 #[test]
-fn kafkas_bytes_round_trip() {
-    let schemas = kafkas();
+fn kafka_test_vectors_round_trip_with_parsed_schemas() {
+    let schemas = kafka_schemas();
     let schemas: HashMap<String, &'static MessageSchema> = schemas
         .iter()
         .map(|schema| (schema["name"].as_str().unwrap().to_owned(), owned(schema).leak()))
