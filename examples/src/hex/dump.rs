@@ -35,21 +35,21 @@ pub(super) fn is_dump(text: &str) -> bool {
 /// Parses and concatenates all dumps in the text.
 pub(super) fn read(text: &str) -> Result<Pasted, Error> {
     let mut dump = Dump::default();
-    let mut all = Pasted::default();
+    let mut combined = Pasted::default();
     for line in text.lines().map(Some).chain([None]) {
         let block = match line {
             Some(line) => dump.push(line)?,
             None => dump.finish()?,
         };
         if let Some(block) = block {
-            all.bytes.extend(block.bytes);
-            all.note = all.note.or(block.note);
+            combined.bytes.extend(block.bytes);
+            combined.note = combined.note.or(block.note);
         }
-        if all.bytes.len() > LARGEST {
+        if combined.bytes.len() > LARGEST {
             return Err(dump.error(TOO_LARGE));
         }
     }
-    Ok(all)
+    Ok(combined)
 }
 
 /// An incremental hex dump parser. A row at offset 0 starts a new block, such as the next packet in

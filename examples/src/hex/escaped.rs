@@ -33,7 +33,7 @@ pub(super) fn read(text: &str) -> Option<Result<Pasted, Error>> {
         literals =
             trimmed.lines().map(|content| Literal { content, before: "", after: "" }).collect();
     }
-    if !literals.iter().any(|it| it.content.contains('\\') || it.has_prefix()) {
+    if !literals.iter().any(|literal| literal.content.contains('\\') || literal.has_prefix()) {
         return None;
     }
     literals.retain(Literal::holds_bytes);
@@ -56,15 +56,16 @@ fn bytes(text: &str, literals: &[Literal<'_>]) -> Result<Pasted, Error> {
         ];
     }
     let mut readings = Vec::new();
-    let mut mistake = None;
+    let mut first_error = None;
     for (name, dialect) in dialects {
         let mut bytes = Vec::new();
-        match literals.iter().try_for_each(|it| unescape(it.content, dialect, &mut bytes)) {
+        match literals.iter().try_for_each(|literal| unescape(literal.content, dialect, &mut bytes))
+        {
             Ok(()) => readings.push((name.to_owned(), bytes)),
-            Err(place) => mistake = mistake.or(Some(place)),
+            Err(place) => first_error = first_error.or(Some(place)),
         }
     }
-    if let Some(place) = mistake.filter(|_| readings.is_empty()) {
+    if let Some(place) = first_error.filter(|_| readings.is_empty()) {
         return Err(Error::at(text, place, "this escape or character does not represent a byte"));
     }
     let start = literals.first().map_or(text, |literal| literal.content);
@@ -139,7 +140,8 @@ fn next<'t>(text: &'t str, dialect: Dialect, bytes: &mut Vec<u8>) -> Option<&'t 
         ('\\', escape) => {
             let letter = chars.next()?;
             let after = chars.as_str();
-            let octal = escape.bytes().take(3).take_while(|it| (b'0'..=b'7').contains(it)).count();
+            let octal =
+                escape.bytes().take(3).take_while(|byte| (b'0'..=b'7').contains(byte)).count();
             let (number, rest) = match letter {
                 'x' => number(after, 2, 16)?,
                 'u' => number(after, 4, 16)?,

@@ -35,7 +35,8 @@ pub(super) fn read(text: &str) -> Result<Pasted, Error> {
             }),
         });
     }
-    let is_run = words.len() < 2 && groups.is_empty() || words.iter().any(|it| it.digits.len() > 3);
+    let is_run =
+        words.len() < 2 && groups.is_empty() || words.iter().any(|word| word.digits.len() > 3);
     match is_run {
         true => run(text, &words).map(|bytes| Pasted { bytes, note: None }),
         false => numbers(text, &words, groups.first().map(|group| group.bracket)),
@@ -56,8 +57,8 @@ fn run(text: &str, words: &[Word<'_>]) -> Result<Vec<u8>, Error> {
             return Err(Error::at(text, word.digits, "hex digits cannot have a sign"));
         }
         if word.digits.len() % 2 == 1 && (!is_wrapped || word.is_hex && word.digits.len() > 1) {
-            let all: usize = words.iter().map(|word| word.digits.len()).sum();
-            return Err(odd(word, if all % 2 == 1 { all } else { word.digits.len() }));
+            let total: usize = words.iter().map(|word| word.digits.len()).sum();
+            return Err(odd(word, if total % 2 == 1 { total } else { word.digits.len() }));
         }
         // A prefix starts a new byte, so `0x3` is a complete byte.
         digits += if word.is_hex && word.digits.len() == 1 { "0" } else { "" };
@@ -107,8 +108,10 @@ impl<'t> Word<'t> {
     fn new(word: &'t str) -> Self {
         let sign = word.chars().next().filter(|char| matches!(char, '-' | '+'));
         let word = word.strip_prefix(['-', '+']).unwrap_or(word);
-        let word =
-            ["_u8", "u8", "_i8", "i8"].iter().find_map(|it| word.strip_suffix(it)).unwrap_or(word);
+        let word = ["_u8", "u8", "_i8", "i8"]
+            .iter()
+            .find_map(|suffix| word.strip_suffix(suffix))
+            .unwrap_or(word);
         let digits = ["0x", "0X", "16#"].iter().find_map(|prefix| word.strip_prefix(prefix));
         Self { sign, is_hex: digits.is_some(), digits: digits.unwrap_or(word) }
     }
@@ -158,10 +161,10 @@ fn lists(text: &str) -> Vec<Group<'_>> {
         // Tolerate an invalid element here, so that it is reported later.
         first.len() == least && first.iter().copied().filter(is_number).count() > least / 2
     };
-    let is_all = groups.len() == 1 && text.trim_start().starts_with(['[', '{', '(', '<']);
+    let is_whole_text = groups.len() == 1 && text.trim_start().starts_with(['[', '{', '(', '<']);
     let least = if groups.iter().any(|group| is_list(group, 4)) { 4 } else { 2 };
     groups.retain(|group| {
-        is_list(group, least) || is_all && text.trim_end().ends_with([']', '}', ')', '>'])
+        is_list(group, least) || is_whole_text && text.trim_end().ends_with([']', '}', ')', '>'])
     });
     groups
 }

@@ -60,8 +60,8 @@ pub fn mutate(data: &mut [u8], size: usize, max_size: usize, seed: u32) -> usize
     let prefix = [message.to_le_bytes()[0], (version + 1).to_le_bytes()[0]];
     let new = [&prefix[..], &bytes].concat();
     match data.get_mut(..new.len()) {
-        Some(room) if new.len() <= max_size => {
-            room.copy_from_slice(&new);
+        Some(destination) if new.len() <= max_size => {
+            destination.copy_from_slice(&new);
             new.len()
         }
         _ => libfuzzer_sys::fuzzer_mutate(data, size, max_size),

@@ -257,7 +257,7 @@ fn check(request: &ProduceRequest) {
 
 pub fn produce() -> Exchange<ProduceRequest> {
     let partition = PartitionProduceData { records: Some(records()), ..Default::default() };
-    let answer = PartitionProduceResponse { base_offset: 7, ..Default::default() };
+    let partition_response = PartitionProduceResponse { base_offset: 7, ..Default::default() };
     Exchange {
         request: ProduceRequest {
             acks: -1,
@@ -272,7 +272,7 @@ pub fn produce() -> Exchange<ProduceRequest> {
         response: ProduceResponse {
             responses: vec![TopicProduceResponse {
                 name: topic_name(1).into(),
-                partition_responses: vec![answer],
+                partition_responses: vec![partition_response],
                 ..Default::default()
             }],
             ..Default::default()
@@ -284,7 +284,7 @@ pub fn produce() -> Exchange<ProduceRequest> {
 
 pub fn fetch() -> Exchange<FetchRequest> {
     let partition = FetchPartition { partition_max_bytes: 1 << 20, ..Default::default() };
-    let answer = PartitionData { records: Some(records()), ..Default::default() };
+    let partition_response = PartitionData { records: Some(records()), ..Default::default() };
     Exchange {
         request: FetchRequest {
             topics: vec![FetchTopic {
@@ -297,7 +297,7 @@ pub fn fetch() -> Exchange<FetchRequest> {
         response: FetchResponse {
             responses: vec![FetchableTopicResponse {
                 topic_id: Uuid::from_u128(1),
-                partitions: vec![answer],
+                partitions: vec![partition_response],
                 ..Default::default()
             }],
             ..Default::default()

@@ -39,8 +39,8 @@ impl Harness {
         let Some(address) = &self.control else { return builder };
         let control = Control::new(address).frames(frames);
 
-        let of_environment = || env::var(TOKEN).ok().filter(|token| !token.is_empty());
-        builder.control(match self.control_token.clone().or_else(of_environment) {
+        let env_token = || env::var(TOKEN).ok().filter(|token| !token.is_empty());
+        builder.control(match self.control_token.clone().or_else(env_token) {
             Some(token) => control.token(&token),
             None => control,
         })

@@ -24,29 +24,36 @@ pub(crate) fn served(
 ) -> Result<Vec<Served>, String> {
     let mut secure = Vec::new();
     for listener in listeners {
-        match lacks(&listener, offered) {
+        match missing_requirement(&listener, offered) {
             None => secure.push(listener),
-            Some(what) if secure.is_empty() => {
-                return Err(format!("the listener {} needs {what}", listener.name));
+            Some(requirement) if secure.is_empty() => {
+                return Err(format!("the listener {} needs {requirement}", listener.name));
             }
-            Some(what) => {
-                warn!("the listener {} is not served, because it needs {what}", listener.name)
+            Some(requirement) => {
+                warn!(
+                    "the listener {} is not served, because it needs {requirement}",
+                    listener.name
+                )
             }
         }
     }
     if !has_advertise_flag {
-        secure.sort_by_key(|it| !is_local(it.advertised.as_ref().unwrap_or(&it.address)));
+        secure.sort_by_key(|listener| {
+            !is_local(listener.advertised.as_ref().unwrap_or(&listener.address))
+        });
         secure.iter().for_each(warn_of_other_port);
     }
 
     // If SASL or TLS is enabled but no listener requests it, it applies to all listeners.
-    let all_have_sasl = offered.sasl && !secure.iter().any(|it| it.security.sasl);
-    let all_have_tls = offered.tls && !secure.iter().any(|it| it.security.tls);
+    let all_have_sasl = offered.sasl && !secure.iter().any(|listener| listener.security.sasl);
+    let all_have_tls = offered.tls && !secure.iter().any(|listener| listener.security.tls);
     let served =
         secure.into_iter().map(|Listener { name, address, advertised, security }| Served {
             name,
             listen: or_host(address, "127.0.0.1").to_string(),
-            advertise: advertised.map(|it| or_host(it, "localhost")).map(|it| (it.host, it.port)),
+            advertise: advertised
+                .map(|endpoint| or_host(endpoint, "localhost"))
+                .map(|endpoint| (endpoint.host, endpoint.port)),
             has_sasl: security.sasl || all_have_sasl,
             has_tls: security.tls || all_have_tls,
         });
@@ -55,7 +62,10 @@ pub(crate) fn served(
 
 /// Checks that the command line enables what the listener's security settings require. If it does
 /// not, returns what the listener needs and which option to pass.
-fn lacks(Listener { security, .. }: &Listener, offered: Offered) -> Option<&'static str> {
+fn missing_requirement(
+    Listener { security, .. }: &Listener,
+    offered: Offered,
+) -> Option<&'static str> {
     if security.sasl && !offered.sasl {
         Some("users: pass --sasl-plain or --sasl-scram")
     } else if security.tls && !offered.tls {
@@ -82,7 +92,7 @@ fn warn_of_other_port(Listener { address, advertised, .. }: &Listener) {
 
 fn is_local(HostPort { host, .. }: &HostPort) -> bool {
     matches!(host.as_str(), "" | "localhost")
-        || host.parse::<IpAddr>().is_ok_and(|it| it.is_loopback())
+        || host.parse::<IpAddr>().is_ok_and(|ip| ip.is_loopback())
 }
 
 fn or_host(address: HostPort, host: &str) -> HostPort {

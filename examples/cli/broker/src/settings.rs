@@ -50,27 +50,31 @@ impl SettingsArgs {
     ) -> Result<Builder, String> {
         let file = self.properties.as_deref();
         let mut errors = Errors::default();
-        let mut all =
+        let mut merged =
             settings::Settings::read_sources(file, self.from_env, &self.config, &mut errors)?;
-        let listeners = all.listeners(self.listen.as_deref(), self.advertise.as_deref());
+        let listeners = merged.listeners(self.listen.as_deref(), self.advertise.as_deref());
         let listeners = errors.check(listeners).unwrap_or_default();
-        all.remove_unknown(Config::explain_unknown, &listeners, &mut errors);
+        merged.remove_unknown(Config::explain_unknown, &listeners, &mut errors);
         errors.report()?;
         let listeners = served(listeners, offered, self.advertise.is_some())?;
 
-        let configs = all.of_broker().filter(|it| !matches!(&*it.name, "node.id" | "broker.id"));
-        let (flags, others): (Vec<_>, Vec<_>) = configs.partition(|it| it.source == Source::Flag);
-        let set = |builder: Builder, it: &Setting| builder.config(&it.name, &it.value);
+        let configs =
+            merged.of_broker().filter(|setting| !matches!(&*setting.name, "node.id" | "broker.id"));
+        let (flags, others): (Vec<_>, Vec<_>) =
+            configs.partition(|setting| setting.source == Source::Flag);
+        let set =
+            |builder: Builder, setting: &Setting| builder.config(&setting.name, &setting.value);
         let builder = flags.into_iter().fold(options(others.into_iter().fold(builder, set)), set);
 
         let racks: Vec<_> = self.racks.iter().map(|rack| rack.trim()).collect();
-        Ok(builder.racks(&racks).__first_node_id(node_id(&all)?).__listeners(listeners))
+        Ok(builder.racks(&racks).__first_node_id(node_id(&merged)?).__listeners(listeners))
     }
 }
 
-fn node_id(all: &settings::Settings) -> Result<i32, String> {
-    let given = all.get("node.id").or_else(|| all.get("broker.id").filter(|id| id.value != "-1"));
-    let Some(Setting { value, .. }) = given else { return Ok(1) };
+fn node_id(merged: &settings::Settings) -> Result<i32, String> {
+    let configured =
+        merged.get("node.id").or_else(|| merged.get("broker.id").filter(|id| id.value != "-1"));
+    let Some(Setting { value, .. }) = configured else { return Ok(1) };
     let id = value.parse().ok().filter(|id| (0..=LARGEST_ID).contains(id));
     id.ok_or_else(|| format!("invalid node.id {value:?}; write a number from 0 to {LARGEST_ID}"))
 }

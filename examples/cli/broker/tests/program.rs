@@ -76,10 +76,10 @@ fn prints_ready_line_and_exits_when_stdin_closes() {
         .write_all(b"\0\0\0\x0e\0\x03\0\x02\0\0\0\x07\xff\xff\xff\xff\xff\xff")
         .expect("it is read");
     stream.shutdown(std::net::Shutdown::Write).expect("it is open");
-    let mut answer = Vec::new();
-    stream.read_to_end(&mut answer).expect("an answer");
-    let answer = String::from_utf8_lossy(&answer);
-    assert!(answer.contains("mine") && answer.contains("orders\0\0\0\0\x03"), "{answer:?}");
+    let mut response = Vec::new();
+    stream.read_to_end(&mut response).expect("an answer");
+    let response = String::from_utf8_lossy(&response);
+    assert!(response.contains("mine") && response.contains("orders\0\0\0\0\x03"), "{response:?}");
 
     // This closes its input first.
     let output = broker.wait_with_output().expect("the broker ends");
@@ -119,9 +119,9 @@ fn sigint_closes_connections_and_exits_with_0() {
     let mut idle = TcpStream::connect(address).expect("a connection");
     // ApiVersions 0 with correlation id 7.
     idle.write_all(b"\0\0\0\x0a\0\x12\0\0\0\0\0\x07\xff\xff").expect("it is read");
-    let mut answer = [0; 8];
-    idle.read_exact(&mut answer).expect("an answer");
-    assert_eq!(answer[4..], [0, 0, 0, 7]);
+    let mut response = [0; 8];
+    idle.read_exact(&mut response).expect("an answer");
+    assert_eq!(response[4..], [0, 0, 0, 7]);
 
     let killed = Command::new("kill").args(["-INT", &broker.id().to_string()]).status();
     assert!(killed.expect("kill runs").success());
@@ -135,21 +135,21 @@ fn sigint_closes_connections_and_exits_with_0() {
 fn enforces_max_connections_per_address() {
     let arguments = ["--listen", "127.0.0.1:0", "--max-connections-per-address", "2"];
     let (mut broker, address) = start_broker(&arguments);
-    let asks = |from: &mut TcpStream| {
+    let gets_response = |from: &mut TcpStream| {
         // ApiVersions 0 with correlation id 7.
         let _ = from.write_all(b"\0\0\0\x0a\0\x12\0\0\0\0\0\x07\xff\xff");
         let mut size = [0; 4];
         let Ok(()) = from.read_exact(&mut size) else { return false };
-        let mut answer = vec![0; u32::from_be_bytes(size) as usize];
-        from.read_exact(&mut answer).is_ok_and(|()| answer.starts_with(&[0, 0, 0, 7]))
+        let mut response = vec![0; u32::from_be_bytes(size) as usize];
+        from.read_exact(&mut response).is_ok_and(|()| response.starts_with(&[0, 0, 0, 7]))
     };
     let mut first = TcpStream::connect(&address).expect("a connection");
-    assert!(asks(&mut first));
+    assert!(gets_response(&mut first));
     let mut second = TcpStream::connect(&address).expect("a connection");
-    assert!(asks(&mut second));
+    assert!(gets_response(&mut second));
     let mut third = TcpStream::connect(&address).expect("a connection");
-    assert!(!asks(&mut third));
-    assert!(asks(&mut first) && asks(&mut second));
+    assert!(!gets_response(&mut third));
+    assert!(gets_response(&mut first) && gets_response(&mut second));
     broker.kill().and_then(|()| broker.wait()).expect("the broker ends");
 }
 

@@ -55,8 +55,8 @@ impl Broker {
         let mut stream = TcpStream::connect(address).unwrap();
         let head = format!("{route} HTTP/1.0\r\nHost: localhost\r\nContent-Length: {}", body.len());
         write!(stream, "{head}\r\n\r\n{body}").unwrap();
-        let answer = io::read_to_string(stream).unwrap();
-        serde_json::from_str(answer.split_once("\r\n\r\n").unwrap().1).unwrap()
+        let response = io::read_to_string(stream).unwrap();
+        serde_json::from_str(response.split_once("\r\n\r\n").unwrap().1).unwrap()
     }
 }
 

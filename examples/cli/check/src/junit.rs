@@ -68,7 +68,9 @@ fn details(outcome: &Outcome, verbose: bool) -> String {
     lines
         .extend(outcome.rule.since().map(|(major, minor)| format!("Since Kafka {major}.{minor}.")));
     if let Verdict::Fail(failures) = &outcome.verdict {
-        lines.extend(failures.iter().map(|each| format!("v{}: {}", each.version, each.text)));
+        lines.extend(
+            failures.iter().map(|failure| format!("v{}: {}", failure.version, failure.text)),
+        );
     }
     if let Some(failure) = outcome.failure().filter(|_| verbose) {
         lines.extend(failure.exchange.iter().cloned());

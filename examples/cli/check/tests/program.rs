@@ -216,20 +216,20 @@ all                    1     2       3     0     0"
 fn kafka_flag_skips_rules_of_newer_releases() {
     let cluster = cluster();
     let _writes = cluster.fault::<ProduceRequest>().always().error(ErrorCode::CORRUPT_MESSAGE);
-    let judged_by = |release| {
+    let check_as_release = |release| {
         check(&[&address(&cluster), "--only", "future_timestamp_is_refused", "--kafka", release])
     };
 
-    let (status, text) = judged_by("3.5.2");
+    let (status, text) = check_as_release("3.5.2");
     assert!(
         status == Some(0) && text.contains(": the rule applies only since Kafka 3.6"),
         "{text}"
     );
     for release in ["3.6", "3.10", "4.0"] {
-        let (status, text) = judged_by(release);
+        let (status, text) = check_as_release(release);
         assert!(status == Some(1) && text.contains("required since Kafka 3.6"), "{text}");
     }
-    assert_eq!(judged_by("latest").0, Some(2));
+    assert_eq!(check_as_release("latest").0, Some(2));
 }
 
 #[test]
@@ -369,10 +369,10 @@ fn timeout_bad_frame_or_disconnect_fails_only_its_check() {
     let address = listener.local_addr().expect("an address").to_string();
     let broker = std::thread::spawn(move || {
         [Some(VERSIONS), Some(b"HTTP/1.1 400".as_slice()), None, Some(b"".as_slice())].map(
-            |answer| {
+            |response| {
                 let (mut stream, _) = listener.accept().expect("a connection");
                 let _ = stream.read(&mut [0; 200]);
-                answer.map(|answer| stream.write_all(answer).map(|()| stream))
+                response.map(|response| stream.write_all(response).map(|()| stream))
             },
         )
     });

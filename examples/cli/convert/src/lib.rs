@@ -64,15 +64,15 @@ fn convert() -> io::Result<usize> {
     let mut out = io::stdout().lock();
     let mut failed = 0;
     for line in text::Lines::new(BufReader::new(bar.wrap_read(input))) {
-        let answer = match line {
+        let output = match line {
             Ok(line) if line.trim_ascii().is_empty() => continue,
-            Ok(line) => line::answer(line.trim_ascii_end()),
+            Ok(line) => line::convert_line(line.trim_ascii_end()),
             Err(error) if error.kind() == ErrorKind::InvalidData => Err(line::only_error(&error)),
             Err(error) => return Err(about("standard input".as_ref())(error)),
         };
-        failed += usize::from(answer.is_err());
-        let (Ok(answer) | Err(answer)) = answer;
-        if let Err(error) = writeln!(out, "{}", escape::json(&answer)) {
+        failed += usize::from(output.is_err());
+        let (Ok(output) | Err(output)) = output;
+        if let Err(error) = writeln!(out, "{}", escape::json(&output)) {
             return written(Err(error)).map(|()| failed);
         }
     }

@@ -9,7 +9,7 @@ use kafka_wire::{ApiVersion, DecodeOptions, inspect};
 use serde::de::DeserializeOwned;
 use serde_json::value::RawValue;
 
-use crate::object::{Object, hex_bytes, strict, without_place};
+use crate::object::{Object, hex_bytes, strict, without_position};
 use crate::tags;
 
 type Result<T> = std::result::Result<T, Box<dyn Error>>;
@@ -17,15 +17,16 @@ type Line = Object<Box<RawValue>>;
 
 /// Returns the output line for an input line. If conversion fails, the line gets an "error" key and
 /// is returned as `Err`.
-pub(crate) fn answer(text: &str) -> std::result::Result<String, String> {
-    let mut line: Line = serde_json::from_str(text).map_err(|error| no_object(text, &error))?;
-    let done = convert(&mut line);
-    match &done {
+pub(crate) fn convert_line(text: &str) -> std::result::Result<String, String> {
+    let mut line: Line =
+        serde_json::from_str(text).map_err(|error| not_an_object_error(text, &error))?;
+    let result = convert(&mut line);
+    match &result {
         Ok(()) => line.remove("error"),
         Err(error) => set(&mut line, "error", error.to_string()),
     }
     let line = serde_json::to_string(&line).unwrap_or_default();
-    if done.is_ok() { Ok(line) } else { Err(line) }
+    if result.is_ok() { Ok(line) } else { Err(line) }
 }
 
 /// Builds an output line with only an "error" key, for input that is not a JSON object.
@@ -33,18 +34,18 @@ pub(crate) fn only_error(error: &impl ToString) -> String {
     serde_json::json!({ "error": error.to_string() }).to_string()
 }
 
-fn no_object(text: &str, error: &serde_json::Error) -> String {
+fn not_an_object_error(text: &str, error: &serde_json::Error) -> String {
     // Detects a fragment of pretty-printed JSON, an array of objects, or several objects on one
     // line.
-    let is_laid_out = error.is_eof()
+    let is_pretty_printed = error.is_eof()
         || text.trim_start().starts_with(['"', '[', ']', '}'])
-        || without_place(error) == "trailing characters";
-    let advice = if is_laid_out { "; write one object per line, as `jq -c` does" } else { "" };
-    only_error(&format!("{}, in column {}{advice}", without_place(error), error.column()))
+        || without_position(error) == "trailing characters";
+    let hint = if is_pretty_printed { "; write one object per line, as `jq -c` does" } else { "" };
+    only_error(&format!("{}, in column {}{hint}", without_position(error), error.column()))
 }
 
 fn convert(line: &mut Line) -> Result<()> {
-    line.no_key_twice()?;
+    line.check_unique_keys()?;
     let name: String = value(line, "message")?;
     let version: ApiVersion = value(line, "version")?;
     let message = codec(&name).ok_or_else(|| format!("unknown message {name:?}"))?;
@@ -66,13 +67,13 @@ fn convert(line: &mut Line) -> Result<()> {
     }
     let hex: String = value(line, "hex")?;
     let bytes = hex_bytes(&hex).map_err(|error| format!("hex: {error}"))?;
-    let (json, again) = decode(message, version, &bytes.into())?;
+    let (json, reencoded) = decode(message, version, &bytes.into())?;
     set(line, "json", json.value);
     line.remove("tags");
     if !json.unknown_tagged_fields.is_empty() {
         set(line, "tags", tags::write(&json.unknown_tagged_fields));
     }
-    set(line, "again", hex::encode(again));
+    set(line, "again", hex::encode(reencoded));
     Ok(())
 }
 
@@ -81,11 +82,11 @@ fn convert(line: &mut Line) -> Result<()> {
 fn decode(message: &MessageCodec, version: ApiVersion, bytes: &Bytes) -> Result<(Json, Bytes)> {
     let options = unlimited();
     let by_schema = inspect::read(message.schema(), bytes, version, &options);
-    let derived = again(message, version, bytes);
+    let derived = reencode(message, version, bytes);
     match (by_schema, derived) {
-        (Ok(value), Ok(again)) => {
-            agree(&inspect::write(message.schema(), &value, version)?, &again)?;
-            Ok((json::write(message.schema(), &value, version)?, again))
+        (Ok(value), Ok(reencoded)) => {
+            check_codecs_agree(&inspect::write(message.schema(), &value, version)?, &reencoded)?;
+            Ok((json::write(message.schema(), &value, version)?, reencoded))
         }
         (Err(by_schema), Err(derived)) if by_schema.to_string() == derived.to_string() => {
             Err(derived)
@@ -105,16 +106,16 @@ fn decode(message: &MessageCodec, version: ApiVersion, bytes: &Bytes) -> Result<
 /// Encodes JSON with the schema-driven codec, and checks that the derived codec agrees.
 fn encode(message: &MessageCodec, version: ApiVersion, json: &Json) -> Result<Bytes> {
     let bytes = Bytes::from(json::encode(message.schema(), json, version)?);
-    agree(&bytes, &again(message, version, &bytes)?)?;
+    check_codecs_agree(&bytes, &reencode(message, version, &bytes)?)?;
     Ok(bytes)
 }
 
 /// Decodes and encodes with the derived codec.
-fn again(message: &MessageCodec, version: ApiVersion, bytes: &Bytes) -> Result<Bytes> {
+fn reencode(message: &MessageCodec, version: ApiVersion, bytes: &Bytes) -> Result<Bytes> {
     Ok(message.from_bytes(bytes, version, &unlimited())?.encode(version)?)
 }
 
-fn agree(by_schema: &[u8], derived: &[u8]) -> Result<()> {
+fn check_codecs_agree(by_schema: &[u8], derived: &[u8]) -> Result<()> {
     if by_schema == derived {
         return Ok(());
     }
@@ -132,7 +133,7 @@ fn unlimited() -> DecodeOptions {
 fn value<T: DeserializeOwned>(line: &Line, key: &str) -> Result<T> {
     let raw = line.get(key).ok_or_else(|| format!("missing key {key:?}"))?;
     serde_json::from_str(raw.get())
-        .map_err(|error| format!("{key}: {}", without_place(&error)).into())
+        .map_err(|error| format!("{key}: {}", without_position(&error)).into())
 }
 
 fn set(line: &mut Line, key: &str, value: impl Into<serde_json::Value>) {

@@ -35,7 +35,7 @@ impl<V> Object<V> {
     }
 
     /// Returns an error if a key occurs twice.
-    pub(crate) fn no_key_twice(&self) -> Result<(), String> {
+    pub(crate) fn check_unique_keys(&self) -> Result<(), String> {
         let mut seen = BTreeSet::new();
         match self.0.iter().find(|(name, _)| !seen.insert(name)) {
             None => Ok(()),
@@ -81,30 +81,31 @@ impl<'de, V: Deserialize<'de>> Visitor<'de> for Entries<V> {
 /// Parses JSON and rejects duplicate keys, which `serde_json` would accept. Error messages start
 /// with the JSON path of the invalid value.
 pub(crate) fn strict(raw: &RawValue) -> Result<Value, String> {
-    within(raw.get(), DEPTH)
+    parse_with_depth(raw.get(), DEPTH)
 }
 
-fn within(text: &str, depth: usize) -> Result<Value, String> {
-    let said = |error: serde_json::Error| format!(": {}", without_place(&error));
+fn parse_with_depth(text: &str, depth: usize) -> Result<Value, String> {
+    let describe_error = |error: serde_json::Error| format!(": {}", without_position(&error));
     let depth = depth.checked_sub(1).ok_or(": nested too deeply")?;
     match text.as_bytes().first() {
         Some(b'{') => {
-            let object: Object<&RawValue> = serde_json::from_str(text).map_err(said)?;
-            object.no_key_twice().map_err(|error| format!(": {error}"))?;
+            let object: Object<&RawValue> = serde_json::from_str(text).map_err(describe_error)?;
+            object.check_unique_keys().map_err(|error| format!(": {error}"))?;
             let values = object.0.into_iter().map(|(name, raw)| {
-                let value = within(raw.get(), depth).map_err(|error| format!(".{name}{error}"));
+                let value =
+                    parse_with_depth(raw.get(), depth).map_err(|error| format!(".{name}{error}"));
                 Ok((name, value?))
             });
             Ok(Value::Object(values.collect::<Result<_, String>>()?))
         }
         Some(b'[') => {
-            let elements: Vec<&RawValue> = serde_json::from_str(text).map_err(said)?;
+            let elements: Vec<&RawValue> = serde_json::from_str(text).map_err(describe_error)?;
             let values = elements.into_iter().enumerate().map(|(index, raw)| {
-                within(raw.get(), depth).map_err(|error| format!("[{index}]{error}"))
+                parse_with_depth(raw.get(), depth).map_err(|error| format!("[{index}]{error}"))
             });
             Ok(Value::Array(values.collect::<Result<_, _>>()?))
         }
-        _ => serde_json::from_str(text).map_err(said),
+        _ => serde_json::from_str(text).map_err(describe_error),
     }
 }
 
@@ -116,7 +117,7 @@ pub(crate) fn hex_bytes(hex: &str) -> Result<Vec<u8>, hex::FromHexError> {
 /// Returns the message of a `serde_json` error without its "at line … column …" suffix. That
 /// position would mislead: the line is always 1, and the column is relative to a fragment of the
 /// input line.
-pub(crate) fn without_place(error: &serde_json::Error) -> String {
+pub(crate) fn without_position(error: &serde_json::Error) -> String {
     let text = error.to_string();
     let place = format!(" at line {} column {}", error.line(), error.column());
     text.strip_suffix(&place).map(str::to_owned).unwrap_or(text)

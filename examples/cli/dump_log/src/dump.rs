@@ -25,7 +25,7 @@ pub(crate) enum DumpError {
 
 impl DumpError {
     /// Creates the error for an unsupported or unrecognized file.
-    pub(crate) fn wrong(text: &str) -> Self {
+    pub(crate) fn invalid_input(text: &str) -> Self {
         Self::Read(io::Error::new(io::ErrorKind::InvalidInput, text))
     }
 }

@@ -26,7 +26,7 @@ pub(crate) fn kind(path: &Path) -> Option<Kind> {
 
 /// Whether the file is named like one of Kafka's log files. The extension is not enough, because
 /// other programs use `.log` too.
-pub(crate) fn is_kafkas(path: &Path) -> bool {
+pub(crate) fn is_kafka_file(path: &Path) -> bool {
     kind(path).is_some() && (base_offset(path).is_some() || path.ends_with("bootstrap.checkpoint"))
 }
 
@@ -46,17 +46,17 @@ pub(crate) fn segment_of(index: &Path) -> Option<PathBuf> {
 /// Infers the topic from the parent directory, canonicalizing the path if necessary.
 pub(crate) fn topic(path: &Path) -> Option<String> {
     let of_file =
-        |path: &Path| topic_of_folder(path.parent()?.file_name()?.to_str()?).map(str::to_owned);
+        |path: &Path| topic_of_directory(path.parent()?.file_name()?.to_str()?).map(str::to_owned);
     of_file(path).or_else(|| of_file(&path.canonicalize().ok()?))
 }
 
 /// Extracts the topic from a directory name such as `orders-3` or `orders-3.0a1b2c-delete`.
-fn topic_of_folder(folder: &str) -> Option<&str> {
-    let folder = match LEFT_OVER_FOLDER.iter().any(|end| folder.ends_with(end)) {
-        true => folder.rsplit_once('.')?.0,
-        false => folder,
+fn topic_of_directory(directory: &str) -> Option<&str> {
+    let directory = match LEFT_OVER_FOLDER.iter().any(|end| directory.ends_with(end)) {
+        true => directory.rsplit_once('.')?.0,
+        false => directory,
     };
-    let (topic, partition) = folder.rsplit_once('-')?;
+    let (topic, partition) = directory.rsplit_once('-')?;
     partition.parse::<u32>().is_ok().then_some(topic)
 }
 
@@ -81,14 +81,14 @@ mod tests {
 
     #[test]
     fn infers_topic_from_directory_name() {
-        for (folder, expected) in [
+        for (directory, expected) in [
             ("__cluster_metadata-0", Some("__cluster_metadata")),
             ("a.b-c-12", Some("a.b-c")),
             ("a.b-1.0a1b2c-delete", Some("a.b")),
             ("orders", None),
             ("orders-x", None),
         ] {
-            assert_eq!(topic_of_folder(folder), expected, "{folder}");
+            assert_eq!(topic_of_directory(directory), expected, "{directory}");
         }
     }
 }

@@ -6,17 +6,17 @@ use std::path::{Path, PathBuf};
 
 use crate::{Kind, file_name};
 
-/// Expands the `given` paths into a list of files. Directories are searched recursively for Kafka
+/// Expands `paths` into a list of files. Directories are searched recursively for Kafka
 /// files, in name order. If `only` is set, the search finds only files of that kind.
 ///
 /// Also returns an error for each directory that is unreadable or has no matching files.
 pub(crate) fn files(
-    given: &[PathBuf],
+    paths: &[PathBuf],
     only: Option<Kind>,
 ) -> (Vec<PathBuf>, Vec<(PathBuf, io::Error)>) {
     let mut files = Vec::new();
     let mut errors = Vec::new();
-    for path in given {
+    for path in paths {
         if !path.is_dir() {
             files.push(path.clone());
             continue;
@@ -30,7 +30,7 @@ pub(crate) fn files(
                     Ok(entries) => left.extend(entries.into_iter().rev()),
                     Err(error) => errors.push((path, error)),
                 }
-            } else if file_name::is_kafkas(&path)
+            } else if file_name::is_kafka_file(&path)
                 && only.is_none_or(|only| file_name::kind(&path) == Some(only))
                 && path.is_file()
             {
@@ -46,11 +46,11 @@ pub(crate) fn files(
 
 /// Returns a directory's entries, sorted by name. Returns an empty list if the directory was
 /// already visited, which can happen through a symlink.
-fn entries(folder: &Path, seen: &mut HashSet<PathBuf>) -> io::Result<Vec<PathBuf>> {
-    if !seen.insert(folder.canonicalize()?) {
+fn entries(directory: &Path, seen: &mut HashSet<PathBuf>) -> io::Result<Vec<PathBuf>> {
+    if !seen.insert(directory.canonicalize()?) {
         return Ok(Vec::new());
     }
-    let entries = folder.read_dir()?.map(|entry| Ok(entry?.path()));
+    let entries = directory.read_dir()?.map(|entry| Ok(entry?.path()));
     let mut entries = entries.collect::<io::Result<Vec<_>>>()?;
     entries.sort();
     Ok(entries)

@@ -105,14 +105,15 @@ pub(crate) fn entries(
     path: &Path,
     out: &mut Printer<impl Write>,
 ) -> Result<(), DumpError> {
-    let base = file_name::base_offset(path)
-        .ok_or_else(|| DumpError::wrong("the name of an index must begin with its base offset"))?;
+    let base = file_name::base_offset(path).ok_or_else(|| {
+        DumpError::invalid_input("the name of an index must begin with its base offset")
+    })?;
     let size = match kind {
         Kind::Index => 8,
         Kind::TimeIndex => 12,
         _ => 34,
     };
-    let mut log = Log::beside(path).map_err(DumpError::Read)?;
+    let mut log = Log::for_index(path).map_err(DumpError::Read)?;
     let mut count = 0;
     let mut before = None;
     while !out.is_full() {
@@ -138,12 +139,12 @@ pub(crate) fn entries(
         let entry =
             Entry::read(kind, &bytes, base).map_err(|text| DumpError::Broken(located(text)))?;
         out.entry(&entry).map_err(DumpError::Write)?;
-        let mistake = match (entry.check_order(before.as_ref(), base), &mut log) {
+        let problem = match (entry.check_order(before.as_ref(), base), &mut log) {
             (Err(text), _) => Some(text),
             (Ok(()), Some(log)) => log.mismatch(&entry)?,
             (Ok(()), None) => None,
         };
-        if let Some(text) = mistake {
+        if let Some(text) = problem {
             out.broken(&located(text)).map_err(DumpError::Write)?;
         }
         (count, before) = (count + 1, Some(entry));
@@ -173,7 +174,7 @@ struct Batch {
 }
 
 impl Log {
-    fn beside(index: &Path) -> io::Result<Option<Self>> {
+    fn for_index(index: &Path) -> io::Result<Option<Self>> {
         let Some(path) = file_name::segment_of(index) else { return Ok(None) };
         Ok(Some(Self { segment: Segment::new(BufReader::new(File::open(path)?)), batch: None }))
     }
@@ -181,7 +182,7 @@ impl Log {
     /// Compares an entry with the batch that it points to, and describes any mismatch.
     fn mismatch(&mut self, entry: &Entry) -> Result<Option<String>, DumpError> {
         let offset = entry.offset();
-        let batch = self.reach(offset).map_err(|stopped| match stopped {
+        let batch = self.advance_to(offset).map_err(|stopped| match stopped {
             DumpError::Broken(text) => {
                 DumpError::Broken(format!("the indexed segment is corrupt: {text}"))
             }
@@ -211,7 +212,7 @@ impl Log {
     }
 
     /// Advances to the first batch that ends at or after `offset`.
-    fn reach(&mut self, offset: i64) -> Result<Option<Batch>, DumpError> {
+    fn advance_to(&mut self, offset: i64) -> Result<Option<Batch>, DumpError> {
         while self.batch.is_none_or(|batch| batch.last_offset < offset) {
             let Some(RawBatch { position, bytes }) = self.segment.next()? else { return Ok(None) };
             let batch = RecordBatch::from_bytes(&bytes)

@@ -147,10 +147,13 @@ fn file(
 ) -> Result<(), DumpError> {
     let mut input = BufReader::new(progress.wrap_read(File::open(path).map_err(DumpError::Read)?));
     let kind = args.kind.or_else(|| file_name::kind(path));
-    let kind = kind
-        .ok_or_else(|| DumpError::wrong("cannot infer the file kind from its name; add --kind"))?;
+    let kind = kind.ok_or_else(|| {
+        DumpError::invalid_input("cannot infer the file kind from its name; add --kind")
+    })?;
     if kind == Kind::Segment && redpanda::is_segment(path, &mut input).map_err(DumpError::Read)? {
-        return Err(DumpError::wrong("is a Redpanda segment; only Kafka's format is supported"));
+        return Err(DumpError::invalid_input(
+            "is a Redpanda segment; only Kafka's format is supported",
+        ));
     }
     let topic = args.topic.clone().or_else(|| match kind {
         // Only the metadata log has snapshots, and `bootstrap.checkpoint` is outside its directory.

@@ -38,7 +38,7 @@ impl<R: Read> Segment<R> {
         let mut bytes = read_up_to(&mut self.input, HEAD)?;
         let Some(head) = bytes.first_chunk::<HEAD>() else {
             let found = bytes.len();
-            return if found == 0 { Ok(None) } else { Err(self.cut_short(HEAD, found)) };
+            return if found == 0 { Ok(None) } else { Err(self.truncated(HEAD, found)) };
         };
         if *head == [0; HEAD] {
             return match only_zeros(&mut self.input)? {
@@ -54,14 +54,14 @@ impl<R: Read> Segment<R> {
         };
         let mut body = read_up_to(&mut self.input, rest)?;
         if body.len() < rest {
-            return Err(self.cut_short(HEAD + rest, HEAD + body.len()));
+            return Err(self.truncated(HEAD + rest, HEAD + body.len()));
         }
         bytes.append(&mut body);
         self.position += bytes.len() as u64;
         Ok(Some(RawBatch { position, bytes: bytes.into() }))
     }
 
-    fn cut_short(&self, needed: usize, found: usize) -> DumpError {
+    fn truncated(&self, needed: usize, found: usize) -> DumpError {
         self.broken(&format!("the batch is truncated: needed {needed} bytes, {found} remain"))
     }
 

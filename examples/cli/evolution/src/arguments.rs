@@ -79,8 +79,8 @@ impl Args {
         let path = &self.old;
         match (&self.against, self.of_crate.as_ref().zip(self.schemas.as_ref())) {
             (Some(commit), _) => (Source::Git { commit, path }, Source::Path(path)),
-            (None, Some((folder, schemas))) => {
-                (Source::Path(path), Source::Crate { folder, schemas })
+            (None, Some((directory, schemas))) => {
+                (Source::Path(path), Source::Crate { folder: directory, schemas })
             }
             (None, None) => (Source::Path(path), Source::Path(self.new.as_ref().unwrap_or(path))),
         }

@@ -60,7 +60,7 @@ fn compare(args: &Args) -> Result<bool, Box<dyn Error>> {
             escape::line(line)
         ));
     }
-    Ok(report.open().next().is_none())
+    Ok(report.unaccepted().next().is_none())
 }
 
 fn has(schemas: &Schemas, name: &str) -> bool {

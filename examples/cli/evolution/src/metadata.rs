@@ -26,8 +26,9 @@ pub(crate) fn specification(package: &Value) -> Result<String, String> {
     match source(package) {
         None => {
             let manifest = Path::new(text(package, "manifest_path")?);
-            let folder = manifest.parent().and_then(Path::to_str).ok_or("a path is not UTF-8")?;
-            keys.push(("path", folder.to_owned()));
+            let directory =
+                manifest.parent().and_then(Path::to_str).ok_or("a path is not UTF-8")?;
+            keys.push(("path", directory.to_owned()));
         }
         // Cargo treats each branch, tag or rev as a separate source, even for the same commit, so
         // the reference must stay as the user wrote it. The lock file pins the commit.
@@ -54,11 +55,14 @@ pub(crate) fn patches(metadata: &Value, root: &Value) -> Result<String, String> 
     for parent in reachable(metadata, root) {
         for package in dependencies(metadata, parent) {
             let name = text(package, "name")?;
-            let declared = list(parent, "dependencies").filter(|it| it["name"] == name);
+            let declared =
+                list(parent, "dependencies").filter(|dependency| dependency["name"] == name);
             let declared: Vec<_> = declared.map(source).collect();
             // Skips patches from Cargo's configuration, which apply to the export program anyway.
             if tables.contains(name) && !declared.contains(&source(package)) {
-                patches.extend(declared.into_iter().flatten().map(|it| ((url(it), name), package)));
+                patches.extend(
+                    declared.into_iter().flatten().map(|origin| ((url(origin), name), package)),
+                );
             }
         }
     }
@@ -85,7 +89,7 @@ fn reachable<'v>(metadata: &'v Value, root: &'v Value) -> Vec<&'v Value> {
     let mut next = 0;
     while let Some(&parent) = found.get(next) {
         for package in dependencies(metadata, parent) {
-            if found.iter().all(|it| it["id"] != package["id"]) {
+            if found.iter().all(|seen| seen["id"] != package["id"]) {
                 found.push(package);
             }
         }
@@ -99,8 +103,10 @@ fn dependencies<'v>(metadata: &'v Value, package: &'v Value) -> impl Iterator<It
     list(&metadata["resolve"], "nodes")
         .filter(|node| node["id"] == package["id"])
         .flat_map(|node| list(node, "deps"))
-        .filter(|edge| list(edge, "dep_kinds").any(|it| it["kind"].is_null()))
-        .filter_map(|edge| list(metadata, "packages").find(|it| it["id"] == edge["pkg"]))
+        .filter(|edge| list(edge, "dep_kinds").any(|dep_kind| dep_kind["kind"].is_null()))
+        .filter_map(|edge| {
+            list(metadata, "packages").find(|candidate| candidate["id"] == edge["pkg"])
+        })
 }
 
 /// The source of a package or dependency, without the locked commit. `None` for a path.

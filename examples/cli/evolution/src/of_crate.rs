@@ -9,9 +9,9 @@ use serde_json::Value;
 use crate::metadata::{list, patches, runtime, specification, text};
 use crate::sources::succeeded;
 
-/// Builds the crate in `folder` and exports its schemas as JSON. `schemas` is the Rust path of the
-/// crate's schema list, such as `my_crate::SCHEMAS`.
-pub(crate) fn exports(folder: &Path, schemas: &str) -> Result<Vec<(PathBuf, String)>, String> {
+/// Builds the crate in `directory` and exports its schemas as JSON. `schemas` is the Rust path of
+/// the crate's schema list, such as `my_crate::SCHEMAS`.
+pub(crate) fn exports(directory: &Path, schemas: &str) -> Result<Vec<(PathBuf, String)>, String> {
     let is_path = |text: &str| {
         !text.is_empty() && text.chars().all(|c| c.is_alphanumeric() || c == '_' || c == ':')
     };
@@ -20,17 +20,17 @@ pub(crate) fn exports(folder: &Path, schemas: &str) -> Result<Vec<(PathBuf, Stri
             "--schemas must be a Rust path such as my_crate::SCHEMAS, not {schemas:?}"
         ));
     }
-    let metadata = metadata(folder)?;
+    let metadata = metadata(directory)?;
     let target = text(&metadata, "target_directory")?;
-    let package = package(&metadata, folder)?;
+    let package = package(&metadata, directory)?;
     let program = Path::new(target).join("evolution");
     write(&program.join("Cargo.toml"), &manifest(&metadata, package)?)?;
     write(&program.join("src/main.rs"), &main(schemas))?;
     // Uses the dependency versions that the crate was built with.
     let lock = Path::new(text(&metadata, "workspace_root")?).join("Cargo.lock");
     if lock.exists() {
-        let about = |error| format!("{}: {error}", lock.display());
-        fs::copy(&lock, program.join("Cargo.lock")).map_err(about)?;
+        let with_path = |error| format!("{}: {error}", lock.display());
+        fs::copy(&lock, program.join("Cargo.lock")).map_err(with_path)?;
     }
     let cargo = Command::new("cargo")
         .args(["run", "--manifest-path"])
@@ -47,26 +47,26 @@ pub(crate) fn exports(folder: &Path, schemas: &str) -> Result<Vec<(PathBuf, Stri
     Ok(lines.into_iter().map(|(name, text)| (PathBuf::from(name), text)).collect())
 }
 
-fn metadata(folder: &Path) -> Result<Value, String> {
+fn metadata(directory: &Path) -> Result<Value, String> {
     let output = Command::new("cargo")
         .args(["metadata", "--format-version", "1", "--manifest-path"])
-        .arg(folder.join("Cargo.toml"))
+        .arg(directory.join("Cargo.toml"))
         .output();
     let printed = succeeded("cargo", output.map_err(|error| format!("cargo: {error}"))?)?;
     serde_json::from_str(&printed).map_err(|error| format!("cargo metadata: {error}"))
 }
 
-/// The package in `folder`.
-fn package<'v>(metadata: &'v Value, folder: &Path) -> Result<&'v Value, String> {
-    let manifest = absolute(&folder.join("Cargo.toml"))?;
-    let is_it = |package: &&Value| {
+/// The package in `directory`.
+fn package<'v>(metadata: &'v Value, directory: &Path) -> Result<&'v Value, String> {
+    let manifest = absolute(&directory.join("Cargo.toml"))?;
+    let has_manifest = |package: &&Value| {
         package
             .get("manifest_path")
             .and_then(Value::as_str)
-            .is_some_and(|it| Path::new(it) == manifest)
+            .is_some_and(|path| Path::new(path) == manifest)
     };
-    let package = list(metadata, "packages").find(is_it);
-    package.ok_or_else(|| format!("{} is not a Cargo package", folder.display()))
+    let package = list(metadata, "packages").find(has_manifest);
+    package.ok_or_else(|| format!("{} is not a Cargo package", directory.display()))
 }
 
 fn manifest(metadata: &Value, package: &Value) -> Result<String, String> {
@@ -116,7 +116,7 @@ fn absolute(path: &Path) -> Result<PathBuf, String> {
 }
 
 fn write(path: &Path, text: &str) -> Result<(), String> {
-    let about = |error| format!("{}: {error}", path.display());
-    path.parent().map_or(Ok(()), fs::create_dir_all).map_err(about)?;
-    fs::write(path, text).map_err(about)
+    let with_path = |error| format!("{}: {error}", path.display());
+    path.parent().map_or(Ok(()), fs::create_dir_all).map_err(with_path)?;
+    fs::write(path, text).map_err(with_path)
 }

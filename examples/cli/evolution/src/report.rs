@@ -21,7 +21,7 @@ pub(crate) struct Report<'r> {
 
 impl Report<'_> {
     /// Returns the breaking changes that are not listed in the `--accepted` file.
-    pub(crate) fn open(&self) -> impl Iterator<Item = &Difference> {
+    pub(crate) fn unaccepted(&self) -> impl Iterator<Item = &Difference> {
         self.violations().filter(|difference| self.accepted.reason(difference).is_none())
     }
 
@@ -29,9 +29,10 @@ impl Report<'_> {
         self.differences.iter().filter(|difference| difference.is_violation(self.level))
     }
 
-    fn fine(&self) -> impl Iterator<Item = &Difference> {
-        let fine = self.differences.iter().filter(|it| !it.is_violation(self.level));
-        fine.filter(|_| !self.quiet)
+    fn compatible(&self) -> impl Iterator<Item = &Difference> {
+        let compatible =
+            self.differences.iter().filter(|difference| !difference.is_violation(self.level));
+        compatible.filter(|_| !self.quiet)
     }
 
     pub(crate) fn text(&self) -> String {
@@ -42,69 +43,71 @@ impl Report<'_> {
                 out.push_str(&format!("{title}\n    {}\n", lines.join("\n    ")));
             }
         };
-        section("Broken:", self.open().map(ToString::to_string).collect());
-        let reason =
-            |it: &Difference| Some(format!("{it}; accepted: {}", self.accepted.reason(it)?));
+        section("Broken:", self.unaccepted().map(ToString::to_string).collect());
+        let reason = |difference: &Difference| {
+            Some(format!("{difference}; accepted: {}", self.accepted.reason(difference)?))
+        };
         section("Broken and accepted:", self.violations().filter_map(reason).collect());
-        section("Different:", self.fine().map(ToString::to_string).collect());
-        let keys = self.open().map(|it| format!("{}: the reason", it.key()));
+        section("Different:", self.compatible().map(ToString::to_string).collect());
+        let keys = self.unaccepted().map(|difference| format!("{}: the reason", difference.key()));
         section(
             "To accept intended changes, add these lines to the --accepted file:",
             keys.collect(),
         );
-        let open = self.open().count();
-        let all = self.violations().count();
+        let unaccepted = self.unaccepted().count();
+        let violations = self.violations().count();
         out + &format!(
-            "{open} broken, {} accepted, {} other differences (level {})",
-            all - open,
-            self.differences.len() - all,
+            "{unaccepted} broken, {} accepted, {} other differences (level {})",
+            violations - unaccepted,
+            self.differences.len() - violations,
             self.level.as_str()
         )
     }
 
     pub(crate) fn json(&self) -> String {
-        let row = |it: &Difference| {
-            let (file, line) = self.places.of(it).unzip();
+        let row = |difference: &Difference| {
+            let (file, line) = self.places.of(difference).unzip();
             json!({
-                "message": it.message,
-                "field": it.field,
-                "versions": it.versions.to_string(),
-                "rule": it.rule.name(),
-                "breaks": it.breaks.map(Level::as_str),
-                "affects": it.affected.as_str(),
-                "text": it.text,
-                "accepted": self.accepted.reason(it),
+                "message": difference.message,
+                "field": difference.field,
+                "versions": difference.versions.to_string(),
+                "rule": difference.rule.name(),
+                "breaks": difference.breaks.map(Level::as_str),
+                "affects": difference.affected.as_str(),
+                "text": difference.text,
+                "accepted": self.accepted.reason(difference),
                 "file": file,
                 "line": line,
             })
         };
         let violations: Vec<Value> = self.violations().map(row).collect();
-        let others: Vec<Value> = self.fine().map(row).collect();
+        let others: Vec<Value> = self.compatible().map(row).collect();
         let unused: Vec<&str> = self.accepted.unused(self.differences).collect();
-        let all = json!({
+        let report = json!({
             "level": self.level.as_str(),
-            "broken": self.open().count(),
+            "broken": self.unaccepted().count(),
             "violations": violations,
             "differences": others,
             "unused": unused,
         });
-        format!("{all:#}")
+        format!("{report:#}")
     }
 
     /// Renders the report as GitHub Actions annotations. GitHub shows each annotation next to the
     /// schema line that it refers to.
     pub(crate) fn github(&self) -> String {
-        let line = |(kind, it): (&str, &Difference)| {
+        let line = |(kind, difference): (&str, &Difference)| {
             let mut place = Vec::new();
-            if let Some((file, line)) = self.places.of(it) {
+            if let Some((file, line)) = self.places.of(difference) {
                 place.push(format!("file={},line={line}", escaped(&file, &[',', ':'])));
             }
-            place.push(format!("title={}", escaped(it.rule.name(), &[',', ':'])));
-            format!("::{kind} {}::{}", place.join(","), escaped(&it.to_string(), &[]))
+            place.push(format!("title={}", escaped(difference.rule.name(), &[',', ':'])));
+            format!("::{kind} {}::{}", place.join(","), escaped(&difference.to_string(), &[]))
         };
-        let errors = self.open().map(|it| ("error", it));
-        let accepted = self.violations().filter(|it| self.accepted.reason(it).is_some());
-        let notices = accepted.chain(self.fine()).map(|it| ("notice", it));
+        let errors = self.unaccepted().map(|difference| ("error", difference));
+        let accepted =
+            self.violations().filter(|difference| self.accepted.reason(difference).is_some());
+        let notices = accepted.chain(self.compatible()).map(|difference| ("notice", difference));
         errors.chain(notices).map(line).collect::<Vec<_>>().join("\n")
     }
 }

@@ -22,8 +22,8 @@ pub(crate) fn read(source: &Source<'_>) -> Result<(Schemas, Vec<OwnedMessage>), 
         Source::Git { commit, path } => {
             (format!("{} in {commit}", path.display()), committed(commit, path)?)
         }
-        Source::Crate { folder, schemas } => {
-            (String::from("the crate"), of_crate::exports(folder, schemas)?)
+        Source::Crate { folder: directory, schemas } => {
+            (String::from("the crate"), of_crate::exports(directory, schemas)?)
         }
     };
     let schemas =
@@ -49,37 +49,38 @@ pub(crate) fn read(source: &Source<'_>) -> Result<(Schemas, Vec<OwnedMessage>), 
 fn committed(commit: &str, path: &Path) -> Result<Texts, String> {
     // The directory may have been deleted since that commit, so run Git in the nearest ancestor
     // that exists.
-    let folder = path.ancestors().find(|folder| folder.is_dir()).unwrap_or_else(|| Path::new("."));
-    let folder = if folder.as_os_str().is_empty() { Path::new(".") } else { folder };
-    let inside = path.strip_prefix(folder).unwrap_or(path);
+    let directory =
+        path.ancestors().find(|directory| directory.is_dir()).unwrap_or_else(|| Path::new("."));
+    let directory = if directory.as_os_str().is_empty() { Path::new(".") } else { directory };
+    let inside = path.strip_prefix(directory).unwrap_or(path);
     let inside = if inside.as_os_str().is_empty() { Path::new(".") } else { inside };
     let inside = inside.to_str().ok_or("the path is not UTF-8")?;
     let commit_id = git(
-        folder,
+        directory,
         &["rev-parse", "--verify", "--end-of-options", &format!("{commit}^{{commit}}")],
     )?;
     let commit_id = commit_id.trim();
     let names = git(
-        folder,
+        directory,
         &["ls-tree", "-r", "-z", "--full-name", "--name-only", commit_id, "--", inside],
     )?;
     let is_wanted =
         |name: &&str| disk::is_schema(name.as_ref()) || !name.is_empty() && path.is_file();
     let names: Vec<&str> = names.split('\0').filter(is_wanted).collect();
     let read = |name: &&str| {
-        let bytes = git_bytes(folder, &["show", &format!("{commit_id}:{name}")])?;
+        let bytes = git_bytes(directory, &["show", &format!("{commit_id}:{name}")])?;
         let text = text::decode(&bytes).map_err(|error| format!("{name} in {commit}: {error}"))?;
         Ok((PathBuf::from(name), text))
     };
     progress::steps(names.len() as u64).wrap_iter(names.iter()).map(read).collect()
 }
 
-fn git(folder: &Path, arguments: &[&str]) -> Result<String, String> {
-    utf8("git", git_bytes(folder, arguments)?)
+fn git(directory: &Path, arguments: &[&str]) -> Result<String, String> {
+    utf8("git", git_bytes(directory, arguments)?)
 }
 
-fn git_bytes(folder: &Path, arguments: &[&str]) -> Result<Vec<u8>, String> {
-    let output = Command::new("git").arg("-C").arg(folder).args(arguments).output();
+fn git_bytes(directory: &Path, arguments: &[&str]) -> Result<Vec<u8>, String> {
+    let output = Command::new("git").arg("-C").arg(directory).args(arguments).output();
     stdout("git", output.map_err(|error| format!("git cannot be started: {error}"))?)
 }
 

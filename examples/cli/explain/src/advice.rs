@@ -23,7 +23,7 @@ pub(crate) fn likeliest<'g>(
     };
     // The input looks like a malformed frame of the specified kind.
     let is_as_stated = match stated_frame {
-        Some(MessageKind::Request) => Request::names_client(bytes),
+        Some(MessageKind::Request) => Request::has_printable_client_id(bytes),
         Some(_) => is_sized,
         None => false,
     };
@@ -33,12 +33,14 @@ pub(crate) fn likeliest<'g>(
     };
     // Skip weak guesses: any frame also decodes as a message with a single bytes field, and short
     // inputs match many responses.
-    let is_telling = |guess: &&Guess| {
+    let is_convincing = |guess: &&Guess| {
         guess.doubts.is_empty()
             && (has_header(guess) || !is_as_stated && (!is_sized || guess.form == Form::Frame))
     };
-    let telling = || guesses.iter().filter(is_telling);
-    telling().find(|it| has_header(it) || it.form == Form::Frame).or_else(|| telling().next())
+    let convincing = || guesses.iter().filter(is_convincing);
+    convincing()
+        .find(|guess| has_header(guess) || guess.form == Form::Frame)
+        .or_else(|| convincing().next())
 }
 
 /// Builds a hint that describes the `best` guess and the command-line options that decode the input
@@ -81,12 +83,13 @@ pub(crate) fn options(guess: &Guess) -> String {
         Form::Frame | Form::Body if guess.form == default_form(guess) => String::new(),
         form => format!(" --form {}", form_name(form)),
     };
-    let says_version = match guess.form {
+    let has_embedded_version = match guess.form {
         Form::Frame | Form::WithoutSize => schema.kind == MessageKind::Request,
         Form::Prefixed => schema.kind != MessageKind::CoordinatorKey,
         form => form == Form::MetadataRecord,
     };
-    let version = if says_version { String::new() } else { format!(" --version {version}") };
+    let version =
+        if has_embedded_version { String::new() } else { format!(" --version {version}") };
     match (schema.kind, guess.form) {
         (MessageKind::Request, Form::Frame) => "the default options".into(),
         (MessageKind::Response, _) => {

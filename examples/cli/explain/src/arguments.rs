@@ -169,7 +169,7 @@ impl Args {
             (None, true) => Form::Frame,
             (None, false) => Form::Body,
         };
-        let says_version = match form {
+        let has_embedded_version = match form {
             Form::Frame | Form::WithoutSize if !is_framed => {
                 let name = schema.name();
                 return Err(format!("{name} has no header; remove --form, or use --form body"));
@@ -179,7 +179,7 @@ impl Args {
             Form::MetadataRecord => true,
             _ => schema.versions.min() == schema.versions.max(),
         };
-        match (self.version, says_version) {
+        match (self.version, has_embedded_version) {
             (Some(version), _) if !schema.versions.contains(version) => {
                 let name = schema.name();
                 let versions = schema.versions;
@@ -246,11 +246,11 @@ fn message(name: &str, response: bool) -> Result<&'static MessageSchema, String>
 fn api(name: &str) -> Result<ApiKey, String> {
     let names = || SCHEMAS.iter().filter(|schema| schema.kind == MessageKind::Request);
     let keys = names().filter_map(|schema| schema.api_key.map(ApiKey));
-    let is_called = |key: &ApiKey| {
+    let matches_name = |key: &ApiKey| {
         key.0.to_string() == name
             || key.name().is_some_and(|known| known.eq_ignore_ascii_case(name))
     };
-    let mut keys: Vec<ApiKey> = keys.filter(is_called).collect();
+    let mut keys: Vec<ApiKey> = keys.filter(matches_name).collect();
     match keys.pop() {
         Some(key) => Ok(key),
         None => {

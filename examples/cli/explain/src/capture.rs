@@ -140,8 +140,8 @@ impl Capture {
         self.close(idle);
         let connection = self.connections.entry(id).or_insert_with(|| Connection::new(id, ends));
         let stamp = Stamp { packet: self.packets, time: packet.time };
-        if let Some(reach) = connection.push(side, &segment, &packet.bytes, stamp) {
-            self.enqueue(id, Some((side, reach)), packet.bytes.len() + PACKET_COST);
+        if let Some(segment_end) = connection.push(side, &segment, &packet.bytes, stamp) {
+            self.enqueue(id, Some((side, segment_end)), packet.bytes.len() + PACKET_COST);
         }
     }
 
@@ -161,11 +161,11 @@ impl Capture {
     pub(crate) fn next(&mut self) -> Option<Event> {
         while self.sink.events.is_empty() {
             let first = self.queue.front()?;
-            let gives_up = self.is_over || self.cost > WINDOW || first.deadline <= self.waited;
+            let skip_gaps = self.is_over || self.cost > WINDOW || first.deadline <= self.waited;
             match first.segment {
-                Some((side, reach)) => {
+                Some((side, segment_end)) => {
                     let connection = self.connections.get_mut(&first.connection)?;
-                    if !connection.release(side, reach, gives_up, &mut self.sink) {
+                    if !connection.release(side, segment_end, skip_gaps, &mut self.sink) {
                         break;
                     }
                 }

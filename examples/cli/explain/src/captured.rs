@@ -123,17 +123,17 @@ fn summary(packets: usize, connections: &BTreeMap<Protocol, usize>) -> String {
     };
     let counts = connections.iter().map(|(kind, count)| format!("{count} {}", name(*kind)));
     let counts = counts.collect::<Vec<_>>().join(", ");
-    let all: usize = connections.values().sum();
-    let connection = if all == 1 { "connection" } else { "connections" };
+    let total: usize = connections.values().sum();
+    let connection = if total == 1 { "connection" } else { "connections" };
     let colon = if counts.is_empty() { "" } else { ": " };
-    format!("{packets} packets, {all} {connection}{colon}{counts}")
+    format!("{packets} packets, {total} {connection}{colon}{counts}")
 }
 
 /// If `frame` is a response that lists topic ids with their names, records those pairs in `scope`.
 fn learn_topics(frame: &Frame, scope: &mut Scope) {
     let Meaning::Response { request, .. } = &frame.meaning else { return };
-    let tells = [ApiKey::METADATA, ApiKey::CREATE_TOPICS, ApiKey::DESCRIBE_TOPIC_PARTITIONS];
-    if !tells.contains(&request.api_key) {
+    let topic_apis = [ApiKey::METADATA, ApiKey::CREATE_TOPICS, ApiKey::DESCRIBE_TOPIC_PARTITIONS];
+    if !topic_apis.contains(&request.api_key) {
         return;
     }
     let Some(schema) = response_schema(request.api_key) else { return };

@@ -26,7 +26,7 @@ pub(crate) struct Document {
 impl Document {
     pub(crate) fn subject(&mut self, subject: &Subject<'_>) {
         let nodes = subject.view().map_or(0, |view| view.tree.nodes().len());
-        if self.frames == FRAMES || !self.has_room(nodes + subject.bytes.len() / ROW) {
+        if self.frames == FRAMES || !self.try_reserve(nodes + subject.bytes.len() / ROW) {
             self.left_out[0] += 1;
             return;
         }
@@ -56,7 +56,7 @@ impl Document {
     }
 
     pub(crate) fn line(&mut self, line: &str) {
-        match self.has_room(1) {
+        match self.try_reserve(1) {
             true => self.add(&html! { p { (line) } }),
             false => self.left_out[2] += 1,
         }
@@ -104,7 +104,7 @@ impl Document {
                 }
                 None => continue,
             };
-            if !self.has_room(inner.tree.nodes().len() + inner.tree.bytes().len() / ROW) {
+            if !self.try_reserve(inner.tree.nodes().len() + inner.tree.bytes().len() / ROW) {
                 self.left_out[1] += 1;
                 continue;
             }
@@ -114,10 +114,10 @@ impl Document {
     }
 
     /// Reserves `rows` rows. Returns `false` if they would exceed the limit.
-    fn has_room(&mut self, rows: usize) -> bool {
-        let has_room = self.rows + rows <= ROWS;
-        self.rows += if has_room { rows } else { 0 };
-        has_room
+    fn try_reserve(&mut self, rows: usize) -> bool {
+        let fits = self.rows + rows <= ROWS;
+        self.rows += if fits { rows } else { 0 };
+        fits
     }
 
     fn add(&mut self, markup: &Markup) {

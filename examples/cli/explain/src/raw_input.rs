@@ -44,7 +44,7 @@ pub(crate) fn show(
         is_whole &= match shape(stated, bytes) {
             Some(Shape::Batches) => batches(bytes, start, scope, out)?,
             Some(shape) => message(bytes, shape, scope, out)?,
-            None => no_request(bytes, scope, out)?,
+            None => show_non_request(bytes, scope, out)?,
         };
         out.flush()?;
         ahead.bytes.drain(..end);
@@ -79,7 +79,7 @@ fn shape(stated: InputFormat, bytes: &[u8]) -> Option<Shape> {
     Some(match stated {
         InputFormat::Batches => Shape::Batches,
         InputFormat::Message { schema, version, form } => {
-            let version = version.unwrap_or_else(|| said_version(schema, form, bytes));
+            let version = version.unwrap_or_else(|| embedded_version(schema, form, bytes));
             Shape::Message { schema, version, form }
         }
         InputFormat::Request => {
@@ -128,7 +128,7 @@ fn message(bytes: &[u8], shape: Shape, scope: &Scope, out: &mut Output) -> io::R
     let removed = schema.api_key.and_then(|key| removal(ApiKey(key), version));
     let removed = removed.filter(|_| schema.kind == MessageKind::Request && Request::begins(bytes));
     let resized = || {
-        let size = right_size(bytes, &shape, scope)?;
+        let size = corrected_size(bytes, &shape, scope)?;
         Some(format!("wrong size prefix; the frame decodes with size {size} (hex {size:08x})"))
     };
     let advice = resized().or_else(|| best.map(|best| advice(best, guesses.len())));
@@ -141,7 +141,7 @@ fn message(bytes: &[u8], shape: Shape, scope: &Scope, out: &mut Output) -> io::R
 }
 
 /// If a frame fails to decode only because its size prefix is wrong, returns the correct size.
-fn right_size(bytes: &[u8], shape: &Shape, scope: &Scope) -> Option<u32> {
+fn corrected_size(bytes: &[u8], shape: &Shape, scope: &Scope) -> Option<u32> {
     let Shape::Message { form: Form::Frame, .. } = shape else { return None };
     let mut bytes = bytes.to_vec();
     let size = u32::try_from(bytes.len().checked_sub(4)?).ok()?;
@@ -151,7 +151,7 @@ fn right_size(bytes: &[u8], shape: &Shape, scope: &Scope) -> Option<u32> {
 
 /// Reads the message version from the header or prefix in `bytes`. Falls back to the schema's
 /// newest version if the input contains no version.
-fn said_version(schema: &MessageSchema, form: Form, bytes: &[u8]) -> ApiVersion {
+fn embedded_version(schema: &MessageSchema, form: Form, bytes: &[u8]) -> ApiVersion {
     let int16 = |at: usize| bytes.get(at..)?.first_chunk().copied().map(i16::from_be_bytes);
     let version = match form {
         Form::Frame => int16(6),
@@ -177,19 +177,19 @@ fn metadata_version(bytes: &[u8]) -> Option<ApiVersion> {
 fn size(frame: &[u8]) -> Option<String> {
     let (size, rest) = frame.split_first_chunk()?;
     let stated = i32::from_be_bytes(*size);
-    let there = rest.len();
+    let actual = rest.len();
     Some(match usize::try_from(stated) {
-        Ok(stated) if stated == there => format!("size: {stated} bytes, all there"),
-        Ok(stated) if stated < there => {
+        Ok(stated) if stated == actual => format!("size: {stated} bytes, all there"),
+        Ok(stated) if stated < actual => {
             format!(
-                "size: the frame states {stated} bytes, but has {there} ({} extra)",
-                there - stated
+                "size: the frame states {stated} bytes, but has {actual} ({} extra)",
+                actual - stated
             )
         }
         Ok(stated) => {
             format!(
-                "size: the frame states {stated} bytes, but has {there} ({} missing)",
-                stated - there
+                "size: the frame states {stated} bytes, but has {actual} ({} missing)",
+                stated - actual
             )
         }
         Err(_) => format!("size: invalid negative frame size {stated}"),
@@ -197,10 +197,11 @@ fn size(frame: &[u8]) -> Option<String> {
 }
 
 /// Shows bytes that are not a request of a known API.
-fn no_request(bytes: &[u8], scope: &Scope, out: &mut Output) -> io::Result<bool> {
+fn show_non_request(bytes: &[u8], scope: &Scope, out: &mut Output) -> io::Result<bool> {
     let int16 = |at| bytes.get(at..)?.first_chunk().copied().map(i16::from_be_bytes);
     let header = int16(4).map(ApiKey).zip(int16(6));
-    let removed = header.filter(|_| Request::begins(bytes)).and_then(|it| removal(it.0, it.1));
+    let removed =
+        header.filter(|_| Request::begins(bytes)).and_then(|header| removal(header.0, header.1));
     let error = match (&removed, header) {
         (Some(removed), _) => removed.clone(),
         (_, Some((key, version))) => match key.name() {

@@ -87,7 +87,7 @@ impl<'a> Subject<'a> {
     pub(crate) fn digits(&self, at: usize) -> String {
         let in_tree = self.view().zip(at.checked_sub(self.prefix()));
         let is_secret =
-            at >= self.unknown || in_tree.is_some_and(|(it, at)| it.secrets.contains(at));
+            at >= self.unknown || in_tree.is_some_and(|(view, at)| view.secrets.contains(at));
         match self.bytes.get(at).filter(|_| !is_secret) {
             Some(byte) => format!("{byte:02x}"),
             None => "··".into(),

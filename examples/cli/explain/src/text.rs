@@ -103,7 +103,8 @@ fn base64(text: &str) -> Option<Pasted> {
         digits.starts_with('A') && digits.len() >= 8 || digits.ends_with('=') || digits.len() >= 64;
     // Detect hex with a typo: in real base64, only about a third of the characters are hex digits.
     // Ignore `A`, because runs of zero bytes encode to it.
-    let count = |is: fn(&u8) -> bool| digits.bytes().filter(|it| *it != b'A').filter(is).count();
+    let count =
+        |is: fn(&u8) -> bool| digits.bytes().filter(|digit| *digit != b'A').filter(is).count();
     let is_mistyped_hex = count(u8::is_ascii_hexdigit) * 10 >= count(|_| true) * 9;
     if !is_likely || is_mistyped_hex || digits.contains(['-', '_']) && digits.contains(['+', '/']) {
         return None;
@@ -142,7 +143,7 @@ impl PacketDump {
                 return Ok(());
             }
             let segment =
-                Link::of_dump(dump.bytes()).and_then(|it| Segment::read(it, dump.bytes()));
+                Link::of_dump(dump.bytes()).and_then(|link| Segment::read(link, dump.bytes()));
             if !is_passed && segment.is_some_and(|segment| segment.is_whole) {
                 is_passed = true;
                 if !emit(dump.bytes()) {

@@ -141,7 +141,7 @@ impl<'a> View<'a> {
                 let tree = Tree::batches(batch, &self.scope.options.with_memory_limit(memory));
                 // Messages of magic 0 and 1 have no rows for records.
                 let record =
-                    tree.nodes().iter().find(|it| matches!(it.role(), Role::Record { .. }));
+                    tree.nodes().iter().find(|node| matches!(node.role(), Role::Record { .. }));
                 let top = record.map_or(1, Node::depth);
                 let view = View::of(tree, 0, self.scope.clone().with_log(log.as_deref()), level);
                 Inner::Records(View { is_in_input: false, top, ..view })

@@ -43,9 +43,9 @@ impl Base {
             logs::of(before) == logs::of(now)
                 && pair.is_some_and(|(old, new)| evolution::compare(old, new).is_empty())
         };
-        let base = crate::group::all(self.schemas.living());
+        let base = crate::group::all(self.schemas.active());
         let base: HashMap<&str, _> =
-            base.iter().map(|it| (it.module.as_str(), &it.messages)).collect();
+            base.iter().map(|group| (group.module.as_str(), &group.messages)).collect();
         let is_same = |group: &mut Group<'_>| {
             base.get(group.module.as_str()).is_some_and(|before| {
                 before.len() == group.messages.len()
@@ -58,8 +58,8 @@ impl Base {
         let from = self.module.clone().unwrap_or_else(|| of_runtime.clone());
         if from.starts_with(&of_runtime) {
             // kafka-wire has the headers at its root.
-            same.retain(|it| {
-                it.messages.iter().all(|it| it.kind.value != Some(MessageKind::Header))
+            same.retain(|group| {
+                group.messages.iter().all(|message| message.kind.value != Some(MessageKind::Header))
             });
         }
         Inherited { from, groups: same }
@@ -67,8 +67,8 @@ impl Base {
 
     /// Returns the names of the messages that exist in the base release but not in `newer`.
     pub(crate) fn missing_in(&self, newer: &Schemas) -> Vec<&str> {
-        let kept: HashSet<&str> = newer.living().map(|message| message.name.as_str()).collect();
-        let names = self.schemas.living().map(|message| message.name.as_str());
+        let kept: HashSet<&str> = newer.active().map(|message| message.name.as_str()).collect();
+        let names = self.schemas.active().map(|message| message.name.as_str());
         names.filter(|name| !kept.contains(name)).collect()
     }
 }

@@ -25,28 +25,28 @@ fn import(args: &Args) -> Result<bool> {
         schemas = schemas.over(read(base, false)?, args.base_module.clone());
     }
     let codes = args.errors.as_deref().map(ErrorCodes::read).transpose()?;
-    let wrong_codes = codes.iter().flat_map(ErrorCodes::errors);
+    let code_errors = codes.iter().flat_map(ErrorCodes::errors);
     schemas.notes().iter().for_each(|note| complain(&format!("note: {note}")));
-    let refused: Vec<_> = schemas.errors_of(&options.only).chain(wrong_codes).collect();
-    if !refused.is_empty() {
-        refused.iter().for_each(|error| complain(&error.to_string()));
-        complain(&format!("import_schema: errors: {}; nothing written", refused.len()));
+    let errors: Vec<_> = schemas.errors_of(&options.only).chain(code_errors).collect();
+    if !errors.is_empty() {
+        errors.iter().for_each(|error| complain(&error.to_string()));
+        complain(&format!("import_schema: errors: {}; nothing written", errors.len()));
         return Ok(false);
     }
     if let Some(name) = schemas.unknown(&options.only).next() {
-        let folder = args.folder.display();
-        return Err(format!("{folder}: unknown API or message {name:?}").into());
+        let directory = args.folder.display();
+        return Err(format!("{directory}: unknown API or message {name:?}").into());
     }
     let mut files = schemas.files(&options)?;
     if let Some(codes) = codes {
         let table = codes.table(&options.out)?;
         files.push(table.ok_or("--errors requires an output directory inside kafka-wire")?);
     }
-    let left = schemas.left_over(&options)?;
+    let orphaned = schemas.left_over(&options)?;
     if args.check {
-        return compare(&files, &left);
+        return compare(&files, &orphaned);
     }
-    write(args, &files, &left)?;
+    write(args, &files, &orphaned)?;
     let removed = schemas.removed();
     if !removed.is_empty() {
         say(&format!("omitted because they exist only in the base: {}", removed.join(", ")))?;
@@ -54,25 +54,25 @@ fn import(args: &Args) -> Result<bool> {
     Ok(true)
 }
 
-fn read(folder: &Path, strict: bool) -> Result<Schemas> {
-    let schemas = Schemas::read(folder, strict)?;
+fn read(directory: &Path, strict: bool) -> Result<Schemas> {
+    let schemas = Schemas::read(directory, strict)?;
     match schemas.is_empty() {
-        true => Err(format!("{}: no schemas found", folder.display()).into()),
+        true => Err(format!("{}: no schemas found", directory.display()).into()),
         false => Ok(schemas),
     }
 }
 
-/// Prints how the generated files differ from the files on disk, and lists the `left` files, which
+/// Prints how the generated files differ from the files on disk, and lists `orphaned` files, which
 /// no longer have a schema. Returns `true` if there is nothing to report.
-fn compare(files: &[File], left: &[PathBuf]) -> Result<bool> {
+fn compare(files: &[File], orphaned: &[PathBuf]) -> Result<bool> {
     let differing: Vec<_> = files.iter().filter(|file| file.differs()).collect();
     differing.iter().try_for_each(|file| say(file.diff().trim_end()))?;
-    left.iter().try_for_each(|path| say(&about(path, NO_SCHEMA)))?;
-    Ok(differing.is_empty() && left.is_empty())
+    orphaned.iter().try_for_each(|path| say(&about(path, NO_SCHEMA)))?;
+    Ok(differing.is_empty() && orphaned.is_empty())
 }
 
 /// Writes the generated files that have changed, and reports what the user still has to do by hand.
-fn write(args: &Args, files: &[File], left: &[PathBuf]) -> Result<()> {
+fn write(args: &Args, files: &[File], orphaned: &[PathBuf]) -> Result<()> {
     let mut changes = Changes::new(args.force);
     [&args.folder].into_iter().chain(&args.errors).for_each(|input| changes.input(input));
     let written = output::prepare(files, &mut changes)?;
@@ -84,7 +84,7 @@ fn write(args: &Args, files: &[File], left: &[PathBuf]) -> Result<()> {
         lines.extend(file.lost_docs.iter().map(lost));
     }
     let index = owner::Index::of(&args.options().out)?;
-    for path in left {
+    for path in orphaned {
         lines.push(match (args.force || index.has_written(path)?, args.prune) {
             (true, true) => {
                 changes.remove(path, |_| true)?;

@@ -7,7 +7,7 @@ pub(crate) use examples::text::read;
 pub(crate) use kafka_wire::schemas::disk::{entries, texts};
 
 /// Reads a file, if it exists.
-pub(crate) fn read_if_there(path: &Path) -> io::Result<Option<String>> {
+pub(crate) fn read_if_exists(path: &Path) -> io::Result<Option<String>> {
     match read(path) {
         Ok(text) => Ok(Some(text)),
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),

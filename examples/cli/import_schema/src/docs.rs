@@ -60,7 +60,7 @@ impl Docs {
                 pending.push(unpad(doc));
             } else if line == "use uuid::Uuid;" {
                 docs.needs_uuid_crate = true;
-            } else if says_how_compiled(line) {
+            } else if is_codegen_attribute(line) {
                 docs.how_compiled = Some(line.to_owned());
             } else if let Some(keys) = line.strip_prefix("#[kafka(") {
                 attributes.push(keys);
@@ -146,7 +146,7 @@ pub(crate) fn statements(text: &str) -> impl Iterator<Item = String> {
     })
 }
 
-fn says_how_compiled(line: &str) -> bool {
+fn is_codegen_attribute(line: &str) -> bool {
     let keys = line.strip_prefix("#[kafka(").and_then(|rest| rest.strip_suffix(")]"));
     keys.is_some_and(|keys| keys.split(", ").all(|key| HOW_COMPILED.contains(&key)))
 }

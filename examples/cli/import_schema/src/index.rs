@@ -33,20 +33,20 @@ pub(crate) fn over_base(
     let head = docs.module_or(&format!("The messages of `{from}`, with those that changed since."));
     let reexport =
         |group: &Group<'_>| format!("pub use {from}::{};\n", names::ident(&group.module));
-    let mut all: Vec<&Group<'_>> = groups.iter().chain(&inherited.groups).collect();
-    all.sort_by_key(|group| &group.module);
+    let mut all_groups: Vec<&Group<'_>> = groups.iter().chain(&inherited.groups).collect();
+    all_groups.sort_by_key(|group| &group.module);
     let about = match docs.of(&docs::Item::row("static")) {
         [] => String::from("/// The schemas of all messages in this module.\n"),
         lines => docs::lines("", "///", lines),
     };
-    let rows = all.iter().flat_map(|group| names_of(group));
+    let rows = all_groups.iter().flat_map(|group| names_of(group));
     let rows: String = rows.map(|name| format!("    {name}::SCHEMA,\n")).collect();
     let blocks = [
         head,
         format!("use {runtime}::KafkaMessage as _;\n"),
         modules(groups, docs),
         inherited.groups.iter().map(reexport).collect(),
-        exports(all.iter().copied()),
+        exports(all_groups.iter().copied()),
         format!("{about}#[rustfmt::skip]\n{SCHEMAS}&[&{runtime}::MessageSchema] = &[\n{rows}];\n"),
     ];
     blocks.into_iter().filter(|block| !block.is_empty()).collect::<Vec<_>>().join("\n")

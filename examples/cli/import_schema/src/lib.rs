@@ -71,8 +71,8 @@ impl Schemas {
     ///
     /// # Errors
     /// If a file or directory cannot be read.
-    pub fn read(folder: &Path, strict: bool) -> io::Result<Self> {
-        let texts = disk::texts(folder, disk::read)?;
+    pub fn read(directory: &Path, strict: bool) -> io::Result<Self> {
+        let texts = disk::texts(directory, disk::read)?;
         Ok(Self::parse_as(texts.iter().map(|(path, text)| (path.as_path(), text.as_str())), strict))
     }
 
@@ -104,7 +104,7 @@ impl Schemas {
     }
 
     /// The messages that have at least one valid version.
-    fn living(&self) -> impl Iterator<Item = &Message> {
+    fn active(&self) -> impl Iterator<Item = &Message> {
         self.messages().iter().filter(|message| !message.is_gone())
     }
 
@@ -128,12 +128,12 @@ impl Schemas {
         let selected = groups.iter().filter(|group| is_selected(only, group));
         let selected: HashSet<&Path> =
             selected.flat_map(|group| group.messages.iter().copied().map(file_of)).collect();
-        let is_asked_for = move |error: &&Error| match read.contains(error.file.as_path()) {
+        let is_requested = move |error: &&Error| match read.contains(error.file.as_path()) {
             true => selected.contains(error.file.as_path()),
             false => only.is_empty() || is_file_of(only, &error.file),
         };
         let of_base = self.base.iter().flat_map(|base| base.schemas.errors());
-        self.errors().iter().filter(is_asked_for).chain(of_base)
+        self.errors().iter().filter(is_requested).chain(of_base)
     }
 
     /// Returns notes about schema content that was ignored, or that was missing and got a default.
@@ -154,7 +154,7 @@ impl Schemas {
         names
             .iter()
             .map(String::as_str)
-            .filter(|name| !self.living().any(|message| is_called(message, name)))
+            .filter(|name| !self.active().any(|message| has_name(message, name)))
     }
 
     /// Generates the Rust files, keeping the doc comments of existing files. If `options.only`
@@ -178,7 +178,7 @@ impl Schemas {
         let style = target.style(options, self.strict);
         let mut files = Vec::new();
         for group in groups.iter().filter(|group| is_wanted(group)) {
-            let models = inherited.as_ref().map(|it| target.models(&it.from, group));
+            let models = inherited.as_ref().map(|inherited| target.models(&inherited.from, group));
             let write = |docs: &_| write::file(group, &style, docs);
             files.push(File::new_or_like(options.path(group), &models.unwrap_or_default(), write)?);
         }
@@ -213,11 +213,11 @@ impl Schemas {
         target: &Target,
         options: &Options,
     ) -> (Vec<Group<'_>>, Option<Inherited<'_>>) {
-        let mut groups = group::all(self.living().filter(|message| target.holds(message)));
+        let mut groups = group::all(self.active().filter(|message| target.includes(message)));
         let inherited = self
             .base
             .as_ref()
-            .map(|it| it.inherit(self, &mut groups, &target.style(options, self.strict)));
+            .map(|base| base.inherit(self, &mut groups, &target.style(options, self.strict)));
         (groups, inherited)
     }
 }
@@ -231,8 +231,8 @@ impl Options {
 /// Whether `only` selects this group's file. Selecting one message selects the whole file, so a
 /// request is always generated with its response.
 fn is_selected(only: &[String], group: &Group<'_>) -> bool {
-    let called = |name: &String| group.messages.iter().any(|message| is_called(message, name));
-    only.is_empty() || only.iter().any(called)
+    let matches_name = |name: &String| group.messages.iter().any(|message| has_name(message, name));
+    only.is_empty() || only.iter().any(matches_name)
 }
 
 /// Whether `file` is named after an API or message in `only`. Used for invalid schema files, whose
@@ -245,6 +245,6 @@ fn is_file_of(only: &[String], file: &Path) -> bool {
 }
 
 /// Whether `name` is the name of `message` or of its API, ignoring case.
-fn is_called(message: &Message, name: &str) -> bool {
+fn has_name(message: &Message, name: &str) -> bool {
     [message.name.as_str(), group::base(message)].iter().any(|own| own.eq_ignore_ascii_case(name))
 }

@@ -55,12 +55,15 @@ pub(crate) fn of(message: &Message) -> Option<&'static str> {
     if !message.kind.value.is_some_and(MessageKind::is_record) {
         return None;
     }
-    let folders = message.folder()?.iter().rev().filter_map(|folder| folder.to_str());
-    let is_of = |folder: &str, log: &&Log| {
-        let folder = folder.strip_prefix("kafka-").unwrap_or(folder);
-        folder.strip_prefix(log.module).is_some_and(|rest| rest.is_empty() || rest.starts_with('-'))
+    let directories = message.folder()?.iter().rev().filter_map(|directory| directory.to_str());
+    let is_of = |directory: &str, log: &&Log| {
+        let directory = directory.strip_prefix("kafka-").unwrap_or(directory);
+        directory
+            .strip_prefix(log.module)
+            .is_some_and(|rest| rest.is_empty() || rest.starts_with('-'))
     };
-    let mut found = folders.filter_map(|folder| LOGS.iter().find(|log| is_of(folder, log)));
+    let mut found =
+        directories.filter_map(|directory| LOGS.iter().find(|log| is_of(directory, log)));
     found.next().map(|log| log.topic)
 }
 
@@ -105,7 +108,7 @@ pub enum {records} {{
         let number = first.api_key.unwrap_or_default();
         let base = group::base(first);
         let variant = names::plain(base.strip_suffix("Record").unwrap_or(base));
-        let held: Vec<_> = group
+        let field_types: Vec<_> = group
             .messages
             .iter()
             .map(|message| {
@@ -116,16 +119,16 @@ pub enum {records} {{
                 }
             })
             .collect();
-        if held.len() > 1 {
+        if field_types.len() > 1 {
             fallback = "CoordinatorRecord";
         }
         out.push_str(&format!("    /// Record type {number}.\n"));
-        let line = format!("    {variant}({}),\n", held.join(", "));
+        let line = format!("    {variant}({}),\n", field_types.join(", "));
         match line.len() <= 101 {
             true => out.push_str(&line),
             false => {
                 out.push_str(&format!("    {variant}(\n"));
-                held.iter().for_each(|ty| out.push_str(&format!("        {ty},\n")));
+                field_types.iter().for_each(|ty| out.push_str(&format!("        {ty},\n")));
                 out.push_str("    ),\n");
             }
         }

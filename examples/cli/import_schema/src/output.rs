@@ -40,7 +40,7 @@ impl File {
         models: &[PathBuf],
         write: impl FnOnce(&Docs) -> String,
     ) -> io::Result<Self> {
-        let before = disk::read_if_there(&path)?;
+        let before = disk::read_if_exists(&path)?;
         let model = models.iter().find(|model| before.is_none() && model.exists());
         let model = model.map(|model| disk::read(model)).transpose()?;
         let docs =
@@ -82,10 +82,12 @@ pub fn write(files: &[File]) -> io::Result<usize> {
 pub(crate) fn prepare(files: &[File], changes: &mut Changes) -> io::Result<usize> {
     let differing: Vec<&File> = files.iter().filter(|file| file.differs()).collect();
     let bar = progress::steps(differing.len() as u64);
-    for in_folder in differing.chunk_by(|one, other| one.path.parent() == other.path.parent()) {
-        let Some(folder) = in_folder.first().and_then(|file| file.path.parent()) else { continue };
-        let index = Index::of(folder)?;
-        for file in in_folder {
+    for siblings in differing.chunk_by(|one, other| one.path.parent() == other.path.parent()) {
+        let Some(directory) = siblings.first().and_then(|file| file.path.parent()) else {
+            continue;
+        };
+        let index = Index::of(directory)?;
+        for file in siblings {
             let is_ours = index.may_write(file)?;
             changes.write(&file.path, &file.text, |_| is_ours)?;
             bar.inc(1);
@@ -107,19 +109,19 @@ pub fn remove(path: &Path) -> io::Result<()> {
 }
 
 /// The message files in a folder that are not in `known`.
-pub(crate) fn left_over(folder: &Path, known: &HashSet<PathBuf>) -> io::Result<Vec<PathBuf>> {
-    if !folder.is_dir() {
+pub(crate) fn left_over(directory: &Path, known: &HashSet<PathBuf>) -> io::Result<Vec<PathBuf>> {
+    if !directory.is_dir() {
         return Ok(Vec::new());
     }
-    let mut left = Vec::new();
-    for path in disk::entries(folder)? {
+    let mut orphaned = Vec::new();
+    for path in disk::entries(directory)? {
         if path.extension().is_some_and(|extension| extension == "rs")
             && !known.contains(&path)
             && path.is_file()
             && disk::read(&path)?.contains("KafkaMessage)]")
         {
-            left.push(path);
+            orphaned.push(path);
         }
     }
-    Ok(left)
+    Ok(orphaned)
 }

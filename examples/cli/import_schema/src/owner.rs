@@ -26,13 +26,13 @@ pub(crate) struct Index {
 }
 
 impl Index {
-    pub(crate) fn of(folder: &Path) -> io::Result<Self> {
+    pub(crate) fn of(directory: &Path) -> io::Result<Self> {
         let mut modules = HashSet::new();
         for (name, keyword) in [("mod.rs", "pub use "), ("catalogue.rs", "pub mod ")] {
-            let text = disk::read_if_there(&folder.join(name))?.unwrap_or_default();
+            let text = disk::read_if_exists(&directory.join(name))?.unwrap_or_default();
             modules.extend(names_after(&text, keyword));
         }
-        Ok(Self { folder: folder.into(), modules })
+        Ok(Self { folder: directory.into(), modules })
     }
 
     /// Whether `file` can be written safely: either it does not exist yet, or the importer
@@ -81,7 +81,7 @@ impl Index {
         let exports_its_modules =
             declared == self.modules || is_over_base && declared.is_subset(&self.modules);
         if !(before.starts_with("//!")
-            && code(before).all(|it| is_known(&it))
+            && code(before).all(|statement| is_known(&statement))
             && exports_its_modules)
         {
             return Ok(false);

@@ -14,7 +14,7 @@ use crate::write::TO_DO;
 
 /// Generates kafka-wire's API table, an `apis!` invocation with one row per API.
 pub(crate) fn apis(messages: &[Message], docs: &Docs) -> String {
-    let mut living = BTreeMap::new();
+    let mut active = BTreeMap::new();
     let mut retired = BTreeMap::new();
     for request in
         messages.iter().filter(|message| message.kind.value == Some(MessageKind::Request))
@@ -26,7 +26,7 @@ pub(crate) fn apis(messages: &[Message], docs: &Docs) -> String {
                 retired.insert(request.api_key, head);
             }
             Some(response) => {
-                living.insert(request.api_key, row(name, request, response));
+                active.insert(request.api_key, row(name, request, response));
             }
             None => {}
         }
@@ -39,7 +39,7 @@ apis! {
     // flexible), listeners, and whether the highest version is unstable.
 ",
     );
-    for (key, row) in living {
+    for (key, row) in active {
         push_row(&mut out, docs, key.unwrap_or_default(), &row);
     }
     out.push_str("    // APIs that Kafka has dropped\n    retired:\n");

@@ -24,10 +24,10 @@ impl Target {
     /// Determines the target from the nearest `Cargo.toml` in or above `out`.
     pub(crate) fn of(out: &Path) -> io::Result<Self> {
         let out = std::path::absolute(out)?;
-        for folder in out.ancestors() {
-            match disk::read_if_there(&folder.join("Cargo.toml"))? {
+        for directory in out.ancestors() {
+            match disk::read_if_exists(&directory.join("Cargo.toml"))? {
                 Some(manifest) if manifest.lines().any(|line| line == "name = \"kafka-wire\"") => {
-                    return Ok(Self::Catalogue(folder.join("src")));
+                    return Ok(Self::Catalogue(directory.join("src")));
                 }
                 Some(_) => break,
                 None => {}
@@ -48,7 +48,7 @@ impl Target {
 
     /// Whether `message` should be generated for this target. Headers are skipped for kafka-wire,
     /// where they are written by hand.
-    pub(crate) fn holds(&self, message: &Message) -> bool {
+    pub(crate) fn includes(&self, message: &Message) -> bool {
         matches!(self, Self::Crate) || message.kind.value != Some(MessageKind::Header)
     }
 
@@ -56,8 +56,8 @@ impl Target {
     /// since the base release. The base release's file is preferred, so it comes first.
     pub(crate) fn models(&self, base: &str, group: &Group<'_>) -> Vec<PathBuf> {
         let Self::Catalogue(src) = self else { return Vec::new() };
-        let folders = [base.trim_start_matches("crate::"), "messages"];
-        folders.map(|folder| src.join(folder).join(format!("{}.rs", group.module))).into()
+        let directories = [base.trim_start_matches("crate::"), "messages"];
+        directories.map(|directory| src.join(directory).join(format!("{}.rs", group.module))).into()
     }
 
     /// Generates the module index, which declares one module per message file.

@@ -86,7 +86,7 @@ fn write_struct(
     docs: &Docs,
 ) {
     match docs.of(&item.documented("")) {
-        [] if types.are_the_catalogues() => out.push_str(&format!("/// {TO_DO}\n")),
+        [] if types.is_catalogue() => out.push_str(&format!("/// {TO_DO}\n")),
         lines => out.push_str(&docs::lines("", "///", lines)),
     }
     let how_compiled = docs.how_compiled_or(types.style.catalogue.then_some(docs::RARE));
@@ -130,7 +130,7 @@ fn write_struct(
     if item.flexible {
         let name = names::of_unknown_tagged_fields(&names);
         match docs.of(&item.documented(&name)) {
-            [] if types.are_the_catalogues() => out.push_str(UNKNOWN_TAGGED_FIELDS),
+            [] if types.is_catalogue() => out.push_str(UNKNOWN_TAGGED_FIELDS),
             _ => field_docs(out, docs, item, &name),
         }
         out.push_str(&format!("    pub {name}: {},\n", types.unknown_tagged_fields()));
@@ -153,10 +153,10 @@ fn write_field(
         (lines, Some(about)) if about::is_harmful_copy(lines, about) => {
             out.push_str(&docs::lines("    ", "///", &about::lines(about)));
         }
-        ([], _) if types.are_the_catalogues() => out.push_str(&format!("    /// {TO_DO}\n")),
+        ([], _) if types.is_catalogue() => out.push_str(&format!("    /// {TO_DO}\n")),
         _ => field_docs(out, docs, item, name),
     }
-    if types.are_the_catalogues() {
+    if types.is_catalogue() {
         out.extend(versions_note(field, item));
     }
 

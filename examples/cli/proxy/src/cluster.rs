@@ -110,7 +110,7 @@ impl Cluster {
     /// node id.
     fn bind(&self, name: &Name, address: &str) -> io::Result<TcpListener> {
         let ip = self.listen.ip();
-        let own = match name {
+        let preferred_port = match name {
             Name::Node(id) => {
                 u16::try_from(i32::from(self.listen.port()).saturating_add(id.saturating_add(1)))
                     .ok()
@@ -118,12 +118,12 @@ impl Cluster {
             Name::Address(_) => None,
         };
 
-        let bound = own.map(|port| std::net::TcpListener::bind((ip, port)));
+        let bound = preferred_port.map(|port| std::net::TcpListener::bind((ip, port)));
         let listener = match bound {
             Some(Ok(listener)) => listener,
             failed => {
                 let listener = std::net::TcpListener::bind((ip, 0))?;
-                if let (Some(Err(error)), Some(port)) = (failed, own) {
+                if let (Some(Err(error)), Some(port)) = (failed, preferred_port) {
                     let other = listener.local_addr()?.port();
                     say(format_args!(
                         "cannot bind port {port}: {error}; using port {other} for broker {address}"
@@ -170,8 +170,8 @@ async fn serve_client(
     peer: SocketAddr,
     address: &str,
 ) -> Result<()> {
-    let patience = rewriter.cluster.brokers.limits().authentication_timeout;
-    let connected = timeout(patience, TcpStream::connect(address)).await;
+    let connect_timeout = rewriter.cluster.brokers.limits().authentication_timeout;
+    let connected = timeout(connect_timeout, TcpStream::connect(address)).await;
     let broker = connected.unwrap_or_else(|elapsed| Err(elapsed.into()));
     let broker = broker.map_err(|error| format!("cannot connect to {address}: {error}"))?;
     connection::pass(rewriter, client, peer, broker).await

@@ -216,10 +216,10 @@ impl Connection<'_> {
                 // The proxy knows the header version, whatever the API.
                 out.put_bytes(&frame.to_bytes()?);
             }
-            Passed::Refused(answer) => {
-                let bytes = answer.as_ref().map(|answer| answer.to_bytes()).transpose()?;
+            Passed::Refused(response) => {
+                let bytes = response.as_ref().map(|response| response.to_bytes()).transpose()?;
                 if let Some(log) = &rules.log {
-                    log.refused(logged, answer.as_ref().zip(bytes.as_ref().map(Bytes::len)));
+                    log.rejected(logged, response.as_ref().zip(bytes.as_ref().map(Bytes::len)));
                 }
                 state.awaited.extend(bytes.map(Awaited::Local));
                 self.news.notify_one();
@@ -237,7 +237,7 @@ impl Connection<'_> {
         let mut frames = self.rewriter.cluster.brokers.frames();
         loop {
             let mut out = SendBuffer::new();
-            self.lock().local_answers(&mut out);
+            self.lock().write_local_responses(&mut out);
             send(&mut client, out).await?;
             self.sent.notify_one();
             if self.lock().is_done() {
@@ -259,13 +259,15 @@ impl Connection<'_> {
 
     fn response(&self, bytes: &Bytes, out: &mut SendBuffer) -> Result<()> {
         let state = &mut *self.lock();
-        if state.raw_tokens.takes_answer(bytes, state.pairing.oldest().map(|(request, _)| request))
+        if state
+            .raw_tokens
+            .takes_token_reply(bytes, state.pairing.oldest().map(|(request, _)| request))
         {
             out.put_bytes(bytes);
             return Ok(());
         }
 
-        state.local_answers(out);
+        state.write_local_responses(out);
         // If no request is in flight, the pairing returns the error.
         let mut paired = state.pairing.response(bytes)?;
         state.awaited.pop_front();
@@ -274,7 +276,7 @@ impl Connection<'_> {
         self.rewriter.response(&mut paired)?;
         out.put_bytes(&paired.response.to_bytes()?);
         if let Some(log) = &self.rewriter.cluster.rules.log {
-            log.answered(paired, bytes.len());
+            log.completed(paired, bytes.len());
         }
         Ok(())
     }
@@ -283,15 +285,15 @@ impl Connection<'_> {
 impl State {
     /// Moves the proxy-generated responses at the front of the queue to `out`. Stops at the first
     /// response that must come from the broker.
-    fn local_answers(&mut self, out: &mut SendBuffer) {
-        while let Some(Awaited::Local(answer)) = self.awaited.front() {
-            out.put_bytes(answer);
+    fn write_local_responses(&mut self, out: &mut SendBuffer) {
+        while let Some(Awaited::Local(response)) = self.awaited.front() {
+            out.put_bytes(response);
             self.awaited.pop_front();
         }
     }
 
     fn is_done(&self) -> bool {
-        self.finished && self.awaited.is_empty() && !self.raw_tokens.awaits_answer()
+        self.finished && self.awaited.is_empty() && !self.raw_tokens.awaits_token_reply()
     }
 
     fn closed_by_broker(&self) -> Result<()> {

@@ -34,7 +34,7 @@ impl RawTokens {
     }
 
     /// Whether the broker may still reply to a forwarded SASL token.
-    pub(crate) fn awaits_answer(&self) -> bool {
+    pub(crate) fn awaits_token_reply(&self) -> bool {
         self.unanswered > 0
     }
 
@@ -81,13 +81,13 @@ impl RawTokens {
 
     /// Whether a broker frame is the reply to a raw SASL token, as opposed to the response to
     /// `oldest`, the oldest in-flight request.
-    pub(crate) fn takes_answer(&mut self, frame: &[u8], oldest: Option<&RequestInfo>) -> bool {
+    pub(crate) fn takes_token_reply(&mut self, frame: &[u8], oldest: Option<&RequestInfo>) -> bool {
         let is_response = |request: &RequestInfo| {
             frame.get(4..8) == Some(&request.correlation_id.to_be_bytes()[..])
         };
-        let is_answer = self.awaits_answer() && !oldest.is_some_and(is_response);
-        self.unanswered -= usize::from(is_answer);
-        is_answer
+        let is_token_reply = self.awaits_token_reply() && !oldest.is_some_and(is_response);
+        self.unanswered -= usize::from(is_token_reply);
+        is_token_reply
     }
 }
 

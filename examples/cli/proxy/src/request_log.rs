@@ -58,20 +58,20 @@ impl Logged {
 
 impl RequestLog {
     /// Logs a request and the response that the client gets.
-    pub(crate) fn answered(&self, paired: Paired<Logged>, size: usize) {
+    pub(crate) fn completed(&self, paired: Paired<Logged>, size: usize) {
         let Paired { value: mut logged, response, enveloped, .. } = paired;
         logged.enveloped = enveloped.map(|request| (request.api_key, request.version));
         logged.exchange = logged.exchange.finish(size, Instant::now(), Handling::Decoded);
         self.write(&logged, Some(&response), "");
     }
 
-    /// Logs a request that the proxy rejected. `answer` is the response and its size, or `None` if
+    /// Logs a request that the proxy rejected. `response` is the frame and its size, or `None` if
     /// the client expects no response.
-    pub(crate) fn refused(&self, mut logged: Logged, answer: Option<(&ResponseFrame, usize)>) {
-        if let Some((_, size)) = answer {
+    pub(crate) fn rejected(&self, mut logged: Logged, response: Option<(&ResponseFrame, usize)>) {
+        if let Some((_, size)) = response {
             logged.exchange = logged.exchange.finish(size, Instant::now(), Handling::Decoded);
         }
-        self.write(&logged, answer.map(|(answer, _)| answer), " refused");
+        self.write(&logged, response.map(|(response, _)| response), " refused");
     }
 
     /// Logs Produce with `acks = 0`, which has no response.
@@ -90,11 +90,12 @@ impl RequestLog {
         if self.form == LogForm::Text {
             return self.out.line(escape::line(&(text(logged, &errors) + suffix)));
         }
-        let asked = &logged.exchange.request;
-        let schema =
-            request_schema(asked.api_key).filter(|schema| schema.versions.contains(asked.version));
+        let request_info = &logged.exchange.request;
+        let schema = request_schema(request_info.api_key)
+            .filter(|schema| schema.versions.contains(request_info.version));
         let request = schema.zip(logged.body.as_ref());
-        let request = request.map(|(schema, body)| self.body(logged, schema, asked.version, body));
+        let request =
+            request.map(|(schema, body)| self.body(logged, schema, request_info.version, body));
         let response = known
             .map(|(response, schema)| self.body(logged, schema, response.version, &response.body));
         self.out.line(escape::json(&object(logged, &errors, request, response).to_string()));

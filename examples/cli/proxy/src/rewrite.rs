@@ -36,14 +36,14 @@ pub(crate) struct Rules {
 
 impl Rules {
     /// The error code to reject this API's requests with, if any.
-    fn refusal(&self, key: ApiKey) -> Option<ErrorCode> {
+    fn rejection_code(&self, key: ApiKey) -> Option<ErrorCode> {
         self.refused.iter().find(|(refused, _)| *refused == key).map(|(_, error)| *error)
     }
 
     /// Whether `--refuse` affects requests of this API. That is the case for the rejected APIs, and
     /// for Envelope, which could carry a request of a rejected API.
     pub(crate) fn guards(&self, key: ApiKey) -> bool {
-        self.refusal(key).is_some() || key == ApiKey::ENVELOPE && !self.refused.is_empty()
+        self.rejection_code(key).is_some() || key == ApiKey::ENVELOPE && !self.refused.is_empty()
     }
 }
 
@@ -75,14 +75,14 @@ impl Rewriter {
         let rules = &self.cluster.rules;
         let key = frame.header.request_api_key;
         let version = frame.header.request_api_version;
-        if let Some(error) = rules.refusal(key) {
+        if let Some(error) = rules.rejection_code(key) {
             return Ok(Passed::Refused(frame.refuse(error, None)?));
         }
         if key == ApiKey::ENVELOPE
             && rules.guards(key)
-            && let Some(answer) = self.refuse_inside(frame)?
+            && let Some(response) = self.reject_enveloped(frame)?
         {
-            return Ok(Passed::Refused(Some(answer)));
+            return Ok(Passed::Refused(Some(response)));
         }
         if !is_known(key, version) {
             return match key {
@@ -99,7 +99,7 @@ impl Rewriter {
         if let Some(verified) = &rules.verified
             && let Some(schema) = request_schema(key)
         {
-            frame.body = verified.again(key, schema, version, &frame.body);
+            frame.body = verified.reencode(key, schema, version, &frame.body);
         }
         if !rules.topics.is_empty() {
             frame.rename(&mut |named| rules.topics.to_cluster(named))?;
@@ -110,19 +110,19 @@ impl Rewriter {
     /// Checks the request inside an Envelope. Returns the error response if `--refuse` rejects that
     /// request, and `None` otherwise. Fails if the Envelope cannot be decoded, so that a malformed
     /// Envelope cannot bypass the check.
-    fn refuse_inside(&self, frame: &RequestFrame) -> Result<Option<ResponseFrame>> {
+    fn reject_enveloped(&self, frame: &RequestFrame) -> Result<Option<ResponseFrame>> {
         let data = frame.message::<EnvelopeRequest>()?.request_data.into_exposed();
         let inside = RequestFrame::read(&mut Reader::shared(&data, &DecodeOptions::new()))?;
         let error = match inside.header.request_api_key {
             ApiKey::ENVELOPE => return Err("nested Envelopes are not supported".into()),
-            key => self.cluster.rules.refusal(key),
+            key => self.cluster.rules.rejection_code(key),
         };
         let Some(error) = error else { return Ok(None) };
-        let mut answer = frame.refuse(error, None)?;
-        if let (Some(envelope), Some(inside)) = (&mut answer, inside.refuse(error, None)?) {
+        let mut response = frame.refuse(error, None)?;
+        if let (Some(envelope), Some(inside)) = (&mut response, inside.refuse(error, None)?) {
             wrap(&inside, EnvelopeResponse::default(), envelope)?;
         }
-        Ok(answer)
+        Ok(response)
     }
 
     pub(crate) fn response(&self, paired: &mut Paired<Logged>) -> Result<()> {
@@ -135,7 +135,7 @@ impl Rewriter {
         if let Some(verified) = &self.cluster.rules.verified
             && let Some(schema) = response_schema(key)
         {
-            response.body = verified.again(key, schema, version, &response.body);
+            response.body = verified.reencode(key, schema, version, &response.body);
         }
         match paired.enveloped_response()? {
             None => self.rewrite(&mut paired.response),
@@ -244,7 +244,7 @@ impl Addresses<'_> {
                     _ => Name::Address(address.clone()),
                 };
                 match self.cluster.port(name, address, self.controllers) {
-                    Ok(own) => *port = own.into(),
+                    Ok(proxy_port) => *port = proxy_port.into(),
                     Err(error) => self.error = Some(error),
                 }
                 if let Some(verified) = &self.cluster.rules.verified {

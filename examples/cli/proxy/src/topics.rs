@@ -28,11 +28,11 @@ impl Topics {
     /// Creates the mapping. Fails if a name occurs twice on either side, because renaming must be
     /// reversible.
     pub(crate) fn new(pairs: Vec<(String, String)>) -> Result<Self, String> {
-        for (number, (ours, theirs)) in pairs.iter().enumerate() {
-            for (other_ours, other_theirs) in pairs.iter().take(number) {
-                let name = match (ours == other_ours, theirs == other_theirs) {
-                    (true, _) => ours,
-                    (_, true) => theirs,
+        for (number, (alias, upstream)) in pairs.iter().enumerate() {
+            for (other_alias, other_upstream) in pairs.iter().take(number) {
+                let name = match (alias == other_alias, upstream == other_upstream) {
+                    (true, _) => alias,
+                    (_, true) => upstream,
                     _ => continue,
                 };
                 return Err(format!("--rename-topic: {name:?} is mapped twice; keep one mapping"));
@@ -46,11 +46,11 @@ impl Topics {
     }
 
     fn in_cluster(&self, name: &str) -> Option<&String> {
-        self.0.iter().find(|(ours, _)| ours == name).map(|(_, theirs)| theirs)
+        self.0.iter().find(|(alias, _)| alias == name).map(|(_, upstream)| upstream)
     }
 
     fn for_clients(&self, name: &str) -> Option<&String> {
-        self.0.iter().find(|(_, theirs)| theirs == name).map(|(ours, _)| ours)
+        self.0.iter().find(|(_, upstream)| upstream == name).map(|(alias, _)| alias)
     }
 
     /// Whether this name is unavailable to clients because its topic is exposed under another name.
@@ -67,8 +67,8 @@ impl Topics {
     /// Renames a topic in a request.
     pub(crate) fn to_cluster(&self, named: &mut Named<'_>) {
         let Some(name) = topic_name(named) else { return };
-        if let Some(theirs) = self.in_cluster(name) {
-            *name = theirs.clone().into();
+        if let Some(upstream) = self.in_cluster(name) {
+            *name = upstream.clone().into();
         } else if self.is_moved(name) {
             name.to_mut().push_str(HIDDEN);
         }
@@ -77,12 +77,12 @@ impl Topics {
     /// Renames a topic in a response. Returns whether the response needs [`hide`](Self::hide).
     pub(crate) fn to_client(&self, named: &mut Named<'_>) -> bool {
         let Some(name) = topic_name(named) else { return false };
-        if let Some(ours) = self.for_clients(name) {
-            *name = ours.clone().into();
+        if let Some(alias) = self.for_clients(name) {
+            *name = alias.clone().into();
             return false;
         }
         *name = match name.strip_suffix(HIDDEN) {
-            Some(asked) if self.is_moved(asked) => asked.to_owned().into(),
+            Some(requested) if self.is_moved(requested) => requested.to_owned().into(),
             None if self.is_shadowed(name) => format!("{name}{HIDDEN}").into(),
             _ => return false,
         };

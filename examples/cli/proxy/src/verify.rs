@@ -44,7 +44,7 @@ impl Verified {
     /// Decodes and re-encodes a message body, and returns the bytes to forward. If the result
     /// differs from `body`, or the round trip fails, reports a difference and returns the original
     /// bytes.
-    pub(crate) fn again(
+    pub(crate) fn reencode(
         &self,
         key: ApiKey,
         schema: &'static MessageSchema,
@@ -62,12 +62,12 @@ impl Verified {
             _ => counts.responses += 1,
         }
         match result {
-            Ok((again, batches)) if again == body => {
+            Ok((reencoded, batches)) if reencoded == body => {
                 counts.batches += batches;
-                again
+                reencoded
             }
-            Ok((again, _)) => {
-                let at = again.iter().zip(body).take_while(|(one, other)| one == other).count();
+            Ok((reencoded, _)) => {
+                let at = reencoded.iter().zip(body).take_while(|(one, other)| one == other).count();
                 self.differs(
                     schema,
                     version,
@@ -125,13 +125,13 @@ impl Verified {
         let mut batches = 0;
         let mut apis = BTreeSet::new();
         for ((key, version), counts) in passed.iter() {
-            let Counts { requests, responses, batches: in_them, addresses } = counts;
+            let Counts { requests, responses, batches: checked, addresses } = counts;
             _ = writeln!(
                 text,
-                "{requests:>9} {responses:>9} {in_them:>9} {addresses:>9}  {key} version {version}"
+                "{requests:>9} {responses:>9} {checked:>9} {addresses:>9}  {key} version {version}"
             );
             messages += requests + responses;
-            batches += in_them;
+            batches += checked;
             apis.insert(key);
         }
         _ = write!(

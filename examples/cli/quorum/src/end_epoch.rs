@@ -81,17 +81,18 @@ pub(crate) async fn run(common: &Common, args: &EndEpoch) -> Result<(), Failure>
     let reached = voters.iter().filter(|(_, voter, _)| voter.is_ok()).count();
     let answers = send(voters).await;
     // A voter that received the request but did not respond may have accepted it.
-    let refusals =
+    let rejections =
         answers.iter().filter(|(_, answer)| matches!(answer, Ok(code) if code.is_error()));
-    let refused = refusals.count() == reached;
+    let all_rejected = rejections.count() == reached;
     if !common.json {
         for (voter_id, answer) in &answers {
-            print(format_args!("voter {voter_id}: {}", escape::line(&in_words(answer))))?;
+            print(format_args!("voter {voter_id}: {}", escape::line(&answer_text(answer))))?;
         }
     }
-    let observed = observe(common, &before, if refused { Duration::ZERO } else { args.wait }).await;
+    let observed =
+        observe(common, &before, if all_rejected { Duration::ZERO } else { args.wait }).await;
     let after =
-        observed.as_ref().ok().filter(|after| !refused && after.state.leader_epoch > current);
+        observed.as_ref().ok().filter(|after| !all_rejected && after.state.leader_epoch > current);
     if common.json {
         print_json(&as_json(&before, &answers, after, observed.as_ref().ok()))?;
     }
@@ -104,7 +105,7 @@ pub(crate) async fn run(common: &Common, args: &EndEpoch) -> Result<(), Failure>
         }
         (None, Err(error)) => format!("cannot reach a leader: {error}"),
     };
-    Err(Failure::Quorum(match refused {
+    Err(Failure::Quorum(match all_rejected {
         true => format!("no voter accepted the request; {seen}"),
         false => format!("no election followed within {:?}: {seen}", args.wait),
     }))
@@ -185,9 +186,9 @@ type Answer = Result<ErrorCode>;
 
 /// Sends all requests concurrently. Returns the results sorted by voter id.
 async fn send(voters: Vec<(i32, Result<Node>, EndQuorumEpochRequest)>) -> Vec<(i32, Answer)> {
-    let mut asked = JoinSet::new();
+    let mut tasks = JoinSet::new();
     for (voter_id, voter, request) in voters {
-        asked.spawn(async move {
+        tasks.spawn(async move {
             let answer = match voter {
                 Ok(mut voter) => voter.send(&request).await,
                 Err(error) => Err(error),
@@ -195,7 +196,7 @@ async fn send(voters: Vec<(i32, Result<Node>, EndQuorumEpochRequest)>) -> Vec<(i
             (voter_id, answer.map(|response| error_of(&response)))
         });
     }
-    let mut answers = asked.join_all().await;
+    let mut answers = tasks.join_all().await;
     answers.sort_by_key(|(voter_id, _)| *voter_id);
     answers
 }
@@ -211,7 +212,7 @@ fn error_of(response: &EndQuorumEpochResponse) -> ErrorCode {
     }
 }
 
-fn in_words(answer: &Answer) -> String {
+fn answer_text(answer: &Answer) -> String {
     match answer {
         Ok(ErrorCode::NONE) => "accepted".to_owned(),
         Ok(error) => error.to_string(),

@@ -162,11 +162,11 @@ pub fn run(args: Args) -> ExitCode {
             Command::EndEpoch(end_epoch) => end_epoch::run(&args.common, end_epoch).await,
         }
     };
-    let done = match tokio::runtime::Builder::new_current_thread().enable_all().build() {
+    let result = match tokio::runtime::Builder::new_current_thread().enable_all().build() {
         Ok(runtime) => runtime.block_on(command),
         Err(error) => Err(Failure::Usage(format!("cannot start: {error}"))),
     };
-    let (text, status) = match done {
+    let (text, status) = match result {
         Ok(()) => return ExitCode::SUCCESS,
         Err(Failure::Output(error)) => match written(Err(error)) {
             Ok(()) => return ExitCode::SUCCESS,

@@ -17,7 +17,7 @@ pub(crate) async fn wants_tls(address: &str) -> Option<String> {
     stream.write_all(EMPTY_HELLO).await.ok()?;
     let mut head = [0; 2];
     stream.read_exact(&mut head).await.ok()?;
-    (head == ALERT).then(|| advice("TLS"))
+    (head == ALERT).then(|| unsupported_hint("TLS"))
 }
 
 /// Returns a hint if the listener requires SASL; `client` must be a new connection. A SASL listener
@@ -26,10 +26,10 @@ pub(crate) async fn wants_sasl(mut client: Client<TcpStream>) -> Option<String> 
     let response = client.send(&SaslHandshakeRequest::default()).await.ok()?;
     let mechanisms: Vec<_> = response.mechanisms.iter().map(|name| name.as_str()).collect();
     (response.error_code == ErrorCode::UNSUPPORTED_SASL_MECHANISM)
-        .then(|| advice(&format!("SASL authentication ({})", mechanisms.join(", "))))
+        .then(|| unsupported_hint(&format!("SASL authentication ({})", mechanisms.join(", "))))
 }
 
-fn advice(wanted: &str) -> String {
+fn unsupported_hint(wanted: &str) -> String {
     format!(
         "the listener requires {wanted}, which quorum does not support; use a PLAINTEXT listener"
     )

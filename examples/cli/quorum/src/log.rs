@@ -95,7 +95,7 @@ impl Log {
             topics: vec![topic],
             ..Default::default()
         };
-        let response = match leader.send_patiently(&request, MAX_WAIT).await {
+        let response = match leader.send_with_extra_timeout(&request, MAX_WAIT).await {
             Ok(response) => response,
             Err(error) => return Ok(Fetched::NotLeader(error)),
         };

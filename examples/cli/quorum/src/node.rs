@@ -72,7 +72,7 @@ impl Node {
                 return Ok(Self { address, timeout, client, has_answered: false });
             }
             Ok(Err(error)) => match within(timeout, wants_tls(address)).await {
-                Ok(Some(advice)) => advice,
+                Ok(Some(hint)) => hint,
                 _ => error.to_string(),
             },
             Err(_) => format!("no response in {timeout:?}"),
@@ -80,26 +80,26 @@ impl Node {
         Err(format!("cannot connect to {address}: {reason}"))
     }
 
-    /// Sends a request and waits for the response, with the timeout extended by `patience`.
-    pub(crate) async fn send_patiently<M>(
+    /// Sends a request and waits for the response, with the timeout extended by `extra_timeout`.
+    pub(crate) async fn send_with_extra_timeout<M>(
         &mut self,
         request: &M,
-        patience: Duration,
+        extra_timeout: Duration,
     ) -> Result<M::Response>
     where
         M: Request + for<'de> Codec<'de>,
         M::Response: for<'de> Codec<'de>,
     {
-        let reason = match within(self.timeout + patience, self.client.send(request)).await {
+        let reason = match within(self.timeout + extra_timeout, self.client.send(request)).await {
             Ok(Ok(response)) => {
                 self.has_answered = true;
                 return Ok(response);
             }
             Ok(Err(error)) if self.has_answered => error.to_string(),
             Ok(Err(error)) => {
-                let asked = async { wants_sasl(negotiate(&self.address).await.ok()?).await };
-                match within(self.timeout, asked).await {
-                    Ok(Some(advice)) => advice,
+                let sasl_probe = async { wants_sasl(negotiate(&self.address).await.ok()?).await };
+                match within(self.timeout, sasl_probe).await {
+                    Ok(Some(hint)) => hint,
                     _ => error.to_string(),
                 }
             }
@@ -114,7 +114,7 @@ impl Node {
         M: Request + for<'de> Codec<'de>,
         M::Response: for<'de> Codec<'de>,
     {
-        self.send_patiently(request, Duration::ZERO).await
+        self.send_with_extra_timeout(request, Duration::ZERO).await
     }
 
     /// Returns the cluster's id, from a broker or a controller.
@@ -178,14 +178,14 @@ impl Node {
         };
         let request = DescribeQuorumRequest { topics: vec![topic], ..Default::default() };
         let response = self.send(&request).await?;
-        let answered = |error: ErrorCode, message: Option<KafkaString>| match message {
+        let check_error = |error: ErrorCode, message: Option<KafkaString>| match message {
             _ if !error.is_error() => Ok(()),
             Some(text) if !text.is_empty() => {
                 Err(format!("DescribeQuorum to {}: {error}: {}", self.address, text.escape_debug()))
             }
             _ => Err(format!("DescribeQuorum to {}: {error}", self.address)),
         };
-        answered(response.error_code, response.error_message)?;
+        check_error(response.error_code, response.error_message)?;
         let topic = response.topics.into_iter().find(|topic| topic.topic_name == CLUSTER_METADATA);
         let state =
             topic.and_then(|topic| topic.partitions.into_iter().next()).ok_or_else(|| {
@@ -195,7 +195,7 @@ impl Node {
                 )
             })?;
         if state.error_code != ErrorCode::NOT_LEADER_OR_FOLLOWER {
-            answered(state.error_code, state.error_message.clone())?;
+            check_error(state.error_code, state.error_message.clone())?;
         }
         let nodes = response.nodes.into_iter().map(|node| (node.node_id, node.listeners)).collect();
         Ok(Quorum { state, nodes })

@@ -52,7 +52,7 @@ pub(crate) async fn run(common: &Common, args: &Watch) -> Result<(), Failure> {
         }
         if let Some(reason) = lost {
             say(format_args!("looking for the leader: {reason}"));
-            (leader, quorum) = leader_again(&quorum, common).await?;
+            (leader, quorum) = reconnect_to_leader(&quorum, common).await?;
             let state = &quorum.state;
             say(format_args!("node {} leads epoch {}", state.leader_id, state.leader_epoch));
         }
@@ -72,7 +72,7 @@ async fn leader(
 
 /// Rediscovers the leader through the bootstrap nodes and voters. Retries until the timeout,
 /// because an election or a rolling restart may be in progress.
-async fn leader_again(known: &Quorum, common: &Common) -> Result<(Node, Quorum)> {
+async fn reconnect_to_leader(known: &Quorum, common: &Common) -> Result<(Node, Quorum)> {
     let deadline = Instant::now() + common.timeout;
     let addresses: Vec<String> = common.addresses().chain(known.addresses()).collect();
     let mut first = 0;

@@ -145,8 +145,8 @@ impl Quorum {
                 responder.for_request(&request).encode(&response, out)
             }
             Request::Fetch(request) => {
-                let asked = request.topics.iter().flat_map(|topic| &topic.partitions);
-                state.fetched.extend(asked.map(|at| (at.fetch_offset, at.last_fetched_epoch)));
+                let requested = request.topics.iter().flat_map(|topic| &topic.partitions);
+                state.fetched.extend(requested.map(|at| (at.fetch_offset, at.last_fetched_epoch)));
                 let partition = match state.epoch {
                     _ if !state.script.is_empty() => state.script.pop_front().expect("an answer"),
                     // The leader resigns, and node 2 goes away with it.
@@ -269,9 +269,9 @@ async fn end_epoch_lists_each_recipient_as_the_first_candidate() -> io::Result<(
          voter 3: accepted\n\
          node 3 leads epoch 8 (before: node 1, epoch 7); the voters elected it\n"
     );
-    let mut asked = std::mem::take(&mut quorum.state.lock().expect("no panic").asked);
-    asked.sort();
-    assert_eq!(asked, [(2, vec![2, 3]), (3, vec![3, 2])]);
+    let mut received = std::mem::take(&mut quorum.state.lock().expect("no panic").asked);
+    received.sort();
+    assert_eq!(received, [(2, vec![2, 3]), (3, vec![3, 2])]);
     Ok(())
 }
 
@@ -280,9 +280,9 @@ async fn end_epoch_sends_the_preferred_order_to_every_voter() -> io::Result<()> 
     let quorum = Quorum::start(ErrorCode::NONE).await?;
     let output = quorum.run(&["end-epoch", "--yes", "--preferred", "3"]).await;
     assert_eq!(output.status.code(), Some(0));
-    let mut asked = std::mem::take(&mut quorum.state.lock().expect("no panic").asked);
-    asked.sort();
-    assert_eq!(asked, [(2, vec![3, 2]), (3, vec![3, 2])]);
+    let mut received = std::mem::take(&mut quorum.state.lock().expect("no panic").asked);
+    received.sort();
+    assert_eq!(received, [(2, vec![3, 2]), (3, vec![3, 2])]);
 
     // Node 3 is the leader now.
     let output = quorum.run(&["end-epoch", "--yes", "--preferred", "3"]).await;

@@ -197,11 +197,11 @@ fn parent(only: &str) {
             };
             let line = run.stdout.lines().find_map(|l| l.strip_prefix("outcome: "));
             let refused = run.stdout.lines().find_map(|l| l.split("refused: ").nth(1));
-            let asked = refused.and_then(|r| r.trim().parse::<u64>().ok()).unwrap_or(0);
+            let requested = refused.and_then(|r| r.trim().parse::<u64>().ok()).unwrap_or(0);
             let rest = match (line, run.status.as_str()) {
                 (Some(line), _) => line.to_owned(),
                 (None, "timeout") => "timeout\t0\t0\t0\t0\t0\t".to_owned(),
-                (None, status) => format!("abort\t{asked}\t{asked}\t0\t0\t0\t{status}"),
+                (None, status) => format!("abort\t{requested}\t{requested}\t0\t0\t0\t{status}"),
             };
             println!(
                 "one\t{}\t{}\t{}\t{}\t{expect}\t{rest}",
@@ -256,8 +256,8 @@ fn parent(only: &str) {
                         .unwrap_or("")
                         .to_owned();
                 }
-                for asked in run.stdout.lines().filter_map(|l| l.split("refused: ").nth(1)) {
-                    largest = largest.max(asked.trim().parse().unwrap_or(0));
+                for requested in run.stdout.lines().filter_map(|l| l.split("refused: ").nth(1)) {
+                    largest = largest.max(requested.trim().parse().unwrap_or(0));
                 }
                 if done {
                     break;

@@ -31,12 +31,12 @@ fn aborted(producer_id: i64) -> Vec<u8> {
 
 #[test]
 fn indexes_are_printed_and_compared_with_their_segment() {
-    let folder = partition_dir("indexes", "orders-0");
+    let dir = partition_dir("indexes", "orders-0");
     let first = batch(100, &[vec![1], vec![2]]);
     let (at, abort) = (first.len(), marker(102, &ControlRecord::Abort(EndTxnMarker::default())));
-    fs::write(folder.join("100.log"), [first, abort].concat()).expect("written");
+    fs::write(dir.join("100.log"), [first, abort].concat()).expect("written");
     let run = |extension: &str, bytes: &[u8], arguments: &[&str]| {
-        let file = folder.join(format!("100.{extension}"));
+        let file = dir.join(format!("100.{extension}"));
         fs::write(&file, bytes).expect("written");
         dump_log(arguments, &[&file])
     };

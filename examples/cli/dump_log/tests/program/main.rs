@@ -168,7 +168,7 @@ fn escapes_and_truncates_plain_records_for_the_terminal() {
 
 #[test]
 fn corrupt_file_is_printed_up_to_the_corruption() {
-    let folder = partition_dir("broken", "__cluster_metadata-0");
+    let dir = partition_dir("broken", "__cluster_metadata-0");
     let whole = metadata_log();
     let first = control(0, &[ControlRecord::LeaderChange(LeaderChangeMessage::default())]).len();
     let mut checksum = whole.clone();
@@ -193,7 +193,7 @@ fn corrupt_file_is_printed_up_to_the_corruption() {
         ),
         ("checksum.log", &checksum, 2, format!("(the batch begins at byte {first})")),
     ] {
-        let file = folder.join(name);
+        let file = dir.join(name);
         fs::write(&file, bytes).expect("written");
         let (code, out, error) = dump_log(&["--json"], &[&file]);
         assert_eq!(code, Some(1), "{name}");
@@ -209,15 +209,15 @@ fn corrupt_file_is_printed_up_to_the_corruption() {
 
 #[test]
 fn verify_rejects_a_snapshot_without_footer() {
-    let folder = partition_dir("checkpoint", "__cluster_metadata-0");
+    let dir = partition_dir("checkpoint", "__cluster_metadata-0");
     let header = control(0, &[ControlRecord::SnapshotHeader(SnapshotHeaderRecord::default())]);
     let footer = control(2, &[ControlRecord::SnapshotFooter(SnapshotFooterRecord::default())]);
     let body = batch(1, &[topic("t")]);
-    let whole = folder.join("00000000000000000002-0000000001.checkpoint");
+    let whole = dir.join("00000000000000000002-0000000001.checkpoint");
     fs::write(&whole, [&header[..], &body, &footer].concat()).expect("written");
     assert_eq!(dump_log(&["--verify"], &[&whole]).0, Some(0));
 
-    let cut = folder.join("00000000000000000003-0000000001.checkpoint");
+    let cut = dir.join("00000000000000000003-0000000001.checkpoint");
     fs::write(&cut, [&header[..], &body].concat()).expect("written");
     let (code, _, error) = dump_log(&["--verify"], &[&cut]);
     assert_eq!(code, Some(1));
@@ -283,14 +283,14 @@ fn a_full_disk_is_reported_once() {
 
 #[test]
 fn usage_errors_exit_with_2() {
-    let folder = partition_dir("wrong-usage", "orders-0");
-    let file = folder.join("leader-epoch-checkpoint");
+    let dir = partition_dir("wrong-usage", "orders-0");
+    let file = dir.join("leader-epoch-checkpoint");
     fs::write(&file, b"").expect("written");
     for (arguments, files, line) in [
         (&[][..], &[][..], "required arguments were not provided"),
         (&[], &[&*file], "cannot infer the file kind from its name; add --kind"),
-        (&[], &[&*folder.join("none.log")], "none.log: "),
-        (&[], &[&*folder], "orders-0: no matching Kafka files in directory"),
+        (&[], &[&*dir.join("none.log")], "none.log: "),
+        (&[], &[&*dir], "orders-0: no matching Kafka files in directory"),
         (&["--verify", "--json"], &[&*file], "cannot be used with"),
     ] {
         let (code, _, error) = dump_log(arguments, files);

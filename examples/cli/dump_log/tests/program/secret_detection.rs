@@ -159,9 +159,9 @@ fn truncated_or_undecodable_frames_leak_no_secret() {
                 schema.name()
             );
             for byte in [0, 1, 9, 30, 60, 0xff] {
-                let mut damaged = bytes.clone();
-                damaged.get_mut(at).into_iter().for_each(|place| *place = byte);
-                let tree = Tree::request_frame(schema, &damaged, &OPTIONS);
+                let mut corrupt = bytes.clone();
+                corrupt.get_mut(at).into_iter().for_each(|place| *place = byte);
+                let tree = Tree::request_frame(schema, &corrupt, &OPTIONS);
                 let leaks =
                     tree.error().is_some() && contains_text(&masked_bytes(&tree, None), "QZ");
                 assert!(!leaks, "{} with {byte} at {at}", schema.name());

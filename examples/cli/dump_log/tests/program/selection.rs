@@ -72,10 +72,10 @@ fn reads_a_directory_in_order_with_from_offset_and_count() {
 #[test]
 fn marks_a_batch_with_a_bad_crc_and_continues() {
     let file = partition_dir("damaged", "orders-0").join("0.log");
-    let mut damaged = batch(1, &[vec![2]]);
+    let mut corrupt = batch(1, &[vec![2]]);
     // The last offset's delta, which must not make the next batch look out of order.
-    *damaged.get_mut(24).expect("a header") = 9;
-    fs::write(&file, [batch(0, &[vec![1]]), damaged, batch(2, &[vec![3]])].concat())
+    *corrupt.get_mut(24).expect("a header") = 9;
+    fs::write(&file, [batch(0, &[vec![1]]), corrupt, batch(2, &[vec![3]])].concat())
         .expect("written");
     let (code, out, error) = dump_log(&["--json"], &[&file]);
     assert_eq!((code, offsets(&out), error.lines().count()), (Some(1), vec!["0", "1", "2"], 1));
@@ -89,11 +89,11 @@ fn marks_a_batch_with_a_bad_crc_and_continues() {
 fn hides_secrets_without_show_secrets() {
     let secret = config_record("ssl.key.password", "hunter2");
     let cut = secret.split_last().expect("bytes").1.to_vec();
-    let mut damaged = batch(3, &[config_record("ssl.key.passworx", "hunter2")]);
-    *damaged.get_mut(17).expect("a checksum") ^= 1;
+    let mut corrupt = batch(3, &[config_record("ssl.key.passworx", "hunter2")]);
+    *corrupt.get_mut(17).expect("a checksum") ^= 1;
     let whole = batch(0, &[secret, config_record("cleanup.policy", "compact\u{202e}")]);
     for (name, bytes, count) in [
-        ("__cluster_metadata-0", [whole.clone(), batch(2, &[cut]), damaged].concat(), 3),
+        ("__cluster_metadata-0", [whole.clone(), batch(2, &[cut]), corrupt].concat(), 3),
         ("copied", whole, 1),
     ] {
         let file = partition_dir("secrets", name).join("0.log");
@@ -111,11 +111,11 @@ fn hides_secrets_without_show_secrets() {
 
 #[test]
 fn recognizes_and_rejects_redpanda_segments() {
-    let folder = partition_dir("redpanda", "0_18");
+    let dir = partition_dir("redpanda", "0_18");
     let header = [&crc32c::crc32c(&[7; 57]).to_le_bytes()[..], &[7; 57]].concat();
     for (name, bytes) in [("0-1-v1.log", &[9; 70][..]), ("copy.log", &header)] {
-        fs::write(folder.join(name), bytes).expect("written");
-        let (code, _, error) = dump_log(&[], &[&folder.join(name)]);
+        fs::write(dir.join(name), bytes).expect("written");
+        let (code, _, error) = dump_log(&[], &[&dir.join(name)]);
         assert!(code == Some(2) && error.contains("Redpanda segment"), "{error}");
     }
 }

@@ -12,13 +12,13 @@ fn wire_break_reports_field_versions_and_affected_side() {
         seen += 1;
         let [old, new] = case.schemas();
         let found = compare(&old, &new);
-        let is_it = |it: &&Difference| {
+        let is_expected = |it: &&Difference| {
             it.breaks == Some(Level::Wire)
                 && it.field == case.text("field")
                 && it.versions.to_string() == case.text("versions")
                 && it.affected.as_str() == case.text("who")
         };
-        assert!(found.iter().any(|it| is_it(&it)), "{}: {found:#?}", case.text("id"));
+        assert!(found.iter().any(|it| is_expected(&it)), "{}: {found:#?}", case.text("id"));
     }
     assert_eq!(seen, 40);
 }

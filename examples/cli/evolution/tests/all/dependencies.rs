@@ -88,8 +88,8 @@ impl Project {
         self.run("git", &format!("-C library -c user.name=test -c user.email=test {arguments}"))
     }
 
-    fn compare(&self, folder: &str, library: &str) {
-        let arguments = format!("old --crate {folder} --schemas {library}::SCHEMAS");
+    fn compare(&self, dir: &str, library: &str) {
+        let arguments = format!("old --crate {dir} --schemas {library}::SCHEMAS");
         self.run(env!("CARGO_BIN_EXE_evolution"), &arguments);
     }
 
@@ -176,8 +176,8 @@ fn vendored_git_dependency_needs_no_repository() {
     let config =
         project.run("cargo", "vendor --respect-source-config --manifest-path user/Cargo.toml");
     project.write(".cargo/config.toml", &config);
-    for folder in ["library", "home"] {
-        fs::remove_dir_all(project.0.join(folder)).unwrap();
+    for dir in ["library", "home"] {
+        fs::remove_dir_all(project.0.join(dir)).unwrap();
     }
     project.compare("user", "user");
 }

@@ -142,9 +142,9 @@ fn changed_bytes_of_any_field_are_a_wire_break() {
                         "tag-reused",
                     ];
                     let known = |rule: &str| rules.contains(&rule);
-                    let all = found.iter().filter(|it| it.is_violation(Level::Wire));
+                    let violations = found.iter().filter(|it| it.is_violation(Level::Wire));
                     assert!(
-                        all.clone().all(|it| known(it.rule.name())),
+                        violations.clone().all(|it| known(it.rule.name())),
                         "{path} {key} {value}: {found:#?}"
                     );
                 }

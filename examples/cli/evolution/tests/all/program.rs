@@ -21,13 +21,13 @@ struct SchemaDirs(PathBuf);
 
 impl SchemaDirs {
     fn new(name: &str) -> Self {
-        let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("evolution").join(name);
-        let _ = fs::remove_dir_all(&folder);
-        fs::create_dir_all(folder.join("old")).unwrap();
-        fs::create_dir_all(folder.join("new/deeper")).unwrap();
-        fs::write(folder.join("old/PingRequest.json"), PING).unwrap();
-        fs::write(folder.join("new/deeper/PingRequest.json"), PING).unwrap();
-        Self(folder)
+        let dir = Path::new(env!("CARGO_TARGET_TMPDIR")).join("evolution").join(name);
+        let _ = fs::remove_dir_all(&dir);
+        fs::create_dir_all(dir.join("old")).unwrap();
+        fs::create_dir_all(dir.join("new/deeper")).unwrap();
+        fs::write(dir.join("old/PingRequest.json"), PING).unwrap();
+        fs::write(dir.join("new/deeper/PingRequest.json"), PING).unwrap();
+        Self(dir)
     }
 
     /// Changes the new schema.
@@ -54,26 +54,26 @@ fn split(output: Output) -> (Option<i32>, String, String) {
 
 #[test]
 fn exits_with_0_without_breaking_changes() {
-    let sets = SchemaDirs::new("same");
+    let dirs = SchemaDirs::new("same");
     let summary = "0 broken, 0 accepted, 0 other differences (level wire)\n";
-    assert_eq!(sets.run(&[]), (Some(0), summary.into(), String::new()));
-    sets.replace("\"0-1\"", "\"0-2\"");
-    let (code, out, _) = sets.run(&[]);
+    assert_eq!(dirs.run(&[]), (Some(0), summary.into(), String::new()));
+    dirs.replace("\"0-1\"", "\"0-2\"");
+    let (code, out, _) = dirs.run(&[]);
     assert_eq!(code, Some(0));
     assert_eq!(
         out,
         "Different:\n    PingRequest, version 2: is new: versions changed from 0-1 to 0-2 [versions-new]\n\
          0 broken, 0 accepted, 1 other differences (level wire)\n"
     );
-    let (_, out, _) = sets.run(&["--quiet"]);
+    let (_, out, _) = dirs.run(&["--quiet"]);
     assert_eq!(out, "0 broken, 0 accepted, 1 other differences (level wire)\n");
 }
 
 #[test]
 fn breaking_change_exits_with_1_until_accepted() {
-    let sets = SchemaDirs::new("accepted");
-    sets.replace("\"default\": \"1\"", "\"default\": \"2\"");
-    let (code, out, err) = sets.run(&[]);
+    let dirs = SchemaDirs::new("accepted");
+    dirs.replace("\"default\": \"1\"", "\"default\": \"2\"");
+    let (code, out, err) = dirs.run(&[]);
     assert_eq!((code, err.as_str()), (Some(1), ""));
     assert_eq!(
         out,
@@ -83,14 +83,14 @@ fn breaking_change_exits_with_1_until_accepted() {
          PingRequest.Times default 0-1: the reason\n\
          1 broken, 0 accepted, 0 other differences (level wire)\n"
     );
-    let accept = |line: &str| fs::write(sets.0.join("accepted.txt"), line).unwrap();
+    let accept = |line: &str| fs::write(dirs.0.join("accepted.txt"), line).unwrap();
     accept("# On purpose.\n\nPingRequest.Times default 0-1: nobody asked twice\n");
-    let (code, out, err) = sets.run(&["--accepted", "accepted.txt"]);
+    let (code, out, err) = dirs.run(&["--accepted", "accepted.txt"]);
     assert_eq!((code, err.as_str()), (Some(0), ""));
     assert!(out.contains("[default]; accepted: nobody asked twice\n"), "{out}");
 
     accept("PingRequest.Times default 0-1: nobody\nPingRequest.Payload type 0: gone\n");
-    let (code, _, err) = sets.run(&["--accepted", "accepted.txt"]);
+    let (code, _, err) = dirs.run(&["--accepted", "accepted.txt"]);
     assert_eq!(code, Some(0));
     assert!(err.contains("`PingRequest.Payload type 0` matches no change"), "{err}");
 
@@ -104,7 +104,7 @@ fn breaking_change_exits_with_1_until_accepted() {
         ("PingRequest.Times default 1-0: x\n", "line 1: `1-0` is not a version range"),
     ] {
         accept(line);
-        let (code, out, err) = sets.run(&["--accepted", "accepted.txt"]);
+        let (code, out, err) = dirs.run(&["--accepted", "accepted.txt"]);
         assert_eq!((code, out.as_str()), (Some(2), ""));
         assert!(err.contains(reason), "{err}");
     }
@@ -112,36 +112,36 @@ fn breaking_change_exits_with_1_until_accepted() {
 
 #[test]
 fn wire_json_and_source_levels_are_increasingly_strict() {
-    let sets = SchemaDirs::new("levels");
-    sets.replace("\"Payload\"", "\"Content\"");
-    let code = |level: &str| sets.run(&["--level", level]).0;
+    let dirs = SchemaDirs::new("levels");
+    dirs.replace("\"Payload\"", "\"Content\"");
+    let code = |level: &str| dirs.run(&["--level", level]).0;
     assert_eq!([code("wire"), code("json"), code("source")], [Some(0), Some(1), Some(1)]);
-    sets.replace("\"0-1\"", "\"0-1\", \"commonStructs\": []");
-    sets.replace("\"versions\": \"0+\"", "\"versions\": \"0+\", \"nullableVersions\": \"0+\"");
+    dirs.replace("\"0-1\"", "\"0-1\", \"commonStructs\": []");
+    dirs.replace("\"versions\": \"0+\"", "\"versions\": \"0+\", \"nullableVersions\": \"0+\"");
     assert_eq!([code("wire"), code("json"), code("source")], [Some(0), Some(0), Some(1)]);
 }
 
 #[test]
 fn prints_json() {
-    let sets = SchemaDirs::new("json");
-    sets.replace("\"type\": \"int32\"", "\"type\": \"int64\"");
-    let (code, out, _) = sets.run(&["--format", "json"]);
-    let all: Value = serde_json::from_str(&out).unwrap();
-    assert_eq!((code, &all["broken"]), (Some(1), &Value::from(1)));
+    let dirs = SchemaDirs::new("json");
+    dirs.replace("\"type\": \"int32\"", "\"type\": \"int64\"");
+    let (code, out, _) = dirs.run(&["--format", "json"]);
+    let report: Value = serde_json::from_str(&out).unwrap();
+    assert_eq!((code, &report["broken"]), (Some(1), &Value::from(1)));
     let file = Path::new("new").join("deeper").join("PingRequest.json");
     let expected = serde_json::json!({
         "message": "PingRequest", "field": "Times", "versions": "1", "rule": "type",
         "breaks": "wire", "affects": "both", "text": "type changed from int32 to int64",
         "accepted": null, "file": file.to_str(), "line": 6,
     });
-    assert_eq!(all["violations"], Value::from(vec![expected]));
+    assert_eq!(report["violations"], Value::from(vec![expected]));
 }
 
 #[test]
 fn github_format_annotates_the_changed_line() {
-    let sets = SchemaDirs::new("github");
-    sets.replace("\"type\": \"int32\"", "\"type\": \"int64\"");
-    let (_, out, _) = sets.run(&["--format", "github"]);
+    let dirs = SchemaDirs::new("github");
+    dirs.replace("\"type\": \"int32\"", "\"type\": \"int64\"");
+    let (_, out, _) = dirs.run(&["--format", "github"]);
     assert_eq!(
         out.replace(std::path::MAIN_SEPARATOR, "/"),
         "::error file=new/deeper/PingRequest.json,line=6,title=type::PingRequest.Times, version 1: \
@@ -151,25 +151,25 @@ fn github_format_annotates_the_changed_line() {
 
 #[test]
 fn compares_against_schemas_in_a_git_commit() {
-    let sets = SchemaDirs::new("commit");
+    let dirs = SchemaDirs::new("commit");
     let git = |arguments: &[&str]| {
         let mut git = Command::new("git");
         git.args(["-c", "user.name=Test", "-c", "user.email=test@example.org"]);
-        let output = git.args(arguments).current_dir(&sets.0).output().unwrap();
+        let output = git.args(arguments).current_dir(&dirs.0).output().unwrap();
         assert!(output.status.success(), "{output:?}");
     };
-    fs::create_dir(sets.0.join("upper")).unwrap();
-    fs::write(sets.0.join("upper/PING.JSON"), PING).unwrap();
+    fs::create_dir(dirs.0.join("upper")).unwrap();
+    fs::write(dirs.0.join("upper/PING.JSON"), PING).unwrap();
     git(&["init", "-q"]);
     git(&["add", "."]);
     git(&["commit", "-qm", "Begin"]);
     git(&["tag", "v1"]);
     let run = |commit: &str, path: &str| {
         let arguments = ["--against", commit, path, "--quiet"];
-        split(program().args(arguments).current_dir(&sets.0).output().unwrap())
+        split(program().args(arguments).current_dir(&dirs.0).output().unwrap())
     };
     assert_eq!([run("v1", "new").0, run("v1", "upper").0], [Some(0); 2]);
-    sets.replace("\"type\": \"int32\"", "\"type\": \"int64\"");
+    dirs.replace("\"type\": \"int32\"", "\"type\": \"int64\"");
     for path in ["new", "new/deeper", "new/deeper/PingRequest.json"] {
         let (code, out, err) = run("v1", path);
         assert_eq!(code, Some(1), "{path}: {err}");
@@ -178,8 +178,8 @@ fn compares_against_schemas_in_a_git_commit() {
     let (code, _, err) = run("v2", "new");
     assert_eq!(code, Some(2));
     assert!(err.contains("git failed"), "{err}");
-    fs::create_dir(sets.0.join("newer")).unwrap();
-    fs::copy(sets.0.join("old/PingRequest.json"), sets.0.join("newer/PingRequest.json")).unwrap();
+    fs::create_dir(dirs.0.join("newer")).unwrap();
+    fs::copy(dirs.0.join("old/PingRequest.json"), dirs.0.join("newer/PingRequest.json")).unwrap();
     let (code, _, err) = run("v1", "newer");
     assert_eq!(
         (code, err.as_str()),
@@ -191,17 +191,17 @@ fn compares_against_schemas_in_a_git_commit() {
 #[test]
 #[ignore = "cargo builds a crate and what it depends on; CI runs it"]
 fn a_crate_can_be_the_new_side_of_a_schema_comparison() {
-    let sets = SchemaDirs::new("of_crate");
+    let dirs = SchemaDirs::new("of_crate");
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..").canonicalize().unwrap();
-    let folder = sets.0.join("ping");
-    fs::create_dir_all(folder.join("src")).unwrap();
+    let dir = dirs.0.join("ping");
+    fs::create_dir_all(dir.join("src")).unwrap();
     let manifest = format!(
         "[package]\nname = \"ping-pong\"\nedition = \"2024\"\n\n[workspace]\n\n[dependencies]\n\
          kafka-wire = {{ path = {:?}, default-features = false, features = [\"std\"] }}\n",
         root.join("kafka-wire")
     );
-    fs::write(folder.join("Cargo.toml"), manifest).unwrap();
-    fs::copy(root.join("Cargo.lock"), folder.join("Cargo.lock")).unwrap();
+    fs::write(dir.join("Cargo.toml"), manifest).unwrap();
+    fs::copy(root.join("Cargo.lock"), dir.join("Cargo.lock")).unwrap();
     let code = r#"
         use kafka_wire::{KafkaMessage, MessageSchema};
 
@@ -219,11 +219,11 @@ fn a_crate_can_be_the_new_side_of_a_schema_comparison() {
 
         pub const SCHEMAS: [&MessageSchema; 2] = [PingRequest::SCHEMA, PingResponse::SCHEMA];
     "#;
-    fs::write(folder.join("src/lib.rs"), code).unwrap();
+    fs::write(dir.join("src/lib.rs"), code).unwrap();
     let run = |schemas: &str| {
         let arguments = ["old", "--quiet", "--crate", "ping", "--schemas", schemas];
         let mut program = program();
-        program.args(arguments).current_dir(&sets.0).env("CARGO_NET_OFFLINE", "true");
+        program.args(arguments).current_dir(&dirs.0).env("CARGO_NET_OFFLINE", "true");
         program.env("CARGO_TARGET_DIR", Path::new(env!("CARGO_TARGET_TMPDIR")).join("target"));
         split(program.output().unwrap())
     };
@@ -240,7 +240,7 @@ fn a_crate_can_be_the_new_side_of_a_schema_comparison() {
 
 #[test]
 fn usage_errors_exit_with_2_and_suggest_a_fix() {
-    let sets = SchemaDirs::new("usage");
+    let dirs = SchemaDirs::new("usage");
     for (arguments, text) in [
         (vec![], "<OLD>"),
         (vec!["old"], "<NEW>"),
@@ -256,9 +256,9 @@ fn usage_errors_exit_with_2_and_suggest_a_fix() {
         (vec!["--against", "v1", "old", "new"], "cannot be used with"),
         (vec!["old", "--crate", "x"], "--schemas <PATH>"),
         (vec!["old", "new", "--schemas", "x"], "--schemas <PATH>"),
-        (vec!["old", "none"], &format!("none: {}", fs::metadata(sets.0.join("none")).unwrap_err())),
+        (vec!["old", "none"], &format!("none: {}", fs::metadata(dirs.0.join("none")).unwrap_err())),
     ] {
-        let output = program().args(&arguments).current_dir(&sets.0).output().unwrap();
+        let output = program().args(&arguments).current_dir(&dirs.0).output().unwrap();
         let (code, out, err) = split(output);
         assert_eq!((code, out.as_str()), (Some(2), ""), "{arguments:?}");
         assert!(err.contains(text), "{arguments:?}: {err}");
@@ -270,9 +270,9 @@ fn usage_errors_exit_with_2_and_suggest_a_fix() {
 
 #[test]
 fn a_malformed_schema_is_reported_by_file_and_line() {
-    let sets = SchemaDirs::new("broken");
-    sets.replace("\"int32\"", "\"int33\"");
-    let (code, out, err) = sets.run(&[]);
+    let dirs = SchemaDirs::new("broken");
+    dirs.replace("\"int32\"", "\"int33\"");
+    let (code, out, err) = dirs.run(&[]);
     assert_eq!((code, out.as_str()), (Some(2), ""));
     assert!(
         err.replace(std::path::MAIN_SEPARATOR, "/")
@@ -283,35 +283,35 @@ fn a_malformed_schema_is_reported_by_file_and_line() {
 
 #[test]
 fn accepts_bom_crlf_and_utf16_files() {
-    let sets = SchemaDirs::new("windows");
+    let dirs = SchemaDirs::new("windows");
     let save = |name: &str, text: &str| {
         let text = format!("\u{feff}// Ours.\r{}", text.replace('\n', "\r\n"));
         let bytes: Vec<u8> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
-        fs::write(sets.0.join(name), bytes).unwrap();
+        fs::write(dirs.0.join(name), bytes).unwrap();
     };
-    fs::remove_file(sets.0.join("new/deeper/PingRequest.json")).unwrap();
+    fs::remove_file(dirs.0.join("new/deeper/PingRequest.json")).unwrap();
     save("new/PING.JSON", &PING.replace("int32", "string"));
-    let (code, out, _) = sets.run(&["--format", "github"]);
+    let (code, out, _) = dirs.run(&["--format", "github"]);
     assert_eq!(code, Some(1));
     assert!(out.starts_with("::error file=new/PING.JSON,line=7,title=type::"), "{out}");
-    fs::write(sets.0.join("accepted"), "\u{feff}# Ours.\rPingRequest.Times type 1: a\r").unwrap();
-    assert_eq!(sets.run(&["--accepted", "accepted"]).0, Some(0));
+    fs::write(dirs.0.join("accepted"), "\u{feff}# Ours.\rPingRequest.Times type 1: a\r").unwrap();
+    assert_eq!(dirs.run(&["--accepted", "accepted"]).0, Some(0));
 }
 
 #[test]
 fn no_format_prints_control_characters() {
-    let sets = SchemaDirs::new("controls");
-    sets.replace("int32", "int64");
-    fs::rename(sets.0.join("new/deeper"), sets.0.join("new/\u{202e}")).unwrap();
+    let dirs = SchemaDirs::new("controls");
+    dirs.replace("int32", "int64");
+    fs::rename(dirs.0.join("new/deeper"), dirs.0.join("new/\u{202e}")).unwrap();
     let accepted = "PingRequest.Times type 1: \x1b[2J\u{9b}\nGone\u{2066} type 1: a";
-    fs::write(sets.0.join("accepted"), accepted).unwrap();
+    fs::write(dirs.0.join("accepted"), accepted).unwrap();
     for format in ["text", "json", "github"] {
-        let (_, out, err) = sets.run(&["--accepted", "accepted", "--format", format]);
+        let (_, out, err) = dirs.run(&["--accepted", "accepted", "--format", format]);
         let is_plain = |c: char| c == '\n' || c == ' ' || c.is_ascii_graphic();
         assert!(out.chars().chain(err.chars()).all(is_plain), "{out:?}{err:?}");
         if format == "json" {
-            let all: Value = serde_json::from_str(&out).unwrap();
-            assert_eq!(all["violations"][0]["accepted"], "\x1b[2J\u{9b}");
+            let report: Value = serde_json::from_str(&out).unwrap();
+            assert_eq!(report["violations"][0]["accepted"], "\x1b[2J\u{9b}");
         }
     }
 }
@@ -319,9 +319,9 @@ fn no_format_prints_control_characters() {
 #[cfg(target_os = "linux")]
 #[test]
 fn full_disk_is_an_error_but_closed_pipe_is_not() {
-    let sets = SchemaDirs::new("full");
+    let dirs = SchemaDirs::new("full");
     let run = |stdout: std::process::Stdio| {
-        split(program().current_dir(&sets.0).args(["old", "new"]).stdout(stdout).output().unwrap())
+        split(program().current_dir(&dirs.0).args(["old", "new"]).stdout(stdout).output().unwrap())
     };
     let (code, _, err) = run(fs::File::create("/dev/full").unwrap().into());
     assert!(code == Some(2) && err.starts_with("evolution: standard output: "), "{err}");
@@ -332,26 +332,26 @@ fn full_disk_is_an_error_but_closed_pipe_is_not() {
 #[cfg(unix)]
 #[test]
 fn directory_with_a_symlink_loop_is_read_once() {
-    let sets = SchemaDirs::new("links");
+    let dirs = SchemaDirs::new("links");
     for name in ["old/a", "old/b"] {
-        std::os::unix::fs::symlink(".", sets.0.join(name)).unwrap();
+        std::os::unix::fs::symlink(".", dirs.0.join(name)).unwrap();
     }
-    assert_eq!(sets.run(&[]).1, "0 broken, 0 accepted, 0 other differences (level wire)\n");
+    assert_eq!(dirs.run(&[]).1, "0 broken, 0 accepted, 0 other differences (level wire)\n");
 }
 
 #[test]
 fn rejects_an_oversized_schema_file() {
-    let sets = SchemaDirs::new("large");
-    fs::File::create(sets.0.join("new/Large.json")).unwrap().set_len((16 << 20) + 1).unwrap();
-    let (code, _, err) = sets.run(&[]);
+    let dirs = SchemaDirs::new("large");
+    fs::File::create(dirs.0.join("new/Large.json")).unwrap().set_len((16 << 20) + 1).unwrap();
+    let (code, _, err) = dirs.run(&[]);
     assert!(code == Some(2) && err.contains("Large.json: schema file is too large"), "{err}");
 }
 
 #[test]
 fn a_new_private_tag_breaks_nothing() {
-    let sets = SchemaDirs::new("private_tag");
+    let dirs = SchemaDirs::new("private_tag");
     let tagged = r#"{ "name": "Tier", "type": "int8", "taggedVersions": "1+", "tag": 10000 },"#;
-    sets.replace("\"fields\": [", &format!("\"fields\": [{tagged}"));
-    let (code, out, _) = sets.run(&[]);
+    dirs.replace("\"fields\": [", &format!("\"fields\": [{tagged}"));
+    let (code, out, _) = dirs.run(&[]);
     assert!(code == Some(0) && out.contains("Tier, versions 1+: is new and tagged"), "{out}");
 }

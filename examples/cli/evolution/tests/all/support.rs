@@ -33,17 +33,17 @@ pub(crate) fn data() -> PathBuf {
 
 /// Returns the schemas of Kafka 4.4.0 that have at least one version.
 pub(crate) fn kafka_schemas() -> Vec<Value> {
-    let mut all = Vec::new();
-    let folders = fs::read_dir(data().join("schemas")).unwrap();
-    for folder in folders {
-        for file in fs::read_dir(folder.unwrap().path()).unwrap() {
+    let mut schemas = Vec::new();
+    let dirs = fs::read_dir(data().join("schemas")).unwrap();
+    for dir in dirs {
+        for file in fs::read_dir(dir.unwrap().path()).unwrap() {
             let text = fs::read_to_string(file.unwrap().path()).unwrap();
-            all.push(serde_json::from_str(&text).unwrap());
+            schemas.push(serde_json::from_str(&text).unwrap());
         }
     }
-    all.retain(|schema: &Value| schema["validVersions"] != "none");
-    assert!(all.len() > 250);
-    all
+    schemas.retain(|schema: &Value| schema["validVersions"] != "none");
+    assert!(schemas.len() > 250);
+    schemas
 }
 
 pub(crate) fn cases() -> Vec<Case> {

@@ -88,21 +88,21 @@ impl Connection {
         self.side_mut(side).stream.push(segment, packet, stamp)
     }
 
-    /// Processes the bytes that endpoint `side` sent, up to the stream position `reach`. Returns
-    /// `false` if some bytes are missing and the caller must wait for them. With `gives_up`,
+    /// Processes the bytes that endpoint `side` sent, up to `segment_end`. Returns
+    /// `false` if some bytes are missing and the caller must wait for them. With `skip_gaps`,
     /// missing bytes count as lost instead.
     pub(super) fn release(
         &mut self,
         side: usize,
-        reach: SegmentEnd,
-        gives_up: bool,
+        segment_end: SegmentEnd,
+        skip_gaps: bool,
         sink: &mut Sink,
     ) -> bool {
-        while let Some(piece) = self.side_mut(side).stream.pop(reach, gives_up) {
+        while let Some(piece) = self.side_mut(side).stream.pop(segment_end, skip_gaps) {
             self.take(side, piece, sink);
         }
-        let is_done = gives_up || self.side(side).stream.has_reached(reach);
-        if is_done && reach.is_last {
+        let is_done = skip_gaps || self.side(side).stream.has_reached(segment_end);
+        if is_done && segment_end.is_last {
             self.cut(side, true, sink);
         }
         is_done
@@ -154,8 +154,8 @@ impl Connection {
             }
         }
         match &mut self.state {
-            State::Unknown(held) if piece.len() > 0 => {
-                held.push_back((side, piece));
+            State::Unknown(buffered) if piece.len() > 0 => {
+                buffered.push_back((side, piece));
                 self.decide(false, sink);
             }
             State::Kafka { .. } => {
@@ -169,27 +169,28 @@ impl Connection {
     /// Tries to identify the client from the buffered TCP payloads. If that succeeds, splits the
     /// payloads into frames.
     fn decide(&mut self, is_over: bool, sink: &mut Sink) {
-        let State::Unknown(held) = &mut self.state else { return };
-        let mut held = mem::take(held);
-        if let Some(client) = client(&held, self.opener, is_over || is_full(&held)) {
+        let State::Unknown(buffered) = &mut self.state else { return };
+        let mut buffered = mem::take(buffered);
+        if let Some(client) = client(&buffered, self.opener, is_over || is_full(&buffered)) {
             self.state = State::Kafka { client };
             if self.opener.is_none() {
                 let text = "the connection was already open when the capture began";
                 self.emit(client, EventKind::Note(text.into()), sink);
             }
-            for (side, piece) in held {
+            for (side, piece) in buffered {
                 self.side_mut(side).splitter.push(piece);
                 self.cut(side, false, sink);
             }
             return;
         }
         // A frame's size prefix starts with a zero byte, so most other protocols are not buffered.
-        while (is_full(&held) || held.front().is_some_and(|(_, it)| !it.bytes.starts_with(&[0])))
-            && let Some((side, piece)) = held.pop_front()
+        while (is_full(&buffered)
+            || buffered.front().is_some_and(|(_, piece)| !piece.bytes.starts_with(&[0])))
+            && let Some((side, piece)) = buffered.pop_front()
         {
             self.side_mut(side).splitter.skip(piece);
         }
-        self.state = State::Unknown(held);
+        self.state = State::Unknown(buffered);
     }
 
     /// Emits the complete frames that endpoint `side` has sent. If the stream has ended
@@ -230,32 +231,39 @@ impl Connection {
     }
 }
 
-fn is_full(held: &VecDeque<(usize, Piece)>) -> bool {
-    held.len() > HELD || held.iter().map(|(_, piece)| piece.bytes.len()).sum::<usize>() > HELD_BYTES
+fn is_full(buffered: &VecDeque<(usize, Piece)>) -> bool {
+    buffered.len() > HELD
+        || buffered.iter().map(|(_, piece)| piece.bytes.len()).sum::<usize>() > HELD_BYTES
 }
 
-/// Identifies which side of the connection is the client, by looking for a request in `held`.
+/// Identifies which side of the connection is the client, by looking for a request in `buffered`.
 ///
 /// A plausible request header is weak evidence, because a response's correlation id can look like
 /// an API key and version. It is enough only if the sender opened the connection, or if `is_due`
 /// says that the decision cannot wait.
-fn client(held: &VecDeque<(usize, Piece)>, opener: Option<usize>, is_due: bool) -> Option<usize> {
+fn client(
+    buffered: &VecDeque<(usize, Piece)>,
+    opener: Option<usize>,
+    is_due: bool,
+) -> Option<usize> {
     let mut headers = Vec::new();
-    for (index, (side, piece)) in held.iter().enumerate() {
+    for (index, (side, piece)) in buffered.iter().enumerate() {
         if opener == Some(side ^ 1) || !piece.bytes.starts_with(&[0]) {
             continue;
         }
-        let pieces = held.range(index..).filter(|(it, _)| it == side).map(|(_, piece)| piece);
+        let pieces =
+            buffered.range(index..).filter(|(sender, _)| sender == side).map(|(_, piece)| piece);
         let (bytes, _) = head(pieces, TRIED);
         if !Request::begins(&bytes) {
             continue;
         }
-        if opener.is_some() || Request::names_client(&bytes) || Request::decodes(&bytes) {
+        if opener.is_some() || Request::has_printable_client_id(&bytes) || Request::decodes(&bytes)
+        {
             return Some(*side);
         }
         headers.push(*side);
     }
-    let count = |side: &usize| headers.iter().filter(|it| *it == side).count();
+    let count = |side: &usize| headers.iter().filter(|sender| *sender == side).count();
     headers.iter().rev().copied().max_by_key(count).filter(|_| is_due)
 }
 

@@ -89,8 +89,12 @@ pub(crate) fn read(
     input.by_ref().take(rest).read_to_end(&mut header).map_err(|_| CUT_SHORT)?;
     let input = Cursor::new(header).chain(input);
     let mut reader: Box<dyn PcapReaderIterator> = match length {
-        Some(_) => Box::new(PcapNGReader::new(BUFFER, input).map_err(|error| about(&error))?),
-        None => Box::new(LegacyPcapReader::new(BUFFER, input).map_err(|error| about(&error))?),
+        Some(_) => {
+            Box::new(PcapNGReader::new(BUFFER, input).map_err(|error| describe_error(&error))?)
+        }
+        None => {
+            Box::new(LegacyPcapReader::new(BUFFER, input).map_err(|error| describe_error(&error))?)
+        }
     };
     let mut section = Section::default();
     loop {
@@ -101,17 +105,17 @@ pub(crate) fn read(
             },
             Err(PcapError::Eof) => return Ok(()),
             Err(PcapError::Incomplete(_)) => None,
-            Err(error) => return Err(about(&error)),
+            Err(error) => return Err(describe_error(&error)),
         };
         match consumed {
             Some(size) => reader.consume(size),
             None if reader.reader_exhausted() => return Err(CUT_SHORT.into()),
-            None => reader.refill().map_err(|error| about(&error))?,
+            None => reader.refill().map_err(|error| describe_error(&error))?,
         }
     }
 }
 
-fn about(error: &PcapError<&[u8]>) -> String {
+fn describe_error(error: &PcapError<&[u8]>) -> String {
     match error {
         PcapError::UnexpectedEof | PcapError::Incomplete(_) => CUT_SHORT,
         PcapError::BufferTooSmall => "the capture has a block of more than 1 MiB",

@@ -112,14 +112,15 @@ impl FrameSplitter {
 }
 
 impl Cut {
-    /// Moves up to `most` bytes from the TCP payload `piece` into `self`, and returns how many it
+    /// Moves up to `limit` bytes from the TCP payload `piece` into `self`, and returns how many it
     /// moved. At most `kept` bytes are stored in `self.bytes`; the rest are only counted.
-    fn take(&mut self, piece: &mut Piece, most: usize, kept: usize) -> usize {
-        let count = piece.len().min(most);
+    fn take(&mut self, piece: &mut Piece, limit: usize, kept: usize) -> usize {
+        let count = piece.len().min(limit);
         let captured = piece.bytes.len().min(count);
         if self.missing == 0 {
-            let room = kept.saturating_sub(self.bytes.len());
-            self.bytes.extend_from_slice(piece.bytes.get(..captured.min(room)).unwrap_or_default());
+            let capacity = kept.saturating_sub(self.bytes.len());
+            self.bytes
+                .extend_from_slice(piece.bytes.get(..captured.min(capacity)).unwrap_or_default());
         }
         self.size += count;
         self.missing += count - captured;

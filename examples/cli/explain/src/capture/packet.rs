@@ -55,7 +55,9 @@ impl Link {
     pub(crate) fn of_dump(bytes: &[u8]) -> Option<Self> {
         let links = [1, 101, 113, 276, 258, 239].map(Self).into_iter();
         let is_loopback = matches!(bytes, [2 | 24 | 28 | 30, 0, 0, 0, ..] | [0, 0, 0, 2, ..]);
-        links.chain(is_loopback.then_some(Self(0))).find(|it| Segment::read(*it, bytes).is_some())
+        links
+            .chain(is_loopback.then_some(Self(0)))
+            .find(|link| Segment::read(*link, bytes).is_some())
     }
 }
 

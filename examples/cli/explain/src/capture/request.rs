@@ -52,7 +52,7 @@ impl Request {
 
     /// Whether the frame has a printable client id at the position where a request header has it. A
     /// response is unlikely to pass this check.
-    pub(crate) fn names_client(frame: &[u8]) -> bool {
+    pub(crate) fn has_printable_client_id(frame: &[u8]) -> bool {
         Self::client_id(frame).is_some_and(|id| !id.is_empty() && !id.contains(char::is_control))
     }
 

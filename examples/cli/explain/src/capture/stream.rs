@@ -98,28 +98,32 @@ impl Stream {
         self.origin.is_some() && !self.has_start
     }
 
-    /// Whether `pop` has returned all bytes up to the stream position `reach`.
-    pub(super) fn has_reached(&self, reach: SegmentEnd) -> bool {
-        self.passed.is_some_and(|(_, next)| next >= reach.end)
+    /// Whether `pop` has returned all bytes up to `segment_end`.
+    pub(super) fn has_reached(&self, segment_end: SegmentEnd) -> bool {
+        self.passed.is_some_and(|(_, next)| next >= segment_end.end)
     }
 
-    /// Returns the next payload in stream order, or `None` once the stream position `reach` is
+    /// Returns the next payload in stream order, or `None` once `segment_end` is
     /// reached.
     ///
     /// If the next bytes are missing, also returns `None`, so that the caller can wait for them. If
-    /// `gives_up` is set, returns a `Piece` that marks those bytes as lost instead.
-    pub(super) fn pop(&mut self, reach: SegmentEnd, gives_up: bool) -> Option<Piece> {
+    /// `skip_gaps` is set, returns a `Piece` that marks those bytes as lost instead.
+    pub(super) fn pop(&mut self, segment_end: SegmentEnd, skip_gaps: bool) -> Option<Piece> {
         let upcoming = |waiting: &BTreeMap<(i64, usize), Piece>| {
-            waiting.first_key_value().map_or(reach.end, |((start, _), _)| *start)
+            waiting.first_key_value().map_or(segment_end.end, |((start, _), _)| *start)
         };
-        if gives_up {
+        if skip_gaps {
             self.passed.get_or_insert_with(|| (upcoming(&self.waiting), upcoming(&self.waiting)));
         }
-        let (_, next) = self.passed.as_mut().filter(|(_, next)| *next < reach.end)?;
-        let start = upcoming(&self.waiting).min(reach.end);
+        let (_, next) = self.passed.as_mut().filter(|(_, next)| *next < segment_end.end)?;
+        let start = upcoming(&self.waiting).min(segment_end.end);
         let mut piece = match start > *next {
-            true if !gives_up => return None,
-            true => Piece { bytes: Bytes::new(), lost: distance(*next, start), stamp: reach.stamp },
+            true if !skip_gaps => return None,
+            true => Piece {
+                bytes: Bytes::new(),
+                lost: distance(*next, start),
+                stamp: segment_end.stamp,
+            },
             false => self.waiting.pop_first()?.1,
         };
         piece.skip(distance(start, *next));
@@ -196,10 +200,10 @@ mod tests {
             };
             stream.push(&segment, &bytes, Stamp { packet, time: None })
         };
-        let reaches: Vec<_> = segments.iter().enumerate().filter_map(push).collect();
+        let segment_ends: Vec<_> = segments.iter().enumerate().filter_map(push).collect();
         let mut text = String::new();
-        for reach in reaches {
-            while let Some(piece) = stream.pop(reach, true) {
+        for segment_end in segment_ends {
+            while let Some(piece) = stream.pop(segment_end, true) {
                 text += str::from_utf8(&piece.bytes).expect("text");
                 text.extend((piece.lost > 0).then(|| format!("[{}]", piece.lost)));
             }

@@ -189,13 +189,13 @@ impl Shown<'_> {
         keys.extend(stamp.time.map(|time| ("time".into(), time_text(time).into())));
         keys.insert("from".into(), self.from.to_string().into());
         keys.insert("to".into(), self.to.to_string().into());
-        let is = match &frame.meaning {
+        let kind = match &frame.meaning {
             Meaning::Request(_) => "request",
             Meaning::Response { .. } | Meaning::Unmatched => "response",
             Meaning::Token => "token",
             Meaning::Gap => "gap",
         };
-        keys.insert("is".into(), is.into());
+        keys.insert("is".into(), kind.into());
         if let Meaning::Response { packet, after, .. } = &frame.meaning {
             keys.insert("requestPacket".into(), (*packet).into());
             keys.extend(

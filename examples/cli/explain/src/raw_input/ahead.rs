@@ -52,7 +52,12 @@ impl Lookahead {
     /// if the size is invalid or the input ends first.
     fn sized(&mut self, at: usize) -> io::Result<Option<usize>> {
         self.fill(at + 4)?;
-        match self.bytes.get(at..).and_then(frame_length).filter(|it| (5..=LARGEST).contains(it)) {
+        match self
+            .bytes
+            .get(at..)
+            .and_then(frame_length)
+            .filter(|length| (5..=LARGEST).contains(length))
+        {
             Some(length) => Ok(self.fill(at + length)?.then_some(at + length)),
             None => Ok(None),
         }

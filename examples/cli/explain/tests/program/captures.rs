@@ -35,10 +35,10 @@ fn metadata_response(id: i32) -> Vec<u8> {
 }
 
 /// Sends two requests at once; the responses arrive in order.
-pub(crate) fn with_sample_traffic(mut talk: TcpFlow) -> TcpFlow {
-    talk.client(&[api_versions(1), metadata_request(2)].concat(), 11);
-    talk.server(&[versions(1), metadata_response(2)].concat(), 5);
-    talk
+pub(crate) fn with_sample_traffic(mut flow: TcpFlow) -> TcpFlow {
+    flow.client(&[api_versions(1), metadata_request(2)].concat(), 11);
+    flow.server(&[versions(1), metadata_response(2)].concat(), 5);
+    flow
 }
 
 pub(crate) const MESSAGES: [&str; 4] =
@@ -61,9 +61,9 @@ fn known(objects: &[Value]) -> Vec<&str> {
 
 /// The objects of a capture in which everything decodes.
 pub(crate) fn explain_ok(capture: &[u8]) -> Vec<Value> {
-    let done = explain(&["--json"], capture);
-    assert_eq!((done.code, done.err.as_str()), (Some(0), ""), "{}", done.out);
-    objects(&done)
+    let run = explain(&["--json"], capture);
+    assert_eq!((run.code, run.err.as_str()), (Some(0), ""), "{}", run.out);
+    objects(&run)
 }
 
 #[test]
@@ -117,10 +117,10 @@ fn reports_a_missing_packet_and_decodes_later_frames() {
     let server = |segment: &Segment| segment.from == crate::packets::SERVER && !segment.syn;
     let at = segments.iter().position(server).expect("a response") + 1;
     let lost = segments.remove(at).bytes.len();
-    let done = explain(&["--json"], &pcap(&packets(&segments), ETHERNET));
-    assert_eq!(done.code, Some(1));
-    let objects = objects(&done);
-    assert!(messages(&objects).contains(&"MetadataResponse"), "{}", done.out);
+    let run = explain(&["--json"], &pcap(&packets(&segments), ETHERNET));
+    assert_eq!(run.code, Some(1));
+    let objects = objects(&run);
+    assert!(messages(&objects).contains(&"MetadataResponse"), "{}", run.out);
     let broken = objects.iter().find(|object| object.get("missing").is_some()).expect("a gap");
     assert!(broken["missing"].as_u64() >= Some(lost as u64), "{broken}");
     let text = explain(&[], &pcap(&packets(&segments), ETHERNET)).out;
@@ -129,77 +129,77 @@ fn reports_a_missing_packet_and_decodes_later_frames() {
 
 #[test]
 fn decodes_a_capture_that_starts_mid_connection() {
-    let mut talk = TcpFlow::without_handshake();
+    let mut flow = TcpFlow::without_handshake();
     // The end of a request that started before the capture.
-    talk.client(&[0xff; 7], 100);
-    talk.client(&metadata_request(5), 100);
-    talk.server(&[0xfe; 9], 100);
-    talk.server(&metadata_response(5), 100);
-    let done = explain(&["--json"], &pcap(&packets(&talk.segments), ETHERNET));
-    let objects = objects(&done);
-    assert_eq!(known(&objects), ["MetadataRequest", "MetadataResponse"], "{}", done.out);
-    let text = explain(&[], &pcap(&packets(&talk.segments), ETHERNET)).out;
+    flow.client(&[0xff; 7], 100);
+    flow.client(&metadata_request(5), 100);
+    flow.server(&[0xfe; 9], 100);
+    flow.server(&metadata_response(5), 100);
+    let run = explain(&["--json"], &pcap(&packets(&flow.segments), ETHERNET));
+    let objects = objects(&run);
+    assert_eq!(known(&objects), ["MetadataRequest", "MetadataResponse"], "{}", run.out);
+    let text = explain(&[], &pcap(&packets(&flow.segments), ETHERNET)).out;
     assert!(text.contains("the connection was already open when the capture began"), "{text}");
 }
 
 #[test]
 fn response_with_low_correlation_id_is_not_mistaken_for_a_request() {
     // The first four bytes of these responses are those of a Produce request in versions 12 and 13.
-    let mut talk = TcpFlow::without_handshake();
-    talk.server(&metadata_response(12), 100);
-    talk.client(&metadata_request(13), 100);
-    talk.server(&metadata_response(13), 100);
-    let objects = explain_ok(&pcap(&packets(&talk.segments), ETHERNET));
+    let mut flow = TcpFlow::without_handshake();
+    flow.server(&metadata_response(12), 100);
+    flow.client(&metadata_request(13), 100);
+    flow.server(&metadata_response(13), 100);
+    let objects = explain_ok(&pcap(&packets(&flow.segments), ETHERNET));
     assert_eq!(known(&objects), ["MetadataRequest", "MetadataResponse"]);
 }
 
 #[test]
 fn unmatched_response_fails_only_if_the_syn_was_captured() {
-    let mut talk = TcpFlow::without_handshake();
-    talk.client(&metadata_request(5), 100);
-    talk.server(&metadata_response(4), 100);
-    talk.server(&metadata_response(5), 100);
-    let done = explain(&[], &pcap(&packets(&talk.segments), ETHERNET));
-    assert_eq!((done.code, done.err.as_str()), (Some(0), ""));
-    assert!(done.out.contains("a response to a request that was not captured"), "{}", done.out);
-    assert!(done.out.contains("likely "), "{}", done.out);
-    assert!(done.out.contains("MetadataResponse v12, answers packet 1"), "{}", done.out);
+    let mut flow = TcpFlow::without_handshake();
+    flow.client(&metadata_request(5), 100);
+    flow.server(&metadata_response(4), 100);
+    flow.server(&metadata_response(5), 100);
+    let run = explain(&[], &pcap(&packets(&flow.segments), ETHERNET));
+    assert_eq!((run.code, run.err.as_str()), (Some(0), ""));
+    assert!(run.out.contains("a response to a request that was not captured"), "{}", run.out);
+    assert!(run.out.contains("likely "), "{}", run.out);
+    assert!(run.out.contains("MetadataResponse v12, answers packet 1"), "{}", run.out);
     // In a connection captured from its start, the same bytes are an error.
-    let mut talk = TcpFlow::new();
-    talk.client(&metadata_request(5), 100);
-    talk.server(&metadata_response(4), 100);
-    let done = explain(&[], &pcap(&packets(&talk.segments), ETHERNET));
-    assert_eq!(done.code, Some(1));
-    assert!(done.err.contains("packet 4: a response to a request"), "{}", done.err);
+    let mut flow = TcpFlow::new();
+    flow.client(&metadata_request(5), 100);
+    flow.server(&metadata_response(4), 100);
+    let run = explain(&[], &pcap(&packets(&flow.segments), ETHERNET));
+    assert_eq!(run.code, Some(1));
+    assert!(run.err.contains("packet 4: a response to a request"), "{}", run.err);
 }
 
 #[test]
 fn tls_is_recognized() {
-    let mut talk = TcpFlow::new();
-    talk.client(&[0x16, 3, 1, 0, 5, 1, 0, 0, 1, 3], 100);
-    let done = explain(&[], &pcap(&packets(&talk.segments), ETHERNET));
-    assert_eq!(done.code, Some(1));
-    assert!(done.out.contains("1 connection: 1 TLS"), "{}", done.out);
-    assert!(done.out.contains("TLS traffic cannot be decoded"), "{}", done.out);
-    assert!(done.err.contains("the packets contain no Kafka frames"), "{}", done.err);
+    let mut flow = TcpFlow::new();
+    flow.client(&[0x16, 3, 1, 0, 5, 1, 0, 0, 1, 3], 100);
+    let run = explain(&[], &pcap(&packets(&flow.segments), ETHERNET));
+    assert_eq!(run.code, Some(1));
+    assert!(run.out.contains("1 connection: 1 TLS"), "{}", run.out);
+    assert!(run.out.contains("TLS traffic cannot be decoded"), "{}", run.out);
+    assert!(run.err.contains("the packets contain no Kafka frames"), "{}", run.err);
 }
 
 #[test]
 fn recognizes_and_hides_raw_sasl_tokens() {
     let handshake = SaslHandshakeRequest { mechanism: "PLAIN".into() };
-    let mut talk = TcpFlow::new();
-    talk.client(&request(&handshake, 0, 1), 100);
-    talk.server(&response(&SaslHandshakeResponse::default(), 0, 1), 100);
-    talk.client(b"\0\0\0\x10\0alice\0swordfish", 100);
-    talk.server(b"\0\0\0\0", 100);
-    talk.client(&metadata_request(2), 100);
-    talk.server(&metadata_response(2), 100);
-    let capture = pcap(&packets(&talk.segments), ETHERNET);
-    let done = explain(&[], &capture);
-    assert_eq!((done.code, done.err.as_str()), (Some(0), ""), "{}", done.out);
-    assert!(done.out.contains("a SASL token, 16 bytes"), "{}", done.out);
-    assert!(done.out.contains("MetadataResponse v12, answers packet"), "{}", done.out);
-    assert!(!done.out.contains(&hex(b"swordfish")) && !done.out.contains("73 77"), "{}", done.out);
+    let mut flow = TcpFlow::new();
+    flow.client(&request(&handshake, 0, 1), 100);
+    flow.server(&response(&SaslHandshakeResponse::default(), 0, 1), 100);
+    flow.client(b"\0\0\0\x10\0alice\0swordfish", 100);
+    flow.server(b"\0\0\0\0", 100);
+    flow.client(&metadata_request(2), 100);
+    flow.server(&metadata_response(2), 100);
+    let capture = pcap(&packets(&flow.segments), ETHERNET);
+    let run = explain(&[], &capture);
+    assert_eq!((run.code, run.err.as_str()), (Some(0), ""), "{}", run.out);
+    assert!(run.out.contains("a SASL token, 16 bytes"), "{}", run.out);
+    assert!(run.out.contains("MetadataResponse v12, answers packet"), "{}", run.out);
+    assert!(!run.out.contains(&hex(b"swordfish")) && !run.out.contains("73 77"), "{}", run.out);
 }
 
 #[test]
@@ -207,29 +207,29 @@ fn decodes_the_api_versions_v0_fallback_response() {
     let mut bytes = api_versions(1);
     // A version that does not exist yet.
     bytes[7] = 20;
-    let refused =
+    let rejection =
         ApiVersionsResponse { error_code: ErrorCode::UNSUPPORTED_VERSION, ..Default::default() };
-    let mut talk = TcpFlow::new();
-    talk.client(&bytes, 100);
-    talk.server(&response(&refused, 0, 1), 100);
-    let done = explain(&["--json"], &pcap(&packets(&talk.segments), ETHERNET));
-    let objects = objects(&done);
-    assert_eq!(objects[1]["version"], 0, "{}", done.out);
+    let mut flow = TcpFlow::new();
+    flow.client(&bytes, 100);
+    flow.server(&response(&rejection, 0, 1), 100);
+    let run = explain(&["--json"], &pcap(&packets(&flow.segments), ETHERNET));
+    let objects = objects(&run);
+    assert_eq!(objects[1]["version"], 0, "{}", run.out);
     assert_eq!(objects[1]["body"]["errorCode"], 35);
 }
 
 #[test]
 fn list_and_html_show_each_frame_and_only_filters_by_api() {
     let capture = pcap(&packets(&with_sample_traffic(TcpFlow::new()).segments), ETHERNET);
-    let done = explain(&["--list"], &capture);
-    assert_eq!(done.code, Some(0));
-    assert_eq!(done.out.lines().count(), 6, "{}", done.out);
-    let done = explain(&["--list", "--only", "metadata"], &capture);
-    assert_eq!(done.out.matches("ApiVersions").count(), 0, "{}", done.out);
-    assert_eq!(done.out.matches("Metadata").count(), 2, "{}", done.out);
+    let run = explain(&["--list"], &capture);
+    assert_eq!(run.code, Some(0));
+    assert_eq!(run.out.lines().count(), 6, "{}", run.out);
+    let run = explain(&["--list", "--only", "metadata"], &capture);
+    assert_eq!(run.out.matches("ApiVersions").count(), 0, "{}", run.out);
+    assert_eq!(run.out.matches("Metadata").count(), 2, "{}", run.out);
     let path = file("capture.html", b"");
-    let done = explain(&["--html", path.to_str().expect("UTF-8")], &capture);
-    assert_eq!((done.code, done.err.as_str()), (Some(0), ""));
+    let run = explain(&["--html", path.to_str().expect("UTF-8")], &capture);
+    assert_eq!((run.code, run.err.as_str()), (Some(0), ""));
     let page = std::fs::read_to_string(path).expect("a page");
     assert_eq!(page.matches("<h2>").count(), 4);
 }
@@ -242,13 +242,13 @@ fn list_reports_apis_and_versions_removed_in_kafka_4() {
     ] {
         let mut frame = metadata_request(1);
         frame[4..8].copy_from_slice(&header);
-        let mut talk = TcpFlow::new();
-        talk.client(&frame, 100);
-        for input in [pcap(&packets(&talk.segments), ETHERNET), frame] {
-            let done = explain(&["--list"], &input);
-            assert_eq!(done.code, Some(1));
-            assert!(done.err.contains(text) && !done.err.contains("look like"), "{}", done.err);
-            assert!(!done.out.contains("not Kafka"), "{}", done.out);
+        let mut flow = TcpFlow::new();
+        flow.client(&frame, 100);
+        for input in [pcap(&packets(&flow.segments), ETHERNET), frame] {
+            let run = explain(&["--list"], &input);
+            assert_eq!(run.code, Some(1));
+            assert!(run.err.contains(text) && !run.err.contains("look like"), "{}", run.err);
+            assert!(!run.out.contains("not Kafka"), "{}", run.out);
         }
     }
 }
@@ -269,8 +269,8 @@ fn reads_a_pasted_tcpdump_hex_dump() {
 #[test]
 fn truncated_capture_fails_after_showing_earlier_frames() {
     let capture = pcap(&packets(&with_sample_traffic(TcpFlow::new()).segments), ETHERNET);
-    let done = explain(&[], &capture[..capture.len() - 3]);
-    assert_eq!(done.code, Some(1));
-    assert!(done.err.contains("the capture is truncated"), "{}", done.err);
-    assert!(done.out.contains("ApiVersionsResponse v3"), "{}", done.out);
+    let run = explain(&[], &capture[..capture.len() - 3]);
+    assert_eq!(run.code, Some(1));
+    assert!(run.err.contains("the capture is truncated"), "{}", run.err);
+    assert!(run.out.contains("ApiVersionsResponse v3"), "{}", run.out);
 }

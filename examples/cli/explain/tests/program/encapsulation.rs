@@ -43,12 +43,12 @@ fn unwraps_link_layer_headers_and_tunnels() {
 
 #[test]
 fn error_names_an_unsupported_link_type() {
-    let done = explain(&[], &pcap(&[vec![0; 60]], 127));
-    assert_eq!(done.code, Some(1));
+    let run = explain(&[], &pcap(&[vec![0; 60]], 127));
+    assert_eq!(run.code, Some(1));
     assert!(
-        done.err.contains("link type 127 (IEEE 802.11 with radiotap) is not supported"),
+        run.err.contains("link type 127 (IEEE 802.11 with radiotap) is not supported"),
         "{}",
-        done.err
+        run.err
     );
 }
 
@@ -84,9 +84,9 @@ fn reads_timestamps_of_a_big_endian_pcapng() {
         let length = u32::try_from(body.len() + 12).expect("small").to_be_bytes();
         [&kind.to_be_bytes()[..], &length, &body, &length].concat()
     };
-    let mut talk = TcpFlow::without_handshake();
-    talk.client(&examples::hex::read(crate::REQUEST).expect("hex"), 100);
-    let packet = talk.segments[0].ip();
+    let mut flow = TcpFlow::without_handshake();
+    flow.client(&examples::hex::read(crate::REQUEST).expect("hex"), 100);
+    let packet = flow.segments[0].ip();
     let length = u32::try_from(packet.len()).expect("small").to_be_bytes();
     for (resolution, offset, units, time) in [
         (3, 1_700_000_000, 1_250, Some("2023-11-14T22:13:21.250000Z")),

@@ -7,9 +7,9 @@ use crate::{REQUEST, explain, hex, objects};
 
 #[test]
 fn request_frame_is_the_top_guess_with_its_reasons() {
-    let done = explain(&["--guess", REQUEST], b"");
-    assert_eq!(done.code, Some(0));
-    let first = done.out.lines().next().expect("a guess");
+    let run = explain(&["--guess", REQUEST], b"");
+    assert_eq!(run.code, Some(0));
+    let first = run.out.lines().next().expect("a guess");
     assert_eq!(
         first,
         "EndQuorumEpochRequest v1, frame: the size fits; the header says api key 54 and version 1; \
@@ -40,9 +40,9 @@ fn ranks_the_correct_headerless_message_first() {
         (subscription, "ConsumerProtocolSubscription", "prefixed"),
         (topic, "TopicRecord", "metadata-record"),
     ] {
-        let done = explain(&["--guess", "--json", &hex(&bytes)], b"");
-        assert_eq!(done.code, Some(0));
-        let first = &objects(&done)[0];
+        let run = explain(&["--guess", "--json", &hex(&bytes)], b"");
+        assert_eq!(run.code, Some(0));
+        let first = &objects(&run)[0];
         assert_eq!((&first["message"], &first["form"]), (&message.into(), &form.into()), "{first}");
         assert!(first["reasons"].as_array().is_some_and(|reasons| !reasons.is_empty()), "{first}");
     }
@@ -50,7 +50,7 @@ fn ranks_the_correct_headerless_message_first() {
 
 #[test]
 fn fails_if_no_message_type_matches() {
-    let done = explain(&["--guess", &hex(&[0xff; 30])], b"");
-    assert_eq!(done.code, Some(1), "{}", done.out);
-    assert!(done.err.contains("no known message matches the whole input"));
+    let run = explain(&["--guess", &hex(&[0xff; 30])], b"");
+    assert_eq!(run.code, Some(1), "{}", run.out);
+    assert!(run.err.contains("no known message matches the whole input"));
 }

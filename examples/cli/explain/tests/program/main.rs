@@ -64,8 +64,8 @@ fn hex(bytes: &[u8]) -> String {
 }
 
 /// The JSON objects that a run printed.
-fn objects(done: &RunOutput) -> Vec<serde_json::Value> {
-    let lines = done.out.lines();
+fn objects(run: &RunOutput) -> Vec<serde_json::Value> {
+    let lines = run.out.lines();
     lines.map(|line| serde_json::from_str(line).expect("a JSON object a line")).collect()
 }
 

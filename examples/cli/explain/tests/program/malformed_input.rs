@@ -20,11 +20,11 @@ fn shows_the_fields_before_the_truncation() {
     let size = u32::try_from(cut.len() - 4).expect("small");
     cut[..4].copy_from_slice(&size.to_be_bytes());
     let arguments = ["--response", "--message", "Metadata", "--version", "12"];
-    let done = explain(&arguments, &cut);
-    assert_eq!(done.code, Some(1));
-    assert!(done.out.contains("Name: string = \"orders\""), "{}", done.out);
-    assert!(done.out.contains("error: MetadataResponse.topics"), "{}", done.out);
-    assert!(done.err.starts_with("explain: MetadataResponse.topics"), "{}", done.err);
+    let run = explain(&arguments, &cut);
+    assert_eq!(run.code, Some(1));
+    assert!(run.out.contains("Name: string = \"orders\""), "{}", run.out);
+    assert!(run.out.contains("error: MetadataResponse.topics"), "{}", run.out);
+    assert!(run.err.starts_with("explain: MetadataResponse.topics"), "{}", run.err);
     let [object] =
         objects(&explain(&[&arguments[..], &["--json"]].concat(), &cut)).try_into().expect("one");
     assert_eq!(object["error"]["path"], "MetadataResponse.topics");
@@ -34,57 +34,57 @@ fn shows_the_fields_before_the_truncation() {
 #[test]
 fn reports_a_size_prefix_that_differs_from_the_frame_length() {
     let bytes = metadata();
-    let there = bytes.len() - 4;
+    let actual = bytes.len() - 4;
     let arguments = ["--response", "--message", "Metadata", "--version", "12"];
-    let done = explain(&arguments, &bytes[..bytes.len() - 5]);
-    assert_eq!(done.code, Some(1));
-    let text = format!("size: the frame states {there} bytes, but has {} (5 missing)", there - 5);
-    assert!(done.out.contains(&text), "{}", done.out);
+    let run = explain(&arguments, &bytes[..bytes.len() - 5]);
+    assert_eq!(run.code, Some(1));
+    let text = format!("size: the frame states {actual} bytes, but has {} (5 missing)", actual - 5);
+    assert!(run.out.contains(&text), "{}", run.out);
     let wrong = REQUEST.replace("00000015", "00000017");
-    let done = explain(&[&wrong], b"");
-    assert!(done.err.contains("the frame decodes with size 21 (hex 00000015)"), "{}", done.err);
-    let done = explain(&arguments, &[&bytes[..], b"\0\0"].concat());
-    assert_eq!(done.code, Some(1));
-    let text = format!("size: the frame states {there} bytes, but has {} (2 extra)", there + 2);
-    assert!(done.out.contains(&text), "{}", done.out);
+    let run = explain(&[&wrong], b"");
+    assert!(run.err.contains("the frame decodes with size 21 (hex 00000015)"), "{}", run.err);
+    let run = explain(&arguments, &[&bytes[..], b"\0\0"].concat());
+    assert_eq!(run.code, Some(1));
+    let text = format!("size: the frame states {actual} bytes, but has {} (2 extra)", actual + 2);
+    assert!(run.out.contains(&text), "{}", run.out);
 }
 
 #[test]
 fn the_offending_byte_is_in_brackets() {
     // Sets the client id's length to 0x7006.
     let broken = REQUEST.replace(" 0006 ", " 7006 ");
-    let done = explain(&[&broken], b"");
-    assert_eq!(done.code, Some(1));
-    let rows: Vec<&str> = done.out.lines().filter(|line| line.starts_with("0x00")).collect();
-    assert_eq!(rows.iter().filter(|row| row.contains('[')).count(), 1, "{}", done.out);
+    let run = explain(&[&broken], b"");
+    assert_eq!(run.code, Some(1));
+    let rows: Vec<&str> = run.out.lines().filter(|line| line.starts_with("0x00")).collect();
+    assert_eq!(rows.iter().filter(|row| row.contains('[')).count(), 1, "{}", run.out);
     let [object] = objects(&explain(&["--json", &broken], b"")).try_into().expect("one");
     let at = object["error"]["offset"].as_u64().expect("an offset");
     let bytes: String = broken.split(' ').collect();
     let at = usize::try_from(at).expect("small");
-    assert!(done.out.contains("not read: 13 bytes from 0x000c on"), "{}", done.out);
+    assert!(run.out.contains("not read: 13 bytes from 0x000c on"), "{}", run.out);
     let marked = format!("[{}]", &bytes[2 * at..2 * at + 2]);
-    assert!(done.out.contains(&marked), "{marked} in {}", done.out);
+    assert!(run.out.contains(&marked), "{marked} in {}", run.out);
 }
 
 #[test]
 fn a_frame_without_its_size_is_recognized() {
     let without: String = REQUEST.split(' ').skip(1).collect();
-    let done = explain(&[&without], b"");
-    assert_eq!(done.code, Some(1));
-    let advice = "these bytes look like a request without its size, EndQuorumEpochRequest v1; \
+    let run = explain(&[&without], b"");
+    assert_eq!(run.code, Some(1));
+    let hint = "these bytes look like a request without its size, EndQuorumEpochRequest v1; \
                   use `--message EndQuorumEpochRequest --form no-size`";
-    assert!(done.err.contains(advice), "{}", done.err);
-    let done = explain(&["--message", "EndQuorumEpochRequest", "--form", "no-size", &without], b"");
-    assert_eq!((done.code, done.err.as_str()), (Some(0), ""));
+    assert!(run.err.contains(hint), "{}", run.err);
+    let run = explain(&["--message", "EndQuorumEpochRequest", "--form", "no-size", &without], b"");
+    assert_eq!((run.code, run.err.as_str()), (Some(0), ""));
 }
 
 #[test]
 fn suggests_response_flags_for_a_response_parsed_as_a_request() {
-    let done = explain(&[], &metadata());
-    assert_eq!(done.code, Some(1));
-    let advice = "these bytes look like a response, MetadataResponse v";
-    assert!(done.err.contains(advice), "{}", done.err);
-    let written = done.err.split('`').nth(1).expect("what to write");
+    let run = explain(&[], &metadata());
+    assert_eq!(run.code, Some(1));
+    let hint = "these bytes look like a response, MetadataResponse v";
+    assert!(run.err.contains(hint), "{}", run.err);
+    let written = run.err.split('`').nth(1).expect("what to write");
     assert!(written.starts_with("--response --message Metadata --version "), "{written}");
     let arguments: Vec<&str> = written.split(' ').collect();
     assert_eq!(explain(&arguments, &metadata()).code, Some(0), "{written}");
@@ -93,12 +93,12 @@ fn suggests_response_flags_for_a_response_parsed_as_a_request() {
 #[test]
 fn detects_a_request_parsed_as_a_response() {
     let arguments = ["--response", "--message", "EndQuorumEpoch", "--version", "1"];
-    let done = explain(&[&arguments[..], &[REQUEST]].concat(), b"");
-    assert_eq!(done.code, Some(1));
+    let run = explain(&[&arguments[..], &[REQUEST]].concat(), b"");
+    assert_eq!(run.code, Some(1));
     assert!(
-        done.err.contains("these bytes look like a request, EndQuorumEpochRequest v1"),
+        run.err.contains("these bytes look like a request, EndQuorumEpochRequest v1"),
         "{}",
-        done.err
+        run.err
     );
 }
 
@@ -108,26 +108,26 @@ fn decode_error_omits_coincidental_message_type_hints() {
     let arguments =
         ["-r", "-m", "ApiVersions", "-v", "3", "0000000c 00000001 0000 02 0012 0000 00"];
     let request = REQUEST.replace("01 01 00", "01 07 00");
-    for done in [explain(&arguments, b""), explain(&[&request], b"")] {
-        assert_eq!((done.code, done.err.lines().count()), (Some(1), 1), "{}", done.err);
+    for run in [explain(&arguments, b""), explain(&[&request], b"")] {
+        assert_eq!((run.code, run.err.lines().count()), (Some(1), 1), "{}", run.err);
     }
 }
 
 #[test]
 fn suggests_form_batches_for_batches_parsed_as_a_request() {
-    let done = explain(
+    let run = explain(
         &[],
         &crate::nested::batch(kafka_wire::records::Compression::NONE, &[(None, None)]),
     );
-    assert!(done.err.ends_with("use `--form batches`\n"), "{}", done.err);
+    assert!(run.err.ends_with("use `--form batches`\n"), "{}", run.err);
 }
 
 #[test]
 fn reports_that_garbage_matches_no_known_message() {
-    let done = explain(&[], &[0xff; 40]);
-    assert_eq!(done.code, Some(1));
-    assert!(done.out.contains("not a request frame: there is no API with key -1"), "{}", done.out);
-    assert!(done.err.contains("no known message matches the whole input"), "{}", done.err);
+    let run = explain(&[], &[0xff; 40]);
+    assert_eq!(run.code, Some(1));
+    assert!(run.out.contains("not a request frame: there is no API with key -1"), "{}", run.out);
+    assert!(run.err.contains("no known message matches the whole input"), "{}", run.err);
 }
 
 #[test]
@@ -141,8 +141,8 @@ fn truncated_frames_fail_without_panicking() {
     }
     // Only some lengths, because each starts a process.
     for length in [1, 3, 4, 5, 9, 40] {
-        let done =
+        let run =
             explain(&["--response", "-m", "Metadata", "-v", "12", &hex(&bytes[..length])], b"");
-        assert_eq!(done.code, Some(1), "{length}: {done:?}");
+        assert_eq!(run.code, Some(1), "{length}: {run:?}");
     }
 }

@@ -32,11 +32,11 @@ fn fetched(topic: &str, records: Vec<u8>) -> String {
 
 fn fetch(records: &str, arguments: &[&str]) -> (String, Value) {
     let common = ["--response", "-m", "Fetch", "-v", "12", "--form", "body", records];
-    let done = explain(&[&common, arguments].concat(), b"");
-    assert_eq!((done.code, done.err.as_str()), (Some(0), ""), "{}", done.out);
+    let run = explain(&[&common, arguments].concat(), b"");
+    assert_eq!((run.code, run.err.as_str()), (Some(0), ""), "{}", run.out);
     let json = explain(&[&common[..], &["--json"], arguments].concat(), b"");
     let [object] = objects(&json).try_into().expect("one object");
-    (done.out, object)
+    (run.out, object)
 }
 
 /// Collects the nodes at any depth that hold this message.
@@ -119,10 +119,10 @@ fn decodes_records_of_internal_topics() {
     find_messages(&object, "OffsetCommitValue", &mut found);
     assert_eq!(found.len(), 1, "{object}");
     // The same records without a message around them.
-    let done =
+    let run =
         explain(&["--form", "batches", "--log", logs::CONSUMER_OFFSETS, &hex(&committed)], b"");
-    assert_eq!(done.code, Some(0));
-    assert!(done.out.contains("offset: int64 = 42"), "{}", done.out);
+    assert_eq!(run.code, Some(0));
+    assert!(run.out.contains("offset: int64 = 42"), "{}", run.out);
     // The records of an unknown topic are plain bytes.
     let (out, _) = fetch(&fetched("orders", committed), &[]);
     assert!(!out.contains("OffsetCommit"), "{out}");
@@ -165,10 +165,10 @@ fn decodes_join_group_subscription_only_for_consumer_protocol() {
             ..Default::default()
         };
         let bytes = hex(&request.to_bytes(9).expect("a request"));
-        let done = explain(&["-m", "JoinGroupRequest", "-v", "9", "--form", "body", &bytes], b"");
-        assert_eq!(done.code, Some(0));
-        let shown = done.out.contains("in these bytes: ConsumerProtocolSubscription v3");
-        assert_eq!(shown, is_shown, "{}", done.out);
+        let run = explain(&["-m", "JoinGroupRequest", "-v", "9", "--form", "body", &bytes], b"");
+        assert_eq!(run.code, Some(0));
+        let shown = run.out.contains("in these bytes: ConsumerProtocolSubscription v3");
+        assert_eq!(shown, is_shown, "{}", run.out);
     }
 }
 
@@ -180,11 +180,11 @@ fn decodes_an_enveloped_request_and_hides_its_secret() {
     let envelope =
         EnvelopeRequest { request_data: inner[4..].to_vec().into(), ..Default::default() };
     let bytes = request(&envelope, 0, 2);
-    let done = explain(&[], &bytes);
-    assert_eq!(done.code, Some(0), "{}", done.err);
-    assert!(done.out.contains("in these bytes: SaslAuthenticateRequest v2"), "{}", done.out);
+    let run = explain(&[], &bytes);
+    assert_eq!(run.code, Some(0), "{}", run.err);
+    assert!(run.out.contains("in these bytes: SaslAuthenticateRequest v2"), "{}", run.out);
     let json = explain(&["--json"], &bytes).out;
     for secret in ["73 77 6f", &hex(b"swordfish"), "c3dvcmRmaXNo", "swordfish"] {
-        assert!(!done.out.contains(secret) && !json.contains(secret), "{}{json}", done.out);
+        assert!(!run.out.contains(secret) && !json.contains(secret), "{}{json}", run.out);
     }
 }

@@ -24,9 +24,9 @@ fn a_failed_write_is_an_error() {
     for arguments in [&[REQUEST][..], &[REQUEST, "--json"], &[REQUEST, "--guess"], &["--help"]] {
         let full = fs::File::create("/dev/full").expect("a device");
         let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_explain"));
-        let done = command.args(arguments).stdout(full).output().expect("it runs");
-        assert_eq!(done.status.code(), Some(2), "{arguments:?}");
-        assert!(done.stderr.starts_with(b"explain: standard output: "), "{done:?}");
+        let run = command.args(arguments).stdout(full).output().expect("it runs");
+        assert_eq!(run.status.code(), Some(2), "{arguments:?}");
+        assert!(run.stderr.starts_with(b"explain: standard output: "), "{run:?}");
     }
 }
 
@@ -37,9 +37,9 @@ fn control_and_bidi_characters_are_escaped() {
     let frame = REQUEST.replace("636c69656e74", &crate::hex(id.as_bytes()));
     let path = file("escaped.html", b"");
     for format in [&[][..], &["--json"], &["--guess"], &["--html", path.to_str().expect("UTF-8")]] {
-        let done = explain(&[&[frame.as_str()], format].concat(), b"");
-        let shown = done.out + &done.err + &fs::read_to_string(&path).expect("a page");
-        assert!(done.code == Some(0) && !shown.contains(|char| id.contains(char)), "{shown}");
+        let run = explain(&[&[frame.as_str()], format].concat(), b"");
+        let shown = run.out + &run.err + &fs::read_to_string(&path).expect("a page");
+        assert!(run.code == Some(0) && !shown.contains(|char| id.contains(char)), "{shown}");
     }
     assert_eq!(objects(&explain(&[&frame, "--json"], b""))[0]["header"]["client_id"], id);
 }

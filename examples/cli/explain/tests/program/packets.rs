@@ -26,10 +26,10 @@ pub(crate) struct TcpFlow {
 impl TcpFlow {
     /// Starts with the handshake of the connection.
     pub(crate) fn new() -> Self {
-        let mut talk = Self::without_handshake();
-        talk.segments.push(segment(CLIENT, SERVER, talk.client.wrapping_sub(1), true, b""));
-        talk.segments.push(segment(SERVER, CLIENT, talk.server.wrapping_sub(1), true, b""));
-        talk
+        let mut flow = Self::without_handshake();
+        flow.segments.push(segment(CLIENT, SERVER, flow.client.wrapping_sub(1), true, b""));
+        flow.segments.push(segment(SERVER, CLIENT, flow.server.wrapping_sub(1), true, b""));
+        flow
     }
 
     /// Starts in an open connection, whose client's sequence numbers are about to wrap around.

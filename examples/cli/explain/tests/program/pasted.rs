@@ -85,8 +85,8 @@ fn all_text_formats_and_encodings_give_the_same_output() {
     let bytes = read(REQUEST).expect("hex");
     let expected = explain(&[], &bytes).out;
     for (name, print) in DUMPS.iter().chain(&LISTS).chain(&STRINGS) {
-        let done = explain(&[], print(&bytes).as_bytes());
-        assert_eq!((done.code, &done.out), (Some(0), &expected), "{name}: {}", done.err);
+        let run = explain(&[], print(&bytes).as_bytes());
+        assert_eq!((run.code, &run.out), (Some(0), &expected), "{name}: {}", run.err);
     }
     let dump = DUMPS[0].1(&bytes);
     let units = || "\u{feff}".encode_utf16().chain(dump.encode_utf16());
@@ -103,12 +103,12 @@ fn all_text_formats_and_encodings_give_the_same_output() {
 
 #[test]
 fn reads_tshark_packet_dumps_and_base64_captures() {
-    let mut talk = TcpFlow::new();
-    talk.client(&read(REQUEST).expect("hex"), 10);
+    let mut flow = TcpFlow::new();
+    flow.client(&read(REQUEST).expect("hex"), 10);
     let cooked = [8, 0, 0, 0, 0, 0, 0, 1, 0, 1, 0, 6, 0, 0, 0, 0, 0, 0, 0, 0];
-    let ethernet: Vec<Vec<u8>> = talk.segments.iter().map(|it| it.ethernet()).collect();
+    let ethernet: Vec<Vec<u8>> = flow.segments.iter().map(|it| it.ethernet()).collect();
     let any: Vec<Vec<u8>> =
-        talk.segments.iter().map(|it| [&cooked[..], &it.ip()].concat()).collect();
+        flow.segments.iter().map(|it| [&cooked[..], &it.ip()].concat()).collect();
     let wireshark = DUMPS.iter().find(|(name, _)| *name == "Wireshark").expect("a form").1;
     let packet = |bytes: &Vec<u8>| {
         let joined = wireshark(b"bytes of several packets");
@@ -116,10 +116,10 @@ fn reads_tshark_packet_dumps_and_base64_captures() {
     };
     let tshark = |packets: &[Vec<u8>]| packets.iter().map(packet).collect::<String>();
     for text in [tshark(&ethernet), tshark(&any), STANDARD.encode(pcap(&ethernet, 1))] {
-        let done = explain(&["--list"], text.as_bytes());
-        assert_eq!(done.code, Some(0), "{}{text}", done.err);
-        assert!(done.out.starts_with("packet 5, "), "{}", done.out);
-        assert!(done.out.contains("EndQuorumEpochRequest v1, correlation id 7"), "{}", done.out);
+        let run = explain(&["--list"], text.as_bytes());
+        assert_eq!(run.code, Some(0), "{}{text}", run.err);
+        assert!(run.out.starts_with("packet 5, "), "{}", run.out);
+        assert!(run.out.contains("EndQuorumEpochRequest v1, correlation id 7"), "{}", run.out);
     }
 }
 
@@ -184,15 +184,11 @@ fn rejects_malformed_text_instead_of_reading_it_as_binary() {
         (br"b'\x00\x0g'", "line 1, column 7: this escape"),
         (b"```\n```\n", "no byte values found in the text"),
     ] {
-        let done = explain(&[], text);
-        assert_eq!((done.code, done.out.as_str()), (Some(2), ""), "{}", text.escape_ascii());
-        assert!(done.err.contains(problem), "{problem}: {}", done.err);
-        assert!(
-            done.err.contains("a list of numbers, an escaped string or base64"),
-            "{}",
-            done.err
-        );
+        let run = explain(&[], text);
+        assert_eq!((run.code, run.out.as_str()), (Some(2), ""), "{}", text.escape_ascii());
+        assert!(run.err.contains(problem), "{problem}: {}", run.err);
+        assert!(run.err.contains("a list of numbers, an escaped string or base64"), "{}", run.err);
     }
-    let done = explain(&[], b"Verbindung geschlo\xdfen\n");
-    assert_eq!((done.code, done.out.as_str()), (Some(2), ""), "{}", done.err);
+    let run = explain(&[], b"Verbindung geschlo\xdfen\n");
+    assert_eq!((run.code, run.out.as_str()), (Some(2), ""), "{}", run.err);
 }

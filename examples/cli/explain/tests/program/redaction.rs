@@ -37,13 +37,13 @@ fn leaks_secret(output: &str) -> bool {
 fn assert_hidden(name: &str, arguments: &[&str], input: &[u8]) {
     let path = file(&format!("{name}.html"), b"");
     for format in [&[][..], &["--json"], &["--html", path.to_str().expect("UTF-8")]] {
-        let done = explain(&[arguments, format].concat(), input);
-        assert_ne!(done.code, Some(2), "{name}: {}", done.err);
-        let output = done.out + &done.err + &std::fs::read_to_string(&path).expect("a page");
+        let run = explain(&[arguments, format].concat(), input);
+        assert_ne!(run.code, Some(2), "{name}: {}", run.err);
+        let output = run.out + &run.err + &std::fs::read_to_string(&path).expect("a page");
         assert!(!leaks_secret(&output), "{name}, {format:?}: {output}");
     }
-    let done = explain(&[arguments, &["--show-secrets"]].concat(), input);
-    assert!(leaks_secret(&done.out), "{name}: {}", done.out);
+    let run = explain(&[arguments, &["--show-secrets"]].concat(), input);
+    assert!(leaks_secret(&run.out), "{name}: {}", run.out);
 }
 
 fn authenticate() -> Vec<u8> {
@@ -90,20 +90,20 @@ fn hides_secrets_in_valid_and_malformed_frames() {
 #[test]
 fn hides_secrets_in_packet_captures() {
     let metadata = request(&MetadataRequest::default(), 12, 2);
-    let answer = SaslAuthenticateResponse { auth_bytes: TOKEN.into(), ..Default::default() };
-    for (name, mut talk, first, answer) in [
+    let reply = SaslAuthenticateResponse { auth_bytes: TOKEN.into(), ..Default::default() };
+    for (name, mut flow, first, reply) in [
         ("first frame", TcpFlow::new(), raw_token(), Vec::new()),
         ("before the first frame", TcpFlow::without_handshake(), TOKEN[7..].to_vec(), Vec::new()),
-        ("unmatched", TcpFlow::without_handshake(), Vec::new(), response(&answer, 1, 1)),
+        ("unmatched", TcpFlow::without_handshake(), Vec::new(), response(&reply, 1, 1)),
     ] {
-        talk.client(&first, 100);
-        talk.server(&answer, 100);
-        talk.client(&metadata, 100);
-        assert_hidden(name, &[], &pcap(&packets(&talk.segments), ETHERNET));
+        flow.client(&first, 100);
+        flow.server(&reply, 100);
+        flow.client(&metadata, 100);
+        assert_hidden(name, &[], &pcap(&packets(&flow.segments), ETHERNET));
     }
-    let mut talk = TcpFlow::new();
-    talk.client(&authenticate(), 100);
-    let mut packets = packets(&talk.segments);
+    let mut flow = TcpFlow::new();
+    flow.client(&authenticate(), 100);
+    let mut packets = packets(&flow.segments);
     packets[2].pop();
     assert_hidden("snap length", &[], &pcap(&packets, ETHERNET));
 }

@@ -13,9 +13,9 @@ const MESSAGES: [&str; 2] = ["request_data", "response_data"];
 
 #[test]
 fn is_secret_matches_the_catalogues_secret_bytes_fields() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../kafka-wire/src/messages");
+    let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../kafka-wire/src/messages");
     let mut declared = BTreeSet::new();
-    for file in fs::read_dir(folder).expect("the catalogue") {
+    for file in fs::read_dir(dir).expect("the catalogue") {
         let path = file.expect("a file").path();
         let text = if path.is_file() { fs::read_to_string(path).expect("UTF-8") } else { continue };
         let fields =

@@ -34,10 +34,10 @@ fn decodes_every_byte_of_all_captured_requests() {
     let requests: Vec<&(Value, Vec<u8>)> =
         frames.iter().filter(|(frame, _)| frame["direction"] == "request").collect();
     assert!(requests.len() > 150);
-    let all: Vec<u8> = requests.iter().flat_map(|(_, bytes)| bytes.clone()).collect();
-    let done = explain(&["--json"], &all);
-    assert_eq!((done.code, done.err.as_str()), (Some(0), ""));
-    let objects = objects(&done);
+    let input: Vec<u8> = requests.iter().flat_map(|(_, bytes)| bytes.clone()).collect();
+    let run = explain(&["--json"], &input);
+    assert_eq!((run.code, run.err.as_str()), (Some(0), ""));
+    let objects = objects(&run);
     assert_eq!(objects.len(), requests.len());
     for (object, (frame, bytes)) in objects.iter().zip(requests) {
         let name = format!("{}Request", frame["api"].as_str().expect("a name"));
@@ -76,12 +76,13 @@ fn captured_responses_decode_and_are_usually_the_top_guess() {
         let options = DecodeOptions::new();
         assert_eq!(Form::Frame.tree(schema, version, bytes, &options).error(), None);
         let guesses = guess(SCHEMAS, bytes, &options);
-        let is_it = |guess: &kafka_wire::explain::Guess| {
+        let is_expected = |guess: &kafka_wire::explain::Guess| {
             guess.schema.name() == name
                 && guess.form == Form::Frame
                 && guess.versions.contains(version)
         };
-        let place = guesses.iter().position(is_it).unwrap_or_else(|| panic!("{name} {version}"));
+        let place =
+            guesses.iter().position(is_expected).unwrap_or_else(|| panic!("{name} {version}"));
         first += usize::from(place == 0);
         among_five += usize::from(place < 5);
     }

@@ -15,16 +15,16 @@ EndQuorumEpochRequest: message v1";
 
 #[test]
 fn prints_bytes_and_field_tree_of_a_hex_request() {
-    let done = explain(&[REQUEST], b"");
-    assert_eq!((done.code, done.err.as_str()), (Some(0), ""));
-    assert!(done.out.starts_with(TREE), "{}", done.out);
+    let run = explain(&[REQUEST], b"");
+    assert_eq!((run.code, run.err.as_str()), (Some(0), ""));
+    assert!(run.out.starts_with(TREE), "{}", run.out);
     assert!(
-        done.out.contains("client_id: nullable_string = \"client\" (int16 len=6)"),
+        run.out.contains("client_id: nullable_string = \"client\" (int16 len=6)"),
         "{}",
-        done.out
+        run.out
     );
     let words: Vec<&str> = REQUEST.split(' ').collect();
-    assert_eq!(explain(&words, b"").out, done.out);
+    assert_eq!(explain(&words, b"").out, run.out);
 }
 
 #[test]
@@ -66,8 +66,8 @@ fn byte(at: usize) -> u8 {
 
 #[test]
 fn json_has_the_message_and_the_tree() {
-    let done = explain(&["--json", REQUEST], b"");
-    let [object] = objects(&done).try_into().expect("one object");
+    let run = explain(&["--json", REQUEST], b"");
+    let [object] = objects(&run).try_into().expect("one object");
     assert_eq!(object["message"], "EndQuorumEpochRequest");
     assert_eq!(object["version"], 1);
     assert_eq!(object["header"]["client_id"], "client");
@@ -80,8 +80,8 @@ fn json_has_the_message_and_the_tree() {
 #[test]
 fn html_flag_writes_an_html_file_and_prints_nothing() {
     let path = file("page.html", b"");
-    let done = explain(&["--html", path.to_str().expect("UTF-8"), REQUEST], b"");
-    assert_eq!((done.code, done.out.as_str(), done.err.as_str()), (Some(0), "", ""));
+    let run = explain(&["--html", path.to_str().expect("UTF-8"), REQUEST], b"");
+    assert_eq!((run.code, run.out.as_str(), run.err.as_str()), (Some(0), "", ""));
     let page = std::fs::read_to_string(path).expect("a page");
     assert!(page.starts_with("<!DOCTYPE html>"));
     assert!(page.contains("EndQuorumEpochRequest v1, frame"), "{page}");
@@ -90,9 +90,9 @@ fn html_flag_writes_an_html_file_and_prints_nothing() {
 #[test]
 fn decodes_consecutive_frames() {
     let two = format!("{REQUEST} {REQUEST}");
-    let done = explain(&[&two], b"");
-    assert_eq!(done.code, Some(0));
-    assert_eq!(done.out.matches("EndQuorumEpochRequest v1, frame").count(), 2);
+    let run = explain(&[&two], b"");
+    assert_eq!(run.code, Some(0));
+    assert_eq!(run.out.matches("EndQuorumEpochRequest v1, frame").count(), 2);
 }
 
 #[test]
@@ -120,10 +120,10 @@ fn sasl_token_is_hidden_except_for_its_length() {
     let path = file("token.html", b"");
     let html = ["--html", path.to_str().expect("UTF-8")];
     for arguments in [&[][..], &["--json"], &html] {
-        let done = explain(arguments, &bytes);
-        assert_eq!(done.code, Some(0), "{}", done.err);
+        let run = explain(arguments, &bytes);
+        assert_eq!(run.code, Some(0), "{}", run.err);
         let page = std::fs::read_to_string(&path).expect("a page");
-        let shown = done.out + &page;
+        let shown = run.out + &page;
         for secret in ["swordfish", &hex(b"swordfish"), "73 77 6f", "c3dvcmRmaXNo"] {
             assert!(!shown.contains(secret), "{secret} in {shown}");
         }
@@ -177,8 +177,8 @@ fn help_examples_run_and_usage_errors_exit_with_2() {
         (&["--message", "TopicRecord", "--form", "frame", "00"], "TopicRecord has no header"),
         (&["--form", "batches", "--message", "Fetch", "00"], "does not take a message type"),
     ] {
-        let done = explain(arguments, b"");
-        assert_eq!(done.code, Some(2), "{arguments:?}: {done:?}");
-        assert!(done.err.contains(text), "{arguments:?}: {}", done.err);
+        let run = explain(arguments, b"");
+        assert_eq!(run.code, Some(2), "{arguments:?}: {run:?}");
+        assert!(run.err.contains(text), "{arguments:?}: {}", run.err);
     }
 }

@@ -7,7 +7,7 @@ use super::attribute::COLUMNS;
 
 /// Escapes `about` and wraps it into doc comment lines.
 pub(super) fn lines(about: &str) -> Vec<String> {
-    wrapped(about.split_whitespace().map(inert)).into_iter().map(without_block).collect()
+    wrapped(about.split_whitespace().map(escape_markdown)).into_iter().map(without_block).collect()
 }
 
 /// Whether `docs` is an unescaped copy of `about` that would run as a doctest, render as HTML or
@@ -23,7 +23,7 @@ pub(super) fn is_harmful_copy(docs: &[String], about: &str) -> bool {
 }
 
 /// Escapes inline Markdown syntax.
-fn inert(word: &str) -> String {
+fn escape_markdown(word: &str) -> String {
     let mut escaped = String::new();
     for (at, c) in word.char_indices() {
         let is_inside_name = || {

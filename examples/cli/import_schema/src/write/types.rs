@@ -37,7 +37,7 @@ impl<'s> Types<'s> {
     }
 
     /// Whether the code is generated for kafka-wire's built-in messages.
-    pub(super) fn are_the_catalogues(&self) -> bool {
+    pub(super) fn is_catalogue(&self) -> bool {
         self.style.catalogue
     }
 

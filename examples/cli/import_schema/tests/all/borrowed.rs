@@ -20,12 +20,10 @@ fn long_test_all_borrowed_messages_compile_via_a_reexport() {
 #[test]
 fn output_compiles_with_crate_super_or_absolute_runtime_path() {
     let project = Project::new("runtime");
-    for (folder, path) in
-        [("below", "crate"), ("beside", "super::super"), ("other", "::kafka_wire")]
-    {
+    for (dir, path) in [("below", "crate"), ("beside", "super::super"), ("other", "::kafka_wire")] {
         let schemas = Schemas::read(&root().join("tests/data/schemas"), true).unwrap();
         let options = Options {
-            out: project.src.join(folder),
+            out: project.src.join(dir),
             only: ["Fetch", "JoinGroup"].map(str::to_owned).into(),
             runtime: Some(path.to_owned()),
             ..Options::default()

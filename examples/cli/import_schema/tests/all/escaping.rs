@@ -85,20 +85,20 @@ fn markup_in_about_text_renders_literally_and_compiles() {
 
 #[test]
 fn reimport_escapes_unsafe_about_text_but_keeps_user_markup() {
-    let folder = TestDir::new("stored_text");
-    folder.write("schemas/DiskReport.json", &DISK.replace("Who reports.", "<script>"));
+    let dir = TestDir::new("stored_text");
+    dir.write("schemas/DiskReport.json", &DISK.replace("Who reports.", "<script>"));
     for (stored, kept) in [("<script>", r"\<script\>"), ("`Mine`, <b>", "`Mine`, <b>")] {
-        folder.write("rust/disk_report.rs", &DISK_IN_RUST.replace("Who reports.", stored));
-        assert!(folder.import(&[]).status.success());
-        assert_eq!(folder.read("rust/disk_report.rs"), DISK_IN_RUST.replace("Who reports.", kept));
+        dir.write("rust/disk_report.rs", &DISK_IN_RUST.replace("Who reports.", stored));
+        assert!(dir.import(&[]).status.success());
+        assert_eq!(dir.read("rust/disk_report.rs"), DISK_IN_RUST.replace("Who reports.", kept));
     }
 }
 
 #[test]
 fn only_flag_rejects_an_invalid_name_in_the_selected_module() {
-    let folder = TestDir::new("hostile_name");
-    folder.write("schemas/A.json", DISK);
-    folder.write("schemas/B.json", &DISK.replace("DiskReport", "disk\\nreport"));
-    assert_eq!(folder.import(&["--only", "DiskReport"]).status.code(), Some(1));
-    assert!(!folder.path.join("rust").exists());
+    let dir = TestDir::new("hostile_name");
+    dir.write("schemas/A.json", DISK);
+    dir.write("schemas/B.json", &DISK.replace("DiskReport", "disk\\nreport"));
+    assert_eq!(dir.import(&["--only", "DiskReport"]).status.code(), Some(1));
+    assert!(!dir.path.join("rust").exists());
 }

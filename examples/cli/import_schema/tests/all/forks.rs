@@ -17,12 +17,12 @@ fn stderr(output: &std::process::Output) -> String {
 
 #[test]
 fn unknown_listener_or_entity_type_only_warns_unless_strict() {
-    let folder = TestDir::new("old");
-    folder.write("schemas/OldRequest.json", REQUEST);
-    folder.write("schemas/OldResponse.json", RESPONSE);
-    let output = folder.import(&[]);
+    let dir = TestDir::new("old");
+    dir.write("schemas/OldRequest.json", REQUEST);
+    dir.write("schemas/OldResponse.json", RESPONSE);
+    let output = dir.import(&[]);
     assert!(output.status.success(), "{output:?}");
-    let path = folder.path.join("schemas").join("OldRequest.json");
+    let path = dir.path.join("schemas").join("OldRequest.json");
     let path = path.display();
     assert_eq!(
         stderr(&output),
@@ -31,7 +31,7 @@ fn unknown_listener_or_entity_type_only_warns_unless_strict() {
              note: {path}:10: OldRequest.StreamId: \"streamId\" is not a Kafka entity type; ignored (no effect on the encoding)\n"
         )
     );
-    let rust = folder.read("rust/old.rs");
+    let rust = dir.read("rust/old.rs");
     assert!(rust.contains("#[kafka(listeners(broker), response = OldResponse)]\n"), "{rust}");
     for field in [
         "    /// The stream.\n    pub stream_id: i64,\n",
@@ -41,21 +41,21 @@ fn unknown_listener_or_entity_type_only_warns_unless_strict() {
         assert!(rust.contains(field), "{field}{rust}");
     }
 
-    let output = folder.import(&["--no-about"]);
+    let output = dir.import(&["--no-about"]);
     assert_eq!(stdout(&output), "0 of 2 files written; the others are unchanged\n");
-    let output = folder.import(&["--strict"]);
+    let output = dir.import(&["--strict"]);
     assert_eq!(output.status.code(), Some(1));
     assert!(stderr(&output).ends_with("import_schema: errors: 2; nothing written\n"), "{output:?}");
 }
 
 #[test]
 fn warns_about_missing_flexible_versions_and_trailing_text() {
-    let folder = TestDir::new("first");
+    let dir = TestDir::new("first");
     let schema = DISK.replace(" \"flexibleVersions\": \"2+\",", "") + "  ]\n}\n";
-    folder.write("schemas/DiskReport.json", &schema);
-    let output = folder.import(&[]);
+    dir.write("schemas/DiskReport.json", &schema);
+    let output = dir.import(&[]);
     assert!(output.status.success(), "{output:?}");
-    let path = folder.path.join("schemas").join("DiskReport.json");
+    let path = dir.path.join("schemas").join("DiskReport.json");
     let path = path.display();
     assert_eq!(
         stderr(&output),
@@ -64,22 +64,22 @@ fn warns_about_missing_flexible_versions_and_trailing_text() {
              note: {path}:15: text after the schema is ignored\n"
         )
     );
-    assert!(folder.read("rust/disk_report.rs").contains("flexible = \"none\")]\n"));
-    let output = folder.import(&["--strict"]);
+    assert!(dir.read("rust/disk_report.rs").contains("flexible = \"none\")]\n"));
+    let output = dir.import(&["--strict"]);
     assert!(stderr(&output).ends_with("import_schema: errors: 1; nothing written\n"), "{output:?}");
 }
 
 #[test]
 fn about_text_becomes_wrapped_docs_unless_no_about() {
-    let folder = TestDir::new("about");
+    let dir = TestDir::new("about");
     let long = "word ".repeat(40);
-    folder.write("schemas/DiskReport.json", &DISK.replace("Who reports.", &long));
-    assert!(folder.import(&["--no-about"]).status.success());
-    assert!(!folder.read("rust/disk_report.rs").contains("word"));
-    let other = folder.path.join("other");
-    let schemas = folder.path.join("schemas");
+    dir.write("schemas/DiskReport.json", &DISK.replace("Who reports.", &long));
+    assert!(dir.import(&["--no-about"]).status.success());
+    assert!(!dir.read("rust/disk_report.rs").contains("word"));
+    let other = dir.path.join("other");
+    let schemas = dir.path.join("schemas");
     assert!(run(&[&schemas, "--out".as_ref(), &other]).status.success());
-    let rust = folder.read("other/disk_report.rs");
+    let rust = dir.read("other/disk_report.rs");
     let docs: Vec<&str> = rust.lines().filter(|line| line.contains("word")).collect();
     assert_eq!(docs.len(), 3);
     assert!(docs.iter().all(|line| line.starts_with("    /// word") && line.len() <= 100));
@@ -87,17 +87,17 @@ fn about_text_becomes_wrapped_docs_unless_no_about() {
 
 #[test]
 fn only_flag_ignores_errors_in_unselected_schemas() {
-    let folder = TestDir::new("not_asked");
-    folder.write("schemas/DiskReport.json", DISK);
-    folder.write(
+    let dir = TestDir::new("not_asked");
+    dir.write("schemas/DiskReport.json", DISK);
+    dir.write(
         "schemas/OtherReport.json",
         &DISK.replace("DiskReport", "OtherReport").replace("-1", "x"),
     );
-    folder.write("schemas/Broken.json", "{");
-    assert!(folder.import(&["--only", "DiskReport"]).status.success());
-    assert!(folder.read("rust/disk_report.rs").contains("pub struct DiskReport"));
+    dir.write("schemas/Broken.json", "{");
+    assert!(dir.import(&["--only", "DiskReport"]).status.success());
+    assert!(dir.read("rust/disk_report.rs").contains("pub struct DiskReport"));
     for name in ["OtherReport", "Broken"] {
-        let output = folder.import(&["--only", name]);
+        let output = dir.import(&["--only", name]);
         assert_eq!(output.status.code(), Some(1), "{name}");
         assert!(
             stderr(&output).ends_with("import_schema: errors: 1; nothing written\n"),
@@ -115,10 +115,10 @@ fn invalid_request_schema_causes_no_error_for_its_response() {
         ("without_a_key", VOTE.replace("\"apiKey\": 5, ", "")),
         ("of_no_kind", VOTE.replace("\"request\"", "\"requests\"")),
     ] {
-        let folder = TestDir::new(name);
-        folder.write("schemas/VoteRequest.json", &broken);
-        folder.write("schemas/VoteResponse.json", &response);
-        let output = folder.import(&[]);
+        let dir = TestDir::new(name);
+        dir.write("schemas/VoteRequest.json", &broken);
+        dir.write("schemas/VoteResponse.json", &response);
+        let output = dir.import(&[]);
         assert!(
             stderr(&output).ends_with("import_schema: errors: 1; nothing written\n"),
             "{output:?}"
@@ -133,16 +133,16 @@ fn non_consecutive_tags_warn_and_round_trip() {
     let schema = DISK
         .replace(r#"{ "name": "Rack""#, &format!(r#"{tagged} {{ "name": "Rack""#))
         .replace(r#"{ "name": "Path""#, &format!(r#"{tagged} {{ "name": "Path""#));
-    let (folder, project) = (TestDir::new("private_tags"), Project::new("private_tags"));
-    folder.write("schemas/DiskReport.json", &schema);
-    let output = folder.import(&["--strict"]);
+    let (dir, project) = (TestDir::new("private_tags"), Project::new("private_tags"));
+    dir.write("schemas/DiskReport.json", &schema);
+    let output = dir.import(&["--strict"]);
     assert_eq!(output.status.code(), Some(1));
     assert!(
         stderr(&output).contains("DiskReport.Tier: tags must be consecutive from 0"),
         "{output:?}"
     );
 
-    let output = run(&[&folder.path.join("schemas"), "--out".as_ref(), &project.src.join("fork")]);
+    let output = run(&[&dir.path.join("schemas"), "--out".as_ref(), &project.src.join("fork")]);
     assert!(output.status.success(), "{output:?}");
     let notes = stderr(&output);
     assert_eq!(notes.matches(".Tier: tag 0 is skipped, which Kafka's").count(), 2, "{notes}");
@@ -168,11 +168,11 @@ fn non_consecutive_tags_warn_and_round_trip() {
 
 #[test]
 fn uses_reexported_uuid_unless_the_file_imports_the_uuid_crate() {
-    let folder = TestDir::new("uuid");
+    let dir = TestDir::new("uuid");
     let id = r#"{ "name": "Id", "type": "uuid", "versions": "0+" }, { "name": "Rack""#;
-    folder.write("schemas/DiskReport.json", &DISK.replace(r#"{ "name": "Rack""#, id));
-    assert!(folder.import(&[]).status.success());
-    let rust = folder.read("rust/disk_report.rs");
+    dir.write("schemas/DiskReport.json", &DISK.replace(r#"{ "name": "Rack""#, id));
+    assert!(dir.import(&[]).status.success());
+    let rust = dir.read("rust/disk_report.rs");
     assert!(
         rust.contains("\nuse kafka_wire::uuid::Uuid;\n") && !rust.contains("use uuid"),
         "{rust}"
@@ -183,24 +183,24 @@ fn uses_reexported_uuid_unless_the_file_imports_the_uuid_crate() {
         "};\nuse uuid::Uuid;\n",
         1,
     );
-    folder.write("rust/disk_report.rs", &earlier);
-    let output = folder.import(&["--check"]);
+    dir.write("rust/disk_report.rs", &earlier);
+    let output = dir.import(&["--check"]);
     assert!(output.status.success(), "{output:?}");
 }
 
 #[test]
 fn an_api_key_in_a_data_schema_is_ignored_with_a_note() {
-    let folder = TestDir::new("data_with_api_key");
+    let dir = TestDir::new("data_with_api_key");
     for name in ["Shelf", "Rack"] {
         let mut schema = message(name, json!([]));
         schema.as_object_mut().expect("an object").insert("apiKey".to_owned(), json!(1));
-        folder.write(&format!("schemas/{name}.json"), &schema.to_string());
+        dir.write(&format!("schemas/{name}.json"), &schema.to_string());
     }
-    let output = folder.import(&[]);
+    let output = dir.import(&[]);
     assert!(output.status.success(), "{output:?}");
     assert_eq!(stderr(&output).matches("ignoring `apiKey`").count(), 2);
-    assert!(!folder.read("rust/shelf.rs").contains("api_key"));
-    assert_eq!(folder.import(&["--strict"]).status.code(), Some(1));
+    assert!(!dir.read("rust/shelf.rs").contains("api_key"));
+    assert_eq!(dir.import(&["--strict"]).status.code(), Some(1));
 }
 
 #[test]

@@ -35,8 +35,8 @@ struct GeneratorResult {
 #[test]
 fn importer_accepts_and_rejects_the_expected_schemas() {
     let wrong: Vec<String> = generator_results()
-        .filter(|verdict| verdict.schemas.errors().is_empty() != verdict.accepted)
-        .map(|verdict| format!("{} {:?}", verdict.id, verdict.schemas.errors()))
+        .filter(|case| case.schemas.errors().is_empty() != case.accepted)
+        .map(|case| format!("{} {:?}", case.id, case.schemas.errors()))
         .collect();
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
@@ -46,19 +46,19 @@ fn importer_accepts_and_rejects_the_expected_schemas() {
 fn long_test_derive_accepts_and_rejects_the_expected_schemas() {
     let project = Project::new("verdicts");
     let mut expected = BTreeMap::new();
-    for verdict in generator_results() {
-        let module = verdict.id.to_lowercase().replace(['-', '.'], "_");
+    for case in generator_results() {
+        let module = case.id.to_lowercase().replace(['-', '.'], "_");
         let module = format!("v{module}");
         let options = Options { out: project.src.join(&module), ..Options::default() };
-        let files = verdict.schemas.files(&options).unwrap();
+        let files = case.schemas.files(&options).unwrap();
         output::write(&files).unwrap();
-        expected.insert(module, (verdict.id, verdict.accepted));
+        expected.insert(module, (case.id, case.accepted));
     }
-    let refused = rejected_modules(&project, expected.keys().cloned().collect());
+    let rejected = rejected_modules(&project, expected.keys().cloned().collect());
     let mut wrong = Vec::new();
     for (module, &(ref id, accepted)) in &expected {
         let accepts = accepted || NOT_IN_RUST.iter().any(|(_, ids)| ids.contains(&id.as_str()));
-        if accepts == refused.contains(module) {
+        if accepts == rejected.contains(module) {
             wrong.push(id);
         }
     }
@@ -124,15 +124,15 @@ fn counterpart(message: &Value) -> Option<Value> {
 /// Returns the modules that do not compile. An error in one phase of the compiler can hide errors
 /// of the next, so this leaves the refused modules out and tries the rest again.
 fn rejected_modules(project: &Project, mut modules: BTreeSet<String>) -> BTreeSet<String> {
-    let mut refused = BTreeSet::new();
+    let mut rejected = BTreeSet::new();
     loop {
         let list: String = modules.iter().map(|module| format!("pub mod {module};\n")).collect();
         let found = check(project, &list);
         if found.is_empty() {
-            return refused;
+            return rejected;
         }
         modules.retain(|module| !found.contains(module));
-        refused.extend(found);
+        rejected.extend(found);
     }
 }
 

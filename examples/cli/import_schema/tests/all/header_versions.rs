@@ -153,8 +153,8 @@ fn api_table_changes_only_for_non_default_header_versions() {
 /// Adds `headerVersions` to Kafka's schemas: the value that `other` returns for a message, or else
 /// the one that its flexible versions imply.
 fn with_headers(other: impl Fn(&Message) -> Option<String>) -> Vec<(PathBuf, String)> {
-    let folder = root().join("tests/data/schemas");
-    let schemas = kafka_wire::schemas::Schemas::read(Path::new(&folder), false).unwrap();
+    let dir = root().join("tests/data/schemas");
+    let schemas = kafka_wire::schemas::Schemas::read(Path::new(&dir), false).unwrap();
     let text = |message: &Message| {
         let path = message.place.at.file.to_path_buf();
         let text = fs::read_to_string(&path).unwrap();

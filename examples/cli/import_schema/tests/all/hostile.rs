@@ -111,9 +111,12 @@ fn nested_common_structs_are_visited_once() {
 
     let all: Vec<String> = (0..size).map(name).collect();
     let circles = with((0..size).map(|i| common(i, held(&all))).collect());
-    let said = errors(&circles);
-    assert_eq!(said.len(), size);
-    assert_eq!(said[0], "m.json:1: Report.S0: the struct contains itself, which is not supported");
+    let reported = errors(&circles);
+    assert_eq!(reported.len(), size);
+    assert_eq!(
+        reported[0],
+        "m.json:1: Report.S0: the struct contains itself, which is not supported"
+    );
 
     // Each struct contains the next one twice, so there are 2^39 paths to the last.
     let last = |i: usize| if i + 1 == size { json!([]) } else { held(&[name(i + 1), name(i + 1)]) };
@@ -202,13 +205,13 @@ fn long_lines_are_wrapped_like_rustfmt() {
 #[test]
 fn accepts_a_byte_order_mark_and_crlf() {
     let text = "\u{feff}/* mine */\r\n{\"name\": \"Report\", // ours\r\n\"type\": 7}\r\n";
-    let said = errors(text);
+    let reported = errors(text);
     assert!(
-        said.contains(&String::from(
+        reported.contains(&String::from(
             "m.json:3: Report: unknown message type `7`; expected one of request, response, header, data, \
          metadata, coordinator-key, coordinator-value"
         )),
-        "{said:?}"
+        "{reported:?}"
     );
 }
 
@@ -218,10 +221,13 @@ fn errors_escape_control_characters_from_the_schema() {
         {"name": "F\n", "type": "in\tt", "versions": "0+"},
         {"name": "G", "type": "int16", "versions": "0\r1", "default": "1\n2"},
     ]);
-    let said = errors(&message("Report", fields).to_string());
-    assert_eq!(said.len(), 4);
-    assert!(said.iter().all(|error| !error.contains(char::is_control)), "{said:?}");
-    assert!(said.iter().any(|error| error.starts_with("m.json:1: Report.F\\n: ")), "{said:?}");
+    let reported = errors(&message("Report", fields).to_string());
+    assert_eq!(reported.len(), 4);
+    assert!(reported.iter().all(|error| !error.contains(char::is_control)), "{reported:?}");
+    assert!(
+        reported.iter().any(|error| error.starts_with("m.json:1: Report.F\\n: ")),
+        "{reported:?}"
+    );
 }
 
 #[test]

@@ -24,12 +24,12 @@ fn checked_in_messages_match_an_import_of_kafkas_schemas() {
 
 #[test]
 fn a_custom_schema_becomes_rust() {
-    let folder = TestDir::new("own");
-    folder.write("schemas/DiskReport.json", DISK);
-    assert!(folder.import(&[]).status.success());
-    assert_eq!(folder.read("rust/disk_report.rs"), DISK_IN_RUST);
+    let dir = TestDir::new("own");
+    dir.write("schemas/DiskReport.json", DISK);
+    assert!(dir.import(&[]).status.success());
+    assert_eq!(dir.read("rust/disk_report.rs"), DISK_IN_RUST);
     assert_eq!(
-        folder.read("rust/mod.rs"),
+        dir.read("rust/mod.rs"),
         "//! Messages, imported from their schemas.\n\npub mod disk_report;\n\n\
          pub use disk_report::DiskReport;\n"
     );
@@ -37,44 +37,44 @@ fn a_custom_schema_becomes_rust() {
 
 #[test]
 fn only_flag_adds_modules_and_keeps_existing_ones() {
-    let folder = TestDir::new("only");
+    let dir = TestDir::new("only");
     for name in ["DiskReport", "OtherReport", "ThirdReport"] {
-        folder.write(&format!("schemas/{name}.json"), &DISK.replace("DiskReport", name));
+        dir.write(&format!("schemas/{name}.json"), &DISK.replace("DiskReport", name));
     }
-    folder.write("schemas/VoteRequest.json", VOTE);
-    folder.write(
+    dir.write("schemas/VoteRequest.json", VOTE);
+    dir.write(
         "schemas/VoteResponse.json",
         &VOTE.replace("\"request\"", "\"response\"").replace("Request", "Response"),
     );
-    assert!(folder.import(&["--only", "diskreport, OtherReport"]).status.success());
-    let disk_report = format!("{}// Mine.\n", folder.read("rust/disk_report.rs"));
-    folder.write("rust/disk_report.rs", &disk_report);
+    assert!(dir.import(&["--only", "diskreport, OtherReport"]).status.success());
+    let disk_report = format!("{}// Mine.\n", dir.read("rust/disk_report.rs"));
+    dir.write("rust/disk_report.rs", &disk_report);
 
     // `--only` with a request also imports its response.
-    assert!(folder.import(&["--only", "VoteRequest"]).status.success());
-    assert_eq!(folder.read("rust/disk_report.rs"), disk_report);
-    assert!(folder.read("rust/vote.rs").contains("pub struct VoteResponse"));
+    assert!(dir.import(&["--only", "VoteRequest"]).status.success());
+    assert_eq!(dir.read("rust/disk_report.rs"), disk_report);
+    assert!(dir.read("rust/vote.rs").contains("pub struct VoteResponse"));
     assert_eq!(
-        folder.read("rust/mod.rs"),
+        dir.read("rust/mod.rs"),
         "//! Messages, imported from their schemas.\n\n\
          pub mod disk_report;\npub mod other_report;\npub mod vote;\n\n\
          pub use disk_report::DiskReport;\npub use other_report::OtherReport;\n\
          pub use vote::{VoteRequest, VoteResponse};\n"
     );
-    assert!(!folder.path.join("rust/third_report.rs").exists());
-    assert!(folder.import(&["--only", "Vote", "--check"]).status.success());
+    assert!(!dir.path.join("rust/third_report.rs").exists());
+    assert!(dir.import(&["--only", "Vote", "--check"]).status.success());
 }
 
 #[test]
 fn check_fails_on_a_generated_file_without_a_schema() {
-    let folder = TestDir::new("left_over");
-    folder.write("schemas/DiskReport.json", DISK);
-    assert!(folder.import(&[]).status.success());
-    folder.write("rust/old_report.rs", &DISK_IN_RUST.replace("DiskReport", "OldReport"));
-    folder.write("rust/helpers.rs", "//! Somebody's own.\n");
-    let output = folder.import(&["--check"]);
+    let dir = TestDir::new("left_over");
+    dir.write("schemas/DiskReport.json", DISK);
+    assert!(dir.import(&[]).status.success());
+    dir.write("rust/old_report.rs", &DISK_IN_RUST.replace("DiskReport", "OldReport"));
+    dir.write("rust/helpers.rs", "//! Somebody's own.\n");
+    let output = dir.import(&["--check"]);
     assert_eq!(output.status.code(), Some(1));
-    let path = folder.path.join("rust").join("old_report.rs");
+    let path = dir.path.join("rust").join("old_report.rs");
     assert_eq!(stdout(&output), format!("{}: this file has no matching schema\n", path.display()));
 }
 
@@ -82,34 +82,34 @@ fn check_fails_on_a_generated_file_without_a_schema() {
 /// of any other file.
 #[test]
 fn partial_import_reports_generated_files_without_a_schema() {
-    let folder = TestDir::new("other_schemas");
-    folder.write("schemas/DiskReport.json", DISK);
-    assert!(folder.import(&[]).status.success());
-    fs::remove_file(folder.path.join("schemas/DiskReport.json")).unwrap();
-    folder.write("schemas/OtherReport.json", &DISK.replace("DiskReport", "OtherReport"));
+    let dir = TestDir::new("other_schemas");
+    dir.write("schemas/DiskReport.json", DISK);
+    assert!(dir.import(&[]).status.success());
+    fs::remove_file(dir.path.join("schemas/DiskReport.json")).unwrap();
+    dir.write("schemas/OtherReport.json", &DISK.replace("DiskReport", "OtherReport"));
     assert_eq!(
-        stdout(&folder.import(&["--only", "OtherReport"])),
+        stdout(&dir.import(&["--only", "OtherReport"])),
         format!(
             "{}: this file has no matching schema; remove it\n\
              2 of 2 files written; the others are unchanged\n",
-            folder.path.join("rust").join("disk_report.rs").display()
+            dir.path.join("rust").join("disk_report.rs").display()
         )
     );
 }
 
 #[test]
 fn pairs_requests_and_responses_when_apis_share_a_file() {
-    let folder = TestDir::new("several");
+    let dir = TestDir::new("several");
     for (name, key) in [("Super", "1"), ("SuperMessage", "2")] {
         for (kind, suffix) in [("request", "Request"), ("response", "Response")] {
             let schema = VOTE
                 .replace("\"request\", \"apiKey\": 5", &format!("\"{kind}\", \"apiKey\": {key}"))
                 .replace("VoteRequest", &format!("{name}{suffix}"));
-            folder.write(&format!("schemas/{name}{suffix}.json"), &schema);
+            dir.write(&format!("schemas/{name}{suffix}.json"), &schema);
         }
     }
-    assert!(folder.import(&[]).status.success());
-    let text = folder.read("rust/super_message.rs");
+    assert!(dir.import(&[]).status.success());
+    let text = dir.read("rust/super_message.rs");
     for line in ["response = SuperResponse)]\n", "response = SuperMessageResponse)]\n"] {
         assert!(text.contains(line), "{line}{text}");
     }
@@ -117,17 +117,17 @@ fn pairs_requests_and_responses_when_apis_share_a_file() {
 
 #[test]
 fn schema_errors_are_reported_and_nothing_is_written() {
-    let folder = TestDir::new("refused");
-    folder.write("schemas/a/DiskReport.json", DISK);
+    let dir = TestDir::new("refused");
+    dir.write("schemas/a/DiskReport.json", DISK);
     let wrong = DISK
         .replace("DiskReport", "OtherReport")
         .replace("\"-1\"", "\"0x80000000\"")
         .replace("\"ISR\", \"type\": \"[]int32\"", "\"ISR\", \"type\": \"[]int128\"");
-    folder.write("schemas/b/OtherReport.json", &wrong);
-    folder.write("schemas/b/Broken.json", "{\n  \"type\": data\n}\n");
-    let output = folder.import(&[]);
+    dir.write("schemas/b/OtherReport.json", &wrong);
+    dir.write("schemas/b/Broken.json", "{\n  \"type\": data\n}\n");
+    let output = dir.import(&[]);
     assert_eq!(output.status.code(), Some(1));
-    let b = folder.path.join("schemas").join("b");
+    let b = dir.path.join("schemas").join("b");
     let expected = [
         format!("{}:2: invalid JSON: Unexpected word", b.join("Broken.json").display()),
         format!(
@@ -142,19 +142,19 @@ fn schema_errors_are_reported_and_nothing_is_written() {
         String::from("import_schema: errors: 3; nothing written\n"),
     ];
     assert_eq!(String::from_utf8(output.stderr).unwrap(), expected.join("\n"));
-    assert!(!folder.path.join("rust").exists());
+    assert!(!dir.path.join("rust").exists());
 }
 
 #[test]
 fn reports_wrong_usage() {
-    let folder = TestDir::new("usage");
-    folder.write("schemas/DiskReport.json", DISK);
-    folder.write("empty/README", "");
-    folder.write("errors.jsonl", "");
-    folder.write("latin1/Report.json", "");
-    fs::write(folder.path.join("latin1/Report.json"), b"{\"name\": \"M\xfcll\"}").unwrap();
-    let (schemas, rust) = (folder.path.join("schemas"), folder.path.join("rust"));
-    let errors = folder.path.join("errors.jsonl");
+    let dir = TestDir::new("usage");
+    dir.write("schemas/DiskReport.json", DISK);
+    dir.write("empty/README", "");
+    dir.write("errors.jsonl", "");
+    dir.write("latin1/Report.json", "");
+    fs::write(dir.path.join("latin1/Report.json"), b"{\"name\": \"M\xfcll\"}").unwrap();
+    let (schemas, rust) = (dir.path.join("schemas"), dir.path.join("rust"));
+    let errors = dir.path.join("errors.jsonl");
     for arguments in [
         &[][..],
         &[schemas.as_path()],
@@ -166,18 +166,18 @@ fn reports_wrong_usage() {
         &[&schemas, "--out".as_ref(), &rust, "--only".as_ref()],
         &[&schemas, "--out".as_ref(), &rust, "--crate".as_ref(), "a;b".as_ref()],
         &[&schemas, "--out".as_ref(), &rust, "--errors".as_ref(), &errors],
-        &[&schemas, "--out".as_ref(), &folder.path.join("errors.jsonl")],
-        &[&folder.path.join("empty"), "--out".as_ref(), &rust],
-        &[&folder.path.join("missing"), "--out".as_ref(), &rust],
-        &[&folder.path.join("latin1"), "--out".as_ref(), &rust],
+        &[&schemas, "--out".as_ref(), &dir.path.join("errors.jsonl")],
+        &[&dir.path.join("empty"), "--out".as_ref(), &rust],
+        &[&dir.path.join("missing"), "--out".as_ref(), &rust],
+        &[&dir.path.join("latin1"), "--out".as_ref(), &rust],
     ] {
         let output = run(arguments);
         assert_eq!(output.status.code(), Some(2), "{arguments:?}: {output:?}");
-        let said = String::from_utf8(output.stderr).unwrap();
-        assert!(said.starts_with("import_schema: ") || said.starts_with("error: "), "{said}");
+        let stderr = String::from_utf8(output.stderr).unwrap();
+        assert!(stderr.starts_with("import_schema: ") || stderr.starts_with("error: "), "{stderr}");
     }
-    let output = run(&[&folder.path.join("latin1"), "--out".as_ref(), &rust]);
-    let file = folder.path.join("latin1").join("Report.json");
+    let output = run(&[&dir.path.join("latin1"), "--out".as_ref(), &rust]);
+    let file = dir.path.join("latin1").join("Report.json");
     assert_eq!(
         String::from_utf8(output.stderr).unwrap(),
         format!("import_schema: {}: line 1 is not valid UTF-8; save it as UTF-8\n", file.display())

@@ -12,20 +12,20 @@ use crate::support::test_dir::{DISK, TestDir, run, stdout};
 
 /// Kafka 4.4's schemas with the invented changes, in the subfolder `schemas`.
 fn fictional_release(name: &str) -> TestDir {
-    let folder = TestDir::new(name);
+    let dir = TestDir::new(name);
     for module in fs::read_dir(root().join("tests/data/schemas")).unwrap().flatten() {
         for file in fs::read_dir(module.path()).unwrap().flatten() {
             let name =
                 format!("schemas/{}/{}", module.file_name().display(), file.file_name().display());
-            folder.write(&name, &fs::read_to_string(file.path()).unwrap());
+            dir.write(&name, &fs::read_to_string(file.path()).unwrap());
         }
     }
     let change = |from: &str, to: &str, change: &dyn Fn(&mut Value)| {
         let path = |name: &str| format!("schemas/clients/{name}.json");
-        let mut schema: Value = serde_json::from_str(&folder.read(&path(from))).unwrap();
+        let mut schema: Value = serde_json::from_str(&dir.read(&path(from))).unwrap();
         schema["name"] = to.into();
         change(&mut schema);
-        folder.write(&path(to), &schema.to_string());
+        dir.write(&path(to), &schema.to_string());
     };
     for kind in ["Request", "Response"] {
         let [heartbeat, wave, delete] =
@@ -42,15 +42,15 @@ fn fictional_release(name: &str) -> TestDir {
     change("HeartbeatRequest", "HeartbeatRequest", &|it| it["fields"][1]["name"] = "Epoch".into());
     // Words change no type.
     change("FetchRequest", "FetchRequest", &|it| it["fields"][0]["about"] = "Reworded.".into());
-    folder
+    dir
 }
 
 #[test]
 fn new_release_is_negotiated_and_served_alongside_old_messages() {
-    let folder = fictional_release("release");
+    let dir = fictional_release("release");
     let project = Project::new("release");
     let (base, out) = (root().join("tests/data/schemas"), project.src.join("next"));
-    let schemas = folder.path.join("schemas");
+    let schemas = dir.path.join("schemas");
     let output = run(&[&schemas, "--base".as_ref(), &base, "--out".as_ref(), &out]);
     assert_eq!(
         stdout(&output),
@@ -80,35 +80,35 @@ fn new_release_copies_catalogue_docs_without_modifying_it() {
 
 #[test]
 fn fork_reexports_unchanged_messages_from_a_custom_base_module() {
-    let folder = TestDir::new("fork");
+    let dir = TestDir::new("fork");
     let other = DISK.replace("DiskReport", "Other");
     for side in ["base", "schemas"] {
-        folder.write(&format!("{side}/DiskReport.json"), DISK);
-        folder.write(&format!("{side}/Other.json"), &other);
+        dir.write(&format!("{side}/DiskReport.json"), DISK);
+        dir.write(&format!("{side}/Other.json"), &other);
     }
-    let base = folder.path.join("base");
+    let base = dir.path.join("base");
     let import = |flag| {
         let output =
-            folder.import(&["--base", base.to_str().unwrap(), "--base-module", "crate::old", flag]);
+            dir.import(&["--base", base.to_str().unwrap(), "--base-module", "crate::old", flag]);
         assert!(output.status.success(), "{output:?}");
     };
-    folder.write("schemas/Other.json", &other.replace("0-2", "0-3"));
+    dir.write("schemas/Other.json", &other.replace("0-2", "0-3"));
     import("--prune");
     import("--check");
     assert!(
-        folder.read("rust/mod.rs").contains("pub mod other;\n\npub use crate::old::disk_report;\n")
+        dir.read("rust/mod.rs").contains("pub mod other;\n\npub use crate::old::disk_report;\n")
     );
 
-    folder.write("schemas/Other.json", &other);
+    dir.write("schemas/Other.json", &other);
     import("--prune");
-    assert!(folder.read("rust/mod.rs").contains("pub use crate::old::other;\n"));
-    assert!(!folder.path.join("rust/other.rs").exists());
+    assert!(dir.read("rust/mod.rs").contains("pub use crate::old::other;\n"));
+    assert!(!dir.path.join("rust/other.rs").exists());
 }
 
 /// Kafka's next schemas state the header versions of every API.
 #[test]
 fn explicit_default_header_versions_do_not_count_as_a_change() {
-    let (folder, base) = (TestDir::new("restated"), root().join("tests/data/schemas"));
+    let (dir, base) = (TestDir::new("restated"), root().join("tests/data/schemas"));
     for schema in kafka_wire::messages::SCHEMAS.iter().filter(|it| it.header_version(0).is_some()) {
         let path = format!("clients/{}.json", schema.name());
         let mut json: Value =
@@ -121,10 +121,10 @@ fn explicit_default_header_versions_do_not_count_as_a_change() {
             _ if header(0) == header(i16::MAX) => json!({"0+": header(0)}),
             _ => json!({format!("0-{}", first - 1): header(0), format!("{first}+"): header(first)}),
         };
-        folder.write(&format!("schemas/{path}"), &json.to_string());
+        dir.write(&format!("schemas/{path}"), &json.to_string());
     }
 
-    let output = folder.import(&["--base", base.to_str().unwrap()]);
+    let output = dir.import(&["--base", base.to_str().unwrap()]);
     assert!(stdout(&output).starts_with("2 of 2 files written"), "{output:?}");
-    assert!(folder.read("rust/heartbeat.rs").contains("header_versions = \"0-2: 1, 3+: 2\""));
+    assert!(dir.read("rust/heartbeat.rs").contains("header_versions = \"0-2: 1, 3+: 2\""));
 }

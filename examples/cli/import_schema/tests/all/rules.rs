@@ -1,5 +1,5 @@
 //! Schemas that Kafka's generator rejects or interprets differently, beyond the rules in
-//! `verdicts.rs`. All cases were checked with Kafka's generator.
+//! `generator_conformance.rs`. All cases were checked with Kafka's generator.
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "what is missing fails the test")]
 
 use std::path::Path;
@@ -11,7 +11,7 @@ use crate::support::schema::{dry_run_options, errors, message};
 
 #[test]
 fn rejects_invalid_about_default_and_version_values() {
-    let said = |field: Value, message_key: &str, value: Value| {
+    let errors_for = |field: Value, message_key: &str, value: Value| {
         let mut report = message("Report", json!([field]));
         report[message_key] = value;
         errors(&report.to_string())
@@ -19,11 +19,11 @@ fn rejects_invalid_about_default_and_version_values() {
     let field = |key: &str, value: Value| {
         let mut field = json!({"name": "F", "type": "int16", "versions": "0+"});
         field[key] = value;
-        said(field, "type", "data".into())
+        errors_for(field, "type", "data".into())
     };
     let float = |default: &str| {
         let field = json!({"name": "F", "type": "float64", "versions": "0+", "default": default});
-        said(field, "type", "data".into())
+        errors_for(field, "type", "data".into())
     };
     assert_eq!(field("about", json!([])), ["m.json:1: Report.F: `about` must be a string"]);
     assert_eq!(field("about", json!(7)), [""; 0]);
@@ -43,16 +43,19 @@ fn rejects_invalid_about_default_and_version_values() {
     }
     let records = json!({"name": "F", "type": "records", "versions": "0+", "default": "x"});
     let reason = "Kafka ignores a records field's default; remove `default`";
-    assert_eq!(said(records, "type", "data".into()), [format!("m.json:1: Report.F: {reason}")]);
+    assert_eq!(
+        errors_for(records, "type", "data".into()),
+        [format!("m.json:1: Report.F: {reason}")]
+    );
     // Java trims only characters up to U+0020.
     assert_eq!(float("\t1 "), [""; 0]);
     assert_eq!(float("1\u{a0}").len(), 1);
     assert_eq!(field("versions", "\u{2003}0+".into()).len(), 1);
     assert_eq!(field("type", "int16\u{a0}".into()).len(), 1);
     let fine = json!({"name": "F", "type": "int16", "versions": "0+"});
-    assert_eq!(said(fine.clone(), "deprecatedVersions", "0".into()), [""; 0]);
+    assert_eq!(errors_for(fine.clone(), "deprecatedVersions", "0".into()), [""; 0]);
     assert_eq!(
-        said(fine, "deprecatedVersions", "old".into()),
+        errors_for(fine, "deprecatedVersions", "old".into()),
         [
             "m.json:1: Report: `deprecatedVersions` is \"old\", which is not a version range; write \"3\", \"0-4\", \"2+\" or \"none\""
         ]
@@ -76,27 +79,27 @@ fn string_defaults_use_java_escape_sequences() {
 
 #[test]
 fn rejects_defaults_that_java_reads_differently() {
-    let said = |ty: &str, default: String| {
+    let errors_for = |ty: &str, default: String| {
         let field = json!({"name": "F", "type": ty, "versions": "0+", "default": default});
         errors(&message("Report", json!([field])).to_string())
     };
-    assert_eq!(said("uint32", "0x7fffffff".into()), [""; 0]);
-    assert_eq!(said("uint32", "4294967295".into()), [""; 0]);
+    assert_eq!(errors_for("uint32", "0x7fffffff".into()), [""; 0]);
+    assert_eq!(errors_for("uint32", "4294967295".into()), [""; 0]);
     assert_eq!(
-        said("uint32", "0x80000000".into()),
+        errors_for("uint32", "0x80000000".into()),
         [
             "m.json:1: Report.F: \"0x80000000\" is not a valid uint32 default, because Java reads it as negative; write 2147483648"
         ]
     );
     assert_eq!(
-        said("string", "\\u0041".into()),
+        errors_for("string", "\\u0041".into()),
         [
             r#"m.json:1: Report.F: "\u0041" contains an invalid or unsupported Java escape; write \\ for a backslash"#
         ]
     );
-    assert_eq!(said("string", "x".repeat(32767)), [""; 0]);
+    assert_eq!(errors_for("string", "x".repeat(32767)), [""; 0]);
     assert_eq!(
-        said("string", "x".repeat(32768)),
+        errors_for("string", "x".repeat(32768)),
         [
             "m.json:1: Report.F: a string can have at most 32767 bytes, but this one has 32768; write a shorter one"
         ]
@@ -123,36 +126,36 @@ fn message_without_versions_is_validated_but_not_generated() {
 #[test]
 fn message_without_versions_still_reserves_its_api_key() {
     let api = |kind: &str, name: &str, versions: &str| json!({"type": kind, "apiKey": 1, "name": name, "validVersions": versions, "flexibleVersions": "none"});
-    let said = |messages: &[Value]| -> Vec<String> {
+    let errors_for = |messages: &[Value]| -> Vec<String> {
         let texts: Vec<String> = messages.iter().map(Value::to_string).collect();
         let schemas = Schemas::parse(texts.iter().map(|text| (Path::new("m.json"), text.as_str())));
         schemas.errors().iter().map(|error| error.reason.clone()).collect()
     };
     let gone = [api("request", "FooRequest", "none"), api("response", "FooResponse", "none")];
-    assert_eq!(said(&gone), [""; 0]);
+    assert_eq!(errors_for(&gone), [""; 0]);
     let [request, response] = gone;
     assert_eq!(
-        said(std::slice::from_ref(&request)),
+        errors_for(std::slice::from_ref(&request)),
         ["this schema's directory has no response with `apiKey` 1"]
     );
-    assert_eq!(said(&[request.clone(), api("response", "FooResponse", "0")]), [""; 0]);
+    assert_eq!(errors_for(&[request.clone(), api("response", "FooResponse", "0")]), [""; 0]);
     assert_eq!(
-        said(&[api("request", "FooRequest", "0"), response.clone()]),
+        errors_for(&[api("request", "FooRequest", "0"), response.clone()]),
         ["the matching response, FooResponse, has no valid versions"]
     );
     let another =
         "has the same `apiKey`; put the schemas of each Kafka module in a separate directory";
-    let living = [api("request", "BarRequest", "0"), api("response", "BarResponse", "0")];
+    let active = [api("request", "BarRequest", "0"), api("response", "BarResponse", "0")];
     assert_eq!(
-        said(&[&[request, response.clone()][..], &living].concat()),
+        errors_for(&[&[request, response.clone()][..], &active].concat()),
         [format!("FooRequest {another}"), format!("FooResponse {another}")]
     );
     assert_eq!(
-        said(&[api("metadata", "Foo", "none"), api("metadata", "Bar", "0")]),
+        errors_for(&[api("metadata", "Foo", "none"), api("metadata", "Bar", "0")]),
         [format!("Foo {another}")]
     );
     assert_eq!(
-        said(&[api("request", "Foo", "none"), response]),
+        errors_for(&[api("request", "Foo", "none"), response]),
         [
             "the schema name of a request must end in `Request`, but \"Foo\" does not; write `\"name\": \"FooRequest\"`"
         ]
@@ -160,7 +163,7 @@ fn message_without_versions_still_reserves_its_api_key() {
     let mut without_key = api("metadata", "Foo", "none");
     without_key["apiKey"] = json!(null);
     assert_eq!(
-        said(&[without_key]),
+        errors_for(&[without_key]),
         [
             "`metadata` also needs `apiKey`; add `\"apiKey\": <number>` with the number of the API or record type"
         ]

@@ -70,16 +70,16 @@ pub(crate) fn response<M: Response + for<'de> Codec<'de>>(message: &M, version: 
 }
 
 /// Passes a request to the broker and its answer back. Returns the request as it arrived.
-async fn exchange(client: &mut End, broker: &mut End, request: &[u8], answer: &[u8]) -> Bytes {
+async fn exchange(client: &mut End, broker: &mut End, request: &[u8], reply: &[u8]) -> Bytes {
     client.send(request).await;
     let arrived = broker.next().await.expect("a request");
-    broker.send(answer).await;
+    broker.send(reply).await;
     arrived
 }
 
 async fn shake_hands(client: &mut End, broker: &mut End, error_code: ErrorCode) {
-    let answer = response(&SaslHandshakeResponse { error_code, mechanisms: Vec::new() }, 0);
-    exchange(client, broker, &request(&SaslHandshakeRequest::default(), 0), &answer).await;
+    let reply = response(&SaslHandshakeResponse { error_code, mechanisms: Vec::new() }, 0);
+    exchange(client, broker, &request(&SaslHandshakeRequest::default(), 0), &reply).await;
     client.next().await.expect("a response");
 }
 
@@ -137,8 +137,8 @@ async fn responses_are_still_rewritten_after_a_one_way_sasl_token() -> io::Resul
     shake_hands(&mut client, &mut broker, ErrorCode::NONE).await;
     exchange(&mut client, &mut broker, b"\0\0\0\x04\x05\x04\0\xff", b"").await;
     for _ in 0..2 {
-        let asked = request(&MetadataRequest::default(), 1);
-        exchange(&mut client, &mut broker, &asked, &response(&metadata(&[]), 1)).await;
+        let request_frame = request(&MetadataRequest::default(), 1);
+        exchange(&mut client, &mut broker, &request_frame, &response(&metadata(&[]), 1)).await;
         let brokers = client.response::<MetadataResponse>(1).await.brokers;
         assert!(brokers.iter().map(|broker| broker.host.as_str()).eq(["127.0.0.1"]));
     }
@@ -149,13 +149,16 @@ async fn responses_are_still_rewritten_after_a_one_way_sasl_token() -> io::Resul
 async fn api_versions_caps_max_versions_and_keeps_produce_min_version() -> io::Result<()> {
     let (_proxy, mut client, mut broker) = connect(&[]).await?;
     client.send(b"\0\0\0\x0b\0\x12\0\x63\0\0\0\0\xff\xff\0").await;
-    let refused: ApiVersionsResponse = client.response(0).await;
-    assert_eq!(refused.error_code, ErrorCode::UNSUPPORTED_VERSION);
+    let rejection: ApiVersionsResponse = client.response(0).await;
+    assert_eq!(rejection.error_code, ErrorCode::UNSUPPORTED_VERSION);
 
     let produce = api_versions::ApiVersion { max_version: 99, ..Default::default() };
     let offered = ApiVersionsResponse { api_keys: vec![produce], ..Default::default() };
-    let asked = b"\0\0\0\x0a\0\x12\0\0\0\0\0\0\xff\xff";
-    assert_eq!(exchange(&mut client, &mut broker, asked, &response(&offered, 0)).await, &asked[..]);
+    let request_frame = b"\0\0\0\x0a\0\x12\0\0\0\0\0\0\xff\xff";
+    assert_eq!(
+        exchange(&mut client, &mut broker, request_frame, &response(&offered, 0)).await,
+        &request_frame[..]
+    );
     let apis = client.response::<ApiVersionsResponse>(0).await.api_keys;
     let ranges = apis.iter().map(|api| (api.min_version, api.max_version));
     assert!(ranges.eq([(0, ApiKey::PRODUCE.versions().max())]));
@@ -210,9 +213,9 @@ async fn hides_secret_configs_in_log_and_verify_output() -> io::Result<()> {
     let cut = [&u32::try_from(cut.len()).expect("small").to_be_bytes(), cut].concat();
     for (flag, is_shown) in [("--pass-unknown", false), ("--show-secrets", true)] {
         let (proxy, mut client, mut broker) = connect(&["--log=json", "--verify", flag]).await?;
-        for asked in [&whole, &cut] {
-            let answer = response(&CreateTopicsResponse::default(), 2);
-            exchange(&mut client, &mut broker, asked, &answer).await;
+        for request_frame in [&whole, &cut] {
+            let reply = response(&CreateTopicsResponse::default(), 2);
+            exchange(&mut client, &mut broker, request_frame, &reply).await;
             client.next().await.expect("a response");
         }
         let (_, out, errors) = proxy.stop();
@@ -230,8 +233,8 @@ async fn disconnects_the_client_if_a_broker_listener_cannot_be_opened() -> io::R
         .args(["--nofile=3", "--pid", &proxy.id()])
         .status()?;
     assert!(limited.success());
-    let asked = request(&MetadataRequest::default(), 1);
-    exchange(&mut client, &mut broker, &asked, &response(&metadata(&[]), 1)).await;
+    let request_frame = request(&MetadataRequest::default(), 1);
+    exchange(&mut client, &mut broker, &request_frame, &response(&metadata(&[]), 1)).await;
     assert_eq!(client.next().await, None);
     assert!(proxy.stop().2.contains("cannot open a listener for broker inside.example:9092"));
     Ok(())

@@ -134,9 +134,9 @@ async fn unread_error_responses_cause_backpressure_with_bounded_memory() -> io::
     assert!(sent.load(Ordering::Relaxed) < FRAMES as u64, "nothing held the client back");
     for _ in 0..FRAMES {
         let size = from_proxy.read_u32().await?;
-        let mut answer = vec![0; usize::try_from(size).expect("small")];
-        from_proxy.read_exact(&mut answer).await?;
-        assert!(answer.len() > MIB, "{size} bytes");
+        let mut reply = vec![0; usize::try_from(size).expect("small")];
+        from_proxy.read_exact(&mut reply).await?;
+        assert!(reply.len() > MIB, "{size} bytes");
     }
     sending.await??;
     let peak = peak(&proxy.id());
@@ -167,9 +167,9 @@ async fn in_flight_requests_complete_after_sigint() -> io::Result<()> {
     // The proxy passes no further request on.
     assert_eq!(broker.read(&mut [0]).await?, 0);
     broker.write_all(b"\0\0\0\x06answer").await?;
-    let mut answer = [0; 10];
-    client.read_exact(&mut answer).await?;
-    assert_eq!(&answer, b"\0\0\0\x06answer");
+    let mut reply = [0; 10];
+    client.read_exact(&mut reply).await?;
+    assert_eq!(&reply, b"\0\0\0\x06answer");
     assert_eq!(client.read(&mut [0]).await?, 0);
     let (code, _, errors) = proxy.end();
     assert_eq!((code, errors.as_str()), (Some(0), ""));

@@ -69,11 +69,11 @@ async fn delivers_pending_response_before_closing_on_a_bad_request() -> io::Resu
     broker.next().await.expect("a request");
     assert_eq!(broker.next().await, None);
 
-    let mut answer = response(&HeartbeatResponse::default(), 0);
-    answer.resize(4 + (1 << 20), 0);
-    answer.splice(..4, i32::to_be_bytes(1 << 20));
-    broker.send(&answer).await;
-    assert!(client.next().await.is_some_and(|frame| frame == answer));
+    let mut reply = response(&HeartbeatResponse::default(), 0);
+    reply.resize(4 + (1 << 20), 0);
+    reply.splice(..4, i32::to_be_bytes(1 << 20));
+    broker.send(&reply).await;
+    assert!(client.next().await.is_some_and(|frame| frame == reply));
     assert_eq!(client.next().await, None);
 
     drop(client);

@@ -194,9 +194,9 @@ async fn forwards_raw_tokens_after_sasl_handshake_v0() -> io::Result<()> {
     assert_eq!(response, *b"\0\0\0\x0a\0\0\0\x07\0\0\0\0\0\0");
     let token = b"\0\0\0\x0d\0alice\0secret";
     stream.write_all(token).await?;
-    let mut answer = [0; 17];
-    stream.read_exact(&mut answer).await?;
-    assert_eq!(&answer, token);
+    let mut reply = [0; 17];
+    stream.read_exact(&mut reply).await?;
+    assert_eq!(&reply, token);
     // ApiVersions 0: from here on, frames are requests again.
     stream.write_all(b"\0\0\0\x0a\0\x12\0\0\0\0\0\x08\xff\xff").await?;
     let mut head = [0; 10];

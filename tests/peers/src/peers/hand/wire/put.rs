@@ -14,8 +14,8 @@ pub trait Sink: Sized {
 pub struct Room<'b>(&'b mut [u8]);
 
 impl<'b> Room<'b> {
-    pub fn new(room: &'b mut [u8]) -> Self {
-        Room(room)
+    pub fn new(buffer: &'b mut [u8]) -> Self {
+        Room(buffer)
     }
 
     pub fn left(&self) -> usize {
