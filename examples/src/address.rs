@@ -42,7 +42,7 @@ mod tests {
     use super::HostPort;
 
     #[test]
-    fn an_ipv6_address_has_brackets() {
+    fn round_trips_hostname_ipv4_and_bracketed_ipv6() {
         for (text, host) in
             [("localhost:9092", "localhost"), (" 10.0.0.1:9092", "10.0.0.1"), ("[::1]:9092", "::1")]
         {

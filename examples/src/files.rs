@@ -239,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn a_foreign_file_needs_force_and_an_input_stays() {
+    fn overwrites_foreign_file_only_with_force_and_never_an_input() {
         let folder = folder();
         let at = |name| folder.path().join(name);
         let mut changes = Changes::new(false);
@@ -263,7 +263,7 @@ mod tests {
 
     #[cfg(unix)]
     #[test]
-    fn links_and_permissions_stay() {
+    fn overwrite_preserves_symlink_and_permissions() {
         use std::os::unix::fs::{PermissionsExt as _, symlink};
         let folder = folder();
         let file = folder.path().join("ours");

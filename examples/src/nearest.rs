@@ -25,7 +25,7 @@ mod tests {
     use super::nearest;
 
     #[test]
-    fn a_typo_is_near_and_another_word_is_not() {
+    fn suggests_names_for_typos_but_not_for_unrelated_words() {
         let names = ["FetchRequest", "FetchResponse", "VoteRequest"];
         assert_eq!(nearest("FetchRequst", names.into_iter()).first(), Some(&"FetchRequest"));
         assert_eq!(nearest("fetchrequest", names.into_iter()).first(), Some(&"FetchRequest"));

@@ -80,7 +80,7 @@ mod tests {
     use super::written;
 
     #[test]
-    fn only_a_closed_pipe_is_no_error() {
+    fn ignores_broken_pipe_but_reports_other_write_errors() {
         assert!(written(Err(ErrorKind::BrokenPipe.into())).is_ok());
         let error = written(Err(Error::other("full"))).expect_err("the output is lost");
         assert_eq!(error.to_string(), "standard output: full");

@@ -207,7 +207,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_full_pipe_drops_whole_lines_and_blocks_nobody() {
+    fn log_drops_whole_lines_instead_of_blocking_on_full_pipe() {
         let (reader, writer) = pipe().expect("a pipe");
         let log = Log::new(writer);
         (0..4000).for_each(|number| log.line(format_args!("{number:01000}")));
@@ -219,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn a_failed_write_is_an_error() {
+    fn log_finish_returns_earlier_write_error() {
         let log = Log::new(io::Cursor::new([0; 4]));
         log.line("too long");
         drop(log.0.1.wait_while(log.backlog(), |backlog| backlog.error.is_none()));

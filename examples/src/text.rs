@@ -186,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn a_broken_line_is_named_and_the_next_follows() {
+    fn reports_line_number_of_invalid_utf8_and_continues() {
         let lines =
             Lines::new(&b"a\nM\xfcll\nb"[..]).map(|line| line.unwrap_or_else(|it| it.to_string()));
         assert_eq!(
@@ -201,7 +201,7 @@ mod tests {
     }
 
     #[test]
-    fn frames_and_bodies_are_not_text() {
+    fn sniff_does_not_mistake_binary_frames_for_text() {
         for binary in
             [&b"\0\0\0\x02ab"[..], b"\0\x4a\0\x41", b"\0\x4a\x31\x32", b"\xff\xfe\0\0", b"\x02a"]
         {

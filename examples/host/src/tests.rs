@@ -9,7 +9,7 @@ use tokio_util::sync::CancellationToken;
 use crate::process::Process;
 use crate::{Args, Failure, Program};
 
-mod additions;
+mod extensions;
 mod jaas;
 mod metrics;
 mod settings;

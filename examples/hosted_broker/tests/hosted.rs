@@ -118,7 +118,7 @@ fn metrics(address: &str) -> String {
 }
 
 #[tokio::test]
-async fn a_listener_with_tls_has_the_api_the_hook_and_the_metric() {
+async fn serves_custom_api_hook_and_metric_with_tls_listener() {
     let folder = tempfile::tempdir().unwrap();
     let tls = certify(folder.path(), 2100);
     fs::write(folder.path().join("server.properties"), PROPERTIES).unwrap();
@@ -184,7 +184,7 @@ async fn the_private_api_denies_an_operator_without_permission() {
 }
 
 #[test]
-fn the_log_begins_with_the_version_unless_rust_log_leaves_that_out() {
+fn logs_version_first_unless_filtered_by_rust_log() {
     let log = |level: &str| {
         let ended = program().env("RUST_LOG", level).output().unwrap();
         assert_eq!(ended.status.code(), Some(2));

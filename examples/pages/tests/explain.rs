@@ -12,7 +12,7 @@ fn explain(version: i16, hex: &str) -> String {
 }
 
 #[test]
-fn the_kind_of_bytes_is_described() {
+fn identifies_pasted_hex_as_frame_or_body_or_reports_error() {
     let request = "00000010 0036 0001 00000007 0001 63 00 00 01 01 00";
     let response = "00000009 00000007 00 004a 01 00";
     for (version, hex, text) in [
@@ -42,7 +42,7 @@ fn the_kind_of_bytes_is_described() {
 }
 
 #[test]
-fn records_of_kafkas_logs() {
+fn recognizes_metadata_and_offset_commit_records() {
     for (name, hex, version) in [
         // Frame version 1, type 12, version 0.
         ("FeatureLevelRecord", "01 0c 00 11 6d657461646174612e76657273696f6e 0014 00", 0),
@@ -59,7 +59,7 @@ fn records_of_kafkas_logs() {
 
 /// A page gives the box its schema in JSON, which has all but the docs of a whole message.
 #[test]
-fn trees_by_exported_schemas_are_the_same() {
+fn exported_json_schemas_render_same_tree_as_derived_schemas() {
     let options = DecodeOptions::default();
     let mut trees = 0;
     for schema in SCHEMAS {

@@ -48,7 +48,7 @@ fn page(folder: &Path, name: &str) -> String {
 }
 
 #[test]
-fn messages_of_ones_own() {
+fn generates_page_for_custom_message() {
     let folder = site("own", &[Oven::SCHEMA]);
     let expected = ["Oven.html", "explainer.js", "index.html", "pages.css", "pages.js"];
     assert_eq!(files(&folder), expected.map(String::from).into());
@@ -71,7 +71,7 @@ fn messages_of_ones_own() {
 }
 
 #[test]
-fn messages_that_belong_together_share_a_page() {
+fn request_response_and_key_value_pairs_share_a_page() {
     let names = [
         "EndQuorumEpochResponse",
         "EndQuorumEpochRequest",
@@ -104,7 +104,7 @@ fn messages_that_belong_together_share_a_page() {
 
 /// No page loads anything from outside the site, and no link is dead.
 #[test]
-fn all_messages() {
+fn all_pages_have_valid_links_and_bounded_size() {
     let folder = site("all", SCHEMAS);
     let files = files(&folder);
     assert!(files.len() > 160, "{}", files.len());

@@ -29,7 +29,7 @@ fn text(html: &str) -> String {
 }
 
 #[test]
-fn a_request_has_its_bytes_and_its_nodes() {
+fn renders_request_as_hex_dump_and_field_tree() {
     let schema = EndQuorumEpochRequest::SCHEMA;
     let frame = sample_frame(schema, 1).expect("it has version 1");
     let tree = Tree::request_frame(schema, &frame, &DecodeOptions::default());
@@ -78,7 +78,7 @@ fn nodes_match_the_reference_layout() {
 }
 
 #[test]
-fn broken_bytes_show_their_error_where_it_occurred() {
+fn marks_decode_error_at_offending_byte() {
     let schema = EndQuorumEpochResponse::SCHEMA;
     // The tag section announces a tag and ends.
     let bytes = [0, 74, 1, 1];
@@ -98,7 +98,7 @@ fn broken_bytes_show_their_error_where_it_occurred() {
 }
 
 #[test]
-fn batches_and_records_have_colors_of_their_own() {
+fn batches_and_records_have_distinct_colors() {
     let mut batch = RecordBatchBuilder::new(BatchOptions::new()).expect("options");
     batch.append(0, None, Some(b"\xca\xfe"), &[]).expect("a record");
     let bytes = batch.build().expect("a batch");
@@ -115,7 +115,7 @@ fn batches_and_records_have_colors_of_their_own() {
 }
 
 #[test]
-fn texts_are_escaped() {
+fn escapes_html_in_title_and_field_values() {
     let schema = EndQuorumEpochRequest::SCHEMA;
     let bytes = b"\x12<img src=x onerr=\x01\x01\x00";
     let tree = Tree::body(schema, bytes, 1, &DecodeOptions::default());
@@ -125,7 +125,7 @@ fn texts_are_escaped() {
 }
 
 #[test]
-fn rows_of_the_encoding_have_a_meaning() {
+fn length_and_tagged_fields_rows_have_descriptions() {
     let schema = EndQuorumEpochRequest::SCHEMA;
     let frame = sample_frame(schema, 1).expect("it has version 1");
     let tree = Tree::request_frame(schema, &frame, &DecodeOptions::default());

@@ -86,7 +86,7 @@ fn manual(word: &str) -> &'static str {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs PostgreSQL"]
-async fn keeps_the_contract_whatever_the_default_isolation() {
+async fn store_passes_conformance_with_serializable_default_isolation() {
     let (url, client) = create("contract", "").await;
     let sql = "ALTER DATABASE contract SET default_transaction_isolation = serializable";
     client.batch_execute(sql).await.unwrap();
@@ -100,7 +100,7 @@ async fn keeps_the_contract_whatever_the_default_isolation() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL"]
-async fn refuses_a_database_of_something_else_and_leaves_it_alone() {
+async fn rejects_database_with_unrelated_tables_without_modifying_it() {
     let (url, client) = create("shop", "").await;
     client.batch_execute("CREATE TABLE orders (id int)").await.unwrap();
 
@@ -111,7 +111,7 @@ async fn refuses_a_database_of_something_else_and_leaves_it_alone() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL"]
-async fn allows_tables_beside_its_own_but_no_newer_format() {
+async fn allows_tables_added_later_but_rejects_newer_format() {
     let (url, client) = create("newer", "").await;
     Database::connect(&url).await.unwrap();
     client.batch_execute("CREATE TABLE report (id int)").await.unwrap();
@@ -123,14 +123,14 @@ async fn allows_tables_beside_its_own_but_no_newer_format() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL"]
-async fn refuses_an_encoding_that_cannot_hold_all_json() {
+async fn rejects_database_with_latin1_encoding() {
     let (url, _) = create("latin", "ENCODING LATIN1 LOCALE 'C' TEMPLATE template0").await;
     assert!(refusal(&url).await.contains("has the encoding LATIN1"));
 }
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL"]
-async fn takes_an_empty_schema_with_the_rights_that_the_manual_names() {
+async fn accepts_empty_schema_with_documented_grants() {
     let (url, client) = create("shared", "").await;
     let app = url.replacen("kafka@", "app@", 1);
     client.batch_execute("CREATE TABLE orders (id int); CREATE ROLE app LOGIN").await.unwrap();
@@ -151,7 +151,7 @@ async fn takes_an_empty_schema_with_the_rights_that_the_manual_names() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL"]
-async fn the_manuals_query_skips_an_object_with_nul() {
+async fn documented_query_skips_json_containing_nul() {
     let (url, client) = create("nul", "").await;
     store(&url).await;
     let sql = r#"INSERT INTO kafka.records
@@ -164,7 +164,7 @@ async fn the_manuals_query_skips_an_object_with_nul() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL"]
-async fn a_dropped_call_ends_its_statement_on_the_server() {
+async fn dropping_store_call_cancels_its_statement_on_the_server() {
     let (url, client) = create("locked", "").await;
     // Only a cancellation can end the statements.
     let store = store(&format!("{url}?options=-c%20statement_timeout%3D0")).await;
@@ -186,7 +186,7 @@ async fn a_dropped_call_ends_its_statement_on_the_server() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL"]
-async fn waiting_opens_share_connections_and_fail_independently() {
+async fn concurrent_log_opens_share_connections_and_fail_independently() {
     let (url, client) = create("pipelined", "").await;
     let store = store(&url).await;
     let sql = "ALTER TABLE kafka.logs ADD CHECK (name <> 'log-20'), ADD session int DEFAULT pg_backend_pid();
@@ -225,7 +225,7 @@ async fn slow_reads_use_every_connection_of_the_pool() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL"]
-async fn dropped_calls_end_all_statements_of_their_pipeline() {
+async fn dropping_store_calls_cancels_all_pipelined_statements() {
     let (url, client) = create("abandoned", "").await;
     let store = store(&format!("{url}?options=-c%20statement_timeout%3D0")).await;
     let log = open(&store, "log").await;
@@ -246,7 +246,7 @@ async fn dropped_calls_end_all_statements_of_their_pipeline() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL"]
-async fn one_silent_connection_ends_the_trust_in_all() {
+async fn unresponsive_connection_invalidates_the_whole_pool() {
     let (url, _) = create("silent", "").await;
     let server = url.split(['@', '/']).nth(3).unwrap().to_owned();
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
@@ -294,7 +294,7 @@ async fn append_to_all(logs: &[Arc<PostgresLog>], offset: i64, size: usize) -> V
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL"]
-async fn appends_share_statements_of_a_limited_size_but_not_with_the_metadata() {
+async fn batches_appends_up_to_size_limit_except_for_metadata_log() {
     let (url, client) = create("gathered", "").await;
     let store = store(&url).await;
     let mut logs = open_many(&store, 200).await;
@@ -316,7 +316,7 @@ async fn appends_share_statements_of_a_limited_size_but_not_with_the_metadata() 
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL"]
-async fn a_log_that_is_refused_or_broken_fails_no_other() {
+async fn failed_append_does_not_fail_other_logs_in_its_batch() {
     let (url, client) = create("refused", "").await;
     let store = store(&url).await;
     let mut logs = open_many(&store, 6).await;

@@ -37,7 +37,7 @@ mod tests {
 
     /// `schemas/` contains the schemas that deployed clients and servers use.
     #[test]
-    fn old_peers_understand_us() {
+    fn messages_are_compatible_with_saved_schemas() {
         kafka_wire::evolution::assert_compatible(
             "schemas",
             &[TopicSizesRequest::SCHEMA, TopicSizesResponse::SCHEMA],

@@ -69,7 +69,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn both_apis_are_served_and_called() {
+    async fn client_calls_metadata_and_custom_api_on_one_server() {
         let (client, server) = tokio::io::duplex(64);
         let (told, served) = tokio::join!(ask(client), serve(server));
         served.expect("the server ends with its client");
@@ -87,7 +87,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_client_of_version_0_gets_version_0() {
+    async fn version_0_response_omits_field_added_in_version_1() {
         let (client, server) = tokio::io::duplex(64);
         let client = async {
             let mut client = Client::new(client, None);

@@ -55,7 +55,7 @@ impl Drop for Running {
 }
 
 #[tokio::test]
-async fn accepts_the_request_of_quorum_and_refuses_wrong_ones() {
+async fn accepts_valid_end_quorum_epoch_and_rejects_invalid_ones() {
     let mut command = Command::new(env!("CARGO_BIN_EXE_voter"));
     command.args(["--listen=127.0.0.1:0", "--node-id=2", "--cluster-id=c"]).stderr(Stdio::piped());
     let mut voter = Running(command.spawn().unwrap());

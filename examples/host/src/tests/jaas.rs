@@ -11,7 +11,7 @@ fn logins(file: &str, listener: &str) -> Vec<String> {
 }
 
 #[test]
-fn a_listener_has_the_users_of_its_own_section_or_else_of_the_common_one() {
+fn listener_section_overrides_default_kafka_server_section() {
     let file = format!(
         r#"/* user_old="1"; */ KafkaServer {{
             {SCRAM} user_scram="2";
@@ -27,7 +27,7 @@ fn a_listener_has_the_users_of_its_own_section_or_else_of_the_common_one() {
 }
 
 #[test]
-fn a_mistake_is_named_without_the_password() {
+fn parse_errors_do_not_leak_the_password() {
     let in_section = |module: &str| format!("KafkaServer {{\n{module}\n}};");
     for (file, expected) in [
         (in_section(&format!(r#"{PLAIN} user_a="secret""#)), "line 3: expected an option or `;`"),
@@ -47,7 +47,7 @@ fn a_mistake_is_named_without_the_password() {
 }
 
 #[test]
-fn the_setting_for_scram_has_only_kafkas_module() {
+fn scram_config_accepts_only_kafka_scram_login_module() {
     assert_eq!(check_scram(&format!(r#"/* ours */ {SCRAM} username="node";"#)), Ok(()));
     let longer_name = SCRAM.replace("Module", "ModuleForLdap");
     for text in [format!("{longer_name};"), format!("{SCRAM}; com.example.Ldap required;")] {

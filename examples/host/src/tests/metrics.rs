@@ -131,7 +131,7 @@ async fn read(mut stream: DuplexStream) -> String {
 }
 
 #[tokio::test(start_paused = true)]
-async fn each_partition_has_its_own_lag_and_each_topic_their_sum() {
+async fn reports_consumer_lag_per_partition_and_summed_per_topic() {
     let bench = Bench::new().await;
     let first = bench.create("shard-1", 11).await;
     let eleventh = bench.create("shard-11", 1).await;
@@ -160,7 +160,7 @@ async fn each_partition_has_its_own_lag_and_each_topic_their_sum() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_topic_has_the_bytes_that_were_stored_and_fetched_until_it_is_deleted() {
+async fn counts_topic_bytes_in_and_out_until_topic_is_deleted() {
     let mut bench = Bench::new().await;
     let topic = bench.create("orders", 1).await;
     assert_eq!(bench.produce(&topic, 0, 12).await, ErrorCode::NONE);
@@ -189,7 +189,7 @@ async fn a_topic_has_the_bytes_that_were_stored_and_fetched_until_it_is_deleted(
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_slow_validator_shows_in_the_latency_and_a_hung_one_by_its_topic() {
+async fn reports_slow_validator_as_latency_and_hung_validator_by_topic() {
     let mut bench = Bench::new().await;
     for name in ["quick", "slow", "hung"] {
         let topic = bench.create(name, 1).await;
@@ -205,7 +205,7 @@ async fn a_slow_validator_shows_in_the_latency_and_a_hung_one_by_its_topic() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_scraper_that_does_not_read_loses_its_turn_and_sees_the_cut() {
+async fn stalled_scrape_times_out_with_truncated_body_and_frees_its_slot() {
     let bench = Bench::new().await;
     let topic = bench.create(&"t".repeat(249), 300).await;
     for partition in 0..300 {

@@ -11,7 +11,7 @@ async fn refusal(flags: &str) -> Option<String> {
 }
 
 #[tokio::test]
-async fn a_security_setting_without_effect_stops_the_start() {
+async fn startup_fails_on_unused_or_unsupported_security_setting() {
     let cases = [
         (PLAIN, "ssl.client.auth=required"),
         (PLAIN, "ssl.keystore.location=broker.pem"),
@@ -35,7 +35,7 @@ async fn a_security_setting_without_effect_stops_the_start() {
 }
 
 #[tokio::test]
-async fn a_refused_setting_gets_the_advice_that_fits() {
+async fn rejected_setting_error_includes_a_specific_hint() {
     let cases = [
         (PLAIN, "super.users=User:admin", "unused here; set authorizer.class.name"),
         (PLAIN, "ssl.keystore.location=a.pem", "unused here; add a listener with the protocol SSL"),
@@ -58,7 +58,7 @@ async fn a_refused_setting_gets_the_advice_that_fits() {
 }
 
 #[tokio::test]
-async fn a_listener_is_never_more_open_than_its_settings() {
+async fn startup_fails_on_incomplete_listener_security_config() {
     let map = "--set=listener.security.protocol.map";
     let cases = [
         ("--set=listeners=SASL_SSL://127.0.0.1:0", "ssl.keystore.location is missing"),
@@ -76,7 +76,7 @@ async fn a_listener_is_never_more_open_than_its_settings() {
 }
 
 #[tokio::test]
-async fn accepts_security_settings_that_hold() {
+async fn accepts_enforced_or_harmless_security_settings() {
     let cases = [
         (PLAIN, "ssl.client.auth=none --set=ssl.endpoint.identification.algorithm="),
         (PLAIN, "security.inter.broker.protocol=PLAINTEXT"),
@@ -96,13 +96,13 @@ async fn accepts_security_settings_that_hold() {
 }
 
 #[tokio::test]
-async fn finds_an_invalid_value_without_the_store() {
+async fn rejects_invalid_value_before_opening_the_store() {
     let error = refusal(&format!("{PLAIN} --set=num.partitions=many")).await.unwrap();
     assert!(error.contains("num.partitions"), "{error}");
 }
 
 #[tokio::test]
-async fn an_empty_value_never_weakens_security() {
+async fn rejects_empty_security_and_listener_settings() {
     let plain = format!("{SASL} --set=sasl.enabled.mechanisms=PLAIN");
     let mutual = format!("{TLS} --set=ssl.client.auth=required");
     let cases = [

@@ -163,7 +163,7 @@ async fn pair_with(flags: &str, test: impl AsyncFnOnce(&Side, &Side, &MemoryStor
 }
 
 #[tokio::test(start_paused = true)]
-async fn of_two_that_start_at_once_only_one_opens_the_store() {
+async fn only_one_of_two_concurrently_started_processes_opens_the_store() {
     pair(async |first, second, _| {
         sleep(SECOND).await;
         assert_eq!((first.role(), second.role()), (Serving, Standby));
@@ -174,7 +174,7 @@ async fn of_two_that_start_at_once_only_one_opens_the_store() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn after_a_signal_the_standby_does_not_wait_for_the_lease() {
+async fn takes_over_immediately_after_graceful_shutdown() {
     pair(async |first, second, _| {
         sleep(SECOND).await;
         first.stop.cancel();
@@ -202,7 +202,7 @@ async fn a_fenced_owner_becomes_the_standby_and_can_take_over_again() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn two_that_cannot_see_each_other_back_off() {
+async fn network_partition_between_peers_backs_off_failovers() {
     pair(async |first, second, _| {
         first.is_blind.set(true);
         second.is_blind.set(true);
@@ -226,7 +226,7 @@ async fn two_that_cannot_see_each_other_back_off() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_process_that_cannot_open_the_store_gives_way() {
+async fn takes_over_when_peer_cannot_open_the_store() {
     pair(async |first, second, _| {
         first.cannot_open.set(true);
         sleep(60 * SECOND).await;
@@ -237,7 +237,7 @@ async fn a_process_that_cannot_open_the_store_gives_way() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_start_that_hangs_gives_way() {
+async fn takes_over_when_peer_hangs_at_startup() {
     for hangs_in_broker in [false, true] {
         pair(async |first, second, _| {
             let time = if hangs_in_broker { &first.open_time } else { &first.connect_time };
@@ -252,7 +252,7 @@ async fn a_start_that_hangs_gives_way() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_long_start_that_makes_progress_ends() {
+async fn slow_startup_with_progress_completes_without_failover() {
     pair(async |first, second, _| {
         first.connect_time.set(30 * SECOND);
         first.open_time.set(25 * SECOND);
@@ -265,7 +265,7 @@ async fn a_long_start_that_makes_progress_ends() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_start_that_blocks_its_thread_loses_its_claim() {
+async fn startup_without_progress_is_reported_as_stalled() {
     let state = State::new(LEASE);
     state.set(Starting, None);
     sleep(61 * SECOND).await;
@@ -318,7 +318,7 @@ async fn two_processes_with_different_clusters_each_log_one_error() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn restored_acts_in_the_first_start_of_a_process_that_succeeds() {
+async fn restored_flag_applies_only_to_first_successful_startup() {
     pair_with("--restored", async |first, second, store| {
         let restores = || logged("INFO fenced the transactional producers").len();
         first.cannot_open.set(true);
@@ -341,7 +341,7 @@ async fn restored_acts_in_the_first_start_of_a_process_that_succeeds() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_pair_takes_the_store_back_from_a_third_process() {
+async fn owner_reclaims_store_after_being_fenced_by_third_process() {
     pair(async |first, second, store| {
         sleep(SECOND).await;
         let _third = Broker::open(store.clone(), Config::new("third:1")).await;
@@ -352,7 +352,7 @@ async fn a_pair_takes_the_store_back_from_a_third_process() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn waits_a_lease_for_an_owner_that_is_cut_off_or_gone() {
+async fn waits_one_lease_before_replacing_cut_off_or_unreachable_owner() {
     for role in [Some(CutOff), None] {
         let began = Instant::now();
         let ask = async || {
@@ -369,14 +369,14 @@ async fn waits_a_lease_for_an_owner_that_is_cut_off_or_gone() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_process_is_not_its_own_standby() {
+async fn rejects_standby_url_that_points_to_itself() {
     let state = State::new(LEASE);
     let mut election = Election::new(LEASE, async || Ok(state.report()));
     assert!(election.until_turn(&state).await.unwrap_err().contains("names this process"));
 }
 
 #[tokio::test(start_paused = true)]
-async fn restored_exits_on_an_empty_store_even_with_a_standby() {
+async fn restored_flag_fails_on_empty_store_even_in_standby_mode() {
     let (_side, mut process) = Side::new("--restored").await;
     let election = Election::new(LEASE, async || Err(io::ErrorKind::ConnectionRefused.into()));
     let open = async |config| Ok(Opened::from(Broker::open(MemoryStore::new(), config).await?));

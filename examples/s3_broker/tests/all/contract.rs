@@ -34,7 +34,7 @@ async fn check_url(url: Url) {
 }
 
 #[tokio::test]
-async fn keeps_the_contract_in_memory() {
+async fn stores_pass_conformance_in_memory() {
     let network = Arc::<Network>::default();
     check(network.store().await, network.store().await, 16).await;
     let network = Arc::<Network>::default();
@@ -42,26 +42,26 @@ async fn keeps_the_contract_in_memory() {
 }
 
 #[tokio::test]
-async fn keeps_the_contract_in_a_folder() {
+async fn stores_pass_conformance_in_local_directory() {
     let folder = tempfile::tempdir().unwrap();
     check_url(Url::from_file_path(folder.path().join("new folder")).unwrap()).await;
 }
 
 #[tokio::test]
 #[ignore = "needs a server: set S3_BROKER_STORE to a new s3://bucket/prefix, and the AWS_* variables"]
-async fn keeps_the_contract_on_s3() {
+async fn stores_pass_conformance_on_s3() {
     check_url(std::env::var("S3_BROKER_STORE").unwrap().parse().unwrap()).await;
 }
 
 #[tokio::test]
-async fn refuses_a_server_that_ignores_conditions() {
+async fn rejects_object_store_without_conditional_writes() {
     let network = Arc::new(Network { ignores_conditions: true, ..Default::default() });
     let error = S3Store::new(network, Path::default(), Listing::Sorted).await.unwrap_err();
     assert_eq!(error.to_string(), "the object store has no conditional writes (If-None-Match)");
 }
 
 #[tokio::test]
-async fn refuses_other_urls() {
+async fn rejects_unsupported_store_urls() {
     for url in ["file://relative/folder", "s3:///prefix", "memory:///"] {
         let error = S3Store::connect(&url.parse().unwrap()).await.unwrap_err();
         assert_eq!(error.to_string(), "expected s3://bucket/prefix or file:///folder");
@@ -69,7 +69,7 @@ async fn refuses_other_urls() {
 }
 
 #[tokio::test]
-async fn a_missing_or_damaged_object_is_an_error() {
+async fn missing_or_corrupt_object_is_an_error() {
     let network = Arc::<Network>::default();
     let store = network.store().await;
     let log = filled(&store, 1, [0..2, 2..4, 4..6, 6..8]).await;

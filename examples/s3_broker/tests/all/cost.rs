@@ -28,7 +28,7 @@ async fn costs(appends: i64) -> [Cost; 3] {
 }
 
 #[tokio::test]
-async fn an_open_and_a_read_cost_the_same_in_a_log_ten_times_as_long() {
+async fn open_and_read_request_counts_do_not_grow_with_log_length() {
     let [open, at_start, inside] = costs(700).await;
     assert_eq!(costs(7200).await, [open, at_start, inside]);
 
@@ -39,7 +39,7 @@ async fn an_open_and_a_read_cost_the_same_in_a_log_ten_times_as_long() {
 }
 
 #[tokio::test]
-async fn an_append_is_one_put_and_every_500th_moves_the_hint() {
+async fn append_costs_one_put_plus_a_listing_hint_put_every_500() {
     let network = Arc::<Network>::default();
     let log = filled(&network.store().await, 1, []).await;
     network.take_cost();

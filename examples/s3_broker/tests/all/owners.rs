@@ -19,7 +19,7 @@ async fn owner() -> (Arc<Network>, SlateStore, SlateLog) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_lasting_refusal_ends_the_lease_until_puts_work_again() {
+async fn rejected_puts_fail_all_store_calls_until_puts_succeed_again() {
     let (network, store, log) = owner().await;
     network.set_rule(Some(Rule::RefusePuts));
     assert!(matches!(log.append(&[block(2..3)]).await, Err(StoreError::Failed(_))));
@@ -32,7 +32,7 @@ async fn a_lasting_refusal_ends_the_lease_until_puts_work_again() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_closed_database_opens_again_without_stealing() {
+async fn failed_owner_cannot_reopen_store_after_failover() {
     let (network, store, log) = owner().await;
     network.set_rule(Some(Rule::RefusePuts));
     log.append(&[block(2..3)]).await.unwrap_err();
@@ -46,7 +46,7 @@ async fn a_closed_database_opens_again_without_stealing() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_slow_open_does_not_depose_a_newer_owner() {
+async fn slow_open_does_not_fence_newer_owner() {
     // An open puts its claim, then SlateDB's manifest, and then a fence.
     for passed_puts in 0..3 {
         let (network, _, _old) = owner().await;
@@ -75,7 +75,7 @@ async fn a_slow_open_does_not_depose_a_newer_owner() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_lease_reaches_the_bucket_and_waits_behind_no_write() {
+async fn lease_check_detects_fencing_without_waiting_for_stalled_write() {
     let (network, _store, log) = owner().await;
     network.set_rule(Some(Rule::HoldPuts));
     timeout(Duration::from_secs(3), log.append(&[block(2..3)])).await.unwrap_err();
@@ -91,7 +91,7 @@ async fn the_lease_reaches_the_bucket_and_waits_behind_no_write() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_emptied_prefix_renews_no_lease() {
+async fn lease_check_fails_after_prefix_is_deleted() {
     let (network, _store, log) = owner().await;
     for object in network.objects("slatedb").await {
         network.memory.delete(&object.location).await.unwrap();
@@ -100,7 +100,7 @@ async fn an_emptied_prefix_renews_no_lease() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_stop_ends_without_the_bucket() {
+async fn close_returns_without_data_loss_when_puts_hang() {
     let (network, store, _log) = owner().await;
     network.set_rule(Some(Rule::HoldPuts));
     timeout(Duration::from_secs(6), store.close()).await.unwrap();

@@ -22,7 +22,7 @@ async fn refusal(network: &Arc<Network>) -> String {
 }
 
 #[tokio::test]
-async fn each_store_refuses_the_prefix_of_the_other() {
+async fn chain_and_slatedb_stores_reject_each_others_prefix() {
     let folder = tempfile::tempdir().unwrap();
     let url = |name| Url::from_file_path(folder.path().join(name)).unwrap();
 
@@ -41,7 +41,7 @@ async fn each_store_refuses_the_prefix_of_the_other() {
 }
 
 #[tokio::test]
-async fn the_prefix_records_the_pinned_version_of_slatedb_and_another_is_refused() {
+async fn format_marker_records_slatedb_version_and_rejects_others() {
     let network = Arc::<Network>::default();
     network.memory.put(&"photos/1-2".into(), "not ours".into()).await.unwrap();
     network.slate(scaled_down()).await;
@@ -56,7 +56,7 @@ async fn the_prefix_records_the_pinned_version_of_slatedb_and_another_is_refused
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_prefix_that_has_partly_expired_does_not_start_empty() {
+async fn open_fails_if_marker_manifest_or_wal_object_is_missing() {
     for expired in [MARKER, "slatedb/manifest/", "slatedb/wal/00000000000000000002"] {
         let network = Arc::<Network>::default();
         filled(&network.slate(scaled_down()).await, 1, [0..1, 1..2]).await;
@@ -78,7 +78,7 @@ async fn a_prefix_that_has_partly_expired_does_not_start_empty() {
 }
 
 #[tokio::test]
-async fn a_new_prefix_keeps_all_below_itself_or_is_refused() {
+async fn rejects_new_prefix_that_slatedb_would_percent_encode() {
     for (prefix, twin) in [("zürich", "z%C3%BCrich"), ("a/team~1", "a/team%7E1"), ("5%", "5%25")] {
         let network = Arc::<Network>::default();
         let store = SlateStore::new(network.clone(), Path::parse(prefix).unwrap(), scaled_down());
@@ -95,7 +95,7 @@ async fn a_new_prefix_keeps_all_below_itself_or_is_refused() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_prefix_with_a_twin_opens_whole_and_can_be_moved() {
+async fn existing_non_ascii_prefix_opens_and_can_be_migrated() {
     let network = Arc::<Network>::default();
     let open = async |prefix, epoch| {
         let prefix = Path::parse(prefix).unwrap();
@@ -128,14 +128,14 @@ async fn a_prefix_with_a_twin_opens_whole_and_can_be_moved() {
 }
 
 #[tokio::test]
-async fn the_remains_of_chains_are_not_a_new_prefix() {
+async fn rejects_prefix_with_chain_objects_but_no_format_marker() {
     let network = Arc::<Network>::default();
     filled(&network.store().await, 1, [0..1, 1..2]).await;
     assert!(refusal(&network).await.contains(&format!("{MARKER} is missing")));
 }
 
 #[tokio::test]
-async fn a_bucket_that_lacks_a_kind_of_put_is_refused_and_left_empty() {
+async fn rejects_bucket_missing_conditional_or_unconditional_put() {
     let careless = Arc::new(Network { ignores_conditions: true, ..Default::default() });
     assert!(refusal(&careless).await.contains("no conditional writes"));
 
@@ -163,7 +163,7 @@ fn serve(listener: TcpListener, answers: &[(&str, &str, &str)]) {
 }
 
 #[test]
-fn the_program_repeats_a_conflict_and_names_expiry_versioning_and_a_refusal() {
+fn retries_409_and_logs_expiry_rule_versioning_and_403() {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let endpoint = format!("http://{}", listener.local_addr().unwrap());
     let answers = &[

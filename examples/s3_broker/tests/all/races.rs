@@ -26,7 +26,7 @@ async fn assert_has(store: &S3Store, appends: impl IntoIterator<Item = Range<i64
 }
 
 #[tokio::test]
-async fn an_old_writer_stays_fenced_when_all_is_trimmed() {
+async fn old_writer_stays_fenced_after_whole_log_is_trimmed() {
     let (network, store) = setup().await;
     let old = filled(&store, 1, [0..1, 1..2]).await;
     // The fence that stops it has its own epoch.
@@ -45,7 +45,7 @@ async fn an_old_writer_stays_fenced_when_all_is_trimmed() {
 }
 
 #[tokio::test]
-async fn a_repeated_put_that_meets_its_first_attempt_succeeds() {
+async fn retried_put_succeeds_if_first_attempt_was_stored() {
     let (network, store) = setup().await;
 
     network.fail_next_put(Fault::Repeated(gate().0));
@@ -57,7 +57,7 @@ async fn a_repeated_put_that_meets_its_first_attempt_succeeds() {
 }
 
 #[tokio::test]
-async fn a_put_that_is_repeated_after_a_trim_does_not_come_back() {
+async fn put_retried_after_trim_does_not_resurrect_records() {
     let (network, store) = setup().await;
     let old = filled(&store, 1, []).await;
     let (gate, is_reached, release) = gate();
@@ -103,7 +103,7 @@ async fn the_next_open_shows_whether_a_failed_put_has_landed() {
 }
 
 #[tokio::test]
-async fn a_slow_open_does_not_take_a_trimmed_place_for_the_end() {
+async fn slow_open_does_not_mistake_trimmed_offset_for_log_end() {
     for (slow_epoch, wins) in [(3, true), (1, false)] {
         let (network, store) = setup().await;
         let owner = filled(&store, 1, [0..1, 1..2]).await;
@@ -129,7 +129,7 @@ async fn a_slow_open_does_not_take_a_trimmed_place_for_the_end() {
 }
 
 #[tokio::test]
-async fn a_hint_that_lands_after_its_log_was_deleted_does_no_harm() {
+async fn ignores_stale_listing_hint_of_deleted_log() {
     let (network, store) = setup().await;
     let hint = 700_i64.to_be_bytes().to_vec();
     network.memory.put(&"log/hint".into(), hint.into()).await.unwrap();
@@ -139,7 +139,7 @@ async fn a_hint_that_lands_after_its_log_was_deleted_does_no_harm() {
 }
 
 #[tokio::test]
-async fn a_refused_hint_fails_no_append() {
+async fn rejected_listing_hint_put_does_not_fail_append() {
     let (network, store) = setup().await;
     network.set_rule(Some(Rule::RefusePutsWithoutCondition));
     let log = filled(&store, 1, (0..510).map(|offset| offset..offset + 1)).await;

@@ -93,7 +93,7 @@ async fn busy_and_quiet(store: &SlateStore) -> (Tracked, Tracked) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn space_comes_back_after_a_trim_and_a_deletion_although_a_quiet_log_stays() {
+async fn reclaims_space_after_trim_and_delete_despite_small_live_log() {
     let network = Arc::<Network>::default();
     let store = network.slate(scaled_down()).await;
     let (mut busy, mut quiet) = busy_and_quiet(&store).await;
@@ -114,7 +114,7 @@ async fn space_comes_back_after_a_trim_and_a_deletion_although_a_quiet_log_stays
 }
 
 #[tokio::test(start_paused = true)]
-async fn nothing_is_dropped_while_the_logs_are_loaded() {
+async fn garbage_collection_drops_no_data_during_slow_startup() {
     let network = Arc::<Network>::default();
     let store = network.slate(scaled_down()).await;
     let (mut busy, mut quiet) = busy_and_quiet(&store).await;
@@ -132,7 +132,7 @@ async fn nothing_is_dropped_while_the_logs_are_loaded() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_deposed_process_drops_nothing_of_the_logs_that_it_does_not_know() {
+async fn fenced_process_does_not_garbage_collect_new_owners_logs() {
     let network = Arc::<Network>::default();
     let old = network.slate(scaled_down()).await;
     let (mut busy, mut quiet) = busy_and_quiet(&old).await;
@@ -157,7 +157,7 @@ async fn a_deposed_process_drops_nothing_of_the_logs_that_it_does_not_know() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn logs_stay_whole_through_random_writes_sweeps_and_crashes() {
+async fn logs_survive_random_writes_garbage_collection_and_crashes() {
     let network = Arc::<Network>::default();
     let mut store = network.slate(scaled_down()).await;
     let names = ["a", "a-1", "b", "c", "d", "e"];

@@ -66,7 +66,7 @@ async fn the_files_shrink_after_a_trim() {
 }
 
 #[tokio::test]
-async fn a_database_that_cannot_shrink_works_and_is_converted() {
+async fn database_without_auto_vacuum_shrinks_after_documented_conversion() {
     let folder = tempdir().unwrap();
     let path = folder.path().join("broker.db");
     let run = |sql| Connection::open(&path).unwrap().execute_batch(sql).unwrap();
@@ -82,7 +82,7 @@ async fn a_database_that_cannot_shrink_works_and_is_converted() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_backup_during_writes_has_all_that_was_acknowledged() {
+async fn backup_during_writes_contains_all_acknowledged_blocks() {
     let folder = tempdir().unwrap();
     let [path, backup] = ["broker.db", "backup.db"].map(|name| folder.path().join(name));
     let log = filled(&path, 4).await;
@@ -112,7 +112,7 @@ fn begin_backup(path: &Path) -> Connection {
 }
 
 #[tokio::test]
-async fn the_database_shrinks_only_after_a_backup() {
+async fn shrinking_is_deferred_until_running_backup_ends() {
     let folder = tempdir().unwrap();
     let [path, wal] = ["broker.db", "broker.db-wal"].map(|name| folder.path().join(name));
     let store = SqliteStore::new(&path).await.unwrap();
@@ -166,7 +166,7 @@ async fn writes_resume_after_a_backup_has_filled_the_disk() {
 
 #[tokio::test]
 #[ignore = "needs a small file system; `.ci/run full-disk` runs it"]
-async fn a_full_disk_can_be_emptied() {
+async fn deletion_and_retention_free_space_on_full_disk() {
     let disk = small_disk();
     let [path, other] = ["broker.db", "other"].map(|name| disk.path().join(name));
     let start = async || {

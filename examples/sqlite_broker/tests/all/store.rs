@@ -11,7 +11,7 @@ use tempfile::tempdir;
 use tokio::task::JoinSet;
 
 #[tokio::test]
-async fn the_store_keeps_the_contract() {
+async fn store_passes_conformance_test() {
     let folder = tempdir().unwrap();
     let first = SqliteStore::new(folder.path().join("broker.db")).await.unwrap();
     let second = SqliteStore::new(folder.path().join("broker.db")).await.unwrap();
@@ -19,7 +19,7 @@ async fn the_store_keeps_the_contract() {
 }
 
 #[tokio::test]
-async fn a_long_log_is_trimmed_and_deleted_whole() {
+async fn trim_and_delete_remove_all_affected_blocks_of_long_log() {
     let folder = tempdir().unwrap();
     let path = folder.path().join("broker.db");
     let store = SqliteStore::new(&path).await.unwrap();
@@ -40,7 +40,7 @@ async fn a_long_log_is_trimmed_and_deleted_whole() {
 }
 
 #[tokio::test]
-async fn a_fenced_append_does_not_fail_the_others_of_its_commit() {
+async fn fenced_append_does_not_fail_others_in_its_group_commit() {
     let folder = tempdir().unwrap();
     let store = SqliteStore::new(folder.path().join("broker.db")).await.unwrap();
     let name = LogName::new("shared").unwrap();
@@ -76,7 +76,7 @@ async fn an_append_must_start_at_the_end_of_its_log() {
 }
 
 #[tokio::test]
-async fn opens_and_deletions_share_commits() {
+async fn concurrent_opens_and_deletes_use_group_commit() {
     let folder = tempdir().unwrap();
     let store = SqliteStore::new(folder.path().join("broker.db")).await.unwrap();
     // Each commit adds at least one page to the write-ahead log.
@@ -100,7 +100,7 @@ async fn refusal(path: &Path) -> String {
 }
 
 #[tokio::test]
-async fn other_files_are_refused_and_left_untouched() {
+async fn rejects_foreign_or_newer_database_file_without_modifying_it() {
     let folder = tempdir().unwrap();
     let path = |name: &str| folder.path().join(name);
 

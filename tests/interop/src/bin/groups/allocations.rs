@@ -165,7 +165,7 @@ fn body(api: &str, shape: Shape) -> Vec<u8> {
 }
 
 #[test]
-fn no_request_takes_more_than_a_fixed_amount_and_a_multiple_of_its_size() {
+fn peak_memory_is_linear_in_request_size() {
     for api in APIS.split_whitespace() {
         let root = &schema(&format!("{api}Request")).unwrap().root;
         let versions = Vec::from_iter((0..20).filter(|&one| root.versions.contains(one)));

@@ -1,5 +1,5 @@
 //! Compares both coordinators' results for a step, and lists the expected differences. Differences
-//! that end a history are in `parting.rs` and `migration.rs`.
+//! that end a history are in `divergence.rs` and `migration.rs`.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -9,8 +9,8 @@ use kafka_coordinator::groups::{Client, GroupConfig, GroupRequest, Groups, Outpu
 use kafka_wire::{ApiKey, Base64Uuid, StructSchema, json, messages};
 use serde_json::Value;
 
+use crate::divergence::{Unlogged, explain_heartbeat};
 use crate::follow::{Follower, Following};
-use crate::parting::{Unlogged, explain_heartbeat};
 use crate::{Counts, compare, migration, restart};
 
 /// An entry of `__consumer_offsets`.

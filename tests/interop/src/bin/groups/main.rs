@@ -2,7 +2,7 @@
 //! response and record.
 //!
 //! Reads one history a line, as `checks/group_histories.py` writes them. Prints each difference that
-//! is not listed in `compare.rs`, `parting.rs` or `migration.rs`, then the counts. The exit code is 1 if
+//! is not listed in `compare.rs`, `divergence.rs` or `migration.rs`, then the counts. The exit code is 1 if
 //! there was such a difference.
 //!
 //! With the argument `patterns`, it is our side of the check of that name instead.
@@ -17,10 +17,10 @@ mod compare;
 #[cfg(test)]
 #[path = "../../../../support/counting.rs"]
 mod counting;
+mod divergence;
 mod follow;
 mod history;
 mod migration;
-mod parting;
 mod patterns;
 mod restart;
 
@@ -51,7 +51,7 @@ fn main() -> ExitCode {
 }
 
 #[test]
-fn recorded_histories_are_answered_as_kafka_did_and_survive_restarts() {
+fn replayed_group_histories_match_kafka_and_survive_restarts() {
     let mut counts = Counts::new();
     for line in include_str!("../../../../data/groups.jsonl").lines() {
         history::play(line, true, &mut counts).unwrap_or_else(|difference| panic!("{difference}"));

@@ -1,4 +1,4 @@
-//! Counts group conversions, and lists the related Kafka bugs. As in `parting.rs`, each bug excuses
+//! Counts group conversions, and lists the related Kafka bugs. As in `divergence.rs`, each bug excuses
 //! only one specific difference, in the affected group.
 
 use std::collections::BTreeMap;
@@ -9,8 +9,8 @@ use serde_json::Value;
 
 use crate::Counts;
 use crate::compare::{Difference, record};
+use crate::divergence::{EPOCH, PROFILE, TARGET, TARGET_EPOCH, group_of, is};
 use crate::history::{Entry, kafka};
-use crate::parting::{EPOCH, PROFILE, TARGET, TARGET_EPOCH, group_of, is};
 
 /// Kafka looks for each member's subscription under the protocol of the last generation.
 const THROWS: &str =

@@ -85,7 +85,7 @@ fn compact(log: &[Entry]) -> Vec<Entry> {
 }
 
 #[test]
-fn the_records_of_a_real_broker_load() {
+fn loads_consumer_offsets_records_of_real_kafka_broker() {
     use kafka_coordinator::Record;
     use kafka_coordinator::groups::GroupConfig;
 

@@ -168,7 +168,7 @@ impl Log for MyLog {
 }
 
 #[tokio::test]
-async fn the_store_keeps_the_contract() {
+async fn store_passes_conformance_test() {
     let folder = tempfile::tempdir().unwrap();
     let first = MyStore::new(folder.path().join("broker.db")).unwrap();
     let second = MyStore::new(folder.path().join("broker.db")).unwrap();

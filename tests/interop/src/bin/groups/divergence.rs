@@ -157,7 +157,7 @@ pub fn group_of(key: &str) -> Value {
 }
 
 #[test]
-fn a_lost_group_does_not_explain_a_difference_in_another() {
+fn known_kafka_bug_excuses_differences_only_in_affected_group() {
     let unlogged = Unlogged([("g".to_owned(), FORGOTTEN)].into());
     for (group, reason) in [("g", Some(FORGOTTEN)), ("h", None)] {
         let steps = [json!({"json": {"groupId": group}})];

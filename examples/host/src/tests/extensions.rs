@@ -81,7 +81,7 @@ async fn get(state: &State, path: &str) -> String {
 }
 
 #[tokio::test]
-async fn a_declared_setting_is_checked_before_the_store_is_opened() {
+async fn validates_custom_settings_at_startup() {
     let cases = [
         ("", "acme.password is missing: write the password"),
         ("--set=acme.password=a --set=acme.limit=secret", "invalid acme.limit: invalid digit"),
@@ -98,7 +98,7 @@ async fn a_declared_setting_is_checked_before_the_store_is_opened() {
 }
 
 #[tokio::test]
-async fn only_the_program_sees_the_value_of_its_setting() {
+async fn custom_setting_value_is_hidden_from_debug_and_describe_configs() {
     let (mut process, stop) = start(&format!("{LISTEN} --set=acme.password=secret")).await.unwrap();
     assert_eq!(process.settings.get::<u8>("acme.limit").unwrap(), 5);
     assert_eq!(process.settings.get::<String>("acme.password").unwrap(), "secret");
@@ -126,7 +126,7 @@ async fn only_the_program_sees_the_value_of_its_setting() {
 }
 
 #[tokio::test]
-async fn a_mechanism_is_offered_where_it_is_enabled_and_obeys_the_limit_on_sessions() {
+async fn custom_sasl_mechanism_is_per_listener_and_obeys_max_reauth_ms() {
     let settings = [
         "listeners=SASL_PLAINTEXT://127.0.0.1:0,OTHER://127.0.0.1:0,PLAINTEXT://127.0.0.1:0",
         "listener.security.protocol.map=\
@@ -158,7 +158,7 @@ async fn a_mechanism_is_offered_where_it_is_enabled_and_obeys_the_limit_on_sessi
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_condition_changes_only_the_answer_to_ready() {
+async fn failing_readiness_check_fails_ready_but_not_health_endpoint() {
     let stop = CancellationToken::new();
     let mut process = process(LISTEN, &stop).await.unwrap();
     let state = process.state.clone();
@@ -184,7 +184,7 @@ async fn a_condition_changes_only_the_answer_to_ready() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_task_finishes_with_its_broker_or_is_dropped_at_its_limit() {
+async fn shutdown_waits_for_background_tasks_up_to_their_time_limit() {
     let stop = CancellationToken::new();
     let mut process = process(LISTEN, &stop).await.unwrap();
     let state = process.state.clone();
@@ -246,7 +246,7 @@ async fn a_blocked_task_stalls_neither_the_listeners_nor_their_shutdown() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_topic_of_the_flag_is_created_unless_it_exists() {
+async fn topic_flag_creates_topic_unless_it_exists() {
     #[derive(Parser)]
     struct Flags {
         #[command(flatten)]
