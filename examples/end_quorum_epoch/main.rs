@@ -91,8 +91,8 @@ fn run(arguments: &Arguments, page: &mut Page<impl Write>) -> io::Result<ExitCod
                 false => Tree::request_frame(request, bytes, &options),
             };
             let Some(error) = tree.error() else { return page.print(&tree) };
-            match recognize::advice(&tree, *is_response) {
-                Some(advice) => eprintln!("{advice}"),
+            match recognize::hint(&tree, *is_response) {
+                Some(hint) => eprintln!("{hint}"),
                 None => {
                     page.print(&tree)?;
                     eprintln!("error: {error}");
@@ -160,9 +160,9 @@ impl<W: Write> Page<W> {
         let width = texts.iter().map(|text| text.chars().count()).max().unwrap_or(0).min(84);
         for (node, text) in tree.nodes().iter().zip(texts) {
             let style = self.colors.part(Some(node.part()));
-            let place = format!("[0x{:02x}, {}B]", node.offset(), node.size());
+            let location = format!("[0x{:02x}, {}B]", node.offset(), node.size());
             let note = node.note().unwrap_or_default();
-            let line = format!("{style}{text:<width$}{style:#}  {place:<13}  {note}");
+            let line = format!("{style}{text:<width$}{style:#}  {location:<13}  {note}");
             writeln!(self.out, "{}", line.trim_end())?;
         }
         if let (Some(error), Some(depth)) = (tree.error(), tree.error_depth()) {

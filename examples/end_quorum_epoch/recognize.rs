@@ -6,7 +6,7 @@ use kafka_wire::{ApiKey, ApiVersion, DecodeErrorKind, DecodeOptions, KafkaMessag
 
 /// Returns a hint for a `tree` that failed to decode: what its bytes probably are, and which
 /// options would decode them. Returns `None` if no other interpretation fits.
-pub(crate) fn advice(tree: &Tree<'_>, is_response: bool) -> Option<String> {
+pub(crate) fn hint(tree: &Tree<'_>, is_response: bool) -> Option<String> {
     let bytes = tree.bytes();
     if is_request(bytes) {
         return Some("this is a request; remove --response and --version".into());

@@ -117,7 +117,7 @@ impl Changes {
             return write(&File::options().write(true).open(path)?);
         }
         let path = fs::canonicalize(path).or_else(|_| std::path::absolute(path))?;
-        let (file, temporary) = self.temporary_beside(&path)?.into_parts();
+        let (file, temporary) = self.sibling_temp_file(&path)?.into_parts();
         if let Some(existing) = &existing {
             file.set_permissions(existing.permissions())?;
         }
@@ -137,18 +137,19 @@ impl Changes {
     pub fn remove(&mut self, path: &Path, is_ours: impl FnOnce(&[u8]) -> bool) -> io::Result<()> {
         self.check(path, is_ours)?;
         // Fail early if the directory is not writable.
-        self.temporary_beside(&std::path::absolute(path)?).map_err(about(path))?;
+        self.sibling_temp_file(&std::path::absolute(path)?).map_err(about(path))?;
         self.removed.push(path.into());
         Ok(())
     }
 
-    fn temporary_beside(&mut self, path: &Path) -> io::Result<NamedTempFile> {
-        let folder = path.parent().ok_or(ErrorKind::IsADirectory)?;
-        let missing: Vec<&Path> = folder.ancestors().take_while(|it| !it.exists()).collect();
+    fn sibling_temp_file(&mut self, path: &Path) -> io::Result<NamedTempFile> {
+        let directory = path.parent().ok_or(ErrorKind::IsADirectory)?;
+        let missing: Vec<&Path> =
+            directory.ancestors().take_while(|ancestor| !ancestor.exists()).collect();
         self.folders.extend(missing.into_iter().rev().map(PathBuf::from));
-        fs::create_dir_all(folder)?;
+        fs::create_dir_all(directory)?;
         // Use default permissions instead of tempfile's restrictive ones.
-        tempfile::Builder::new().make_in(folder, |path| File::create_new(path))
+        tempfile::Builder::new().make_in(directory, |path| File::create_new(path))
     }
 
     /// Renames the staged files into place and applies the removals.
@@ -168,8 +169,8 @@ impl Changes {
 impl Drop for Changes {
     fn drop(&mut self) {
         self.written.clear();
-        for folder in self.folders.iter().rev() {
-            let _ = fs::remove_dir(folder);
+        for directory in self.folders.iter().rev() {
+            let _ = fs::remove_dir(directory);
         }
     }
 }
@@ -207,16 +208,16 @@ mod tests {
     }
 
     /// Creates a directory with the files `ours` and `theirs`, which contain their names.
-    fn folder() -> tempfile::TempDir {
-        let folder = tempfile::tempdir().unwrap();
+    fn fixture() -> tempfile::TempDir {
+        let directory = tempfile::tempdir().unwrap();
         for name in ["ours", "theirs"] {
-            fs::write(folder.path().join(name), name).unwrap();
+            fs::write(directory.path().join(name), name).unwrap();
         }
-        folder
+        directory
     }
 
-    fn contents(folder: &Path) -> Vec<String> {
-        let paths = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
+    fn contents(directory: &Path) -> Vec<String> {
+        let paths = fs::read_dir(directory).unwrap().map(|entry| entry.unwrap().path());
         let mut contents: Vec<_> = paths.map(|path| fs::read_to_string(path).unwrap()).collect();
         contents.sort();
         contents
@@ -224,8 +225,8 @@ mod tests {
 
     #[test]
     fn a_failed_write_changes_nothing() {
-        let folder = folder();
-        let at = |name| folder.path().join(name);
+        let directory = fixture();
+        let at = |name| directory.path().join(name);
         let mut changes = Changes::new(true);
         changes.write(&at("ours"), "ours, new", ours).unwrap();
         changes.remove(&at("theirs"), ours).unwrap();
@@ -235,13 +236,13 @@ mod tests {
         let failed: io::Result<()> = changes.write_with(&at("a/b/new"), ours, full);
         assert!(failed.unwrap_err().to_string().ends_with("new: full"));
         drop(changes);
-        assert_eq!(contents(folder.path()), ["ours", "theirs"]);
+        assert_eq!(contents(directory.path()), ["ours", "theirs"]);
     }
 
     #[test]
     fn overwrites_foreign_file_only_with_force_and_never_an_input() {
-        let folder = folder();
-        let at = |name| folder.path().join(name);
+        let directory = fixture();
+        let at = |name| directory.path().join(name);
         let mut changes = Changes::new(false);
         assert!(
             changes.write(&at("theirs"), "x", ours).unwrap_err().to_string().contains("--force")
@@ -249,7 +250,7 @@ mod tests {
         assert!(changes.remove(&at("theirs"), ours).is_err());
         changes.write(&at("ours"), "ours, new", ours).unwrap();
         changes.commit().unwrap();
-        assert_eq!(contents(folder.path()), ["ours, new", "theirs"]);
+        assert_eq!(contents(directory.path()), ["ours, new", "theirs"]);
 
         let mut changes = Changes::new(true);
         changes.input(at("./ours"));
@@ -258,16 +259,16 @@ mod tests {
         );
         changes.remove(&at("theirs"), ours).unwrap();
         changes.commit().unwrap();
-        assert_eq!(contents(folder.path()), ["ours, new"]);
+        assert_eq!(contents(directory.path()), ["ours, new"]);
     }
 
     #[cfg(unix)]
     #[test]
     fn overwrite_preserves_symlink_and_permissions() {
         use std::os::unix::fs::{PermissionsExt as _, symlink};
-        let folder = folder();
-        let file = folder.path().join("ours");
-        let link = folder.path().join("link");
+        let directory = fixture();
+        let file = directory.path().join("ours");
+        let link = directory.path().join("link");
         fs::set_permissions(&file, fs::Permissions::from_mode(0o640)).unwrap();
         symlink(&file, &link).unwrap();
         let mut changes = Changes::new(false);

@@ -94,7 +94,7 @@ pub fn unwrapped(text: &str) -> String {
 /// only interpretation that forms complete frames, or fails if there is not exactly one.
 ///
 /// Each entry of `readings` has a name for use in messages, such as `decimal numbers`.
-fn choose(readings: Vec<(String, Vec<u8>)>, advice: &str) -> Result<Pasted, String> {
+fn choose(readings: Vec<(String, Vec<u8>)>, hint: &str) -> Result<Pasted, String> {
     let mut distinct: Vec<(String, Vec<u8>)> = Vec::new();
     for reading in readings {
         if distinct.iter().all(|(_, bytes)| *bytes != reading.1) {
@@ -112,7 +112,7 @@ fn choose(readings: Vec<(String, Vec<u8>)>, advice: &str) -> Result<Pasted, Stri
             let note = format!("the text can be {names}; using {name} to match the frame size");
             Ok(Pasted { bytes, note: Some(note) })
         }
-        _ => Err(format!("ambiguous input: the text can be {names}; {advice}")),
+        _ => Err(format!("ambiguous input: the text can be {names}; {hint}")),
     }
 }
 

@@ -2,9 +2,9 @@
 
 /// Returns up to three entries of `names` that are most similar to `name`, best match first.
 pub fn nearest<'n>(name: &str, names: impl Iterator<Item = &'n str>) -> Vec<&'n str> {
-    let small = name.to_lowercase();
+    let lowercase = name.to_lowercase();
     let mut near: Vec<(f64, &str)> = names
-        .map(|known| (strsim::jaro_winkler(&small, &known.to_lowercase()), known))
+        .map(|known| (strsim::jaro_winkler(&lowercase, &known.to_lowercase()), known))
         .filter(|(similarity, _)| *similarity > 0.8)
         .collect();
     near.sort_by(|(one, a), (other, b)| other.total_cmp(one).then(a.cmp(b)));

@@ -53,14 +53,14 @@ impl<const N: usize> Nodes<N> {
 /// Responds to each frame in order, until the peer closes the connection.
 ///
 /// # Errors
-/// If the connection fails, or if the `answer` callback returns an error.
+/// If the connection fails, or if the `respond` callback returns an error.
 pub async fn answer_frames(
     stream: TcpStream,
-    mut answer: impl FnMut(&Bytes, &mut SendBuffer) -> io::Result<()>,
+    mut respond: impl FnMut(&Bytes, &mut SendBuffer) -> io::Result<()>,
 ) -> io::Result<()> {
     let mut connection = Connection::new(stream, DecodeOptions::new());
     while let Some(frame) = connection.next_frame().await? {
-        answer(&frame, &mut connection.out)?;
+        respond(&frame, &mut connection.out)?;
         connection.flush().await?;
     }
     Ok(())

@@ -66,7 +66,8 @@ fn may_catch_hangup() -> bool {
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
     let mask = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
     // SIGHUP is the lowest bit.
-    mask.and_then(|mask| u128::from_str_radix(mask.trim(), 16).ok()).is_some_and(|it| it & 1 == 0)
+    mask.and_then(|mask| u128::from_str_radix(mask.trim(), 16).ok())
+        .is_some_and(|bits| bits & 1 == 0)
 }
 
 /// A non-blocking log writer. A dedicated thread writes the lines, so a full pipe never delays a
@@ -175,13 +176,13 @@ pub fn trace_to_stderr_except(level: Level, quiet: &[&str]) -> Log {
 
 /// Same as [`trace_to_stderr`], but `RUST_LOG` can set other levels, as in `warn,kafka_broker=debug`.
 pub fn trace_as_asked(level: Level) -> Log {
-    let usual = Targets::new().with_default(level);
-    let asked = env::var("RUST_LOG").ok().filter(|text| !text.is_empty());
-    match asked.map_or_else(|| Ok(Targets::new()), |text| text.parse()) {
-        Ok(asked) if asked.default_level().is_some() => trace(asked),
-        Ok(asked) => trace(usual.with_targets(asked)),
+    let defaults = Targets::new().with_default(level);
+    let requested = env::var("RUST_LOG").ok().filter(|text| !text.is_empty());
+    match requested.map_or_else(|| Ok(Targets::new()), |text| text.parse()) {
+        Ok(requested) if requested.default_level().is_some() => trace(requested),
+        Ok(requested) => trace(defaults.with_targets(requested)),
         Err(error) => {
-            let log = trace(usual);
+            let log = trace(defaults);
             tracing::warn!(%error, "ignoring invalid RUST_LOG; expected LEVEL or TARGET=LEVEL");
             log
         }

@@ -259,7 +259,8 @@ fn may_be_secret(name: &str) -> bool {
 /// Validates `security.protocol`, a client setting that many compose files pass to the broker.
 /// Ignoring it is safe only if a listener already uses that protocol.
 fn check_client_protocol(protocol: &str, listeners: &[Listener], errors: &mut Errors) {
-    if listeners.iter().any(|it| it.security.protocol().eq_ignore_ascii_case(protocol)) {
+    if listeners.iter().any(|listener| listener.security.protocol().eq_ignore_ascii_case(protocol))
+    {
         warn!("ignoring the client setting security.protocol; each listener has its own protocol");
     } else if !listeners.is_empty() {
         errors.push(format!(
@@ -275,7 +276,9 @@ fn explain_foreign(Setting { name, source, .. }: &Setting) -> Option<String> {
     if name.starts_with("confluent.") {
         return Some(format!("setting {name} (belongs to Confluent Platform)"));
     }
-    let own = name.strip_prefix("cfg.").filter(|_| *source == Source::Environment)?;
-    let own = variables::name_of(own);
-    Some(format!("variable KAFKA_CFG_{own} (belongs to Bitnami's image); write KAFKA_{own}"))
+    let unprefixed = name.strip_prefix("cfg.").filter(|_| *source == Source::Environment)?;
+    let unprefixed = variables::name_of(unprefixed);
+    Some(format!(
+        "variable KAFKA_CFG_{unprefixed} (belongs to Bitnami's image); write KAFKA_{unprefixed}"
+    ))
 }

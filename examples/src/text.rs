@@ -187,8 +187,8 @@ mod tests {
 
     #[test]
     fn reports_line_number_of_invalid_utf8_and_continues() {
-        let lines =
-            Lines::new(&b"a\nM\xfcll\nb"[..]).map(|line| line.unwrap_or_else(|it| it.to_string()));
+        let lines = Lines::new(&b"a\nM\xfcll\nb"[..])
+            .map(|line| line.unwrap_or_else(|error| error.to_string()));
         assert_eq!(
             lines.collect::<Vec<_>>(),
             ["a\n", "line 2 is not valid UTF-8; save it as UTF-8", "b"]

@@ -76,6 +76,8 @@ impl Args {
 
 fn parse_standby_url(url: &str) -> Result<HostPort, &'static str> {
     let address = url.strip_prefix("http://").map(|rest| rest.trim_end_matches('/'));
-    let address = address.filter(|it| !it.contains(['/', '@'])).and_then(|it| it.parse().ok());
+    let address = address
+        .filter(|address| !address.contains(['/', '@']))
+        .and_then(|address| address.parse().ok());
     address.ok_or("invalid URL; write http://HOST:PORT")
 }

@@ -66,8 +66,8 @@ impl Declared {
         name: &str,
         make: impl Fn(&Settings) -> Result<M, Failure> + 'static,
     ) {
-        let own_name = name.to_owned();
-        let make = move |settings: &Settings| Ok(Mechanism::new(&own_name, make(settings)?));
+        let owned_name = name.to_owned();
+        let make = move |settings: &Settings| Ok(Mechanism::new(&owned_name, make(settings)?));
         self.mechanisms.insert(name.into(), Box::new(make));
     }
 
@@ -85,7 +85,7 @@ impl Declared {
         let mut settings = Settings(BTreeMap::new());
         let mut is_valid = true;
         for (name, Setting { default, check }) in &self.settings {
-            let value = sources.get(name).map(|it| &it.value);
+            let value = sources.get(name).map(|setting| &setting.value);
             let checked = check(value.unwrap_or(default)).map_err(|why| match value {
                 Some(_) => format!("invalid {name}: {why}"),
                 None => format!("{name} is missing: {why}"),
@@ -97,7 +97,8 @@ impl Declared {
         let mut mechanisms = CustomMechanisms::new();
         for (name, make) in &self.mechanisms {
             let build = || make(&settings).map_err(|why| format!("SASL mechanism {name}: {why}"));
-            mechanisms.insert(name.clone(), is_valid.then(build).and_then(|it| errors.check(it)));
+            mechanisms
+                .insert(name.clone(), is_valid.then(build).and_then(|built| errors.check(built)));
         }
         (settings, mechanisms)
     }

@@ -56,12 +56,12 @@ impl<A: AsyncFn() -> io::Result<Report>> Election<A> {
         let mut waited = Duration::ZERO;
         loop {
             let began = Instant::now();
-            let answer = self.poll_peer(state).await;
-            if answer.is_ok() {
+            let response = self.poll_peer(state).await;
+            if response.is_ok() {
                 self.failover_timeout = self.base_timeout;
             }
 
-            let is_turn = match &answer {
+            let is_turn = match &response {
                 Ok(other) if other.id == id => {
                     return Err(
                         "--standby names this process; set it to the other process's --http address",
@@ -76,7 +76,7 @@ impl<A: AsyncFn() -> io::Result<Report>> Election<A> {
                 _ => waited >= self.failover_timeout,
             };
             if is_turn {
-                match answer {
+                match response {
                     Ok(other) => info!(other = other.role.name(), "taking over the store"),
                     Err(error) => warn!(%error, "peer is not responding; taking over the store"),
                 }
@@ -100,9 +100,9 @@ impl<A: AsyncFn() -> io::Result<Report>> Election<A> {
 
     /// Polls the peer, and logs an error if its cluster id differs from ours.
     async fn poll_peer(&mut self, state: &State) -> io::Result<Report> {
-        let answer = timeout(POLL_TIMEOUT, (self.ask)()).await;
-        let answer = answer.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()));
-        if let Some(other) = answer.as_ref().ok().filter(|other| other.has_served()) {
+        let response = timeout(POLL_TIMEOUT, (self.ask)()).await;
+        let response = response.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()));
+        if let Some(other) = response.as_ref().ok().filter(|other| other.has_served()) {
             self.has_other_served = true;
             self.others_cluster.clone_from(&other.cluster_id);
         }
@@ -118,7 +118,7 @@ impl<A: AsyncFn() -> io::Result<Report>> Election<A> {
             );
             self.logged = ids;
         }
-        answer
+        response
     }
 
     /// Increases the failover timeout after the peer has fenced this process. Fencing proves that
@@ -130,7 +130,7 @@ impl<A: AsyncFn() -> io::Result<Report>> Election<A> {
     }
 
     /// Waits after a failed startup, to give the peer a chance to take over the store.
-    pub(crate) async fn give_way(&self) {
+    pub(crate) async fn yield_to_peer(&self) {
         sleep(self.base_timeout * 2).await;
     }
 }

@@ -20,7 +20,7 @@ impl FirstUser {
         else {
             return Ok(None);
         };
-        if !listeners.iter().any(|it| it.security.sasl) {
+        if !listeners.iter().any(|listener| listener.security.sasl) {
             return Err(
                 "--first-user requires a SASL listener; set listeners=SASL_SSL://HOST:PORT".into(),
             );

@@ -47,9 +47,9 @@ pub(crate) struct Routes {
 
 /// Starts the HTTP server, which runs until the process exits.
 pub(crate) async fn start(address: &str, state: State) -> Result<(), String> {
-    let about = |error| format!("--http {address}: {error}");
-    let listener = TcpListener::bind(address).await.map_err(about)?;
-    info!("serving probes and metrics at http://{}", listener.local_addr().map_err(about)?);
+    let with_context = |error| format!("--http {address}: {error}");
+    let listener = TcpListener::bind(address).await.map_err(with_context)?;
+    info!("serving probes and metrics at http://{}", listener.local_addr().map_err(with_context)?);
 
     let mut limits = Limits::default();
     limits.max_connections = MAX_CONNECTIONS;
@@ -63,14 +63,14 @@ pub(crate) async fn start(address: &str, state: State) -> Result<(), String> {
 
 /// Requests `/health` from the broker process whose `--http` address is `address`, and parses its
 /// status.
-pub(crate) async fn ask(address: &HostPort) -> io::Result<Report> {
+pub(crate) async fn fetch_report(address: &HostPort) -> io::Result<Report> {
     let mut stream = TcpStream::connect((address.host.as_str(), address.port)).await?;
     // HTTP/1.0 has no chunked encoding, so the body is everything after the headers.
     stream.write_all(format!("GET /health HTTP/1.0\r\nHost: {address}\r\n\r\n").as_bytes()).await?;
-    let mut answer = String::new();
-    stream.take(MAX_RESPONSE_BYTES).read_to_string(&mut answer).await?;
+    let mut response = String::new();
+    stream.take(MAX_RESPONSE_BYTES).read_to_string(&mut response).await?;
 
-    let report = answer.split_once("\r\n\r\n").and_then(|(_, body)| body.parse().ok());
+    let report = response.split_once("\r\n\r\n").and_then(|(_, body)| body.parse().ok());
     report.ok_or_else(|| io::Error::other(format!("{address} is not a broker's --http address")))
 }
 
@@ -80,7 +80,7 @@ impl Routes {
     }
 
     pub(crate) async fn serve(self, stream: impl AsyncRead + AsyncWrite + Unpin) -> io::Result<()> {
-        let service = service_fn(|request| self.answer(request));
+        let service = service_fn(|request| self.respond(request));
         let mut http = http1::Builder::new();
         http.timer(TokioTimer::new()).half_close(true).max_buf_size(BUFFER);
         // Disconnects and malformed requests are not worth logging.
@@ -88,7 +88,7 @@ impl Routes {
         Ok(())
     }
 
-    async fn answer<B>(&self, request: Request<B>) -> Result<Response<Body>, Infallible> {
+    async fn respond<B>(&self, request: Request<B>) -> Result<Response<Body>, Infallible> {
         let report = self.state.report();
         let (status, body) = match request.uri().path() {
             _ if ![Method::GET, Method::HEAD].contains(request.method()) => {
@@ -143,5 +143,9 @@ fn line(text: impl Display) -> Body {
 /// Parses the `partitions` query parameter. Returns `None` if its value is invalid.
 fn wants_partitions(uri: &Uri) -> Option<bool> {
     let mut parameters = uri.query().unwrap_or_default().split('&');
-    parameters.find_map(|it| it.strip_prefix("partitions=")).unwrap_or("true").parse().ok()
+    parameters
+        .find_map(|parameter| parameter.strip_prefix("partitions="))
+        .unwrap_or("true")
+        .parse()
+        .ok()
 }

@@ -38,12 +38,12 @@ impl Listener {
             bind_first(&configured).await.and_then(|socket| Ok((socket.local_addr()?, socket)));
         let (address, socket) = bound.map_err(|error| format!("{configured}: {error}"))?;
 
-        let own_host = match (address.ip().is_unspecified(), name.is_empty()) {
+        let default_host = match (address.ip().is_unspecified(), name.is_empty()) {
             (true, _) => String::new(),
             (false, true) => address.ip().to_string(),
             (false, false) => configured.host,
         };
-        let mut advertised = advertised.unwrap_or(HostPort { host: own_host, port: 0 });
+        let mut advertised = advertised.unwrap_or(HostPort { host: default_host, port: 0 });
         if advertised.port == 0 {
             advertised.port = address.port();
         }
@@ -60,14 +60,16 @@ impl Listener {
     /// Reserves the port again after the socket from [`listen`](Self::listen) has been dropped.
     pub(crate) fn hold(&mut self) -> Result<(), String> {
         if self.held.is_none() {
-            self.held = Some(bind(self.address).map_err(|error| self.about(&error))?);
+            self.held = Some(bind(self.address).map_err(|error| self.describe_error(&error))?);
         }
         Ok(())
     }
 
     pub(crate) fn listen(&mut self) -> Result<TcpListener, String> {
         let socket = self.held.take().map_or_else(|| bind(self.address), Ok);
-        socket.and_then(|socket| socket.listen(BACKLOG)).map_err(|error| self.about(&error))
+        socket
+            .and_then(|socket| socket.listen(BACKLOG))
+            .map_err(|error| self.describe_error(&error))
     }
 
     /// Returns the listener's name and a watch channel with its certificate's expiry time. Returns
@@ -116,7 +118,7 @@ impl Listener {
         }
     }
 
-    fn about(&self, error: &io::Error) -> String {
+    fn describe_error(&self, error: &io::Error) -> String {
         format!("{}: {error}", self.address)
     }
 }

@@ -22,35 +22,35 @@ pub(crate) async fn write(
     served: Option<Arc<Served>>,
     has_partitions: bool,
 ) -> Result<(), Abandoned> {
-    of_process(&mut text, role);
+    write_process(&mut text, role);
     let Some(served) = served else { return text.finish().await };
 
     // Collecting many offsets is slow, so use a blocking thread to avoid delaying clients and
     // probes.
     let shared = Arc::clone(&served);
     let gathered = spawn_blocking(move || {
-        let own = Vec::from_iter(shared.probes.metrics.iter().map(|render| render()));
-        (shared.broker.status(), own)
+        let custom = Vec::from_iter(shared.probes.metrics.iter().map(|render| render()));
+        (shared.broker.status(), custom)
     });
-    let (status, own) = gathered.await.map_err(|_| Abandoned)?;
+    let (status, custom) = gathered.await.map_err(|_| Abandoned)?;
 
-    own.iter().for_each(|lines| text.add_lines(lines));
-    of_certificates(&mut text, &served);
-    of_requests(&mut text, &status);
-    of_store(&mut text, &status);
-    of_delays(&mut text, &status);
+    custom.iter().for_each(|lines| text.add_lines(lines));
+    write_certificates(&mut text, &served);
+    write_requests(&mut text, &status);
+    write_store(&mut text, &status);
+    write_delays(&mut text, &status);
     if let Some(traffic) = &served.traffic {
-        of_latencies(&mut text, traffic);
-        of_topics(&mut text, traffic).await?;
+        write_latencies(&mut text, traffic);
+        write_topics(&mut text, traffic).await?;
     }
-    of_groups(&mut text, &status).await?;
+    write_groups(&mut text, &status).await?;
     if has_partitions {
-        of_partitions(&mut text, &status).await?;
+        write_partitions(&mut text, &status).await?;
     }
     text.finish().await
 }
 
-fn of_process(text: &mut Text, role: Role) {
+fn write_process(text: &mut Text, role: Role) {
     text.gauge("kafka_broker_build_info", "Always 1, labeled with the broker version.");
     text.add(&[("version", &VERSION)], 1);
 
@@ -73,7 +73,7 @@ fn resident_bytes() -> Option<u64> {
     Some(kibibytes * 1024)
 }
 
-fn of_certificates(text: &mut Text, served: &Served) {
+fn write_certificates(text: &mut Text, served: &Served) {
     let help = "Expiry time of the listener certificate, in seconds since the Unix epoch.";
     text.gauge("kafka_broker_certificate_expiry_timestamp_seconds", help);
     for (listener, expiry) in &served.expiries {
@@ -83,7 +83,7 @@ fn of_certificates(text: &mut Text, served: &Served) {
     }
 }
 
-fn of_requests(text: &mut Text, status: &Status) {
+fn write_requests(text: &mut Text, status: &Status) {
     text.gauge("kafka_broker_connections", "Open client connections.").add(&[], status.connections);
 
     let help = "Completed requests, including failed ones, by API.";
@@ -107,7 +107,7 @@ fn of_requests(text: &mut Text, status: &Status) {
     text.add(&[("direction", &"out")], status.bytes_out);
 }
 
-fn of_store(text: &mut Text, status: &Status) {
+fn write_store(text: &mut Text, status: &Status) {
     text.counter("kafka_broker_store_calls_total", "Store calls, by method.");
     for (method, call) in &status.store {
         text.add(&[("method", method)], call.calls);
@@ -133,7 +133,7 @@ fn of_store(text: &mut Text, status: &Status) {
     }
 }
 
-fn of_delays(text: &mut Text, status: &Status) {
+fn write_delays(text: &mut Text, status: &Status) {
     let help = "Seconds that a housekeeping task is overdue; 0 until it is three intervals late.";
     text.gauge("kafka_broker_overdue_seconds", help);
     for (task, late) in &status.overdue {
@@ -152,7 +152,7 @@ fn of_delays(text: &mut Text, status: &Status) {
     text.add(&[], status.oldest_transaction.unwrap_or_default().as_secs_f64());
 }
 
-fn of_latencies(text: &mut Text, traffic: &Traffic) {
+fn write_latencies(text: &mut Text, traffic: &Traffic) {
     let help = "Request latency in seconds, measured until the response is ready.";
     text.histogram("kafka_broker_request_duration_seconds", help);
     for (key, latency) in traffic.latencies() {
@@ -165,7 +165,7 @@ fn of_latencies(text: &mut Text, traffic: &Traffic) {
     }
 }
 
-async fn of_topics(text: &mut Text, traffic: &Traffic) -> Result<(), Abandoned> {
+async fn write_topics(text: &mut Text, traffic: &Traffic) -> Result<(), Abandoned> {
     let help = "Record batch bytes produced (in) and fetched (out), by topic.";
     text.counter("kafka_broker_topic_bytes_total", help);
     for (topic, bytes) in traffic.topics() {
@@ -176,12 +176,12 @@ async fn of_topics(text: &mut Text, traffic: &Traffic) -> Result<(), Abandoned> 
     Ok(())
 }
 
-async fn of_groups(text: &mut Text, status: &Status) -> Result<(), Abandoned> {
+async fn write_groups(text: &mut Text, status: &Status) -> Result<(), Abandoned> {
     let help = "Consumer group lag, summed over the partitions of a topic.";
     text.gauge("kafka_broker_group_topic_lag", help);
     let is_same = |a: &GroupOffset, b: &GroupOffset| a.group == b.group && a.topic == b.topic;
     for offsets in status.group_offsets.chunk_by(is_same) {
-        let sum = offsets.iter().filter_map(|it| it.lag).reduce(i64::saturating_add);
+        let sum = offsets.iter().filter_map(|offset| offset.lag).reduce(i64::saturating_add);
         if let Some((first, sum)) = offsets.first().zip(sum) {
             text.add(&[("group", &first.group), ("topic", &first.topic)], sum);
             text.send_if_full().await?;
@@ -192,26 +192,32 @@ async fn of_groups(text: &mut Text, status: &Status) -> Result<(), Abandoned> {
 
 /// Writes per-partition metrics. A partition is omitted until its log is opened, because its
 /// offsets and lag are unknown before then.
-async fn of_partitions(text: &mut Text, status: &Status) -> Result<(), Abandoned> {
+async fn write_partitions(text: &mut Text, status: &Status) -> Result<(), Abandoned> {
     text.gauge("kafka_broker_start_offset", "Log start offset of the partition.");
-    for it in &status.partitions {
-        let Some(offsets) = &it.offsets else { continue };
-        text.add(&[("partition", &it.partition), ("topic", &it.topic)], offsets.start);
+    for partition in &status.partitions {
+        let Some(offsets) = &partition.offsets else { continue };
+        text.add(
+            &[("partition", &partition.partition), ("topic", &partition.topic)],
+            offsets.start,
+        );
         text.send_if_full().await?;
     }
 
     text.gauge("kafka_broker_end_offset", "Log end offset of the partition.");
-    for it in &status.partitions {
-        let Some(offsets) = &it.offsets else { continue };
-        text.add(&[("partition", &it.partition), ("topic", &it.topic)], offsets.end);
+    for partition in &status.partitions {
+        let Some(offsets) = &partition.offsets else { continue };
+        text.add(&[("partition", &partition.partition), ("topic", &partition.topic)], offsets.end);
         text.send_if_full().await?;
     }
 
     let help = "Consumer group lag: the log end offset minus the committed offset.";
     text.gauge("kafka_broker_group_lag", help);
-    for it in &status.group_offsets {
-        let Some(lag) = it.lag else { continue };
-        text.add(&[("group", &it.group), ("partition", &it.partition), ("topic", &it.topic)], lag);
+    for offset in &status.group_offsets {
+        let Some(lag) = offset.lag else { continue };
+        text.add(
+            &[("group", &offset.group), ("partition", &offset.partition), ("topic", &offset.topic)],
+            lag,
+        );
         text.send_if_full().await?;
     }
     Ok(())

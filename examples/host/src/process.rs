@@ -68,11 +68,11 @@ impl Process {
         }
 
         // There is a listener unless an error was recorded. The placeholder lets validation continue.
-        let address = listeners.first().map(|it| it.advertised.to_string());
+        let address = listeners.first().map(|listener| listener.advertised.to_string());
         let mut config = Config::new(address.as_deref().unwrap_or("localhost:0"))
             .with_lease(args.lease())
             .with_skip_damaged(args.skip_damaged);
-        for listener in listeners.iter().filter(|it| !it.name.is_empty()) {
+        for listener in listeners.iter().filter(|listener| !listener.name.is_empty()) {
             config = config.with_listener(&listener.name, listener.advertised.to_string());
         }
         if let Some(id) = args.cluster_id() {
@@ -135,7 +135,7 @@ impl Process {
                 Some(ErrorKind::NoCluster) if self.is_restored => break Err(error),
                 Some(ErrorKind::Store | ErrorKind::NoCluster) | None => {
                     error!("startup failed and will be retried: {error}");
-                    self.stop.run_until_cancelled(election.give_way()).await;
+                    self.stop.run_until_cancelled(election.yield_to_peer()).await;
                 }
                 Some(_) => break Err(error),
             }
@@ -190,12 +190,15 @@ impl Process {
         self.state.set(Role::Serving, Some(&served));
 
         let listeners = self.listeners.iter().zip(sockets);
-        let listening =
-            join_all(listeners.map(|(it, socket)| it.serve(socket, &broker, &server, &self.stop)));
+        let listening = join_all(
+            listeners
+                .map(|(listener, socket)| listener.serve(socket, &broker, &server, &self.stop)),
+        );
         let state = self.state.clone();
         let stop = self.stop.clone();
         let serving = async move {
-            let following = join_all(served.traffic.as_ref().map(|it| it.follow_topics(&broker)));
+            let following =
+                join_all(served.traffic.as_ref().map(|traffic| traffic.follow_topics(&broker)));
             let stopping = async {
                 stop.cancelled().await;
                 state.set(Role::Stopping, Some(&served));

@@ -105,7 +105,8 @@ impl Program {
         match &args.standby {
             None => process.own(&open).await,
             Some(other) => {
-                let election = Election::new(args.lease(), async || http::ask(other).await);
+                let election =
+                    Election::new(args.lease(), async || http::fetch_report(other).await);
                 process.take_turns(election, &open).await
             }
         }

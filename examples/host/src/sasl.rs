@@ -69,17 +69,17 @@ impl Sasl {
         let mut has_jaas = false;
         for &mechanism in &mechanisms {
             let name = format!("{}.sasl.jaas.config", mechanism.name().to_lowercase());
-            let about = |error| format!("{name}: {error}");
+            let with_context = |error| format!("{name}: {error}");
             match (mechanism, get(&name)) {
                 (PasswordMechanism::Plain, Some(text)) => {
-                    plain_users = Some(jaas::users_of_setting(text).map_err(about));
+                    plain_users = Some(jaas::users_of_setting(text).map_err(with_context));
                 }
                 (PasswordMechanism::Plain, None) => {
                     plain_users = jaas::users_from_kafka_opts(listener).transpose();
                 }
                 // Kafka requires this setting, but SCRAM users always come from the store.
                 (_, Some(text)) => {
-                    errors.check(jaas::check_scram(text).map_err(about));
+                    errors.check(jaas::check_scram(text).map_err(with_context));
                     has_jaas = !mechanisms.contains(&PasswordMechanism::Plain);
                 }
                 (_, None) => {}

@@ -69,11 +69,12 @@ impl<'a> SecuritySettings<'a> {
         let mut get = |setting: &str| {
             // A SASL listener ignores `ssl.client.auth` without a listener prefix (KIP-684).
             let is_inherited = !(required.sasl && setting == "ssl.client.auth");
-            let own = self.settings.get(&format!("{prefix}{setting}"));
+            let per_listener = self.settings.get(&format!("{prefix}{setting}"));
             let common = self.settings.get(setting).filter(|_| is_inherited);
-            self.used.extend(own.iter().chain(&common).map(|it| it.name.as_str()));
-            own.or(common)
-                .map(|it| it.value.as_str())
+            self.used.extend(per_listener.iter().chain(&common).map(|entry| entry.name.as_str()));
+            per_listener
+                .or(common)
+                .map(|entry| entry.value.as_str())
                 .filter(|value| !value.is_empty() || NEVER_EMPTY.contains(&setting))
         };
 
@@ -84,7 +85,9 @@ impl<'a> SecuritySettings<'a> {
             Some(ListenerSecurity { protocol: required.protocol(), tls: tls?, sasl })
         });
         self.served.push(name.to_lowercase());
-        for (name, format) in security.iter().flat_map(|it| &it.tls).flat_map(Tls::types) {
+        for (name, format) in
+            security.iter().flat_map(|security| &security.tls).flat_map(Tls::types)
+        {
             self.defaults.insert(name, format);
         }
         security
@@ -95,7 +98,7 @@ impl<'a> SecuritySettings<'a> {
     /// invalid value, and for each security setting that would be ignored.
     pub(crate) fn configure(self, mut config: Config, errors: &mut Errors) -> Config {
         let Self { settings, used, served, defaults } = self;
-        if let Some(class) = settings.get(AUTHORIZER).map(|it| it.value.as_str())
+        if let Some(class) = settings.get(AUTHORIZER).map(|setting| setting.value.as_str())
             && !(class.is_empty() || KAFKA_AUTHORIZERS.contains(&class))
         {
             warn!(

@@ -112,7 +112,8 @@ impl State {
     }
 
     pub(crate) fn set(&self, role: Role, served: Option<&Arc<Served>>) {
-        let cluster_id = served.map(|it| it.broker.cluster_id().replace(char::is_whitespace, "_"));
+        let cluster_id =
+            served.map(|served| served.broker.cluster_id().replace(char::is_whitespace, "_"));
         let cluster_id = cluster_id.or_else(|| self.now.borrow().cluster_id.clone());
         self.now.send_replace(Now {
             role,

@@ -74,8 +74,9 @@ impl Tls {
             None | Some("none") => Ok(None),
             Some(mode @ ("required" | "requested")) => {
                 let is_required = mode == "required";
-                let trust =
-                    move |it: Contents| ClientVerifier::new(it.trusted, is_required).map(Arc::new);
+                let trust = move |contents: Contents| {
+                    ClientVerifier::new(contents.trusted, is_required).map(Arc::new)
+                };
                 Store::open("ssl.truststore", get, trust).map(Some)
             }
             Some(mode) => {
@@ -100,7 +101,7 @@ impl Tls {
     /// The detected file formats, as `ssl.*.type` settings for DescribeConfigs.
     pub(crate) fn types(&self) -> Vec<(&'static str, &'static str)> {
         let files = self.files.lock().unwrap_or_else(PoisonError::into_inner);
-        let trust = files.trust.as_ref().map(|it| ("ssl.truststore.type", it.format()));
+        let trust = files.trust.as_ref().map(|store| ("ssl.truststore.type", store.format()));
         [("ssl.keystore.type", files.keys.format())].into_iter().chain(trust).collect()
     }
 
@@ -167,7 +168,7 @@ impl Files {
     fn check_dates(&mut self) {
         let leaf = self.keys.value.cert.first();
         if !self.has_warned
-            && let Some(why) = leaf.and_then(|it| explain::out_of_date(it))
+            && let Some(why) = leaf.and_then(|der| explain::out_of_date(der))
         {
             warn!(
                 "the certificate in {} {why}, so clients will reject it",
@@ -180,7 +181,7 @@ impl Files {
     fn acceptor(&self) -> Result<TlsAcceptor, String> {
         let builder = ServerConfig::builder_with_provider(provider());
         let builder =
-            builder.with_protocol_versions(&self.versions).map_err(|it| it.to_string())?;
+            builder.with_protocol_versions(&self.versions).map_err(|error| error.to_string())?;
         let builder = match &self.trust {
             Some(trust) => builder.with_client_cert_verifier(trust.value.clone()),
             None => builder.with_no_client_auth(),

@@ -86,10 +86,10 @@ impl Traffic {
 
     fn set_topics(&self, topics: &[TopicInfo]) {
         let keys: HashSet<_> =
-            topics.iter().flat_map(|it| TopicKey::both(&it.name, it.id)).collect();
+            topics.iter().flat_map(|topic| TopicKey::both(&topic.name, topic.id)).collect();
         let mut counts = self.counts();
         counts.bytes.retain(|key, _| keys.contains(key));
-        counts.topics = topics.iter().map(|it| (it.name.clone(), it.id)).collect();
+        counts.topics = topics.iter().map(|topic| (topic.name.clone(), topic.id)).collect();
     }
 
     fn counts(&self) -> MutexGuard<'_, Counts> {
@@ -111,12 +111,14 @@ impl Hook for Traffic {
             counts.add_produced(response, batches);
         } else if let Some(response) = outcome.response::<FetchResponse>() {
             for topic in &response.responses {
-                let bytes = topic.partitions.iter().map(|it| size(it.records.as_ref())).sum();
+                let bytes =
+                    topic.partitions.iter().map(|partition| size(partition.records.as_ref())).sum();
                 counts.add_fetched(&topic.topic, topic.topic_id, bytes);
             }
         } else if let Some(response) = outcome.response::<ShareFetchResponse>() {
             for topic in &response.responses {
-                let bytes = topic.partitions.iter().map(|it| size(it.records.as_ref())).sum();
+                let bytes =
+                    topic.partitions.iter().map(|partition| size(partition.records.as_ref())).sum();
                 counts.add_fetched("", topic.topic_id, bytes);
             }
         }
@@ -138,8 +140,12 @@ impl Counts {
     fn add_produced(&mut self, response: &ProduceResponse, batches: &Batches) {
         for topic in &response.responses {
             let key = TopicKey::new(&topic.name, topic.topic_id);
-            let stored = topic.partition_responses.iter().filter(|it| !it.error_code.is_error());
-            let bytes: u64 = stored.filter_map(|it| batches.get(&(key.clone(), it.index))).sum();
+            let stored = topic
+                .partition_responses
+                .iter()
+                .filter(|partition| !partition.error_code.is_error());
+            let bytes: u64 =
+                stored.filter_map(|partition| batches.get(&(key.clone(), partition.index))).sum();
             if bytes > 0 {
                 self.bytes.entry(key).or_default().produced += bytes;
             }
@@ -175,5 +181,5 @@ fn batches_of(request: &ProduceRequest) -> Batches {
 }
 
 fn size(records: Option<&Records>) -> u64 {
-    records.map_or(0, |it| it.len() as u64)
+    records.map_or(0, |records| records.len() as u64)
 }

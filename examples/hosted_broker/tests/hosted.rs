@@ -81,7 +81,7 @@ fn program() -> Command {
 }
 
 /// Writes a key with a certificate that expires when `year` begins, and returns a connector that trusts it.
-fn certify(folder: &Path, year: i32) -> TlsConnector {
+fn certify(directory: &Path, year: i32) -> TlsConnector {
     let key = KeyPair::generate().unwrap();
     let mut params = CertificateParams::new(["localhost".to_owned()]).unwrap();
     params.not_after = date_time_ymd(year, 1, 1);
@@ -91,7 +91,7 @@ fn certify(folder: &Path, year: i32) -> TlsConnector {
         format!("-----BEGIN {kind}-----\n{}\n-----END {kind}-----\n", STANDARD.encode(der))
     };
     let text = pem("CERTIFICATE", certificate.der()) + &pem("PRIVATE KEY", &key.serialize_der());
-    fs::write(folder.join("broker.pem"), text).unwrap();
+    fs::write(directory.join("broker.pem"), text).unwrap();
 
     let mut roots = RootCertStore::empty();
     roots.add(certificate.der().clone()).unwrap();
@@ -112,19 +112,19 @@ async fn connect(address: &str, tls: &TlsConnector) -> Client<TlsStream<TcpStrea
 fn metrics(address: &str) -> String {
     let mut stream = std::net::TcpStream::connect(address).unwrap();
     stream.write_all(b"GET /metrics HTTP/1.0\r\n\r\n").unwrap();
-    let mut answer = String::new();
-    stream.read_to_string(&mut answer).unwrap();
-    answer
+    let mut response = String::new();
+    stream.read_to_string(&mut response).unwrap();
+    response
 }
 
 #[tokio::test]
 async fn serves_custom_api_hook_and_metric_with_tls_listener() {
-    let folder = tempfile::tempdir().unwrap();
-    let tls = certify(folder.path(), 2100);
-    fs::write(folder.path().join("server.properties"), PROPERTIES).unwrap();
+    let directory = tempfile::tempdir().unwrap();
+    let tls = certify(directory.path(), 2100);
+    fs::write(directory.path().join("server.properties"), PROPERTIES).unwrap();
     let flags = ["server.properties", "--from-env", "--topic=orders", "--http=127.0.0.1:0"];
     let mut running = Running::start(
-        program().current_dir(&folder).args(flags).env("KAFKA_ACME_OPERATOR", "ada"),
+        program().current_dir(&directory).args(flags).env("KAFKA_ACME_OPERATOR", "ada"),
     );
     let http = running.logged_after("metrics at http://");
     let address = running.logged_after("listens on ");
@@ -137,8 +137,8 @@ async fn serves_custom_api_hook_and_metric_with_tls_listener() {
     let orders = DeleteTopicState { name: Some("orders".into()), ..Default::default() };
     let delete = DeleteTopicsRequest { topics: vec![orders], ..Default::default() };
 
-    let refused = bob.send(&freeze).await.unwrap();
-    assert_eq!(refused.error_code, ErrorCode::CLUSTER_AUTHORIZATION_FAILED);
+    let rejected = bob.send(&freeze).await.unwrap();
+    assert_eq!(rejected.error_code, ErrorCode::CLUSTER_AUTHORIZATION_FAILED);
     assert_eq!(ada.send(&freeze).await.unwrap().error_code, ErrorCode::NONE);
     let deleted = bob.send(&delete).await.unwrap();
     assert_eq!(deleted.responses[0].error_code, ErrorCode::POLICY_VIOLATION);
@@ -156,7 +156,7 @@ async fn serves_custom_api_hook_and_metric_with_tls_listener() {
     }
     assert!(connect(&address, &tls).await.send(&freeze).await.is_err(), "there was no login");
 
-    certify(folder.path(), 2101);
+    certify(directory.path(), 2101);
     while !metrics(&http).contains(&format!("{EXPIRY} 4133980800")) {
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
@@ -164,15 +164,16 @@ async fn serves_custom_api_hook_and_metric_with_tls_listener() {
 
 #[tokio::test]
 async fn the_private_api_denies_an_operator_without_permission() {
-    let folder = tempfile::tempdir().unwrap();
-    let tls = certify(folder.path(), 2100);
+    let directory = tempfile::tempdir().unwrap();
+    let tls = certify(directory.path(), 2100);
     let acls = "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer";
     for (super_user, code) in
         [("ada", ErrorCode::CLUSTER_AUTHORIZATION_FAILED), ("bob", ErrorCode::NONE)]
     {
         let properties = format!("{PROPERTIES}{acls}\nsuper.users=User:{super_user}\n");
-        fs::write(folder.path().join("server.properties"), properties).unwrap();
-        let mut running = Running::start(program().current_dir(&folder).arg("server.properties"));
+        fs::write(directory.path().join("server.properties"), properties).unwrap();
+        let mut running =
+            Running::start(program().current_dir(&directory).arg("server.properties"));
 
         let mut bob = connect(&running.logged_after("listens on "), &tls).await;
         bob.authenticate(Login::new(PasswordMechanism::Plain, "bob", "b")).await.unwrap();

@@ -71,7 +71,7 @@ pub fn explain(schemas: &[&'static MessageSchema], version: ApiVersion, bytes: &
             return explained(candidate, &tree);
         }
         let is_better = |(other, best): &(&Candidate<'_>, Tree<'_>)| {
-            other.read_of_given(best) < candidate.read_of_given(&tree)
+            other.input_bytes_read(best) < candidate.input_bytes_read(&tree)
         };
         if best.as_ref().is_none_or(is_better) {
             best = Some((candidate, tree));
@@ -143,7 +143,7 @@ impl Candidate<'_> {
     }
 
     /// Counts the input bytes that `tree` consumed, excluding a synthesized size prefix.
-    fn read_of_given(&self, tree: &Tree<'_>) -> usize {
+    fn input_bytes_read(&self, tree: &Tree<'_>) -> usize {
         match self.form {
             Form::FrameWithoutSize => tree.read().saturating_sub(4),
             _ => tree.read(),

@@ -97,22 +97,22 @@ impl Site {
         self
     }
 
-    /// Writes the site to `folder` and calls `progress` after each page. Creates the directory if
-    /// needed, overwrites files with the same names, and leaves other files alone.
+    /// Writes the site to `directory` and calls `progress` after each page. Creates the directory
+    /// if needed, overwrites files with the same names, and leaves other files alone.
     ///
     /// # Errors
     /// If a file cannot be written.
     pub fn write(
         &self,
-        folder: impl AsRef<Path>,
+        directory: impl AsRef<Path>,
         mut progress: impl FnMut(Progress<'_>),
     ) -> io::Result<()> {
-        let folder = folder.as_ref();
-        fs::create_dir_all(folder)?;
-        fs::write(folder.join("pages.css"), STYLE)?;
-        fs::write(folder.join("pages.js"), SCRIPT)?;
+        let directory = directory.as_ref();
+        fs::create_dir_all(directory)?;
+        fs::write(directory.join("pages.css"), STYLE)?;
+        fs::write(directory.join("pages.js"), SCRIPT)?;
         if let Some(wasm) = &self.explainer {
-            fs::write(folder.join("explainer.js"), explainer::script(wasm))?;
+            fs::write(directory.join("explainer.js"), explainer::script(wasm))?;
         }
         let shared = Shared { title: &self.title, has_explainer: self.explainer.is_some() };
         let subjects = subjects(&self.messages);
@@ -120,7 +120,7 @@ impl Site {
         let mut write = |done, name: &str, page: Markup| {
             let file = format!("{name}.html");
             let page = page.into_string();
-            fs::write(folder.join(&file), &page)?;
+            fs::write(directory.join(&file), &page)?;
             progress(Progress { file: &file, size: page.len(), done, pages });
             io::Result::Ok(())
         };

@@ -21,38 +21,38 @@ struct Oven {
 
 /// Writes a site to a temporary folder.
 fn site(name: &str, messages: &[&'static MessageSchema]) -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
-    let _ = fs::remove_dir_all(&folder);
+    let directory = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
+    let _ = fs::remove_dir_all(&directory);
     let mut last = 0;
     let site = Site::new("Our <messages>").messages(messages.iter().copied());
     let site = site.explainer(*b"\0asm");
-    site.write(&folder, |progress| {
+    site.write(&directory, |progress| {
         assert_eq!(progress.done, last + 1);
         last = progress.done;
-        let size = fs::metadata(folder.join(progress.file)).expect("it was written").len();
+        let size = fs::metadata(directory.join(progress.file)).expect("it was written").len();
         assert_eq!(u64::try_from(progress.size), Ok(size));
     })
     .expect("it can be written");
-    let pages = files(&folder).iter().filter(|file| file.ends_with(".html")).count();
+    let pages = files(&directory).iter().filter(|file| file.ends_with(".html")).count();
     assert_eq!(pages, last);
-    folder
+    directory
 }
 
-fn files(folder: &Path) -> BTreeSet<String> {
-    let entries = fs::read_dir(folder).expect("a folder").map(|entry| entry.expect("an entry"));
+fn files(directory: &Path) -> BTreeSet<String> {
+    let entries = fs::read_dir(directory).expect("a folder").map(|entry| entry.expect("an entry"));
     entries.map(|entry| entry.file_name().into_string().expect("a name")).collect()
 }
 
-fn page(folder: &Path, name: &str) -> String {
-    fs::read_to_string(folder.join(name)).expect("a page")
+fn page(directory: &Path, name: &str) -> String {
+    fs::read_to_string(directory.join(name)).expect("a page")
 }
 
 #[test]
 fn generates_page_for_custom_message() {
-    let folder = site("own", &[Oven::SCHEMA]);
+    let directory = site("own", &[Oven::SCHEMA]);
     let expected = ["Oven.html", "explainer.js", "index.html", "pages.css", "pages.js"];
-    assert_eq!(files(&folder), expected.map(String::from).into());
-    let page = page(&folder, "Oven.html");
+    assert_eq!(files(&directory), expected.map(String::from).into());
+    let page = page(&directory, "Oven.html");
     for text in [
         "<title>Oven - Our &lt;messages&gt;</title>",
         "Where &lt;b&gt;the&lt;/b&gt; oven is.",
@@ -66,7 +66,7 @@ fn generates_page_for_custom_message() {
         assert!(page.contains(text), "{text}\n{page}");
     }
     assert!(!page.contains("<b>the"));
-    let script = fs::read_to_string(folder.join("explainer.js")).expect("a script");
+    let script = fs::read_to_string(directory.join("explainer.js")).expect("a script");
     assert!(script.starts_with("window.kafkaExplainer='AGFzbQ==';\n"), "{script}");
 }
 
@@ -82,8 +82,8 @@ fn request_response_and_key_value_pairs_share_a_page() {
         "RequestHeader",
     ];
     let messages = names.map(|name| schema(name).expect("a message"));
-    let folder = site("together", &messages);
-    let index = page(&folder, "index.html");
+    let directory = site("together", &messages);
+    let index = page(&directory, "index.html");
     let links = index.split("<a href=\"").skip(1).filter_map(|link| link.split('"').next());
     let links: Vec<&str> = links.collect();
     let expected = [
@@ -95,7 +95,7 @@ fn request_response_and_key_value_pairs_share_a_page() {
     ];
     assert_eq!(links, expected, "{index}");
     // The key has one version, which is shown with every version of the value.
-    let page = page(&folder, "OffsetCommitRecord.html");
+    let page = page(&directory, "OffsetCommitRecord.html");
     assert!(page.contains("<p class=\"quiet\">Record of __consumer_offsets, key 1</p>"), "{page}");
     let key = page.split("<h2").nth(1).expect("the key's section");
     assert!(key.starts_with(" id=\"name0\">Offset<wbr>Commit<wbr>Key</h2>"), "{key}");
@@ -105,11 +105,11 @@ fn request_response_and_key_value_pairs_share_a_page() {
 /// No page loads anything from outside the site, and no link is dead.
 #[test]
 fn all_pages_have_valid_links_and_bounded_size() {
-    let folder = site("all", SCHEMAS);
-    let files = files(&folder);
+    let directory = site("all", SCHEMAS);
+    let files = files(&directory);
     assert!(files.len() > 160, "{}", files.len());
     for file in files.iter().filter(|file| file.ends_with(".html")) {
-        let page = page(&folder, file);
+        let page = page(&directory, file);
         for attribute in ["href=\"", "src=\""] {
             for link in page.split(attribute).skip(1).filter_map(|link| link.split('"').next()) {
                 assert!(link.starts_with('#') || files.contains(link), "{file}: {link}");

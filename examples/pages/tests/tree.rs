@@ -70,9 +70,10 @@ fn nodes_match_the_reference_layout() {
         let part = |key: &str, before: &str| {
             row[key].as_str().map(|text| format!("{before}{text}")).unwrap_or_default()
         };
-        let place =
+        let location =
             format!(" 0x{:02x}, {}B", row["offset"].as_u64().expect("a number"), row["size"]);
-        let row = format!("{}{}{}{place}", part("name", ""), part("type", " "), part("value", " "));
+        let row =
+            format!("{}{}{}{location}", part("name", ""), part("type", " "), part("value", " "));
         assert!(ours.starts_with(&row), "{ours}\n{row}");
     }
 }

@@ -89,14 +89,14 @@ impl Appends {
             return;
         }
 
-        let all_have_left = async {
+        let all_cancelled = async {
             for caller in &mut callers {
                 caller.closed().await;
             }
         };
         let owned = tokio::select! {
             owned = self.store(&appends) => owned.unwrap_or_default(),
-            () = all_have_left => return,
+            () = all_cancelled => return,
         };
         for (append, caller) in appends.iter().zip(callers) {
             if owned.contains(&append.id) {
@@ -130,15 +130,19 @@ impl Appends {
 
     /// Runs the statement, and returns the ids of the logs whose appends were stored.
     async fn store(&self, appends: &[Append]) -> Result<HashSet<i64>, StoreError> {
-        let ids = Vec::from_iter(appends.iter().map(|it| it.id));
-        let openings = Vec::from_iter(appends.iter().map(|it| it.opening));
-        let old_ends = appends.iter().map(|it| it.blocks.first().map(|block| block.offsets.start));
-        let new_ends = appends.iter().map(|it| it.blocks.last().map(|block| block.offsets.end));
+        let ids = Vec::from_iter(appends.iter().map(|append| append.id));
+        let openings = Vec::from_iter(appends.iter().map(|append| append.opening));
+        let old_ends =
+            appends.iter().map(|append| append.blocks.first().map(|block| block.offsets.start));
+        let new_ends =
+            appends.iter().map(|append| append.blocks.last().map(|block| block.offsets.end));
         let old_ends = Vec::from_iter(old_ends);
         let new_ends = Vec::from_iter(new_ends);
 
-        let blocks = || appends.iter().flat_map(|it| &it.blocks);
-        let logs = Vec::from_iter(appends.iter().flat_map(|it| it.blocks.iter().map(|_| it.id)));
+        let blocks = || appends.iter().flat_map(|append| &append.blocks);
+        let logs = Vec::from_iter(
+            appends.iter().flat_map(|append| append.blocks.iter().map(|_| append.id)),
+        );
         let starts = Vec::from_iter(blocks().map(|block| block.offsets.start));
         let ends = Vec::from_iter(blocks().map(|block| block.offsets.end));
         let bytes: Vec<&[u8]> = blocks().map(|block| block.bytes.as_ref()).collect();

@@ -115,12 +115,12 @@ impl Server {
                     (format!("{host}:{port}"), tls.attempts)
                 }
                 #[cfg(unix)]
-                Host::Unix(folder) => {
-                    config.host_path(&folder);
+                Host::Unix(directory) => {
+                    config.host_path(&directory);
                     // Unix sockets never use TLS, regardless of `sslmode`.
                     let attempts =
                         if addresses.is_empty() { &[SslMode::Disable] } else { tls.attempts };
-                    (folder.display().to_string(), attempts)
+                    (directory.display().to_string(), attempts)
                 }
             };
             Self { name, config, attempts, last_warning: Mutex::default() }

@@ -163,7 +163,7 @@ impl Log for PostgresLog {
             LogKind::Metadata => self.store.appends.alone(append).await?,
             _ => self.store.appends.together(append).await?,
         };
-        if is_stored { Ok(()) } else { self.refuse(offsets).await }
+        if is_stored { Ok(()) } else { self.reject_write(offsets).await }
     }
 
     async fn read(&self, offset: i64, max_bytes: usize) -> Result<Vec<Block>, StoreError> {
@@ -214,13 +214,13 @@ impl Log for PostgresLog {
         let values: [&(dyn ToSql + Sync); 7] =
             [&self.id, &self.opening, &offsets.start, &offsets.end, &starts, &ends, &bytes];
         let owned = self.store.query_around_corruption(sql, &values).await?;
-        if owned.is_empty() { self.refuse(offsets).await } else { Ok(()) }
+        if owned.is_empty() { self.reject_write(offsets).await } else { Ok(()) }
     }
 }
 
 impl PostgresLog {
     /// Returns an error that explains why the write to `offsets` was rejected.
-    async fn refuse(&self, offsets: Range<i64>) -> Result<(), StoreError> {
+    async fn reject_write(&self, offsets: Range<i64>) -> Result<(), StoreError> {
         // This returns `Fenced` if the log has a newer owner.
         let stored = self.offsets().await?;
         let text = format!(

@@ -68,7 +68,8 @@ impl Tls {
 
         // Look for libpq's default file only once, so that losing it later cannot disable verification.
         let default_file = env::home_dir().map(|home| home.join(".postgresql/root.crt"));
-        let sslrootcert = root.map(PathBuf::from).or_else(|| default_file.filter(|it| it.exists()));
+        let sslrootcert =
+            root.map(PathBuf::from).or_else(|| default_file.filter(|path| path.exists()));
         let tls = Self { attempts, sslmode: mode.into(), sslrootcert };
         // Report an unusable `sslrootcert` at startup.
         tls.load_connector()?;
@@ -131,7 +132,7 @@ fn read_roots(path: &Path) -> Result<Vec<CertificateDer<'static>>, String> {
 }
 
 fn signers<'a>(certificates: &[CertificateDer<'a>]) -> Vec<CertificateDer<'a>> {
-    certificates.iter().filter(|it| may_sign(it)).cloned().collect()
+    certificates.iter().filter(|der| may_sign(der)).cloned().collect()
 }
 
 fn parse(der: &[u8]) -> Result<X509Certificate<'_>, Error> {
@@ -153,10 +154,10 @@ fn has_name(certificate: &X509Certificate<'_>, host: &str) -> bool {
     for name in alternatives.iter().flat_map(|extension| &extension.value.general_names) {
         match (name, address) {
             (GeneralName::DNSName(name), _) if matches(name) => return true,
-            (GeneralName::IPAddress(it), Some(IpAddr::V4(ip))) if *it == ip.octets() => {
+            (GeneralName::IPAddress(octets), Some(IpAddr::V4(ip))) if *octets == ip.octets() => {
                 return true;
             }
-            (GeneralName::IPAddress(it), Some(IpAddr::V6(ip))) if *it == ip.octets() => {
+            (GeneralName::IPAddress(octets), Some(IpAddr::V6(ip))) if *octets == ip.octets() => {
                 return true;
             }
             (GeneralName::DNSName(_), None) | (GeneralName::IPAddress(_), Some(_)) => {

@@ -32,7 +32,7 @@ async fn connect(url: &str) -> Client {
     client
 }
 
-async fn refusal(url: &str) -> String {
+async fn connect_error(url: &str) -> String {
     format!("{:?}", Database::connect(url).await.expect_err("a refusal"))
 }
 
@@ -79,7 +79,7 @@ async fn until_sessions(client: &Client, condition: &str, count: i64) {
 }
 
 /// Returns the manual's first SQL block that contains `word`.
-fn manual(word: &str) -> &'static str {
+fn documented_sql(word: &str) -> &'static str {
     let blocks = include_str!("../../../docs/postgres.md").split("```");
     blocks.filter_map(|block| block.strip_prefix("sql\n")).find(|sql| sql.contains(word)).unwrap()
 }
@@ -104,7 +104,7 @@ async fn rejects_database_with_unrelated_tables_without_modifying_it() {
     let (url, client) = create("shop", "").await;
     client.batch_execute("CREATE TABLE orders (id int)").await.unwrap();
 
-    assert!(refusal(&url).await.contains("contains unrelated tables"));
+    assert!(connect_error(&url).await.contains("contains unrelated tables"));
     let sql = "SELECT FROM pg_namespace WHERE nspname = 'kafka'";
     assert!(client.query(sql, &[]).await.unwrap().is_empty());
 }
@@ -118,14 +118,16 @@ async fn allows_tables_added_later_but_rejects_newer_format() {
     Database::connect(&url).await.unwrap();
 
     client.batch_execute("UPDATE kafka.format SET version = 2").await.unwrap();
-    assert!(refusal(&url).await.contains("has format 2, but this broker supports only format 1"));
+    assert!(
+        connect_error(&url).await.contains("has format 2, but this broker supports only format 1")
+    );
 }
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL"]
 async fn rejects_database_with_latin1_encoding() {
     let (url, _) = create("latin", "ENCODING LATIN1 LOCALE 'C' TEMPLATE template0").await;
-    assert!(refusal(&url).await.contains("has the encoding LATIN1"));
+    assert!(connect_error(&url).await.contains("has the encoding LATIN1"));
 }
 
 #[tokio::test]
@@ -136,12 +138,12 @@ async fn accepts_empty_schema_with_documented_grants() {
     client.batch_execute("CREATE TABLE orders (id int); CREATE ROLE app LOGIN").await.unwrap();
     client.batch_execute("REVOKE ALL ON DATABASE shared FROM PUBLIC").await.unwrap();
     client
-        .batch_execute(&manual("GRANT").replace("DATABASE kafka", "DATABASE shared"))
+        .batch_execute(&documented_sql("GRANT").replace("DATABASE kafka", "DATABASE shared"))
         .await
         .unwrap();
 
     client.batch_execute("CREATE TABLE kafka.offsets (id int)").await.unwrap();
-    assert!(refusal(&app).await.contains("contains unrelated tables"));
+    assert!(connect_error(&app).await.contains("contains unrelated tables"));
     client.batch_execute("DROP TABLE kafka.offsets").await.unwrap();
 
     let log = open(&store(&app).await, "log").await;
@@ -159,7 +161,7 @@ async fn documented_query_skips_json_containing_nul() {
         FROM unnest(ARRAY['\u0000', 'tea', 'rice']) WITH ORDINALITY AS given (item, number)"#;
     client.batch_execute(sql).await.unwrap();
 
-    assert_eq!(number(&client, manual("SELECT")).await, 2);
+    assert_eq!(number(&client, documented_sql("SELECT")).await, 2);
 }
 
 #[tokio::test]

@@ -27,15 +27,15 @@ async fn main() -> Result<(), Box<dyn Error>> {
     let stream = TcpStream::connect(listener.local_addr()?).await?;
     let (accepted, address) = listener.accept().await?;
     let server = server::server();
-    let (told, served) =
-        tokio::join!(ask(stream), server.serve_connection(accepted, Peer::new(address)));
+    let (report, served) =
+        tokio::join!(run_client(stream), server.serve_connection(accepted, Peer::new(address)));
     served?;
-    io::stdout().write_all(told?.as_bytes())?;
+    io::stdout().write_all(report?.as_bytes())?;
     Ok(())
 }
 
 /// Queries the server and formats its responses.
-async fn ask(stream: impl AsyncRead + AsyncWrite + Unpin) -> Result<String, ClientError> {
+async fn run_client(stream: impl AsyncRead + AsyncWrite + Unpin) -> Result<String, ClientError> {
     let mut client = Client::new(stream, Some("private_api".into()));
     client.negotiate(&ApiVersionsRequest::default()).await?;
     let mut text = "The server supports\n".to_owned();
@@ -71,10 +71,10 @@ mod tests {
     #[tokio::test]
     async fn client_calls_metadata_and_custom_api_on_one_server() {
         let (client, server) = tokio::io::duplex(64);
-        let (told, served) = tokio::join!(ask(client), serve(server));
+        let (report, served) = tokio::join!(run_client(client), serve(server));
         served.expect("the server ends with its client");
         assert_eq!(
-            told.expect("answers"),
+            report.expect("answers"),
             "The server supports\n  \
                Metadata       0-13\n  \
                ApiVersions    0-5\n  \

@@ -61,7 +61,7 @@ impl HttpService for Client {
             status @ (StatusCode::BAD_REQUEST
             | StatusCode::UNAUTHORIZED
             | StatusCode::FORBIDDEN)
-                if self.may_complain() =>
+                if self.should_log_error() =>
             {
                 tracing::error!("the bucket rejected {method} {}: {status}", uri.path());
             }
@@ -81,7 +81,7 @@ impl HttpService for Client {
 }
 
 impl Client {
-    fn may_complain(&self) -> bool {
+    fn should_log_error(&self) -> bool {
         let mut last = self.last_complaint.lock().unwrap_or_else(PoisonError::into_inner);
         let is_due = last.is_none_or(|last| last.elapsed() >= TIME_BETWEEN_COMPLAINTS);
         if is_due {

@@ -71,7 +71,7 @@ pub async fn mark_for_slate(bucket: &Bucket) -> Result<(), StoreError> {
 async fn check_twin(bucket: &Bucket) -> Result<(), StoreError> {
     let prefix = &bucket.prefix;
     let twin = bucket.twin();
-    let advice = "stop the broker, and copy both prefixes into one empty prefix named with ASCII \
+    let hint = "stop the broker, and copy both prefixes into one empty prefix named with ASCII \
         letters, digits, `-`, `_`, `.` and `/`";
 
     // Every owner leaves a fence in the write-ahead log.
@@ -85,14 +85,14 @@ async fn check_twin(bucket: &Bucket) -> Result<(), StoreError> {
     }
     tracing::warn!(
         "the prefix {prefix} stores its records under {}, so backups must include both prefixes, and deleting \
-         records frees no space; {advice}",
+         records frees no space; {hint}",
         twin.prefix
     );
     Ok(())
 }
 
-async fn has_objects(bucket: &Bucket, folder: &str) -> Result<bool, StoreError> {
-    Ok(bucket.objects.list(Some(&bucket.key(folder))).try_next().await?.is_some())
+async fn has_objects(bucket: &Bucket, directory: &str) -> Result<bool, StoreError> {
+    Ok(bucket.objects.list(Some(&bucket.key(directory))).try_next().await?.is_some())
 }
 
 /// Tries each kind of write that SlateDB uses. Returns whether the object store supports
@@ -112,8 +112,8 @@ async fn try_puts(bucket: &Bucket, name: &str) -> Result<bool, StoreError> {
 
     let key = bucket.key(name);
     let put = bucket.objects.put(&key, "probe".into()).await.map_err(|error| {
-        let advice = "exempt the prefix from a policy that enforces conditional writes";
-        StoreError::failed(format!("an unconditional PUT failed; {advice}: {error}"))
+        let hint = "exempt the prefix from a policy that enforces conditional writes";
+        StoreError::failed(format!("an unconditional PUT failed; {hint}: {error}"))
     })?;
     if put.version.is_some_and(|version| version != "null") {
         tracing::warn!(

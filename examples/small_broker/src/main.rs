@@ -78,8 +78,12 @@ impl Partition {
     }
 }
 
-fn find<'a>(all: &'a mut Topics, topic: &str, index: i32) -> Result<&'a mut Partition, ErrorCode> {
-    match all.get_mut(topic) {
+fn find<'a>(
+    topics: &'a mut Topics,
+    topic: &str,
+    index: i32,
+) -> Result<&'a mut Partition, ErrorCode> {
+    match topics.get_mut(topic) {
         Some(partition) if index == 0 => Ok(partition),
         _ => Err(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION),
     }
@@ -103,7 +107,7 @@ impl Handle<MetadataRequest> for Broker {
         // A request without a list asks for all topics.
         let mut topics = self.topics();
         let names: Vec<KafkaString> = match request.topics {
-            Some(asked) => asked.into_iter().filter_map(|topic| topic.name).collect(),
+            Some(requested) => requested.into_iter().filter_map(|topic| topic.name).collect(),
             None => topics.keys().cloned().collect(),
         };
 
@@ -140,18 +144,18 @@ impl Handle<ProduceRequest> for Broker {
     async fn handle(&self, request: ProduceRequest, context: &Context) -> Reply<ProduceResponse> {
         let mut response = ProduceResponse::default();
         for topic in request.topic_data {
-            let mut answers = TopicProduceResponse { name: topic.name, ..Default::default() };
+            let mut results = TopicProduceResponse { name: topic.name, ..Default::default() };
             for data in topic.partition_data {
                 let index = data.index;
-                let result = self.append(&answers.name, data, context.version());
-                answers.partition_responses.push(PartitionProduceResponse {
+                let result = self.append(&results.name, data, context.version());
+                results.partition_responses.push(PartitionProduceResponse {
                     index,
                     error_code: ErrorCode::of(&result),
                     base_offset: result.unwrap_or(-1),
                     ..Default::default()
                 });
             }
-            response.responses.push(answers);
+            response.responses.push(results);
         }
 
         self.appended.notify_waiters();
@@ -195,8 +199,8 @@ impl Handle<FetchRequest> for Broker {
         loop {
             // Subscribe first, so that no append is missed between the read and the wait.
             let appended = self.appended.notified();
-            let (response, has_news) = self.fetch(&request);
-            if has_news {
+            let (response, is_ready) = self.fetch(&request);
+            if is_ready {
                 return Ok(Answer::now(response));
             }
 
@@ -220,18 +224,18 @@ impl Broker {
         let mut topics = self.topics();
         let mut response = FetchResponse::default();
         for FetchTopic { topic, partitions, .. } in &request.topics {
-            let mut answers = FetchableTopicResponse { topic: topic.clone(), ..Default::default() };
-            for asked in partitions {
-                let mut data = match find(&mut topics, topic, asked.partition) {
-                    Ok(partition) => partition.read(asked, max_bytes, used),
+            let mut results = FetchableTopicResponse { topic: topic.clone(), ..Default::default() };
+            for requested in partitions {
+                let mut data = match find(&mut topics, topic, requested.partition) {
+                    Ok(partition) => partition.read(requested, max_bytes, used),
                     Err(error_code) => PartitionData { error_code, ..Default::default() },
                 };
-                data.partition_index = asked.partition;
+                data.partition_index = requested.partition;
                 used += data.records.get_or_insert_default().len();
                 has_error |= data.error_code != ErrorCode::NONE;
-                answers.partitions.push(data);
+                results.partitions.push(data);
             }
-            response.responses.push(answers);
+            response.responses.push(results);
         }
         (response, used > 0 || has_error)
     }
@@ -239,16 +243,16 @@ impl Broker {
 
 impl Partition {
     /// Reads records for a response that is limited to `max_bytes` and already holds `used` bytes.
-    fn read(&self, asked: &FetchPartition, max_bytes: usize, used: usize) -> PartitionData {
-        if asked.fetch_offset < 0 || asked.fetch_offset > self.end() {
+    fn read(&self, requested: &FetchPartition, max_bytes: usize, used: usize) -> PartitionData {
+        if requested.fetch_offset < 0 || requested.fetch_offset > self.end() {
             let error_code = ErrorCode::OFFSET_OUT_OF_RANGE;
             return PartitionData { error_code, ..Default::default() };
         }
 
         // The first batch of a response may exceed the limits, so that no consumer is stuck (KIP-74).
-        let room = max_bytes.saturating_sub(used);
-        let room = room.min(asked.partition_max_bytes.try_into().unwrap_or(0));
-        let range = self.index.read(asked.fetch_offset, room, used == 0);
+        let budget = max_bytes.saturating_sub(used);
+        let budget = budget.min(requested.partition_max_bytes.try_into().unwrap_or(0));
+        let range = self.index.read(requested.fetch_offset, budget, used == 0);
 
         PartitionData {
             high_watermark: self.end(),
@@ -269,23 +273,23 @@ impl Handle<ListOffsetsRequest> for Broker {
         let mut topics = self.topics();
         let mut response = ListOffsetsResponse::default();
         for topic in request.topics {
-            let mut answers = ListOffsetsTopicResponse { name: topic.name, ..Default::default() };
-            for asked in topic.partitions {
-                let offset = match find(&mut topics, &answers.name, asked.partition_index) {
-                    Ok(_) if asked.timestamp == EARLIEST => Ok(0),
-                    Ok(partition) if asked.timestamp == LATEST => Ok(partition.end()),
+            let mut results = ListOffsetsTopicResponse { name: topic.name, ..Default::default() };
+            for requested in topic.partitions {
+                let offset = match find(&mut topics, &results.name, requested.partition_index) {
+                    Ok(_) if requested.timestamp == EARLIEST => Ok(0),
+                    Ok(partition) if requested.timestamp == LATEST => Ok(partition.end()),
                     // This broker does not support lookups by timestamp.
                     Ok(_) => Err(ErrorCode::INVALID_REQUEST),
                     Err(code) => Err(code),
                 };
-                answers.partitions.push(ListOffsetsPartitionResponse {
-                    partition_index: asked.partition_index,
+                results.partitions.push(ListOffsetsPartitionResponse {
+                    partition_index: requested.partition_index,
                     error_code: ErrorCode::of(&offset),
                     offset: offset.unwrap_or(-1),
                     ..Default::default()
                 });
             }
-            response.topics.push(answers);
+            response.topics.push(results);
         }
         Ok(Answer::now(response))
     }

@@ -36,9 +36,9 @@ async fn main() {
 }
 
 async fn compare(producers: i32, batch: &Bytes) {
-    let folder = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).unwrap();
-    let alone = SqliteStore::new(folder.path().join("alone.db")).await.unwrap();
-    let store = SqliteStore::new(folder.path().join("broker.db")).await.unwrap();
+    let directory = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).unwrap();
+    let alone = SqliteStore::new(directory.path().join("alone.db")).await.unwrap();
+    let store = SqliteStore::new(directory.path().join("broker.db")).await.unwrap();
 
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();

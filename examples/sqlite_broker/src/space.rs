@@ -37,7 +37,7 @@ pub(crate) struct Space {
 
 impl Space {
     pub(crate) fn new(database: &Path) -> Self {
-        let beside = |path: &Path, suffix| {
+        let with_suffix = |path: &Path, suffix| {
             let mut name = path.as_os_str().to_owned();
             name.push(suffix);
             PathBuf::from(name)
@@ -46,8 +46,8 @@ impl Space {
         let target = database.canonicalize().unwrap_or_else(|_| database.into());
         Self {
             database: database.into(),
-            wal: beside(&target, "-wal"),
-            reserve: beside(database, "-reserve"),
+            wal: with_suffix(&target, "-wal"),
+            reserve: with_suffix(database, "-reserve"),
             room: AtomicU64::new(0),
             is_low: AtomicBool::new(false),
         }
@@ -101,7 +101,7 @@ impl Space {
     /// reserve.
     pub(crate) fn admits(&self, db: &Connection, id: i64, bytes: usize) -> rusqlite::Result<bool> {
         // Each byte goes to the write-ahead log first, and then to the database.
-        let take = |room: u64| room.checked_sub(2 * bytes as u64);
+        let take = |budget: u64| budget.checked_sub(2 * bytes as u64);
         if self.room.fetch_update(Relaxed, Relaxed, take).is_ok() {
             return Ok(true);
         }
@@ -163,10 +163,10 @@ impl Size {
 /// Checkpoints the WAL, and returns whether the checkpoint was complete. It does not wait for
 /// readers, because that would block all writes.
 fn checkpoint(db: &Connection, mode: &str) -> rusqlite::Result<bool> {
-    let patience = db.pragma_query_value(None, "busy_timeout", |row| row.get::<_, u32>(0))?;
+    let busy_timeout = db.pragma_query_value(None, "busy_timeout", |row| row.get::<_, u32>(0))?;
     db.pragma_update(None, "busy_timeout", 0)?;
     let counts = db.query_row(&format!("PRAGMA wal_checkpoint({mode})"), [], |row| row.try_into());
-    db.pragma_update(None, "busy_timeout", patience)?;
+    db.pragma_update(None, "busy_timeout", busy_timeout)?;
 
     let (_, pages, moved): (bool, i64, i64) = counts?;
     Ok(pages >= 0 && moved == pages)

@@ -43,9 +43,9 @@ impl Writer {
         work: impl FnOnce(&Connection) -> rusqlite::Result<T> + Send + Sync + 'static,
     ) -> Result<T, StoreError> {
         let (result, worked) = oneshot::channel();
-        let (answer, committed) = oneshot::channel();
+        let (commit_sender, committed) = oneshot::channel();
         let write: Write = Box::new(|db| work(db).map(|value| drop(result.send(value))));
-        self.0.send((write, answer))?;
+        self.0.send((write, commit_sender))?;
 
         committed.await??;
         Ok(worked.await?)

@@ -43,7 +43,9 @@ impl Errors {
         match &self.0[..] {
             [] => Ok(()),
             [error] => Err(error.clone()),
-            all => Err(format!("{} configuration errors:\n  {}", all.len(), all.join("\n  "))),
+            errors => {
+                Err(format!("{} configuration errors:\n  {}", errors.len(), errors.join("\n  ")))
+            }
         }
     }
 }

@@ -90,7 +90,8 @@ impl Settings {
             });
         }
         if let Some(moved) = listen.map(|text| Entry::new(text, "listen on")).transpose()? {
-            let name = entries.first().filter(|_| moved.name.is_empty()).map(|it| it.name.clone());
+            let name =
+                entries.first().filter(|_| moved.name.is_empty()).map(|first| first.name.clone());
             entries = vec![Entry { name: name.unwrap_or(moved.name), address: moved.address }];
         }
 
@@ -105,7 +106,8 @@ impl Settings {
             };
             // An unnamed listener takes the name, and thus the protocol, of its advertised
             // listener.
-            let name = advertised.iter().map(|it| &it.name).find(|_| entry.name.is_empty());
+            let name =
+                advertised.iter().map(|candidate| &candidate.name).find(|_| entry.name.is_empty());
             let name = name.unwrap_or(&entry.name).clone();
 
             let security = self.security(&name)?;
@@ -152,12 +154,13 @@ impl Settings {
 
         let setting = self.get("advertised.listeners");
         let advertised = errors.check(self.entries(setting, "advertise")).unwrap_or_default();
-        if setting.is_some_and(|it| it.source == Source::Environment)
+        if setting.is_some_and(|setting| setting.source == Source::Environment)
             && self.get("listeners").is_none()
         {
-            let all = advertised.iter().map(|it| format!("{}://:{}", it.name, it.address.port));
+            let addresses =
+                advertised.iter().map(|entry| format!("{}://:{}", entry.name, entry.address.port));
             let name = "listeners".into();
-            let value = Vec::from_iter(all).join(",");
+            let value = Vec::from_iter(addresses).join(",");
             let setting = Setting { name, value, source: Source::Environment };
             self.0.insert(0, LocatedSetting { setting, line: None });
         }
@@ -177,9 +180,13 @@ impl Settings {
             }
         }
 
-        let names = written.iter().map(|it| &it.name).chain(listeners.iter().map(|it| &it.name));
+        let names = written
+            .iter()
+            .map(|entry| &entry.name)
+            .chain(listeners.iter().map(|listener| &listener.name));
         let exists = |entry: &Entry| names.clone().any(|name| *name == entry.name);
-        for Entry { name, .. } in advertised.iter().filter(|it| !it.name.is_empty() && !exists(it))
+        for Entry { name, .. } in
+            advertised.iter().filter(|entry| !entry.name.is_empty() && !exists(entry))
         {
             errors.push(format!(
                 "the advertised listener {name} does not exist; add it to listeners"
@@ -202,21 +209,23 @@ impl Settings {
     fn advertised(
         &self,
         listener: &Entry,
-        all: &[Entry],
+        candidates: &[Entry],
         has_listen_flag: bool,
     ) -> Result<Option<Entry>, String> {
-        let is_its = |entry: &&Entry| {
+        let matches_listener = |entry: &&Entry| {
             entry.name == listener.name || entry.name.is_empty() || listener.name.is_empty()
         };
-        let Some(advertised) = all.iter().find(is_its) else { return Ok(None) };
-        let is_flag = |name| self.get(name).is_some_and(|it| it.source == Source::Flag);
+        let Some(advertised) = candidates.iter().find(matches_listener) else { return Ok(None) };
+        let is_flag = |name| self.get(name).is_some_and(|setting| setting.source == Source::Flag);
         if is_flag("advertised.listeners") || !(has_listen_flag || is_flag("listeners")) {
             return Ok(Some(advertised.clone()));
         }
 
-        let written = self.iter().rfind(|it| it.name == "listeners" && it.source != Source::Flag);
+        let written = self
+            .iter()
+            .rfind(|setting| setting.name == "listeners" && setting.source != Source::Flag);
         let written = self.entries(written, "listen on")?;
-        let (host, port) = match written.iter().find(is_its) {
+        let (host, port) = match written.iter().find(matches_listener) {
             Some(entry) => (entry.address.host.as_str(), entry.address.port),
             None => ("", DEFAULT_PORT),
         };
@@ -266,11 +275,12 @@ impl Settings {
         };
 
         // A SASL listener ignores `ssl.client.auth` without a listener prefix (KIP-684).
-        let own = self.get(&format!("listener.name.{}.ssl.client.auth", name.to_lowercase()));
-        let client_auth = own.or_else(|| self.get("ssl.client.auth").filter(|_| !sasl));
+        let per_listener =
+            self.get(&format!("listener.name.{}.ssl.client.auth", name.to_lowercase()));
+        let client_auth = per_listener.or_else(|| self.get("ssl.client.auth").filter(|_| !sasl));
         // Fail closed: an empty or misspelled value counts as `required`.
         let is_optional = |mode: &str| matches!(&*mode.to_lowercase(), "none" | "requested");
-        let certificate = tls && client_auth.is_some_and(|it| !is_optional(&it.value));
+        let certificate = tls && client_auth.is_some_and(|setting| !is_optional(&setting.value));
         Ok(Security { sasl, tls, certificate })
     }
 
@@ -318,7 +328,7 @@ fn items(list: Option<&Setting>) -> impl Iterator<Item = &str> {
     list.into_iter()
         .flat_map(|list| list.value.split(','))
         .map(str::trim)
-        .filter(|it| !it.is_empty())
+        .filter(|item| !item.is_empty())
 }
 
 fn without_wildcard(address: HostPort) -> HostPort {

@@ -7,7 +7,7 @@ pub(super) type Property = ((String, String), usize);
 
 /// Returns the properties in file order. An error includes the line number.
 pub(super) fn read(text: &str) -> Result<Vec<Property>, String> {
-    let mut lines = (1_usize..).zip(text.lines().map(|it| it.trim_start_matches(WHITESPACE)));
+    let mut lines = (1_usize..).zip(text.lines().map(|line| line.trim_start_matches(WHITESPACE)));
     let mut pairs = Vec::new();
 
     while let Some((number, mut line)) = lines.next() {

@@ -38,7 +38,9 @@ pub(super) fn read(errors: &mut Errors) -> Vec<(String, String)> {
     let mut pairs = Vec::new();
     let mut from_files = Vec::new();
     for (name, value) in env::vars_os() {
-        let Some(name) = name.to_str().and_then(|it| it.strip_prefix("KAFKA_")) else { continue };
+        let Some(name) = name.to_str().and_then(|name| name.strip_prefix("KAFKA_")) else {
+            continue;
+        };
         let value = value.to_string_lossy().trim().to_owned();
         if IGNORED.contains(&name) || name.starts_with("WIRE_") || is_service_link(name, &value) {
             continue;

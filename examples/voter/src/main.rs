@@ -55,7 +55,8 @@ impl Handle<EndQuorumEpochRequest> for Voter {
             [topic] if topic.topic_name == TOPIC => topic.partitions.as_slice(),
             _ => &[],
         };
-        let ([ended], Some(0)) = (ended, ended.first().map(|it| it.partition_index)) else {
+        let ([ended], Some(0)) = (ended, ended.first().map(|partition| partition.partition_index))
+        else {
             return Err(ErrorCode::INVALID_REQUEST.into());
         };
 
@@ -68,7 +69,8 @@ impl Handle<EndQuorumEpochRequest> for Voter {
             *known = (ended.leader_epoch, ended.leader_id);
             // Version 0 lists successors, and version 1 lists candidates. In Kafka, the first
             // starts an election immediately, and the others back off according to their rank.
-            let candidates = ended.preferred_candidates.iter().map(|it| it.candidate_id);
+            let candidates =
+                ended.preferred_candidates.iter().map(|candidate| candidate.candidate_id);
             let mut successors = ended.preferred_successors.iter().copied().chain(candidates);
             let place = successors.position(|id| id == self.args.node_id).map(|index| index + 1);
             info!(

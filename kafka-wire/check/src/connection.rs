@@ -171,7 +171,7 @@ impl Connection {
     }
 
     /// Whether the broker sends something, or closes the connection, within `time`.
-    pub(crate) fn answers_within(&self, time: Duration) -> bool {
+    pub(crate) fn responds_within(&self, time: Duration) -> bool {
         let peeked =
             self.stream.set_read_timeout(Some(time)).and_then(|()| self.stream.peek(&mut [0]));
         !peeked.is_err_and(|error| is_timeout(&error))

@@ -62,12 +62,12 @@ impl Field {
 
     /// Returns the elements of this array. A null array has no elements.
     pub(crate) fn elements(&self) -> Vec<Self> {
-        let Value::Array(all) = &self.value else { return Vec::new() };
+        let Value::Array(values) = &self.value else { return Vec::new() };
         let element = |(index, value): (usize, &Value)| Self {
             path: format!("{}[{index}]", self.path),
             value: value.clone(),
         };
-        all.iter().enumerate().map(element).collect()
+        values.iter().enumerate().map(element).collect()
     }
 
     /// The elements of this array whose field `key` has `value`.
@@ -135,9 +135,9 @@ impl Field {
     }
 
     #[track_caller]
-    pub(crate) fn at_least(&self, name: &str, least: i64) -> Self {
-        if self.has(name) && self.int(name) < least {
-            self.get(name).differs(&format!("at least {least}"));
+    pub(crate) fn at_least(&self, name: &str, min: i64) -> Self {
+        if self.has(name) && self.int(name) < min {
+            self.get(name).differs(&format!("at least {min}"));
         }
         self.clone()
     }
@@ -164,7 +164,7 @@ impl Field {
 
     /// Asserts that the request failed, for cases where clients do not rely on a specific code.
     #[track_caller]
-    pub(crate) fn refused(&self) -> Self {
+    pub(crate) fn any_error(&self) -> Self {
         if self.code() == ErrorCode::NONE {
             self.get("error_code").differs("an error");
         }
@@ -178,10 +178,10 @@ impl Field {
 
     /// Asserts that this array has the expected elements, in any order.
     #[track_caller]
-    pub(crate) fn holds(&self, expected: impl ToValue) {
+    pub(crate) fn equals_unordered(&self, expected: impl ToValue) {
         let sorted = |mut value| {
-            if let Value::Array(all) = &mut value {
-                all.sort();
+            if let Value::Array(values) = &mut value {
+                values.sort();
             }
             value
         };
@@ -192,14 +192,14 @@ impl Field {
     #[track_caller]
     pub(crate) fn contains(&self, element: impl ToValue) {
         let element = element.to_value();
-        if !matches!(&self.value, Value::Array(all) if all.contains(&element)) {
+        if !matches!(&self.value, Value::Array(values) if values.contains(&element)) {
             self.differs(&format!("an array containing {element}"));
         }
     }
 
     /// Asserts that no element of this array has `value` in its `key` field.
     #[track_caller]
-    pub(crate) fn lacks(&self, key: &str, value: impl ToValue) {
+    pub(crate) fn has_none_with(&self, key: &str, value: impl ToValue) {
         self.count_is(key, &value, 0);
     }
 

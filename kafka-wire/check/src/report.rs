@@ -70,18 +70,18 @@ impl Report {
         writeln!(f)
     }
 
-    fn write_advice(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    fn write_hints(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let late = self.unexpected().filter(|(_, failure)| failure.is_timeout).count();
         if late > 0 {
-            let advice = "If the broker is only slow, raise --timeout or lower --jobs.";
-            writeln!(f, "{late} of the failed checks timed out. {advice}\n")?;
+            let hint = "If the broker is only slow, raise --timeout or lower --jobs.";
+            writeln!(f, "{late} of the failed checks timed out. {hint}\n")?;
         }
 
         let broken = self.unexpected().filter(|(_, failure)| failure.setup.is_none());
         let newer = broken.filter(|(outcome, _)| outcome.rule.since().is_some()).count();
         if newer > 0 {
-            let advice = "To test against an older release, pass --kafka.";
-            writeln!(f, "Older Kafka releases also fail {newer} of these checks. {advice}\n")?;
+            let hint = "To test against an older release, pass --kafka.";
+            writeln!(f, "Older Kafka releases also fail {newer} of these checks. {hint}\n")?;
         }
         Ok(())
     }
@@ -102,7 +102,7 @@ impl fmt::Display for Report {
         }
         self.write_skips(f)?;
         self.write_causes(f)?;
-        self.write_advice(f)?;
+        self.write_hints(f)?;
         self.write_table(f)
     }
 }

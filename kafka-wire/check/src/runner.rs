@@ -68,8 +68,8 @@ pub fn run_with(
 
         for (index, outcome) in ended {
             progress(&outcome);
-            if let Some(place) = outcomes.get_mut(index) {
-                *place = Some(outcome);
+            if let Some(slot) = outcomes.get_mut(index) {
+                *slot = Some(outcome);
             }
         }
     });
@@ -81,8 +81,9 @@ pub fn run_with(
 /// # Errors
 /// Fails if a pattern or known difference matches no check.
 pub fn rules(options: &Options) -> io::Result<Vec<&'static Rule>> {
-    let all: Vec<_> = AREAS.iter().copied().flatten().map(|rule| (rule.name(), rule)).collect();
-    let is_name = |text: &str| all.iter().any(|(name, _)| name == text);
+    let all_rules: Vec<_> =
+        AREAS.iter().copied().flatten().map(|rule| (rule.name(), rule)).collect();
+    let is_name = |text: &str| all_rules.iter().any(|(name, _)| name == text);
     let invalid = |text| Err(io::Error::new(io::ErrorKind::InvalidInput, text));
     if let Some(name) = options.known.iter().find(|name| !is_name(name)) {
         return invalid(format!("the known difference {name:?} is not the name of a check"));
@@ -93,14 +94,14 @@ pub fn rules(options: &Options) -> io::Result<Vec<&'static Rule>> {
         if is_whole { pattern == name } else { matches(pattern, name) }
     };
     if let Some((pattern, _)) =
-        patterns.iter().find(|each| !all.iter().any(|(name, _)| selects(each, name)))
+        patterns.iter().find(|each| !all_rules.iter().any(|(name, _)| selects(each, name)))
     {
         return invalid(format!("no check matches {pattern:?}"));
     }
 
     let is_selected =
         |name: &str| patterns.is_empty() || patterns.iter().any(|each| selects(each, name));
-    Ok(all.iter().filter(|(name, _)| is_selected(name)).map(|(_, rule)| *rule).collect())
+    Ok(all_rules.iter().filter(|(name, _)| is_selected(name)).map(|(_, rule)| *rule).collect())
 }
 
 fn matches(pattern: &str, name: &str) -> bool {
@@ -116,10 +117,10 @@ fn advertised(options: &Options) -> io::Result<SupportedVersions> {
     let session = Session::new(&target, ApiKey::API_VERSIONS, 0);
 
     let mut apis = Vec::new();
-    let asked = stop::catch(&mut || {
+    let result = stop::catch(&mut || {
         apis = session.send(request!(API_VERSIONS {})).ok().get("api_keys").elements();
     });
-    if let Err(Stop::Wrong(text, _) | Stop::Late(text, _) | Stop::Skip(text)) = asked {
+    if let Err(Stop::Wrong(text, _) | Stop::Late(text, _) | Stop::Skip(text)) = result {
         return Err(io::Error::other(text));
     }
 
@@ -133,8 +134,9 @@ fn advertised(options: &Options) -> io::Result<SupportedVersions> {
 /// Runs one check with each selected API version. Returns `None` if the run is interrupted.
 fn check(target: &Target<'_>, rule: &'static Rule) -> Option<Outcome> {
     let is_known = target.options.known.contains(&rule.name());
-    if let (Some(since @ (major, minor)), Some(judge)) = (rule.since(), target.options.kafka)
-        && judge < since
+    if let (Some(since @ (major, minor)), Some(kafka_version)) =
+        (rule.since(), target.options.kafka)
+        && kafka_version < since
     {
         let verdict = Verdict::Skip(format!("the rule applies only since Kafka {major}.{minor}"));
         return Some(Outcome {
@@ -166,7 +168,7 @@ fn check(target: &Target<'_>, rule: &'static Rule) -> Option<Outcome> {
             let setup = session.step.take();
             leftovers.extend(clean_up(&session));
 
-            if setup.is_none() || !makes_clients_start_again(&result) || attempts == ATTEMPTS {
+            if setup.is_none() || !is_retriable(&result) || attempts == ATTEMPTS {
                 break (result, exchange, setup);
             }
             attempts += 1;
@@ -177,8 +179,8 @@ fn check(target: &Target<'_>, rule: &'static Rule) -> Option<Outcome> {
             Ok(()) => passed.insert(0, version),
             Err(Stop::Skip(text)) => reason = text,
             Err(Stop::Interrupted) => return None,
-            Err(Stop::Wrong(text, place) | Stop::Late(text, place)) => {
-                let source = format!("{}:{}", place.file(), place.line());
+            Err(Stop::Wrong(text, location) | Stop::Late(text, location)) => {
+                let source = format!("{}:{}", location.file(), location.line());
                 let is_timeout = is_late || text.ends_with("got REQUEST_TIMED_OUT");
                 failures.insert(0, Failure { version, text, source, exchange, setup, is_timeout });
             }
@@ -199,7 +201,7 @@ fn check(target: &Target<'_>, rule: &'static Rule) -> Option<Outcome> {
 }
 
 /// Whether the failure is a transient group error caused by a coordinator move or reload.
-fn makes_clients_start_again(result: &Result<(), Stop>) -> bool {
+fn is_retriable(result: &Result<(), Stop>) -> bool {
     let errors =
         ["got NOT_COORDINATOR", "got COORDINATOR_NOT_AVAILABLE", "got REBALANCE_IN_PROGRESS"];
     matches!(result, Err(Stop::Wrong(text, _)) if errors.iter().any(|error| text.ends_with(error)))

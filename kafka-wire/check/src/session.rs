@@ -241,7 +241,7 @@ impl<'a> Session<'a> {
             match stop::catch(&mut || result = Some(part())) {
                 Ok(()) => return result.expect("the closure should have set the result"),
                 Err(Stop::Wrong(..)) if backoff.pause() => self.step.set(step),
-                Err(Stop::Wrong(text, place)) => Stop::Late(text, place).raise(),
+                Err(Stop::Wrong(text, location)) => Stop::Late(text, location).raise(),
                 Err(stop) => stop.raise(),
             }
         }
@@ -309,8 +309,8 @@ impl<'a> Session<'a> {
             }
             Route::Leader(topic, index) => {
                 let topics = [fields! { name: topic }];
-                let ask = request!(METADATA { topics, allow_auto_topic_creation: false });
-                let response = self.send(ask.setup());
+                let request = request!(METADATA { topics, allow_auto_topic_creation: false });
+                let response = self.send(request.setup());
                 let partition =
                     response.one("topics").ok().get("partitions").find("partition_index", index);
                 address_of(&response.get("brokers").find("node_id", partition.int("leader_id")))

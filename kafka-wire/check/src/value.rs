@@ -114,9 +114,9 @@ impl Value {
             inspect::Value::Uuid(id) => Self::Uuid(*id),
             inspect::Value::Text(text) => Self::Text(text.clone()),
             inspect::Value::Bytes(bytes) => Self::Bytes(bytes.clone()),
-            inspect::Value::Array(all) => {
-                Self::Array(all.iter().map(|each| Self::decoded_field(each, version)).collect())
-            }
+            inspect::Value::Array(elements) => Self::Array(
+                elements.iter().map(|each| Self::decoded_field(each, version)).collect(),
+            ),
             inspect::Value::Struct(value) => Self::decoded(value, version),
             _ => Self::Null,
         }
@@ -132,10 +132,10 @@ impl Value {
         let mut result = StructValue::new(schema);
         for (name, value) in fields {
             let found = result.fields_mut().find(|(field, _)| field.name == *name);
-            let (field, place) =
+            let (field, slot) =
                 found.unwrap_or_else(|| panic!("{} has no field {name}", schema.name));
             if field.versions.contains(version) && *value != Self::Absent {
-                *place = value.field_to_encode(&field.ty, version);
+                *slot = value.field_to_encode(&field.ty, version);
             }
         }
         result
@@ -150,8 +150,8 @@ impl Value {
             (Self::Uuid(id), _) => inspect::Value::Uuid(*id),
             (Self::Text(text), _) => inspect::Value::Text(text.clone()),
             (Self::Bytes(bytes), _) => inspect::Value::Bytes(bytes.clone()),
-            (Self::Array(all), FieldType::Array(ty)) => inspect::Value::Array(
-                all.iter().map(|each| each.field_to_encode(ty, version)).collect(),
+            (Self::Array(elements), FieldType::Array(ty)) => inspect::Value::Array(
+                elements.iter().map(|each| each.field_to_encode(ty, version)).collect(),
             ),
             (_, FieldType::Struct(schema)) => {
                 inspect::Value::Struct(self.to_encode(schema, version))
@@ -164,7 +164,9 @@ impl Value {
     pub(crate) fn replace(&mut self, name: &str, new: &Self) -> bool {
         let mut found = false;
         match self {
-            Self::Array(all) => all.iter_mut().for_each(|each| found |= each.replace(name, new)),
+            Self::Array(elements) => {
+                elements.iter_mut().for_each(|each| found |= each.replace(name, new))
+            }
             Self::Struct(fields) => {
                 for (field, value) in fields {
                     if *field == name {
@@ -184,7 +186,7 @@ impl Value {
     pub(crate) fn error_among(&self, codes: &[ErrorCode]) -> Option<ErrorCode> {
         match self {
             Self::Code(code) => codes.iter().copied().find(|each| each.0 == *code),
-            Self::Array(all) => all.iter().find_map(|each| each.error_among(codes)),
+            Self::Array(elements) => elements.iter().find_map(|each| each.error_among(codes)),
             Self::Struct(fields) => fields.iter().find_map(|(_, value)| value.error_among(codes)),
             _ => None,
         }
@@ -209,9 +211,14 @@ impl fmt::Display for Value {
             Self::Text(text) => write!(f, "{text:?}"),
             Self::Bytes(bytes) if bytes.len() > SHOWN => write!(f, "{} bytes", bytes.len()),
             Self::Bytes(bytes) => write!(f, "b\"{}\"", bytes.escape_ascii()),
-            Self::Array(all) => {
-                let shown: Vec<_> = all.iter().take(SHOWN).map(Self::to_string).collect();
-                write!(f, "[{}{}]", shown.join(", "), if all.len() > SHOWN { ", …" } else { "" })
+            Self::Array(elements) => {
+                let shown: Vec<_> = elements.iter().take(SHOWN).map(Self::to_string).collect();
+                write!(
+                    f,
+                    "[{}{}]",
+                    shown.join(", "),
+                    if elements.len() > SHOWN { ", …" } else { "" }
+                )
             }
             Self::Struct(fields) => {
                 let present = fields.iter().filter(|(_, value)| *value != Self::Absent);

@@ -73,25 +73,28 @@ pub(super) fn users_from_kafka_opts(listener: &str) -> Result<Option<PlainUsers>
 /// this listener takes precedence over the `KafkaServer` section.
 pub(crate) fn users_of_file(text: &str, listener: &str) -> Result<PlainUsers, String> {
     let mut sections = Parser::new(text)?.file()?;
-    let own = format!("{}.KafkaServer", listener.to_lowercase());
-    let place = |wanted: &str| sections.iter().position(|(name, _)| name == wanted);
-    let place = place(&own).or_else(|| place("KafkaServer"));
-    let place = place.ok_or_else(|| format!("expected a section KafkaServer or {own}"))?;
-    users(sections.swap_remove(place).1)
+    let listener_section = format!("{}.KafkaServer", listener.to_lowercase());
+    let position = |wanted: &str| sections.iter().position(|(name, _)| name == wanted);
+    let position = position(&listener_section).or_else(|| position("KafkaServer"));
+    let position =
+        position.ok_or_else(|| format!("expected a section KafkaServer or {listener_section}"))?;
+    users(sections.swap_remove(position).1)
 }
 
 fn users(modules: Vec<Module>) -> Result<PlainUsers, String> {
-    if let Some(other) = modules.iter().find(|it| it.class != PLAIN && it.class != SCRAM) {
+    if let Some(other) =
+        modules.iter().find(|module| module.class != PLAIN && module.class != SCRAM)
+    {
         return Err(format!("unsupported login module {:?}; write {PLAIN}", other.class));
     }
-    if !modules.iter().any(|it| it.class == PLAIN) {
+    if !modules.iter().any(|module| module.class == PLAIN) {
         return Err(format!("PLAIN needs the module {PLAIN}"));
     }
 
     // For a duplicate user, the first module wins; within a module, the last option wins.
     let mut users = PlainUsers::new();
-    let modules = modules.into_iter().rev().filter(|it| it.class == PLAIN);
-    for (name, password) in modules.flat_map(|it| it.options) {
+    let modules = modules.into_iter().rev().filter(|module| module.class == PLAIN);
+    for (name, password) in modules.flat_map(|module| module.options) {
         let Some(user) = name.strip_prefix("user_") else { continue };
         // Kafka may expand a `${...}` placeholder, but this broker does not. Reject it, because its
         // literal text would become the password.

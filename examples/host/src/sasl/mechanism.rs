@@ -36,7 +36,8 @@ impl Mechanism {
 impl<M: AsyncMechanism> AsyncMechanism for SessionLimited<M> {
     async fn step(&mut self, token: &[u8]) -> Result<ServerStep, Rejected> {
         let step = self.mechanism.step(token).await?;
-        let ends_earlier = step.lifetime_ms().is_some_and(|own| own < self.max_session_ms);
+        let ends_earlier =
+            step.lifetime_ms().is_some_and(|lifetime_ms| lifetime_ms < self.max_session_ms);
         if ends_earlier || self.max_session_ms == 0 {
             return Ok(step);
         }

@@ -65,12 +65,15 @@ impl AsyncMechanism for PlainByScram {
 /// credential. The same hashing work is done even without a credential, so timing does not reveal
 /// which users exist.
 fn compare(hash: ScramHash, stored: Option<ScramCredential>, password: &str) -> Option<bool> {
-    let own = stored.as_ref().map_or(ScramCredential::DEFAULT_ITERATIONS, |it| it.iterations);
-    let most = MAX_ITERATIONS.fetch_max(own, Ordering::Relaxed).max(own);
-    black_box(hash.salted_password(password, b"padding", most - own + 1));
+    let iterations = stored
+        .as_ref()
+        .map_or(ScramCredential::DEFAULT_ITERATIONS, |credential| credential.iterations);
+    let max_iterations = MAX_ITERATIONS.fetch_max(iterations, Ordering::Relaxed).max(iterations);
+    black_box(hash.salted_password(password, b"padding", max_iterations - iterations + 1));
 
-    let salt = stored.as_ref().map_or(&b"decoy"[..], |it| it.salt.expose());
-    let salted = hash.salted_password(password, salt, own);
-    let given = black_box(ScramCredential::from_salted_password(hash, &salted, salt, own));
-    Some(given.stored_key.expose().ct_eq(stored?.stored_key.expose()).into())
+    let salt = stored.as_ref().map_or(&b"decoy"[..], |credential| credential.salt.expose());
+    let salted = hash.salted_password(password, salt, iterations);
+    let supplied =
+        black_box(ScramCredential::from_salted_password(hash, &salted, salt, iterations));
+    Some(supplied.stored_key.expose().ct_eq(stored?.stored_key.expose()).into())
 }

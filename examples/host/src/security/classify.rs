@@ -61,9 +61,10 @@ pub(super) enum Classification {
 impl Classification {
     /// Classifies a setting that no listener has used. `served` contains the lowercase listener
     /// names.
-    pub(super) fn of(setting: &Setting, all: &Settings, served: &[String]) -> Self {
+    pub(super) fn of(setting: &Setting, settings: &Settings, served: &[String]) -> Self {
         let Setting { name, value, .. } = setting;
-        let has_authorizer = all.get(AUTHORIZER).is_some_and(|it| !it.value.is_empty());
+        let has_authorizer =
+            settings.get(AUTHORIZER).is_some_and(|authorizer| !authorizer.value.is_empty());
         let is_applied = BROKER_SETTINGS.contains(&&**name)
             || has_authorizer && AUTHORIZER_SETTINGS.contains(&&**name);
         // Kafka rejects an empty class name rather than running without the class.
@@ -72,18 +73,19 @@ impl Classification {
             return Self::Accepted;
         }
 
-        let of_listener = name.strip_prefix("listener.name.").and_then(|it| it.split_once('.'));
-        let own = of_listener.map_or(name.as_str(), |(_, own)| own);
-        let listener = of_listener.map(|(listener, _)| listener);
+        let prefixed = name.strip_prefix("listener.name.").and_then(|rest| rest.split_once('.'));
+        let unprefixed = prefixed.map_or(name.as_str(), |(_, unprefixed)| unprefixed);
+        let listener = prefixed.map(|(listener, _)| listener);
         // Reject truststore settings for an unknown listener. If the name is misspelled, the
         // intended listener would silently use the global truststore.
-        let is_served = listener.is_none_or(|listener| served.iter().any(|it| it == listener));
-        let is_harmless = listener.is_some_and(|listener| all.is_controller(listener))
-            || is_served && TRUST_STORE.contains(&own)
-            || HARMLESS.iter().any(|start| own.starts_with(start))
-            || NO_OP_VALUES
-                .iter()
-                .any(|(known, no_op)| own.ends_with(known) && value.eq_ignore_ascii_case(no_op));
+        let is_served = listener
+            .is_none_or(|listener| served.iter().any(|served_name| served_name == listener));
+        let is_harmless = listener.is_some_and(|listener| settings.is_controller(listener))
+            || is_served && TRUST_STORE.contains(&unprefixed)
+            || HARMLESS.iter().any(|start| unprefixed.starts_with(start))
+            || NO_OP_VALUES.iter().any(|(known, no_op)| {
+                unprefixed.ends_with(known) && value.eq_ignore_ascii_case(no_op)
+            });
         if is_harmless { Self::Accepted } else { Self::rejected(name, listener.is_some()) }
     }
 

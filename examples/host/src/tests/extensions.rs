@@ -43,10 +43,10 @@ impl AsyncMechanism for Shared {
 }
 
 fn program() -> Program {
-    let is_given = |value: &str| if value.is_empty() { Err("write the password") } else { Ok(()) };
+    let non_empty = |value: &str| if value.is_empty() { Err("write the password") } else { Ok(()) };
     Program::new("acme")
         .with_setting("acme.limit", "5", str::parse::<u8>)
-        .with_setting("acme.password", "", is_given)
+        .with_setting("acme.password", "", non_empty)
         .with_sasl_mechanism("PLAIN", |settings| Ok(Shared(settings.get("acme.password")?)))
         .with_sasl_mechanism("ACME", |_| Ok(Shared(String::new())))
 }
@@ -75,9 +75,9 @@ async fn get(state: &State, path: &str) -> String {
     let (mut ours, theirs) = duplex(1024);
     tokio::spawn(Routes::new(state.clone()).serve(theirs));
     ours.write_all(format!("GET {path} HTTP/1.0\r\n\r\n").as_bytes()).await.unwrap();
-    let mut answer = String::new();
-    ours.read_to_string(&mut answer).await.unwrap();
-    answer
+    let mut response = String::new();
+    ours.read_to_string(&mut response).await.unwrap();
+    response
 }
 
 #[tokio::test]

@@ -102,7 +102,7 @@ impl Bench {
     }
 
     /// Sends a request, and reads nothing.
-    async fn ask(&self, path: &str, version: &str) -> DuplexStream {
+    async fn send_get(&self, path: &str, version: &str) -> DuplexStream {
         let (mut ours, theirs) = duplex(1024);
         tokio::spawn(self.routes.clone().serve(theirs));
         let request = format!("GET {path} HTTP/{version}\r\nConnection: close\r\n\r\n");
@@ -112,9 +112,9 @@ impl Bench {
 
     /// The series whose names start with `kafka_broker_{name}`, with that prefix removed.
     async fn series(&self, path: &str, name: &str) -> Vec<String> {
-        let answer = read(self.ask(path, "1.0").await).await;
+        let response = read(self.send_get(path, "1.0").await).await;
         let name = format!("kafka_broker_{name}");
-        answer.lines().filter_map(|line| line.strip_prefix(&name)).map(String::from).collect()
+        response.lines().filter_map(|line| line.strip_prefix(&name)).map(String::from).collect()
     }
 }
 
@@ -125,9 +125,9 @@ fn batch() -> Records {
 }
 
 async fn read(mut stream: DuplexStream) -> String {
-    let mut answer = String::new();
-    stream.read_to_string(&mut answer).await.unwrap();
-    answer
+    let mut response = String::new();
+    stream.read_to_string(&mut response).await.unwrap();
+    response
 }
 
 #[tokio::test(start_paused = true)]
@@ -156,7 +156,7 @@ async fn reports_consumer_lag_per_partition_and_summed_per_topic() {
     ];
     assert_eq!(bench.series(short, "group_topic_lag").await, sums);
     assert!(!bench.series(short, "").await.concat().contains("partition="));
-    assert!(read(bench.ask("/metrics?partitions=no", "1.0").await).await.contains(" 400 "));
+    assert!(read(bench.send_get("/metrics?partitions=no", "1.0").await).await.contains(" 400 "));
 }
 
 #[tokio::test(start_paused = true)]
@@ -212,13 +212,13 @@ async fn stalled_scrape_times_out_with_truncated_body_and_frees_its_slot() {
         bench.fall_behind(&"g".repeat(999), &topic, partition, 1).await;
     }
     let began = Instant::now();
-    let scrape = async || read(bench.ask("/metrics", "1.1").await).await;
+    let scrape = async || read(bench.send_get("/metrics", "1.1").await).await;
 
-    let first = bench.ask("/metrics", "1.1").await;
+    let first = bench.send_get("/metrics", "1.1").await;
     assert!(scrape().await.ends_with(LAST_CHUNK));
     assert!(began.elapsed() < SECOND);
 
-    let _second = bench.ask("/metrics", "1.1").await;
+    let _second = bench.send_get("/metrics", "1.1").await;
     sleep(SECOND).await;
     assert!(scrape().await.ends_with(LAST_CHUNK));
     assert_eq!(began.elapsed().as_secs(), 30);

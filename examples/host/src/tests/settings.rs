@@ -6,7 +6,7 @@ const PLAIN: &str = "--listen=127.0.0.1:0";
 const SASL: &str = "--set=listeners=SASL_PLAINTEXT://127.0.0.1:0";
 const TLS: &str = "--set=listeners=SSL://127.0.0.1:0";
 
-async fn refusal(flags: &str) -> Option<String> {
+async fn startup_error(flags: &str) -> Option<String> {
     process(flags, &CancellationToken::new()).await.err().map(|error| error.to_string())
 }
 
@@ -29,7 +29,7 @@ async fn startup_fails_on_unused_or_unsupported_security_setting() {
         (TLS, "ssl.enabled.protocols=TLSv1.1"),
     ];
     for (listener, setting) in cases {
-        let error = refusal(&format!("{listener} --set={setting}")).await.expect(setting);
+        let error = startup_error(&format!("{listener} --set={setting}")).await.expect(setting);
         assert!(error.contains(setting.split('=').next().unwrap()), "{setting}: {error}");
     }
 }
@@ -51,9 +51,9 @@ async fn rejected_setting_error_includes_a_specific_hint() {
         (PLAIN, "max.connections.per.ip.overrides=kafka:5", "write IP addresses"),
         (PLAIN, "advertised.listeners=PLAINTEXT://${POD_IP}:9092", "variables are not expanded"),
     ];
-    for (listener, setting, advice) in cases {
-        let error = refusal(&format!("{listener} --set={setting}")).await.expect(setting);
-        assert!(error.contains(advice), "{setting}: {error}");
+    for (listener, setting, hint) in cases {
+        let error = startup_error(&format!("{listener} --set={setting}")).await.expect(setting);
+        assert!(error.contains(hint), "{setting}: {error}");
     }
 }
 
@@ -70,7 +70,7 @@ async fn startup_fails_on_incomplete_listener_security_config() {
         (&format!("{TLS} --set=ssl.keystore.location=Cargo.toml"), "expected a certificate"),
     ];
     for (flags, expected) in cases {
-        let error = refusal(flags).await.expect(flags);
+        let error = startup_error(flags).await.expect(flags);
         assert!(error.contains(expected), "{flags}: {error}");
     }
 }
@@ -91,13 +91,17 @@ async fn accepts_enforced_or_harmless_security_settings() {
         (PLAIN, "max.connections.per.ip=0 --set=max.connections.per.ip.overrides=::1:5"),
     ];
     for (listener, settings) in cases {
-        assert_eq!(refusal(&format!("{listener} --set={settings}")).await, None, "{settings}");
+        assert_eq!(
+            startup_error(&format!("{listener} --set={settings}")).await,
+            None,
+            "{settings}"
+        );
     }
 }
 
 #[tokio::test]
 async fn rejects_invalid_value_before_opening_the_store() {
-    let error = refusal(&format!("{PLAIN} --set=num.partitions=many")).await.unwrap();
+    let error = startup_error(&format!("{PLAIN} --set=num.partitions=many")).await.unwrap();
     assert!(error.contains("num.partitions"), "{error}");
 }
 
@@ -118,7 +122,7 @@ async fn rejects_empty_security_and_listener_settings() {
         (PLAIN, "", "listener.security.protocol.map"),
     ];
     for (flags, prefix, name) in cases {
-        let error = refusal(&format!("{flags} --set={prefix}{name}=")).await.expect(name);
+        let error = startup_error(&format!("{flags} --set={prefix}{name}=")).await.expect(name);
         assert!(error.contains(name), "{name}: {error}");
     }
 }
@@ -140,7 +144,7 @@ async fn reports_every_error_once() {
     ];
     let flags = mistakes.map(|(name, value)| format!("--set={name}={value}")).join(" ");
     let valid = "--set=listeners=SASL_SSL://127.0.0.1:0 --set=ssl.keystore.location=a";
-    let error = refusal(&format!("{valid} {flags}")).await.unwrap();
+    let error = startup_error(&format!("{valid} {flags}")).await.unwrap();
 
     assert!(error.starts_with("11 configuration errors"), "{error}");
     for (line, (name, _)) in error.lines().skip(1).zip(mistakes) {
@@ -152,6 +156,6 @@ async fn reports_every_error_once() {
 async fn invalid_listeners_cause_no_follow_up_errors() {
     let flags = "--set=listeners=A://127.0.0.1:0,B://127.0.0.1:0 --set=ssl.keystore.location=a \
                  --set=security.protocol=SSL --first-user=a --first-password-file=b";
-    let error = refusal(flags).await.unwrap();
+    let error = startup_error(flags).await.unwrap();
     assert!(error.starts_with("2 ") && error.matches("has no protocol").count() == 2, "{error}");
 }

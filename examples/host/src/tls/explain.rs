@@ -24,13 +24,13 @@ const REISSUE_HINT: &str = "create a new certificate with `openssl req -x509 -ne
 pub(super) fn unsupported(der: &[u8]) -> Option<String> {
     let cause = match parse_x509_certificate(der) {
         Err(_) => "is malformed".into(),
-        Ok((_, it)) if it.version() != X509Version::V3 => {
+        Ok((_, certificate)) if certificate.version() != X509Version::V3 => {
             format!(
                 "is X.509 version {}, but client certificates must be version 3",
-                it.version().0.saturating_add(1)
+                certificate.version().0.saturating_add(1)
             )
         }
-        Ok((_, it)) if !is_supported(it.public_key()) => {
+        Ok((_, certificate)) if !is_supported(certificate.public_key()) => {
             format!("has an unsupported key type, such as P-521 or DSA (supported: {KEY_TYPES})")
         }
         Ok(_) => return None,
@@ -39,10 +39,12 @@ pub(super) fn unsupported(der: &[u8]) -> Option<String> {
 }
 
 fn is_supported(key: &SubjectPublicKeyInfo<'_>) -> bool {
-    let curve = key.algorithm.parameters.as_ref().and_then(|it| it.as_oid().ok());
+    let curve = key.algorithm.parameters.as_ref().and_then(|parameters| parameters.as_oid().ok());
     match key.parsed() {
         Ok(PublicKey::RSA(rsa)) => rsa.modulus.len() >= 2048 / 8,
-        Ok(PublicKey::EC(_)) => curve.is_some_and(|it| it == OID_EC_P256 || it == OID_NIST_EC_P384),
+        Ok(PublicKey::EC(_)) => {
+            curve.is_some_and(|oid| oid == OID_EC_P256 || oid == OID_NIST_EC_P384)
+        }
         _ => key.algorithm.algorithm == OID_SIG_ED25519,
     }
 }
@@ -70,7 +72,7 @@ pub(super) fn chain(der: &[u8], error: &Error) -> String {
     use CertificateError::*;
 
     let Error::InvalidCertificate(error) = error else { return format!("was rejected: {error}") };
-    let is_ca = parse_x509_certificate(der).is_ok_and(|(_, it)| it.is_ca());
+    let is_ca = parse_x509_certificate(der).is_ok_and(|(_, certificate)| certificate.is_ca());
     match error {
         // Never suggest trusting this certificate: its owner could then sign one for any principal.
         _ if is_ca => {

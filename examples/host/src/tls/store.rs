@@ -156,13 +156,13 @@ fn parse_pkcs12(bytes: &[u8], password: &str) -> Result<Contents, String> {
 
     let identities = archive.keys.iter().filter_map(|key| {
         let id: &[u8] = key.local_key_id.as_ref()?.as_ref();
-        let leaf = &archive.certs.iter().find(|it| it.local_key_id.as_deref() == Some(id))?.cert;
+        let leaf = &archive.certs.iter().find(|bag| bag.local_key_id.as_deref() == Some(id))?.cert;
         let alias = key.friendly_name.as_deref().unwrap_or_else(|| leaf.subject());
         Some((alias, &key.key, leaf))
     });
     // As in Java, the certificate of a key entry is trusted, but the rest of its chain is not.
-    let trusted = archive.certs.iter().filter(|it| it.trusted && it.local_key_id.is_none());
-    let trusted = trusted.map(|it| &it.cert).chain(identities.clone().map(|(.., leaf)| leaf));
+    let trusted = archive.certs.iter().filter(|bag| bag.trusted && bag.local_key_id.is_none());
+    let trusted = trusted.map(|bag| &bag.cert).chain(identities.clone().map(|(.., leaf)| leaf));
 
     let first = identities.min_by_key(|(alias, ..)| *alias);
     let chain = first.into_iter().flat_map(|(.., leaf)| build_chain(leaf, &archive.certs));
@@ -177,8 +177,8 @@ fn parse_pkcs12(bytes: &[u8], password: &str) -> Result<Contents, String> {
 /// Returns `leaf` followed by its issuers. PKCS#12 stores certificates in no particular order.
 fn build_chain<'a>(leaf: &'a Certificate, bags: &'a [CertificateBag]) -> Vec<&'a Certificate> {
     let mut chain = vec![leaf];
-    while let Some(last) = chain.last().filter(|it| it.issuer() != it.subject())
-        && let Some(issuer) = find_issuer(last, bags).filter(|it| !chain.contains(it))
+    while let Some(last) = chain.last().filter(|cert| cert.issuer() != cert.subject())
+        && let Some(issuer) = find_issuer(last, bags).filter(|cert| !chain.contains(cert))
     {
         chain.push(issuer);
     }
@@ -190,9 +190,9 @@ fn build_chain<'a>(leaf: &'a Certificate, bags: &'a [CertificateBag]) -> Vec<&'a
 /// valid certificate is preferred.
 fn find_issuer<'a>(child: &Certificate, bags: &'a [CertificateBag]) -> Option<&'a Certificate> {
     let (_, signed) = parse_x509_certificate(child.as_der()).ok()?;
-    let candidates = bags.iter().filter(|it| !it.trusted && it.cert.subject() == child.issuer());
+    let candidates = bags.iter().filter(|bag| !bag.trusted && bag.cert.subject() == child.issuer());
     // Reversed, so that a tie goes to the first certificate in the file.
-    candidates.map(|it| &it.cert).rev().max_by_key(|candidate| {
+    candidates.map(|bag| &bag.cert).rev().max_by_key(|candidate| {
         let (_, issuer) = parse_x509_certificate(candidate.as_der()).ok()?;
         let has_signed = signed.verify_signature(Some(issuer.public_key())).is_ok();
         Some((has_signed, issuer.validity().is_valid()))

@@ -25,7 +25,8 @@ pub(super) fn subject(certificate: &[u8]) -> io::Result<String> {
     let parts = parse_der(certificate.subject().as_raw(), |name| {
         name.collect_sequence_of(|part| Ok(part.collect_set_of(attribute)?.join("+")))
     });
-    let mut parts = parts.map_err(|it| io::Error::other(format!("malformed subject: {it}")))?;
+    let mut parts =
+        parts.map_err(|error| io::Error::other(format!("malformed subject: {error}")))?;
     parts.reverse();
     Ok(parts.join(","))
 }
@@ -35,7 +36,8 @@ fn attribute(reader: BERReader<'_, '_>) -> ASN1Result<String> {
         let oid = pair.next().read_oid()?.to_string();
         let der = pair.next().read_der()?;
         let keyword = KEYWORDS.iter().find(|(known, _)| *known == oid).map(|(_, word)| *word);
-        let text = keyword.and(text(&parse_der(&der, |it| it.read_tagged_der())?));
+        let text =
+            keyword.and(text(&parse_der(&der, |value_reader| value_reader.read_tagged_der())?));
         let hex = || der.iter().map(|byte| format!("{byte:02x}")).collect::<String>();
         let value = text.map_or_else(|| format!("#{}", hex()), |text| escape(&text));
         Ok(format!("{}={value}", keyword.unwrap_or(&oid)))

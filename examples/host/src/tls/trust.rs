@@ -88,7 +88,8 @@ pub fn may_sign(der: &[u8]) -> bool {
         return certificate.subject().as_raw() == certificate.issuer().as_raw();
     }
     let usage = certificate.key_usage();
-    certificate.is_ca() && usage.is_ok_and(|usage| usage.is_none_or(|it| it.value.key_cert_sign()))
+    certificate.is_ca()
+        && usage.is_ok_and(|usage| usage.is_none_or(|extension| extension.value.key_cert_sign()))
 }
 
 impl ClientCertVerifier for ClientVerifier {
@@ -105,7 +106,7 @@ impl ClientCertVerifier for ClientVerifier {
             return Ok(ClientCertVerified::assertion());
         }
 
-        let signers = Vec::from_iter(intermediates.iter().filter(|it| may_sign(it)).cloned());
+        let signers = Vec::from_iter(intermediates.iter().filter(|der| may_sign(der)).cloned());
         let verified = match &self.authorities {
             Some(authorities) => authorities.verify_client_cert(leaf, &signers, now),
             None => Err(CertificateError::UnknownIssuer.into()),

@@ -29,11 +29,11 @@ pub(super) fn since_last(
     {
         changes.push(html! { "Header version " (new) " instead of " (old) "." });
     }
-    of_struct(&schema.root, "", (before, version), &mut changes);
+    struct_changes(&schema.root, "", (before, version), &mut changes);
     Some(changes)
 }
 
-fn of_struct(
+fn struct_changes(
     schema: &'static StructSchema,
     path: &str,
     versions: (ApiVersion, ApiVersion),
@@ -48,17 +48,17 @@ fn of_struct(
             (false, false) => {}
             (true, true) => {
                 changes.extend(
-                    of_field(field, versions).map(|text| html! { code { (path) } " " (text) }),
+                    field_changes(field, versions).map(|text| html! { code { (path) } " " (text) }),
                 );
                 if let Some(nested) = field.ty.nested() {
-                    of_struct(nested, &format!("{path}."), versions, changes);
+                    struct_changes(nested, &format!("{path}."), versions, changes);
                 }
             }
         }
     }
 }
 
-fn of_field(
+fn field_changes(
     field: &'static FieldSchema,
     (before, version): (ApiVersion, ApiVersion),
 ) -> impl Iterator<Item = &'static str> {

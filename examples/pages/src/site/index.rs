@@ -56,7 +56,7 @@ fn row(subject: &Subject) -> Markup {
                 }
             }
             td { (differing(subject, |schema| schema.flexible.to_string())) }
-            td { (words(&whose(subject))) }
+            td { (words(&listeners_or_log(subject))) }
         }
     }
 }
@@ -69,7 +69,7 @@ fn differing(subject: &Subject, fact: impl Fn(&MessageSchema) -> String) -> Stri
     facts.join(", ")
 }
 
-fn whose(subject: &Subject) -> String {
+fn listeners_or_log(subject: &Subject) -> String {
     let listeners = subject.messages.iter().flat_map(|schema| schema.listeners);
     let names: Vec<&str> = listeners.map(|listener| listener.as_str()).collect();
     match subject.log() {

@@ -30,7 +30,7 @@ pub(super) fn page(subject: &Subject, shared: &Shared<'_>) -> Result<Markup, Enc
         (switches::switches(subject))
         main #main {
             @for section in &sections { (section) }
-            @if shared.has_explainer { (own_bytes(subject)) }
+            @if shared.has_explainer { (paste_form(subject)) }
         }
     };
     let title = format!("{} - {}", subject.name, shared.title);
@@ -101,16 +101,16 @@ fn version(
 }
 
 /// Renders the interactive decoder's form.
-fn own_bytes(subject: &Subject) -> Markup {
+fn paste_form(subject: &Subject) -> Markup {
     // A page with one version has no version selector, so pass the version to the script in an
     // attribute.
-    let alone = match subject.versions()[..] {
+    let only_version = match subject.versions()[..] {
         [version] => Some(version),
         _ => None,
     };
     let example = if subject.is_api() { "0000000e 0036 0001 …" } else { "01 02 …" };
     html! {
-        section #own hidden data-version=[alone] aria-labelledby="own-heading" {
+        section #own hidden data-version=[only_version] aria-labelledby="own-heading" {
             h2 #own-heading { "Your bytes" }
             form {
                 p { label for="own-hex" {

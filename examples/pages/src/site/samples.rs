@@ -27,8 +27,8 @@ pub(super) fn samples(
     frame.extend(write(header, &header_value(header, schema, version), header_version)?);
     frame.extend(values);
     let size = u32::try_from(frame.len() - 4).unwrap_or_default();
-    if let Some(place) = frame.first_chunk_mut() {
-        *place = size.to_be_bytes();
+    if let Some(size_prefix) = frame.first_chunk_mut() {
+        *size_prefix = size.to_be_bytes();
     }
     Ok([sample_frame(schema, version)?, frame])
 }

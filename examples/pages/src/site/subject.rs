@@ -49,7 +49,7 @@ fn common(schema: &MessageSchema) -> Common {
 
 fn subject(mut messages: Vec<&'static MessageSchema>) -> Subject {
     // Requests precede responses, and keys precede values.
-    messages.sort_by_key(|schema| place(schema.kind));
+    messages.sort_by_key(|schema| sort_rank(schema.kind));
     let first = messages.first().map(|schema| (schema.kind, schema.name()));
     let name = match first {
         Some((MessageKind::Request, name)) => stem(name, "Request", ""),
@@ -62,7 +62,7 @@ fn subject(mut messages: Vec<&'static MessageSchema>) -> Subject {
     Subject { name, file: String::new(), messages }
 }
 
-fn place(kind: MessageKind) -> u8 {
+fn sort_rank(kind: MessageKind) -> u8 {
     match kind {
         MessageKind::Request | MessageKind::CoordinatorKey => 0,
         _ => 1,
@@ -103,8 +103,8 @@ impl Subject {
 
     /// Lists all versions of the page's messages in order.
     pub(super) fn versions(&self) -> Vec<ApiVersion> {
-        let all = self.messages.iter().flat_map(|schema| schema.versions.iter());
-        let mut versions: Vec<ApiVersion> = all.collect();
+        let all_versions = self.messages.iter().flat_map(|schema| schema.versions.iter());
+        let mut versions: Vec<ApiVersion> = all_versions.collect();
         versions.sort_unstable();
         versions.dedup();
         versions

@@ -14,8 +14,8 @@ const SAMPLES: [&str; 2] = ["Smallest", "With values"];
 /// Returns the CSS classes for an element that applies only to some `versions` of the message
 /// `schema`. The element is visible only while the page shows one of those versions.
 pub(super) fn classes(subject: &Subject, schema: &MessageSchema, versions: VersionRange) -> String {
-    let all = subject.versions().into_iter();
-    let shown = all.filter(|version| versions.contains(Subject::shown(schema, *version)));
+    let all_versions = subject.versions().into_iter();
+    let shown = all_versions.filter(|version| versions.contains(Subject::shown(schema, *version)));
     shown.fold(String::from("v"), |mut classes, version| {
         let _ = write!(classes, " v{version}");
         classes

@@ -53,9 +53,9 @@ impl Claim {
 }
 
 /// Lists a directory of objects with 20-digit names. Returns the numbers above `after`, sorted.
-pub async fn numbers(bucket: &Bucket, folder: &str, after: u64) -> Result<Vec<u64>, StoreError> {
-    let offset = bucket.key(&format!("{folder}/{after:020}"));
-    let listed = bucket.objects.list_with_offset(Some(&bucket.key(folder)), &offset);
+pub async fn numbers(bucket: &Bucket, directory: &str, after: u64) -> Result<Vec<u64>, StoreError> {
+    let offset = bucket.key(&format!("{directory}/{after:020}"));
+    let listed = bucket.objects.list_with_offset(Some(&bucket.key(directory)), &offset);
     let listed: Vec<_> = listed.try_collect().await?;
 
     let names = listed.iter().filter_map(|object| object.location.filename()?.get(..20));

@@ -37,7 +37,9 @@ pub async fn run(session: Weak<Session>) {
     let mut pause = PAUSE;
     loop {
         tokio::time::sleep(pause).await;
-        let Some(session) = session.upgrade().filter(|it| it.check().is_ok()) else { return };
+        let Some(session) = session.upgrade().filter(|session| session.check().is_ok()) else {
+            return;
+        };
         if session.has_garbage.swap(false, SeqCst) {
             match sweep(&session).await {
                 Ok(reading) => pause = PAUSE.max(reading * PAUSE_FACTOR),
@@ -94,12 +96,12 @@ fn emptiest(sizes: &HashMap<u64, u64>, live: &HashMap<u64, u64>) -> HashSet<u64>
     sparse.sort_by_key(|extent| live_in(extent) * 1000 / sizes[extent]);
 
     // Moves compete with producers, so one sweep moves only a fraction of a large store.
-    let most = (all_live / 32).max(1 << 30);
+    let max_bytes = (all_live / 32).max(1 << 30);
     let mut moved = 0;
     let fits = |extent: &u64| {
-        let has_room = moved < most;
+        let within_budget = moved < max_bytes;
         moved += live_in(extent);
-        has_room
+        within_budget
     };
     sparse.into_iter().take_while(fits).collect()
 }

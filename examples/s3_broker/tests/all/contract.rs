@@ -43,8 +43,8 @@ async fn stores_pass_conformance_in_memory() {
 
 #[tokio::test]
 async fn stores_pass_conformance_in_local_directory() {
-    let folder = tempfile::tempdir().unwrap();
-    check_url(Url::from_file_path(folder.path().join("new folder")).unwrap()).await;
+    let directory = tempfile::tempdir().unwrap();
+    check_url(Url::from_file_path(directory.path().join("new folder")).unwrap()).await;
 }
 
 #[tokio::test]

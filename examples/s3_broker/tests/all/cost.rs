@@ -80,12 +80,12 @@ async fn produce(producers: i32, partitions: i32) -> (f64, f64) {
 /// The clock is simulated, so the results are deterministic. `--nocapture` shows them.
 #[tokio::test(start_paused = true)]
 async fn producers_of_one_partition_share_their_puts() {
-    for (producers, partitions, most_requests) in [(1, 1, 70.0), (64, 1, 5.0), (64, 64, 70.0)] {
+    for (producers, partitions, max_requests) in [(1, 1, 70.0), (64, 1, 5.0), (64, 64, 70.0)] {
         let (requests, latency) = produce(producers, partitions).await;
         println!(
             "{producers} on {partitions}: {requests:.1} requests/MB, {latency:.2} puts of latency"
         );
-        assert!(requests < most_requests && latency < 2.5);
+        assert!(requests < max_requests && latency < 2.5);
     }
 }
 

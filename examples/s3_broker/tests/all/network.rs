@@ -23,7 +23,7 @@ pub enum Fault {
     /// The PUT succeeds, but the client gets a server error and retries when the test releases it.
     Repeated(Gate),
     /// The PUT succeeds, but the client gets an error.
-    AnswerLost,
+    ResponseLost,
     /// The PUT fails with S3's 409, because another PUT is in progress.
     Conflict,
 }
@@ -31,8 +31,8 @@ pub enum Fault {
 /// A fault that applies to all requests of one kind until the test removes it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Rule {
-    RefusePuts,
-    RefusePutsWithoutCondition,
+    RejectPuts,
+    RejectPutsWithoutCondition,
     HoldPuts,
     /// A get of one of SlateDB's tables takes a minute.
     SlowTables,
@@ -88,7 +88,7 @@ impl Network {
     }
 
     /// Returns another process's connection to the same objects.
-    pub fn beside(&self) -> Arc<Self> {
+    pub fn other_client(&self) -> Arc<Self> {
         Arc::new(Self { memory: self.memory.clone(), ..Self::default() })
     }
 
@@ -101,8 +101,8 @@ impl Network {
     }
 
     /// The objects in a folder.
-    pub async fn objects(&self, folder: &str) -> Vec<ObjectMeta> {
-        self.memory.list(Some(&folder.into())).try_collect().await.unwrap()
+    pub async fn objects(&self, directory: &str) -> Vec<ObjectMeta> {
+        self.memory.list(Some(&directory.into())).try_collect().await.unwrap()
     }
 
     pub fn fail_next_put(&self, fault: Fault) {
@@ -165,8 +165,8 @@ impl ObjectStore for Network {
         while self.has_rule(Rule::HoldPuts) {
             tokio::time::sleep(Duration::from_secs(1)).await;
         }
-        if self.has_rule(Rule::RefusePuts)
-            || (self.has_rule(Rule::RefusePutsWithoutCondition) && how.mode == PutMode::Overwrite)
+        if self.has_rule(Rule::RejectPuts)
+            || (self.has_rule(Rule::RejectPutsWithoutCondition) && how.mode == PutMode::Overwrite)
         {
             return Err(Error::PermissionDenied { path: key.to_string(), source: "403".into() });
         }
@@ -185,7 +185,7 @@ impl ObjectStore for Network {
                     put().await?;
                     gate.pass().await;
                 }
-                Some(Fault::AnswerLost) => {
+                Some(Fault::ResponseLost) => {
                     put().await?;
                     return Err(Error::Generic { store: "network", source: "timed out".into() });
                 }

@@ -21,7 +21,7 @@ async fn owner() -> (Arc<Network>, SlateStore, SlateLog) {
 #[tokio::test(start_paused = true)]
 async fn rejected_puts_fail_all_store_calls_until_puts_succeed_again() {
     let (network, store, log) = owner().await;
-    network.set_rule(Some(Rule::RefusePuts));
+    network.set_rule(Some(Rule::RejectPuts));
     assert!(matches!(log.append(&[block(2..3)]).await, Err(StoreError::Failed(_))));
     assert!(matches!(log.offsets().await, Err(StoreError::Failed(_))));
     assert!(matches!(store.open(&name(), 5).await, Err(StoreError::Failed(_))));
@@ -34,11 +34,11 @@ async fn rejected_puts_fail_all_store_calls_until_puts_succeed_again() {
 #[tokio::test(start_paused = true)]
 async fn failed_owner_cannot_reopen_store_after_failover() {
     let (network, store, log) = owner().await;
-    network.set_rule(Some(Rule::RefusePuts));
+    network.set_rule(Some(Rule::RejectPuts));
     log.append(&[block(2..3)]).await.unwrap_err();
     network.set_rule(None);
 
-    let newer = filled(&network.beside().slate(scaled_down()).await, 6, []).await;
+    let newer = filled(&network.other_client().slate(scaled_down()).await, 6, []).await;
     assert!(matches!(store.open(&name(), 5).await, Err(StoreError::Fenced)));
     assert!(matches!(store.delete(&name()).await, Err(StoreError::Fenced)));
     newer.append(&[block(2..4)]).await.unwrap();
@@ -50,7 +50,7 @@ async fn slow_open_does_not_fence_newer_owner() {
     // An open puts its claim, then SlateDB's manifest, and then a fence.
     for passed_puts in 0..3 {
         let (network, _, _old) = owner().await;
-        let slow_network = network.beside();
+        let slow_network = network.other_client();
         let slow = slow_network.slate(scaled_down()).await;
 
         let (first, mut is_reached, mut release) = gate();
@@ -83,9 +83,9 @@ async fn lease_check_detects_fencing_without_waiting_for_stalled_write() {
     let check = async || timeout(Duration::from_millis(1), log.offsets()).await.unwrap();
     assert_eq!(check().await.unwrap(), 0..2);
 
-    let beside = network.beside();
-    let newer = beside.slate(scaled_down()).await;
-    beside.fail_next_put(Fault::Conflict);
+    let other_network = network.other_client();
+    let newer = other_network.slate(scaled_down()).await;
+    other_network.fail_next_put(Fault::Conflict);
     let _log = filled(&newer, 6, []).await;
     assert!(matches!(check().await, Err(StoreError::Fenced)));
 }
@@ -105,7 +105,7 @@ async fn close_returns_without_data_loss_when_puts_hang() {
     network.set_rule(Some(Rule::HoldPuts));
     timeout(Duration::from_secs(6), store.close()).await.unwrap();
 
-    let log = filled(&network.beside().slate(scaled_down()).await, 6, []).await;
+    let log = filled(&network.other_client().slate(scaled_down()).await, 6, []).await;
     assert_eq!(log.read(0, 1000).await.unwrap(), [block(0..1), block(1..2)]);
 }
 

@@ -16,15 +16,15 @@ use crate::network::{Network, Rule, block, filled, name, scaled_down};
 
 const MARKER: &str = "metadata/0000000000000000000-0000000000";
 
-async fn refusal(network: &Arc<Network>) -> String {
+async fn open_error(network: &Arc<Network>) -> String {
     let store = SlateStore::new(network.clone(), Path::default(), scaled_down()).await;
     store.unwrap_err().to_string()
 }
 
 #[tokio::test]
 async fn chain_and_slatedb_stores_reject_each_others_prefix() {
-    let folder = tempfile::tempdir().unwrap();
-    let url = |name| Url::from_file_path(folder.path().join(name)).unwrap();
+    let directory = tempfile::tempdir().unwrap();
+    let url = |name| Url::from_file_path(directory.path().join(name)).unwrap();
 
     let old = S3Store::connect(&url("old")).await.unwrap();
     Broker::open(old, Config::new("127.0.0.1:1")).await.unwrap();
@@ -52,7 +52,7 @@ async fn format_marker_records_slatedb_version_and_rejects_others() {
     assert!(include_str!("../../Cargo.toml").contains(&pin), "{version}");
 
     network.memory.put(&MARKER.into(), "kfk2 0.25".into()).await.unwrap();
-    assert_eq!(refusal(&network).await, "the prefix has the unknown format \"kfk2 0.25\"");
+    assert_eq!(open_error(&network).await, "the prefix has the unknown format \"kfk2 0.25\"");
 }
 
 #[tokio::test(start_paused = true)]
@@ -131,23 +131,23 @@ async fn existing_non_ascii_prefix_opens_and_can_be_migrated() {
 async fn rejects_prefix_with_chain_objects_but_no_format_marker() {
     let network = Arc::<Network>::default();
     filled(&network.store().await, 1, [0..1, 1..2]).await;
-    assert!(refusal(&network).await.contains(&format!("{MARKER} is missing")));
+    assert!(open_error(&network).await.contains(&format!("{MARKER} is missing")));
 }
 
 #[tokio::test]
 async fn rejects_bucket_missing_conditional_or_unconditional_put() {
     let careless = Arc::new(Network { ignores_conditions: true, ..Default::default() });
-    assert!(refusal(&careless).await.contains("no conditional writes"));
+    assert!(open_error(&careless).await.contains("no conditional writes"));
 
     let strict = Arc::<Network>::default();
-    strict.set_rule(Some(Rule::RefusePutsWithoutCondition));
-    assert!(refusal(&strict).await.starts_with("an unconditional PUT failed"));
+    strict.set_rule(Some(Rule::RejectPutsWithoutCondition));
+    assert!(open_error(&strict).await.starts_with("an unconditional PUT failed"));
     assert_eq!([careless.objects("").await, strict.objects("").await], [[], []]);
 }
 
 /// Expects each method and gives its status, headers and body. All later requests get a 403.
-fn serve(listener: TcpListener, answers: &[(&str, &str, &str)]) {
-    let mut answers = answers.iter();
+fn serve(listener: TcpListener, responses: &[(&str, &str, &str)]) {
+    let mut responses = responses.iter();
     for stream in listener.incoming() {
         let mut stream = BufReader::new(stream.unwrap());
         let lines = stream.by_ref().lines().map(Result::unwrap);
@@ -155,7 +155,7 @@ fn serve(listener: TcpListener, answers: &[(&str, &str, &str)]) {
         let length = head.iter().find_map(|line| line.strip_prefix("content-length: "));
         stream.read_exact(&mut vec![0; length.map_or(0, |it| it.parse().unwrap())]).unwrap();
 
-        let (method, status, body) = answers.next().unwrap_or(&("", "403 X", ""));
+        let (method, status, body) = responses.next().unwrap_or(&("", "403 X", ""));
         assert!(head[0].starts_with(method), "{head:?}");
         let headers = format!("connection: close\r\netag: e\r\ncontent-length: {}", body.len());
         write!(stream.get_mut(), "HTTP/1.1 {status}\r\n{headers}\r\n\r\n{body}").unwrap();
@@ -166,7 +166,7 @@ fn serve(listener: TcpListener, answers: &[(&str, &str, &str)]) {
 fn retries_409_and_logs_expiry_rule_versioning_and_403() {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let endpoint = format!("http://{}", listener.local_addr().unwrap());
-    let answers = &[
+    let responses = &[
         ("GET", "404 X", ""),
         ("GET", "200 X", "<ListBucketResult></ListBucketResult>"),
         ("PUT", "409 X", ""),
@@ -174,7 +174,7 @@ fn retries_409_and_logs_expiry_rule_versioning_and_403() {
         ("PUT", "412 X", ""),
         ("PUT", "200 X\r\nx-amz-version-id: 7", ""),
     ];
-    std::thread::spawn(move || serve(listener, answers));
+    std::thread::spawn(move || serve(listener, responses));
 
     let output = Command::new(env!("CARGO_BIN_EXE_s3_broker"))
         .args(["--store=s3://bucket/prefix", "--listen=127.0.0.1:0"])
@@ -184,9 +184,9 @@ fn retries_409_and_logs_expiry_rule_versioning_and_403() {
         .output()
         .unwrap();
 
-    let said = String::from_utf8(output.stderr).unwrap();
+    let stderr = String::from_utf8(output.stderr).unwrap();
     assert!(!output.status.success());
     for text in ["rule-id=\"monthly\"", "has versioning", "rejected PUT /bucket/prefix/"] {
-        assert!(said.contains(text), "{said}");
+        assert!(stderr.contains(text), "{stderr}");
     }
 }

@@ -93,7 +93,7 @@ async fn a_dropped_put_cannot_land_after_the_next_open() {
 
 #[tokio::test]
 async fn the_next_open_shows_whether_a_failed_put_has_landed() {
-    for (fault, end) in [(Fault::AnswerLost, 1), (Fault::Conflict, 0)] {
+    for (fault, end) in [(Fault::ResponseLost, 1), (Fault::Conflict, 0)] {
         let (network, store) = setup().await;
         let log = filled(&store, 1, []).await;
         network.fail_next_put(fault);
@@ -141,7 +141,7 @@ async fn ignores_stale_listing_hint_of_deleted_log() {
 #[tokio::test]
 async fn rejected_listing_hint_put_does_not_fail_append() {
     let (network, store) = setup().await;
-    network.set_rule(Some(Rule::RefusePutsWithoutCondition));
+    network.set_rule(Some(Rule::RejectPutsWithoutCondition));
     let log = filled(&store, 1, (0..510).map(|offset| offset..offset + 1)).await;
     assert!(log.append(&[block(511..512)]).await.is_err(), "it would leave a hole");
     assert_eq!(filled(&store, 2, []).await.offsets().await.unwrap(), 0..510);

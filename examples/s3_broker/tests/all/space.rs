@@ -57,7 +57,7 @@ impl Tracked {
         self.blocks.splice(indexes, new);
     }
 
-    async fn assert_whole(&self) {
+    async fn assert_intact(&self) {
         let start = self.blocks.first().map_or(self.end, |first| first.offsets.start);
         assert_eq!(self.log.offsets().await.unwrap(), start..self.end, "{}", self.name);
 
@@ -74,7 +74,7 @@ impl Tracked {
 
     async fn reopen(&mut self, store: &SlateStore, epoch: u64) {
         self.log = store.open(&self.name, epoch).await.unwrap();
-        self.assert_whole().await;
+        self.assert_intact().await;
     }
 }
 
@@ -100,7 +100,7 @@ async fn reclaims_space_after_trim_and_delete_despite_small_live_log() {
 
     busy.trim(91).await;
     sleep(COLLECTED).await;
-    busy.assert_whole().await;
+    busy.assert_intact().await;
     let kept = stored(&network).await;
     assert!(kept < 5_000_000 * 3 / 2 + (1 << 20), "{kept} bytes for 5 MB");
 
@@ -142,7 +142,7 @@ async fn fenced_process_does_not_garbage_collect_new_owners_logs() {
     // The old process is in the middle of a sweep, and has not noticed the failover.
     network.set_rule(Some(Rule::SlowTables));
     sleep(Duration::from_secs(30)).await;
-    let new = network.beside().slate(scaled_down()).await;
+    let new = network.other_client().slate(scaled_down()).await;
     let mut unknown = Tracked::open(&new, "unknown", 2).await;
     for _ in 0..6 {
         unknown.append(1, 500_000).await;
@@ -186,7 +186,7 @@ async fn logs_survive_random_writes_garbage_collection_and_crashes() {
                         let first = below(count);
                         tracked.replace(first..first + 1 + below((count - first).min(4))).await;
                     }
-                    10..13 => tracked.assert_whole().await,
+                    10..13 => tracked.assert_intact().await,
                     _ => tracked.append(1 + below(1000) as i64, below(150_000)).await,
                 }
             }

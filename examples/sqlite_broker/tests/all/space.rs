@@ -19,9 +19,9 @@ use tokio::time::sleep;
 
 const MIB: u64 = 1 << 20;
 
-async fn until(holds: impl AsyncFn() -> bool) {
+async fn until(condition: impl AsyncFn() -> bool) {
     let start = Instant::now();
-    while !holds().await {
+    while !condition().await {
         assert!(start.elapsed() < Duration::from_secs(60), "it never holds");
         sleep(Duration::from_millis(10)).await;
     }
@@ -55,8 +55,8 @@ async fn filled(path: &Path, end: i64) -> SqliteLog {
 
 #[tokio::test]
 async fn the_files_shrink_after_a_trim() {
-    let folder = tempdir().unwrap();
-    let [path, wal] = ["broker.db", "broker.db-wal"].map(|name| folder.path().join(name));
+    let directory = tempdir().unwrap();
+    let [path, wal] = ["broker.db", "broker.db-wal"].map(|name| directory.path().join(name));
     let log = filled(&path, 30).await;
     assert!(size(&path) > 30 * MIB);
 
@@ -67,8 +67,8 @@ async fn the_files_shrink_after_a_trim() {
 
 #[tokio::test]
 async fn database_without_auto_vacuum_shrinks_after_documented_conversion() {
-    let folder = tempdir().unwrap();
-    let path = folder.path().join("broker.db");
+    let directory = tempdir().unwrap();
+    let path = directory.path().join("broker.db");
     let run = |sql| Connection::open(&path).unwrap().execute_batch(sql).unwrap();
     drop(filled(&path, 8).await);
     run("PRAGMA auto_vacuum = NONE; VACUUM");
@@ -83,8 +83,8 @@ async fn database_without_auto_vacuum_shrinks_after_documented_conversion() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn backup_during_writes_contains_all_acknowledged_blocks() {
-    let folder = tempdir().unwrap();
-    let [path, backup] = ["broker.db", "backup.db"].map(|name| folder.path().join(name));
+    let directory = tempdir().unwrap();
+    let [path, backup] = ["broker.db", "backup.db"].map(|name| directory.path().join(name));
     let log = filled(&path, 4).await;
     let writes = tokio::spawn(async move {
         for offset in 4..12 {
@@ -113,8 +113,8 @@ fn begin_backup(path: &Path) -> Connection {
 
 #[tokio::test]
 async fn shrinking_is_deferred_until_running_backup_ends() {
-    let folder = tempdir().unwrap();
-    let [path, wal] = ["broker.db", "broker.db-wal"].map(|name| folder.path().join(name));
+    let directory = tempdir().unwrap();
+    let [path, wal] = ["broker.db", "broker.db-wal"].map(|name| directory.path().join(name));
     let store = SqliteStore::new(&path).await.unwrap();
     let log = store.open(&LogName::new("topic-0").unwrap(), 1).await.unwrap();
     for offset in 0..80 {

@@ -12,16 +12,16 @@ use tokio::task::JoinSet;
 
 #[tokio::test]
 async fn store_passes_conformance_test() {
-    let folder = tempdir().unwrap();
-    let first = SqliteStore::new(folder.path().join("broker.db")).await.unwrap();
-    let second = SqliteStore::new(folder.path().join("broker.db")).await.unwrap();
+    let directory = tempdir().unwrap();
+    let first = SqliteStore::new(directory.path().join("broker.db")).await.unwrap();
+    let second = SqliteStore::new(directory.path().join("broker.db")).await.unwrap();
     assert_eq!(check_store_with(&first, &second, &CheckOptions::default()).await, []);
 }
 
 #[tokio::test]
 async fn trim_and_delete_remove_all_affected_blocks_of_long_log() {
-    let folder = tempdir().unwrap();
-    let path = folder.path().join("broker.db");
+    let directory = tempdir().unwrap();
+    let path = directory.path().join("broker.db");
     let store = SqliteStore::new(&path).await.unwrap();
     let name = LogName::new("long").unwrap();
     let block = |offset| Block { offsets: offset..offset + 1, bytes: "x".into() };
@@ -41,8 +41,8 @@ async fn trim_and_delete_remove_all_affected_blocks_of_long_log() {
 
 #[tokio::test]
 async fn fenced_append_does_not_fail_others_in_its_group_commit() {
-    let folder = tempdir().unwrap();
-    let store = SqliteStore::new(folder.path().join("broker.db")).await.unwrap();
+    let directory = tempdir().unwrap();
+    let store = SqliteStore::new(directory.path().join("broker.db")).await.unwrap();
     let name = LogName::new("shared").unwrap();
     let old = store.open(&name, 1).await.unwrap();
     let new = store.open(&name, 2).await.unwrap();
@@ -57,8 +57,8 @@ async fn fenced_append_does_not_fail_others_in_its_group_commit() {
 
 #[tokio::test]
 async fn an_append_must_start_at_the_end_of_its_log() {
-    let folder = tempdir().unwrap();
-    let store = SqliteStore::new(folder.path().join("broker.db")).await.unwrap();
+    let directory = tempdir().unwrap();
+    let store = SqliteStore::new(directory.path().join("broker.db")).await.unwrap();
     let log = store.open(&LogName::new("short").unwrap(), 1).await.unwrap();
     let append = async |offsets| log.append(&[Block { offsets, bytes: "x".into() }]).await;
 
@@ -77,10 +77,10 @@ async fn an_append_must_start_at_the_end_of_its_log() {
 
 #[tokio::test]
 async fn concurrent_opens_and_deletes_use_group_commit() {
-    let folder = tempdir().unwrap();
-    let store = SqliteStore::new(folder.path().join("broker.db")).await.unwrap();
+    let directory = tempdir().unwrap();
+    let store = SqliteStore::new(directory.path().join("broker.db")).await.unwrap();
     // Each commit adds at least one page to the write-ahead log.
-    let pages = || fs::metadata(folder.path().join("broker.db-wal")).unwrap().len() / 16384;
+    let pages = || fs::metadata(directory.path().join("broker.db-wal")).unwrap().len() / 16384;
     let names = || (0..200).map(|n| (store.clone(), LogName::new(&n.to_string()).unwrap()));
 
     let opens =
@@ -92,7 +92,7 @@ async fn concurrent_opens_and_deletes_use_group_commit() {
 }
 
 /// Returns the error for a rejected file, after checking that the file is unchanged.
-async fn refusal(path: &Path) -> String {
+async fn open_error(path: &Path) -> String {
     let before = fs::read(path).unwrap();
     let error = SqliteStore::new(path).await.unwrap_err();
     assert!(fs::read(path).unwrap() == before, "{path:?} has changed");
@@ -101,13 +101,13 @@ async fn refusal(path: &Path) -> String {
 
 #[tokio::test]
 async fn rejects_foreign_or_newer_database_file_without_modifying_it() {
-    let folder = tempdir().unwrap();
-    let path = |name: &str| folder.path().join(name);
+    let directory = tempdir().unwrap();
+    let path = |name: &str| directory.path().join(name);
 
     // SQLite treats a one-byte file as an empty database.
     for (name, text) in [("byte", "\n".into()), ("text", "notes\n".repeat(1000))] {
         fs::write(path(name), text).unwrap();
-        assert!(refusal(&path(name)).await.contains("not a database"));
+        assert!(open_error(&path(name)).await.contains("not a database"));
     }
 
     // The copy looks like the database of a crashed application, with a leftover WAL.
@@ -117,13 +117,16 @@ async fn rejects_foreign_or_newer_database_file_without_modifying_it() {
     fs::copy(path("other-wal"), path("crashed-wal")).unwrap();
     drop(other);
     for name in ["other", "crashed"] {
-        assert_eq!(refusal(&path(name)).await, "the file is not a database created by this broker");
+        assert_eq!(
+            open_error(&path(name)).await,
+            "the file is not a database created by this broker"
+        );
     }
 
     drop(SqliteStore::new(path("newer")).await.unwrap());
     Connection::open(path("newer")).unwrap().pragma_update(None, "user_version", 2).unwrap();
     assert_eq!(
-        refusal(&path("newer")).await,
+        open_error(&path("newer")).await,
         "the database has format 2, but this broker supports only format 1"
     );
 }

@@ -25,7 +25,7 @@ rules!(
     #[api(API_VERSIONS, "1+")]
     fn ranges_do_not_depend_on_the_version(t: &Session) {
         let oldest = t.send(api_versions().up_to(0)).get("api_keys");
-        t.send(api_versions()).ok().get("api_keys").holds(oldest);
+        t.send(api_versions()).ok().get("api_keys").equals_unordered(oldest);
     }
 
     /// A request in an unknown version gets a version 0 response with UNSUPPORTED_VERSION and the
@@ -33,7 +33,7 @@ rules!(
     #[api(API_VERSIONS, "3")]
     fn future_version_is_answered_in_version_0(t: &Session) {
         let response =
-            ask_from_the_future(&mut t.connect(&Route::Bootstrap)).error(E::UNSUPPORTED_VERSION);
+            send_future_version(&mut t.connect(&Route::Bootstrap)).error(E::UNSUPPORTED_VERSION);
         let newest = t.target.advertised.get(ApiKey::API_VERSIONS).max();
         response.get("api_keys").find("api_key", ApiKey::API_VERSIONS.0).is("max_version", newest);
     }
@@ -42,7 +42,7 @@ rules!(
     #[api(API_VERSIONS)]
     fn connection_survives_a_future_version(t: &Session) {
         let mut connection = t.connect(&Route::Bootstrap);
-        ask_from_the_future(&mut connection);
+        send_future_version(&mut connection);
         connection.call(&api_versions(), t.version).ok();
     }
 
@@ -65,7 +65,7 @@ rules!(
 
 /// Sends an ApiVersions request with version 999. The body uses the newest known layout, because a
 /// later version would start with the same fields.
-fn ask_from_the_future(connection: &mut Connection) -> Field {
+fn send_future_version(connection: &mut Connection) -> Field {
     let (mut call, mut frame) =
         connection.frame(&api_versions(), ApiKey::API_VERSIONS.versions().max());
     // The version follows the size and the API's key.

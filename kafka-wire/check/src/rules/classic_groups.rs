@@ -96,7 +96,7 @@ rules!(
     #[api(JOIN_GROUP)]
     fn only_the_leader_sees_the_members(t: &Session) {
         let [(leader, led), (follower, followed)] = t.pair();
-        led.get("members").each("member_id").holds([&leader.id, &follower.id]);
+        led.get("members").each("member_id").equals_unordered([&leader.id, &follower.id]);
         followed.is("leader", &leader.id).get("members").has_len(0);
     }
 
@@ -141,7 +141,7 @@ rules!(
     fn follower_waits_for_the_leader(t: &Session) {
         let [(leader, _), (follower, _)] = t.pair();
         let waiting = t.start(follower.sync(&[]));
-        waiting.connection.answers_within(Duration::from_millis(30));
+        waiting.connection.responds_within(Duration::from_millis(30));
         t.send(leader.sync(&[&leader, &follower])).ok();
         waiting.finish().ok().is("assignment", user_data(&follower.id));
     }

@@ -58,7 +58,7 @@ rules!(
         let mut member = new_member(t);
         let joined = first_heartbeat(t, join(&member, &partition.topic));
         let topic = assignment(t, &mut member, joined, 2).at(0);
-        topic.is("topic_id", partition.topic_id).get("partitions").holds([0, 1]);
+        topic.is("topic_id", partition.topic_id).get("partitions").equals_unordered([0, 1]);
     }
 
     /// A member that subscribes with a regular expression is assigned the topics that match it.
@@ -82,8 +82,8 @@ rules!(
         let joined = t.send(join(&second, &partition.topic)).ok();
         owned(&joined).each("partitions").flatten().has_len(0);
 
-        let told = t.send(heartbeat(&first));
-        let kept = assignment(t, &mut first, told, 1);
+        let response = t.send(heartbeat(&first));
+        let kept = assignment(t, &mut first, response, 1);
         t.send(heartbeat(&first).with("topic_partitions", &kept)).ok();
         assignment(t, &mut second, joined, 1)
             .at(0)
@@ -195,7 +195,7 @@ rules!(
             .one("topic_partitions")
             .is("topic_name", partition.topic)
             .get("partitions")
-            .holds([0, 1]);
+            .equals_unordered([0, 1]);
     }
 
     /// ConsumerGroupDescribe returns GROUP_ID_NOT_FOUND for a classic group, so that tools fall

@@ -77,8 +77,8 @@ rules!(
     #[api(FETCH, "4-14")]
     #[since(3, 3)]
     fn unknown_replica_is_refused(t: &Session) {
-        let answer = t.send_once(&t.partition().fetch(0).with("replica_id", 987_654));
-        answer.one("responses.partitions").error(E::NOT_LEADER_OR_FOLLOWER);
+        let response = t.send_once(&t.partition().fetch(0).with("replica_id", 987_654));
+        response.one("responses.partitions").error(E::NOT_LEADER_OR_FOLLOWER);
     }
 
     /// An incremental fetch with session id 0 gets FETCH_SESSION_ID_NOT_FOUND.
@@ -110,8 +110,9 @@ rules!(
     /// Metadata returns authorized operations on request, even for an unknown topic (KIP-430).
     #[api(METADATA, "8+")]
     fn unknown_topic_has_operations(t: &Session) {
-        let ask = metadata(&t.name(Kind::Topic)).with("include_topic_authorized_operations", true);
-        t.send(ask).one("topics").at_least("topic_authorized_operations", 0);
+        let request =
+            metadata(&t.name(Kind::Topic)).with("include_topic_authorized_operations", true);
+        t.send(request).one("topics").at_least("topic_authorized_operations", 0);
     }
 
     /// Before version 12, a request for a topic by its id gets INVALID_REQUEST.
@@ -181,8 +182,8 @@ rules!(
         let first = t.partition().beyond();
         let topics = [fields! { name: first.topic, partitions: [first.index] }];
         let dirs = [fields! { path: format!("/{}", t.prefix), topics: topics }];
-        let answer = t.send(request!(ALTER_REPLICA_LOG_DIRS { dirs }).to(first.route));
-        answer.one("results.partitions").error(E::LOG_DIR_NOT_FOUND);
+        let response = t.send(request!(ALTER_REPLICA_LOG_DIRS { dirs }).to(first.route));
+        response.one("results.partitions").error(E::LOG_DIR_NOT_FOUND);
     }
 
     /// Updating an unknown feature gets INVALID_UPDATE_VERSION (KIP-584).

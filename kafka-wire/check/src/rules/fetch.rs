@@ -177,7 +177,7 @@ rules!(
     fn write_wakes_a_waiting_fetch(t: &Session) {
         let partition = t.partition();
         let waiting = t.start(endless(t, partition.fetch(0)));
-        waiting.connection.answers_within(Duration::from_millis(30));
+        waiting.connection.responds_within(Duration::from_millis(30));
         t.append(&partition, batch(1));
         waiting.finish().one("responses.partitions").ok().batches().has_len(1);
     }

@@ -80,7 +80,7 @@ rules!(
     fn states_select_groups(t: &Session) {
         let member = t.member();
         listed(t, &member, "states_filter", "Stable").find("group_id", &member.group);
-        listed(t, &member, "states_filter", "Empty").lacks("group_id", &member.group);
+        listed(t, &member, "states_filter", "Empty").has_none_with("group_id", &member.group);
     }
 
     /// ListGroups can filter by type (KIP-848).
@@ -88,7 +88,7 @@ rules!(
     fn types_select_groups(t: &Session) {
         let member = t.member();
         listed(t, &member, "types_filter", "Classic").find("group_id", &member.group);
-        listed(t, &member, "types_filter", "Consumer").lacks("group_id", &member.group);
+        listed(t, &member, "types_filter", "Consumer").has_none_with("group_id", &member.group);
     }
 
     /// Deleting a group deletes its offsets (KIP-229).

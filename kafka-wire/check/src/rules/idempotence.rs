@@ -74,7 +74,7 @@ rules!(
     #[api(PRODUCE)]
     fn negative_sequence_is_refused(t: &Session) {
         let batch = patched(t.idempotent().batch(0, 1), BASE_SEQUENCE, &(-1_i32).to_be_bytes());
-        t.produced(t.partition().produce(batch)).refused();
+        t.produced(t.partition().produce(batch)).any_error();
     }
 
     /// A non-empty partition accepts any sequence number from an unknown producer, because the

@@ -67,13 +67,13 @@ rules!(
     /// The partitions of a topic are numbered from 0, without gaps.
     #[api(METADATA)]
     fn partitions_are_numbered_from_zero(t: &Session) {
-        let mut all = t.topic(3, &[]);
-        let numbers: Vec<_> = (0..).take(all.len()).map(Value::Int).collect();
-        t.send(metadata(&all.swap_remove(0).topic))
+        let mut partitions = t.topic(3, &[]);
+        let numbers: Vec<_> = (0..).take(partitions.len()).map(Value::Int).collect();
+        t.send(metadata(&partitions.swap_remove(0).topic))
             .one("topics")
             .get("partitions")
             .each("partition_index")
-            .holds(numbers);
+            .equals_unordered(numbers);
     }
 
     /// A partition's leader is in the broker list, the replica list and the ISR.
@@ -115,8 +115,10 @@ rules!(
         }
         let count = usize::try_from(t.numeric_setting("num.partitions")).unwrap_or_default();
 
-        let ask = metadata(&t.name(Kind::Topic)).with("allow_auto_topic_creation", true);
-        t.eventually(&|| t.send(ask.clone()).one("topics").ok()).get("partitions").has_len(count);
+        let request = metadata(&t.name(Kind::Topic)).with("allow_auto_topic_creation", true);
+        t.eventually(&|| t.send(request.clone()).one("topics").ok())
+            .get("partitions")
+            .has_len(count);
     }
 
     /// An illegal topic name gets INVALID_TOPIC_EXCEPTION.
@@ -139,9 +141,9 @@ rules!(
     fn errors_are_for_each_topic(t: &Session) {
         let known = t.partition().topic;
         let unknown = t.name(Kind::Topic);
-        let ask =
+        let request =
             metadata(&known).with("topics", [fields! { name: unknown }, fields! { name: known }]);
-        let topics = t.send(ask).ok().get("topics");
+        let topics = t.send(request).ok().get("topics");
         topics.find("name", known).ok();
         topics.find("name", unknown).error(E::UNKNOWN_TOPIC_OR_PARTITION);
     }
@@ -213,7 +215,7 @@ rules!(
         t.send(request!(FIND_COORDINATOR { coordinator_keys: keys }))
             .get("coordinators")
             .each("key")
-            .holds(keys);
+            .equals_unordered(keys);
     }
 
     /// A lookup without keys gets no coordinators.
@@ -230,7 +232,10 @@ rules!(
         let cluster = t.cluster();
         let response =
             t.send(request!(DESCRIBE_CLUSTER {})).ok().is("cluster_id", cluster.get("cluster_id"));
-        response.get("brokers").each("broker_id").holds(cluster.get("brokers").each("node_id"));
+        response
+            .get("brokers")
+            .each("broker_id")
+            .equals_unordered(cluster.get("brokers").each("node_id"));
     }
 
     /// A broker rejects a DescribeCluster request for controller endpoints with
@@ -246,25 +251,26 @@ rules!(
     fn partitions_come_in_pages(t: &Session) {
         t.needs("max.request.partition.size.limit", 2);
         let topic = t.first_of(3).topic;
-        let ask = request!(DESCRIBE_TOPIC_PARTITIONS {
+        let request = request!(DESCRIBE_TOPIC_PARTITIONS {
             topics: [fields! { name: topic }],
             response_partition_limit: 2
         });
         let first = t
-            .send(ask.clone())
+            .send(request.clone())
             .is("next_cursor", fields! { topic_name: topic, partition_index: 2 });
         first.one("topics").get("partitions").each("partition_index").equals([0, 1]);
 
-        let second = t.send(ask.with("cursor", first.get("next_cursor"))).is("next_cursor", NULL);
+        let second =
+            t.send(request.with("cursor", first.get("next_cursor"))).is("next_cursor", NULL);
         second.one("topics.partitions").is("partition_index", 2);
     }
 
     /// DescribeTopicPartitions returns UNKNOWN_TOPIC_OR_PARTITION for an unknown topic.
     #[api(DESCRIBE_TOPIC_PARTITIONS)]
     fn unknown_topic_has_no_page(t: &Session) {
-        let ask =
+        let request =
             request!(DESCRIBE_TOPIC_PARTITIONS { topics: [fields! { name: t.name(Kind::Topic) }] });
-        t.send(ask).one("topics").error(E::UNKNOWN_TOPIC_OR_PARTITION);
+        t.send(request).one("topics").error(E::UNKNOWN_TOPIC_OR_PARTITION);
     }
 );
 

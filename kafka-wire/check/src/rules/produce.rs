@@ -108,7 +108,7 @@ rules!(
     #[api(PRODUCE)]
     fn refused_batch_has_no_offset(t: &Session) {
         let corrupt = patched(batch(1), CRC, &[1, 2, 3, 4]);
-        t.produced(t.filled(1).produce(corrupt)).refused().is("base_offset", -1);
+        t.produced(t.filled(1).produce(corrupt)).any_error().is("base_offset", -1);
     }
 
     /// A batch that is shorter than its length field is rejected.
@@ -161,7 +161,7 @@ rules!(
         let partition = t.partition();
         // Gzip, and a codec that does not exist.
         for codec in [1, 7] {
-            t.produced(partition.produce(patched(batch(1), ATTRIBUTES, &[0, codec]))).refused();
+            t.produced(partition.produce(patched(batch(1), ATTRIBUTES, &[0, codec]))).any_error();
         }
     }
 

@@ -38,15 +38,16 @@ rules!(
         }
         t.enlist(&worker);
 
-        let both = [&first, &second].map(|it| fields! { partition_index: it.index });
+        let both = [&first, &second].map(|partition| fields! { partition_index: partition.index });
         let mut served = Vec::new();
         for _ in 0..BACKLOG {
             let fetch = worker.fetch().with("partitions", &both).with("max_records", 1);
             let response = t.counted(&worker, fetch.with("max_wait_ms", 5000));
             let results = response.all("responses", "partitions").elements();
-            let gave =
-                results.iter().filter(|it| !it.ok().get("acquired_records").elements().is_empty());
-            served.extend(gave.map(|result| result.int("partition_index")));
+            let with_records = results
+                .iter()
+                .filter(|result| !result.ok().get("acquired_records").elements().is_empty());
+            served.extend(with_records.map(|result| result.int("partition_index")));
             t.counted(&worker, worker.acknowledge(&[ACCEPT]).with("topics", EMPTY));
         }
 

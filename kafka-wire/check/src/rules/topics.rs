@@ -119,7 +119,7 @@ rules!(
         let results = t
             .send(create_topic(&good, 1).with("topics", [new_topic(&bad, 1), new_topic(&good, 1)]))
             .get("topics");
-        results.find("name", bad).refused();
+        results.find("name", bad).any_error();
         results.find("name", good).ok();
     }
 
@@ -247,7 +247,7 @@ rules!(
         t.send(delete_topic(&old.topic)).one("responses").ok();
         for node in t.nodes() {
             t.eventually(&|| {
-                t.send(metadata(&old.topic).since(4).to(node.clone())).one("topics").refused()
+                t.send(metadata(&old.topic).since(4).to(node.clone())).one("topics").any_error()
             });
         }
 

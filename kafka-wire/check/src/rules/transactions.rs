@@ -112,7 +112,7 @@ rules!(
     #[api(PRODUCE, "3-11")]
     #[since(3, 6)]
     fn write_needs_an_added_partition(t: &Session) {
-        if t.told_setting("transaction.partition.verification.enable") == Some("false") {
+        if t.reported_setting("transaction.partition.verification.enable") == Some("false") {
             skip("transaction.partition.verification.enable is off");
         }
         t.produced(t.transactional().produce(&t.partition(), 0))

@@ -214,7 +214,7 @@ impl Session<'_> {
         let mut pending = self.start(join.clone());
         let mut backoff = self.backoff();
         loop {
-            if pending.connection.answers_within(Duration::from_millis(5)) {
+            if pending.connection.responds_within(Duration::from_millis(5)) {
                 let offer = pending.finish().error(ErrorCode::MEMBER_ID_REQUIRED);
                 pending = self.start(join.clone().with("member_id", offer.get("member_id")));
             }

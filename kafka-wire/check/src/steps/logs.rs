@@ -151,7 +151,7 @@ impl Session<'_> {
     /// Fetches repeatedly up to the high watermark, and returns all batches of the partition.
     #[track_caller]
     pub(crate) fn log(&self, partition: &Partition) -> Field {
-        let mut all = Vec::new();
+        let mut all_batches = Vec::new();
         let mut offset = 0;
         loop {
             let result = self.polled(partition.fetch(offset));
@@ -159,13 +159,13 @@ impl Session<'_> {
             batches.at(0);
             for batch in batches.elements() {
                 offset = batch.at_least("last_offset", offset).int("last_offset").saturating_add(1);
-                all.push(batch.value);
+                all_batches.push(batch.value);
             }
 
             // No check writes this many batches. The cap stops a faulty broker from stalling the
             // run.
-            if offset >= result.int("high_watermark") || all.len() > 100 {
-                return Field { path: batches.path, value: Value::Array(all) };
+            if offset >= result.int("high_watermark") || all_batches.len() > 100 {
+                return Field { path: batches.path, value: Value::Array(all_batches) };
             }
         }
     }

@@ -33,7 +33,7 @@ const NEEDS_AT_LEAST: &[Reliance<i64>] = &[
 impl Session<'_> {
     /// Returns a setting of the first broker. Skips the check if the broker does not report it.
     pub(crate) fn setting(&self, name: &str) -> &str {
-        self.told_setting(name)
+        self.reported_setting(name)
             .unwrap_or_else(|| skip(&format!("the broker does not report {name}")))
     }
 
@@ -42,7 +42,7 @@ impl Session<'_> {
         number.map_or_else(|_| skip(&format!("the broker's {name} is not a number")), i64::from)
     }
 
-    pub(crate) fn told_setting(&self, name: &str) -> Option<&str> {
+    pub(crate) fn reported_setting(&self, name: &str) -> Option<&str> {
         self.target.settings.get_or_init(|| self.read_settings()).get(name).map(String::as_str)
     }
 
@@ -51,16 +51,16 @@ impl Session<'_> {
         self.limit(name).map_or(wanted, |limit| wanted.min(limit))
     }
 
-    /// Skips the check if the broker's upper limit `name` is below `least`.
-    pub(crate) fn needs(&self, name: &str, least: i64) {
-        if self.capped(least, name) < least {
-            skip(&format!("the broker's {name} is below {least}"));
+    /// Skips the check if the broker's upper limit `name` is below `min`.
+    pub(crate) fn needs(&self, name: &str, min: i64) {
+        if self.capped(min, name) < min {
+            skip(&format!("the broker's {name} is below {min}"));
         }
     }
 
     pub(crate) fn session_timeout_ms(&self) -> i64 {
-        let least = self.limit("group.min.session.timeout.ms").unwrap_or_default();
-        self.capped(least.max(45_000), "group.max.session.timeout.ms")
+        let min = self.limit("group.min.session.timeout.ms").unwrap_or_default();
+        self.capped(min.max(45_000), "group.max.session.timeout.ms")
     }
 
     pub(crate) fn transaction_timeout_ms(&self) -> i64 {
@@ -72,13 +72,13 @@ impl Session<'_> {
     pub(crate) fn plain_configs(&self) -> Vec<(&'static str, String)> {
         let mut configs = Vec::new();
         for (setting, config, value) in NEEDS_EXACTLY {
-            if self.told_setting(setting).is_some_and(|told| told != *value) {
+            if self.reported_setting(setting).is_some_and(|reported| reported != *value) {
                 configs.push((*config, value.to_string()));
             }
         }
-        for (setting, config, least) in NEEDS_AT_LEAST {
-            if self.capped(*least, setting) < *least {
-                configs.push((*config, least.to_string()));
+        for (setting, config, min) in NEEDS_AT_LEAST {
+            if self.capped(*min, setting) < *min {
+                configs.push((*config, min.to_string()));
             }
         }
         configs
@@ -87,7 +87,7 @@ impl Session<'_> {
     /// Reads a numeric limit from the broker's settings. Returns `None` if the setting is unknown,
     /// or if it is negative and therefore unlimited.
     fn limit(&self, name: &str) -> Option<i64> {
-        self.told_setting(name)?.parse().ok().filter(|limit| *limit >= 0)
+        self.reported_setting(name)?.parse().ok().filter(|limit| *limit >= 0)
     }
 
     /// Reads the broker's settings with DescribeConfigs. Returns an empty map if the API is
@@ -109,8 +109,8 @@ impl Session<'_> {
             let response = t.send(request!(DESCRIBE_CONFIGS { resources }).to(route));
 
             let configs = response.all("results", "configs").elements();
-            let told = configs.iter().filter(|config| config.get("value").value != NULL);
-            settings.extend(told.map(|config| (config.text("name"), config.text("value"))));
+            let reported = configs.iter().filter(|config| config.get("value").value != NULL);
+            settings.extend(reported.map(|config| (config.text("name"), config.text("value"))));
         });
         settings
     }

@@ -30,7 +30,7 @@ pub(crate) struct Worker {
 }
 
 /// Builds an acknowledgement batch that starts at offset 0, with one entry of `types` per record.
-fn verdicts(types: &[i32]) -> Value {
+fn acknowledgement_batches(types: &[i32]) -> Value {
     let last_offset = types.len() - 1;
     let types: Vec<_> = types.iter().map(ToValue::to_value).collect();
     [fields! { first_offset: 0, last_offset, acknowledge_types: types }].to_value()
@@ -82,7 +82,7 @@ impl Worker {
     }
 
     pub(crate) fn acknowledge(&self, types: &[i32]) -> Request {
-        self.in_session(request!(SHARE_ACKNOWLEDGE {}), &verdicts(types))
+        self.in_session(request!(SHARE_ACKNOWLEDGE {}), &acknowledgement_batches(types))
     }
 
     pub(crate) fn alter_offset(&self, start_offset: i64) -> Request {
@@ -183,7 +183,7 @@ impl Session<'_> {
         loop {
             // A response may omit a partition that has no updates.
             let response = self.counted(worker, change(worker.fetch().with("max_wait_ms", 500)));
-            if has_news(&response) || !backoff.pause() {
+            if has_records_or_error(&response) || !backoff.pause() {
                 let result = response.one("responses.partitions").ok();
                 result.get("acquired_records").at(0);
                 return result;
@@ -233,12 +233,12 @@ impl Session<'_> {
     }
 }
 
-fn has_news(response: &Field) -> bool {
+fn has_records_or_error(response: &Field) -> bool {
     let partitions = response.all("responses", "partitions").elements();
-    let is_news = |result: &Field| {
+    let is_ready = |result: &Field| {
         result.code() != ErrorCode::NONE || !result.get("acquired_records").elements().is_empty()
     };
-    partitions.iter().any(is_news)
+    partitions.iter().any(is_ready)
 }
 
 /// Generates a member id that Kafka 4.1 can parse as a base64 UUID. The id has 22 characters. Its

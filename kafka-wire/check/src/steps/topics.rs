@@ -58,9 +58,9 @@ impl Session<'_> {
     pub(crate) fn neighbors(&self) -> (Partition, Partition) {
         let _step = self.step("creating a topic");
         let nodes = i64::try_from(self.nodes().len()).unwrap_or(1);
-        let mut all = self.topic(nodes + 1, &[]);
-        while let Some(last) = all.pop() {
-            if let Some(other) = all.iter().find(|other| other.leader == last.leader) {
+        let mut partitions = self.topic(nodes + 1, &[]);
+        while let Some(last) = partitions.pop() {
+            if let Some(other) = partitions.iter().find(|other| other.leader == last.leader) {
                 return (other.clone(), last);
             }
         }
@@ -70,12 +70,12 @@ impl Session<'_> {
     /// Creates a topic with `count` partitions and returns the first. Skips the check if the topic
     /// gets a different count, which can happen with auto-creation.
     pub(crate) fn first_of(&self, count: usize) -> Partition {
-        let mut all = self
+        let mut partitions = self
             .topic(i64::try_from(count).expect("the partition count should fit in an i64"), &[]);
-        if all.len() != count {
+        if partitions.len() != count {
             skip(&format!("the broker did not create a topic with a partition count of {count}"));
         }
-        all.swap_remove(0)
+        partitions.swap_remove(0)
     }
 
     /// Like [`partition`](Self::partition), but does not override any of the broker's default topic
@@ -91,9 +91,9 @@ impl Session<'_> {
         let plain = if can_configure { self.plain_configs() } else { Vec::new() };
         let others = plain.iter().filter(|(name, _)| pairs.iter().all(|pair| pair.0 != *name));
 
-        let mut all = pairs.to_vec();
-        all.extend(others.map(|(name, value)| (*name, value.as_str())));
-        self.topic_with_only(partitions, &all)
+        let mut all_pairs = pairs.to_vec();
+        all_pairs.extend(others.map(|(name, value)| (*name, value.as_str())));
+        self.topic_with_only(partitions, &all_pairs)
     }
 
     fn topic_with_only(&self, partitions: i64, pairs: &[(&str, &str)]) -> Vec<Partition> {
@@ -171,8 +171,8 @@ impl Session<'_> {
         partitions.sort_by_key(|partition| partition.index);
 
         for partition in partitions.iter().filter(|_| self.supports(ApiKey::LIST_OFFSETS)) {
-            let ask = partition.list_offsets(LATEST).setup();
-            self.eventually(&|| self.result(ask.clone()).ok());
+            let request = partition.list_offsets(LATEST).setup();
+            self.eventually(&|| self.result(request.clone()).ok());
         }
         partitions
     }

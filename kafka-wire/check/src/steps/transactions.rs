@@ -168,8 +168,9 @@ impl Session<'_> {
     /// Waits until the partition's last stable offset is `offset`. Waiting is necessary because
     /// Kafka writes a transaction's markers after it responds to EndTxn.
     pub(crate) fn stable_at(&self, partition: &Partition, offset: i64) {
-        let ask = partition.list_offsets(LATEST).with("isolation_level", READ_COMMITTED).since(2);
-        self.eventually(&|| self.result(ask.clone()).ok().at_least("offset", offset))
+        let request =
+            partition.list_offsets(LATEST).with("isolation_level", READ_COMMITTED).since(2);
+        self.eventually(&|| self.result(request.clone()).ok().at_least("offset", offset))
             .is("offset", offset);
     }
 }

@@ -39,8 +39,8 @@ async fn main() -> ExitCode {
         return ExitCode::from(2);
     };
     match timeout(LIMIT, run(bootstrap, topic, replicas)).await {
-        Ok(Ok(answer)) => {
-            println!("{answer}");
+        Ok(Ok(output)) => {
+            println!("{output}");
             return ExitCode::SUCCESS;
         }
         Ok(Err(error)) => eprintln!("acknowledge: {error}"),
@@ -61,17 +61,17 @@ async fn run(bootstrap: &str, topic: &str, replicas: &str) -> Result<Value> {
     let offsets = member.acquire(&mut old_leader).await?;
     let mut states = node.coordinator(SHARE, &member.share_partition()).await?;
     member.read_as_successor(&mut states, leader.epoch + 1).await?;
-    let answer = member.acknowledge(&mut old_leader, offsets).await?;
-    as_json(&answer)
+    let response = member.acknowledge(&mut old_leader, offsets).await?;
+    as_json(&response)
 }
 
-fn as_json(answer: &ShareAcknowledgeResponse) -> Result<Value> {
-    let mut partitions = answer.responses.iter().flat_map(|topic| &topic.partitions);
+fn as_json(response: &ShareAcknowledgeResponse) -> Result<Value> {
+    let mut partitions = response.responses.iter().flat_map(|topic| &topic.partitions);
     let partition = partitions.next().ok_or("the answer has no partition")?;
     let node = |node: &NodeEndpoint| json!({"id": node.node_id, "address": format!("{}:{}", node.host, node.port)});
     Ok(json!({
         "error": partition.error_code.name(),
         "leader": partition.current_leader.leader_id,
-        "nodes": answer.node_endpoints.iter().map(node).collect::<Vec<_>>(),
+        "nodes": response.node_endpoints.iter().map(node).collect::<Vec<_>>(),
     }))
 }

@@ -94,13 +94,13 @@ fn produce(seed: u64, count: u64) -> Result<(), String> {
     Ok(())
 }
 
-/// Prints each line of standard input after `answer` has changed it.
-fn each_line(mut answer: impl FnMut(&mut Value) -> Result<(), String>) -> Result<(), String> {
+/// Prints each line of standard input after `process` has changed it.
+fn each_line(mut process: impl FnMut(&mut Value) -> Result<(), String>) -> Result<(), String> {
     let mut out = io::stdout().lock();
     for line in io::stdin().lock().lines() {
         let line = line.map_err(|error| error.to_string())?;
         let mut line: Value = serde_json::from_str(&line).map_err(|error| error.to_string())?;
-        answer(&mut line)?;
+        process(&mut line)?;
         writeln!(out, "{line}").map_err(|error| error.to_string())?;
     }
     Ok(())

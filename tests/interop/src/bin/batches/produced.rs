@@ -105,7 +105,7 @@ fn batch(random: &mut Random) -> Result<Vec<u8>, EncodeError> {
     }
     let wrong_header = random.one_in(3);
     if wrong_header {
-        spoil_header(random, &mut header);
+        corrupt_header(random, &mut header);
     }
     let wrong_record = if random.one_in(3) { random.int(0, count) } else { -1 };
     let mut records = Vec::new();
@@ -117,7 +117,7 @@ fn batch(random: &mut Random) -> Result<Vec<u8>, EncodeError> {
     }
     let mut records = Compression(codec as u8).compress(&records, None)?;
     if codec != 0 && random.one_in(6) {
-        spoil_compressed(random, codec, &mut records)?;
+        corrupt_compressed(random, codec, &mut records)?;
     }
     Ok(header.put(random, &records))
 }
@@ -152,7 +152,7 @@ impl Header {
     }
 }
 
-fn spoil_header(random: &mut Random, header: &mut Header) {
+fn corrupt_header(random: &mut Random, header: &mut Header) {
     match random.below(20) {
         0 => header.base_offset = random.one_of(&[1, -1, 100, i64::MAX, i64::MIN]),
         1 => {
@@ -229,8 +229,8 @@ fn record(random: &mut Random, index: i32, wrong: bool, out: &mut Vec<u8>) {
     };
     put_varint(zigzag(timestamp), flaw == Flaw(3), &mut body);
     put_varint(zigzag(offset.into()), flaw == Flaw(4), &mut body);
-    let most = if random.one_in(30) { 40_000 } else { 60 };
-    let (key, value) = (random.bytes(20), random.bytes(most));
+    let max_length = if random.one_in(30) { 40_000 } else { 60 };
+    let (key, value) = (random.bytes(20), random.bytes(max_length));
     put_nullable(random, if flaw == Flaw(5) { 1 } else { 0 }, key.as_deref(), &mut body);
     put_nullable(random, if flaw == Flaw(6) { 1 } else { 0 }, value.as_deref(), &mut body);
     let headers: i64 =
@@ -331,7 +331,7 @@ fn put_nullable(random: &mut Random, wrong: i32, bytes: Option<&[u8]>, out: &mut
     out.extend_from_slice(bytes.unwrap_or_default());
 }
 
-fn spoil_compressed(
+fn corrupt_compressed(
     random: &mut Random,
     codec: i16,
     bytes: &mut Vec<u8>,
@@ -358,7 +358,7 @@ fn spoil_compressed(
             }
             bytes.extend(more);
         }
-        _ if codec == 3 => spoil_lz4(random, bytes),
+        _ if codec == 3 => corrupt_lz4(random, bytes),
         _ => {
             let other = Compression(random.int::<u8>(1, 4)).compress(bytes, None)?;
             *bytes = other;
@@ -368,7 +368,7 @@ fn spoil_compressed(
 }
 
 /// Sets the top bit of the end mark, or the flag of a checksum, which may then be missing.
-fn spoil_lz4(random: &mut Random, bytes: &mut Vec<u8>) {
+fn corrupt_lz4(random: &mut Random, bytes: &mut Vec<u8>) {
     let last = bytes.len() - 1;
     if random.one_in(2) {
         bytes[last] = 0x80;

@@ -33,8 +33,8 @@ pub(crate) fn records_field(seed: u64, index: u64) -> Result<(&'static str, Vec<
 
 fn records(random: &mut Random, magic: i8) -> Result<Vec<u8>, EncodeError> {
     let mut builder = RecordBatchBuilder::new(options(random, magic))?;
-    let most = if random.one_in(4) { 40 } else { 3 };
-    for _ in 0..=random.below(most) {
+    let max = if random.one_in(4) { 40 } else { 3 };
+    for _ in 0..=random.below(max) {
         let hole = if random.one_in(4) { random.below(300) } else { 0 };
         let (key, value) = (random.bytes(20), random.bytes(300));
         let header = [random.bytes(12), random.bytes(12)];
@@ -69,12 +69,12 @@ fn options(random: &mut Random, magic: i8) -> BatchOptions {
         (Compression::ZSTD, -5, 19),
     ];
     let codecs = codecs.get(..if magic < 2 { 4 } else { 5 }).unwrap_or_default();
-    let (compression, least, most) = random.one_of(codecs);
+    let (compression, min, max) = random.one_of(codecs);
     let base = if random.one_in(3) { 0 } else { random.below(1 << 40) };
     let mut options =
         BatchOptions::new().with_magic(magic).with_base_offset(base).with_compression(compression);
     if random.one_in(2) {
-        options = options.with_level(random.int(least, most));
+        options = options.with_level(random.int(min, max));
     }
     if magic > 0 && random.one_in(3) {
         options = options.with_log_append_time(NOW + random.below(1000));
@@ -182,24 +182,24 @@ impl Random {
         self.below(of) == 0
     }
 
-    /// A number from `least` to `most`.
+    /// A number from `min` to `max`.
     pub(crate) fn int<T: TryFrom<i64> + Default>(
         &mut self,
-        least: impl Into<i64>,
-        most: impl Into<i64>,
+        min: impl Into<i64>,
+        max: impl Into<i64>,
     ) -> T {
-        let (least, most) = (least.into(), most.into());
-        T::try_from(least + self.below(most - least + 1)).unwrap_or_default()
+        let (min, max) = (min.into(), max.into());
+        T::try_from(min + self.below(max - min + 1)).unwrap_or_default()
     }
 
-    pub(crate) fn one_of<T: Copy + Default>(&mut self, all: &[T]) -> T {
-        let at = self.below(i64::try_from(all.len()).unwrap_or(1));
-        usize::try_from(at).ok().and_then(|at| all.get(at)).copied().unwrap_or_default()
+    pub(crate) fn one_of<T: Copy + Default>(&mut self, choices: &[T]) -> T {
+        let at = self.below(i64::try_from(choices.len()).unwrap_or(1));
+        usize::try_from(at).ok().and_then(|at| choices.get(at)).copied().unwrap_or_default()
     }
 
-    /// Null, noise or text, of up to `most` bytes.
-    pub(crate) fn bytes(&mut self, most: i64) -> Option<Vec<u8>> {
-        let length = usize::try_from(self.below(most + 1)).unwrap_or_default();
+    /// Null, noise or text, of up to `max` bytes.
+    pub(crate) fn bytes(&mut self, max: i64) -> Option<Vec<u8>> {
+        let length = usize::try_from(self.below(max + 1)).unwrap_or_default();
         match self.below(6) {
             0 => None,
             1..4 => Some((0..length).map(|_| self.next().to_be_bytes()[0]).collect()),
@@ -212,9 +212,9 @@ impl Random {
         usize::try_from(self.below(end)).unwrap_or_default()
     }
 
-    /// Up to `most` random bytes.
-    pub(crate) fn noise(&mut self, most: i64) -> Vec<u8> {
-        let length = self.below(most + 1);
+    /// Up to `max` random bytes.
+    pub(crate) fn noise(&mut self, max: i64) -> Vec<u8> {
+        let length = self.below(max + 1);
         (0..length).map(|_| self.next().to_be_bytes()[0]).collect()
     }
 }

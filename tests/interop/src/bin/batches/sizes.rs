@@ -25,9 +25,9 @@ const CODECS: [&str; 5] = ["uncompressed", "gzip", "snappy", "lz4", "zstd"];
 /// checks. `default` is the limit of a topic that sets none.
 pub(crate) fn all(default: &str, address: Option<&str>) -> Result<()> {
     let default = default.parse()?;
-    let mut judge = match address {
-        Some(address) => Judge::Broker(Box::new(Connection::new(address)?)),
-        None => Judge::Checks { default },
+    let mut oracle = match address {
+        Some(address) => Oracle::Broker(Box::new(Connection::new(address)?)),
+        None => Oracle::Checks { default },
     };
     let sources = CODECS.iter().enumerate();
     for (source, number) in sources.map(|(number, name)| (*name, number as u8)) {
@@ -35,11 +35,11 @@ pub(crate) fn all(default: &str, address: Option<&str>) -> Result<()> {
         let produced = batch.len();
         for target in ["producer"].iter().chain(&CODECS) {
             let topic = |limit| Topic { codec: Some(target), limit: Some(limit) };
-            let stored = judge.stored(&topic(default), &batch)?;
+            let stored = oracle.stored(&topic(default), &batch)?;
             // Which batch is larger is the same everywhere; by how much depends on the compressor.
             for (name, size) in [("produced", produced), ("stored", stored)] {
                 for (short, limit) in [("", size), (" - 1", size - 1)] {
-                    let code = judge.code(&topic(limit), &[&batch])?;
+                    let code = oracle.code(&topic(limit), &[&batch])?;
                     println!("{source} to {target}, {name}{short}: {code:?}");
                 }
             }
@@ -47,18 +47,18 @@ pub(crate) fn all(default: &str, address: Option<&str>) -> Result<()> {
     }
     let limited = |limit| Topic { codec: None, limit: Some(limit) };
     let (small, large) = (batch(Compression::NONE, 0)?, batch(Compression::NONE, 1)?);
-    let of_three = judge.code(&limited(small.len()), &[&small, &large, &small])?;
+    let of_three = oracle.code(&limited(small.len()), &[&small, &large, &small])?;
     println!("one of three partitions: {of_three:?}");
     for limit in [0, 60, 61] {
-        println!("limit {limit}: {:?}", judge.code(&limited(limit), &[&small])?);
+        println!("limit {limit}: {:?}", oracle.code(&limited(limit), &[&small])?);
     }
     let without = Topic { codec: None, limit: None };
     for more in [0, 1] {
         let batch = batch_of_size(default + more)?;
-        println!("default + {more}: {:?}", judge.code(&without, &[&batch])?);
+        println!("default + {more}: {:?}", oracle.code(&without, &[&batch])?);
         // The same batch, on a topic that sets this limit itself.
         let own = limited(default + more);
-        println!("default + {more}, own limit: {:?}", judge.code(&own, &[&batch])?);
+        println!("default + {more}, own limit: {:?}", oracle.code(&own, &[&batch])?);
     }
     Ok(())
 }
@@ -69,7 +69,7 @@ struct Topic<'a> {
     limit: Option<usize>,
 }
 
-enum Judge {
+enum Oracle {
     Broker(Box<Connection>),
     /// Our own checks, `ValidationOptions::validate`.
     Checks {
@@ -77,7 +77,7 @@ enum Judge {
     },
 }
 
-impl Judge {
+impl Oracle {
     /// Produces each batch to its own partition of a new topic. Returns the partitions' error
     /// codes.
     fn code(&mut self, topic: &Topic<'_>, batches: &[&Records]) -> Result<Vec<ErrorCode>> {
@@ -116,8 +116,8 @@ impl Topic<'_> {
         if let Some((_, number)) = number {
             options = options.with_compression(Compression(number));
         }
-        let valid = options.validate(batch, 9, 0, &mut Decompressor::default());
-        valid.map(|batch| batch.size()).map_err(|error| error.code())
+        let validated = options.validate(batch, 9, 0, &mut Decompressor::default());
+        validated.map(|batch| batch.size()).map_err(|error| error.code())
     }
 }
 
@@ -137,8 +137,8 @@ fn batch_of_size(size: usize) -> Result<Records> {
         builder.append(1000, None, Some(&vec![b'x'; length]), &[])?;
         Ok(builder.build()?.into())
     };
-    let beside = of_value(size - 100)?.len() - (size - 100);
-    of_value(size - beside)
+    let overhead = of_value(size - 100)?.len() - (size - 100);
+    of_value(size - overhead)
 }
 
 /// A client's connection to a broker.
@@ -187,7 +187,7 @@ impl Connection {
         }
     }
 
-    fn ask<R>(&mut self, request: &R, version: i16) -> Result<R::Response>
+    fn send<R>(&mut self, request: &R, version: i16) -> Result<R::Response>
     where
         R: Request + for<'de> Codec<'de>,
         R::Response: for<'de> Codec<'de>,
@@ -216,7 +216,7 @@ impl Connection {
         };
         let request =
             CreateTopicsRequest { topics: vec![created], timeout_ms: 30_000, ..Default::default() };
-        match self.ask(&request, 7)?.topics[0].error_code {
+        match self.send(&request, 7)?.topics[0].error_code {
             ErrorCode::NONE => Ok(name),
             code => Err(format!("{name} is not created: {code}").into()),
         }
@@ -241,7 +241,7 @@ impl Connection {
             ..Default::default()
         };
         loop {
-            let response = self.ask(&request, 9)?;
+            let response = self.send(&request, 9)?;
             let partitions = response.responses.iter().flat_map(|t| &t.partition_responses);
             // Kafka answers partitions in any order.
             let codes: BTreeMap<_, _> = partitions.map(|p| (p.index, p.error_code)).collect();
@@ -266,7 +266,7 @@ impl Connection {
             topics: vec![topic],
             ..Default::default()
         };
-        let response = self.ask(&request, 12)?;
+        let response = self.send(&request, 12)?;
         let records = &response.responses[0].partitions[0].records;
         Ok(records.as_ref().map_or(0, Records::len))
     }

@@ -60,15 +60,15 @@ fn main() -> Result<(), Box<dyn Error>> {
     let mut client = Client { process: command.spawn()?, command, restarts: 0 };
     let (rounds, mut faults) = (rounds.parse::<i32>()?, Vec::new());
     for round in 0..rounds {
-        faults.extend(disturb(&cluster, round));
+        faults.extend(inject_fault(&cluster, round));
         let end = i64::from(round + 1) * RECORDS;
         for partition in PARTITIONS {
             cluster.append("in", partition, (end - RECORDS..end).map(|number| number.to_string()));
         }
 
-        let most_restarts = client.restarts + RESTARTS_PER_ROUND;
+        let max_restarts = client.restarts + RESTARTS_PER_ROUND;
         for partition in PARTITIONS {
-            wait(&cluster, &mut client, partition, end, most_restarts)
+            wait(&cluster, &mut client, partition, end, max_restarts)
                 .map_err(|error| format!("round {round}: {error}"))?;
         }
     }
@@ -92,7 +92,7 @@ fn main() -> Result<(), Box<dyn Error>> {
 }
 
 /// Sets the trouble of one round. The kinds and the nodes take turns.
-fn disturb(cluster: &Cluster, round: i32) -> Option<Fault> {
+fn inject_fault(cluster: &Cluster, round: i32) -> Option<Fault> {
     (1..=NODES).for_each(|node| cluster.start_node(node));
     let next = |node: Option<i32>| node.unwrap_or(0) % NODES + 1;
     match round % 8 {
@@ -120,7 +120,7 @@ fn wait(
     client: &mut Client,
     partition: i32,
     end: i64,
-    most_restarts: usize,
+    max_restarts: usize,
 ) -> Result<(), Box<dyn Error>> {
     let start = Instant::now();
     loop {
@@ -129,7 +129,7 @@ fn wait(
             Ok(_) => return Ok(()),
             Err(late) if start.elapsed() > Duration::from_secs(180) => return Err(late.into()),
             Err(_) if !client.has_given_up()? => {}
-            Err(_) if client.restarts == most_restarts => {
+            Err(_) if client.restarts == max_restarts => {
                 return Err(
                     format!("the client gave up after {RESTARTS_PER_ROUND} restarts").into()
                 );

@@ -33,6 +33,6 @@ fn refusal(line: &Value) -> Result<Option<String>, Box<dyn Error>> {
     let refusal = Refusal::new(ErrorCode(int("code")?.try_into()?), line["text"].as_str())
         .with_throttle_time_ms(int("throttle")?.try_into()?);
     let version = int("version")?.try_into()?;
-    let answer = refusal.answer(request, response, version, &body, &DecodeOptions::new())?;
-    Ok(answer.map(hex::encode))
+    let response_body = refusal.answer(request, response, version, &body, &DecodeOptions::new())?;
+    Ok(response_body.map(hex::encode))
 }

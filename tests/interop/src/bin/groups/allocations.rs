@@ -140,8 +140,8 @@ impl Broker {
                 while let Some(output) = self.transactions.poll() {
                     match output {
                         transactions::Output::Store { mark, .. } => self.transactions.stored(mark),
-                        $(transactions::Output::Answer { response: TransactionResponse::$api(answer), .. } => {
-                            answer.to_bytes(version).unwrap();
+                        $(transactions::Output::Answer { response: TransactionResponse::$api(response), .. } => {
+                            response.to_bytes(version).unwrap();
                         })*
                         _ => {}
                     }

@@ -34,7 +34,7 @@ impl Difference {
     pub fn describe(&self, step: &Value) -> String {
         let mut input = step.clone();
         input.as_object_mut().unwrap().retain(|key, _| key != "answers" && key != "records");
-        let [theirs, ours] = self.answers.each_ref().map(|answers| json!(answers));
+        let [theirs, ours] = self.answers.each_ref().map(|responses| json!(responses));
         let records = json!(self.records);
         format!(
             "input: {input}\n  Kafka: {theirs}\n  ours:  {ours}\n  records of Kafka and ours: {records}"
@@ -42,11 +42,11 @@ impl Difference {
     }
 }
 
-/// `answered` has the steps whose requests Kafka ever answers.
+/// `responded` has the steps whose requests Kafka ever answers.
 pub fn step(
     steps: &[Value],
     at: usize,
-    answered: &BTreeSet<usize>,
+    responded: &BTreeSet<usize>,
     theirs: &Outcome,
     ours: &Outcome,
     counts: &mut Counts,
@@ -55,11 +55,12 @@ pub fn step(
         return Ok(());
     }
     let mut count = |what| *counts.entry(what).or_default() += 1;
-    let [their_answers, mut our_answers] = [theirs, ours].map(|side| {
-        let decode = |(&ticket, body): (&usize, &Vec<u8>)| (ticket, answer(&steps[ticket], body));
+    let [their_responses, mut our_responses] = [theirs, ours].map(|side| {
+        let decode =
+            |(&ticket, body): (&usize, &Vec<u8>)| (ticket, decode_response(&steps[ticket], body));
         side.answers.iter().map(decode).collect::<BTreeMap<_, _>>()
     });
-    if let (Some(theirs), Some(ours)) = (their_answers.get(&at), our_answers.get_mut(&at))
+    if let (Some(theirs), Some(ours)) = (their_responses.get(&at), our_responses.get_mut(&at))
         && theirs["errorCode"] == -1
         && steps[at]["request"] == "JoinGroupRequest"
         && steps[at]["json"]["groupInstanceId"].is_string()
@@ -68,13 +69,13 @@ pub fn step(
         count(KAFKA_FAILS);
         ours.clone_from(theirs);
     }
-    our_answers.retain(|ticket, answer| {
+    our_responses.retain(|ticket, response| {
         let codes = [
             ErrorCode::REBALANCE_IN_PROGRESS,
             ErrorCode::UNKNOWN_MEMBER_ID,
             ErrorCode::GROUP_MAX_SIZE_REACHED,
         ];
-        let extra = !answered.contains(ticket) && *ticket != at && has_code(answer, &codes);
+        let extra = !responded.contains(ticket) && *ticket != at && has_code(response, &codes);
         if extra {
             count(UNANSWERED);
         }
@@ -111,14 +112,14 @@ pub fn step(
         records.clear();
     }
 
-    if their_answers == our_answers && records.is_empty() {
+    if their_responses == our_responses && records.is_empty() {
         return Ok(());
     }
-    Err(Difference { answers: [their_answers, our_answers], records })
+    Err(Difference { answers: [their_responses, our_responses], records })
 }
 
-fn has_code(answer: &Value, codes: &[ErrorCode]) -> bool {
-    codes.iter().any(|code| answer["errorCode"] == code.0)
+fn has_code(response: &Value, codes: &[ErrorCode]) -> bool {
+    codes.iter().any(|code| response["errorCode"] == code.0)
 }
 
 /// The values of each key, in their order.
@@ -128,7 +129,7 @@ fn by_key(records: &[(String, Value)]) -> BTreeMap<&str, Vec<&Value>> {
     values
 }
 
-pub fn answer(request: &Value, body: &[u8]) -> Value {
+pub fn decode_response(request: &Value, body: &[u8]) -> Value {
     let name = text(&request["request"]).replace("Request", "Response");
     decode(messages::schema(&name).unwrap(), body, version(request))
 }

@@ -7,7 +7,7 @@ use kafka_coordinator::groups::Groups;
 use kafka_wire::ErrorCode;
 use serde_json::{Value, json};
 
-use crate::compare::{Difference, answer, record};
+use crate::compare::{Difference, decode_response, record};
 use crate::history::{Entry, text};
 
 /// Kafka breaks the tie in two ways, so that it sees a new assignor at every heartbeat.
@@ -46,8 +46,9 @@ impl Unlogged {
             (None, "OffsetCommitRequest" | "TxnOffsetCommitRequest")
                 if step["records"] == json!([]) =>
             {
-                let answer = answer(step, &hex::decode(text(&step["answers"][0]["hex"])).unwrap());
-                let topics = answer["topics"].as_array().unwrap().iter();
+                let response =
+                    decode_response(step, &hex::decode(text(&step["answers"][0]["hex"])).unwrap());
+                let topics = response["topics"].as_array().unwrap().iter();
                 let mut partitions = topics.flat_map(|one| one["partitions"].as_array().unwrap());
                 let too_large = ErrorCode::OFFSET_METADATA_TOO_LARGE.0;
                 partitions.any(|one| one["errorCode"] == too_large).then_some(CREATED)
@@ -64,14 +65,14 @@ impl Unlogged {
     /// Accepts a difference that lies wholly in such a group.
     pub fn explain(&self, steps: &[Value], difference: &Difference) -> Option<&'static str> {
         let is_noted = |id: &Value| id.as_str().is_some_and(|id| self.0.contains_key(id));
-        let [theirs, ours] = difference.answers.clone().map(|mut answers| {
-            answers.retain(|ticket, _| !is_noted(&steps[*ticket]["json"]["groupId"]));
+        let [theirs, ours] = difference.answers.clone().map(|mut responses| {
+            responses.retain(|ticket, _| !is_noted(&steps[*ticket]["json"]["groupId"]));
             let lists =
-                answers.values_mut().flat_map(|one| one.as_object_mut().unwrap().values_mut());
+                responses.values_mut().flat_map(|one| one.as_object_mut().unwrap().values_mut());
             for list in lists.filter_map(Value::as_array_mut) {
                 list.retain(|entry| !is_noted(&entry["groupId"]));
             }
-            answers
+            responses
         });
         let is_confined =
             theirs == ours && difference.records.keys().all(|key| is_noted(&group_of(key)));
@@ -94,14 +95,14 @@ pub fn explain_heartbeat(
         Vec::from_iter(log.iter().map(record).filter(|(key, _)| is(key, PROFILE, group)))
     };
     let differs_only_in = |fields: &[&str], kinds: &[&str]| {
-        let [theirs, ours] = difference.answers.clone().map(|mut answers| {
-            for answer in answers.values_mut() {
-                answer
+        let [theirs, ours] = difference.answers.clone().map(|mut responses| {
+            for response in responses.values_mut() {
+                response
                     .as_object_mut()
                     .unwrap()
                     .retain(|field, _| !fields.contains(&field.as_str()));
             }
-            answers
+            responses
         });
         theirs == ours
             && difference.records.keys().all(|key| kinds.iter().any(|kind| is(key, kind, group)))
@@ -128,7 +129,7 @@ pub fn explain_heartbeat(
         key.ends_with(&format!("{}}}", step["json"]["memberId"]))
             && value[0][1].get("instanceId").is_some_and(|id| *id != step["json"]["instanceId"])
     };
-    let is_fenced = |answer: &Value| answer["errorCode"] == ErrorCode::FENCED_INSTANCE_ID.0;
+    let is_fenced = |response: &Value| response["errorCode"] == ErrorCode::FENCED_INSTANCE_ID.0;
     if step["json"]["memberEpoch"] == 0
         && difference.answers[1].values().any(is_fenced)
         && profiles(kafka_log).iter().any(is_another_member)
@@ -161,8 +162,8 @@ fn known_kafka_bug_excuses_differences_only_in_affected_group() {
     let unlogged = Unlogged([("g".to_owned(), FORGOTTEN)].into());
     for (group, reason) in [("g", Some(FORGOTTEN)), ("h", None)] {
         let steps = [json!({"json": {"groupId": group}})];
-        let answers = [69, 0].map(|code| [(0, json!({"errorCode": code}))].into());
-        let difference = Difference { answers, records: BTreeMap::new() };
+        let responses = [69, 0].map(|code| [(0, json!({"errorCode": code}))].into());
+        let difference = Difference { answers: responses, records: BTreeMap::new() };
         assert_eq!(unlogged.explain(&steps, &difference), reason);
     }
 }

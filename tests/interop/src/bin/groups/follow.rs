@@ -75,8 +75,8 @@ impl Choices for Follower {
 
     /// The bucket of a string in Java's `HashMap` with up to twelve entries.
     fn rank(&self, name: &str) -> u32 {
-        if let Some(place) = self.chosen().downgraded.remove(name) {
-            return place;
+        if let Some(rank) = self.chosen().downgraded.remove(name) {
+            return rank;
         }
         let hash = name.bytes().fold(0_u32, |hash, c| hash.wrapping_mul(31).wrapping_add(c.into()));
         (hash ^ hash >> 16) % 16

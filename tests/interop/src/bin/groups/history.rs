@@ -83,7 +83,7 @@ impl Broker {
 pub fn play(line: &str, restarts: bool, counts: &mut Counts) -> Result<(), String> {
     let history: Value = serde_json::from_str(line).expect("a history is a line of JSON");
     let steps = history["steps"].as_array().unwrap();
-    let answered: BTreeSet<_> =
+    let responded: BTreeSet<_> =
         steps.iter().flat_map(|step| kafka(step).answers.into_keys()).collect();
     let mut broker = Broker::new(&steps[0]["reset"]);
     let mut groups = broker.load(&[]);
@@ -125,7 +125,7 @@ pub fn play(line: &str, restarts: bool, counts: &mut Counts) -> Result<(), Strin
         kafka_log.extend(theirs.entries.clone());
 
         let failed = |what| format!("history {}, step {at}: {what}", history["seed"]);
-        if let Err(difference) = compare::step(steps, at, &answered, &theirs, &ours, counts) {
+        if let Err(difference) = compare::step(steps, at, &responded, &theirs, &ours, counts) {
             let before = kafka_log.len() - theirs.entries.len();
             let reason = explain_heartbeat(step, &difference, &kafka_log, before)
                 .or_else(|| unlogged.explain(steps, &difference))
@@ -170,7 +170,7 @@ fn drain(groups: &mut Groups<usize>, steps: &[Value], ours: &mut Outcome) {
 /// What Kafka did in a step.
 pub fn kafka(step: &Value) -> Outcome {
     let bytes = |value: &Value| hex::decode(text(value)).unwrap();
-    let answer = |one: &Value| (number(&one["ticket"]) as usize, bytes(&one["hex"]));
+    let response = |one: &Value| (number(&one["ticket"]) as usize, bytes(&one["hex"]));
     let entry = |one: &Value| {
         let (key, producer_id) = (bytes(&one["key"]), one["producer_id"].as_i64());
         if one["control"] == true {
@@ -180,7 +180,7 @@ pub fn kafka(step: &Value) -> Outcome {
         Entry::Record(Record { key: key.into(), value }, producer_id)
     };
     Outcome {
-        answers: step["answers"].as_array().unwrap().iter().map(answer).collect(),
+        answers: step["answers"].as_array().unwrap().iter().map(response).collect(),
         entries: step["records"].as_array().unwrap().iter().map(entry).collect(),
     }
 }

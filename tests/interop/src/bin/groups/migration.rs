@@ -66,22 +66,22 @@ pub fn explain_upgrade(
 ) -> Option<&'static str> {
     let [theirs, ours] = &difference.answers;
     let at = usize::try_from(step["ticket"].as_u64()?).ok()?;
-    let is_sent_away = |(ticket, answer): (&usize, &Value)| {
-        *ticket == at || answer["errorCode"] == ErrorCode::REBALANCE_IN_PROGRESS.0
+    let is_told_to_rejoin = |(ticket, response): (&usize, &Value)| {
+        *ticket == at || response["errorCode"] == ErrorCode::REBALANCE_IN_PROGRESS.0
     };
     if step["request"] != "ConsumerGroupHeartbeatRequest"
         || step["json"]["memberEpoch"] != 0
         || !step["records"].as_array()?.is_empty()
-        || !theirs.iter().all(is_sent_away)
+        || !theirs.iter().all(is_told_to_rejoin)
     {
         return None;
     }
 
-    let is_refused_alike = ours.len() == 1 && theirs.get(&at) == ours.get(&at);
+    let has_same_error = ours.len() == 1 && theirs.get(&at) == ours.get(&at);
     match before?.state {
         GroupState::PreparingRebalance if theirs.get(&at)?["errorCode"] == -1 => Some(THROWS),
         GroupState::PreparingRebalance | GroupState::CompletingRebalance => {
-            (is_refused_alike && difference.records.is_empty()).then_some(INTERRUPTED)
+            (has_same_error && difference.records.is_empty()).then_some(INTERRUPTED)
         }
         _ => None,
     }

@@ -6,7 +6,7 @@ use kafka_wire::messages::{
 };
 use serde_json::json;
 
-use crate::compare::answer;
+use crate::compare::decode_response;
 use crate::history::{Broker, Entry};
 
 /// The group ids in the histories.
@@ -19,25 +19,24 @@ pub fn check(
     log: &[Entry],
     kafka_log: &[Entry],
 ) -> Result<(), String> {
-    let mut questions: Vec<(i16, GroupRequest)> = Vec::new();
+    let mut queries: Vec<(i16, GroupRequest)> = Vec::new();
     for id in GROUPS {
         for require_stable in [false, true] {
             let (group_id, topics) = (id.into(), None);
             let fetch =
                 OffsetFetchRequest { group_id, topics, require_stable, ..Default::default() };
-            questions.push((7, fetch.into()));
+            queries.push((7, fetch.into()));
         }
         let group_ids = vec![id.into()];
-        questions
-            .push((1, ConsumerGroupDescribeRequest { group_ids, ..Default::default() }.into()));
+        queries.push((1, ConsumerGroupDescribeRequest { group_ids, ..Default::default() }.into()));
         // A classic rebalance is stored only when it ends; members that were in one join again.
         if live.summary(id).is_some_and(|group| group.state == GroupState::Stable) {
             let groups = vec![id.into()];
-            questions.push((6, DescribeGroupsRequest { groups, ..Default::default() }.into()));
+            queries.push((6, DescribeGroupsRequest { groups, ..Default::default() }.into()));
         }
     }
-    let ask = |groups: &mut Groups<usize>| {
-        for (version, request) in questions.clone() {
+    let run_queries = |groups: &mut Groups<usize>| {
+        for (version, request) in queries.clone() {
             groups.handle(broker.now, 0, &Client::new("", ""), version, request);
         }
         Vec::from_iter(std::iter::from_fn(|| match groups.poll()? {
@@ -45,9 +44,9 @@ pub fn check(
             Output::Store { .. } => panic!("a question changed the state"),
         }))
     };
-    let before = ask(live);
+    let before = run_queries(live);
     for (name, log) in [("our", log), ("the compacted", &compact(log)), ("Kafka's", kafka_log)] {
-        let after = ask(&mut broker.load(log));
+        let after = run_queries(&mut broker.load(log));
         if let Some((before, after)) = before.iter().zip(&after).find(|(a, b)| !is_same(a, b)) {
             return Err(format!(
                 "restart from {name} log\n  before: {before:?}\n  after:  {after:?}"
@@ -60,7 +59,8 @@ pub fn check(
 /// In the assignments of a downgraded group, Kafka has the topics in another order.
 fn is_same(before: &GroupResponse, after: &GroupResponse) -> bool {
     let request = json!({"request": "DescribeGroupsRequest", "version": 6});
-    let decode = |response: &GroupResponse| answer(&request, &response.to_body(6).unwrap());
+    let decode =
+        |response: &GroupResponse| decode_response(&request, &response.to_body(6).unwrap());
     before == after
         || matches!(before, GroupResponse::DescribeGroups(_)) && decode(before) == decode(after)
 }

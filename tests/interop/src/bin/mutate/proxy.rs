@@ -129,11 +129,11 @@ fn relay(mut client: &TcpStream, mut broker: &TcpStream, state: &Mutex<State>) {
             broker.shutdown(Shutdown::Both)
         });
 
-        while let Ok(answer) = read_frame(&mut broker) {
+        while let Ok(response) = read_frame(&mut broker) {
             // A write with acks=0 has no answer, so the correlation id decides.
-            let request = requests.iter().find(|request| request.get(4..8) == answer.get(..4));
-            let changed = request.and_then(|request| change(&mut lock(state), &request, &answer));
-            let _ = write_frame(&mut client, &changed.unwrap_or(answer));
+            let request = requests.iter().find(|request| request.get(4..8) == response.get(..4));
+            let changed = request.and_then(|request| change(&mut lock(state), &request, &response));
+            let _ = write_frame(&mut client, &changed.unwrap_or(response));
         }
         let _ = client.shutdown(Shutdown::Both);
     });

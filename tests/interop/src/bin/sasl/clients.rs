@@ -30,7 +30,8 @@ pub fn all(address: &str) -> Result<&'static str> {
     expected_nodes(&mut admin)?;
     eventually(|| produce_by_name(&mut admin))?;
     for mechanism in PasswordMechanism::ALL {
-        log_in(address, mechanism).map_err(|error| format!("{mechanism}: {error}"))?;
+        check_authentication(address, mechanism)
+            .map_err(|error| format!("{mechanism}: {error}"))?;
     }
     Ok("each mechanism authenticated with frames and with raw tokens, again on the same \
         connection, and refused; produced by name; node identities checked alike")
@@ -67,7 +68,7 @@ fn set_password(admin: &mut Client<TcpStream>, hash: ScramHash) -> Result<()> {
     Ok(response.results.iter().try_for_each(|result| result.error_code.ok())?)
 }
 
-fn log_in(address: &str, mechanism: PasswordMechanism) -> Result<()> {
+fn check_authentication(address: &str, mechanism: PasswordMechanism) -> Result<()> {
     let login = Login::new(mechanism, "alice", "secret");
     eventually(|| Ok(connect(address)?.authenticate(login.clone())?))?;
 
@@ -89,12 +90,12 @@ fn log_in(address: &str, mechanism: PasswordMechanism) -> Result<()> {
     raw.authenticate(login)?;
     raw.send(&MetadataRequest::default())?;
 
-    let mut refused = connect(address)?;
-    match refused.authenticate(Login::new(mechanism, "alice", "wrong")) {
+    let mut rejected = connect(address)?;
+    match rejected.authenticate(Login::new(mechanism, "alice", "wrong")) {
         Err(SaslError::Refused { error_code: ErrorCode::SASL_AUTHENTICATION_FAILED, .. }) => {}
         other => return Err(format!("a wrong password gives {other:?}").into()),
     }
-    match refused.server_mechanisms() {
+    match rejected.server_mechanisms() {
         names if names.len() == PasswordMechanism::ALL.len() => Ok(()),
         names => Err(format!("Kafka lists {names:?}").into()),
     }

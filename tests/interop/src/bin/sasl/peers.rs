@@ -51,7 +51,7 @@ impl Kafka {
     }
 
     /// Sends a frame and returns the answer; `None` if Kafka closes the connection.
-    pub fn answer(&mut self, frame: &Frame) -> Result<Option<Bytes>> {
+    pub fn round_trip(&mut self, frame: &Frame) -> Result<Option<Bytes>> {
         match self.send(&frame.bytes) {
             Ok(()) => self.receive(),
             // Kafka closed the connection before everything was sent.
@@ -66,11 +66,11 @@ pub fn same(address: &str, script: &[Frame]) -> Result<usize> {
     let mut kafka = Kafka::new(address)?;
     let (mut server, mut out) = (listener::server(), SendBuffer::new());
     for (number, frame) in script.iter().enumerate() {
-        let theirs = kafka.answer(frame)?;
+        let theirs = kafka.round_trip(frame)?;
         let again = server.session().is_some();
         let ours = server.handle_frame(&frame.bytes, 0, &mut out);
         let put = (out.has_remaining()).then(|| out.copy_to_bytes(out.remaining()));
-        same_answer(frame, theirs.as_ref(), put.as_ref(), &ours, again)
+        compare_responses(frame, theirs.as_ref(), put.as_ref(), &ours, again)
             .map_err(|error| format!("frame {number}: {error}"))?;
         if ours.is_err() {
             if kafka.receive()?.is_some() {
@@ -82,7 +82,7 @@ pub fn same(address: &str, script: &[Frame]) -> Result<usize> {
     Ok(script.len())
 }
 
-fn same_answer(
+fn compare_responses(
     frame: &Frame,
     theirs: Option<&Bytes>,
     put: Option<&Bytes>,
@@ -137,12 +137,12 @@ pub fn ends_authenticated(
     let mut kafka = Kafka::new(address)?;
     let mut theirs = false;
     for frame in script {
-        let Some(answer) = kafka.answer(frame)? else { break };
+        let Some(response_frame) = kafka.round_trip(frame)? else { break };
         theirs = match frame.response {
             Expected::Authenticate(version) => {
                 let options = DecodeOptions::new();
                 let response =
-                    decode_response::<SaslAuthenticateResponse>(&answer, version, &options);
+                    decode_response::<SaslAuthenticateResponse>(&response_frame, version, &options);
                 response.is_ok_and(|(_, response)| !response.error_code.is_error())
             }
             Expected::Token => true,

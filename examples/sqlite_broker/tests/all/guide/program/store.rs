@@ -169,9 +169,9 @@ impl Log for MyLog {
 
 #[tokio::test]
 async fn store_passes_conformance_test() {
-    let folder = tempfile::tempdir().unwrap();
-    let first = MyStore::new(folder.path().join("broker.db")).unwrap();
-    let second = MyStore::new(folder.path().join("broker.db")).unwrap();
+    let directory = tempfile::tempdir().unwrap();
+    let first = MyStore::new(directory.path().join("broker.db")).unwrap();
+    let second = MyStore::new(directory.path().join("broker.db")).unwrap();
 
     let options = kafka_broker::CheckOptions::default();
     assert_eq!(kafka_broker::check_store_with(&first, &second, &options).await, []);
