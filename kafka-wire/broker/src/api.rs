@@ -8,16 +8,16 @@ use crate::error::{Error, ErrorKind};
 
 /// Implements `Handle` for a request type by calling an
 /// `async fn(&Broker, request, &Context) -> Result<response, Refused>`.
-macro_rules! answers {
-    ($request:ty => $answer:expr) => {
+macro_rules! handles {
+    ($request:ty => $handler:expr) => {
         impl kafka_wire::server::Handle<$request> for crate::broker::Broker {
             async fn handle(
                 &self,
                 request: $request,
                 context: &kafka_wire::server::Context,
             ) -> kafka_wire::server::Reply<<$request as kafka_wire::Request>::Response> {
-                self.answer_under_lease(context);
-                $answer(self, request, context).await.map(Into::into)
+                self.respond_under_lease(context);
+                $handler(self, request, context).await.map(Into::into)
             }
         }
     };
@@ -26,9 +26,9 @@ macro_rules! answers {
 /// Implements `Handle` using a `fn(&State, request, &Context)`, for requests that only read
 /// metadata.
 macro_rules! reads {
-    ($request:ty => $answer:expr) => {
-        answers!($request => async |broker: &crate::broker::Broker, request, context| {
-            $answer(&broker.state(), request, context)
+    ($request:ty => $handler:expr) => {
+        handles!($request => async |broker: &crate::broker::Broker, request, context| {
+            $handler(&broker.state(), request, context)
         });
     };
 }
@@ -36,10 +36,10 @@ macro_rules! reads {
 /// Implements `Handle` using a `fn(&mut Draft, request, &Context)`. The response is sent once all
 /// metadata changes are durable.
 macro_rules! changes {
-    ($request:ty => $answer:expr) => {
-        answers!($request => async |broker: &crate::broker::Broker, request, context| {
-            let answer = broker.0.metadata.change_for(context, |draft| $answer(draft, request, context));
-            answer.await.map_err(crate::api::metadata_write_error)?
+    ($request:ty => $handler:expr) => {
+        handles!($request => async |broker: &crate::broker::Broker, request, context| {
+            let response = broker.0.metadata.change_for(context, |draft| $handler(draft, request, context));
+            response.await.map_err(crate::api::metadata_write_error)?
         });
     };
 }

@@ -59,7 +59,7 @@ pub(crate) struct BrokerInner {
 impl Broker {
     /// Makes the request's connection send responses only while the broker's ownership lease is
     /// valid. This also covers a custom server that delegates to the broker.
-    pub(crate) fn answer_under_lease(&self, context: &Context) {
+    pub(crate) fn respond_under_lease(&self, context: &Context) {
         let lease = &self.storage().lease;
         if !lease.is_off() {
             context.__set_lease(|| Arc::clone(lease) as _);
@@ -82,8 +82,9 @@ impl Broker {
     ) {
         let logs: Vec<_> = {
             let state = self.state();
-            let may = |topic| state.permissions.allows(context, operation, Target::Topic(topic));
-            let allowed = partitions.into_iter().filter(|(topic, _)| may(topic));
+            let is_allowed =
+                |topic| state.permissions.allows(context, operation, Target::Topic(topic));
+            let allowed = partitions.into_iter().filter(|(topic, _)| is_allowed(topic));
             allowed
                 .filter_map(|(topic, index)| {
                     state.leader_log(context, topic, index, -1).ok().cloned()

@@ -124,7 +124,9 @@ impl Cleaner {
     /// Returns how overdue each cleaner task is, by task name. The value is zero for a task that is
     /// not overdue.
     pub(crate) fn overdue(&self) -> BTreeMap<&'static str, Duration> {
-        [&self.retention, &self.compaction, &self.journals].map(|it| (it.task, it.overdue())).into()
+        [&self.retention, &self.compaction, &self.journals]
+            .map(|schedule| (schedule.task, schedule.overdue()))
+            .into()
     }
 
     /// Runs the rounds that are due after a test has advanced the broker's clock.
@@ -189,8 +191,8 @@ impl Cleaner {
             if let Err(error) = self.compact_if_due(&task, memory).await {
                 report("compaction failed", &task, &error);
                 if error.kind() == ErrorKind::Damaged {
-                    self.update_progress(task.key, |it| {
-                        it.paused_until = clock.monotonic() + CORRUPTION_BACKOFF_MS
+                    self.update_progress(task.key, |progress| {
+                        progress.paused_until = clock.monotonic() + CORRUPTION_BACKOFF_MS
                     });
                 }
             }
@@ -250,7 +252,7 @@ impl Cleaner {
 
         let dirty =
             DirtyRange::find(&task.log, &task.settings, self.progress(task.key).dirty).await?;
-        self.update_progress(task.key, |it| it.dirty = Some(dirty));
+        self.update_progress(task.key, |progress| progress.dirty = Some(dirty));
         Ok(dirty.is_due(&task.log).then(|| dirty.end()))
     }
 
@@ -278,7 +280,9 @@ impl Cleaner {
         let start = task.log.state().start;
         let state = self.metadata.state();
         let partition = state.topics.partition_by_id(topic_id, index);
-        partition.is_ok_and(|it| it.has_long_index && it.clean.offset > start.offset)
+        partition.is_ok_and(|partition| {
+            partition.has_long_index && partition.clean.offset > start.offset
+        })
     }
 
     /// Shrinks the index of the compacted range without rewriting its records.
@@ -306,14 +310,14 @@ impl Cleaner {
         let clean = pass.end;
 
         // Record the intent first, so that retention never trusts stale sizes, even after a crash.
-        let begun = task.log.state().unfinished_compaction_end();
-        if begun.is_none_or(|begun| begun.offset < clean.offset) {
+        let unfinished_end = task.log.state().unfinished_compaction_end();
+        if unfinished_end.is_none_or(|unfinished_end| unfinished_end.offset < clean.offset) {
             let intent = || metadata.change(|draft| draft.set_rewritten(topic_id, index, clean));
             metadata.storage.retry(intent).await?;
         }
-        self.update_progress(task.key, |it| {
-            it.oldest = None;
-            it.dirty = None;
+        self.update_progress(task.key, |progress| {
+            progress.oldest = None;
+            progress.dirty = None;
         });
 
         let start = pass.rewrite().await?;
@@ -337,7 +341,7 @@ impl Cleaner {
 
     /// Runs a retention check that was deferred during compaction, using the current topic configs.
     async fn catch_up_on_retention(&self, Task { key, topic, log, .. }: Task<Compaction>) {
-        self.update_progress(key, |it| it.awaits_retention = false);
+        self.update_progress(key, |progress| progress.awaits_retention = false);
         let settings = Retention::of(&self.metadata.state().configs, &topic, self.mode);
         if let Some(settings) = settings {
             self.retain(Task { key, topic, log, settings }).await;
@@ -348,7 +352,7 @@ impl Cleaner {
         // Do not overlap with compaction, which changes the sizes and would have to restart if the
         // log start offset moved.
         match task.log.cleaning.try_run(self.move_start(&task)).await {
-            None => self.update_progress(task.key, |it| it.awaits_retention = true),
+            None => self.update_progress(task.key, |progress| progress.awaits_retention = true),
             Some(Ok(Some(start))) => self.trim(task.key, start, task.log).await,
             Some(Ok(None)) => {}
             Some(Err(error)) => report("retention check failed", &task, &error),
@@ -359,7 +363,7 @@ impl Cleaner {
     async fn move_start(&self, task: &Task<Retention>) -> Result<Option<i64>, Error> {
         let oldest =
             OldestRetained::find(&task.log, task.settings, self.progress(task.key).oldest).await?;
-        self.update_progress(task.key, |it| it.oldest = Some(oldest));
+        self.update_progress(task.key, |progress| progress.oldest = Some(oldest));
 
         let start = oldest.start();
         if start.offset <= task.log.state().start.offset {
@@ -392,7 +396,7 @@ impl Cleaner {
 
     async fn trim(&self, key: PartitionKey, start: i64, log: Arc<PartitionLog>) {
         if log.trim().await.is_ok() {
-            self.update_progress(key, |it| it.trimmed = start);
+            self.update_progress(key, |progress| progress.trimmed = start);
         }
     }
 

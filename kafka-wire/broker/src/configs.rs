@@ -108,7 +108,7 @@ impl Configs {
     }
 
     pub(crate) fn overrides(&self, resource: Resource, name: &str) -> &ConfigOverrides {
-        self.dynamic.get(&resource).and_then(|all| all.get(name)).unwrap_or(&NO_OVERRIDES)
+        self.dynamic.get(&resource).and_then(|by_owner| by_owner.get(name)).unwrap_or(&NO_OVERRIDES)
     }
 
     /// Applies a config record, which sets or removes one dynamic config. The value must already be
@@ -120,8 +120,8 @@ impl Configs {
     }
 
     fn put(&mut self, resource: Resource, owner: &str, name: &str, value: Option<&str>) {
-        let all = self.dynamic.entry(resource).or_default();
-        let overrides = all.entry(owner.into()).or_default();
+        let by_owner = self.dynamic.entry(resource).or_default();
+        let overrides = by_owner.entry(owner.into()).or_default();
         self.bytes -= overrides.bytes_of(name);
         match value {
             Some(value) => overrides.set(resource, name, value),
@@ -130,7 +130,7 @@ impl Configs {
         self.bytes += overrides.bytes_of(name);
 
         if overrides.0.is_empty() {
-            all.remove(owner);
+            by_owner.remove(owner);
         }
         if resource == Resource::Broker {
             self.update_topic_defaults();
@@ -139,19 +139,24 @@ impl Configs {
 
     /// The names of the resources of this type that have dynamic configs.
     pub(crate) fn names(&self, resource: Resource) -> Vec<&KafkaString> {
-        self.dynamic.get(&resource).map(|all| all.keys().collect()).unwrap_or_default()
+        self.dynamic.get(&resource).map(|by_owner| by_owner.keys().collect()).unwrap_or_default()
     }
 
     /// Returns each set of configs that applies to a node, paired with its config source. The set
     /// with the highest precedence comes first.
     fn layers(&self, node: &str) -> [(&ConfigOverrides, i8); 4] {
         let fixed = |node| self.fixed.get(node).unwrap_or(&NO_OVERRIDES);
-        let (dynamic, own) = match node {
+        let (dynamic, node_static) = match node {
             "" => (&NO_OVERRIDES, &NO_OVERRIDES),
             _ => (self.overrides(Resource::Broker, node), fixed(node)),
         };
         let cluster_wide = self.overrides(Resource::Broker, "");
-        [(dynamic, PER_NODE), (cluster_wide, CLUSTER_WIDE), (own, STATIC), (fixed(""), STATIC)]
+        [
+            (dynamic, PER_NODE),
+            (cluster_wide, CLUSTER_WIDE),
+            (node_static, STATIC),
+            (fixed(""), STATIC),
+        ]
     }
 
     /// Looks up the broker configs `names` for a node. Returns the name, value and source of every
@@ -242,7 +247,8 @@ impl Configs {
             [] if resource == Resource::Broker => &[config.name],
             synonyms => synonyms,
         };
-        let inherited = || self.of_node(&self.only_node, synonyms).next().map(|(_, it, _)| it);
+        let inherited =
+            || self.of_node(&self.only_node, synonyms).next().map(|(_, value, _)| value);
         let set = overrides.0.get(name).or_else(inherited);
         set.map(|entry| entry.used.as_str()).or(config.default).unwrap_or_default()
     }

@@ -130,14 +130,14 @@ impl Error {
 
     /// Creates an error for corruption that `with_skip_damaged` can skip.
     pub(crate) fn skippable(log: &LogName, offset: i64, cause: impl Display) -> Self {
-        let way_out = "to discard the corrupt data, start once with --skip-damaged \
+        let hint = "to discard the corrupt data, start once with --skip-damaged \
                        (Config::with_skip_damaged)";
-        Self::damaged(log, offset, format_args!("{cause}; {way_out}"))
+        Self::damaged(log, offset, format_args!("{cause}; {hint}"))
     }
 
-    pub(crate) fn went_back(log: &LogName, known: i64, found: i64) -> Self {
+    pub(crate) fn lost_writes(log: &LogName, known_end: i64, found: i64) -> Self {
         let text = format!(
-            "the store has lost writes: the log {log} ended at offset {known}, and now ends at \
+            "the store has lost writes: the log {log} ended at offset {known_end}, and now ends at \
              {found}; restart the broker to serve the remaining data"
         );
         Self::new(ErrorKind::WentBack, text)

@@ -188,7 +188,7 @@ impl PartitionLog {
 
     /// Returns the names of the record log and the index log for `name`.
     pub(crate) fn parts(name: &LogName) -> [LogName; 2] {
-        [name.clone(), LogName::own(&format!("{name}-index"))]
+        [name.clone(), LogName::new_unchecked(&format!("{name}-index"))]
     }
 
     /// Locks the log's in-memory state. Its offsets and producer state are valid only after
@@ -201,7 +201,7 @@ impl PartitionLog {
     /// Loads the log from the store, unless it is already loaded. Only a limited number of these
     /// loads run concurrently, so that logs needed for a write have priority.
     pub(crate) async fn load(self: &Arc<Self>) -> Result<(), Error> {
-        let mut turn = None;
+        let mut permit = None;
         loop {
             {
                 let state = self.state();
@@ -210,21 +210,21 @@ impl PartitionLog {
                 } else if state.is_driven {
                     // Already opening. Release the permit, so that a hung log holds only one
                     // regardless of the number of waiters.
-                    turn = None;
+                    permit = None;
                     break;
-                } else if turn.is_some() {
+                } else if permit.is_some() {
                     break;
                 }
             }
-            turn = Arc::clone(&self.storage.loads).acquire_owned().await.ok();
+            permit = Arc::clone(&self.storage.loads).acquire_owned().await.ok();
         }
 
         // Move the permit into the queue, because opening continues if the caller is cancelled.
-        let end_turn = async move {
-            drop(turn);
+        let release_permit = async move {
+            drop(permit);
             Ok(())
         };
-        self.run_maintenance(Box::new(|_, _| Box::pin(end_turn))).await.map(drop)
+        self.run_maintenance(Box::new(|_, _| Box::pin(release_permit))).await.map(drop)
     }
 
     /// Loads the log for a write. Unlike `load`, this does not queue behind logs that are being

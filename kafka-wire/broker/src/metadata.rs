@@ -80,7 +80,8 @@ impl Metadata {
     /// Creates the metadata with the initial state `empty`. Call `load` to populate it.
     pub(crate) fn new(empty: State) -> Arc<Self> {
         let storage = Arc::clone(&empty.storage);
-        let log = PartitionLog::new(&storage, LogName::own(METADATA), LogOffset::default(), 0);
+        let log =
+            PartitionLog::new(&storage, LogName::new_unchecked(METADATA), LogOffset::default(), 0);
         Arc::new(Self {
             gate: Gate::new(storage.limits.server.clone()),
             storage,
@@ -209,20 +210,22 @@ impl Metadata {
         }
         let delete = async {
             while let Some(topics) = self.next_to_delete() {
-                let was_sure = !self.storage.may_open_late();
+                let was_settled = !self.storage.may_open_late();
                 let mut ids = Vec::new();
                 let mut partitions = Vec::new();
                 for topic in topics {
                     let is_journal = is_internal(&topic.name);
                     ids.push(topic.id);
-                    partitions.extend(topic.partitions.into_iter().map(|it| (it, is_journal)));
+                    partitions.extend(
+                        topic.partitions.into_iter().map(|partition| (partition, is_journal)),
+                    );
                 }
-                run_concurrently(partitions, |(it, is_journal)| {
-                    self.delete_logs_of(it, is_journal)
+                run_concurrently(partitions, |(partition, is_journal)| {
+                    self.delete_logs_of(partition, is_journal)
                 })
                 .await?;
 
-                if was_sure && !self.storage.may_open_late() {
+                if was_settled && !self.storage.may_open_late() {
                     self.change(|draft| ids.iter().for_each(|id| draft.forget_topic(*id))).await?;
                     self.deleted_once.lock().retain(|id| !ids.contains(id));
                 } else {
@@ -237,8 +240,8 @@ impl Metadata {
     /// Returns the next batch of deleted topics whose logs should be removed. Topics in
     /// `deleted_once` are skipped until no delayed `open` call can recreate their logs.
     fn next_to_delete(&self) -> Option<Vec<Topic>> {
-        let is_sure = !self.storage.may_open_late();
-        let is_due = |topic: &&Topic| is_sure || !self.deleted_once.lock().contains(&topic.id);
+        let is_settled = !self.storage.may_open_late();
+        let is_due = |topic: &&Topic| is_settled || !self.deleted_once.lock().contains(&topic.id);
         let state = self.state();
         let due = state.topics.removed.values().filter(is_due).take(DELETE_BATCH_SIZE);
         Some(due.cloned().collect::<Vec<_>>()).filter(|due| !due.is_empty())
@@ -356,7 +359,7 @@ fn take_effect(state: &State, change: &Change, events: &mut Vec<TopicEvent>) {
         }
         Change::Skipped(record) => {
             if let Some(log) = log(record.topic_id, record.partition_id) {
-                log.skip(record.ranges.iter().map(|it| it.start..it.end));
+                log.skip(record.ranges.iter().map(|range| range.start..range.end));
             }
         }
         Change::RemoveTopic(record) => {
@@ -364,7 +367,7 @@ fn take_effect(state: &State, change: &Change, events: &mut Vec<TopicEvent>) {
                 topic
                     .partitions
                     .iter()
-                    .filter_map(|it| it.log_in_use())
+                    .filter_map(|partition| partition.log_in_use())
                     .for_each(|log| log.close());
                 events.push(TopicEvent::Removed(topic.name.clone()));
             }

@@ -68,7 +68,8 @@ impl Broker {
             if shares.are_in_use() && shares.members(group).await.map_err(failure)?.is_some() {
                 return Err(ErrorCode::GROUP_ID_NOT_FOUND.into());
             }
-            let response: OffsetCommitResponse = self.ask(group, request.into()).await?;
+            let response: OffsetCommitResponse =
+                self.call_coordinator(group, request.into()).await?;
             let mut partitions = response.topics.iter().flat_map(|topic| &topic.partitions);
             partitions.try_for_each(|partition| check(partition.error_code))
         };
@@ -87,7 +88,7 @@ impl Broker {
         topic: &TopicInfo,
         partition: i32,
     ) -> Result<Option<i64>, Error> {
-        Ok(self.committed_position(group, topic, partition).await?.map(|it| it.offset))
+        Ok(self.committed_position(group, topic, partition).await?.map(|position| position.offset))
     }
 
     /// Like [`committed_offset`](Self::committed_offset), but also returns the leader epoch.
@@ -105,13 +106,14 @@ impl Broker {
             partition_indexes: vec![partition],
             ..Default::default()
         }]);
-        let asked =
+        let requested =
             OffsetFetchRequestGroup { group_id: group.into(), topics, ..Default::default() };
-        let request = OffsetFetchRequest { groups: vec![asked], ..Default::default() };
+        let request = OffsetFetchRequest { groups: vec![requested], ..Default::default() };
 
         let fetch = async {
             self.state().topics.partition_by_id(topic.id, partition)?;
-            let response: OffsetFetchResponse = self.ask(group, request.into()).await?;
+            let response: OffsetFetchResponse =
+                self.call_coordinator(group, request.into()).await?;
             response.groups.iter().try_for_each(|group| check(group.error_code))?;
 
             let topics = response.groups.iter().flat_map(|group| &group.topics);
@@ -126,7 +128,7 @@ impl Broker {
         self.under_lease(fetch).await
     }
 
-    async fn ask<R>(&self, group: &str, request: GroupRequest) -> Result<R, Error>
+    async fn call_coordinator<R>(&self, group: &str, request: GroupRequest) -> Result<R, Error>
     where
         R: TryFrom<GroupResponse, Error = ErrorCode>,
     {

@@ -84,7 +84,7 @@ impl Broker {
         operation: Operation,
         target: Target<'_>,
     ) -> Result<(), ErrorCode> {
-        self.answer_under_lease(context);
+        self.respond_under_lease(context);
         self.state().permissions.check(context, operation, target)
     }
 

@@ -210,7 +210,7 @@ impl Config {
         default: &str,
         check: impl Fn(&str) -> Result<T, E> + Send + Sync + 'static,
     ) -> Self {
-        let check = move |value: &str| check(value).map(drop).map_err(|why| why.to_string());
+        let check = move |value: &str| check(value).map(drop).map_err(|reason| reason.to_string());
         self.topic_configs.push(CustomTopicConfig::new(name, default, Arc::new(check)));
         self
     }
@@ -317,13 +317,14 @@ impl Config {
         for (name, value) in defaults.chain(settings) {
             let name = name.trim();
             let value = value.trim();
-            let of_groups = groups.set(name, value).map_err(invalid)?;
-            let of_transactions = transactions.set(name, value).map_err(invalid)?;
-            configs.set_static("", name, value).map_err(refused)?;
+            let is_group_config = groups.set(name, value).map_err(invalid)?;
+            let is_transaction_config = transactions.set(name, value).map_err(invalid)?;
+            configs.set_static("", name, value).map_err(config_error)?;
 
             let is_id = name == "node.id" && self.testing.nodes.is_empty();
             let is_limit = set_limit(&mut limits.server, name, value);
-            if !(of_groups || of_transactions || is_id || is_limit || has_effect(name)) {
+            if !(is_group_config || is_transaction_config || is_id || is_limit || has_effect(name))
+            {
                 ineffective.insert(name);
             }
         }
@@ -336,9 +337,12 @@ impl Config {
             }
             configs.set_static_unchecked("", name, value);
         }
-        configs.sync_limits(&mut limits).map_err(refused)?;
-        configs.check_times().map_err(refused)?;
-        self.topic_configs.iter().try_for_each(|it| configs.declare(it)).map_err(refused)?;
+        configs.sync_limits(&mut limits).map_err(config_error)?;
+        configs.check_times().map_err(config_error)?;
+        self.topic_configs
+            .iter()
+            .try_for_each(|config| configs.declare(config))
+            .map_err(config_error)?;
 
         let mut nodes = match self.testing.nodes.is_empty() {
             true => vec![self.only_node(configs.number("node.id"))?],
@@ -347,9 +351,10 @@ impl Config {
         for (node, settings) in &mut nodes {
             let id = node.id.to_string();
             let ids = [("node.id", id.as_str()), ("broker.id", id.as_str())];
-            let own = settings.iter().map(|(name, value)| (name.as_str(), value.as_str()));
-            for (name, value) in ids.into_iter().chain(own) {
-                configs.set_static(&id, name, value).map_err(refused)?;
+            let node_settings =
+                settings.iter().map(|(name, value)| (name.as_str(), value.as_str()));
+            for (name, value) in ids.into_iter().chain(node_settings) {
+                configs.set_static(&id, name, value).map_err(config_error)?;
             }
             node.rack = configs.set_on(&id, "broker.rack").filter(|rack| !rack.is_empty());
         }
@@ -448,6 +453,6 @@ fn invalid(text: impl fmt::Display) -> Error {
     Error::new(ErrorKind::Config, text)
 }
 
-fn refused(refused: Refused) -> Error {
+fn config_error(refused: Refused) -> Error {
     invalid(refused.message.map_or_else(|| refused.code.to_string(), String::from))
 }

@@ -90,7 +90,7 @@ impl Broker {
         // Reading the stored epoch requires opening a log, so guess an epoch from the current time.
         let mut epoch = clock.wall().max(1).unsigned_abs();
         let mut step = 1;
-        let began = Instant::now();
+        let started_at = Instant::now();
         loop {
             let running = in_epoch(epoch);
             let storage = Arc::clone(&running.0);
@@ -99,7 +99,7 @@ impl Broker {
             let started = async { Self::start(running, fenced?, checked.clone(), &config).await };
             let error = match started.await {
                 Ok(broker) => {
-                    broker.announce_start(began);
+                    broker.announce_start(started_at);
                     return Ok(broker);
                 }
                 Err(error) => error,
@@ -109,7 +109,8 @@ impl Broker {
             // the metadata.
             let is_too_low = error.kind() == ErrorKind::Fenced
                 && (!had_fenced || fence(&in_epoch(epoch).0).await.is_ok());
-            let is_late = step == MAX_EPOCH_STEP && began.elapsed() > storage.limits.start_timeout;
+            let is_late =
+                step == MAX_EPOCH_STEP && started_at.elapsed() > storage.limits.start_timeout;
             if !is_too_low || is_late || (epoch + step).cast_signed() < 0 {
                 storage.close().await;
                 return Err(error);
@@ -162,7 +163,7 @@ impl Broker {
         if storage.skips_damage {
             // On a large store, the scan continues in the background while the broker serves
             // clients.
-            let repair = repair::skip_damage(Arc::clone(&parts.metadata));
+            let repair = repair::skip_corrupt_ranges(Arc::clone(&parts.metadata));
             let repair = start(Arc::clone(storage).supervise("the corruption scan", repair));
             with_timeout(storage.limits.start_timeout, repair.finish()).await;
         }
@@ -178,7 +179,7 @@ impl Broker {
         Ok(broker)
     }
 
-    fn announce_start(&self, began: Instant) {
+    fn announce_start(&self, started_at: Instant) {
         let state = self.state();
         info!(
             cluster_id = state.start.cluster_id.as_str(),
@@ -187,7 +188,7 @@ impl Broker {
             topics = state.topics.by_name.keys().filter(|name| !is_internal(name)).count(),
             partitions = state.topics.partitions,
             groups = self.0.groups.kind.usage.groups(),
-            took = ?began.elapsed(),
+            took = ?started_at.elapsed(),
             "broker started"
         );
     }
@@ -210,7 +211,8 @@ impl Broker {
         let cleaner = Arc::new(Cleaner::new(&metadata, config.testing.cleaning));
         let work = Work::new();
         let memory = config.testing.memory.clone();
-        let validator = config.validator.clone().map(|it| Calls::new(it, &config.limits));
+        let validator =
+            config.validator.clone().map(|validator| Calls::new(validator, &config.limits));
         let broker = Self(Arc::new(BrokerInner {
             running,
             metadata,
@@ -229,11 +231,11 @@ impl Broker {
             may_append_to_internal_topics: config.testing.may_append_to_internal_topics,
             memory,
         }));
-        broker.tell_coordinators_of_topics();
+        broker.notify_coordinators_of_topics();
         broker
     }
 
-    fn tell_coordinators_of_topics(&self) {
+    fn notify_coordinators_of_topics(&self) {
         // Weak, because the coordinators own the metadata.
         let groups = Arc::downgrade(&self.0.groups);
         let transactions = Arc::downgrade(&self.0.transactions);
@@ -262,7 +264,7 @@ impl Broker {
 /// Fences the previous owner by opening the metadata log. Returns the time just after fencing took
 /// effect.
 async fn fence(storage: &Arc<Storage>) -> Result<Instant, Error> {
-    retry_startup_step(storage, || Handle::open(storage, LogName::own(METADATA))).await?;
+    retry_startup_step(storage, || Handle::open(storage, LogName::new_unchecked(METADATA))).await?;
     Ok(Instant::now())
 }
 
@@ -284,9 +286,9 @@ async fn wait_for_previous_lease(metadata: &Metadata, fenced: Instant, lease: Du
         );
         sleep_until(fenced + lease + lease / 16).await;
     }
-    let own = metadata.storage.lease.length;
-    if own < lease {
+    let own_lease = metadata.storage.lease.length;
+    if own_lease < lease {
         // If this fails, the next startup merely waits longer than necessary.
-        let _ = metadata.record_lease(own).await;
+        let _ = metadata.record_lease(own_lease).await;
     }
 }

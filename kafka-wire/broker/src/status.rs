@@ -125,7 +125,12 @@ impl Broker {
             has_lease: self.has_lease(),
             failing_logs: storage.monitor.failing_logs(),
             overdue: self.0.cleaner.overdue(),
-            validator_hangs: self.0.validator.iter().flat_map(|it| it.hung_topics()).collect(),
+            validator_hangs: self
+                .0
+                .validator
+                .iter()
+                .flat_map(|calls| calls.hung_topics())
+                .collect(),
             connections: self.0.metadata.gate.connections(),
             apis: self.apis(),
             bytes_in: meter.bytes_in.load(Relaxed),
@@ -175,37 +180,39 @@ impl Broker {
     }
 
     fn partitions(&self) -> Vec<PartitionStatus> {
-        let mut all = Vec::new();
+        let mut partitions = Vec::new();
         for topic in self.state().topics.by_name.values() {
-            all.extend(topic.partitions.iter().map(|partition| PartitionStatus {
+            partitions.extend(topic.partitions.iter().map(|partition| PartitionStatus {
                 topic: topic.name.clone(),
                 partition: partition.index,
                 offsets: offsets_if_open(partition),
             }));
         }
-        all
+        partitions
     }
 
     fn group_offsets(&self) -> Vec<GroupOffset> {
-        let mut all = Vec::new();
+        let mut group_offsets = Vec::new();
         for service in self.0.groups.services() {
             service.with(|groups, _| {
-                all.extend(groups.all_committed().map(|(group, topic, partition, offset)| {
-                    let group = group.clone();
-                    let topic = topic.clone();
-                    GroupOffset { group, topic, partition, offset, lag: None }
-                }));
+                group_offsets.extend(groups.all_committed().map(
+                    |(group, topic, partition, offset)| {
+                        let group = group.clone();
+                        let topic = topic.clone();
+                        GroupOffset { group, topic, partition, offset, lag: None }
+                    },
+                ));
             });
         }
-        all.sort_unstable();
+        group_offsets.sort_unstable();
 
         let state = self.state();
-        for it in &mut all {
-            let partition = state.topics.partition(&it.topic, it.partition).ok();
+        for entry in &mut group_offsets {
+            let partition = state.topics.partition(&entry.topic, entry.partition).ok();
             let offsets = partition.and_then(offsets_if_open);
-            it.lag = offsets.map(|offsets| offsets.end.saturating_sub(it.offset).max(0));
+            entry.lag = offsets.map(|offsets| offsets.end.saturating_sub(entry.offset).max(0));
         }
-        all
+        group_offsets
     }
 
     fn oldest_transaction(&self) -> Option<Duration> {

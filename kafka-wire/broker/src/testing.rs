@@ -180,7 +180,7 @@ impl Controls {
     #[must_use]
     pub fn topics(&self) -> Vec<(KafkaString, i32)> {
         let state = self.broker.state();
-        let topics = state.topics.by_name.values().filter(|it| !is_internal(&it.name));
+        let topics = state.topics.by_name.values().filter(|topic| !is_internal(&topic.name));
         topics.map(|topic| (topic.name.clone(), topic.count())).collect()
     }
 
@@ -237,8 +237,10 @@ impl Controls {
                 ..Default::default()
             }));
 
-            let orphans =
-                draft.topics.all_partitions().filter(|it| !draft.nodes.is_running(it.leader));
+            let orphans = draft
+                .topics
+                .all_partitions()
+                .filter(|partition| !draft.nodes.is_running(partition.leader));
             let elections = orphans.filter_map(|partition| {
                 let leader = draft.nodes.leader_among(&partition.replicas);
                 (leader != partition.leader).then(|| Change::Partition(partition.led_by(leader)))
@@ -396,14 +398,14 @@ impl Controls {
     pub fn share_groups(&self) -> BoxFuture<'_, Vec<(KafkaString, usize)>> {
         Box::pin(async move {
             let coordinators = &self.broker.0.shares.groups;
-            let mut all = Vec::new();
+            let mut listed = Vec::new();
             for index in coordinators.indexes() {
                 let Ok(service) = coordinators.get(index).await else { continue };
                 let _ = service
-                    .with(|groups, _| all.extend(groups.list().map(|(id, n)| (id.clone(), n))));
+                    .with(|groups, _| listed.extend(groups.list().map(|(id, n)| (id.clone(), n))));
             }
-            all.sort();
-            all
+            listed.sort();
+            listed
         })
     }
 
@@ -438,31 +440,34 @@ impl Controls {
     /// within the limit. Metadata and coordinator state are never evicted.
     pub async fn make_room(&self, per_partition: usize) -> Vec<Dropped> {
         let mut logs = Vec::new();
-        for topic in self.broker.state().topics.by_name.values().filter(|it| !is_internal(&it.name))
+        for topic in
+            self.broker.state().topics.by_name.values().filter(|topic| !is_internal(&topic.name))
         {
             let partitions = topic.partitions.iter();
-            let in_use = partitions.filter_map(|it| Some((it.index, Arc::clone(it.log_in_use()?))));
+            let in_use = partitions.filter_map(|partition| {
+                Some((partition.index, Arc::clone(partition.log_in_use()?)))
+            });
             logs.extend(in_use.map(|(index, log)| (topic.name.clone(), topic.id, index, log)));
         }
 
         // Evict a little extra, so that the next request does not trigger another eviction.
         let spare = |limit: usize| (limit / 4).min(1 << 20);
         let mut dropped = Vec::new();
-        for place @ (.., log) in &logs {
+        for partition @ (.., log) in &logs {
             let excess = log.state().size().saturating_sub(per_partition);
             if excess > 0 {
-                dropped.extend(self.drop_oldest(place, excess + spare(per_partition)).await);
+                dropped.extend(self.drop_oldest(partition, excess + spare(per_partition)).await);
             }
         }
         while self.memory() > self.max_bytes {
             let largest = logs.iter().max_by_key(|(.., log)| log.state().size());
             let Some(largest) = largest else { break };
-            let Some(more) = self.drop_oldest(largest, spare(self.max_bytes)).await else {
+            let Some(evicted) = self.drop_oldest(largest, spare(self.max_bytes)).await else {
                 // No record is left.
                 logs.iter().for_each(|(.., log)| log.expire_producers(i64::MAX));
                 break;
             };
-            dropped.push(more);
+            dropped.push(evicted);
         }
         dropped
     }

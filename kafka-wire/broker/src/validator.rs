@@ -124,8 +124,8 @@ impl ProducedBatch {
 
         // Some clients show only the batch-level message.
         let error = BatchError::invalid(format_args!("record {index}: {text}"));
-        let all = [(index, text)].into_iter().chain(failed).take(MAX_RECORD_ERRORS);
-        Err(all.fold(error, |error, (index, text)| error.with_record(index, text)))
+        let errors = [(index, text)].into_iter().chain(failed).take(MAX_RECORD_ERRORS);
+        Err(errors.fold(error, |error, (index, text)| error.with_record(index, text)))
     }
 }
 

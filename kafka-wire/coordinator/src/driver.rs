@@ -249,8 +249,8 @@ impl<M: Machine> Driver<M> {
         state.start_jobs();
 
         let is_late = |next| state.alarm.is_none_or(|alarm| next + CLOCK_ROUNDING < alarm);
-        let has_news = !state.started.is_empty() || state.failure.is_some();
-        if has_news || state.next_alarm().is_some_and(is_late) {
+        let has_work = !state.started.is_empty() || state.failure.is_some();
+        if has_work || state.next_alarm().is_some_and(is_late) {
             self.work.notify_one();
         }
         self.changed.notify_waiters();
@@ -276,12 +276,12 @@ impl<M: Machine> Driver<M> {
                 Poll::Pending => true,
             });
 
-            let are_left = !running.writes.is_empty() || !running.tasks.is_empty();
+            let has_pending = !running.writes.is_empty() || !running.tasks.is_empty();
             // Unlock before checking, so that a concurrently started job is polled by one of the
             // two threads.
             drop(running);
             if lock(&self.state).started.is_empty() {
-                return are_left;
+                return has_pending;
             }
         }
     }

@@ -223,12 +223,12 @@ impl<T> Groups<T> {
     ) {
         self.advance(now);
         self.tickets += 1;
-        let own = Ticket(self.tickets);
-        self.waiting.insert(own, (ticket, version));
+        let inner_ticket = Ticket(self.tickets);
+        self.waiting.insert(inner_ticket, (ticket, version));
 
-        let refused = client.with_admit(&|_| Err(ErrorCode::NOT_COORDINATOR));
-        let client = if self.resigned { &refused } else { client };
-        self.coordinator.handle(own, client, version, request);
+        let rejected_client = client.with_admit(&|_| Err(ErrorCode::NOT_COORDINATOR));
+        let client = if self.resigned { &rejected_client } else { client };
+        self.coordinator.handle(inner_ticket, client, version, request);
         self.flush();
 
         // The request may have set a timer that is due immediately.
@@ -391,8 +391,8 @@ impl<T> Groups<T> {
             self.outbox.store(|mark| Output::Store { records, producer, mark });
         }
 
-        for (own, mut response) in cx.answers.drain(..) {
-            let Some((ticket, version)) = self.waiting.remove(&own) else { continue };
+        for (inner_ticket, mut response) in cx.answers.drain(..) {
+            let Some((ticket, version)) = self.waiting.remove(&inner_ticket) else { continue };
             if self.resigned {
                 response.fail(ErrorCode::NOT_COORDINATOR);
             }

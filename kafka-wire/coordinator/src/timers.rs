@@ -25,16 +25,16 @@ impl<K: Clone + Eq + Hash> Timers<K> {
     /// Sets or replaces the deadline of `key`.
     pub(crate) fn set(&mut self, key: K, deadline: Timestamp) {
         self.count += 1;
-        let place = (deadline, self.count);
-        if let Some(old) = self.places.insert(key.clone(), place) {
+        let queue_key = (deadline, self.count);
+        if let Some(old) = self.places.insert(key.clone(), queue_key) {
             self.queue.remove(&old);
         }
-        self.queue.insert(place, key);
+        self.queue.insert(queue_key, key);
     }
 
     pub(crate) fn cancel(&mut self, key: &K) {
-        if let Some(place) = self.places.remove(key) {
-            self.queue.remove(&place);
+        if let Some(queue_key) = self.places.remove(key) {
+            self.queue.remove(&queue_key);
         }
     }
 

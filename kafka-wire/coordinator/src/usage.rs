@@ -46,8 +46,8 @@ struct Part {
 }
 
 impl Account {
-    pub(crate) fn new(all: &Usage) -> Self {
-        Self(Arc::new(Part { bytes: AtomicUsize::new(0), all: all.clone() }))
+    pub(crate) fn new(total: &Usage) -> Self {
+        Self(Arc::new(Part { bytes: AtomicUsize::new(0), all: total.clone() }))
     }
 
     pub(crate) fn own_bytes(&self) -> usize {
@@ -58,9 +58,9 @@ impl Account {
         &self.0.all
     }
 
-    /// Whether total usage stays within `limit` after adding `more` bytes. Zero bytes always fit.
-    pub(crate) fn fits(&self, more: usize, limit: usize) -> bool {
-        more <= limit.saturating_sub(self.all().bytes())
+    /// Whether total usage stays within `limit` after adding `extra_bytes`. Zero bytes always fit.
+    pub(crate) fn fits(&self, extra_bytes: usize, limit: usize) -> bool {
+        extra_bytes <= limit.saturating_sub(self.all().bytes())
     }
 
     pub(crate) fn take(&self, bytes: usize) -> Charge {

@@ -353,21 +353,23 @@ impl Builder {
         let mut racks = self.racks.iter().cycle();
         first_node_id(&mut config, self.first_id);
         for node in 0..self.nodes {
-            let sockets =
-                listeners.iter().filter_map(|it| Some((it.listener.name(), it.sockets.get(node)?)));
+            let sockets = listeners
+                .iter()
+                .filter_map(|bound| Some((bound.listener.name(), bound.sockets.get(node)?)));
             let list = |address: fn(&Socket) -> String| {
-                let entries = sockets.clone().map(|(name, it)| format!("{name}://{}", address(it)));
+                let entries =
+                    sockets.clone().map(|(name, socket)| format!("{name}://{}", address(socket)));
                 Vec::from_iter(entries).join(",")
             };
-            let mut own = vec![
+            let mut node_settings = vec![
                 ("listeners".into(), list(|socket| socket.address.to_string())),
                 ("advertised.listeners".into(), list(Socket::advertised)),
             ];
-            own.extend(racks.next().map(|rack| ("broker.rack".into(), rack.clone())));
+            node_settings.extend(racks.next().map(|rack| ("broker.rack".into(), rack.clone())));
 
             let mut endpoints = sockets.clone().map(|(name, socket)| (name, &socket.advertised));
             if let Some((_, (host, port))) = endpoints.next() {
-                add_node(&mut config, host, *port, own);
+                add_node(&mut config, host, *port, node_settings);
             }
             endpoints.for_each(|(name, (host, port))| add_listener(&mut config, name, host, *port));
         }

@@ -95,7 +95,7 @@ impl Cluster {
         // The first listener's ports come first.
         let found = (1..)
             .zip(self.interceptor.cluster_state().nodes.clone().zip(ports.iter()))
-            .find(|it| it.0 == node);
+            .find(|entry| entry.0 == node);
         let (_, (_, port)) =
             expect(found.ok_or("it does not exist"), format_args!("find node {node}"));
         port.address
@@ -293,9 +293,9 @@ impl fmt::Debug for Cluster {
 
 /// Unwraps `result`, reporting a panic at the calling line of the test.
 #[track_caller]
-fn expect<T>(result: Result<T, impl Display>, what: fmt::Arguments<'_>) -> T {
+fn expect<T>(result: Result<T, impl Display>, action: fmt::Arguments<'_>) -> T {
     match result {
         Ok(value) => value,
-        Err(error) => panic!("cannot {what}: {error}"),
+        Err(error) => panic!("cannot {action}: {error}"),
     }
 }

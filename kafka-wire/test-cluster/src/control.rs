@@ -78,11 +78,11 @@ impl Control {
     /// Starts the control server and returns its URL and runtime. The server runs on a dedicated
     /// thread, because some `Cluster` methods block while they wait for the cluster's thread.
     pub(crate) fn start(self, cluster: Cluster, hosts: &[String]) -> io::Result<(String, Runtime)> {
-        let given = self.address.clone();
+        let requested_address = self.address.clone();
         self.listen(cluster, hosts).map_err(|error| {
             io::Error::new(
                 error.kind(),
-                format!("cannot start the control server on {given}: {error}"),
+                format!("cannot start the control server on {requested_address}: {error}"),
             )
         })
     }
@@ -142,15 +142,15 @@ impl Server {
         self: Arc<Self>,
         request: Request<Incoming>,
     ) -> Result<Response<Content>, Infallible> {
-        let reply = self.answer(request).await;
+        let reply = self.dispatch(request).await;
         Ok(reply::response(reply).await)
     }
 
-    async fn answer(&self, request: Request<Incoming>) -> Result<Reply, Problem> {
+    async fn dispatch(&self, request: Request<Incoming>) -> Result<Reply, Problem> {
         self.guard.check(request.headers())?;
         let (head, body) = request.into_parts();
         let body = read(body).await?;
-        routes::answer(&self.state, head.method.as_str(), &head.uri, &body)
+        routes::dispatch(&self.state, head.method.as_str(), &head.uri, &body)
     }
 }
 

@@ -136,7 +136,7 @@ impl<M> FaultBuilder<M> {
     /// fire for a ShareFetch without acknowledgements.
     pub fn error(mut self, code: ErrorCode) -> Fault {
         self.conditions
-            .push(Box::new(move |call, context| errors::has_place(call, context.version(), code)));
+            .push(Box::new(move |call, context| errors::can_report(call, context.version(), code)));
         self.set(&format!("error {code}"), false, move |_| Action::Error(code))
     }
 
@@ -164,7 +164,7 @@ impl<M> FaultBuilder<M> {
 
     fn set(
         self,
-        what: &str,
+        description: &str,
         only_slows: bool,
         action: impl Fn(&Call<'_>) -> Action + Send + 'static,
     ) -> Fault {
@@ -174,9 +174,9 @@ impl<M> FaultBuilder<M> {
         let state = Arc::new(State {
             #[cfg(feature = "control")]
             id,
-            name: format!("fault {id}: {what}").into(),
+            name: format!("fault {id}: {description}").into(),
             mistake: request_filter
-                .mistake(&cluster_state)
+                .why_never_matches(&cluster_state)
                 .or_else(|| (times == 0).then(|| "times is 0".into())),
             request_filter,
             left: times.into(),
@@ -186,15 +186,21 @@ impl<M> FaultBuilder<M> {
         cluster_state
             .transcript
             .note(format_args!("set {} for {}", state.name, state.request_filter));
-        if let Some(mistake) = &state.mistake {
+        if let Some(reason) = &state.mistake {
             cluster_state
                 .transcript
-                .note(format_args!("warning: this fault can never fire: {mistake}"));
+                .note(format_args!("warning: this fault can never fire: {reason}"));
         }
 
-        let passes_on = only_slows && times == ALWAYS;
+        let falls_through = only_slows && times == ALWAYS;
         let action = Box::new(action);
-        rules.add(Rule { conditions, is_after, passes_on, action, state: Arc::clone(&state) });
+        rules.add(Rule {
+            conditions,
+            is_after,
+            passes_on: falls_through,
+            action,
+            state: Arc::clone(&state),
+        });
         Fault { runtime, state, cluster_state }
     }
 }
@@ -302,7 +308,8 @@ impl Fault {
 
     /// Explains why the fault cannot fire, if a reason is known.
     pub(crate) fn warning(&self) -> Option<String> {
-        let never = self.state.mistake.as_ref().map(|why| format!("it can never fire: {why}"));
+        let never =
+            self.state.mistake.as_ref().map(|reason| format!("it can never fire: {reason}"));
         never.or_else(|| self.state.request_filter.missing(&self.cluster_state))
     }
 
@@ -314,9 +321,10 @@ impl Fault {
         let request_filter = &self.state.request_filter;
         let warning = self.warning().map(|text| format!("warning: {text}\n")).unwrap_or_default();
 
-        let is_of_api =
-            |entry: &Entry| entry.exchange().is_some_and(|it| Some(it.api) == request_filter.api);
-        let mut nearest = self.cluster_state.transcript.lines(NEAREST, is_of_api);
+        let matches_api = |entry: &Entry| {
+            entry.exchange().is_some_and(|exchange| Some(exchange.api) == request_filter.api)
+        };
+        let mut nearest = self.cluster_state.transcript.lines(NEAREST, matches_api);
         if nearest.is_empty() {
             nearest =
                 self.cluster_state.transcript.lines(NEAREST, |entry| entry.exchange().is_some());

@@ -48,7 +48,13 @@ impl Frames {
         *lock(&self.0) = Kept::default();
     }
 
-    pub(crate) fn asked(&self, number: u64, call: &Call<'_>, version: ApiVersion, id: i32) {
+    pub(crate) fn record_request(
+        &self,
+        number: u64,
+        call: &Call<'_>,
+        version: ApiVersion,
+        id: i32,
+    ) {
         // Copy the frame, so that it does not keep a larger shared buffer alive.
         let request = match call.frame().len() {
             ..=FRAME_BYTES => Bytes::copy_from_slice(call.frame()),
@@ -61,7 +67,7 @@ impl Frames {
         );
     }
 
-    pub(crate) fn answered(&self, number: u64, outcome: &Outcome) {
+    pub(crate) fn record_response(&self, number: u64, outcome: &Outcome) {
         if let Some(pair) = self.get(number)
             && let Some(response) = pair.response_frame(outcome)
         {
@@ -112,5 +118,5 @@ impl Pair {
 
 fn records_in(response: &FetchResponse) -> usize {
     let partitions = response.responses.iter().flat_map(|topic| &topic.partitions);
-    partitions.filter_map(|it| Some(it.records.as_ref()?.as_bytes().len())).sum()
+    partitions.filter_map(|partition| Some(partition.records.as_ref()?.as_bytes().len())).sum()
 }

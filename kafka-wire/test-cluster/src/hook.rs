@@ -62,7 +62,7 @@ impl Interceptor {
         }))
     }
 
-    pub(crate) async fn make_room(&self) {
+    pub(crate) async fn enforce_memory_limit(&self) {
         let ClusterState { controls, transcript, .. } = self.cluster_state();
         self.0.bounds.enforce(controls, transcript).await;
     }
@@ -77,8 +77,8 @@ impl Interceptor {
 
     pub(crate) fn requests<M: Request + for<'de> Codec<'de>>(&self) -> Vec<Received<M>> {
         let recorded = lock(&self.0.recorded);
-        let of_type = recorded.requests.iter().filter(|(key, _)| *key == M::API_KEY);
-        let decoded = of_type.filter_map(|(_, Received { node, version, client_id, request })| {
+        let matching = recorded.requests.iter().filter(|(key, _)| *key == M::API_KEY);
+        let decoded = matching.filter_map(|(_, Received { node, version, client_id, request })| {
             // The server lets clients send bytes after the request, as Kafka does.
             let mut reader = kafka_wire::Reader::shared(request, &kafka_wire::DecodeOptions::new());
             let request = M::read(&mut reader, *version).ok()?;
@@ -152,7 +152,12 @@ impl Hook for Interceptor {
         let schema = call.api().response;
         #[cfg(feature = "control")]
         if let Some(frames) = self.frames() {
-            frames.asked(number, &call, context.version(), context.header().correlation_id);
+            frames.record_request(
+                number,
+                &call,
+                context.version(),
+                context.header().correlation_id,
+            );
         }
 
         let firings = self.0.rules.fire(&call, context);
@@ -166,12 +171,12 @@ impl Hook for Interceptor {
 
         #[cfg(feature = "control")]
         if let Some(frames) = self.frames().filter(|_| context.expects_response()) {
-            frames.answered(number, &outcome);
+            frames.record_response(number, &outcome);
         }
         if let Some(errors) = summary::errors(&outcome, schema, context.version()) {
             transcript.update(number, |exchange| exchange.errors = Some(errors));
         }
-        self.make_room().await;
+        self.enforce_memory_limit().await;
         outcome
     }
 }

@@ -41,16 +41,18 @@ pub(crate) struct Socket {
 /// fails is skipped with a warning. This is because configs written for containers often have an
 /// extra listener on a hostname that does not exist locally.
 pub(crate) fn bind_all(listeners: Vec<Listener>, nodes: usize) -> io::Result<Vec<Bound>> {
-    let mut all: Vec<Bound> = Vec::new();
+    let mut bound_listeners: Vec<Bound> = Vec::new();
     for listener in listeners {
         if let Some((_, port)) = listener.advertise {
             after(port, u16::try_from(nodes - 1).unwrap_or(u16::MAX))?;
         }
 
-        let sockets = listener.sockets(nodes, &all).map_err(|error| listener.cannot_listen(&error));
+        let sockets = listener
+            .sockets(nodes, &bound_listeners)
+            .map_err(|error| listener.cannot_listen(&error));
         let sockets = match sockets {
             Ok(sockets) => sockets,
-            Err(error) if all.is_empty() => return Err(error),
+            Err(error) if bound_listeners.is_empty() => return Err(error),
             Err(error) => {
                 warn!("skipping listener {}: {error}", listener.name());
                 continue;
@@ -58,16 +60,16 @@ pub(crate) fn bind_all(listeners: Vec<Listener>, nodes: usize) -> io::Result<Vec
         };
 
         let bound = Bound { listener, sockets };
-        if !all.is_empty() {
+        if !bound_listeners.is_empty() {
             let Listener { name, listen, .. } = &bound.listener;
             info!(
                 "started listener {name} on {listen}, advertised as {}",
                 bound.bootstrap_servers()
             );
         }
-        all.push(bound);
+        bound_listeners.push(bound);
     }
-    Ok(all)
+    Ok(bound_listeners)
 }
 
 impl Listener {
@@ -107,7 +109,8 @@ impl Listener {
         // Two sockets can bind one port as long as neither listens.
         let overlaps = |other: &Socket| {
             let hosts = [address.ip(), other.address.ip()];
-            let shares_host = hosts[0] == hosts[1] || hosts.iter().any(|it| it.is_unspecified());
+            let shares_host =
+                hosts[0] == hosts[1] || hosts.iter().any(|host| host.is_unspecified());
             shares_host && other.address.port() == address.port()
         };
         if others.iter().flat_map(|bound| &bound.sockets).any(overlaps) {

@@ -37,8 +37,8 @@ impl PanicGuard {
 
         let recorder =
             PanicRecorder { transcript: transcript.clone(), first_panic: Arc::default() };
-        let of_thread = recorder.clone();
-        runtime.spawn(async { RECORDER.with(|cell| drop(cell.set(of_thread))) });
+        let thread_recorder = recorder.clone();
+        runtime.spawn(async { RECORDER.with(|cell| drop(cell.set(thread_recorder))) });
         Self(recorder)
     }
 }

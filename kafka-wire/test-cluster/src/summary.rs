@@ -33,24 +33,26 @@ pub(crate) fn subjects(
     };
     if let Some(request) = call.request::<ProduceRequest>() {
         let topics = request.topic_data.iter().take(SUBJECTS);
-        return topics.map(|it| topic(&it.name, it.topic_id)).collect();
+        return topics.map(|entry| topic(&entry.name, entry.topic_id)).collect();
     }
     if let Some(request) = call.request::<FetchRequest>() {
         let topics = request.topics.iter().take(SUBJECTS);
-        return topics.map(|it| topic(&it.topic, it.topic_id)).collect();
+        return topics.map(|entry| topic(&entry.topic, entry.topic_id)).collect();
     }
     if call.frame().len() > MOST_BYTES {
         return Vec::new();
     }
 
     let names = Names::of(call, version, controls);
-    let all = [
+    let by_kind = [
         (Subject::Group, &names.groups),
         (Subject::TransactionalId, &names.transactional_ids),
         (Subject::Topic, &names.topics),
     ];
-    let all = all.into_iter().flat_map(|(of, names)| names.iter().map(move |it| (of, kept(it))));
-    all.take(SUBJECTS).collect()
+    let subjects = by_kind
+        .into_iter()
+        .flat_map(|(kind, names)| names.iter().map(move |name| (kind, kept(name))));
+    subjects.take(SUBJECTS).collect()
 }
 
 /// The distinct error codes in a response, or `None` if the connection is closed instead.

@@ -105,13 +105,14 @@ impl Transcript {
     }
 
     pub(crate) fn closed(&self, node: i32, peer: SocketAddr, reason: String) {
-        let of_peer = |entry: &Entry| match &entry.event {
+        let peer_client_id = |entry: &Entry| match &entry.event {
             Event::Request(from, _) if from.peer == peer => Some(from.client_id.clone()),
             _ => None,
         };
-        let known = lock(&self.0.entries).latest.iter().rev().take(LOOK_BACK).find_map(of_peer);
+        let client_id =
+            lock(&self.0.entries).latest.iter().rev().take(LOOK_BACK).find_map(peer_client_id);
 
-        let connection = Connection { node, peer, client_id: known.unwrap_or_default() };
+        let connection = Connection { node, peer, client_id: client_id.unwrap_or_default() };
         self.add(Event::Closed(connection, reason));
     }
 

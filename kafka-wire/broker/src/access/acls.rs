@@ -204,11 +204,11 @@ impl Authorizer for Acls {
         }
 
         let principal = principal(context);
-        let own = self
+        let applicable = self
             .all
             .keys()
             .filter(|acl| [&*principal, WILDCARD_PRINCIPAL].contains(&&*acl.principal));
-        own.filter(|acl| acl.permission == ALLOW).any(|acl| match acl.pattern {
+        applicable.filter(|acl| acl.permission == ALLOW).any(|acl| match acl.pattern {
             PREFIXED => allows(&format!("{}{UNNAMED}", acl.name)),
             _ => allows(&acl.name),
         })

@@ -94,15 +94,18 @@ impl QuotaBuckets {
         let client = context.client_id().unwrap_or_default();
 
         // As in Kafka, only user quotas apply if the client id is empty.
-        let mut order =
-            PRECEDENCE.into_iter().filter(|it| !client.is_empty() || it.1 == EntityMatch::Absent);
-        let (of_user, of_client, bytes_per_second) = order.find_map(|(of_user, of_client)| {
-            let entity = entity([("user", of_user, user), ("client-id", of_client, client)]);
-            Some((of_user, of_client, *state.quotas.get(&entity)?.get(key)?))
-        })?;
+        let mut order = PRECEDENCE
+            .into_iter()
+            .filter(|rule| !client.is_empty() || rule.1 == EntityMatch::Absent);
+        let (user_match, client_match, bytes_per_second) =
+            order.find_map(|(user_match, client_match)| {
+                let entity =
+                    entity([("user", user_match, user), ("client-id", client_match, client)]);
+                Some((user_match, client_match, *state.quotas.get(&entity)?.get(key)?))
+            })?;
 
-        let user = (of_user != EntityMatch::Absent).then_some(user);
-        let client = (of_client != EntityMatch::Absent).then_some(client);
+        let user = (user_match != EntityMatch::Absent).then_some(user);
+        let client = (client_match != EntityMatch::Absent).then_some(client);
         let window = Duration::from_secs(state.configs.number("quota.window.size.seconds"));
         let windows = window.saturating_mul(state.configs.number("quota.window.num"));
         Some(Quota {
@@ -231,10 +234,11 @@ fn amount(bytes: usize) -> f64 {
 }
 
 fn entity(parts: [(&str, EntityMatch, &str); 2]) -> QuotaEntity {
-    let named = parts.into_iter().filter(|(_, naming, _)| *naming != EntityMatch::Absent);
-    named
-        .map(|(kind, naming, name)| {
-            (kind.into(), (naming == EntityMatch::Exact).then(|| name.into()))
+    let present =
+        parts.into_iter().filter(|(_, entity_match, _)| *entity_match != EntityMatch::Absent);
+    present
+        .map(|(kind, entity_match, name)| {
+            (kind.into(), (entity_match == EntityMatch::Exact).then(|| name.into()))
         })
         .collect()
 }

@@ -64,8 +64,13 @@ impl Permissions {
 
     /// Returns the operations that the client may perform on `target`, as a bit field (KIP-430).
     /// Returns `i32::MIN` if the client did not request them.
-    pub(crate) fn operations(&self, context: &Context, target: Target<'_>, is_asked: bool) -> i32 {
-        if !is_asked {
+    pub(crate) fn operations(
+        &self,
+        context: &Context,
+        target: Target<'_>,
+        is_requested: bool,
+    ) -> i32 {
+        if !is_requested {
             return i32::MIN;
         }
         // Reveal nothing to a client that may not describe the cluster.
@@ -73,7 +78,10 @@ impl Permissions {
             return 0;
         }
 
-        let allowed = target.operations().iter().filter(|it| self.allows(context, **it, target));
+        let allowed = target
+            .operations()
+            .iter()
+            .filter(|operation| self.allows(context, **operation, target));
         allowed.map(|operation| 1 << *operation as i8).sum()
     }
 

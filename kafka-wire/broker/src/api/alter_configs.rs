@@ -20,7 +20,7 @@ type Alteration<'a> = (&'a KafkaString, i8, Option<&'a str>);
 /// because their messages use the same type and field names.
 macro_rules! alters {
     ($api:ident, $request:ident, $response:ident, replaces: $replaces:literal, $operation:expr) => {
-        answers!($api::$request => async |broker: &Broker, request: $api::$request, context| {
+        handles!($api::$request => async |broker: &Broker, request: $api::$request, context| {
             let changed = broker.0.metadata.change_for(context, |state| {
                 let repeated = repeated(request.resources.iter().map(|r| (r.resource_type, &r.resource_name)));
                 let resources = distinct(&request.resources, |r| (r.resource_type, &r.resource_name));
@@ -43,7 +43,7 @@ macro_rules! alters {
             });
             let responses = changed.await.map_err(metadata_write_error)?;
 
-            for accepted in responses.iter().filter(|it| !it.error_code.is_error()) {
+            for accepted in responses.iter().filter(|entry| !entry.error_code.is_error()) {
                 if accepted.resource_type == Resource::Group as i8 {
                     broker.0.shares.reconfigure(&accepted.resource_name);
                 }

@@ -9,9 +9,9 @@ use kafka_wire::server::{Context, Refused};
 use crate::access::authorizer::{Operation, Target};
 use crate::metadata::state::State;
 
-reads!(AlterReplicaLogDirsRequest => answer);
+reads!(AlterReplicaLogDirsRequest => respond);
 
-fn answer(
+fn respond(
     state: &State,
     request: AlterReplicaLogDirsRequest,
     context: &Context,
@@ -20,9 +20,9 @@ fn answer(
 
     // If a partition is listed under several directories, the last one wins.
     let mut topics = BTreeMap::<_, BTreeMap<_, _>>::new();
-    for folder in &request.dirs {
-        let is_known = folder.path == state.configs.text("log.dirs");
-        for topic in &folder.topics {
+    for log_dir in &request.dirs {
+        let is_known = log_dir.path == state.configs.text("log.dirs");
+        for topic in &log_dir.topics {
             let moves = topic.partitions.iter().map(|index| (*index, is_known));
             topics.entry(&topic.name).or_default().extend(moves);
         }
@@ -49,9 +49,9 @@ fn check(
     context: &Context,
     topic: &str,
     index: i32,
-    is_folder_known: bool,
+    is_dir_known: bool,
 ) -> Result<(), ErrorCode> {
-    if !is_folder_known {
+    if !is_dir_known {
         return Err(ErrorCode::LOG_DIR_NOT_FOUND);
     }
     match state.topics.partition(topic, index)?.replicas.contains(&state.nodes.of(context)) {

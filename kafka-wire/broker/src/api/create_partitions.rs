@@ -11,9 +11,9 @@ use crate::metadata::draft::ReplicaPlacement;
 use crate::metadata::topics::is_internal;
 use crate::runtime::distinct::{distinct, repeated};
 
-changes!(CreatePartitionsRequest => answer);
+changes!(CreatePartitionsRequest => respond);
 
-fn answer(
+fn respond(
     state: &mut Draft<'_>,
     request: CreatePartitionsRequest,
     context: &Context,
@@ -38,27 +38,28 @@ fn answer(
 fn grow(
     state: &mut Draft<'_>,
     context: &Context,
-    asked: &CreatePartitionsTopic,
+    requested: &CreatePartitionsTopic,
     validate_only: bool,
 ) -> Result<(), Refused> {
-    state.permissions.check(context, Operation::Alter, Target::Topic(&asked.name))?;
-    let has = state.topics.get(&asked.name)?.partitions.len();
-    let replicas = state.topics.partition(&asked.name, 0)?.replicas.len();
-    let partitions = usize::try_from(asked.count).unwrap_or(0).saturating_sub(has);
-    if is_internal(&asked.name) {
+    state.permissions.check(context, Operation::Alter, Target::Topic(&requested.name))?;
+    let current_count = state.topics.get(&requested.name)?.partitions.len();
+    let replicas = state.topics.partition(&requested.name, 0)?.replicas.len();
+    let partitions = usize::try_from(requested.count).unwrap_or(0).saturating_sub(current_count);
+    if is_internal(&requested.name) {
         return Err(Refused::new(
             ErrorCode::INVALID_TOPIC_EXCEPTION,
             "cannot add partitions to an internal topic",
         ));
     } else if partitions == 0 {
-        let text = format!("the topic has {has} partitions; the new count must be higher");
+        let text =
+            format!("the topic has {current_count} partitions; the new count must be higher");
         return Err(Refused::new(ErrorCode::INVALID_PARTITIONS, text));
     }
-    let layout = match &asked.assignments {
+    let layout = match &requested.assignments {
         None => ReplicaPlacement::Count { partitions, replicas },
-        Some(all) => {
-            ReplicaPlacement::Assigned(all.iter().map(|one| one.broker_ids.clone()).collect())
-        }
+        Some(assignments) => ReplicaPlacement::Assigned(
+            assignments.iter().map(|assignment| assignment.broker_ids.clone()).collect(),
+        ),
     };
     if layout.size() != (partitions, replicas) {
         let text = format!(
@@ -66,9 +67,9 @@ fn grow(
         );
         return Err(Refused::new(ErrorCode::INVALID_REPLICA_ASSIGNMENT, text));
     }
-    state.check_layout(&asked.name, &layout)?;
+    state.check_layout(&requested.name, &layout)?;
     if !validate_only {
-        state.grow_topic(&asked.name, layout);
+        state.grow_topic(&requested.name, layout);
     }
     Ok(())
 }

@@ -17,9 +17,9 @@ use crate::runtime::distinct::{distinct, repeated};
 /// lists each topic's configs.
 const MAX_PARTITIONS: usize = 10_000;
 
-changes!(CreateTopicsRequest => answer);
+changes!(CreateTopicsRequest => respond);
 
-fn answer(
+fn respond(
     state: &mut Draft<'_>,
     request: CreateTopicsRequest,
     context: &Context,

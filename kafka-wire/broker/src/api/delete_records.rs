@@ -18,7 +18,7 @@ use crate::runtime::sync::start;
 /// The sentinel offset that deletes all records.
 const END: i64 = -1;
 
-answers!(DeleteRecordsRequest => answer);
+handles!(DeleteRecordsRequest => respond);
 
 /// A partition and its new log start offset.
 struct Deletion {
@@ -28,26 +28,25 @@ struct Deletion {
     start: LogOffset,
 }
 
-async fn answer(
+async fn respond(
     broker: &Broker,
     mut request: DeleteRecordsRequest,
     context: &Context,
 ) -> Result<DeleteRecordsResponse, Refused> {
     keep_last(
         &mut request.topics,
-        |of| (of.name.clone(), &mut of.partitions),
-        |it| it.partition_index,
+        |topic| (topic.name.clone(), &mut topic.partitions),
+        |partition| partition.partition_index,
     );
-    let named = request
-        .topics
-        .iter()
-        .flat_map(|of| of.partitions.iter().map(|it| (&*of.name, it.partition_index)));
-    broker.load_logs(context, Operation::Delete, named.collect()).await;
+    let requested = request.topics.iter().flat_map(|topic| {
+        topic.partitions.iter().map(|partition| (&*topic.name, partition.partition_index))
+    });
+    broker.load_logs(context, Operation::Delete, requested.collect()).await;
 
     let mut deletions = Vec::new();
     for topic in &request.topics {
-        for asked in &topic.partitions {
-            deletions.push(check(broker, context, &topic.name, asked).await);
+        for partition in &topic.partitions {
+            deletions.push(check(broker, context, &topic.name, partition).await);
         }
     }
     let stored = broker.0.metadata.change_for(context, |draft| {
@@ -64,9 +63,9 @@ async fn answer(
         Ok(offset)
     });
     let topics = request.topics.iter().map(|topic| {
-        let partitions = topic.partitions.iter().zip(&mut starts).map(|(asked, start)| {
+        let partitions = topic.partitions.iter().zip(&mut starts).map(|(partition, start)| {
             DeleteRecordsPartitionResult {
-                partition_index: asked.partition_index,
+                partition_index: partition.partition_index,
                 low_watermark: start.unwrap_or(-1),
                 error_code: ErrorCode::of(&start),
                 ..Default::default()
@@ -85,9 +84,9 @@ async fn check(
     broker: &Broker,
     context: &Context,
     name: &str,
-    asked: &DeleteRecordsPartition,
+    requested: &DeleteRecordsPartition,
 ) -> Result<Deletion, ErrorCode> {
-    let index = asked.partition_index;
+    let index = requested.partition_index;
     let (topic_id, log) = {
         let state = broker.state();
         state.permissions.check(context, Operation::Delete, Target::Topic(name))?;
@@ -102,7 +101,7 @@ async fn check(
     };
 
     let (old, end) = log.loaded().map(|log| (log.start, log.end))?;
-    let start = match asked.offset {
+    let start = match requested.offset {
         END => end,
         offset if !(0..=end.offset).contains(&offset) => {
             return Err(ErrorCode::OFFSET_OUT_OF_RANGE);

@@ -16,7 +16,7 @@ use crate::runtime::distinct::{distinct, repeated};
 /// The first DeleteTopics version that supports the `TOPIC_DELETION_DISABLED` error code.
 const DISABLED: ApiVersion = 3;
 
-answers!(DeleteTopicsRequest => delete_all);
+handles!(DeleteTopicsRequest => delete_all);
 
 async fn delete_all(
     broker: &Broker,
@@ -24,12 +24,12 @@ async fn delete_all(
     context: &Context,
 ) -> Result<DeleteTopicsResponse, Refused> {
     let response =
-        broker.0.metadata.change_for(context, |draft| answer(draft, request, context)).await;
+        broker.0.metadata.change_for(context, |draft| respond(draft, request, context)).await;
     broker.0.housekeeping.delete_logs();
     response.map_err(metadata_write_error)?
 }
 
-fn answer(
+fn respond(
     state: &mut Draft<'_>,
     request: DeleteTopicsRequest,
     context: &Context,
@@ -47,13 +47,13 @@ fn answer(
 
     let request = request.batched();
     let named_twice = repeated(request.topics.iter().map(|topic| (&topic.name, topic.topic_id)));
-    let results = distinct(&request.topics, |topic| (&topic.name, topic.topic_id)).map(|asked| {
+    let results = distinct(&request.topics, |topic| (&topic.name, topic.topic_id)).map(|topic| {
         let mut result = DeletableTopicResult {
-            name: asked.name.clone(),
-            topic_id: asked.topic_id,
+            name: topic.name.clone(),
+            topic_id: topic.topic_id,
             ..Default::default()
         };
-        let found = match named_twice.contains(&(&asked.name, asked.topic_id)) {
+        let found = match named_twice.contains(&(&topic.name, topic.topic_id)) {
             true => Err(duplicate_error()),
             false => find(state, context, &mut result),
         };
@@ -64,11 +64,11 @@ fn answer(
     // A topic requested both by name and by id gets a single error and is not deleted.
     let found = results.iter().filter(|(_, found)| found.is_ok());
     let found_twice = repeated(found.map(|(result, _)| result.topic_id));
-    let mut answered = HashSet::new();
+    let mut seen_ids = HashSet::new();
     let mut responses = Vec::new();
     for (result, found) in results {
         let deleted = match found {
-            Ok(_) if !answered.insert(result.topic_id) => continue,
+            Ok(_) if !seen_ids.insert(result.topic_id) => continue,
             Ok(_) if found_twice.contains(&result.topic_id) => Err(duplicate_error()),
             found => found.and_then(|name| Ok(state.delete_topic(&name)?)),
         };
@@ -94,18 +94,18 @@ fn find(
     let name = state.topics.name(&name, result.topic_id)?.clone();
 
     // Delete permission on the cluster implies Describe and Delete on every topic.
-    let may =
+    let authorize =
         |operation| match state.permissions.allows(context, Operation::Delete, Target::Cluster) {
             true => Ok(()),
             false => state.permissions.check(context, operation, Target::Topic(&name)),
         };
-    match may(Operation::Describe) {
+    match authorize(Operation::Describe) {
         Ok(()) => result.name = Some(name.clone()),
         Err(code) if is_by_name => return Err(code.into()),
         Err(_) => {}
     }
     let id = state.topics.get(&name)?.id;
-    may(Operation::Delete)?;
+    authorize(Operation::Delete)?;
 
     result.name = Some(name.clone());
     result.topic_id = id;

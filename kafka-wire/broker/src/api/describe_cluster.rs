@@ -13,9 +13,9 @@ const BROKERS: i8 = 1;
 /// The endpoint type that requests the controllers.
 const CONTROLLERS: i8 = 2;
 
-reads!(DescribeClusterRequest => answer);
+reads!(DescribeClusterRequest => respond);
 
-fn answer(
+fn respond(
     state: &State,
     request: DescribeClusterRequest,
     context: &Context,
@@ -35,7 +35,7 @@ fn answer(
         is_fenced: !node.is_running,
         ..Default::default()
     });
-    let is_asked = request.include_cluster_authorized_operations;
+    let is_requested = request.include_cluster_authorized_operations;
     Ok(DescribeClusterResponse {
         cluster_id: state.start.cluster_id.clone(),
         controller_id: state.nodes.controller(),
@@ -43,7 +43,7 @@ fn answer(
         cluster_authorized_operations: state.permissions.operations(
             context,
             Target::Cluster,
-            is_asked,
+            is_requested,
         ),
         ..Default::default()
     })

@@ -15,26 +15,26 @@ use crate::metadata::topics::check_name;
 /// memory limit, in addition to the name and value.
 const ENTRY_OVERHEAD: usize = 16;
 
-reads!(DescribeConfigsRequest => answer);
+reads!(DescribeConfigsRequest => respond);
 
 /// Describes the configs of the requested resources, within the request's memory limit.
 ///
 /// The first description of each topic or node is exempt from the limit, because the number of
 /// topics and nodes already bounds their total size.
-fn answer(
+fn respond(
     state: &State,
     request: DescribeConfigsRequest,
     context: &Context,
 ) -> Result<DescribeConfigsResponse, Refused> {
     let mut budget = context.memory_limit();
     let mut seen = HashSet::new();
-    let results = request.resources.iter().map(|asked| {
-        let number = asked.resource_type;
-        let name = &asked.resource_name;
+    let results = request.resources.iter().map(|resource| {
+        let number = resource.resource_type;
+        let name = &resource.resource_name;
         let is_bounded = matches!(Resource::of(number), Ok(Resource::Topic | Resource::Broker))
             && seen.insert((number, name));
         let mut configs = match is_bounded || budget > 0 {
-            true => describe(state, context, asked, request.include_synonyms),
+            true => describe(state, context, resource, request.include_synonyms),
             false => Err(invalid_request("the response is too large; request fewer resources")),
         };
 
@@ -57,8 +57,9 @@ fn answer(
 
 fn bytes(config: &DescribeConfigsResourceResult) -> usize {
     let synonyms = config.synonyms.iter().map(|synonym| (&synonym.name, &synonym.value));
-    let all = synonyms.chain([(&config.name, &config.value)]);
-    all.map(|(name, value)| ENTRY_OVERHEAD + name.len() + value.as_deref().map_or(0, str::len))
+    let entries = synonyms.chain([(&config.name, &config.value)]);
+    entries
+        .map(|(name, value)| ENTRY_OVERHEAD + name.len() + value.as_deref().map_or(0, str::len))
         .sum()
 }
 
@@ -102,11 +103,11 @@ pub(super) fn check_owner(
 fn describe(
     state: &State,
     context: &Context,
-    asked: &DescribeConfigsResource,
+    requested: &DescribeConfigsResource,
     include_synonyms: bool,
 ) -> Result<Vec<DescribeConfigsResourceResult>, Refused> {
-    let name = &asked.resource_name;
-    let resource = find(state, context, Operation::DescribeConfigs, asked.resource_type, name)?;
+    let name = &requested.resource_name;
+    let resource = find(state, context, Operation::DescribeConfigs, requested.resource_type, name)?;
     if resource == Resource::Topic {
         check_name(name)?;
         state.topics.get(name)?;
@@ -115,8 +116,9 @@ fn describe(
 
     // An empty list, like null, requests all configs.
     let keys: HashSet<&str> =
-        asked.configuration_keys.iter().flatten().map(|key| key.as_str()).collect();
-    let configs = state.configs.describe(resource, name, |it| keys.is_empty() || keys.contains(it));
+        requested.configuration_keys.iter().flatten().map(|key| key.as_str()).collect();
+    let configs =
+        state.configs.describe(resource, name, |key| keys.is_empty() || keys.contains(key));
     Ok(configs.into_iter().map(|config| result(config, include_synonyms)).collect())
 }
 

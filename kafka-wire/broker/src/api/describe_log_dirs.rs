@@ -12,28 +12,30 @@ use crate::log::load_all;
 use crate::metadata::partition::Partition;
 use crate::metadata::topics::Topic;
 
-answers!(DescribeLogDirsRequest => answer);
+handles!(DescribeLogDirsRequest => respond);
 
-async fn answer(
+async fn respond(
     broker: &Broker,
     request: DescribeLogDirsRequest,
     context: &Context,
 ) -> Result<DescribeLogDirsResponse, Refused> {
-    let asked = request.topics.iter().flatten();
-    let asked: HashSet<_> =
-        asked.flat_map(|of| of.partitions.iter().map(move |index| (&of.topic, *index))).collect();
+    let requested = request.topics.iter().flatten();
+    let requested: HashSet<_> = requested
+        .flat_map(|topic| topic.partitions.iter().map(move |index| (&topic.topic, *index)))
+        .collect();
     let node = broker.state().nodes.of(context);
     let is_shown = |topic: &Topic, partition: &Partition| {
         partition.replicas.contains(&node)
-            && (request.topics.is_none() || asked.contains(&(&topic.name, partition.index)))
+            && (request.topics.is_none() || requested.contains(&(&topic.name, partition.index)))
     };
 
     let logs: Vec<_> = {
         let state = broker.state();
         state.permissions.check(context, Operation::Describe, Target::Cluster)?;
         let topics = state.topics.by_name.values();
-        let shown =
-            topics.flat_map(|topic| topic.partitions.iter().filter(move |it| is_shown(topic, it)));
+        let shown = topics.flat_map(|topic| {
+            topic.partitions.iter().filter(move |partition| is_shown(topic, partition))
+        });
         shown.map(|partition| Arc::clone(partition.log(&state.storage))).collect()
     };
     // A log that fails to open is reported as empty.
@@ -56,16 +58,16 @@ async fn answer(
     });
 
     // Stores do not report their capacity, so it is known only for the test cluster.
-    let room = |(store, total): &(crate::store::memory::MemoryStore, usize)| {
+    let disk_space = |(store, total): &(crate::store::memory::MemoryStore, usize)| {
         (number(*total), number(total.saturating_sub(store.size())))
     };
-    let (total_bytes, usable_bytes) = broker.0.memory.as_ref().map_or((-1, -1), room);
-    let folder = DescribeLogDirsResult {
+    let (total_bytes, usable_bytes) = broker.0.memory.as_ref().map_or((-1, -1), disk_space);
+    let log_dir = DescribeLogDirsResult {
         log_dir: state.configs.text("log.dirs").into(),
         topics: topics.filter(|topic| !topic.partitions.is_empty()).collect(),
         total_bytes,
         usable_bytes,
         ..Default::default()
     };
-    Ok(DescribeLogDirsResponse { results: vec![folder], ..Default::default() })
+    Ok(DescribeLogDirsResponse { results: vec![log_dir], ..Default::default() })
 }

@@ -10,19 +10,23 @@ use crate::metadata::state::State;
 use crate::metadata::topics::check_name;
 use crate::runtime::distinct::keep_last;
 
-answers!(DescribeProducersRequest => answer);
+handles!(DescribeProducersRequest => respond);
 
-async fn answer(
+async fn respond(
     broker: &Broker,
     mut request: DescribeProducersRequest,
     context: &Context,
 ) -> Result<DescribeProducersResponse, Refused> {
-    keep_last(&mut request.topics, |of| (of.name.clone(), &mut of.partition_indexes), |it| *it);
-    let named = request
+    keep_last(
+        &mut request.topics,
+        |topic| (topic.name.clone(), &mut topic.partition_indexes),
+        |index| *index,
+    );
+    let requested = request
         .topics
         .iter()
-        .flat_map(|of| of.partition_indexes.iter().map(|index| (&*of.name, *index)));
-    broker.load_logs(context, Operation::Read, named.collect()).await;
+        .flat_map(|topic| topic.partition_indexes.iter().map(|index| (&*topic.name, *index)));
+    broker.load_logs(context, Operation::Read, requested.collect()).await;
 
     let state = &broker.state();
     let topics = request.topics.iter().map(|topic| {

@@ -8,9 +8,9 @@ use crate::access::authorizer::{Operation, Target};
 use crate::metadata::state::State;
 use crate::metadata::topics::METADATA_TOPIC;
 
-reads!(DescribeQuorumRequest => answer);
+reads!(DescribeQuorumRequest => respond);
 
-fn answer(
+fn respond(
     state: &State,
     request: DescribeQuorumRequest,
     context: &Context,
@@ -24,10 +24,10 @@ fn answer(
         _ => false,
     };
     let topics = request.topics.iter().map(|topic| {
-        let partitions = topic.partitions.iter().map(|asked| match is_known {
+        let partitions = topic.partitions.iter().map(|partition| match is_known {
             true => quorum(state),
             false => ResponsePartitionData {
-                partition_index: asked.partition_index,
+                partition_index: partition.partition_index,
                 error_code: ErrorCode::UNKNOWN_TOPIC_OR_PARTITION,
                 ..Default::default()
             },

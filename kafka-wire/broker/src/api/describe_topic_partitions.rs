@@ -15,9 +15,9 @@ use crate::metadata::topics::{Topic, check_name, is_internal};
 /// `max.request.partition.size.limit`.
 const PAGE: usize = 2000;
 
-reads!(DescribeTopicPartitionsRequest => answer);
+reads!(DescribeTopicPartitionsRequest => respond);
 
-fn answer(
+fn respond(
     state: &State,
     request: DescribeTopicPartitionsRequest,
     context: &Context,

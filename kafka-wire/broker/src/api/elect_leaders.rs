@@ -15,9 +15,9 @@ const PREFERRED: i8 = 0;
 /// The election type that may elect an out-of-sync replica.
 const UNCLEAN: i8 = 1;
 
-changes!(ElectLeadersRequest => answer);
+changes!(ElectLeadersRequest => respond);
 
-fn answer(
+fn respond(
     state: &mut Draft<'_>,
     request: ElectLeadersRequest,
     context: &Context,
@@ -26,19 +26,19 @@ fn answer(
     if !matches!(request.election_type, PREFERRED | UNCLEAN) {
         return Err(invalid_request("unknown election type; expected preferred or unclean"));
     }
-    let is_for_all = request.topic_partitions.is_none();
-    let asked = request.topic_partitions.unwrap_or_else(|| {
-        let all = state.topics.by_name.values().map(|topic| TopicPartitions {
+    let is_all_partitions = request.topic_partitions.is_none();
+    let requested = request.topic_partitions.unwrap_or_else(|| {
+        let topics = state.topics.by_name.values().map(|topic| TopicPartitions {
             topic: topic.name.clone(),
             partitions: (0..).take(topic.partitions.len()).collect(),
             ..Default::default()
         });
-        all.collect()
+        topics.collect()
     });
-    let results = asked.into_iter().map(|asked| {
-        let results = asked.partitions.iter().map(|index| {
+    let results = requested.into_iter().map(|topic| {
+        let results = topic.partitions.iter().map(|index| {
             let refused = error_of(
-                elect(state, &asked.topic, *index, request.election_type).map_err(Refused::from),
+                elect(state, &topic.topic, *index, request.election_type).map_err(Refused::from),
             );
             PartitionResult {
                 partition_id: *index,
@@ -47,11 +47,12 @@ fn answer(
                 ..Default::default()
             }
         });
-        let results = results
-            .filter(|result| !is_for_all || result.error_code != ErrorCode::ELECTION_NOT_NEEDED);
+        let results = results.filter(|result| {
+            !is_all_partitions || result.error_code != ErrorCode::ELECTION_NOT_NEEDED
+        });
         ReplicaElectionResult {
             partition_result: results.collect(),
-            topic: asked.topic,
+            topic: topic.topic,
             ..Default::default()
         }
     });

@@ -34,14 +34,14 @@ const NEW_LEADER: ApiVersion = 16;
 
 impl Handle<FetchRequest> for Broker {
     async fn handle(&self, mut request: FetchRequest, context: &Context) -> Reply<FetchResponse> {
-        self.answer_under_lease(context);
+        self.respond_under_lease(context);
         if let Err(error_code) = check_session(&request) {
             return Ok(FetchResponse { error_code, ..Default::default() }.into());
         }
         keep_last(
             &mut request.topics,
             |topic| ((topic.topic.clone(), topic.topic_id), &mut topic.partitions),
-            |asked| asked.partition,
+            |partition| partition.partition,
         );
 
         let mut max_bytes = request.max_bytes.min(self.storage().limits.max_fetch_bytes);
@@ -89,7 +89,7 @@ async fn wait_for_records(
         let mut round = FetchAttempt::new(broker, request, context, budget);
         let started = round.start(&mut reads);
         reads.wait().await;
-        let response = round.answer(started, &mut reads);
+        let response = round.build_response(started, &mut reads);
 
         let min_bytes = round.min_bytes().max(reads.may_fill(round.bytes).into());
         let missing = min_bytes.saturating_sub(round.available);
@@ -124,7 +124,7 @@ fn size(bytes: i32) -> usize {
 /// Returns the sum of `partition_max_bytes` over all partitions in the request.
 fn max_record_bytes(request: &FetchRequest) -> usize {
     let partitions = request.topics.iter().flat_map(|topic| &topic.partitions);
-    let limits = partitions.map(|asked| size(asked.partition_max_bytes));
+    let limits = partitions.map(|partition| size(partition.partition_max_bytes));
     limits.fold(0, usize::saturating_add)
 }
 
@@ -184,25 +184,26 @@ impl<'a> FetchAttempt<'a> {
     /// Starts a read for each partition, in the order of the request.
     fn start(&self, reads: &mut FetchReads) -> Vec<Result<PendingPartition, ErrorCode>> {
         let topics = self.request.topics.iter();
-        let all = topics.flat_map(|topic| topic.partitions.iter().map(move |asked| (topic, asked)));
-        all.map(|(topic, asked)| self.start_partition(topic, asked, reads)).collect()
+        let partitions = topics
+            .flat_map(|topic| topic.partitions.iter().map(move |partition| (topic, partition)));
+        partitions.map(|(topic, partition)| self.start_partition(topic, partition, reads)).collect()
     }
 
     fn start_partition(
         &self,
         topic: &FetchTopic,
-        asked: &FetchPartition,
+        requested: &FetchPartition,
         reads: &mut FetchReads,
     ) -> Result<PendingPartition, ErrorCode> {
         let Self { broker, request, context, only_committed, .. } = *self;
-        let (log, epoch) = admit(&broker.state(), context, request, topic, asked)?;
+        let (log, epoch) = admit(&broker.state(), context, request, topic, requested)?;
         let preferred =
-            read_replica::preferred(&broker.state(), context, request, topic, asked.partition);
+            read_replica::preferred(&broker.state(), context, request, topic, requested.partition);
         let end = log.watch(epoch, only_committed, &reads.appended);
 
-        let offset = asked.fetch_offset;
+        let offset = requested.fetch_offset;
         let is_at_end = offset >= end && log.loaded().is_ok();
-        let limit = size(asked.partition_max_bytes);
+        let limit = size(requested.partition_max_bytes);
         let needs_read =
             preferred.is_none() && !is_at_end && !reads.defer_oversized(&log, offset, limit);
         let max_bytes = if needs_read { limit.max(1) } else { 0 };
@@ -213,7 +214,7 @@ impl<'a> FetchAttempt<'a> {
     }
 
     /// Fills the response from the completed reads, in request order, up to its size limit.
-    fn answer(
+    fn build_response(
         &mut self,
         started: Vec<Result<PendingPartition, ErrorCode>>,
         reads: &mut FetchReads,
@@ -221,12 +222,19 @@ impl<'a> FetchAttempt<'a> {
         let mut response = FetchResponse::default();
         let mut started = started.into_iter();
         for topic in &self.request.topics {
-            let partitions = topic.partitions.iter().zip(&mut started).map(|(asked, started)| {
-                let data = started.and_then(|started| self.answer_partition(asked, started, reads));
-                data.unwrap_or_else(|code| {
-                    self.refuse(topic, asked.partition, code, &mut response.node_endpoints)
-                })
-            });
+            let partitions =
+                topic.partitions.iter().zip(&mut started).map(|(partition, started)| {
+                    let data = started
+                        .and_then(|started| self.partition_response(partition, started, reads));
+                    data.unwrap_or_else(|code| {
+                        self.error_response(
+                            topic,
+                            partition.partition,
+                            code,
+                            &mut response.node_endpoints,
+                        )
+                    })
+                });
             response.responses.push(FetchableTopicResponse {
                 topic: topic.topic.clone(),
                 topic_id: topic.topic_id,
@@ -237,16 +245,16 @@ impl<'a> FetchAttempt<'a> {
         response
     }
 
-    fn answer_partition(
+    fn partition_response(
         &mut self,
-        asked: &FetchPartition,
+        requested: &FetchPartition,
         PendingPartition { log, read, end, preferred }: PendingPartition,
         reads: &mut FetchReads,
     ) -> Result<PartitionData, ErrorCode> {
         // Take the read result first, so that the reported offsets are at least as new as the
         // records.
         let read = reads.take(read);
-        let mut data = partition::without_records(&log, asked, self.only_committed)?;
+        let mut data = partition::without_records(&log, requested, self.only_committed)?;
         if data.diverging_epoch.end_offset >= 0 {
             self.is_final = true;
             return Ok(data);
@@ -260,12 +268,12 @@ impl<'a> FetchAttempt<'a> {
             return Ok(PartitionData { preferred_read_replica, ..data });
         }
 
-        let limit = size(asked.partition_max_bytes);
+        let limit = size(requested.partition_max_bytes);
         let response_budget = limit.min(self.budget.saturating_sub(self.bytes));
         let mut read = read.limited_to(response_budget);
         // Only the first batch of the response may exceed the limits.
         if read.size() > response_budget && self.bytes > 0 {
-            read = ReadBatches::none(asked.fetch_offset);
+            read = ReadBatches::none(requested.fetch_offset);
         }
         if self.context.version() < ZSTD
             && read.batches().any(|batch| batch.compression() == Compression::ZSTD)
@@ -282,7 +290,7 @@ impl<'a> FetchAttempt<'a> {
         Ok(data)
     }
 
-    fn refuse(
+    fn error_response(
         &mut self,
         topic: &FetchTopic,
         partition_index: i32,
@@ -334,7 +342,7 @@ fn admit(
     context: &Context,
     request: &FetchRequest,
     topic: &FetchTopic,
-    asked: &FetchPartition,
+    requested: &FetchPartition,
 ) -> Result<(Arc<PartitionLog>, i32), ErrorCode> {
     // Replica fetches require ClusterAction instead of topic permissions.
     let replica = request.replica_id.max(request.replica_state.replica_id);
@@ -347,11 +355,11 @@ fn admit(
         state.permissions.check(context, Operation::Read, Target::Topic(name))?;
     }
 
-    let partition = state.topics.partition(name, asked.partition)?;
+    let partition = state.topics.partition(name, requested.partition)?;
     let node = read_replica::acting_node(state, context, partition);
-    partition.check_leader(node, asked.current_leader_epoch)?;
+    partition.check_leader(node, requested.current_leader_epoch)?;
     if replica >= 0 && (replica == partition.leader || !partition.replicas.contains(&replica)) {
-        return Err(match asked.current_leader_epoch {
+        return Err(match requested.current_leader_epoch {
             -1 => ErrorCode::NOT_LEADER_OR_FOLLOWER,
             _ => ErrorCode::UNKNOWN_LEADER_EPOCH,
         });

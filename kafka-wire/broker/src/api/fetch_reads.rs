@@ -50,11 +50,11 @@ pub(super) struct FetchReads {
 
 impl FetchReads {
     pub(super) fn new(max_wait_ms: i32) -> Self {
-        let began = Instant::now();
+        let started_at = Instant::now();
         Self {
-            began,
-            deadline: began + duration(max_wait_ms).min(MAX_WAIT),
-            round_began: began,
+            began: started_at,
+            deadline: started_at + duration(max_wait_ms).min(MAX_WAIT),
+            round_began: started_at,
             appended: Arc::new(AppendedBytes::new(0)),
             budget: 0,
             expected: 0,
@@ -93,7 +93,7 @@ impl FetchReads {
         if !self.has_records && self.expected == 0 {
             return false;
         }
-        let Some(batch) = log.oversized_batch(offset).filter(|it| it.size > limit) else {
+        let Some(batch) = log.oversized_batch(offset).filter(|batch| batch.size > limit) else {
             return false;
         };
         let is_wasted = batch.offsets.contains(&offset) || self.read_ahead == 0;
@@ -132,10 +132,10 @@ impl FetchReads {
     /// The total wait in one round is also limited to that threshold.
     pub(super) async fn wait(&self) {
         for read in self.running.values() {
-            let late = read.began.min(self.round_began) + SLOW_READ_THRESHOLD;
-            if read.result().is_none() && Instant::now() < late {
+            let slow_at = read.began.min(self.round_began) + SLOW_READ_THRESHOLD;
+            if read.result().is_none() && Instant::now() < slow_at {
                 // Boxed to keep the future small for cache hits.
-                let _ = Box::pin(timeout_at(late, read.wait())).await;
+                let _ = Box::pin(timeout_at(slow_at, read.wait())).await;
             }
         }
     }

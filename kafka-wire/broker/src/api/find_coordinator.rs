@@ -20,9 +20,9 @@ const TRANSACTION: i8 = 1;
 /// The first FindCoordinator version that can look up several keys in one request.
 const SEVERAL_KEYS: ApiVersion = 4;
 
-answers!(FindCoordinatorRequest => answer);
+handles!(FindCoordinatorRequest => respond);
 
-async fn answer(
+async fn respond(
     broker: &Broker,
     request: FindCoordinatorRequest,
     context: &Context,

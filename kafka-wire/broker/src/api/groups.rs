@@ -10,7 +10,7 @@ use kafka_wire::server::{Context, Handle, Refused, Reply};
 use kafka_wire::{ApiVersion, ErrorCode, Request};
 
 use super::fan_out::by_partition;
-use super::share_groups::{self, refuse_share_group};
+use super::share_groups::{self, reject_share_group};
 use super::transactions::verify;
 use crate::access::authorizer::{Operation, Target};
 use crate::broker::Broker;
@@ -24,8 +24,8 @@ macro_rules! for_one {
     ($($request:ty $(=> $code:ident)?),*) => {$(
         impl Handle<$request> for Broker {
             async fn handle(&self, request: $request, context: &Context) -> Reply<<$request as Request>::Response> {
-                self.answer_under_lease(context);
-                $(refuse_share_group(self, context, &request.group_id, ErrorCode::$code).await?;)?
+                self.respond_under_lease(context);
+                $(reject_share_group(self, context, &request.group_id, ErrorCode::$code).await?;)?
                 self.0.groups.of(&request.group_id).await?.handle(request, context).await
             }
         }
@@ -45,23 +45,27 @@ for_one!(
 /// Defines the handler for a request that names several groups. The handler splits the request's
 /// `$asked` list by coordinator, and merges the results into the response's `$answered` list.
 macro_rules! for_several {
-    ($name:ident: $request:ty, $asked:ident => $answered:ident, $id:expr) => {
+    ($name:ident: $request:ty, $request_field:ident => $response_field:ident, $id:expr) => {
         async fn $name(
             broker: &Broker,
             mut request: $request,
             context: &Context,
         ) -> Result<<$request as Request>::Response, Refused> {
             broker.0.groups.ensure_topic().await?;
-            let parts =
-                by_partition(&broker.state(), OFFSETS_TOPIC, take(&mut request.$asked), $id);
+            let parts = by_partition(
+                &broker.state(),
+                OFFSETS_TOPIC,
+                take(&mut request.$request_field),
+                $id,
+            );
 
             let mut response = <$request as Request>::Response::default();
             for (index, part) in parts {
                 let mut request = request.clone();
-                request.$asked = part;
-                let mut answer: <$request as Request>::Response =
-                    ask(broker, index, request.into(), context).await?;
-                response.$answered.append(&mut answer.$answered);
+                request.$request_field = part;
+                let mut part_response: <$request as Request>::Response =
+                    call_coordinator(broker, index, request.into(), context).await?;
+                response.$response_field.append(&mut part_response.$response_field);
             }
             Ok(response)
         }
@@ -78,7 +82,7 @@ for_several!(fetch_offsets: OffsetFetchRequest, groups => groups, |group| &group
 /// that the client may not perform.
 macro_rules! describes {
     ($request:ty => $describe:ident) => {
-        answers!($request => async |broker: &Broker, request, context| {
+        handles!($request => async |broker: &Broker, request, context| {
             let mut response = $describe(broker, request, context).await?;
             let state = broker.state();
             for group in &mut response.groups {
@@ -93,8 +97,8 @@ macro_rules! describes {
 
 describes!(DescribeGroupsRequest => describe);
 describes!(ConsumerGroupDescribeRequest => describe_consumers);
-answers!(DeleteGroupsRequest => delete);
-answers!(ListGroupsRequest => list);
+handles!(DeleteGroupsRequest => delete);
+handles!(ListGroupsRequest => list);
 
 impl Handle<OffsetFetchRequest> for Broker {
     async fn handle(
@@ -102,7 +106,7 @@ impl Handle<OffsetFetchRequest> for Broker {
         request: OffsetFetchRequest,
         context: &Context,
     ) -> Reply<OffsetFetchResponse> {
-        self.answer_under_lease(context);
+        self.respond_under_lease(context);
         if context.version() >= SEVERAL_GROUPS {
             return fetch_offsets(self, request, context).await.map(Into::into);
         }
@@ -116,11 +120,11 @@ impl Handle<TxnOffsetCommitRequest> for Broker {
         request: TxnOffsetCommitRequest,
         context: &Context,
     ) -> Reply<TxnOffsetCommitResponse> {
-        self.answer_under_lease(context);
+        self.respond_under_lease(context);
         let target = Target::Transaction(&request.transactional_id);
         self.state().permissions.check(context, Operation::Write, target)?;
 
-        refuse_share_group(self, context, &request.group_id, ErrorCode::GROUP_ID_NOT_FOUND).await?;
+        reject_share_group(self, context, &request.group_id, ErrorCode::GROUP_ID_NOT_FOUND).await?;
         let groups = self.0.groups.of(&request.group_id).await?;
         let id = request.transactional_id.clone();
         let group = request.group_id.clone();
@@ -131,7 +135,7 @@ impl Handle<TxnOffsetCommitRequest> for Broker {
     }
 }
 
-async fn ask<R: TryFrom<GroupResponse, Error = ErrorCode>>(
+async fn call_coordinator<R: TryFrom<GroupResponse, Error = ErrorCode>>(
     broker: &Broker,
     index: i32,
     request: GroupRequest,
@@ -165,7 +169,7 @@ async fn list(
     let mut response = ListGroupsResponse::default();
     for index in broker.0.groups.indexes() {
         let mut part: ListGroupsResponse =
-            ask(broker, index, request.clone().into(), context).await?;
+            call_coordinator(broker, index, request.clone().into(), context).await?;
         if part.error_code.is_error() {
             return Err(ErrorCode::COORDINATOR_LOAD_IN_PROGRESS.into());
         }
@@ -194,6 +198,6 @@ async fn verify_offsets(
 
     let protocol = Protocol::of_txn_offset_commit(context.version());
     let write = Write { transactional_id, producer, topic: OFFSETS_TOPIC, partition, protocol };
-    let verdict: Result<(), _> = verify(broker, &[write]).await.into_iter().collect();
-    verdict.map_err(|code| txn_offset_commit_error(code, context.version()))
+    let result: Result<(), _> = verify(broker, &[write]).await.into_iter().collect();
+    result.map_err(|code| txn_offset_commit_error(code, context.version()))
 }

@@ -8,9 +8,9 @@ use crate::access::authorizer::{Operation, Target};
 use crate::configs::Resource;
 use crate::metadata::state::State;
 
-reads!(ListConfigResourcesRequest => answer);
+reads!(ListConfigResourcesRequest => respond);
 
-fn answer(
+fn respond(
     state: &State,
     request: ListConfigResourcesRequest,
     context: &Context,

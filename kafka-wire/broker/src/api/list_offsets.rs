@@ -36,7 +36,7 @@ impl Handle<ListOffsetsRequest> for Broker {
         request: ListOffsetsRequest,
         context: &Context,
     ) -> Reply<ListOffsetsResponse> {
-        self.answer_under_lease(context);
+        self.respond_under_lease(context);
         // How often the request names each partition.
         let mut counts = HashMap::<_, HashMap<i32, usize>>::new();
         for topic in &request.topics {
@@ -44,13 +44,14 @@ impl Handle<ListOffsetsRequest> for Broker {
             topic
                 .partitions
                 .iter()
-                .for_each(|it| *counts.entry(it.partition_index).or_default() += 1);
+                .for_each(|partition| *counts.entry(partition.partition_index).or_default() += 1);
         }
 
-        let named = request.topics.iter();
-        let named =
-            named.flat_map(|of| of.partitions.iter().map(|it| (&*of.name, it.partition_index)));
-        self.load_logs(context, Operation::Describe, named.collect()).await;
+        let requested = request.topics.iter();
+        let requested = requested.flat_map(|topic| {
+            topic.partitions.iter().map(|partition| (&*topic.name, partition.partition_index))
+        });
+        self.load_logs(context, Operation::Describe, requested.collect()).await;
 
         let mut topics = Vec::new();
         for topic in &request.topics {
@@ -59,22 +60,22 @@ impl Handle<ListOffsetsRequest> for Broker {
             let counts = counts.entry(topic.name.clone()).or_default();
 
             let mut partitions = Vec::new();
-            for asked in &topic.partitions {
-                let index = asked.partition_index;
+            for partition in &topic.partitions {
+                let index = partition.partition_index;
                 let found = match (allowed, counts.remove(&index)) {
                     (Err(code), _) => Err(code),
                     // A duplicate that is already in the response.
                     (Ok(()), None) => continue,
                     (Ok(()), Some(2..)) => Err(ErrorCode::INVALID_REQUEST),
                     (Ok(()), _) => {
-                        self.offset(context, &topic.name, asked, request.isolation_level).await
+                        self.offset(context, &topic.name, partition, request.isolation_level).await
                     }
                 };
                 let (offset, timestamp) = found.unwrap_or(NOTHING);
                 let epoch =
                     self.state().log(&topic.name, index).map(|log| log.state().epoch_at(offset));
                 partitions.push(ListOffsetsPartitionResponse {
-                    partition_index: asked.partition_index,
+                    partition_index: partition.partition_index,
                     error_code: ErrorCode::of(&found),
                     timestamp,
                     offset,
@@ -98,14 +99,14 @@ impl Broker {
         &self,
         context: &Context,
         topic: &str,
-        asked: &ListOffsetsPartition,
+        requested: &ListOffsetsPartition,
         isolation_level: i8,
     ) -> Result<OffsetAndTimestamp, ErrorCode> {
-        let index = asked.partition_index;
-        let epoch = asked.current_leader_epoch;
+        let index = requested.partition_index;
+        let epoch = requested.current_leader_epoch;
         let log = {
             let state = self.state();
-            if first_version(asked.timestamp).is_none_or(|first| context.version() < first) {
+            if first_version(requested.timestamp).is_none_or(|first| context.version() < first) {
                 return Err(ErrorCode::UNSUPPORTED_VERSION);
             }
             Arc::clone(state.leader_log(context, topic, index, epoch)?)
@@ -120,7 +121,7 @@ impl Broker {
             ErrorCode::OFFSET_OUT_OF_RANGE => ErrorCode::OFFSET_NOT_AVAILABLE,
             code => code,
         };
-        let timestamp = match asked.timestamp {
+        let timestamp = match requested.timestamp {
             LATEST => return Ok((end, -1)),
             EARLIEST | EARLIEST_LOCAL => return Ok((start, -1)),
             MAX_TIMESTAMP => self.max_timestamp(context, &log, start..end).await.map_err(code)?,
@@ -170,7 +171,9 @@ impl Broker {
             let batch = RecordBatch::from_bytes(&first)?.without_crc_check();
             let records = batch.records(&mut decompressor)?;
             records.iter().try_fold(-1, |max, record| {
-                record.map(|it| if it.offset < start { max } else { it.timestamp.max(max) })
+                record.map(
+                    |record| if record.offset < start { max } else { record.timestamp.max(max) },
+                )
             })
         };
         let kept = self.0.work.run(context.peer().ip(), light, search).await?;

@@ -25,45 +25,45 @@ const AUTO_CREATE_TIMEOUT: Duration = Duration::from_secs(5);
 /// field, but do not support the lookup.
 const BY_ID: ApiVersion = 12;
 
-answers!(MetadataRequest => answer);
+handles!(MetadataRequest => respond);
 
-async fn answer(
+async fn respond(
     broker: &Broker,
     mut request: MetadataRequest,
     context: &Context,
 ) -> Result<MetadataResponse, Refused> {
     if let Some(topics) = &mut request.topics {
-        let has_ids = topics.iter().any(|asked| !asked.topic_id.is_nil());
-        if context.version() < BY_ID && (has_ids || topics.iter().any(|asked| asked.name.is_none()))
+        let has_ids = topics.iter().any(|topic| !topic.topic_id.is_nil());
+        if context.version() < BY_ID && (has_ids || topics.iter().any(|topic| topic.name.is_none()))
         {
             return Err(invalid_request("this version supports topic lookup only by name"));
         }
         // As in Kafka, names are ignored if any topic is requested by id.
         if has_ids {
-            topics.retain(|asked| !asked.topic_id.is_nil());
-            topics.iter_mut().for_each(|asked| asked.name = None);
+            topics.retain(|topic| !topic.topic_id.is_nil());
+            topics.iter_mut().for_each(|topic| topic.name = None);
         }
     }
 
     let missing = missing(&broker.state(), &request, context);
-    let mut refusals = HashMap::new();
+    let mut creation_errors = HashMap::new();
     if !missing.is_empty() {
         let create = broker.0.metadata.change_for(context, |draft| {
             let results = missing.into_iter().map(|name| (name, draft.auto_create_topic(name)));
-            let refusals = results.filter_map(|(name, result)| match result {
+            let errors = results.filter_map(|(name, result)| match result {
                 Ok(()) if !broker.0.has_late_topics => None,
                 Ok(()) => Some((name, ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)),
                 Err(refused) => Some((name, refused.code)),
             });
-            refusals.collect()
+            errors.collect()
         });
         // On failure, the topics are reported as unknown and the client retries.
-        refusals = with_timeout(AUTO_CREATE_TIMEOUT, Box::pin(create))
+        creation_errors = with_timeout(AUTO_CREATE_TIMEOUT, Box::pin(create))
             .await
             .and_then(Result::ok)
             .unwrap_or_default();
     }
-    Ok(describe(&broker.state(), &request, context, &refusals))
+    Ok(describe(&broker.state(), &request, context, &creation_errors))
 }
 
 /// Returns the requested topics that do not exist and that this request is allowed to auto-create.
@@ -72,9 +72,9 @@ fn missing<'a>(
     request: &'a MetadataRequest,
     context: &Context,
 ) -> Vec<&'a KafkaString> {
-    let by_name = request.topics.iter().flatten().filter(|asked| asked.topic_id.is_nil());
+    let by_name = request.topics.iter().flatten().filter(|topic| topic.topic_id.is_nil());
     let unknown = by_name
-        .filter_map(|asked| asked.name.as_ref())
+        .filter_map(|topic| topic.name.as_ref())
         .filter(|name| state.topics.get(name).is_err());
     let is_allowed = |name: &&KafkaString| {
         state.permissions.allows(context, Operation::Describe, Target::Topic(name))
@@ -96,12 +96,12 @@ fn describe(
     state: &State,
     request: &MetadataRequest,
     context: &Context,
-    refusals: &CreationErrors<'_>,
+    creation_errors: &CreationErrors<'_>,
 ) -> MetadataResponse {
     // Null requests all topics; in version 0, an empty list does.
-    let named =
+    let requested =
         request.topics.as_ref().filter(|topics| context.version() > 0 || !topics.is_empty());
-    let topics = match named {
+    let topics = match requested {
         None => {
             let is_visible = |topic: &&Topic| {
                 state.permissions.allows(context, Operation::Describe, Target::Topic(&topic.name))
@@ -110,12 +110,12 @@ fn describe(
             visible.map(|topic| described(state, topic, request, context)).collect()
         }
         Some(topics) => {
-            let topics = distinct(topics, |asked| (&asked.name, asked.topic_id)).map(|asked| {
-                find(state, asked, request, context, refusals).unwrap_or_else(|error_code| {
+            let topics = distinct(topics, |topic| (&topic.name, topic.topic_id)).map(|topic| {
+                find(state, topic, request, context, creation_errors).unwrap_or_else(|error_code| {
                     MetadataResponseTopic {
                         error_code,
-                        name: asked.name.clone(),
-                        topic_id: asked.topic_id,
+                        name: topic.name.clone(),
+                        topic_id: topic.topic_id,
                         ..Default::default()
                     }
                 })
@@ -130,7 +130,7 @@ fn describe(
         rack: node.rack.clone(),
         ..Default::default()
     });
-    let is_asked = request.include_cluster_authorized_operations;
+    let is_requested = request.include_cluster_authorized_operations;
     MetadataResponse {
         brokers: brokers.collect(),
         cluster_id: Some(state.start.cluster_id.clone()),
@@ -139,7 +139,7 @@ fn describe(
         cluster_authorized_operations: state.permissions.operations(
             context,
             Target::Cluster,
-            is_asked,
+            is_requested,
         ),
         ..Default::default()
     }
@@ -147,15 +147,15 @@ fn describe(
 
 fn find(
     state: &State,
-    asked: &MetadataRequestTopic,
+    requested: &MetadataRequestTopic,
     request: &MetadataRequest,
     context: &Context,
-    refusals: &CreationErrors<'_>,
+    creation_errors: &CreationErrors<'_>,
 ) -> Result<MetadataResponseTopic, ErrorCode> {
-    let name = asked.name.clone().unwrap_or_default();
-    let name = state.topics.name(&name, asked.topic_id)?.clone();
+    let name = requested.name.clone().unwrap_or_default();
+    let name = state.topics.name(&name, requested.topic_id)?.clone();
     state.permissions.check(context, Operation::Describe, Target::Topic(&name))?;
-    let error_code = match (refusals.get(&name), state.topics.get(&name)) {
+    let error_code = match (creation_errors.get(&name), state.topics.get(&name)) {
         (Some(code), _) => *code,
         (None, Ok(topic)) => return Ok(described(state, topic, request, context)),
         (None, Err(unknown)) => {
@@ -168,14 +168,14 @@ fn find(
 
     // A client with Describe permission gets its authorized operations even if the topic does not
     // exist.
-    let is_asked = request.include_topic_authorized_operations;
+    let is_requested = request.include_topic_authorized_operations;
     Ok(MetadataResponseTopic {
         error_code,
         is_internal: is_internal(&name),
         topic_authorized_operations: state.permissions.operations(
             context,
             Target::Topic(&name),
-            is_asked,
+            is_requested,
         ),
         name: Some(name),
         ..Default::default()
@@ -204,7 +204,7 @@ fn described(
             ..Default::default()
         }
     });
-    let is_asked = request.include_topic_authorized_operations;
+    let is_requested = request.include_topic_authorized_operations;
     MetadataResponseTopic {
         name: Some(topic.name.clone()),
         topic_id: topic.id,
@@ -213,7 +213,7 @@ fn described(
         topic_authorized_operations: state.permissions.operations(
             context,
             Target::Topic(&topic.name),
-            is_asked,
+            is_requested,
         ),
         ..Default::default()
     }

@@ -8,9 +8,9 @@ use crate::access::authorizer::{Operation, Target};
 use crate::broker::Broker;
 use crate::log::load_all;
 
-answers!(OffsetForLeaderEpochRequest => answer);
+handles!(OffsetForLeaderEpochRequest => respond);
 
-async fn answer(
+async fn respond(
     broker: &Broker,
     request: OffsetForLeaderEpochRequest,
     context: &Context,
@@ -18,20 +18,23 @@ async fn answer(
     // Brokers need no topic permissions.
     let is_broker =
         broker.state().permissions.allows(context, Operation::ClusterAction, Target::Cluster);
-    let allowed = request.topics.iter().map(|of| match is_broker {
+    let allowed = request.topics.iter().map(|topic| match is_broker {
         true => Ok(()),
-        false => {
-            broker.state().permissions.check(context, Operation::Describe, Target::Topic(&of.topic))
-        }
+        false => broker.state().permissions.check(
+            context,
+            Operation::Describe,
+            Target::Topic(&topic.topic),
+        ),
     });
     let allowed: Vec<_> = allowed.collect();
 
     let logs: Vec<_> = {
         let state = &broker.state();
         let topics = request.topics.iter().zip(&allowed).filter(|(_, allowed)| allowed.is_ok());
-        let named =
-            topics.flat_map(|(of, _)| of.partitions.iter().map(|it| (&of.topic, it.partition)));
-        named
+        let requested = topics.flat_map(|(topic, _)| {
+            topic.partitions.iter().map(|partition| (&topic.topic, partition.partition))
+        });
+        requested
             .filter_map(|(topic, index)| state.leader_log(context, topic, index, -1).ok().cloned())
             .collect()
     };
@@ -39,21 +42,21 @@ async fn answer(
 
     let state = &broker.state();
     let topics = request.topics.iter().zip(allowed).map(|(topic, allowed)| {
-        let partitions = topic.partitions.iter().map(|asked| {
+        let partitions = topic.partitions.iter().map(|partition| {
             let found = allowed.and_then(|()| {
                 let log = state.leader_log(
                     context,
                     &topic.topic,
-                    asked.partition,
-                    asked.current_leader_epoch,
+                    partition.partition,
+                    partition.current_leader_epoch,
                 )?;
                 let log = log.loaded()?;
-                Ok(log.epochs.end_of(asked.leader_epoch, log.end.offset))
+                Ok(log.epochs.end_of(partition.leader_epoch, log.end.offset))
             });
             let (leader_epoch, end_offset) = found.ok().flatten().unwrap_or((-1, -1));
             EpochEndOffset {
                 error_code: ErrorCode::of(&found),
-                partition: asked.partition,
+                partition: partition.partition,
                 leader_epoch,
                 end_offset,
                 ..Default::default()

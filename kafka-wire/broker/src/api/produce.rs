@@ -82,7 +82,7 @@ impl Handle<ProduceRequest> for Broker {
         mut request: ProduceRequest,
         context: &Context,
     ) -> Reply<ProduceResponse> {
-        self.answer_under_lease(context);
+        self.respond_under_lease(context);
         let quota = self.0.meters.quota(&self.state(), context, PRODUCER_BYTE_RATE);
         let size = || request.encoded_len(context.version()).unwrap_or(0);
         let throttle_time_ms = quota.map_or(0, |quota| quota.charge_produce(size()));
@@ -96,21 +96,21 @@ impl Handle<ProduceRequest> for Broker {
             );
         }
 
-        let (mut response, mut valid) = self.validate_all(&request, context).await;
+        let (mut response, mut batches) = self.validate_all(&request, context).await;
         response.throttle_time_ms = throttle_time_ms;
         if is_transactional {
             let id = request.transactional_id.as_deref().unwrap_or_default();
             // Boxed to keep the future small for non-transactional requests.
-            Box::pin(self.verify_all(id, &mut valid, context)).await;
+            Box::pin(self.verify_all(id, &mut batches, context)).await;
         }
 
         let request_timeout = request_timeout(&request);
         let version = context.version();
         let mut waiting = Vec::new();
         let mut deadline = None;
-        for valid in valid {
-            let place = valid.place;
-            match enqueue(valid, request_timeout, &mut deadline).await {
+        for accepted in batches {
+            let place = accepted.place;
+            match enqueue(accepted, request_timeout, &mut deadline).await {
                 Ok(mut queued) => match queued.receipt.take() {
                     Some(result) => {
                         report(&mut response, place, result, queued.has_append_time, version)
@@ -128,8 +128,8 @@ impl Handle<ProduceRequest> for Broker {
         let answer = Answer::later(async move {
             for QueuedBatch { place, receipt, has_append_time } in waiting {
                 // The batch stays in the queue, and may still be written, as in Kafka.
-                let late = |_| Err(ErrorCode::REQUEST_TIMED_OUT.into());
-                let result = timeout_at(deadline, receipt.wait()).await.unwrap_or_else(late);
+                let timed_out = |_| Err(ErrorCode::REQUEST_TIMED_OUT.into());
+                let result = timeout_at(deadline, receipt.wait()).await.unwrap_or_else(timed_out);
                 report(&mut response, place, result, has_append_time, version);
             }
             Ok(response)
@@ -172,7 +172,7 @@ impl Broker {
         context: &Context,
     ) -> (ProduceResponse, Vec<AcceptedBatch>) {
         let mut response = ProduceResponse::default();
-        let mut all = Vec::with_capacity(1);
+        let mut batches = Vec::with_capacity(1);
         // Recompression and per-record errors can use far more memory than the request, so limit
         // them.
         let mut capacity =
@@ -184,18 +184,18 @@ impl Broker {
             for (number, data) in topic.partition_data.iter().enumerate() {
                 let index = data.index;
                 let place = (topic_number, number);
-                let verdict = self.validate(request, context, topic, data, place, &mut info).await;
-                let answer = match verdict {
+                let outcome = self.validate(request, context, topic, data, place, &mut info).await;
+                let partition_response = match outcome {
                     // This batch exceeds the remaining memory budget. The client will retry it
                     // without the batches that were accepted.
-                    ValidationOutcome::Accepted(valid)
-                        if valid.batch.size() > capacity && !all.is_empty() =>
+                    ValidationOutcome::Accepted(accepted)
+                        if accepted.batch.size() > capacity && !batches.is_empty() =>
                     {
-                        refusal(index, postpone(&valid.log, &valid.batch))
+                        error_response(index, postpone(&accepted.log, &accepted.batch))
                     }
-                    ValidationOutcome::Accepted(valid) => {
-                        capacity = capacity.saturating_sub(valid.batch.size());
-                        all.push(valid);
+                    ValidationOutcome::Accepted(accepted) => {
+                        capacity = capacity.saturating_sub(accepted.batch.size());
+                        batches.push(accepted);
                         PartitionProduceResponse { index, ..Default::default() }
                     }
                     ValidationOutcome::Invalid(error) => {
@@ -205,7 +205,7 @@ impl Broker {
                         failed(&self.state(), context, code, topic, index, &mut response)
                     }
                 };
-                partition_responses.push(answer);
+                partition_responses.push(partition_response);
             }
             let name = topic.name.clone();
             let topic_id = topic.topic_id;
@@ -218,9 +218,9 @@ impl Broker {
         }
         if self.0.validator.is_some() {
             // Boxed to keep the future small when there is no validator.
-            all = Box::pin(keep_accepted(all, &mut response, capacity)).await;
+            batches = Box::pin(keep_accepted(batches, &mut response, capacity)).await;
         }
-        (response, all)
+        (response, batches)
     }
 
     /// Validates one partition's records. `info` caches the validator's `TopicInfo` across the
@@ -263,16 +263,17 @@ impl Broker {
         let reads = validator.is_some();
         let validate = move || match reads {
             true => PlainRecords::validate(&options, &records, version, now, &mut decompressor)
-                .map(|(batch, plain)| (batch, Some(plain))),
+                .map(|(batch, plain_records)| (batch, Some(plain_records))),
             false => Ok((options.validate(&records, version, now, &mut decompressor)?, None)),
         };
-        let (batch, plain) = match self.0.work.run(context.peer().ip(), light, validate).await {
-            Ok(Ok(validated)) => validated,
-            Ok(Err(error)) => return ValidationOutcome::Invalid(error),
-            Err(code) => return ValidationOutcome::Failed(code),
-        };
+        let (batch, plain_records) =
+            match self.0.work.run(context.peer().ip(), light, validate).await {
+                Ok(Ok(validated)) => validated,
+                Ok(Err(error)) => return ValidationOutcome::Invalid(error),
+                Err(code) => return ValidationOutcome::Failed(code),
+            };
 
-        let call = validator.zip(plain).map(|((calls, topic), records)| {
+        let call = validator.zip(plain_records).map(|((calls, topic), records)| {
             let batch = ProducedBatch { topic, partition: index, records };
             // Leave half of the timeout for writing the request's other batches.
             calls.start(batch, context, request.acks, request_timeout(request) / 2)
@@ -293,38 +294,40 @@ impl Broker {
     async fn verify_all(
         &self,
         transactional_id: &str,
-        all: &mut [AcceptedBatch],
+        batches: &mut [AcceptedBatch],
         context: &Context,
     ) {
-        let mut all: Vec<_> =
-            all.iter_mut().filter(|valid| valid.batch.is_transactional()).collect();
-        load_all_for_write(all.iter().map(|valid| Arc::clone(&valid.log)).collect::<Vec<_>>())
-            .await;
+        let mut batches: Vec<_> =
+            batches.iter_mut().filter(|accepted| accepted.batch.is_transactional()).collect();
+        load_all_for_write(
+            batches.iter().map(|accepted| Arc::clone(&accepted.log)).collect::<Vec<_>>(),
+        )
+        .await;
 
         let protocol = Protocol::of_produce(context.version());
         let now = self.storage().clock.wall();
-        for valid in &mut all {
-            let is_loaded = valid.log.loaded().map(drop);
-            valid.verified = valid.log.with_producers(|producers| {
+        for accepted in &mut batches {
+            let is_loaded = accepted.log.loaded().map(drop);
+            accepted.verified = accepted.log.with_producers(|producers| {
                 if let Err(code) = is_loaded {
-                    producers.postpone(&valid.batch, now);
+                    producers.postpone(&accepted.batch, now);
                     return Err(code);
                 }
-                producers.verification(&valid.batch, protocol, now)
+                producers.verification(&accepted.batch, protocol, now)
             });
         }
 
-        all.retain(|valid| matches!(valid.verified, Ok(Some(_))));
-        let writes = all.iter().map(|AcceptedBatch { topic, index, batch, .. }| {
+        batches.retain(|accepted| matches!(accepted.verified, Ok(Some(_))));
+        let writes = batches.iter().map(|AcceptedBatch { topic, index, batch, .. }| {
             let producer = Producer { id: batch.producer_id(), epoch: batch.producer_epoch() };
             Write { transactional_id, producer, topic, partition: *index, protocol }
         });
         let writes: Vec<_> = writes.collect();
-        let verdicts = verify(self, &writes).await;
+        let results = verify(self, &writes).await;
 
-        for (valid, verdict) in all.into_iter().zip(verdicts) {
-            if let Err(code) = verdict {
-                valid.verified = Err(produce_error(code, context.version()));
+        for (accepted, result) in batches.into_iter().zip(results) {
+            if let Err(code) = result {
+                accepted.verified = Err(produce_error(code, context.version()));
             }
         }
     }
@@ -361,35 +364,39 @@ fn admit<'a>(
 /// Waits for the application's validator. Returns the accepted batches, and adds errors to the
 /// response for the rest.
 async fn keep_accepted(
-    all: Vec<AcceptedBatch>,
+    batches: Vec<AcceptedBatch>,
     response: &mut ProduceResponse,
     mut capacity: usize,
 ) -> Vec<AcceptedBatch> {
-    let mut accepted = Vec::with_capacity(all.len());
-    for mut valid in all {
-        let verdict = match valid.call.take() {
-            Some(call) => call.verdict().await,
+    let mut accepted = Vec::with_capacity(batches.len());
+    for mut candidate in batches {
+        let result = match candidate.call.take() {
+            Some(call) => call.result().await,
             None => Ok(()),
         };
-        let Err(error) = verdict else {
-            accepted.push(valid);
+        let Err(error) = result else {
+            accepted.push(candidate);
             continue;
         };
 
         if error.code.is_retriable() {
-            postpone(&valid.log, &valid.batch);
+            postpone(&candidate.log, &candidate.batch);
         }
-        if let Some(answer) = answer_at(response, valid.place) {
-            *answer = limit_record_errors(validator_error_response(error, &valid), &mut capacity);
+        if let Some(partition_response) = partition_response_at(response, candidate.place) {
+            *partition_response =
+                limit_record_errors(validator_error_response(error, &candidate), &mut capacity);
         }
     }
     accepted
 }
 
-fn validator_error_response(error: BatchError, valid: &AcceptedBatch) -> PartitionProduceResponse {
+fn validator_error_response(
+    error: BatchError,
+    accepted: &AcceptedBatch,
+) -> PartitionProduceResponse {
     let record_errors = error.records.into_iter().filter_map(|(index, message)| {
         let batch_index =
-            i32::try_from(index).ok().filter(|it| *it < valid.batch.records_count())?;
+            i32::try_from(index).ok().filter(|index| *index < accepted.batch.records_count())?;
         let batch_index_error_message = Some(message);
         Some(BatchIndexAndErrorMessage {
             batch_index,
@@ -400,18 +407,18 @@ fn validator_error_response(error: BatchError, valid: &AcceptedBatch) -> Partiti
     PartitionProduceResponse {
         record_errors: record_errors.collect(),
         error_message: Some(error.message),
-        ..refusal(valid.index, error.code)
+        ..error_response(accepted.index, error.code)
     }
 }
 
 /// Waits for write queue capacity (backpressure), then starts the write. Sets `deadline` the first
 /// time the request has to wait.
 async fn enqueue(
-    valid: AcceptedBatch,
+    accepted: AcceptedBatch,
     request_timeout: Duration,
     deadline: &mut Option<Instant>,
 ) -> Result<QueuedBatch, ErrorCode> {
-    let AcceptedBatch { place, log, batch, verified, .. } = valid;
+    let AcceptedBatch { place, log, batch, verified, .. } = accepted;
     let verification = verified?;
 
     let mut capacity = log.try_reserve_queue(batch.size());
@@ -435,7 +442,7 @@ fn postpone(log: &PartitionLog, batch: &ValidatedBatch) -> ErrorCode {
     ErrorCode::REQUEST_TIMED_OUT
 }
 
-fn answer_at(
+fn partition_response_at(
     response: &mut ProduceResponse,
     (topic, partition): (usize, usize),
 ) -> Option<&mut PartitionProduceResponse> {
@@ -449,39 +456,43 @@ fn report(
     has_append_time: bool,
     version: ApiVersion,
 ) {
-    let Some(answer) = answer_at(response, place) else { return };
+    let Some(partition_response) = partition_response_at(response, place) else { return };
     match result {
         Ok(appended) => {
-            answer.base_offset = appended.offset;
-            answer.log_start_offset = appended.log_start;
+            partition_response.base_offset = appended.offset;
+            partition_response.log_start_offset = appended.log_start;
             // For a duplicate, Kafka returns the original timestamp regardless of the timestamp
             // type.
             let has_time = has_append_time || appended.is_duplicate;
-            answer.log_append_time_ms = if has_time { appended.max_timestamp } else { -1 };
+            partition_response.log_append_time_ms =
+                if has_time { appended.max_timestamp } else { -1 };
         }
         Err(error) => {
-            *answer = refusal(answer.index, for_version(error.code(), version >= STORAGE_ERROR))
+            *partition_response = error_response(
+                partition_response.index,
+                for_version(error.code(), version >= STORAGE_ERROR),
+            )
         }
     }
 }
 
 /// Drops the per-record errors that do not fit in the `capacity` memory budget.
 fn limit_record_errors(
-    mut answer: PartitionProduceResponse,
+    mut partition_response: PartitionProduceResponse,
     capacity: &mut usize,
 ) -> PartitionProduceResponse {
-    answer.record_errors.retain(|error| {
+    partition_response.record_errors.retain(|error| {
         let text = error.batch_index_error_message.as_deref().map_or(0, str::len);
         capacity
             .checked_sub(RECORD_ERROR_BYTES.max(2 * text))
             .map(|left| *capacity = left)
             .is_some()
     });
-    answer.record_errors.shrink_to_fit();
-    answer
+    partition_response.record_errors.shrink_to_fit();
+    partition_response
 }
 
-fn refusal(index: i32, error_code: ErrorCode) -> PartitionProduceResponse {
+fn error_response(index: i32, error_code: ErrorCode) -> PartitionProduceResponse {
     let error_message = with_default_message(error_code).message;
     PartitionProduceResponse {
         index,
@@ -502,15 +513,15 @@ fn failed(
     index: i32,
     response: &mut ProduceResponse,
 ) -> PartitionProduceResponse {
-    let mut answer = refusal(index, error_code);
+    let mut partition_response = error_response(index, error_code);
     let name = state.topics.name(&topic.name, topic.topic_id);
     if error_code == ErrorCode::NOT_LEADER_OR_FOLLOWER
         && context.version() >= NEW_LEADER
         && let Ok(partition) = name.and_then(|name| state.topics.partition(name, index))
         && let Some(leader) = state.nodes.get(partition.leader)
     {
-        answer.current_leader.leader_id = leader.id;
-        answer.current_leader.leader_epoch = partition.epoch;
+        partition_response.current_leader.leader_id = leader.id;
+        partition_response.current_leader.leader_epoch = partition.epoch;
         if response.node_endpoints.iter().all(|known| known.node_id != leader.id) {
             let endpoint = leader.endpoint(context);
             let host = endpoint.host.clone();
@@ -524,5 +535,5 @@ fn failed(
             });
         }
     }
-    answer
+    partition_response
 }

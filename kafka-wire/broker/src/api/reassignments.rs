@@ -22,11 +22,11 @@ fn alter(
     state.permissions.check(context, Operation::Alter, Target::Cluster)?;
     let may_resize = request.allow_replication_factor_change;
     let responses = request.topics.iter().map(|topic| {
-        let partitions = topic.partitions.iter().map(|asked| {
+        let partitions = topic.partitions.iter().map(|partition| {
             let Refused { code: error_code, message: error_message } =
-                error_of(reassign(state, &topic.name, asked, may_resize));
+                error_of(reassign(state, &topic.name, partition, may_resize));
             ReassignablePartitionResponse {
-                partition_index: asked.partition_index,
+                partition_index: partition.partition_index,
                 error_code,
                 error_message,
                 ..Default::default()
@@ -49,11 +49,11 @@ fn alter(
 fn reassign(
     state: &mut Draft<'_>,
     topic: &str,
-    asked: &ReassignablePartition,
+    requested: &ReassignablePartition,
     may_resize: bool,
 ) -> Result<(), Refused> {
-    let partition = state.topics.partition(topic, asked.partition_index)?;
-    let replicas = asked.replicas.as_ref().ok_or(ErrorCode::NO_REASSIGNMENT_IN_PROGRESS)?;
+    let partition = state.topics.partition(topic, requested.partition_index)?;
+    let replicas = requested.replicas.as_ref().ok_or(ErrorCode::NO_REASSIGNMENT_IN_PROGRESS)?;
     state.nodes.check_replicas(replicas)?;
     if !may_resize && replicas.len() != partition.replicas.len() {
         let text = "the request does not allow the replication factor to change";

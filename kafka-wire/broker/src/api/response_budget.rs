@@ -18,7 +18,7 @@ impl ResponseBudget {
     /// Reserves up to `wanted` bytes. If no memory is available, waits until `end` at the latest.
     pub(super) async fn reserve(context: &Context, wanted: usize, end: Instant) -> Self {
         // Lazy and boxed, because memory is almost always available.
-        let given_up = async {
+        let cancelled = async {
             Box::pin(async {
                 select! {
                     () = sleep_until(end) => {}
@@ -32,7 +32,7 @@ impl ResponseBudget {
             (granted, reservation) = context.__reserve(wanted) => {
                 Self { reservation: Some(reservation), limit: (granted < wanted).then_some(granted) }
             }
-            () = given_up => Self { reservation: None, limit: Some(0) },
+            () = cancelled => Self { reservation: None, limit: Some(0) },
         }
     }
 

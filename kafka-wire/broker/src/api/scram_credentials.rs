@@ -31,7 +31,7 @@ fn describe(
     let repeated = repeated(names.iter().copied());
     let results = distinct(&names, |name| name).map(|name| {
         let found = match repeated.contains(name) {
-            true => Err(twice()),
+            true => Err(duplicate_user()),
             false => state.users.scram.get(*name).ok_or_else(not_found),
         };
         let infos = found.iter().copied().flatten().map(|(mechanism, credential)| CredentialInfo {
@@ -62,14 +62,17 @@ fn alter(
     context: &Context,
 ) -> Result<AlterUserScramCredentialsResponse, Refused> {
     state.permissions.check(context, Operation::Alter, Target::Cluster)?;
-    let deletions = request.deletions.iter().map(|asked| (&asked.name, asked.mechanism, None));
-    let upsertions =
-        request.upsertions.iter().map(|asked| (&asked.name, asked.mechanism, Some(asked)));
+    let deletions =
+        request.deletions.iter().map(|deletion| (&deletion.name, deletion.mechanism, None));
+    let upsertions = request
+        .upsertions
+        .iter()
+        .map(|upsertion| (&upsertion.name, upsertion.mechanism, Some(upsertion)));
     let changes: Vec<_> = deletions.chain(upsertions).collect();
     let repeated = repeated(changes.iter().map(|(name, ..)| *name));
     let results = distinct(&changes, |(name, ..)| name).map(|&(name, mechanism, upsertion)| {
         let Refused { code: error_code, message: error_message } = match repeated.contains(name) {
-            true => twice(),
+            true => duplicate_user(),
             false => error_of(change(state, name, mechanism, upsertion)),
         };
         AlterUserScramCredentialsResult {
@@ -96,7 +99,10 @@ fn change(
     let hash = ScramHash::from_number(mechanism).ok_or(ErrorCode::UNSUPPORTED_SASL_MECHANISM)?;
     let users = &state.users.scram;
     let Some(new) = upsertion else {
-        users.get(name).and_then(|of| of.get(&mechanism)).ok_or_else(not_found)?;
+        users
+            .get(name)
+            .and_then(|credentials| credentials.get(&mechanism))
+            .ok_or_else(not_found)?;
         let removed =
             RemoveUserScramCredentialRecord { name: name.into(), mechanism, ..Default::default() };
         state.write(Change::RemoveScram(removed));
@@ -119,7 +125,7 @@ fn change(
     Ok(())
 }
 
-fn twice() -> Refused {
+fn duplicate_user() -> Refused {
     Refused::new(ErrorCode::DUPLICATE_RESOURCE, "the request names the user more than once")
 }
 

@@ -47,7 +47,7 @@ impl Handle<ShareFetchRequest> for Broker {
     }
 }
 
-answers!(ShareAcknowledgeRequest => acknowledge);
+handles!(ShareAcknowledgeRequest => acknowledge);
 
 async fn fetch(
     broker: &Broker,
@@ -62,12 +62,12 @@ async fn fetch(
         ));
     }
 
-    let mut answers = PartitionResults::new();
+    let mut results = PartitionResults::new();
     let mut acknowledgements = Acknowledgements::new();
     for topic in &request.topics {
         for partition in &topic.partitions {
             let id = (topic.topic_id, partition.partition_index);
-            answers.entry(id).or_default();
+            results.entry(id).or_default();
             for batch in &partition.acknowledgement_batches {
                 acknowledgements.entry(id).or_default().push(AcknowledgementBatch {
                     first_offset: batch.first_offset,
@@ -78,13 +78,13 @@ async fn fetch(
             }
         }
     }
-    let partitions = enter_session(&member, &request, &mut answers, !acknowledgements.is_empty())?;
+    let partitions = enter_session(&member, &request, &mut results, !acknowledgements.is_empty())?;
 
     for (id, code) in member.acknowledge(acknowledgements, request.is_renew_ack).await {
-        let answer = answers.entry(id).or_default();
+        let data = results.entry(id).or_default();
         let error = with_default_message(code);
-        answer.acknowledge_error_code = error.code;
-        answer.acknowledge_error_message = error.message;
+        data.acknowledge_error_code = error.code;
+        data.acknowledge_error_message = error.message;
     }
 
     // A member that is over its quota can still acknowledge.
@@ -95,15 +95,16 @@ async fn fetch(
         broker.0.share_sessions.close(member.session());
     } else if !request.is_renew_ack && !partitions.is_empty() {
         budget =
-            wait_for_records(&member, &request, &partitions, quota.as_ref(), &mut answers).await;
+            wait_for_records(&member, &request, &partitions, quota.as_ref(), &mut results).await;
     }
 
-    let has_records = |id: &&_| answers.get(*id).is_some_and(|it| !it.acquired_records.is_empty());
+    let has_records =
+        |id: &&_| results.get(*id).is_some_and(|data| !data.acquired_records.is_empty());
     if let Some(first) = partitions.iter().find(has_records) {
         broker.0.share_sessions.set_served(member.session(), *first);
     }
 
-    let (responses, node_endpoints) = by_topic(&broker.state(), context, answers);
+    let (responses, node_endpoints) = by_topic(&broker.state(), context, results);
     let mut response = ShareFetchResponse {
         acquisition_lock_timeout_ms: member.settings.lock_duration_ms,
         responses,
@@ -152,10 +153,10 @@ async fn acknowledge(
         broker.0.share_sessions.close(member.session());
     }
 
-    let answers = codes
+    let results = codes
         .into_iter()
         .map(|(id, error_code)| (id, PartitionData { error_code, ..Default::default() }));
-    let (topics, nodes) = by_topic(&broker.state(), context, answers.collect());
+    let (topics, nodes) = by_topic(&broker.state(), context, results.collect());
     let nodes = nodes.into_iter().map(|NodeEndpoint { node_id, host, port, .. }| {
         acknowledge::NodeEndpoint { node_id, host, port, ..Default::default() }
     });
@@ -172,7 +173,7 @@ async fn acknowledge(
 fn enter_session(
     member: &Member<'_>,
     request: &ShareFetchRequest,
-    answers: &mut PartitionResults,
+    results: &mut PartitionResults,
     acknowledges: bool,
 ) -> Result<Vec<PartitionId>, Refused> {
     let broker = member.broker;
@@ -196,10 +197,10 @@ fn enter_session(
     }
 
     let mut added = Vec::new();
-    for (&id, answer) in answers {
+    for (&id, data) in results {
         match member.find(id) {
             Ok(()) => added.push(id),
-            Err(code) => answer.error_code = code,
+            Err(code) => data.error_code = code,
         }
     }
     let changed = sessions.change_partitions(key, |partitions| {
@@ -220,26 +221,26 @@ async fn wait_for_records(
     request: &ShareFetchRequest,
     partitions: &[PartitionId],
     quota: Option<&Quota<'_>>,
-    answers: &mut PartitionResults,
+    results: &mut PartitionResults,
 ) -> ResponseBudget {
     let mut reads = FetchReads::new(request.max_wait_ms);
     let size = |bytes| usize::try_from(bytes).unwrap_or(0);
     loop {
         let allowed = request.max_bytes.min(quota.map_or(i32::MAX, Quota::share_fetch_limit));
-        let most_bytes =
+        let wanted_bytes =
             size(allowed).min(partitions.len().saturating_mul(acquire::MAX_READ_BYTES));
-        let budget = ResponseBudget::reserve(member.context, most_bytes, reads.deadline).await;
+        let budget = ResponseBudget::reserve(member.context, wanted_bytes, reads.deadline).await;
         let max_bytes = size(budget.limit(allowed));
         reads.begin_round(max_bytes);
         let ends =
-            acquire(member, request, partitions, quota, max_bytes, &mut reads, answers).await;
+            acquire(member, request, partitions, quota, max_bytes, &mut reads, results).await;
 
-        let is_news =
-            |it: &PartitionData| it.error_code.is_error() || !it.acquired_records.is_empty();
+        let is_reportable =
+            |data: &PartitionData| data.error_code.is_error() || !data.acquired_records.is_empty();
         let end = reads.end(0);
-        let is_over = member.context.is_closed() || Instant::now() >= end;
+        let is_done = member.context.is_closed() || Instant::now() >= end;
         let wants_records = request.max_records > 0 && allowed > 0;
-        if is_over || !wants_records || answers.values().any(is_news) {
+        if is_done || !wants_records || results.values().any(is_reportable) {
             return budget;
         }
         drop(budget);
@@ -260,7 +261,7 @@ async fn wait_for_records(
     }
 }
 
-/// Acquires the records that are available now and adds them to `answers`. Returns the end offset
+/// Acquires the records that are available now and adds them to `results`. Returns the end offset
 /// of each partition in which no records were acquired.
 async fn acquire(
     member: &Member<'_>,
@@ -269,7 +270,7 @@ async fn acquire(
     quota: Option<&Quota<'_>>,
     mut max_bytes: usize,
     reads: &mut FetchReads,
-    answers: &mut PartitionResults,
+    results: &mut PartitionResults,
 ) -> Vec<(PartitionId, i64)> {
     let mut wish = Wish::default();
     let (_, (_, member_id)) = member.session();
@@ -282,24 +283,29 @@ async fn acquire(
     start::start(member, &mut opened).await;
 
     let mut ends = Vec::new();
-    for (id, led) in opened {
-        let found = match led {
-            Ok(led) => acquire::acquire(member, &led, &wish, quota, max_bytes, reads).await,
+    for (id, partition) in opened {
+        let found = match partition {
+            Ok(partition) => {
+                acquire::acquire(member, &partition, &wish, quota, max_bytes, reads).await
+            }
             Err(code) => Err(code),
         };
         match found {
-            Err(code) => answers.entry(id).or_default().error_code = code,
+            Err(code) => results.entry(id).or_default().error_code = code,
             Ok(found) if found.acquired.is_empty() => ends.push((id, found.end)),
             Ok(found) => {
-                let count: i64 =
-                    found.acquired.iter().map(|it| it.last_offset - it.first_offset + 1).sum();
+                let count: i64 = found
+                    .acquired
+                    .iter()
+                    .map(|range| range.last_offset - range.first_offset + 1)
+                    .sum();
                 wish.max_records =
                     wish.max_records.saturating_sub(count.try_into().unwrap_or(i32::MAX));
                 max_bytes = max_bytes.saturating_sub(found.bytes.len());
 
-                let answer = answers.entry(id).or_default();
-                answer.records = Some(Records::from(found.bytes));
-                answer.acquired_records = found.acquired;
+                let data = results.entry(id).or_default();
+                data.records = Some(Records::from(found.bytes));
+                data.acquired_records = found.acquired;
             }
         }
     }
@@ -310,28 +316,29 @@ async fn acquire(
 fn by_topic(
     state: &State,
     context: &Context,
-    answers: PartitionResults,
+    results: PartitionResults,
 ) -> (Vec<ShareFetchableTopicResponse>, Vec<NodeEndpoint>) {
     let mut topics: Vec<ShareFetchableTopicResponse> = Vec::new();
     let mut nodes = BTreeMap::new();
-    for ((topic_id, index), mut answer) in answers {
-        answer.partition_index = index;
-        answer.error_message = with_default_message(answer.error_code).message;
-        if [answer.error_code, answer.acknowledge_error_code]
+    for ((topic_id, index), mut data) in results {
+        data.partition_index = index;
+        data.error_message = with_default_message(data.error_code).message;
+        if [data.error_code, data.acknowledge_error_code]
             .contains(&ErrorCode::NOT_LEADER_OR_FOLLOWER)
         {
             let partition = state.topics.partition_by_id(topic_id, index).ok();
-            let leader = partition.and_then(|it| Some((state.nodes.get(it.leader)?, it.epoch)));
-            answer.current_leader.leader_id = leader.map_or(-1, |(node, _)| node.id);
-            answer.current_leader.leader_epoch = leader.map_or(-1, |(_, epoch)| epoch);
+            let leader = partition
+                .and_then(|partition| Some((state.nodes.get(partition.leader)?, partition.epoch)));
+            data.current_leader.leader_id = leader.map_or(-1, |(node, _)| node.id);
+            data.current_leader.leader_epoch = leader.map_or(-1, |(_, epoch)| epoch);
             nodes.extend(leader.map(|(node, _)| (node.id, node)));
         }
 
         match topics.last_mut() {
-            Some(topic) if topic.topic_id == topic_id => topic.partitions.push(answer),
+            Some(topic) if topic.topic_id == topic_id => topic.partitions.push(data),
             _ => topics.push(ShareFetchableTopicResponse {
                 topic_id,
-                partitions: vec![answer],
+                partitions: vec![data],
                 ..Default::default()
             }),
         }
@@ -348,13 +355,13 @@ fn by_topic(
 
 /// Converts a topic's results to the ShareAcknowledge response type.
 fn acknowledged(topic: ShareFetchableTopicResponse) -> acknowledge::ShareAcknowledgeTopicResponse {
-    let partitions = topic.partitions.into_iter().map(|answer| acknowledge::PartitionData {
-        partition_index: answer.partition_index,
-        error_code: answer.error_code,
-        error_message: answer.error_message,
+    let partitions = topic.partitions.into_iter().map(|data| acknowledge::PartitionData {
+        partition_index: data.partition_index,
+        error_code: data.error_code,
+        error_message: data.error_message,
         current_leader: acknowledge::LeaderIdAndEpoch {
-            leader_id: answer.current_leader.leader_id,
-            leader_epoch: answer.current_leader.leader_epoch,
+            leader_id: data.current_leader.leader_id,
+            leader_epoch: data.current_leader.leader_epoch,
             ..Default::default()
         },
         ..Default::default()

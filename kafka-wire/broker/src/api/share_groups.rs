@@ -16,8 +16,8 @@ use crate::coordinators::{share_settings, subscribe};
 use crate::metadata::topics::Topic;
 use crate::runtime::distinct::distinct;
 
-answers!(ShareGroupHeartbeatRequest => heartbeat);
-answers!(ShareGroupDescribeRequest => describe);
+handles!(ShareGroupHeartbeatRequest => heartbeat);
+handles!(ShareGroupDescribeRequest => describe);
 
 /// Checks that the client may perform `operation` on a group, and that this node is its
 /// coordinator.
@@ -58,7 +58,8 @@ pub(super) fn check_group_limit(
         return Ok(());
     }
     let services = broker.0.shares.groups.services();
-    let counts = services.iter().filter_map(|it| it.with(|groups, _| groups.list().len()).ok());
+    let counts =
+        services.iter().filter_map(|service| service.with(|groups, _| groups.list().len()).ok());
     if counts.sum::<usize>() >= broker.storage().limits.max_groups {
         let text = "the broker has reached its share group limit";
         return Err(Refused::new(ErrorCode::GROUP_MAX_SIZE_REACHED, text));
@@ -67,7 +68,7 @@ pub(super) fn check_group_limit(
 }
 
 /// Fails with `code` if `id` is a share group. Used by requests for other group types.
-pub(super) async fn refuse_share_group(
+pub(super) async fn reject_share_group(
     broker: &Broker,
     context: &Context,
     id: &str,
@@ -75,9 +76,9 @@ pub(super) async fn refuse_share_group(
 ) -> Result<(), ErrorCode> {
     // Skip the check for an unauthorized client, so that it cannot learn that the group exists. The
     // group coordinator will reject its request.
-    let may_know = || broker.state().permissions.allows(context, Describe, Target::Group(id));
+    let may_describe = || broker.state().permissions.allows(context, Describe, Target::Group(id));
     let shares = &broker.0.shares;
-    if shares.are_in_use() && may_know() && Box::pin(shares.members(id)).await?.is_some() {
+    if shares.are_in_use() && may_describe() && Box::pin(shares.members(id)).await?.is_some() {
         return Err(code);
     }
     Ok(())
@@ -135,9 +136,9 @@ async fn describe(
     for id in ids {
         response.groups.push(match describe_one(broker, context, id).await {
             Ok(group) => {
-                let is_asked = request.include_authorized_operations;
+                let is_requested = request.include_authorized_operations;
                 let operations =
-                    broker.state().permissions.operations(context, Target::Group(id), is_asked);
+                    broker.state().permissions.operations(context, Target::Group(id), is_requested);
                 DescribedGroup { authorized_operations: operations, ..group }
             }
             Err(code) => {
@@ -178,13 +179,14 @@ pub(super) async fn list(
     context: &Context,
 ) -> Result<Vec<ListedGroup>, ErrorCode> {
     let passes = |filter: &[KafkaString], value: &str| {
-        filter.is_empty() || filter.iter().any(|one| one.trim().eq_ignore_ascii_case(value))
+        filter.is_empty() || filter.iter().any(|entry| entry.trim().eq_ignore_ascii_case(value))
     };
     let mut listed = Vec::new();
     if !passes(&request.types_filter, "share") {
         return Ok(listed);
     }
-    let states = ["Empty", "Stable"].map(|it| passes(&request.states_filter, it).then_some(it));
+    let states =
+        ["Empty", "Stable"].map(|state| passes(&request.states_filter, state).then_some(state));
 
     let coordinators = &broker.0.shares.groups;
     for index in coordinators.indexes() {

@@ -20,9 +20,9 @@ use crate::log::load_all;
 use crate::metadata::state::State;
 use crate::runtime::distinct::distinct;
 
-answers!(DescribeShareGroupOffsetsRequest => describe);
-answers!(AlterShareGroupOffsetsRequest => alter);
-answers!(DeleteShareGroupOffsetsRequest => delete);
+handles!(DescribeShareGroupOffsetsRequest => describe);
+handles!(AlterShareGroupOffsetsRequest => alter);
+handles!(DeleteShareGroupOffsetsRequest => delete);
 
 async fn describe(
     broker: &Broker,
@@ -53,46 +53,47 @@ async fn describe_group(
     context: &Context,
 ) -> Result<Vec<DescribeShareGroupOffsetsResponseTopic>, ErrorCode> {
     admit(broker, context, Describe, &group.group_id).await?;
-    let known = progress_of(broker, &group.group_id).await?;
+    let progress_by_id = progress_of(broker, &group.group_id).await?;
 
     // Computing the lag requires each log's end offset.
     let logs: Vec<_> = {
         let state = broker.state();
         let partitions =
-            known.keys().filter_map(|id| state.topics.partition_by_id(id.0, id.1).ok());
+            progress_by_id.keys().filter_map(|id| state.topics.partition_by_id(id.0, id.1).ok());
         partitions.map(|partition| partition.log(&state.storage).clone()).collect()
     };
     load_all(logs).await;
 
     // If no topics are requested, return all that the client may describe.
     let state = broker.state();
-    let mut asked = BTreeMap::<&KafkaString, BTreeSet<i32>>::new();
+    let mut requested = BTreeMap::<&KafkaString, BTreeSet<i32>>::new();
     for topic in group.topics.iter().flatten() {
-        asked.entry(&topic.topic_name).or_default().extend(&topic.partitions);
+        requested.entry(&topic.topic_name).or_default().extend(&topic.partitions);
     }
     let no_name = KafkaString::new();
-    for &(topic, index) in known.keys().filter(|_| group.topics.is_none()) {
+    for &(topic, index) in progress_by_id.keys().filter(|_| group.topics.is_none()) {
         let name = state.topics.name(&no_name, topic).ok();
         if let Some(name) = name.filter(|name| topic_id(&state, context, Describe, name).is_ok()) {
-            asked.entry(name).or_default().insert(index);
+            requested.entry(name).or_default().insert(index);
         }
     }
 
-    let topics = asked.into_iter().map(|(name, indexes)| {
+    let topics = requested.into_iter().map(|(name, indexes)| {
         let id = topic_id(&state, context, Describe, name);
         let partitions = indexes.into_iter().map(|index| {
-            let progress = id.ok().and_then(|id| *known.get(&(id, index))?);
+            let progress = id.ok().and_then(|id| *progress_by_id.get(&(id, index))?);
             let end = state.log(name, index).and_then(|log| Ok(log.loaded()?.end.offset)).ok();
-            let lag =
-                progress.zip(end).map(|(it, end)| (end - it.start_offset - it.finished).max(0));
+            let lag = progress
+                .zip(end)
+                .map(|(progress, end)| (end - progress.start_offset - progress.finished).max(0));
 
             // A missing topic is not an error; it just has no offsets.
-            let refusal = id.err().filter(|code| *code != ErrorCode::UNKNOWN_TOPIC_OR_PARTITION);
-            let error = with_default_message(refusal.unwrap_or_default());
+            let error_code = id.err().filter(|code| *code != ErrorCode::UNKNOWN_TOPIC_OR_PARTITION);
+            let error = with_default_message(error_code.unwrap_or_default());
             DescribeShareGroupOffsetsResponsePartition {
                 partition_index: index,
-                start_offset: progress.map_or(-1, |it| it.start_offset),
-                leader_epoch: progress.map_or(0, |it| it.leader_epoch),
+                start_offset: progress.map_or(-1, |progress| progress.start_offset),
+                leader_epoch: progress.map_or(0, |progress| progress.leader_epoch),
                 lag: lag.unwrap_or(-1),
                 error_code: error.code,
                 error_message: error.message,
@@ -119,11 +120,11 @@ async fn progress_of(
         return Ok(BTreeMap::new());
     }
     let service = broker.0.shares.partitions.of(group).await?;
-    let all = service.call(|partitions, _| {
+    let progress = service.call(|partitions, _| {
         let ids = partitions.known_partitions(group).into_iter();
         ids.map(|id| (id, partitions.progress(group, id))).collect()
     });
-    all.await
+    progress.await
 }
 
 async fn alter(
@@ -143,11 +144,11 @@ async fn alter(
     for topic in &request.topics {
         let state = broker.state();
         let id = topic_id(&state, context, Read, &topic.topic_name);
-        let partitions = topic.partitions.iter().map(|asked| {
-            let index = asked.partition_index;
+        let partitions = topic.partitions.iter().map(|partition| {
+            let index = partition.partition_index;
             let found =
                 id.and_then(|id| state.topics.partition_by_id(id, index).map(|_| (id, index)));
-            starts.extend(found.map(|id| (id, asked.start_offset)));
+            starts.extend(found.map(|id| (id, partition.start_offset)));
 
             let error = error_of(found.map_err(Refused::from));
             AlterShareGroupOffsetsResponsePartition {

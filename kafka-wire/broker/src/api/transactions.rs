@@ -24,12 +24,12 @@ use crate::metadata::topics::{TRANSACTIONS_TOPIC, is_internal};
 /// can carry several transactions.
 const FROM_BROKERS: ApiVersion = 4;
 
-answers!(InitProducerIdRequest => init);
-answers!(AddPartitionsToTxnRequest => add_partitions);
-answers!(AddOffsetsToTxnRequest => add_offsets);
-answers!(EndTxnRequest => end);
-answers!(DescribeTransactionsRequest => describe);
-answers!(ListTransactionsRequest => list);
+handles!(InitProducerIdRequest => init);
+handles!(AddPartitionsToTxnRequest => add_partitions);
+handles!(AddOffsetsToTxnRequest => add_offsets);
+handles!(EndTxnRequest => end);
+handles!(DescribeTransactionsRequest => describe);
+handles!(ListTransactionsRequest => list);
 
 /// Asks the coordinator whether each write may open a transaction in its partition. All writes must
 /// have the same transactional id.
@@ -63,7 +63,7 @@ fn may_see(state: &State, context: &Context, id: &str) -> Result<(), ErrorCode> 
     check_node(state, context, id)
 }
 
-async fn ask<R: TryFrom<TransactionResponse>>(
+async fn call_coordinator<R: TryFrom<TransactionResponse>>(
     broker: &Broker,
     index: i32,
     request: impl Into<TransactionRequest>,
@@ -106,7 +106,7 @@ async fn init(
         );
     };
     let index = admit(broker, context, id).await?;
-    ask(broker, index, request, context).await
+    call_coordinator(broker, index, request, context).await
 }
 
 async fn add_partitions(
@@ -117,11 +117,12 @@ async fn add_partitions(
     if context.version() < FROM_BROKERS {
         let id = &request.v3_and_below_transactional_id;
         broker.state().permissions.check(context, Operation::Write, Target::Transaction(id))?;
-        if let Some(refusal) = refuse_topics(&broker.state(), &request, context) {
-            return Ok(refusal);
+        if let Some(error_response) = reject_unauthorized_topics(&broker.state(), &request, context)
+        {
+            return Ok(error_response);
         }
         let index = admit(broker, context, id).await?;
-        return ask(broker, index, request, context).await;
+        return call_coordinator(broker, index, request, context).await;
     }
 
     let parts = {
@@ -130,22 +131,23 @@ async fn add_partitions(
         for transaction in &request.transactions {
             state.check_coordinator(context, TRANSACTIONS_TOPIC, &transaction.transactional_id)?;
         }
-        by_partition(&state, TRANSACTIONS_TOPIC, take(&mut request.transactions), |it| {
-            &it.transactional_id
+        by_partition(&state, TRANSACTIONS_TOPIC, take(&mut request.transactions), |transaction| {
+            &transaction.transactional_id
         })
     };
     let mut response = AddPartitionsToTxnResponse::default();
     for (index, transactions) in parts.into_iter().filter(|(_, part)| !part.is_empty()) {
         let part = AddPartitionsToTxnRequest { transactions, ..Default::default() };
-        let mut answer: AddPartitionsToTxnResponse = ask(broker, index, part, context).await?;
-        response.results_by_transaction.append(&mut answer.results_by_transaction);
+        let mut part_response: AddPartitionsToTxnResponse =
+            call_coordinator(broker, index, part, context).await?;
+        response.results_by_transaction.append(&mut part_response.results_by_transaction);
     }
     Ok(response)
 }
 
 /// Returns an error response if the request names a topic that the client may not write to. In that
 /// case, none of the partitions are added to the transaction.
-fn refuse_topics(
+fn reject_unauthorized_topics(
     state: &State,
     request: &AddPartitionsToTxnRequest,
     context: &Context,
@@ -188,7 +190,7 @@ async fn add_offsets(
     broker.state().permissions.check(context, Operation::Write, Target::Transaction(id))?;
     broker.state().permissions.check(context, Operation::Read, Target::Group(&request.group_id))?;
     let index = admit(broker, context, id).await?;
-    ask(broker, index, request, context).await
+    call_coordinator(broker, index, request, context).await
 }
 
 async fn end(
@@ -197,7 +199,7 @@ async fn end(
     context: &Context,
 ) -> Result<EndTxnResponse, Refused> {
     let index = admit(broker, context, &request.transactional_id).await?;
-    ask(broker, index, request, context).await
+    call_coordinator(broker, index, request, context).await
 }
 
 async fn describe(
@@ -211,8 +213,9 @@ async fn describe(
     let mut response = DescribeTransactionsResponse::default();
     for (index, transactional_ids) in parts {
         let part = DescribeTransactionsRequest { transactional_ids, ..Default::default() };
-        let mut answer: DescribeTransactionsResponse = ask(broker, index, part, context).await?;
-        response.transaction_states.append(&mut answer.transaction_states);
+        let mut part_response: DescribeTransactionsResponse =
+            call_coordinator(broker, index, part, context).await?;
+        response.transaction_states.append(&mut part_response.transaction_states);
     }
 
     let state = broker.state();
@@ -224,7 +227,7 @@ async fn describe(
         let is_visible = |topic: &str| {
             state.permissions.allows(context, Operation::Describe, Target::Topic(topic))
         };
-        described.topics.retain(|of| is_visible(&of.topic));
+        described.topics.retain(|topic| is_visible(&topic.topic));
     }
     Ok(response)
 }
@@ -242,7 +245,7 @@ async fn list(
     }
     for index in broker.0.transactions.indexes() {
         let mut part: ListTransactionsResponse =
-            ask(broker, index, request.clone(), context).await?;
+            call_coordinator(broker, index, request.clone(), context).await?;
         match part.error_code {
             ErrorCode::NONE => response.transaction_states.append(&mut part.transaction_states),
             ErrorCode::NOT_COORDINATOR => {

@@ -11,9 +11,9 @@ use crate::metadata::state::State;
 /// The upgrade types: upgrade, safe downgrade and unsafe downgrade.
 const TYPES: [i8; 3] = [1, 2, 3];
 
-reads!(UpdateFeaturesRequest => answer);
+reads!(UpdateFeaturesRequest => respond);
 
-fn answer(
+fn respond(
     state: &State,
     request: UpdateFeaturesRequest,
     context: &Context,
@@ -21,7 +21,7 @@ fn answer(
     state.permissions.check(context, Operation::Alter, Target::Cluster)?;
 
     // As in Kafka, one invalid update fails them all.
-    let results = match request.feature_updates.iter().try_for_each(|it| check(state, it)) {
+    let results = match request.feature_updates.iter().try_for_each(|update| check(state, update)) {
         Ok(()) => request.feature_updates.into_iter().map(|update| UpdatableFeatureResult {
             feature: update.feature,
             error_message: None,
@@ -37,8 +37,8 @@ fn answer(
 }
 
 fn check(state: &State, update: &FeatureUpdateKey) -> Result<(), String> {
-    let known = features(&state.configs).into_iter().find(|(name, ..)| update.feature == *name);
-    match known {
+    let feature = features(&state.configs).into_iter().find(|(name, ..)| update.feature == *name);
+    match feature {
         _ if !TYPES.contains(&update.upgrade_type) => Err("unknown upgrade type".into()),
         Some((.., level)) if level == update.max_version_level => Ok(()),
         Some((name, .., level)) => {

@@ -10,9 +10,9 @@ use crate::broker::Broker;
 use crate::log::Job;
 use crate::runtime::distinct::keep_last;
 
-answers!(WriteTxnMarkersRequest => answer);
+handles!(WriteTxnMarkersRequest => respond);
 
-async fn answer(
+async fn respond(
     broker: &Broker,
     mut request: WriteTxnMarkersRequest,
     context: &Context,
@@ -22,11 +22,15 @@ async fn answer(
     }
 
     let mut markers = Vec::new();
-    for asked in &mut request.markers {
-        keep_last(&mut asked.topics, |of| (of.name.clone(), &mut of.partition_indexes), |it| *it);
-        let marker = Marker::from(&*asked);
+    for requested in &mut request.markers {
+        keep_last(
+            &mut requested.topics,
+            |topic| (topic.name.clone(), &mut topic.partition_indexes),
+            |index| *index,
+        );
+        let marker = Marker::from(&*requested);
         let mut topics = Vec::new();
-        for topic in &asked.topics {
+        for topic in &requested.topics {
             let mut partitions = Vec::new();
             for &partition_index in &topic.partition_indexes {
                 let written = write(broker, context, &topic.name, partition_index, marker).await;

@@ -61,16 +61,16 @@ impl<'a> Pass<'a> {
         let decompressor = log.storage.limits.decompressor();
         let mut filter = RecordFilter::new(settings, now, &producers, decompressor);
 
-        let mut ahead = read(log, next..end.offset).await;
+        let mut prefetched = read(log, next..end.offset).await;
         while !filter.is_full()
-            && let Some(chunk) = ahead?
+            && let Some(chunk) = prefetched?
         {
             let rest = chunk.offsets.end..end.offset;
             let index_keys = |filter: &mut RecordFilter, mut chunk: Chunk| {
                 filter.index_keys(&chunk.blocks, chunk.offsets, &mut chunk.committed)
             };
             let learned;
-            (ahead, learned) = join!(read(log, rest), visit(log, chunk, filter, index_keys));
+            (prefetched, learned) = join!(read(log, rest), visit(log, chunk, filter, index_keys));
             (filter, next) = learned?;
         }
         if next < end.offset {
@@ -85,11 +85,11 @@ impl<'a> Pass<'a> {
         let mut writer =
             Writer { log, original, end: end.offset, merger: Merger::new(log.storage.tuning) };
 
-        let mut ahead = read(log, original.start.offset..end.offset).await;
-        while let Some(chunk) = ahead? {
+        let mut prefetched = read(log, original.start.offset..end.offset).await;
+        while let Some(chunk) = prefetched? {
             let rest = chunk.offsets.end..end.offset;
             let written;
-            (ahead, written) = join!(read(log, rest), writer.write(chunk, filter));
+            (prefetched, written) = join!(read(log, rest), writer.write(chunk, filter));
             filter = written?;
         }
         writer.finish().await?;
@@ -178,7 +178,9 @@ async fn read(log: &PartitionLog, offsets: Range<i64>) -> Result<Option<Chunk>, 
         true => storage.retry(|| log.aborted(offsets.clone())).await?,
         false => Vec::new(),
     };
-    let committed = ReadCommitted::new(aborted.iter().map(|it| (it.producer_id, it.first_offset)));
+    let committed = ReadCommitted::new(
+        aborted.iter().map(|transaction| (transaction.producer_id, transaction.first_offset)),
+    );
     Ok(Some(Chunk { blocks, committed, offsets }))
 }
 
@@ -198,7 +200,7 @@ async fn visit<T: Send + 'static>(
     let is_light =
         size <= MAX_INLINE_BYTES && chunk.blocks.iter().all(|block| is_light(&block.bytes));
 
-    let work = move || work(&mut filter, chunk).map(|it| (filter, it));
+    let work = move || work(&mut filter, chunk).map(|output| (filter, output));
     let done = if log.storage.tuning.compacts_inline {
         work()
     } else if is_light {

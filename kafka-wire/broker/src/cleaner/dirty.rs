@@ -36,11 +36,12 @@ impl DirtyRange {
             let state = log.state();
             (state.dirty_start(), state.truncations, state.last_stable_offset())
         };
-        let holds =
-            |it: &Self| (it.start, it.settings, it.truncations) == (start, *settings, truncations);
+        let is_current = |range: &Self| {
+            (range.start, range.settings, range.truncations) == (start, *settings, truncations)
+        };
         let next = Segment::new(start, settings.roll);
         let new = Self { start, next, since: None, settings: *settings, truncations };
-        let mut dirty = last.filter(holds).unwrap_or(new);
+        let mut dirty = last.filter(is_current).unwrap_or(new);
 
         loop {
             log.grow(&mut dirty.next).await?;
@@ -62,10 +63,10 @@ impl DirtyRange {
     #[allow(clippy::cast_precision_loss, reason = "a ratio")]
     pub(super) fn is_due(&self, log: &PartitionLog) -> bool {
         let dirty = self.end().position - self.start.position;
-        let all = self.end().position - log.state().start.position;
+        let total = self.end().position - log.state().start.position;
         let deadline = log.storage.clock.wall().saturating_sub(self.settings.max_lag);
 
-        dirty as f64 > all as f64 * self.settings.min_dirty_ratio && dirty > 0
+        dirty as f64 > total as f64 * self.settings.min_dirty_ratio && dirty > 0
             || self.since.is_some_and(|since| since < deadline)
     }
 
@@ -95,8 +96,8 @@ pub(super) async fn forced_compaction_end(
 pub(super) async fn end_of_journal(log: &PartitionLog) -> Result<Option<LogOffset>, Error> {
     let (start, dirty, covered, stable) = {
         let state = log.state();
-        if let Some(begun) = state.unfinished_compaction_end() {
-            return Ok(Some(begun));
+        if let Some(unfinished_end) = state.unfinished_compaction_end() {
+            return Ok(Some(unfinished_end));
         }
         (state.start, state.dirty_start(), state.covered, state.last_stable_offset())
     };

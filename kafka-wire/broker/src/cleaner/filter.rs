@@ -166,8 +166,9 @@ impl RecordFilter {
     /// if no record remains.
     fn filter_records(&mut self, batch: &RecordBatch<'_>) -> Result<Vec<u8>, BatchReadError> {
         let is_expired = self.is_expired(batch);
-        let stays =
-            |it: &Record<'_>| self.keys.is_latest(it) && (it.value.is_some() || !is_expired);
+        let stays = |record: &Record<'_>| {
+            self.keys.is_latest(record) && (record.value.is_some() || !is_expired)
+        };
         let records = batch.records(&mut self.decompressor)?;
 
         let mut count = 0;

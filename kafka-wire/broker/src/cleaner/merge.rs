@@ -101,13 +101,14 @@ impl Merger {
         let originals = std::mem::take(&mut self.originals);
         let replacement = std::mem::take(&mut self.replacement);
 
-        let covered = |all: &[Block]| Some(all.first()?.offsets.start..all.last()?.offsets.end);
+        let covered =
+            |blocks: &[Block]| Some(blocks.first()?.offsets.start..blocks.last()?.offsets.end);
         assert_eq!(
             covered(&replacement.blocks),
             covered(&originals),
             "replacement blocks must cover the same offsets as the originals"
         );
-        Some(replacement).filter(|it| it.blocks != originals)
+        Some(replacement).filter(|replacement| replacement.blocks != originals)
     }
 
     /// The sizes of the merged blocks that are complete, excluding any batches after the end of the

@@ -76,11 +76,11 @@ impl Compaction {
     }
 
     /// Returns how many shares of the key map memory are needed to hold `keys` keys. The memory is
-    /// divided into `all` equal shares, and the result is in `1..=all`.
-    pub(super) fn shares(&self, keys: i64, all: u32) -> u32 {
+    /// divided into `total` equal shares, and the result is in `1..=all`.
+    pub(super) fn shares(&self, keys: i64, total: u32) -> u32 {
         let keys = usize::try_from(keys).unwrap_or(0);
-        let shares = keys.saturating_mul(all as usize).div_ceil(self.max_keys());
-        u32::try_from(shares).unwrap_or(all).clamp(1, all)
+        let shares = keys.saturating_mul(total as usize).div_ceil(self.max_keys());
+        u32::try_from(shares).unwrap_or(total).clamp(1, total)
     }
 
     fn from_configs(configs: &Configs, topic: &str) -> Self {

@@ -12,7 +12,7 @@ use crate::log::handle::CorruptRange;
 use crate::metadata::Metadata;
 use crate::metadata::topics::{Topic, is_internal};
 
-pub(crate) async fn skip_damage(metadata: Arc<Metadata>) {
+pub(crate) async fn skip_corrupt_ranges(metadata: Arc<Metadata>) {
     let names: Vec<_> = metadata.state().topics.by_name.keys().cloned().collect();
     let mut unchecked = 0;
     for name in names.iter().filter(|name| !is_internal(name)) {
@@ -20,8 +20,9 @@ pub(crate) async fn skip_damage(metadata: Arc<Metadata>) {
         for index in 0..count {
             let checked = metadata.storage.retry(|| skip_in(&metadata, name, index)).await;
             // The topic may have been deleted meanwhile.
-            let is_gone =
-                |it: &Error| it.kind() == ErrorKind::Refused(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION);
+            let is_gone = |error: &Error| {
+                error.kind() == ErrorKind::Refused(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)
+            };
             if let Some(error) = checked.err().filter(|error| !is_gone(error)) {
                 error!("corruption scan failed for {name}-{index}: {error}");
                 unchecked += 1;
@@ -40,7 +41,7 @@ async fn skip_in(metadata: &Metadata, topic: &str, index: i32) -> Result<(), Err
         let state = metadata.state();
         (state.topics.get(topic)?.id, Arc::clone(state.log(topic, index)?))
     };
-    let found = damage_of(&log).await?;
+    let found = corrupt_ranges(&log).await?;
     if found.is_empty() {
         return Ok(());
     }
@@ -51,18 +52,18 @@ async fn skip_in(metadata: &Metadata, topic: &str, index: i32) -> Result<(), Err
              lost; transactions with an unknown outcome are treated as aborted up to this point"
         );
     }
-    let offsets: Vec<_> = found.into_iter().map(|damage| damage.offsets).collect();
+    let offsets: Vec<_> = found.into_iter().map(|corrupt| corrupt.offsets).collect();
     metadata.change(|draft| draft.skip(topic_id, index, &offsets)).await
 }
 
-async fn damage_of(log: &Arc<PartitionLog>) -> Result<Vec<CorruptRange>, Error> {
+async fn corrupt_ranges(log: &Arc<PartitionLog>) -> Result<Vec<CorruptRange>, Error> {
     log.load().await?;
     loop {
         let (start, end) = {
             let state = log.state();
             (state.start.offset, state.end.offset)
         };
-        match log.find_damage(start..end).await {
+        match log.find_corrupt_ranges(start..end).await {
             // Retention deleted records during the scan, so start over.
             Err(_) if log.state().start.offset > start => {}
             found => return found,

@@ -29,7 +29,8 @@ impl OldestRetained {
             (state.start, (settings.roll, state.truncations))
         };
         let last = last.filter(|last| last.basis == basis && last.start() == start);
-        let mut segment = last.map_or_else(|| Segment::new(start, settings.roll), |it| it.segment);
+        let mut segment =
+            last.map_or_else(|| Segment::new(start, settings.roll), |last| last.segment);
 
         // As in Kafka, the active segment is also deleted once all of it exceeds retention.
         let now = log.storage.clock.wall();
@@ -58,6 +59,6 @@ impl OldestRetained {
 /// A lower bound on the log size after `offset`. A partially compacted range is excluded, because
 /// its size is unknown.
 fn bytes_after(log: &LogState, offset: LogOffset) -> i64 {
-    let known = log.unfinished_compaction_end().filter(|end| end.offset >= offset.offset);
-    log.end.position - known.unwrap_or(offset).position
+    let unfinished_end = log.unfinished_compaction_end().filter(|end| end.offset >= offset.offset);
+    log.end.position - unfinished_end.unwrap_or(offset).position
 }

@@ -94,8 +94,8 @@ impl Schedule {
 
     /// How late the next round is, if it is overdue; otherwise zero.
     pub(super) fn overdue(&self) -> Duration {
-        let began = *self.began.lock();
-        let running = began.map_or(Duration::ZERO, |began| began.elapsed());
+        let started_at = *self.began.lock();
+        let running = started_at.map_or(Duration::ZERO, |started_at| started_at.elapsed());
         if running < self.longest_round() {
             return Duration::ZERO;
         }

@@ -44,14 +44,14 @@ impl Configs {
         let old = self.overrides(resource, owner);
         let changed = || new.0.iter().filter(|(name, entry)| old.0.get(*name) != Some(entry));
         require(
-            changed().all(|(name, it)| name.len().max(it.written.len()) <= MAX_VALUE_BYTES),
+            changed().all(|(name, entry)| name.len().max(entry.written.len()) <= MAX_VALUE_BYTES),
             || format!("a name or value may have at most {MAX_VALUE_BYTES} bytes"),
         )?;
 
         // Like Kafka, run each check on all configs before the next check. The order determines the
         // error code.
         let check_values =
-            || changed().try_for_each(|(name, it)| value(resource, name, &it.written));
+            || changed().try_for_each(|(name, entry)| value(resource, name, &entry.written));
         match resource {
             Resource::Topic => {
                 changed().try_for_each(|(name, entry)| self.check_topic_value(name, entry))?;
@@ -86,9 +86,9 @@ impl Configs {
         let is_tiered = self.effective(Resource::Topic, new, "remote.storage.enable") == "true";
         require(!is_tiered, || "the cluster does not support tiered storage".into())?;
 
-        let [least, most] = ["min.compaction.lag.ms", "max.compaction.lag.ms"];
+        let [min_lag, max_lag] = ["min.compaction.lag.ms", "max.compaction.lag.ms"];
         let time = |name| self.effective(Resource::Topic, new, name).parse::<i64>().ok();
-        require(time(least) <= time(most), || format!("{least} must not exceed {most}"))
+        require(time(min_lag) <= time(max_lag), || format!("{min_lag} must not exceed {max_lag}"))
     }
 
     fn check_group(&self, name: &str, Entry { written, used }: &Entry) -> Result<(), Refused> {
@@ -112,20 +112,20 @@ impl Configs {
     fn check_bounds(&self, name: &str, number: i64) -> Result<(), Refused> {
         let parts = name.strip_prefix("group.").and_then(|rest| rest.split_once('.'));
         let Some((kind, rest)) = parts else { return Ok(()) };
-        for (end, beyond) in [("min", i64::lt as fn(&i64, &i64) -> bool), ("max", i64::gt)] {
+        for (end, violates) in [("min", i64::lt as fn(&i64, &i64) -> bool), ("max", i64::gt)] {
             let bound = format!("group.{kind}.{end}.{}", rest.trim_start_matches("num."));
             let Ok(limit) = self.effective(Resource::Broker, &NO_OVERRIDES, &bound).parse() else {
                 continue;
             };
-            require(!beyond(&number, &limit), || format!("{number} violates {bound}={limit}"))?;
+            require(!violates(&number, &limit), || format!("{number} violates {bound}={limit}"))?;
         }
         Ok(())
     }
 
     fn check_sessions(&self, new: &ConfigOverrides) -> Result<(), Refused> {
         ["consumer", "share", "streams"].into_iter().try_for_each(|kind| {
-            let [session, pause] =
-                ["session.timeout.ms", "heartbeat.interval.ms"].map(|it| format!("{kind}.{it}"));
+            let [session, pause] = ["session.timeout.ms", "heartbeat.interval.ms"]
+                .map(|suffix| format!("{kind}.{suffix}"));
             let time = |name| self.effective(Resource::Group, new, name).parse::<i64>().ok();
             let is_set = new.0.contains_key(session.as_str()) || new.0.contains_key(pause.as_str());
             require(!is_set || time(&session) > time(&pause), || {
@@ -156,8 +156,8 @@ fn check_metrics(name: &str, used: &str) -> Result<(), Refused> {
     }
 }
 
-fn require(holds: bool, text: impl FnOnce() -> String) -> Result<(), Refused> {
-    if holds { Ok(()) } else { Err(invalid(text())) }
+fn require(condition: bool, text: impl FnOnce() -> String) -> Result<(), Refused> {
+    if condition { Ok(()) } else { Err(invalid(text())) }
 }
 
 /// Changes the error code to `INVALID_REQUEST`, which Kafka uses for most broker config errors.

@@ -36,7 +36,7 @@ impl CustomTopicConfig {
         // Any client can choose the value, so a panic must not stop the broker.
         let result = catch_panic(|| (self.check)(value))
             .unwrap_or_else(|_| Err("the config check panicked".into()));
-        result.map_err(|why| invalid(format!("invalid {}: {why:.1000}", self.name)))
+        result.map_err(|reason| invalid(format!("invalid {}: {reason:.1000}", self.name)))
     }
 }
 
@@ -82,7 +82,8 @@ impl Configs {
     /// Warns about stored topic configs that are no longer declared or that fail validation. They
     /// are kept, so that rolling back the application loses nothing.
     pub(crate) fn warn_undeclared(&self) {
-        let topics = self.dynamic.get(&Resource::Topic).into_iter().flat_map(|all| all.values());
+        let topics =
+            self.dynamic.get(&Resource::Topic).into_iter().flat_map(|by_owner| by_owner.values());
         let stale = topics.flat_map(|overrides| &overrides.0).filter(|(name, entry)| {
             Resource::Topic.find(name).is_none()
                 && self.declared(name).is_none_or(|config| config.check(&entry.used).is_err())

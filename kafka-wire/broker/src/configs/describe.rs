@@ -38,17 +38,22 @@ pub(crate) fn is_sensitive(name: &str) -> bool {
 
 impl Configs {
     /// Describes the configs of the resource named `owner`, sorted by config name. Includes only
-    /// the names for which `is_asked` returns `true`.
+    /// the names for which `is_requested` returns `true`.
     pub(crate) fn describe(
         &self,
         resource: Resource,
         owner: &str,
-        is_asked: impl Fn(&str) -> bool,
+        is_requested: impl Fn(&str) -> bool,
     ) -> Vec<ConfigDescription> {
         let overrides = self.overrides(resource, owner);
         let mut names: BTreeSet<&str> = overrides.0.keys().map(KafkaString::as_str).collect();
         if !owner.is_empty() {
-            names.extend(resource.definitions().filter(|it| it.is_listed()).map(|it| it.name));
+            names.extend(
+                resource
+                    .definitions()
+                    .filter(|config| config.is_listed())
+                    .map(|config| config.name),
+            );
         }
         if resource == Resource::Topic {
             names.extend(self.declared.iter().map(|config| config.name.as_str()));
@@ -60,7 +65,7 @@ impl Configs {
             );
         }
 
-        let names = names.into_iter().filter(|name| is_asked(name));
+        let names = names.into_iter().filter(|name| is_requested(name));
         let described = names.filter_map(|name| match (resource, resource.find(name)) {
             (Resource::Broker, _) => Some(self.describe_broker(owner, name)),
             (Resource::Topic, None) => Some(self.describe_declared(overrides, name)),
@@ -79,15 +84,17 @@ impl Configs {
         overrides: &ConfigOverrides,
     ) -> impl Iterator<Item = ConfigDescription> {
         let configs = Resource::Topic.definitions();
-        let configs = configs.filter(|it| it.is_listed() || overrides.0.contains_key(it.name));
-        let of_kafka = configs.map(|config| {
-            let own = overrides.0.get(config.name).map(|it| (&it.written, source(Resource::Topic)));
+        let configs =
+            configs.filter(|config| config.is_listed() || overrides.0.contains_key(config.name));
+        let kafka_configs = configs.map(|config| {
+            let overridden =
+                overrides.0.get(config.name).map(|entry| (&entry.written, source(Resource::Topic)));
             let inherited = self.of_node(&self.only_node, config.synonyms).next();
             let inherited = inherited.map(|(name, entry, source)| {
                 let is_converted = name.ends_with(".hours") || name.ends_with(".minutes");
                 (if is_converted { &entry.used } else { &entry.written }, source)
             });
-            let (value, source) = match own.or(inherited) {
+            let (value, source) = match overridden.or(inherited) {
                 Some((value, source)) => (Some(value.clone()), source),
                 None => (config.default.map(Into::into), DEFAULT),
             };
@@ -98,15 +105,17 @@ impl Configs {
                 ..ConfigDescription::default()
             }
         });
-        of_kafka.chain(self.declared.iter().map(|it| self.describe_declared(overrides, &it.name)))
+        kafka_configs.chain(
+            self.declared.iter().map(|config| self.describe_declared(overrides, &config.name)),
+        )
     }
 
     /// Describes a custom topic config. This also works for a stored config that the application no
     /// longer declares.
     fn describe_declared(&self, overrides: &ConfigOverrides, name: &str) -> ConfigDescription {
-        let own = overrides.0.get(name).map(|entry| (&entry.used, source(Resource::Topic)));
+        let overridden = overrides.0.get(name).map(|entry| (&entry.used, source(Resource::Topic)));
         let default = self.declared(name).map(|config| (&config.default, DEFAULT));
-        let layers = own.into_iter().chain(default);
+        let layers = overridden.into_iter().chain(default);
         let synonyms: Vec<Synonym> =
             layers.map(|(value, source)| (name.into(), Some(value.clone()), source)).collect();
 
@@ -132,7 +141,7 @@ impl Configs {
         let mut synonyms = match (config.map(|config| config.synonyms), general) {
             (_, Some(general)) => self.synonyms(node, name, &[name, general.name]),
             (None | Some([]), _) => self.synonyms(node, name, &[name]),
-            (Some(all), _) => self.synonyms(node, name, all),
+            (Some(names), _) => self.synonyms(node, name, names),
         };
         synonyms.retain(|(.., source)| !node.is_empty() || *source == CLUSTER_WIDE);
         if is_sensitive {
@@ -151,7 +160,7 @@ impl Configs {
 
         // Kafka normalizes only the configs that a node lists by default.
         let parsed = config.filter(|config| config.is_listed() && !node.is_empty());
-        let normal = parsed.zip(written.as_ref()).and_then(|(config, it)| config.parse(it));
+        let normal = parsed.zip(written.as_ref()).and_then(|(config, text)| config.parse(text));
         ConfigDescription {
             name: name.into(),
             value: normal.map(Into::into).or(written),
@@ -175,17 +184,19 @@ impl Configs {
             None => Vec::new(),
         };
 
-        let own = overrides.0.get(name);
+        let overridden = overrides.0.get(name);
         let value = match self.effective(resource, overrides, name) {
             // Kafka normalizes only the configs that it lists by default.
-            _ if !config.is_listed() => own.map(|entry| entry.written.clone()),
-            "" if config.default.is_none() => synonyms.first().and_then(|it| it.1.clone()),
+            _ if !config.is_listed() => overridden.map(|entry| entry.written.clone()),
+            "" if config.default.is_none() => {
+                synonyms.first().and_then(|synonym| synonym.1.clone())
+            }
             value => Some(value.into()),
         };
         if resource == Resource::Group && config.synonyms.is_empty() {
             synonyms.push((name.into(), config.default.map(Into::into), DEFAULT));
         }
-        if own.is_some() {
+        if overridden.is_some() {
             synonyms.insert(0, (name.into(), value.clone(), source(resource)));
         }
 
@@ -213,12 +224,13 @@ impl Configs {
             .filter(|config| config.mode != Mode::OnlyDynamic)
             .filter_map(|config| Some((config.name.into(), Some(config.default?.into()), DEFAULT)));
 
-        let mut all: Vec<_> = set.chain(defaults).skip_while(|(it, ..)| it != name).collect();
+        let mut synonyms: Vec<_> =
+            set.chain(defaults).skip_while(|(synonym, ..)| synonym != name).collect();
         // A per-node setting overrides the setting for all nodes.
-        all.dedup_by(|(name, _, source), (other, _, other_source)| {
+        synonyms.dedup_by(|(name, _, source), (other, _, other_source)| {
             name == other && source == other_source
         });
-        all
+        synonyms
     }
 }
 

@@ -114,10 +114,13 @@ impl Configs {
 
 /// Whether a broker config takes effect.
 pub(crate) fn has_effect(name: &str) -> bool {
-    let of_topics = EFFECTIVE_TOPIC_CONFIGS.iter().filter_map(|name| Resource::Topic.find(name));
-    let of_groups = EFFECTIVE_GROUP_CONFIGS.iter().filter_map(|name| Resource::Group.find(name));
+    let topic_configs =
+        EFFECTIVE_TOPIC_CONFIGS.iter().filter_map(|name| Resource::Topic.find(name));
+    let group_configs =
+        EFFECTIVE_GROUP_CONFIGS.iter().filter_map(|name| Resource::Group.find(name));
     let bounded = [".min.", ".max."].map(|end| name.replacen(end, ".", 1));
-    let gives = |synonym: &&str| *synonym == name || bounded.iter().any(|it| it == synonym);
+    let matches_name =
+        |synonym: &&str| *synonym == name || bounded.iter().any(|base_name| base_name == synonym);
     EFFECTIVE_BROKER_CONFIGS.contains(&name)
-        || of_topics.chain(of_groups).any(|it| it.synonyms.iter().any(gives))
+        || topic_configs.chain(group_configs).any(|config| config.synonyms.iter().any(matches_name))
 }

@@ -55,7 +55,9 @@ impl Kind {
             Self::Text | Self::Class | Self::Password => {
                 let is_legal = match rule {
                     Rule::OneOf(values) => values.contains(&text),
-                    Rule::AnyCase(values) => values.iter().any(|it| it.eq_ignore_ascii_case(text)),
+                    Rule::AnyCase(values) => {
+                        values.iter().any(|value| value.eq_ignore_ascii_case(text))
+                    }
                     Rule::Reset => OffsetReset::parse(text).is_some(),
                     _ => true,
                 };
@@ -85,13 +87,13 @@ impl Kind {
     }
 
     fn ranges(self, rule: Rule) -> impl Iterator<Item = (i64, i64)> {
-        let (least, most) = match self {
+        let (min, max) = match self {
             Self::Short => (i16::MIN.into(), i16::MAX.into()),
             Self::Int => (i32::MIN.into(), i32::MAX.into()),
             _ => (i64::MIN, MAX),
         };
         let ranges = if let Rule::In(ranges) = rule { ranges } else { &[(i64::MIN, MAX)] };
-        ranges.iter().map(move |(from, to)| (least.max(*from), most.min(*to)))
+        ranges.iter().map(move |(from, to)| (min.max(*from), max.min(*to)))
     }
 }
 
@@ -120,7 +122,7 @@ fn double(rule: Rule, text: &str) -> Option<String> {
 
 fn list(rule: Rule, text: &str) -> Option<String> {
     let mut items: Vec<_> = text.split(',').map(trim).filter(|_| !text.is_empty()).collect();
-    let is_number = |text: &str| !text.is_empty() && text.bytes().all(|it| it.is_ascii_digit());
+    let is_number = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     let is_replica = |item: &str| {
         item.split_once(':')
             .is_some_and(|(partition, node)| is_number(partition) && is_number(node))
@@ -130,7 +132,9 @@ fn list(rule: Rule, text: &str) -> Option<String> {
         Rule::SetOf(values) => {
             let mut seen = HashSet::new();
             items.retain(|item| seen.insert(*item));
-            items.iter().all(|it| !it.is_empty() && (values.is_empty() || values.contains(it)))
+            items
+                .iter()
+                .all(|item| !item.is_empty() && (values.is_empty() || values.contains(item)))
         }
         Rule::Replicas => {
             items.concat() == "*" || items.iter().all(|item| item.is_empty() || is_replica(item))

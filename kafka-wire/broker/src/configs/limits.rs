@@ -61,7 +61,7 @@ impl Configs {
         if let Some(list) = self.if_set::<String>(OVERRIDES).filter(|list| !list.is_empty()) {
             *overrides = parse_overrides(&list)?;
         } else if !overrides.is_empty() {
-            let items = overrides.iter().map(|(address, most)| format!("{address}:{most}"));
+            let items = overrides.iter().map(|(address, limit)| format!("{address}:{limit}"));
             self.set_static("", OVERRIDES, &Vec::from_iter(items).join(","))?;
         }
 
@@ -70,7 +70,7 @@ impl Configs {
         let queued = server.queued_max_request_bytes.saturating_sub(LENGTH_PREFIX_BYTES);
         let request = server.socket_request_max_bytes.min(queued);
         let delay = server.connection_failed_authentication_delay.as_millis();
-        let in_force: [(&str, i64); 7] = [
+        let effective: [(&str, i64); 7] = [
             (CONNECTIONS, int(server.max_connections)),
             (PER_IP, int(server.max_connections_per_ip)),
             (IDLE, server.connections_max_idle.as_millis().try_into().unwrap_or(-1)),
@@ -79,7 +79,7 @@ impl Configs {
             (LOGIN, int(server.sasl_server_max_receive_size.min(UNAUTHENTICATED_FRAME_LIMIT))),
             (FAILED_LOGIN, delay.try_into().unwrap_or(i32::MAX).into()),
         ];
-        for (name, value) in in_force {
+        for (name, value) in effective {
             if self.number::<i64>(name) != value {
                 self.set_static("", name, &value.to_string())?;
             }
@@ -103,9 +103,9 @@ impl Configs {
 /// Parses `IP:COUNT` pairs. Unlike Kafka, this rejects hostnames, which would require DNS lookups.
 fn parse_overrides(list: &str) -> Result<BTreeMap<IpAddr, usize>, Refused> {
     let parse = |item: &str| {
-        let (host, most) = item.rsplit_once(':')?;
+        let (host, limit) = item.rsplit_once(':')?;
         let address: IpAddr = host.trim().trim_matches(['[', ']']).parse().ok()?;
-        Some((address.to_canonical(), most.trim().parse().ok()?))
+        Some((address.to_canonical(), limit.trim().parse().ok()?))
     };
     let items = list.split(',').filter(|item| !item.trim().is_empty());
     items.map(parse).collect::<Option<_>>().ok_or_else(|| {

@@ -23,15 +23,15 @@ impl OffsetReset {
 fn milliseconds(text: &str) -> Option<i64> {
     let text = text.strip_prefix('P').filter(|rest| !rest.is_empty() && !rest.ends_with('T'))?;
     let (days, mut time) = text.split_once('T').unwrap_or((text, ""));
-    let whole = |number: &str| number.parse::<i64>().ok().filter(|number| *number >= 0);
+    let parse_unsigned = |number: &str| number.parse::<i64>().ok().filter(|number| *number >= 0);
 
     let mut sum = match days {
         "" => 0,
-        _ => whole(days.strip_suffix('D')?)?.checked_mul(86_400_000)?,
+        _ => parse_unsigned(days.strip_suffix('D')?)?.checked_mul(86_400_000)?,
     };
     for (unit, size) in [('H', 3_600_000), ('M', 60_000)] {
         if let Some((number, rest)) = time.split_once(unit) {
-            sum = sum.checked_add(whole(number)?.checked_mul(size)?)?;
+            sum = sum.checked_add(parse_unsigned(number)?.checked_mul(size)?)?;
             time = rest;
         }
     }
@@ -41,6 +41,6 @@ fn milliseconds(text: &str) -> Option<i64> {
 
     let seconds = time.strip_suffix('S')?;
     let (seconds, fraction) = seconds.split_once(['.', ',']).unwrap_or((seconds, ""));
-    let thousandths = whole(&format!("{fraction:0<3.3}"))?;
-    sum.checked_add(whole(seconds)?.checked_mul(1000)?)?.checked_add(thousandths)
+    let thousandths = parse_unsigned(&format!("{fraction:0<3.3}"))?;
+    sum.checked_add(parse_unsigned(seconds)?.checked_mul(1000)?)?.checked_add(thousandths)
 }

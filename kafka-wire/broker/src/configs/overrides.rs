@@ -57,7 +57,8 @@ impl ConfigOverrides {
             (APPEND | SUBTRACT, Some(values)) => {
                 // Kafka does not support append or subtract for group and client metrics configs.
                 let has_lists = matches!(resource, Resource::Topic | Resource::Broker);
-                let config = resource.find(name).filter(|it| has_lists && it.kind == Kind::List);
+                let config =
+                    resource.find(name).filter(|config| has_lists && config.kind == Kind::List);
                 let config = config.ok_or_else(|| {
                     invalid(format!(
                         "cannot append to or subtract from {name:.100}; it can only be set or \
@@ -106,7 +107,7 @@ impl ConfigOverrides {
     pub(super) fn bytes_of(&self, name: &str) -> usize {
         self.0
             .get(name)
-            .map_or(0, |it| ENTRY_OVERHEAD + name.len() + it.written.len() + it.used.len())
+            .map_or(0, |entry| ENTRY_OVERHEAD + name.len() + entry.written.len() + entry.used.len())
     }
 
     pub(super) fn bytes(&self) -> usize {
@@ -121,12 +122,12 @@ fn edited(resource: Resource, list: &str, operation: i8, values: &str) -> String
     let values = values.trim_end_matches(',').split(',').filter(|_| !is_all_commas);
 
     if operation == APPEND {
-        let mut known: HashSet<_> = items.iter().copied().collect();
+        let mut seen: HashSet<_> = items.iter().copied().collect();
         items.extend(values.filter(|value| match resource {
             // For broker configs, Kafka keeps duplicates among the appended values and then rejects
             // the list.
-            Resource::Broker => !known.contains(value),
-            _ => known.insert(value),
+            Resource::Broker => !seen.contains(value),
+            _ => seen.insert(value),
         }));
     } else {
         let mut unwanted: HashSet<_> = values.collect();

@@ -53,8 +53,8 @@ impl Configs {
 }
 
 fn is_startup_only(name: &str) -> bool {
-    let of_listener = name.strip_prefix(LISTENER).and_then(|rest| rest.split_once('.'));
-    let name = of_listener.map_or(name, |(_, name)| name);
+    let listener_and_name = name.strip_prefix(LISTENER).and_then(|rest| rest.split_once('.'));
+    let name = listener_and_name.map_or(name, |(_, name)| name);
     // A listener's setting may start with a mechanism, as `plain.sasl.jaas.config` does.
     NAMES.iter().any(|known| name.ends_with(known))
         || name.split('.').any(|word| matches!(word, "ssl" | "sasl"))

@@ -68,13 +68,17 @@ impl Resource {
 
     /// The config definitions for this resource type.
     pub(super) fn definitions(self) -> impl Iterator<Item = &'static Definition> {
-        let (own, of_kafka) = self.tables();
-        own.iter().chain(of_kafka.iter().filter(move |config| search(own, config.name).is_none()))
+        let (custom_configs, kafka_configs) = self.tables();
+        custom_configs.iter().chain(
+            kafka_configs
+                .iter()
+                .filter(move |config| search(custom_configs, config.name).is_none()),
+        )
     }
 
     pub(super) fn find(self, name: &str) -> Option<&'static Definition> {
-        let (own, of_kafka) = self.tables();
-        search(own, name).or_else(|| search(of_kafka, name))
+        let (custom_configs, kafka_configs) = self.tables();
+        search(custom_configs, name).or_else(|| search(kafka_configs, name))
     }
 
     /// Whether a config's value is safe to log. Plugin and custom configs may contain secrets.
@@ -88,16 +92,16 @@ impl Resource {
     }
 
     /// Builds the error message for an unknown config. The suggested name can be a built-in config
-    /// or one of the names in `more`.
+    /// or one of the names in `extra_names`.
     pub(super) fn unknown_among<'a>(
         self,
         name: &str,
-        more: impl Iterator<Item = &'a str>,
+        extra_names: impl Iterator<Item = &'a str>,
     ) -> String {
         let name = format!("{name:.100}");
-        let plain = name.to_lowercase().replace(['_', '-'], ".");
-        let known = self.definitions().map(|it| -> &'a str { it.name }).chain(more);
-        let distances = known.map(|known| (strsim::levenshtein(&plain, known), known));
+        let normalized = name.to_lowercase().replace(['_', '-'], ".");
+        let known = self.definitions().map(|config| -> &'a str { config.name }).chain(extra_names);
+        let distances = known.map(|known| (strsim::levenshtein(&normalized, known), known));
         match distances.min().filter(|(distance, _)| *distance <= name.len() / 2) {
             Some((_, nearest)) => format!("unknown config {name}; the nearest is {nearest}"),
             None => format!("unknown config {name}"),

@@ -20,9 +20,13 @@ impl Configs {
 
     /// Recomputes the effective topic config defaults.
     pub(super) fn update_topic_defaults(&mut self) {
-        let names = Resource::Topic.definitions().filter(|it| it.is_listed()).map(|it| it.name);
+        let names = Resource::Topic
+            .definitions()
+            .filter(|config| config.is_listed())
+            .map(|config| config.name);
         let value = |name| self.effective(Resource::Topic, &NO_OVERRIDES, name).into();
-        let declared = self.declared.iter().map(|it| (it.name.clone(), it.default.clone()));
+        let declared =
+            self.declared.iter().map(|config| (config.name.clone(), config.default.clone()));
         let defaults = names.map(|name| (name.into(), value(name))).chain(declared);
         self.topic_defaults = Arc::new(defaults.collect());
     }

@@ -63,8 +63,8 @@ impl ShareSessions {
         limit: usize,
     ) -> Result<(), ErrorCode> {
         let opened = context.state::<Lock<ConnectionSessions>>();
-        let mut all = self.by_node.lock();
-        let sessions = all.entry(node).or_default();
+        let mut by_node = self.by_node.lock();
+        let sessions = by_node.entry(node).or_default();
         if sessions.len() >= limit && !sessions.contains_key(owner) {
             return Err(ErrorCode::SHARE_SESSION_LIMIT_REACHED);
         }
@@ -121,16 +121,19 @@ impl ShareSessions {
         self.close_if(key, |_| true);
     }
 
-    fn close_if(&self, (node, owner): (i32, &Owner), is_meant: impl FnOnce(&Session) -> bool) {
+    fn close_if(&self, (node, owner): (i32, &Owner), predicate: impl FnOnce(&Session) -> bool) {
         let session = self.by_node.lock().get_mut(&node).and_then(|sessions| {
-            sessions.get(owner).is_some_and(is_meant).then(|| sessions.remove(owner))?
+            sessions.get(owner).is_some_and(predicate).then(|| sessions.remove(owner))?
         });
         let Some(Session { mut partitions, locks, .. }) = session else { return };
 
         // Locks in a partition that has moved belong to the member's session on the new leader.
         partitions.retain(|&(topic, index)| {
             let state = self.metadata.state();
-            state.topics.partition_by_id(topic, index).is_ok_and(|it| it.leader == node)
+            state
+                .topics
+                .partition_by_id(topic, index)
+                .is_ok_and(|partition| partition.leader == node)
         });
 
         // A coordinator that has resigned has no locks.
@@ -145,8 +148,8 @@ impl ShareSessions {
         (node, owner): (i32, &Owner),
         change: impl FnOnce(&mut Session) -> R,
     ) -> Result<R, ErrorCode> {
-        let mut all = self.by_node.lock();
-        let session = all.get_mut(&node).and_then(|sessions| sessions.get_mut(owner));
+        let mut by_node = self.by_node.lock();
+        let session = by_node.get_mut(&node).and_then(|sessions| sessions.get_mut(owner));
         session.map(change).ok_or(ErrorCode::SHARE_SESSION_NOT_FOUND)
     }
 }

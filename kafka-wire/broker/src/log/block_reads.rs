@@ -34,7 +34,7 @@ impl PartitionLog {
     ) -> Result<Option<T>, Error> {
         let blocks = |stored| match stored {
             ReadOutcome::Blocks(blocks) => Ok(blocks),
-            ReadOutcome::Damaged(damage) => Ok(vec![placeholder(damage.offsets)?]),
+            ReadOutcome::Damaged(corrupt) => Ok(vec![placeholder(corrupt.offsets)?]),
         };
         self.scan_with(blocks, offsets, visit).await
     }
@@ -86,12 +86,17 @@ impl PartitionLog {
 
             for span in self.spans_from(next, max_bytes).await? {
                 // The span starts before `next` if it was just merged with its predecessor.
-                let ended = span.aborted.iter().filter(|it| it.marker_offset >= next);
-                aborted.extend(ended.filter(|it| it.first_offset < offsets.end).map(|it| {
-                    let producer_id = it.producer_id;
-                    let first_offset = it.first_offset;
-                    AbortedTransaction { producer_id, first_offset, ..Default::default() }
-                }));
+                let ended =
+                    span.aborted.iter().filter(|transaction| transaction.marker_offset >= next);
+                aborted.extend(
+                    ended.filter(|transaction| transaction.first_offset < offsets.end).map(
+                        |transaction| {
+                            let producer_id = transaction.producer_id;
+                            let first_offset = transaction.first_offset;
+                            AbortedTransaction { producer_id, first_offset, ..Default::default() }
+                        },
+                    ),
+                );
                 if span.stable_offset >= offsets.end {
                     return Ok(aborted);
                 }
@@ -123,10 +128,10 @@ impl PartitionLog {
         let records = self.handles()?.records;
         let stored = self.read_stored(&records, offset..end, max_bytes).await;
         let stored = stored.map_err(|error| self.failed_read(&records, offset, error))?;
-        if let ReadOutcome::Damaged(damage) = &stored {
+        if let ReadOutcome::Damaged(corrupt) = &stored {
             self.check_readable(offset)?;
             // If the last records are missing, the store may have been rolled back.
-            if damage.offsets.end == end {
+            if corrupt.offsets.end == end {
                 self.reopen(&records);
             }
         }
@@ -152,8 +157,8 @@ impl PartitionLog {
         }
 
         let mut stored = records.read(offsets.clone(), max_bytes).await?;
-        if let ReadOutcome::Damaged(damage) = &mut stored {
-            damage.offsets.end = damage.offsets.end.min(offsets.end);
+        if let ReadOutcome::Damaged(corrupt) = &mut stored {
+            corrupt.offsets.end = corrupt.offsets.end.min(offsets.end);
         }
         Ok(stored)
     }

@@ -42,7 +42,11 @@ impl CorruptionState {
     /// Returns an upper bound on the last stable offset. The bound is the start of the oldest
     /// transaction whose outcome is unknown because of corruption.
     pub(super) fn stable_offset(&self) -> i64 {
-        self.unindexed.iter().filter_map(|it| it.first_in_doubt).min().unwrap_or(i64::MAX)
+        self.unindexed
+            .iter()
+            .filter_map(|unindexed| unindexed.first_in_doubt)
+            .min()
+            .unwrap_or(i64::MAX)
     }
 
     /// Stops tracking corruption that has been skipped or is before `start`.
@@ -63,9 +67,9 @@ impl LogState {
     }
 
     /// Records corruption found during replay.
-    pub(super) fn note_unindexed(&mut self, damage: CorruptRange) {
-        let first_in_doubt = abort_open_transactions(&mut self.producers, &damage.offsets);
-        self.corruption.unindexed.push(UnindexedCorruption { damage, first_in_doubt });
+    pub(super) fn note_unindexed(&mut self, corrupt: CorruptRange) {
+        let first_in_doubt = abort_open_transactions(&mut self.producers, &corrupt.offsets);
+        self.corruption.unindexed.push(UnindexedCorruption { damage: corrupt, first_in_doubt });
         self.corruption.prune_resolved(self.start.offset);
     }
 }
@@ -80,7 +84,7 @@ impl PartitionLog {
     }
 
     /// Scans `offsets` and returns the corrupt ranges that have not been skipped yet.
-    pub(crate) async fn find_damage(
+    pub(crate) async fn find_corrupt_ranges(
         &self,
         offsets: Range<i64>,
     ) -> Result<Vec<CorruptRange>, Error> {
@@ -89,11 +93,11 @@ impl PartitionLog {
         while next < offsets.end {
             match self.next_stored(next..offsets.end).await? {
                 ReadOutcome::Blocks(blocks) => {
-                    next = blocks.last().map_or(offsets.end, |it| it.offsets.end)
+                    next = blocks.last().map_or(offsets.end, |block| block.offsets.end)
                 }
-                ReadOutcome::Damaged(damage) => {
-                    next = damage.offsets.end;
-                    found.push(damage);
+                ReadOutcome::Damaged(corrupt) => {
+                    next = corrupt.offsets.end;
+                    found.push(corrupt);
                 }
             }
         }

@@ -91,7 +91,7 @@ impl LeaderEpochCache {
         let found = self.starts.iter().rfind(|earlier| earlier.epoch <= epoch);
         let later = self.starts.iter().find(|later| later.epoch > epoch);
         let end = later.map_or(end_of_log, |later| later.offset);
-        (0..self.present).contains(&epoch).then(|| (found.map_or(epoch, |it| it.epoch), end))
+        (0..self.present).contains(&epoch).then(|| (found.map_or(epoch, |entry| entry.epoch), end))
     }
 
     /// Whether the record at `offset` is known to have been written in a leader epoch older than

@@ -182,7 +182,9 @@ impl Handle {
             Ok(blocks) => blocks,
             Err(Corruption { cause, end }) => {
                 let offsets = Box::pin(self.corrupt_range_at(offsets.start, end)).await?;
-                return Ok(ReadOutcome::Damaged(self.damage(offsets, escape_control_chars(cause))));
+                return Ok(ReadOutcome::Damaged(
+                    self.corrupt_range(offsets, escape_control_chars(cause)),
+                ));
             }
         };
         blocks.retain(|block| block.offsets.end > offsets.start);
@@ -191,18 +193,18 @@ impl Handle {
         else {
             let end = blocks.first().map_or(offsets.end, |next| next.offsets.start);
             let cause = "the store has no block at this offset".into();
-            return Ok(ReadOutcome::Damaged(self.damage(offsets.start..end, cause)));
+            return Ok(ReadOutcome::Damaged(self.corrupt_range(offsets.start..end, cause)));
         };
         if let Err(cause) = self.verify(first) {
-            return Ok(ReadOutcome::Damaged(self.damage(first.offsets.clone(), cause)));
+            return Ok(ReadOutcome::Damaged(self.corrupt_range(first.offsets.clone(), cause)));
         }
 
         // The store may also return blocks from an in-flight append.
-        let good = blocks.iter().zip(blocks.iter().skip(1)).take_while(|(before, block)| {
+        let consecutive = blocks.iter().zip(blocks.iter().skip(1)).take_while(|(before, block)| {
             let start = block.offsets.start;
             start == before.offsets.end && start < offsets.end && self.verify(block).is_ok()
         });
-        blocks.truncate(1 + good.count());
+        blocks.truncate(1 + consecutive.count());
 
         // Memory accounting uses only a block's length. Copy the bytes if the buffer is shared;
         // otherwise release its spare capacity.
@@ -242,7 +244,7 @@ impl Handle {
         Ok(())
     }
 
-    fn damage(&self, offsets: Range<i64>, cause: String) -> CorruptRange {
+    fn corrupt_range(&self, offsets: Range<i64>, cause: String) -> CorruptRange {
         CorruptRange { log: self.name.clone(), offsets, cause }
     }
 }
@@ -265,7 +267,7 @@ impl ReadOutcome {
     pub(crate) fn blocks(self) -> Result<Vec<Block>, Error> {
         match self {
             Self::Blocks(blocks) => Ok(blocks),
-            Self::Damaged(damage) => Err(damage.error()),
+            Self::Damaged(corrupt) => Err(corrupt.error()),
         }
     }
 }

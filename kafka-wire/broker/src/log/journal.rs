@@ -41,7 +41,7 @@ impl Journal {
 
     /// Returns the name of the snapshot log for the journal `name`.
     pub(crate) fn snapshots(name: &LogName) -> LogName {
-        LogName::own(&format!("{name}-snapshot"))
+        LogName::new_unchecked(&format!("{name}-snapshot"))
     }
 
     /// Loads the journal: waits for the writes in flight, and then calls `apply` on every stored
@@ -53,7 +53,7 @@ impl Journal {
         let load = async {
             let end = self.log.settle().await?;
             if self.log.storage.skips_damage {
-                Box::pin(self.skip_damage(end.offset)).await?;
+                Box::pin(self.skip_corrupt_ranges(end.offset)).await?;
             }
 
             let (snapshots, last) = self.last_snapshot().await?;
@@ -170,10 +170,12 @@ impl Journal {
         end: i64,
         mut apply: impl FnMut(&RecordBatch<'_>) -> Result<(), BatchReadError>,
     ) -> Result<usize, Error> {
-        if let Some(damage) = snapshot.damage.first() {
-            return Err(damage.error());
+        if let Some(corrupt) = snapshot.damage.first() {
+            return Err(corrupt.error());
         }
-        for batch in snapshot.blocks.iter().flat_map(|it| Batches::shared(&it.bytes)).flatten() {
+        for batch in
+            snapshot.blocks.iter().flat_map(|block| Batches::shared(&block.bytes)).flatten()
+        {
             let offset = batch.base_offset();
             apply(&batch).map_err(|error| Error::undecodable(snapshots.name(), offset, error))?;
         }
@@ -228,10 +230,10 @@ impl Journal {
 
     /// Skips all corrupt ranges before the offset `end`. To make this permanent, writes a new
     /// snapshot and advances the log start offset to `end`.
-    async fn skip_damage(&self, end: i64) -> Result<(), Error> {
+    async fn skip_corrupt_ranges(&self, end: i64) -> Result<(), Error> {
         let (snapshots, mut last) = self.last_snapshot().await?;
         let start = self.log.state().start.offset;
-        let in_log = self.log.find_damage(start..end).await?;
+        let in_log = self.log.find_corrupt_ranges(start..end).await?;
         let in_snapshot = std::mem::take(&mut last.damage);
 
         let consequence = match self.log.name.is_metadata() {
@@ -247,7 +249,7 @@ impl Journal {
         for CorruptRange { log, offsets, cause } in in_snapshot.iter().chain(&in_log) {
             error!("skipping corrupt offsets {offsets:?} of log {log} ({cause}). {consequence}");
         }
-        self.log.skip(in_log.into_iter().map(|damage| damage.offsets));
+        self.log.skip(in_log.into_iter().map(|corrupt| corrupt.offsets));
 
         // An earlier attempt may have skipped offsets and then failed before writing its snapshot.
         if in_snapshot.is_empty() && self.log.state().next_skipped(0).is_none() {

@@ -92,7 +92,7 @@ impl Monitor {
     }
 
     /// Records a completed store call.
-    pub(crate) fn called(
+    pub(crate) fn record_call(
         &self,
         method: &'static str,
         log: &LogName,
@@ -114,7 +114,8 @@ impl Monitor {
                 self.fail(method, log, error);
             }
         } else if seen.failing.get(log).is_some_and(is_recovered) {
-            let was_logged = seen.failing.remove(log).is_some_and(|it| it.logged_at.is_some());
+            let was_logged =
+                seen.failing.remove(log).is_some_and(|failure| failure.logged_at.is_some());
             drop(seen);
             if was_logged && method != "delete" {
                 info!(%log, method, "log recovered");

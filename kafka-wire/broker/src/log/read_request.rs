@@ -72,8 +72,8 @@ impl PartitionLog {
                 Err(_) if read.size > 0 => break,
                 Err(error) => return Err(error),
             };
-            let has_room = blocks.iter().all(|block| read.push(&block.bytes, end, max_bytes));
-            if !has_room || read.size >= min_bytes.min(max_bytes) {
+            let has_capacity = blocks.iter().all(|block| read.push(&block.bytes, end, max_bytes));
+            if !has_capacity || read.size >= min_bytes.min(max_bytes) {
                 break;
             }
         }
@@ -111,7 +111,11 @@ impl ReadBatches {
 
     /// Returns the `read_committed` filter for these batches.
     pub(crate) fn filter(&self) -> ReadCommitted {
-        ReadCommitted::new(self.aborted.iter().map(|it| (it.producer_id, it.first_offset)))
+        ReadCommitted::new(
+            self.aborted
+                .iter()
+                .map(|transaction| (transaction.producer_id, transaction.first_offset)),
+        )
     }
 
     /// Keeps the batches that fit into `max_bytes`, and at least one.
@@ -125,7 +129,7 @@ impl ReadBatches {
                 break;
             }
         }
-        kept.aborted.retain(|it| it.first_offset < kept.next + ABORTED_LOOKAHEAD);
+        kept.aborted.retain(|transaction| transaction.first_offset < kept.next + ABORTED_LOOKAHEAD);
         kept
     }
 

@@ -15,19 +15,19 @@ impl PartitionLog {
     pub(super) async fn entry_at(&self, handles: &Handles, offset: i64) -> Result<Span, Error> {
         match handles.index.read(offset..offset + 1, 1).await? {
             ReadOutcome::Blocks(blocks) => Span::decode(&handles.index.name, &blocks),
-            ReadOutcome::Damaged(damage) => Box::pin(self.rebuild(handles, damage)).await,
+            ReadOutcome::Damaged(corrupt) => Box::pin(self.rebuild(handles, corrupt)).await,
         }
     }
 
-    async fn rebuild(&self, handles: &Handles, damage: CorruptRange) -> Result<Span, Error> {
-        let log = &damage.log;
-        let cause = &damage.cause;
-        let error = Error::damaged(log, damage.offsets.start, cause);
+    async fn rebuild(&self, handles: &Handles, corrupt: CorruptRange) -> Result<Span, Error> {
+        let log = &corrupt.log;
+        let cause = &corrupt.cause;
+        let error = Error::damaged(log, corrupt.offsets.start, cause);
         self.storage.monitor.warn("rebuilding a corrupt index entry", log.as_str(), error);
         let mut producers = PartitionProducers::new(self.storage.limits.max_producers);
         let mut epochs = LeaderEpochCache::new(i32::MAX, self.storage.tuning.epochs);
 
-        let mut span = match self.entry_before(handles, &damage).await? {
+        let mut span = match self.entry_before(handles, &corrupt).await? {
             Some(before) => {
                 before.restore(log, &mut producers, &mut epochs)?;
                 before.successor()
@@ -35,14 +35,14 @@ impl PartitionLog {
             None => {
                 let stored = handles.records.offsets().await?;
                 let start = self.state().start;
-                let offset = start.offset.max(stored.start).min(damage.offsets.end);
+                let offset = start.offset.max(stored.start).min(corrupt.offsets.end);
                 Span::starting_at(LogOffset { offset, ..start })
             }
         };
 
         let mut end = span.start();
-        while end.offset < damage.offsets.end {
-            let offsets = end.offset..damage.offsets.end;
+        while end.offset < corrupt.offsets.end {
+            let offsets = end.offset..corrupt.offsets.end;
             let (blocks, skipped) =
                 match self.read_for_replay(&handles.records, offsets.clone()).await? {
                     // The corruption scan will skip these offsets, but it cannot run until the log
@@ -61,7 +61,8 @@ impl PartitionLog {
                 end.offset = batch.last_offset() + 1;
                 end.position += bytes(batch.size());
             }
-            end.offset = blocks.last().map_or(offsets.end, |it| it.offsets.end).min(offsets.end);
+            end.offset =
+                blocks.last().map_or(offsets.end, |block| block.offsets.end).min(offsets.end);
         }
 
         let span = span.closed_at(end, &mut producers, &epochs)?;
@@ -74,9 +75,9 @@ impl PartitionLog {
     async fn entry_before(
         &self,
         handles: &Handles,
-        damage: &CorruptRange,
+        corrupt: &CorruptRange,
     ) -> Result<Option<Span>, Error> {
-        let start = damage.offsets.start;
+        let start = corrupt.offsets.start;
         if start <= self.state().start.offset.max(0)
             || start < handles.records.offsets().await?.start
         {

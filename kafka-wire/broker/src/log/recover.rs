@@ -24,10 +24,10 @@ impl PartitionLog {
     /// queue.
     pub(crate) async fn check_owner(&self, limit: Duration) -> Result<(), Error> {
         let records = self.handles()?.records;
-        let known = self.end_offset();
-        let late = || Err(Error::new(ErrorKind::Store, format!("timed out after {limit:?}")));
-        match with_timeout(limit, records.offsets()).await.unwrap_or_else(late) {
-            Ok(stored) => self.check_end(&records, known, stored.end),
+        let known_end = self.end_offset();
+        let timed_out = || Err(Error::new(ErrorKind::Store, format!("timed out after {limit:?}")));
+        match with_timeout(limit, records.offsets()).await.unwrap_or_else(timed_out) {
+            Ok(stored) => self.check_end(&records, known_end, stored.end),
             Err(error) => {
                 self.reopen(&records);
                 Err(error)
@@ -39,7 +39,8 @@ impl PartitionLog {
     pub(super) fn reopen(&self, failed: &Handle) {
         {
             let mut state = self.state();
-            let is_newest = |it: &Handles| it.records.is(failed) || it.index.is(failed);
+            let is_newest =
+                |handles: &Handles| handles.records.is(failed) || handles.index.is(failed);
             if state.health != Health::Writable || !state.handles.as_ref().is_some_and(is_newest) {
                 return;
             }
@@ -52,18 +53,18 @@ impl PartitionLog {
 
     pub(super) async fn recover(&self) -> Result<(), Error> {
         let opened = self.open().await?;
-        let (known, known_index) = {
+        let (known_end, known_index) = {
             let state = self.state();
             (state.end.offset, state.spans.stored_end())
         };
 
         if self.loaded().is_ok() {
-            self.check_end(&opened.handles.records, known, opened.stored.end)?;
+            self.check_end(&opened.handles.records, known_end, opened.stored.end)?;
             self.check_end(&opened.handles.index, known_index, opened.indexed.end)?;
         }
         // Only the first load needs the last index entry. After a failure, the state in memory is
         // newer.
-        if known < opened.indexed.end {
+        if known_end < opened.indexed.end {
             self.restore(&opened.handles, opened.indexed.end).await?;
         }
         self.resume(opened).await
@@ -95,9 +96,9 @@ impl PartitionLog {
     }
 
     /// Stops the broker if the store has lost an acknowledged write.
-    fn check_end(&self, part: &Handle, known: i64, stored: i64) -> Result<(), Error> {
-        if stored < known && !self.is_closed() {
-            self.storage.stop(Error::went_back(&part.name, known, stored));
+    fn check_end(&self, part: &Handle, known_end: i64, stored: i64) -> Result<(), Error> {
+        if stored < known_end && !self.is_closed() {
+            self.storage.stop(Error::lost_writes(&part.name, known_end, stored));
         }
         self.storage.check_running()
     }
@@ -140,11 +141,11 @@ impl PartitionLog {
     /// unless the broker is configured to skip corruption. In that case, the gap is filled with a
     /// deliberately corrupt block, which is then skipped like any other corrupt block.
     async fn fill_lost_end(&self, records: &Handle, stored: i64) -> Result<i64, Error> {
-        let known = {
+        let known_end = {
             let state = self.state();
             state.end.offset.max(state.dirty_start().offset)
         };
-        if stored >= known {
+        if stored >= known_end {
             return Ok(stored);
         } else if !self.storage.skips_damage {
             return Err(Error::skippable(
@@ -154,9 +155,9 @@ impl PartitionLog {
             ));
         }
 
-        let lost = Block { offsets: stored..known, bytes: Bytes::from_static(b"lost") };
+        let lost = Block { offsets: stored..known_end, bytes: Bytes::from_static(b"lost") };
         records.append_uncached(&[lost]).await?;
-        Ok(known)
+        Ok(known_end)
     }
 
     /// Reads the next blocks in `offsets` and applies them to the in-memory state. The state can be
@@ -169,9 +170,9 @@ impl PartitionLog {
         let skipped = state.next_skipped(offsets.start);
         let blocks = match stored {
             ReadOutcome::Blocks(blocks) => blocks,
-            ReadOutcome::Damaged(damage) => {
-                let blocks = vec![placeholder(damage.offsets.clone())?];
-                state.note_unindexed(damage);
+            ReadOutcome::Damaged(corrupt) => {
+                let blocks = vec![placeholder(corrupt.offsets.clone())?];
+                state.note_unindexed(corrupt);
                 blocks
             }
         };

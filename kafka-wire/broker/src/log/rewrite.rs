@@ -45,18 +45,18 @@ impl PartitionLog {
 
     /// Whether the store implements the optional `Log::replace` method.
     pub(crate) async fn can_replace(self: &Arc<Self>) -> Result<bool, Error> {
-        if let Some(known) = self.storage.can_replace.get() {
-            return Ok(*known);
+        if let Some(cached) = self.storage.can_replace.get() {
+            return Ok(*cached);
         }
-        let answer =
+        let is_supported =
             self.run_queued(|_, handles| async move { handles.records.replace(&[]).await }).await?;
-        if self.storage.can_replace.set(answer).is_ok() && !answer {
+        if self.storage.can_replace.set(is_supported).is_ok() && !is_supported {
             warn!(
                 "the store does not implement Log::replace, so compacted topics keep all records \
                  and internal topics keep only their newest records"
             );
         }
-        Ok(answer)
+        Ok(is_supported)
     }
 
     /// Prepares to replace the blocks that start before `end`.
@@ -138,18 +138,18 @@ impl PartitionLog {
         Ok(())
     }
 
-    /// Runs the operation `question` through the log's write queue, so that it never overlaps a
+    /// Runs `operation` through the log's write queue, so that it never overlaps a
     /// write, and returns its result.
     async fn run_queued<F: Future<Output = Result<bool, Error>> + Send + 'static>(
         self: &Arc<Self>,
-        question: impl FnOnce(Arc<Self>, Handles) -> F + Send + 'static,
+        operation: impl FnOnce(Arc<Self>, Handles) -> F + Send + 'static,
     ) -> Result<bool, Error> {
-        let answer = Arc::new(AtomicBool::new(false));
-        let shared = Arc::clone(&answer);
+        let result = Arc::new(AtomicBool::new(false));
+        let shared = Arc::clone(&result);
         let work = move |log, handles| async move {
-            question(log, handles).await.map(|yes| shared.store(yes, Relaxed))
+            operation(log, handles).await.map(|value| shared.store(value, Relaxed))
         };
         self.run_maintenance(Box::new(move |log, handles| Box::pin(work(log, handles)))).await?;
-        Ok(answer.load(Relaxed))
+        Ok(result.load(Relaxed))
     }
 }

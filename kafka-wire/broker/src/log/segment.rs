@@ -63,22 +63,22 @@ impl Segment {
         if self.max_timestamp >= 0 { self.max_timestamp } else { self.modified }
     }
 
-    fn has_room(&self, end_position: i64, timestamp: Timestamp) -> bool {
+    fn has_capacity(&self, end_position: i64, timestamp: Timestamp) -> bool {
         let age = self.first_timestamp.map_or(0, |first| timestamp.saturating_sub(first));
         end_position - self.start.position <= self.roll.bytes && age <= self.roll.time
     }
 
     /// Whether the index entry shows that all of `span` fits in this segment.
-    fn takes(&self, span: &Span) -> bool {
+    fn fits_span(&self, span: &Span) -> bool {
         self.first_timestamp.is_some()
             && span.start_offset >= self.start.offset
-            && self.has_room(span.end_position, span.max_timestamp)
+            && self.has_capacity(span.end_position, span.max_timestamp)
     }
 
     fn add(&mut self, batch: &RecordBatch<'_>) -> ControlFlow<()> {
         let position = self.end.position + bytes(batch.size());
         let timestamp = batch.max_timestamp();
-        if !self.is_empty() && !self.has_room(position, timestamp) {
+        if !self.is_empty() && !self.has_capacity(position, timestamp) {
             self.is_rolled = true;
             return Break(());
         }
@@ -120,7 +120,7 @@ impl PartitionLog {
             }
 
             let span = self.storage.retry(|| self.span_at(from)).await?;
-            if segment.takes(&span) {
+            if segment.fits_span(&span) {
                 segment.max_timestamp = segment.max_timestamp.max(span.max_timestamp);
             } else if self
                 .measure(from..span.end_offset, |batch| segment.add(batch))
@@ -156,7 +156,7 @@ impl PartitionLog {
         let mut last = None;
         while low < high {
             let span = self.storage.retry(|| self.span_at(probe)).await?;
-            if segment.has_room(span.end_position, span.newest_timestamp) {
+            if segment.has_capacity(span.end_position, span.newest_timestamp) {
                 stride = stride.saturating_mul(4).max(span.end_offset - span.start_offset);
                 low = span.end_offset.max(probe + 1);
                 last = Some(span);

@@ -45,7 +45,7 @@ impl PartitionLog {
         let mut next = offsets.start;
         while next < offsets.end {
             match self.next_stored(next..offsets.end).await? {
-                ReadOutcome::Damaged(damage) => next = damage.offsets.end,
+                ReadOutcome::Damaged(corrupt) => next = corrupt.offsets.end,
                 ReadOutcome::Blocks(blocks) => {
                     for block in blocks {
                         next = block.offsets.end;
@@ -77,8 +77,8 @@ impl PartitionLog {
             let mut entries = match storage.retry(read).await? {
                 ReadOutcome::Blocks(entries) => entries,
                 // Leave a corrupt entry alone, because a store can replace only blocks that exist.
-                ReadOutcome::Damaged(damage) => {
-                    next = damage.offsets.end;
+                ReadOutcome::Damaged(corrupt) => {
+                    next = corrupt.offsets.end;
                     carried = None;
                     continue;
                 }
@@ -132,10 +132,10 @@ fn join(
     let mut spans: Vec<Span> = Vec::new();
     for entry in entries.chunks(1) {
         let next = Span::decode(index, entry)?;
-        let has_room = |last: &mut Span| {
+        let has_capacity = |last: &mut Span| {
             sizes.up_to(next.end_offset) - sizes.up_to(last.start_offset) <= max_bytes
         };
-        let span = match spans.pop_if(has_room) {
+        let span = match spans.pop_if(has_capacity) {
             Some(last) => last.joined_with(next),
             None => next,
         };

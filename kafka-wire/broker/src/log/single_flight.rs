@@ -121,9 +121,9 @@ impl PartitionLog {
     /// Looks up a batch that exceeded the size limit of an earlier read. Returns the batch that
     /// contains `offset` or, failing that, the batch that ends at `offset`.
     pub(crate) fn oversized_batch(&self, offset: i64) -> Option<OversizedBatch> {
-        let known = &self.state().readers.oversized;
-        let containing = known.iter().find(|it| it.offsets.contains(&offset));
-        containing.or_else(|| known.iter().find(|it| it.offsets.end == offset)).cloned()
+        let oversized = &self.state().readers.oversized;
+        let containing = oversized.iter().find(|batch| batch.offsets.contains(&offset));
+        containing.or_else(|| oversized.iter().find(|batch| batch.offsets.end == offset)).cloned()
     }
 
     pub(crate) fn read_id(&self, read_request: &ReadRequest) -> ReadId {
@@ -163,7 +163,7 @@ impl PartitionLog {
     ) {
         let result = catch_panic_async(read).await;
         let result =
-            result.unwrap_or_else(|why| Err(self.storage.stop_after_panic("a read", &why)));
+            result.unwrap_or_else(|message| Err(self.storage.stop_after_panic("a read", &message)));
 
         // Lock before upgrading: `share` holds the lock until `shared` is initialized.
         let readers = &mut self.state().readers;
@@ -180,12 +180,16 @@ impl PartitionLog {
 impl Readers {
     /// Notifies waiting consumers that `size` bytes were appended.
     pub(super) fn count_appended(&mut self, size: usize) {
-        self.waiting.retain(|it| it.upgrade().map(|it| it.add_permits(size)).is_some());
+        self.waiting
+            .retain(|waiter| waiter.upgrade().map(|appended| appended.add_permits(size)).is_some());
     }
 
     /// Makes the waiting consumers read again.
     pub(super) fn wake(&mut self) {
-        self.waiting.drain(..).filter_map(|it| it.upgrade()).for_each(|it| it.close());
+        self.waiting
+            .drain(..)
+            .filter_map(|waiter| waiter.upgrade())
+            .for_each(|appended| appended.close());
     }
 
     /// Prevents consumers from joining existing reads, whose blocks may be stale.
@@ -196,7 +200,7 @@ impl Readers {
 
     pub(super) fn record_oversized(&mut self, offsets: Range<i64>, size: usize) {
         let batch = OversizedBatch { offsets, size };
-        self.oversized.retain(|it| *it != batch);
+        self.oversized.retain(|other| *other != batch);
         self.oversized.truncate(MAX_OVERSIZED - 1);
         self.oversized.push_front(batch);
     }
@@ -204,7 +208,7 @@ impl Readers {
     fn push(&mut self, appended: &Arc<AppendedBytes>) {
         // Prune only when the vector is full, to amortize the scan.
         if self.waiting.len() == self.waiting.capacity() {
-            self.waiting.retain(|it| it.strong_count() > 0);
+            self.waiting.retain(|waiter| waiter.strong_count() > 0);
         }
         self.waiting.push(Arc::downgrade(appended));
     }

@@ -103,7 +103,8 @@ impl Span {
     /// any were removed.
     pub(super) fn forget_aborted(&mut self, markers: &[i64]) -> bool {
         let before = self.aborted.len();
-        self.aborted.retain(|it| markers.binary_search(&it.marker_offset).is_err());
+        self.aborted
+            .retain(|transaction| markers.binary_search(&transaction.marker_offset).is_err());
         self.aborted.len() < before
     }
 
@@ -159,11 +160,12 @@ impl Span {
     ) -> Result<Self, Error> {
         let snapshot = encode(&producers.snapshot())?;
         let stable_offset = producers.last_stable_offset(end.offset);
-        let aborted = producers.take_aborted(end.offset).into_iter().map(|it| AbortedTransaction {
-            producer_id: it.producer_id,
-            first_offset: it.first_offset,
-            marker_offset: it.marker_offset,
-        });
+        let aborted =
+            producers.take_aborted(end.offset).into_iter().map(|transaction| AbortedTransaction {
+                producer_id: transaction.producer_id,
+                first_offset: transaction.first_offset,
+                marker_offset: transaction.marker_offset,
+            });
 
         Ok(Self {
             end_offset: end.offset,
@@ -263,8 +265,8 @@ impl LogState {
         if offset >= self.spans.open.start_offset {
             return Some(self.open_span());
         }
-        let has = |span: &&Span| (span.start_offset..span.end_offset).contains(&offset);
-        self.spans.recent.iter().chain(&self.spans.rebuilt).find(has).cloned()
+        let contains_offset = |span: &&Span| (span.start_offset..span.end_offset).contains(&offset);
+        self.spans.recent.iter().chain(&self.spans.rebuilt).find(contains_offset).cloned()
     }
 }
 
@@ -297,7 +299,7 @@ impl PartitionLog {
         let [_, index] = Self::parts(&self.name);
         match self.entries(offset..stored_end, max_bytes).await? {
             ReadOutcome::Blocks(entries) => {
-                entries.chunks(1).map(|it| Span::decode(&index, it)).collect()
+                entries.chunks(1).map(|entry| Span::decode(&index, entry)).collect()
             }
             ReadOutcome::Damaged(_) => Ok(vec![self.span_at(offset).await?]),
         }

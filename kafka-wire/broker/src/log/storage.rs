@@ -263,14 +263,14 @@ impl Storage {
         time: Duration,
         mut step: impl FnMut() -> F,
     ) -> Result<T, Error> {
-        let began = Instant::now();
+        let started_at = Instant::now();
         let mut failures = 0;
         loop {
             match step().await {
                 Err(error) if matches!(error.kind(), ErrorKind::Store | ErrorKind::Fenced) => {
                     self.check_running()?;
                     failures += 1;
-                    if failures >= tries || began.elapsed() >= time {
+                    if failures >= tries || started_at.elapsed() >= time {
                         return Err(error);
                     }
                 }
@@ -288,24 +288,24 @@ impl Storage {
     ) -> Result<T, Error> {
         tokio::select! {
             biased;
-            why = self.until_stopped() => Err(why),
+            error = self.until_stopped() => Err(error),
             result = self.retry_within(u32::MAX, Duration::MAX, step) => result,
         }
     }
 
-    /// Makes all later calls fail with `why`, and ends the lease and the broker's tasks.
-    pub(crate) fn stop(&self, why: Error) {
-        self.stopped.get_or_init(|| why);
+    /// Makes all later calls fail with `error`, and ends the lease and the broker's tasks.
+    pub(crate) fn stop(&self, error: Error) {
+        self.stopped.get_or_init(|| error);
         self.lease.end();
         self.on_stop.notify_waiters();
     }
 
     /// Stops the broker after a panic. Restarting from the logs is safe; continuing is not.
     pub(crate) fn stop_after_panic(&self, task: impl Display, message: &str) -> Error {
-        let why = Error::new(ErrorKind::Panicked, format!("{task} has panicked: {message}"));
-        error!("{why}");
-        self.stop(why.clone());
-        why
+        let error = Error::new(ErrorKind::Panicked, format!("{task} has panicked: {message}"));
+        error!("{error}");
+        self.stop(error.clone());
+        error
     }
 
     /// Closes the store, at most once.
@@ -317,7 +317,7 @@ impl Storage {
     }
 
     pub(crate) fn check_running(&self) -> Result<(), Error> {
-        self.stopped.get().map_or(Ok(()), |why| Err(why.clone()))
+        self.stopped.get().map_or(Ok(()), |error| Err(error.clone()))
     }
 
     pub(crate) async fn until_stopped(&self) -> Error {
@@ -325,7 +325,7 @@ impl Storage {
             let stop = self.on_stop.notified();
             match self.check_running() {
                 Ok(()) => stop.await,
-                Err(why) => return why,
+                Err(error) => return error,
             }
         }
     }
@@ -369,14 +369,14 @@ impl Storage {
     ) -> Result<T, Error> {
         self.check_running()?;
         let limit = self.limits.store_timeout;
-        let began = Instant::now();
+        let started_at = Instant::now();
         let result = match with_timeout(limit, catch_panic_async(call)).await {
             Some(Ok(result)) => result,
             Some(Err(_)) => Err(StoreError::failed("the store call panicked")),
             None => Err(StoreError::failed(format!("timed out after {limit:?}"))),
         };
         let result = result.map_err(|error| Error::of_store(name, self.monitor.owner(name), error));
-        self.monitor.called(method, name, began.elapsed(), result.as_ref().err());
+        self.monitor.record_call(method, name, started_at.elapsed(), result.as_ref().err());
         if let Some(note) = &self.progress {
             note();
         }

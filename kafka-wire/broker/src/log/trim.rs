@@ -99,9 +99,9 @@ async fn end_of_step(index: &Handle, offsets: Range<i64>) -> Result<i64, Error> 
     }
     let end = match index.read(offsets.clone(), INDEX_READ_BYTES).await? {
         ReadOutcome::Blocks(entries) => {
-            entries.iter().take(SPANS_PER_STEP).next_back().map(|it| it.offsets.end)
+            entries.iter().take(SPANS_PER_STEP).next_back().map(|entry| entry.offsets.end)
         }
-        ReadOutcome::Damaged(damage) => Some(damage.offsets.end),
+        ReadOutcome::Damaged(corrupt) => Some(corrupt.offsets.end),
     };
     Ok(end.unwrap_or(i64::MAX).min(offsets.end))
 }

@@ -93,14 +93,20 @@ struct GroupCommit {
 impl PartitionLog {
     /// Reserves queue capacity for `size` bytes if it is available immediately.
     pub(crate) fn try_reserve_queue(&self, size: usize) -> Option<QueuePermits> {
-        let [(here, some), (all, more)] = self.permits(size);
-        Some([here.try_acquire_many_owned(some).ok()?, all.try_acquire_many_owned(more).ok()?])
+        let [(per_log, log_permits), (global, global_permits)] = self.permits(size);
+        Some([
+            per_log.try_acquire_many_owned(log_permits).ok()?,
+            global.try_acquire_many_owned(global_permits).ok()?,
+        ])
     }
 
     /// Reserves queue capacity for `size` bytes, waiting if necessary.
     pub(crate) async fn reserve_queue(&self, size: usize) -> Option<QueuePermits> {
-        let [(here, some), (all, more)] = self.permits(size);
-        Some([here.acquire_many_owned(some).await.ok()?, all.acquire_many_owned(more).await.ok()?])
+        let [(per_log, log_permits), (global, global_permits)] = self.permits(size);
+        Some([
+            per_log.acquire_many_owned(log_permits).await.ok()?,
+            global.acquire_many_owned(global_permits).await.ok()?,
+        ])
     }
 
     fn permits(&self, size: usize) -> [(Arc<Semaphore>, u32); 2] {
@@ -165,9 +171,9 @@ impl PartitionLog {
     async fn run(self: Arc<Self>) {
         if let Err(message) = catch_panic_async(self.take_steps()).await {
             let task = format!("the driver of the log {}", self.name);
-            let why = self.storage.stop_after_panic(task, &message);
+            let error = self.storage.stop_after_panic(task, &message);
             let mut state = self.state();
-            state.fail_queued(&why, 0);
+            state.fail_queued(&error, 0);
             state.is_driven = false;
         }
     }
@@ -207,8 +213,8 @@ impl PartitionLog {
         let has_work = !state.queue.is_empty() || !state.unwritten_entries().is_empty();
 
         let step = match (ended, state.health, &state.handles) {
-            (Err(why), ..) => {
-                state.fail_queued(&why, 0);
+            (Err(error), ..) => {
+                state.fail_queued(&error, 0);
                 None
             }
             (_, Health::Writable, Some(handles)) if has_work => {
@@ -237,7 +243,7 @@ impl PartitionLog {
         let mut block =
             OpenBlock { offsets: state.end.offset..state.end.offset, bytes: Vec::new() };
         let [max_append, max_block] =
-            [MAX_APPEND, MAX_BLOCK].map(|it| self.storage.tuning.scale(it));
+            [MAX_APPEND, MAX_BLOCK].map(|bytes| self.storage.tuning.scale(bytes));
         let mut total = 0;
 
         while let Some(entry) = first.take().or_else(|| state.queue.pop_front()) {
@@ -247,8 +253,8 @@ impl PartitionLog {
                 {
                     (job, sender)
                 }
-                for_later => {
-                    state.queue.push_front(for_later);
+                deferred => {
+                    state.queue.push_front(deferred);
                     break;
                 }
             };
@@ -492,13 +498,13 @@ impl LogState {
         size
     }
 
-    fn fail_queued(&mut self, why: &Error, now: Timestamp) {
+    fn fail_queued(&mut self, error: &Error, now: Timestamp) {
         for entry in std::mem::take(&mut self.queue) {
             if let QueueEntry::Append(job, _) = &entry {
                 self.postpone(job, now);
             }
             let (QueueEntry::Append(_, sender) | QueueEntry::Maintenance(_, sender)) = entry;
-            let _ = sender.send(Err(why.clone()));
+            let _ = sender.send(Err(error.clone()));
         }
     }
 }

@@ -40,8 +40,8 @@ macro_rules! changed {
     ($author:expr, $message:expr, $($field:tt)*) => {
         info!(
             $($field)*,
-            by = $author.map(|it| truncated(&it.principal)),
-            peer = $author.map(|it| tracing::field::display(it.peer)),
+            by = $author.map(|author| truncated(&author.principal)),
+            peer = $author.map(|author| tracing::field::display(author.peer)),
             "{}",
             $message
         )
@@ -64,8 +64,8 @@ impl Authors {
 
     fn take(&self, first: &[u8]) -> Option<Author> {
         let mut waiting = self.0.lock();
-        let place = waiting.iter().position(|(value, _)| *value == first)?;
-        waiting.drain(..=place).next_back().map(|(_, author)| author)
+        let position = waiting.iter().position(|(value, _)| *value == first)?;
+        waiting.drain(..=position).next_back().map(|(_, author)| author)
     }
 }
 
@@ -87,13 +87,15 @@ pub(super) fn announce(state: &State, batch: &RecordBatch<'_>, authors: &Authors
     let mut others = Vec::new();
     for change in changes {
         match change.record {
-            Change::Partition(it) => drop(counts.insert(it.topic_id, it.partition_id + 1)),
+            Change::Partition(record) => {
+                counts.insert(record.topic_id, record.partition_id + 1);
+            }
             other => others.push(other),
         }
     }
     for (id, &partitions) in &counts {
         let grown =
-            name(state, *id).filter(|it| state.topics.partition(it, partitions - 1).is_err());
+            name(state, *id).filter(|topic| state.topics.partition(topic, partitions - 1).is_err());
         if let Some(topic) = grown {
             changed!(author, "added partitions to a topic", topic, partitions);
         }
@@ -113,22 +115,22 @@ fn announce_one(
             let partitions = counts.get(topic_id);
             changed!(author, "created a topic", topic = name.as_str(), %id, partitions);
         }
-        Change::RemoveTopic(it) => {
-            let id = Base64Uuid(it.topic_id);
-            changed!(author, "deleted a topic", topic = name(state, it.topic_id), %id);
+        Change::RemoveTopic(record) => {
+            let id = Base64Uuid(record.topic_id);
+            changed!(author, "deleted a topic", topic = name(state, record.topic_id), %id);
         }
-        Change::LogStart(it) => {
-            let old = state.topics.partition_by_id(it.topic_id, it.partition_id);
-            if old.is_ok_and(|old| old.start.offset < it.offset) {
-                let topic = name(state, it.topic_id);
-                let partition = it.partition_id;
-                changed!(author, "deleted old records", topic, partition, start = it.offset);
+        Change::LogStart(record) => {
+            let old = state.topics.partition_by_id(record.topic_id, record.partition_id);
+            if old.is_ok_and(|old| old.start.offset < record.offset) {
+                let topic = name(state, record.topic_id);
+                let partition = record.partition_id;
+                changed!(author, "deleted old records", topic, partition, start = record.offset);
             }
         }
-        Change::Compacted(it) => {
-            let topic = name(state, it.topic_id);
-            let partition = it.partition_id;
-            info!(topic, partition, end = it.offset, "compacted a partition");
+        Change::Compacted(record) => {
+            let topic = name(state, record.topic_id);
+            let partition = record.partition_id;
+            info!(topic, partition, end = record.offset, "compacted a partition");
         }
 
         Change::Config(config) => announce_config(config, author),
@@ -139,13 +141,13 @@ fn announce_one(
                 announce_acl(acl, "deleted an ACL", author);
             }
         }
-        Change::Scram(it) => {
-            let mechanism = scram(it.mechanism);
-            changed!(author, "set a password", user = truncated(&it.name), mechanism);
+        Change::Scram(record) => {
+            let mechanism = scram(record.mechanism);
+            changed!(author, "set a password", user = truncated(&record.name), mechanism);
         }
-        Change::RemoveScram(it) => {
-            let mechanism = scram(it.mechanism);
-            changed!(author, "deleted a password", user = truncated(&it.name), mechanism);
+        Change::RemoveScram(record) => {
+            let mechanism = scram(record.mechanism);
+            changed!(author, "deleted a password", user = truncated(&record.name), mechanism);
         }
         _ => {}
     }
@@ -165,8 +167,10 @@ fn announce_config(record: &ConfigRecord, author: Option<&Author>) {
 }
 
 fn announce_quota(record: &ClientQuotaRecord, author: Option<&Author>) {
-    let parts =
-        record.entity.iter().map(|it| (&*it.entity_type, it.entity_name.as_deref().map(truncated)));
+    let parts = record
+        .entity
+        .iter()
+        .map(|part| (&*part.entity_type, part.entity_name.as_deref().map(truncated)));
     let entity = BTreeMap::from_iter(parts);
     let quota = record.key.as_str();
     match record.remove {

@@ -49,7 +49,9 @@ impl ReplicaPlacement {
     pub(crate) fn size(&self) -> (usize, usize) {
         match self {
             Self::Count { partitions, replicas } => (*partitions, *replicas),
-            Self::Assigned(all) => (all.len(), all.first().map_or(0, Vec::len)),
+            Self::Assigned(assignments) => {
+                (assignments.len(), assignments.first().map_or(0, Vec::len))
+            }
         }
     }
 }
@@ -123,13 +125,13 @@ impl<'a> Draft<'a> {
                 ErrorCode::INVALID_REQUEST,
                 "this name is reserved for Kafka's metadata",
             )),
-            Some(known) if known == name => {
+            Some(existing) if existing == name => {
                 let text = format!("topic {name} already exists");
                 Err(Refused::new(ErrorCode::TOPIC_ALREADY_EXISTS, text))
             }
-            Some(known) => {
+            Some(existing) => {
                 let text = format!(
-                    "topic {name} collides with the existing topic {known}, because `.` and `_` \
+                    "topic {name} collides with the existing topic {existing}, because `.` and `_` \
                      are treated as the same character"
                 );
                 Err(Refused::new(ErrorCode::INVALID_TOPIC_EXCEPTION, text))
@@ -175,9 +177,9 @@ impl<'a> Draft<'a> {
     ) -> Result<(), Refused> {
         let (partitions, replicas) = layout.size();
         let nodes = self.nodes.all.len();
-        if let ReplicaPlacement::Assigned(all) = layout {
-            all.iter().try_for_each(|replicas| self.nodes.check_replicas(replicas))?;
-            if all.iter().any(|other| other.len() != replicas) {
+        if let ReplicaPlacement::Assigned(assignments) = layout {
+            assignments.iter().try_for_each(|replicas| self.nodes.check_replicas(replicas))?;
+            if assignments.iter().any(|other| other.len() != replicas) {
                 let text = "all partitions need the same number of replicas";
                 return Err(Refused::new(ErrorCode::INVALID_REPLICA_ASSIGNMENT, text));
             }
@@ -208,13 +210,13 @@ impl<'a> Draft<'a> {
         let Ok((id, first)) = self.topics.get(name).map(|topic| (topic.id, topic.count())) else {
             return;
         };
-        let all = match layout {
-            ReplicaPlacement::Assigned(all) => all,
+        let assignments = match layout {
+            ReplicaPlacement::Assigned(assignments) => assignments,
             ReplicaPlacement::Count { partitions, replicas } => {
                 (0..partitions).map(|_| self.state.nodes.place(replicas)).collect()
             }
         };
-        for (index, replicas) in (first..).zip(all) {
+        for (index, replicas) in (first..).zip(assignments) {
             let mut partition = Partition::new(id, index);
             partition.leader = self.nodes.leader_among(&replicas);
             partition.replicas = replicas;
@@ -286,7 +288,9 @@ impl<'a> Draft<'a> {
         let Ok(partition) = self.topics.partition_by_id(topic_id, partition_id) else { return };
         let mut ranges = partition.skipped.clone();
         ranges.retain(|earlier| earlier.end > partition.start.offset);
-        ranges.extend(offsets.iter().map(|it| SkippedOffsets { start: it.start, end: it.end }));
+        ranges.extend(
+            offsets.iter().map(|range| SkippedOffsets { start: range.start, end: range.end }),
+        );
         self.write(Change::Skipped(SkippedRecord { topic_id, partition_id, ranges }));
     }
 

@@ -45,16 +45,17 @@ impl Node {
     /// The endpoint to advertise to the client that sent this request.
     pub(crate) fn endpoint(&self, context: &Context) -> &Endpoint {
         let name = context.listener().rsplit('/').next().unwrap_or_default();
-        let named = self.named.iter().find(|it| it.listener.eq_ignore_ascii_case(name));
+        let named = self.named.iter().find(|endpoint| endpoint.listener.eq_ignore_ascii_case(name));
         named.unwrap_or(&self.default)
     }
 
     /// The value of `advertised.listeners`.
     pub(crate) fn advertised(&self) -> String {
         let Endpoint { listener, host, port } = &self.default;
-        let stands_for_default =
-            |it: &Endpoint| it.listener == *listener || (&it.host, &it.port) == (host, port);
-        let default = (!self.named.iter().any(stands_for_default)).then_some(&self.default);
+        let covers_default = |endpoint: &Endpoint| {
+            endpoint.listener == *listener || (&endpoint.host, &endpoint.port) == (host, port)
+        };
+        let default = (!self.named.iter().any(covers_default)).then_some(&self.default);
         Vec::from_iter(default.into_iter().chain(&self.named).map(Endpoint::to_string)).join(",")
     }
 }
@@ -71,8 +72,8 @@ impl fmt::Display for Endpoint {
 }
 
 impl Nodes {
-    pub(crate) fn new(all: Vec<Node>, selects_by_rack: bool) -> Self {
-        Self { all, selects_by_rack, placed: 0 }
+    pub(crate) fn new(nodes: Vec<Node>, selects_by_rack: bool) -> Self {
+        Self { all: nodes, selects_by_rack, placed: 0 }
     }
 
     pub(crate) fn get(&self, id: i32) -> Option<&Node> {

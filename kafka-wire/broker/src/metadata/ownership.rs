@@ -72,8 +72,8 @@ impl Metadata {
         };
         let text = format!("the store has the cluster id {:?}, not {name:?}", cluster_id.as_str());
         if is_named {
-            let advice = "check the store location and CLUSTER_ID (Config::with_cluster_id)";
-            return Err(Error::new(ErrorKind::Config, format!("{text}; {advice}")));
+            let hint = "check the store location and CLUSTER_ID (Config::with_cluster_id)";
+            return Err(Error::new(ErrorKind::Config, format!("{text}; {hint}")));
         }
         warn!("{text}; keeping the stored id, because the id can be set only for a new store");
         Ok(())
@@ -92,12 +92,12 @@ impl Metadata {
         let claim = self.change(|draft| {
             let last = draft.start.clone();
             if last.epoch >= epoch {
-                let why = Error::new(
+                let error = Error::new(
                     ErrorKind::Fenced,
                     "another broker has already claimed the store with the same or a higher epoch",
                 );
-                self.storage.stop(why.clone());
-                return Err(why);
+                self.storage.stop(error.clone());
+                return Err(error);
             }
             let new_id = || Base64Uuid(self.storage.clock.new_id()).to_string();
             let (is_named, cluster_id) = match last.starts {
@@ -145,9 +145,9 @@ impl Metadata {
         let lease = &self.storage.lease;
         let limit = if lease.is_off() { self.storage.limits.store_timeout } else { lease.length };
 
-        let began = lease.now();
+        let started_at = lease.now();
         self.journal.log.check_owner(limit).await?;
-        if lease.renew(began) && !lease.is_off() {
+        if lease.renew(started_at) && !lease.is_off() {
             info!("lease acquired");
         }
         Ok(())
@@ -196,8 +196,11 @@ fn next_leader_epoch(draft: &Draft<'_>, time: i64) -> i32 {
     // number of earlier startups.
     let start = &draft.start;
     let earlier_starts = if start.leader_epoch == 0 { start.starts } else { 0 };
-    let highest =
-        draft.topics.all_partitions().map(|it| it.epoch).fold(start.leader_epoch, i32::max);
+    let highest = draft
+        .topics
+        .all_partitions()
+        .map(|partition| partition.epoch)
+        .fold(start.leader_epoch, i32::max);
     let stored = highest.saturating_add(earlier_starts.max(1));
 
     let by_time = i32::try_from(time / 1000).unwrap_or(i32::MAX);

@@ -66,7 +66,7 @@ impl Partition {
     }
 
     pub(crate) fn log_name(&self) -> LogName {
-        LogName::own(&format!("{}-{}", self.topic_id.simple(), self.index))
+        LogName::new_unchecked(&format!("{}-{}", self.topic_id.simple(), self.index))
     }
 
     /// Returns the log, creating it on first use. Call this only on the visible metadata, never on
@@ -76,7 +76,7 @@ impl Partition {
             let log = PartitionLog::new(storage, self.log_name(), self.start, self.epoch);
             log.set_clean(self.clean);
             log.set_rewritten(self.rewritten);
-            log.skip(self.skipped.iter().map(|it| it.start..it.end));
+            log.skip(self.skipped.iter().map(|range| range.start..range.end));
             log
         })
     }

@@ -144,11 +144,17 @@ impl Change {
             Self::ProducerIds(_) => (Key::ProducerIds, false),
             Self::Node(node) => (Key::Node(node.broker_id), false),
             Self::Topic(topic) => (Key::Topic(topic.topic_id), false),
-            Self::Partition(it) => (Key::Partition(it.topic_id, it.partition_id), false),
-            Self::LogStart(it) => (Key::LogStart(it.topic_id, it.partition_id), false),
-            Self::Compacted(it) => (Key::Compacted(it.topic_id, it.partition_id), false),
-            Self::Rewritten(it) => (Key::Rewritten(it.topic_id, it.partition_id), false),
-            Self::Skipped(it) => (Key::Skipped(it.topic_id, it.partition_id), false),
+            Self::Partition(record) => {
+                (Key::Partition(record.topic_id, record.partition_id), false)
+            }
+            Self::LogStart(record) => (Key::LogStart(record.topic_id, record.partition_id), false),
+            Self::Compacted(record) => {
+                (Key::Compacted(record.topic_id, record.partition_id), false)
+            }
+            Self::Rewritten(record) => {
+                (Key::Rewritten(record.topic_id, record.partition_id), false)
+            }
+            Self::Skipped(record) => (Key::Skipped(record.topic_id, record.partition_id), false),
             // The topic's tombstones are written once its logs are deleted.
             Self::RemoveTopic(topic) => (Key::Removed(topic.topic_id), false),
             Self::Config(config) => (Key::Config(config), config.value.is_none()),
@@ -198,7 +204,8 @@ impl Key<'_> {
             Self::Scram(name, mechanism) => key(9, &[&mechanism.to_be_bytes(), name.as_bytes()]),
             Self::Quota(quota) => {
                 let parts = quota.entity.iter();
-                let entity = parts.flat_map(|it| [Some(&it.entity_type), it.entity_name.as_ref()]);
+                let entity =
+                    parts.flat_map(|part| [Some(&part.entity_type), part.entity_name.as_ref()]);
                 key(10, &[&texts(entity.chain([Some(&quota.key)]))])
             }
         };

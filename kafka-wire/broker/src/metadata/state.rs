@@ -99,7 +99,8 @@ impl State {
         match change {
             Change::Start(start) => {
                 self.start = start.clone();
-                for partition in self.topics.by_name.values_mut().flat_map(|it| &mut it.partitions)
+                for partition in
+                    self.topics.by_name.values_mut().flat_map(|topic| &mut topic.partitions)
                 {
                     partition.epoch = partition.epoch.max(start.leader_epoch);
                 }
@@ -146,11 +147,11 @@ impl State {
                     partition.rewritten = LogOffset { offset: end.offset, position: end.position };
                 }
             }
-            Change::Skipped(all) => {
+            Change::Skipped(record) => {
                 if let Some(partition) =
-                    self.topics.ensure_partition(all.topic_id, all.partition_id)
+                    self.topics.ensure_partition(record.topic_id, record.partition_id)
                 {
-                    partition.skipped.clone_from(&all.ranges);
+                    partition.skipped.clone_from(&record.ranges);
                 }
             }
             Change::RemoveTopic(topic) => self.topics.remove(topic.topic_id),
@@ -205,7 +206,7 @@ impl State {
     fn apply_quota(&mut self, record: &ClientQuotaRecord) {
         let parts = record.entity.iter();
         let entity: QuotaEntity =
-            parts.map(|it| (it.entity_type.clone(), it.entity_name.clone())).collect();
+            parts.map(|part| (part.entity_type.clone(), part.entity_name.clone())).collect();
         let values = self.quotas.entry(entity.clone()).or_default();
         match record.remove {
             true => values.remove(&record.key),

@@ -55,17 +55,17 @@ impl OwnerLease {
         ClockReading { monotonic: Instant::now(), wall: self.clock.wall() }
     }
 
-    /// Renews the lease after a successful ownership check that started at `began`. Returns `true`
-    /// if the lease had been lost and is now regained.
-    pub(crate) fn renew(&self, began: ClockReading) -> bool {
+    /// Renews the lease after a successful ownership check that began at `started_at`. Returns
+    /// `true` if the lease had been lost and is now regained.
+    pub(crate) fn renew(&self, started_at: ClockReading) -> bool {
         let mut term = self.term.lock();
         let was_lost = match *term {
             LeaseState::Ended => return false,
-            LeaseState::Since(last) if last.monotonic > began.monotonic => return false,
+            LeaseState::Since(last) if last.monotonic > started_at.monotonic => return false,
             LeaseState::Since(_) => false,
             LeaseState::Lost => true,
         };
-        *term = LeaseState::Since(began);
+        *term = LeaseState::Since(started_at);
         self.renewed.notify_waiters();
         was_lost
     }
@@ -108,9 +108,10 @@ impl __Lease for OwnerLease {
         if self.is_off() {
             return true;
         }
-        let LeaseState::Since(began) = *self.term.lock() else { return false };
+        let LeaseState::Since(started_at) = *self.term.lock() else { return false };
         let now = self.now();
-        (now.monotonic - began.monotonic).max(duration(now.wall.saturating_sub(began.wall)))
+        (now.monotonic - started_at.monotonic)
+            .max(duration(now.wall.saturating_sub(started_at.wall)))
             < self.length
     }
 
@@ -123,10 +124,10 @@ impl __Lease for OwnerLease {
     }
 }
 
-async fn until(changes: &Notify, holds: impl Fn() -> bool) {
+async fn until(changes: &Notify, condition: impl Fn() -> bool) {
     loop {
         let changed = changes.notified();
-        if holds() {
+        if condition() {
             return;
         }
         changed.await;

@@ -77,18 +77,18 @@ pub(crate) async fn run_concurrently<T, E, F: Future<Output = Result<(), E>>>(
     let mut running = Vec::<Pin<Box<F>>>::new();
     let mut error = None;
     poll_fn(|task| {
-        let mut goes_on = |job: &mut Pin<Box<F>>, error: &mut Option<E>| {
+        let mut is_pending = |job: &mut Pin<Box<F>>, error: &mut Option<E>| {
             let Poll::Ready(result) = job.as_mut().poll(task) else { return true };
             *error = error.take().or_else(|| result.err());
             false
         };
-        running.retain_mut(|job| goes_on(job, &mut error));
+        running.retain_mut(|job| is_pending(job, &mut error));
         while running.len() < MAX_CONCURRENT_JOBS
             && error.is_none()
             && let Some(item) = items.next()
         {
             let mut job = Box::pin(job(item));
-            if goes_on(&mut job, &mut error) {
+            if is_pending(&mut job, &mut error) {
                 running.push(job);
             }
         }

@@ -54,22 +54,22 @@ impl Work {
         if light {
             return Ok(work());
         }
-        let turn = self.permits_for(address).acquire_owned().await;
+        let address_permit = self.permits_for(address).acquire_owned().await;
         let thread = Arc::clone(&self.threads).acquire_owned().await;
         let work = move || {
-            let _held = (turn, thread);
+            let _held = (address_permit, thread);
             work()
         };
         spawn_blocking(work).await.map_err(|_| ErrorCode::UNKNOWN_SERVER_ERROR)
     }
 
     fn permits_for(&self, address: IpAddr) -> Arc<Semaphore> {
-        let mut all = self.turns.lock();
-        all.retain(|_, turns| turns.strong_count() > 0);
-        let known = all.entry(address).or_default();
+        let mut by_address = self.turns.lock();
+        by_address.retain(|_, turns| turns.strong_count() > 0);
+        let entry = by_address.entry(address).or_default();
         let turns =
-            known.upgrade().unwrap_or_else(|| Arc::new(Semaphore::new(self.threads_per_address)));
-        *known = Arc::downgrade(&turns);
+            entry.upgrade().unwrap_or_else(|| Arc::new(Semaphore::new(self.threads_per_address)));
+        *entry = Arc::downgrade(&turns);
         turns
     }
 }

@@ -113,7 +113,7 @@ async fn check<S: Store>(first: &S, second: &S, options: Option<&CheckOptions>) 
         separate => "a deletion removes one log, and can be repeated",
         large => "appends of 8 MiB are supported",
         replacing => "`replace` changes only the given offsets, and fails on a fenced handle",
-        read_beside_replacement => "a read during a replacement sees only the old blocks or only the new ones",
+        read_during_replacement => "a read during a replacement sees only the old blocks or only the new ones",
         racing_replacement => "a replacement stores all blocks or none, and cannot land after the next open",
         high_epoch => "63-bit epochs are supported",
     }
@@ -125,8 +125,8 @@ async fn within(
     test: impl Future<Output = Result<(), Violation>>,
 ) -> Result<(), Violation> {
     let Some(CheckOptions { timeout: limit, .. }) = options else { return test.await };
-    let late = |_| Err(Violation(format!("the test timed out after {limit:?}")));
-    timeout(*limit, test).await.unwrap_or_else(late)
+    let timed_out = |_| Err(Violation(format!("the test timed out after {limit:?}")));
+    timeout(*limit, test).await.unwrap_or_else(timed_out)
 }
 
 impl BrokenRule {

@@ -58,11 +58,11 @@ impl<L: Log> AnyLog for L {
     fn read(&self, offset: i64, max_bytes: usize) -> Call<'_, Read> {
         Box::pin(async move {
             match Log::read(self, offset, max_bytes).await {
-                Err(damage @ StoreError::Damaged(_)) => {
-                    Ok(Err(Corruption { cause: damage.with_causes(), end: None }))
+                Err(error @ StoreError::Damaged(_)) => {
+                    Ok(Err(Corruption { cause: error.with_causes(), end: None }))
                 }
-                Err(damage @ StoreError::DamagedUntil { end, .. }) => {
-                    Ok(Err(Corruption { cause: damage.with_causes(), end: Some(end) }))
+                Err(error @ StoreError::DamagedUntil { end, .. }) => {
+                    Ok(Err(Corruption { cause: error.with_causes(), end: Some(end) }))
                 }
                 blocks => blocks.map(Ok),
             }

@@ -64,9 +64,11 @@ impl MemoryStore {
 
         // The first removed block may begin with batches that must be kept.
         if let Some(Block { offsets, bytes }) = cut.front() {
-            let batches = Batches::new(bytes).flatten().take_while(|it| it.last_offset() < offset);
-            let (length, end) =
-                batches.fold((0, 0), |(length, _), it| (length + it.size(), it.last_offset() + 1));
+            let batches =
+                Batches::new(bytes).flatten().take_while(|batch| batch.last_offset() < offset);
+            let (length, end) = batches.fold((0, 0), |(length, _), batch| {
+                (length + batch.size(), batch.last_offset() + 1)
+            });
             if length > 0 {
                 let rest = Block { offsets: offsets.start..end, bytes: bytes.slice(..length) };
                 self.used.fetch_add(size([&rest]), Relaxed);
@@ -109,7 +111,7 @@ impl Store for MemoryStore {
 
 impl MemoryLog {
     /// Locks the log, or returns `Fenced` if it has been reopened.
-    fn own(&self) -> Result<MutexGuard<'_, Stored>, StoreError> {
+    fn lock_as_owner(&self) -> Result<MutexGuard<'_, Stored>, StoreError> {
         let stored = lock(&self.stored);
         if stored.openings == self.opening { Ok(stored) } else { Err(StoreError::Fenced) }
     }
@@ -117,11 +119,11 @@ impl MemoryLog {
 
 impl Log for MemoryLog {
     async fn offsets(&self) -> Result<Range<i64>, StoreError> {
-        Ok(self.own()?.offsets())
+        Ok(self.lock_as_owner()?.offsets())
     }
 
     async fn append(&self, blocks: &[Block]) -> Result<(), StoreError> {
-        let mut stored = self.own()?;
+        let mut stored = self.lock_as_owner()?;
         if blocks.first().is_some_and(|first| first.offsets.start != stored.end) {
             return Err(StoreError::failed("the append does not start at the log's end"));
         }
@@ -146,15 +148,15 @@ impl Log for MemoryLog {
     }
 
     async fn trim(&self, offset: i64) -> Result<(), StoreError> {
-        let mut stored = self.own()?;
-        let gone = stored.position(offset);
-        self.used.fetch_sub(size(stored.blocks.range(..gone)), Relaxed);
-        stored.blocks.drain(..gone);
+        let mut stored = self.lock_as_owner()?;
+        let removed = stored.position(offset);
+        self.used.fetch_sub(size(stored.blocks.range(..removed)), Relaxed);
+        stored.blocks.drain(..removed);
         Ok(())
     }
 
     async fn replace(&self, blocks: &[Block]) -> Result<(), StoreError> {
-        let mut stored = self.own()?;
+        let mut stored = self.lock_as_owner()?;
         let (Some(first), Some(last)) = (blocks.first(), blocks.last()) else { return Ok(()) };
         let old = stored.position(first.offsets.start)..stored.position(last.offsets.end);
         self.used.fetch_add(size(blocks), Relaxed);

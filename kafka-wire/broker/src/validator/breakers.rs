@@ -57,7 +57,7 @@ impl CircuitBreakers {
     /// when the probe finishes.
     pub(super) fn admit(&self, topic: &TopicInfo) -> Option<Admission> {
         let mut breakers = self.0.lock();
-        let breaker = breakers.get_mut(&topic.id).filter(|it| it.is_open())?;
+        let breaker = breakers.get_mut(&topic.id).filter(|breaker| breaker.is_open())?;
         let was_probing = std::mem::replace(&mut breaker.is_probing, true);
         Some(if was_probing { Admission::Reject } else { Admission::TopicProbe })
     }
@@ -67,11 +67,11 @@ impl CircuitBreakers {
     pub(super) fn trip(&self, topic: &TopicInfo, timeout: Duration) {
         let last_timeout = Instant::now();
         let mut breakers = self.0.lock();
-        if let Some(breaker) = breakers.get_mut(&topic.id).filter(|it| it.is_open()) {
+        if let Some(breaker) = breakers.get_mut(&topic.id).filter(|breaker| breaker.is_open()) {
             breaker.last_timeout = last_timeout;
             return;
         }
-        breakers.retain(|_, it| it.is_open());
+        breakers.retain(|_, breaker| breaker.is_open());
         let breaker = Breaker { topic: topic.name.clone(), last_timeout, is_probing: false };
         breakers.insert(topic.id, breaker);
         drop(breakers);
@@ -95,7 +95,12 @@ impl CircuitBreakers {
     }
 
     pub(super) fn open_topics(&self) -> BTreeSet<KafkaString> {
-        self.0.lock().values().filter(|it| it.is_open()).map(|it| it.topic.clone()).collect()
+        self.0
+            .lock()
+            .values()
+            .filter(|breaker| breaker.is_open())
+            .map(|breaker| breaker.topic.clone())
+            .collect()
     }
 }
 

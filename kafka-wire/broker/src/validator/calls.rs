@@ -143,7 +143,7 @@ impl Calls {
             Admission::ConnectionProbe => self.connection_probe_memory.reserve(batch),
             _ => Ok(self.memory.reserve(batch)?),
         };
-        let began = Instant::now();
+        let started_at = Instant::now();
         let mut call = pin!(self.validate(batch, context));
         // An immediate result delays nobody, and says nothing about a remote service.
         if let Some(result) = poll_once(call.as_mut()) {
@@ -153,7 +153,7 @@ impl Calls {
         let result = with_timeout(self.timeout, call).await;
         let has_timed_out = result.is_none();
 
-        let took = began.elapsed();
+        let took = started_at.elapsed();
         let budget = wait_budget(context);
         match result.unwrap_or_else(|| Err(too_slow())) {
             Err(error) if error.code != ErrorCode::INVALID_RECORD => {
@@ -205,7 +205,7 @@ impl MemoryBudget {
 }
 
 impl Call {
-    pub(crate) async fn verdict(self) -> ValidationResult {
+    pub(crate) async fn result(self) -> ValidationResult {
         let left = self.deadline.saturating_duration_since(Instant::now());
         let ended = with_timeout(left, self.started.finish()).await.ok_or_else(too_slow)?;
         ended.unwrap_or_else(|| Err(failed()))

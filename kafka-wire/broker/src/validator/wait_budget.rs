@@ -50,7 +50,9 @@ impl WaitBudget {
     /// Decides whether the connection waits for this topic's validator call. If this returns
     /// [`Admission::ConnectionProbe`], call [`end_probe`](Self::end_probe) when the probe finishes.
     pub(super) fn admit(&mut self, id: Uuid, timeout: Duration, peer: SocketAddr) -> Admission {
-        if self.last_failure.is_some_and(|it| it.elapsed() >= EXPIRY.max(timeout.saturating_mul(2)))
+        if self
+            .last_failure
+            .is_some_and(|failed_at| failed_at.elapsed() >= EXPIRY.max(timeout.saturating_mul(2)))
         {
             *self = Self::default();
         }
@@ -98,7 +100,8 @@ impl WaitBudget {
         self.topics.entry(id).or_default().latency = None;
         match admission {
             Admission::Wait => {
-                let charge = self.charged_until.replace(now).map_or(took, |it| took.min(now - it));
+                let charge =
+                    self.charged_until.replace(now).map_or(took, |until| took.min(now - until));
                 self.update_lost(id, timeout, |lost| lost + charge);
             }
             Admission::WaitAtMost(limit) => self.lost_again += took.min(limit),

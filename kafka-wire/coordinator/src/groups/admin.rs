@@ -37,7 +37,7 @@ impl Coordinator {
         request: &ListGroupsRequest,
     ) -> ListGroupsResponse {
         let lowercase = |filter: &[KafkaString]| -> HashSet<_> {
-            filter.iter().map(|one| one.trim().to_ascii_lowercase()).collect()
+            filter.iter().map(|entry| entry.trim().to_ascii_lowercase()).collect()
         };
         let states = lowercase(&request.states_filter);
         let types = lowercase(&request.types_filter);
@@ -186,15 +186,15 @@ impl Coordinator {
             }
             Ok(())
         };
-        let topics = request.topics.into_iter().map(|asked| {
-            let topic = find_topic(&self.cx.topics, client, &asked.name, None);
-            let partitions = asked.partitions.iter().map(|partition| {
+        let topics = request.topics.into_iter().map(|requested| {
+            let topic = find_topic(&self.cx.topics, client, &requested.name, None);
+            let partitions = requested.partitions.iter().map(|partition| {
                 let partition_index = partition.partition_index;
                 let place = topic.and_then(|topic| find_partition(topic, partition_index));
                 let error_code = ErrorCode::of(&place.and_then(&mut delete));
                 OffsetDeleteResponsePartition { partition_index, error_code }
             });
-            OffsetDeleteResponseTopic { partitions: partitions.collect(), name: asked.name }
+            OffsetDeleteResponseTopic { partitions: partitions.collect(), name: requested.name }
         });
         let response = OffsetDeleteResponse { topics: topics.collect(), ..Default::default() };
 
@@ -209,7 +209,7 @@ fn admit_topics(
     group: consumer_group_describe::DescribedGroup,
 ) -> Result<consumer_group_describe::DescribedGroup, ErrorCode> {
     let assignments =
-        group.members.iter().flat_map(|one| [&one.assignment, &one.target_assignment]);
+        group.members.iter().flat_map(|member| [&member.assignment, &member.target_assignment]);
     let topics = assignments.flat_map(|assignment| &assignment.topic_partitions);
     let names: BTreeSet<_> = topics.map(|topic| &topic.topic_name).collect();
     names.into_iter().try_for_each(|name| client.admit(Resource::Topic(name)))?;
@@ -222,6 +222,6 @@ fn distinct(ids: Vec<KafkaString>) -> impl Iterator<Item = KafkaString> {
     ids.into_iter().filter(move |id| seen.insert(id.clone()))
 }
 
-fn operations(asked: bool, code: ErrorCode) -> i32 {
-    if asked && !code.is_error() { ALL_OPERATIONS } else { NO_OPERATIONS }
+fn operations(is_requested: bool, code: ErrorCode) -> i32 {
+    if is_requested && !code.is_error() { ALL_OPERATIONS } else { NO_OPERATIONS }
 }

@@ -209,9 +209,9 @@ impl Classic {
             let mut reader = Reader::new(metadata.get(2..)?, &DecodeOptions::new());
             Some(ConsumerProtocolSubscription::read(&mut reader, 0).ok()?.topics)
         };
-        let add = |mut all: BTreeSet<KafkaString>, member| {
-            all.extend(read(member)?);
-            Some(all)
+        let add = |mut topics: BTreeSet<KafkaString>, member| {
+            topics.extend(read(member)?);
+            Some(topics)
         };
 
         let topics =

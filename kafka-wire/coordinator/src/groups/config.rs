@@ -50,8 +50,9 @@ impl MigrationPolicy {
     }
 
     fn parse(name: &str, value: &str) -> Result<Self, ConfigError> {
-        let all = [Self::Bidirectional, Self::Upgrade, Self::Downgrade, Self::Disabled];
-        let found = all.into_iter().find(|one| one.name().eq_ignore_ascii_case(value.trim()));
+        let policies = [Self::Bidirectional, Self::Upgrade, Self::Downgrade, Self::Disabled];
+        let found =
+            policies.into_iter().find(|policy| policy.name().eq_ignore_ascii_case(value.trim()));
         found.ok_or_else(|| {
             ConfigError::new(name, value, "bidirectional, upgrade, downgrade or disabled")
         })
@@ -59,7 +60,7 @@ impl MigrationPolicy {
 }
 
 macro_rules! settings {
-    ($($(#[$doc:meta])* $field:ident: $name:literal = $default:expr, from $least:literal;)*) => {
+    ($($(#[$doc:meta])* $field:ident: $name:literal = $default:expr, from $min:literal;)*) => {
         /// Group coordinator settings. They have Kafka's names and defaults, apart from two
         /// additional limits. Defaults are shown in parentheses.
         #[derive(Debug, Clone)]
@@ -115,7 +116,7 @@ macro_rules! settings {
             /// If the value is invalid.
             pub fn set(&mut self, name: &str, value: &str) -> Result<bool, ConfigError> {
                 match name {
-                    $($name => self.$field = parse(name, value, $least..=i32::MAX)?,)*
+                    $($name => self.$field = parse(name, value, $min..=i32::MAX)?,)*
                     "group.consumer.assignors" => self.choose_assignors(name, value)?,
                     "group.consumer.migration.policy" => {
                         self.migration_policy = MigrationPolicy::parse(name, value)?;
@@ -169,21 +170,21 @@ settings! {
 
 impl GroupConfig {
     pub(super) fn session_timeout_ms(&self, group: &str) -> i32 {
-        let own = self.own(group, "consumer.session.timeout.ms");
-        own.unwrap_or(self.group_consumer_session_timeout_ms)
+        let overridden = self.group_override(group, "consumer.session.timeout.ms");
+        overridden.unwrap_or(self.group_consumer_session_timeout_ms)
     }
 
     pub(super) fn heartbeat_interval_ms(&self, group: &str) -> i32 {
-        let own = self.own(group, "consumer.heartbeat.interval.ms");
-        own.unwrap_or(self.group_consumer_heartbeat_interval_ms)
+        let overridden = self.group_override(group, "consumer.heartbeat.interval.ms");
+        overridden.unwrap_or(self.group_consumer_heartbeat_interval_ms)
     }
 
     pub(super) fn assignment_interval_ms(&self, group: &str) -> i32 {
-        let own = self.own(group, "consumer.assignment.interval.ms");
-        own.unwrap_or(self.group_consumer_assignment_interval_ms)
+        let overridden = self.group_override(group, "consumer.assignment.interval.ms");
+        overridden.unwrap_or(self.group_consumer_assignment_interval_ms)
     }
 
-    fn own(&self, group: &str, name: &str) -> Option<i32> {
+    fn group_override(&self, group: &str, name: &str) -> Option<i32> {
         self.overrides.as_ref()?.get(group, name)
     }
 
@@ -199,13 +200,15 @@ impl GroupConfig {
     /// assignor that is built in or already configured.
     fn choose_assignors(&mut self, name: &str, value: &str) -> Result<(), ConfigError> {
         // Kafka also accepts the class names of its built-in assignors.
-        let short_name = |one| match one {
+        let short_name = |class_name| match class_name {
             "org.apache.kafka.coordinator.group.assignor.RangeAssignor" => "range",
             "org.apache.kafka.coordinator.group.assignor.UniformAssignor" => "uniform",
             other => other,
         };
         let built_in = Self::default();
-        let find = |one: &str| self.assignor(one).or_else(|| built_in.assignor(one)).cloned();
+        let find = |assignor: &str| {
+            self.assignor(assignor).or_else(|| built_in.assignor(assignor)).cloned()
+        };
         let chosen: Option<_> = value.split(',').map(str::trim).map(short_name).map(find).collect();
         self.group_consumer_assignors = chosen.ok_or_else(|| {
             ConfigError::new(name, value, "a list of assignors, such as uniform,range")

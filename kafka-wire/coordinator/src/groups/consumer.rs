@@ -80,8 +80,9 @@ impl Consumer {
         for (id, member) in std::mem::take(&mut self.members) {
             // As in Kafka, give classic members at least the group's session timeout to find the
             // coordinator.
-            let own = member.profile.legacy.as_ref().map_or(0, |legacy| legacy.session_timeout_ms);
-            let session = cx.config.session_timeout_ms(&self.id).max(own);
+            let classic_timeout =
+                member.profile.legacy.as_ref().map_or(0, |legacy| legacy.session_timeout_ms);
+            let session = cx.config.session_timeout_ms(&self.id).max(classic_timeout);
             cx.wait(&self.id, GroupTimer::Session(id.clone()), session);
             self.await_revocation(cx, &id, &member);
             self.insert(id, member);
@@ -305,25 +306,30 @@ impl Consumer {
     /// it has owned continuously since that epoch (KIP-1251).
     pub(super) fn admit_commit(
         &self,
-        who: &Committer<'_>,
+        committer: &Committer<'_>,
         mut partitions: impl Iterator<Item = Partition>,
     ) -> Result<(), ErrorCode> {
-        if who.epoch < 0 && self.is_empty() || who.is_bare_producer() && who.epoch == -1 {
+        if committer.epoch < 0 && self.is_empty()
+            || committer.is_bare_producer() && committer.epoch == -1
+        {
             return Ok(());
         }
 
-        let member = self.members.get(who.member_id).ok_or(ErrorCode::UNKNOWN_MEMBER_ID)?;
+        let member = self.members.get(committer.member_id).ok_or(ErrorCode::UNKNOWN_MEMBER_ID)?;
         let current = &member.current;
         let is_classic = member.profile.legacy.is_some();
-        if who.producer.is_none() && !who.knows_epochs && !is_classic {
+        if committer.producer.is_none() && !committer.knows_epochs && !is_classic {
             return Err(ErrorCode::UNSUPPORTED_VERSION);
         }
 
-        let kept = |partition| current.since(&partition).is_some_and(|since| since <= who.epoch);
-        if who.epoch == current.epoch || who.epoch < current.epoch && partitions.all(kept) {
+        let kept =
+            |partition| current.since(&partition).is_some_and(|since| since <= committer.epoch);
+        if committer.epoch == current.epoch
+            || committer.epoch < current.epoch && partitions.all(kept)
+        {
             return Ok(());
         }
-        Err(match who.knows_epochs && !is_classic {
+        Err(match committer.knows_epochs && !is_classic {
             true => ErrorCode::STALE_MEMBER_EPOCH,
             false => ErrorCode::ILLEGAL_GENERATION,
         })

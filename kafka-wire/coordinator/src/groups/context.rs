@@ -76,7 +76,7 @@ impl Context {
         }
     }
 
-    pub(super) fn answer(&mut self, ticket: Ticket, response: impl Into<GroupResponse>) {
+    pub(super) fn respond(&mut self, ticket: Ticket, response: impl Into<GroupResponse>) {
         self.answers.push((ticket, response.into()));
     }
 

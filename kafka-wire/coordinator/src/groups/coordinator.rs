@@ -164,7 +164,7 @@ impl Coordinator {
             GroupRequest::DescribeGroups(request) => self.describe(client, version, request).into(),
             GroupRequest::DeleteGroups(request) => self.delete_groups(client, request).into(),
         };
-        self.cx.answer(ticket, response);
+        self.cx.respond(ticket, response);
     }
 
     /// Looks up the group for a classic member's request.
@@ -223,7 +223,7 @@ impl Coordinator {
                     Ok(successor) => self.hand_over(id, successor),
                     // As in Kafka, a consumer group does not echo the member id in an error
                     // response.
-                    Err(code) => cx.answer(ticket, classic::join_error(code, &KafkaString::new())),
+                    Err(code) => cx.respond(ticket, classic::join_error(code, &KafkaString::new())),
                 }
             }
         }
@@ -247,7 +247,7 @@ impl Coordinator {
             (Kind::Classic(group), cx) => group.sync(cx, ticket, request),
             (Kind::Consumer(group), cx) => {
                 let response = group.classic_sync(cx, request)?;
-                cx.answer(ticket, response);
+                cx.respond(ticket, response);
                 Ok(())
             }
         }
@@ -291,9 +291,9 @@ impl Coordinator {
             None => vec![Err(ErrorCode::UNKNOWN_MEMBER_ID); leaving.len()],
         };
 
-        let members = leaving.into_iter().zip(results).map(|(who, result)| MemberResponse {
-            member_id: who.member_id,
-            group_instance_id: who.group_instance_id,
+        let members = leaving.into_iter().zip(results).map(|(identity, result)| MemberResponse {
+            member_id: identity.member_id,
+            group_instance_id: identity.group_instance_id,
             error_code: ErrorCode::of(&result),
             ..Default::default()
         });

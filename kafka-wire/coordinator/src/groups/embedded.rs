@@ -36,7 +36,9 @@ impl Subscription {
         let read: ConsumerProtocolSubscription = read(metadata)?;
         let owned = read.owned_partitions.iter();
         Some(Self {
-            owned: owned.flat_map(|one| resolve(topics, &one.topic, &one.partitions)).collect(),
+            owned: owned
+                .flat_map(|topic| resolve(topics, &topic.topic, &topic.partitions))
+                .collect(),
             rack_id: read.rack_id.filter(|rack| !rack.is_empty()),
             topics: read.topics,
         })
@@ -56,7 +58,7 @@ pub(super) fn read_assignment(
 
     let read: ConsumerProtocolAssignment = read(bytes)?;
     let assigned = read.assigned_partitions.iter();
-    let partitions = assigned.flat_map(|one| resolve(topics, &one.topic, &one.partitions));
+    let partitions = assigned.flat_map(|topic| resolve(topics, &topic.topic, &topic.partitions));
     let has_data = read.user_data.is_some_and(|data| !data.is_empty());
     (!has_data || assignor == COOPERATIVE_STICKY).then(|| partitions.collect())
 }

@@ -73,8 +73,9 @@ impl RecentMarkers {
             return Err(ErrorCode::COORDINATOR_LOAD_IN_PROGRESS);
         }
 
-        let mut own = self.recent.iter().take(count).filter(|(id, _)| *id == producer.id);
-        own.try_for_each(|(_, epoch)| match *epoch {
+        let mut producer_markers =
+            self.recent.iter().take(count).filter(|(id, _)| *id == producer.id);
+        producer_markers.try_for_each(|(_, epoch)| match *epoch {
             // The producer is fenced, or its transaction ended under transaction protocol V2.
             Some(epoch) if epoch > producer.epoch => Err(ErrorCode::INVALID_PRODUCER_EPOCH),
             // The marker ended an earlier transaction. In V2, a marker has the next transaction's

@@ -69,9 +69,9 @@ impl Offsets {
 
     /// The partitions of `topic` that have committed or pending offsets. May contain duplicates.
     fn places_of(&self, topic: &KafkaString) -> impl Iterator<Item = &Place> {
-        let all = (topic.clone(), i32::MIN)..=(topic.clone(), i32::MAX);
-        let committed = self.committed.range(all.clone()).map(|(place, _)| place);
-        committed.chain(self.pending.range(all).map(|(place, _)| place))
+        let range = (topic.clone(), i32::MIN)..=(topic.clone(), i32::MAX);
+        let committed = self.committed.range(range.clone()).map(|(place, _)| place);
+        committed.chain(self.pending.range(range).map(|(place, _)| place))
     }
 }
 

@@ -47,7 +47,8 @@ impl Coordinator {
     }
 
     fn replay_consumer(&mut self, id: &KafkaString, stored: ConsumerGroupRecord) {
-        let exists = self.groups.get(id).is_some_and(|one| matches!(one.kind, Kind::Consumer(_)));
+        let exists =
+            self.groups.get(id).is_some_and(|group| matches!(group.kind, Kind::Consumer(_)));
         if stored.is_tombstone() && !exists {
             return;
         }

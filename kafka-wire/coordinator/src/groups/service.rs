@@ -122,10 +122,10 @@ impl GroupService {
     ) -> Reply<TxnOffsetCommitResponse> {
         let guard = self.with(|groups, _| groups.guard());
         let verified = (guard, verify.await);
-        self.ask(request.into(), context, Some(verified))
+        self.submit_request(request.into(), context, Some(verified))
     }
 
-    fn ask<R>(
+    fn submit_request<R>(
         &self,
         request: GroupRequest,
         context: &Context,
@@ -213,7 +213,7 @@ where
     M::Response: TryFrom<GroupResponse, Error = ErrorCode> + Send + 'static,
 {
     async fn handle(&self, request: M, context: &Context) -> Reply<M::Response> {
-        self.ask(request.into(), context, None)
+        self.submit_request(request.into(), context, None)
     }
 }
 

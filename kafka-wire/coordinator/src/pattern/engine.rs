@@ -92,9 +92,9 @@ impl Matcher {
     }
 
     fn next(&mut self, state: LazyStateID, byte: u8) -> Option<LazyStateID> {
-        let known =
+        let cached =
             (!state.is_tagged()).then(|| self.dfa.next_state_untagged(&self.cache, state, byte));
-        if let Some(next) = known.filter(|next| !next.is_unknown()) {
+        if let Some(next) = cached.filter(|next| !next.is_unknown()) {
             return Some(next);
         }
 

@@ -68,9 +68,9 @@ impl<'a> Parser<'a> {
         Some(before)
     }
 
-    /// Consumes up to `most` digits.
-    fn digits(&mut self, radix: u32, most: usize) -> &'a str {
-        let count = self.rest.chars().take(most).take_while(|c| c.is_digit(radix)).count();
+    /// Consumes up to `max_digits` digits.
+    fn digits(&mut self, radix: u32, max_digits: usize) -> &'a str {
+        let count = self.rest.chars().take(max_digits).take_while(|c| c.is_digit(radix)).count();
         let (digits, rest) = self.rest.split_at(count);
         self.rest = rest;
         digits

@@ -20,14 +20,14 @@ const RENEW: i8 = 4;
 /// The batches must be in offset order. Each must have either one acknowledgement type for all its
 /// records, or one type per record.
 pub(super) fn validate(batches: &[AcknowledgementBatch], renews: bool) -> Result<(), ErrorCode> {
-    let known = GAP..=if renews { RENEW } else { RENEW - 1 };
+    let valid_types = GAP..=if renews { RENEW } else { RENEW - 1 };
     let mut previous = -1;
     for AcknowledgementBatch { first_offset, last_offset, acknowledge_types: types, .. } in batches
     {
         let count = i128::from(*last_offset) - i128::from(*first_offset) + 1;
         let is_valid = (previous..=*last_offset).contains(first_offset)
             && (types.len() == 1 || usize::try_from(count) == Ok(types.len()))
-            && types.iter().all(|kind| known.contains(kind));
+            && types.iter().all(|kind| valid_types.contains(kind));
         if !is_valid {
             return Err(ErrorCode::INVALID_REQUEST);
         }

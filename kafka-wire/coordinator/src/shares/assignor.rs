@@ -16,14 +16,14 @@ pub(super) fn assign<'a>(
     topics: impl IntoIterator<Item = (&'a Topic, &'a Vec<&'a KafkaString>)>,
 ) -> BTreeMap<KafkaString, Assignment> {
     let mut assignments = BTreeMap::<KafkaString, Assignment>::new();
-    let mut turn = 0;
+    let mut next_member = 0;
     for (topic, members) in topics {
         // Continue the round-robin across topics, so that the first members are not overloaded.
         let pairs = members.len().max(topic.partitions.try_into().unwrap_or(0));
-        let in_turn = members.iter().cycle().skip(turn % members.len().max(1));
-        turn += pairs;
+        let round_robin = members.iter().cycle().skip(next_member % members.len().max(1));
+        next_member += pairs;
 
-        for (member, partition) in in_turn.zip((0..topic.partitions).cycle()).take(pairs) {
+        for (member, partition) in round_robin.zip((0..topic.partitions).cycle()).take(pairs) {
             let assignment = assignments.entry((*member).clone()).or_default();
             assignment.entry(topic.id).or_default().push(partition);
         }

@@ -152,7 +152,7 @@ impl ShareGroups {
             return Err(ErrorCode::INVALID_GROUP_ID);
         }
         if !self.groups.contains_key(id) {
-            self.check_room(group_size(id))?;
+            self.check_capacity(group_size(id))?;
             self.group(id);
             self.next_epoch(id);
         }
@@ -196,7 +196,7 @@ impl ShareGroups {
         self.next_epoch(group_id);
     }
 
-    fn check_room(&self, bytes: usize) -> Result<(), ErrorCode> {
+    fn check_capacity(&self, bytes: usize) -> Result<(), ErrorCode> {
         let fits = self.account.fits(bytes, self.max_bytes);
         fits.then_some(()).ok_or(ErrorCode::GROUP_MAX_SIZE_REACHED)
     }

@@ -84,7 +84,10 @@ impl SharePartitions {
     /// Returns all partitions registered with a group, with or without a start offset.
     #[must_use]
     pub fn known_partitions(&self, group: &str) -> Vec<PartitionId> {
-        self.groups.get(group).map(|all| all.keys().copied().collect()).unwrap_or_default()
+        self.groups
+            .get(group)
+            .map(|partitions| partitions.keys().copied().collect())
+            .unwrap_or_default()
     }
 
     /// Registers all partitions of a topic with a group. Call this before sending an assignment to
@@ -95,8 +98,9 @@ impl SharePartitions {
     /// 0, so that no records are missed (KAFKA-20742).
     pub fn subscribe(&mut self, group: &str, topic: &Topic) {
         let known = self.groups.get(group);
-        let all = (0..topic.partitions).map(|index| (topic.id, index));
-        let new: Vec<_> = all.filter(|id| known.is_none_or(|it| !it.contains_key(id))).collect();
+        let ids = (0..topic.partitions).map(|index| (topic.id, index));
+        let new: Vec<_> =
+            ids.filter(|id| known.is_none_or(|known| !known.contains_key(id))).collect();
 
         let is_new_topic = usize::try_from(topic.partitions) == Ok(new.len());
         for id in new {
@@ -158,7 +162,8 @@ impl SharePartitions {
         settings: &ShareSettings,
     ) -> Vec<AcquiredRecords> {
         let now = self.now;
-        let acquired = self.change(group, id, |it| it.window.acquire(now, wish, offer, settings));
+        let acquired = self
+            .change(group, id, |partition| partition.window.acquire(now, wish, offer, settings));
         acquired.unwrap_or_default()
     }
 
@@ -177,15 +182,16 @@ impl SharePartitions {
     ) -> Result<(), ErrorCode> {
         acknowledge::validate(batches, renews)?;
         let now = self.now;
-        let apply =
-            |it: &mut Partition| acknowledge::apply(&mut it.window, now, member, batches, settings);
+        let apply = |partition: &mut Partition| {
+            acknowledge::apply(&mut partition.window, now, member, batches, settings)
+        };
         self.change(group, id, apply).ok_or(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)?
     }
 
     /// Releases the records that a member has acquired in a partition. Call this when its session
     /// ends.
     pub fn release(&mut self, (group, member): (&str, &str), id: PartitionId) {
-        self.change(group, id, |it| it.window.release(|lock| lock.member == member));
+        self.change(group, id, |partition| partition.window.release(|lock| lock.member == member));
     }
 
     /// Applies new settings to already acquired records. Without this call, a partition keeps the
@@ -197,7 +203,7 @@ impl SharePartitions {
     }
 
     fn started(&self, group: &str, id: PartitionId) -> Option<&Partition> {
-        self.groups.get(group)?.get(&id).filter(|it| it.window.start != NOT_STARTED)
+        self.groups.get(group)?.get(&id).filter(|partition| partition.window.start != NOT_STARTED)
     }
 
     /// Resets a partition's state, so that it starts at offset `start` and has no records in
@@ -228,7 +234,7 @@ impl SharePartitions {
     /// Finishes a change to a partition: advances its start offset past finished records, and
     /// resets its lock timer. Writes a snapshot if the partition's persistent state has changed.
     fn settle(&mut self, group: &str, id: PartitionId) {
-        let partition = self.groups.get_mut(group).and_then(|all| all.get_mut(&id));
+        let partition = self.groups.get_mut(group).and_then(|partitions| partitions.get_mut(&id));
         let Some(Partition { window, header }) = partition else { return };
         window.move_start(window.start);
 
@@ -285,7 +291,7 @@ impl ShareState for SharePartitions {
     fn advance(&mut self, now: Timestamp) {
         self.now = now;
         while let Some((_, (group, id))) = self.locks.pop(now) {
-            self.change(&group, id, |it| it.window.release(|lock| lock.until <= now));
+            self.change(&group, id, |partition| partition.window.release(|lock| lock.until <= now));
         }
     }
 

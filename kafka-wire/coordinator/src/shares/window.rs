@@ -118,8 +118,8 @@ impl Window {
     /// available and the window already spans at least `max_size` offsets.
     pub(super) fn next_offset(&self, max_size: i32) -> Option<i64> {
         let available = self.runs.iter().find(|(_, run)| run.status.is_available());
-        let has_room = self.end() - self.start < max_size.into();
-        available.map(|(first, _)| *first).or_else(|| has_room.then(|| self.end()))
+        let has_capacity = self.end() - self.start < max_size.into();
+        available.map(|(first, _)| *first).or_else(|| has_capacity.then(|| self.end()))
     }
 
     pub(super) fn count(&self, is_counted: impl Fn(&Status) -> bool) -> i64 {
@@ -168,7 +168,9 @@ impl Window {
             self.runs = self.runs.split_off(&offset);
             self.start = offset;
         }
-        while let Some(first) = self.runs.first_entry().filter(|it| it.get().status.is_finished()) {
+        while let Some(first) =
+            self.runs.first_entry().filter(|entry| entry.get().status.is_finished())
+        {
             self.start = first.remove().end;
         }
         self.is_changed |= self.start != old;
@@ -202,8 +204,8 @@ impl Window {
 
 impl Run {
     pub(super) fn release(&mut self, delivery_limit: i16) {
-        let is_spent = self.deliveries >= delivery_limit;
-        self.status = if is_spent { Status::Archived } else { Status::Available };
+        let is_exhausted = self.deliveries >= delivery_limit;
+        self.status = if is_exhausted { Status::Archived } else { Status::Available };
     }
 }
 

@@ -70,9 +70,10 @@ impl<T> Transactions<T> {
         let mut writes = writes.into_iter().peekable();
         while let Some(first) = writes.next() {
             let (id, producer, protocol) = sender(&first.1);
-            let is_alike = |(_, write): &(T, Write<'a>)| sender(write) == (id, producer, protocol);
+            let has_same_sender =
+                |(_, write): &(T, Write<'a>)| sender(write) == (id, producer, protocol);
             let mut run = vec![first];
-            run.extend(std::iter::from_fn(|| writes.next_if(is_alike)));
+            run.extend(std::iter::from_fn(|| writes.next_if(has_same_sender)));
 
             let partitions = run.iter().map(|(_, write)| (write.topic, write.partition));
             let added = match protocol {
@@ -120,11 +121,14 @@ impl<T> Transactions<T> {
         exists: &dyn Fn(&str, i32) -> bool,
     ) -> AddPartitionsToTxnResponse {
         let mut changed = HashSet::new();
-        let mut answer = |id: &str, producer, verify_only, topics: &[AddPartitionsToTxnTopic]| {
-            let named = topics.iter().flat_map(|topic| {
+        let mut results_for = |id: &str,
+                               producer,
+                               verify_only,
+                               topics: &[AddPartitionsToTxnTopic]| {
+            let requested = topics.iter().flat_map(|topic| {
                 topic.partitions.iter().map(|partition| (topic.name.as_str(), *partition))
             });
-            if !named.clone().all(|(topic, partition)| exists(topic, partition)) {
+            if !requested.clone().all(|(topic, partition)| exists(topic, partition)) {
                 return results(topics, |topic, partition| match exists(topic, partition) {
                     true => ErrorCode::OPERATION_NOT_ATTEMPTED,
                     false => ErrorCode::UNKNOWN_TOPIC_OR_PARTITION,
@@ -140,7 +144,7 @@ impl<T> Transactions<T> {
             // Each change stores the whole transaction state, so allow one change per id and
             // request.
             let result = match changed.insert(owned(id)) {
-                true => self.add(now, id, producer, Protocol::since(BATCHED, version), named),
+                true => self.add(now, id, producer, Protocol::since(BATCHED, version), requested),
                 false => Err(ErrorCode::CONCURRENT_TRANSACTIONS),
             };
             results(topics, |_, _| code(&result, version, KNOWS_FENCED))
@@ -153,19 +157,20 @@ impl<T> Transactions<T> {
             let name = &request.v3_and_below_transactional_id;
             let topics = &request.v3_and_below_topics;
             response.results_by_topic_v3_and_below =
-                answer(name, Producer { id, epoch }, false, topics);
+                results_for(name, Producer { id, epoch }, false, topics);
             return response;
         }
 
-        for asked in &request.transactions {
-            let producer = Producer { id: asked.producer_id, epoch: asked.producer_epoch };
+        for transaction in &request.transactions {
+            let producer =
+                Producer { id: transaction.producer_id, epoch: transaction.producer_epoch };
             response.results_by_transaction.push(AddPartitionsToTxnResult {
-                transactional_id: asked.transactional_id.clone(),
-                topic_results: answer(
-                    &asked.transactional_id,
+                transactional_id: transaction.transactional_id.clone(),
+                topic_results: results_for(
+                    &transaction.transactional_id,
                     producer,
-                    asked.verify_only,
-                    &asked.topics,
+                    transaction.verify_only,
+                    &transaction.topics,
                 ),
                 ..Default::default()
             });

@@ -192,7 +192,7 @@ impl<T> Transactions<T> {
         };
 
         if self.has_resigned {
-            response.refuse(ErrorCode::NOT_COORDINATOR);
+            response.set_error(ErrorCode::NOT_COORDINATOR);
         }
         self.outbox.after_stored(Output::Answer { ticket, response });
     }
@@ -238,7 +238,7 @@ impl<T> Transactions<T> {
         self.timers = Timers::default();
         for mut output in self.outbox.fail() {
             match &mut output {
-                Output::Answer { response, .. } => response.refuse(ErrorCode::NOT_COORDINATOR),
+                Output::Answer { response, .. } => response.set_error(ErrorCode::NOT_COORDINATOR),
                 Output::Verified { result, .. } => *result = Err(ErrorCode::NOT_COORDINATOR),
                 Output::Store { .. } | Output::WriteMarkers(_) => continue,
             }
@@ -303,13 +303,15 @@ impl<T> Transactions<T> {
         next: Transaction,
     ) -> Result<(), ErrorCode> {
         let old = self.by_id.get(id);
-        let more = next.size(id).saturating_sub(old.map_or(0, |old| old.size(id)));
+        let extra_bytes = next.size(id).saturating_sub(old.map_or(0, |old| old.size(id)));
         let max = self.config.max_bytes;
         let fits = match old {
             // A quarter of the limit is reserved for transactions of existing ids.
-            None => self.account.fits(more, max - max / 4),
+            None => self.account.fits(extra_bytes, max - max / 4),
             // An existing id can run a small transaction even if the limit is reached.
-            Some(_) => next.partitions_size() <= SMALL_TRANSACTION || self.account.fits(more, max),
+            Some(_) => {
+                next.partitions_size() <= SMALL_TRANSACTION || self.account.fits(extra_bytes, max)
+            }
         };
         if !fits {
             return Err(ErrorCode::POLICY_VIOLATION);

@@ -107,7 +107,7 @@ impl<T> Transactions<T> {
 
         match claimed.map(|claimed| claimed.epoch) {
             // A retry: the response with the new producer id was lost.
-            epoch if claimed.is_some_and(|it| old.has_missed_renewal(it)) => {
+            epoch if claimed.is_some_and(|producer| old.has_missed_renewal(producer)) => {
                 Ok((old.producer, epoch))
             }
             // A new producer, or the current one after an error, gets the next epoch.

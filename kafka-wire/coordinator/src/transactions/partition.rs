@@ -152,8 +152,9 @@ impl PartitionProducers {
         }
 
         // In-flight writes may fail, so the transaction must be open both with and without them.
-        let is_open =
-            |known: Option<&Producer>| known.is_some_and(|it| it.is_in_transaction(epoch));
+        let is_open = |known: Option<&Producer>| {
+            known.is_some_and(|producer| producer.is_in_transaction(epoch))
+        };
         if is_open(ahead) && is_open(self.by_id.get(&id)) {
             return Ok(None);
         }
@@ -275,8 +276,8 @@ impl PartitionProducers {
     /// Producer state is kept, so duplicate batches are still detected.
     pub fn set_log_start(&mut self, offset: i64) {
         self.log_start = offset;
-        let gone = self.ended.partition_point(|ended| ended.marker_offset < offset);
-        self.ended.drain(..gone);
+        let removed = self.ended.partition_point(|ended| ended.marker_offset < offset);
+        self.ended.drain(..removed);
     }
 
     /// Removes producers that have no open transaction and last wrote at or before `timestamp`.

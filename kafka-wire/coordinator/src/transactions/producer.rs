@@ -95,7 +95,8 @@ impl Producer {
 
         // An unknown producer may have been evicted, so it can start at any sequence number. In V2,
         // however, every transaction starts at 0.
-        let is_free = self.epoch < 0 && opening.is_none_or(|it| it.protocol == Protocol::V1);
+        let is_free =
+            self.epoch < 0 && opening.is_none_or(|opening| opening.protocol == Protocol::V1);
         let last = self.last_sequence().filter(|_| batch.epoch == self.epoch);
         // Sequence numbers wrap from `i32::MAX` to 0.
         let next = last.map_or(0, |last| last.wrapping_add(1) & i32::MAX);
@@ -168,7 +169,7 @@ impl Producer {
             current_txn_first_offset: self.open_since.unwrap_or(-1),
         };
         let ends_with_batch =
-            self.recent.back().is_some_and(|it| it.base_offset == self.last_offset);
+            self.recent.back().is_some_and(|batch| batch.base_offset == self.last_offset);
         let last = (!ends_with_batch).then(|| marker.clone());
 
         let batches = self.recent.iter().map(move |batch| {

@@ -56,7 +56,7 @@ apis! {
 
 impl TransactionResponse {
     /// Replaces every result in the response with an error.
-    pub(super) fn refuse(&mut self, error_code: ErrorCode) {
+    pub(super) fn set_error(&mut self, error_code: ErrorCode) {
         match self {
             Self::InitProducerId(r) => {
                 *r =

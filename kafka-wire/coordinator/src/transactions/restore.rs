@@ -16,17 +16,18 @@ impl<T> Transactions<T> {
     /// needs log writes, markers and producer ids. Process the outputs and call this method again
     /// until it returns 0. Any other result is the approximate number of ids remaining.
     pub fn fence_all(&mut self, now: Timestamp) -> usize {
-        let is_left = |state: &Transaction| state.is_inherited || state.status != Status::Empty;
-        let left = self.by_id.iter().filter(|(_, state)| is_left(state));
+        let needs_fencing =
+            |state: &Transaction| state.is_inherited || state.status != Status::Empty;
+        let left = self.by_id.iter().filter(|(_, state)| needs_fencing(state));
         let left: Vec<_> = left.map(|(id, _)| id.clone()).collect();
 
         // After a failure, the next call continues with the remaining ids.
-        let _ = left.iter().try_for_each(|id| self.fence_for_good(now, id));
+        let _ = left.iter().try_for_each(|id| self.fence_permanently(now, id));
         left.len().max(usize::from(self.has_resigned || !self.outbox.has_stored_all()))
     }
 
     /// Performs the next fencing step for one transactional id.
-    fn fence_for_good(&mut self, now: Timestamp, id: &str) -> Result<(), ErrorCode> {
+    fn fence_permanently(&mut self, now: Timestamp, id: &str) -> Result<(), ErrorCode> {
         let Some(old) = self.by_id.get(id).cloned() else { return Ok(()) };
         match old.status {
             Status::Ongoing => self.fence(now, id),

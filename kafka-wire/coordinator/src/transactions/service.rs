@@ -165,11 +165,11 @@ impl TransactionService {
         });
         self.submit(|hosted, now| hosted.transactions.verify_all(now, tickets));
 
-        let mut verdicts = Vec::with_capacity(writes.len());
+        let mut results = Vec::with_capacity(writes.len());
         for receiver in receivers {
-            verdicts.push(receiver.await.unwrap_or(Err(ErrorCode::NOT_COORDINATOR)));
+            results.push(receiver.await.unwrap_or(Err(ErrorCode::NOT_COORDINATOR)));
         }
-        verdicts
+        results
     }
 
     fn submit(&self, request: impl FnOnce(&mut Hosted, Timestamp)) {
@@ -270,10 +270,11 @@ async fn write_markers(host: Arc<dyn TransactionHost>, markers: Markers) -> Repo
         let start = |(topic, partition): &(KafkaString, i32)| {
             Write::start(|| host.write_marker(topic, *partition, &markers.marker))
         };
-        let writes: Vec<_> = missing.drain(..).map(|place| (place, start(place))).collect();
-        for (place, mut write) in writes {
+        let writes: Vec<_> =
+            missing.drain(..).map(|partition| (partition, start(partition))).collect();
+        for (partition, mut write) in writes {
             if poll_fn(|task| write.poll(task)).await.is_err() {
-                missing.push(place);
+                missing.push(partition);
             }
         }
         if missing.is_empty() {

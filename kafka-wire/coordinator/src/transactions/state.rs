@@ -183,7 +183,9 @@ impl Transaction {
     /// The estimated memory use of the partition list.
     pub(super) fn partitions_size(&self) -> usize {
         let topics = self.partitions.iter();
-        topics.map(|(topic, of)| TOPIC_BYTES + topic.len() + PARTITION_BYTES * of.len()).sum()
+        topics
+            .map(|(topic, indexes)| TOPIC_BYTES + topic.len() + PARTITION_BYTES * indexes.len())
+            .sum()
     }
 
     /// The estimated total memory use, including the transactional id and its timer.
@@ -231,11 +233,12 @@ impl Transaction {
         let producer = Producer { id: value.producer_id, epoch: value.producer_epoch };
         let topics = value.transaction_partitions.into_iter().flatten();
         let topics = topics.filter(|topic| !topic.partition_ids.is_empty());
-        let topics = topics.map(|of| (owned(&of.topic), of.partition_ids.into_iter().collect()));
-        let own = &value.unknown_tagged_fields;
+        let topics =
+            topics.map(|topic| (owned(&topic.topic), topic.partition_ids.into_iter().collect()));
+        let tagged_fields = &value.unknown_tagged_fields;
         Some(Self {
-            retired_id: own_field(own, RETIRED_ID_TAG).map(i64::from_be_bytes),
-            last_epoch: own_field(own, LAST_EPOCH_TAG).map(i16::from_be_bytes),
+            retired_id: own_field(tagged_fields, RETIRED_ID_TAG).map(i64::from_be_bytes),
+            last_epoch: own_field(tagged_fields, LAST_EPOCH_TAG).map(i16::from_be_bytes),
             is_inherited: true,
             previous_id: value.previous_producer_id,
             next_id: Some(value.next_producer_id).filter(|id| *id >= 0),

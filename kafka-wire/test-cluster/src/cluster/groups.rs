@@ -40,7 +40,7 @@ impl Cluster {
     /// The state of a group, if it exists.
     #[must_use]
     pub fn group(&self, group: &str) -> Option<Summary> {
-        self.call(look_now(&self.controls, group, |groups| groups?.summary(group)))
+        self.call(inspect_now(&self.controls, group, |groups| groups?.summary(group)))
     }
 
     /// Returns a group's members and their assigned partitions, sorted by client id. For a classic
@@ -61,7 +61,7 @@ impl Cluster {
     /// Returns a group's committed offset, ignoring commits in open transactions.
     #[must_use]
     pub fn committed_offset(&self, group: &str, topic: &str, partition: i32) -> Option<i64> {
-        self.call(look_now(&self.controls, group, |groups| {
+        self.call(inspect_now(&self.controls, group, |groups| {
             groups?.committed(group, topic, partition)
         }))
     }
@@ -69,19 +69,19 @@ impl Cluster {
     /// Waits until a group has this many members, and each has its assignment. With 0 members, it
     /// waits until the group is empty or gone.
     pub fn wait_until_stable(&self, group: &str, members: usize) -> Wait<()> {
-        let what = format!("group {group} to be stable with {members} members");
+        let description = format!("group {group} to be stable with {members} members");
         let group = group.to_owned();
-        self.wait(what, group.clone(), move |groups| {
-            match groups.and_then(|it| it.summary(&group)) {
-                Some(is)
-                    if is.members == members
-                        && matches!(is.state, GroupState::Stable | GroupState::Empty) =>
+        self.wait(description, group.clone(), move |groups| {
+            match groups.and_then(|groups| groups.summary(&group)) {
+                Some(summary)
+                    if summary.members == members
+                        && matches!(summary.state, GroupState::Stable | GroupState::Empty) =>
                 {
                     Ok(())
                 }
-                Some(is) => Err(format!(
+                Some(summary) => Err(format!(
                     "it is {} with {} members in epoch {}",
-                    is.state, is.members, is.epoch
+                    summary.state, summary.members, summary.epoch
                 )),
                 None if members == 0 => Ok(()),
                 None => Err("it does not exist".into()),
@@ -97,11 +97,11 @@ impl Cluster {
         partition: i32,
         offset: i64,
     ) -> Wait<i64> {
-        let what = format!("group {group} to commit offset {offset} of {topic}-{partition}");
+        let description = format!("group {group} to commit offset {offset} of {topic}-{partition}");
         let group = group.to_owned();
         let topic = topic.to_owned();
-        self.wait(what, group.clone(), move |groups| {
-            match groups.and_then(|it| it.committed(&group, &topic, partition)) {
+        self.wait(description, group.clone(), move |groups| {
+            match groups.and_then(|groups| groups.committed(&group, &topic, partition)) {
                 Some(committed) if committed >= offset => Ok(committed),
                 Some(committed) => Err(format!("it has committed {committed}")),
                 None => Err("it has committed none".into()),
@@ -112,15 +112,18 @@ impl Cluster {
     fn consumer_members(&self, group: &str) -> Option<Vec<Member>> {
         let request =
             ConsumerGroupDescribeRequest { group_ids: vec![group.into()], ..Default::default() };
-        let response: ConsumerGroupDescribeResponse = self.ask_group(group, 0, request)?;
-        let described = response.groups.into_iter().find(|it| !it.error_code.is_error())?;
+        let response: ConsumerGroupDescribeResponse = self.query_group(group, 0, request)?;
+        let described =
+            response.groups.into_iter().find(|described| !described.error_code.is_error())?;
 
         let members = described.members.iter().map(|member| {
             let topics = member.assignment.topic_partitions.iter();
             Member {
                 id: member.member_id.to_string(),
                 client_id: member.client_id.to_string(),
-                partitions: topics.flat_map(|it| pairs(&it.topic_name, &it.partitions)).collect(),
+                partitions: topics
+                    .flat_map(|topic| pairs(&topic.topic_name, &topic.partitions))
+                    .collect(),
             }
         });
         Some(members.collect())
@@ -128,14 +131,14 @@ impl Cluster {
 
     fn classic_members(&self, group: &str) -> Option<Vec<Member>> {
         let request = DescribeGroupsRequest { groups: vec![group.into()], ..Default::default() };
-        let response: DescribeGroupsResponse = self.ask_group(group, 0, request)?;
+        let response: DescribeGroupsResponse = self.query_group(group, 0, request)?;
         let described = response.groups.into_iter().next()?;
 
         let assigned = |bytes: &[u8]| {
             let prefixed = VersionPrefixed::from_bytes(&bytes.to_vec().into()).ok()?;
             let assignment: ConsumerProtocolAssignment = prefixed.newest().ok()?;
             let topics = assignment.assigned_partitions.iter();
-            Some(topics.flat_map(|it| pairs(&it.topic, &it.partitions)).collect())
+            Some(topics.flat_map(|topic| pairs(&topic.topic, &topic.partitions)).collect())
         };
         let members = described.members.iter().map(|member| Member {
             id: member.member_id.to_string(),
@@ -148,7 +151,7 @@ impl Cluster {
     }
 
     /// Sends a read-only request to a group's coordinator and returns the response.
-    pub(crate) fn ask_group<R: TryFrom<GroupResponse>>(
+    pub(crate) fn query_group<R: TryFrom<GroupResponse>>(
         &self,
         group: &str,
         version: ApiVersion,
@@ -158,36 +161,36 @@ impl Cluster {
         self.call(service.ask_as_host(version, request.into()))?.try_into().ok()
     }
 
-    /// Waits until `look` returns `Ok`. An `Err` from `look` describes the current state, and is
-    /// included in the timeout message.
+    /// Waits until `view` returns `Ok`. An `Err` from `view` describes the current state, and
+    /// is included in the timeout message.
     fn wait<T: Send + 'static>(
         &self,
-        what: String,
+        description: String,
         group: String,
-        look: impl Fn(Option<&Groups<Waiter>>) -> Result<T, String> + Clone + Send + Sync + 'static,
+        view: impl Fn(Option<&Groups<Waiter>>) -> Result<T, String> + Clone + Send + Sync + 'static,
     ) -> Wait<T> {
         let describe = {
             let controls = self.controls.clone();
             let runtime = self.runtime.handle.clone();
             let group = group.clone();
-            let look = look.clone();
+            let view = view.clone();
             move || {
-                let state = call(&runtime, look_now(&controls, &group, look)).err();
-                format!("{what}; {}", state.unwrap_or_default())
+                let state = call(&runtime, inspect_now(&controls, &group, view)).err();
+                format!("{description}; {}", state.unwrap_or_default())
             }
         };
 
         let controls = self.controls.clone();
         let until = async move {
-            if let Ok(found) = look_now(&controls, &group, &look).await {
+            if let Ok(found) = inspect_now(&controls, &group, &view).await {
                 return found;
             }
             let service = controls.until_groups_of(&group).await;
             // A coordinator that is being reloaded has resigned and appears empty.
-            let look = |groups: &Groups<Waiter>| {
-                look(Some(groups)).ok().filter(|_| !groups.has_resigned())
+            let view = |groups: &Groups<Waiter>| {
+                view(Some(groups)).ok().filter(|_| !groups.has_resigned())
             };
-            service.wait_until(look).await
+            service.wait_until(view).await
         };
         self.explained(until, describe)
     }
@@ -197,20 +200,20 @@ fn pairs(topic: &str, indexes: &[i32]) -> Vec<(String, i32)> {
     indexes.iter().map(|index| (topic.to_owned(), *index)).collect()
 }
 
-/// Calls `look` with the state of the group's coordinator, or with `None` if there is no
+/// Calls `view` with the state of the group's coordinator, or with `None` if there is no
 /// coordinator.
-async fn look_now<T>(
+async fn inspect_now<T>(
     controls: &Controls,
     group: &str,
-    look: impl Fn(Option<&Groups<Waiter>>) -> T,
+    view: impl Fn(Option<&Groups<Waiter>>) -> T,
 ) -> T {
     while let Some(service) = controls.groups_of(group).await {
         let seen =
-            service.wait_until(|groups| Some((!groups.has_resigned()).then(|| look(Some(groups)))));
+            service.wait_until(|groups| Some((!groups.has_resigned()).then(|| view(Some(groups)))));
         // `None` means that another thread has just moved the coordinator.
         if let Some(seen) = seen.await {
             return seen;
         }
     }
-    look(None)
+    view(None)
 }

@@ -223,7 +223,7 @@ impl Cluster {
         let records: Vec<_> = records.collect();
 
         let appended = self.call(self.controls.broker.append(topic, index, &records));
-        self.call(self.interceptor.make_room());
+        self.call(self.interceptor.enforce_memory_limit());
         appended
     }
 }

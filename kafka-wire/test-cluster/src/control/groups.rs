@@ -56,7 +56,12 @@ pub(super) fn names(state: &State) -> Vec<String> {
         let listed =
             state.cluster.call(service.ask_as_host(0, ListGroupsRequest::default().into()));
         let listed = listed.and_then(|response| ListGroupsResponse::try_from(response).ok());
-        names.extend(listed.iter().flat_map(|it| &it.groups).map(|it| it.group_id.to_string()));
+        names.extend(
+            listed
+                .iter()
+                .flat_map(|response| &response.groups)
+                .map(|group| group.group_id.to_string()),
+        );
     }
     names.sort();
     names
@@ -65,17 +70,21 @@ pub(super) fn names(state: &State) -> Vec<String> {
 /// Returns a group's committed offset and lag for each partition. If an assigned partition has no
 /// committed offset, all its records count as lag.
 pub(super) fn positions(state: &State, group: &str) -> Vec<Position> {
-    let asked =
+    let requested =
         OffsetFetchRequestGroup { group_id: group.into(), topics: None, ..Default::default() };
-    let request = OffsetFetchRequest { groups: vec![asked], ..Default::default() };
-    let response: Option<OffsetFetchResponse> = state.cluster.ask_group(group, WITH_NAMES, request);
+    let request = OffsetFetchRequest { groups: vec![requested], ..Default::default() };
+    let response: Option<OffsetFetchResponse> =
+        state.cluster.query_group(group, WITH_NAMES, request);
 
-    let assigned = state.cluster.assignment(group).into_iter().flat_map(|it| it.partitions);
-    let mut committed: std::collections::BTreeMap<_, _> = assigned.map(|it| (it, -1)).collect();
-    for topic in response.iter().flat_map(|it| &it.groups).flat_map(|it| &it.topics) {
+    let assigned = state.cluster.assignment(group).into_iter().flat_map(|member| member.partitions);
+    let mut committed: std::collections::BTreeMap<_, _> =
+        assigned.map(|partition| (partition, -1)).collect();
+    for topic in
+        response.iter().flat_map(|response| &response.groups).flat_map(|topic| &topic.topics)
+    {
         for partition in &topic.partitions {
-            let place = (topic.name.to_string(), partition.partition_index);
-            committed.insert(place, partition.committed_offset);
+            let key = (topic.name.to_string(), partition.partition_index);
+            committed.insert(key, partition.committed_offset);
         }
     }
 
@@ -96,8 +105,13 @@ fn shown(state: &State, group: &str) -> Option<Value> {
         let partitions: Value = partitions.collect();
         json!({ "id": member.id, "client_id": member.client_id, "partitions": partitions })
     });
-    let offsets = positions(state, group).into_iter().map(|it| {
-        json!({ "topic": it.topic, "partition": it.partition, "offset": it.offset, "lag": it.lag })
+    let offsets = positions(state, group).into_iter().map(|position| {
+        json!({
+            "topic": position.topic,
+            "partition": position.partition,
+            "offset": position.offset,
+            "lag": position.lag,
+        })
     });
 
     Some(json!({

@@ -35,7 +35,7 @@ impl Guard {
             return Err("a non-loopback address needs a token");
         }
         let is_valid =
-            |token: &String| !token.is_empty() && token.chars().all(|it| it.is_ascii_graphic());
+            |token: &String| !token.is_empty() && token.chars().all(|c| c.is_ascii_graphic());
         if !token.as_ref().is_none_or(is_valid) {
             return Err("the token must be one or more visible ASCII characters");
         }
@@ -53,7 +53,9 @@ impl Guard {
         if !host_of(host).is_some_and(|name| self.is_own(&name)) {
             return forbidden(format!("the host {host:?} is foreign; use the server's address"));
         }
-        if let Some(origin) = text(ORIGIN).filter(|it| it.strip_prefix("http://") != Some(host)) {
+        if let Some(origin) =
+            text(ORIGIN).filter(|origin| origin.strip_prefix("http://") != Some(host))
+        {
             return forbidden(format!("the origin {origin:?} is foreign"));
         }
         // Images and links send no `Origin`. For non-loopback hosts, browsers send only `Referer`.
@@ -68,7 +70,7 @@ impl Guard {
 
         let Some(token) = &self.token else { return Ok(()) };
         match text(AUTHORIZATION).and_then(token_in) {
-            Some(given) if bool::from(given.as_bytes().ct_eq(token.as_bytes())) => Ok(()),
+            Some(provided) if bool::from(provided.as_bytes().ct_eq(token.as_bytes())) => Ok(()),
             _ => Err(Problem::new(StatusCode::UNAUTHORIZED, "send `Authorization: Bearer TOKEN`")),
         }
     }
@@ -76,7 +78,7 @@ impl Guard {
     fn is_own(&self, name: &str) -> bool {
         match name.trim_matches(['[', ']']).parse::<IpAddr>() {
             Ok(address) => address.is_loopback() || !self.is_loopback,
-            Err(_) => self.names.iter().any(|own| own == name),
+            Err(_) => self.names.iter().any(|own_name| own_name == name),
         }
     }
 }
@@ -92,8 +94,8 @@ fn token_in(authorization: &str) -> Option<String> {
     match &*scheme.to_ascii_lowercase() {
         "bearer" => Some(value.into()),
         "basic" => {
-            let login = String::from_utf8(BASE64_STANDARD.decode(value).ok()?).ok()?;
-            Some(login.split_once(':')?.1.into())
+            let credentials = String::from_utf8(BASE64_STANDARD.decode(value).ok()?).ok()?;
+            Some(credentials.split_once(':')?.1.into())
         }
         _ => None,
     }

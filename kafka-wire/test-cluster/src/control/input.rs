@@ -76,8 +76,8 @@ pub(super) fn configs(value: &Value) -> Result<Vec<(String, Option<String>)>, Pr
 }
 
 pub(super) fn number<T: TryFrom<i64>>(value: &Value) -> Result<T, Problem> {
-    let whole = value.as_i64().ok_or_else(|| expected("a whole number"))?;
-    whole.try_into().map_err(|_| Problem::bad(format!("{whole} is out of range")))
+    let integer = value.as_i64().ok_or_else(|| expected("a whole number"))?;
+    integer.try_into().map_err(|_| Problem::bad(format!("{integer} is out of range")))
 }
 
 pub(super) fn time(value: &Value) -> Result<Duration, Problem> {
@@ -110,9 +110,9 @@ pub(super) fn bytes_json(bytes: &Bytes) -> Value {
 
 /// Parses a Kafka constant, given by name or by number.
 fn named<T: Copy>(
-    what: &str,
+    kind: &str,
     value: &Value,
-    all: &[T],
+    candidates: &[T],
     name_of: fn(T) -> Option<&'static str>,
     numbered: fn(i16) -> T,
 ) -> Result<T, Problem> {
@@ -120,10 +120,12 @@ fn named<T: Copy>(
         return number(value).map(numbered);
     }
     let name = text(value)?;
-    let found = all.iter().copied().find(|it| name_of(*it) == Some(&name));
-    found.ok_or_else(|| Problem::unknown(what, &name, all.iter().copied().filter_map(name_of)))
+    let found = candidates.iter().copied().find(|candidate| name_of(*candidate) == Some(&name));
+    found.ok_or_else(|| {
+        Problem::unknown(kind, &name, candidates.iter().copied().filter_map(name_of))
+    })
 }
 
-fn expected(what: &str) -> Problem {
-    Problem::bad(format!("expected {what}"))
+fn expected(description: &str) -> Problem {
+    Problem::bad(format!("expected {description}"))
 }

@@ -68,7 +68,7 @@ impl Body for List {
 
     fn size_hint(&self) -> SizeHint {
         match (&self.first_chunk, &self.rest) {
-            (Some(whole), None) => SizeHint::with_exact(whole.len() as u64),
+            (Some(chunk), None) => SizeHint::with_exact(chunk.len() as u64),
             _ => SizeHint::default(),
         }
     }

@@ -29,7 +29,7 @@ pub(super) fn front(state: &State, _: &str, input: &Input) -> Answer {
     let failed = state
         .cluster
         .events()
-        .last(usize::MAX, |it| it.exchange().is_some_and(Exchange::has_failed));
+        .last(usize::MAX, |entry| entry.exchange().is_some_and(Exchange::has_failed));
     let requests = |title, entries: &[Entry]| {
         table(title, &["Seconds", "Connection", "Event"], &request_rows(entries))
     };
@@ -106,7 +106,7 @@ fn topic_rows(state: &State) -> Markup {
     let used = |name: &str, count| -> i64 {
         (0..count)
             .map(|index| topics::offsets(state, name, index))
-            .map(|it| it.end - it.start)
+            .map(|offsets| offsets.end - offsets.start)
             .sum()
     };
     html! {
@@ -117,7 +117,9 @@ fn topic_rows(state: &State) -> Markup {
 }
 
 fn group_rows(state: &State) -> Markup {
-    let lag = |name: &str| -> i64 { groups::positions(state, name).iter().map(|it| it.lag).sum() };
+    let lag = |name: &str| -> i64 {
+        groups::positions(state, name).iter().map(|position| position.lag).sum()
+    };
     html! {
         @for name in groups::names(state) {
             @if let Some(group) = state.cluster.group(&name) {
@@ -128,7 +130,9 @@ fn group_rows(state: &State) -> Markup {
 }
 
 fn share_group_rows(state: &State) -> Markup {
-    let lag = |name: &str| -> i64 { shares::positions(state, name).iter().map(|it| it.lag).sum() };
+    let lag = |name: &str| -> i64 {
+        shares::positions(state, name).iter().map(|position| position.lag).sum()
+    };
     html! {
         @for (name, members) in shares::all(state) {
             tr { td { (name.as_str()) } td { (members) } td { (lag(&name)) } }

@@ -50,20 +50,20 @@ impl Problem {
 
     /// An error for an unknown name that suggests the closest match.
     pub(super) fn unknown(
-        what: &str,
+        kind: &str,
         name: &str,
         known: impl IntoIterator<Item: AsRef<str>>,
     ) -> Self {
         let name: String = name.chars().take(255).collect();
         let small = name.to_lowercase();
-        let likeness = |other: &str| strsim::jaro_winkler(&small, &other.to_lowercase());
-        let known = known.into_iter().map(|other| (likeness(other.as_ref()), other));
+        let similarity = |other: &str| strsim::jaro_winkler(&small, &other.to_lowercase());
+        let scored = known.into_iter().map(|other| (similarity(other.as_ref()), other));
 
-        Self::bad(match known.max_by(|a, b| a.0.total_cmp(&b.0)) {
+        Self::bad(match scored.max_by(|a, b| a.0.total_cmp(&b.0)) {
             Some((_, other)) => {
-                format!("unknown {what} `{name}`; the nearest is `{}`", other.as_ref())
+                format!("unknown {kind} `{name}`; the nearest is `{}`", other.as_ref())
             }
-            None => format!("unknown {what} `{name}`; there is none"),
+            None => format!("unknown {kind} `{name}`; there is none"),
         })
     }
 
@@ -79,32 +79,34 @@ impl Problem {
 
 pub(super) async fn response(mut answer: Answer) -> Response<Content> {
     const JSON: &str = "application/json";
-    let whole = |text: String| Either::Left(Full::from(text));
+    let full_body = |text: String| Either::Left(Full::from(text));
     let (status, kind, body) = loop {
         answer = match answer {
-            Ok(Reply::Later(wait)) => wait
-                .await
-                .map_err(|late| Problem::new(StatusCode::REQUEST_TIMEOUT, format!("{late:?}"))),
+            Ok(Reply::Later(wait)) => wait.await.map_err(|timeout| {
+                Problem::new(StatusCode::REQUEST_TIMEOUT, format!("{timeout:?}"))
+            }),
             Ok(Reply::List(elements)) => match List::new(elements) {
                 Ok(list) => break (StatusCode::OK, JSON, Either::Right(list)),
                 Err(error) => Err(Problem::bad(error)),
             },
-            Ok(Reply::Json(value)) => break (StatusCode::OK, JSON, whole(format!("{value}\n"))),
+            Ok(Reply::Json(value)) => {
+                break (StatusCode::OK, JSON, full_body(format!("{value}\n")));
+            }
             Ok(Reply::Html(page)) => {
-                break (StatusCode::OK, "text/html; charset=utf-8", whole(page));
+                break (StatusCode::OK, "text/html; charset=utf-8", full_body(page));
             }
             Ok(Reply::Text(text)) => {
-                break (StatusCode::OK, "text/plain; charset=utf-8", whole(text));
+                break (StatusCode::OK, "text/plain; charset=utf-8", full_body(text));
             }
             Err(Problem { status, text }) => {
-                break (status, JSON, whole(format!("{}\n", json!({ "error": text }))));
+                break (status, JSON, full_body(format!("{}\n", json!({ "error": text }))));
             }
         };
     };
 
     let mut response = Response::new(body);
     *response.status_mut() = status;
-    let login = (status == StatusCode::UNAUTHORIZED)
+    let challenge = (status == StatusCode::UNAUTHORIZED)
         .then_some((header::WWW_AUTHENTICATE, "Basic realm=\"The token is the password\""));
     let headers = [
         (header::CONTENT_TYPE, kind),
@@ -112,7 +114,7 @@ pub(super) async fn response(mut answer: Answer) -> Response<Content> {
         (header::CONTENT_SECURITY_POLICY, POLICY),
         (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
     ];
-    for (name, value) in headers.into_iter().chain(login) {
+    for (name, value) in headers.into_iter().chain(challenge) {
         response.headers_mut().insert(name, HeaderValue::from_static(value));
     }
     response

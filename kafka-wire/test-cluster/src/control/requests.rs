@@ -23,9 +23,11 @@ pub(super) fn transcript(state: &State, _: &str, _: &Input) -> Answer {
 pub(super) fn list(state: &State, _: &str, input: &Input) -> Answer {
     let api = input.optional("api", api)?;
     let only_failed = input.is_on("failed")?;
-    let is_wanted =
-        |it: &Exchange| api.is_none_or(|api| api == it.api) && (!only_failed || it.has_failed());
-    let entries = state.cluster.events().last(ENTRIES, |it| it.exchange().is_some_and(is_wanted));
+    let is_wanted = |exchange: &Exchange| {
+        api.is_none_or(|api| api == exchange.api) && (!only_failed || exchange.has_failed())
+    };
+    let entries =
+        state.cluster.events().last(ENTRIES, |entry| entry.exchange().is_some_and(is_wanted));
     Ok(Reply::Json(entries.iter().filter_map(shown).collect()))
 }
 
@@ -61,12 +63,14 @@ fn without_hidden_configs(mut pair: Pair) -> Pair {
         return pair;
     }
     let mut request = pair.request.to_vec();
-    let mut is_of_broker = false;
+    let mut is_broker_resource = false;
     let mut is_hidden = false;
     for node in Tree::request_frame(pair.api.schema, &pair.request, &DecodeOptions::new()).nodes() {
         match (node.field().map(|field| field.name), node.content()) {
-            (Some("resource_type"), Content::Int(number)) => is_of_broker = number == BROKER,
-            (Some("name"), Content::Text(name)) => is_hidden = is_of_broker && is_sensitive(name),
+            (Some("resource_type"), Content::Int(number)) => is_broker_resource = number == BROKER,
+            (Some("name"), Content::Text(name)) => {
+                is_hidden = is_broker_resource && is_sensitive(name)
+            }
             (Some("value"), Content::Text(value)) if is_hidden => {
                 let end = node.offset() + node.size();
                 request.get_mut(end - value.len()..end).unwrap_or_default().fill(0);
@@ -82,7 +86,8 @@ fn without_hidden_configs(mut pair: Pair) -> Pair {
 fn mark_hidden_configs(message: &mut Value) {
     let resources =
         message.get_mut("resources").and_then(Value::as_array_mut).into_iter().flatten();
-    let configs = resources.filter_map(|it| it.get_mut("configs")?.as_array_mut()).flatten();
+    let configs =
+        resources.filter_map(|resource| resource.get_mut("configs")?.as_array_mut()).flatten();
     for value in configs.filter_map(|config| config.get_mut("value")) {
         if value.as_str().is_some_and(|text| text.starts_with('\0')) {
             *value = Secrets::HIDDEN.into();
@@ -104,7 +109,12 @@ pub(super) fn trees(pair: &Pair) -> [Option<Tree<'_>>; 2] {
 fn shown(entry: &Entry) -> Option<Value> {
     let Event::Request(connection, exchange) = &entry.event else { return None };
     let names = |kind: Subject| -> Value {
-        exchange.subjects.iter().filter(|it| it.0 == kind).map(|it| it.1.as_str()).collect()
+        exchange
+            .subjects
+            .iter()
+            .filter(|subject| subject.0 == kind)
+            .map(|subject| subject.1.as_str())
+            .collect()
     };
     let errors = exchange.errors.iter().flatten();
     let errors = errors.map(|code| code.name().map_or_else(|| code.0.to_string(), Into::into));

@@ -54,31 +54,33 @@ const ROUTES: &[Route] = &[
     ("POST /transactions/*/coordinator", &["node"], nodes::transaction_coordinator),
 ];
 
-pub(super) fn answer(state: &State, method: &str, uri: &Uri, body: &[u8]) -> Answer {
-    let asked = format!("{method} {}", uri.path());
-    let found = ROUTES.iter().find_map(|route| Some((route, name_in(&asked, route.0)?)));
-    let Some(((_, keys, answer), name)) = found else {
+pub(super) fn dispatch(state: &State, method: &str, uri: &Uri, body: &[u8]) -> Answer {
+    let request_line = format!("{method} {}", uri.path());
+    let found = ROUTES.iter().find_map(|route| Some((route, name_in(&request_line, route.0)?)));
+    let Some(((_, keys, handler), name)) = found else {
         let known = ROUTES.iter().map(|route| route.0);
-        return Err(Problem::unknown("path", &asked, known).with_status(StatusCode::NOT_FOUND));
+        return Err(
+            Problem::unknown("path", &request_line, known).with_status(StatusCode::NOT_FOUND)
+        );
     };
 
     let name = percent_decode_str(name).decode_utf8().map_err(Problem::bad)?;
-    let given = match (uri.query(), body) {
+    let arguments = match (uri.query(), body) {
         (query, []) => parameters(query.unwrap_or_default()),
         (None, json) => serde_json::from_slice(json)
             .map_err(|error| Problem::bad(format!("the body is not JSON: {error}")))?,
         _ => return Err(Problem::bad("send either a query or a body")),
     };
-    answer(state, &name, &Input::new(given, keys)?)
+    handler(state, &name, &Input::new(arguments, keys)?)
 }
 
-/// Matches the requested route `asked` against `pattern`, and returns the text captured by the `*`
+/// Matches `request_line` against `pattern`, and returns the text captured by the `*`
 /// wildcard.
-fn name_in<'a>(asked: &'a str, pattern: &str) -> Option<&'a str> {
+fn name_in<'a>(request_line: &'a str, pattern: &str) -> Option<&'a str> {
     let Some((start, end)) = pattern.split_once('*') else {
-        return (asked == pattern).then_some("");
+        return (request_line == pattern).then_some("");
     };
-    let name = asked.strip_prefix(start)?.strip_suffix(end)?;
+    let name = request_line.strip_prefix(start)?.strip_suffix(end)?;
     (!name.is_empty() && !name.contains('/')).then_some(name)
 }
 

@@ -51,14 +51,14 @@ pub(super) fn positions(state: &State, group: &str) -> Vec<Position> {
 }
 
 fn shown(state: &State, group: &str, members: usize) -> Value {
-    let partitions = positions(state, group).into_iter().map(|it| {
+    let partitions = positions(state, group).into_iter().map(|position| {
         json!({
-            "topic": it.topic,
-            "partition": it.partition,
-            "start_offset": it.progress.start_offset,
-            "finished": it.progress.finished,
-            "acquired": it.progress.acquired,
-            "lag": it.lag,
+            "topic": position.topic,
+            "partition": position.partition,
+            "start_offset": position.progress.start_offset,
+            "finished": position.progress.finished,
+            "acquired": position.progress.acquired,
+            "lag": position.lag,
         })
     });
     json!({ "name": group, "members": members, "partitions": partitions.collect::<Value>() })

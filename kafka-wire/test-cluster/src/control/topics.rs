@@ -109,7 +109,7 @@ pub(super) fn move_leader(state: &State, topic: &str, input: &Input) -> Answer {
 pub(super) fn wait(state: &State, topic: &str, input: &Input) -> Answer {
     let wait = state.cluster.wait_for_records(topic, input.required("records", number)?);
     input.wait(wait, |records| {
-        Reply::List(Box::new(records.into_iter().map(|it| Ok(shown(None, &it)))))
+        Reply::List(Box::new(records.into_iter().map(|record| Ok(shown(None, &record)))))
     })
 }
 

@@ -39,10 +39,11 @@ const OF_USER: [E; 2] = [E::DUPLICATE_RESOURCE, E::RESOURCE_NOT_FOUND];
 
 /// Whether the response to `call` has somewhere to report `code`. For example, a topic error cannot
 /// be reported if a Metadata request lists no topics.
-pub(super) fn has_place(call: &Call<'_>, version: ApiVersion, code: E) -> bool {
+pub(super) fn can_report(call: &Call<'_>, version: ApiVersion, code: E) -> bool {
     if let Some(request) = call.request::<MetadataRequest>() {
         // In version 0, an empty list asks for all topics.
-        let has_topics = version == 0 || request.topics.as_ref().is_none_or(|it| !it.is_empty());
+        let has_topics =
+            version == 0 || request.topics.as_ref().is_none_or(|topics| !topics.is_empty());
         return has_topics || code == E::REBOOTSTRAP_REQUIRED;
     }
     if let Some(has_partition) = shares::has_partition(call, code) {
@@ -53,7 +54,7 @@ pub(super) fn has_place(call: &Call<'_>, version: ApiVersion, code: E) -> bool {
 }
 
 /// Responds with an error. If `is_after` is set, the request is processed first.
-pub(super) async fn answer(
+pub(super) async fn respond(
     mut call: Call<'_>,
     version: ApiVersion,
     code: E,
@@ -71,10 +72,10 @@ pub(super) async fn answer(
     }
 
     if shares::has_partition(&call, code).is_some() {
-        return shares::answer(call, code, is_after).await;
+        return shares::respond(call, code, is_after).await;
     }
 
-    let outcome = in_parts(&call, version, code).unwrap_or_else(|| Outcome::refuse(code));
+    let outcome = per_entry_error(&call, version, code).unwrap_or_else(|| Outcome::refuse(code));
     if is_after {
         drop(call.run().await);
     }
@@ -112,7 +113,7 @@ fn in_offsets(response: &mut OffsetFetchResponse, code: E) {
 
 /// Builds a response that reports `code` on each partition, member or user instead of at the top
 /// level. Returns `None` if this API and code need no such handling.
-fn in_parts(call: &Call<'_>, version: ApiVersion, code: E) -> Option<Outcome> {
+fn per_entry_error(call: &Call<'_>, version: ApiVersion, code: E) -> Option<Outcome> {
     if let Some(request) = call.request::<FetchRequest>() {
         return (!OF_SESSION.contains(&code)).then(|| fetched(request, code));
     }
@@ -121,60 +122,71 @@ fn in_parts(call: &Call<'_>, version: ApiVersion, code: E) -> Option<Outcome> {
             .then(|| left(request, code));
     }
     if OF_USER.contains(&code) {
-        return refusal(call, version, code, |it: &mut DescribeUserScramCredentialsResponse| {
-            it.error_code = E::NONE;
-        });
+        return error_response(
+            call,
+            version,
+            code,
+            |response: &mut DescribeUserScramCredentialsResponse| {
+                response.error_code = E::NONE;
+            },
+        );
     }
     if !OF_PARTITION.contains(&code) {
         return None;
     }
 
-    let elections = |it: &mut ElectLeadersResponse| it.error_code = E::NONE;
-    let reassignments = |it: &mut AlterPartitionReassignmentsResponse| it.error_code = E::NONE;
+    let elections = |response: &mut ElectLeadersResponse| response.error_code = E::NONE;
+    let reassignments =
+        |response: &mut AlterPartitionReassignmentsResponse| response.error_code = E::NONE;
     call.request()
         .map(|request| deleted(request, code))
-        .or_else(|| refusal(call, version, code, elections))
-        .or_else(|| refusal(call, version, code, reassignments))
+        .or_else(|| error_response(call, version, code, elections))
+        .or_else(|| error_response(call, version, code, reassignments))
 }
 
 /// Builds the error response for `code` and applies `edit` to it. Returns `None` if `R` is not the
 /// response type of this request.
-fn refusal<R>(call: &Call<'_>, version: ApiVersion, code: E, edit: fn(&mut R)) -> Option<Outcome>
+fn error_response<R>(
+    call: &Call<'_>,
+    version: ApiVersion,
+    code: E,
+    edit: fn(&mut R),
+) -> Option<Outcome>
 where
     R: kafka_wire::Response + KafkaMessage + for<'de> Codec<'de> + Send + 'static,
 {
     let api = Some(call.api()).filter(|api| api.api_key == R::API_KEY)?;
     let body = call.body();
     let options = DecodeOptions::new();
-    let answer =
+    let encoded =
         Refusal::new(code, None).answer(api.schema, api.response, version, &body, &options);
 
-    let mut response = R::from_bytes(&answer.ok()??, version).ok()?;
+    let mut response = R::from_bytes(&encoded.ok()??, version).ok()?;
     edit(&mut response);
     Some(Outcome::respond(response))
 }
 
 fn fetched(request: &FetchRequest, error_code: E) -> Outcome {
-    let partition = |asked: &fetch::FetchPartition| fetch::PartitionData {
-        partition_index: asked.partition,
+    let partition = |partition: &fetch::FetchPartition| fetch::PartitionData {
+        partition_index: partition.partition,
         error_code,
         high_watermark: -1,
         records: Some(bytes::Bytes::new().into()),
         ..Default::default()
     };
-    let topics = request.topics.iter().map(|asked| fetch::FetchableTopicResponse {
-        topic: asked.topic.clone(),
-        topic_id: asked.topic_id,
-        partitions: asked.partitions.iter().map(partition).collect(),
+    let topics = request.topics.iter().map(|topic| fetch::FetchableTopicResponse {
+        topic: topic.topic.clone(),
+        topic_id: topic.topic_id,
+        partitions: topic.partitions.iter().map(partition).collect(),
         ..Default::default()
     });
     Outcome::respond(FetchResponse { responses: topics.collect(), ..Default::default() })
 }
 
 fn left(request: &LeaveGroupRequest, error_code: E) -> Outcome {
-    let members = request.members.iter().map(|asked| leave_group::MemberResponse {
-        member_id: asked.member_id.clone(),
-        group_instance_id: asked.group_instance_id.clone(),
+    let members = request.members.iter().map(|member| leave_group::MemberResponse {
+        member_id: member.member_id.clone(),
+        group_instance_id: member.group_instance_id.clone(),
         error_code,
         ..Default::default()
     });
@@ -182,13 +194,13 @@ fn left(request: &LeaveGroupRequest, error_code: E) -> Outcome {
 }
 
 fn deleted(request: &OffsetDeleteRequest, error_code: E) -> Outcome {
-    let partition = |asked: &offset_delete::OffsetDeleteRequestPartition| {
-        let partition_index = asked.partition_index;
+    let partition = |partition: &offset_delete::OffsetDeleteRequestPartition| {
+        let partition_index = partition.partition_index;
         offset_delete::OffsetDeleteResponsePartition { partition_index, error_code }
     };
-    let topics = request.topics.iter().map(|asked| offset_delete::OffsetDeleteResponseTopic {
-        name: asked.name.clone(),
-        partitions: asked.partitions.iter().map(partition).collect(),
+    let topics = request.topics.iter().map(|topic| offset_delete::OffsetDeleteResponseTopic {
+        name: topic.name.clone(),
+        partitions: topic.partitions.iter().map(partition).collect(),
     });
     Outcome::respond(OffsetDeleteResponse { topics: topics.collect(), ..Default::default() })
 }

@@ -23,22 +23,23 @@ impl RequestFilter {
     /// expensive, so it is called only if the API and the node match.
     pub(super) fn selects<'a>(&self, key: ApiKey, id: i32, names: impl Fn() -> &'a Names) -> bool {
         let Self { api, node, topic, partition, group, transactional_id } = self;
-        let is_partition = |index: i32, (of, named): &(KafkaString, i64)| {
-            *named == i64::from(index) && topic.as_ref().is_none_or(|topic| topic == of)
+        let is_partition = |index: i32, (topic_name, partition_index): &(KafkaString, i64)| {
+            *partition_index == i64::from(index)
+                && topic.as_ref().is_none_or(|topic| topic == topic_name)
         };
 
         api.is_none_or(|api| api == key)
             && node.is_none_or(|node| node == id)
             && topic.as_ref().is_none_or(|topic| names().topics.contains(topic))
             && partition.is_none_or(|index| {
-                names().partitions.iter().any(|named| is_partition(index, named))
+                names().partitions.iter().any(|entry| is_partition(index, entry))
             })
             && group.as_ref().is_none_or(|group| names().groups.contains(group))
             && transactional_id.as_ref().is_none_or(|id| names().transactional_ids.contains(id))
     }
 
     /// Returns the reason if these filters can never match a request.
-    pub(super) fn mistake(&self, cluster_state: &ClusterState) -> Option<String> {
+    pub(super) fn why_never_matches(&self, cluster_state: &ClusterState) -> Option<String> {
         if let Some(Err(unknown)) = self.node.map(|node| cluster_state.check_node(node)) {
             return Some(unknown);
         }
@@ -56,9 +57,9 @@ impl RequestFilter {
             (self.group.is_some(), Kind::Group, "group"),
             (self.transactional_id.is_some(), Kind::TransactionalId, "transactional id"),
         ];
-        let is_lacking =
+        let is_missing =
             |(is_set, kind, _): &(bool, Kind, &str)| *is_set && !kind.is_in(&api.schema.root);
-        let (.., name) = selectors.into_iter().find(is_lacking)?;
+        let (.., name) = selectors.into_iter().find(is_missing)?;
         Some(format!("a {} request names no {name}", api_name(key)))
     }
 
@@ -84,7 +85,7 @@ impl fmt::Display for RequestFilter {
             ("group", self.group.as_deref().map(Into::into)),
             ("transactional_id", self.transactional_id.as_deref().map(Into::into)),
         ];
-        let mut given = selectors.into_iter().filter_map(|(name, value)| Some((name, value?)));
-        given.try_for_each(|(name, value)| write!(f, " {name}={value}"))
+        let mut present = selectors.into_iter().filter_map(|(name, value)| Some((name, value?)));
+        present.try_for_each(|(name, value)| write!(f, " {name}={value}"))
     }
 }

@@ -109,7 +109,7 @@ impl Rules {
         for rule in active.iter() {
             let State { request_filter, left, .. } = &*rule.state;
             if request_filter.selects(call.api().api_key, node(context), || &names)
-                && rule.conditions.iter().all(|holds| holds(call, context))
+                && rule.conditions.iter().all(|condition| condition(call, context))
                 && left.fetch_update(Relaxed, Relaxed, |left| left.checked_sub(1)).is_ok()
             {
                 let action = (rule.action)(call);
@@ -148,7 +148,7 @@ impl Firing {
         let Self { is_after, action, state } = self;
         let count = || state.fired.send_modify(|fired| *fired += 1);
         if let Action::Error(code) = action {
-            let outcome = errors::answer(call, context.version(), code, is_after).await;
+            let outcome = errors::respond(call, context.version(), code, is_after).await;
             count();
             return outcome;
         }

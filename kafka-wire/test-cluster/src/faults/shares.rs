@@ -32,7 +32,7 @@ pub(super) fn has_partition(call: &Call<'_>, code: E) -> Option<bool> {
 }
 
 /// Responds with the error. Unless `is_after` is set, nothing is acquired or acknowledged.
-pub(super) async fn answer(mut call: Call<'_>, code: E, is_after: bool) -> Outcome {
+pub(super) async fn respond(mut call: Call<'_>, code: E, is_after: bool) -> Outcome {
     let acknowledged = call.request().map(acknowledged).unwrap_or_default();
     if !is_after {
         disarm(&mut call);
@@ -59,8 +59,10 @@ pub(super) async fn answer(mut call: Call<'_>, code: E, is_after: bool) -> Outco
 /// The partitions for which a ShareFetch request contains acknowledgements.
 fn acknowledged(request: &ShareFetchRequest) -> BTreeSet<PartitionId> {
     let ids = request.topics.iter().flat_map(|topic| {
-        let partitions =
-            topic.partitions.iter().filter(|it| !it.acknowledgement_batches.is_empty());
+        let partitions = topic
+            .partitions
+            .iter()
+            .filter(|partition| !partition.acknowledgement_batches.is_empty());
         partitions.map(|partition| (topic.topic_id, partition.partition_index))
     });
     ids.collect()

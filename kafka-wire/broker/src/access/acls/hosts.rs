@@ -19,7 +19,10 @@ impl Hosts {
             return match text {
                 "" => None,
                 "*" => Some(Self::All),
-                _ => Some(text.parse().map_or(Self::Nobody, |one| Self::Range(one, width(one)))),
+                _ => Some(
+                    text.parse()
+                        .map_or(Self::Nobody, |address| Self::Range(address, width(address))),
+                ),
             };
         };
 

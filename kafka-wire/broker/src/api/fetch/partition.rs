@@ -9,11 +9,11 @@ use crate::log::{LogState, PartitionLog};
 /// reported as -1, which clients ignore.
 pub(super) fn without_records(
     log: &PartitionLog,
-    asked: &FetchPartition,
+    requested: &FetchPartition,
     only_committed: bool,
 ) -> Result<PartitionData, ErrorCode> {
     let mut data = PartitionData {
-        partition_index: asked.partition,
+        partition_index: requested.partition,
         high_watermark: -1,
         last_stable_offset: -1,
         log_start_offset: -1,
@@ -25,22 +25,25 @@ pub(super) fn without_records(
         data.high_watermark = log.end.offset;
         data.last_stable_offset = log.last_stable_offset();
         data.log_start_offset = log.start.offset;
-        data.diverging_epoch = divergence(&log, asked)?.unwrap_or_default();
+        data.diverging_epoch = divergence(&log, requested)?.unwrap_or_default();
     }
     Ok(data)
 }
 
 /// Validates the fetch position. If the log has lost records that the client already read, returns
 /// the point of divergence (KIP-595).
-fn divergence(log: &LogState, asked: &FetchPartition) -> Result<Option<EpochEndOffset>, ErrorCode> {
-    if asked.last_fetched_epoch >= 0 && asked.fetch_offset >= log.start.offset {
-        let end = log.epochs.end_of(asked.last_fetched_epoch, log.end.offset);
+fn divergence(
+    log: &LogState,
+    requested: &FetchPartition,
+) -> Result<Option<EpochEndOffset>, ErrorCode> {
+    if requested.last_fetched_epoch >= 0 && requested.fetch_offset >= log.start.offset {
+        let end = log.epochs.end_of(requested.last_fetched_epoch, log.end.offset);
         let (epoch, end_offset) = end.ok_or(ErrorCode::OFFSET_OUT_OF_RANGE)?;
-        if epoch < asked.last_fetched_epoch || end_offset < asked.fetch_offset {
+        if epoch < requested.last_fetched_epoch || end_offset < requested.fetch_offset {
             return Ok(Some(EpochEndOffset { epoch, end_offset, ..Default::default() }));
         }
     }
-    match (log.start.offset..=log.end.offset).contains(&asked.fetch_offset) {
+    match (log.start.offset..=log.end.offset).contains(&requested.fetch_offset) {
         true => Ok(None),
         false => Err(ErrorCode::OFFSET_OUT_OF_RANGE),
     }

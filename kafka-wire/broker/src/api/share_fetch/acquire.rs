@@ -36,7 +36,7 @@ pub(super) struct Acquisition {
 /// may satisfy the whole request.
 pub(super) async fn acquire(
     member: &Member<'_>,
-    led: &LeaderPartition,
+    partition: &LeaderPartition,
     wish: &Wish,
     quota: Option<&Quota<'_>>,
     max_bytes: usize,
@@ -45,10 +45,10 @@ pub(super) async fn acquire(
     let group = member.group();
     let settings = &member.settings;
     let only_committed = member.only_committed;
-    let end = led.log.watch(led.epoch, only_committed, &reads.appended);
+    let end = partition.log.watch(partition.epoch, only_committed, &reads.appended);
     let next = member.locks.with(|locks, _| {
-        member.follow(locks, led);
-        locks.next_offset(group, led.id, settings)
+        member.follow(locks, partition);
+        locks.next_offset(group, partition.id, settings)
     });
     let is_wanted = |from: &i64| *from < end && wish.max_records > 0 && max_bytes > 0;
     let Some(from) = next.map_err(|_| NOT_STORED)?.filter(is_wanted) else {
@@ -56,8 +56,10 @@ pub(super) async fn acquire(
     };
 
     let max_bytes = max_bytes.min(MAX_READ_BYTES);
-    let read = reads
-        .start(&led.log, ReadRequest { offset: from, only_committed, max_bytes, min_bytes: 0 });
+    let read = reads.start(
+        &partition.log,
+        ReadRequest { offset: from, only_committed, max_bytes, min_bytes: 0 },
+    );
     reads.wait().await;
     let read = match reads.take(read) {
         Some(Ok(read)) => read.limited_to(max_bytes),
@@ -76,8 +78,10 @@ pub(super) async fn acquire(
         });
     }
 
-    let batches: Vec<_> =
-        read.batches().map(|it| (it.base_offset()..it.last_offset() + 1, it.size())).collect();
+    let batches: Vec<_> = read
+        .batches()
+        .map(|batch| (batch.base_offset()..batch.last_offset() + 1, batch.size()))
+        .collect();
     let mut offer = Offer::default();
     offer.from = from;
     offer.hidden = aborted(&read);
@@ -87,7 +91,7 @@ pub(super) async fn acquire(
         let settings = share_settings(&member.broker.state(), group);
         let mut acquire = |allowance| {
             offer.batches = affordable(&batches, allowance);
-            let acquired = locks.acquire(group, led.id, wish, &offer, &settings);
+            let acquired = locks.acquire(group, partition.id, wish, &offer, &settings);
             let bytes = byte_range(&batches, &acquired).len();
             (acquired, bytes)
         };
@@ -124,8 +128,10 @@ fn aborted(read: &ReadBatches) -> Vec<Range<i64>> {
     let mut aborting = BTreeSet::new();
     let mut hidden = Vec::new();
     for batch in read.batches().filter(|batch| batch.is_transactional()) {
-        while let Some(begun) = transactions.next_if(|it| it.first_offset <= batch.last_offset()) {
-            aborting.insert(begun.producer_id);
+        while let Some(transaction) =
+            transactions.next_if(|transaction| transaction.first_offset <= batch.last_offset())
+        {
+            aborting.insert(transaction.producer_id);
         }
         if batch.is_control() {
             aborting.remove(&batch.producer_id());
@@ -142,7 +148,7 @@ fn byte_range(batches: &[Batch], acquired: &[AcquiredRecords]) -> Range<usize> {
     let (Some(first), Some(last)) = (acquired.first(), acquired.last()) else { return 0..0 };
     let mut from = 0;
     let mut to = 0;
-    for (offsets, size) in batches.iter().take_while(|it| it.0.start <= last.last_offset) {
+    for (offsets, size) in batches.iter().take_while(|batch| batch.0.start <= last.last_offset) {
         to += size;
         if offsets.end <= first.first_offset {
             from = to;

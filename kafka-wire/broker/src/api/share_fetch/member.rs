@@ -94,13 +94,17 @@ impl<'a> Member<'a> {
         ids: &[PartitionId],
         reads: &mut FetchReads,
     ) -> Vec<(PartitionId, Result<LeaderPartition, ErrorCode>)> {
-        let mut start =
-            |id| self.led(id).map(|led| (reads.start(&led.log, ReadRequest::OPEN), led));
+        let mut start = |id| {
+            self.led(id)
+                .map(|partition| (reads.start(&partition.log, ReadRequest::OPEN), partition))
+        };
         let started: Vec<_> = ids.iter().map(|&id| (id, start(id))).collect();
         reads.wait().await;
 
         let opened = started.into_iter().filter_map(|(id, started)| match started {
-            Ok((read, led)) => Some((id, reads.take(read)?.map(|_| led).map_err(|it| it.code()))),
+            Ok((read, partition)) => {
+                Some((id, reads.take(read)?.map(|_| partition).map_err(|error| error.code())))
+            }
             Err(code) => Some((id, Err(code))),
         });
         opened.collect()
@@ -110,35 +114,39 @@ impl<'a> Member<'a> {
     /// for each partition.
     pub(super) async fn acknowledge(
         &self,
-        all: Acknowledgements,
+        acknowledgements: Acknowledgements,
         renews: bool,
     ) -> Vec<(PartitionId, ErrorCode)> {
-        if all.is_empty() {
+        if acknowledgements.is_empty() {
             return Vec::new();
         }
         // The logs need not be open, because their start offsets are in the metadata.
-        let partitions: Vec<_> = all.keys().map(|&id| (id, self.led(id))).collect();
+        let partitions: Vec<_> = acknowledgements.keys().map(|&id| (id, self.led(id))).collect();
         let (group, member) = &self.owner;
         let codes = self.locks.call(|locks, _| {
-            let codes = partitions.iter().zip(all.values()).map(|((id, led), batches)| {
-                let result = led.as_ref().map_err(|code| *code).and_then(|led| {
-                    if batches.is_empty() {
-                        return Ok(());
-                    }
-                    self.follow(locks, led);
-                    locks.acknowledge((group, member), *id, batches, renews, &self.settings)
-                });
-                (*id, ErrorCode::of(&result))
-            });
+            let codes = partitions.iter().zip(acknowledgements.values()).map(
+                |((id, partition), batches)| {
+                    let result = partition.as_ref().map_err(|code| *code).and_then(|partition| {
+                        if batches.is_empty() {
+                            return Ok(());
+                        }
+                        self.follow(locks, partition);
+                        locks.acknowledge((group, member), *id, batches, renews, &self.settings)
+                    });
+                    (*id, ErrorCode::of(&result))
+                },
+            );
             codes.collect()
         });
-        codes.await.unwrap_or_else(|_| all.keys().map(|id| (*id, NOT_STORED)).collect())
+        codes
+            .await
+            .unwrap_or_else(|_| acknowledgements.keys().map(|id| (*id, NOT_STORED)).collect())
     }
 
     /// Updates the coordinator with the partition's leader epoch and log start offset.
-    pub(super) fn follow(&self, locks: &mut SharePartitions, led: &LeaderPartition) {
-        let start = led.log.state().start.offset;
-        locks.follow_log(self.group(), led.id, led.epoch, start);
+    pub(super) fn follow(&self, locks: &mut SharePartitions, partition: &LeaderPartition) {
+        let start = partition.log.state().start.offset;
+        locks.follow_log(self.group(), partition.id, partition.epoch, start);
     }
 
     fn led(&self, id: PartitionId) -> Result<LeaderPartition, ErrorCode> {

@@ -21,10 +21,10 @@ pub(super) async fn start(
     let is_new = |id| member.locks.with(|locks, _| locks.progress(member.group(), id).is_none());
     let mut offsets = BTreeMap::new();
     for (id, result) in &mut *opened {
-        if let Ok(led) = result
+        if let Ok(partition) = result
             && is_new(*id) == Ok(true)
         {
-            match Box::pin(reset_offset(member, led)).await {
+            match Box::pin(reset_offset(member, partition)).await {
                 Ok(offset) => _ = offsets.insert(*id, offset),
                 Err(code) => *result = Err(code),
             }
@@ -62,13 +62,13 @@ async fn store(member: &Member<'_>, offsets: &BTreeMap<PartitionId, i64>) -> Res
 }
 
 /// Resolves the group's `share.auto.offset.reset` policy to an offset.
-async fn reset_offset(member: &Member<'_>, led: &LeaderPartition) -> Result<i64, ErrorCode> {
+async fn reset_offset(member: &Member<'_>, partition: &LeaderPartition) -> Result<i64, ErrorCode> {
     let broker = member.broker;
     let group = member.group();
     let reset =
         OffsetReset::parse(broker.state().configs.of_group(group, "share.auto.offset.reset"));
     let (first, end) = {
-        let log = led.log.state();
+        let log = partition.log.state();
         (log.start.offset, log.end.offset)
     };
     Ok(match reset {
@@ -76,7 +76,7 @@ async fn reset_offset(member: &Member<'_>, led: &LeaderPartition) -> Result<i64,
         Some(OffsetReset::Latest) | None => end,
         Some(OffsetReset::Age(age)) => {
             let since = broker.storage().clock.wall().saturating_sub(age);
-            offset_since(member, led, since, first..end).await?.unwrap_or(end)
+            offset_since(member, partition, since, first..end).await?.unwrap_or(end)
         }
     })
 }
@@ -84,12 +84,12 @@ async fn reset_offset(member: &Member<'_>, led: &LeaderPartition) -> Result<i64,
 /// Returns the first offset in `offsets` whose record is at or after `timestamp`.
 async fn offset_since(
     member: &Member<'_>,
-    led: &LeaderPartition,
+    partition: &LeaderPartition,
     timestamp: i64,
     offsets: std::ops::Range<i64>,
 ) -> Result<Option<i64>, ErrorCode> {
     let first = offsets.start;
-    let found = led.log.batch_since(timestamp, offsets).await;
+    let found = partition.log.batch_since(timestamp, offsets).await;
     let Some((batch, next)) = found.map_err(|_| ErrorCode::OFFSET_NOT_AVAILABLE)? else {
         return Ok(None);
     };

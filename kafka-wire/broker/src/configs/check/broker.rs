@@ -73,11 +73,12 @@ impl Configs {
     /// Checks that the numeric config `name` may change from its value in `before` to its value in
     /// `self`. For example, a thread count may at most double or halve.
     fn check_step(&self, before: &Self, name: &str) -> Result<(), Refused> {
-        let listened =
-            || of_listener(name).filter(|it| CLUSTER_WIDE_LISTENER_CONFIGS.contains(&it.name));
+        let listened = || {
+            of_listener(name).filter(|config| CLUSTER_WIDE_LISTENER_CONFIGS.contains(&config.name))
+        };
         let Some(config) = Resource::Broker.find(name).or_else(listened) else { return Ok(()) };
-        let [old, new] =
-            [before, self].map(|it| it.if_set(name).unwrap_or_else(|| it.number(config.name)));
+        let [old, new] = [before, self]
+            .map(|configs| configs.if_set(name).unwrap_or_else(|| configs.number(config.name)));
         if old == new {
             return Ok(());
         }
@@ -98,11 +99,11 @@ impl Configs {
     /// Validates tiered storage retention. Kafka does this even when tiered storage is disabled.
     fn check_tiers(&self) -> Result<(), Refused> {
         ["ms", "bytes"].into_iter().try_for_each(|unit| {
-            let [whole, local, lag] = ["retention", "local.retention", "remote.copy.lag"]
+            let [total, local, lag] = ["retention", "local.retention", "remote.copy.lag"]
                 .map(|name| self.inherited(&format!("{name}.{unit}")));
-            let local = if local == SAME_AS_RETENTION { whole } else { local };
+            let local = if local == SAME_AS_RETENTION { total } else { local };
 
-            require(whole <= FOREVER || (0..=whole).contains(&local), || {
+            require(total <= FOREVER || (0..=total).contains(&local), || {
                 format!("log.local.retention.{unit} must not exceed log.retention.{unit}")
             })?;
             require(local <= FOREVER || lag <= local, || {
@@ -147,21 +148,21 @@ impl Configs {
 /// Checks that a client may set the broker config `name` to `written` on the node `owner`, or
 /// cluster-wide if `owner` is empty.
 fn check_written(owner: &str, name: &str, written: &str) -> Result<(), Refused> {
-    let own = Resource::Broker.find(name);
-    require(own.is_none_or(|config| config.mode != Mode::ReadOnly), || {
+    let definition = Resource::Broker.find(name);
+    require(definition.is_none_or(|config| config.mode != Mode::ReadOnly), || {
         format!("{name} cannot change while the cluster runs")
     })?;
     require(
-        !KEYSTORE_PREFIXES.iter().any(|start| own.is_some() && name.starts_with(start)),
+        !KEYSTORE_PREFIXES.iter().any(|start| definition.is_some() && name.starts_with(start)),
         || format!("{name} can be set only for a listener; write {LISTENER}NAME.{name}"),
     )?;
 
-    let config = own.or_else(|| of_listener(name));
-    let is_of_node = match name.starts_with(LISTENER) {
+    let config = definition.or_else(|| of_listener(name));
+    let is_per_node = match name.starts_with(LISTENER) {
         true => config.is_none_or(|config| !CLUSTER_WIDE_LISTENER_CONFIGS.contains(&config.name)),
         false => config.is_some_and(|config| config.mode == Mode::PerNode),
     };
-    require(!owner.is_empty() || !is_of_node, || {
+    require(!owner.is_empty() || !is_per_node, || {
         format!("{name:.100} can be set only per node, not cluster-wide")
     })?;
 
@@ -169,7 +170,7 @@ fn check_written(owner: &str, name: &str, written: &str) -> Result<(), Refused> 
     // `config.providers` either.
     let Some(config) = config.filter(|_| name != "config.providers") else { return Ok(()) };
     value(Resource::Broker, config.name, written)?;
-    let is_set = matches!(config.rule, Rule::SetOf(_)) && own.is_some();
+    let is_set = matches!(config.rule, Rule::SetOf(_)) && definition.is_some();
     require(!is_set || repeated(written.split(',').map(trim)).is_empty(), || {
         format!("{name} contains a duplicate item")
     })

@@ -31,23 +31,23 @@ impl Handle {
         }
     }
 
-    /// Finds the edge of a corrupt range by trial reads, starting at the corrupt offset `damaged`
+    /// Finds the edge of a corrupt range by trial reads, starting at the corrupt offset `corrupt`
     /// and moving towards `limit`. The step size is multiplied by `growth` after each read. Returns
     /// the readable offset that borders the corrupt range, or `limit` if no offset was readable.
     async fn first_readable(
         &self,
-        mut damaged: i64,
+        mut corrupt: i64,
         limit: i64,
         growth: i64,
     ) -> Result<i64, Error> {
         let mut readable = limit;
         let mut step = 1;
-        while (readable - damaged).abs() > 1 {
-            let half = (readable - damaged) / 2;
-            let next = damaged + half.clamp(-step, step);
+        while (readable - corrupt).abs() > 1 {
+            let half = (readable - corrupt) / 2;
+            let next = corrupt + half.clamp(-step, step);
             match self.storage.retry(|| self.call_read(next, 1)).await? {
                 Ok(_) => readable = next,
-                Err(_) => damaged = next,
+                Err(_) => corrupt = next,
             }
             step = step.saturating_mul(growth);
         }

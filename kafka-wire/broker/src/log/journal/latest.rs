@@ -51,13 +51,13 @@ impl LiveRecords {
         let mut runs: Vec<(Option<Producer>, Vec<&Record>)> = Vec::new();
         let mut size = 0;
         for (producer, record) in self.records.values() {
-            let more = record.key.len() + record.value.as_ref().map_or(0, Bytes::len);
-            size += more;
+            let record_size = record.key.len() + record.value.as_ref().map_or(0, Bytes::len);
+            size += record_size;
             match runs.last_mut() {
                 Some((same, run)) if same == producer && size <= max_bytes => run.push(record),
                 _ => {
                     runs.push((*producer, vec![record]));
-                    size = more;
+                    size = record_size;
                 }
             }
         }

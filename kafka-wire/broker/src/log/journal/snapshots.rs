@@ -71,9 +71,9 @@ impl Snapshots {
         while next < self.offsets.end {
             let blocks = match self.read(next).await? {
                 ReadOutcome::Blocks(blocks) => blocks,
-                ReadOutcome::Damaged(damage) => {
-                    next = damage.offsets.end;
-                    since.damage.push(damage);
+                ReadOutcome::Damaged(corrupt) => {
+                    next = corrupt.offsets.end;
+                    since.damage.push(corrupt);
                     continue;
                 }
             };
@@ -90,8 +90,8 @@ impl Snapshots {
         }
 
         // If the only snapshot ends in a corrupt block, that block may have been its footer.
-        let has_lost_its_end = since.damage.last().is_some_and(|last| last.offsets.end >= next);
-        Ok(last.or_else(|| has_lost_its_end.then_some(since)).unwrap_or_default())
+        let is_end_corrupt = since.damage.last().is_some_and(|last| last.offsets.end >= next);
+        Ok(last.or_else(|| is_end_corrupt.then_some(since)).unwrap_or_default())
     }
 
     /// Stores a snapshot of the journal up to `covered`, and returns its size.
@@ -102,7 +102,7 @@ impl Snapshots {
         log_start: Option<LogOffset>,
     ) -> Result<usize, Error> {
         let [max_block, max_append] =
-            [MAX_BLOCK_BYTES, MAX_APPEND_BYTES].map(|it| self.storage.tuning.scale(it));
+            [MAX_BLOCK_BYTES, MAX_APPEND_BYTES].map(|bytes| self.storage.tuning.scale(bytes));
         let mut next = self.offsets.end;
         let mut blocks = Vec::new();
         let mut waiting = 0;
@@ -146,12 +146,12 @@ impl Snapshots {
             return Ok(stored);
         }
 
-        let again = || async {
+        let reopen_and_read = || async {
             let (handle, _) = Handle::open(&self.storage, self.name().clone()).await?;
             Ok((handle.read(offsets.clone(), size).await?, handle))
         };
         let stored;
-        (stored, self.handle) = self.storage.retry(again).await?;
+        (stored, self.handle) = self.storage.retry(reopen_and_read).await?;
         Ok(stored)
     }
 }
@@ -160,7 +160,7 @@ impl Snapshot {
     fn ended_by(mut self, end: &SnapshotEnd) -> Self {
         // Earlier blocks belong to a snapshot that was never completed.
         self.blocks.retain(|block| block.offsets.start >= end.first_offset);
-        self.damage.retain(|damage| damage.offsets.end > end.first_offset);
+        self.damage.retain(|corrupt| corrupt.offsets.end > end.first_offset);
         let covered = LogOffset { offset: end.end_offset, position: end.end_position };
         let start = LogOffset { offset: end.start_offset, position: end.start_position };
         Self { covered, log_start: (start.offset >= 0).then_some(start), ..self }

@@ -41,7 +41,7 @@ impl<'a, S> Processes<'a, S> {
 
 impl<'a, S: Store> Case<'a, S> {
     pub(super) fn new(processes: &'a Processes<'a, S>, rounds: u32) -> Self {
-        let name = LogName::own(&format!("check-{}", Uuid::new_v4().simple()));
+        let name = LogName::new_unchecked(&format!("check-{}", Uuid::new_v4().simple()));
         Self { processes, name, rounds }
     }
 
@@ -109,22 +109,22 @@ pub(super) async fn expect_blocks(
 }
 
 pub(super) async fn read_all(log: &impl Log, mut offset: i64) -> Result<Vec<Block>, Violation> {
-    let mut all = Vec::new();
+    let mut blocks = Vec::new();
     loop {
         let read = log.read(offset, 1 << 20).await?;
-        let Some(last) = read.last() else { return Ok(all) };
+        let Some(last) = read.last() else { return Ok(blocks) };
         if last.offsets.end <= offset {
             return Err(Violation(format!(
                 "a read at offset {offset} returned only earlier blocks: {read:?}"
             )));
         }
         offset = last.offsets.end;
-        all.extend(read);
+        blocks.extend(read);
     }
 }
 
 pub(super) fn equal<T: PartialEq + Debug>(
-    what: &str,
+    description: &str,
     expected: T,
     found: T,
 ) -> Result<(), Violation> {
@@ -134,13 +134,18 @@ pub(super) fn equal<T: PartialEq + Debug>(
     let expected = format!("{expected:?}");
     let found = format!("{found:?}");
     let found = if expected == found { "blocks with different contents" } else { &found };
-    Err(Violation(format!("{what}: expected {expected}, found {found}")))
+    Err(Violation(format!("{description}: expected {expected}, found {found}")))
 }
 
-pub(super) fn is_fenced<T>(what: &str, result: Result<T, StoreError>) -> Result<(), Violation> {
+pub(super) fn is_fenced<T>(
+    description: &str,
+    result: Result<T, StoreError>,
+) -> Result<(), Violation> {
     match result {
         Err(StoreError::Fenced) => Ok(()),
-        Err(other) => Err(Violation(format!("{what}: expected Fenced, found the error: {other}"))),
-        Ok(_) => Err(Violation(format!("{what}: expected Fenced, but it succeeded"))),
+        Err(other) => {
+            Err(Violation(format!("{description}: expected Fenced, found the error: {other}")))
+        }
+        Ok(_) => Err(Violation(format!("{description}: expected Fenced, but it succeeded"))),
     }
 }

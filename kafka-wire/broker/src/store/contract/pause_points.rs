@@ -41,7 +41,7 @@ impl PausePoint {
                 return Poll::Ready(Some(output));
             }
             waits -= 1;
-            let is_time = timer.as_mut().is_some_and(|it| Pin::new(it).poll(task).is_ready());
+            let is_time = timer.as_mut().is_some_and(|timer| Pin::new(timer).poll(task).is_ready());
             if waits == 0 || is_time { Poll::Ready(None) } else { Poll::Pending }
         })
         .await

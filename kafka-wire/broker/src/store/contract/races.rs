@@ -18,14 +18,20 @@ impl<S: Store> Case<'_, S> {
         let (mut log, time) = self.timed().await?;
         for (round, pause_point) in pause_points(self.rounds, time).enumerate() {
             let start = log.offsets().await?.end;
-            let more = large(start..start + BLOCKS, 1);
-            let appended = pause_point.run(pin!(log.append(&more))).await;
+            let new_blocks = large(start..start + BLOCKS, 1);
+            let appended = pause_point.run(pin!(log.append(&new_blocks))).await;
 
             // Either the same broker or a new owner reopens the log.
             log = if round % 4 < 2 { self.open().await? } else { self.take_over().await? };
             let end = log.offsets().await?.end;
             let _ = sleep(time * 2).await;
-            self.check_append(&log, &more, end, appended.is_some_and(|it| it.is_ok())).await?;
+            self.check_append(
+                &log,
+                &new_blocks,
+                end,
+                appended.is_some_and(|result| result.is_ok()),
+            )
+            .await?;
         }
         Ok(())
     }
@@ -34,24 +40,24 @@ impl<S: Store> Case<'_, S> {
         let (mut log, time) = self.timed().await?;
         for pause_point in pause_points(self.rounds, time) {
             let start = log.offsets().await?.end;
-            let more = large(start..start + BLOCKS, 1);
+            let new_blocks = large(start..start + BLOCKS, 1);
             let opening = async {
                 let log = self.take_over().await?;
                 Ok::<_, StoreError>((log.offsets().await?.end, log))
             };
-            let (appended, opened) = pause_point.race(log.append(&more), opening).await;
+            let (appended, opened) = pause_point.race(log.append(&new_blocks), opening).await;
 
             let end;
             (end, log) = opened?;
-            self.check_append(&log, &more, end, appended.is_ok()).await?;
+            self.check_append(&log, &new_blocks, end, appended.is_ok()).await?;
         }
         Ok(())
     }
 
     pub(super) async fn racing_opens(&self) -> Result<(), Violation> {
-        let began = Instant::now();
+        let started_at = Instant::now();
         self.open().await?;
-        for (round, pause_point) in pause_points(self.rounds, began.elapsed()).enumerate() {
+        for (round, pause_point) in pause_points(self.rounds, started_at.elapsed()).enumerate() {
             let loser = self.other();
             let epoch = self.epoch() + 1;
             self.hand_over(1);
@@ -79,7 +85,7 @@ impl<S: Store> Case<'_, S> {
         Ok(())
     }
 
-    pub(super) async fn read_beside_replacement(&self) -> Result<(), Violation> {
+    pub(super) async fn read_during_replacement(&self) -> Result<(), Violation> {
         let Some((log, time)) = self.timed_if_it_replaces().await? else { return Ok(()) };
         let mut old = large(0..BLOCKS, 0);
         for (fill, pause_point) in (1..=u8::MAX).cycle().zip(pause_points(self.rounds, time)) {
@@ -133,9 +139,9 @@ impl<S: Store> Case<'_, S> {
     async fn timed(&self) -> Result<(S::Log, Duration), Violation> {
         let log = self.open().await?;
         let blocks = large(0..BLOCKS, 0);
-        let began = Instant::now();
+        let started_at = Instant::now();
         log.append(&blocks).await?;
-        Ok((log, began.elapsed()))
+        Ok((log, started_at.elapsed()))
     }
 
     async fn timed_if_it_replaces(&self) -> Result<Option<(S::Log, Duration)>, Violation> {

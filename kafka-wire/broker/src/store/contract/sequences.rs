@@ -135,7 +135,7 @@ impl<S: Store> Case<'_, S> {
     }
 
     pub(super) async fn separate(&self) -> Result<(), Violation> {
-        let longer = LogName::own(&format!("{}-1", self.name));
+        let longer = LogName::new_unchecked(&format!("{}-1", self.name));
         self.owner().open(&longer, self.epoch()).await?.append(&blocks(&[0, 7])).await?;
         expect_blocks(&self.filled().await?, 0, &[0, 3, 4, 10]).await?;
         self.delete().await?;

@@ -46,7 +46,7 @@ impl Assignor for Uniform {
 
         // Assign topics with few subscribers first, while those members are lightly loaded.
         let subscribers: Vec<_> =
-            (0..table.readers.len()).map(|one| table.subscribers(one)).collect();
+            (0..table.readers.len()).map(|subscription| table.subscribers(subscription)).collect();
         let mut topics: Vec<_> = (0..group.topics.len()).collect();
         topics.sort_by_key(|&topic| subscribers[table.pool_of[topic]]);
         for topic in topics {
@@ -142,9 +142,11 @@ impl<'a> Table<'a> {
             self.loads[member.subscription].insert((share.len, number));
         }
 
-        let entry = |&one: &usize| Some(Reverse((*self.loads[one].first()?, one)));
+        let entry = |&subscription: &usize| {
+            Some(Reverse((*self.loads[subscription].first()?, subscription)))
+        };
         self.takers =
-            self.readers.iter().map(|all| all.iter().filter_map(entry).collect()).collect();
+            self.readers.iter().map(|readers| readers.iter().filter_map(entry).collect()).collect();
     }
 
     fn subscribers(&self, pool: usize) -> usize {
@@ -154,9 +156,9 @@ impl<'a> Table<'a> {
     fn least_loaded(&mut self, pool: usize) -> Option<Load> {
         loop {
             let mut top = self.takers[pool].peek_mut()?;
-            let Reverse((noted, subscription)) = *top;
+            let Reverse((cached_load, subscription)) = *top;
             let load = *self.loads[subscription].first()?;
-            if load == noted {
+            if load == cached_load {
                 return Some(load);
             }
             *top = Reverse((load, subscription));
@@ -175,32 +177,33 @@ impl<'a> Table<'a> {
     /// Moves partitions away from the most loaded members, and returns whether any moved. Each move
     /// reduces the sum of squared loads, so repeated calls terminate.
     fn level(&mut self) -> bool {
-        let mut givers: BinaryHeap<_> = self.shares.iter().map(|one| one.len).zip(0..).collect();
+        let mut donors: BinaryHeap<_> =
+            self.shares.iter().map(|share| share.len).zip(0..).collect();
         // Each member's pools, ordered by the load of their least loaded subscriber.
         let pools = |share: &Share| share.by_pool.keys().map(|&pool| Reverse((0, pool))).collect();
         let mut offers: Vec<LazyMinHeap<usize>> = self.shares.iter().map(pools).collect();
 
         let mut moved = false;
-        while let Some((_, giver)) = givers.pop() {
-            if self.give(giver, &mut offers[giver]) {
-                givers.push((self.shares[giver].len, giver));
+        while let Some((_, donor)) = donors.pop() {
+            if self.donate_partition(donor, &mut offers[donor]) {
+                donors.push((self.shares[donor].len, donor));
                 moved = true;
             }
         }
         moved
     }
 
-    /// Moves one partition from the member `giver` to the least loaded eligible member, if that
+    /// Moves one partition from the member `donor` to the least loaded eligible member, if that
     /// improves the balance. Returns whether a partition moved.
-    fn give(&mut self, giver: usize, offers: &mut LazyMinHeap<usize>) -> bool {
-        while let Some(Reverse((noted, pool))) = offers.pop() {
-            let Some((load, taker)) = self.least_loaded(pool) else { continue };
-            if load > noted {
+    fn donate_partition(&mut self, donor: usize, offers: &mut LazyMinHeap<usize>) -> bool {
+        while let Some(Reverse((cached_load, pool))) = offers.pop() {
+            let Some((load, recipient)) = self.least_loaded(pool) else { continue };
+            if load > cached_load {
                 offers.push(Reverse((load, pool)));
-            } else if load + 1 >= self.shares[giver].len {
+            } else if load + 1 >= self.shares[donor].len {
                 return false;
-            } else if let Some(partition) = self.change(giver, |share| share.pop(pool)) {
-                self.change(taker, |share| share.push(pool, partition));
+            } else if let Some(partition) = self.change(donor, |share| share.pop(pool)) {
+                self.change(recipient, |share| share.push(pool, partition));
                 offers.push(Reverse((load, pool)));
                 return true;
             }

@@ -51,7 +51,7 @@ impl Classic {
             let code = ErrorCode::GROUP_MAX_SIZE_REACHED;
             self.members.remove(cx, &self.id, &request.member_id, code);
             self.drop_pending(cx, &request.member_id);
-            cx.answer(ticket, join_error(code, &KafkaString::new()));
+            cx.respond(ticket, join_error(code, &KafkaString::new()));
             return Ok(());
         }
         if !self.supports(request) {
@@ -111,7 +111,7 @@ impl Classic {
     fn offer_id(&mut self, cx: &mut Context, ticket: Ticket, id: &KafkaString, profile: &Profile) {
         self.pending.insert(id.clone(), cx.memory.take(ENTRY_BYTES + id.len()));
         cx.wait(&self.id, GroupTimer::Session(id.clone()), profile.session_timeout_ms);
-        cx.answer(ticket, join_error(ErrorCode::MEMBER_ID_REQUIRED, id));
+        cx.respond(ticket, join_error(ErrorCode::MEMBER_ID_REQUIRED, id));
     }
 
     fn rejoin(&mut self, cx: &mut Context, ticket: Ticket, id: &KafkaString, profile: Profile) {
@@ -122,7 +122,7 @@ impl Classic {
         let repeats = self.state == GroupState::CompletingRebalance
             || self.state == GroupState::Stable && !self.members.is_leader(id);
         if unchanged && repeats {
-            return cx.answer(ticket, self.joined(id));
+            return cx.respond(ticket, self.joined(id));
         }
 
         self.members.update(cx, id, profile);
@@ -152,7 +152,8 @@ impl Classic {
             GroupState::Empty => !request.protocol_type.is_empty(),
             _ => request.protocol_type == self.protocol_type,
         };
-        same_type && request.protocols.iter().any(|one| self.members.all_support(&one.name))
+        same_type
+            && request.protocols.iter().any(|protocol| self.members.all_support(&protocol.name))
     }
 
     fn add(
@@ -180,7 +181,7 @@ impl Classic {
     /// JoinGroup waiting, the earlier request fails with `REBALANCE_IN_PROGRESS`.
     fn park(&mut self, cx: &mut Context, ticket: Ticket, id: &KafkaString) {
         if let Some(earlier) = self.members.set_joining(id, Some(ticket)) {
-            cx.answer(earlier, join_error(ErrorCode::REBALANCE_IN_PROGRESS, id));
+            cx.respond(earlier, join_error(ErrorCode::REBALANCE_IN_PROGRESS, id));
         }
     }
 
@@ -220,7 +221,7 @@ impl Classic {
             response.leader = old_leader.unwrap_or_default();
             response.members.clear();
         }
-        cx.answer(ticket, response);
+        cx.respond(ticket, response);
     }
 
     /// Builds the JoinGroup response for the current generation. Only the leader receives the
@@ -268,6 +269,8 @@ pub(in crate::groups) fn profile(
             _ => request.rebalance_timeout_ms,
         },
         // Copy to avoid keeping the request frame alive.
-        protocols: distinct.map(|one| (one.name.clone(), one.metadata.to_vec().into())).collect(),
+        protocols: distinct
+            .map(|protocol| (protocol.name.clone(), protocol.metadata.to_vec().into()))
+            .collect(),
     }
 }

@@ -166,7 +166,7 @@ impl Members {
         id: &KafkaString,
         code: ErrorCode,
     ) -> Option<Member> {
-        self.refuse_waiting(cx, id, code);
+        self.fail_waiting(cx, id, code);
         let member = self.by_id.remove(id)?;
         cx.cancel(group, GroupTimer::Session(id.clone()));
 
@@ -182,14 +182,14 @@ impl Members {
         Some(member)
     }
 
-    pub(super) fn refuse_waiting(&mut self, cx: &mut Context, id: &KafkaString, code: ErrorCode) {
+    pub(super) fn fail_waiting(&mut self, cx: &mut Context, id: &KafkaString, code: ErrorCode) {
         if let Some(ticket) = self.set_joining(id, None) {
             // Clients adopt the id in the response, so do not echo an unknown id.
             let id = if code == ErrorCode::UNKNOWN_MEMBER_ID { &KafkaString::new() } else { id };
-            cx.answer(ticket, join_error(code, id));
+            cx.respond(ticket, join_error(code, id));
         }
         if let Some(ticket) = self.get_mut(id).and_then(|member| member.syncing.take()) {
-            cx.answer(ticket, sync_error(code));
+            cx.respond(ticket, sync_error(code));
         }
     }
 

@@ -28,7 +28,7 @@ impl Classic {
                 let Some(member) = self.members.get_mut(&id) else { continue };
                 member.assign(cx, &[]);
                 if let Some(ticket) = member.syncing.take() {
-                    cx.answer(ticket, sync_error(ErrorCode::REBALANCE_IN_PROGRESS));
+                    cx.respond(ticket, sync_error(ErrorCode::REBALANCE_IN_PROGRESS));
                     member.keep_alive(cx, &self.id);
                 }
             }
@@ -64,14 +64,18 @@ impl Classic {
     fn end_join(&mut self, cx: &mut Context) {
         cx.cancel(&self.id, GroupTimer::Join);
         self.delay_left_ms = 0;
-        let late = |member: &&Member| !member.is_joining() && member.profile.instance_id.is_none();
-        for id in Vec::from_iter(self.members.iter().filter(late).map(|member| member.id.clone())) {
+        let is_late =
+            |member: &&Member| !member.is_joining() && member.profile.instance_id.is_none();
+        for id in
+            Vec::from_iter(self.members.iter().filter(is_late).map(|member| member.id.clone()))
+        {
             info!(group = truncated(&self.id), member = truncated(&id), "a member has timed out");
             self.members.remove(cx, &self.id, &id, ErrorCode::UNKNOWN_MEMBER_ID);
         }
 
         let leader = self.members.leader.as_ref().and_then(|id| self.members.get(id));
-        let present = leader.into_iter().chain(self.members.iter()).find(|one| one.is_joining());
+        let present =
+            leader.into_iter().chain(self.members.iter()).find(|member| member.is_joining());
         match present.map(|member| member.id.clone()) {
             Some(id) => self.members.leader = Some(id),
             None if self.members.len() == 0 => {}
@@ -103,7 +107,7 @@ impl Classic {
         self.enter(cx, GroupState::CompletingRebalance);
         for id in self.members.ids() {
             if let Some(ticket) = self.members.set_joining(&id, None) {
-                cx.answer(ticket, self.joined(&id));
+                cx.respond(ticket, self.joined(&id));
             }
             if let Some(member) = self.members.get_mut(&id) {
                 member.is_new = false;
@@ -177,7 +181,7 @@ impl Classic {
 
     pub(in crate::groups) fn fail_pending(&mut self, cx: &mut Context) {
         for id in self.members.ids() {
-            self.members.refuse_waiting(cx, &id, ErrorCode::NOT_COORDINATOR);
+            self.members.fail_waiting(cx, &id, ErrorCode::NOT_COORDINATOR);
         }
     }
 }

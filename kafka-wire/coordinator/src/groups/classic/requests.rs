@@ -49,8 +49,8 @@ impl Classic {
     ) -> Result<(), ErrorCode> {
         let id = &request.member_id;
         self.current(id, request.group_instance_id.as_deref(), request.generation_id)?;
-        let differs = |given: &Option<KafkaString>, own: Option<&KafkaString>| {
-            given.as_ref().zip(own).is_some_and(|(given, own)| given != own)
+        let differs = |requested: &Option<KafkaString>, current: Option<&KafkaString>| {
+            requested.as_ref().zip(current).is_some_and(|(requested, current)| requested != current)
         };
         if differs(&request.protocol_type, Some(&self.protocol_type))
             || differs(&request.protocol_name, self.protocol.as_ref())
@@ -63,7 +63,7 @@ impl Classic {
 
         let assigns = self.state == GroupState::CompletingRebalance && self.members.is_leader(id);
         if assigns {
-            let new: usize = request.assignments.iter().map(|one| one.assignment.len()).sum();
+            let new: usize = request.assignments.iter().map(|entry| entry.assignment.len()).sum();
             let old = self.members.iter().map(|member| member.assignment.len()).sum();
             cx.memory.check(new.saturating_sub(old), None)?;
         }
@@ -75,12 +75,13 @@ impl Classic {
 
         // Respond immediately if the leader has already sent the assignment. Otherwise wait for it.
         if self.state == GroupState::Stable {
-            cx.answer(ticket, self.synced(id));
+            cx.respond(ticket, self.synced(id));
             return Ok(());
         }
-        if let Some(earlier) = self.members.get_mut(id).and_then(|one| one.syncing.replace(ticket))
+        if let Some(earlier) =
+            self.members.get_mut(id).and_then(|member| member.syncing.replace(ticket))
         {
-            cx.answer(earlier, sync_error(ErrorCode::REBALANCE_IN_PROGRESS));
+            cx.respond(earlier, sync_error(ErrorCode::REBALANCE_IN_PROGRESS));
         }
         if assigns {
             self.assign(cx, request);
@@ -90,14 +91,17 @@ impl Classic {
 
     /// Stores the leader's assignment and sends it to the waiting members.
     fn assign(&mut self, cx: &mut Context, request: &SyncGroupRequest) {
-        let given: HashMap<_, _> =
-            request.assignments.iter().map(|one| (&one.member_id, &one.assignment[..])).collect();
+        let assignments: HashMap<_, _> = request
+            .assignments
+            .iter()
+            .map(|entry| (&entry.member_id, &entry.assignment[..]))
+            .collect();
         for id in self.members.ids() {
             let Some(member) = self.members.get_mut(&id) else { continue };
-            member.assign(cx, given.get(&id).copied().unwrap_or_default());
+            member.assign(cx, assignments.get(&id).copied().unwrap_or_default());
             if let Some(ticket) = member.syncing.take() {
                 member.keep_alive(cx, &self.id);
-                cx.answer(ticket, self.synced(&id));
+                cx.respond(ticket, self.synced(&id));
             }
         }
 
@@ -109,7 +113,11 @@ impl Classic {
         SyncGroupResponse {
             protocol_type: Some(self.protocol_type.clone()),
             protocol_name: self.protocol.clone(),
-            assignment: self.members.get(id).map(|one| one.assignment.clone()).unwrap_or_default(),
+            assignment: self
+                .members
+                .get(id)
+                .map(|member| member.assignment.clone())
+                .unwrap_or_default(),
             ..Default::default()
         }
     }
@@ -119,25 +127,25 @@ impl Classic {
         cx: &mut Context,
         leaving: &[MemberIdentity],
     ) -> Vec<Result<(), ErrorCode>> {
-        let results: Vec<_> = leaving.iter().map(|who| self.release(cx, who)).collect();
+        let results: Vec<_> = leaving.iter().map(|identity| self.release(cx, identity)).collect();
         if self.state != GroupState::Empty && results.iter().any(Result::is_ok) {
             self.rebalance(cx, "a member has left");
         }
         results
     }
 
-    fn release(&mut self, cx: &mut Context, who: &MemberIdentity) -> Result<(), ErrorCode> {
+    fn release(&mut self, cx: &mut Context, identity: &MemberIdentity) -> Result<(), ErrorCode> {
         let unknown = ErrorCode::UNKNOWN_MEMBER_ID;
-        if self.drop_pending(cx, &who.member_id) {
+        if self.drop_pending(cx, &identity.member_id) {
             return Ok(());
         }
 
-        let member = match who.group_instance_id.as_deref() {
+        let member = match identity.group_instance_id.as_deref() {
             // An administrator removes a static member by its instance id alone.
-            Some(instance_id) if who.member_id.is_empty() => {
+            Some(instance_id) if identity.member_id.is_empty() => {
                 self.members.with_instance(instance_id).ok_or(unknown)?
             }
-            instance_id => self.members.identify(&who.member_id, instance_id)?,
+            instance_id => self.members.identify(&identity.member_id, instance_id)?,
         };
         self.members.remove(cx, &self.id, &member.id.clone(), unknown);
         Ok(())
@@ -148,13 +156,13 @@ impl Classic {
     pub(in crate::groups) fn admit_commit(
         &self,
         cx: &mut Context,
-        who: &Committer<'_>,
+        committer: &Committer<'_>,
     ) -> Result<(), ErrorCode> {
-        if who.epoch < 0 && self.state == GroupState::Empty || who.is_bare_producer() {
+        if committer.epoch < 0 && self.state == GroupState::Empty || committer.is_bare_producer() {
             return Ok(());
         }
-        let member = self.current(who.member_id, who.instance_id, who.epoch)?;
-        if who.producer.is_none() {
+        let member = self.current(committer.member_id, committer.instance_id, committer.epoch)?;
+        if committer.producer.is_none() {
             if self.state == GroupState::CompletingRebalance {
                 return Err(ErrorCode::REBALANCE_IN_PROGRESS);
             }

@@ -24,25 +24,27 @@ impl Consumer {
         id: &KafkaString,
         old: &Classic,
     ) -> Result<Self, HeartbeatError> {
-        let refuse = |text| HeartbeatError(ErrorCode::GROUP_ID_NOT_FOUND, Some(text));
+        let rejection = |text| HeartbeatError(ErrorCode::GROUP_ID_NOT_FOUND, Some(text));
         let summary = old.summary();
         if !cx.config.migration_policy.upgrades() {
-            return Err(refuse(
+            return Err(rejection(
                 "cannot upgrade the classic group: disabled by group.consumer.migration.policy",
             ));
         }
         if !old.has_consumers() {
-            return Err(refuse("cannot upgrade the classic group: its members are not consumers"));
+            return Err(rejection(
+                "cannot upgrade the classic group: its members are not consumers",
+            ));
         }
         if is_full(summary.members.saturating_sub(1), cx.config.group_consumer_max_size) {
-            return Err(refuse(
+            return Err(rejection(
                 "cannot upgrade the classic group: it exceeds group.consumer.max.size",
             ));
         }
 
         let mut group = Self { epoch: summary.epoch, target_epoch: summary.epoch, ..Self::new(id) };
         for old in old.upgraded() {
-            let member = group.upgrade_member(cx, &old).map_err(refuse)?;
+            let member = group.upgrade_member(cx, &old).map_err(rejection)?;
             group.insert(old.id.clone(), member);
         }
         group.hash = group.rehash_topics(cx);

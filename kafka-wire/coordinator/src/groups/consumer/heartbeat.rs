@@ -81,7 +81,10 @@ impl Consumer {
         self.check_size(cx, id, request.instance_id.as_ref())?;
 
         if request.member_epoch == JOIN {
-            let holder = request.instance_id.as_ref().and_then(|one| self.by_instance.get(one));
+            let holder = request
+                .instance_id
+                .as_ref()
+                .and_then(|instance_id| self.by_instance.get(instance_id));
             return match holder.and_then(|holder| self.members.get(holder)) {
                 // The instance id is still in use. Classic members are exempt because they never
                 // release it explicitly.
@@ -102,10 +105,12 @@ impl Consumer {
 
         let current = &self.sender(id, request.instance_id.as_ref())?.current;
         // The response with the new epoch may have been lost.
-        let missed_answer = request.member_epoch < current.epoch
+        let missed_response = request.member_epoch < current.epoch
             && request.member_epoch == current.previous_epoch
-            && reported.is_some_and(|all| all.iter().all(|one| current.assigned.contains_key(one)));
-        if request.member_epoch == current.epoch || missed_answer {
+            && reported.is_some_and(|owned| {
+                owned.iter().all(|partition| current.assigned.contains_key(partition))
+            });
+        if request.member_epoch == current.epoch || missed_response {
             Ok(None)
         } else {
             Err(ErrorCode::FENCED_MEMBER_EPOCH)
@@ -140,13 +145,13 @@ impl Consumer {
         cx: &mut Context,
         leaving: &[MemberIdentity],
     ) -> (Vec<Result<(), ErrorCode>>, Option<Classic>) {
-        let find = |who: &MemberIdentity| match &who.group_instance_id {
-            Some(instance_id) if who.member_id.is_empty() => {
+        let find = |identity: &MemberIdentity| match &identity.group_instance_id {
+            Some(instance_id) if identity.member_id.is_empty() => {
                 self.by_instance.get(instance_id).cloned().ok_or(ErrorCode::UNKNOWN_MEMBER_ID)
             }
-            instance_id => {
-                self.sender(&who.member_id, instance_id.as_ref()).map(|_| who.member_id.clone())
-            }
+            instance_id => self
+                .sender(&identity.member_id, instance_id.as_ref())
+                .map(|_| identity.member_id.clone()),
         };
         let found: Vec<_> = leaving.iter().map(find).collect();
         let successor = self.fence(cx, &found.iter().flatten().cloned().collect());

@@ -65,18 +65,23 @@ impl Step<'_> {
     /// Whether the member still owns any of `partitions`. If its request did not list its owned
     /// partitions, it is assumed to own them all.
     fn still_owns(&self, partitions: &OwnedPartitions) -> bool {
-        partitions.keys().any(|one| self.reported.is_none_or(|reported| reported.contains(one)))
+        partitions
+            .keys()
+            .any(|partition| self.reported.is_none_or(|reported| reported.contains(partition)))
     }
 
     fn is_subscribed(&self, partition: &Partition) -> bool {
         let topic = self.cx.topics.with_id(partition.topic);
-        topic.is_some_and(|one| self.group.includes(&self.member.profile.subscription, &one.name))
+        topic.is_some_and(|topic| {
+            self.group.includes(&self.member.profile.subscription, &topic.name)
+        })
     }
 
     /// Splits the assigned partitions into those to keep and those to revoke.
     fn split(&self, keep: impl Fn(&Partition) -> bool) -> (OwnedPartitions, OwnedPartitions) {
-        let assigned = self.member.current.assigned.iter().map(|(one, since)| (*one, *since));
-        assigned.partition(|(one, _)| keep(one) && self.is_subscribed(one))
+        let assigned =
+            self.member.current.assigned.iter().map(|(partition, since)| (*partition, *since));
+        assigned.partition(|(partition, _)| keep(partition) && self.is_subscribed(partition))
     }
 
     fn next(
@@ -98,14 +103,15 @@ impl Step<'_> {
     fn approach_target(&self) -> CurrentAssignment {
         let current = &self.member.current;
         let target = self.member.target();
-        let (mut assigned, revoking) = self.split(|one| target.binary_search(one).is_ok());
+        let (mut assigned, revoking) =
+            self.split(|partition| target.binary_search(partition).is_ok());
         if self.still_owns(&revoking) {
             return self.next(current.epoch, ReconciliationState::Revoking, assigned, revoking);
         }
 
         let epoch = self.group.target_epoch;
         let mut progress = ReconciliationState::Stable;
-        for partition in target.iter().filter(|one| self.is_subscribed(one)) {
+        for partition in target.iter().filter(|partition| self.is_subscribed(partition)) {
             if self.group.owned.contains(partition) && current.since(partition).is_none() {
                 progress = ReconciliationState::Waiting;
             } else {

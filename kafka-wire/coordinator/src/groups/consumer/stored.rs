@@ -251,7 +251,7 @@ fn write_legacy(legacy: &ClassicMetadata) -> ClassicMemberMetadata {
 /// Decodes classic member metadata. An empty protocol list means that the field was absent.
 fn read_legacy(stored: ClassicMemberMetadata) -> Option<ClassicMetadata> {
     // Copy to avoid keeping the record's batch alive.
-    let protocol = |one: ClassicProtocol| (one.name, one.metadata.to_vec().into());
+    let protocol = |protocol: ClassicProtocol| (protocol.name, protocol.metadata.to_vec().into());
     let protocols = Vec::from_iter(stored.supported_protocols.into_iter().map(protocol));
     let session_timeout_ms = stored.session_timeout_ms;
     (!protocols.is_empty()).then_some(ClassicMetadata { session_timeout_ms, protocols })

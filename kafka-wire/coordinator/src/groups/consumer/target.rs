@@ -25,8 +25,9 @@ impl Consumer {
     /// Computes the target assignment for a new epoch, at most once per assignment interval.
     pub(super) fn update_target(&mut self, cx: &mut Context) {
         let interval = cx.config.assignment_interval_ms(&self.id).into();
-        let rests = self.target_time != 0 && cx.now < self.target_time.saturating_add(interval);
-        if self.epoch <= self.target_epoch || interval > 0 && rests {
+        let is_too_soon =
+            self.target_time != 0 && cx.now < self.target_time.saturating_add(interval);
+        if self.epoch <= self.target_epoch || interval > 0 && is_too_soon {
             return;
         }
 

@@ -64,10 +64,10 @@ impl Consumer {
         id: &KafkaString,
         instance_id: Option<&KafkaString>,
     ) -> Result<(), ErrorCode> {
-        let has_place = self.members.contains_key(id)
-            || instance_id.is_some_and(|one| self.by_instance.contains_key(one))
+        let has_capacity = self.members.contains_key(id)
+            || instance_id.is_some_and(|instance_id| self.by_instance.contains_key(instance_id))
             || !is_full(self.members.len(), cx.config.group_consumer_max_size);
-        has_place.then_some(()).ok_or(ErrorCode::GROUP_MAX_SIZE_REACHED)
+        has_capacity.then_some(()).ok_or(ErrorCode::GROUP_MAX_SIZE_REACHED)
     }
 
     pub(super) fn admit_update(
@@ -144,8 +144,8 @@ impl Consumer {
     /// Stores a member's new profile, and adds the member if it is new.
     fn set_profile(&mut self, cx: &mut Context, id: &KafkaString, mut profile: Profile) -> Effect {
         let assignor = self.assignor(cx);
-        let known = self.members.remove(id).inspect(|old| self.unindex(&old.profile));
-        let mut member = known.unwrap_or_else(Member::joining);
+        let existing = self.members.remove(id).inspect(|old| self.unindex(&old.profile));
+        let mut member = existing.unwrap_or_else(Member::joining);
         self.index(id, &mut profile);
         self.store_profile(cx, id, &profile);
         member.charge = Some(cx.memory.take(profile.size(&self.id, id)));
@@ -156,11 +156,11 @@ impl Consumer {
 
         self.drop_unused_pattern(cx, &old.pattern);
         // An unresolved pattern bumps the epoch later, when it is resolved.
-        let known = new.pattern.is_empty() || self.patterns.result(&new.pattern).is_some();
+        let is_resolved = new.pattern.is_empty() || self.patterns.result(&new.pattern).is_some();
         Effect {
             resubscribed: old != new,
             needs_epoch: old.names != new.names
-                || old.pattern != new.pattern && known
+                || old.pattern != new.pattern && is_resolved
                 || assignor.name() != self.assignor(cx).name(),
             patterns_due: false,
         }

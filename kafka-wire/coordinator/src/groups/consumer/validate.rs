@@ -49,7 +49,7 @@ pub(in crate::groups) fn validate(
         client.admit(Resource::Topic(name))?;
     }
 
-    let blank = |text: &KafkaString| text.chars().all(|c| c <= ' ');
+    let is_blank = |text: &KafkaString| text.chars().all(|c| c <= ' ');
     let epoch = request.member_epoch;
     let joins = request.member_epoch == JOIN;
     let needs_id = version >= CLIENT_MAKES_ID || epoch > JOIN || epoch == LEAVE;
@@ -57,11 +57,11 @@ pub(in crate::groups) fn validate(
     let subscribes =
         request.subscribed_topic_names.is_some() || request.subscribed_topic_regex.is_some();
 
-    let mistakes = [
-        (needs_id && blank(&request.member_id), "the member id is empty"),
-        (blank(&request.group_id), "the group id is empty"),
-        (request.instance_id.as_ref().is_some_and(blank), "the instance id is empty"),
-        (request.rack_id.as_ref().is_some_and(blank), "the rack id is empty"),
+    let checks = [
+        (needs_id && is_blank(&request.member_id), "the member id is empty"),
+        (is_blank(&request.group_id), "the group id is empty"),
+        (request.instance_id.as_ref().is_some_and(is_blank), "the instance id is empty"),
+        (request.rack_id.as_ref().is_some_and(is_blank), "the rack id is empty"),
         (
             joins && request.rebalance_timeout_ms == -1,
             "a joining member must set a rebalance timeout",
@@ -77,7 +77,7 @@ pub(in crate::groups) fn validate(
         ),
         (epoch < STATIC_LEAVE, "the member epoch is below -2"),
     ];
-    if let Some((_, text)) = mistakes.into_iter().find(|(made, _)| *made) {
+    if let Some((_, text)) = checks.into_iter().find(|(failed, _)| *failed) {
         return Err(HeartbeatError(ErrorCode::INVALID_REQUEST, Some(text)));
     }
 

@@ -71,7 +71,7 @@ impl Coordinator {
 
     pub(in crate::groups) fn end_transaction(&mut self, producer_id: i64, commit: bool) {
         for (id, place) in self.transactions.remove(&producer_id).unwrap_or_default() {
-            let Some(offsets) = self.groups.get_mut(&id).map(|one| &mut one.offsets) else {
+            let Some(offsets) = self.groups.get_mut(&id).map(|group| &mut group.offsets) else {
                 continue;
             };
             let Some(pending) = offsets.pending.get_mut(&place) else { continue };
@@ -101,12 +101,13 @@ impl Coordinator {
     pub(in crate::groups) fn delete_stale_offsets(&mut self) {
         for id in self.sorted_ids() {
             let Some(Offsets { committed, pending, .. }) =
-                self.groups.get(&id).map(|one| &one.offsets)
+                self.groups.get(&id).map(|group| &group.offsets)
             else {
                 continue;
             };
-            let pending =
-                pending.iter().flat_map(|(place, all)| all.values().map(move |one| (place, one)));
+            let pending = pending.iter().flat_map(|(place, by_producer)| {
+                by_producer.values().map(move |offset| (place, offset))
+            });
             let stale = committed.iter().chain(pending).filter(|(place, offset)| {
                 self.cx.topics.named(&place.0).is_none_or(|topic| !offset.is_of(topic.id))
             });

@@ -58,13 +58,13 @@ type Entry = Result<(Place, OffsetCommitValue), ErrorCode>;
 /// are distinct but have the same fields.
 macro_rules! commit {
     ($self:ident, $client:ident, $request:ident, $topic:ident, $partition:ident;
-     $admitted:expr, $verified:expr, $who:expr, $by_id:expr, $expires:expr) => {{
+     $admitted:expr, $verified:expr, $committer:expr, $by_id:expr, $expires:expr) => {{
         let mut entries = Vec::new();
-        for asked in &$request.topics {
-            let id = $by_id.then_some(asked.topic_id);
+        for requested in &$request.topics {
+            let id = $by_id.then_some(requested.topic_id);
             let topic =
-                $admitted.and_then(|()| find_topic(&$self.cx.topics, $client, &asked.name, id));
-            entries.extend(asked.partitions.iter().map(|partition| -> Entry {
+                $admitted.and_then(|()| find_topic(&$self.cx.topics, $client, &requested.name, id));
+            entries.extend(requested.partitions.iter().map(|partition| -> Entry {
                 let value = OffsetCommitValue {
                     offset: partition.committed_offset,
                     leader_epoch: partition.committed_leader_epoch,
@@ -79,17 +79,17 @@ macro_rules! commit {
             }));
         }
 
-        let mut codes = $self.commit_entries(&$request.group_id, &$who, entries).into_iter();
+        let mut codes = $self.commit_entries(&$request.group_id, &$committer, entries).into_iter();
         let mut topics = Vec::new();
-        for asked in $request.topics.into_iter().filter(|topic| !topic.partitions.is_empty()) {
+        for requested in $request.topics.into_iter().filter(|topic| !topic.partitions.is_empty()) {
             let partitions =
-                asked.partitions.iter().zip(&mut codes).map(|(one, error_code)| $partition {
-                    partition_index: one.partition_index,
+                requested.partitions.iter().zip(&mut codes).map(|(entry, error_code)| $partition {
+                    partition_index: entry.partition_index,
                     error_code,
                     ..Default::default()
                 });
-            let name = asked.name;
-            let topic_id = asked.topic_id;
+            let name = requested.name;
+            let topic_id = requested.topic_id;
             let partitions = partitions.collect();
             topics.push($topic { name, topic_id, partitions, ..Default::default() });
         }
@@ -105,7 +105,7 @@ impl Coordinator {
         request: OffsetCommitRequest,
     ) -> OffsetCommitResponse {
         let admitted = client.admit(Resource::Group(&request.group_id));
-        let who = Committer {
+        let committer = Committer {
             member_id: &request.member_id,
             instance_id: request.group_instance_id.as_deref(),
             epoch: request.generation_id_or_member_epoch,
@@ -119,7 +119,7 @@ impl Coordinator {
         };
         let topics = commit!(
             self, client, request, OffsetCommitResponseTopic, OffsetCommitResponsePartition;
-            admitted, Ok(()), who, version >= TOPIC_IDS, expires
+            admitted, Ok(()), committer, version >= TOPIC_IDS, expires
         );
         OffsetCommitResponse { topics, ..Default::default() }
     }
@@ -146,7 +146,7 @@ impl Coordinator {
             other => other,
         };
 
-        let who = Committer {
+        let committer = Committer {
             member_id: &request.member_id,
             instance_id: request.group_instance_id.as_deref(),
             epoch: request.generation_id_or_member_epoch,
@@ -155,7 +155,7 @@ impl Coordinator {
         };
         let topics = commit!(
             self, client, request, TxnOffsetCommitResponseTopic, TxnOffsetCommitResponsePartition;
-            admitted, verified, who, version >= TXN_EPOCHS_AND_IDS, -1
+            admitted, verified, committer, version >= TXN_EPOCHS_AND_IDS, -1
         );
         TxnOffsetCommitResponse { topics, ..Default::default() }
     }
@@ -164,15 +164,15 @@ impl Coordinator {
     fn commit_entries(
         &mut self,
         id: &KafkaString,
-        who: &Committer<'_>,
+        committer: &Committer<'_>,
         entries: Vec<Entry>,
     ) -> Vec<ErrorCode> {
         let any = entries.iter().any(Result::is_ok);
-        let admitted = if any { self.admit_committer(id, who, &entries) } else { Ok(()) };
+        let admitted = if any { self.admit_committer(id, committer, &entries) } else { Ok(()) };
         let commit = |entry: Entry| {
             let (place, value) = entry?;
             admitted?;
-            self.commit_offset(id, who.producer, place, value)
+            self.commit_offset(id, committer.producer, place, value)
         };
         entries.into_iter().map(commit).map(|result| ErrorCode::of(&result)).collect()
     }
@@ -180,10 +180,10 @@ impl Coordinator {
     fn admit_committer(
         &mut self,
         id: &KafkaString,
-        who: &Committer<'_>,
+        committer: &Committer<'_>,
         entries: &[Entry],
     ) -> Result<(), ErrorCode> {
-        if id.is_empty() && who.producer.is_some() {
+        if id.is_empty() && committer.producer.is_some() {
             return Err(ErrorCode::INVALID_GROUP_ID);
         }
         let count = entries.iter().flatten().count();
@@ -192,15 +192,15 @@ impl Coordinator {
         }
 
         match self.groups.get(id).map(|group| &group.kind) {
-            Some(Kind::Classic(group)) => group.admit_commit(&mut self.cx, who),
+            Some(Kind::Classic(group)) => group.admit_commit(&mut self.cx, committer),
             Some(Kind::Consumer(group)) => {
                 let fitting = entries.iter().flatten().filter(|(_, value)| self.fits(value));
                 let partitions = fitting
                     .map(|(place, value)| Partition { topic: value.topic_id, index: place.1 });
-                group.admit_commit(who, partitions)
+                group.admit_commit(committer, partitions)
             }
             // The first offset creates the group.
-            None if who.epoch < 0 => {
+            None if committer.epoch < 0 => {
                 let sizes = entries
                     .iter()
                     .flatten()
@@ -208,7 +208,7 @@ impl Coordinator {
                 self.check_capacity(id, sizes.sum()).or(Err(ErrorCode::INVALID_COMMIT_OFFSET_SIZE))
             }
             // The sender claims to be a member of a group that does not exist.
-            None if who.knows_epochs => Err(ErrorCode::GROUP_ID_NOT_FOUND),
+            None if committer.knows_epochs => Err(ErrorCode::GROUP_ID_NOT_FOUND),
             None => Err(ErrorCode::ILLEGAL_GENERATION),
         }
     }
@@ -235,9 +235,9 @@ impl Coordinator {
             Some(producer) => group.offsets.pending.get(&place)?.get(&producer.id),
             None => group.offsets.committed.get(&place),
         });
-        let room =
+        let memory_check =
             self.cx.memory.check(size(id, &place.0, &value.metadata), old.map(|old| &old.charge));
-        room.or(Err(ErrorCode::INVALID_COMMIT_OFFSET_SIZE))?;
+        memory_check.or(Err(ErrorCode::INVALID_COMMIT_OFFSET_SIZE))?;
 
         let expires = value.expire_timestamp != -1;
         if expires {

@@ -59,10 +59,10 @@ impl Coordinator {
         };
 
         if version >= BATCHED {
-            let groups = request.groups.iter().map(|asked| {
-                let result = fetch.group(asked);
+            let groups = request.groups.iter().map(|group| {
+                let result = fetch.group(group);
                 OffsetFetchResponseGroup {
-                    group_id: asked.group_id.clone(),
+                    group_id: group.group_id.clone(),
                     error_code: ErrorCode::of(&result),
                     topics: result.unwrap_or_default(),
                     ..Default::default()
@@ -76,13 +76,13 @@ impl Coordinator {
                 topics.into_iter().map(|topic| named(topic.name, topic.partition_indexes)),
             )
         });
-        let asked =
+        let requested =
             OffsetFetchRequestGroup { group_id: request.group_id, topics, ..Default::default() };
-        let result = fetch.group(&asked);
+        let result = fetch.group(&requested);
         let error_code = ErrorCode::of(&result);
         let topics = result.unwrap_or_else(|code| {
-            let topics = asked.topics.iter().flatten().filter(|_| version < GROUP_ERROR);
-            topics.map(|topic| answer(topic, |index| without_offset(index, code))).collect()
+            let topics = requested.topics.iter().flatten().filter(|_| version < GROUP_ERROR);
+            topics.map(|topic| topic_response(topic, |index| without_offset(index, code))).collect()
         });
         OffsetFetchResponse {
             error_code,
@@ -95,18 +95,18 @@ impl Coordinator {
 impl Fetch<'_> {
     fn group(
         &self,
-        asked: &OffsetFetchRequestGroup,
+        requested: &OffsetFetchRequestGroup,
     ) -> Result<Vec<OffsetFetchResponseTopics>, ErrorCode> {
-        self.client.admit(Resource::Group(&asked.group_id))?;
+        self.client.admit(Resource::Group(&requested.group_id))?;
         self.check_capacity()?;
-        let group = self.coordinator.groups.get(&asked.group_id);
+        let group = self.coordinator.groups.get(&requested.group_id);
         if let Some(Kind::Consumer(group)) = group.map(|group| &group.kind) {
-            group.admit_fetch(asked.member_id.as_deref(), asked.member_epoch)?;
+            group.admit_fetch(requested.member_id.as_deref(), requested.member_epoch)?;
         }
 
         let none = Offsets::default();
         let offsets = group.map_or(&none, |group| &group.offsets);
-        let topics = match &asked.topics {
+        let topics = match &requested.topics {
             Some(topics) => {
                 let charge = |offset: &Offset| self.charge(offset);
                 topics.iter().map(|topic| self.topic(offsets, topic, charge)).collect()
@@ -114,7 +114,7 @@ impl Fetch<'_> {
             None => self
                 .all_topics(offsets)
                 .iter()
-                .map(|one| self.topic(offsets, one, |_| ()))
+                .map(|topic| self.topic(offsets, topic, |_| ()))
                 .collect(),
         };
         self.check_capacity().map(|()| topics)
@@ -154,15 +154,16 @@ impl Fetch<'_> {
     fn topic(
         &self,
         offsets: &Offsets,
-        asked: &OffsetFetchRequestTopics,
+        requested: &OffsetFetchRequestTopics,
         charge: impl Fn(&Offset),
     ) -> OffsetFetchResponseTopics {
         let topics = &self.coordinator.cx.topics;
         let name = match self.by_id {
-            true => find_topic(topics, self.client, "", Some(asked.topic_id)).map(|one| &one.name),
-            false => self.client.admit(Resource::Topic(&asked.name)).map(|()| &asked.name),
+            true => find_topic(topics, self.client, "", Some(requested.topic_id))
+                .map(|topic| &topic.name),
+            false => self.client.admit(Resource::Topic(&requested.name)).map(|()| &requested.name),
         };
-        answer(asked, |index| {
+        topic_response(requested, |index| {
             let place = match name {
                 Ok(name) => (name.clone(), index),
                 Err(code) => return without_offset(index, code),
@@ -172,7 +173,7 @@ impl Fetch<'_> {
             }
 
             let offset = offsets.committed.get(&place).inspect(|offset| charge(offset));
-            match offset.filter(|offset| offset.is_of(asked.topic_id)) {
+            match offset.filter(|offset| offset.is_of(requested.topic_id)) {
                 Some(offset) => OffsetFetchResponsePartitions {
                     partition_index: index,
                     committed_offset: offset.value.offset,
@@ -190,14 +191,14 @@ fn named(name: KafkaString, partition_indexes: Vec<i32>) -> OffsetFetchRequestTo
     OffsetFetchRequestTopics { name, partition_indexes, ..Default::default() }
 }
 
-fn answer(
-    asked: &OffsetFetchRequestTopics,
+fn topic_response(
+    requested: &OffsetFetchRequestTopics,
     partition: impl Fn(i32) -> OffsetFetchResponsePartitions,
 ) -> OffsetFetchResponseTopics {
     OffsetFetchResponseTopics {
-        name: asked.name.clone(),
-        topic_id: asked.topic_id,
-        partitions: asked.partition_indexes.iter().copied().map(partition).collect(),
+        name: requested.name.clone(),
+        topic_id: requested.topic_id,
+        partitions: requested.partition_indexes.iter().copied().map(partition).collect(),
         ..Default::default()
     }
 }

@@ -123,9 +123,9 @@ impl ShareGroups {
         }
 
         let for_group = if group.is_some() { 0 } else { group_size(&request.group_id) };
-        let held = member.and_then(|member| member.charge.as_ref()).map_or(0, Charge::bytes);
+        let charged = member.and_then(|member| member.charge.as_ref()).map_or(0, Charge::bytes);
         let size = member_size(&request.group_id, &request.member_id, &new);
-        self.check_room(for_group + size.saturating_sub(held))?;
+        self.check_capacity(for_group + size.saturating_sub(charged))?;
         Ok(Some(new))
     }
 

@@ -67,24 +67,24 @@ impl Window {
 
         // When the window is full, only released records can be acquired.
         let free = i64::from(settings.max_record_locks) - (self.end() - self.start);
-        let (room, end) = match free {
+        let (capacity, end) = match free {
             1.. => (free, last.end),
             _ => (self.end() - offer.from, last.end.min(self.end())),
         };
         self.skip(offer.from..first.start);
 
-        let mut taking = Acquisition {
+        let mut acquisition = Acquisition {
             window: self,
             wish,
             batches: &offer.batches,
             until: now.saturating_add(settings.lock_duration_ms.into()),
-            room: room.min(wish.max_records.into()),
+            room: capacity.min(wish.max_records.into()),
             taken: Vec::new(),
         };
-        taking.acquire_redeliveries(first.start..end);
-        taking.take_new(taking.window.end()..end);
+        acquisition.acquire_redeliveries(first.start..end);
+        acquisition.take_new(acquisition.window.end()..end);
 
-        let taken = taking.taken;
+        let taken = acquisition.taken;
         self.hide(&offer.hidden, &taken);
         taken.into_iter().flat_map(|offsets| self.acquired(offsets)).collect()
     }
@@ -108,10 +108,11 @@ impl Window {
     /// that must not be delivered.
     fn hide(&mut self, hidden: &[Range<i64>], taken: &[Range<i64>]) {
         for taken in taken {
-            let later = hidden.iter().skip(hidden.partition_point(|it| it.end <= taken.start));
+            let later =
+                hidden.iter().skip(hidden.partition_point(|range| range.end <= taken.start));
             for hidden in later.take_while(|hidden| hidden.start < taken.end) {
-                let both = hidden.start.max(taken.start)..hidden.end.min(taken.end);
-                self.change(both, |run| run.status = Status::Archived);
+                let overlap = hidden.start.max(taken.start)..hidden.end.min(taken.end);
+                self.change(overlap, |run| run.status = Status::Archived);
                 self.is_changed = true;
             }
         }
@@ -139,7 +140,8 @@ impl Acquisition<'_> {
         }
         self.window.split_at(offered.start);
         self.window.split_at(offered.end);
-        let available = self.window.runs.range(offered).filter(|it| it.1.status.is_available());
+        let available =
+            self.window.runs.range(offered).filter(|entry| entry.1.status.is_available());
         let runs: Vec<_> = available.map(|(first, run)| (*first, run.clone())).collect();
 
         for batch in runs.chunk_by(|a, b| a.1.batch == b.1.batch && a.1.status != Status::Unread) {
@@ -167,25 +169,25 @@ impl Acquisition<'_> {
     /// on the last attempt.
     fn take_batch(&mut self, runs: &[(i64, Run)]) {
         let limit = self.window.delivery_limit;
-        let mut most = if self.wish.is_exact { self.room } else { i64::MAX };
+        let mut max_records = if self.wish.is_exact { self.room } else { i64::MAX };
         let mut share = None;
         let mut count = 0;
         for (first, run) in runs {
             // As in Kafka, records that are already past a lowered delivery limit are only halved.
             if limit > 2 && run.deliveries == limit - 1 {
-                most = most.min(1);
+                max_records = max_records.min(1);
             } else if let Ok(halvings) = u32::try_from(run.deliveries - self.suspect_from()) {
                 let size = (run.batch.end - run.batch.start).checked_shr(halvings + 1).unwrap_or(0);
                 // Ignore the reduced size if that many records have already been acquired.
                 if share.is_none() && *share.insert(size.max(1)) > count {
-                    most = most.min(size.max(1));
+                    max_records = max_records.min(size.max(1));
                 }
             }
-            if count >= most {
+            if count >= max_records {
                 return;
             }
 
-            let size = (run.end - first).min(most - count);
+            let size = (run.end - first).min(max_records - count);
             self.take(*first..first + size);
             count += size;
         }
@@ -199,12 +201,12 @@ impl Acquisition<'_> {
         }
         // Round up to the end of a batch, but not to the end of a compaction gap. A gap can be
         // arbitrarily large, and clients allocate memory for each of its offsets.
-        let wanted = offsets.start.saturating_add(self.room);
-        let last = self.batches.iter().find(|batch| batch.contains(&(wanted - 1)));
-        let end = last.map_or(wanted, |batch| batch.end).min(offsets.end);
+        let wanted_end = offsets.start.saturating_add(self.room);
+        let last = self.batches.iter().find(|batch| batch.contains(&(wanted_end - 1)));
+        let end = last.map_or(wanted_end, |batch| batch.end).min(offsets.end);
         if self.wish.is_exact {
             self.window.add_batch(offsets.start..end);
-            return self.take(offsets.start..end.min(wanted));
+            return self.take(offsets.start..end.min(wanted_end));
         }
 
         let starts = self.batches.iter().map(|batch| batch.start).take_while(|start| *start < end);

@@ -85,15 +85,17 @@ impl PartitionProducers {
         }
 
         let used = self.staged.ahead.get(&producer_id).and_then(|ahead| ahead.used);
-        let opening = self.openings.get(producer_id).filter(|it| Some(it.verification) != used);
+        let opening =
+            self.openings.get(producer_id).filter(|opening| Some(opening.verification) != used);
         producer.check(&batch, opening, verification)?;
 
-        let turn = self.postponed.get(producer_id).filter(|_| producer.epoch < 0);
-        if turn.is_some_and(|turn| batch.sequences.0 > turn.lowest_sequence) {
+        let postponed = self.postponed.get(producer_id).filter(|_| producer.epoch < 0);
+        if postponed.is_some_and(|postponed| batch.sequences.0 > postponed.lowest_sequence) {
             return Err(ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER);
         }
 
-        let opening = opening.filter(|_| batch.is_transactional).map(|it| it.verification);
+        let opening =
+            opening.filter(|_| batch.is_transactional).map(|opening| opening.verification);
         producer.append(batch);
         self.staged.ahead.insert(producer_id, Ahead { producer, used: opening.or(used) });
         self.staged.writes.push_back(Write::Batch { producer_id, batch, opening });
@@ -138,7 +140,8 @@ impl PartitionProducers {
         while self.staged.writes.front().is_some_and(|write| write.offset() < end_offset) {
             match self.staged.writes.pop_front() {
                 Some(Write::Batch { producer_id, batch, opening }) => {
-                    if self.openings.get(producer_id).map(|it| it.verification) == opening {
+                    if self.openings.get(producer_id).map(|current| current.verification) == opening
+                    {
                         self.openings.remove(producer_id);
                     }
                     self.change(producer_id, |producer| producer.append(batch));
@@ -161,7 +164,7 @@ impl PartitionProducers {
         self.staged.ahead.clear();
         for write in std::mem::take(&mut self.staged.writes) {
             if let Write::Batch { producer_id, batch, .. } = write {
-                self.keep_turn(producer_id, &batch, now);
+                self.record_postponed(producer_id, &batch, now);
             }
         }
     }
@@ -169,13 +172,13 @@ impl PartitionProducers {
     /// Reports a batch that you rejected with a retriable error before calling
     /// [`check`](Self::check), so that later batches cannot overtake its retry.
     pub fn postpone(&mut self, batch: &ValidatedBatch, now: Timestamp) {
-        self.keep_turn(batch.producer_id(), &Batch::of(batch, -1), now);
+        self.record_postponed(batch.producer_id(), &Batch::of(batch, -1), now);
     }
 
     /// Remembers a failed batch from a producer that is new to this partition, so that later
     /// batches cannot overtake its retry. The normal sequence check cannot prevent that, because a
     /// new producer may start at any sequence number.
-    fn keep_turn(&mut self, id: i64, batch: &Batch, now: Timestamp) {
+    fn record_postponed(&mut self, id: i64, batch: &Batch, now: Timestamp) {
         if id >= 0 && !self.by_id.contains_key(&id) {
             let producer = crate::Producer { id, epoch: batch.epoch };
             self.postponed.attempt(producer, batch.sequences.0, Protocol::V1, now);
