@@ -23,13 +23,13 @@ const TOLERANCE: f64 = 0.2;
 struct Figures(BTreeMap<String, Vec<usize>>);
 
 #[test]
-fn ten_times_the_age_costs_the_same() {
+fn resource_costs_are_unchanged_at_ten_times_the_age() {
     compare(10);
 }
 
 #[test]
 #[ignore = "takes two minutes"]
-fn long_test_a_hundred_times_the_age_costs_the_same() {
+fn long_test_resource_costs_are_unchanged_at_100_times_the_age() {
     compare(100);
 }
 

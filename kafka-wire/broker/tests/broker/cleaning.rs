@@ -31,7 +31,7 @@ async fn offsets(broker: &Broker) -> Vec<i64> {
 }
 
 #[tokio::test(start_paused = true)]
-async fn retention_frees_a_log_that_nobody_has_opened() {
+async fn retention_trims_a_log_not_opened_since_restart() {
     let (store, clock) = (MemoryStore::new(), Clock::new());
     let first = open(&store, clock, 1).await;
     let configs = [("retention.bytes", "1200000"), ("segment.bytes", "1048576")];
@@ -47,7 +47,7 @@ async fn retention_frees_a_log_that_nobody_has_opened() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn retention_deletes_nothing_until_the_start_is_stored() {
+async fn retention_deletes_nothing_until_the_log_start_offset_is_stored() {
     let probe = Probe::default();
     let broker = open(&probe, Clock::new(), 1).await;
     broker.create_topic("table", 1, &[("retention.ms", "1000")]).await.unwrap();
@@ -64,7 +64,7 @@ async fn retention_deletes_nothing_until_the_start_is_stored() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_restart_knows_how_far_a_log_is_compacted() {
+async fn compaction_progress_survives_a_restart() {
     let (store, clock) = (MemoryStore::new(), Clock::new());
     let first = open(&store, clock, 1).await;
     first.create_topic("table", 1, &COMPACTED).await.unwrap();
@@ -85,7 +85,7 @@ async fn a_restart_knows_how_far_a_log_is_compacted() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_store_that_cannot_replace_keeps_all_records() {
+async fn compaction_is_skipped_if_the_store_does_not_support_replace() {
     let probe = Probe::default();
     let broker = open(&probe, Clock::new(), 1).await;
     broker.create_topic("table", 1, &COMPACTED).await.unwrap();
@@ -97,7 +97,7 @@ async fn a_store_that_cannot_replace_keeps_all_records() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn retention_does_not_trust_the_sizes_after_a_crash_in_compaction() {
+async fn retention_ignores_stale_sizes_after_a_crash_during_compaction() {
     let (probe, clock) = (Probe::default(), Clock::new());
     probe.dials().can_replace = true;
     let first = open(&probe, clock, 1).await;
@@ -124,7 +124,7 @@ async fn retention_does_not_trust_the_sizes_after_a_crash_in_compaction() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn compaction_outlasts_failed_reads_and_replacements() {
+async fn compaction_completes_despite_failed_reads_and_replaces() {
     let (probe, clock) = (Probe::default(), Clock::new());
     probe.dials().can_replace = true;
     let mut limits = kafka_broker::Limits::default();
@@ -145,7 +145,7 @@ async fn compaction_outlasts_failed_reads_and_replacements() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn deleted_records_leave_the_store_although_their_trim_has_failed() {
+async fn failed_trim_after_delete_records_is_retried() {
     for restarts in [false, true] {
         let (probe, clock) = (Probe::default(), Clock::new());
         let mut broker = open(&probe, clock, 1).await;
@@ -168,7 +168,7 @@ async fn deleted_records_leave_the_store_although_their_trim_has_failed() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_reader_of_the_offsets_topic_gets_the_last_record_of_each_key() {
+async fn offsets_topic_compaction_keeps_the_last_record_of_each_key() {
     let (probe, clock) = (Probe::default(), Clock::new());
     let mut first_start = 0;
     // The first broker has a store that cannot compact, and cuts the topic off.
@@ -225,7 +225,7 @@ async fn eager(remote: &Remote, span_bytes: usize) -> Broker {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_slow_compaction_is_overdue_and_holds_up_no_other_task() {
+async fn slow_compaction_is_reported_overdue_and_blocks_no_other_task() {
     let remote = Remote::default();
     let broker = eager(&remote, 1000).await;
     table_of(&broker, ("segment.ms", "1"), 1, 10, 1).await;
@@ -267,7 +267,7 @@ async fn a_slow_compaction_is_overdue_and_holds_up_no_other_task() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_partition_that_is_always_being_compacted_has_its_retention_between_the_passes() {
+async fn retention_runs_between_back_to_back_compaction_passes() {
     let remote = Remote::default();
     let broker = eager(&remote, 1 << 20).await;
     let configs = [
@@ -289,7 +289,7 @@ async fn a_partition_that_is_always_being_compacted_has_its_retention_between_th
 }
 
 #[tokio::test(start_paused = true)]
-async fn compaction_reads_ahead_and_takes_several_partitions_at_once() {
+async fn compaction_reads_ahead_and_runs_partitions_concurrently() {
     for (partitions, records) in [(1, 240), (8, 10)] {
         let remote = Remote::default();
         let mut limits = kafka_broker::Limits::default();
@@ -318,7 +318,7 @@ async fn compaction_reads_ahead_and_takes_several_partitions_at_once() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_aborted_offset_replaces_nothing_in_the_offsets_topic() {
+async fn aborted_offset_commit_does_not_compact_away_the_committed_one() {
     let store = MemoryStore::new();
     let broker = with_orders(store, Clock::new().config(1, 1000)).await;
     let mut client = Client::of(&broker.server());

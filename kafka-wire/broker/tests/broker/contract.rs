@@ -125,14 +125,14 @@ impl Log for OddLog {
 }
 
 #[tokio::test]
-async fn the_memory_store_keeps_the_contract_and_is_left_empty() {
+async fn memory_store_passes_the_conformance_check_and_is_left_empty() {
     let store = MemoryStore::new();
     assert_eq!(check_store_with(&store, &store, &CheckOptions::default()).await, []);
     assert_eq!(store.size(), 0);
 }
 
 #[test]
-fn a_store_of_the_first_contract_or_with_one_fence_passes_without_timers() {
+fn check_store_accepts_global_fencing_and_unchecked_append_offsets() {
     let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
     for store in [Quirk::HasOneFence, Quirk::AppendsAnywhere].map(odd) {
         runtime.block_on(check_store(&store, &store)).unwrap();
@@ -140,7 +140,7 @@ fn a_store_of_the_first_contract_or_with_one_fence_passes_without_timers() {
 }
 
 #[tokio::test]
-async fn a_wrong_store_is_told_its_rule() {
+async fn check_store_reports_the_rule_that_a_faulty_store_violates() {
     for (quirk, text) in [
         (
             Quirk::IgnoresEpochs,
@@ -162,14 +162,14 @@ async fn a_wrong_store_is_told_its_rule() {
 }
 
 #[tokio::test]
-async fn the_sibling_finds_a_misplaced_append() {
+async fn extended_check_detects_an_append_accepted_at_the_wrong_offset() {
     let store = odd(Quirk::AppendsAnywhere);
     let broken = check_store_with(&store, &store, &CheckOptions::default()).await;
     assert!(broken[0].rule().ends_with("unless it starts at the log's end") && broken.len() == 1);
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_sibling_goes_on_after_a_call_that_hangs() {
+async fn extended_check_times_out_a_hung_store_call_and_continues() {
     let store = odd(Quirk::HangsInATrim);
     let broken = check_store_with(&store, &store, &CheckOptions::default()).await;
     assert!(broken[0].to_string().ends_with("the log's end: the test timed out after 60s"));

@@ -37,14 +37,14 @@ async fn time_of(producers: usize) -> Duration {
 }
 
 #[tokio::test(start_paused = true)]
-async fn batches_that_arrive_during_a_write_share_the_next() {
+async fn concurrent_producers_share_store_writes_through_group_commit() {
     let ratio = 64.0 * time_of(1).await.div_duration_f64(time_of(64).await);
     println!("64 producers reach {ratio:.1} times the rate of one");
     assert!(ratio >= 30.0);
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_consumer_at_the_end_needs_no_read() {
+async fn tailing_consumer_causes_no_store_reads() {
     let probe = Probe::default();
     let broker = with_orders(probe.clone(), config()).await;
     let mut client = Client::of(&broker.server());
@@ -103,7 +103,7 @@ async fn read_after(transactions: i64) -> usize {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_restart_reads_hardly_more_of_ten_times_the_data() {
+async fn bytes_read_at_restart_barely_grow_with_log_size() {
     let (few, many) = (read_after(60).await, read_after(600).await);
     println!("a restart reads {few} bytes, and {many} at ten times the data");
     assert!(many * 2 <= few * 3);

@@ -15,7 +15,7 @@ use crate::counting::held;
 use crate::probe::{Broken, Probe};
 use crate::support::*;
 
-mod cuts;
+mod truncation;
 
 const FIRST: (&str, i32) = ("orders", 0);
 
@@ -44,7 +44,7 @@ async fn uncached(probe: &Probe) -> Broker {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_cursor_waits_for_commits_and_reads_an_aborted_transaction_once() {
+async fn cursor_waits_for_commits_and_skips_aborted_records_in_one_pass() {
     let probe = Probe::default();
     let broker = uncached(&probe).await;
     let (mut client, mut cursor) = (Client::of(&broker.server()), cursor(&broker, None).await);
@@ -81,7 +81,7 @@ async fn a_cursor_waits_for_commits_and_reads_an_aborted_transaction_once() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_bound_on_bytes_holds_inside_a_compressed_batch() {
+async fn max_bytes_applies_within_a_compressed_batch() {
     let probe = Probe::default();
     let broker = uncached(&probe).await;
     let options = BatchOptions::new().with_compression(Compression::GZIP);
@@ -103,7 +103,7 @@ async fn the_bound_on_bytes_holds_inside_a_compressed_batch() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_cursor_outlasts_a_failing_store_and_calls_that_are_dropped() {
+async fn cursor_survives_store_failures_and_cancelled_reads() {
     let probe = Probe::default();
     let broker = uncached(&probe).await;
     broker.append("orders", 0, &[value("a"), value("b")]).await.unwrap();
@@ -123,7 +123,7 @@ async fn a_cursor_outlasts_a_failing_store_and_calls_that_are_dropped() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_cursor_ends_with_its_topic_and_never_reads_the_next_one_of_that_name() {
+async fn cursor_ends_on_topic_deletion_and_ignores_a_recreated_topic() {
     let broker = with_orders(MemoryStore::new(), config()).await;
     let old = broker.topic("orders").await.unwrap();
     let mut waiting = broker.cursor(&old, 0, None);
@@ -141,7 +141,7 @@ async fn a_cursor_ends_with_its_topic_and_never_reads_the_next_one_of_that_name(
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_cursor_skips_no_deleted_record_in_silence() {
+async fn cursor_reports_a_gap_for_deleted_or_out_of_range_offsets() {
     let broker = with_orders(MemoryStore::new(), config()).await;
     broker.append("orders", 0, &[value("a"), value("b"), value("c")]).await.unwrap();
     Client::of(&broker.server()).send(&delete_records(FIRST, 2), 2).await;
@@ -170,7 +170,7 @@ pub(crate) async fn resume(
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_position_tells_a_restart_from_a_restore_and_from_retention() {
+async fn saved_position_survives_restart_and_detects_restore_or_deletion() {
     let (probe, clock) = (Probe::default(), Clock::new());
     let mut broker = with_orders(probe.clone(), clock.config(0, 1 << 20)).await;
     // The backup and the position before each record. The broker restarts after every second one.
@@ -212,7 +212,7 @@ async fn a_position_tells_a_restart_from_a_restore_and_from_retention() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn cursors_that_wait_for_their_sinks_share_a_bound_and_hold_up_no_other() {
+async fn idle_cursors_share_a_memory_limit_without_blocking_each_other() {
     const BOUND: usize = 1 << 20;
     let mut limits = Limits::default();
     limits.max_cached_bytes = BOUND;
@@ -238,7 +238,7 @@ async fn cursors_that_wait_for_their_sinks_share_a_bound_and_hold_up_no_other() 
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_cursor_passes_the_offsets_that_compaction_has_emptied() {
+async fn cursor_skips_offsets_removed_by_compaction() {
     let probe = Probe::default();
     probe.dials().can_replace = true;
     let broker = Broker::open(probe, Clock::new().config(1, 1 << 20)).await.unwrap();
@@ -255,7 +255,7 @@ async fn a_cursor_passes_the_offsets_that_compaction_has_emptied() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn whoever_waits_learns_that_another_broker_has_taken_over() {
+async fn waiting_cursor_and_topic_watch_fail_as_fenced_after_failover() {
     let store = MemoryStore::new();
     let broker = with_orders(store.clone(), config()).await;
     let (mut cursor, known) = (cursor(&broker, None).await, broker.topics().await.unwrap());
@@ -270,7 +270,7 @@ async fn whoever_waits_learns_that_another_broker_has_taken_over() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_host_waits_for_changes_of_topics_partitions_and_configs() {
+async fn topics_changed_wakes_on_topic_partition_and_config_changes() {
     let broker = with_orders(MemoryStore::new(), config().set("log.retention.hours", 1)).await;
     let mut client = Client::of(&broker.server());
     let known = broker.topics_changed(&[]).await.unwrap();
@@ -301,7 +301,7 @@ async fn the_host_waits_for_changes_of_topics_partitions_and_configs() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_host_and_clients_share_a_groups_offsets_across_a_crash() {
+async fn embedder_and_clients_share_group_offsets_across_a_crash() {
     let probe = Probe::default();
     let broker = with_orders(probe.clone(), config()).await;
     let orders = broker.topic("orders").await.unwrap();
@@ -331,7 +331,7 @@ async fn the_host_and_clients_share_a_groups_offsets_across_a_crash() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_commit_that_kafka_would_refuse_is_refused() {
+async fn commit_offset_rejects_invalid_commits_with_kafka_error_codes() {
     let broker = with_orders(MemoryStore::new(), config()).await;
     let (orders, mut client) =
         (broker.topic("orders").await.unwrap(), Client::of(&broker.server()));
@@ -352,7 +352,7 @@ async fn a_commit_that_kafka_would_refuse_is_refused() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn each_log_of_a_broker_says_what_it_holds() {
+async fn log_name_kind_classifies_every_log_in_the_store() {
     let probe = Probe::default();
     let broker = with_orders(probe.clone(), config().set("offsets.topic.num.partitions", 1)).await;
     let orders = broker.topic("orders").await.unwrap();

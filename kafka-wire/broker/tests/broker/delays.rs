@@ -91,7 +91,7 @@ async fn successor(way: Slow, clock: Clock) -> Broker {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_check_whose_answer_is_late_extends_nothing() {
+async fn late_lease_check_response_does_not_extend_the_lease() {
     let clock = Clock::new();
     let (old, way) = owner(clock).await;
     way.set(|_| (AT_ONCE, 4 * SECOND));
@@ -103,7 +103,7 @@ async fn a_check_whose_answer_is_late_extends_nothing() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_broker_has_no_lease_while_it_hands_over() {
+async fn broker_has_no_lease_during_a_slow_shutdown() {
     let clock = Clock::new();
     let (old, way) = owner(clock).await;
     old.append("orders", 0, &[value("a")]).await.unwrap();
@@ -116,7 +116,7 @@ async fn a_broker_has_no_lease_while_it_hands_over() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_wait_counts_from_the_end_of_the_fence() {
+async fn wait_for_the_old_lease_starts_when_fencing_completes() {
     let clock = Clock::new();
     let (old, way) = owner(clock).await;
     let second = Slow::to(&way.store);
@@ -132,7 +132,7 @@ async fn the_wait_counts_from_the_end_of_the_fence() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_reader_passes_no_gap_in_the_cache_after_a_takeover() {
+async fn read_after_failover_does_not_skip_uncached_records() {
     let clock = Clock::new();
     let (old, way) = owner(clock).await;
     for text in ["a", "b"] {

@@ -29,7 +29,7 @@ impl Handle<MetadataRequest> for NoListing {
 }
 
 #[tokio::test]
-async fn a_host_replaces_and_leaves_out_apis() {
+async fn embedder_can_override_and_disable_apis() {
     let broker = with_orders(MemoryStore::new(), config().set("node.id", 7)).await;
     let server = broker.server().with_apis::<Own, _>(Arc::new(NoListing(broker.clone())));
     let server = server.with_versions(|api| {
@@ -54,7 +54,7 @@ impl Authorizer for ReadOnly {
 }
 
 #[tokio::test]
-async fn an_authorizer_decides_for_clients_and_not_for_the_host() {
+async fn authorizer_applies_to_clients_but_not_to_the_embedder() {
     let broker = with_orders(MemoryStore::new(), config().with_authorizer(ReadOnly)).await;
     let mut client = Client::of(&broker.server());
     let refused = client.produce(&produce(("orders", 0), ANYBODY, None, 1, &["a"])).await;
@@ -65,7 +65,7 @@ async fn an_authorizer_decides_for_clients_and_not_for_the_host() {
 }
 
 #[tokio::test]
-async fn the_host_appends_and_reads_records() {
+async fn embedder_appends_and_reads_records_without_a_client() {
     let broker = with_orders(MemoryStore::new(), config()).await;
     let mut record = value("a");
     record.timestamp = 5;
@@ -87,7 +87,7 @@ async fn the_host_appends_and_reads_records() {
 }
 
 #[tokio::test]
-async fn mistakes_in_the_settings_are_explained() {
+async fn invalid_config_fails_startup_with_an_explanation() {
     for (config, text) in [
         (Config::new("localhost"), "expected an address as HOST:PORT, found \"localhost\""),
         (config().set("num.partitions", 0), "num.partitions"),
@@ -99,7 +99,7 @@ async fn mistakes_in_the_settings_are_explained() {
 }
 
 #[tokio::test]
-async fn each_listener_is_told_its_own_address() {
+async fn each_listener_advertises_its_own_address() {
     let config = Config::new("localhost:9092")
         .with_listener("inside", "kafka:29092")
         .with_listener("SIX", "[::1]:9094");
@@ -144,7 +144,7 @@ async fn ask_inside<M: Sendable<Response: std::fmt::Debug>>(
 
 /// It takes two nodes, because most of these answers name only a leader that is another node.
 #[tokio::test(start_paused = true)]
-async fn every_answer_with_an_address_has_that_of_its_listener() {
+async fn every_response_advertises_the_address_of_the_listener_used() {
     let mut config = config().set("offsets.topic.replication.factor", 1);
     for _ in 0..2 {
         add_node(&mut config, "outside", 9092, Vec::new());
@@ -206,7 +206,7 @@ async fn every_answer_with_an_address_has_that_of_its_listener() {
 }
 
 #[tokio::test]
-async fn a_listener_needs_a_name_and_one_address() {
+async fn rejects_invalid_or_duplicate_listeners() {
     for (name, address, text) in [
         ("a/b", "a:1", "invalid listener"),
         ("ONE", "a:1", "two addresses"),

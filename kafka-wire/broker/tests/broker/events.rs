@@ -84,7 +84,7 @@ pub(crate) fn assert_logged(patterns: &[&str]) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_start_says_what_it_has_loaded_and_repeats_no_old_change() {
+async fn startup_logs_a_summary_but_not_replayed_changes() {
     let store = MemoryStore::new();
     let first = with_orders(store.clone(), config()).await;
     first.commit_offset("g", &first.topic("orders").await.unwrap(), 0, 0).await.unwrap();
@@ -103,7 +103,7 @@ async fn a_start_says_what_it_has_loaded_and_repeats_no_old_change() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn overdue_retention_is_logged_until_it_goes_on() {
+async fn overdue_retention_and_its_completion_are_logged() {
     let probe = Probe::default();
     let config = Clock::new().config(1, 1 << 20).set("log.retention.check.interval.ms", 1000);
     let broker = Broker::open(probe.clone(), config).await.unwrap();
@@ -125,7 +125,7 @@ async fn overdue_retention_is_logged_until_it_goes_on() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_start_names_the_settings_without_effect_and_a_check_does_not() {
+async fn startup_warns_of_ignored_settings_but_config_check_does_not() {
     let config = config().set("num.network.threads", "5").set("num.io.threads", "5");
     lines();
     config.check().unwrap();
@@ -140,7 +140,7 @@ async fn a_start_names_the_settings_without_effect_and_a_check_does_not() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn changes_are_logged_without_secrets_and_requests_are_not() {
+async fn admin_changes_are_logged_without_secrets_but_traffic_is_not() {
     let config = config().set("authorizer.class.name", "any").set("super.users", "User:ANONYMOUS");
     let broker = Broker::open(MemoryStore::new(), config).await.unwrap();
     let mut client = Client::of(&broker.server());
@@ -273,7 +273,7 @@ async fn retention_and_compaction_are_logged() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_failure_is_logged_with_its_partition_and_its_causes_once_a_minute() {
+async fn repeated_store_failure_is_logged_once_with_partition_and_causes() {
     let broker = with_orders(Constrained(MemoryStore::new()), config()).await;
     lines();
     for _ in 0..5 {
@@ -285,7 +285,7 @@ async fn a_failure_is_logged_with_its_partition_and_its_causes_once_a_minute() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_store_that_fails_for_long_causes_no_flood() {
+async fn prolonged_store_failures_do_not_flood_the_log() {
     let probe = Probe::default();
     let broker = Broker::open(probe.clone(), Clock::new().config(1, 1 << 20)).await.unwrap();
     broker.create_topic("orders", 40, &[]).await.unwrap();
@@ -332,7 +332,7 @@ async fn a_lost_lease_is_logged_once_and_not_for_each_connection() {
 }
 
 #[tokio::test]
-async fn a_client_that_leaves_is_counted_off_and_not_logged() {
+async fn disconnect_lowers_the_connection_count_and_is_not_logged() {
     let broker = with_orders(MemoryStore::new(), config()).await;
     let until_connections = async |count| {
         while broker.status().connections != count {

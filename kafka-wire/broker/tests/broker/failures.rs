@@ -15,7 +15,7 @@ const FIRST: (&str, i32) = ("orders", 0);
 const OTHER: (&str, i32) = ("orders", 1);
 
 #[tokio::test(start_paused = true)]
-async fn a_failed_write_is_refused_and_its_retry_is_stored_once() {
+async fn failed_write_returns_an_error_and_its_retry_is_stored_once() {
     for (broken, code) in [
         (Broken::Fails, E::KAFKA_STORAGE_ERROR),
         (Broken::Panics, E::KAFKA_STORAGE_ERROR),
@@ -49,7 +49,7 @@ async fn a_failed_write_is_refused_and_its_retry_is_stored_once() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_old_producer_gets_the_error_that_it_knows() {
+async fn old_produce_version_gets_not_leader_for_a_storage_error() {
     let probe = Probe::default();
     let broker = with_orders(probe.clone(), config()).await;
     probe.dials().broken = Some(("-0", Broken::Fails));
@@ -59,7 +59,7 @@ async fn an_old_producer_gets_the_error_that_it_knows() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_change_succeeds_when_a_snapshot_trims_the_metadata_under_its_read() {
+async fn create_topic_succeeds_when_a_snapshot_trims_metadata_mid_read() {
     let (probe, mut limits) = (Probe::default(), Limits::default());
     limits.max_cached_bytes = 0;
     let mut config = config().with_limits(limits);
@@ -97,7 +97,7 @@ async fn waiting_writes_are_bounded_and_time_out() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_change_that_is_not_stored_is_not_seen() {
+async fn topic_is_not_visible_if_its_metadata_write_fails() {
     let probe = Probe::default();
     let broker = with_orders(probe.clone(), config()).await;
     probe.dials().broken = Some(("metadata", Broken::Fails));

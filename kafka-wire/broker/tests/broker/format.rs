@@ -16,10 +16,10 @@ use kafka_wire::sasl::{Credentials, ScramHash};
 use kafka_wire::{ErrorCode as E, KafkaMessage, KafkaString};
 use tokio::time::sleep;
 
+use crate::corruption::consume;
 use crate::cursors::resume;
-use crate::damage::consume;
+use crate::index_shrinking::{self, Table};
 use crate::probe::Probe;
-use crate::shrinking::{self, Table};
 use crate::support::*;
 
 const FIXTURE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/broker/store-1.bin");
@@ -53,7 +53,7 @@ fn fixed_config(seed: u64) -> Config {
 
 #[tokio::test]
 #[ignore = "writes the fixture, which must stay as it is once it is released"]
-async fn write_the_fixture() {
+async fn regenerate_the_v1_store_fixture() {
     let probe = Probe::default();
     let broker = with_orders(probe.clone(), fixed_config(1)).await;
     broker.create_topic("compacted", 1, &[("cleanup.policy", "compact")]).await.unwrap();
@@ -89,7 +89,7 @@ async fn write_the_fixture() {
 
 #[tokio::test(start_paused = true)]
 #[ignore = "writes the fixture, which must stay as it is once it is released"]
-async fn write_the_fixture_of_a_queue() {
+async fn regenerate_the_share_group_fixture() {
     let probe = Probe::default();
     probe.dials().can_replace = true;
 
@@ -126,22 +126,22 @@ async fn write_the_fixture_of_a_queue() {
 
 #[tokio::test(start_paused = true)]
 #[ignore = "writes the fixture, which must stay as release 0.1.3 has written it"]
-async fn write_the_fixture_of_a_table() {
+async fn regenerate_the_compacted_topic_fixture() {
     let mut table = Table::with_history().await;
     table.compact().await;
     dump(&table.probe, TABLE).await;
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_long_index_of_an_older_store_shrinks_once_without_new_records() {
+async fn index_from_an_older_release_is_shrunk_once_without_new_writes() {
     let store = fixture(TABLE).await;
     let long = store.size();
     let clock = Clock::new().set_to(1_700_000_040_000);
     for seed in [10, 20] {
         let broker =
-            Broker::open(store.clone(), clock.config(seed, shrinking::SPAN)).await.unwrap();
+            Broker::open(store.clone(), clock.config(seed, index_shrinking::SPAN)).await.unwrap();
         sleep(2 * MINUTE).await;
-        assert_eq!(consume(&broker).await, shrinking::survivors());
+        assert_eq!(consume(&broker).await, index_shrinking::survivors());
         assert!(store.size() + 3000 < long, "{} of {long} bytes", store.size());
 
         // One call asks whether the store has the method.
@@ -151,8 +151,8 @@ async fn the_long_index_of_an_older_store_shrinks_once_without_new_records() {
 
 /// An older release may have rebuilt its index after compaction, and so stored too late a start for an epoch.
 #[tokio::test(start_paused = true)]
-async fn the_epoch_starts_of_an_older_store_cause_no_cursor_cut() {
-    let config = Clock::new().set_to(1_700_000_040_000).config(10, shrinking::SPAN);
+async fn epochs_from_an_older_release_cause_no_false_cursor_truncation() {
+    let config = Clock::new().set_to(1_700_000_040_000).config(10, index_shrinking::SPAN);
     let broker = Broker::open(fixture(TABLE).await, config).await.unwrap();
     let (_, later) = resume(&broker, None).await.unwrap();
     assert!(later.leader_epoch > 0, "the first chunk must end after the fixture's restart");
@@ -223,7 +223,7 @@ async fn fixture(path: &str) -> MemoryStore {
 }
 
 #[tokio::test]
-async fn a_store_of_the_first_format_opens_whole() {
+async fn v1_store_fixture_loads_with_all_its_state() {
     let broker = Broker::open(fixture(FIXTURE).await, fixed_config(2)).await.unwrap();
     let mut client = Client::of(&broker.server());
     assert_eq!(broker.offsets("orders", 0).await.unwrap(), 1..8);
@@ -263,7 +263,7 @@ async fn a_store_of_the_first_format_opens_whole() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_compacted_topic_and_its_share_group_open_whole() {
+async fn fixture_with_a_compacted_topic_and_share_group_loads_intact() {
     let broker = Broker::open(fixture(QUEUE).await, fixed_config(2)).await.unwrap();
     let records = broker.read("queue", 0, 0, 1000).await.unwrap();
     assert_eq!(texts(&records), ["b", "a", "c", "d"]);
@@ -273,7 +273,7 @@ async fn a_compacted_topic_and_its_share_group_open_whole() {
 }
 
 #[tokio::test]
-async fn a_newer_format_is_refused() {
+async fn rejects_a_store_in_a_newer_format() {
     let store = fixture(FIXTURE).await;
     let log = store.open(&LogName::new("metadata").unwrap(), 1).await.unwrap();
     let end = log.offsets().await.unwrap().end;

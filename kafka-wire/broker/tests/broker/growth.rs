@@ -88,13 +88,13 @@ async fn live_with(partitions: usize) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn ten_thousand_partitions_start_at_once_and_are_cleaned_within_a_check() {
+async fn startup_and_retention_stay_fast_with_10_000_partitions() {
     live_with(1000).await;
     live_with(10_000).await;
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_write_to_many_closed_partitions_leaves_the_lease_its_turn() {
+async fn opening_many_partitions_does_not_starve_lease_renewal() {
     let remote = Remote::default();
     let broker = open(&remote, Clock::new().config(1, SPAN)).await;
     broker.create_topic("orders", 2000, &[]).await.unwrap();
@@ -119,7 +119,7 @@ async fn a_write_to_many_closed_partitions_leaves_the_lease_its_turn() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_fifty_share_partitions_of_an_older_store_open_side_by_side() {
+async fn share_state_partitions_open_concurrently_at_startup() {
     let mut starts = Vec::new();
     for partitions in [None, Some(50)] {
         let (remote, clock) = (Remote::default(), Clock::new());
@@ -140,7 +140,7 @@ async fn the_fifty_share_partitions_of_an_older_store_open_side_by_side() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_start_reads_few_of_many_small_appends() {
+async fn startup_reads_few_blocks_after_many_small_appends() {
     let (remote, clock) = (Remote::default(), Clock::new());
     let mut broker = with_orders(remote.clone(), clock.config(0, SPAN)).await;
 
@@ -179,7 +179,7 @@ async fn long_log(remote: &Remote, config: Config, configs: &[(&str, &str)]) -> 
 }
 
 #[tokio::test(start_paused = true)]
-async fn writes_go_on_beside_a_long_trim() {
+async fn long_trim_does_not_block_writes() {
     let remote = Remote::default();
     let broker = long_log(&remote, Clock::new().config(1, SMALL_SPAN), &[]).await;
     Client::of(&broker.server()).send(&delete_records(FIRST, 512), 2).await;
@@ -197,7 +197,7 @@ async fn writes_go_on_beside_a_long_trim() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn retention_searches_a_long_log() {
+async fn retention_finds_segment_boundaries_in_few_store_reads() {
     // A batch has 10,072 bytes, so a segment has 208 of them.
     let (remote, clock) = (Remote::default(), Clock::new());
     let configs = [("segment.bytes", "2100000"), ("retention.bytes", "2500000")];
@@ -216,7 +216,7 @@ async fn retention_searches_a_long_log() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_record_from_the_future_does_not_keep_a_later_segment() {
+async fn deleted_record_with_a_future_timestamp_does_not_delay_retention() {
     let (remote, clock) = (Remote::default(), Clock::new());
     let broker = open(&remote, clock.config(1, SMALL_SPAN)).await;
     broker.create_topic("orders", 1, &[("retention.ms", "60000")]).await.unwrap();

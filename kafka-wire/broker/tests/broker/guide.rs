@@ -85,7 +85,7 @@ async fn append_each(broker: &Broker, (topic, partition): (&str, i32), letters: 
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_copier_stores_each_record_once_whenever_it_crashes() {
+async fn copier_recipe_stores_each_record_once_across_crashes() {
     // Before the sink has stored the chunk, before it has confirmed that, and after the commit.
     for (crash, committed) in [(500, None), (1500, None), (2500, Some(2))] {
         let (probe, database) = (Probe::default(), Database::default());
@@ -109,7 +109,7 @@ async fn the_copier_stores_each_record_once_whenever_it_crashes() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_copier_follows_a_restore() {
+async fn copier_recipe_truncates_its_copy_after_a_restore() {
     // The restored log stays shorter than the copy, reaches its length, or passes it.
     for later in ["", "x", "xy", "xyz"] {
         let (probe, clock, database) = (Probe::default(), Clock::new(), Database::default());
@@ -131,7 +131,7 @@ async fn the_copier_follows_a_restore() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_copier_outlasts_a_deleted_topic_a_full_sink_and_deleted_records() {
+async fn copier_recipe_survives_deletions_and_a_full_sink() {
     let (broker, database) = (with_orders(Probe::default(), config()).await, Database::default());
     let mut client = Client::of(&broker.server());
     database.copy(&broker);
@@ -156,7 +156,7 @@ async fn the_copier_outlasts_a_deleted_topic_a_full_sink_and_deleted_records() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_report_has_the_lag_and_the_failures() {
+async fn status_recipe_reports_lag_and_store_failures() {
     let probe = Probe::default();
     let broker = with_orders(probe.clone(), config()).await;
     broker.append("orders", 0, &[value("a"), value("b")]).await.unwrap();

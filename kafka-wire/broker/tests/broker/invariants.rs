@@ -12,7 +12,7 @@ use crate::probe::Probe;
 use crate::support::*;
 
 #[tokio::test(start_paused = true)]
-async fn a_panic_in_the_driver_of_a_log_ends_serve() {
+async fn panic_in_a_log_driver_task_stops_the_broker_with_an_error() {
     // The driver reads the clock after a failed write.
     let (probe, is_planted) = (Probe::default(), Arc::new(AtomicBool::new(false)));
     let (mut config, planted) = (config(), Arc::clone(&is_planted));
@@ -45,7 +45,7 @@ async fn a_panic_in_the_driver_of_a_log_ends_serve() {
 
 #[test]
 #[cfg_attr(debug_assertions, should_panic = "a lock of the rank Visible is taken out of order")]
-fn locks_in_the_wrong_order_fail() {
+fn lock_order_violation_panics_in_debug_builds() {
     let (metadata, log) = (Lock::new(Rank::Visible, ()), Lock::new(Rank::Log, ()));
     drop((metadata.lock(), log.lock()));
     drop((log.lock(), metadata.lock()));

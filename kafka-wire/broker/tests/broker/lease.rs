@@ -28,7 +28,7 @@ async fn timed(probe: &Probe, lease: Duration) -> (Broker, Duration) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_second_broker_takes_over_what_the_first_has_acknowledged() {
+async fn failover_keeps_acknowledged_records_and_fences_the_old_broker() {
     let probe = Probe::default();
     let first = with_orders(probe.clone(), config()).await;
     first.append("orders", 0, &[value("a")]).await.unwrap();
@@ -48,7 +48,7 @@ async fn a_second_broker_takes_over_what_the_first_has_acknowledged() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_broker_that_is_cut_off_sends_its_clients_away_until_the_store_returns() {
+async fn broker_disconnects_clients_while_the_store_is_unreachable() {
     let probe = Probe::default();
     let broker = with_orders(probe.clone(), config()).await;
     let mut client = Client::of(&broker.server());
@@ -71,7 +71,7 @@ async fn a_broker_that_is_cut_off_sends_its_clients_away_until_the_store_returns
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_server_of_the_host_keeps_the_lease_too() {
+async fn custom_server_stops_responding_when_the_lease_is_lost() {
     #[derive(KafkaMessage)]
     #[kafka(requests)]
     enum Own {
@@ -90,7 +90,7 @@ async fn a_server_of_the_host_keeps_the_lease_too() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_call_of_the_host_that_outlasts_the_lease_returns_no_records() {
+async fn embedder_read_fails_if_the_lease_expires_meanwhile() {
     let remote = Remote::default();
     let first = with_orders(remote.clone(), config()).await;
     first.append("orders", 0, &[value("a")]).await.unwrap();
@@ -109,7 +109,7 @@ async fn a_call_of_the_host_that_outlasts_the_lease_returns_no_records() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn neither_an_open_nor_its_first_offsets_renew_the_lease() {
+async fn reopening_the_metadata_log_does_not_renew_the_lease() {
     let probe = Probe::default();
     let broker = with_orders(probe.clone(), config()).await;
     let mut has_just_opened = false;
@@ -133,7 +133,7 @@ async fn a_write_that_hangs_does_not_end_the_lease() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_machine_that_has_slept_checks_before_it_answers() {
+async fn lease_is_rechecked_before_responding_after_a_system_suspend() {
     let (probe, slept) = (Probe::default(), Arc::new(std::sync::OnceLock::new()));
     let (mut config, jump) = (config(), Arc::clone(&slept));
     kafka_broker::__testing::simulate(&mut config, move || *jump.get().unwrap_or(&0), 1, 1 << 20);
@@ -148,7 +148,7 @@ async fn a_machine_that_has_slept_checks_before_it_answers() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_start_waits_for_the_lease_that_the_store_has() {
+async fn startup_waits_for_the_previous_brokers_lease_to_expire() {
     let probe = Probe::default();
     let (first, time) = timed(&probe, 20 * SECOND).await;
     assert_eq!(time, Duration::ZERO);
@@ -166,7 +166,7 @@ async fn a_start_waits_for_the_lease_that_the_store_has() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn without_a_lease_a_broker_still_learns_of_a_takeover() {
+async fn broker_detects_fencing_with_leases_disabled() {
     let probe = Probe::default();
     let (first, _) = timed(&probe, Duration::ZERO).await;
     let (_second, began) = (timed(&probe, Duration::ZERO).await, Instant::now());

@@ -4,12 +4,12 @@
 mod age;
 mod cleaning;
 mod contract;
+mod corruption;
 mod costs;
 #[allow(dead_code, unreachable_pub, reason = "other tests share this file")]
 #[path = "../../../../tests/support/counting.rs"]
 mod counting;
 mod cursors;
-mod damage;
 mod delays;
 mod embedding;
 mod events;
@@ -17,6 +17,7 @@ mod failures;
 mod format;
 mod growth;
 mod guide;
+mod index_shrinking;
 mod invariants;
 mod lease;
 mod memory;
@@ -28,9 +29,8 @@ mod restores;
 #[path = "../../../../tests/support/seeded.rs"]
 mod seeded;
 mod sequences;
-mod shrinking;
 mod simulation;
-mod starts;
+mod startup;
 mod status;
 mod support;
 mod threads;

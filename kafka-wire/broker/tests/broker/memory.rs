@@ -25,7 +25,7 @@ const MIB: usize = 1 << 20;
 const PARTITIONS: i32 = 50;
 
 #[tokio::test(start_paused = true)]
-async fn small_requests_of_one_connection_share_their_round_trips() {
+async fn pipelined_produce_requests_are_written_concurrently() {
     let probe = Probe::default();
     let broker = Broker::open(probe.clone(), config()).await.unwrap();
     broker.create_topic("wide", 160, &[]).await.unwrap();
@@ -105,7 +105,7 @@ async fn stalled(server: &Server, count: usize) -> Vec<DuplexStream> {
 }
 
 #[tokio::test(start_paused = true)]
-async fn consumers_that_do_not_read_leave_room_for_one_that_does() {
+async fn consumers_that_do_not_read_do_not_starve_an_active_consumer() {
     let (server, broker) = with_backlog(PARTITIONS, 32 << 10, config()).await;
     let mut reader = Client::of(&server);
     assert!(bytes_of(&reader.send(&fetch_all(), 12).await) > 49 * MIB);
@@ -127,7 +127,7 @@ async fn consumers_that_do_not_read_leave_room_for_one_that_does() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_full_budget_gives_empty_answers_until_stalled_consumers_are_closed() {
+async fn exhausted_budget_gives_empty_fetches_until_stalled_clients_close() {
     let (server, broker) =
         with_backlog(3, MIB, limited(|it| it.server.queued_max_response_bytes = 8 * MIB)).await;
     let _streams = stalled(&server, 50).await;
@@ -142,7 +142,7 @@ async fn a_full_budget_gives_empty_answers_until_stalled_consumers_are_closed() 
 }
 
 #[tokio::test(start_paused = true)]
-async fn all_fetches_that_wait_go_on_when_the_budget_has_room_again() {
+async fn waiting_fetches_resume_when_response_memory_is_freed() {
     let (server, _broker) =
         with_backlog(3, MIB, limited(|it| it.server.queued_max_response_bytes = 8 * MIB)).await;
     let streams = stalled(&server, 50).await;
@@ -161,7 +161,7 @@ async fn all_fetches_that_wait_go_on_when_the_budget_has_room_again() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn consumers_take_turns_with_a_budget_for_one_batch() {
+async fn all_consumers_are_served_when_only_one_batch_fits_the_budget() {
     let (server, broker) =
         with_backlog(3, MIB, limited(|it| it.server.queued_max_response_bytes = 1)).await;
     let mut all = JoinSet::new();
@@ -179,7 +179,7 @@ async fn consumers_take_turns_with_a_budget_for_one_batch() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn answers_count_while_they_wait_for_a_write_and_polls_count_nothing() {
+async fn queued_responses_count_toward_the_budget_but_long_polls_do_not() {
     let probe = Probe::default();
     let broker = with_orders(probe.clone(), config()).await;
     broker.append("orders", 0, &[value(&"a".repeat(100_000))]).await.unwrap();
@@ -200,7 +200,7 @@ async fn answers_count_while_they_wait_for_a_write_and_polls_count_nothing() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_small_answer_does_not_keep_its_large_block() {
+async fn small_fetch_response_does_not_pin_a_large_block() {
     let probe = Probe::default();
     let broker = with_orders(probe.clone(), limited(|it| it.max_cached_bytes = 0)).await;
     probe.dials().delay = CALL;
@@ -235,7 +235,7 @@ async fn a_small_answer_does_not_keep_its_large_block() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_cache_keeps_no_buffer_from_which_the_store_has_cut_a_block() {
+async fn cached_block_does_not_pin_the_stores_larger_buffer() {
     for is_shared in [false, true] {
         let probe = Probe::default();
         let broker = with_orders(probe.clone(), config()).await;
@@ -264,7 +264,7 @@ async fn the_cache_keeps_no_buffer_from_which_the_store_has_cut_a_block() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_share_fetch_gets_less_beside_consumers_that_do_not_read() {
+async fn share_fetch_returns_less_while_other_consumers_do_not_read() {
     let config = limited(|it| it.server.queued_max_response_bytes = 8 * MIB);
     let (server, broker) = with_backlog(5, 256 << 10, config).await;
     let mut client = Client::of(&server);
@@ -302,7 +302,7 @@ async fn a_share_fetch_gets_less_beside_consumers_that_do_not_read() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_members_of_share_groups_count_with_other_groups_also_after_a_restart() {
+async fn share_members_count_toward_the_group_memory_limit_after_restart() {
     let probe = Probe::default();
     let config = || limited(|it| it.max_group_bytes = 256 << 10);
     let topics: Vec<_> = (0..1000).map(|number| format!("t{number}").into()).collect();
@@ -372,7 +372,7 @@ async fn concurrent_requests_cannot_exceed_the_share_group_limit() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_limits_in_force_are_described() {
+async fn describe_configs_reports_the_effective_limits() {
     let others = limited(|it| {
         it.server.max_connections_per_ip = 7;
         it.server.socket_request_max_bytes = 16 * MIB;
@@ -412,7 +412,7 @@ async fn the_limits_in_force_are_described() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn fetch_max_bytes_bounds_an_answer() {
+async fn fetch_max_bytes_limits_the_response_size() {
     let broker = with_orders(Probe::default(), config().set("fetch.max.bytes", 2500)).await;
     for _ in 0..5 {
         broker.append("orders", 0, &[value(&"a".repeat(1000))]).await.unwrap();

@@ -36,7 +36,7 @@ async fn with_quota(key: &str, partitions: i32) -> Broker {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_producer_that_never_waits_stores_what_its_quota_allows() {
+async fn quota_limits_a_producer_that_ignores_throttle_time() {
     for (acks, partitions) in [(-1, 1), (-1, 100), (0, 1), (0, 100)] {
         let broker = with_quota("producer_byte_rate", partitions).await;
         let mut client = Client::of(&broker.server());
@@ -56,7 +56,7 @@ async fn a_producer_that_never_waits_stores_what_its_quota_allows() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn readers_with_a_backlog_do_not_stall_a_small_one() {
+async fn busy_consumers_do_not_starve_a_light_one_sharing_their_quota() {
     let broker = with_quota("consumer_byte_rate", 3).await;
     fill(&broker, "orders", (3, 10), BATCH.into()).await;
     broker.create_topic("small", 1, &[]).await.unwrap();
@@ -118,7 +118,7 @@ async fn share_consumers_with_one_quota_get_each_record_once() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_altered_entity_lists_the_client_id_first() {
+async fn alter_client_quotas_response_lists_client_id_before_user() {
     let broker = Broker::open(Remote::default(), config()).await.unwrap();
     for types in [["user", "client-id"], ["client-id", "user"]] {
         let parts =

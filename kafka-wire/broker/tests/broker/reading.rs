@@ -133,7 +133,7 @@ fn amplification(what: &str, remote: &Remote, bytes: usize) -> f64 {
 }
 
 #[tokio::test(start_paused = true)]
-async fn fifty_consumers_of_large_appends_read_them_once() {
+async fn concurrent_consumers_share_store_reads() {
     let (remote, broker) = restarted((1, 40), MIB - 200).await;
     let mut all = JoinSet::new();
     for _ in 0..50 {
@@ -145,7 +145,7 @@ async fn fifty_consumers_of_large_appends_read_them_once() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_consumer_of_more_than_the_cache_holds_reads_hardly_more_than_it_gets() {
+async fn read_amplification_stays_low_when_data_exceeds_the_cache() {
     let remote = Remote::default();
     let first = Broker::open(remote.clone(), scaled(1)).await.unwrap();
     first.create_topic("orders", 150, &[]).await.unwrap();
@@ -200,7 +200,7 @@ async fn an_oversized_batch_delays_neither_the_next_batch_nor_a_larger_fetch() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn reads_in_flight_have_one_limit() {
+async fn concurrent_store_reads_are_capped_at_max_store_reads() {
     let (remote, broker) = restarted((300, 1), 10).await;
     let mut consumer = Consumer::new(&broker, "orders", 300);
     consumer.request.max_bytes = i32::MAX;
@@ -273,7 +273,7 @@ pub(crate) async fn share_poll(
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_share_group_of_fifty_reads_its_records_once() {
+async fn share_group_members_share_store_reads() {
     let (remote, broker) = restarted((1, 400), 1000).await;
     let mut all = JoinSet::new();
     for mut member in share_members(&broker, 50).await {
@@ -290,7 +290,7 @@ async fn a_share_group_of_fifty_reads_its_records_once() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_slow_partition_holds_up_no_share_fetch() {
+async fn slow_partition_does_not_block_share_fetch() {
     for slow in hangs() {
         let (remote, broker) = restarted((3, 4), 10).await;
         let mut member = share_members(&broker, 1).await.remove(0);
@@ -309,7 +309,7 @@ async fn a_slow_partition_holds_up_no_share_fetch() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn old_partitions_make_room_for_a_new_one() {
+async fn cache_evicts_old_records_for_a_newly_written_partition() {
     let remote = Remote::default();
     let broker = Broker::open(remote.clone(), scaled(1)).await.unwrap();
     broker.create_topic("old", 20, &[]).await.unwrap();
@@ -328,7 +328,7 @@ async fn old_partitions_make_room_for_a_new_one() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_slow_partition_gets_its_turn_beside_a_busy_one() {
+async fn slow_partition_is_not_starved_by_a_busy_one() {
     let remote = Remote::default();
     let first = with_orders(remote.clone(), scaled(1)).await;
     let mut client = Client::of(&first.server());
@@ -362,7 +362,7 @@ async fn a_slow_partition_gets_its_turn_beside_a_busy_one() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_read_of_many_steps_ends_without_a_cache() {
+async fn fetch_needing_many_index_reads_completes_without_a_cache() {
     let mut limits = Limits::default();
     limits.max_cached_bytes = 0;
     let broker = with_orders(Remote::default(), scaled(1).with_limits(limits)).await;
@@ -383,7 +383,7 @@ async fn a_read_of_many_steps_ends_without_a_cache() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_hung_partition_holds_a_fetch_no_longer_than_its_wait() {
+async fn hung_partition_delays_a_fetch_by_at_most_max_wait() {
     for hung in hangs() {
         let (remote, broker) = restarted((3, 1), 10).await;
         slow_down(&remote, hung, HOUR);
@@ -416,7 +416,7 @@ async fn a_hung_partition_holds_a_fetch_no_longer_than_its_wait() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_hung_partition_takes_no_room_in_the_answer() {
+async fn hung_partition_does_not_use_up_fetch_max_bytes() {
     for hung in hangs() {
         let (remote, broker) = restarted((3, 4), MIB / 2).await;
         slow_down(&remote, hung, HOUR);
@@ -431,7 +431,7 @@ async fn a_hung_partition_takes_no_room_in_the_answer() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn cached_records_get_the_room_of_any_number_of_hung_partitions() {
+async fn cached_records_are_returned_despite_many_hung_partitions() {
     let (remote, broker) = restarted((20, 1), 10).await;
     broker.read("orders", 19, 0, MIB).await.unwrap();
     remote.set_delay(|method, _| if method == "read" { HOUR } else { TRIP });
@@ -443,7 +443,7 @@ async fn cached_records_get_the_room_of_any_number_of_hung_partitions() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn late_reads_reach_their_consumers_without_a_cache() {
+async fn slow_store_read_serves_a_later_fetch_without_a_cache() {
     let mut limits = Limits::default();
     limits.max_cached_bytes = 0;
     let remote = Remote::default();
@@ -466,7 +466,7 @@ async fn late_reads_reach_their_consumers_without_a_cache() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn reads_that_nobody_waits_for_do_not_pile_up() {
+async fn abandoned_store_reads_are_bounded() {
     let (remote, broker) = restarted((1, 50), 10).await;
     broker.offsets("orders", 0).await.unwrap();
     slow_down(&remote, ("read", 0), 28 * SECOND);
@@ -483,7 +483,7 @@ async fn reads_that_nobody_waits_for_do_not_pile_up() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_read_that_fails_after_its_fetch_has_gone_is_reported_to_the_next() {
+async fn late_store_read_failure_is_reported_to_the_next_fetch() {
     let (remote, broker) = restarted((1, 1), 10).await;
     broker.offsets("orders", 0).await.unwrap();
     remote.set_delay(|method, _| if method == "read" { HOUR } else { TRIP });
@@ -497,7 +497,7 @@ async fn a_read_that_fails_after_its_fetch_has_gone_is_reported_to_the_next() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_read_that_a_compaction_overtakes_leaves_no_old_record_in_the_cache() {
+async fn read_racing_with_compaction_caches_no_stale_records() {
     let (remote, clock) = (Remote::default(), Clock::new());
     let first = Broker::open(remote.clone(), clock.config(1, MIB)).await.unwrap();
     let configs = [("cleanup.policy", "compact"), ("segment.ms", "1000")];
@@ -521,7 +521,7 @@ async fn a_read_that_a_compaction_overtakes_leaves_no_old_record_in_the_cache() 
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_write_opens_its_log_before_the_thousand_of_a_consumer() {
+async fn produce_opens_its_log_ahead_of_queued_opens_for_fetches() {
     let (_, broker) = restarted((1000, 1), 10).await;
     let consumer = tokio::spawn(Consumer::new(&broker, "orders", 1000).read(1000));
     sleep(TRIP).await;

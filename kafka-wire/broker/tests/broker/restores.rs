@@ -5,7 +5,7 @@ use kafka_wire::ErrorCode as E;
 use kafka_wire::messages::{InitProducerIdRequest, ListTransactionsRequest};
 use tokio::time::sleep;
 
-use crate::damage::consume;
+use crate::corruption::consume;
 use crate::probe::Probe;
 use crate::support::*;
 
@@ -75,7 +75,7 @@ impl Site {
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_instance_after_a_restore_fences_one_from_before_it() {
+async fn producer_started_after_a_restore_fences_the_earlier_one() {
     let mut site = Site::new().await;
     site.init("app").await;
     let backup = site.back_up();
@@ -94,7 +94,7 @@ async fn an_instance_after_a_restore_fences_one_from_before_it() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn each_way_to_a_new_epoch_renews_the_id_once_and_can_be_retried_across_a_crash() {
+async fn epoch_bump_after_restart_renews_the_producer_id_idempotently() {
     for way in ["commit", "bump", "timeout"] {
         let mut site = Site::new().await;
         let old = site.init("app").await;
@@ -128,7 +128,7 @@ async fn each_way_to_a_new_epoch_renews_the_id_once_and_can_be_retried_across_a_
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_producer_with_its_new_id_waits_for_the_markers_of_its_old_one() {
+async fn renewed_producer_id_waits_for_the_old_ids_markers() {
     let mut site = Site::new().await;
     let old = site.init("app").await;
     site.write("app", old, "first").await;
@@ -148,7 +148,7 @@ async fn a_producer_with_its_new_id_waits_for_the_markers_of_its_old_one() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_start_that_is_told_of_a_restore_ends_all_transactions_and_fences_all_producers() {
+async fn restored_flag_ends_all_transactions_and_fences_all_producers() {
     let mut site = Site::new().await;
     let idle = site.init("idle").await;
     let open = site.init("open").await;

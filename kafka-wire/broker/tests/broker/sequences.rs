@@ -7,7 +7,7 @@ use kafka_wire::messages::add_partitions_to_txn::AddPartitionsToTxnTopic;
 use kafka_wire::messages::{AddPartitionsToTxnRequest, InitProducerIdRequest, ProduceRequest};
 use tokio::time::sleep;
 
-use crate::damage::{FLIP, consume, damage};
+use crate::corruption::{FLIP, consume, damage};
 use crate::events::{assert_logged, lines};
 use crate::probe::Probe;
 use crate::support::*;

@@ -18,7 +18,7 @@ use crate::support::HOUR;
 mod admin;
 mod checker;
 mod consumers;
-mod damage;
+mod corruption;
 mod disk;
 mod history;
 mod link;
@@ -60,7 +60,7 @@ fn nothing_acknowledged_is_lost() {
 /// The shipped brokers run on many threads. A seed does not repeat there.
 #[test]
 #[ignore = "takes some seconds on the real clock"]
-fn the_same_holds_on_several_threads() {
+fn no_acknowledged_data_is_lost_on_several_threads() {
     let runtime = Builder::new_multi_thread().worker_threads(4).enable_time().build().unwrap();
     runtime.block_on(async {
         let all: JoinSet<_> = seeds().map(|seed| run(World::new(seed, false))).collect();
@@ -69,7 +69,7 @@ fn the_same_holds_on_several_threads() {
 }
 
 #[test]
-fn no_request_ends_a_broker_for_good() {
+fn broker_restarts_with_the_same_state_after_random_requests() {
     for seed in seeds() {
         let played = catch_unwind(|| on_paused_clock(requests::run(seed)));
         played.unwrap_or_else(|_| panic!("SEEDS={seed} fails"));
@@ -77,7 +77,7 @@ fn no_request_ends_a_broker_for_good() {
 }
 
 #[test]
-fn a_seed_repeats_exactly() {
+fn same_seed_produces_the_same_history() {
     assert_eq!(format!("{:?}", play(1)), format!("{:?}", play(1)));
 }
 
@@ -230,6 +230,6 @@ async fn judge(world: &Arc<World>, processes: &mut Processes) {
     settings::check(world).await;
     tables::check(world).await;
     if world.is_paused {
-        damage::check(world, processes).await;
+        corruption::check(world, processes).await;
     }
 }

@@ -20,7 +20,7 @@ const FIRST: (&str, i32) = ("orders", 0);
 const MISSING: (&str, i32) = ("orders", 9);
 
 #[tokio::test(start_paused = true)]
-async fn requests_are_counted_with_their_errors_at_any_depth() {
+async fn counts_requests_and_their_nested_error_codes() {
     let broker = with_orders(MemoryStore::new(), config()).await;
     let (mut client, mut other) = (Client::of(&broker.server()), Client::of(&broker.server()));
     client.send(&ApiVersionsRequest::default(), 0).await;
@@ -71,7 +71,7 @@ async fn offsets_and_lag_are_unknown_until_a_partition_opens() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_oldest_transaction_counts_until_it_ends() {
+async fn reports_the_age_of_the_oldest_open_transaction() {
     let broker = with_orders(MemoryStore::new(), Clock::new().config(1, 1 << 20)).await;
     let mut client = Client::of(&broker.server());
     let mut writers = Vec::new();
@@ -99,7 +99,7 @@ async fn a_successor_has_a_higher_epoch_even_if_its_clock_is_behind() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn bytes_wait_for_a_slow_store_and_are_cached_afterwards() {
+async fn produced_bytes_count_as_waiting_until_stored_then_as_cached() {
     let probe = Probe::default();
     let broker = with_orders(probe.clone(), config()).await;
     let (mut client, before) = (Client::of(&broker.server()), broker.status());
@@ -122,7 +122,7 @@ async fn bytes_wait_for_a_slow_store_and_are_cached_afterwards() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_log_fails_until_it_works_again_or_a_minute_has_passed() {
+async fn log_is_listed_as_failing_until_it_recovers_or_a_minute_passes() {
     let probe = Probe::default();
     let broker = with_orders(probe.clone(), config()).await;
     let topic_id = broker.topic("orders").await.unwrap().id;
@@ -179,7 +179,7 @@ impl Store for Constrained {
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_error_of_the_store_keeps_its_chain_and_names_the_partition() {
+async fn store_error_keeps_its_source_chain_and_names_the_partition() {
     fn source(error: &(impl std::error::Error + UnwindSafe + RefUnwindSafe)) -> &DbError {
         error.source().unwrap().downcast_ref().unwrap()
     }
@@ -192,7 +192,7 @@ async fn an_error_of_the_store_keeps_its_chain_and_names_the_partition() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_foreign_block_is_not_called_a_newer_format() {
+async fn unrecognized_metadata_is_reported_as_corrupt_not_as_newer() {
     let store = MemoryStore::new();
     let mut builder = RecordBatchBuilder::new(BatchOptions::new()).unwrap();
     builder.append(0, None, Some(b"{\"of\": \"another log\"}"), &[]).unwrap();

@@ -23,7 +23,7 @@ async fn occupy(work: &Arc<Work>, address: IpAddr) -> mpsc::Sender<()> {
 }
 
 #[tokio::test]
-async fn one_address_does_not_get_all_threads() {
+async fn one_client_address_cannot_occupy_all_worker_threads() {
     let work = Arc::new(Work::with_threads(2));
     let first = occupy(&work, address(1)).await;
     let mut second = Box::pin(occupy(&work, address(1)));
@@ -39,14 +39,14 @@ async fn one_address_does_not_get_all_threads() {
 }
 
 #[tokio::test]
-async fn light_work_needs_no_thread() {
+async fn light_work_runs_while_all_worker_threads_are_busy() {
     let work = Arc::new(Work::with_threads(2));
     let _all = (occupy(&work, address(1)).await, occupy(&work, address(2)).await);
     assert_eq!(work.run(address(1), true, || 7).await, Ok(7));
 }
 
 #[tokio::test]
-async fn work_that_panics_returns_its_thread() {
+async fn panicking_work_returns_an_error_and_frees_its_thread() {
     let work = Work::with_threads(2);
     let failed: Result<(), _> = work.run(address(1), false, || panic!("a mistake")).await;
     assert_eq!(failed, Err(ErrorCode::UNKNOWN_SERVER_ERROR));

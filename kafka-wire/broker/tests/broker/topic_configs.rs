@@ -53,7 +53,7 @@ async fn depth(broker: &Broker) -> Option<(String, i8)> {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_declared_config_is_checked_altered_and_described() {
+async fn custom_config_is_validated_altered_and_described() {
     let broker = with_orders(MemoryStore::new(), with_depth()).await;
     assert_eq!(depth(&broker).await, Some(("8".into(), DEFAULT)));
     assert_eq!(alter(&broker, DEPTH, Some(" 3 ")).await.0, E::NONE);
@@ -71,7 +71,7 @@ async fn a_declared_config_is_checked_altered_and_described() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_check_that_panics_refuses_the_value() {
+async fn panicking_config_validator_rejects_the_value() {
     let config = config().with_topic_config(DEPTH, "8", |value| value[..1].parse::<u8>());
     let broker = with_orders(MemoryStore::new(), config).await;
     assert_eq!(alter(&broker, DEPTH, Some("")).await.0, E::INVALID_CONFIG);
@@ -79,7 +79,7 @@ async fn a_check_that_panics_refuses_the_value() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_new_topic_gets_a_declared_config() {
+async fn create_topics_validates_and_applies_a_custom_config() {
     let broker = Broker::open(MemoryStore::new(), with_depth()).await.unwrap();
     let refused = broker.create_topic("orders", 1, &[(DEPTH, "deep")]).await.unwrap_err();
     assert_eq!(refused.kind(), ErrorKind::Refused(E::INVALID_CONFIG));
@@ -100,7 +100,7 @@ async fn a_new_topic_gets_a_declared_config() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_stored_value_outlasts_starts_that_would_refuse_it() {
+async fn stored_value_survives_a_removed_or_stricter_config_declaration() {
     let store = MemoryStore::new();
     let broker = with_orders(store.clone(), with_depth()).await;
     assert_eq!(alter(&broker, DEPTH, Some("3")).await.0, E::NONE);
@@ -124,7 +124,7 @@ async fn a_stored_value_outlasts_starts_that_would_refuse_it() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_mistake_in_a_declaration_stops_the_start() {
+async fn invalid_custom_config_declaration_fails_startup() {
     for (name, default, text) in [
         ("retention.ms", "1", "the topic config retention.ms already exists"),
         (DEPTH, "1", "the topic config acme.depth already exists"),

@@ -116,7 +116,7 @@ async fn pipeline(
 }
 
 #[tokio::test(start_paused = true)]
-async fn invalid_records_are_named_and_other_partitions_go_on() {
+async fn invalid_records_are_reported_and_other_partitions_succeed() {
     let (broker, mut client, _) = start(config()).await;
     let answers = answers(&mut client, &for_both(&["a", "!one", "b", "!two"], &["c"])).await;
 
@@ -128,7 +128,7 @@ async fn invalid_records_are_named_and_other_partitions_go_on() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn each_version_is_validated_under_the_topics_name() {
+async fn validator_gets_the_topic_name_in_every_produce_version() {
     let (broker, mut client, validator) = start(config()).await;
     for version in 3..=13 {
         let mut request = plain(FIRST, &["!no"]);
@@ -147,7 +147,7 @@ async fn each_version_is_validated_under_the_topics_name() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_validator_reads_what_consumers_will_whatever_the_codecs() {
+async fn validator_sees_the_same_records_as_consumers_for_any_compression() {
     let (broker, mut client, validator) = start(Clock::new().config(1, 1 << 20)).await;
     let headers = [RecordHeader::new("trace", Some(b"7"))];
     for (codec, time) in
@@ -177,7 +177,7 @@ async fn the_validator_reads_what_consumers_will_whatever_the_codecs() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_record_that_only_kafka_can_read_does_not_pass_unseen() {
+async fn record_with_a_nonstandard_null_length_cannot_bypass_validation() {
     // Kafka takes any negative length for null. This gives the second record's key the length -2.
     let mut request = plain(FIRST, &["a", "!b"]);
     let records = request.topic_data[0].partition_data[0].records.as_mut().unwrap();
@@ -205,7 +205,7 @@ impl Authorizer for Nothing {
 }
 
 #[tokio::test(start_paused = true)]
-async fn neither_strangers_nor_the_host_reach_the_validator() {
+async fn validator_skips_unauthorized_requests_and_embedder_appends() {
     let (broker, mut client, validator) = start(config().with_authorizer(Nothing)).await;
     let code = client.produce(&plain(FIRST, &["!no"])).await.error_code;
     assert_eq!(code, E::TOPIC_AUTHORIZATION_FAILED);
@@ -214,7 +214,7 @@ async fn neither_strangers_nor_the_host_reach_the_validator() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn no_batch_overtakes_a_slow_one() {
+async fn slow_validation_preserves_batch_order() {
     let (broker, mut client, _) = start(config()).await;
     let writer = Writer { id: 7, epoch: 0, sequence: 0 };
     let values = ["slow", "a", "slow", "b"];
@@ -237,7 +237,7 @@ async fn assert_keeps_order(
 }
 
 #[tokio::test(start_paused = true)]
-async fn no_batch_overtakes_one_that_must_be_retried() {
+async fn retriable_validation_failure_preserves_batch_order() {
     for first in ["fails once", "hangs once"] {
         // A first batch, one of a producer that the partition has forgotten, one of a known producer,
         // and the first of a new epoch.
@@ -257,7 +257,7 @@ async fn no_batch_overtakes_one_that_must_be_retried() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_refused_batch_keeps_its_turn_while_its_log_opens() {
+async fn retriable_failure_preserves_batch_order_while_the_log_opens() {
     let store = MemoryStore::new();
     let broker = with_orders(store.clone(), config()).await;
     broker.append("orders", 0, &[value("a")]).await.unwrap();
@@ -294,7 +294,7 @@ async fn begin(client: &mut Client, version: i16) -> Writer {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_transaction_keeps_its_order_in_both_protocols() {
+async fn retriable_failure_preserves_order_in_both_transaction_protocols() {
     for (version, end_version) in [(11, 4), (12, 5)] {
         let (broker, mut client, _) = start(config()).await;
         let writer = begin(&mut client, version).await;
@@ -331,7 +331,7 @@ async fn a_slow_batch_does_not_reopen_a_transaction_that_has_ended() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_batches_of_a_request_wait_together_and_not_for_good() {
+async fn batches_of_a_request_are_validated_concurrently_with_a_timeout() {
     let (_broker, mut client, _) = start(config()).await;
     for (first, code, time) in [
         ("slow", E::NONE, 1),
@@ -360,7 +360,7 @@ async fn the_records_that_wait_for_the_validator_are_bounded() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_error_is_cut_to_what_clients_can_read() {
+async fn long_validation_errors_are_truncated() {
     let (_broker, mut client, _) = start(config()).await;
     let answers = answers(&mut client, &for_both(&["excess", "b"], &["!"; 1500])).await;
     let longest = "é".repeat(1000);
@@ -407,7 +407,7 @@ async fn timed(client: &mut Client, partition: (&str, i32), value: &str) -> (E, 
 const AT_ONCE: (E, Duration) = (E::NOT_ENOUGH_REPLICAS, Duration::ZERO);
 
 #[tokio::test(start_paused = true)]
-async fn a_validator_that_hangs_holds_a_connection_once_and_harms_only_its_topic() {
+async fn hung_validator_opens_the_circuit_breaker_only_for_its_topic() {
     // A probe's records would fill this.
     let mut limits = Limits::default();
     limits.max_waiting_bytes = 1000;
@@ -438,7 +438,7 @@ async fn a_validator_that_hangs_holds_a_connection_once_and_harms_only_its_topic
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_answer_from_the_validators_cache_does_not_end_a_hang() {
+async fn validator_cache_hit_does_not_close_the_circuit_breaker() {
     let (_broker, mut client, _) = with_registry(Limits::default()).await;
     timed(&mut client, FIRST, "a").await;
     for _ in 0..50 {
@@ -449,7 +449,7 @@ async fn an_answer_from_the_validators_cache_does_not_end_a_hang() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn only_the_hosts_timeout_makes_a_hang_which_lapses_without_producers() {
+async fn breaker_opens_only_on_validator_timeout_and_expires_when_idle() {
     let mut limits = Limits::default();
     limits.validator_timeout = 3 * SECOND;
     let (broker, mut client, _) = start(config().with_limits(limits)).await;
@@ -467,7 +467,7 @@ async fn only_the_hosts_timeout_makes_a_hang_which_lapses_without_producers() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn no_batch_overtakes_one_that_is_refused_during_a_hang() {
+async fn open_circuit_breaker_preserves_batch_order() {
     let (broker, mut client, registry) = with_registry(Limits::default()).await;
     timed(&mut client, FIRST, "a").await;
     registry.is_up.store(true, Relaxed);

@@ -148,7 +148,7 @@ impl Writer {
 }
 
 #[test]
-fn retention_by_size_is_a_floor_and_takes_whole_segments() {
+fn size_retention_deletes_whole_segments_and_keeps_retention_bytes() {
     let cluster = table(&[("retention.bytes", "1000000"), ("segment.bytes", "1048576")]);
     put_large(&cluster, 0..6);
     cluster.advance(5 * MINUTE);
@@ -170,7 +170,7 @@ fn retention_needs_delete_in_the_policy() {
 }
 
 #[test]
-fn a_segment_goes_when_its_newest_record_is_old() {
+fn segment_is_deleted_when_its_newest_record_expires() {
     let cluster = table(&[("retention.ms", "3600000"), ("segment.ms", "1500000")]);
     for key in ["a", "b", "c", "d"] {
         put(&cluster, key);
@@ -193,7 +193,7 @@ fn a_segment_goes_when_its_newest_record_is_old() {
 }
 
 #[test]
-fn only_the_switch_lets_the_clock_remove_records() {
+fn default_retention_and_compaction_run_only_with_log_cleaning_on() {
     for (builder, left) in
         [(Cluster::builder(), [3, 2]), (Cluster::builder().log_cleaning(), [2, 0])]
     {
@@ -208,7 +208,7 @@ fn only_the_switch_lets_the_clock_remove_records() {
 }
 
 #[tokio::test]
-async fn a_compacted_log_has_kafkas_shape() {
+async fn compacted_batches_and_markers_match_kafka() {
     let cluster = table(&[
         COMPACT,
         ("segment.ms", "1000"),
@@ -267,7 +267,7 @@ async fn play(cluster: &Cluster, writers: Vec<Writer>) -> Vec<String> {
 }
 
 #[test]
-fn compaction_waits_for_the_ratio_or_the_longest_lag() {
+fn compaction_waits_for_the_dirty_ratio_or_max_compaction_lag() {
     let cluster = table(&[COMPACT, ("segment.ms", "1000"), ("max.compaction.lag.ms", "3600000")]);
     put(&cluster, "a b c d e f");
     cluster.compact("table");
@@ -283,7 +283,7 @@ fn compaction_waits_for_the_ratio_or_the_longest_lag() {
 }
 
 #[tokio::test]
-async fn the_shortest_lag_and_open_transactions_hold_compaction_back() {
+async fn min_compaction_lag_and_open_transactions_delay_compaction() {
     let cluster = table(&[COMPACT, ("min.compaction.lag.ms", "60000")]);
     put(&cluster, "a a");
     cluster.compact("table");
@@ -300,7 +300,7 @@ async fn the_shortest_lag_and_open_transactions_hold_compaction_back() {
 }
 
 #[tokio::test]
-async fn a_tombstone_stays_for_its_time_after_the_first_compaction() {
+async fn tombstone_is_kept_for_delete_retention_after_first_compaction() {
     let cluster = table(&[COMPACT]);
     let mut writer = Writer::new(client(&cluster).await);
     writer.write("a b").await;
@@ -320,7 +320,7 @@ async fn a_tombstone_stays_for_its_time_after_the_first_compaction() {
 }
 
 #[test]
-fn keys_that_do_not_fit_into_memory_take_more_passes() {
+fn compaction_completes_when_keys_exceed_the_dedupe_buffer() {
     let builder = Cluster::builder().config("log.cleaner.dedupe.buffer.size", 200);
     let cluster = builder.topic_with("table", 1, &[COMPACT]).start().unwrap();
     put(&cluster, "a b c d e a b c d e c");
@@ -329,7 +329,7 @@ fn keys_that_do_not_fit_into_memory_take_more_passes() {
 }
 
 #[tokio::test]
-async fn sizes_count_only_what_compaction_has_left() {
+async fn partition_size_excludes_records_removed_by_compaction() {
     let policy = ("cleanup.policy", "compact,delete");
     let cluster = table(&[policy, ("retention.bytes", "1400000"), ("segment.bytes", "1048576")]);
     let mut writer = Writer::new(client(&cluster).await);
@@ -353,7 +353,7 @@ async fn sizes_count_only_what_compaction_has_left() {
 }
 
 #[test]
-fn an_unclean_election_can_cut_into_the_compacted_part() {
+fn compaction_works_after_an_unclean_election_truncates_the_log() {
     let cluster = table(&[COMPACT]);
     put(&cluster, "a b a c d");
     cluster.compact("table");
@@ -365,6 +365,6 @@ fn an_unclean_election_can_cut_into_the_compacted_part() {
 
 #[test]
 #[should_panic = "cannot compact table: there is no compacted topic with this name"]
-fn only_a_compacted_topic_can_be_compacted() {
+fn compact_panics_on_a_topic_without_the_compact_policy() {
     table(&[]).compact("table");
 }

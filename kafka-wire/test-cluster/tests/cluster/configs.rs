@@ -140,7 +140,7 @@ async fn configs_are_altered_all_or_none() {
 }
 
 #[tokio::test]
-async fn the_topics_config_is_applied() {
+async fn produce_applies_topic_timestamp_compression_and_size_configs() {
     let cluster = cluster();
     let mut client = client(&cluster).await;
     let id = topic(&mut client, "orders").await;

@@ -56,7 +56,7 @@ fn expect(cluster: &Cluster, route: &str, body: &str, status: u16, part: &str) -
 }
 
 #[tokio::test]
-async fn it_sets_faults_and_lists_requests() {
+async fn injects_faults_and_lists_requests() {
     let cluster = builder().start().unwrap();
     let mut client = client(&cluster).await;
     let request = fetch(topic(&mut client, "orders").await, 0);
@@ -75,7 +75,7 @@ async fn it_sets_faults_and_lists_requests() {
 }
 
 #[tokio::test]
-async fn it_changes_nodes_records_and_groups_and_resets_them() {
+async fn modifies_and_resets_nodes_records_and_groups() {
     let cluster = builder().start().unwrap();
     let ok = |route, body, part| expect(&cluster, route, body, 200, part);
     let records =
@@ -121,7 +121,7 @@ async fn it_changes_nodes_records_and_groups_and_resets_them() {
 }
 
 #[test]
-fn a_mistake_gets_400_and_the_nearest_name() {
+fn invalid_request_gets_400_with_a_suggestion() {
     let cluster = builder().start().unwrap();
     for (route, body, part) in [
         ("POST /faults", r#"{"api": "Fech", "close": true}"#, "the nearest is `Fetch`"),
@@ -148,7 +148,7 @@ fn a_mistake_gets_400_and_the_nearest_name() {
 }
 
 #[test]
-fn it_refuses_strangers() {
+fn rejects_unauthenticated_and_cross_origin_requests() {
     // This fails before it listens.
     let error = builder().control(Control::new("0.0.0.0:0")).start().unwrap_err();
     assert!(error.to_string().contains("needs a token"), "{error}");
@@ -173,7 +173,7 @@ fn it_refuses_strangers() {
 }
 
 #[tokio::test]
-async fn its_pages_escape_text_and_hide_secrets() {
+async fn html_pages_escape_text_and_hide_secrets() {
     let cluster = builder().user("alice", "hunter2").start().unwrap();
     let mut client = Client::new(stream(&cluster, 1).await, Some("<b>".into()));
     client.negotiate(&hello()).await.unwrap();
@@ -192,7 +192,7 @@ async fn its_pages_escape_text_and_hide_secrets() {
 }
 
 #[test]
-fn records_come_in_pages_or_all_in_one_stream() {
+fn records_endpoint_returns_one_page_or_all_records() {
     let cluster = builder().start().unwrap();
     for _ in 0..50 {
         cluster.append("orders", 0, vec!["x".repeat(1000); 10]);
@@ -208,7 +208,7 @@ fn records_come_in_pages_or_all_in_one_stream() {
 }
 
 #[test]
-fn it_sets_configs_compacts_and_cleans() {
+fn sets_topic_configs_and_triggers_compaction_and_retention() {
     let cluster = builder().start().unwrap();
     let ok = |route, body, part| expect(&cluster, route, body, 200, part);
     ok("POST /topics", r#"{"name": "state", "configs": {"cleanup.policy": "compact"}}"#, "{}");
@@ -225,7 +225,7 @@ fn it_sets_configs_compacts_and_cleans() {
 }
 
 #[tokio::test]
-async fn it_shows_share_groups() {
+async fn reports_share_group_members_and_progress() {
     let cluster = builder().nodes(1).start().unwrap();
     cluster.append("orders", 0, ["a", "b", "c"]);
     let configs = r#"{"configs": {"share.auto.offset.reset": "earliest"}}"#;
@@ -282,7 +282,7 @@ async fn the_page_shows_nodes_and_faults_and_can_list_only_failures() {
 }
 
 #[tokio::test]
-async fn frames_hide_the_values_that_describe_configs_hides() {
+async fn recorded_requests_redact_sensitive_config_values() {
     let cluster = builder().start().unwrap();
     let configs = [("vendor.token", "hunter2"), ("log.retention.ms", "86400000")];
     let configs = configs.map(|(name, value)| incremental_alter_configs::AlterableConfig {

@@ -58,7 +58,7 @@ async fn the_transcript_has_requests_codes_faults_and_closed_connections() {
 }
 
 #[tokio::test]
-async fn the_transcript_has_a_refused_login_without_its_password() {
+async fn transcript_shows_failed_authentication_without_the_password() {
     let cluster = Cluster::builder().user("alice", "right").start().unwrap();
     let mut client = client(&cluster).await;
     let handshake = SaslHandshakeRequest { mechanism: "PLAIN".into() };
@@ -74,7 +74,7 @@ async fn the_transcript_has_a_refused_login_without_its_password() {
 }
 
 #[test]
-fn the_transcript_tells_of_dropped_records_and_is_bounded() {
+fn transcript_reports_dropped_records_and_is_bounded() {
     let mut limits = Limits::default();
     limits.max_partition_bytes = 1000;
     let cluster = Cluster::builder().limits(limits).topic("orders", 1).start().unwrap();
@@ -105,7 +105,7 @@ async fn a_fault_that_cannot_fire_gets_a_warning() {
 }
 
 #[tokio::test]
-async fn a_panic_in_a_closure_fails_the_test() {
+async fn panic_in_a_fault_closure_fails_the_test() {
     let cluster = cluster();
     cluster.fault::<MetadataRequest>().respond(|_| panic!("an assertion"));
     client(&cluster).await.send(&MetadataRequest::default()).await.unwrap_err();
@@ -115,7 +115,7 @@ async fn a_panic_in_a_closure_fails_the_test() {
 }
 
 #[tokio::test]
-async fn a_crashed_node_is_listed_until_its_time_has_passed() {
+async fn crashed_node_stays_in_metadata_until_its_timeout() {
     let cluster = Cluster::builder().nodes(2).topic("orders", 1).start().unwrap();
     let mut client = client_of(&cluster, 2).await;
     let mut listed = async || client.send(&MetadataRequest::default()).await.unwrap().brokers.len();
@@ -140,7 +140,7 @@ async fn a_crashed_node_is_listed_until_its_time_has_passed() {
 }
 
 #[tokio::test]
-async fn a_wait_returns_the_records_of_all_partitions() {
+async fn wait_for_records_returns_records_from_all_partitions() {
     let cluster = cluster();
     let error = cluster.wait_for_records("orders", 2).timeout(Duration::ZERO).await.unwrap_err();
     assert_eq!(error.to_string(), "waited 0ns for 2 records in orders; it does not exist");
@@ -158,7 +158,7 @@ async fn a_wait_returns_the_records_of_all_partitions() {
 }
 
 #[tokio::test]
-async fn the_assignment_of_a_group_is_shown() {
+async fn assignment_lists_group_members_and_their_partitions() {
     let cluster = Cluster::builder().topic("orders", 2).start().unwrap();
     assert_eq!(cluster.assignment("group"), []);
     let join = ConsumerGroupHeartbeatRequest {

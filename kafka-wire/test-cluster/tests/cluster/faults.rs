@@ -21,7 +21,7 @@ async fn orders() -> (Cluster, Client, ProduceRequest) {
 }
 
 #[tokio::test]
-async fn an_error_comes_before_or_after_the_effect() {
+async fn error_is_injected_before_or_after_the_request_takes_effect() {
     let (cluster, mut client, request) = orders().await;
     let before = cluster.fault::<ProduceRequest>().times(2).error(CODE);
     let after = cluster.fault::<ProduceRequest>().after_effect().error(E::REQUEST_TIMED_OUT);
@@ -44,7 +44,7 @@ async fn an_error_comes_before_or_after_the_effect() {
 }
 
 #[tokio::test]
-async fn a_fault_chooses_by_what_a_request_names() {
+async fn fault_filters_by_node_topic_partition_group_or_transactional_id() {
     let (cluster, mut client, request) = orders().await;
     let any = || cluster.fault_any().always();
     let others = [
@@ -86,7 +86,7 @@ async fn a_fault_chooses_by_what_a_request_names() {
 }
 
 #[tokio::test]
-async fn an_answer_is_lost_or_never_comes() {
+async fn fault_closes_the_connection_or_withholds_the_response() {
     let (cluster, mut first, request) = orders().await;
     cluster.fault::<ProduceRequest>().after_effect().close();
     assert!(first.send(&request).await.is_err());
@@ -102,7 +102,7 @@ async fn an_answer_is_lost_or_never_comes() {
 }
 
 #[tokio::test]
-async fn an_answer_is_late_throttled_or_made_up() {
+async fn fault_delays_throttles_edits_or_replaces_the_response() {
     let (cluster, mut client, request) = orders().await;
     let fault = || cluster.fault::<ProduceRequest>();
     let time = Duration::from_millis(20);
@@ -152,7 +152,7 @@ impl Handle<WhoRequest> for Own {
 }
 
 #[tokio::test]
-async fn an_api_of_the_user_gets_faults_too() {
+async fn faults_apply_to_custom_apis() {
     let cluster = Cluster::builder().nodes(2).apis::<OwnApi, _>(Arc::new(Own)).start().unwrap();
     cluster.fault::<WhoRequest>().topic("orders").error(CODE);
     let mut client = client_of(&cluster, 2).await;

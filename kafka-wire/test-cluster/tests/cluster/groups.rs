@@ -32,7 +32,7 @@ async fn sync(client: &mut Client, joined: JoinGroupResponse) {
 }
 
 #[tokio::test]
-async fn the_clock_expires_a_session_and_ends_the_rebalance() {
+async fn advancing_the_clock_expires_a_session_and_ends_the_rebalance() {
     let cluster = cluster();
     let (mut silent, mut other) = (client(&cluster).await, client(&cluster).await);
     let joined = silent.send_at(&join(), 3).await.unwrap();
@@ -58,7 +58,7 @@ async fn the_clock_expires_a_session_and_ends_the_rebalance() {
 }
 
 #[tokio::test]
-async fn timers_fire_by_themselves() {
+async fn rebalance_timer_fires_without_advancing_the_clock_manually() {
     let cluster =
         Cluster::builder().config("group.initial.rebalance.delay.ms", 20).start().unwrap();
     let joined = client(&cluster).await.send_at(&join(), 3).await.unwrap();
@@ -66,7 +66,7 @@ async fn timers_fire_by_themselves() {
 }
 
 #[tokio::test]
-async fn only_the_coordinator_takes_a_commit() {
+async fn only_the_coordinator_accepts_an_offset_commit() {
     let cluster = Cluster::builder().nodes(2).topic("orders", 1).start().unwrap();
     let mut client = client(&cluster).await;
     let partitions =

@@ -13,7 +13,7 @@ fn is_answered(stream: &mut TcpStream) -> bool {
 }
 
 #[test]
-fn many_run_at_once_and_end_with_their_handles() {
+fn clusters_run_concurrently_and_shut_down_on_drop() {
     // Each cluster holds about five file descriptors. All tests together must stay below macOS's
     // default limit of 256.
     let clusters: Vec<_> = (0..12).map(|_| cluster()).collect();
@@ -31,7 +31,7 @@ fn many_run_at_once_and_end_with_their_handles() {
 }
 
 #[tokio::test]
-async fn it_serves_a_client_that_blocks_a_runtime() {
+async fn cluster_responds_while_the_callers_runtime_is_blocked() {
     let cluster = cluster();
     cluster.stop_node(1);
     assert!(TcpStream::connect(cluster.address(1)).is_err());
@@ -43,7 +43,7 @@ async fn it_serves_a_client_that_blocks_a_runtime() {
 }
 
 #[test]
-fn mistakes_in_the_settings_are_explained() {
+fn invalid_settings_fail_startup_with_an_explanation() {
     let running = cluster();
     let taken = running.bootstrap_servers();
     for (builder, text) in [
@@ -65,12 +65,12 @@ fn mistakes_in_the_settings_are_explained() {
 
 #[test]
 #[should_panic = "cannot read orders-0: "]
-fn an_unknown_partition_fails_the_test() {
+fn records_panics_on_an_unknown_partition() {
     let _ = cluster().records("orders", 0);
 }
 
 #[test]
-fn the_guide_quotes_tests_that_run() {
+fn testing_guide_code_blocks_match_the_client_tests() {
     let read = |path| {
         std::fs::read_to_string(format!("{}/../../{path}", env!("CARGO_MANIFEST_DIR"))).unwrap()
     };

@@ -98,7 +98,7 @@ async fn the_partition_limit_counts_all_topics() {
 }
 
 #[tokio::test]
-async fn the_log_limit_counts_all_partitions() {
+async fn max_log_bytes_evicts_from_the_largest_partition_first() {
     let limit = 4 << 20;
     let cluster = cluster_with(|limits| limits.max_log_bytes = limit);
     let mut client = client(&cluster).await;
@@ -120,7 +120,7 @@ async fn the_log_limit_counts_all_partitions() {
 }
 
 #[tokio::test]
-async fn the_group_limit_counts_every_kind() {
+async fn max_groups_counts_all_group_types() {
     let cluster = cluster_with(|limits| limits.max_groups = 3);
     let mut client = client(&cluster).await;
     topic(&mut client, "orders").await;
@@ -184,7 +184,7 @@ async fn all_groups_share_a_memory_limit() {
 }
 
 #[tokio::test]
-async fn only_the_latest_requests_are_kept() {
+async fn request_recording_keeps_only_the_latest_requests() {
     let cluster = cluster_with(|limits| limits.max_recorded_bytes = 1000);
     let mut client = client(&cluster).await;
     for number in 0..50 {

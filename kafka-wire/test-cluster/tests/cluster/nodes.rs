@@ -22,7 +22,7 @@ fn leaders(cluster: &Cluster) -> [Option<i32>; 3] {
 }
 
 #[tokio::test]
-async fn a_former_leader_names_the_new_one() {
+async fn former_leader_redirects_clients_to_the_new_leader() {
     let cluster = three();
     let (mut old, mut new) = (client(&cluster).await, client_of(&cluster, 3).await);
     let id = topic(&mut old, "orders").await;
@@ -81,7 +81,7 @@ async fn replicas_take_over_from_a_stopped_node() {
 }
 
 #[tokio::test]
-async fn too_few_replicas_refuse_a_write_for_all() {
+async fn rejects_acks_all_below_min_insync_replicas() {
     let builder =
         Cluster::builder().nodes(2).topic_with("orders", 1, &[("min.insync.replicas", "2")]);
     let cluster = builder.start().unwrap();
@@ -97,7 +97,7 @@ async fn too_few_replicas_refuse_a_write_for_all() {
 }
 
 #[tokio::test]
-async fn a_client_meets_the_epoch_of_an_unclean_election() {
+async fn unclean_election_is_reported_as_a_diverging_epoch() {
     let cluster = three();
     for value in ["a", "b", "lost"] {
         cluster.append("orders", 0, [value]);
@@ -157,7 +157,7 @@ async fn a_reassignment_moves_the_leader_and_the_log() {
 }
 
 #[tokio::test]
-async fn the_nodes_are_shown_as_a_quorum() {
+async fn describe_quorum_lists_all_nodes_as_voters() {
     let cluster = three();
     let partitions = vec![RequestPartitionData::default()];
     let topics = vec![RequestTopicData {

@@ -74,7 +74,7 @@ async fn write(cluster: &Cluster, topic: Uuid, client_id: &str) -> i32 {
 }
 
 #[tokio::test]
-async fn the_most_specific_quota_counts_and_says_who_shares_it() {
+async fn most_specific_quota_applies_and_determines_who_shares_it() {
     let (cluster, id) = start().await;
     // Kafka's order, and whether another client id of the same user has the same meter.
     let order: [(&[Part], bool); 8] = [
@@ -102,7 +102,7 @@ async fn the_most_specific_quota_counts_and_says_who_shares_it() {
 }
 
 #[tokio::test]
-async fn a_debt_is_paid_at_the_present_rate() {
+async fn throttle_time_is_computed_from_the_current_quota() {
     let (cluster, id) = start().await;
     set_quota(&cluster, &[CLIENT], PRODUCED, 100.0).await;
     assert_eq!(write(&cluster, id, "a").await, 10);
@@ -147,7 +147,7 @@ async fn a_consumer_gets_a_burst_and_then_nothing_until_it_has_waited() {
 }
 
 #[tokio::test]
-async fn a_member_of_a_share_group_is_a_consumer() {
+async fn consumer_quota_applies_to_share_fetch() {
     let (cluster, topic_id) = start().await;
     set_quota(&cluster, &[CLIENT], CONSUMED, 100.0).await;
     let join = ShareGroupHeartbeatRequest {

@@ -10,7 +10,7 @@ use tokio::io::AsyncWriteExt;
 use crate::support::*;
 
 #[tokio::test]
-async fn there_are_no_fetch_sessions() {
+async fn fetch_sessions_are_never_created() {
     let cluster = cluster();
     let mut client = client(&cluster).await;
     let id = topic(&mut client, "orders").await;
@@ -31,7 +31,7 @@ async fn there_are_no_fetch_sessions() {
 
 /// Fetched batches equal the produced ones byte for byte, except for the base offset.
 #[tokio::test]
-async fn the_bytes_of_a_batch_stay_what_they_are() {
+async fn fetch_returns_the_produced_batch_bytes_unchanged() {
     let cluster = cluster();
     let mut connection = Connection::new(stream(&cluster, 1).await, DecodeOptions::new());
     let mut client = client(&cluster).await;
@@ -55,7 +55,7 @@ async fn the_bytes_of_a_batch_stay_what_they_are() {
 }
 
 #[tokio::test]
-async fn a_fetch_that_times_out_has_what_arrived_meanwhile() {
+async fn timed_out_fetch_returns_records_that_arrived_while_waiting() {
     let cluster = cluster();
     let mut client = client(&cluster).await;
     let id = topic(&mut client, "orders").await;
@@ -112,7 +112,7 @@ async fn records_are_appended_and_read_without_a_client() {
 }
 
 #[tokio::test]
-async fn a_fetch_ends_when_its_client_closes_its_half() {
+async fn waiting_fetch_returns_when_the_client_half_closes() {
     let cluster = cluster();
     let id = topic(&mut client(&cluster).await, "orders").await;
     let header = RequestHeader {

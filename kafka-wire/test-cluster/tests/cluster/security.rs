@@ -27,7 +27,7 @@ async fn log_in(
 }
 
 #[tokio::test]
-async fn only_users_are_served() {
+async fn only_authenticated_clients_are_served() {
     let cluster = Cluster::builder()
         .user("alice", "secret")
         .user_with("bob", "word", &[PLAIN])
@@ -179,7 +179,7 @@ async fn acls_are_enforced_if_there_is_an_authorizer() {
 }
 
 #[tokio::test]
-async fn quotas_are_stored_and_found() {
+async fn client_quotas_are_validated_stored_and_described() {
     let cluster = cluster();
     let mut client = client(&cluster).await;
     let rate = "producer_byte_rate";

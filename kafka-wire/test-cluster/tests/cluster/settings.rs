@@ -71,7 +71,7 @@ async fn values_are_normalized_and_come_from_synonyms() {
 
 /// The codes are Kafka's. Each change that is accepted counts for those after it.
 #[tokio::test]
-async fn changes_are_judged_by_the_values_that_would_count() {
+async fn config_changes_are_validated_against_the_effective_values() {
     let cluster = cluster();
     let mut client = client(&cluster).await;
     for (resource, changes, code) in [
@@ -109,13 +109,13 @@ async fn changes_are_judged_by_the_values_that_would_count() {
 }
 
 #[tokio::test]
-async fn a_rule_that_the_start_has_broken_blocks_no_change() {
+async fn invalid_startup_config_does_not_block_unrelated_changes() {
     let cluster = Cluster::builder().config("log.cleaner.dedupe.buffer.size", 200).start().unwrap();
     assert_eq!(alter(&mut client(&cluster).await, NODE, "message.max.bytes=100").await, 0);
 }
 
 #[tokio::test]
-async fn configs_that_are_not_listed_are_described_as_written() {
+async fn unlisted_configs_are_described_without_normalization() {
     let cluster = cluster();
     let mut client = client(&cluster).await;
     for (resource, name, value, fallback) in [
@@ -147,13 +147,13 @@ async fn configs_that_are_not_listed_are_described_as_written() {
 }
 
 #[test]
-fn a_misspelt_name_gets_the_nearest() {
+fn misspelled_config_name_gets_a_suggestion() {
     let error = Cluster::builder().config("num.partition", 3).start().unwrap_err();
     assert_eq!(error.to_string(), "unknown config num.partition; the nearest is num.partitions");
 }
 
 #[tokio::test]
-async fn all_topics_are_described_but_repeats_are_bounded() {
+async fn describe_configs_limits_duplicate_but_not_distinct_topics() {
     let names: Vec<_> = (0..1001).map(|number| format!("t{number}")).collect();
     let builder = names.iter().fold(Cluster::builder(), |builder, name| builder.topic(name, 1));
     let cluster = builder.start().unwrap();
@@ -166,7 +166,7 @@ async fn all_topics_are_described_but_repeats_are_bounded() {
 }
 
 #[tokio::test]
-async fn a_group_has_its_own_heartbeat_interval() {
+async fn group_config_overrides_the_heartbeat_interval() {
     let cluster = Cluster::builder().topic("orders", 1).start().unwrap();
     let mut client = client(&cluster).await;
     assert_eq!(alter(&mut client, (32, "slow"), "consumer.heartbeat.interval.ms=7000").await, 0);

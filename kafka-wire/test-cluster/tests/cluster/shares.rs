@@ -174,7 +174,7 @@ fn progress(cluster: &Cluster) -> (i64, i64, i64) {
 }
 
 #[tokio::test]
-async fn only_released_records_come_back() {
+async fn only_released_records_are_redelivered() {
     let cluster = cluster();
     let (mut one, mut other) =
         (Worker::join(&cluster, "a").await, Worker::join(&cluster, "b").await);
@@ -197,7 +197,7 @@ async fn only_released_records_come_back() {
 }
 
 #[tokio::test]
-async fn locks_run_out_until_a_record_is_given_up() {
+async fn expired_locks_redeliver_a_record_up_to_the_delivery_limit() {
     let cluster = cluster();
     let mut worker = Worker::join(&cluster, "a").await;
     add_jobs(&cluster, 1).await;
@@ -210,7 +210,7 @@ async fn locks_run_out_until_a_record_is_given_up() {
 }
 
 #[tokio::test]
-async fn the_delivery_limit_counts_as_it_is_when_a_record_comes_back() {
+async fn changed_delivery_limit_applies_to_in_flight_records() {
     let cluster = cluster();
     configure(&cluster, "share.delivery.count.limit", "2").await;
     let mut worker = Worker::join(&cluster, "a").await;
@@ -233,7 +233,7 @@ async fn the_delivery_limit_counts_as_it_is_when_a_record_comes_back() {
 }
 
 #[tokio::test]
-async fn records_beyond_a_lowered_limit_do_not_travel_alone() {
+async fn records_over_a_lowered_delivery_limit_are_still_batched() {
     let cluster = cluster();
     let mut worker = Worker::join(&cluster, "a").await;
     add_jobs(&cluster, 12).await;
@@ -270,7 +270,7 @@ async fn a_closed_connection_releases_its_records() {
 }
 
 #[tokio::test]
-async fn coordinators_load_what_was_acknowledged() {
+async fn acknowledgements_survive_a_coordinator_reload() {
     let cluster = cluster();
     let mut worker = Worker::join(&cluster, "a").await;
     add_jobs(&cluster, 5).await;
@@ -285,7 +285,7 @@ async fn coordinators_load_what_was_acknowledged() {
 }
 
 #[tokio::test]
-async fn share_groups_are_listed_and_deleted_with_the_others() {
+async fn list_groups_and_delete_groups_include_share_groups() {
     let cluster = cluster();
     let _worker = Worker::join(&cluster, "a").await;
     let mut client = client(&cluster).await;
@@ -312,7 +312,7 @@ async fn share_groups_are_listed_and_deleted_with_the_others() {
 }
 
 #[tokio::test]
-async fn a_lock_that_runs_out_wakes_a_waiting_fetch_unless_it_is_renewed() {
+async fn lock_expiry_wakes_a_waiting_fetch_unless_the_lock_is_renewed() {
     let cluster = cluster();
     configure(&cluster, "share.record.lock.duration.ms", "60000").await;
     let (mut one, mut other) =
@@ -340,7 +340,7 @@ async fn a_lock_that_runs_out_wakes_a_waiting_fetch_unless_it_is_renewed() {
 }
 
 #[tokio::test]
-async fn a_session_on_a_former_leader_releases_nothing() {
+async fn closing_a_session_on_a_former_leader_releases_no_records() {
     let cluster = Cluster::builder().nodes(2).topic("jobs", 1).start().unwrap();
     cluster.move_leader("jobs", 0, 1);
     let mut before = Worker::join(&cluster, "a").await;
@@ -360,7 +360,7 @@ async fn a_session_on_a_former_leader_releases_nothing() {
 }
 
 #[tokio::test]
-async fn a_full_group_takes_only_its_own_members() {
+async fn full_group_rejects_new_members_but_allows_rejoins() {
     let builder = Cluster::builder().config("group.share.max.size", 2);
     let cluster = builder.start().unwrap();
     let mut client = client(&cluster).await;
@@ -377,7 +377,7 @@ async fn a_full_group_takes_only_its_own_members() {
 }
 
 #[tokio::test]
-async fn a_full_node_only_replaces_its_sessions() {
+async fn session_limit_rejects_new_sessions_but_allows_replacements() {
     let builder = Cluster::builder().config("group.share.max.share.sessions", 1);
     let cluster = builder.start().unwrap();
     let mut worker = Worker::join(&cluster, "a").await;
@@ -394,7 +394,7 @@ async fn a_full_node_only_replaces_its_sessions() {
 }
 
 #[tokio::test]
-async fn the_oldest_unfinished_record_bounds_those_in_flight() {
+async fn in_flight_window_starts_at_the_oldest_unacknowledged_record() {
     let cluster = cluster();
     configure(&cluster, "share.partition.max.record.locks", "100").await;
     let mut worker = Worker::join(&cluster, "a").await;
@@ -412,7 +412,7 @@ async fn the_oldest_unfinished_record_bounds_those_in_flight() {
 }
 
 #[tokio::test]
-async fn a_group_starts_where_its_setting_says() {
+async fn start_offset_follows_share_auto_offset_reset() {
     for (reset, start) in [("latest", 3), ("earliest", 0), ("by_duration:PT1H", 2)] {
         let cluster = Cluster::builder().topic("jobs", 1).start().unwrap();
         configure(&cluster, "share.auto.offset.reset", reset).await;
@@ -426,7 +426,7 @@ async fn a_group_starts_where_its_setting_says() {
 }
 
 #[tokio::test]
-async fn an_injected_error_stands_in_the_partition_and_keeps_the_session() {
+async fn injected_error_is_partition_level_and_keeps_the_session() {
     const CODE: ErrorCode = ErrorCode::NOT_LEADER_OR_FOLLOWER;
     let cluster = cluster();
     let mut worker = Worker::join(&cluster, "a").await;

@@ -50,7 +50,7 @@ async fn metadata_creates_a_missing_topic() {
 }
 
 #[tokio::test]
-async fn valid_topics_are_created_and_others_refused() {
+async fn create_topics_accepts_valid_and_rejects_invalid_topics() {
     let cluster = cluster();
     let mut client = client(&cluster).await;
     topic(&mut client, "there").await;
@@ -212,7 +212,7 @@ async fn partitions_are_described_in_pages() {
 }
 
 #[tokio::test]
-async fn a_late_topic_is_in_the_second_answer() {
+async fn late_topics_option_returns_a_new_topic_only_on_metadata_retry() {
     let cluster = Cluster::builder().late_topics().start().unwrap();
     let mut client = client(&cluster).await;
     assert!(topic(&mut client, "orders").await.is_nil());

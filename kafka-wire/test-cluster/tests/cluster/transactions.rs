@@ -87,7 +87,7 @@ fn committed(cluster: &Cluster) -> Vec<i64> {
 }
 
 #[tokio::test]
-async fn records_and_offsets_count_from_their_commit() {
+async fn records_and_offsets_become_visible_only_on_commit() {
     let cluster = orders(1);
     let mut producer = Producer::new(&cluster).await;
     for (offset, commit) in [(1, false), (2, true), (3, false)] {
@@ -107,7 +107,7 @@ async fn records_and_offsets_count_from_their_commit() {
 }
 
 #[tokio::test]
-async fn a_timeout_releases_the_fetch_that_waits_behind_a_transaction() {
+async fn transaction_timeout_unblocks_a_read_committed_fetch() {
     let cluster = orders(1);
     let (mut producer, mut consumer) = (Producer::new(&cluster).await, client(&cluster).await);
     producer.write(12, "open").await;
@@ -150,7 +150,7 @@ async fn a_fetch_lists_a_transaction_that_aborted_just_after_its_records() {
 }
 
 #[tokio::test]
-async fn old_clients_must_add_what_they_write_to() {
+async fn old_versions_reject_writes_to_partitions_not_in_the_transaction() {
     let cluster = orders(1);
     let mut producer = Producer::new(&cluster).await;
     assert_eq!(producer.write(10, "a").await, E::INVALID_TXN_STATE);
@@ -160,7 +160,7 @@ async fn old_clients_must_add_what_they_write_to() {
 }
 
 #[tokio::test]
-async fn a_transaction_goes_on_at_a_new_coordinator() {
+async fn transaction_continues_after_its_coordinator_moves() {
     let cluster = orders(2);
     cluster.move_transaction_coordinator("copy", 1);
     let mut producer = Producer::new(&cluster).await;

@@ -25,7 +25,7 @@ use crate::support::*;
 /// The cluster can encode an answer to any request. The samples mostly request things that do not
 /// exist, so most answers are errors.
 #[tokio::test]
-async fn nonsense_is_answered_in_each_version() {
+async fn sample_requests_get_well_formed_responses_in_each_version() {
     let cluster = cluster();
     let mut client = client(&cluster).await;
     let served = client.send_at(&ApiVersionsRequest::default(), 0).await.unwrap().api_keys;
@@ -109,7 +109,7 @@ async fn the_cluster_is_described_in_each_version() {
 }
 
 #[tokio::test]
-async fn records_go_in_and_out_in_each_version() {
+async fn records_are_produced_and_fetched_in_each_version() {
     let cluster = cluster();
     let mut client = client(&cluster).await;
     let topic_id = topic(&mut client, "orders").await;

@@ -32,7 +32,7 @@ async fn until_started(worker: &Worker, count: usize) {
 }
 
 #[tokio::test]
-async fn listeners_count_their_connections_together() {
+async fn connection_limits_are_shared_across_listeners() {
     for (all, per_ip) in [(2, 100), (100, 2)] {
         let (server, _) =
             server_with(|it| (it.max_connections, it.max_connections_per_ip) = (all, per_ip));
@@ -46,7 +46,7 @@ async fn listeners_count_their_connections_together() {
 }
 
 #[tokio::test]
-async fn a_wrapper_names_the_peer_and_shutdown_still_reaches_it() {
+async fn wrapped_stream_sets_the_peer_and_still_observes_shutdown() {
     let (server, worker) = server_with(|it| it.shutdown_grace = Duration::MAX);
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let mut client = connect(listener.local_addr().unwrap()).await;
@@ -73,7 +73,7 @@ fn an_ipv6_network_counts_as_one_address() {
 }
 
 #[tokio::test]
-async fn shutdown_answers_requests_in_flight_and_starts_no_others() {
+async fn shutdown_completes_in_flight_requests_and_starts_no_new_ones() {
     let (server, worker) = server_with(|it| it.shutdown_grace = Duration::MAX);
     let (address, stop, task) = listen(&server).await;
     let (mut idle, mut busy) = (connect(address).await, connect(address).await);
@@ -88,7 +88,7 @@ async fn shutdown_answers_requests_in_flight_and_starts_no_others() {
 }
 
 #[tokio::test]
-async fn the_end_of_the_grace_time_or_a_dropped_future_aborts_requests() {
+async fn grace_period_expiry_or_dropping_serve_aborts_requests() {
     for is_dropped in [false, true] {
         let (server, worker) = server_with(|it| it.shutdown_grace = Duration::from_millis(1));
         let (address, stop, task) = listen(&server).await;
@@ -106,14 +106,14 @@ async fn the_end_of_the_grace_time_or_a_dropped_future_aborts_requests() {
 }
 
 #[tokio::test]
-async fn a_listener_outlives_a_panic() {
+async fn listener_survives_a_handler_panic() {
     let (address, _stop, _) = listen(&server().0).await;
     assert!(connect(address).await.ask(work("panic", 0)).await.is_none());
     assert!(connect(address).await.ask(work("", 0)).await.is_some());
 }
 
 #[tokio::test]
-async fn an_answer_arrives_although_input_is_unread() {
+async fn response_is_delivered_when_closing_with_unread_input() {
     for is_shutdown in [false, true] {
         let (server, worker) = server_with(|it| it.shutdown_grace = Duration::MAX);
         let (address, stop, _) = listen(&server).await;

@@ -39,7 +39,7 @@ fn listed(response: &ApiVersionsResponse) -> Vec<(i16, i16, i16)> {
 }
 
 #[tokio::test]
-async fn advertises_what_it_answers() {
+async fn api_versions_lists_exactly_the_served_apis() {
     let (open, _) = server();
     assert_eq!(listed(&answer(&open, &hello(), 3).await), [(0, 0, 13), (18, 0, 5), (1000, 0, 1)]);
     let secured = open.with_sasl(Passwords::new(Users::new()));
@@ -48,7 +48,7 @@ async fn advertises_what_it_answers() {
 }
 
 #[tokio::test]
-async fn capped_versions_are_neither_advertised_nor_answered() {
+async fn capped_versions_are_neither_advertised_nor_served() {
     let old = server().0.with_versions(|api| match api.api_key {
         ApiKey::API_VERSIONS => VersionRange::new(0, 2),
         _ => VersionRange::new(0, 0),
@@ -63,7 +63,7 @@ async fn capped_versions_are_neither_advertised_nor_answered() {
 }
 
 #[tokio::test]
-async fn checks_the_software_and_the_expected_node() {
+async fn api_versions_validates_client_software_and_expected_node_id() {
     let server = server().0.with_identity("cluster", 1);
     let expects =
         |node_id| ApiVersionsRequest { cluster_id: Some("cluster".into()), node_id, ..hello() };
@@ -78,7 +78,7 @@ async fn checks_the_software_and_the_expected_node() {
 }
 
 #[tokio::test]
-async fn lists_features_from_level_0_only_since_version_4() {
+async fn features_with_min_version_0_are_listed_only_from_v4() {
     let supported = [("metadata.version", 7), ("kraft.version", 0)].map(|(name, min_version)| {
         SupportedFeatureKey { name: name.into(), min_version, max_version: 9, ..Default::default() }
     });
@@ -112,7 +112,7 @@ async fn verdict(client: &mut Raw<DuplexStream>) -> ErrorCode {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_session_lasts_as_long_as_it_is_renewed() {
+async fn sasl_session_expires_without_reauthentication() {
     let (mut client, served) = connect(&secured());
     for _ in 0..2 {
         client.write(&login("\0alice\0secret")).await;
@@ -127,7 +127,7 @@ async fn a_session_lasts_as_long_as_it_is_renewed() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn nothing_is_served_without_a_login() {
+async fn requests_are_not_served_before_authentication() {
     let (server, request) = (secured(), frame(2, &work("", 0), 1));
     let (mut client, _) = connect(&server);
     client.write(&[login("\0alice\0wrong"), request.clone()].concat()).await;
@@ -162,7 +162,7 @@ async fn tokens_are_raw_after_handshake_version_0() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn only_a_failed_login_is_answered_after_a_delay() {
+async fn only_failed_authentication_responses_are_delayed() {
     for (token, delay_ms) in [("\0alice\0secret", 0), ("\0alice\0wrong", 100)] {
         let (mut client, _) = connect(&secured());
         let start = Instant::now();

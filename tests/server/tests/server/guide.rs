@@ -33,14 +33,14 @@ fn blocks(page: &str) -> Vec<String> {
 }
 
 #[test]
-fn the_blocks_of_the_brokers_tutorial_are_its_two_files() {
+fn broker_tutorial_code_blocks_match_their_source_files() {
     let mut blocks = blocks("docs/brokers.md");
     assert_eq!(blocks.remove(3), read("examples/sqlite_broker/tests/all/guide/program.rs"));
     assert_eq!(blocks.join("\n"), read("examples/sqlite_broker/tests/all/guide/program/store.rs"));
 }
 
 #[test]
-fn the_blocks_of_the_brokers_recipes_are_whole_files() {
+fn broker_recipe_code_blocks_match_their_source_files() {
     let files = [
         "examples/hosted_broker/src/main.rs",
         "tests/server/tests/server/guide/formats.rs",

@@ -34,7 +34,7 @@ async fn the_context_describes_request_and_connection() {
 }
 
 #[tokio::test]
-async fn a_refusal_has_the_shape_of_its_api() {
+async fn handler_error_becomes_the_apis_error_response() {
     let (mut client, _) = connect(&server().0);
     let response = client.ask(work("refuse", 0)).await.unwrap();
     assert_eq!(response.error_code, ErrorCode::POLICY_VIOLATION);
@@ -54,7 +54,7 @@ async fn a_refusal_has_the_shape_of_its_api() {
 
 /// The clock is paused, so these times are exact.
 #[tokio::test(start_paused = true)]
-async fn only_deferred_answers_overlap() {
+async fn only_deferred_responses_run_concurrently() {
     for (how, max_in_flight, expected_ms) in [("", 16, 250), ("later", 16, 50), ("later", 2, 150)] {
         let (mut client, served) = connect(&server_with(|it| it.max_in_flight = max_in_flight).0);
         let start = Instant::now();
@@ -84,7 +84,7 @@ async fn acks_0_gets_no_response_and_its_failure_closes_the_connection() {
 }
 
 #[tokio::test]
-async fn requests_of_a_client_that_has_left_still_run() {
+async fn buffered_requests_still_run_after_the_client_disconnects() {
     let (server, worker) = server();
     let (mut client, served) = connect(&server);
     let produce = frame(1, &ProduceRequest { acks: 0, ..Default::default() }, 9);
@@ -125,7 +125,7 @@ async fn a_bad_request_closes_the_connection_after_earlier_responses() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_end_of_the_stream_ends_long_polls_and_they_are_answered() {
+async fn half_close_completes_long_polls_with_a_response() {
     let (server, worker) = server();
     let (mut client, served) = connect(&server);
     client.send(&[work("poll", 0), work("poll", 0)]).await;
@@ -144,7 +144,7 @@ async fn frames_of_any_size_arrive_whole() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn handlers_that_have_begun_end_although_their_client_left() {
+async fn handlers_run_to_completion_after_the_client_disconnects() {
     for (how, count, time_ms) in [("", 1000, 70), ("", 1, 31_000), ("later", 20, 31_000)] {
         let (server, worker) = server();
         let (mut client, served) = connect(&server);
@@ -175,7 +175,7 @@ async fn a_connection_with_large_requests_lets_other_tasks_run() {
 }
 
 #[tokio::test]
-async fn a_handler_learns_the_memory_of_its_request() {
+async fn context_exposes_the_request_memory_limit() {
     for (limit, expected) in [(None, "1048576"), (Some(5000), "5000")] {
         let (mut client, _) = connect(&server_with(|it| it.request_memory = limit).0);
         assert_eq!(client.ask(work("memory", 0)).await.unwrap().context, expected);
@@ -228,7 +228,7 @@ async fn a_response_that_cannot_be_encoded_is_logged_with_its_field() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_throttled_answer_leaves_at_once_and_delays_the_next_request() {
+async fn throttled_response_is_sent_immediately_and_delays_next_request() {
     let (mut client, _) = connect(&server().0);
     let start = Instant::now();
     for (how, told, elapsed) in [("slow down", 300, 0), ("slow down later", 200, 300), ("", 0, 500)]
@@ -239,7 +239,7 @@ async fn a_throttled_answer_leaves_at_once_and_delays_the_next_request() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn no_request_starts_while_a_throttled_answer_waits_for_its_turn() {
+async fn no_request_starts_while_a_throttled_response_is_queued() {
     for how in ["slow down", "slow down later"] {
         let (server, worker) = server();
         let (mut client, _) = connect(&server);
@@ -251,7 +251,7 @@ async fn no_request_starts_while_a_throttled_answer_waits_for_its_turn() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_throttled_client_that_leaves_takes_its_further_requests_along() {
+async fn queued_requests_are_dropped_when_a_throttled_client_disconnects() {
     let (server, worker) = server();
     let (mut client, served) = connect(&server);
     client.send(&vec![work("slow down", 300); 10]).await;

@@ -49,7 +49,7 @@ impl Hook for Obey {
 }
 
 #[tokio::test]
-async fn refuses_before_or_after_the_effect() {
+async fn hook_can_reject_before_or_after_the_handler_runs() {
     for (how, started) in [("before", 0), ("after", 1)] {
         let (server, worker) = server();
         let response = connect(&server.with_hook(Obey)).0.ask(work(how, 0)).await.unwrap();
@@ -58,13 +58,13 @@ async fn refuses_before_or_after_the_effect() {
 }
 
 #[tokio::test]
-async fn sees_and_changes_messages_typed_or_as_bytes() {
+async fn hook_reads_and_modifies_requests_and_responses() {
     let response = connect(&server().0.with_hook(Obey)).0.ask(work("schema", 0)).await.unwrap();
     assert_eq!(response.context, "WorkRequest schema b\"changed\"");
 }
 
 #[tokio::test(start_paused = true)]
-async fn closes_after_earlier_responses() {
+async fn hook_closes_the_connection_after_earlier_responses_are_sent() {
     for (how, error) in [
         ("close", "closed by the hook"),
         ("mismatch", "Heartbeat response to ApiKey(1000) request"),
@@ -77,7 +77,7 @@ async fn closes_after_earlier_responses() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_delay_keeps_deferred_answers_overlapping() {
+async fn hook_delay_keeps_deferred_responses_concurrent() {
     for (how, expected) in [("", 3 * TIME), ("later", TIME)] {
         let (mut client, _) = connect(&server().0.with_hook(Obey));
         let start = Instant::now();
@@ -88,7 +88,7 @@ async fn a_delay_keeps_deferred_answers_overlapping() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn throttling_answers_at_once_and_delays_the_next_request() {
+async fn throttling_responds_immediately_and_delays_the_next_request() {
     let (mut client, _) = connect(&server().0.with_hook(Obey));
     let start = Instant::now();
     for (how, expected) in [("throttle", Duration::ZERO), ("refuse", TIME)] {
@@ -102,7 +102,7 @@ async fn throttling_answers_at_once_and_delays_the_next_request() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn no_request_runs_after_one_that_closes() {
+async fn no_request_runs_after_the_hook_closes_the_connection() {
     for has_left in [false, true] {
         let (server, worker) = server();
         let (mut client, served) = connect(&server.with_hook(Obey));

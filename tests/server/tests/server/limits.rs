@@ -12,7 +12,7 @@ use crate::support::{WorkRequest, connect, frame, padded, server, server_with, s
 const SECOND: Duration = Duration::from_secs(1);
 
 #[tokio::test(start_paused = true)]
-async fn a_request_restarts_the_idle_time() {
+async fn request_resets_the_idle_timeout() {
     let (mut client, served) = connect(&server().0);
     let start = Instant::now();
     sleep(500 * SECOND).await;
@@ -22,7 +22,7 @@ async fn a_request_restarts_the_idle_time() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn single_bytes_do_not_prolong_a_frame() {
+async fn trickled_bytes_do_not_extend_the_frame_timeout() {
     let (mut client, served) = connect(&server().0);
     let start = Instant::now();
     for byte in &frame(0, &work("", 0), 1)[..5] {
@@ -34,7 +34,7 @@ async fn single_bytes_do_not_prolong_a_frame() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn time_in_a_handler_does_not_count_against_the_next_frame() {
+async fn handler_time_does_not_count_toward_the_frame_timeout() {
     let (mut client, _) = connect(&server_with(|it| it.frame_timeout = SECOND).0);
     let second = frame(1, &work("", 0), 1);
     client.write(&[&frame(0, &work("", 5000), 1), &second[..9]].concat()).await;
@@ -44,7 +44,7 @@ async fn time_in_a_handler_does_not_count_against_the_next_frame() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn sizes_are_checked_at_the_prefix() {
+async fn oversized_frame_is_rejected_from_its_length_prefix() {
     let (open, _) = server_with(|it| it.socket_request_max_bytes = 1 << 20);
     let secured = open.clone().with_sasl(Passwords::new(Users::new()));
     for (server, size, expected) in [
@@ -60,7 +60,7 @@ async fn sizes_are_checked_at_the_prefix() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_frame_is_cut_only_below_the_least_rate() {
+async fn frame_times_out_only_below_the_minimum_transfer_rate() {
     let request = frame(0, &padded(1 << 20), 1);
     for (per_second, is_answered) in [(16 << 10, true), (8 << 10, false)] {
         let (server, _) = server_with(|it| {
@@ -79,7 +79,7 @@ async fn a_frame_is_cut_only_below_the_least_rate() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_fast_start_saves_no_time_for_later() {
+async fn initial_burst_does_not_extend_the_frame_timeout() {
     let (mut client, served) = connect(&server().0);
     let start = Instant::now();
     client.write(&frame(0, &padded(1 << 20), 1)[..1 << 20]).await;
@@ -88,7 +88,7 @@ async fn a_fast_start_saves_no_time_for_later() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_peer_that_does_not_read_is_not_read_from() {
+async fn peer_that_does_not_read_responses_gets_backpressure() {
     let (server, worker) = server();
     let (mut stream, served) = stream(&server);
     let (request, mut sent) = (frame(0, &padded(1000), 1), 0);
@@ -101,7 +101,7 @@ async fn a_peer_that_does_not_read_is_not_read_from() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn slow_handlers_are_answered_after_the_end_of_the_stream() {
+async fn slow_handlers_still_respond_after_a_half_close() {
     let (mut client, served) = connect(&server().0);
     // Together they take longer than `connections_max_idle`.
     client.send(&vec![work("", 60_000); 11]).await;
@@ -110,7 +110,7 @@ async fn slow_handlers_are_answered_after_the_end_of_the_stream() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn unread_responses_are_given_up_and_their_handlers_go_on() {
+async fn half_close_timeout_drops_unread_responses_but_handlers_finish() {
     let (server, worker) = server();
     let (mut client, served) = connect(&server);
     let large = WorkRequest { how: "later".into(), time_ms: 1, ..padded(20_000) };

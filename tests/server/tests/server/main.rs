@@ -2,15 +2,16 @@
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
 
 mod accepting;
+mod api_overrides;
+mod async_sasl;
 mod built_in;
+mod delegation;
 mod guide;
 mod handlers;
 mod hook;
-mod included;
 mod limits;
 mod memory;
-mod passing_on;
-mod replaced;
+mod nested_enums;
 mod schedules;
 #[path = "../../../support/seeded.rs"]
 mod seeded;
@@ -18,4 +19,3 @@ mod support;
 mod timers;
 #[cfg(feature = "tls")]
 mod tls;
-mod waiting_login;

@@ -51,7 +51,7 @@ async fn assert_producers_pass(server: &Server) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn frames_that_exceed_the_budget_together_are_all_answered() {
+async fn frames_that_jointly_exceed_the_budget_do_not_deadlock() {
     let (server, _) = server_with(|it| it.queued_max_request_bytes = BUDGET);
     let mut clients = JoinSet::new();
     for number in 0..12 {
@@ -69,7 +69,7 @@ async fn frames_that_exceed_the_budget_together_are_all_answered() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_frame_counts_until_it_is_answered() {
+async fn request_counts_toward_the_budget_until_its_response() {
     for how in ["", "later"] {
         let (server, worker) = server_with(|it| it.queued_max_request_bytes = BUDGET);
         let _clients = crowd(&server, 8, &large(how, 50_000)).await;
@@ -84,7 +84,7 @@ async fn a_frame_counts_until_it_is_answered() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn long_polls_leave_room_for_producers() {
+async fn long_polls_do_not_starve_producers_of_memory() {
     let behind_a_poll =
         [frame(0, &work("later", u16::MAX), 1), produce(200_000).repeat(9)].concat();
     for bytes in [large("poll", 0), behind_a_poll] {
@@ -95,7 +95,7 @@ async fn long_polls_leave_room_for_producers() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn clients_without_a_login_leave_room_for_producers() {
+async fn unauthenticated_clients_do_not_starve_producers_of_memory() {
     let (open, _) = server_with(|it| it.queued_max_request_bytes = BUDGET);
     let secured = open.clone().with_sasl(Passwords::new(Users::new()));
     let _clients = crowd(&secured, 30, &produce(500_000)[..140_000]).await;
@@ -103,7 +103,7 @@ async fn clients_without_a_login_leave_room_for_producers() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn slow_uploads_take_little_more_than_they_have_sent() {
+async fn partial_frames_reserve_little_more_than_the_bytes_received() {
     let (server, _) = server_with(|it| it.queued_max_request_bytes = 4 * BUDGET);
     let _clients = crowd(&server, 10, &produce(900_000)[..140_000]).await;
     assert_producers_pass(&server).await;
@@ -131,7 +131,7 @@ async fn a_frame_beyond_the_whole_budget_closes_its_connection() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_cancelled_read_keeps_nobody_waiting() {
+async fn cancelled_read_does_not_block_other_readers() {
     let mut limits = Limits::default();
     limits.queued_max_request_bytes = 100_000;
     let (gate, bytes) = (Gate::new(limits), produce(100_000));
@@ -164,7 +164,7 @@ impl Hook for Slow {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_small_frame_waits_for_the_memory_of_its_decoded_request() {
+async fn decoded_request_size_counts_toward_the_budget() {
     let topic_data = vec![Default::default(); 2000];
     let decoded = size_of_val(&topic_data[..]);
     let bytes = frame(0, &ProduceRequest { acks: 1, topic_data, ..Default::default() }, 9);
@@ -185,7 +185,7 @@ async fn a_small_frame_waits_for_the_memory_of_its_decoded_request() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn produce_requests_beyond_max_in_flight_count_by_their_bytes() {
+async fn produce_requests_may_exceed_max_in_flight_up_to_a_byte_limit() {
     let bytes = [frame(0, &work("later", 5000), 1), produce(2048).repeat(200)].concat();
     // Each counts 4 KiB, and these requests may take a quarter of the budget.
     for (own, all, extra) in [(0, BUDGET, 0), (40 << 10, BUDGET, 10), (usize::MAX, 320 << 10, 20)] {
@@ -204,7 +204,7 @@ async fn produce_requests_beyond_max_in_flight_count_by_their_bytes() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn only_a_full_budget_closes_a_connection_and_only_one_that_does_not_read() {
+async fn stalled_reader_is_closed_only_when_the_response_budget_is_full() {
     let (server, _) = server_with(|it| it.queued_max_response_bytes = BUDGET);
     let request = frame(0, &padded(BUDGET * 2 / 3), 1);
     let (mut stalled, served) = stream(&server);

@@ -38,7 +38,7 @@ async fn a_deadline_wakes_the_task_that_polled_last() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_deadline_wakes_a_task_that_had_exhausted_its_budget() {
+async fn deadline_wakes_a_task_that_exhausted_its_tokio_coop_budget() {
     let (mut frames, mut stream, _peer) = unfinished_frame().await;
     poll_fn(|cx| {
         while pin!(consume_budget()).poll(cx).is_ready() {}

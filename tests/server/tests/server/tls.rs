@@ -59,7 +59,7 @@ async fn large_pipelined_and_half_closed_requests_pass_through_tls() {
 }
 
 #[tokio::test]
-async fn a_handshake_has_a_limited_time() {
+async fn stalled_handshake_times_out() {
     let (address, _) =
         listen(server_with(|it| it.authentication_timeout = Duration::from_millis(1)).0).await;
     assert!(Raw::new(TcpStream::connect(address).await.unwrap()).frame().await.is_none());

@@ -30,7 +30,7 @@ const IN_WORDS: [&str; 9] = [
 ];
 
 #[tokio::test(start_paused = true)]
-async fn the_table_of_apis_has_those_that_are_advertised() {
+async fn documented_apis_match_the_advertised_apis() {
     let broker = Broker::open(MemoryStore::new(), config()).await.unwrap();
     let advertised = Client::of(&broker.server()).send(&ApiVersionsRequest::default(), 0).await;
     let advertised =
@@ -45,7 +45,7 @@ async fn the_table_of_apis_has_those_that_are_advertised() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_table_of_configs_has_those_of_topics_and_groups_that_take_effect() {
+async fn documented_topic_and_group_configs_match_those_that_take_effect() {
     let broker = with_orders(MemoryStore::new(), config()).await;
     let mut client = Client::of(&broker.server());
 
@@ -63,7 +63,7 @@ async fn the_table_of_configs_has_those_of_topics_and_groups_that_take_effect() 
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_table_of_configs_has_those_of_the_broker_that_take_effect() {
+async fn documented_broker_configs_match_those_that_take_effect() {
     let broker = Broker::open(MemoryStore::new(), config()).await.unwrap();
     let mut configs = described(&mut Client::of(&broker.server()), NODE).await;
     // Kafka does not describe the configs of its authorizer.

@@ -38,7 +38,7 @@ async fn described(broker: &Broker, name: &str) -> Option<String> {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_denial_is_logged_and_a_filtered_list_is_not() {
+async fn denied_request_is_logged_but_filtered_topic_listing_is_not() {
     let broker = with_orders(MemoryStore::new(), config().set("authorizer.class.name", "a")).await;
     let mut client = client_of(&broker, "eve\nINFO", [10, 0, 0, 1]);
     lines();
@@ -52,7 +52,7 @@ async fn a_denial_is_logged_and_a_filtered_list_is_not() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_client_can_neither_flood_the_log_nor_hide_another() {
+async fn denial_logging_is_rate_limited_per_client() {
     let broker = with_orders(MemoryStore::new(), config().set("authorizer.class.name", "a")).await;
     let mut eve = client_of(&broker, "eve", [10, 0, 0, 1]);
     lines();
@@ -108,7 +108,7 @@ async fn client_supplied_text_is_truncated() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn changes_at_the_same_time_have_their_own_authors() {
+async fn concurrent_changes_are_logged_with_the_right_principal() {
     let broker = with_orders(MemoryStore::new(), config()).await;
     let mut ann = client_of(&broker, "ann", [10, 0, 0, 1]);
     let mut bob = client_of(&broker, "bob", [10, 0, 0, 2]);
@@ -130,7 +130,7 @@ async fn changes_at_the_same_time_have_their_own_authors() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_settings_of_the_program_are_described_and_cannot_change() {
+async fn embedder_security_settings_are_described_and_read_only() {
     let jaas = "listener.name.a.plain.sasl.jaas.config";
     let given = [("ssl.client.auth", "required"), ("ssl.key.password", "secret"), (jaas, "secret")];
     let with = given.iter().fold(config(), |it, (name, value)| it.with_described(name, value));
@@ -154,7 +154,7 @@ async fn the_settings_of_the_program_are_described_and_cannot_change() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_stored_security_setting_is_named_at_each_start_until_it_is_deleted() {
+async fn startup_warns_of_a_stored_security_setting_until_it_is_deleted() {
     // The nodes of a test cluster store such a setting, as release 0.1.3 does.
     let store = MemoryStore::new();
     let mut lenient = config();
@@ -180,7 +180,7 @@ async fn a_stored_security_setting_is_named_at_each_start_until_it_is_deleted() 
 }
 
 #[tokio::test]
-async fn an_address_with_its_own_limit_gets_that_many_connections() {
+async fn per_ip_connection_limit_override_is_enforced() {
     async fn is_served(address: SocketAddr) -> Option<TcpStream> {
         let mut stream = TcpStream::connect(address).await.unwrap();
         // ApiVersions in version 0.

@@ -84,7 +84,7 @@ async fn any_outage_delays_a_connection_by_two_timeouts_in_total() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_second_outage_is_bounded_while_the_budget_is_still_spent() {
+async fn delay_from_a_second_overlapping_outage_is_bounded() {
     for failure in [HANG, "fail 5000", "fail 900"] {
         let (_broker, mut client, topics) = with_limits(52, Limits::default()).await;
         let (broken, healthy) = topics.split_at(2);
@@ -104,7 +104,7 @@ async fn a_second_outage_is_bounded_while_the_budget_is_still_spent() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn cache_hits_during_an_outage_do_not_renew_the_wait() {
+async fn cache_hits_during_an_outage_do_not_reset_the_delay_limit() {
     for cached in ["accept 0", "accept 1"] {
         let (_broker, mut client, topics) = with_limits(50, Limits::default()).await;
         let mut delay = Duration::ZERO;

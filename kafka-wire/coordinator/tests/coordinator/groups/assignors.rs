@@ -76,7 +76,7 @@ fn kept(before: &[Member], after: &[Member]) -> usize {
 }
 
 #[test]
-fn uniform_is_even_and_moves_the_fewest_partitions_among_equal_subscriptions() {
+fn uniform_is_balanced_and_sticky_for_equal_subscriptions() {
     evolve(&Uniform, true, |_, before, after| {
         let total: usize = after.iter().map(|member| member.share.len()).sum();
         let Some(each) = total.checked_div(after.len()) else { return };
@@ -89,7 +89,7 @@ fn uniform_is_even_and_moves_the_fewest_partitions_among_equal_subscriptions() {
 }
 
 #[test]
-fn uniform_leaves_no_move_that_helps_and_then_moves_nothing() {
+fn uniform_is_balanced_and_stable_for_mixed_subscriptions() {
     evolve(&Uniform, false, |topics, _, after| {
         for (giver, taker) in
             after.iter().flat_map(|giver| after.iter().map(move |taker| (giver, taker)))
@@ -103,7 +103,7 @@ fn uniform_leaves_no_move_that_helps_and_then_moves_nothing() {
 }
 
 #[test]
-fn range_gives_even_runs_of_each_topic_in_the_order_of_the_members() {
+fn range_assigns_balanced_contiguous_ranges_in_member_order() {
     evolve(&Range, false, |topics, _, after| {
         for (number, topic) in topics.iter().enumerate() {
             let subscribers = after.iter().filter(|member| member.topics.contains(&number));

@@ -35,7 +35,7 @@ fn commit(broker: &mut Broker, version: i16, guard: Guard) -> E {
 }
 
 #[test]
-fn only_the_marker_of_the_same_transaction_refuses_its_offsets() {
+fn txn_offset_commit_is_rejected_only_after_its_own_end_marker() {
     for (version, producer_id, epoch, code) in [
         (5, 7, 4, E::INVALID_PRODUCER_EPOCH),
         (4, 7, 4, E::INVALID_PRODUCER_EPOCH),
@@ -55,7 +55,7 @@ fn only_the_marker_of_the_same_transaction_refuses_its_offsets() {
 }
 
 #[test]
-fn a_guard_lapses_with_its_coordinator_and_after_many_markers() {
+fn verification_guard_expires_on_new_coordinator_or_many_markers() {
     let (replaced, mut broker) = (broker(), broker());
     assert_eq!(commit(&mut broker, 5, replaced.groups.guard()), E::NOT_COORDINATOR);
 

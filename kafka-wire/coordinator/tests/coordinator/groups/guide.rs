@@ -52,7 +52,7 @@ fn start_groups(log: OffsetsLog, topics: &[Topic], seed: u64) -> Result<GroupSer
 }
 
 #[tokio::test]
-async fn an_offset_outlives_the_broker() {
+async fn committed_offset_survives_a_restart() {
     let (log, topics) = (OffsetsLog::default(), [topic(0, 1)]);
     let groups = start_groups(log.clone(), &topics, 1).unwrap();
     let mut client = connect(&groups).await;

@@ -11,7 +11,7 @@ use super::support::{Broker, commit, config, enter, join, topic};
 const FULL: ErrorCode = ErrorCode::GROUP_MAX_SIZE_REACHED;
 
 #[test]
-fn groups_beyond_the_limit_are_refused() {
+fn rejects_new_groups_beyond_max_groups() {
     let mut config = config();
     config.max_groups = 1;
     let mut broker = Broker::new(config, &[topic(0, 1)]);
@@ -23,7 +23,7 @@ fn groups_beyond_the_limit_are_refused() {
 }
 
 #[test]
-fn memory_is_bounded_and_all_of_it_returns() {
+fn memory_is_bounded_and_fully_released_on_expiry() {
     let mut config = config();
     config.max_bytes = 50_000;
     let metadata = "m".repeat(1000);
@@ -47,7 +47,7 @@ fn memory_is_bounded_and_all_of_it_returns() {
 }
 
 #[test]
-fn a_full_coordinator_still_takes_commits_that_replace_offsets() {
+fn existing_offsets_can_be_overwritten_at_the_memory_limit() {
     let mut config = config();
     config.max_bytes = 5000;
     let mut broker = Broker::new(config, &[topic(0, 100)]);
@@ -78,7 +78,7 @@ fn the_longest_client_id_still_gets_a_member_id() {
 }
 
 #[test]
-fn the_clock_may_jump_far_ahead_and_does_not_go_back() {
+fn tolerates_backward_and_extreme_forward_clock_jumps() {
     let mut broker = Broker::new(config(), &[topic(0, 1)]);
     broker.commit(commit("g", 0, 1, ""));
     broker.ask(3, join("h", 0));
@@ -89,7 +89,7 @@ fn the_clock_may_jump_far_ahead_and_does_not_go_back() {
 }
 
 #[test]
-fn the_embedder_refuses_single_groups_and_topics() {
+fn admit_callback_rejects_individual_groups_and_topics() {
     let mut broker = Broker::new(config(), &[topic(0, 1)]);
     broker.commit(commit("here", 0, 1, ""));
     broker.commit(commit("moved", 0, 1, ""));
@@ -120,7 +120,7 @@ fn the_embedder_refuses_single_groups_and_topics() {
 }
 
 #[test]
-fn settings_go_by_kafkas_names() {
+fn config_is_set_and_validated_by_kafka_property_name() {
     let mut config = GroupConfig::default();
     for (name, value) in config.entries() {
         assert_eq!(config.set(name, &value), Ok(true));
@@ -144,7 +144,7 @@ fn settings_go_by_kafkas_names() {
 }
 
 #[test]
-fn coordinators_share_their_limits_but_replay_is_never_refused() {
+fn limits_are_shared_by_coordinators_but_not_applied_to_replay() {
     for (max_groups, max_bytes) in [(1, usize::MAX), (100, 2000)] {
         let (usage, mut config) = (Usage::default(), config());
         config.max_groups = max_groups;
@@ -168,7 +168,7 @@ fn coordinators_share_their_limits_but_replay_is_never_refused() {
 
 #[cfg(feature = "regex")]
 #[test]
-fn refused_topics_are_hidden_from_patterns_and_descriptions() {
+fn unauthorized_topics_are_hidden_from_regex_matches_and_describe() {
     use kafka_wire::messages::ConsumerGroupDescribeRequest;
 
     let forbidden = ErrorCode::TOPIC_AUTHORIZATION_FAILED;

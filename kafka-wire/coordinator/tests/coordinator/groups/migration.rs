@@ -183,7 +183,7 @@ fn settle(broker: &mut Broker, members: &mut [Member]) {
 
 /// With this policy, the group often has only classic members. Kafka then stops assigning.
 #[test]
-fn in_a_mixed_group_no_partition_has_two_owners_and_every_one_gets_an_owner() {
+fn mixed_protocol_group_gives_each_partition_exactly_one_owner() {
     for seed in 0..40 {
         let (mut random, mut config, mut partitions) = (Random(seed), config(), 4);
         config.set("group.consumer.migration.policy", "upgrade").unwrap();
@@ -224,7 +224,7 @@ fn in_a_mixed_group_no_partition_has_two_owners_and_every_one_gets_an_owner() {
 }
 
 #[test]
-fn a_group_is_upgraded_while_its_first_members_wait() {
+fn classic_group_is_upgraded_during_the_initial_rebalance_delay() {
     let mut broker = Broker::new(GroupConfig::default(), &[topic(0, 4)]);
     let request = Member::new(Protocol::Eager, "").join_request().into();
     broker.groups.handle(broker.now, (), &Client::new("c", ""), JOIN, request);
@@ -253,7 +253,7 @@ fn partitions_that_do_not_exist_do_not_hinder_an_upgrade() {
 }
 
 #[test]
-fn the_data_that_librdkafka_copies_into_assignments_does_not_hinder_an_upgrade() {
+fn librdkafka_assignment_user_data_does_not_block_an_upgrade() {
     let (mut broker, old) = classic_group(config(), "cooperative-sticky", &[0, 1, 2, 3], b"data");
     let mut members = [Member::new(Protocol::Consumer, "new"), old];
     settle(&mut broker, &mut members);
@@ -261,7 +261,7 @@ fn the_data_that_librdkafka_copies_into_assignments_does_not_hinder_an_upgrade()
 }
 
 #[test]
-fn a_group_whose_assignor_shares_partitions_is_not_upgraded() {
+fn group_with_overlapping_assignments_is_not_upgraded() {
     let (mut broker, _) = classic_group(config(), "range", &[0], b"");
     let mut record = broker.log.pop().unwrap();
     let mut group: GroupMetadataValue = record.split().unwrap().decode_value().unwrap().unwrap();
@@ -277,7 +277,7 @@ fn a_group_whose_assignor_shares_partitions_is_not_upgraded() {
 }
 
 #[test]
-fn a_refused_upgrade_changes_nothing() {
+fn rejected_upgrade_leaves_the_classic_group_unchanged() {
     let mut small = config();
     small.max_bytes = classic_group(config(), "range", &[0], b"").0.groups.memory() + 1500;
     let cases =
@@ -305,7 +305,7 @@ fn the_metadata_of_classic_members_counts_against_the_memory() {
 }
 
 #[test]
-fn a_downgrade_ends_the_timers_and_frees_the_memory_of_the_consumer_group() {
+fn downgrade_releases_the_consumer_groups_timers_and_memory() {
     let (mut broker, mut old) = classic_group(config(), "range", &[0, 1, 2, 3], b"");
     let mut memory = BTreeSet::new();
     for _ in 0..3 {

@@ -40,7 +40,7 @@ fn assigned(names: &[impl AsRef<str>], pattern: &str) -> Result<String, ErrorCod
 }
 
 #[test]
-fn patterns_have_the_syntax_of_kafka() {
+fn subscription_regex_syntax_matches_kafka() {
     let names = ["orders.eu", "ordersXeu", "a-b", "zoë", "{x}"];
     for (pattern, matched) in [
         (r"\Qorders.\E.*", "orders.eu"),
@@ -62,7 +62,7 @@ fn patterns_have_the_syntax_of_kafka() {
 }
 
 #[test]
-fn a_pattern_is_refused_if_it_costs_too_much() {
+fn rejects_an_overly_expensive_regex() {
     let mut random = Random(1);
     let name = |_| String::from_iter((0..200).map(|_| ["a", "b"][random.below(2)]));
     let names = Vec::from_iter((0..200).map(name));

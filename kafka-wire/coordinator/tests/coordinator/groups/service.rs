@@ -70,7 +70,7 @@ pub(super) async fn connect(service: &GroupService) -> Client<DuplexStream> {
 }
 
 #[tokio::test]
-async fn a_join_waits_until_the_hosts_clock_ends_the_delay() {
+async fn join_waits_for_the_initial_rebalance_delay_on_the_host_clock() {
     let host = Host::default();
     let elapsed = host.elapsed.clone();
     let service = GroupService::new(groups(3000), host);
@@ -118,7 +118,7 @@ async fn run_fires_timers_also_after_the_clock_jumped() {
 }
 
 #[tokio::test]
-async fn a_failed_write_is_refused_and_a_reloaded_coordinator_goes_on() {
+async fn failed_write_returns_not_coordinator_and_reload_recovers() {
     let (disk, mut writes) = mpsc::unbounded_channel();
     let service = GroupService::new(groups(0), Host { disk: Some(disk), ..Default::default() });
     let running = tokio::spawn({
@@ -156,7 +156,7 @@ impl<F: Fn() -> Write + Send + Sync + 'static> GroupHost for Writes<F> {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_write_that_panics_or_hangs_has_failed() {
+async fn panicking_or_hung_write_fails_the_coordinator() {
     type Start = fn() -> Write;
     let writes: [(Start, &str); 3] = [
         (|| panic!("disk error"), "a write to the coordinator log panicked"),
@@ -183,7 +183,7 @@ async fn a_write_that_panics_or_hangs_has_failed() {
 }
 
 #[tokio::test]
-async fn the_future_of_a_write_may_use_the_service() {
+async fn write_future_can_call_the_service_without_deadlock() {
     let slot = Arc::new(OnceLock::<GroupService>::new());
     let inner = slot.clone();
     let host = Writes(move || {

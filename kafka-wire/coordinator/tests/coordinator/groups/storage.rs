@@ -44,7 +44,7 @@ fn tickets(groups: &mut Groups<u8>) -> Vec<u8> {
 }
 
 #[test]
-fn answers_and_reads_wait_for_the_writes_before_them() {
+fn responses_wait_until_earlier_writes_are_stored() {
     let mut groups = groups();
     send(&mut groups, 1, 9, commit("g", 0, 5, ""));
     send(&mut groups, 2, 7, fetch());
@@ -58,7 +58,7 @@ fn answers_and_reads_wait_for_the_writes_before_them() {
 }
 
 #[test]
-fn after_a_failed_write_every_request_is_sent_elsewhere_and_nothing_is_written() {
+fn all_requests_get_not_coordinator_after_a_failed_write() {
     let mut groups = groups();
     send(&mut groups, 1, 9, commit("g", 0, 5, ""));
     let (failed, _) = outputs(&mut groups);
@@ -84,14 +84,14 @@ fn after_a_failed_write_every_request_is_sent_elsewhere_and_nothing_is_written()
 }
 
 #[test]
-fn a_record_that_cannot_be_encoded_ends_the_coordinator() {
+fn coordinator_resigns_if_a_record_cannot_be_encoded() {
     let mut broker = Broker::new(config(), &[topic(0, 2)]);
     assert_eq!(broker.commit(commit(&"g".repeat(40_000), 0, 5, "")), ErrorCode::NOT_COORDINATOR);
     assert!(broker.groups.has_resigned() && broker.log.is_empty());
 }
 
 #[test]
-fn batches_replay_with_their_transactions() {
+fn replay_applies_transactional_offsets_only_on_commit() {
     let mut broker = Broker::new(config(), &[topic(0, 2)]);
     for offset in [5, 6, 7] {
         broker.commit(commit("g", 0, offset, ""));
@@ -133,7 +133,7 @@ fn a_malformed_record_is_an_error_and_an_unknown_one_is_skipped() {
 }
 
 #[test]
-fn the_records_of_release_0_1_1_load_whole() {
+fn loads_records_written_by_release_0_1_1() {
     let mut broker = Broker::new(config(), &[topic(0, 4), topic(1, 2)]);
     for batch in Batches::new(&bytes::Bytes::from_static(include_bytes!("written_by_0.1.1.log"))) {
         broker.groups.replay_batch(&batch.unwrap()).unwrap();

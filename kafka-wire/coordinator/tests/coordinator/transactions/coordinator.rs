@@ -10,7 +10,7 @@ use kafka_wire::messages::*;
 use super::support::{Coordinator, ID, START, TIMEOUT_MS, TOPIC, add, bumped, end, init, topics};
 
 #[test]
-fn idempotent_producers_get_new_ids_without_a_record() {
+fn idempotent_producers_get_new_ids_without_a_log_write() {
     let mut c = Coordinator::new();
     let request = InitProducerIdRequest { transactional_id: None, ..init("", None) };
     *c.inner.producer_ids() = 7..9;
@@ -132,7 +132,7 @@ fn partitions_are_added_all_or_not_at_all() {
 }
 
 #[test]
-fn offsets_add_the_partition_of_their_group() {
+fn add_offsets_to_txn_adds_the_groups_offsets_partition() {
     let (mut c, producer) = Coordinator::ongoing();
     let request = AddOffsetsToTxnRequest {
         transactional_id: ID.into(),
@@ -160,7 +160,7 @@ fn a_write_is_verified_in_v1_and_adds_its_partition_in_v2() {
 }
 
 #[test]
-fn brokers_verify_and_add_in_one_request() {
+fn batched_add_partitions_mixes_verify_only_and_add_entries() {
     let (mut c, producer) = Coordinator::ongoing();
     let transaction = |verify_only, partitions: &[i32]| AddPartitionsToTxnTransaction {
         transactional_id: ID.into(),
@@ -182,7 +182,7 @@ fn brokers_verify_and_add_in_one_request() {
 }
 
 #[test]
-fn an_end_may_be_repeated_but_not_contradicted() {
+fn end_txn_can_be_retried_but_not_with_the_opposite_result() {
     for (protocol, bump) in [(V1, 0), (V2, 1)] {
         for (commit, word) in [(true, "Commit"), (false, "Abort")] {
             let (mut c, producer) = Coordinator::ongoing();
@@ -206,7 +206,7 @@ fn an_end_may_be_repeated_but_not_contradicted() {
 }
 
 #[test]
-fn only_the_owner_ends_a_transaction() {
+fn end_txn_rejects_a_wrong_id_or_epoch() {
     for protocol in [V1, V2] {
         let (mut c, producer) = Coordinator::ongoing();
         let stranger = Producer { id: 99, ..producer };
@@ -235,7 +235,7 @@ fn only_v2_aborts_without_a_transaction() {
 }
 
 #[test]
-fn a_transaction_times_out_from_its_first_partition() {
+fn transaction_timeout_starts_when_the_first_partition_is_added() {
     for (protocol, goes_on) in [(V1, false), (V2, true)] {
         let mut c = Coordinator::with(|config| config.protocol = protocol);
         let producer = c.init(ID, None).unwrap();
@@ -285,7 +285,7 @@ fn init_gives_a_new_id_when_the_epochs_run_out() {
 }
 
 #[test]
-fn an_end_gives_a_new_id_when_the_epochs_run_out() {
+fn end_txn_returns_a_new_producer_id_on_epoch_exhaustion() {
     let (mut c, old) = at_last_epoch();
     let new = Producer { id: 1000, epoch: 0 };
     c.verify(ID, old, 0, V2).unwrap();
@@ -299,7 +299,7 @@ fn an_end_gives_a_new_id_when_the_epochs_run_out() {
 }
 
 #[test]
-fn a_timeout_at_the_last_epoch_waits_for_a_producer_id() {
+fn timeout_abort_at_the_max_epoch_waits_for_a_free_producer_id() {
     let (mut c, old) = at_last_epoch();
     c.add(ID, old, &[0]);
     *c.inner.producer_ids() = 0..0;
@@ -312,7 +312,7 @@ fn a_timeout_at_the_last_epoch_waits_for_a_producer_id() {
 }
 
 #[test]
-fn lists_are_filtered() {
+fn list_transactions_applies_its_filters() {
     let (mut c, producer) = Coordinator::ongoing();
     c.advance(100);
     let second = c.init("second", None).unwrap();
@@ -349,7 +349,7 @@ fn lists_are_filtered() {
 }
 
 #[test]
-fn memory_is_bounded_and_returned() {
+fn memory_is_bounded_and_released_when_transactions_end() {
     let mut c = Coordinator::with(|config| config.max_bytes = 8000);
     let ids = Vec::from_iter((10..30).map(|n| format!("id{n}")));
     let known = Vec::from_iter(ids.iter().map_while(|id| Some((&**id, c.init(id, None).ok()?))));
@@ -400,7 +400,7 @@ fn a_request_that_repeats_a_transaction_stores_it_once() {
 }
 
 #[test]
-fn settings_have_the_names_of_kafka() {
+fn config_is_set_and_validated_by_kafka_property_name() {
     let mut config = TransactionConfig::default();
     assert_eq!(config.set("transaction.max.timeout.ms", "5"), Ok(true));
     assert_eq!(config.set("transaction.version", "1"), Ok(true));

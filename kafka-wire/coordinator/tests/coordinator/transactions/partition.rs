@@ -66,7 +66,7 @@ fn marker(of: Producer, committed: bool) -> Marker {
 }
 
 #[test]
-fn sequences_count_up_and_the_last_five_may_be_repeated() {
+fn enforces_sequence_order_and_deduplicates_the_last_five_batches() {
     let mut p = Partition::new(10);
     for sequence in [i32::MAX, 0, 1, 2, 3, 4] {
         assert_eq!(p.send(A, sequence, None), Ok(Next));
@@ -81,7 +81,7 @@ fn sequences_count_up_and_the_last_five_may_be_repeated() {
 }
 
 #[test]
-fn a_transaction_opens_only_with_a_verification_that_no_marker_has_overtaken() {
+fn opening_a_transaction_needs_verification_since_the_last_marker() {
     let mut p = Partition::new(10);
     let late = batch(A, 0, true);
     assert_eq!(p.producers.append(&late, 0, None), Err(E::INVALID_TXN_STATE));
@@ -97,7 +97,7 @@ fn a_transaction_opens_only_with_a_verification_that_no_marker_has_overtaken() {
 }
 
 #[test]
-fn no_batch_overtakes_one_that_the_coordinator_refused() {
+fn later_sequence_is_rejected_after_a_failed_verification() {
     let mut p = Partition::new(10);
     for (by, sequence) in [(A, 5), (A, 3), (A, 4), (bumped(A, -1), 0)] {
         p.ask(by, sequence, V1);
@@ -116,7 +116,7 @@ fn no_batch_overtakes_one_that_the_coordinator_refused() {
 }
 
 #[test]
-fn the_first_attempt_decides_whether_an_unknown_producer_starts_with_zero() {
+fn unknown_producer_must_start_at_sequence_0_if_first_seen_in_v2() {
     let mut p = Partition::new(10);
     assert_eq!(p.send(A, 7, Some(V2)), OUT_OF_ORDER);
     assert_eq!(p.send(A, 7, Some(V1)), OUT_OF_ORDER);
@@ -126,7 +126,7 @@ fn the_first_attempt_decides_whether_an_unknown_producer_starts_with_zero() {
 }
 
 #[test]
-fn a_verification_in_the_second_protocol_outlives_the_marker_of_the_transaction_before() {
+fn v2_verification_survives_the_previous_transactions_marker() {
     let mut p = Partition::new(10);
     let next = bumped(A, 1);
     p.send(A, 0, Some(V2)).unwrap();
@@ -175,7 +175,7 @@ fn markers_fence_producers_and_coordinators() {
 }
 
 #[test]
-fn a_transaction_is_stable_when_its_marker_is_replicated() {
+fn last_stable_offset_advances_once_the_marker_is_replicated() {
     let mut p = Partition::new(10);
     p.send(A, 0, Some(V1)).unwrap();
     p.send(B, 0, Some(V1)).unwrap();
@@ -194,7 +194,7 @@ fn a_transaction_is_stable_when_its_marker_is_replicated() {
 }
 
 #[test]
-fn only_producers_without_a_transaction_are_forgotten() {
+fn only_producers_without_an_open_transaction_are_evicted() {
     let mut p = Partition::new(2);
     p.send(A, 0, Some(V1)).unwrap();
     for id in 10..15 {
@@ -210,7 +210,7 @@ fn only_producers_without_a_transaction_are_forgotten() {
 }
 
 #[test]
-fn a_batch_whose_write_failed_is_written_again() {
+fn rolled_back_batches_can_be_retried_in_order() {
     let mut producers = PartitionProducers::new(10);
     let [first, second] = [0, 1].map(|sequence| batch(A, sequence, false));
     assert_eq!(producers.check(&first, 0, None), Ok(Checked::Next));
@@ -224,7 +224,7 @@ fn a_batch_whose_write_failed_is_written_again() {
 }
 
 #[test]
-fn a_repeat_says_whether_its_original_is_durable() {
+fn duplicate_batch_reports_whether_the_original_is_durable() {
     let mut producers = PartitionProducers::new(10);
     let batches = [0, 1].map(|sequence| batch(A, sequence, false));
     for (offset, batch) in (40..).zip(&batches) {

@@ -40,7 +40,7 @@ fn assert_fenced(coordinator: &mut Coordinator, zombie: Producer) {
 }
 
 #[test]
-fn a_known_id_does_not_get_epoch_zero_after_a_reload() {
+fn known_transactional_id_gets_a_nonzero_epoch_after_reload() {
     for protocol in [Protocol::V1, Protocol::V2] {
         for status in ["Empty", "Ongoing", "PrepareCommit", "CompleteCommit"] {
             let mut coordinator = renewing(protocol);
@@ -65,7 +65,7 @@ fn a_known_id_does_not_get_epoch_zero_after_a_reload() {
 }
 
 #[test]
-fn an_expired_id_counts_as_unknown() {
+fn expired_transactional_id_restarts_at_epoch_zero() {
     let mut coordinator = renewing(Protocol::V2);
     new_producer(&mut coordinator);
     coordinator.restart();

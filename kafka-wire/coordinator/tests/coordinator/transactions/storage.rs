@@ -21,7 +21,7 @@ fn commit(c: &mut Coordinator, producer: Producer) -> Mark {
 }
 
 #[test]
-fn markers_and_answer_wait_for_the_decision_to_be_stored() {
+fn markers_and_response_wait_for_the_commit_to_be_stored() {
     let (mut c, producer) = Coordinator::ongoing();
     let mark = commit(&mut c, producer);
     c.inner.stored(mark);
@@ -30,7 +30,7 @@ fn markers_and_answer_wait_for_the_decision_to_be_stored() {
 }
 
 #[test]
-fn after_a_failed_write_a_new_coordinator_takes_over() {
+fn failed_write_returns_not_coordinator_until_reload() {
     let (mut c, producer) = Coordinator::ongoing();
     commit(&mut c, producer);
     c.inner.resign();
@@ -49,7 +49,7 @@ fn after_a_failed_write_a_new_coordinator_takes_over() {
 }
 
 #[test]
-fn markers_are_reported_in_parts_and_only_for_their_transaction() {
+fn marker_acks_may_be_partial_and_stale_ones_are_ignored() {
     let (mut c, producer) = Coordinator::ongoing();
     c.add(ID, producer, &[1]);
     c.end(ID, producer, true, V1).unwrap();
@@ -79,7 +79,7 @@ fn a_restart_keeps_the_timeout_and_finishes_the_markers() {
 }
 
 #[test]
-fn damaged_records_are_errors_and_unknown_ones_are_skipped() {
+fn replay_rejects_corrupt_records_and_skips_unknown_ones() {
     let (mut c, _) = Coordinator::ongoing();
     let good = c.log[1].clone();
     let mut value = good.value.as_ref().unwrap().to_vec();
@@ -95,7 +95,7 @@ fn damaged_records_are_errors_and_unknown_ones_are_skipped() {
 /// The file is the `__transaction_state` of a Kafka 4.4.0 broker after two scripts of the
 /// interoperability check `transactions`.
 #[test]
-fn it_loads_each_state_that_kafka_stored() {
+fn loads_every_transaction_state_written_by_kafka() {
     let log = Bytes::from_static(include_bytes!("transaction_state.log"));
     let mut c = Coordinator::new();
     let mut seen = [false; 6];
@@ -139,7 +139,7 @@ fn it_loads_each_state_that_kafka_stored() {
 
 /// Each id is the name of its state.
 #[test]
-fn the_records_of_release_0_1_1_load_whole() {
+fn loads_records_written_by_release_0_1_1() {
     let mut c = Coordinator::new();
     for batch in Batches::new(&Bytes::from_static(include_bytes!("written_by_0.1.1.log"))) {
         for record in &batch.unwrap().records(&mut Decompressor::default()).unwrap() {
@@ -169,7 +169,7 @@ fn the_records_of_release_0_1_1_load_whole() {
 }
 
 #[test]
-fn coordinators_share_their_limit_but_replay_is_never_refused() {
+fn memory_limit_is_shared_by_coordinators_but_not_applied_to_replay() {
     let (usage, mut config) = (Usage::default(), TransactionConfig::default());
     config.max_bytes = 600;
     let [mut first, mut second, mut loaded] = [(); 3].map(|()| {

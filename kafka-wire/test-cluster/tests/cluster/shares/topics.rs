@@ -63,7 +63,7 @@ async fn an_added_partition_is_read_from_its_first_record() {
 }
 
 #[tokio::test]
-async fn a_group_that_has_only_joined_remembers_which_partitions_it_knew() {
+async fn only_partitions_added_after_the_first_join_start_at_offset_zero() {
     let cluster = Cluster::builder().topic("jobs", 2).start().unwrap();
     let mut client = client(&cluster).await;
     for epoch in [0, -1] {
@@ -79,7 +79,7 @@ async fn a_group_that_has_only_joined_remembers_which_partitions_it_knew() {
 }
 
 #[tokio::test]
-async fn a_negative_offset_leaves_the_start_to_the_setting() {
+async fn negative_start_offset_falls_back_to_auto_offset_reset() {
     let cluster = Cluster::builder().topic("jobs", 2).start().unwrap();
     for partition in 0..2 {
         cluster.append("jobs", partition, ["job"; 2]);
@@ -92,14 +92,14 @@ async fn a_negative_offset_leaves_the_start_to_the_setting() {
 }
 
 #[tokio::test]
-async fn a_refused_offset_creates_no_group() {
+async fn rejected_alter_share_group_offsets_creates_no_group() {
     let cluster = cluster();
     assert_eq!(alter(&cluster, "missing", 0).await, ErrorCode::UNKNOWN_TOPIC_OR_PARTITION);
     assert_eq!(cluster.share_group_members("workers"), None);
 }
 
 #[tokio::test]
-async fn partitions_with_a_backlog_take_turns_whatever_else_the_member_sends() {
+async fn partitions_with_a_backlog_are_served_round_robin() {
     let cluster = Cluster::builder().topic("jobs", 8).start().unwrap();
     configure(&cluster, "share.auto.offset.reset", "earliest").await;
     for partition in [0, 1, 3].repeat(3) {
@@ -116,7 +116,7 @@ async fn partitions_with_a_backlog_take_turns_whatever_else_the_member_sends() {
 }
 
 #[tokio::test]
-async fn a_gap_of_a_compacted_topic_is_not_locked_whole() {
+async fn share_fetch_does_not_acquire_an_entire_compaction_gap() {
     let builder = Cluster::builder().topic_with("jobs", 1, &[("cleanup.policy", "compact")]);
     let cluster = builder.start().unwrap();
     let mut worker = Worker::join(&cluster, "a").await;
@@ -132,7 +132,7 @@ async fn a_gap_of_a_compacted_topic_is_not_locked_whole() {
 }
 
 #[tokio::test]
-async fn records_whose_locks_a_reload_has_lost_come_in_their_batches() {
+async fn records_are_redelivered_batch_by_batch_after_coordinator_reload() {
     let cluster = cluster();
     let mut worker = Worker::join(&cluster, "a").await;
     for _ in 0..3 {

@@ -39,7 +39,7 @@ async fn assert_sees_topic(client: &mut Client<impl AsyncRead + AsyncWrite + Unp
 }
 
 #[tokio::test]
-async fn a_private_api_is_served_beside_kafkas() {
+async fn private_api_is_served_alongside_kafka_apis() {
     let (broker, listener, stream) = start().await;
     tokio::spawn(private_api::serve(broker, listener, pending()));
 
@@ -72,7 +72,7 @@ async fn a_private_api_reveals_nothing_to_a_user_without_permission() {
 }
 
 #[tokio::test]
-async fn a_stored_user_logs_in() {
+async fn stored_user_authenticates_with_scram() {
     let (broker, listener, stream) = start().await;
     let stranger = TcpStream::connect(listener.local_addr().unwrap()).await.unwrap();
     tokio::spawn(sasl::serve(broker, listener, pending(), "secret"));
@@ -110,7 +110,7 @@ impl bearer::Provider for Remote {
 }
 
 #[tokio::test]
-async fn a_topics_own_config_decides_what_it_takes() {
+async fn custom_topic_config_selects_the_record_validation() {
     let config = formats::configure(Config::new("localhost:9092"), Remote);
     let broker = Broker::open(MemoryStore::new(), config).await.unwrap();
     broker.create_topic("xml", 1, &[("acme.format", "xml")]).await.unwrap_err();
@@ -145,7 +145,7 @@ async fn a_topics_own_config_decides_what_it_takes() {
 }
 
 #[tokio::test]
-async fn a_bearer_token_logs_in() {
+async fn only_a_valid_bearer_token_authenticates() {
     let (broker, ..) = start().await;
     let server = broker.server().with_sasl_mechanism("OAUTHBEARER", bearer::Bearer(Remote));
     for (token, is_valid) in [("for-alice", true), ("forged", false)] {
@@ -160,7 +160,7 @@ async fn a_bearer_token_logs_in() {
 }
 
 #[tokio::test]
-async fn handlers_and_hooks_change_what_clients_get() {
+async fn audit_recipe_records_new_topics_and_blocks_deletion() {
     let (broker, ..) = start().await;
     broker.create_topic("audit", 1, &[]).await.unwrap();
     let mut client = client_of(audit::server(&broker));
@@ -205,7 +205,7 @@ async fn each_listener_advertises_its_address() {
 #[cfg(feature = "tls")]
 #[allow(deprecated, reason = "ring builds much faster than the default provider")]
 #[tokio::test]
-async fn a_client_connects_with_tls_and_is_named_by_its_certificate() {
+async fn mtls_client_certificate_determines_the_principal() {
     use std::sync::Arc;
 
     use tokio_rustls::TlsConnector;

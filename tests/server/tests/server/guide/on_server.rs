@@ -107,7 +107,7 @@ impl Hook for OnlyAliceWrites {
 }
 
 #[tokio::test]
-async fn users_log_in_with_scram_and_call_the_own_api() {
+async fn users_authenticate_with_scram_and_call_a_custom_api() {
     let broker = Broker::new(([127, 0, 0, 1], 0).into());
     let users = Users::new().with("alice", "secret").with("bob", "hunter2");
     let server = Server::new::<Api, _>(broker).with_sasl(Passwords::new(users));
@@ -130,7 +130,7 @@ async fn users_log_in_with_scram_and_call_the_own_api() {
 }
 
 #[tokio::test]
-async fn one_handler_finds_coordinators_in_both_forms() {
+async fn find_coordinator_handler_serves_single_and_batched_versions() {
     let server = Server::new::<Api, _>(Broker::new(([127, 0, 0, 1], 9).into()));
     let mut client = Client::new(stream(&server).0, None);
 

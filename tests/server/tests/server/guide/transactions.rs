@@ -202,7 +202,7 @@ fn batch(producer_id: i64, epoch: i16) -> ValidatedBatch {
 }
 
 #[tokio::test]
-async fn records_and_offsets_count_when_their_transaction_commits() {
+async fn records_and_offsets_become_visible_on_commit() {
     let storage = storage();
     let (server, node) = add_transactions(crate::support::server().0, storage.clone(), 1);
     let mut client = Client::new(stream(&server).0, None);

@@ -96,7 +96,7 @@ async fn answerers(server: Server) -> [i16; 2] {
 }
 
 #[test]
-fn the_table_has_only_the_replacement() {
+fn api_table_lists_only_the_overriding_variant() {
     fn apis<A: Requests<'static>>() -> Vec<String> {
         A::APIS.iter().map(|api| format!("{}: {}", api.api_key.0, api.versions)).collect()
     }
@@ -108,7 +108,7 @@ fn the_table_has_only_the_replacement() {
 }
 
 #[test]
-fn a_frame_decodes_into_the_replacement() {
+fn frame_decodes_into_the_overriding_variant() {
     let decode = |frame: Vec<u8>| Around::from_frame(&Bytes::from(frame)).map(|it| it.request);
     let heartbeat = |version| decode(frame(0, &HeartbeatRequest::default(), version));
     assert!(matches!(heartbeat(3), Ok(Around::After(After::Heartbeat(_)))));
@@ -120,7 +120,7 @@ fn a_frame_decodes_into_the_replacement() {
 }
 
 #[tokio::test]
-async fn the_server_routes_to_the_replacement() {
+async fn server_routes_to_the_overriding_handler() {
     assert_eq!(answerers(Server::new::<After, _>(Refuser::<27>)).await, [27, 14]);
     assert_eq!(
         answerers(Server::new::<Before<HeartbeatRequest>, _>(Refuser::<27>)).await,

@@ -5,7 +5,7 @@ use kafka_broker::{Broker, Gap, Position, Record};
 use tokio::time::{sleep, timeout};
 
 use super::{FIRST, resume};
-use crate::damage::{FLIP, consume, damage};
+use crate::corruption::{FLIP, consume, damage};
 use crate::probe::Probe;
 use crate::support::*;
 
@@ -80,7 +80,7 @@ impl History {
 }
 
 #[tokio::test(start_paused = true)]
-async fn restoring_a_newer_backup_after_an_older_one_cuts_at_the_log_start() {
+async fn restoring_a_newer_backup_after_an_older_reports_truncation() {
     for (older, newer) in [("ab", "cde"), ("a|b", "c|de"), ("ab", "|cdefg")] {
         let mut history = History::new().await;
         let mut backups = Vec::new();
@@ -112,7 +112,7 @@ async fn restoring_a_newer_backup_after_an_older_one_cuts_at_the_log_start() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn forgotten_epochs_cause_no_cut() {
+async fn evicted_leader_epochs_are_not_reported_as_truncation() {
     let mut history = History::new().await;
     history.remembered_epochs = 2;
     history.write("ab|cd||e|fg|h").await;
@@ -120,7 +120,7 @@ async fn forgotten_epochs_cause_no_cut() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn retention_causes_no_cut_even_if_the_index_is_rebuilt() {
+async fn record_deletion_is_not_reported_as_truncation() {
     for (start, is_rebuilt) in [(3, false), (3, true), (6, false), (6, true)] {
         let mut history = History::new().await;
         history.write("ab|cd|ef").await;
@@ -134,7 +134,7 @@ async fn retention_causes_no_cut_even_if_the_index_is_rebuilt() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_index_rebuild_after_compaction_causes_no_cut() {
+async fn index_rebuild_after_compaction_is_not_reported_as_truncation() {
     // Compaction removes the first records of an epoch, a whole epoch, or both.
     for keys in ["ak|kkb|kc", "a|kkk|bkc", "a|k|k|kbkc"] {
         let mut history = History::new().await;
@@ -152,7 +152,7 @@ async fn an_index_rebuild_after_compaction_causes_no_cut() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_skipped_block_causes_no_cut() {
+async fn skipped_corrupt_block_is_not_reported_as_truncation() {
     for offset in 0..5 {
         let mut history = History::new().await;
         history.write("a|bc|d|e").await;
@@ -163,7 +163,7 @@ async fn a_skipped_block_causes_no_cut() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_position_from_list_offsets_causes_no_cut() {
+async fn position_from_list_offsets_is_not_reported_as_truncated() {
     for (before, after) in [("ab|", "c"), ("a|b|||", "c|d"), ("ab|", "cd|||"), ("ab", "|c")] {
         let mut history = History::new().await;
         history.write(before).await;

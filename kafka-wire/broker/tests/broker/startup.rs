@@ -25,7 +25,7 @@ async fn producer_id(broker: &Broker) -> i64 {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_start_outlasts_the_failure_of_any_call() {
+async fn startup_survives_any_single_failed_store_call() {
     let (probe, clock) = (Probe::default(), Clock::new());
     let first = with_orders(probe.clone(), clock.config(0, 200)).await;
     let mut client = Client::of(&first.server());
@@ -47,7 +47,7 @@ async fn a_start_outlasts_the_failure_of_any_call() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_marker_in_any_internal_topic_does_not_stop_the_next_start() {
+async fn transaction_marker_in_an_internal_topic_does_not_break_startup() {
     let probe = Probe::default();
     let first = with_orders(probe.clone(), config()).await;
     let mut client = Client::of(&first.server());
@@ -73,7 +73,7 @@ async fn a_marker_in_any_internal_topic_does_not_stop_the_next_start() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_start_gives_up_after_its_timeout() {
+async fn startup_times_out_if_the_store_keeps_failing() {
     let (probe, began) = (Probe::default(), Instant::now());
     probe.fail(|method, _| method == "append");
     assert_eq!(Broker::open(probe, config()).await.unwrap_err().kind(), ErrorKind::Store);
@@ -81,7 +81,7 @@ async fn a_start_gives_up_after_its_timeout() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_start_passes_any_error_of_a_clock() {
+async fn leader_epoch_and_producer_ids_increase_despite_a_wrong_clock() {
     let (probe, clock) = (Probe::default(), Clock::new());
     let mut broker = with_orders(probe.clone(), clock.config(0, SPAN)).await;
 
@@ -96,7 +96,7 @@ async fn a_start_passes_any_error_of_a_clock() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn of_two_starts_at_the_same_time_the_later_one_serves() {
+async fn later_of_two_concurrent_startups_fences_the_earlier() {
     let (probe, clock) = (Probe::default(), Clock::new());
     drop(with_orders(probe.clone(), clock.config(0, SPAN)).await);
     let (earlier, later) =
@@ -109,7 +109,7 @@ async fn of_two_starts_at_the_same_time_the_later_one_serves() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_broker_stops_when_its_store_goes_back() {
+async fn broker_stops_when_its_store_is_rolled_back() {
     for in_metadata in [false, true] {
         let probe = Probe::default();
         let broker = with_orders(probe.clone(), config()).await;
@@ -135,7 +135,7 @@ async fn a_broker_stops_when_its_store_goes_back() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_consumer_learns_where_a_restore_has_cut_the_log() {
+async fn fetch_reports_the_diverging_epoch_after_a_restore() {
     let (probe, clock) = (Probe::default(), Clock::new());
     let first = with_orders(probe.clone(), clock.config(1, SPAN)).await;
     first.append("orders", 0, &[value("a")]).await.unwrap();
@@ -162,7 +162,7 @@ async fn a_consumer_learns_where_a_restore_has_cut_the_log() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_start_writes_nothing_for_each_partition() {
+async fn startup_makes_no_per_partition_writes() {
     let (probe, clock) = (Probe::default(), Clock::new());
     let first = Broker::open(probe.clone(), clock.config(1, SPAN)).await.unwrap();
     first.create_topic("orders", 500, &[]).await.unwrap();
@@ -178,7 +178,7 @@ async fn a_start_writes_nothing_for_each_partition() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn only_a_store_that_was_named_is_refused_under_another_name() {
+async fn cluster_id_mismatch_is_rejected_unless_the_stored_id_is_random() {
     let open = |probe: &Probe, name| Broker::open(probe.clone(), config().with_cluster_id(name));
     let named = Probe::default();
     assert_eq!(open(&named, "first").await.unwrap().cluster_id(), "first");
@@ -197,7 +197,7 @@ async fn only_a_store_that_was_named_is_refused_under_another_name() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_start_that_may_not_create_a_cluster_leaves_an_empty_store_empty() {
+async fn empty_store_is_rejected_and_untouched_without_create_cluster() {
     let probe = Probe::default();
     let open = |creates| Broker::open(probe.clone(), config().with_create_cluster(creates));
     for _ in 0..2 {
@@ -209,7 +209,7 @@ async fn a_start_that_may_not_create_a_cluster_leaves_an_empty_store_empty() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_restored_store_must_not_be_empty() {
+async fn restored_flag_rejects_an_empty_store() {
     let probe = Probe::default();
     let config = config().with_restored(true).with_create_cluster(true);
     for _ in 0..2 {

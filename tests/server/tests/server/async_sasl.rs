@@ -71,7 +71,7 @@ async fn assert_is(client: &mut Raw<DuplexStream>, principal: &str) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn requests_wait_for_the_login_and_for_its_renewal() {
+async fn requests_wait_for_authentication_and_reauthentication() {
     let (mut client, _) = connect(&secured());
     for _ in 0..2 {
         let start = Instant::now();
@@ -86,7 +86,7 @@ async fn requests_wait_for_the_login_and_for_its_renewal() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn raw_tokens_wait_too() {
+async fn async_mechanism_accepts_raw_tokens_after_handshake_v0() {
     let (mut client, _) = connect(&secured());
     let tokens = b"\0\0\0\x03bob\0\0\0\x01.".to_vec();
     client.write(&[handshake("REMOTE", 0), tokens, frame(2, &work("", 0), 1)].concat()).await;
@@ -97,7 +97,7 @@ async fn raw_tokens_wait_too() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_rejected_client_is_told_and_not_served() {
+async fn rejected_client_gets_an_error_and_is_not_served() {
     let (mut client, _) = connect(&secured());
     log_in(&mut client, "REMOTE", &["wrong", "."]).await;
     assert_eq!(verdict(&mut client).await, ErrorCode::SASL_AUTHENTICATION_FAILED);
@@ -105,7 +105,7 @@ async fn a_rejected_client_is_told_and_not_served() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_step_that_hangs_ends_its_connection_without_an_answer() {
+async fn hung_sasl_step_times_out_and_closes_the_connection() {
     for is_renewal in [false, true] {
         let (mut client, served) = connect(&secured());
         if is_renewal {
@@ -131,7 +131,7 @@ impl Hook for Impatient {
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_exchange_fails_after_a_hook_has_dropped_its_step() {
+async fn authentication_fails_after_a_hook_cancels_a_sasl_step() {
     let (mut client, _) = connect(&secured().with_hook(Impatient));
     log_in(&mut client, "REMOTE", &["hang", "."]).await;
     assert_eq!(verdict(&mut client).await, ErrorCode::REQUEST_TIMED_OUT);
@@ -140,7 +140,7 @@ async fn an_exchange_fails_after_a_hook_has_dropped_its_step() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn passwords_are_offered_beside_it() {
+async fn password_mechanisms_are_offered_alongside_custom_ones() {
     let server = secured().with_sasl(Passwords::new(Users::new().with("alice", "secret")));
     let server = server.with_sasl_mechanism("SCRAM-SHA-256", Remote::default());
     for (mechanism, token, principal) in

@@ -99,7 +99,7 @@ async fn write_transactions(broker: &Broker) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn only_the_damaged_block_is_unreadable_until_it_is_skipped() {
+async fn only_the_corrupt_block_is_unreadable_until_it_is_skipped() {
     for (harm, is_indexed) in HARMS.into_iter().flat_map(|harm| [(harm, false), (harm, true)]) {
         let probe = with_three_records(is_indexed).await;
         damage(&probe, "-0", 1, harm);
@@ -132,7 +132,7 @@ async fn only_the_damaged_block_is_unreadable_until_it_is_skipped() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn damage_that_the_store_finds_costs_only_the_offsets_whose_reads_fail() {
+async fn skipping_store_detected_corruption_costs_only_unreadable_offsets() {
     for is_indexed in [false, true] {
         let probe = Probe::default();
         let first = with_orders(probe.clone(), config()).await;
@@ -165,7 +165,7 @@ async fn damage_that_the_store_finds_costs_only_the_offsets_whose_reads_fail() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_record_can_be_skipped_together_with_its_entry_of_the_index() {
+async fn corrupt_record_with_a_corrupt_index_entry_can_be_skipped() {
     for has_checksums in [false, true] {
         let probe = with_three_records(true).await;
         probe.dials().has_checksums = has_checksums;
@@ -184,7 +184,7 @@ async fn a_record_can_be_skipped_together_with_its_entry_of_the_index() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn deleting_records_passes_over_damage() {
+async fn delete_records_succeeds_across_a_corrupt_block() {
     for (is_indexed, offset) in [(false, -1), (false, 2), (true, 2)] {
         let probe = with_three_records(is_indexed).await;
         damage(&probe, "-0", 1, FLIP);
@@ -201,7 +201,7 @@ async fn deleting_records_passes_over_damage() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn retention_passes_over_damage() {
+async fn retention_deletes_past_a_corrupt_block() {
     for (log, offset) in [("-0", 0), ("-0", 9), ("-0-index", 0), ("-0-index", 4)] {
         let (probe, clock) = (Probe::default(), Clock::new());
         let first = open(&probe, clock.config(1, 200)).await;
@@ -220,7 +220,7 @@ async fn retention_passes_over_damage() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_skipped_abort_marker_reveals_nothing_and_hides_nothing() {
+async fn skipping_a_corrupt_abort_marker_keeps_read_committed_correct() {
     for is_indexed in [false, true] {
         let probe = Probe::default();
         let broker = with_orders(probe.clone(), config()).await;
@@ -244,7 +244,7 @@ async fn a_skipped_abort_marker_reveals_nothing_and_hides_nothing() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_damaged_index_is_made_again_from_the_records() {
+async fn corrupt_index_is_rebuilt_from_the_records() {
     for (harm, offset) in HARMS.into_iter().flat_map(|harm| [(harm, 0), (harm, 3), (harm, 5)]) {
         let (probe, clock) = (Probe::default(), Clock::new());
         let broker = with_orders(probe.clone(), clock.config(1, 100)).await;
@@ -259,7 +259,7 @@ async fn a_damaged_index_is_made_again_from_the_records() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn records_that_only_the_index_knows_can_be_given_up() {
+async fn lost_log_tail_is_detected_and_can_be_skipped() {
     let probe = with_three_records(true).await;
     probe
         .dials()
@@ -279,7 +279,7 @@ async fn records_that_only_the_index_knows_can_be_given_up() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn compaction_goes_on_after_a_skip() {
+async fn compaction_continues_after_a_corrupt_block_is_skipped() {
     let (probe, clock) = (Probe::default(), Clock::new());
     let first = open(&probe, clock.config(1, SPAN)).await;
     first
@@ -302,7 +302,7 @@ async fn compaction_goes_on_after_a_skip() {
 
 /// Each block of each journal is damaged in turn: of the logs, their indexes and their snapshots.
 #[tokio::test(start_paused = true)]
-async fn a_damaged_journal_stops_the_start_or_loses_nothing() {
+async fn corrupt_internal_log_fails_startup_or_loses_nothing() {
     for (can_replace, has_checksums) in [(false, false), (true, false), (true, true)] {
         damage_each_block(can_replace, has_checksums).await;
     }
@@ -348,7 +348,7 @@ async fn damage_each_block(can_replace: bool, has_checksums: bool) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn skipping_a_superseded_commit_loses_nothing() {
+async fn skipping_a_corrupt_superseded_offset_commit_loses_nothing() {
     let probe = Probe::default();
     let first = with_orders(probe.clone(), config()).await;
     for offset in 0..3 {
@@ -365,7 +365,7 @@ async fn skipping_a_superseded_commit_loses_nothing() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn skipping_a_reported_range_takes_a_few_reads_per_block() {
+async fn skipping_a_store_reported_corrupt_range_takes_few_reads() {
     for (is_indexed, logs) in [(false, &["-0"][..]), (true, &["-0"]), (true, &["-0", "-0-index"])] {
         let probe = Probe::default();
         let first = with_orders(probe.clone(), config()).await;

@@ -8,7 +8,7 @@ use kafka_wire::messages::{FetchRequest, ListOffsetsRequest, MetadataRequest};
 use crate::support::*;
 
 #[tokio::test]
-async fn a_partition_requested_many_times_is_answered_once() {
+async fn duplicate_request_entries_get_one_response_entry() {
     let cluster = cluster();
     let mut client = client(&cluster).await;
     let id = topic(&mut client, "orders").await;

@@ -63,7 +63,7 @@ impl Handle<ListGroupsRequest> for Broker {
 }
 
 #[test]
-fn an_enum_lists_and_decodes_what_it_includes() {
+fn request_enum_lists_and_decodes_the_apis_of_nested_enums() {
     let apis: Vec<_> =
         Outer::APIS.iter().map(|api| format!("{}: {}", api.api_key.0, api.versions)).collect();
     assert_eq!(apis, ["18: 0-5", "12: 2-3", "1000: 0-1", "0: 3-13", "16: 0-5"]);

@@ -18,10 +18,10 @@ use crate::quotas::set_quota;
 use crate::settings::alter;
 use crate::support::*;
 
-mod tours;
+mod scenarios;
 
-use tours::Tour::{self, *};
-use tours::{GROUP, PLAIN, TABLE};
+use scenarios::Tour::{self, *};
+use scenarios::{GROUP, PLAIN, TABLE};
 
 type Resource = (i8, &'static str);
 
@@ -195,7 +195,7 @@ fn of_brokers() -> Vec<(&'static str, &'static str, Tour)> {
 }
 
 #[tokio::test]
-async fn the_start_names_each_config_without_effect() {
+async fn startup_warns_of_each_ignored_config() {
     let all = table(NODE).await;
     let builder = all.iter().fold(Cluster::builder(), |it, (name, row)| it.config(name, &row.0));
     let idle = named("ssl.provider", async { drop(builder.log_cleaning().start().unwrap()) }).await;
@@ -210,7 +210,7 @@ async fn the_start_names_each_config_without_effect() {
 }
 
 #[tokio::test]
-async fn a_change_names_each_config_without_effect() {
+async fn alter_configs_warns_of_each_ignored_config() {
     let of = |effects: &[Effect]| effects.iter().map(|it| it.0).collect::<Vec<_>>();
     let of_node =
         of_brokers().iter().map(|it| it.0).chain(["log.cleaner.dedupe.buffer.size"]).collect();
@@ -242,7 +242,7 @@ async fn a_change_names_each_config_without_effect() {
 }
 
 #[tokio::test]
-async fn a_new_topic_a_single_node_and_other_quotas_are_named_too() {
+async fn warns_of_ignored_new_topic_configs_node_configs_and_quotas() {
     let builder = Cluster::builder().nodes(2).topic_with("flushed", 1, &[("flush.ms", "1")]);
     let mut cluster = None;
     let idle = named("flushed", async { cluster = builder.start().ok() }).await;
@@ -267,7 +267,7 @@ async fn a_new_topic_a_single_node_and_other_quotas_are_named_too() {
 }
 
 #[tokio::test]
-async fn each_other_config_takes_effect() {
+async fn each_supported_config_changes_observable_behavior() {
     let mut usual = BTreeMap::new();
     for tour in [Writes, Cleaning, Topics, Consumers, Shares, Bounds] {
         usual.insert(tour, tour.take(None, &[]).await);

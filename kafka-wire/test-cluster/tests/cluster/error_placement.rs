@@ -22,7 +22,7 @@ fn metadata(names: &[&str]) -> MetadataRequest {
 }
 
 #[tokio::test]
-async fn only_an_error_of_the_session_is_at_the_top_of_a_fetch() {
+async fn injected_fetch_error_is_top_level_only_for_session_errors() {
     let (cluster, mut client) = orders().await;
     let mut request = fetch(topic(&mut client, "orders").await, 0);
     request.topics[0].topic = "orders".into();
@@ -38,7 +38,7 @@ async fn only_an_error_of_the_session_is_at_the_top_of_a_fetch() {
 }
 
 #[tokio::test]
-async fn an_error_of_a_topic_comes_with_the_brokers_and_creates_nothing() {
+async fn injected_metadata_topic_error_lists_brokers_and_creates_no_topic() {
     let (cluster, mut client) = orders().await;
     let fault = cluster.fault::<MetadataRequest>().error(E::TOPIC_AUTHORIZATION_FAILED);
     client.send(&metadata(&[])).await.unwrap();
@@ -56,7 +56,7 @@ async fn an_error_of_a_topic_comes_with_the_brokers_and_creates_nothing() {
 }
 
 #[tokio::test]
-async fn an_error_of_a_member_is_not_one_of_its_group() {
+async fn injected_leave_group_member_error_is_not_top_level() {
     let (cluster, mut client) = orders().await;
     let members = vec![Default::default()];
     let request = LeaveGroupRequest { group_id: "group".into(), members, ..Default::default() };
@@ -73,7 +73,7 @@ async fn an_error_of_a_member_is_not_one_of_its_group() {
 }
 
 #[tokio::test]
-async fn a_standing_delay_does_not_hide_a_later_error() {
+async fn permanent_delay_fault_does_not_mask_a_later_error_fault() {
     let (cluster, mut client) = orders().await;
     let delay = cluster.fault_any().always().delay(Duration::from_millis(1));
     let error = cluster.fault::<MetadataRequest>().error(E::LEADER_NOT_AVAILABLE);

@@ -13,7 +13,7 @@ use super::link::Link;
 use super::processes::Processes;
 use super::state::log_of;
 use super::world::World;
-use crate::damage::FLIP;
+use crate::corruption::FLIP;
 use crate::support::value;
 
 /// The partition loses only that block, shows no aborted record, and takes writes.

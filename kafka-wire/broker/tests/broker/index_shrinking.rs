@@ -7,7 +7,7 @@ use kafka_broker::{Block, Broker, Log, LogName, MemoryLog, Store};
 use kafka_wire::ErrorCode as E;
 use tokio::time::sleep;
 
-use crate::damage::{FLIP, consume, damage};
+use crate::corruption::{FLIP, consume, damage};
 use crate::probe::Probe;
 use crate::support::*;
 
@@ -153,7 +153,7 @@ fn size(entries: &[Block]) -> usize {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_shrunk_index_knows_times_epochs_aborted_transactions_and_producers() {
+async fn shrunk_index_keeps_timestamps_epochs_aborts_and_producer_state() {
     let mut table = Table::with_history().await;
     let long = size(&table.entries().await);
     let facts = table.facts().await;
@@ -178,7 +178,7 @@ async fn a_shrunk_index_knows_times_epochs_aborted_transactions_and_producers() 
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_committed_read_of_a_compacted_log_takes_few_calls() {
+async fn read_committed_fetch_of_a_compacted_log_takes_few_store_reads() {
     let mut table = Table::new().await;
     let mut client = table.client();
     let mut writer = transactional(&mut client, "copy").await;
@@ -199,7 +199,7 @@ async fn a_committed_read_of_a_compacted_log_takes_few_calls() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_rebuilt_entry_reveals_no_aborted_record_wherever_the_log_starts() {
+async fn rebuilt_index_entry_hides_aborted_records_at_any_log_start() {
     let mut table = Table::with_history().await;
     table.compact().await;
     table.abort_the_rest().await;
@@ -222,7 +222,7 @@ async fn a_rebuilt_entry_reveals_no_aborted_record_wherever_the_log_starts() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn retention_and_compaction_go_on_around_a_damaged_entry() {
+async fn retention_and_compaction_continue_despite_a_corrupt_index_entry() {
     for damaged in [0, 30, 60] {
         let mut table = Table::with_history().await;
         damage(&table.probe, &table.index_name, damaged, FLIP);
@@ -238,7 +238,7 @@ async fn retention_and_compaction_go_on_around_a_damaged_entry() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_crash_at_any_step_of_shrinking_loses_nothing_and_is_made_up_for() {
+async fn shrinking_resumes_without_data_loss_after_a_crash_at_any_step() {
     let mut table = Table::with_history().await;
     table.compact().await;
     let shrunk = size(&table.entries().await);
@@ -288,7 +288,7 @@ async fn a_retry_is_detected_after_compaction_reaches_the_last_index_entry() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_transaction_that_commits_within_a_joined_entry_survives_a_rebuild_of_the_next() {
+async fn commit_in_a_merged_index_entry_survives_rebuild_of_the_next() {
     let mut table = Table::new().await;
     let mut client = table.client();
     // Each of these values ends an index entry.

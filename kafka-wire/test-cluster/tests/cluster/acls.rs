@@ -114,7 +114,7 @@ fn every_acl() -> DeleteAclsFilter {
 }
 
 #[tokio::test]
-async fn a_range_of_hosts_denies_the_clients_in_it() {
+async fn deny_acl_with_a_cidr_host_applies_to_clients_in_that_range() {
     let mut it = Secured::new().await;
     it.create(allow(TOPIC, "orders", READ)).await;
 
@@ -137,7 +137,7 @@ async fn a_range_of_hosts_denies_the_clients_in_it() {
 }
 
 #[tokio::test]
-async fn a_replica_needs_the_right_of_a_broker() {
+async fn replica_fetch_requires_cluster_action_permission() {
     let mut it = Secured::new().await;
     it.create(allow(TOPIC, "orders", READ)).await;
     assert_eq!(it.fetch_as(5).await, E::TOPIC_AUTHORIZATION_FAILED);
@@ -147,7 +147,7 @@ async fn a_replica_needs_the_right_of_a_broker() {
 }
 
 #[tokio::test]
-async fn deleting_topics_takes_a_right_on_them_or_on_the_cluster() {
+async fn delete_topics_requires_delete_permission() {
     let mut it = Secured::new().await;
     assert_eq!(it.delete_topic("unknown").await, E::TOPIC_AUTHORIZATION_FAILED);
 
@@ -160,7 +160,7 @@ async fn deleting_topics_takes_a_right_on_them_or_on_the_cluster() {
 }
 
 #[tokio::test]
-async fn a_prefix_with_one_denied_name_still_allows_a_producer_id() {
+async fn init_producer_id_is_allowed_unless_the_whole_prefix_is_denied() {
     let mut it = Secured::new().await;
     it.create(AclCreation { resource_pattern_type: PREFIXED, ..allow(TOPIC, "a", WRITE) }).await;
     let denial = AclCreation { permission_type: DENY, ..allow(TOPIC, "a", WRITE) };
@@ -173,7 +173,7 @@ async fn a_prefix_with_one_denied_name_still_allows_a_producer_id() {
 }
 
 #[tokio::test]
-async fn each_filter_reports_its_matches_unless_they_multiply() {
+async fn delete_acls_reports_matches_per_filter_up_to_a_size_limit() {
     let mut it = Secured::new().await;
     for name in ["a", "b", "c"] {
         it.create(allow(TOPIC, &name.repeat(1000), READ)).await;
@@ -186,7 +186,7 @@ async fn each_filter_reports_its_matches_unless_they_multiply() {
 }
 
 #[tokio::test]
-async fn a_share_consumer_reads_its_group_and_its_topics() {
+async fn share_consumer_requires_read_permission_on_group_and_topic() {
     let mut it = Secured::new().await;
     let join = ShareGroupHeartbeatRequest {
         group_id: "workers".into(),

@@ -38,7 +38,7 @@ fn changing() -> Server {
 }
 
 #[tokio::test(start_paused = true)]
-async fn only_changes_of_later_answers_overlap() {
+async fn post_processing_is_concurrent_only_for_deferred_responses() {
     for (how, expected) in [("", 3 * TIME), ("later", TIME)] {
         let (mut client, _) = connect(&changing());
         let start = Instant::now();
@@ -54,7 +54,7 @@ async fn only_changes_of_later_answers_overlap() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_changed_answer_still_throttles() {
+async fn modified_response_keeps_its_throttle_time() {
     for how in ["slow down", "slow down later"] {
         let response = connect(&changing()).0.ask(work(how, 300)).await.unwrap();
         assert_eq!((&response.padding[..], response.throttle_time_ms), (&b"changed"[..], 300));
