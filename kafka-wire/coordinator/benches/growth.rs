@@ -52,9 +52,9 @@ impl Bench {
     fn send(&mut self, request: Heartbeat) -> Heartbeat {
         let (group_id, member_id) = (request.group_id.clone(), request.member_id.clone());
         self.groups.handle(self.now, (), &Client::new("c", "/127.0.0.1"), 1, request.into());
-        let Some(GroupResponse::ConsumerGroupHeartbeat(answer)) = self.drain() else { panic!() };
-        assert!(!answer.error_code.is_error(), "{answer:?}");
-        let topic_partitions = answer.assignment.map(|assignment| {
+        let Some(GroupResponse::ConsumerGroupHeartbeat(response)) = self.drain() else { panic!() };
+        assert!(!response.error_code.is_error(), "{response:?}");
+        let topic_partitions = response.assignment.map(|assignment| {
             Vec::from_iter(assignment.topic_partitions.into_iter().map(|one| {
                 RequestTopicPartitions {
                     topic_id: one.topic_id,
@@ -63,19 +63,19 @@ impl Bench {
                 }
             }))
         });
-        let member_epoch = answer.member_epoch;
+        let member_epoch = response.member_epoch;
         Heartbeat { group_id, member_id, member_epoch, topic_partitions, ..Default::default() }
     }
 
     fn drain(&mut self) -> Option<GroupResponse> {
-        let mut answer = None;
+        let mut last_response = None;
         while let Some(output) = self.groups.poll() {
             match black_box(output) {
                 Output::Store { mark, .. } => self.groups.stored(mark),
-                Output::Answer { response, .. } => answer = Some(response),
+                Output::Answer { response, .. } => last_response = Some(response),
             }
         }
-        answer
+        last_response
     }
 
     fn join(&mut self, group: &str, member: &str) {
@@ -91,7 +91,7 @@ impl Bench {
     }
 
     /// The first `count` members send a heartbeat.
-    fn beat(&mut self, count: usize) {
+    fn send_heartbeats(&mut self, count: usize) {
         let mut members = std::mem::take(&mut self.members);
         for member in members.iter_mut().take(count) {
             *member = self.send(std::mem::take(member));
@@ -101,7 +101,7 @@ impl Bench {
 
     fn settle(&mut self) {
         while self.groups.summary("g0").is_some_and(|group| group.state != GroupState::Stable) {
-            self.beat(usize::MAX);
+            self.send_heartbeats(usize::MAX);
         }
     }
 
@@ -114,7 +114,7 @@ impl Bench {
             self.members.pop();
         }
         self.now += 1000;
-        self.beat(usize::MAX);
+        self.send_heartbeats(usize::MAX);
         self.now = start + SESSION_MS;
         let cost = time(|| {
             for _ in 0..100 {
@@ -124,7 +124,7 @@ impl Bench {
             }
         });
         assert!(self.groups.summary("doomed99").is_none_or(|group| group.members == 0));
-        self.beat(usize::MAX);
+        self.send_heartbeats(usize::MAX);
         cost / 100
     }
 
@@ -189,9 +189,9 @@ fn many_topics(assignor: &dyn Assignor, count: usize) -> Duration {
         subscriptions: vec![(0..count).collect()],
         members: vec![Subscriber::default()],
     };
-    let all = assignor.assign(&group).concat();
+    let assignment = assignor.assign(&group).concat();
     group.members = vec![Subscriber::default(); 10];
-    group.members.push(Subscriber { target: &all, ..Default::default() });
+    group.members.push(Subscriber { target: &assignment, ..Default::default() });
     time(|| _ = black_box(assignor.assign(&group)))
 }
 
@@ -237,7 +237,8 @@ fn compare<C>(
 ) -> bool {
     let (small, large): (Vec<_>, Vec<_>) =
         (0..SAMPLES).map(|_| cases.each_mut().map(&mut sample).into()).unzip();
-    let [small, large] = [small, large].map(|mut all| *all.select_nth_unstable(SAMPLES / 2).1);
+    let [small, large] =
+        [small, large].map(|mut samples| *samples.select_nth_unstable(SAMPLES / 2).1);
     let ratio = large.div_duration_f64(small);
     println!("{what}: {small:.1?} and {large:.1?}, ratio {ratio:.2} (at most {bound})");
     ratio <= bound
@@ -246,28 +247,33 @@ fn compare<C>(
 fn main() -> ExitCode {
     println!("10 and 10,000 groups");
     let mut cases = [10, 10_000].map(|groups| Bench::new(groups, 1, 10));
-    let mut holds = compare("  a heartbeat", 1.5, &mut cases, |bench| {
-        time(|| (0..20).for_each(|_| bench.beat(10))) / 200
+    let mut is_within_limits = compare("  a heartbeat", 1.5, &mut cases, |bench| {
+        time(|| (0..20).for_each(|_| bench.send_heartbeats(10))) / 200
     });
-    holds &= compare("  advancing past one session", 2.0, &mut cases, Bench::expiries);
+    is_within_limits &= compare("  advancing past one session", 2.0, &mut cases, Bench::expiries);
     println!("100 members on 1,000 partitions, and 1,000 on 10,000");
     let mut cases = [Bench::new(1, 100, 1000), Bench::new(1, 1000, 10_000)];
-    holds &= compare("  the heartbeat that joins", 15.0, &mut cases, |bench| bench.one_join(false));
-    holds &=
+    is_within_limits &=
+        compare("  the heartbeat that joins", 15.0, &mut cases, |bench| bench.one_join(false));
+    is_within_limits &=
         compare("  all heartbeats until stable", 15.0, &mut cases, |bench| bench.one_join(true));
 
     println!("100 and 1,000");
-    holds &= compare("  members with their own subscriptions", 25.0, &mut [100, 1000], |n| {
-        own_subscriptions(*n)
-    });
+    is_within_limits &=
+        compare("  members with their own subscriptions", 25.0, &mut [100, 1000], |n| {
+            own_subscriptions(*n)
+        });
 
     println!("1,000 and 10,000");
     let mut sizes = [1000, 10_000];
-    holds &= compare("  groups beside deleted topics", 25.0, &mut sizes, |n| deleted_topics(*n));
-    holds &= compare("  topics for `uniform`", 25.0, &mut sizes, |n| many_topics(&Uniform, *n));
-    holds &= compare("  topics for `range`", 25.0, &mut sizes, |n| many_topics(&Range, *n));
-    holds &= compare("  partitions of a transaction", 25.0, &mut [1000, 10_000], |n| {
+    is_within_limits &=
+        compare("  groups beside deleted topics", 25.0, &mut sizes, |n| deleted_topics(*n));
+    is_within_limits &=
+        compare("  topics for `uniform`", 25.0, &mut sizes, |n| many_topics(&Uniform, *n));
+    is_within_limits &=
+        compare("  topics for `range`", 25.0, &mut sizes, |n| many_topics(&Range, *n));
+    is_within_limits &= compare("  partitions of a transaction", 25.0, &mut [1000, 10_000], |n| {
         transactional_produce(*n)
     });
-    ExitCode::from(u8::from(!holds))
+    ExitCode::from(u8::from(!is_within_limits))
 }

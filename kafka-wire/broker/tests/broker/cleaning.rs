@@ -117,7 +117,7 @@ async fn retention_ignores_stale_sizes_after_a_crash_during_compaction() {
     assert!(probe.store.size() < 1_000_000);
 
     // Without compaction, nothing measures the log again.
-    let second = open(&probe.beside(), clock, 2).await;
+    let second = open(&probe.for_other_process(), clock, 2).await;
     fill(&second, 2..12).await;
     sleep(10 * MINUTE).await;
     assert_eq!(offsets(&second).await[0], 0);
@@ -213,8 +213,9 @@ async fn table_of(broker: &Broker, segment: (&str, &str), partitions: i32, recor
 }
 
 async fn configure(broker: &Broker, name: &str, value: &str) {
-    let answer = Client::of(&broker.server()).send(&set_config((2, "table"), name, value), 1).await;
-    assert!(!answer.responses[0].error_code.is_error());
+    let response =
+        Client::of(&broker.server()).send(&set_config((2, "table"), name, value), 1).await;
+    assert!(!response.responses[0].error_code.is_error());
 }
 
 /// A broker that checks for retention and for compaction every second.
@@ -233,8 +234,8 @@ async fn slow_compaction_is_reported_overdue_and_blocks_no_other_task() {
     let mut client = Client::of(&broker.server());
     client.send(&commit("group", ("brief", 0), 0), 9).await;
     let overdue = || {
-        let all = broker.status().overdue.into_iter();
-        Vec::from_iter(all.filter(|(_, late)| !late.is_zero()).map(|(task, _)| task))
+        let tasks_by_name = broker.status().overdue.into_iter();
+        Vec::from_iter(tasks_by_name.filter(|(_, late)| !late.is_zero()).map(|(task, _)| task))
     };
 
     // First a user's topic is slow, and then an internal one too.
@@ -324,7 +325,7 @@ async fn aborted_offset_commit_does_not_compact_away_the_committed_one() {
     let mut client = Client::of(&broker.server());
     client.send(&commit("kept", ("orders", 0), 7), 9).await;
     let writer = transactional(&mut client, "app").await;
-    client.send(&commit_in("app", writer, "kept", ("orders", 0), 8), 5).await;
+    client.send(&txn_offset_commit("app", writer, "kept", ("orders", 0), 8), 5).await;
     for offset in 0..100 {
         client.send(&commit("busy", ("orders", 0), offset), 9).await;
         sleep(SECOND / 10).await;

@@ -30,27 +30,32 @@ enum Quirk {
 }
 
 #[derive(Clone)]
-struct Odd {
+struct QuirkyStore {
     store: MemoryStore,
     quirk: Quirk,
     fence: Arc<AtomicU64>,
     replacing: Arc<AtomicU64>,
 }
 
-struct OddLog {
-    odd: Odd,
+struct QuirkyLog {
+    odd: QuirkyStore,
     log: MemoryLog,
     epoch: u64,
 }
 
-fn odd(quirk: Quirk) -> Odd {
-    Odd { store: MemoryStore::new(), quirk, fence: Arc::default(), replacing: Arc::default() }
+fn odd(quirk: Quirk) -> QuirkyStore {
+    QuirkyStore {
+        store: MemoryStore::new(),
+        quirk,
+        fence: Arc::default(),
+        replacing: Arc::default(),
+    }
 }
 
-impl Store for Odd {
-    type Log = OddLog;
+impl Store for QuirkyStore {
+    type Log = QuirkyLog;
 
-    async fn open(&self, name: &LogName, epoch: u64) -> Result<OddLog, StoreError> {
+    async fn open(&self, name: &LogName, epoch: u64) -> Result<QuirkyLog, StoreError> {
         let has_fence = matches!(self.quirk, Quirk::HasOneFence | Quirk::OpensInTwoSteps);
         if has_fence && epoch < self.fence.load(Relaxed) {
             return Err(StoreError::Fenced);
@@ -60,7 +65,7 @@ impl Store for Odd {
         self.fence.store(epoch, Relaxed);
 
         let own = if has_fence || self.quirk == Quirk::IgnoresEpochs { 1 } else { epoch };
-        Ok(OddLog { odd: self.clone(), log: self.store.open(name, own).await?, epoch })
+        Ok(QuirkyLog { odd: self.clone(), log: self.store.open(name, own).await?, epoch })
     }
 
     async fn delete(&self, name: &LogName) -> Result<(), StoreError> {
@@ -68,7 +73,7 @@ impl Store for Odd {
     }
 }
 
-impl OddLog {
+impl QuirkyLog {
     fn own(&self) -> Result<&MemoryLog, StoreError> {
         let is_fenced =
             self.odd.quirk == Quirk::HasOneFence && self.epoch < self.odd.fence.load(Relaxed);
@@ -76,7 +81,7 @@ impl OddLog {
     }
 }
 
-impl Log for OddLog {
+impl Log for QuirkyLog {
     async fn offsets(&self) -> Result<Range<i64>, StoreError> {
         let offsets = self.own()?.offsets().await?;
         let is_lost = offsets.is_empty() && self.odd.quirk == Quirk::LosesItsEndWithItsBlocks;
@@ -156,22 +161,25 @@ async fn check_store_reports_the_rule_that_a_faulty_store_violates() {
         (Quirk::OpensInTwoSteps, "the one with the higher epoch wins"),
     ] {
         let store = odd(quirk);
-        let broken = check_store(&store, &store).await.unwrap_err();
-        assert!(broken.to_string().contains(text), "{broken}");
+        let violation = check_store(&store, &store).await.unwrap_err();
+        assert!(violation.to_string().contains(text), "{violation}");
     }
 }
 
 #[tokio::test]
 async fn extended_check_detects_an_append_accepted_at_the_wrong_offset() {
     let store = odd(Quirk::AppendsAnywhere);
-    let broken = check_store_with(&store, &store, &CheckOptions::default()).await;
-    assert!(broken[0].rule().ends_with("unless it starts at the log's end") && broken.len() == 1);
+    let violations = check_store_with(&store, &store, &CheckOptions::default()).await;
+    assert!(
+        violations[0].rule().ends_with("unless it starts at the log's end")
+            && violations.len() == 1
+    );
 }
 
 #[tokio::test(start_paused = true)]
 async fn extended_check_times_out_a_hung_store_call_and_continues() {
     let store = odd(Quirk::HangsInATrim);
-    let broken = check_store_with(&store, &store, &CheckOptions::default()).await;
-    assert!(broken[0].to_string().ends_with("the log's end: the test timed out after 60s"));
-    assert!(broken[1].rule().ends_with("after the log was trimmed"));
+    let violations = check_store_with(&store, &store, &CheckOptions::default()).await;
+    assert!(violations[0].to_string().ends_with("the log's end: the test timed out after 60s"));
+    assert!(violations[1].rule().ends_with("after the log was trimmed"));
 }

@@ -13,10 +13,10 @@ const FIRST: (&str, i32) = ("orders", 0);
 const SPAN: usize = 1 << 20;
 
 /// Returns whether the block is still there.
-type Harm = fn(&mut Block) -> bool;
+type Corruption = fn(&mut Block) -> bool;
 
-pub(crate) const FLIP: Harm = |block| flip(block, block.bytes.len() - 2);
-const HARMS: [Harm; 4] = [
+pub(crate) const FLIP: Corruption = |block| flip(block, block.bytes.len() - 2);
+const CORRUPTIONS: [Corruption; 4] = [
     FLIP,
     // The checksum does not cover a batch's offset.
     |block| flip(block, 7),
@@ -34,11 +34,13 @@ fn flip(block: &mut Block, at: usize) -> bool {
     true
 }
 
-/// Harms the block that has `offset`, in the logs whose names end so.
-pub(crate) fn damage(probe: &Probe, log: &str, offset: i64, harm: Harm) {
+/// Corrupts the block that has `offset`, in the logs whose names end so.
+pub(crate) fn corrupt_block(probe: &Probe, log: &str, offset: i64, corruption: Corruption) {
     let log = log.to_owned();
     probe.dials().damage = Some(Box::new(move |name, blocks| {
-        blocks.retain_mut(|it| !(name.ends_with(&log) && it.offsets.contains(&offset)) || harm(it));
+        blocks.retain_mut(|it| {
+            !(name.ends_with(&log) && it.offsets.contains(&offset)) || corruption(it)
+        });
     }));
 }
 
@@ -100,9 +102,11 @@ async fn write_transactions(broker: &Broker) {
 
 #[tokio::test(start_paused = true)]
 async fn only_the_corrupt_block_is_unreadable_until_it_is_skipped() {
-    for (harm, is_indexed) in HARMS.into_iter().flat_map(|harm| [(harm, false), (harm, true)]) {
+    for (corruption, is_indexed) in
+        CORRUPTIONS.into_iter().flat_map(|corruption| [(corruption, false), (corruption, true)])
+    {
         let probe = with_three_records(is_indexed).await;
-        damage(&probe, "-0", 1, harm);
+        corrupt_block(&probe, "-0", 1, corruption);
         let broker = open(&probe, config()).await;
 
         let error = broker.read("orders", 0, 0, 1000).await.unwrap_err();
@@ -187,7 +191,7 @@ async fn corrupt_record_with_a_corrupt_index_entry_can_be_skipped() {
 async fn delete_records_succeeds_across_a_corrupt_block() {
     for (is_indexed, offset) in [(false, -1), (false, 2), (true, 2)] {
         let probe = with_three_records(is_indexed).await;
-        damage(&probe, "-0", 1, FLIP);
+        corrupt_block(&probe, "-0", 1, FLIP);
         let broker = open(&probe, config()).await;
 
         let deleted = Client::of(&broker.server()).send(&delete_records(FIRST, offset), 2).await;
@@ -211,7 +215,7 @@ async fn retention_deletes_past_a_corrupt_block() {
         }
         drop(first);
 
-        damage(&probe, log, offset, FLIP);
+        corrupt_block(&probe, log, offset, FLIP);
         let second = open(&probe, clock.config(2, 200)).await;
         sleep(10 * MINUTE).await;
         assert_eq!(second.offsets("orders", 0).await.unwrap(), 10..10);
@@ -235,7 +239,7 @@ async fn skipping_a_corrupt_abort_marker_keeps_read_committed_correct() {
             shut_down(broker).await;
         }
 
-        damage(&probe, &log, 3, FLIP);
+        corrupt_block(&probe, &log, 3, FLIP);
         for skips in [true, false] {
             let broker = open(&probe, config().with_skip_damaged(skips)).await;
             assert_eq!(consume(&broker).await, ["first", "last"]);
@@ -245,13 +249,16 @@ async fn skipping_a_corrupt_abort_marker_keeps_read_committed_correct() {
 
 #[tokio::test(start_paused = true)]
 async fn corrupt_index_is_rebuilt_from_the_records() {
-    for (harm, offset) in HARMS.into_iter().flat_map(|harm| [(harm, 0), (harm, 3), (harm, 5)]) {
+    for (corruption, offset) in CORRUPTIONS
+        .into_iter()
+        .flat_map(|corruption| [(corruption, 0), (corruption, 3), (corruption, 5)])
+    {
         let (probe, clock) = (Probe::default(), Clock::new());
         let broker = with_orders(probe.clone(), clock.config(1, 100)).await;
         write_transactions(&broker).await;
         shut_down(broker).await;
 
-        damage(&probe, "-0-index", offset, harm);
+        corrupt_block(&probe, "-0-index", offset, corruption);
         let broker = open(&probe, clock.config(2, 100)).await;
         assert_eq!(broker.append("orders", 0, &[value("new")]).await.unwrap(), 6);
         assert_eq!(consume(&broker).await, ["first", "last", "new"]);
@@ -264,8 +271,8 @@ async fn lost_log_tail_is_detected_and_can_be_skipped() {
     probe
         .dials()
         .appended
-        .retain(|(name, all)| !name.as_str().ends_with("-0") || all[0].offsets.start < 2);
-    probe.go_back(usize::MAX).await;
+        .retain(|(name, blocks)| !name.as_str().ends_with("-0") || blocks[0].offsets.start < 2);
+    probe.roll_back(usize::MAX).await;
     let error = open(&probe, config()).await.offsets("orders", 0).await.unwrap_err();
     assert!(
         error.to_string().contains("at offset 2: the store has lost its last records"),
@@ -293,7 +300,7 @@ async fn compaction_continues_after_a_corrupt_block_is_skipped() {
     }
     shut_down(first).await;
 
-    damage(&probe, "-0", 1, FLIP);
+    corrupt_block(&probe, "-0", 1, FLIP);
     probe.dials().can_replace = true;
     let second = open(&probe, clock.config(2, SPAN).with_skip_damaged(true)).await;
     sleep(MINUTE).await;
@@ -304,11 +311,11 @@ async fn compaction_continues_after_a_corrupt_block_is_skipped() {
 #[tokio::test(start_paused = true)]
 async fn corrupt_internal_log_fails_startup_or_loses_nothing() {
     for (can_replace, has_checksums) in [(false, false), (true, false), (true, true)] {
-        damage_each_block(can_replace, has_checksums).await;
+        corrupt_each_block(can_replace, has_checksums).await;
     }
 }
 
-async fn damage_each_block(can_replace: bool, has_checksums: bool) {
+async fn corrupt_each_block(can_replace: bool, has_checksums: bool) {
     let (probe, clock) = (Probe::default(), Clock::new());
     probe.dials().can_replace = can_replace;
     probe.dials().has_checksums = has_checksums;
@@ -319,12 +326,12 @@ async fn damage_each_block(can_replace: bool, has_checksums: bool) {
     drop(first);
     let appended = probe.dials().appended.clone();
 
-    let mut refusals = 0;
+    let mut failed_startups = 0;
     for (name, block) in
-        appended.iter().flat_map(|(name, all)| all.iter().map(move |it| (name, it)))
+        appended.iter().flat_map(|(name, blocks)| blocks.iter().map(move |it| (name, it)))
     {
-        probe.go_back(appended.len()).await;
-        damage(&probe, name.as_str(), block.offsets.start, FLIP);
+        probe.roll_back(appended.len()).await;
+        corrupt_block(&probe, name.as_str(), block.offsets.start, FLIP);
         match Broker::open(probe.clone(), clock.config(1, 300)).await {
             Ok(broker) => {
                 let offset =
@@ -338,13 +345,13 @@ async fn damage_each_block(can_replace: bool, has_checksums: bool) {
                     error.to_string().starts_with(&format!("the log {name} is corrupt")),
                     "{error}"
                 );
-                refusals += 1;
+                failed_startups += 1;
                 drop(open(&probe, clock.config(2, 300).with_skip_damaged(true)).await);
                 open(&probe, clock.config(3, 300)).await.create_topic("new", 1, &[]).await.unwrap();
             }
         }
     }
-    assert!(refusals > 2);
+    assert!(failed_startups > 2);
 }
 
 #[tokio::test(start_paused = true)]
@@ -355,7 +362,7 @@ async fn skipping_a_corrupt_superseded_offset_commit_loses_nothing() {
         Client::of(&first.server()).send(&commit("group", FIRST, offset), 9).await;
     }
 
-    damage(&probe, "-0", 0, FLIP);
+    corrupt_block(&probe, "-0", 0, FLIP);
     assert_eq!(Broker::open(probe.clone(), config()).await.unwrap_err().kind(), ErrorKind::Damaged);
     for skips in [true, false] {
         let broker = open(&probe, config().with_skip_damaged(skips)).await;

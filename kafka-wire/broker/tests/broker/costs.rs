@@ -20,19 +20,22 @@ async fn time_of(producers: usize) -> Duration {
     let broker = with_orders(probe.clone(), config()).await;
     probe.dials().delay = Duration::from_millis(50);
 
-    let (mut all, began) = (JoinSet::new(), Instant::now());
+    let (mut tasks, began) = (JoinSet::new(), Instant::now());
     for _ in 0..producers {
         let mut client = Client::of(&broker.server());
-        all.spawn(async move {
+        tasks.spawn(async move {
             for _ in 0..10 {
                 assert_eq!(
-                    client.produce(&produce(FIRST, ANYBODY, None, 1, &["a"])).await.error_code,
+                    client
+                        .produce(&produce(FIRST, NO_PRODUCER_ID, None, 1, &["a"]))
+                        .await
+                        .error_code,
                     E::NONE
                 );
             }
         });
     }
-    all.join_all().await;
+    tasks.join_all().await;
     began.elapsed()
 }
 
@@ -69,7 +72,7 @@ fn with_small_spans(seed: u64) -> Config {
 async fn read_after(transactions: i64) -> usize {
     let probe = Probe::default();
     let mut broker = with_orders(probe.clone(), with_small_spans(0)).await;
-    let (mut most, mut done) = (0, 0);
+    let (mut max_bytes_read, mut done) = (0, 0);
     for (seed, count) in (1..).zip([transactions, 3, 3, 3, 3, 3, 3, 3]) {
         let mut client = Client::of(&broker.server());
         let ids = client.send(&init(Some("copy")), 5).await;
@@ -77,7 +80,7 @@ async fn read_after(transactions: i64) -> usize {
         for number in done..done + count {
             let request = produce(FIRST, writer, Some("copy"), NOW + number, &[[0; 2000]]);
             assert_eq!(client.produce(&request).await.error_code, E::NONE);
-            client.send(&commit_in("copy", writer, "group", FIRST, number), 5).await;
+            client.send(&txn_offset_commit("copy", writer, "group", FIRST, number), 5).await;
             writer.epoch =
                 client.send(&end("copy", writer, number % 2 == 0), 5).await.producer_epoch;
         }
@@ -87,7 +90,7 @@ async fn read_after(transactions: i64) -> usize {
         broker = Broker::open(probe.clone(), with_small_spans(seed)).await.unwrap();
         let mut client = Client::of(&broker.server());
         assert_eq!(
-            client.produce(&produce(FIRST, ANYBODY, None, 0, &["a"])).await.error_code,
+            client.produce(&produce(FIRST, NO_PRODUCER_ID, None, 0, &["a"])).await.error_code,
             E::NONE
         );
         let mut request = fetch(FIRST, 2, true);
@@ -97,9 +100,9 @@ async fn read_after(transactions: i64) -> usize {
             client.send(&list_offsets(FIRST, NOW + 9), 7).await.topics[0].partitions[0].offset,
             18
         );
-        most = most.max(probe.dials().read_bytes);
+        max_bytes_read = max_bytes_read.max(probe.dials().read_bytes);
     }
-    most
+    max_bytes_read
 }
 
 #[tokio::test(start_paused = true)]

@@ -29,7 +29,7 @@ async fn next(cursor: &mut Cursor, max_bytes: usize) -> Option<(String, i64)> {
     Some((texts(&chunk.records).concat(), chunk.next_offset))
 }
 
-fn refusal<T: std::fmt::Debug>(result: Result<T, Error>) -> E {
+fn rejection_code<T: std::fmt::Debug>(result: Result<T, Error>) -> E {
     match result.unwrap_err().kind() {
         ErrorKind::Refused(code) => code,
         kind => panic!("{kind:?}"),
@@ -89,7 +89,7 @@ async fn max_bytes_applies_within_a_compressed_batch() {
     for _ in 0..100 {
         builder.append(1, None, Some(&[b'x'; 1000]), &[]).unwrap();
     }
-    let mut request = produce(FIRST, ANYBODY, None, 1, &[""]);
+    let mut request = produce(FIRST, NO_PRODUCER_ID, None, 1, &[""]);
     request.topic_data[0].partition_data[0].records = Some(builder.build().unwrap().into());
     assert_eq!(Client::of(&broker.server()).produce(&request).await.error_code, E::NONE);
 
@@ -136,8 +136,8 @@ async fn cursor_ends_on_topic_deletion_and_ignores_a_recreated_topic() {
     broker.create_topic("orders", 1, &[]).await.unwrap();
     broker.append("orders", 0, &[value("new")]).await.unwrap();
     assert_eq!(broker.cursor(&old, 0, None).next(100).await.unwrap(), None);
-    assert_eq!(refusal(broker.commit_offset("g", &old, 0, 1).await), E::UNKNOWN_TOPIC_ID);
-    assert_eq!(refusal(broker.committed_offset("g", &old, 0).await), E::UNKNOWN_TOPIC_ID);
+    assert_eq!(rejection_code(broker.commit_offset("g", &old, 0, 1).await), E::UNKNOWN_TOPIC_ID);
+    assert_eq!(rejection_code(broker.committed_offset("g", &old, 0).await), E::UNKNOWN_TOPIC_ID);
 }
 
 #[tokio::test(start_paused = true)]
@@ -151,12 +151,12 @@ async fn cursor_reports_a_gap_for_deleted_or_out_of_range_offsets() {
     {
         let error = cursor(&broker, Some(offset)).await.next(9).await.unwrap_err();
         assert_eq!(error.gap(), Some(gap));
-        assert_eq!(refusal::<()>(Err(error)), E::OFFSET_OUT_OF_RANGE);
+        assert_eq!(rejection_code::<()>(Err(error)), E::OFFSET_OUT_OF_RANGE);
     }
     assert_eq!(next(&mut cursor(&broker, None).await, 9).await, Some(("c".into(), 3)));
 
     let mut beyond = broker.cursor(&broker.topic("orders").await.unwrap(), 2, None);
-    assert_eq!(refusal(beyond.next(9).await), E::UNKNOWN_TOPIC_OR_PARTITION);
+    assert_eq!(rejection_code(beyond.next(9).await), E::UNKNOWN_TOPIC_OR_PARTITION);
 }
 
 /// The first chunk of a new cursor, or its gap.
@@ -191,7 +191,7 @@ async fn saved_position_survives_restart_and_detects_restore_or_deletion() {
 
     for (number, (backup, kept)) in (10..).zip(moments.into_iter().rev()) {
         shut_down(broker).await;
-        probe.go_back(backup).await;
+        probe.roll_back(backup).await;
         sleep(SECOND).await;
         broker = Broker::open(probe.clone(), clock.config(number, 1 << 20)).await.unwrap();
         let cut = kept.unwrap_or(Position { offset: 0, leader_epoch: -1 });
@@ -217,8 +217,8 @@ async fn idle_cursors_share_a_memory_limit_without_blocking_each_other() {
     let mut limits = Limits::default();
     limits.max_cached_bytes = BOUND;
     let broker = with_orders(MemoryStore::new(), config().with_limits(limits)).await;
-    let all = Vec::from_iter((0..100).map(|number| value(&format!("{number:1000}"))));
-    broker.append("orders", 0, &all).await.unwrap();
+    let records = Vec::from_iter((0..100).map(|number| value(&format!("{number:1000}"))));
+    broker.append("orders", 0, &records).await.unwrap();
 
     let before = held();
     let mut waiting = Vec::new();
@@ -231,7 +231,10 @@ async fn idle_cursors_share_a_memory_limit_without_blocking_each_other() {
 
     // The first has lost its rest, and the last has not.
     for index in [0, 399] {
-        assert_eq!(next(&mut waiting[index], BOUND).await, Some((texts(&all[1..]).concat(), 100)));
+        assert_eq!(
+            next(&mut waiting[index], BOUND).await,
+            Some((texts(&records[1..]).concat(), 100))
+        );
     }
     drop(waiting);
     assert!(held() < before + (20 << 10), "{}", held() - before);
@@ -317,7 +320,7 @@ async fn embedder_and_clients_share_group_offsets_across_a_crash() {
     sleep(Duration::from_secs(10)).await;
     assert_eq!(broker.committed_offset("g", &orders, 0).await.unwrap(), Some(7));
 
-    let broker = Broker::open(probe.beside(), config()).await.unwrap();
+    let broker = Broker::open(probe.for_other_process(), config()).await.unwrap();
     let mut client = Client::of(&broker.server());
     assert_eq!(fetched_offset(&client.send(&offset_fetch("g", FIRST), 7).await), Ok(7));
     assert_eq!(client.send(&ListGroupsRequest::default(), 4).await.groups[0].group_id, "g");
@@ -326,7 +329,7 @@ async fn embedder_and_clients_share_group_offsets_across_a_crash() {
 
     let position = Position { offset: 4, leader_epoch: 9 };
     broker.commit_position("g", &orders, 0, position).await.unwrap();
-    let broker = Broker::open(probe.beside(), config()).await.unwrap();
+    let broker = Broker::open(probe.for_other_process(), config()).await.unwrap();
     assert_eq!(broker.committed_position("g", &orders, 0).await.unwrap(), Some(position));
 }
 
@@ -346,7 +349,10 @@ async fn commit_offset_rejects_invalid_commits_with_kafka_error_codes() {
         ("", 0, 0, E::INVALID_GROUP_ID),
         (&"g".repeat(40_000), 0, 0, E::INVALID_GROUP_ID),
     ] {
-        assert_eq!(refusal(broker.commit_offset(group, &orders, partition, offset).await), code);
+        assert_eq!(
+            rejection_code(broker.commit_offset(group, &orders, partition, offset).await),
+            code
+        );
     }
     assert_eq!(broker.status().group_offsets, []);
 }

@@ -9,7 +9,7 @@ use tokio::time::sleep;
 
 use crate::support::*;
 
-const AT_ONCE: Duration = Duration::ZERO;
+const NO_DELAY: Duration = Duration::ZERO;
 
 /// How long a call on the log with this name takes to arrive, and how long its answer takes.
 type Delays = Box<dyn FnMut(&str) -> (Duration, Duration) + Send>;
@@ -31,7 +31,7 @@ impl Slow {
     fn to(store: &MemoryStore) -> Self {
         Self {
             store: store.clone(),
-            delays: Arc::new(Mutex::new(Box::new(|_| (AT_ONCE, AT_ONCE)))),
+            delays: Arc::new(Mutex::new(Box::new(|_| (NO_DELAY, NO_DELAY)))),
         }
     }
 
@@ -40,10 +40,10 @@ impl Slow {
     }
 
     async fn call<T>(&self, log: &LogName, call: impl Future<Output = T>) -> T {
-        let (there, back) = (self.delays.lock().unwrap())(log.as_str());
-        sleep(there + Duration::from_millis(1)).await;
+        let (request_delay, response_delay) = (self.delays.lock().unwrap())(log.as_str());
+        sleep(request_delay + Duration::from_millis(1)).await;
         let result = call.await;
-        sleep(back).await;
+        sleep(response_delay).await;
         result
     }
 }
@@ -94,9 +94,9 @@ async fn successor(way: Slow, clock: Clock) -> Broker {
 async fn late_lease_check_response_does_not_extend_the_lease() {
     let clock = Clock::new();
     let (old, way) = owner(clock).await;
-    way.set(|_| (AT_ONCE, 4 * SECOND));
+    way.set(|_| (NO_DELAY, 4 * SECOND));
     sleep(2 * SECOND).await;
-    way.set(|_| (HOUR, AT_ONCE));
+    way.set(|_| (HOUR, NO_DELAY));
 
     let new = successor(Slow::to(&way.store), clock).await;
     assert!(new.has_lease() && !old.has_lease());
@@ -107,7 +107,7 @@ async fn broker_has_no_lease_during_a_slow_shutdown() {
     let clock = Clock::new();
     let (old, way) = owner(clock).await;
     old.append("orders", 0, &[value("a")]).await.unwrap();
-    way.set(|log| (if log.ends_with("-0-index") { HOUR } else { AT_ONCE }, AT_ONCE));
+    way.set(|log| (if log.ends_with("-0-index") { HOUR } else { NO_DELAY }, NO_DELAY));
     tokio::spawn(shut_down(old.clone()));
     sleep(SECOND / 10).await;
 
@@ -121,11 +121,11 @@ async fn wait_for_the_old_lease_starts_when_fencing_completes() {
     let (old, way) = owner(clock).await;
     let second = Slow::to(&way.store);
     let mut first_call = 9 * SECOND;
-    second.set(move |_| (std::mem::take(&mut first_call), AT_ONCE));
+    second.set(move |_| (std::mem::take(&mut first_call), NO_DELAY));
 
     let cut_off = async {
         sleep(9 * SECOND - SECOND / 10).await;
-        way.set(|_| (HOUR, AT_ONCE));
+        way.set(|_| (HOUR, NO_DELAY));
     };
     let (new, ()) = tokio::join!(successor(second, clock), cut_off);
     assert!(new.has_lease() && !old.has_lease());

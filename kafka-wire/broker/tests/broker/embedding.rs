@@ -12,7 +12,7 @@ use crate::support::*;
 
 #[derive(KafkaMessage)]
 #[kafka(requests)]
-enum Own {
+enum CustomApi {
     Metadata(MetadataRequest),
 }
 
@@ -31,15 +31,15 @@ impl Handle<MetadataRequest> for NoListing {
 #[tokio::test]
 async fn embedder_can_override_and_disable_apis() {
     let broker = with_orders(MemoryStore::new(), config().set("node.id", 7)).await;
-    let server = broker.server().with_apis::<Own, _>(Arc::new(NoListing(broker.clone())));
+    let server = broker.server().with_apis::<CustomApi, _>(Arc::new(NoListing(broker.clone())));
     let server = server.with_versions(|api| {
         if api.api_key == ApiKey::DELETE_TOPICS { VersionRange::NONE } else { api.versions }
     });
     assert!(server.apis().all(|api| api.api_key != ApiKey::DELETE_TOPICS));
 
     let mut client = Client::of(&server);
-    let all = client.send(&MetadataRequest { topics: None, ..Default::default() }, 13).await;
-    assert_eq!((all.error_code, all.topics.len()), (E::POLICY_VIOLATION, 0));
+    let all_topics = client.send(&MetadataRequest { topics: None, ..Default::default() }, 13).await;
+    assert_eq!((all_topics.error_code, all_topics.topics.len()), (E::POLICY_VIOLATION, 0));
     let none =
         client.send(&MetadataRequest { topics: Some(Vec::new()), ..Default::default() }, 13).await;
     assert_eq!((none.brokers[0].node_id, none.brokers[0].port), (7, 9092));
@@ -57,8 +57,8 @@ impl Authorizer for ReadOnly {
 async fn authorizer_applies_to_clients_but_not_to_the_embedder() {
     let broker = with_orders(MemoryStore::new(), config().with_authorizer(ReadOnly)).await;
     let mut client = Client::of(&broker.server());
-    let refused = client.produce(&produce(("orders", 0), ANYBODY, None, 1, &["a"])).await;
-    assert_eq!(refused.error_code, E::TOPIC_AUTHORIZATION_FAILED);
+    let rejected = client.produce(&produce(("orders", 0), NO_PRODUCER_ID, None, 1, &["a"])).await;
+    assert_eq!(rejected.error_code, E::TOPIC_AUTHORIZATION_FAILED);
 
     assert_eq!(broker.append("orders", 0, &[value("b")]).await.unwrap(), 0);
     assert_eq!(client.fetch(&fetch(("orders", 0), 0, false)).await.high_watermark, 1);
@@ -114,9 +114,12 @@ async fn each_listener_advertises_its_own_address() {
         let described = client.send(&DescribeClusterRequest::default(), 1).await.brokers.remove(0);
         let found = client.send(&find, 3).await;
 
-        let told =
+        let advertised =
             [(node.host, node.port), (described.host, described.port), (found.host, found.port)];
-        assert!(told.iter().all(|it| it.0 == host && it.1 == port), "{listener}: {told:?}");
+        assert!(
+            advertised.iter().all(|it| it.0 == host && it.1 == port),
+            "{listener}: {advertised:?}"
+        );
     }
 }
 
@@ -131,14 +134,14 @@ fn has_port(ty: &FieldType) -> bool {
 }
 
 /// Sends a request, and checks that its answer has only addresses of the listener INSIDE.
-async fn ask_inside<M: Sendable<Response: std::fmt::Debug>>(
+async fn assert_inside_address<M: Sendable<Response: std::fmt::Debug>>(
     client: &mut Client,
     request: M,
     version: i16,
 ) -> ApiKey {
-    let answer = format!("{:?}", client.send(&request, version).await);
-    assert!(answer.contains("host: \"inside\", port: 29092"), "{answer}");
-    assert!(!answer.contains("outside") && !answer.contains("port: 9092"), "{answer}");
+    let response = format!("{:?}", client.send(&request, version).await);
+    assert!(response.contains("host: \"inside\", port: 29092"), "{response}");
+    assert!(!response.contains("outside") && !response.contains("port: 9092"), "{response}");
     M::API_KEY
 }
 
@@ -191,18 +194,19 @@ async fn every_response_advertises_the_address_of_the_listener_used() {
         ..Default::default()
     };
 
-    let asked = [
-        ask_inside(client, produce(("orders", 1), ANYBODY, None, 1, &["a"]), 12).await,
-        ask_inside(client, fetch, 16).await,
-        ask_inside(client, metadata("orders"), 13).await,
-        ask_inside(client, find, 6).await,
-        ask_inside(client, quorum, 2).await,
-        ask_inside(client, DescribeClusterRequest::default(), 2).await,
-        ask_inside(client, share, 1).await,
-        ask_inside(client, acknowledge, 1).await,
+    let checked_apis = [
+        assert_inside_address(client, produce(("orders", 1), NO_PRODUCER_ID, None, 1, &["a"]), 12)
+            .await,
+        assert_inside_address(client, fetch, 16).await,
+        assert_inside_address(client, metadata("orders"), 13).await,
+        assert_inside_address(client, find, 6).await,
+        assert_inside_address(client, quorum, 2).await,
+        assert_inside_address(client, DescribeClusterRequest::default(), 2).await,
+        assert_inside_address(client, share, 1).await,
+        assert_inside_address(client, acknowledge, 1).await,
     ];
     let with_port = server.apis().filter(|api| has_port(&FieldType::Struct(&api.response.root)));
-    assert_eq!(Vec::from_iter(with_port.map(|api| api.api_key)), asked);
+    assert_eq!(Vec::from_iter(with_port.map(|api| api.api_key)), checked_apis);
 }
 
 #[tokio::test]

@@ -173,8 +173,8 @@ async fn admin_changes_are_logged_without_secrets_but_traffic_is_not() {
     ]);
 
     for name in ["listener.name.a.plugin.password", "plugin.token\n"] {
-        let answer = client.send(&set_config((4, "1"), name, "secret"), 1).await;
-        assert_eq!(answer.responses[0].error_code, E::NONE);
+        let response = client.send(&set_config((4, "1"), name, "secret"), 1).await;
+        assert_eq!(response.responses[0].error_code, E::NONE);
         let set = format!(r#"INFO set a config resource=Broker name="1" config={name:?} {BY}"#);
         let lines = lines();
         assert!(lines.contains(&set) && !lines.concat().contains("secret"), "{lines:#?}");

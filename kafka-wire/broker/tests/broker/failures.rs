@@ -33,7 +33,7 @@ async fn failed_write_returns_an_error_and_its_retry_is_stored_once() {
         // No other log waits for this one.
         let began = Instant::now();
         assert_eq!(
-            client.produce(&produce(OTHER, ANYBODY, None, 1, &["b"])).await.error_code,
+            client.produce(&produce(OTHER, NO_PRODUCER_ID, None, 1, &["b"])).await.error_code,
             E::NONE
         );
         assert_eq!(began.elapsed(), Duration::ZERO);
@@ -41,8 +41,8 @@ async fn failed_write_returns_an_error_and_its_retry_is_stored_once() {
         probe.dials().broken = None;
         sleep(Duration::from_secs(60)).await;
         for _ in 0..2 {
-            let answer = client.produce(&request).await;
-            assert_eq!((answer.error_code, answer.base_offset), (E::NONE, 0));
+            let response = client.produce(&request).await;
+            assert_eq!((response.error_code, response.base_offset), (E::NONE, 0));
         }
         assert_eq!(texts(&broker.read("orders", 0, 0, 1000).await.unwrap()), ["a"]);
     }
@@ -53,8 +53,9 @@ async fn old_produce_version_gets_not_leader_for_a_storage_error() {
     let probe = Probe::default();
     let broker = with_orders(probe.clone(), config()).await;
     probe.dials().broken = Some(("-0", Broken::Fails));
-    let response =
-        Client::of(&broker.server()).send(&produce(FIRST, ANYBODY, None, 1, &["a"]), 3).await;
+    let response = Client::of(&broker.server())
+        .send(&produce(FIRST, NO_PRODUCER_ID, None, 1, &["a"]), 3)
+        .await;
     assert_eq!(produced(response).error_code, E::NOT_LEADER_OR_FOLLOWER);
 }
 
@@ -82,14 +83,14 @@ async fn waiting_writes_are_bounded_and_time_out() {
     let broker = with_orders(probe.clone(), config().with_limits(limits)).await;
     probe.dials().delay = Duration::from_secs(12);
 
-    let mut all = tokio::task::JoinSet::new();
+    let mut producers = tokio::task::JoinSet::new();
     for _ in 0..10 {
         let mut client = Client::of(&broker.server());
-        all.spawn(async move {
-            client.produce(&produce(FIRST, ANYBODY, None, 1, &[[0; 1000]])).await.error_code
+        producers.spawn(async move {
+            client.produce(&produce(FIRST, NO_PRODUCER_ID, None, 1, &[[0; 1000]])).await.error_code
         });
     }
-    assert_eq!(all.join_all().await, [E::REQUEST_TIMED_OUT; 10]);
+    assert_eq!(producers.join_all().await, [E::REQUEST_TIMED_OUT; 10]);
 
     // Only two had room, and they land as in Kafka.
     sleep(Duration::from_secs(60)).await;

@@ -66,7 +66,7 @@ async fn regenerate_the_v1_store_fixture() {
     let mut writer = Writer { id: ids.producer_id, epoch: ids.producer_epoch, sequence: 0 };
     for (offset, text) in [(1, "committed"), (2, "aborted"), (3, "open")] {
         client.produce(&produce(FIRST, writer, Some("copy"), 10 + offset, &[text])).await;
-        client.send(&commit_in("copy", writer, "group", FIRST, offset), 5).await;
+        client.send(&txn_offset_commit("copy", writer, "group", FIRST, offset), 5).await;
         if text != "open" {
             writer.epoch =
                 client.send(&end("copy", writer, text == "committed"), 5).await.producer_epoch;
@@ -251,7 +251,7 @@ async fn v1_store_fixture_loads_with_all_its_state() {
     assert_eq!(texts(&broker.read_committed("orders", 0, 4, 1000).await.unwrap()), ["open"]);
     assert!(client.send(&init(None), 5).await.producer_id >= 1 << 40);
 
-    let keyless = client.produce(&produce(("compacted", 0), ANYBODY, None, 1, &["a"])).await;
+    let keyless = client.produce(&produce(("compacted", 0), NO_PRODUCER_ID, None, 1, &["a"])).await;
     assert_eq!(keyless.error_code, E::INVALID_RECORD);
     assert_eq!(broker.scram("alice", ScramHash::Sha512).unwrap().iterations, 4096);
     assert_eq!(client.send(&all_acls(), 3).await.resources[0].acls[0].principal, "User:alice");

@@ -47,7 +47,7 @@ async fn until_quiet(remote: &Remote, methods: &[&str]) -> Duration {
 }
 
 /// Prints a column of the manual's table.
-async fn live_with(partitions: usize) {
+async fn measure_with_partitions(partitions: usize) {
     let (remote, clock) = (Remote::default(), Clock::new());
     let first = open(&remote, clock.config(1, SPAN)).await;
     first.create_topic("orders", partitions, &[("retention.ms", "20000")]).await.unwrap();
@@ -89,8 +89,8 @@ async fn live_with(partitions: usize) {
 
 #[tokio::test(start_paused = true)]
 async fn startup_and_retention_stay_fast_with_10_000_partitions() {
-    live_with(1000).await;
-    live_with(10_000).await;
+    measure_with_partitions(1000).await;
+    measure_with_partitions(10_000).await;
 }
 
 #[tokio::test(start_paused = true)]
@@ -145,7 +145,7 @@ async fn startup_reads_few_blocks_after_many_small_appends() {
     let mut broker = with_orders(remote.clone(), clock.config(0, SPAN)).await;
 
     // Clean stops after fewer appends than are due must not let them add up.
-    let (mut count, mut most) = (0, 0);
+    let (mut count, mut max_blocks) = (0, 0);
     for (seed, appends) in (1..).zip([200, 200, 200, 1000]) {
         let mut client = Client::of(&broker.server());
         for _ in 0..appends {
@@ -160,12 +160,12 @@ async fn startup_reads_few_blocks_after_many_small_appends() {
         remote.take_counts();
         broker = open(&remote, clock.config(seed, SPAN)).await;
         assert_eq!(broker.offsets("orders", 0).await.unwrap(), 0..count);
-        most = most.max(remote.counts().read_blocks);
+        max_blocks = max_blocks.max(remote.counts().read_blocks);
         let offset = Client::of(&broker.server()).send(&offset_fetch("group", FIRST), 7).await;
         assert_eq!(fetched_offset(&offset), Ok(count));
     }
-    println!("a start reads at most {most} blocks of {count} commits and {count} appends");
-    assert!(most <= 2 * 256 + 20);
+    println!("a start reads at most {max_blocks} blocks of {count} commits and {count} appends");
+    assert!(max_blocks <= 2 * 256 + 20);
 }
 
 /// A topic whose one partition has 512 spans of one record each.
@@ -186,9 +186,9 @@ async fn long_trim_does_not_block_writes() {
 
     let (began, mut longest) = (Instant::now(), 0);
     while remote.store.size() > 100_000 {
-        let asked = Instant::now();
+        let write_began = Instant::now();
         broker.append("orders", 0, &[value("a")]).await.unwrap();
-        longest = longest.max(trips(asked));
+        longest = longest.max(trips(write_began));
         assert!(began.elapsed() < 10 * SECOND);
     }
     println!("a write beside a trim takes at most {longest} round trips");
@@ -222,7 +222,7 @@ async fn deleted_record_with_a_future_timestamp_does_not_delay_retention() {
     broker.create_topic("orders", 1, &[("retention.ms", "60000")]).await.unwrap();
     let mut client = Client::of(&broker.server());
     for timestamp in [clock.now() + 3_000_000, clock.now(), clock.now(), clock.now() + 100_000] {
-        let request = produce(FIRST, ANYBODY, None, timestamp, &[[0; SMALL_SPAN]]);
+        let request = produce(FIRST, NO_PRODUCER_ID, None, timestamp, &[[0; SMALL_SPAN]]);
         assert_eq!(client.produce(&request).await.error_code, E::NONE);
     }
     client.send(&delete_records(FIRST, 1), 2).await;

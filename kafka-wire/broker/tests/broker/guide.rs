@@ -95,7 +95,7 @@ async fn copier_recipe_stores_each_record_once_across_crashes() {
         sleep(SECOND * crash / 1000).await;
         copier.abort();
 
-        let broker = Broker::open(probe.beside(), config()).await.unwrap();
+        let broker = Broker::open(probe.for_other_process(), config()).await.unwrap();
         let orders = broker.topic("orders").await.unwrap();
         assert_eq!(broker.committed_offset("copier", &orders, 0).await.unwrap(), committed);
         let copier = database.copy(&broker);
@@ -122,7 +122,7 @@ async fn copier_recipe_truncates_its_copy_after_a_restore() {
         assert_eq!(database.values("orders-0").await, "abcd");
         shut_down(broker).await;
 
-        probe.go_back(backup).await;
+        probe.roll_back(backup).await;
         let broker = Broker::open(probe, clock.config(2, 1 << 20)).await.unwrap();
         append_each(&broker, FIRST, later).await;
         database.copy(&broker);

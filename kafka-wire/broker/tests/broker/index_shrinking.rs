@@ -7,7 +7,7 @@ use kafka_broker::{Block, Broker, Log, LogName, MemoryLog, Store};
 use kafka_wire::ErrorCode as E;
 use tokio::time::sleep;
 
-use crate::corruption::{FLIP, consume, damage};
+use crate::corruption::{FLIP, consume, corrupt_block};
 use crate::probe::Probe;
 use crate::support::*;
 
@@ -62,14 +62,14 @@ impl Table {
             let commits = round % 2 == 0;
             let text = if commits { format!("{round:0500}") } else { "aborted".repeat(70) };
             table.write(&mut client, short, Some("short"), "short", &text).await;
-            short = after_end(&mut client, "short", short, commits).await;
+            short = end_transaction(&mut client, "short", short, commits).await;
 
             let commits = round / 6 % 2 == 0;
             let text = if commits { format!("long {round}") } else { "aborted".into() };
             table.write(&mut client, long, Some("long"), &format!("{}", round % 6), &text).await;
             long.sequence += 1;
             if round % 6 == 5 {
-                long = after_end(&mut client, "long", long, commits).await;
+                long = end_transaction(&mut client, "long", long, commits).await;
             }
         }
         table
@@ -109,9 +109,9 @@ impl Table {
     ) -> i64 {
         sleep(SECOND / 100).await;
         let request = produce_keyed(FIRST, writer, id, self.clock.now(), &[(key, Some(text))]);
-        let answer = client.produce(&request).await;
-        assert_eq!(answer.error_code, E::NONE);
-        answer.base_offset
+        let response = client.produce(&request).await;
+        assert_eq!(response.error_code, E::NONE);
+        response.base_offset
     }
 
     async fn entries(&self) -> Vec<Block> {
@@ -119,7 +119,7 @@ impl Table {
     }
 
     /// The leader epoch at each offset that a lookup finds, and the aborted transactions.
-    async fn facts(&self) -> (Vec<(i32, i64)>, Vec<(i64, i64)>) {
+    async fn epochs_and_aborts(&self) -> (Vec<(i32, i64)>, Vec<(i64, i64)>) {
         let mut client = self.client();
         let mut ends = Vec::new();
         for epoch in self.epochs().await {
@@ -156,14 +156,17 @@ fn size(entries: &[Block]) -> usize {
 async fn shrunk_index_keeps_timestamps_epochs_aborts_and_producer_state() {
     let mut table = Table::with_history().await;
     let long = size(&table.entries().await);
-    let facts = table.facts().await;
-    assert!(facts.0.len() == 2 && facts.1.len() > 12, "{facts:?}");
+    let epochs_and_aborts = table.epochs_and_aborts().await;
+    assert!(
+        epochs_and_aborts.0.len() == 2 && epochs_and_aborts.1.len() > 12,
+        "{epochs_and_aborts:?}"
+    );
 
     table.compact().await;
     let entries = table.entries().await;
     assert!(size(&entries) * 2 < long, "{entries:?} of {long} bytes");
     table.restart(false).await;
-    assert_eq!(table.facts().await, facts);
+    assert_eq!(table.epochs_and_aborts().await, epochs_and_aborts);
 
     let mut client = table.client();
     for record in table.broker.read(FIRST.0, 0, 0, usize::MAX).await.unwrap() {
@@ -172,7 +175,7 @@ async fn shrunk_index_keeps_timestamps_epochs_aborts_and_producer_state() {
     }
 
     // A repeated batch is recognized, even if the last entry is lost.
-    damage(&table.probe, &table.index_name, entries.last().unwrap().offsets.start, FLIP);
+    corrupt_block(&table.probe, &table.index_name, entries.last().unwrap().offsets.start, FLIP);
     table.restart(false).await;
     assert_eq!(table.write(&mut table.client(), IDLE, None, "first", "first").await, 0);
 }
@@ -187,8 +190,8 @@ async fn read_committed_fetch_of_a_compacted_log_takes_few_store_reads() {
         table.write(&mut client, writer, Some("copy"), "key", &"v".repeat(SPAN)).await;
     }
     client.send(&end("copy", writer, true), 5).await;
-    table.write(&mut client, ANYBODY, None, "key", "last").await;
-    table.write(&mut client, ANYBODY, None, "end", "end").await;
+    table.write(&mut client, NO_PRODUCER_ID, None, "key", "last").await;
+    table.write(&mut client, NO_PRODUCER_ID, None, "end", "end").await;
     table.compact().await;
 
     let reads = || table.broker.status().store["read"].calls;
@@ -213,7 +216,7 @@ async fn rebuilt_index_entry_hides_aborted_records_at_any_log_start() {
         assert!(survivors().ends_with(&expected), "{expected:?} from {start}");
 
         for entry in table.entries().await {
-            damage(&table.probe, &table.index_name, entry.offsets.start, FLIP);
+            corrupt_block(&table.probe, &table.index_name, entry.offsets.start, FLIP);
             table.restart(false).await;
             assert_eq!(consume(&table.broker).await, expected, "{entry:?} from {start}");
         }
@@ -223,9 +226,9 @@ async fn rebuilt_index_entry_hides_aborted_records_at_any_log_start() {
 
 #[tokio::test(start_paused = true)]
 async fn retention_and_compaction_continue_despite_a_corrupt_index_entry() {
-    for damaged in [0, 30, 60] {
+    for corrupt_offset in [0, 30, 60] {
         let mut table = Table::with_history().await;
-        damage(&table.probe, &table.index_name, damaged, FLIP);
+        corrupt_block(&table.probe, &table.index_name, corrupt_offset, FLIP);
         table.compact().await;
         table.abort_the_rest().await;
         assert_eq!(consume(&table.broker).await, survivors());
@@ -257,7 +260,7 @@ async fn shrinking_resumes_without_data_loss_after_a_crash_at_any_step() {
             return;
         }
 
-        table.probe = table.probe.beside();
+        table.probe = table.probe.for_other_process();
         table.compact().await;
         assert!(size(&table.entries().await) < shrunk + 500);
         table.abort_the_rest().await;
@@ -272,15 +275,15 @@ async fn a_retry_is_detected_after_compaction_reaches_the_last_index_entry() {
         let mut client = table.client();
         table.write(&mut client, IDLE, None, "first", "first").await;
         for _ in 0..4 {
-            table.write(&mut client, ANYBODY, None, "key", &"v".repeat(SPAN)).await;
+            table.write(&mut client, NO_PRODUCER_ID, None, "key", &"v".repeat(SPAN)).await;
         }
-        let active = table.write(&mut client, ANYBODY, None, "end", "end").await;
+        let active = table.write(&mut client, NO_PRODUCER_ID, None, "end", "end").await;
         table.compact().await;
 
         let last = table.entries().await.pop().unwrap().offsets;
         assert_eq!((last.end, consume(&table.broker).await.len()), (active, 3));
         if is_last_corrupt {
-            damage(&table.probe, &table.index_name, last.start, FLIP);
+            corrupt_block(&table.probe, &table.index_name, last.start, FLIP);
         }
         table.restart(false).await;
         assert_eq!(table.write(&mut table.client(), IDLE, None, "first", "first").await, 0);
@@ -295,19 +298,19 @@ async fn commit_in_a_merged_index_entry_survives_rebuild_of_the_next() {
     let large = "v".repeat(SPAN);
     let mut writer = transactional(&mut client, "app").await;
     table.write(&mut client, writer, Some("app"), "a", "committed").await;
-    table.write(&mut client, ANYBODY, None, "filler", &large).await;
-    writer = after_end(&mut client, "app", writer, true).await;
-    table.write(&mut client, ANYBODY, None, "filler", &large).await;
+    table.write(&mut client, NO_PRODUCER_ID, None, "filler", &large).await;
+    writer = end_transaction(&mut client, "app", writer, true).await;
+    table.write(&mut client, NO_PRODUCER_ID, None, "filler", &large).await;
 
     let aborted = table.write(&mut client, writer, Some("app"), "b", "aborted").await;
-    after_end(&mut client, "app", writer, false).await;
+    end_transaction(&mut client, "app", writer, false).await;
     for key in ["filler", "c", "d", "e"] {
-        table.write(&mut client, ANYBODY, None, key, &large).await;
+        table.write(&mut client, NO_PRODUCER_ID, None, key, &large).await;
     }
     table.compact().await;
     assert_eq!(table.entries().await[0].offsets, 0..aborted);
 
-    damage(&table.probe, &table.index_name, aborted, FLIP);
+    corrupt_block(&table.probe, &table.index_name, aborted, FLIP);
     table.restart(false).await;
     let mut values = consume(&table.broker).await;
     values.retain(|value| *value != large);
@@ -330,7 +333,7 @@ async fn a_fetch_finds_the_abort_markers_in_every_later_index_entry() {
         writers.push((id, writer));
     }
     for (id, writer) in writers {
-        after_end(&mut client, id, writer, false).await;
+        end_transaction(&mut client, id, writer, false).await;
         sleep(SECOND).await;
         broker.append(FIRST.0, 0, &[value(&"v".repeat(span))]).await.unwrap();
     }

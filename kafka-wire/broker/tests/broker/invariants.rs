@@ -14,17 +14,17 @@ use crate::support::*;
 #[tokio::test(start_paused = true)]
 async fn panic_in_a_log_driver_task_stops_the_broker_with_an_error() {
     // The driver reads the clock after a failed write.
-    let (probe, is_planted) = (Probe::default(), Arc::new(AtomicBool::new(false)));
-    let (mut config, planted) = (config(), Arc::clone(&is_planted));
+    let (probe, is_armed) = (Probe::default(), Arc::new(AtomicBool::new(false)));
+    let (mut config, armed) = (config(), Arc::clone(&is_armed));
     simulate(
         &mut config,
-        move || if planted.swap(false, Relaxed) { panic!("planted") } else { 0 },
+        move || if armed.swap(false, Relaxed) { panic!("planted") } else { 0 },
         1,
         1 << 20,
     );
     let broker = with_orders(probe.clone(), config).await;
     probe.fail(move |method, _| {
-        is_planted.store(method == "append", Relaxed);
+        is_armed.store(method == "append", Relaxed);
         method == "append"
     });
 

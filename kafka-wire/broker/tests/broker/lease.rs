@@ -16,7 +16,7 @@ use crate::support::*;
 
 const FIRST: (&str, i32) = ("orders", 0);
 
-async fn answers(client: &mut Client) -> bool {
+async fn responds(client: &mut Client) -> bool {
     client.queue(&ApiVersionsRequest::default(), 0);
     client.receive::<ApiVersionsRequest>(0).await.is_some()
 }
@@ -24,7 +24,10 @@ async fn answers(client: &mut Client) -> bool {
 /// How long a start takes.
 async fn timed(probe: &Probe, lease: Duration) -> (Broker, Duration) {
     let began = Instant::now();
-    (Broker::open(probe.beside(), config().with_lease(lease)).await.unwrap(), began.elapsed())
+    (
+        Broker::open(probe.for_other_process(), config().with_lease(lease)).await.unwrap(),
+        began.elapsed(),
+    )
 }
 
 #[tokio::test(start_paused = true)]
@@ -34,14 +37,14 @@ async fn failover_keeps_acknowledged_records_and_fences_the_old_broker() {
     first.append("orders", 0, &[value("a")]).await.unwrap();
 
     // The second waits, and has not opened this log yet.
-    let (second, _) = tokio::join!(Broker::open(probe.beside(), config()), async {
+    let (second, _) = tokio::join!(Broker::open(probe.for_other_process(), config()), async {
         sleep(SECOND).await;
         first.append("orders", 0, &[value("b")]).await.unwrap()
     });
     assert_eq!(texts(&second.unwrap().read("orders", 0, 0, 1000).await.unwrap()), ["a", "b"]);
 
     assert_eq!(first.offsets("orders", 0).await.unwrap_err().kind(), ErrorKind::Fenced);
-    assert!(!answers(&mut Client::of(&first.server())).await);
+    assert!(!responds(&mut Client::of(&first.server())).await);
     let error = first.run(pending::<()>()).await.unwrap_err();
     assert!(error.to_string().starts_with("another broker has taken over: the log "), "{error}");
     assert!(probe.dials().is_closed);
@@ -61,12 +64,12 @@ async fn broker_disconnects_clients_while_the_store_is_unreachable() {
     assert!((5 * SECOND..9 * SECOND).contains(&began.elapsed()));
 
     sleep(HOUR).await;
-    assert!(!answers(&mut Client::of(&broker.server())).await);
+    assert!(!responds(&mut Client::of(&broker.server())).await);
     assert_eq!(broker.offsets("orders", 0).await.unwrap_err().kind(), ErrorKind::Store);
 
     probe.dials().fails = None;
     sleep(5 * SECOND).await;
-    assert!(answers(&mut Client::of(&broker.server())).await);
+    assert!(responds(&mut Client::of(&broker.server())).await);
     assert_eq!(broker.append("orders", 0, &[value("a")]).await.unwrap(), 0);
 }
 
@@ -74,7 +77,7 @@ async fn broker_disconnects_clients_while_the_store_is_unreachable() {
 async fn custom_server_stops_responding_when_the_lease_is_lost() {
     #[derive(KafkaMessage)]
     #[kafka(requests)]
-    enum Own {
+    enum CustomApi {
         Fetch(FetchRequest),
     }
 
@@ -84,7 +87,7 @@ async fn custom_server_stops_responding_when_the_lease_is_lost() {
     probe.fail(|_, _| true);
     sleep(5 * SECOND).await;
 
-    let mut client = Client::of(&Server::from_arc::<Own, _>(Arc::new(broker)));
+    let mut client = Client::of(&Server::from_arc::<CustomApi, _>(Arc::new(broker)));
     client.queue(&fetch(FIRST, 0, false), 12);
     assert!(client.receive::<FetchRequest>(12).await.is_none());
 }
@@ -119,7 +122,7 @@ async fn reopening_the_metadata_log_does_not_renew_the_lease() {
             && method != "open"
     });
     sleep(MINUTE).await;
-    assert!(!answers(&mut Client::of(&broker.server())).await);
+    assert!(!responds(&mut Client::of(&broker.server())).await);
 }
 
 #[tokio::test(start_paused = true)]
@@ -129,7 +132,7 @@ async fn a_write_that_hangs_does_not_end_the_lease() {
     let mut client = Client::of(&broker.server());
     probe.dials().broken = Some(("metadata", Broken::Hangs));
     broker.create_topic("new", 1, &[]).await.unwrap_err();
-    assert!(answers(&mut client).await);
+    assert!(responds(&mut client).await);
 }
 
 #[tokio::test(start_paused = true)]
@@ -143,7 +146,7 @@ async fn lease_is_rechecked_before_responding_after_a_system_suspend() {
     // The steady clock has stood still. Nobody has taken over, so the answer only waits.
     let began = Instant::now();
     slept.set(60_000).unwrap();
-    assert!(answers(&mut client).await);
+    assert!(responds(&mut client).await);
     assert!(began.elapsed() > SECOND);
 }
 

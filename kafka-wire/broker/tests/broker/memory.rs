@@ -35,10 +35,12 @@ async fn pipelined_produce_requests_are_written_concurrently() {
     // The first write of a partition opens it.
     for is_open in [false, true] {
         let began = Instant::now();
-        (0..160).for_each(|it| client.queue(&produce(("wide", it), ANYBODY, None, 1, &["a"]), 12));
+        (0..160).for_each(|it| {
+            client.queue(&produce(("wide", it), NO_PRODUCER_ID, None, 1, &["a"]), 12)
+        });
         for index in 0..160 {
-            let answer = produced(client.receive::<ProduceRequest>(12).await.unwrap());
-            assert_eq!((answer.index, answer.error_code), (index, E::NONE));
+            let response = produced(client.receive::<ProduceRequest>(12).await.unwrap());
+            assert_eq!((response.index, response.error_code), (index, E::NONE));
         }
         assert!(!is_open || began.elapsed() < 2 * CALL, "{:?}", began.elapsed());
     }
@@ -71,8 +73,8 @@ async fn with_backlog(partitions: i32, batch: usize, config: Config) -> (Server,
 fn fetch_all() -> FetchRequest {
     let mut request = fetch(("wide", 0), 0, false);
     let first = request.topics[0].partitions[0].clone();
-    let all = (0..PARTITIONS).map(|partition| FetchPartition { partition, ..first.clone() });
-    request.topics[0].partitions = all.collect();
+    let requested = (0..PARTITIONS).map(|partition| FetchPartition { partition, ..first.clone() });
+    request.topics[0].partitions = requested.collect();
     FetchRequest { max_bytes: 50 << 20, min_bytes: 1, max_wait_ms: 500, ..request }
 }
 
@@ -146,17 +148,17 @@ async fn waiting_fetches_resume_when_response_memory_is_freed() {
     let (server, _broker) =
         with_backlog(3, MIB, limited(|it| it.server.queued_max_response_bytes = 8 * MIB)).await;
     let streams = stalled(&server, 50).await;
-    let mut all = JoinSet::new();
+    let mut fetches = JoinSet::new();
     for _ in 0..5 {
         let mut reader = Client::of(&server);
-        all.spawn(async move { bytes_of(&reader.send(&fetch_all(), 12).await) });
+        fetches.spawn(async move { bytes_of(&reader.send(&fetch_all(), 12).await) });
     }
     sleep(CALL).await;
-    assert!(all.try_join_next().is_none());
+    assert!(fetches.try_join_next().is_none());
 
     drop(streams);
     let began = Instant::now();
-    assert!(all.join_all().await.iter().all(|bytes| *bytes > 0));
+    assert!(fetches.join_all().await.iter().all(|bytes| *bytes > 0));
     assert!(began.elapsed() <= 2 * CALL);
 }
 
@@ -164,17 +166,17 @@ async fn waiting_fetches_resume_when_response_memory_is_freed() {
 async fn all_consumers_are_served_when_only_one_batch_fits_the_budget() {
     let (server, broker) =
         with_backlog(3, MIB, limited(|it| it.server.queued_max_response_bytes = 1)).await;
-    let mut all = JoinSet::new();
+    let mut fetches = JoinSet::new();
     for _ in 0..20 {
         let ((mut near, far), server) = (Client::pair_of(4096), server.clone());
         tokio::spawn(async move { server.serve_connection(far, peer()).await });
         // It gets the batch although it asks for more.
         let request = FetchRequest { min_bytes: 10 << 20, max_wait_ms: 9000, ..fetch_all() };
-        all.spawn(async move { bytes_of(&near.send(&request, 12).await) });
+        fetches.spawn(async move { bytes_of(&near.send(&request, 12).await) });
     }
 
     let began = Instant::now();
-    assert!(all.join_all().await.iter().all(|bytes| (MIB / 2..=MIB).contains(bytes)));
+    assert!(fetches.join_all().await.iter().all(|bytes| (MIB / 2..=MIB).contains(bytes)));
     assert!(began.elapsed() <= 20 * CALL && broker.status().response_bytes == 0);
 }
 
@@ -186,7 +188,7 @@ async fn queued_responses_count_toward_the_budget_but_long_polls_do_not() {
     probe.dials().delay = 3 * SECOND;
 
     let mut client = Client::of(&broker.server());
-    client.queue(&produce(("orders", 1), ANYBODY, None, 1, &["a"]), 12);
+    client.queue(&produce(("orders", 1), NO_PRODUCER_ID, None, 1, &["a"]), 12);
     (0..3).for_each(|_| client.queue(&fetch(("orders", 0), 0, false), 12));
     let at_the_end = fetch(("orders", 0), 1, false);
     client.queue(&FetchRequest { min_bytes: 1, max_wait_ms: 9000, ..at_the_end }, 12);
@@ -206,8 +208,9 @@ async fn small_fetch_response_does_not_pin_a_large_block() {
     probe.dials().delay = CALL;
     // The batches that arrive during the first write share a block.
     let mut client = Client::of(&broker.server());
-    (0..11)
-        .for_each(|_| client.queue(&produce(("orders", 0), ANYBODY, None, 1, &[[0; 20_000]]), 12));
+    (0..11).for_each(|_| {
+        client.queue(&produce(("orders", 0), NO_PRODUCER_ID, None, 1, &[[0; 20_000]]), 12)
+    });
     for _ in 0..11 {
         client.receive::<ProduceRequest>(12).await.unwrap();
     }
@@ -223,7 +226,7 @@ async fn small_fetch_response_does_not_pin_a_large_block() {
 
     // The answer waits for a write.
     probe.dials().delay = 2 * SECOND;
-    client.queue(&produce(("orders", 1), ANYBODY, None, 1, &["a"]), 12);
+    client.queue(&produce(("orders", 1), NO_PRODUCER_ID, None, 1, &["a"]), 12);
     client.queue(&FetchRequest { max_bytes: 1, ..fetch(("orders", 0), 5, false) }, 12);
     assert!(timeout(SECOND, client.receive::<ProduceRequest>(12)).await.is_err());
 
@@ -323,10 +326,10 @@ async fn share_members_count_toward_the_group_memory_limit_after_restart() {
     let broker = Broker::open(probe, config()).await.unwrap();
     let mut client = Client::of(&broker.server());
     let long_commit = commit(&"g".repeat(30_000), ("orders", 0), 0);
-    for has_room in [false, true] {
+    for has_capacity in [false, true] {
         let committed = client.send(&long_commit, 8).await.topics[0].partitions[0].error_code;
         let joined = client.send(&join("c", 0), 1).await.error_code;
-        assert_eq!([committed, joined].map(|code| code == E::NONE), [has_room; 2]);
+        assert_eq!([committed, joined].map(|code| code == E::NONE), [has_capacity; 2]);
         for group in ["a", "b"] {
             client.send(&join(group, -1), 1).await;
         }

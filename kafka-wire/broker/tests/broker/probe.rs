@@ -60,7 +60,7 @@ impl Probe {
     }
 
     /// The same storage, for another process.
-    pub(crate) fn beside(&self) -> Self {
+    pub(crate) fn for_other_process(&self) -> Self {
         Self { store: self.store.clone(), dials: Arc::default() }
     }
 
@@ -69,7 +69,7 @@ impl Probe {
     }
 
     /// Restores the storage as it was after so many appends.
-    pub(crate) async fn go_back(&self, appends: usize) {
+    pub(crate) async fn roll_back(&self, appends: usize) {
         self.dials().appended.truncate(appends);
         let (names, appended) = {
             let dials = self.dials();

@@ -42,7 +42,7 @@ async fn quota_limits_a_producer_that_ignores_throttle_time() {
         let mut client = Client::of(&broker.server());
         for number in 0..300 {
             let place = ("orders", number % partitions);
-            let mut request = produce(place, ANYBODY, None, 0, &[vec![0; BATCH.into()]]);
+            let mut request = produce(place, NO_PRODUCER_ID, None, 0, &[vec![0; BATCH.into()]]);
             request.acks = acks;
             client.queue(&request, 9);
         }

@@ -49,24 +49,25 @@ impl Consumer {
 
     /// Fetches once. As in Java's client, the partitions that have had records move to the end.
     async fn try_poll(&mut self) -> Vec<PartitionData> {
-        let answers = self.client.send(&self.request, 12).await.responses.remove(0).partitions;
-        let asked = std::mem::take(&mut self.request.topics[0].partitions);
+        let partition_responses =
+            self.client.send(&self.request, 12).await.responses.remove(0).partitions;
+        let requested = std::mem::take(&mut self.request.topics[0].partitions);
         let mut served = Vec::new();
-        for (mut asked, data) in asked.into_iter().zip(&answers) {
+        for (mut requested, data) in requested.into_iter().zip(&partition_responses) {
             let records = data.records.as_ref().unwrap();
             for batch in records.batches().flatten() {
-                assert_eq!(batch.base_offset(), asked.fetch_offset);
-                self.records += batch.last_offset() + 1 - asked.fetch_offset;
-                asked.fetch_offset = batch.last_offset() + 1;
+                assert_eq!(batch.base_offset(), requested.fetch_offset);
+                self.records += batch.last_offset() + 1 - requested.fetch_offset;
+                requested.fetch_offset = batch.last_offset() + 1;
             }
             self.bytes += records.len();
             match records.is_empty() {
-                true => self.request.topics[0].partitions.push(asked),
-                false => served.push(asked),
+                true => self.request.topics[0].partitions.push(requested),
+                false => served.push(requested),
             }
         }
         self.request.topics[0].partitions.extend(served);
-        answers
+        partition_responses
     }
 
     async fn poll(&mut self) {
@@ -92,12 +93,12 @@ fn scaled(seed: u64) -> Config {
 
 /// Appends batches of one record to each partition, all at once, so that they share large appends.
 pub(crate) async fn fill(broker: &Broker, topic: &'static str, shape: (i32, usize), size: usize) {
-    let (mut all, (partitions, batches)) = (JoinSet::new(), shape);
+    let (mut tasks, (partitions, batches)) = (JoinSet::new(), shape);
     for partition in (0..partitions).flat_map(|it| std::iter::repeat_n(it, batches)) {
         let (broker, record) = (broker.clone(), Record::new(None, Some(vec![0; size].into())));
-        all.spawn(async move { broker.append(topic, partition, &[record]).await.unwrap() });
+        tasks.spawn(async move { broker.append(topic, partition, &[record]).await.unwrap() });
     }
-    all.join_all().await;
+    tasks.join_all().await;
 }
 
 /// A broker that has just started, on a topic `orders` with so many partitions and batches in each.
@@ -135,12 +136,12 @@ fn amplification(what: &str, remote: &Remote, bytes: usize) -> f64 {
 #[tokio::test(start_paused = true)]
 async fn concurrent_consumers_share_store_reads() {
     let (remote, broker) = restarted((1, 40), MIB - 200).await;
-    let mut all = JoinSet::new();
+    let mut tasks = JoinSet::new();
     for _ in 0..50 {
-        all.spawn(Consumer::new(&broker, "orders", 1).read(40));
+        tasks.spawn(Consumer::new(&broker, "orders", 1).read(40));
         sleep(TRIP / 10).await;
     }
-    let bytes = all.join_all().await[0];
+    let bytes = tasks.join_all().await[0];
     assert!(amplification("50 consumers of large appends", &remote, bytes) < 1.1);
 }
 
@@ -252,15 +253,16 @@ pub(crate) async fn share_poll(
     let response = client.send(&*request, 2).await;
     request.share_session_epoch += 1;
     let mut counts = BTreeMap::new();
-    for asked in &mut request.topics[0].partitions {
-        asked.acknowledgement_batches.clear();
-        let answers = response.responses.iter().flat_map(|topic| &topic.partitions);
-        for data in answers.filter(|it| it.partition_index == asked.partition_index) {
+    for requested in &mut request.topics[0].partitions {
+        requested.acknowledgement_batches.clear();
+        let partition_responses = response.responses.iter().flat_map(|topic| &topic.partitions);
+        for data in partition_responses.filter(|it| it.partition_index == requested.partition_index)
+        {
             assert_eq!(data.error_code, E::NONE);
             for range in &data.acquired_records {
                 let (first_offset, last_offset) = (range.first_offset, range.last_offset);
                 *counts.entry(data.partition_index).or_default() += last_offset + 1 - first_offset;
-                asked.acknowledgement_batches.push(AcknowledgementBatch {
+                requested.acknowledgement_batches.push(AcknowledgementBatch {
                     first_offset,
                     last_offset,
                     acknowledge_types: vec![1],
@@ -275,9 +277,9 @@ pub(crate) async fn share_poll(
 #[tokio::test(start_paused = true)]
 async fn share_group_members_share_store_reads() {
     let (remote, broker) = restarted((1, 400), 1000).await;
-    let mut all = JoinSet::new();
+    let mut tasks = JoinSet::new();
     for mut member in share_members(&broker, 50).await {
-        all.spawn(async move {
+        tasks.spawn(async move {
             let mut total = 0;
             while let Some(count) = share_poll(&mut member).await.get(&0) {
                 total += count;
@@ -285,7 +287,7 @@ async fn share_group_members_share_store_reads() {
             total
         });
     }
-    assert_eq!(all.join_all().await.iter().sum::<i64>(), 400);
+    assert_eq!(tasks.join_all().await.iter().sum::<i64>(), 400);
     assert!(amplification("a share group of 50", &remote, 400 * 1070) < 1.1);
 }
 
@@ -349,8 +351,9 @@ async fn slow_partition_is_not_starved_by_a_busy_one() {
     consumer.request.isolation_level = 1;
     let aborted = loop {
         broker.append("orders", 1, &[value("b")]).await.unwrap();
-        let answers = consumer.try_poll().await;
-        let [slow, busy] = [0, 1].map(|at| answers.iter().find(|it| it.partition_index == at));
+        let partition_responses = consumer.try_poll().await;
+        let [slow, busy] =
+            [0, 1].map(|at| partition_responses.iter().find(|it| it.partition_index == at));
         assert!(!busy.unwrap().records.as_ref().unwrap().is_empty());
         assert_eq!(slow.unwrap().error_code, E::NONE);
         if let Some(aborted) = slow.unwrap().aborted_transactions.as_ref().unwrap().first() {
@@ -393,9 +396,9 @@ async fn hung_partition_delays_a_fetch_by_at_most_max_wait() {
         let mut consumer = Consumer::new(&broker, "orders", 3);
         for _ in 0..2 {
             let began = Instant::now();
-            let answers = consumer.try_poll().await;
+            let partition_responses = consumer.try_poll().await;
             assert_eq!((began.elapsed(), consumer.records), (MAX_WAIT, 2));
-            let data = answers.iter().find(|it| it.partition_index == hung.1).unwrap();
+            let data = partition_responses.iter().find(|it| it.partition_index == hung.1).unwrap();
             assert_eq!((data.error_code, data.high_watermark), (E::NONE, high_watermark));
         }
 
@@ -527,7 +530,8 @@ async fn produce_opens_its_log_ahead_of_queued_opens_for_fetches() {
     sleep(TRIP).await;
 
     // Its log opens, tells its offsets, and reads its last entry. Then comes the append.
-    let (began, request) = (Instant::now(), produce(("orders", 999), ANYBODY, None, 1, &["a"]));
+    let (began, request) =
+        (Instant::now(), produce(("orders", 999), NO_PRODUCER_ID, None, 1, &["a"]));
     assert_eq!(Client::of(&broker.server()).produce(&request).await.error_code, E::NONE);
     println!("a first write beside 1,000 opens takes {} round trips", trips(began));
     assert!(trips(began) <= 6);

@@ -60,7 +60,7 @@ impl Remote {
         *self.delay.lock().unwrap() = Some(Box::new(delay));
     }
 
-    async fn travel(&self, method: &'static str, log: &LogName) {
+    async fn simulate_call(&self, method: &'static str, log: &LogName) {
         *self.counts().calls.entry(method).or_default() += 1;
         let delay = self.delay.lock().unwrap().as_ref().map_or(TRIP, |it| it(method, log.as_str()));
         sleep(delay).await;
@@ -81,25 +81,25 @@ impl Store for Remote {
     type Log = RemoteLog;
 
     async fn open(&self, name: &LogName, epoch: u64) -> Result<RemoteLog, StoreError> {
-        self.travel("open", name).await;
+        self.simulate_call("open", name).await;
         let log = self.store.open(name, epoch).await?;
         Ok(RemoteLog { remote: self.clone(), name: name.clone(), log })
     }
 
     async fn delete(&self, name: &LogName) -> Result<(), StoreError> {
-        self.travel("delete", name).await;
+        self.simulate_call("delete", name).await;
         self.store.delete(name).await
     }
 }
 
 impl Log for RemoteLog {
     async fn offsets(&self) -> Result<Range<i64>, StoreError> {
-        self.remote.travel("offsets", &self.name).await;
+        self.remote.simulate_call("offsets", &self.name).await;
         self.log.offsets().await
     }
 
     async fn append(&self, blocks: &[Block]) -> Result<(), StoreError> {
-        self.remote.travel("append", &self.name).await;
+        self.remote.simulate_call("append", &self.name).await;
         let end = blocks.last().unwrap().offsets.end;
         self.remote.appends.lock().unwrap().insert((self.name.clone(), end));
         self.log.append(blocks).await
@@ -122,13 +122,13 @@ impl Log for RemoteLog {
             counts.reading += 1;
             counts.most_reading = counts.most_reading.max(counts.reading);
         }
-        self.remote.travel("read", &self.name).await;
+        self.remote.simulate_call("read", &self.name).await;
         self.remote.counts().reading -= 1;
         Ok(blocks)
     }
 
     async fn trim(&self, offset: i64) -> Result<(), StoreError> {
-        self.remote.travel("trim", &self.name).await;
+        self.remote.simulate_call("trim", &self.name).await;
         let before = self.remote.store.size();
         self.log.trim(offset).await?;
         let mut counts = self.remote.counts();
@@ -137,7 +137,7 @@ impl Log for RemoteLog {
     }
 
     async fn replace(&self, blocks: &[Block]) -> Result<(), StoreError> {
-        self.remote.travel("replace", &self.name).await;
+        self.remote.simulate_call("replace", &self.name).await;
         self.log.replace(blocks).await
     }
 }

@@ -32,10 +32,10 @@ impl Site {
         self.probe.dials().appended.len()
     }
 
-    async fn restore(&mut self, backup: usize, says_so: bool) {
+    async fn restore(&mut self, backup: usize, is_flagged_restored: bool) {
         shut_down(self.broker.clone()).await;
-        self.probe.go_back(backup).await;
-        self.start(says_so).await;
+        self.probe.roll_back(backup).await;
+        self.start(is_flagged_restored).await;
     }
 
     async fn start(&mut self, is_restored: bool) {
@@ -51,10 +51,10 @@ impl Site {
     }
 
     /// Asks for the next epoch, as a producer does after an error.
-    async fn bump(&mut self, id: &str, was: Writer) -> Result<Writer, E> {
+    async fn bump(&mut self, id: &str, previous: Writer) -> Result<Writer, E> {
         let request = InitProducerIdRequest {
-            producer_id: was.id,
-            producer_epoch: was.epoch,
+            producer_id: previous.id,
+            producer_epoch: previous.epoch,
             ..init(Some(id))
         };
         let it = self.client.send(&request, 5).await;
@@ -95,34 +95,34 @@ async fn producer_started_after_a_restore_fences_the_earlier_one() {
 
 #[tokio::test(start_paused = true)]
 async fn epoch_bump_after_restart_renews_the_producer_id_idempotently() {
-    for way in ["commit", "bump", "timeout"] {
+    for trigger in ["commit", "bump", "timeout"] {
         let mut site = Site::new().await;
         let old = site.init("app").await;
-        if way != "bump" {
+        if trigger != "bump" {
             assert_eq!(site.write("app", old, "first").await, E::NONE);
         }
         site.start(false).await;
-        if way == "timeout" {
+        if trigger == "timeout" {
             sleep(2 * MINUTE).await;
         }
 
-        let ask = async |site: &mut Site| match way {
+        let next_epoch = async |site: &mut Site| match trigger {
             "commit" => site.end("app", old, true).await,
             _ => site.bump("app", old).await,
         };
-        let new = ask(&mut site).await.unwrap();
-        assert!(new.id != old.id && new.epoch == 0, "{way}: {new:?}");
-        assert_eq!(ask(&mut site).await, Ok(new), "{way}");
+        let new = next_epoch(&mut site).await.unwrap();
+        assert!(new.id != old.id && new.epoch == 0, "{trigger}: {new:?}");
+        assert_eq!(next_epoch(&mut site).await, Ok(new), "{trigger}");
         site.start(false).await;
-        assert_eq!(ask(&mut site).await, Ok(new), "{way}");
+        assert_eq!(next_epoch(&mut site).await, Ok(new), "{trigger}");
 
         assert_eq!(site.write("app", new, "second").await, E::NONE);
         let newer = site.end("app", new, true).await.unwrap();
-        assert!(newer.id != new.id && ask(&mut site).await.is_err(), "{way}");
+        assert!(newer.id != new.id && next_epoch(&mut site).await.is_err(), "{trigger}");
         assert_eq!(site.bump("app", newer).await, Ok(Writer { epoch: 1, ..newer }));
         assert_eq!(
             consume(&site.broker).await,
-            ["first", "second"][usize::from(way != "commit")..]
+            ["first", "second"][usize::from(trigger != "commit")..]
         );
     }
 }
@@ -171,7 +171,7 @@ async fn restored_flag_ends_all_transactions_and_fences_all_producers() {
     assert_eq!(error.kind(), ErrorKind::Store, "{error}");
 
     site.probe.dials().fails = None;
-    site.probe.go_back(backup).await;
+    site.probe.roll_back(backup).await;
     site.start(true).await;
     assert_eq!(consume(&site.broker).await, ["committed"]);
 
@@ -185,7 +185,7 @@ async fn restored_flag_ends_all_transactions_and_fences_all_producers() {
             .all(|it| it.producer_id > idle.id + 10_000 && it.transaction_state == "Empty")
     );
     for (id, writer) in [("idle", idle), ("open", open), ("decided", decided)] {
-        let offset = site.client.send(&commit_in(id, writer, "group", FIRST, 1), 5).await;
+        let offset = site.client.send(&txn_offset_commit(id, writer, "group", FIRST, 1), 5).await;
         assert_eq!(offset.topics[0].partitions[0].error_code, E::INVALID_PRODUCER_EPOCH);
         assert_eq!(site.end(id, writer, true).await, Err(E::PRODUCER_FENCED));
         assert_eq!(site.bump(id, writer).await, Err(E::PRODUCER_FENCED));

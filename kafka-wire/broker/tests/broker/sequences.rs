@@ -7,7 +7,7 @@ use kafka_wire::messages::add_partitions_to_txn::AddPartitionsToTxnTopic;
 use kafka_wire::messages::{AddPartitionsToTxnRequest, InitProducerIdRequest, ProduceRequest};
 use tokio::time::sleep;
 
-use crate::corruption::{FLIP, consume, damage};
+use crate::corruption::{FLIP, consume, corrupt_block};
 use crate::events::{assert_logged, lines};
 use crate::probe::Probe;
 use crate::support::*;
@@ -99,7 +99,7 @@ impl Producer {
             }
             let is_rebuilt = matches!(restart, Restart::IndexRebuild);
             if is_rebuilt {
-                damage(&self.probe, "-0-index", end - 1, FLIP);
+                corrupt_block(&self.probe, "-0-index", end - 1, FLIP);
             }
             sleep(SECOND).await;
             lines();
@@ -168,7 +168,7 @@ async fn a_retry_gets_its_original_offset_while_the_original_is_being_written() 
         producer.probe.dials().delay = SECOND;
         // An earlier write puts the original and its retry into one group commit.
         if is_behind_another_write {
-            producer.client.queue(&produce(FIRST, ANYBODY, None, 1, &[""]), PRODUCE);
+            producer.client.queue(&produce(FIRST, NO_PRODUCER_ID, None, 1, &[""]), PRODUCE);
         }
         for _ in 0..2 {
             producer.client.queue(&producer.request(2, "c"), PRODUCE);

@@ -63,8 +63,8 @@ fn nothing_acknowledged_is_lost() {
 fn no_acknowledged_data_is_lost_on_several_threads() {
     let runtime = Builder::new_multi_thread().worker_threads(4).enable_time().build().unwrap();
     runtime.block_on(async {
-        let all: JoinSet<_> = seeds().map(|seed| run(World::new(seed, false))).collect();
-        all.join_all().await;
+        let runs: JoinSet<_> = seeds().map(|seed| run(World::new(seed, false))).collect();
+        runs.join_all().await;
     });
 }
 
@@ -108,11 +108,11 @@ async fn run(world: Arc<World>) -> History {
 
     world.set_stage(Stage::Trouble);
     if world.is_paused && world.once_in(3) {
-        go_back(&world, &mut processes).await;
+        roll_back(&world, &mut processes).await;
     }
     let mut clients = start_clients(&world);
     for _ in 0..world.pick(2..7) {
-        processes.make_trouble().await;
+        processes.inject_fault().await;
     }
 
     // A process that is cut off stays so, and single calls go on failing.
@@ -126,7 +126,9 @@ async fn run(world: Arc<World>) -> History {
     };
     timeout(HOUR / 6, finish).await.expect("a client makes no progress");
 
-    timeout(HOUR, judge(&world, &mut processes)).await.expect("the broker does not answer");
+    timeout(HOUR, verify_final_state(&world, &mut processes))
+        .await
+        .expect("the broker does not answer");
     assert_eq!(world.stale_leases.load(Relaxed), 0, "a replaced broker has had a valid lease");
     assert_eq!(
         world.broken_contracts.load(Relaxed),
@@ -138,26 +140,26 @@ async fn run(world: Arc<World>) -> History {
 
 fn start_clients(world: &Arc<World>) -> JoinSet<()> {
     let mut clients = JoinSet::new();
-    let own = || Arc::clone(world);
+    let shared_world = || Arc::clone(world);
     for number in 0..3 {
-        clients.spawn(producers::run(own(), number));
-        clients.spawn(transactions::run(own(), number));
-        clients.spawn(tables::write(own(), number));
+        clients.spawn(producers::run(shared_world(), number));
+        clients.spawn(transactions::run(shared_world(), number));
+        clients.spawn(tables::write(shared_world(), number));
     }
     for number in 0..2 {
-        clients.spawn(consumers::run(own(), number == 0));
-        clients.spawn(members::run(own(), number));
+        clients.spawn(consumers::run(shared_world(), number == 0));
+        clients.spawn(members::run(shared_world(), number));
     }
-    clients.spawn(consumers::run_wide(own()));
-    clients.spawn(tables::read(own()));
-    clients.spawn(admin::topics(own()));
-    clients.spawn(admin::records(own()));
-    clients.spawn(settings::run(own()));
-    clients.spawn(retention::run(own()));
+    clients.spawn(consumers::run_wide(shared_world()));
+    clients.spawn(tables::read(shared_world()));
+    clients.spawn(admin::topics(shared_world()));
+    clients.spawn(admin::records(shared_world()));
+    clients.spawn(settings::run(shared_world()));
+    clients.spawn(retention::run(shared_world()));
     if world.is_paused {
-        clients.spawn(shares::run(own()));
-        clients.spawn(mirror::run(own()));
-        clients.spawn(admin::quotas(own()));
+        clients.spawn(shares::run(shared_world()));
+        clients.spawn(mirror::run(shared_world()));
+        clients.spawn(admin::quotas(shared_world()));
     }
     clients
 }
@@ -165,17 +167,17 @@ fn start_clients(world: &Arc<World>) -> JoinSet<()> {
 /// Takes a backup while clients work, goes on, and restores it. What was acknowledged in between is lost
 /// by choice, but clients remember the ids and epochs of that time, and one producer goes on with its
 /// transaction. Either the operator says that the store is restored, or a new instance fences that producer.
-async fn go_back(world: &Arc<World>, processes: &mut Processes) {
+async fn roll_back(world: &Arc<World>, processes: &mut Processes) {
     let mut clients = start_clients(world);
     let is_new = world.once_in(2);
     let instance = || Producer::new(Arc::clone(world), "survivor".into(), is_new);
     let mut survivor = processes.serve(instance()).await;
-    processes.make_trouble().await;
+    processes.inject_fault().await;
     world.pause(0..3000).await;
     let (disk, history) = (world.disk().clone(), world.history().clone());
 
     for _ in 0..world.pick(0..3) {
-        processes.make_trouble().await;
+        processes.inject_fault().await;
     }
     if world.once_in(2) {
         survivor = processes.serve(instance()).await;
@@ -191,17 +193,17 @@ async fn go_back(world: &Arc<World>, processes: &mut Processes) {
     // The last calls arrive, and every clock passes the times of the earlier starts.
     world.pause(25_000..30_000).await;
     *world.disk() = disk;
-    world.history().go_back(history);
-    let says_so = world.once_in(2);
-    processes.start(world.config().with_restored(says_so)).await;
-    if !says_so {
+    world.history().roll_back(history);
+    let is_flagged_restored = world.once_in(2);
+    processes.start(world.config().with_restored(is_flagged_restored)).await;
+    if !is_flagged_restored {
         processes.serve(instance()).await;
     }
     processes.serve(survivor.commit_after_restore()).await;
 }
 
 /// Lets the broker finish its work, restarts it, and holds what it serves against the history.
-async fn judge(world: &Arc<World>, processes: &mut Processes) {
+async fn verify_final_state(world: &Arc<World>, processes: &mut Processes) {
     world.set_stage(Stage::Calm);
     processes.end_outages();
     while processes.count() > 1 {

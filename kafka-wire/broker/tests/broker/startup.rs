@@ -33,7 +33,7 @@ async fn startup_survives_any_single_failed_store_call() {
     client.send(&init(Some("copy")), 5).await;
 
     for failing in 0.. {
-        let (probe, calls) = (probe.beside(), Arc::new(AtomicU32::new(0)));
+        let (probe, calls) = (probe.for_other_process(), Arc::new(AtomicU32::new(0)));
         let counted = Arc::clone(&calls);
         probe.fail(move |_, _| counted.fetch_add(1, Relaxed) == failing);
         let broker = Broker::open(probe, clock.config(u64::from(failing) + 1, 200)).await.unwrap();
@@ -120,7 +120,7 @@ async fn broker_stops_when_its_store_is_rolled_back() {
             false => drop(broker.append("orders", 0, &[value("gone")]).await.unwrap()),
         }
 
-        probe.go_back(backup).await;
+        probe.roll_back(backup).await;
         let began = Instant::now();
         if !in_metadata {
             broker.append("orders", 0, &[value("refused")]).await.unwrap_err();
@@ -145,7 +145,7 @@ async fn fetch_reports_the_diverging_epoch_after_a_restore() {
     forgotten.append("orders", 0, &[value("gone")]).await.unwrap();
     let (epoch, id) = (leader_epoch(&forgotten).await, producer_id(&forgotten).await);
     drop((first, forgotten));
-    probe.go_back(backup).await;
+    probe.roll_back(backup).await;
 
     // The epochs are first found in the batches, and then in the index.
     for seed in [3, 4] {
@@ -167,12 +167,17 @@ async fn startup_makes_no_per_partition_writes() {
     let first = Broker::open(probe.clone(), clock.config(1, SPAN)).await.unwrap();
     first.create_topic("orders", 500, &[]).await.unwrap();
 
-    let probe = probe.beside();
+    let probe = probe.for_other_process();
     let second = Broker::open(probe.clone(), clock.config(2, SPAN)).await.unwrap();
     assert!(leader_epoch(&second).await > 0);
     let dials = probe.dials();
     assert!(
-        dials.appended.iter().flat_map(|(_, all)| all).map(|it| it.bytes.len()).sum::<usize>()
+        dials
+            .appended
+            .iter()
+            .flat_map(|(_, blocks)| blocks)
+            .map(|it| it.bytes.len())
+            .sum::<usize>()
             < 500
     );
 }

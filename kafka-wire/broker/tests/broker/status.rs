@@ -30,7 +30,7 @@ async fn counts_requests_and_their_nested_error_codes() {
     assert_eq!((status.bytes_in, status.bytes_out), (14, 14 + 6 * listed));
 
     for partition in [FIRST, MISSING] {
-        client.produce(&produce(partition, ANYBODY, None, 1, &["a"])).await;
+        client.produce(&produce(partition, NO_PRODUCER_ID, None, 1, &["a"])).await;
         other.fetch(&fetch(partition, 0, false)).await;
         client.send(&list_offsets(partition, -1), 7).await;
         other.send(&commit("g", partition, 1), 2).await;
@@ -84,7 +84,7 @@ async fn reports_the_age_of_the_oldest_open_transaction() {
 
     for ((id, writer), age) in writers.into_iter().zip([20, 11]) {
         assert_eq!(broker.status().oldest_transaction.map(|it| it.as_secs()), Some(age));
-        after_end(&mut client, id, writer, true).await;
+        end_transaction(&mut client, id, writer, true).await;
         sleep(SECOND).await;
     }
     assert_eq!(broker.status().oldest_transaction, None);
@@ -105,7 +105,7 @@ async fn produced_bytes_count_as_waiting_until_stored_then_as_cached() {
     let (mut client, before) = (Client::of(&broker.server()), broker.status());
     probe.dials().delay = 2 * SECOND;
 
-    let request = produce(FIRST, ANYBODY, None, 1, &[[0; 50_000]]);
+    let request = produce(FIRST, NO_PRODUCER_ID, None, 1, &[[0; 50_000]]);
     let meanwhile = async {
         sleep(SECOND).await;
         broker.status()

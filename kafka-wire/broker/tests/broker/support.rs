@@ -166,7 +166,7 @@ pub(crate) struct Writer {
     pub(crate) sequence: i32,
 }
 
-pub(crate) const ANYBODY: Writer = Writer { id: -1, epoch: -1, sequence: -1 };
+pub(crate) const NO_PRODUCER_ID: Writer = Writer { id: -1, epoch: -1, sequence: -1 };
 
 /// A Produce request for versions up to 12, with one batch.
 pub(crate) fn produce(
@@ -359,7 +359,7 @@ pub(crate) fn commit(
     OffsetCommitRequest { group_id: group.into(), topics, ..Default::default() }
 }
 
-pub(crate) fn commit_in(
+pub(crate) fn txn_offset_commit(
     transactional_id: &str,
     writer: Writer,
     group: &str,
@@ -412,21 +412,21 @@ pub(crate) fn result<T>(code: ErrorCode, value: T) -> Result<T, ErrorCode> {
 
 /// The producer of a transactional id, in a new epoch.
 pub(crate) async fn transactional(client: &mut Client, id: &str) -> Writer {
-    let answer = client.send(&init(Some(id)), 5).await;
-    assert_eq!(answer.error_code, ErrorCode::NONE);
-    Writer { id: answer.producer_id, epoch: answer.producer_epoch, sequence: 0 }
+    let response = client.send(&init(Some(id)), 5).await;
+    assert_eq!(response.error_code, ErrorCode::NONE);
+    Writer { id: response.producer_id, epoch: response.producer_epoch, sequence: 0 }
 }
 
 /// Ends a transaction, and returns the producer of the next one.
-pub(crate) async fn after_end(
+pub(crate) async fn end_transaction(
     client: &mut Client,
     id: &str,
     writer: Writer,
     commits: bool,
 ) -> Writer {
-    let answer = client.send(&end(id, writer, commits), 5).await;
-    assert_eq!(answer.error_code, ErrorCode::NONE);
-    Writer { id: answer.producer_id, epoch: answer.producer_epoch, sequence: 0 }
+    let response = client.send(&end(id, writer, commits), 5).await;
+    assert_eq!(response.error_code, ErrorCode::NONE);
+    Writer { id: response.producer_id, epoch: response.producer_epoch, sequence: 0 }
 }
 
 /// Sets a config of a resource, which has Kafka's number for its type and a name.

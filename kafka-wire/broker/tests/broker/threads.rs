@@ -41,7 +41,7 @@ async fn one_client_address_cannot_occupy_all_worker_threads() {
 #[tokio::test]
 async fn light_work_runs_while_all_worker_threads_are_busy() {
     let work = Arc::new(Work::with_threads(2));
-    let _all = (occupy(&work, address(1)).await, occupy(&work, address(2)).await);
+    let _occupied = (occupy(&work, address(1)).await, occupy(&work, address(2)).await);
     assert_eq!(work.run(address(1), true, || 7).await, Ok(7));
 }
 

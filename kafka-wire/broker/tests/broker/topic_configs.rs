@@ -31,8 +31,8 @@ async fn alter(broker: &Broker, name: &str, value: Option<&str>) -> (E, String) 
     };
     let request =
         IncrementalAlterConfigsRequest { resources: vec![resource], ..Default::default() };
-    let answer = Client::of(&broker.server()).send(&request, 1).await.responses.remove(0);
-    (answer.error_code, answer.error_message.unwrap_or_default().into())
+    let response = Client::of(&broker.server()).send(&request, 1).await.responses.remove(0);
+    (response.error_code, response.error_message.unwrap_or_default().into())
 }
 
 /// The depth of `orders` and its source. Clients and the host must agree on it.
@@ -81,8 +81,8 @@ async fn panicking_config_validator_rejects_the_value() {
 #[tokio::test(start_paused = true)]
 async fn create_topics_validates_and_applies_a_custom_config() {
     let broker = Broker::open(MemoryStore::new(), with_depth()).await.unwrap();
-    let refused = broker.create_topic("orders", 1, &[(DEPTH, "deep")]).await.unwrap_err();
-    assert_eq!(refused.kind(), ErrorKind::Refused(E::INVALID_CONFIG));
+    let error = broker.create_topic("orders", 1, &[(DEPTH, "deep")]).await.unwrap_err();
+    assert_eq!(error.kind(), ErrorKind::Refused(E::INVALID_CONFIG));
 
     let (name, value) = (DEPTH.into(), Some("3".into()));
     let topic = create_topics::CreatableTopic {
@@ -94,8 +94,9 @@ async fn create_topics_validates_and_applies_a_custom_config() {
     };
     let request = CreateTopicsRequest { topics: vec![topic], ..Default::default() };
     let created = Client::of(&broker.server()).send(&request, 7).await.topics.remove(0);
-    let told = created.configs.unwrap().into_iter().find(|config| config.name == DEPTH).unwrap();
-    assert_eq!((told.value.as_deref(), told.config_source), (Some("3"), OF_TOPIC));
+    let described =
+        created.configs.unwrap().into_iter().find(|config| config.name == DEPTH).unwrap();
+    assert_eq!((described.value.as_deref(), described.config_source), (Some("3"), OF_TOPIC));
     assert_eq!(depth(&broker).await, Some(("3".into(), OF_TOPIC)));
 }
 

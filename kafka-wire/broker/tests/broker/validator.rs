@@ -72,7 +72,7 @@ async fn start(config: Config) -> (Broker, Client, Scripted) {
 }
 
 fn plain(partition: (&str, i32), values: &[&str]) -> ProduceRequest {
-    produce(partition, ANYBODY, None, 1, values)
+    produce(partition, NO_PRODUCER_ID, None, 1, values)
 }
 
 /// A request with a batch for each partition of `orders`.
@@ -84,12 +84,12 @@ fn for_both(first: &[&str], other: &[&str]) -> ProduceRequest {
     request
 }
 
-async fn answers(client: &mut Client, request: &ProduceRequest) -> Vec<PartitionProduceResponse> {
+async fn responses(client: &mut Client, request: &ProduceRequest) -> Vec<PartitionProduceResponse> {
     client.send(request, 8).await.responses.remove(0).partition_responses
 }
 
-fn record_errors(answer: &PartitionProduceResponse) -> Vec<(i32, &str)> {
-    let errors = answer.record_errors.iter();
+fn record_errors(response: &PartitionProduceResponse) -> Vec<(i32, &str)> {
+    let errors = response.record_errors.iter();
     errors.map(|it| (it.batch_index, it.batch_index_error_message.as_deref().unwrap())).collect()
 }
 
@@ -118,12 +118,12 @@ async fn pipeline(
 #[tokio::test(start_paused = true)]
 async fn invalid_records_are_reported_and_other_partitions_succeed() {
     let (broker, mut client, _) = start(config()).await;
-    let answers = answers(&mut client, &for_both(&["a", "!one", "b", "!two"], &["c"])).await;
+    let responses = responses(&mut client, &for_both(&["a", "!one", "b", "!two"], &["c"])).await;
 
-    assert_eq!((answers[0].error_code, answers[0].base_offset), (E::INVALID_RECORD, -1));
-    assert_eq!(answers[0].error_message.as_deref(), Some("record 1: one"));
-    assert_eq!(record_errors(&answers[0]), [(1, "one"), (3, "two")]);
-    assert_eq!((answers[1].error_code, answers[1].base_offset), (E::NONE, 0));
+    assert_eq!((responses[0].error_code, responses[0].base_offset), (E::INVALID_RECORD, -1));
+    assert_eq!(responses[0].error_message.as_deref(), Some("record 1: one"));
+    assert_eq!(record_errors(&responses[0]), [(1, "one"), (3, "two")]);
+    assert_eq!((responses[1].error_code, responses[1].base_offset), (E::NONE, 0));
     assert_eq!([stored(&broker, FIRST).await, stored(&broker, OTHER).await], [vec![], vec!["c"]]);
 }
 
@@ -273,8 +273,8 @@ async fn retriable_failure_preserves_batch_order_while_the_log_opens() {
 async fn begin(client: &mut Client, version: i16) -> Writer {
     let find = FindCoordinatorRequest { key: "t".into(), key_type: 1, ..Default::default() };
     client.send(&find, 3).await;
-    let given = client.send(&init(Some("t")), 4).await;
-    let writer = Writer { id: given.producer_id, epoch: given.producer_epoch, sequence: 0 };
+    let response = client.send(&init(Some("t")), 4).await;
+    let writer = Writer { id: response.producer_id, epoch: response.producer_epoch, sequence: 0 };
     if version < 12 {
         let topic = add_partitions_to_txn::AddPartitionsToTxnTopic {
             name: "orders".into(),
@@ -339,8 +339,8 @@ async fn batches_of_a_request_are_validated_concurrently_with_a_timeout() {
         ("hangs once", E::NOT_ENOUGH_REPLICAS, 5),
     ] {
         let began = Instant::now();
-        let answers = answers(&mut client, &for_both(&[first], &["slow"])).await;
-        assert_eq!([answers[0].error_code, answers[1].error_code], [code, E::NONE]);
+        let responses = responses(&mut client, &for_both(&[first], &["slow"])).await;
+        assert_eq!([responses[0].error_code, responses[1].error_code], [code, E::NONE]);
         assert_eq!(began.elapsed(), Duration::from_secs(time));
     }
 }
@@ -353,8 +353,8 @@ async fn the_records_that_wait_for_the_validator_are_bounded() {
 
     let large = "x".repeat(60_000);
     for (first, code) in [("slow", E::NOT_ENOUGH_REPLICAS), ("quick", E::NONE)] {
-        let answers = answers(&mut client, &for_both(&[first, &large], &[&large])).await;
-        assert_eq!([answers[0].error_code, answers[1].error_code], [E::NONE, code]);
+        let responses = responses(&mut client, &for_both(&[first, &large], &[&large])).await;
+        assert_eq!([responses[0].error_code, responses[1].error_code], [E::NONE, code]);
     }
     assert_eq!(client.produce(&plain(FIRST, &[&large, &large])).await.error_code, E::NONE);
 }
@@ -362,11 +362,11 @@ async fn the_records_that_wait_for_the_validator_are_bounded() {
 #[tokio::test(start_paused = true)]
 async fn long_validation_errors_are_truncated() {
     let (_broker, mut client, _) = start(config()).await;
-    let answers = answers(&mut client, &for_both(&["excess", "b"], &["!"; 1500])).await;
+    let responses = responses(&mut client, &for_both(&["excess", "b"], &["!"; 1500])).await;
     let longest = "é".repeat(1000);
-    assert_eq!(answers[0].error_message.as_deref(), Some(&*longest));
-    assert_eq!(record_errors(&answers[0]), [(0, "first"), (1, &*longest)]);
-    assert_eq!(answers[1].record_errors.len(), 1000);
+    assert_eq!(responses[0].error_message.as_deref(), Some(&*longest));
+    assert_eq!(record_errors(&responses[0]), [(0, "first"), (1, &*longest)]);
+    assert_eq!(responses[1].record_errors.len(), 1000);
 }
 
 /// Looks each batch of `orders` up, unless its first value is `cached`.
@@ -404,7 +404,7 @@ async fn timed(client: &mut Client, partition: (&str, i32), value: &str) -> (E, 
     (client.produce(&request).await.error_code, began.elapsed())
 }
 
-const AT_ONCE: (E, Duration) = (E::NOT_ENOUGH_REPLICAS, Duration::ZERO);
+const REJECTED_IMMEDIATELY: (E, Duration) = (E::NOT_ENOUGH_REPLICAS, Duration::ZERO);
 
 #[tokio::test(start_paused = true)]
 async fn hung_validator_opens_the_circuit_breaker_only_for_its_topic() {
@@ -416,7 +416,7 @@ async fn hung_validator_opens_the_circuit_breaker_only_for_its_topic() {
     assert_eq!(timed(&mut client, FIRST, "a").await, (E::NOT_ENOUGH_REPLICAS, 10 * SECOND));
 
     for _ in 0..100 {
-        assert_eq!(timed(&mut client, OTHER, "a").await, AT_ONCE);
+        assert_eq!(timed(&mut client, OTHER, "a").await, REJECTED_IMMEDIATELY);
         assert_eq!(timed(&mut client, ("free", 0), "a").await, (E::NONE, Duration::ZERO));
         assert_eq!(Vec::from_iter(broker.status().validator_hangs), ["orders"]);
         sleep(SECOND * 9 / 10).await;
@@ -425,7 +425,7 @@ async fn hung_validator_opens_the_circuit_breaker_only_for_its_topic() {
 
     registry.is_up.store(true, Relaxed);
     let began = Instant::now();
-    while timed(&mut client, FIRST, "b").await == AT_ONCE {
+    while timed(&mut client, FIRST, "b").await == REJECTED_IMMEDIATELY {
         assert!(began.elapsed() < 13 * SECOND);
         sleep(SECOND / 10).await;
     }
@@ -443,7 +443,7 @@ async fn validator_cache_hit_does_not_close_the_circuit_breaker() {
     timed(&mut client, FIRST, "a").await;
     for _ in 0..50 {
         assert_eq!(timed(&mut client, OTHER, "cached").await.1, Duration::ZERO);
-        assert_eq!(timed(&mut client, FIRST, "a").await, AT_ONCE);
+        assert_eq!(timed(&mut client, FIRST, "a").await, REJECTED_IMMEDIATELY);
         sleep(SECOND * 9 / 10).await;
     }
 }

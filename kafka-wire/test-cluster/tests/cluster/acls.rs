@@ -115,8 +115,8 @@ fn every_acl() -> DeleteAclsFilter {
 
 #[tokio::test]
 async fn deny_acl_with_a_cidr_host_applies_to_clients_in_that_range() {
-    let mut it = Secured::new().await;
-    it.create(allow(TOPIC, "orders", READ)).await;
+    let mut secured = Secured::new().await;
+    secured.create(allow(TOPIC, "orders", READ)).await;
 
     let denied = E::TOPIC_AUTHORIZATION_FAILED;
     for (host, created, fetched) in [
@@ -131,63 +131,69 @@ async fn deny_acl_with_a_cidr_host_applies_to_clients_in_that_range() {
     ] {
         let denial =
             AclCreation { host: host.into(), permission_type: DENY, ..allow(TOPIC, "*", READ) };
-        assert_eq!((it.create(denial).await, it.fetch_as(-1).await), (created, fetched), "{host}");
-        it.delete(vec![DeleteAclsFilter { permission_type: DENY, ..every_acl() }]).await;
+        assert_eq!(
+            (secured.create(denial).await, secured.fetch_as(-1).await),
+            (created, fetched),
+            "{host}"
+        );
+        secured.delete(vec![DeleteAclsFilter { permission_type: DENY, ..every_acl() }]).await;
     }
 }
 
 #[tokio::test]
 async fn replica_fetch_requires_cluster_action_permission() {
-    let mut it = Secured::new().await;
-    it.create(allow(TOPIC, "orders", READ)).await;
-    assert_eq!(it.fetch_as(5).await, E::TOPIC_AUTHORIZATION_FAILED);
+    let mut secured = Secured::new().await;
+    secured.create(allow(TOPIC, "orders", READ)).await;
+    assert_eq!(secured.fetch_as(5).await, E::TOPIC_AUTHORIZATION_FAILED);
 
-    it.create(allow(CLUSTER, "kafka-cluster", CLUSTER_ACTION)).await;
-    assert_eq!(it.fetch_as(5).await, E::NOT_LEADER_OR_FOLLOWER);
+    secured.create(allow(CLUSTER, "kafka-cluster", CLUSTER_ACTION)).await;
+    assert_eq!(secured.fetch_as(5).await, E::NOT_LEADER_OR_FOLLOWER);
 }
 
 #[tokio::test]
 async fn delete_topics_requires_delete_permission() {
-    let mut it = Secured::new().await;
-    assert_eq!(it.delete_topic("unknown").await, E::TOPIC_AUTHORIZATION_FAILED);
+    let mut secured = Secured::new().await;
+    assert_eq!(secured.delete_topic("unknown").await, E::TOPIC_AUTHORIZATION_FAILED);
 
-    it.create(allow(TOPIC, "*", DESCRIBE)).await;
-    assert_eq!(it.delete_topic("unknown").await, E::UNKNOWN_TOPIC_OR_PARTITION);
-    assert_eq!(it.delete_topic("orders").await, E::TOPIC_AUTHORIZATION_FAILED);
+    secured.create(allow(TOPIC, "*", DESCRIBE)).await;
+    assert_eq!(secured.delete_topic("unknown").await, E::UNKNOWN_TOPIC_OR_PARTITION);
+    assert_eq!(secured.delete_topic("orders").await, E::TOPIC_AUTHORIZATION_FAILED);
 
-    it.create(allow(CLUSTER, "kafka-cluster", DELETE)).await;
-    assert_eq!(it.delete_topic("orders").await, E::NONE);
+    secured.create(allow(CLUSTER, "kafka-cluster", DELETE)).await;
+    assert_eq!(secured.delete_topic("orders").await, E::NONE);
 }
 
 #[tokio::test]
 async fn init_producer_id_is_allowed_unless_the_whole_prefix_is_denied() {
-    let mut it = Secured::new().await;
-    it.create(AclCreation { resource_pattern_type: PREFIXED, ..allow(TOPIC, "a", WRITE) }).await;
+    let mut secured = Secured::new().await;
+    secured
+        .create(AclCreation { resource_pattern_type: PREFIXED, ..allow(TOPIC, "a", WRITE) })
+        .await;
     let denial = AclCreation { permission_type: DENY, ..allow(TOPIC, "a", WRITE) };
     let init = InitProducerIdRequest { transactional_id: None, ..Default::default() };
 
-    it.create(denial.clone()).await;
-    assert_eq!(it.bob.send(&init).await.unwrap().error_code, E::NONE);
-    it.create(AclCreation { resource_pattern_type: PREFIXED, ..denial }).await;
-    assert_eq!(it.bob.send(&init).await.unwrap().error_code, E::CLUSTER_AUTHORIZATION_FAILED);
+    secured.create(denial.clone()).await;
+    assert_eq!(secured.bob.send(&init).await.unwrap().error_code, E::NONE);
+    secured.create(AclCreation { resource_pattern_type: PREFIXED, ..denial }).await;
+    assert_eq!(secured.bob.send(&init).await.unwrap().error_code, E::CLUSTER_AUTHORIZATION_FAILED);
 }
 
 #[tokio::test]
 async fn delete_acls_reports_matches_per_filter_up_to_a_size_limit() {
-    let mut it = Secured::new().await;
+    let mut secured = Secured::new().await;
     for name in ["a", "b", "c"] {
-        it.create(allow(TOPIC, &name.repeat(1000), READ)).await;
+        secured.create(allow(TOPIC, &name.repeat(1000), READ)).await;
     }
-    assert_eq!(it.delete(vec![every_acl(); 1000]).await, [(E::POLICY_VIOLATION, 0); 1000]);
+    assert_eq!(secured.delete(vec![every_acl(); 1000]).await, [(E::POLICY_VIOLATION, 0); 1000]);
 
     let resource_name_filter = Some("b".repeat(1000).into());
     let one = DeleteAclsFilter { resource_type_filter: TOPIC, resource_name_filter, ..every_acl() };
-    assert_eq!(it.delete(vec![every_acl(), one]).await, [(E::NONE, 3), (E::NONE, 1)]);
+    assert_eq!(secured.delete(vec![every_acl(), one]).await, [(E::NONE, 3), (E::NONE, 1)]);
 }
 
 #[tokio::test]
 async fn share_consumer_requires_read_permission_on_group_and_topic() {
-    let mut it = Secured::new().await;
+    let mut secured = Secured::new().await;
     let join = ShareGroupHeartbeatRequest {
         group_id: "workers".into(),
         member_id: "a".into(),
@@ -202,8 +208,8 @@ async fn share_consumer_requires_read_permission_on_group_and_topic() {
         (allow(TOPIC, "orders", DESCRIBE), E::NONE, topic),
         (allow(TOPIC, "orders", READ), E::NONE, E::NONE),
     ] {
-        it.create(acl).await;
-        let code = it.bob.send(&join).await.unwrap().error_code;
-        assert_eq!((code, it.share_fetch().await), (joined, fetched));
+        secured.create(acl).await;
+        let code = secured.bob.send(&join).await.unwrap().error_code;
+        assert_eq!((code, secured.share_fetch().await), (joined, fetched));
     }
 }

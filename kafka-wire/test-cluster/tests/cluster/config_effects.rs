@@ -1,6 +1,6 @@
 //! Checks that every config either takes effect, or is logged as having no effect when it is set.
 //!
-//! A config takes effect if a [`Tour`] of the cluster gives different results with and without it.
+//! A config takes effect if a [`Scenario`] of the cluster gives different results with and without it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -20,7 +20,7 @@ use crate::support::*;
 
 mod scenarios;
 
-use scenarios::Tour::{self, *};
+use scenarios::Scenario::{self, *};
 use scenarios::{GROUP, PLAIN, TABLE};
 
 type Resource = (i8, &'static str);
@@ -28,8 +28,8 @@ type Resource = (i8, &'static str);
 const NODE: Resource = (4, "1");
 const ALL_NODES: Resource = (4, "");
 
-/// A config, a value that its tour notices, and the broker's config that it falls back to.
-type Effect = (&'static str, &'static str, Tour, Option<&'static str>);
+/// A config, a value that its scenario notices, and the broker's config that it falls back to.
+type Effect = (&'static str, &'static str, Scenario, Option<&'static str>);
 
 #[rustfmt::skip]
 const OF_TOPICS: &[Effect] = &[
@@ -67,7 +67,7 @@ const OF_GROUPS: &[Effect] = &[
 ];
 
 #[rustfmt::skip]
-const OF_BROKERS: &[(&str, &str, Tour)] = &[
+const OF_BROKERS: &[(&str, &str, Scenario)] = &[
     ("authorizer.class.name", "acls", Topics),
     ("auto.create.topics.enable", "false", Topics),
     ("broker.rack", "north", Topics),
@@ -104,7 +104,7 @@ const OF_BROKERS: &[(&str, &str, Tour)] = &[
     ("transaction.state.log.num.partitions", "2", Topics),
 ];
 
-/// What needs more than a tour, and has tests of its own. So have the settings of the coordinators.
+/// What needs more than a scenario, and has tests of its own. So have the settings of the coordinators.
 const TESTED_ELSEWHERE: &[&str] = &[
     "connection.failed.authentication.delay.ms",
     "connections.max.idle.ms",
@@ -145,7 +145,7 @@ impl Subscriber for KeepWarnings {
 }
 
 /// The names in the warnings that contain `text`, and that came while `action` ran.
-async fn named(text: &str, action: impl Future<Output = ()>) -> BTreeSet<String> {
+async fn warned_configs(text: &str, action: impl Future<Output = ()>) -> BTreeSet<String> {
     static LISTEN: Once = Once::new();
     LISTEN.call_once(|| tracing::subscriber::set_global_default(KeepWarnings).unwrap());
 
@@ -187,25 +187,28 @@ fn is_of_a_coordinator(name: &str, value: &str) -> bool {
         || TransactionConfig::default().set(name, value).unwrap()
 }
 
-/// The broker's configs that a tour must notice.
-fn of_brokers() -> Vec<(&'static str, &'static str, Tour)> {
+/// The broker's configs that a scenario must notice.
+fn of_brokers() -> Vec<(&'static str, &'static str, Scenario)> {
     let own = OF_TOPICS.iter().chain(OF_GROUPS);
-    let fallbacks = own.filter_map(|&(_, value, tour, name)| Some((name?, value, tour)));
+    let fallbacks = own.filter_map(|&(_, value, scenario, name)| Some((name?, value, scenario)));
     fallbacks.chain(OF_BROKERS.iter().copied()).collect()
 }
 
 #[tokio::test]
 async fn startup_warns_of_each_ignored_config() {
-    let all = table(NODE).await;
-    let builder = all.iter().fold(Cluster::builder(), |it, (name, row)| it.config(name, &row.0));
-    let idle = named("ssl.provider", async { drop(builder.log_cleaning().start().unwrap()) }).await;
+    let configs = table(NODE).await;
+    let builder =
+        configs.iter().fold(Cluster::builder(), |it, (name, row)| it.config(name, &row.0));
+    let ignored =
+        warned_configs("ssl.provider", async { drop(builder.log_cleaning().start().unwrap()) })
+            .await;
 
     let effective = of_brokers();
-    for (name, (value, _)) in &all {
+    for (name, (value, _)) in &configs {
         let has_effect = effective.iter().any(|it| it.0 == name)
             || TESTED_ELSEWHERE.contains(&name.as_str())
             || is_of_a_coordinator(name, value);
-        assert_eq!(idle.contains(name), !has_effect, "whether {name} is named");
+        assert_eq!(ignored.contains(name), !has_effect, "whether {name} is named");
     }
 }
 
@@ -221,23 +224,24 @@ async fn alter_configs_warns_of_each_ignored_config() {
         ((8, "1"), "loggers of node \"1\"", Vec::new()),
         (NODE, "of node \"1\"", of_node),
     ] {
-        let all = table(resource).await;
+        let configs = table(resource).await;
         let cluster = Cluster::builder().topic("walked", 1).log_cleaning().start().unwrap();
         let mut client = client(&cluster).await;
 
         let mut accepted = 0;
-        for (name, (value, _)) in all.iter().filter(|(_, (_, is_dynamic))| *is_dynamic) {
+        for (name, (value, _)) in configs.iter().filter(|(_, (_, is_dynamic))| *is_dynamic) {
             let mut code = 0;
             let change = format!("{name}={value}");
-            let idle =
-                named(owner, async { code = alter(&mut client, resource, &change).await }).await;
+            let ignored =
+                warned_configs(owner, async { code = alter(&mut client, resource, &change).await })
+                    .await;
             if code == 0 {
                 accepted += 1;
                 let has_effect = effective.contains(&name.as_str());
-                assert_eq!(idle.contains(name), !has_effect, "whether {name} is named");
+                assert_eq!(ignored.contains(name), !has_effect, "whether {name} is named");
             }
         }
-        assert!(accepted > all.len() / 6, "only {accepted} configs of {owner} were accepted");
+        assert!(accepted > configs.len() / 6, "only {accepted} configs of {owner} were accepted");
     }
 }
 
@@ -245,49 +249,61 @@ async fn alter_configs_warns_of_each_ignored_config() {
 async fn warns_of_ignored_new_topic_configs_node_configs_and_quotas() {
     let builder = Cluster::builder().nodes(2).topic_with("flushed", 1, &[("flush.ms", "1")]);
     let mut cluster = None;
-    let idle = named("flushed", async { cluster = builder.start().ok() }).await;
-    assert_eq!(Vec::from_iter(idle), ["flush.ms"]);
+    let ignored = warned_configs("flushed", async { cluster = builder.start().ok() }).await;
+    assert_eq!(Vec::from_iter(ignored), ["flush.ms"]);
 
     let cluster = cluster.unwrap();
     let change = async {
         assert_eq!(alter(&mut client_of(&cluster, 2).await, (4, "2"), "log.roll.ms=9").await, 0);
     };
-    assert!(named("node \"2\"", change).await.contains("log.roll.ms"));
+    assert!(warned_configs("node \"2\"", change).await.contains("log.roll.ms"));
 
-    for (kind, key, is_named) in [
+    for (kind, key, is_warned_of) in [
         ("user", "producer_byte_rate", false),
         ("user", "consumer_byte_rate", false),
         ("user", "request_percentage", true),
         ("user", "controller_mutation_rate", true),
         ("ip", "connection_creation_rate", true),
     ] {
-        let idle = named("quota", set_quota(&cluster, &[(kind, None)], key, 1e6)).await;
-        assert_eq!(idle.contains(key), is_named, "{key}");
+        let ignored = warned_configs("quota", set_quota(&cluster, &[(kind, None)], key, 1e6)).await;
+        assert_eq!(ignored.contains(key), is_warned_of, "{key}");
     }
 }
 
 #[tokio::test]
 async fn each_supported_config_changes_observable_behavior() {
-    let mut usual = BTreeMap::new();
-    for tour in [Writes, Cleaning, Topics, Consumers, Shares, Bounds] {
-        usual.insert(tour, tour.take(None, &[]).await);
-        assert_eq!(tour.take(None, &[]).await, usual[&tour], "{tour:?} does not repeat");
+    let mut baseline = BTreeMap::new();
+    for scenario in [Writes, Cleaning, Topics, Consumers, Shares, Bounds] {
+        baseline.insert(scenario, scenario.run(None, &[]).await);
+        assert_eq!(
+            scenario.run(None, &[]).await,
+            baseline[&scenario],
+            "{scenario:?} does not repeat"
+        );
     }
 
     let dynamic = table(NODE).await;
-    for (name, value, tour) in of_brokers() {
-        assert_ne!(tour.take(Some((name, value)), &[]).await, usual[&tour], "{name} at the start");
+    for (name, value, scenario) in of_brokers() {
+        assert_ne!(
+            scenario.run(Some((name, value)), &[]).await,
+            baseline[&scenario],
+            "{name} at the start"
+        );
         if dynamic[name].1 {
             let change = format!("{name}={value}");
-            assert_ne!(tour.take(None, &[(ALL_NODES, &change)]).await, usual[&tour], "{change}");
+            assert_ne!(
+                scenario.run(None, &[(ALL_NODES, &change)]).await,
+                baseline[&scenario],
+                "{change}"
+            );
         }
     }
 
     for (effects, resources) in [(OF_TOPICS, &[PLAIN, TABLE][..]), (OF_GROUPS, &[GROUP])] {
-        for &(name, value, tour, _) in effects {
+        for &(name, value, scenario, _) in effects {
             let change = format!("{name}={value}");
             let changes: Vec<_> = resources.iter().map(|it| (*it, change.as_str())).collect();
-            assert_ne!(tour.take(None, &changes).await, usual[&tour], "{change}");
+            assert_ne!(scenario.run(None, &changes).await, baseline[&scenario], "{change}");
         }
     }
 }

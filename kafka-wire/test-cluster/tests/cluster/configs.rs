@@ -85,14 +85,14 @@ async fn configs_are_kept_and_described() {
     assert_eq!(created.error_code, ErrorCode::NONE);
     let created = created.configs.unwrap();
     assert_eq!(created.len(), 37);
-    let given: Vec<_> = created.iter().filter(|config| config.config_source == 1).collect();
-    assert_eq!((given.len(), given[0].value.as_deref()), (1, Some("1000")));
+    let overridden: Vec<_> = created.iter().filter(|config| config.config_source == 1).collect();
+    assert_eq!((overridden.len(), overridden[0].value.as_deref()), (1, Some("1000")));
 
-    let all = described(&mut client, 2, "orders", None).await.unwrap();
-    assert_eq!(all.len(), 37);
-    assert_eq!(all["segment.ms"], ("1000".into(), 1));
-    assert_eq!(all["cleanup.policy"], ("delete".into(), 5));
-    assert_eq!(all["retention.bytes"], ("-1".into(), 5));
+    let all_configs = described(&mut client, 2, "orders", None).await.unwrap();
+    assert_eq!(all_configs.len(), 37);
+    assert_eq!(all_configs["segment.ms"], ("1000".into(), 1));
+    assert_eq!(all_configs["cleanup.policy"], ("delete".into(), 5));
+    assert_eq!(all_configs["retention.bytes"], ("-1".into(), 5));
     let some = described(&mut client, 2, "orders", Some(&["flush.ms", "nothing"])).await.unwrap();
     assert_eq!(some.keys().collect::<Vec<_>>(), ["flush.ms"]);
     let unknown = described(&mut client, 2, "nobody", None).await;
@@ -121,8 +121,8 @@ async fn configs_are_altered_all_or_none() {
         (&[("flush.ms", 0, Some("5")), ("flush.ms", 1, None)], ErrorCode::INVALID_REQUEST),
     ] {
         assert_eq!(altered(&mut client, changes).await, expected, "{changes:?}");
-        let all = described(&mut client, 2, "orders", None).await.unwrap();
-        assert!(all.values().all(|(_, source)| *source != 1), "{changes:?}");
+        let all_configs = described(&mut client, 2, "orders", None).await.unwrap();
+        assert!(all_configs.values().all(|(_, source)| *source != 1), "{changes:?}");
     }
     for (changes, flush, policy) in [
         (
@@ -134,8 +134,11 @@ async fn configs_are_altered_all_or_none() {
         (&[("flush.ms", 1, None)], "9223372036854775807", "compact"),
     ] {
         assert_eq!(altered(&mut client, changes).await, ErrorCode::NONE);
-        let all = described(&mut client, 2, "orders", None).await.unwrap();
-        assert_eq!((&all["flush.ms"].0[..], &all["cleanup.policy"].0[..]), (flush, policy));
+        let all_configs = described(&mut client, 2, "orders", None).await.unwrap();
+        assert_eq!(
+            (&all_configs["flush.ms"].0[..], &all_configs["cleanup.policy"].0[..]),
+            (flush, policy)
+        );
     }
 }
 
@@ -162,8 +165,8 @@ async fn produce_applies_topic_timestamp_compression_and_size_configs() {
     stored.verify_crc().unwrap();
 
     let large = batch(BatchOptions::new(), &[&"x".repeat(3000)]);
-    let refused = produced(&mut client, &produce("", id, large.clone())).await;
-    assert_eq!(refused.error_code, ErrorCode::MESSAGE_TOO_LARGE);
+    let rejected = produced(&mut client, &produce("", id, large.clone())).await;
+    assert_eq!(rejected.error_code, ErrorCode::MESSAGE_TOO_LARGE);
     let changes = [("max.message.bytes", 1, None), ("compression.type", 0, Some("uncompressed"))];
     assert_eq!(altered(&mut client, &changes).await, ErrorCode::NONE);
     assert_eq!(produced(&mut client, &produce("", id, large)).await.error_code, ErrorCode::NONE);

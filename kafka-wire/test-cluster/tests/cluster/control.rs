@@ -24,12 +24,12 @@ fn send(cluster: &Cluster, route: &str, headers: &str, body: &str) -> (u16, Stri
     let head = format!("{route} HTTP/1.1\r\n{headers}\r\nConnection: close\r\n\r\n");
     stream.write_all((head + body).as_bytes()).unwrap();
 
-    let mut answer = String::new();
-    stream.read_to_string(&mut answer).unwrap();
-    (answer[9..12].parse().unwrap(), answer.split_once("\r\n\r\n").unwrap().1.into())
+    let mut response = String::new();
+    stream.read_to_string(&mut response).unwrap();
+    (response[9..12].parse().unwrap(), response.split_once("\r\n\r\n").unwrap().1.into())
 }
 
-fn ask(cluster: &Cluster, route: &str, body: &str) -> (u16, String) {
+fn call(cluster: &Cluster, route: &str, body: &str) -> (u16, String) {
     let headers = format!("Host: {}\r\nContent-Length: {}", address(cluster), body.len());
     send(cluster, route, &headers, body)
 }
@@ -38,8 +38,8 @@ fn ask(cluster: &Cluster, route: &str, body: &str) -> (u16, String) {
 fn get(cluster: &Cluster, path: &str) -> Value {
     let mut stream = TcpStream::connect(address(cluster)).unwrap();
     write!(stream, "GET {path} HTTP/1.0\r\nHost: localhost\r\n\r\n").unwrap();
-    let answer = std::io::read_to_string(stream).unwrap();
-    serde_json::from_str(answer.split_once("\r\n\r\n").unwrap().1).unwrap()
+    let response = std::io::read_to_string(stream).unwrap();
+    serde_json::from_str(response.split_once("\r\n\r\n").unwrap().1).unwrap()
 }
 
 /// The offsets of the records that a path returns.
@@ -50,7 +50,7 @@ fn offsets(cluster: &Cluster, path: &str) -> Vec<i64> {
 
 #[track_caller]
 fn expect(cluster: &Cluster, route: &str, body: &str, status: u16, part: &str) -> String {
-    let (found, text) = ask(cluster, route, body);
+    let (found, text) = call(cluster, route, body);
     assert!(found == status && text.contains(part), "{route} {body}: {found} {text}");
     text
 }
@@ -111,7 +111,7 @@ async fn modifies_and_resets_nodes_records_and_groups() {
 
     ok("POST /reset", "", "{}");
     for route in ["GET /groups", "GET /faults", "GET /requests"] {
-        assert_eq!(ask(&cluster, route, ""), (200, "[]\n".into()));
+        assert_eq!(call(&cluster, route, ""), (200, "[]\n".into()));
     }
     assert_eq!(cluster.topics(), [("orders".into(), 2)].into());
     assert_eq!(cluster.all_records("orders"), []);
@@ -144,7 +144,7 @@ fn invalid_request_gets_400_with_a_suggestion() {
     }
     expect(&cluster, "POST /fault", "", 404, "the nearest is `POST /faults`");
     expect(&cluster, "POST /faults", &" ".repeat((1 << 20) + 1), 413, "1 MiB");
-    assert_eq!(ask(&cluster, "GET /faults", "").1, "[]\n");
+    assert_eq!(call(&cluster, "GET /faults", "").1, "[]\n");
 }
 
 #[test]

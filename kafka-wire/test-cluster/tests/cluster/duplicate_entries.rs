@@ -13,17 +13,17 @@ async fn duplicate_request_entries_get_one_response_entry() {
     let mut client = client(&cluster).await;
     let id = topic(&mut client, "orders").await;
     let mut request = FetchRequest { max_wait_ms: 1, min_bytes: 1, ..fetch(id, 0) };
-    let asked = request.topics[0].partitions[0].clone();
-    request.topics[0].partitions = vec![asked; 4000];
+    let requested = request.topics[0].partitions[0].clone();
+    request.topics[0].partitions = vec![requested; 4000];
     let response = client.send(&request).await.unwrap();
     assert_eq!(response.responses[0].partitions.len(), 1);
 
     let name = Some("orders".into());
-    let asked = MetadataRequestTopic { name, ..Default::default() };
-    let request = MetadataRequest { topics: Some(vec![asked; 4000]), ..Default::default() };
+    let requested = MetadataRequestTopic { name, ..Default::default() };
+    let request = MetadataRequest { topics: Some(vec![requested; 4000]), ..Default::default() };
     assert_eq!(client.send(&request).await.unwrap().topics.len(), 1);
-    let answer = listed(&mut client, 11, &[1000; 4000]).await;
-    assert_eq!(answer, [(ErrorCode::INVALID_REQUEST, -1, -1)]);
+    let results = listed(&mut client, 11, &[1000; 4000]).await;
+    assert_eq!(results, [(ErrorCode::INVALID_REQUEST, -1, -1)]);
 }
 
 /// Lists the error, offset and timestamp for each of these timestamps, all of partition 0 of

@@ -62,13 +62,14 @@ async fn fault_filters_by_node_topic_partition_group_or_transactional_id() {
         let response = client.send_at(&request, version).await.unwrap();
         assert_eq!(response.responses[0].partition_responses[0].error_code, CODE);
     }
-    let asked = describe_producers::TopicRequest {
+    let requested = describe_producers::TopicRequest {
         name: "orders".into(),
         partition_indexes: vec![7, 0],
         ..Default::default()
     };
-    let response =
-        client.send(&DescribeProducersRequest { topics: vec![asked], ..Default::default() }).await;
+    let response = client
+        .send(&DescribeProducersRequest { topics: vec![requested], ..Default::default() })
+        .await;
     assert_eq!(response.unwrap().topics[0].partitions[1].error_code, CODE);
     chosen.remove();
     assert_eq!(produced(&mut client, &request).await.error_code, E::NONE);
@@ -139,13 +140,13 @@ struct WhoResponse {
 #[derive(KafkaMessage)]
 #[kafka(requests)]
 #[allow(dead_code, reason = "only the server reads it")]
-enum OwnApi {
+enum CustomApi {
     Who(WhoRequest),
 }
 
-struct Own;
+struct CustomHandler;
 
-impl Handle<WhoRequest> for Own {
+impl Handle<WhoRequest> for CustomHandler {
     async fn handle(&self, _: WhoRequest, context: &Context) -> Reply<WhoResponse> {
         Ok(WhoResponse { error_code: E::NONE, node: context.listener().into() }.into())
     }
@@ -153,7 +154,8 @@ impl Handle<WhoRequest> for Own {
 
 #[tokio::test]
 async fn faults_apply_to_custom_apis() {
-    let cluster = Cluster::builder().nodes(2).apis::<OwnApi, _>(Arc::new(Own)).start().unwrap();
+    let cluster =
+        Cluster::builder().nodes(2).apis::<CustomApi, _>(Arc::new(CustomHandler)).start().unwrap();
     cluster.fault::<WhoRequest>().topic("orders").error(CODE);
     let mut client = client_of(&cluster, 2).await;
     for (topic, code, node) in

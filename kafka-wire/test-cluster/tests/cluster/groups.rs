@@ -95,8 +95,9 @@ async fn only_the_coordinator_accepts_an_offset_commit() {
 
     // The commit is in the group's partition of the internal topic.
     assert!(!cluster.records("__consumer_offsets", 12).is_empty());
-    let all = client.send(&MetadataRequest { topics: None, ..Default::default() }).await.unwrap();
-    assert_eq!((all.topics[0].is_internal, all.topics[0].partitions.len()), (true, 50));
+    let metadata =
+        client.send(&MetadataRequest { topics: None, ..Default::default() }).await.unwrap();
+    assert_eq!((metadata.topics[0].is_internal, metadata.topics[0].partitions.len()), (true, 50));
 }
 
 #[tokio::test]
@@ -110,8 +111,8 @@ async fn a_consumer_group_gets_the_partitions_of_its_topics() {
         topic_partitions: Some(Vec::new()),
         ..Default::default()
     };
-    let told = client(&cluster).await.send(&request).await.unwrap();
-    assert_eq!(told.assignment.unwrap().topic_partitions[0].partitions, [0, 1]);
+    let response = client(&cluster).await.send(&request).await.unwrap();
+    assert_eq!(response.assignment.unwrap().topic_partitions[0].partitions, [0, 1]);
     cluster.advance(Duration::from_secs(46));
     assert_eq!(cluster.group("group").unwrap().members, 0);
 }

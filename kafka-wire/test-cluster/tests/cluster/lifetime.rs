@@ -6,10 +6,10 @@ use std::net::TcpStream;
 use crate::support::*;
 
 /// Sends ApiVersions, as a client that blocks.
-fn is_answered(stream: &mut TcpStream) -> bool {
-    let mut answer = [0; 8];
+fn responds(stream: &mut TcpStream) -> bool {
+    let mut response = [0; 8];
     let sent = stream.write_all(b"\0\0\0\x0a\0\x12\0\0\0\0\0\x07\xff\xff");
-    sent.and_then(|()| stream.read_exact(&mut answer)).is_ok() && answer[4..] == [0, 0, 0, 7]
+    sent.and_then(|()| stream.read_exact(&mut response)).is_ok() && response[4..] == [0, 0, 0, 7]
 }
 
 #[test]
@@ -21,7 +21,7 @@ fn clusters_run_concurrently_and_shut_down_on_drop() {
         scope.spawn(move || {
             for cluster in clusters {
                 let mut stream = TcpStream::connect(cluster.bootstrap_servers()).unwrap();
-                assert!(is_answered(&mut stream));
+                assert!(responds(&mut stream));
                 drop(cluster);
                 // The rest of the answer, and then the end.
                 stream.read_to_end(&mut Vec::new()).unwrap();
@@ -36,7 +36,7 @@ async fn cluster_responds_while_the_callers_runtime_is_blocked() {
     cluster.stop_node(1);
     assert!(TcpStream::connect(cluster.address(1)).is_err());
     cluster.start_node(1);
-    assert!(is_answered(&mut TcpStream::connect(cluster.address(1)).unwrap()));
+    assert!(responds(&mut TcpStream::connect(cluster.address(1)).unwrap()));
     for _ in 0..200 {
         cluster.wait_until_stable("nobody", 0).blocking().unwrap();
     }

@@ -38,7 +38,7 @@ async fn commit(client: &mut Client, group: &str, count: i32, metadata: &str) ->
 }
 
 /// A member that joins at once, with metadata of this many bytes.
-fn joins(group: &str, metadata: usize) -> JoinGroupRequest {
+fn join_request(group: &str, metadata: usize) -> JoinGroupRequest {
     let protocol = JoinGroupRequestProtocol {
         name: "range".into(),
         metadata: vec![0; metadata].into(),
@@ -55,10 +55,10 @@ fn joins(group: &str, metadata: usize) -> JoinGroupRequest {
 }
 
 async fn join(client: &mut Client, group: &str, metadata: usize) -> ErrorCode {
-    client.send_at(&joins(group, metadata), 3).await.unwrap().error_code
+    client.send_at(&join_request(group, metadata), 3).await.unwrap().error_code
 }
 
-fn beats(group: &str, member: &str, topics: &[&str]) -> ConsumerGroupHeartbeatRequest {
+fn heartbeat_request(group: &str, member: &str, topics: &[&str]) -> ConsumerGroupHeartbeatRequest {
     ConsumerGroupHeartbeatRequest {
         group_id: group.into(),
         member_id: member.into(),
@@ -69,8 +69,8 @@ fn beats(group: &str, member: &str, topics: &[&str]) -> ConsumerGroupHeartbeatRe
     }
 }
 
-async fn beat(client: &mut Client, group: &str, member: &str, topics: &[&str]) -> ErrorCode {
-    client.send(&beats(group, member, topics)).await.unwrap().error_code
+async fn heartbeat(client: &mut Client, group: &str, member: &str, topics: &[&str]) -> ErrorCode {
+    client.send(&heartbeat_request(group, member, topics)).await.unwrap().error_code
 }
 
 async fn create(client: &mut Client, name: &str, num_partitions: i32) -> ErrorCode {
@@ -126,15 +126,15 @@ async fn max_groups_counts_all_group_types() {
     topic(&mut client, "orders").await;
     assert_eq!(commit(&mut client, "offsets", 1, "").await, ErrorCode::NONE);
     assert_eq!(join(&mut client, "classic", 10).await, ErrorCode::NONE);
-    assert_eq!(beat(&mut client, "consumer", "a", &["orders"]).await, ErrorCode::NONE);
+    assert_eq!(heartbeat(&mut client, "consumer", "a", &["orders"]).await, ErrorCode::NONE);
     let full = ErrorCode::GROUP_MAX_SIZE_REACHED;
-    let refused = commit(&mut client, "fourth", 1, "").await;
-    assert_eq!(refused, ErrorCode::INVALID_COMMIT_OFFSET_SIZE);
+    let rejected = commit(&mut client, "fourth", 1, "").await;
+    assert_eq!(rejected, ErrorCode::INVALID_COMMIT_OFFSET_SIZE);
     assert_eq!(join(&mut client, "fourth", 10).await, full);
-    assert_eq!(beat(&mut client, "fourth", "a", &["orders"]).await, full);
+    assert_eq!(heartbeat(&mut client, "fourth", "a", &["orders"]).await, full);
     // Existing groups still work.
     assert_eq!(commit(&mut client, "offsets", 1, "more").await, ErrorCode::NONE);
-    assert_eq!(beat(&mut client, "consumer", "b", &["orders"]).await, ErrorCode::NONE);
+    assert_eq!(heartbeat(&mut client, "consumer", "b", &["orders"]).await, ErrorCode::NONE);
     // Describing a missing group does not create it.
     let describe = DescribeGroupsRequest { groups: vec!["x".into()], ..Default::default() };
     client.send(&describe).await.unwrap();

@@ -13,7 +13,7 @@ use kafka_wire::records::BatchOptions;
 
 use crate::support::*;
 
-fn three() -> Cluster {
+fn three_nodes() -> Cluster {
     Cluster::builder().nodes(3).topic("orders", 3).start().unwrap()
 }
 
@@ -23,7 +23,7 @@ fn leaders(cluster: &Cluster) -> [Option<i32>; 3] {
 
 #[tokio::test]
 async fn former_leader_redirects_clients_to_the_new_leader() {
-    let cluster = three();
+    let cluster = three_nodes();
     let (mut old, mut new) = (client(&cluster).await, client_of(&cluster, 3).await);
     let id = topic(&mut old, "orders").await;
     let arrived = watch::<FetchRequest>(&cluster);
@@ -39,9 +39,9 @@ async fn former_leader_redirects_clients_to_the_new_leader() {
 
     let request = produce("", id, batch(BatchOptions::new(), &["a"]));
     let response = old.send(&request).await.unwrap();
-    let refused = &response.responses[0].partition_responses[0];
+    let rejected = &response.responses[0].partition_responses[0];
     assert_eq!(
-        (refused.error_code, refused.current_leader.leader_id),
+        (rejected.error_code, rejected.current_leader.leader_id),
         (E::NOT_LEADER_OR_FOLLOWER, 3)
     );
     assert_eq!(response.node_endpoints[0].port, port);
@@ -55,15 +55,16 @@ async fn former_leader_redirects_clients_to_the_new_leader() {
 
 #[tokio::test]
 async fn replicas_take_over_from_a_stopped_node() {
-    let cluster = three();
+    let cluster = three_nodes();
     let (mut first, mut second) = (client(&cluster).await, client_of(&cluster, 2).await);
     assert_eq!(leaders(&cluster), [1, 2, 3].map(Some));
     cluster.stop_node(1);
     assert!(first.send(&MetadataRequest::default()).await.is_err());
     assert_eq!(leaders(&cluster), [2, 2, 3].map(Some));
-    let all = second.send(&MetadataRequest { topics: None, ..Default::default() }).await.unwrap();
-    let moved = &all.topics[0].partitions[0];
-    assert_eq!((all.brokers.len(), all.controller_id, moved.leader_epoch), (2, 2, 1));
+    let metadata =
+        second.send(&MetadataRequest { topics: None, ..Default::default() }).await.unwrap();
+    let moved = &metadata.topics[0].partitions[0];
+    assert_eq!((metadata.brokers.len(), metadata.controller_id, moved.leader_epoch), (2, 2, 1));
     assert_eq!((&moved.isr_nodes[..], &moved.offline_replicas[..]), (&[2, 3][..], &[1][..]));
 
     let elect = ElectLeadersRequest { topic_partitions: None, ..Default::default() };
@@ -98,7 +99,7 @@ async fn rejects_acks_all_below_min_insync_replicas() {
 
 #[tokio::test]
 async fn unclean_election_is_reported_as_a_diverging_epoch() {
-    let cluster = three();
+    let cluster = three_nodes();
     for value in ["a", "b", "lost"] {
         cluster.append("orders", 0, [value]);
     }
@@ -131,7 +132,7 @@ async fn unclean_election_is_reported_as_a_diverging_epoch() {
 
 #[tokio::test]
 async fn a_reassignment_moves_the_leader_and_the_log() {
-    let cluster = three();
+    let cluster = three_nodes();
     cluster.append("orders", 0, ["a"]);
     let mut client = client(&cluster).await;
     for (replicas, code, size) in [
@@ -145,12 +146,12 @@ async fn a_reassignment_moves_the_leader_and_the_log() {
         let response =
             client.send(&AlterPartitionReassignmentsRequest { topics, ..Default::default() }).await;
         assert_eq!(response.unwrap().responses[0].partitions[0].error_code, code);
-        let folders = client
+        let log_dirs = client
             .send(&DescribeLogDirsRequest { topics: None, ..Default::default() })
             .await
             .unwrap();
         let first =
-            folders.results[0].topics[0].partitions.iter().find(|of| of.partition_index == 0);
+            log_dirs.results[0].topics[0].partitions.iter().find(|of| of.partition_index == 0);
         assert_eq!(first.map(|of| of.partition_size), size);
     }
     assert_eq!(cluster.leader("orders", 0), Some(3));
@@ -158,7 +159,7 @@ async fn a_reassignment_moves_the_leader_and_the_log() {
 
 #[tokio::test]
 async fn describe_quorum_lists_all_nodes_as_voters() {
-    let cluster = three();
+    let cluster = three_nodes();
     let partitions = vec![RequestPartitionData::default()];
     let topics = vec![RequestTopicData {
         topic_name: "__cluster_metadata".into(),

@@ -16,7 +16,7 @@ use crate::support::*;
 
 const PLAIN: PasswordMechanism = PasswordMechanism::Plain;
 
-async fn log_in(
+async fn authenticate(
     cluster: &Cluster,
     mechanism: PasswordMechanism,
     user: &str,
@@ -34,10 +34,13 @@ async fn only_authenticated_clients_are_served() {
         .start()
         .unwrap();
     for mechanism in PasswordMechanism::ALL {
-        let mut alice = log_in(&cluster, mechanism, "alice", "secret").await.unwrap();
+        let mut alice = authenticate(&cluster, mechanism, "alice", "secret").await.unwrap();
         assert_eq!(alice.send(&MetadataRequest::default()).await.unwrap().brokers.len(), 1);
-        assert!(log_in(&cluster, mechanism, "alice", "word").await.is_none());
-        assert_eq!(log_in(&cluster, mechanism, "bob", "word").await.is_some(), mechanism == PLAIN);
+        assert!(authenticate(&cluster, mechanism, "alice", "word").await.is_none());
+        assert_eq!(
+            authenticate(&cluster, mechanism, "bob", "word").await.is_some(),
+            mechanism == PLAIN
+        );
     }
     assert!(client(&cluster).await.send(&MetadataRequest::default()).await.is_err());
 }
@@ -46,7 +49,7 @@ async fn only_authenticated_clients_are_served() {
 async fn a_scram_credential_works_until_it_is_deleted() {
     let scram = PasswordMechanism::SCRAM_SHA_256;
     let cluster = Cluster::builder().user_with("admin", "secret", &[PLAIN, scram]).start().unwrap();
-    let mut admin = log_in(&cluster, PLAIN, "admin", "secret").await.unwrap();
+    let mut admin = authenticate(&cluster, PLAIN, "admin", "secret").await.unwrap();
     let salted_password = ScramHash::Sha256.salted_password("word", b"salt", 4096);
     let upsert = |iterations| AlterUserScramCredentialsRequest {
         upsertions: vec![ScramCredentialUpsertion {
@@ -78,7 +81,7 @@ async fn a_scram_credential_works_until_it_is_deleted() {
                 .len(),
             users
         );
-        assert_eq!(log_in(&cluster, scram, "bob", "word").await.is_some(), users == 2);
+        assert_eq!(authenticate(&cluster, scram, "bob", "word").await.is_some(), users == 2);
     }
 }
 
@@ -91,8 +94,8 @@ async fn acls_are_enforced_if_there_is_an_authorizer() {
             .config("super.users", "User:admin");
         let builder = builder.user_with("admin", "a", &[PLAIN]).user_with("bob", "b", &[PLAIN]);
         let cluster = builder.topic("orders", 1).topic("other", 1).start().unwrap();
-        let mut admin = log_in(&cluster, PLAIN, "admin", "a").await.unwrap();
-        let mut bob = log_in(&cluster, PLAIN, "bob", "b").await.unwrap();
+        let mut admin = authenticate(&cluster, PLAIN, "admin", "a").await.unwrap();
+        let mut bob = authenticate(&cluster, PLAIN, "bob", "b").await.unwrap();
         let id = topic(&mut admin, "orders").await;
         // Whether bob may write and read, and how many topics he sees.
         let mut expect = async |expected| {
@@ -100,10 +103,10 @@ async fn acls_are_enforced_if_there_is_an_authorizer() {
                 .await
                 .error_code;
             let read = partition(&bob.send(&fetch(id, 0)).await.unwrap()).error_code;
-            let all =
+            let metadata =
                 bob.send(&MetadataRequest { topics: None, ..Default::default() }).await.unwrap();
             let expected = if authorizer.is_empty() { (E::NONE, E::NONE, 2) } else { expected };
-            assert_eq!((write, read, all.topics.len()), expected);
+            assert_eq!((write, read, metadata.topics.len()), expected);
         };
         expect((DENIED, DENIED, 0)).await;
         // Allow writing to the prefix, allow all on every topic, deny writing to this one.
@@ -170,10 +173,10 @@ async fn acls_are_enforced_if_there_is_an_authorizer() {
         let init = InitProducerIdRequest { transactional_id: None, ..Default::default() };
         let codes =
             (bob.send(&beat).await.unwrap().error_code, bob.send(&init).await.unwrap().error_code);
-        let refused = (E::GROUP_AUTHORIZATION_FAILED, E::CLUSTER_AUTHORIZATION_FAILED);
+        let denied = (E::GROUP_AUTHORIZATION_FAILED, E::CLUSTER_AUTHORIZATION_FAILED);
         assert_eq!(
             codes,
-            if authorizer.is_empty() { (E::UNKNOWN_MEMBER_ID, E::NONE) } else { refused }
+            if authorizer.is_empty() { (E::UNKNOWN_MEMBER_ID, E::NONE) } else { denied }
         );
     }
 }

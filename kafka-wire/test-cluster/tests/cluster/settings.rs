@@ -158,8 +158,8 @@ async fn describe_configs_limits_duplicate_but_not_distinct_topics() {
     let builder = names.iter().fold(Cluster::builder(), |builder, name| builder.topic(name, 1));
     let cluster = builder.start().unwrap();
 
-    let asked = [vec!["t0".into(); 1000], names].concat();
-    let results = describe(&mut client(&cluster).await, &asked).await;
+    let requested = [vec!["t0".into(); 1000], names].concat();
+    let results = describe(&mut client(&cluster).await, &requested).await;
     assert_eq!(results[1].configs.len(), 37);
     assert_eq!(results[999].error_code, ErrorCode::INVALID_REQUEST);
     assert!(results[1001..].iter().all(|result| result.configs.len() == 37));

@@ -74,7 +74,7 @@ impl Worker {
         }
     }
 
-    async fn answer(&mut self, request: &ShareFetchRequest) -> PartitionData {
+    async fn send_request(&mut self, request: &ShareFetchRequest) -> PartitionData {
         self.epoch += 1;
         let mut response = self.client.send(request).await.unwrap();
         assert_eq!(response.error_code, ErrorCode::NONE);
@@ -87,7 +87,7 @@ impl Worker {
         max_wait_ms: i32,
         acknowledged: &[(i64, i64, i8)],
     ) -> PartitionData {
-        self.answer(&self.request(max_records, max_wait_ms, acknowledged)).await
+        self.send_request(&self.request(max_records, max_wait_ms, acknowledged)).await
     }
 
     /// The first and last offset of each acquired range, and its delivery count.
@@ -253,7 +253,7 @@ async fn a_fetch_of_no_bytes_acquires_nothing() {
     add_jobs(&cluster, 1).await;
     for (max_bytes, ranges) in [(0, 0), (-1, 0), (1, 1)] {
         let request = ShareFetchRequest { max_bytes, ..worker.request(100, 0, &[]) };
-        assert_eq!(worker.answer(&request).await.acquired_records.len(), ranges);
+        assert_eq!(worker.send_request(&request).await.acquired_records.len(), ranges);
     }
 }
 
@@ -326,7 +326,7 @@ async fn lock_expiry_wakes_a_waiting_fetch_unless_the_lock_is_renewed() {
         max_bytes: 0,
         ..one.request(0, 0, &[(0, 0, RENEW)])
     };
-    assert_eq!(one.answer(&renewal).await.acknowledge_error_code, ErrorCode::NONE);
+    assert_eq!(one.send_request(&renewal).await.acknowledge_error_code, ErrorCode::NONE);
     assert_eq!(progress(&cluster), (0, 0, 2));
 
     let arrival = watch::<ShareFetchRequest>(&cluster);
@@ -434,8 +434,8 @@ async fn injected_error_is_partition_level_and_keeps_the_session() {
     add_jobs(&cluster, 3).await;
 
     fault().error(CODE);
-    let answer = worker.send(100, 0, &[]).await;
-    assert_eq!((answer.error_code, answer.acknowledge_error_code), (CODE, ErrorCode::NONE));
+    let data = worker.send(100, 0, &[]).await;
+    assert_eq!((data.error_code, data.acknowledge_error_code), (CODE, ErrorCode::NONE));
 
     // This code waits for a request that acknowledges.
     fault().error(ErrorCode::INVALID_RECORD_STATE);

@@ -44,8 +44,8 @@ async fn metadata_creates_a_missing_topic() {
     let unknown = described(&mut client, None, Uuid::from_u128(1), true).await;
     assert_eq!((unknown.error_code, unknown.name), (ErrorCode::UNKNOWN_TOPIC_ID, None));
     for name in ["", ".", "..", "a/b", "ä", &"x".repeat(250)] {
-        let refused = described(&mut client, Some(name), Uuid::nil(), true).await;
-        assert_eq!(refused.error_code, ErrorCode::INVALID_TOPIC_EXCEPTION, "{name}");
+        let rejected = described(&mut client, Some(name), Uuid::nil(), true).await;
+        assert_eq!(rejected.error_code, ErrorCode::INVALID_TOPIC_EXCEPTION, "{name}");
     }
 }
 

@@ -41,9 +41,11 @@ async fn sample_requests_get_well_formed_responses_in_each_version() {
                 connection.out.put_bytes(&frame);
                 connection.flush().await.unwrap();
                 let name = request.name();
-                let answer = connection.next_frame().await.unwrap();
-                let answer = answer.unwrap_or_else(|| panic!("{name}, version {version}: closed"));
-                let tree = Tree::response_frame(response, &answer, version, &DecodeOptions::new());
+                let received = connection.next_frame().await.unwrap();
+                let received =
+                    received.unwrap_or_else(|| panic!("{name}, version {version}: closed"));
+                let tree =
+                    Tree::response_frame(response, &received, version, &DecodeOptions::new());
                 assert_eq!(tree.error(), None, "{name}, version {version}");
             }
         }
@@ -70,8 +72,8 @@ async fn the_cluster_is_described_in_each_version() {
         assert_eq!(response.api_keys.len(), 61);
     }
     for version in versions(ApiKey::METADATA) {
-        let all = if version == 0 { Some(Vec::new()) } else { None };
-        let request = MetadataRequest { topics: all, ..Default::default() };
+        let all_topics = if version == 0 { Some(Vec::new()) } else { None };
+        let request = MetadataRequest { topics: all_topics, ..Default::default() };
         let response = client.send_at(&request, version).await.unwrap();
         assert_eq!(
             (response.brokers[0].node_id, response.brokers[0].port),

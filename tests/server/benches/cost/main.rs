@@ -26,33 +26,34 @@ fn main() -> ExitCode {
         servers::serve(&kind);
         return ExitCode::SUCCESS;
     }
-    let own = env::current_exe().unwrap().to_str().unwrap().to_owned();
-    let mut holds = true;
-    let mut row = |name: &str, figure: f64, least: f64, most: f64| {
-        let is_within = (least..=most).contains(&figure);
-        println!("{name:<50}{figure:>10.2}{}", if is_within { "" } else { "  missed" });
-        holds &= is_within;
+    let this_program = env::current_exe().unwrap().to_str().unwrap().to_owned();
+    let mut is_within_limits = true;
+    let mut row = |name: &str, measured: f64, least: f64, most: f64| {
+        let is_within = (least..=most).contains(&measured);
+        println!("{name:<50}{measured:>10.2}{}", if is_within { "" } else { "  missed" });
+        is_within_limits &= is_within;
     };
-    let [by_hand, server, hooked] = ["loop", "server", "hook"].map(|kind| instructions(&own, kind));
+    let [by_hand, server, hooked] =
+        ["loop", "server", "hook"].map(|kind| instructions(&this_program, kind));
     row("Heartbeat, instructions of the plain loop", by_hand, 0.0, f64::MAX);
     row("  the server, relative to that", server / by_hand, 0.0, 1.1);
     row("  the server with a hook", hooked / by_hand, 0.0, f64::MAX);
-    for program in [own.clone()].into_iter().chain(env::var("BROKER")) {
+    for program in [this_program.clone()].into_iter().chain(env::var("BROKER")) {
         let name = program.rsplit('/').next().unwrap();
         row(&format!("Produce, system calls of {name}"), system_calls(&program), 0.0, 3.1);
     }
-    let speedup =
-        seconds_for_slow_answers(&own, "serial") / seconds_for_slow_answers(&own, "deferred");
+    let speedup = seconds_for_slow_responses(&this_program, "serial")
+        / seconds_for_slow_responses(&this_program, "deferred");
     row("deferred answers, relative to the serial rate", speedup, 4.5, f64::MAX);
     for count in [1000, 10_000] {
         row(
             &format!("bytes of each of {count} idle connections"),
-            idle_bytes(&own, count),
+            idle_bytes(&this_program, count),
             0.0,
             4096.0,
         );
     }
-    if holds { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+    if is_within_limits { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
 /// A server in a child process.
@@ -129,7 +130,7 @@ fn read_response(stream: &mut TcpStream) {
     stream.read_exact(&mut vec![0; u32::from_be_bytes(size) as usize]).unwrap();
 }
 
-fn ask(stream: &mut TcpStream, request: &[u8], count: u32) {
+fn round_trips(stream: &mut TcpStream, request: &[u8], count: u32) {
     for _ in 0..count {
         stream.write_all(request).unwrap();
         read_response(stream);
@@ -146,7 +147,7 @@ fn instructions(program: &str, kind: &str) -> f64 {
         let output = format!("--callgrind-out-file={}", report_file());
         let server =
             Running::start(&["valgrind", "-q", "--tool=callgrind", &output, program], kind);
-        ask(&mut server.connect(), &heartbeat(), count);
+        round_trips(&mut server.connect(), &heartbeat(), count);
         drop(server);
         number_after(&fs::read_to_string(report_file()).unwrap(), "totals:")
     });
@@ -158,7 +159,7 @@ fn system_calls(program: &str) -> f64 {
     let server = Running::start(&[program], "server");
     let mut stream = server.connect();
     let topics = Some(vec![MetadataRequestTopic { name: Some("a".into()), ..Default::default() }]);
-    ask(&mut stream, &frame(&MetadataRequest { topics, ..Default::default() }, 4), 1);
+    round_trips(&mut stream, &frame(&MetadataRequest { topics, ..Default::default() }, 4), 1);
     let mut strace = Command::new("strace");
     strace.args([
         "-f",
@@ -173,17 +174,17 @@ fn system_calls(program: &str) -> f64 {
     let mut strace = strace.stderr(Stdio::piped()).spawn().unwrap();
     // It says that it has attached.
     BufReader::new(strace.stderr.as_mut().unwrap()).lines().next().unwrap().unwrap();
-    ask(&mut stream, &produce(&[7; 100]), REQUESTS);
+    round_trips(&mut stream, &produce(&[7; 100]), REQUESTS);
     end(&mut strace);
     number_after(&fs::read_to_string(report_file()).unwrap(), "total") / f64::from(REQUESTS)
 }
 
 /// The time for 50 requests with five in flight, if each answer takes 50 ms.
-fn seconds_for_slow_answers(program: &str, kind: &str) -> f64 {
+fn seconds_for_slow_responses(program: &str, kind: &str) -> f64 {
     let server = Running::start(&[program], kind);
     let (mut stream, request, start) = (server.connect(), produce(b"a"), Instant::now());
     stream.write_all(&request.repeat(4)).unwrap();
-    ask(&mut stream, &request, 46);
+    round_trips(&mut stream, &request, 46);
     (0..4).for_each(|_| read_response(&mut stream));
     start.elapsed().as_secs_f64()
 }
@@ -193,7 +194,7 @@ fn idle_bytes(program: &str, count: u32) -> f64 {
     let (server, request) = (Running::start(&[program], "server"), produce(&[7; 100_000]));
     let connect = |_| {
         let mut stream = server.connect();
-        ask(&mut stream, &request, 1);
+        round_trips(&mut stream, &request, 1);
         stream
     };
     let _warm_up: Vec<_> = (0..20).map(connect).collect();

@@ -92,13 +92,13 @@ async fn by_hand(stream: TcpStream) -> io::Result<()> {
         let Received { header, request, responder, .. } = Api::from_frame_with(&frame, &options)?;
         hint::black_box(header.client_id.as_deref().map(KafkaString::from));
         {
-            let mut answer = pin!(async {
+            let mut respond = pin!(async {
                 let Api::Heartbeat(request) = hint::black_box(request) else { unreachable!() };
                 responder.for_request(&request).encode(&HeartbeatResponse::default(), &mut out)
             });
             tokio::select! {
                 biased;
-                answered = &mut answer => answered?,
+                responded = &mut respond => responded?,
                 closed = connection.closed() => closed?,
             }
         }

@@ -33,15 +33,17 @@ async fn until_started(worker: &Worker, count: usize) {
 
 #[tokio::test]
 async fn connection_limits_are_shared_across_listeners() {
-    for (all, per_ip) in [(2, 100), (100, 2)] {
+    for (total, per_ip) in [(2, 100), (100, 2)] {
         let (server, _) =
-            server_with(|it| (it.max_connections, it.max_connections_per_ip) = (all, per_ip));
+            server_with(|it| (it.max_connections, it.max_connections_per_ip) = (total, per_ip));
         let (one, other) = (listen(&server).await, listen(&server).await);
         let (mut first, mut second) = (connect(one.0).await, connect(other.0).await);
-        assert!(first.ask(work("", 0)).await.is_some() && second.ask(work("", 0)).await.is_some());
-        assert!(connect(one.0).await.ask(work("", 0)).await.is_none());
+        assert!(
+            first.call(work("", 0)).await.is_some() && second.call(work("", 0)).await.is_some()
+        );
+        assert!(connect(one.0).await.call(work("", 0)).await.is_none());
         assert!(second.finish().await.ids().await.is_empty());
-        assert!(connect(one.0).await.ask(work("", 0)).await.is_some());
+        assert!(connect(one.0).await.call(work("", 0)).await.is_some());
     }
 }
 
@@ -55,13 +57,13 @@ async fn wrapped_stream_sets_the_peer_and_still_observes_shutdown() {
         Ok((stream, Peer::new(([192, 0, 2, 7], 1).into()).with_principal(name)))
     };
 
-    let ask = async move {
+    let exchange = async move {
         client.write(b"a").await;
-        client.ask(work("poll", 0)).await.unwrap().context
+        client.call(work("poll", 0)).await.unwrap().context
     };
-    let ((), told) =
-        tokio::join!(server.serve_with_peer(listener, until_started(&worker, 1), wrap), ask);
-    assert!(told.ends_with("192.0.2.7:1  Some(\"a\")"), "{told}");
+    let ((), context) =
+        tokio::join!(server.serve_with_peer(listener, until_started(&worker, 1), wrap), exchange);
+    assert!(context.ends_with("192.0.2.7:1  Some(\"a\")"), "{context}");
 }
 
 #[test]
@@ -108,8 +110,8 @@ async fn grace_period_expiry_or_dropping_serve_aborts_requests() {
 #[tokio::test]
 async fn listener_survives_a_handler_panic() {
     let (address, _stop, _) = listen(&server().0).await;
-    assert!(connect(address).await.ask(work("panic", 0)).await.is_none());
-    assert!(connect(address).await.ask(work("", 0)).await.is_some());
+    assert!(connect(address).await.call(work("panic", 0)).await.is_none());
+    assert!(connect(address).await.call(work("", 0)).await.is_some());
 }
 
 #[tokio::test]
@@ -129,8 +131,8 @@ async fn response_is_delivered_when_closing_with_unread_input() {
         until_started(&worker, 1).await;
         let _stop = (!is_shutdown).then_some(stop);
 
-        let mut answer = Vec::new();
-        client.read_to_end(&mut answer).await.unwrap();
-        assert!(answer.len() > 100_000);
+        let mut response = Vec::new();
+        client.read_to_end(&mut response).await.unwrap();
+        assert!(response.len() > 100_000);
     }
 }

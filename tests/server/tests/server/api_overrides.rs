@@ -57,15 +57,15 @@ enum Around {
 }
 
 /// Refuses every request with the error `CODE`, which tells who answered.
-struct Refuser<const CODE: i16>;
+struct Rejecter<const CODE: i16>;
 
-impl<const CODE: i16> Handle<HeartbeatRequest> for Refuser<CODE> {
+impl<const CODE: i16> Handle<HeartbeatRequest> for Rejecter<CODE> {
     async fn handle(&self, _: HeartbeatRequest, _: &Context) -> Reply<HeartbeatResponse> {
         Err(ErrorCode(CODE).into())
     }
 }
 
-impl<const CODE: i16> Handle<ListGroupsRequest> for Refuser<CODE> {
+impl<const CODE: i16> Handle<ListGroupsRequest> for Rejecter<CODE> {
     async fn handle(&self, _: ListGroupsRequest, _: &Context) -> Reply<ListGroupsResponse> {
         Err(ErrorCode(CODE).into())
     }
@@ -73,11 +73,11 @@ impl<const CODE: i16> Handle<ListGroupsRequest> for Refuser<CODE> {
 
 macro_rules! handlers {
     ($($included:ty => $code:literal),+) => {$(
-        impl<const CODE: i16> Include<$included> for Refuser<CODE> {
-            type Handler = Refuser<$code>;
+        impl<const CODE: i16> Include<$included> for Rejecter<CODE> {
+            type Handler = Rejecter<$code>;
 
             fn handler(&self) -> &Self::Handler {
-                &Refuser
+                &Rejecter
             }
         }
     )+};
@@ -86,7 +86,7 @@ macro_rules! handlers {
 handlers!(Library => 14, After => 15, Heartbeats => 16);
 
 /// Who answers Heartbeat, and who answers ListGroups.
-async fn answerers(server: Server) -> [i16; 2] {
+async fn handler_codes(server: Server) -> [i16; 2] {
     let (mut client, _) = connect(&server);
     client.write(&frame(0, &HeartbeatRequest::default(), 3)).await;
     let heartbeat = client.read::<HeartbeatResponse>(3).await.unwrap().1;
@@ -121,15 +121,15 @@ fn frame_decodes_into_the_overriding_variant() {
 
 #[tokio::test]
 async fn server_routes_to_the_overriding_handler() {
-    assert_eq!(answerers(Server::new::<After, _>(Refuser::<27>)).await, [27, 14]);
+    assert_eq!(handler_codes(Server::new::<After, _>(Rejecter::<27>)).await, [27, 14]);
     assert_eq!(
-        answerers(Server::new::<Before<HeartbeatRequest>, _>(Refuser::<27>)).await,
+        handler_codes(Server::new::<Before<HeartbeatRequest>, _>(Rejecter::<27>)).await,
         [27, 14]
     );
-    assert_eq!(answerers(Server::new::<Around, _>(Refuser::<27>)).await, [15, 14]);
-    assert_eq!(answerers(Server::new::<ByAnEnum, _>(Refuser::<27>)).await, [16, 14]);
+    assert_eq!(handler_codes(Server::new::<Around, _>(Rejecter::<27>)).await, [15, 14]);
+    assert_eq!(handler_codes(Server::new::<ByAnEnum, _>(Rejecter::<27>)).await, [16, 14]);
 
-    let server = Server::new::<After, _>(Refuser::<27>);
+    let server = Server::new::<After, _>(Rejecter::<27>);
     let heartbeat = server.apis().find(|api| api.api_key.0 == 12).unwrap();
     assert_eq!(heartbeat.versions.to_string(), "2-3");
 }

@@ -45,7 +45,7 @@ fn handshake(mechanism: &str, version: i16) -> Vec<u8> {
 }
 
 /// Sends a handshake, the tokens and a request at once, and reads the answer to the handshake.
-async fn log_in(
+async fn authenticate(
     client: &mut Raw<DuplexStream>,
     mechanism: &str,
     tokens: &[&'static str],
@@ -61,11 +61,11 @@ async fn log_in(
     client.read(1).await.unwrap().1
 }
 
-async fn verdict(client: &mut Raw<DuplexStream>) -> ErrorCode {
+async fn read_auth_result(client: &mut Raw<DuplexStream>) -> ErrorCode {
     client.read::<SaslAuthenticateResponse>(2).await.unwrap().1.error_code
 }
 
-async fn assert_is(client: &mut Raw<DuplexStream>, principal: &str) {
+async fn assert_principal(client: &mut Raw<DuplexStream>, principal: &str) {
     let context = client.read::<WorkResponse>(1).await.unwrap().1.context;
     assert!(context.ends_with(&format!("Some({principal:?})")), "{context}");
 }
@@ -75,11 +75,11 @@ async fn requests_wait_for_authentication_and_reauthentication() {
     let (mut client, _) = connect(&secured());
     for _ in 0..2 {
         let start = Instant::now();
-        log_in(&mut client, "REMOTE", &["al", "ice", "."]).await;
+        authenticate(&mut client, "REMOTE", &["al", "ice", "."]).await;
         for _ in 0..3 {
-            assert_eq!(verdict(&mut client).await, ErrorCode::NONE);
+            assert_eq!(read_auth_result(&mut client).await, ErrorCode::NONE);
         }
-        assert_is(&mut client, "alice").await;
+        assert_principal(&mut client, "alice").await;
         assert_eq!(start.elapsed(), 3 * SECOND);
         sleep(99 * SECOND).await;
     }
@@ -93,14 +93,14 @@ async fn async_mechanism_accepts_raw_tokens_after_handshake_v0() {
     client.read::<SaslHandshakeResponse>(0).await.unwrap();
     assert_eq!(client.frame().await.unwrap(), &b"\0\0\0\x04more"[..]);
     assert_eq!(client.frame().await.unwrap(), &[0; 4][..]);
-    assert_is(&mut client, "bob").await;
+    assert_principal(&mut client, "bob").await;
 }
 
 #[tokio::test(start_paused = true)]
 async fn rejected_client_gets_an_error_and_is_not_served() {
     let (mut client, _) = connect(&secured());
-    log_in(&mut client, "REMOTE", &["wrong", "."]).await;
-    assert_eq!(verdict(&mut client).await, ErrorCode::SASL_AUTHENTICATION_FAILED);
+    authenticate(&mut client, "REMOTE", &["wrong", "."]).await;
+    assert_eq!(read_auth_result(&mut client).await, ErrorCode::SASL_AUTHENTICATION_FAILED);
     assert!(client.ids().await.is_empty());
 }
 
@@ -109,12 +109,12 @@ async fn hung_sasl_step_times_out_and_closes_the_connection() {
     for is_renewal in [false, true] {
         let (mut client, served) = connect(&secured());
         if is_renewal {
-            log_in(&mut client, "REMOTE", &["."]).await;
-            verdict(&mut client).await;
-            assert_is(&mut client, "").await;
+            authenticate(&mut client, "REMOTE", &["."]).await;
+            read_auth_result(&mut client).await;
+            assert_principal(&mut client, "").await;
         }
         let start = Instant::now();
-        log_in(&mut client, "REMOTE", &["hang"]).await;
+        authenticate(&mut client, "REMOTE", &["hang"]).await;
         assert!(client.ids().await.is_empty());
         assert_eq!(start.elapsed(), 30 * SECOND);
         assert_eq!(served.limit().await, Some(Limit::AuthenticationTimeout));
@@ -133,9 +133,9 @@ impl Hook for Impatient {
 #[tokio::test(start_paused = true)]
 async fn authentication_fails_after_a_hook_cancels_a_sasl_step() {
     let (mut client, _) = connect(&secured().with_hook(Impatient));
-    log_in(&mut client, "REMOTE", &["hang", "."]).await;
-    assert_eq!(verdict(&mut client).await, ErrorCode::REQUEST_TIMED_OUT);
-    assert_eq!(verdict(&mut client).await, ErrorCode::SASL_AUTHENTICATION_FAILED);
+    authenticate(&mut client, "REMOTE", &["hang", "."]).await;
+    assert_eq!(read_auth_result(&mut client).await, ErrorCode::REQUEST_TIMED_OUT);
+    assert_eq!(read_auth_result(&mut client).await, ErrorCode::SASL_AUTHENTICATION_FAILED);
     assert!(client.ids().await.is_empty());
 }
 
@@ -147,9 +147,9 @@ async fn password_mechanisms_are_offered_alongside_custom_ones() {
         [("PLAIN", "\0alice\0secret", "alice"), ("REMOTE", ".", ""), ("SCRAM-SHA-256", ".", "")]
     {
         let (mut client, _) = connect(&server);
-        let offered = log_in(&mut client, mechanism, &[token]).await.mechanisms;
+        let offered = authenticate(&mut client, mechanism, &[token]).await.mechanisms;
         assert_eq!(offered, ["PLAIN", "SCRAM-SHA-512", "REMOTE", "SCRAM-SHA-256"]);
-        assert_eq!(verdict(&mut client).await, ErrorCode::NONE);
-        assert_is(&mut client, principal).await;
+        assert_eq!(read_auth_result(&mut client).await, ErrorCode::NONE);
+        assert_principal(&mut client, principal).await;
     }
 }

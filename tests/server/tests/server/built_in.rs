@@ -24,7 +24,7 @@ fn hello() -> ApiVersionsRequest {
     }
 }
 
-async fn answer(
+async fn fetch_api_versions(
     server: &Server,
     request: &ApiVersionsRequest,
     version: i16,
@@ -41,9 +41,13 @@ fn listed(response: &ApiVersionsResponse) -> Vec<(i16, i16, i16)> {
 #[tokio::test]
 async fn api_versions_lists_exactly_the_served_apis() {
     let (open, _) = server();
-    assert_eq!(listed(&answer(&open, &hello(), 3).await), [(0, 0, 13), (18, 0, 5), (1000, 0, 1)]);
+    assert_eq!(
+        listed(&fetch_api_versions(&open, &hello(), 3).await),
+        [(0, 0, 13), (18, 0, 5), (1000, 0, 1)]
+    );
     let secured = open.with_sasl(Passwords::new(Users::new()));
-    let keys = answer(&secured, &hello(), 0).await.api_keys.into_iter().map(|api| api.api_key);
+    let keys =
+        fetch_api_versions(&secured, &hello(), 0).await.api_keys.into_iter().map(|api| api.api_key);
     assert_eq!(keys.collect::<Vec<_>>(), [0, 17, 18, 36, 1000]);
 }
 
@@ -53,13 +57,13 @@ async fn capped_versions_are_neither_advertised_nor_served() {
         ApiKey::API_VERSIONS => VersionRange::new(0, 2),
         _ => VersionRange::new(0, 0),
     });
-    assert_eq!(listed(&answer(&old, &hello(), 2).await), [(18, 0, 2), (1000, 0, 0)]);
+    assert_eq!(listed(&fetch_api_versions(&old, &hello(), 2).await), [(18, 0, 2), (1000, 0, 0)]);
     let (mut client, _) = connect(&old);
     client.write(&frame(7, &hello(), 3)).await;
     let (id, response) = client.read::<ApiVersionsResponse>(0).await.unwrap();
     assert_eq!((id, response.error_code), (7, ErrorCode::UNSUPPORTED_VERSION));
     assert_eq!(listed(&response), [(18, 0, 2)]);
-    assert!(client.ask(work("", 0)).await.is_none());
+    assert!(client.call(work("", 0)).await.is_none());
 }
 
 #[tokio::test]
@@ -72,7 +76,7 @@ async fn api_versions_validates_client_software_and_expected_node_id() {
         (expects(2), ErrorCode::REBOOTSTRAP_REQUIRED, 0),
         (ApiVersionsRequest::default(), ErrorCode::INVALID_REQUEST, 0),
     ] {
-        let response = answer(&server, &request, 5).await;
+        let response = fetch_api_versions(&server, &request, 5).await;
         assert_eq!((response.error_code, response.api_keys.len()), (code, apis));
     }
 }
@@ -85,9 +89,9 @@ async fn features_with_min_version_0_are_listed_only_from_v4() {
     let finalized =
         vec![FinalizedFeatureKey { name: "metadata.version".into(), ..Default::default() }];
     let server = server().0.with_features(supported.to_vec(), finalized.clone(), 42);
-    assert_eq!(answer(&server, &hello(), 2).await.supported_features, []);
-    assert_eq!(answer(&server, &hello(), 3).await.supported_features, supported[..1]);
-    let response = answer(&server, &hello(), 4).await;
+    assert_eq!(fetch_api_versions(&server, &hello(), 2).await.supported_features, []);
+    assert_eq!(fetch_api_versions(&server, &hello(), 3).await.supported_features, supported[..1]);
+    let response = fetch_api_versions(&server, &hello(), 4).await;
     assert_eq!(response.supported_features, supported);
     assert_eq!((response.finalized_features, response.finalized_features_epoch), (finalized, 42));
 }
@@ -97,7 +101,7 @@ fn secured() -> Server {
     server().0.with_sasl(passwords.with_session_lifetime(Duration::from_secs(100)))
 }
 
-fn login(token: &'static str) -> Vec<u8> {
+fn auth_frames(token: &'static str) -> Vec<u8> {
     let auth_bytes = Bytes::from_static(token.as_bytes()).into();
     let authenticate = SaslAuthenticateRequest { auth_bytes, ..Default::default() };
     [frame(0, &SaslHandshakeRequest { mechanism: "PLAIN".into() }, 1), frame(1, &authenticate, 2)]
@@ -105,7 +109,7 @@ fn login(token: &'static str) -> Vec<u8> {
 }
 
 /// Reads the two responses to a login.
-async fn verdict(client: &mut Raw<DuplexStream>) -> ErrorCode {
+async fn read_auth_result(client: &mut Raw<DuplexStream>) -> ErrorCode {
     let (_, handshake) = client.read::<SaslHandshakeResponse>(1).await.unwrap();
     assert_eq!(handshake.error_code, ErrorCode::NONE);
     client.read::<SaslAuthenticateResponse>(2).await.unwrap().1.error_code
@@ -115,14 +119,14 @@ async fn verdict(client: &mut Raw<DuplexStream>) -> ErrorCode {
 async fn sasl_session_expires_without_reauthentication() {
     let (mut client, served) = connect(&secured());
     for _ in 0..2 {
-        client.write(&login("\0alice\0secret")).await;
-        assert_eq!(verdict(&mut client).await, ErrorCode::NONE);
+        client.write(&auth_frames("\0alice\0secret")).await;
+        assert_eq!(read_auth_result(&mut client).await, ErrorCode::NONE);
         sleep(Duration::from_secs(90)).await;
-        let response = client.ask(padded(1 << 20)).await.unwrap();
+        let response = client.call(padded(1 << 20)).await.unwrap();
         assert!(response.context.ends_with("Some(\"alice\")"), "{}", response.context);
     }
     sleep(Duration::from_secs(11)).await;
-    assert!(client.ask(work("", 0)).await.is_none());
+    assert!(client.call(work("", 0)).await.is_none());
     assert!(served.result().await.unwrap_err().contains("expired"));
 }
 
@@ -130,8 +134,8 @@ async fn sasl_session_expires_without_reauthentication() {
 async fn requests_are_not_served_before_authentication() {
     let (server, request) = (secured(), frame(2, &work("", 0), 1));
     let (mut client, _) = connect(&server);
-    client.write(&[login("\0alice\0wrong"), request.clone()].concat()).await;
-    assert_eq!(verdict(&mut client).await, ErrorCode::SASL_AUTHENTICATION_FAILED);
+    client.write(&[auth_frames("\0alice\0wrong"), request.clone()].concat()).await;
+    assert_eq!(read_auth_result(&mut client).await, ErrorCode::SASL_AUTHENTICATION_FAILED);
     assert!(client.ids().await.is_empty());
 
     let handshake = frame(0, &SaslHandshakeRequest { mechanism: "PLAIN".into() }, 1);
@@ -158,7 +162,7 @@ async fn tokens_are_raw_after_handshake_version_0() {
     client.read::<SaslHandshakeResponse>(0).await.unwrap();
     client.write(b"\0\0\0\x0d\0alice\0secret").await;
     assert_eq!(client.frame().await.unwrap(), &[0; 4][..]);
-    assert!(client.ask(work("", 0)).await.unwrap().context.ends_with("Some(\"alice\")"));
+    assert!(client.call(work("", 0)).await.unwrap().context.ends_with("Some(\"alice\")"));
 }
 
 #[tokio::test(start_paused = true)]
@@ -166,8 +170,8 @@ async fn only_failed_authentication_responses_are_delayed() {
     for (token, delay_ms) in [("\0alice\0secret", 0), ("\0alice\0wrong", 100)] {
         let (mut client, _) = connect(&secured());
         let start = Instant::now();
-        client.write(&login(token)).await;
-        verdict(&mut client).await;
+        client.write(&auth_frames(token)).await;
+        read_auth_result(&mut client).await;
         assert_eq!(start.elapsed(), Duration::from_millis(delay_ms));
     }
 

@@ -13,7 +13,7 @@ const TIME: Duration = Duration::from_millis(100);
 
 #[derive(KafkaMessage)]
 #[kafka(requests)]
-enum Own {
+enum CustomApi {
     Work(WorkRequest),
 }
 
@@ -22,19 +22,19 @@ struct Changer(Worker);
 
 impl Handle<WorkRequest> for Changer {
     async fn handle(&self, request: WorkRequest, context: &Context) -> Reply<WorkResponse> {
-        let is_refused = !request.padding.is_empty();
+        let is_rejected = !request.padding.is_empty();
         let answer = self.0.handle(request, context).await?;
         let answer = answer.map(|it| WorkResponse { padding: "changed".into(), ..it });
         let wait = async move |response| {
             sleep(TIME).await;
-            if is_refused { Err(ErrorCode::POLICY_VIOLATION.into()) } else { Ok(response) }
+            if is_rejected { Err(ErrorCode::POLICY_VIOLATION.into()) } else { Ok(response) }
         };
         answer.and_then(wait).await
     }
 }
 
 fn changing() -> Server {
-    server().0.with_apis::<Own, _>(Arc::new(Changer(Worker::default())))
+    server().0.with_apis::<CustomApi, _>(Arc::new(Changer(Worker::default())))
 }
 
 #[tokio::test(start_paused = true)]
@@ -48,15 +48,15 @@ async fn post_processing_is_concurrent_only_for_deferred_responses() {
         }
         assert_eq!(start.elapsed(), expected);
 
-        let refused = client.ask(WorkRequest { padding: "x".into(), ..work(how, 0) }).await;
-        assert_eq!(refused.unwrap().error_code, ErrorCode::POLICY_VIOLATION);
+        let rejected = client.call(WorkRequest { padding: "x".into(), ..work(how, 0) }).await;
+        assert_eq!(rejected.unwrap().error_code, ErrorCode::POLICY_VIOLATION);
     }
 }
 
 #[tokio::test(start_paused = true)]
 async fn modified_response_keeps_its_throttle_time() {
     for how in ["slow down", "slow down later"] {
-        let response = connect(&changing()).0.ask(work(how, 300)).await.unwrap();
+        let response = connect(&changing()).0.call(work(how, 300)).await.unwrap();
         assert_eq!((&response.padding[..], response.throttle_time_ms), (&b"changed"[..], 300));
     }
 }

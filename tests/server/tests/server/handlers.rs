@@ -23,20 +23,20 @@ async fn the_context_describes_request_and_connection() {
     let (mut client, _) = connect(&server);
     for nth in 0..2 {
         let expected = format!("{nth} v1 Some(\"tests\") 192.0.2.1:50000 INTERNAL None");
-        assert_eq!(client.ask(work("", 0)).await.unwrap().context, expected.as_str());
+        assert_eq!(client.call(work("", 0)).await.unwrap().context, expected.as_str());
     }
     let (ours, theirs) = duplex(64);
     tokio::spawn(
         async move { server.serve_connection(theirs, peer().with_principal("CN=a")).await },
     );
-    let context = Raw::new(ours).ask(work("", 0)).await.unwrap().context;
+    let context = Raw::new(ours).call(work("", 0)).await.unwrap().context;
     assert!(context.starts_with("0 ") && context.ends_with("Some(\"CN=a\")"), "{context}");
 }
 
 #[tokio::test]
 async fn handler_error_becomes_the_apis_error_response() {
     let (mut client, _) = connect(&server().0);
-    let response = client.ask(work("refuse", 0)).await.unwrap();
+    let response = client.call(work("refuse", 0)).await.unwrap();
     assert_eq!(response.error_code, ErrorCode::POLICY_VIOLATION);
     assert_eq!(response.error_message.as_deref(), Some("no"));
 
@@ -101,7 +101,7 @@ async fn a_panic_ends_only_its_connection() {
     client.send(&[work("later", 10), work("panic", 0), work("", 0)]).await;
     assert_eq!(client.ids().await, [0]);
     assert_eq!(served.result().await.unwrap_err(), "the handler of ApiKey(1000) panicked");
-    assert!(other.ask(work("", 0)).await.is_some());
+    assert!(other.call(work("", 0)).await.is_some());
 }
 
 #[tokio::test(start_paused = true)]
@@ -139,7 +139,7 @@ async fn half_close_completes_long_polls_with_a_response() {
 async fn frames_of_any_size_arrive_whole() {
     let (mut client, _) = connect(&server().0);
     for length in [0, 8100, 8200, 65_500, 65_600, 1 << 20, 5 << 20] {
-        assert!(client.ask(padded(length)).await.unwrap().padding == padded(length).padding);
+        assert!(client.call(padded(length)).await.unwrap().padding == padded(length).padding);
     }
 }
 
@@ -178,7 +178,7 @@ async fn a_connection_with_large_requests_lets_other_tasks_run() {
 async fn context_exposes_the_request_memory_limit() {
     for (limit, expected) in [(None, "1048576"), (Some(5000), "5000")] {
         let (mut client, _) = connect(&server_with(|it| it.request_memory = limit).0);
-        assert_eq!(client.ask(work("memory", 0)).await.unwrap().context, expected);
+        assert_eq!(client.call(work("memory", 0)).await.unwrap().context, expected);
     }
 }
 
@@ -231,9 +231,13 @@ async fn a_response_that_cannot_be_encoded_is_logged_with_its_field() {
 async fn throttled_response_is_sent_immediately_and_delays_next_request() {
     let (mut client, _) = connect(&server().0);
     let start = Instant::now();
-    for (how, told, elapsed) in [("slow down", 300, 0), ("slow down later", 200, 300), ("", 0, 500)]
+    for (how, throttle_ms, elapsed) in
+        [("slow down", 300, 0), ("slow down later", 200, 300), ("", 0, 500)]
     {
-        assert_eq!(client.ask(work(how, told)).await.unwrap().throttle_time_ms, i32::from(told));
+        assert_eq!(
+            client.call(work(how, throttle_ms)).await.unwrap().throttle_time_ms,
+            i32::from(throttle_ms)
+        );
         assert_eq!(start.elapsed(), Duration::from_millis(elapsed));
     }
 }

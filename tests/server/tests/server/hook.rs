@@ -12,9 +12,9 @@ use crate::support::{WorkRequest, WorkResponse, connect, frame, server, work};
 const TIME: Duration = Duration::from_millis(300);
 
 /// Does what a request's `how` says, and throttles other APIs.
-struct Obey;
+struct ScriptedHook;
 
-impl Hook for Obey {
+impl Hook for ScriptedHook {
     async fn around(&self, mut call: Call<'_>, context: &Context) -> Outcome {
         let Some(how) = call.request::<WorkRequest>().map(|request| request.how.clone()) else {
             return call.run().await.throttled(TIME);
@@ -30,12 +30,12 @@ impl Hook for Obey {
             "throttle" | "refuse" => call.run().await.throttled(TIME),
             "schema" => {
                 let (name, version) = (call.api().schema.name(), context.version());
-                let asked = WorkRequest::from_bytes(&call.body(), version).unwrap();
+                let decoded_request = WorkRequest::from_bytes(&call.body(), version).unwrap();
                 call.request_mut::<WorkRequest>().unwrap().padding = "changed".into();
                 let mut outcome = call.run().await;
-                let told =
+                let decoded_response =
                     WorkResponse::from_bytes(&outcome.body(version).unwrap(), version).unwrap();
-                let seen = format!("{name} {} {:?}", asked.how, told.padding);
+                let seen = format!("{name} {} {:?}", decoded_request.how, decoded_response.padding);
                 outcome.response_mut::<WorkResponse>().unwrap().context = seen.into();
                 outcome
             }
@@ -52,14 +52,15 @@ impl Hook for Obey {
 async fn hook_can_reject_before_or_after_the_handler_runs() {
     for (how, started) in [("before", 0), ("after", 1)] {
         let (server, worker) = server();
-        let response = connect(&server.with_hook(Obey)).0.ask(work(how, 0)).await.unwrap();
+        let response = connect(&server.with_hook(ScriptedHook)).0.call(work(how, 0)).await.unwrap();
         assert_eq!((response.error_code, worker.started()), (ErrorCode::NOT_COORDINATOR, started));
     }
 }
 
 #[tokio::test]
 async fn hook_reads_and_modifies_requests_and_responses() {
-    let response = connect(&server().0.with_hook(Obey)).0.ask(work("schema", 0)).await.unwrap();
+    let response =
+        connect(&server().0.with_hook(ScriptedHook)).0.call(work("schema", 0)).await.unwrap();
     assert_eq!(response.context, "WorkRequest schema b\"changed\"");
 }
 
@@ -69,7 +70,7 @@ async fn hook_closes_the_connection_after_earlier_responses_are_sent() {
         ("close", "closed by the hook"),
         ("mismatch", "Heartbeat response to ApiKey(1000) request"),
     ] {
-        let (mut client, served) = connect(&server().0.with_hook(Obey));
+        let (mut client, served) = connect(&server().0.with_hook(ScriptedHook));
         client.send(&[work("later", 10), work(how, 0), work("", 0)]).await;
         assert_eq!(client.ids().await, [0]);
         assert_eq!(served.result().await.unwrap_err(), error);
@@ -79,7 +80,7 @@ async fn hook_closes_the_connection_after_earlier_responses_are_sent() {
 #[tokio::test(start_paused = true)]
 async fn hook_delay_keeps_deferred_responses_concurrent() {
     for (how, expected) in [("", 3 * TIME), ("later", TIME)] {
-        let (mut client, _) = connect(&server().0.with_hook(Obey));
+        let (mut client, _) = connect(&server().0.with_hook(ScriptedHook));
         let start = Instant::now();
         client.send(&vec![work(how, 0); 3]).await;
         assert_eq!(client.finish().await.ids().await, [0, 1, 2]);
@@ -89,10 +90,10 @@ async fn hook_delay_keeps_deferred_responses_concurrent() {
 
 #[tokio::test(start_paused = true)]
 async fn throttling_responds_immediately_and_delays_the_next_request() {
-    let (mut client, _) = connect(&server().0.with_hook(Obey));
+    let (mut client, _) = connect(&server().0.with_hook(ScriptedHook));
     let start = Instant::now();
     for (how, expected) in [("throttle", Duration::ZERO), ("refuse", TIME)] {
-        assert_eq!(client.ask(work(how, 0)).await.unwrap().throttle_time_ms, 300);
+        assert_eq!(client.call(work(how, 0)).await.unwrap().throttle_time_ms, 300);
         assert_eq!(start.elapsed(), expected);
     }
     client.write(&frame(0, &ProduceRequest { acks: 1, ..Default::default() }, 9)).await;
@@ -105,7 +106,7 @@ async fn throttling_responds_immediately_and_delays_the_next_request() {
 async fn no_request_runs_after_the_hook_closes_the_connection() {
     for has_left in [false, true] {
         let (server, worker) = server();
-        let (mut client, served) = connect(&server.with_hook(Obey));
+        let (mut client, served) = connect(&server.with_hook(ScriptedHook));
         // The first answer cannot be written to a client that has left.
         client.send(&[work("", 0), work("later", 10), work("close", 0), work("", 0)]).await;
         if !has_left {
@@ -146,7 +147,7 @@ async fn an_outer_hook_runs_around_the_earlier_ones() {
     }
 
     let (server, worker) = server();
-    let server = server.with_hook(Obey).with_outer_hook(Sign("a"));
-    let response = connect(&server).0.ask(work("before", 0)).await.unwrap();
+    let server = server.with_hook(ScriptedHook).with_outer_hook(Sign("a"));
+    let response = connect(&server).0.call(work("before", 0)).await.unwrap();
     assert_eq!((response.error_code, worker.started()), (ErrorCode::NOT_COORDINATOR, 0));
 }

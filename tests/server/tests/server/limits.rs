@@ -16,7 +16,7 @@ async fn request_resets_the_idle_timeout() {
     let (mut client, served) = connect(&server().0);
     let start = Instant::now();
     sleep(500 * SECOND).await;
-    client.ask(work("", 0)).await.unwrap();
+    client.call(work("", 0)).await.unwrap();
     assert_eq!(served.limit().await, Some(Limit::ConnectionsMaxIdle));
     assert_eq!(start.elapsed(), 1100 * SECOND);
 }
@@ -62,7 +62,7 @@ async fn oversized_frame_is_rejected_from_its_length_prefix() {
 #[tokio::test(start_paused = true)]
 async fn frame_times_out_only_below_the_minimum_transfer_rate() {
     let request = frame(0, &padded(1 << 20), 1);
-    for (per_second, is_answered) in [(16 << 10, true), (8 << 10, false)] {
+    for (per_second, gets_response) in [(16 << 10, true), (8 << 10, false)] {
         let (server, _) = server_with(|it| {
             it.frame_timeout = 5 * SECOND;
             it.connections_max_idle = 20 * SECOND;
@@ -73,8 +73,8 @@ async fn frame_times_out_only_below_the_minimum_transfer_rate() {
             sleep(SECOND).await;
         }
 
-        assert_eq!(client.frame().await.is_some(), is_answered);
-        assert_eq!(served.limit().await == Some(Limit::FrameTimeout), !is_answered);
+        assert_eq!(client.frame().await.is_some(), gets_response);
+        assert_eq!(served.limit().await == Some(Limit::FrameTimeout), !gets_response);
     }
 }
 
@@ -142,7 +142,7 @@ async fn the_largest_values_turn_limits_off() {
         it.socket_request_max_bytes = usize::MAX;
     });
     let (mut client, served) = connect(&server);
-    assert!(client.ask(padded(100_000)).await.is_some());
+    assert!(client.call(padded(100_000)).await.is_some());
     drop(client);
     assert_eq!(served.result().await, Ok(()));
 }

@@ -27,7 +27,7 @@ fn large(how: &str, time_ms: u16) -> Vec<u8> {
 }
 
 /// Sends `bytes` on each of `count` connections, which stay open until the result is dropped.
-async fn crowd(server: &Server, count: usize, bytes: &[u8]) -> JoinSet<()> {
+async fn spawn_clients(server: &Server, count: usize, bytes: &[u8]) -> JoinSet<()> {
     let mut clients = JoinSet::new();
     for _ in 0..count {
         let (mut client, bytes) = (connect(server).0, bytes.to_vec());
@@ -43,7 +43,7 @@ async fn crowd(server: &Server, count: usize, bytes: &[u8]) -> JoinSet<()> {
 async fn assert_producers_pass(server: &Server) {
     let start = Instant::now();
     // The first one may overdraw the budget, so the second one shows whether there is room.
-    let _stalled = crowd(server, 1, &produce(100_000)[..90_000]).await;
+    let _stalled = spawn_clients(server, 1, &produce(100_000)[..90_000]).await;
     let (mut client, _) = connect(server);
     client.write(&produce(300_000)).await;
     assert!(client.frame().await.is_some());
@@ -72,10 +72,10 @@ async fn frames_that_jointly_exceed_the_budget_do_not_deadlock() {
 async fn request_counts_toward_the_budget_until_its_response() {
     for how in ["", "later"] {
         let (server, worker) = server_with(|it| it.queued_max_request_bytes = BUDGET);
-        let _clients = crowd(&server, 8, &large(how, 50_000)).await;
+        let _clients = spawn_clients(&server, 8, &large(how, 50_000)).await;
         // At most two in half of the budget, and one beyond it.
         assert!((1..=3).contains(&worker.started()), "{}", worker.started());
-        assert!(connect(&server).0.ask(padded(1000)).await.is_some());
+        assert!(connect(&server).0.call(padded(1000)).await.is_some());
 
         // They wait for longer than `frame_timeout`.
         sleep(400 * SECOND).await;
@@ -89,7 +89,7 @@ async fn long_polls_do_not_starve_producers_of_memory() {
         [frame(0, &work("later", u16::MAX), 1), produce(200_000).repeat(9)].concat();
     for bytes in [large("poll", 0), behind_a_poll] {
         let (server, _) = server_with(|it| it.queued_max_request_bytes = BUDGET);
-        let _clients = crowd(&server, 8, &bytes).await;
+        let _clients = spawn_clients(&server, 8, &bytes).await;
         assert_producers_pass(&server).await;
     }
 }
@@ -98,26 +98,26 @@ async fn long_polls_do_not_starve_producers_of_memory() {
 async fn unauthenticated_clients_do_not_starve_producers_of_memory() {
     let (open, _) = server_with(|it| it.queued_max_request_bytes = BUDGET);
     let secured = open.clone().with_sasl(Passwords::new(Users::new()));
-    let _clients = crowd(&secured, 30, &produce(500_000)[..140_000]).await;
+    let _clients = spawn_clients(&secured, 30, &produce(500_000)[..140_000]).await;
     assert_producers_pass(&open).await;
 }
 
 #[tokio::test(start_paused = true)]
 async fn partial_frames_reserve_little_more_than_the_bytes_received() {
     let (server, _) = server_with(|it| it.queued_max_request_bytes = 4 * BUDGET);
-    let _clients = crowd(&server, 10, &produce(900_000)[..140_000]).await;
+    let _clients = spawn_clients(&server, 10, &produce(900_000)[..140_000]).await;
     assert_producers_pass(&server).await;
 }
 
 #[tokio::test(start_paused = true)]
 async fn closed_connections_return_their_memory() {
     let (server, worker) = server_with(|it| it.queued_max_request_bytes = BUDGET);
-    drop(crowd(&server, 8, &large("", 0)[..190_000]).await);
+    drop(spawn_clients(&server, 8, &large("", 0)[..190_000]).await);
     sleep(SECOND).await;
 
     let mut clients = Vec::new();
     for _ in 0..3 {
-        clients.push(crowd(&server, 1, &large("poll", 0)).await);
+        clients.push(spawn_clients(&server, 1, &large("poll", 0)).await);
     }
     assert_eq!(worker.started(), 3);
 }
@@ -173,7 +173,7 @@ async fn decoded_request_size_counts_toward_the_budget() {
     let mut limits = Limits::default();
     limits.queued_max_request_bytes = 3 * (decoded + bytes.len());
     let ((server, worker), gate) = (server_with(|_| {}), Gate::new(limits));
-    let _clients = crowd(&server.with_gate(gate.clone()).with_hook(Slow), 12, &bytes).await;
+    let _clients = spawn_clients(&server.with_gate(gate.clone()).with_hook(Slow), 12, &bytes).await;
     assert_eq!(gate.queued_request_bytes(), gate.limits().queued_max_request_bytes);
 
     // Three fit, and one overdraws.
@@ -188,9 +188,11 @@ async fn decoded_request_size_counts_toward_the_budget() {
 async fn produce_requests_may_exceed_max_in_flight_up_to_a_byte_limit() {
     let bytes = [frame(0, &work("later", 5000), 1), produce(2048).repeat(200)].concat();
     // Each counts 4 KiB, and these requests may take a quarter of the budget.
-    for (own, all, extra) in [(0, BUDGET, 0), (40 << 10, BUDGET, 10), (usize::MAX, 320 << 10, 20)] {
+    for (per_connection, total, extra) in
+        [(0, BUDGET, 0), (40 << 10, BUDGET, 10), (usize::MAX, 320 << 10, 20)]
+    {
         let (server, worker) = server_with(|it| {
-            (it.max_in_flight_produce_bytes, it.queued_max_request_bytes) = (own, all);
+            (it.max_in_flight_produce_bytes, it.queued_max_request_bytes) = (per_connection, total);
         });
         let ((mut reader, mut writer), bytes) =
             (tokio::io::split(stream(&server).0), bytes.clone());

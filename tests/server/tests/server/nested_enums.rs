@@ -79,7 +79,7 @@ fn request_enum_lists_and_decodes_the_apis_of_nested_enums() {
 async fn each_request_reaches_the_handler_of_its_enum() {
     let broker = Arc::new(Broker::default());
     let (mut client, _) = connect(&Server::from_arc::<Outer, _>(Arc::clone(&broker)));
-    assert!(client.ask(work("", 0)).await.is_some());
+    assert!(client.call(work("", 0)).await.is_some());
     assert_eq!(broker.worker.started(), 1);
     client.write(&frame(0, &HeartbeatRequest::default(), 3)).await;
     assert_eq!(client.read::<HeartbeatResponse>(3).await.unwrap().1.error_code, ErrorCode(27));
@@ -92,6 +92,6 @@ async fn apis_added_at_run_time_replace_earlier_ones() {
     let ((server, worker), broker) = (server(), Arc::new(Broker::default()));
     let server = server.with_apis::<Middle, _>(Arc::clone(&broker));
     assert_eq!(server.apis().map(|api| api.api_key.0).collect::<Vec<_>>(), [0, 12, 18, 1000]);
-    connect(&server).0.ask(work("", 0)).await.unwrap();
+    connect(&server).0.call(work("", 0)).await.unwrap();
     assert_eq!((worker.started(), broker.worker.started()), (0, 1));
 }

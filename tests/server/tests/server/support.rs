@@ -66,9 +66,12 @@ impl Handle<WorkRequest> for Worker {
         let nth = context.state::<AtomicUsize>().fetch_add(1, Ordering::Relaxed);
         let (version, peer, listener) = (context.version(), context.peer(), context.listener());
         let (client, principal) = (context.client_id(), context.principal());
-        let told = format!("{nth} v{version} {client:?} {peer} {listener} {principal:?}");
-        let mut response =
-            WorkResponse { context: told.into(), padding: request.padding, ..Default::default() };
+        let description = format!("{nth} v{version} {client:?} {peer} {listener} {principal:?}");
+        let mut response = WorkResponse {
+            context: description.into(),
+            padding: request.padding,
+            ..Default::default()
+        };
         let time = Duration::from_millis(request.time_ms.into());
         let waited = Arc::clone(&self.1);
         let wait = async move {
@@ -204,7 +207,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Raw<S> {
     }
 
     /// `None` if the server closes the connection instead of answering.
-    pub(crate) async fn ask(&mut self, request: WorkRequest) -> Option<WorkResponse> {
+    pub(crate) async fn call(&mut self, request: WorkRequest) -> Option<WorkResponse> {
         self.send(&[request]).await;
         Some(self.read(1).await?.1)
     }

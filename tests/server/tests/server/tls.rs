@@ -51,9 +51,9 @@ async fn connect(
 #[tokio::test]
 async fn large_pipelined_and_half_closed_requests_pass_through_tls() {
     let (address, connector) = listen(server().0).await;
-    assert!(Raw::new(TcpStream::connect(address).await.unwrap()).ask(work("", 0)).await.is_none());
+    assert!(Raw::new(TcpStream::connect(address).await.unwrap()).call(work("", 0)).await.is_none());
     let mut client = connect(address, &connector).await.unwrap();
-    assert!(client.ask(padded(5 << 20)).await.unwrap().padding == padded(5 << 20).padding);
+    assert!(client.call(padded(5 << 20)).await.unwrap().padding == padded(5 << 20).padding);
     client.send(&[work("later", 20), work("later", 0), work("poll", 0)]).await;
     assert_eq!(client.finish().await.ids().await, [0, 1, 2]);
 }

@@ -55,7 +55,7 @@ impl Metered {
         sizes
     }
 
-    async fn travel(&self, method: &str, name: &LogName) {
+    async fn simulate_call(&self, method: &str, name: &LogName) {
         let owner = name.as_str().trim_end_matches("-index").trim_end_matches("-snapshot");
         let snapshots = LogName::new(&format!("{owner}-snapshot")).unwrap();
         let is_journal = self.logs.lock().unwrap().contains_key(&snapshots);
@@ -70,14 +70,14 @@ impl Store for Metered {
     type Log = MeteredLog;
 
     async fn open(&self, name: &LogName, epoch: u64) -> Result<MeteredLog, StoreError> {
-        self.travel("open", name).await;
+        self.simulate_call("open", name).await;
         let log = Arc::new(self.memory.open(name, epoch).await?);
         self.logs.lock().unwrap().insert(name.clone(), Arc::clone(&log));
         Ok(MeteredLog { store: self.clone(), name: name.clone(), log })
     }
 
     async fn delete(&self, name: &LogName) -> Result<(), StoreError> {
-        self.travel("delete", name).await;
+        self.simulate_call("delete", name).await;
         self.logs.lock().unwrap().remove(name);
         self.memory.delete(name).await
     }
@@ -89,13 +89,13 @@ impl Log for MeteredLog {
     }
 
     async fn append(&self, blocks: &[Block]) -> Result<(), StoreError> {
-        self.store.travel("append", &self.name).await;
+        self.store.simulate_call("append", &self.name).await;
         self.log.append(blocks).await
     }
 
     /// The blocks are slices of a large buffer, as those from a table of an object store are.
     async fn read(&self, offset: i64, max_bytes: usize) -> Result<Vec<Block>, StoreError> {
-        self.store.travel("read", &self.name).await;
+        self.store.simulate_call("read", &self.name).await;
         let mut blocks = self.log.read(offset, max_bytes).await?;
 
         let mut buffer = BytesMut::with_capacity(BUFFER);
@@ -107,12 +107,12 @@ impl Log for MeteredLog {
     }
 
     async fn trim(&self, offset: i64) -> Result<(), StoreError> {
-        self.store.travel("trim", &self.name).await;
+        self.store.simulate_call("trim", &self.name).await;
         self.log.trim(offset).await
     }
 
     async fn replace(&self, blocks: &[Block]) -> Result<(), StoreError> {
-        self.store.travel("replace", &self.name).await;
+        self.store.simulate_call("replace", &self.name).await;
         self.log.replace(blocks).await
     }
 }

@@ -21,7 +21,7 @@ const TABLE: (&str, i32) = ("table", 0);
 const LASTING: [&str; 5] =
     [BRIEF.0, TABLE.0, "__consumer_offsets", "__transaction_state", "__share_group_state"];
 
-pub(super) struct Life {
+pub(super) struct Workload {
     pub(super) store: Metered,
     clock: Clock,
     broker: Broker,
@@ -66,7 +66,7 @@ fn settings(clock: Clock, starts: u64) -> Config {
     config.set("offsets.retention.minutes", 1)
 }
 
-impl Life {
+impl Workload {
     pub(super) async fn begin() -> Self {
         let store = Metered::default();
         let clock = Clock::new();
@@ -221,7 +221,7 @@ impl Step<'_> {
             let request = produce_keyed(TABLE, writer, Some(&id), self.now, &records);
             assert_eq!(self.client.produce(&request).await.error_code, E::NONE);
             if commits == (self.number % 2 == 0) {
-                let request = commit_in(&id, writer, "copier", BRIEF, self.number);
+                let request = txn_offset_commit(&id, writer, "copier", BRIEF, self.number);
                 let committed = self.client.send(&request, 5).await;
                 assert_eq!(committed.topics[0].partitions[0].error_code, E::NONE);
             }

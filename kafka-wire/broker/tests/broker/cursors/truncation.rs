@@ -5,7 +5,7 @@ use kafka_broker::{Broker, Gap, Position, Record};
 use tokio::time::{sleep, timeout};
 
 use super::{FIRST, resume};
-use crate::corruption::{FLIP, consume, damage};
+use crate::corruption::{FLIP, consume, corrupt_block};
 use crate::probe::Probe;
 use crate::support::*;
 
@@ -43,12 +43,12 @@ impl History {
         }
     }
 
-    async fn start(&mut self, skips_damage: bool) {
+    async fn start(&mut self, skips_corruption: bool) {
         sleep(SECOND).await;
         self.starts += 1;
         let mut config = self.clock.config(self.starts << 1, 1 << 20);
         remember_epochs(&mut config, self.remembered_epochs);
-        let config = config.with_skip_damaged(skips_damage);
+        let config = config.with_skip_damaged(skips_corruption);
         self.broker = Broker::open(self.probe.clone(), config).await.unwrap();
     }
 
@@ -59,7 +59,7 @@ impl History {
     }
 
     /// Checks every position, with and without its epoch. The second round loads the epochs from the index.
-    async fn assert_no_cut(&mut self) {
+    async fn assert_no_truncation(&mut self) {
         for key in ["y", "z"] {
             let positions = self.positions.clone();
             self.write(key).await;
@@ -92,7 +92,7 @@ async fn restoring_a_newer_backup_after_an_older_reports_truncation() {
         for backup in backups {
             shut_down(history.broker.clone()).await;
             history.probe.dials().appended = backup;
-            history.probe.go_back(usize::MAX).await;
+            history.probe.roll_back(usize::MAX).await;
             history.write("|uvw").await;
         }
         let lost = Vec::from_iter(history.positions.drain(..3));
@@ -107,7 +107,7 @@ async fn restoring_a_newer_backup_after_an_older_reports_truncation() {
             }
         }
         history.positions.extend(original);
-        history.assert_no_cut().await;
+        history.assert_no_truncation().await;
     }
 }
 
@@ -116,7 +116,7 @@ async fn evicted_leader_epochs_are_not_reported_as_truncation() {
     let mut history = History::new().await;
     history.remembered_epochs = 2;
     history.write("ab|cd||e|fg|h").await;
-    history.assert_no_cut().await;
+    history.assert_no_truncation().await;
 }
 
 #[tokio::test(start_paused = true)]
@@ -126,10 +126,10 @@ async fn record_deletion_is_not_reported_as_truncation() {
         history.write("ab|cd|ef").await;
         history.delete_records(start).await;
         if is_rebuilt {
-            damage(&history.probe, "-0-index", 5, FLIP);
+            corrupt_block(&history.probe, "-0-index", 5, FLIP);
         }
         history.start(false).await;
-        history.assert_no_cut().await;
+        history.assert_no_truncation().await;
     }
 }
 
@@ -145,9 +145,9 @@ async fn index_rebuild_after_compaction_is_not_reported_as_truncation() {
         assert_eq!(consume(&history.broker).await.concat(), "abkc");
 
         history.probe.dials().can_replace = false;
-        damage(&history.probe, "-0-index", 6, FLIP);
+        corrupt_block(&history.probe, "-0-index", 6, FLIP);
         history.start(false).await;
-        history.assert_no_cut().await;
+        history.assert_no_truncation().await;
     }
 }
 
@@ -156,9 +156,9 @@ async fn skipped_corrupt_block_is_not_reported_as_truncation() {
     for offset in 0..5 {
         let mut history = History::new().await;
         history.write("a|bc|d|e").await;
-        damage(&history.probe, "-0", offset, FLIP);
+        corrupt_block(&history.probe, "-0", offset, FLIP);
         history.start(true).await;
-        history.assert_no_cut().await;
+        history.assert_no_truncation().await;
     }
 }
 

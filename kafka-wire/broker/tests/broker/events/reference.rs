@@ -130,8 +130,8 @@ fn assert_agree(listed: &[String], in_effect: &BTreeSet<String>, in_words: &[&st
     };
     let patterns = || listed.iter().map(String::as_str).chain(in_words.iter().copied());
 
-    let idle = patterns().filter(|pattern| !in_effect.iter().any(|name| matches(pattern, name)));
-    assert_eq!(Vec::from_iter(idle), [""; 0], "these are listed, and have no effect");
+    let ignored = patterns().filter(|pattern| !in_effect.iter().any(|name| matches(pattern, name)));
+    assert_eq!(Vec::from_iter(ignored), [""; 0], "these are listed, and have no effect");
     let missing = in_effect.iter().filter(|name| !patterns().any(|it| matches(it, name)));
     assert_eq!(Vec::from_iter(missing), [""; 0], "these take effect, and are not listed");
 }

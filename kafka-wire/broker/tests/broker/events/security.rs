@@ -116,9 +116,9 @@ async fn concurrent_changes_are_logged_with_the_right_principal() {
         .map(|name| MetadataRequest { allow_auto_topic_creation: true, ..metadata(name) });
     lines();
 
-    let (_, own, _) =
+    let (_, by_embedder, _) =
         tokio::join!(ann.send(&a, 12), broker.create_topic("c", 1, &[]), bob.send(&b, 12));
-    own.unwrap();
+    by_embedder.unwrap();
     let mut lines = lines();
     lines.sort();
     let ends =
@@ -132,8 +132,9 @@ async fn concurrent_changes_are_logged_with_the_right_principal() {
 #[tokio::test(start_paused = true)]
 async fn embedder_security_settings_are_described_and_read_only() {
     let jaas = "listener.name.a.plain.sasl.jaas.config";
-    let given = [("ssl.client.auth", "required"), ("ssl.key.password", "secret"), (jaas, "secret")];
-    let with = given.iter().fold(config(), |it, (name, value)| it.with_described(name, value));
+    let settings =
+        [("ssl.client.auth", "required"), ("ssl.key.password", "secret"), (jaas, "secret")];
+    let with = settings.iter().fold(config(), |it, (name, value)| it.with_described(name, value));
     let broker = Broker::open(MemoryStore::new(), with).await.unwrap();
 
     let mut client = Client::of(&broker.server());
@@ -144,8 +145,8 @@ async fn embedder_security_settings_are_described_and_read_only() {
         ("max.connections.per.ip", "1"),
         (jaas, "x"),
     ] {
-        let answer = client.send(&set_config(NODE, name, value), 1).await;
-        assert_eq!(answer.responses[0].error_code, E::INVALID_REQUEST, "{name}");
+        let response = client.send(&set_config(NODE, name, value), 1).await;
+        assert_eq!(response.responses[0].error_code, E::INVALID_REQUEST, "{name}");
     }
     assert_eq!(described(&broker, "ssl.client.auth").await.unwrap(), "required");
     assert_eq!(described(&broker, "ssl.key.password").await, None);
@@ -161,8 +162,8 @@ async fn startup_warns_of_a_stored_security_setting_until_it_is_deleted() {
     __testing::add_node(&mut lenient, "localhost", 9092, Vec::new());
     let old = Broker::open(store.clone(), lenient).await.unwrap();
     let mut request = set_config(NODE, "ssl.client.auth", "required");
-    let answer = Client::of(&old.server().with_listener_name("1")).send(&request, 1).await;
-    assert_eq!(answer.responses[0].error_code, E::NONE);
+    let response = Client::of(&old.server().with_listener_name("1")).send(&request, 1).await;
+    assert_eq!(response.responses[0].error_code, E::NONE);
     shut_down(old).await;
 
     for (warns, deletes) in [(true, false), (true, true), (false, false)] {

@@ -14,8 +14,8 @@ use super::history::TRIMMED;
 use super::link::Link;
 use super::world::World;
 use crate::support::{
-    ANYBODY, commit, delete_records, fetched_offset, list_offsets, metadata, offset_fetch, produce,
-    produced, result,
+    NO_PRODUCER_ID, commit, delete_records, fetched_offset, list_offsets, metadata, offset_fetch,
+    produce, produced, result,
 };
 
 pub(super) async fn create_topics(broker: &Broker) {
@@ -31,15 +31,17 @@ pub(super) async fn quotas(world: Arc<World>) {
     let mut set = async |remove| {
         let op =
             |key: &str| OpData { key: key.into(), value: 4000.0, remove, ..Default::default() };
-        let all = RequestEntityData {
+        let any_user = RequestEntityData {
             entity_type: "user".into(),
             entity_name: None,
             ..Default::default()
         };
         let ops = vec![op("producer_byte_rate"), op("consumer_byte_rate")];
-        let entries = vec![RequestEntryData { entity: vec![all], ops, ..Default::default() }];
+        let entries = vec![RequestEntryData { entity: vec![any_user], ops, ..Default::default() }];
         let request = AlterClientQuotasRequest { entries, ..Default::default() };
-        link.insist(&request, 1, |it| result(it.entries[0].error_code, ())).await.unwrap();
+        link.send_with_retries(&request, 1, |it| result(it.entries[0].error_code, ()))
+            .await
+            .unwrap();
     };
 
     set(!world.once_in(4)).await;
@@ -55,7 +57,7 @@ pub(super) async fn topics(world: Arc<World>) {
     let (mut count, mut last_steps) = (world.history().first_number(), 0);
     let temporary = (if count == 0 { "temporary" } else { "temporary-again" }, 0);
     let mut deleted = Vec::new();
-    while world.goes_on(&mut last_steps) {
+    while world.should_continue(&mut last_steps) {
         count += 1;
         let name = format!("kept-{count}");
         create(&mut link, &name, count).await;
@@ -65,12 +67,13 @@ pub(super) async fn topics(world: Arc<World>) {
         let id = id_of(&mut reader, temporary.0).await;
         assert!(!deleted.contains(&id), "a deleted topic is back");
         let end = reader
-            .insist(&list_offsets(temporary, -1), 7, |it| {
+            .send_with_retries(&list_offsets(temporary, -1), 7, |it| {
                 result(it.topics[0].partitions[0].error_code, it.topics[0].partitions[0].offset)
             })
             .await;
-        let offset =
-            reader.insist(&offset_fetch("temporary", temporary), 7, |it| fetched_offset(&it)).await;
+        let offset = reader
+            .send_with_retries(&offset_fetch("temporary", temporary), 7, |it| fetched_offset(&it))
+            .await;
         assert_eq!(
             (end, offset),
             (Ok(0), Ok(-1)),
@@ -78,16 +81,17 @@ pub(super) async fn topics(world: Arc<World>) {
         );
 
         // By its id, so that a late request does not reach the next topic of this name.
-        let mut request = produce(temporary, ANYBODY, None, world.now(), &["old"]);
+        let mut request = produce(temporary, NO_PRODUCER_ID, None, world.now(), &["old"]);
         (request.topic_data[0].name, request.topic_data[0].topic_id) = (Default::default(), id);
-        let _ = link.ask(&request, 13, |it| result(produced(it).error_code, ())).await;
+        let _ = link.send_once(&request, 13, |it| result(produced(it).error_code, ())).await;
         let mut request = commit("temporary", temporary, 5);
         (request.topics[0].name, request.topics[0].topic_id) = (Default::default(), id);
-        let _ = link.ask(&request, 10, |_| Ok(())).await;
+        let _ = link.send_once(&request, 10, |_| Ok(())).await;
 
         let topics = vec![DeleteTopicState { name: None, topic_id: id, ..Default::default() }];
         let request = DeleteTopicsRequest { topics, ..Default::default() };
-        let gone = link.insist(&request, 6, |it| result(it.responses[0].error_code, ())).await;
+        let gone =
+            link.send_with_retries(&request, 6, |it| result(it.responses[0].error_code, ())).await;
         assert!(matches!(gone, Ok(()) | Err(ErrorCode::UNKNOWN_TOPIC_ID)), "{gone:?}");
         deleted.push(id);
         world.pause(0..1000).await;
@@ -108,14 +112,16 @@ async fn create(link: &mut Link, name: &str, segment_ms: u32) {
         ..Default::default()
     };
     let request = CreateTopicsRequest { topics: vec![topic], ..Default::default() };
-    let created = link.insist(&request, 7, |it| result(it.topics[0].error_code, ())).await;
+    let created =
+        link.send_with_retries(&request, 7, |it| result(it.topics[0].error_code, ())).await;
     assert!(matches!(created, Ok(()) | Err(ErrorCode::TOPIC_ALREADY_EXISTS)), "{created:?}");
 }
 
 pub(super) async fn id_of(reader: &mut Link, topic: &str) -> Uuid {
     let request = metadata(topic);
-    let id =
-        reader.insist(&request, 12, |it| result(it.topics[0].error_code, it.topics[0].topic_id));
+    let id = reader.send_with_retries(&request, 12, |it| {
+        result(it.topics[0].error_code, it.topics[0].topic_id)
+    });
     id.await.expect("an acknowledged topic is missing")
 }
 
@@ -123,7 +129,7 @@ pub(super) async fn id_of(reader: &mut Link, topic: &str) -> Uuid {
 pub(super) async fn records(world: Arc<World>) {
     let mut link = Link::new(&world);
     let mut last_steps = 0;
-    while world.goes_on(&mut last_steps) {
+    while world.should_continue(&mut last_steps) {
         world.pause(500..3000).await;
         let newest = world
             .history()
@@ -132,17 +138,17 @@ pub(super) async fn records(world: Arc<World>) {
             .rfind(|(place, ..)| *place == TRIMMED)
             .map_or(0, |it| it.1);
         let offset = (newest + 1 - world.pick(0..8).cast_signed()).max(0);
-        let asked = world.history().trimmed.1.max(offset);
-        world.history().trimmed.1 = asked;
+        let requested = world.history().trimmed.1.max(offset);
+        world.history().trimmed.1 = requested;
 
         let request = delete_records(TRIMMED, offset);
-        let start = link.ask(&request, 2, |it| {
+        let start = link.send_once(&request, 2, |it| {
             result(it.topics[0].partitions[0].error_code, it.topics[0].partitions[0].low_watermark)
         });
         if let Ok(start) = start.await {
             let mut history = world.history();
             assert!(
-                (offset.max(history.trimmed.0)..=asked).contains(&start),
+                (offset.max(history.trimmed.0)..=requested).contains(&start),
                 "the log starts at {start}"
             );
             history.trimmed.0 = start;

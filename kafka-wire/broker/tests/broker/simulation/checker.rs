@@ -92,9 +92,12 @@ fn check_records(history: &History, logs: &BTreeMap<Place, Partition>) {
         logs[&TRIMMED].start
     );
 
-    let mut given = BTreeSet::new();
+    let mut assigned = BTreeSet::new();
     for (place, offset, value) in &history.acknowledged {
-        assert!(given.insert((place, offset)), "the offset {offset} of {place:?} is given twice");
+        assert!(
+            assigned.insert((place, offset)),
+            "the offset {offset} of {place:?} is given twice"
+        );
         if *offset >= logs[place].start {
             assert_eq!(
                 logs[place].all.get(offset),

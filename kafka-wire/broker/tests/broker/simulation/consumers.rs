@@ -18,7 +18,7 @@ use crate::support::{fetch, fetched, list_offsets, result, texts};
 pub(super) async fn run(world: Arc<World>, only_committed: bool) {
     let mut link = Link::new(&world);
     let (mut ends, mut last_steps) = ([0; 2], 0);
-    while world.goes_on(&mut last_steps) {
+    while world.should_continue(&mut last_steps) {
         let number = world.one_of(&[0, 1]);
         let (place, end) = (ORDERS[number], ends[number]);
         let offset = if world.once_in(3) { world.pick(0..end + 1) } else { end }.cast_signed();
@@ -28,7 +28,7 @@ pub(super) async fn run(world: Arc<World>, only_committed: bool) {
 
         let acknowledged = world.history().acknowledged_end(place);
         let read = |it| Some(fetched(it)).map(|it| result(it.error_code, it)).unwrap();
-        let data = link.insist(&request, 12, read).await.unwrap();
+        let data = link.send_with_retries(&request, 12, read).await.unwrap();
         if data.high_watermark == -1 && data.records.as_ref().is_some_and(|it| it.is_empty()) {
             // The partition is still opening.
             continue;
@@ -37,12 +37,12 @@ pub(super) async fn run(world: Arc<World>, only_committed: bool) {
 
         let (records, next) = records_of(&data, offset, only_committed);
         ends[number] = end.max(next.cast_unsigned());
-        note(&world, &data, Read { place, offsets: offset..next, only_committed, records });
+        record_read(&world, &data, Read { place, offsets: offset..next, only_committed, records });
 
         if world.once_in(4) {
             let timestamp = world.now() - world.pick(0..15_000).cast_signed();
             let request = list_offsets(place, timestamp);
-            let found = link.insist(&request, 7, |it| {
+            let found = link.send_with_retries(&request, 7, |it| {
                 result(it.topics[0].partitions[0].error_code, it.topics[0].partitions[0].offset)
             });
             let found = found.await.unwrap();
@@ -57,7 +57,7 @@ pub(super) async fn run_wide(world: Arc<World>) {
     let mut link = Link::new(&world);
     let mut offsets = [0; 2];
     let mut last_steps = 0;
-    while world.goes_on(&mut last_steps) {
+    while world.should_continue(&mut last_steps) {
         let only_committed = world.once_in(2);
         let [mut request, mut second] =
             [0, 1].map(|it| fetch(ORDERS[it], offsets[it], only_committed));
@@ -68,14 +68,14 @@ pub(super) async fn run_wide(world: Arc<World>) {
         request.max_wait_ms = 300;
 
         // The answer to a throttled fetch has no topic.
-        let topics = link.insist(&request, 12, |it| Ok(it.responses)).await.unwrap();
+        let topics = link.send_with_retries(&request, 12, |it| Ok(it.responses)).await.unwrap();
         for data in topics.into_iter().flat_map(|topic| topic.partitions) {
             assert!(!data.error_code.is_error() || is_retried(data.error_code), "{data:?}");
             if !data.error_code.is_error() {
                 let number = usize::try_from(data.partition_index).unwrap();
                 let (records, next) = records_of(&data, offsets[number], only_committed);
                 let read = std::mem::replace(&mut offsets[number], next)..next;
-                note(
+                record_read(
                     &world,
                     &data,
                     Read { place: ORDERS[number], offsets: read, only_committed, records },
@@ -109,7 +109,7 @@ pub(super) async fn follow(world: Arc<World>, broker: Broker) -> Infallible {
     pending().await
 }
 
-fn note(world: &World, data: &PartitionData, read: Read) {
+fn record_read(world: &World, data: &PartitionData, read: Read) {
     let mut history = world.history();
     for (_, value) in read.records.iter().filter(|_| read.only_committed) {
         let fate = history.transaction_of(value).map(|it| it.fate);

@@ -24,9 +24,9 @@ pub(super) async fn check(world: &Arc<World>, processes: &mut Processes) {
     processes.crash();
 
     let offset = world.one_of(&Vec::from_iter(before.all.keys().copied()));
-    let lost = harm(world, &name, offset).unwrap();
+    let lost = corrupt_block(world, &name, offset).unwrap();
     if world.once_in(2) {
-        harm(world, &LogName::new(&format!("{name}-index")).unwrap(), offset);
+        corrupt_block(world, &LogName::new(&format!("{name}-index")).unwrap(), offset);
     }
 
     let config = || world.config().with_lease(Duration::ZERO);
@@ -45,7 +45,7 @@ pub(super) async fn check(world: &Arc<World>, processes: &mut Processes) {
 }
 
 /// Returns the offsets of the block that has `offset`, if there is one.
-fn harm(world: &World, name: &LogName, offset: i64) -> Option<Range<i64>> {
+fn corrupt_block(world: &World, name: &LogName, offset: i64) -> Option<Range<i64>> {
     let mut disk = world.disk();
     let log = disk.logs.get_mut(name)?;
     let block = log.blocks.iter_mut().find(|block| block.offsets.contains(&offset))?;

@@ -87,11 +87,11 @@ impl Disk {
         offset: i64,
         max_bytes: usize,
     ) -> Result<Vec<Block>, StoreError> {
-        let Some(Stored { blocks: all, withheld, .. }) = self.logs.get(&handle.name) else {
+        let Some(Stored { blocks: stored, withheld, .. }) = self.logs.get(&handle.name) else {
             return Ok(Vec::new());
         };
         let (mut blocks, mut size) = (Vec::new(), 0);
-        for block in &all[all.partition_point(|block| block.offsets.end <= offset)..] {
+        for block in &stored[stored.partition_point(|block| block.offsets.end <= offset)..] {
             if Some(block.offsets.start) == *withheld {
                 return Err(StoreError::Damaged("checksum mismatch".into()));
             }

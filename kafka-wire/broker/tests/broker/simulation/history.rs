@@ -130,7 +130,7 @@ impl History {
     }
 
     /// Forgets all that was acknowledged after `earlier`.
-    pub(super) fn go_back(&mut self, earlier: Self) {
+    pub(super) fn roll_back(&mut self, earlier: Self) {
         let remembered = std::mem::take(&mut self.remembered);
         *self = Self { remembered, restores: self.restores + 1, ..earlier };
     }

@@ -52,7 +52,7 @@ impl Link {
     }
 
     /// Sends a request once. `read` finds the result in its response.
-    pub(super) async fn ask<M: Sendable, T>(
+    pub(super) async fn send_once<M: Sendable, T>(
         &mut self,
         request: &M,
         version: ApiVersion,
@@ -63,14 +63,14 @@ impl Link {
     }
 
     /// Sends a request until its result is not one that clients retry.
-    pub(super) async fn insist<M: Sendable, T>(
+    pub(super) async fn send_with_retries<M: Sendable, T>(
         &mut self,
         request: &M,
         version: ApiVersion,
         read: impl Fn(M::Response) -> Result<T, ErrorCode>,
     ) -> Result<T, ErrorCode> {
         loop {
-            match self.ask(request, version, &read).await {
+            match self.send_once(request, version, &read).await {
                 Err(code) if is_retried(code) => self.back_off().await,
                 result => return result,
             }

@@ -42,7 +42,10 @@ pub(super) async fn run(world: Arc<World>, number: usize) {
             generation_id_or_member_epoch: epoch,
             ..commit(group, place, offset)
         };
-        match link.ask(&request, 9, |it| result(it.topics[0].partitions[0].error_code, ())).await {
+        match link
+            .send_once(&request, 9, |it| result(it.topics[0].partitions[0].error_code, ()))
+            .await
+        {
             Ok(()) => {
                 let mut history = world.history();
                 let possible = history.offsets.get_mut(&key).unwrap();
@@ -55,7 +58,7 @@ pub(super) async fn run(world: Arc<World>, number: usize) {
         }
 
         if let Ok(found) =
-            reader.ask(&offset_fetch(group, place), 7, |it| fetched_offset(&it)).await
+            reader.send_once(&offset_fetch(group, place), 7, |it| fetched_offset(&it)).await
         {
             assert!(world.history().offsets[&key].has(found), "{group} has the offset {found}");
         }
@@ -73,8 +76,9 @@ async fn join_classic(link: &mut Link) -> Result<Member, ErrorCode> {
         protocols: vec![JoinGroupRequestProtocol { name: "any".into(), ..Default::default() }],
         ..Default::default()
     };
-    let member =
-        link.insist(&join, 5, |it| result(it.error_code, (it.member_id, it.generation_id))).await?;
+    let member = link
+        .send_with_retries(&join, 5, |it| result(it.error_code, (it.member_id, it.generation_id)))
+        .await?;
 
     let (member_id, generation_id) = member.clone();
     let sync = SyncGroupRequest {
@@ -83,7 +87,7 @@ async fn join_classic(link: &mut Link) -> Result<Member, ErrorCode> {
         generation_id,
         ..Default::default()
     };
-    link.insist(&sync, 3, |it| result(it.error_code, ())).await.map(|()| member)
+    link.send_with_retries(&sync, 3, |it| result(it.error_code, ())).await.map(|()| member)
 }
 
 async fn join_consumer(link: &mut Link) -> Result<Member, ErrorCode> {
@@ -95,5 +99,8 @@ async fn join_consumer(link: &mut Link) -> Result<Member, ErrorCode> {
         topic_partitions: Some(Vec::new()),
         ..Default::default()
     };
-    link.insist(&heartbeat, 1, |it| result(it.error_code, ("only".into(), it.member_epoch))).await
+    link.send_with_retries(&heartbeat, 1, |it| {
+        result(it.error_code, ("only".into(), it.member_epoch))
+    })
+    .await
 }

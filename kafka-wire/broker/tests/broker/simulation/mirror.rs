@@ -16,7 +16,7 @@ use super::history::ORDERS;
 use super::link::Link;
 use super::retention::offset;
 use super::world::World;
-use crate::support::{Writer, commit, commit_in, end, fetch, fetched, init, result};
+use crate::support::{Writer, commit, end, fetch, fetched, init, result, txn_offset_commit};
 
 const GROUP: &str = "mirror";
 const COMMITTED: i64 = 1;
@@ -28,18 +28,24 @@ const ONGOING: i8 = 1;
 pub(super) async fn run(world: Arc<World>) {
     let mut link = Link::new(&world);
     let request = commit(GROUP, ORDERS[0], COMMITTED);
-    link.insist(&request, 9, |it| result(it.topics[0].partitions[0].error_code, ())).await.unwrap();
+    link.send_with_retries(&request, 9, |it| result(it.topics[0].partitions[0].error_code, ()))
+        .await
+        .unwrap();
 
     let request = init(Some(GROUP));
-    let ids =
-        link.insist(&request, 5, |it| result(it.error_code, (it.producer_id, it.producer_epoch)));
+    let ids = link.send_with_retries(&request, 5, |it| {
+        result(it.error_code, (it.producer_id, it.producer_epoch))
+    });
     let (id, epoch) = ids.await.unwrap();
     let writer = Writer { id, epoch, sequence: 0 };
     // A late InitProducerId may fence this transaction, which aborts it too.
-    let request = commit_in(GROUP, writer, GROUP, ORDERS[0], ABORTED);
-    let _ = link.insist(&request, 5, |it| result(it.topics[0].partitions[0].error_code, ())).await;
+    let request = txn_offset_commit(GROUP, writer, GROUP, ORDERS[0], ABORTED);
+    let _ = link
+        .send_with_retries(&request, 5, |it| result(it.topics[0].partitions[0].error_code, ()))
+        .await;
     world.pause(0..15_000).await;
-    let _ = link.insist(&end(GROUP, writer, false), 5, |it| result(it.error_code, ())).await;
+    let _ =
+        link.send_with_retries(&end(GROUP, writer, false), 5, |it| result(it.error_code, ())).await;
 
     let offset = last(&mut link, OFFSETS_TOPIC, offset_in).await;
     assert_eq!(offset, Some(COMMITTED), "{OFFSETS_TOPIC} lacks a commit");
@@ -63,7 +69,7 @@ async fn last<T>(
     let mut next = 0;
     while next < end {
         let read = |it| Some(fetched(it)).map(|it| result(it.error_code, it)).unwrap();
-        let data = link.insist(&fetch(place, next, true), 12, read).await;
+        let data = link.send_with_retries(&fetch(place, next, true), 12, read).await;
         let data = data.unwrap_or_else(|code: ErrorCode| panic!("{place:?} at {next}: {code}"));
         // Compaction may have removed a record for one that is newer than the first end.
         end = end.max(data.last_stable_offset);

@@ -41,7 +41,7 @@ impl Processes {
     }
 
     /// Lets one thing go wrong, and leaves a process that serves.
-    pub(super) async fn make_trouble(&mut self) {
+    pub(super) async fn inject_fault(&mut self) {
         let world = Arc::clone(&self.world);
         world.pause(0..world.latency * 30 + 2500).await;
         self.supervise().await;
@@ -62,7 +62,7 @@ impl Processes {
                 world.history().takeovers += 1;
             }
             6 => return newest.store.reset_connections(),
-            7 => return self.outlast(everything).await,
+            7 => return self.run_outage(everything).await,
             8 => {
                 // Its last checks succeed, and it hears of that when its successor is waiting already.
                 newest.store.set_lag(Some(Lag::Answers(world.time(600..1400))));
@@ -88,7 +88,7 @@ impl Processes {
             _ => {
                 let method = world.one_of(&["", "append", "read", "trim", "replace", "open"]);
                 let log = world.one_of(&["-0", "-1", "-index", "-snapshot", "metadata"]);
-                return self.outlast(Outage { method, log, ..everything }).await;
+                return self.run_outage(Outage { method, log, ..everything }).await;
             }
         }
 
@@ -103,7 +103,7 @@ impl Processes {
     }
 
     /// A fault that lasts, without a takeover. The process must serve again afterwards.
-    async fn outlast(&self, outage: Outage) {
+    async fn run_outage(&self, outage: Outage) {
         let store = &self.all.last().unwrap().store;
         store.set_outage(Some(outage));
         self.world.history().outages += 1;
@@ -217,8 +217,8 @@ impl Processes {
             checks.spawn(async move {
                 let (by_request, by_host) =
                     tokio::join!(leader_epoch(&broker), broker.offsets("none", 0));
-                let is_refused = matches!(by_host.unwrap_err().kind(), ErrorKind::Refused(_));
-                assert!(by_request.is_none() && !is_refused, "a replaced process answers");
+                let is_rejected = matches!(by_host.unwrap_err().kind(), ErrorKind::Refused(_));
+                assert!(by_request.is_none() && !is_rejected, "a replaced process answers");
             });
         }
 

@@ -13,7 +13,7 @@ pub(super) async fn run(world: Arc<World>, number: usize) {
     let place = [ORDERS[0], ORDERS[1], TRIMMED][number];
     let (mut link, era) = (Link::new(&world), world.history().restores);
     let (mut writer, mut count, mut last_steps) = (new_writer(&mut link).await, 0, 0);
-    while world.goes_on(&mut last_steps) {
+    while world.should_continue(&mut last_steps) {
         // A partition accepts any first sequence number from a new producer, so those are the hard case.
         if world.once_in(4) {
             writer = new_writer(&mut link).await;
@@ -33,10 +33,10 @@ pub(super) async fn run(world: Arc<World>, number: usize) {
         let (last, last_values) = batches.last().unwrap().clone();
         while !batches.is_empty() {
             let requests: Vec<_> = batches.iter().map(|(request, _)| request.clone()).collect();
-            let mut answers = link.send_all(&requests, 12).await.into_iter().map(produced);
+            let mut responses = link.send_all(&requests, 12).await.into_iter().map(produced);
             let mut has_failed = false;
             batches.retain(|(_, values)| {
-                match answers.next().map(|it| result(it.error_code, it.base_offset)) {
+                match responses.next().map(|it| result(it.error_code, it.base_offset)) {
                     Some(Ok(offset)) => {
                         let records = (offset..)
                             .zip(values)
@@ -65,15 +65,21 @@ pub(super) async fn run(world: Arc<World>, number: usize) {
             world.pause(0..3000).await;
             let read =
                 |it| Some(produced(it)).map(|it| result(it.error_code, it.base_offset)).unwrap();
-            let again =
-                (place, link.insist(&last, 12, read).await.unwrap(), last_values[0].clone());
+            let again = (
+                place,
+                link.send_with_retries(&last, 12, read).await.unwrap(),
+                last_values[0].clone(),
+            );
             assert!(world.history().acknowledged.contains(&again), "{again:?} is stored twice");
         }
     }
 }
 
 pub(super) async fn new_writer(link: &mut Link) -> Writer {
-    let id = link.insist(&init(None), 5, |it| result(it.error_code, it.producer_id)).await.unwrap();
+    let id = link
+        .send_with_retries(&init(None), 5, |it| result(it.error_code, it.producer_id))
+        .await
+        .unwrap();
     assert!(
         link.world.history().remembered.producer_ids.insert(id),
         "the producer id {id} is given out twice"

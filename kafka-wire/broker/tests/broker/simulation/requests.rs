@@ -40,7 +40,7 @@ const NAMES: [&str; 6] = [
 const VALUES: [&str; 5] = ["compact", "delete", "1", "earliest", ""];
 
 /// What the requests aim at.
-struct Aim {
+struct RequestGenerator {
     world: Arc<World>,
     topic_ids: Vec<Uuid>,
     /// The producer of the transactional id `app`, which has an open transaction.
@@ -54,7 +54,7 @@ pub(super) async fn run(seed: u64) {
     processes.start(config()).await;
 
     for _ in 0..3 {
-        let aim = Aim::prepare(&world).await;
+        let generator = RequestGenerator::prepare(&world).await;
         let mut client = world.connect().unwrap();
         let mut apis = client.send(&ApiVersionsRequest::default(), 3).await.api_keys;
         // Many APIs need the topics that a few delete.
@@ -62,7 +62,7 @@ pub(super) async fn run(seed: u64) {
         for api in apis.iter().flat_map(|api| [api; 4]) {
             let schema = request_schema(ApiKey(api.api_key)).unwrap();
             let version = world.one_of(&Vec::from_iter(api.min_version..=api.max_version));
-            let Some(frame) = aim.frame(schema, version) else { continue };
+            let Some(frame) = generator.frame(schema, version) else { continue };
             if !matches!(timeout(SECOND, client.send_frame(frame)).await, Ok(Some(_))) {
                 client = world.connect().unwrap();
             }
@@ -78,7 +78,7 @@ pub(super) async fn run(seed: u64) {
     }
 }
 
-impl Aim {
+impl RequestGenerator {
     /// Gives each coordinator some state. Earlier requests may make any of this fail.
     async fn prepare(world: &Arc<World>) -> Self {
         let mut client = world.connect().unwrap();
@@ -96,7 +96,7 @@ impl Aim {
 
         let ids = client.send(&init(Some("app")), 5).await;
         let writer = Writer { id: ids.producer_id, epoch: ids.producer_epoch, sequence: 0 };
-        client.send(&commit_in("app", writer, "simple", ("orders", 1), 1), 5).await;
+        client.send(&txn_offset_commit("app", writer, "simple", ("orders", 1), 1), 5).await;
 
         let topics =
             client.send(&MetadataRequest { topics: None, ..Default::default() }, 12).await.topics;
@@ -141,7 +141,7 @@ impl Aim {
             FieldType::String => Value::Text(self.text(field).into()),
             FieldType::Bytes => Value::Bytes(vec![0; world.one_of(&[0, 1, 14, 32])]),
             FieldType::Records => {
-                let mut request = produce(("", 0), ANYBODY, None, world.now(), &["value"]);
+                let mut request = produce(("", 0), NO_PRODUCER_ID, None, world.now(), &["value"]);
                 let records = request.topic_data.remove(0).partition_data.remove(0).records;
                 Value::Bytes(records.unwrap().as_bytes().to_vec())
             }

@@ -8,7 +8,7 @@ use kafka_broker::Broker;
 use super::history::Place;
 use super::link::Link;
 use super::world::World;
-use crate::support::{ANYBODY, fetch, fetched, list_offsets, produce, produced, result};
+use crate::support::{NO_PRODUCER_ID, fetch, fetched, list_offsets, produce, produced, result};
 
 /// These keep their records for [`TIME`] milliseconds, and at least [`BYTES`] of them.
 const BRIEF: Place = ("brief", 0);
@@ -28,13 +28,13 @@ pub(super) async fn create_topics(broker: &Broker) {
 pub(super) async fn run(world: Arc<World>) {
     let mut link = Link::new(&world);
     let (mut timestamps, mut last_steps) = (BTreeMap::new(), 0);
-    while world.goes_on(&mut last_steps) || timestamps.len() < 10 {
+    while world.should_continue(&mut last_steps) || timestamps.len() < 10 {
         let timestamp = world.now();
         for place in [BRIEF, SMALL] {
-            let request = produce(place, ANYBODY, None, timestamp, &["value"]);
+            let request = produce(place, NO_PRODUCER_ID, None, timestamp, &["value"]);
             let read =
                 |it| Some(produced(it)).map(|it| result(it.error_code, it.base_offset)).unwrap();
-            let offset = link.insist(&request, 12, read).await.unwrap();
+            let offset = link.send_with_retries(&request, 12, read).await.unwrap();
             timestamps.extend((place == BRIEF).then_some((offset, timestamp)));
         }
 
@@ -57,7 +57,10 @@ pub(super) async fn check(world: &Arc<World>) {
     let (mut next, end) = (start, offset(&mut link, SMALL, -1).await);
     let mut segments = Vec::<(i64, i64)>::new();
     while next < end {
-        let data = link.insist(&fetch(SMALL, next, false), 12, |it| Ok(fetched(it))).await.unwrap();
+        let data = link
+            .send_with_retries(&fetch(SMALL, next, false), 12, |it| Ok(fetched(it)))
+            .await
+            .unwrap();
         for batch in data.records.as_ref().unwrap().batches().flatten() {
             if segments.last().is_none_or(|(first, _)| batch.max_timestamp() > first + 1) {
                 segments.push((batch.max_timestamp(), 0));
@@ -72,7 +75,7 @@ pub(super) async fn check(world: &Arc<World>) {
 
 pub(super) async fn offset(link: &mut Link, place: Place, timestamp: i64) -> i64 {
     let request = list_offsets(place, timestamp);
-    let found = link.insist(&request, 7, |it| {
+    let found = link.send_with_retries(&request, 7, |it| {
         result(it.topics[0].partitions[0].error_code, it.topics[0].partitions[0].offset)
     });
     found.await.unwrap()

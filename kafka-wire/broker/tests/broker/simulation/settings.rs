@@ -22,7 +22,7 @@ const DELETE: i8 = 1;
 pub(super) async fn run(world: Arc<World>) {
     let mut link = Link::new(&world);
     let (mut count, mut last_steps) = (world.history().first_number(), 0);
-    while world.goes_on(&mut last_steps) {
+    while world.should_continue(&mut last_steps) {
         world.pause(0..600).await;
         count += 1;
         let kind = world.one_of(&[Setting::Acl, Setting::User, Setting::Config, Setting::Group]);
@@ -59,7 +59,7 @@ pub(super) async fn check(world: &Arc<World>) {
 async fn create(link: &mut Link, kind: Setting, name: &str) -> Result<(), ErrorCode> {
     match kind {
         Setting::Acl => {
-            link.ask(&create_acl(name), 3, |it| result(it.results[0].error_code, ())).await
+            link.send_once(&create_acl(name), 3, |it| result(it.results[0].error_code, ())).await
         }
         Setting::User => {
             let upsertions = vec![ScramCredentialUpsertion {
@@ -71,15 +71,18 @@ async fn create(link: &mut Link, kind: Setting, name: &str) -> Result<(), ErrorC
                 ..Default::default()
             }];
             let request = AlterUserScramCredentialsRequest { upsertions, ..Default::default() };
-            link.ask(&request, 0, |it| result(it.results[0].error_code, ())).await
+            link.send_once(&request, 0, |it| result(it.results[0].error_code, ())).await
         }
         Setting::Config => {
-            link.ask(&share_from_the_start(name), 1, |it| result(it.responses[0].error_code, ()))
-                .await
+            link.send_once(&share_from_the_start(name), 1, |it| {
+                result(it.responses[0].error_code, ())
+            })
+            .await
         }
         Setting::Group => {
             let request = commit(name, ORDERS[0], 1);
-            link.ask(&request, 9, |it| result(it.topics[0].partitions[0].error_code, ())).await
+            link.send_once(&request, 9, |it| result(it.topics[0].partitions[0].error_code, ()))
+                .await
         }
     }
 }
@@ -98,7 +101,7 @@ async fn delete(link: &mut Link, kind: Setting, name: &str) -> Result<(), ErrorC
                 ..Default::default()
             }];
             let request = DeleteAclsRequest { filters, ..Default::default() };
-            link.ask(&request, 3, |it| result(it.filter_results[0].error_code, ())).await
+            link.send_once(&request, 3, |it| result(it.filter_results[0].error_code, ())).await
         }
         Setting::User => {
             let user = ScramCredentialDeletion {
@@ -108,17 +111,17 @@ async fn delete(link: &mut Link, kind: Setting, name: &str) -> Result<(), ErrorC
             };
             let request =
                 AlterUserScramCredentialsRequest { deletions: vec![user], ..Default::default() };
-            link.ask(&request, 0, |it| result(it.results[0].error_code, ())).await
+            link.send_once(&request, 0, |it| result(it.results[0].error_code, ())).await
         }
         Setting::Config => {
             let mut request = share_from_the_start(name);
             request.resources[0].configs[0].config_operation = DELETE;
-            link.ask(&request, 1, |it| result(it.responses[0].error_code, ())).await
+            link.send_once(&request, 1, |it| result(it.responses[0].error_code, ())).await
         }
         Setting::Group => {
             let request =
                 DeleteGroupsRequest { groups_names: vec![name.into()], ..Default::default() };
-            link.ask(&request, 2, |it| result(it.results[0].error_code, ())).await
+            link.send_once(&request, 2, |it| result(it.results[0].error_code, ())).await
         }
     }
 }

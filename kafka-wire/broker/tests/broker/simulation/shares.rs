@@ -40,15 +40,17 @@ pub(super) async fn run(world: Arc<World>) {
 /// Creates the group, and returns the id of its topic.
 async fn join(link: &mut Link) -> Uuid {
     let alter = share_from_the_start(GROUP);
-    link.insist(&alter, 1, |it| result(it.responses[0].error_code, ())).await.unwrap();
+    link.send_with_retries(&alter, 1, |it| result(it.responses[0].error_code, ())).await.unwrap();
 
     let heartbeat = share_join(GROUP, "only", PLACE.0);
-    link.insist(&heartbeat, 1, |it| result(it.error_code, ())).await.unwrap();
+    link.send_with_retries(&heartbeat, 1, |it| result(it.error_code, ())).await.unwrap();
 
     let request = metadata(PLACE.0);
-    link.insist(&request, 12, |it| result(it.topics[0].error_code, it.topics[0].topic_id))
-        .await
-        .unwrap()
+    link.send_with_retries(&request, 12, |it| {
+        result(it.topics[0].error_code, it.topics[0].topic_id)
+    })
+    .await
+    .unwrap()
 }
 
 impl Member {
@@ -63,16 +65,17 @@ impl Member {
             let patience = Duration::from_millis(u64::from(WAIT_MS) * 2);
             let response =
                 timeout(patience, client.receive::<ShareFetchRequest>(2)).await.ok()??;
-            let answer = &response.responses.first()?.partitions[0];
+            let partition = &response.responses.first()?.partitions[0];
 
             let mut history = self.world.history();
             for batch in std::mem::take(&mut batches) {
-                if batch.acknowledge_types == [ACCEPT] && !answer.acknowledge_error_code.is_error()
+                if batch.acknowledge_types == [ACCEPT]
+                    && !partition.acknowledge_error_code.is_error()
                 {
                     history.accepted.extend(batch.first_offset..=batch.last_offset);
                 }
             }
-            for range in &answer.acquired_records {
+            for range in &partition.acquired_records {
                 for offset in range.first_offset..=range.last_offset {
                     assert!(
                         !history.accepted.contains(&offset),
@@ -88,7 +91,7 @@ impl Member {
                 });
             }
 
-            result(answer.error_code, ()).ok()?;
+            result(partition.error_code, ()).ok()?;
             if batches.is_empty() {
                 let lost: Vec<_> = written.difference(&history.delivered).collect();
                 assert!(

@@ -32,28 +32,29 @@ pub(super) async fn describe(world: &Arc<World>) -> Vec<String> {
         };
         let request = DescribeConfigsRequest { resources: vec![resource], ..Default::default() };
         let mut described =
-            ask(link, &request, 4, |it| it.results[0].error_code).await.results.remove(0);
+            query(link, &request, 4, |it| it.results[0].error_code).await.results.remove(0);
         described.configs.retain(|config| config.config_source == SET_ON_TOPIC);
         lines.push(format!("{described:?}"));
     }
-    let quotas = ask(link, &DescribeClientQuotasRequest::default(), 1, |it| it.error_code).await;
+    let quotas = query(link, &DescribeClientQuotasRequest::default(), 1, |it| it.error_code).await;
     lines.extend(quotas.entries.iter().flatten().map(|quota| format!("{quota:?}")));
 
-    let acls = ask(link, &all_acls(), 3, |it| it.error_code).await.resources;
+    let acls = query(link, &all_acls(), 3, |it| it.error_code).await.resources;
     lines.extend(acls.iter().map(|acl| format!("{acl:?}")));
     let users =
-        ask(link, &DescribeUserScramCredentialsRequest::default(), 0, |it| it.error_code).await;
+        query(link, &DescribeUserScramCredentialsRequest::default(), 0, |it| it.error_code).await;
     lines.extend(users.results.iter().map(|user| format!("{user:?}")));
     let request = ListConfigResourcesRequest { resource_types: vec![GROUP], ..Default::default() };
-    let configs = ask(link, &request, 1, |it| it.error_code).await.config_resources;
+    let configs = query(link, &request, 1, |it| it.error_code).await.config_resources;
     lines.extend(configs.iter().map(|config| format!("{config:?}")));
-    let transactions = ask(link, &ListTransactionsRequest::default(), 0, |it| it.error_code).await;
+    let transactions =
+        query(link, &ListTransactionsRequest::default(), 0, |it| it.error_code).await;
     lines.extend(transactions.transaction_states.iter().map(|it| format!("{it:?}")));
 
     // A group without members and offsets is not always stored, so only its offsets count.
-    for group in ask(link, &ListGroupsRequest::default(), 5, |it| it.error_code).await.groups {
+    for group in query(link, &ListGroupsRequest::default(), 5, |it| it.error_code).await.groups {
         let request = OffsetFetchRequest { topics: None, ..offset_fetch(&group.group_id, TRIMMED) };
-        let offsets = link.insist(&request, 7, Ok).await.unwrap().topics;
+        let offsets = link.send_with_retries(&request, 7, Ok).await.unwrap().topics;
         lines.extend(offsets.iter().map(|topic| format!("{} {topic:?}", group.group_id)));
     }
     lines.sort();
@@ -64,7 +65,7 @@ pub(super) async fn until_transactions_end(world: &Arc<World>) {
     let state_filters = ["Ongoing", "PrepareCommit", "PrepareAbort"].map(Into::into).into();
     let request = ListTransactionsRequest { state_filters, ..Default::default() };
     let link = &mut Link::new(world);
-    while !ask(link, &request, 0, |it| it.error_code).await.transaction_states.is_empty() {
+    while !query(link, &request, 0, |it| it.error_code).await.transaction_states.is_empty() {
         world.pause(500..1000).await;
     }
 }
@@ -89,14 +90,14 @@ pub(super) async fn log_of(link: &mut Link, (topic, index): Place) -> LogName {
 
 async fn all_topics(link: &mut Link) -> Vec<metadata::MetadataResponseTopic> {
     let request = MetadataRequest { topics: None, ..Default::default() };
-    ask(link, &request, 13, |it| it.error_code).await.topics
+    query(link, &request, 13, |it| it.error_code).await.topics
 }
 
-async fn ask<M: Sendable>(
+async fn query<M: Sendable>(
     link: &mut Link,
     request: &M,
     version: ApiVersion,
     code: impl Fn(&M::Response) -> ErrorCode,
 ) -> M::Response {
-    link.insist(request, version, |it| result(code(&it), it)).await.unwrap()
+    link.send_with_retries(request, version, |it| result(code(&it), it)).await.unwrap()
 }

@@ -111,9 +111,9 @@ impl Faulty {
         }
 
         let (fault, world) = (self.choose_fault(), Arc::clone(&self.world));
-        let [there, back] = self.lag_of(method, log);
+        let [request_delay, response_delay] = self.lag_of(method, log);
         // Some calls are ready at once, and some are slow.
-        if fault == Fault::None && (there + back).is_zero() && world.once_in(5) {
+        if fault == Fault::None && (request_delay + response_delay).is_zero() && world.once_in(5) {
             return arrive(&world, call);
         }
         let longest = match fault {
@@ -124,9 +124,9 @@ impl Faulty {
         };
 
         let arrived = tokio::spawn(async move {
-            sleep(there + world.time(0..longest)).await;
+            sleep(request_delay + world.time(0..longest)).await;
             let result = arrive(&world, call);
-            sleep(back + world.time(0..world.latency)).await;
+            sleep(response_delay + world.time(0..world.latency)).await;
             world.check_leases();
             result
         });
@@ -167,9 +167,9 @@ impl Store for Faulty {
     type Log = FaultyLog;
 
     async fn open(&self, name: &LogName, epoch: u64) -> Result<FaultyLog, StoreError> {
-        let (own, resets) = (name.clone(), self.resets.load(Relaxed));
+        let (owned_name, resets) = (name.clone(), self.resets.load(Relaxed));
         let open = move |disk: &mut Disk| {
-            let handle = disk.open(&own, epoch)?;
+            let handle = disk.open(&owned_name, epoch)?;
             Ok((disk.offsets(&handle)?, handle))
         };
         let (offsets, handle) = self.call("open", name, open).await?;
@@ -177,8 +177,9 @@ impl Store for Faulty {
     }
 
     async fn delete(&self, name: &LogName) -> Result<(), StoreError> {
-        let (own, is_whole) = (name.clone(), !self.world.has_trouble() || !self.world.once_in(10));
-        self.call("delete", name, move |disk| disk.delete(&own, is_whole)).await
+        let (owned_name, is_whole) =
+            (name.clone(), !self.world.has_trouble() || !self.world.once_in(10));
+        self.call("delete", name, move |disk| disk.delete(&owned_name, is_whole)).await
     }
 }
 

@@ -14,7 +14,9 @@ use super::link::Link;
 use super::retention::offset;
 use super::state::log_of;
 use super::world::{SKEW, World};
-use crate::support::{ANYBODY, Writer, end, fetch, fetched, init, produce_keyed, produced, result};
+use crate::support::{
+    NO_PRODUCER_ID, Writer, end, fetch, fetched, init, produce_keyed, produced, result,
+};
 
 /// The second one also deletes what is beyond [`BYTES`].
 const TABLES: [Place; 2] = [("table", 0), ("bounded", 0)];
@@ -42,7 +44,7 @@ pub(super) async fn write(world: Arc<World>, number: usize) {
     let mut link = Link::new(&world);
     let mut writer = new_writer(&mut link, id.as_deref()).await;
     let (mut count, mut last_steps) = (world.history().first_number(), 0);
-    while world.goes_on(&mut last_steps) {
+    while world.should_continue(&mut last_steps) {
         count += 1;
         let timestamp = world.now();
         let change = |n| Keyed {
@@ -56,14 +58,15 @@ pub(super) async fn write(world: Arc<World>, number: usize) {
         let mut commits = !world.once_in(3);
         for place in TABLES {
             let request = keyed(place, writer, id.as_deref(), &records);
-            let written = link.insist(&request, 12, |it| result(produced(it).error_code, ()));
+            let written =
+                link.send_with_retries(&request, 12, |it| result(produced(it).error_code, ()));
             commits &= written.await.is_ok();
         }
         world.pause(2..world.one_of(&[300, 300, 3000])).await;
 
         if let Some(id) = &id {
             let request = end(id, writer, commits);
-            let ended = link.insist(&request, 5, |it| {
+            let ended = link.send_with_retries(&request, 5, |it| {
                 result(it.error_code, (it.producer_id, it.producer_epoch))
             });
             writer = match ended.await {
@@ -77,7 +80,7 @@ pub(super) async fn write(world: Arc<World>, number: usize) {
 /// Reads the tables beside their compaction.
 pub(super) async fn read(world: Arc<World>) {
     let (mut link, mut last_steps) = (Link::new(&world), 0);
-    while world.goes_on(&mut last_steps) {
+    while world.should_continue(&mut last_steps) {
         world.pause(0..2500).await;
         read_all(&mut link, world.one_of(&TABLES)).await;
     }
@@ -89,8 +92,10 @@ pub(super) async fn check(world: &Arc<World>) {
         // A later record ends the last segment.
         world.pause(100..101).await;
         let last = Keyed { key: "end".into(), value: Some(String::new()), timestamp: world.now() };
-        let request = keyed(place, ANYBODY, None, &[last]);
-        link.insist(&request, 12, |it| result(produced(it).error_code, ())).await.unwrap();
+        let request = keyed(place, NO_PRODUCER_ID, None, &[last]);
+        link.send_with_retries(&request, 12, |it| result(produced(it).error_code, ()))
+            .await
+            .unwrap();
     }
     if world.is_paused {
         world.until_idle().await;
@@ -139,9 +144,9 @@ fn check_read(read: &TableRead, committed: &BTreeMap<i64, Keyed>) {
     for (offset, record) in committed.range(read.offsets.clone()) {
         let is_replaced = committed.range(offset + 1..).any(|(_, later)| later.key == record.key);
         let is_old = read.time - record.timestamp >= TOMBSTONES - SKEW.cast_signed();
-        let may_lack = is_replaced || record.value.is_none() && is_old;
+        let may_be_missing = is_replaced || record.value.is_none() && is_old;
         assert!(
-            may_lack || read.records.contains_key(offset),
+            may_be_missing || read.records.contains_key(offset),
             "{place:?} lacks {record:?} at {offset}"
         );
     }
@@ -179,18 +184,18 @@ fn records_of(batch: &RecordBatch<'_>) -> Vec<(i64, Keyed)> {
 
 /// All records that `read_committed` sees. Each fetch goes into the history.
 async fn read_all(link: &mut Link, place: Place) -> BTreeMap<i64, Keyed> {
-    let (mut all, mut next) = (BTreeMap::new(), offset(link, place, -2).await);
+    let (mut visible, mut next) = (BTreeMap::new(), offset(link, place, -2).await);
     let mut end = None;
     while end.is_none_or(|end| next < end) {
         let read = |it| Some(fetched(it)).map(|it| result(it.error_code, it)).unwrap();
-        let asked = link.world.now();
-        let data = match link.insist(&fetch(place, next, true), 12, read).await {
+        let requested_at = link.world.now();
+        let data = match link.send_with_retries(&fetch(place, next, true), 12, read).await {
             Ok(data) => data,
             Err(ErrorCode::OFFSET_OUT_OF_RANGE) if offset(link, place, -2).await > next => break,
             Err(code) => panic!("{place:?} at {next}: {code}"),
         };
         // After half a second, a fetch stops waiting for the store. With a full budget, it does so at once.
-        let is_held_back = link.world.now() - asked >= 500 || next < data.last_stable_offset;
+        let is_held_back = link.world.now() - requested_at >= 500 || next < data.last_stable_offset;
         if data.records.as_ref().unwrap().is_empty() && is_held_back {
             link.world.pause(10..50).await;
             continue;
@@ -211,21 +216,21 @@ async fn read_all(link: &mut Link, place: Place) -> BTreeMap<i64, Keyed> {
             "{place:?} gives nothing at {next}"
         );
 
-        all.extend(records.clone());
+        visible.extend(records.clone());
         let read = TableRead { place, offsets: first..next, records, time: link.world.now() };
         link.world.history().table_reads.push(read);
     }
-    all
+    visible
 }
 
 async fn new_writer(link: &mut Link, id: Option<&str>) -> Writer {
     if id.is_none() {
-        return ANYBODY;
+        return NO_PRODUCER_ID;
     }
     let read = |it: kafka_wire::messages::InitProducerIdResponse| {
         result(it.error_code, Writer { id: it.producer_id, epoch: it.producer_epoch, sequence: 0 })
     };
-    link.insist(&init(id), 5, read).await.unwrap()
+    link.send_with_retries(&init(id), 5, read).await.unwrap()
 }
 
 /// The records of a batch have one timestamp.

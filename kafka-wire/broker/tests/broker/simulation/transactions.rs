@@ -9,7 +9,9 @@ use kafka_wire::messages::{AddOffsetsToTxnRequest, AddPartitionsToTxnRequest};
 use super::history::{Fate, ORDERS, Transaction};
 use super::link::{Link, UNANSWERED, is_retried};
 use super::world::World;
-use crate::support::{ANYBODY, Sendable, Writer, commit_in, end, init, produce, produced, result};
+use crate::support::{
+    NO_PRODUCER_ID, Sendable, Writer, end, init, produce, produced, result, txn_offset_commit,
+};
 
 pub(super) struct Producer {
     link: Link,
@@ -47,7 +49,7 @@ pub(super) async fn run(world: Arc<World>, number: usize) {
 impl Producer {
     pub(super) async fn new(world: Arc<World>, id: String, is_new: bool) -> Self {
         let link = Link::new(&world);
-        let mut producer = Self { link, id, is_new, writer: ANYBODY, sequences: [0; 2] };
+        let mut producer = Self { link, id, is_new, writer: NO_PRODUCER_ID, sequences: [0; 2] };
         producer.init().await;
         producer
     }
@@ -73,9 +75,9 @@ impl Producer {
 
     async fn init(&mut self) {
         let request = init(Some(&self.id));
-        let ids = self
-            .link
-            .insist(&request, 5, |it| result(it.error_code, (it.producer_id, it.producer_epoch)));
+        let ids = self.link.send_with_retries(&request, 5, |it| {
+            result(it.error_code, (it.producer_id, it.producer_epoch))
+        });
         (self.writer.id, self.writer.epoch) = ids.await.unwrap();
         self.link.world.history().remembered.note_epoch(self.writer.id, self.writer.epoch);
         self.sequences = [0; 2];
@@ -109,7 +111,7 @@ impl Producer {
             self.add_offsets(name).await?;
         }
         self.link.world.history().transactions.get_mut(name).unwrap().has_offset = true;
-        let request = commit_in(&self.id, self.writer, name, ORDERS[0], 1);
+        let request = txn_offset_commit(&self.id, self.writer, name, ORDERS[0], 1);
         let version = if self.is_new { 5 } else { 4 };
         self.step(&request, version, |it| result(it.topics[0].partitions[0].error_code, ())).await
     }
@@ -155,7 +157,7 @@ impl Producer {
         read: impl Fn(M::Response) -> Result<T, ErrorCode>,
     ) -> Result<T, ErrorCode> {
         loop {
-            match self.link.ask(request, version, &read).await {
+            match self.link.send_once(request, version, &read).await {
                 Err(UNANSWERED) if self.link.world.once_in(2) => return Err(UNANSWERED),
                 Err(code) if is_retried(code) => self.link.back_off().await,
                 Err(code) => return Err(expected(code)),
@@ -175,7 +177,7 @@ impl Producer {
         set(Fate::Unknown);
         let (request, version) =
             (end(&self.id, self.writer, commits), if self.is_new { 5 } else { 4 });
-        let ended = self.link.insist(&request, version, |it| {
+        let ended = self.link.send_with_retries(&request, version, |it| {
             result(it.error_code, (it.producer_id, it.producer_epoch))
         });
         let next = ended.await.map_err(expected)?;

@@ -46,7 +46,7 @@ pub(super) struct World {
 }
 
 /// A validator that waits, and that asks for a retry now and then.
-struct Moody(Arc<World>);
+struct FlakyValidator(Arc<World>);
 
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(super) enum Stage {
@@ -140,7 +140,7 @@ impl World {
     }
 
     /// Whether a client takes another step. Each takes a few after the trouble, which must succeed.
-    pub(super) fn goes_on(&self, last_steps: &mut u32) -> bool {
+    pub(super) fn should_continue(&self, last_steps: &mut u32) -> bool {
         *last_steps += u32::from(!self.has_trouble());
         *last_steps <= 2
     }
@@ -185,7 +185,7 @@ impl World {
             .set("log.cleaner.dedupe.buffer.size", self.one_of(&[300, 1 << 20]))
             .set("log.retention.check.interval.ms", 1400)
             .with_limits(self.limits.clone())
-            .with_validator(Moody(Arc::clone(self)))
+            .with_validator(FlakyValidator(Arc::clone(self)))
             .with_lease(self.time(lease..lease + 1));
         // The clocks of two machines differ.
         let (world, skew) = (Arc::clone(self), self.pick(0..SKEW).cast_signed());
@@ -194,7 +194,7 @@ impl World {
     }
 }
 
-impl Validator for Moody {
+impl Validator for FlakyValidator {
     async fn validate(&self, _: &ProducedBatch, _: &Context) -> Result<(), BatchError> {
         let world = &self.0;
         if world.has_trouble() && world.once_in(3) {

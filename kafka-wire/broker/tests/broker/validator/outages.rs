@@ -174,7 +174,7 @@ async fn a_healthy_topic_continues_in_order_next_to_several_broken_ones() {
     assert_eq!(stored(&broker, FIRST).await, values);
 
     for topic in topics.iter().cycle().take(100) {
-        assert_eq!(timed(&mut client, (topic, 0), HANG).await, AT_ONCE);
+        assert_eq!(timed(&mut client, (topic, 0), HANG).await, REJECTED_IMMEDIATELY);
         assert_eq!(timed(&mut client, FIRST, "accept 1000").await, (E::NONE, SECOND));
     }
     assert!(retry(&mut client, "orders", "accept 9000").await <= 5);

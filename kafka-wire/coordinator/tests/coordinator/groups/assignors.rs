@@ -34,13 +34,17 @@ fn assign(assignor: &dyn Assignor, topics: &[Topic], members: &[Member]) -> Vec<
         .collect();
     let partitions = |member: &Member| {
         let subscribed = member.topics.iter().map(|&number| &topics[number]);
-        let all = subscribed
+        let subscribed_partitions = subscribed
             .flat_map(|t| (0..t.partitions).map(|index| Partition { topic: t.id, index }));
-        all.collect::<BTreeSet<_>>()
+        subscribed_partitions.collect::<BTreeSet<_>>()
     };
-    let mut given: Vec<_> = assigned.iter().flat_map(|member| member.share.clone()).collect();
-    given.sort();
-    assert_eq!(given, Vec::from_iter(members.iter().flat_map(partitions).collect::<BTreeSet<_>>()));
+    let mut assigned_partitions: Vec<_> =
+        assigned.iter().flat_map(|member| member.share.clone()).collect();
+    assigned_partitions.sort();
+    assert_eq!(
+        assigned_partitions,
+        Vec::from_iter(members.iter().flat_map(partitions).collect::<BTreeSet<_>>())
+    );
     for member in &assigned {
         assert!(partitions(member).is_superset(&member.share.iter().copied().collect()));
     }
@@ -48,7 +52,11 @@ fn assign(assignor: &dyn Assignor, topics: &[Topic], members: &[Member]) -> Vec<
 }
 
 /// Calls `check` with a group before and after each assignment, while members and topics change.
-fn evolve(assignor: &dyn Assignor, alike: bool, check: impl Fn(&[Topic], &[Member], &[Member])) {
+fn evolve(
+    assignor: &dyn Assignor,
+    same_subscriptions: bool,
+    check: impl Fn(&[Topic], &[Member], &[Member]),
+) {
     for seed in 0..60 {
         let mut random = Random(seed);
         let mut topics: Vec<_> = (0..4).map(|number| topic(number, 1 + random.below(12))).collect();
@@ -58,7 +66,8 @@ fn evolve(assignor: &dyn Assignor, alike: bool, check: impl Fn(&[Topic], &[Membe
                 0 if members.len() > 1 => _ = members.remove(random.below(members.len())),
                 1 => topics[random.below(4)].partitions += 3,
                 _ => {
-                    let topics = (0..4).filter(|_| alike || random.below(2) == 0).collect();
+                    let topics =
+                        (0..4).filter(|_| same_subscriptions || random.below(2) == 0).collect();
                     members.push(Member { id: format!("m{round:02}"), topics, share: Vec::new() });
                 }
             }

@@ -31,7 +31,7 @@ fn commit(broker: &mut Broker, version: i16, guard: Guard) -> E {
         ..Default::default()
     };
     let client = Client::new("c", "").with_guard(guard);
-    broker.ask_as(&client, version, request).topics[0].partitions[0].error_code
+    broker.send_as(&client, version, request).topics[0].partitions[0].error_code
 }
 
 #[test]

@@ -6,7 +6,7 @@ use kafka_wire::ErrorCode;
 use kafka_wire::messages::offset_fetch::OffsetFetchRequestTopic;
 use kafka_wire::messages::{DescribeGroupsRequest, ListGroupsRequest, OffsetFetchRequest};
 
-use super::support::{Broker, commit, config, enter, join, topic};
+use super::support::{Broker, commit, config, consumer_join, join, topic};
 
 const FULL: ErrorCode = ErrorCode::GROUP_MAX_SIZE_REACHED;
 
@@ -17,9 +17,9 @@ fn rejects_new_groups_beyond_max_groups() {
     let mut broker = Broker::new(config, &[topic(0, 1)]);
     assert_eq!(broker.commit(commit("g", 0, 1, "")), ErrorCode::NONE);
     assert_eq!(broker.commit(commit("h", 0, 1, "")), ErrorCode::INVALID_COMMIT_OFFSET_SIZE);
-    assert_eq!(broker.ask(3, join("h", 0)).error_code, FULL);
-    assert_eq!(broker.ask(1, enter("h", "m")).error_code, FULL);
-    assert_eq!(broker.ask(1, enter("g", "m")).error_code, ErrorCode::NONE);
+    assert_eq!(broker.send(3, join("h", 0)).error_code, FULL);
+    assert_eq!(broker.send(1, consumer_join("h", "m")).error_code, FULL);
+    assert_eq!(broker.send(1, consumer_join("g", "m")).error_code, ErrorCode::NONE);
 }
 
 #[test]
@@ -30,19 +30,19 @@ fn memory_is_bounded_and_fully_released_on_expiry() {
     type Fill<'a> = &'a dyn Fn(&mut Broker, i32) -> ErrorCode;
     let fills: [Fill<'_>; 4] = [
         &|broker, n| broker.commit(commit("g", n, 1, &metadata)),
-        &|broker, _| broker.ask(9, join("g", 0)).error_code,
-        &|broker, n| broker.ask(3, join(&format!("g{n}"), 1000)).error_code,
-        &|broker, n| broker.ask(1, enter("g", &format!("m{n}"))).error_code,
+        &|broker, _| broker.send(9, join("g", 0)).error_code,
+        &|broker, n| broker.send(3, join(&format!("g{n}"), 1000)).error_code,
+        &|broker, n| broker.send(1, consumer_join("g", &format!("m{n}"))).error_code,
     ];
     for fill in fills {
         let mut broker = Broker::new(config.clone(), &[topic(0, 100)]);
-        let refused = |code| code == FULL || code == ErrorCode::INVALID_COMMIT_OFFSET_SIZE;
-        let admitted = (0..100).take_while(|&n| !refused(fill(&mut broker, n))).count();
+        let is_rejected = |code| code == FULL || code == ErrorCode::INVALID_COMMIT_OFFSET_SIZE;
+        let admitted = (0..100).take_while(|&n| !is_rejected(fill(&mut broker, n))).count();
         assert!((10..100).contains(&admitted), "{admitted}");
         assert!(broker.groups.memory() <= 50_000);
         broker.wait(8 * 24 * 3_600_000);
         assert_eq!(broker.groups.memory(), 0);
-        assert!(!refused(fill(&mut broker, 0)));
+        assert!(!is_rejected(fill(&mut broker, 0)));
     }
 }
 
@@ -65,7 +65,7 @@ fn repeating_a_partition_cannot_inflate_a_response() {
         let topics =
             Some(vec![OffsetFetchRequestTopic { name, partition_indexes, ..Default::default() }]);
         let request = OffsetFetchRequest { group_id: "g".into(), topics, ..Default::default() };
-        assert_eq!(broker.ask(7, request).error_code, code);
+        assert_eq!(broker.send(7, request).error_code, code);
     }
 }
 
@@ -73,15 +73,15 @@ fn repeating_a_partition_cannot_inflate_a_response() {
 fn the_longest_client_id_still_gets_a_member_id() {
     let mut broker = Broker::new(config(), &[]);
     let id = "c".repeat(32_767);
-    let answer = broker.ask_as(&Client::new(&id, ""), 3, join("g", 0));
-    assert_eq!((answer.error_code, answer.member_id.len()), (ErrorCode::NONE, 37));
+    let response = broker.send_as(&Client::new(&id, ""), 3, join("g", 0));
+    assert_eq!((response.error_code, response.member_id.len()), (ErrorCode::NONE, 37));
 }
 
 #[test]
 fn tolerates_backward_and_extreme_forward_clock_jumps() {
     let mut broker = Broker::new(config(), &[topic(0, 1)]);
     broker.commit(commit("g", 0, 1, ""));
-    broker.ask(3, join("h", 0));
+    broker.send(3, join("h", 0));
     broker.wait(-1_000_000);
     assert_eq!(broker.groups.summary("h").unwrap().members, 1);
     broker.wait(i64::MAX - broker.now);
@@ -98,24 +98,24 @@ fn admit_callback_rejects_individual_groups_and_topics() {
         Resource::Topic(_) => Err(ErrorCode::TOPIC_AUTHORIZATION_FAILED),
         _ => Ok(()),
     });
-    let listed = broker.ask_as(&client, 5, ListGroupsRequest::default()).groups;
+    let listed = broker.send_as(&client, 5, ListGroupsRequest::default()).groups;
     assert_eq!(Vec::from_iter(listed.iter().map(|group| &*group.group_id)), ["here"]);
     let describe =
         DescribeGroupsRequest { groups: vec!["here".into(), "moved".into()], ..Default::default() };
-    let described = broker.ask_as(&client, 6, describe).groups;
+    let described = broker.send_as(&client, 6, describe).groups;
     assert_eq!(
         [described[0].error_code, described[1].error_code],
         [ErrorCode::NONE, ErrorCode::NOT_COORDINATOR]
     );
 
     let forbidden = ErrorCode::TOPIC_AUTHORIZATION_FAILED;
-    assert_eq!(broker.ask_as(&client, 1, enter("here", "m")).error_code, forbidden);
+    assert_eq!(broker.send_as(&client, 1, consumer_join("here", "m")).error_code, forbidden);
     assert_eq!(
-        broker.ask_as(&client, 9, commit("here", 0, 2, "")).topics[0].partitions[0].error_code,
+        broker.send_as(&client, 9, commit("here", 0, 2, "")).topics[0].partitions[0].error_code,
         forbidden
     );
     let fetch = OffsetFetchRequest { group_id: "here".into(), topics: None, ..Default::default() };
-    assert_eq!(broker.ask_as(&client, 7, fetch).topics, []);
+    assert_eq!(broker.send_as(&client, 7, fetch).topics, []);
     assert_eq!(broker.groups.committed("here", "t0", 0), Some(1));
 }
 
@@ -135,10 +135,10 @@ fn config_is_set_and_validated_by_kafka_property_name() {
     assert!(config.entries().contains(&("group.consumer.migration.policy", "upgrade".into())));
     assert!(config.set("group.consumer.assignors", "range,sticky").is_err());
     config.set("group.consumer.assignors", "range").unwrap();
-    let mut request = enter("g", "m");
+    let mut request = consumer_join("g", "m");
     request.server_assignor = Some("uniform".into());
     assert_eq!(
-        Broker::new(config, &[]).ask(1, request).error_code,
+        Broker::new(config, &[]).send(1, request).error_code,
         ErrorCode::UNSUPPORTED_ASSIGNOR
     );
 }
@@ -178,17 +178,17 @@ fn unauthorized_topics_are_hidden_from_regex_matches_and_describe() {
     };
     let client = Client::new("c", "").with_admit(&admit);
     let mut broker = Broker::new(config(), &[topic(0, 1), topic(1, 1)]);
-    let mut request = enter("matching", "m");
+    let mut request = consumer_join("matching", "m");
     request.subscribed_topic_names = None;
     request.subscribed_topic_regex = Some(".*".into());
-    broker.ask_as(&client, 1, request.clone());
-    let assigned = broker.ask_as(&client, 1, request).assignment.unwrap().topic_partitions;
+    broker.send_as(&client, 1, request.clone());
+    let assigned = broker.send_as(&client, 1, request).assignment.unwrap().topic_partitions;
     assert_eq!(Vec::from_iter(assigned.iter().map(|one| one.topic_id)), [topic(1, 1).id]);
 
-    broker.ask(1, enter("named", "m"));
+    broker.send(1, consumer_join("named", "m"));
     let group_ids = vec!["matching".into(), "named".into()];
     let describe = ConsumerGroupDescribeRequest { group_ids, ..Default::default() };
-    let groups = broker.ask_as(&client, 1, describe).groups;
+    let groups = broker.send_as(&client, 1, describe).groups;
     let seen = Vec::from_iter(groups.iter().map(|one| (one.error_code, one.members.len())));
     assert_eq!(seen, [(ErrorCode::NONE, 1), (forbidden, 0)]);
 }

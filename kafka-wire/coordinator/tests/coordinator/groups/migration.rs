@@ -13,7 +13,7 @@ use kafka_wire::messages::{
 use kafka_wire::version_prefixed::{self, VersionPrefixed};
 use kafka_wire::{ErrorCode as E, KafkaString};
 
-use super::support::{Broker, config, enter, join, topic};
+use super::support::{Broker, config, consumer_join, join, topic};
 use crate::seeded::Random;
 
 /// The last version of JoinGroup in which a new member is not sent back for its id.
@@ -83,7 +83,7 @@ impl Member {
                     ("g".into(), self.id.clone(), self.epoch);
                 let request =
                     HeartbeatRequest { group_id, member_id, generation_id, ..Default::default() };
-                broker.ask(4, request).error_code
+                broker.send(4, request).error_code
             }
         };
         if code.is_error() {
@@ -96,21 +96,21 @@ impl Member {
         if self.protocol == Protocol::Eager {
             self.reads.clear();
         }
-        let answer = broker.ask(JOIN, self.join_request());
-        (self.id, self.epoch, self.next) = (answer.member_id, answer.generation_id, Next::Sync);
-        answer.error_code
+        let response = broker.send(JOIN, self.join_request());
+        (self.id, self.epoch, self.next) = (response.member_id, response.generation_id, Next::Sync);
+        response.error_code
     }
 
     fn sync(&mut self, broker: &mut Broker) -> E {
-        let answer = broker.ask(3, self.sync_request());
-        if !answer.error_code.is_error() {
-            let bytes = VersionPrefixed::from_bytes(&answer.assignment.to_vec().into()).unwrap();
+        let response = broker.send(3, self.sync_request());
+        if !response.error_code.is_error() {
+            let bytes = VersionPrefixed::from_bytes(&response.assignment.to_vec().into()).unwrap();
             let topics = bytes.message::<ConsumerProtocolAssignment>().unwrap().assigned_partitions;
             let assigned = topics.into_iter().flat_map(|topic| topic.partitions).collect();
             self.next = if self.reads.is_subset(&assigned) { Next::Heartbeat } else { Next::Join };
             self.reads = assigned;
         }
-        answer.error_code
+        response.error_code
     }
 
     fn consumer_heartbeat(&mut self, broker: &mut Broker) -> E {
@@ -119,19 +119,19 @@ impl Member {
         let request = ConsumerGroupHeartbeatRequest {
             member_epoch: self.epoch,
             topic_partitions: Some(Vec::from_iter((self.epoch > 0).then_some(owned))),
-            ..enter("g", &self.id)
+            ..consumer_join("g", &self.id)
         };
 
-        let answer = broker.ask(1, request);
-        let topics = answer.assignment.unwrap_or_default().topic_partitions;
+        let response = broker.send(1, request);
+        let topics = response.assignment.unwrap_or_default().topic_partitions;
         self.reads = topics.into_iter().flat_map(|topic| topic.partitions).collect();
-        self.epoch = answer.member_epoch;
-        answer.error_code
+        self.epoch = response.member_epoch;
+        response.error_code
     }
 
     fn leave(&self, broker: &mut Broker) {
         let (group_id, member_id) = ("g".into(), self.id.clone());
-        broker.ask(1, LeaveGroupRequest { group_id, member_id, ..Default::default() });
+        broker.send(1, LeaveGroupRequest { group_id, member_id, ..Default::default() });
     }
 }
 
@@ -161,8 +161,8 @@ fn classic_group(
     let (member_id, assignment) = (leader.id.clone(), bytes.into());
     let assignments =
         vec![SyncGroupRequestAssignment { member_id, assignment, ..Default::default() }];
-    let answer = broker.ask(3, SyncGroupRequest { assignments, ..leader.sync_request() });
-    assert_eq!(answer.error_code, E::NONE);
+    let response = broker.send(3, SyncGroupRequest { assignments, ..leader.sync_request() });
+    assert_eq!(response.error_code, E::NONE);
     leader.next = Next::Heartbeat;
     (broker, leader)
 }
@@ -218,8 +218,8 @@ fn mixed_protocol_group_gives_each_partition_exactly_one_owner() {
         }
 
         settle(&mut broker, &mut members);
-        let all = Vec::from_iter((0..).take(partitions));
-        assert_eq!(owners(&members), all, "seed {seed}");
+        let expected = Vec::from_iter((0..).take(partitions));
+        assert_eq!(owners(&members), expected, "seed {seed}");
     }
 }
 
@@ -230,7 +230,13 @@ fn classic_group_is_upgraded_during_the_initial_rebalance_delay() {
     broker.groups.handle(broker.now, (), &Client::new("c", ""), JOIN, request);
     assert_eq!(broker.drain(), []);
 
-    broker.groups.handle(broker.now, (), &Client::new("c", ""), 1, enter("g", "new").into());
+    broker.groups.handle(
+        broker.now,
+        (),
+        &Client::new("c", ""),
+        1,
+        consumer_join("g", "new").into(),
+    );
     let [GroupResponse::JoinGroup(old), GroupResponse::ConsumerGroupHeartbeat(new)] =
         &broker.drain()[..]
     else {
@@ -273,7 +279,7 @@ fn group_with_overlapping_assignments_is_not_upgraded() {
 
     let mut broker = Broker::new(config(), &[topic(0, 4)]);
     broker.groups.replay(&record, None).unwrap();
-    assert_eq!(broker.ask(1, enter("g", "new")).error_code, E::GROUP_ID_NOT_FOUND);
+    assert_eq!(broker.send(1, consumer_join("g", "new")).error_code, E::GROUP_ID_NOT_FOUND);
 }
 
 #[test]
@@ -286,7 +292,7 @@ fn rejected_upgrade_leaves_the_classic_group_unchanged() {
     for (config, data, code) in cases {
         let (mut broker, mut old) = classic_group(config, "range", &[0], data);
         let before = (broker.log.len(), broker.groups.memory(), broker.groups.deadline());
-        assert_eq!(broker.ask(1, enter("g", "new")).error_code, code);
+        assert_eq!(broker.send(1, consumer_join("g", "new")).error_code, code);
         assert_eq!((broker.log.len(), broker.groups.memory(), broker.groups.deadline()), before);
         assert_eq!(old.step(&mut broker), E::NONE);
     }
@@ -297,10 +303,10 @@ fn the_metadata_of_classic_members_counts_against_the_memory() {
     let mut config = config();
     config.max_bytes = 100_000;
     let mut broker = Broker::new(config, &[topic(0, 4)]);
-    broker.ask(1, enter("g", "new"));
+    broker.send(1, consumer_join("g", "new"));
 
     let codes =
-        [200_000, 60_000, 60_000].map(|bytes| broker.ask(JOIN, join("g", bytes)).error_code);
+        [200_000, 60_000, 60_000].map(|bytes| broker.send(JOIN, join("g", bytes)).error_code);
     assert_eq!(codes, [E::GROUP_MAX_SIZE_REACHED, E::NONE, E::GROUP_MAX_SIZE_REACHED]);
 }
 

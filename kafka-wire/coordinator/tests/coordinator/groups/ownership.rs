@@ -8,7 +8,7 @@ use kafka_wire::messages::consumer_group_heartbeat::RequestTopicPartitions;
 use kafka_wire::messages::{ConsumerGroupDescribeRequest, ConsumerGroupHeartbeatRequest};
 use uuid::Uuid;
 
-use super::support::{Broker, config, enter, topic};
+use super::support::{Broker, config, consumer_join, topic};
 use crate::seeded::Random;
 
 type Partitions = BTreeSet<(Uuid, i32)>;
@@ -38,20 +38,20 @@ impl Consumer {
             subscribed_topic_names: Some(self.topics.iter().map(|&n| topic(n, 0).name).collect()),
             server_assignor: self.assignor.map(Into::into),
             topic_partitions: Some(owned.collect()),
-            ..enter("g", &self.id)
+            ..consumer_join("g", &self.id)
         }
     }
 
-    fn beat(&mut self, broker: &mut Broker, answer_is_lost: bool) {
-        let answer = broker.ask(1, self.request(self.epoch));
-        if answer_is_lost {
+    fn heartbeat(&mut self, broker: &mut Broker, response_is_lost: bool) {
+        let response = broker.send(1, self.request(self.epoch));
+        if response_is_lost {
             return;
         }
-        if answer.error_code != ErrorCode::NONE {
+        if response.error_code != ErrorCode::NONE {
             return self.stop();
         }
-        self.epoch = answer.member_epoch;
-        let topics = answer.assignment.unwrap().topic_partitions.into_iter();
+        self.epoch = response.member_epoch;
+        let topics = response.assignment.unwrap().topic_partitions.into_iter();
         let partitions =
             topics.flat_map(|t| t.partitions.into_iter().map(move |p| (t.topic_id, p)));
         self.assigned = partitions.collect();
@@ -71,7 +71,7 @@ impl Consumer {
 fn check_owners(broker: &mut Broker, consumers: &mut [Consumer], seed: u64) -> Partitions {
     let describe =
         ConsumerGroupDescribeRequest { group_ids: vec!["g".into()], ..Default::default() };
-    let members = broker.ask(1, describe).groups.remove(0).members;
+    let members = broker.send(1, describe).groups.remove(0).members;
     let mut owned = Partitions::new();
     for consumer in consumers {
         if members.iter().all(|member| member.member_id != *consumer.id) {
@@ -100,13 +100,13 @@ fn no_partition_has_two_owners_and_every_one_gets_an_owner() {
         for step in 0..250 {
             let consumer = &mut consumers[random.below(5)];
             match random.below(40) {
-                0..20 => consumer.beat(&mut broker, random.below(8) == 0),
+                0..20 => consumer.heartbeat(&mut broker, random.below(8) == 0),
                 20..28 => consumer.revoke(),
                 28..32 => broker.wait([500, 5000, 20_000][random.below(3)]),
                 32..35 => consumer.topics = (0..3).filter(|_| random.below(3) > 0).collect(),
                 35..38 => {
                     consumer.stop();
-                    broker.ask(
+                    broker.send(
                         1,
                         consumer.request(if consumer.instance_id.is_some() { -2 } else { -1 }),
                     );
@@ -132,15 +132,15 @@ fn no_partition_has_two_owners_and_every_one_gets_an_owner() {
         for _ in 0..15 {
             broker.wait(5000);
             for consumer in &mut consumers {
-                consumer.beat(&mut broker, false);
+                consumer.heartbeat(&mut broker, false);
                 consumer.revoke();
             }
         }
         assert_eq!(broker.groups.summary("g").unwrap().state, GroupState::Stable, "seed {seed}");
         let subscribed =
             consumers.iter().flat_map(|consumer| &consumer.topics).map(|&n| &topics[n]);
-        let all: Partitions =
+        let expected: Partitions =
             subscribed.flat_map(|t| (0..t.partitions).map(|p| (t.id, p))).collect();
-        assert_eq!(check_owners(&mut broker, &mut consumers, seed), all, "seed {seed}");
+        assert_eq!(check_owners(&mut broker, &mut consumers, seed), expected, "seed {seed}");
     }
 }

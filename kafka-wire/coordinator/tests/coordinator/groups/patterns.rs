@@ -6,7 +6,7 @@ use kafka_wire::messages::{
     ConsumerGroupDescribeRequest, ConsumerGroupHeartbeatRequest, ConsumerGroupRegularExpressionKey,
 };
 
-use super::support::{Broker, config, enter, topic};
+use super::support::{Broker, config, consumer_join, topic};
 use crate::seeded::Random;
 
 fn broker(names: &[impl AsRef<str>]) -> Broker {
@@ -19,23 +19,23 @@ fn subscribe(member: &str, pattern: &str) -> ConsumerGroupHeartbeatRequest {
     ConsumerGroupHeartbeatRequest {
         subscribed_topic_names: None,
         subscribed_topic_regex,
-        ..enter("g", member)
+        ..consumer_join("g", member)
     }
 }
 
 /// The names that a member with this pattern is assigned.
 fn assigned(names: &[impl AsRef<str>], pattern: &str) -> Result<String, ErrorCode> {
     let mut broker = broker(names);
-    let code = broker.ask(1, subscribe("m", pattern)).error_code;
+    let code = broker.send(1, subscribe("m", pattern)).error_code;
     if code.is_error() {
         return Err(code);
     }
 
-    broker.ask(1, subscribe("m", pattern));
+    broker.send(1, subscribe("m", pattern));
     let describe =
         ConsumerGroupDescribeRequest { group_ids: vec!["g".into()], ..Default::default() };
     let topics =
-        broker.ask(1, describe).groups.remove(0).members.remove(0).assignment.topic_partitions;
+        broker.send(1, describe).groups.remove(0).members.remove(0).assignment.topic_partitions;
     Ok(Vec::from_iter(topics.iter().map(|topic| topic.topic_name.as_str())).join(" "))
 }
 
@@ -79,13 +79,13 @@ fn rejects_an_overly_expensive_regex() {
 fn many_patterns_are_matched_over_several_heartbeats() {
     let mut broker = broker(&["t0"]);
     for n in 0..300 {
-        broker.ask(1, subscribe(&format!("m{n}"), &format!("t0|{n}")));
+        broker.send(1, subscribe(&format!("m{n}"), &format!("t0|{n}")));
     }
     broker.wait(10_001);
 
     let stored = [(); 3].map(|()| {
         broker.log.clear();
-        broker.ask(1, subscribe("m0", "t0|0"));
+        broker.send(1, subscribe("m0", "t0|0"));
         let keys = broker.log.iter().map(|record| record.split().unwrap());
         keys.filter(|record| record.decode_key::<ConsumerGroupRegularExpressionKey>().is_ok())
             .count()

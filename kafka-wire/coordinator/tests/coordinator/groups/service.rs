@@ -15,7 +15,7 @@ use tokio::io::DuplexStream;
 use tokio::sync::{mpsc, oneshot};
 
 use super::guide::{Api, Broker};
-use super::support::{START, commit, config, enter, join, topic};
+use super::support::{START, commit, config, consumer_join, join, topic};
 
 /// Records, and the way to report the end of their write. Dropping it fails the write.
 type Started = (Vec<Record>, oneshot::Sender<()>);
@@ -76,20 +76,20 @@ async fn join_waits_for_the_initial_rebalance_delay_on_the_host_clock() {
     let service = GroupService::new(groups(3000), host);
     let mut client = connect(&service).await;
     assert_eq!(
-        client.send(&enter("moved", "m")).await.unwrap().error_code,
+        client.send(&consumer_join("moved", "m")).await.unwrap().error_code,
         ErrorCode::NOT_COORDINATOR
     );
 
     let request = join("g", 0);
-    let (answer, ()) = tokio::join!(client.send_at(&request, 3), async {
+    let (response, ()) = tokio::join!(client.send_at(&request, 3), async {
         let preparing = |state| state == GroupState::PreparingRebalance;
         service.wait_until(|groups| groups.summary("g").filter(|g| preparing(g.state))).await;
         elapsed.store(3000, Relaxed);
         service.with(|_, _| ());
     });
-    let answer = answer.unwrap();
-    assert_eq!((answer.error_code, answer.generation_id), (ErrorCode::NONE, 1));
-    assert!(answer.member_id.starts_with("c-"));
+    let response = response.unwrap();
+    assert_eq!((response.error_code, response.generation_id), (ErrorCode::NONE, 1));
+    assert!(response.member_id.starts_with("c-"));
 }
 
 #[tokio::test]
@@ -113,7 +113,7 @@ async fn run_fires_timers_also_after_the_clock_jumped() {
     };
     tokio::select! {
         error = service.run() => panic!("{error}"),
-        answer = joining => assert_eq!(answer.unwrap().generation_id, 1),
+        response = joining => assert_eq!(response.unwrap().generation_id, 1),
     }
 }
 
@@ -129,14 +129,14 @@ async fn failed_write_returns_not_coordinator_and_reload_recovers() {
     let mut log = Vec::new();
     for (offset, code) in [(5, ErrorCode::NONE), (6, ErrorCode::NOT_COORDINATOR)] {
         let request = commit("g", 0, offset, "");
-        let (answer, ()) = tokio::join!(client.send_at(&request, 9), async {
+        let (response, ()) = tokio::join!(client.send_at(&request, 9), async {
             let (records, done) = writes.recv().await.unwrap();
             if !code.is_error() {
                 log.extend(records);
                 done.send(()).unwrap();
             }
         });
-        assert_eq!(answer.unwrap().topics[0].partitions[0].error_code, code);
+        assert_eq!(response.unwrap().topics[0].partitions[0].error_code, code);
     }
     assert_eq!(running.await.unwrap().to_string(), "disk full");
 
@@ -172,8 +172,11 @@ async fn panicking_or_hung_write_fails_the_coordinator() {
     for (write, cause) in writes {
         let service = GroupService::new(groups(0), Writes(write));
         let (mut client, request) = (connect(&service).await, commit("g", 0, 5, ""));
-        let (answer, error) = tokio::join!(client.send_at(&request, 9), service.run());
-        assert_eq!(answer.unwrap().topics[0].partitions[0].error_code, ErrorCode::NOT_COORDINATOR);
+        let (response, error) = tokio::join!(client.send_at(&request, 9), service.run());
+        assert_eq!(
+            response.unwrap().topics[0].partitions[0].error_code,
+            ErrorCode::NOT_COORDINATOR
+        );
         assert_eq!(error.to_string(), cause);
 
         // Nobody reads the offset that the log lacks.
@@ -195,6 +198,6 @@ async fn write_future_can_call_the_service_without_deadlock() {
         })
     });
     let service = slot.get_or_init(|| GroupService::new(groups(0), host));
-    let answer = connect(service).await.send_at(&commit("g", 0, 5, ""), 9).await.unwrap();
-    assert_eq!(answer.topics[0].partitions[0].error_code, ErrorCode::NONE);
+    let response = connect(service).await.send_at(&commit("g", 0, 5, ""), 9).await.unwrap();
+    assert_eq!(response.topics[0].partitions[0].error_code, ErrorCode::NONE);
 }

@@ -10,9 +10,9 @@ use kafka_wire::records::{
     BatchOptions, Batches, ControlRecordType, RecordBatch, RecordBatchBuilder,
 };
 
-use super::support::{Broker, START, commit, config, enter, join, topic};
+use super::support::{Broker, START, commit, config, consumer_join, join, topic};
 
-type Answers = Vec<(u8, GroupResponse)>;
+type Responses = Vec<(u8, GroupResponse)>;
 
 fn groups() -> Groups<u8> {
     let mut groups = Groups::new(config(), 1);
@@ -20,15 +20,15 @@ fn groups() -> Groups<u8> {
     groups
 }
 
-fn outputs(groups: &mut Groups<u8>) -> (Vec<Mark>, Answers) {
-    let (mut marks, mut answers) = (Vec::new(), Vec::new());
+fn outputs(groups: &mut Groups<u8>) -> (Vec<Mark>, Responses) {
+    let (mut marks, mut responses) = (Vec::new(), Vec::new());
     while let Some(output) = groups.poll() {
         match output {
             Output::Store { mark, .. } => marks.push(mark),
-            Output::Answer { ticket, response } => answers.push((ticket, response)),
+            Output::Answer { ticket, response } => responses.push((ticket, response)),
         }
     }
-    (marks, answers)
+    (marks, responses)
 }
 
 fn send(groups: &mut Groups<u8>, ticket: u8, version: i16, request: impl Into<GroupRequest>) {
@@ -49,8 +49,8 @@ fn responses_wait_until_earlier_writes_are_stored() {
     send(&mut groups, 1, 9, commit("g", 0, 5, ""));
     send(&mut groups, 2, 7, fetch());
     send(&mut groups, 3, 9, commit("g", 0, 6, ""));
-    let (marks, answers) = outputs(&mut groups);
-    assert_eq!((marks.len(), answers.len()), (2, 0));
+    let (marks, responses) = outputs(&mut groups);
+    assert_eq!((marks.len(), responses.len()), (2, 0));
     groups.stored(marks[0]);
     assert_eq!(tickets(&mut groups), [1, 2]);
     groups.stored(marks[1]);
@@ -67,11 +67,11 @@ fn all_requests_get_not_coordinator_after_a_failed_write() {
     send(&mut groups, 4, 3, join("classic", 0));
     groups.resign();
     groups.stored(failed[0]);
-    send(&mut groups, 5, 1, enter("modern", "m"));
+    send(&mut groups, 5, 1, consumer_join("modern", "m"));
 
-    let (marks, answers) = outputs(&mut groups);
+    let (marks, responses) = outputs(&mut groups);
     assert!(marks.is_empty() && groups.has_resigned() && groups.deadline().is_none());
-    let codes = answers.into_iter().map(|(ticket, response)| match response {
+    let codes = responses.into_iter().map(|(ticket, response)| match response {
         GroupResponse::OffsetCommit(r) => (ticket, r.topics[0].partitions[0].error_code),
         GroupResponse::OffsetFetch(r) if r.topics[0].partitions[0].committed_offset == -1 => {
             (ticket, r.error_code)
@@ -140,7 +140,7 @@ fn loads_records_written_by_release_0_1_1() {
     }
 
     let request = DescribeGroupsRequest { groups: vec!["classic".into()], ..Default::default() };
-    let classic = broker.ask(6, request).groups.remove(0);
+    let classic = broker.send(6, request).groups.remove(0);
     assert_eq!([&*classic.group_state, &*classic.protocol_data], ["Stable", "range"]);
     let [member] = &classic.members[..] else { panic!() };
     assert_eq!(
@@ -150,7 +150,7 @@ fn loads_records_written_by_release_0_1_1() {
 
     let group_ids = vec!["consumer".into()];
     let request = ConsumerGroupDescribeRequest { group_ids, ..Default::default() };
-    let consumer = broker.ask(1, request).groups.remove(0);
+    let consumer = broker.send(1, request).groups.remove(0);
     let [matching, named] = &consumer.members[..] else { panic!() };
     assert_eq!((consumer.group_epoch, matching.member_epoch, named.member_epoch), (3, 3, 2));
     assert_eq!(matching.subscribed_topic_regex.as_deref(), Some("t[1-9]"));
@@ -167,7 +167,7 @@ fn loads_records_written_by_release_0_1_1() {
     assert_eq!(offsets(&broker), [Some(10), Some(11), Some(22), None]);
     (1..=3).for_each(|producer_id| broker.groups.end_transaction(producer_id, true));
     assert_eq!(offsets(&broker), [Some(10), Some(11), Some(22), Some(23)]);
-    let fetched = broker.ask(7, OffsetFetchRequest { group_id: "offsets".into(), ..fetch() });
+    let fetched = broker.send(7, OffsetFetchRequest { group_id: "offsets".into(), ..fetch() });
     assert_eq!(fetched.topics[0].partitions[0].metadata.as_deref(), Some("note"));
     assert_eq!(broker.groups.summary("deleted"), None);
 }

@@ -41,20 +41,25 @@ impl Broker {
 
     /// Stores every write, and returns the answers.
     pub(super) fn drain(&mut self) -> Vec<GroupResponse> {
-        let mut answers = Vec::new();
+        let mut responses = Vec::new();
         while let Some(output) = self.groups.poll() {
             match output {
                 Output::Store { records, mark, .. } => {
                     self.log.extend(records);
                     self.groups.stored(mark);
                 }
-                Output::Answer { response, .. } => answers.push(response),
+                Output::Answer { response, .. } => responses.push(response),
             }
         }
-        answers
+        responses
     }
 
-    pub(super) fn ask_as<M>(&mut self, client: &Client<'_>, version: i16, request: M) -> M::Response
+    pub(super) fn send_as<M>(
+        &mut self,
+        client: &Client<'_>,
+        version: i16,
+        request: M,
+    ) -> M::Response
     where
         M: Request<Response: TryFrom<GroupResponse, Error = ErrorCode>> + Into<GroupRequest>,
     {
@@ -62,15 +67,15 @@ impl Broker {
         self.drain().pop().expect("an answer").try_into().unwrap()
     }
 
-    pub(super) fn ask<M>(&mut self, version: i16, request: M) -> M::Response
+    pub(super) fn send<M>(&mut self, version: i16, request: M) -> M::Response
     where
         M: Request<Response: TryFrom<GroupResponse, Error = ErrorCode>> + Into<GroupRequest>,
     {
-        self.ask_as(&Client::new("c", "/127.0.0.1"), version, request)
+        self.send_as(&Client::new("c", "/127.0.0.1"), version, request)
     }
 
     pub(super) fn commit(&mut self, request: OffsetCommitRequest) -> ErrorCode {
-        self.ask(9, request).topics[0].partitions[0].error_code
+        self.send(9, request).topics[0].partitions[0].error_code
     }
 
     pub(super) fn wait(&mut self, ms: i64) {
@@ -111,7 +116,7 @@ pub(super) fn join(group: &str, metadata_bytes: usize) -> JoinGroupRequest {
 }
 
 /// The first heartbeat of a member that subscribes to `t0`.
-pub(super) fn enter(group: &str, member: &str) -> ConsumerGroupHeartbeatRequest {
+pub(super) fn consumer_join(group: &str, member: &str) -> ConsumerGroupHeartbeatRequest {
     ConsumerGroupHeartbeatRequest {
         group_id: group.into(),
         member_id: member.into(),

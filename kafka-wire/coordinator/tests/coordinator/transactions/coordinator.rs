@@ -14,12 +14,12 @@ fn idempotent_producers_get_new_ids_without_a_log_write() {
     let mut c = Coordinator::new();
     let request = InitProducerIdRequest { transactional_id: None, ..init("", None) };
     *c.inner.producer_ids() = 7..9;
-    let mut ask = || {
-        let response: InitProducerIdResponse = c.ask(5, request.clone());
+    let mut init_producer = || {
+        let response: InitProducerIdResponse = c.send(5, request.clone());
         (response.error_code, response.producer_id, response.producer_epoch)
     };
     assert_eq!(
-        [ask(), ask(), ask()],
+        [init_producer(), init_producer(), init_producer()],
         [(E::NONE, 7, 0), (E::NONE, 8, 0), (E::COORDINATOR_LOAD_IN_PROGRESS, -1, -1)]
     );
     assert_eq!(c.log, []);
@@ -31,7 +31,7 @@ fn invalid_init_requests_change_nothing() {
     let mut code = |change: fn(&mut InitProducerIdRequest)| {
         let mut request = init(ID, None);
         change(&mut request);
-        c.ask::<InitProducerIdResponse>(6, request).error_code
+        c.send::<InitProducerIdResponse>(6, request).error_code
     };
     assert_eq!(code(|r| r.transactional_id = Some("".into())), E::INVALID_REQUEST);
     assert_eq!(code(|r| r.transactional_id = Some("x".repeat(40_000).into())), E::INVALID_REQUEST);
@@ -91,15 +91,15 @@ fn old_versions_get_invalid_producer_epoch() {
         ..Default::default()
     };
     for (version, code) in [(1, E::INVALID_PRODUCER_EPOCH), (2, E::PRODUCER_FENCED)] {
-        assert_eq!(c.ask::<EndTxnResponse>(version, end(ID, stale, true)).error_code, code);
-        assert_eq!(c.ask::<AddOffsetsToTxnResponse>(version, offsets.clone()).error_code, code);
-        let added: AddPartitionsToTxnResponse = c.ask(version, add(ID, stale, &[0]));
+        assert_eq!(c.send::<EndTxnResponse>(version, end(ID, stale, true)).error_code, code);
+        assert_eq!(c.send::<AddOffsetsToTxnResponse>(version, offsets.clone()).error_code, code);
+        let added: AddPartitionsToTxnResponse = c.send(version, add(ID, stale, &[0]));
         assert_eq!(
             added.results_by_topic_v3_and_below[0].results_by_partition[0].partition_error_code,
             code
         );
         let request = init(ID, Some(Producer { id: 99, epoch: 0 }));
-        assert_eq!(c.ask::<InitProducerIdResponse>(version + 2, request).error_code, code);
+        assert_eq!(c.send::<InitProducerIdResponse>(version + 2, request).error_code, code);
     }
 }
 
@@ -140,7 +140,7 @@ fn add_offsets_to_txn_adds_the_groups_offsets_partition() {
         group_id: "test-group".into(),
         ..Default::default()
     };
-    assert_eq!(c.ask::<AddOffsetsToTxnResponse>(4, request).error_code, E::NONE);
+    assert_eq!(c.send::<AddOffsetsToTxnResponse>(4, request).error_code, E::NONE);
     c.end(ID, producer, true, V1).unwrap();
     assert_eq!(c.markers[0].partitions, [(OFFSETS_TOPIC.into(), 12), (TOPIC.into(), 0)]);
 }
@@ -172,7 +172,7 @@ fn batched_add_partitions_mixes_verify_only_and_add_entries() {
     let transactions =
         vec![transaction(true, &[0, 1]), transaction(false, &[1]), transaction(true, &[1])];
     let response: AddPartitionsToTxnResponse =
-        c.ask(5, AddPartitionsToTxnRequest { transactions, ..Default::default() });
+        c.send(5, AddPartitionsToTxnRequest { transactions, ..Default::default() });
     let results = response
         .results_by_transaction
         .iter()
@@ -236,7 +236,7 @@ fn only_v2_aborts_without_a_transaction() {
 
 #[test]
 fn transaction_timeout_starts_when_the_first_partition_is_added() {
-    for (protocol, goes_on) in [(V1, false), (V2, true)] {
+    for (protocol, can_resume) in [(V1, false), (V2, true)] {
         let mut c = Coordinator::with(|config| config.protocol = protocol);
         let producer = c.init(ID, None).unwrap();
         c.add(ID, producer, &[0]);
@@ -246,7 +246,7 @@ fn transaction_timeout_starts_when_the_first_partition_is_added() {
         c.advance(1);
         assert!(!c.write_markers()[0].committed);
         assert_eq!(c.add(ID, producer, &[0]), [E::PRODUCER_FENCED]);
-        assert_eq!(c.init(ID, Some(producer)).ok(), goes_on.then(|| bumped(producer, 1)));
+        assert_eq!(c.init(ID, Some(producer)).ok(), can_resume.then(|| bumped(producer, 1)));
     }
 }
 
@@ -321,7 +321,7 @@ fn list_transactions_applies_its_filters() {
     let mut list = |change: &dyn Fn(&mut ListTransactionsRequest)| {
         let mut request = ListTransactionsRequest::default();
         change(&mut request);
-        let response: ListTransactionsResponse = c.ask(2, request);
+        let response: ListTransactionsResponse = c.send(2, request);
         let ids = response.transaction_states.iter().map(|state| state.transactional_id.as_str());
         let unknown = response.unknown_state_filters.iter().map(|name| name.as_str());
         (response.error_code, ids.chain(unknown).collect::<Vec<_>>().join(" "))
@@ -392,7 +392,7 @@ fn a_request_that_repeats_a_transaction_stores_it_once() {
     let request =
         AddPartitionsToTxnRequest { transactions: transactions.into(), ..Default::default() };
 
-    let results = c.ask::<AddPartitionsToTxnResponse>(4, request).results_by_transaction;
+    let results = c.send::<AddPartitionsToTxnResponse>(4, request).results_by_transaction;
     let codes =
         results.iter().map(|one| one.topic_results[0].results_by_partition[0].partition_error_code);
     assert_eq!(Vec::from_iter(codes), [E::NONE, E::CONCURRENT_TRANSACTIONS]);

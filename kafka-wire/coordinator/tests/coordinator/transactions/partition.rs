@@ -39,7 +39,12 @@ impl Partition {
     }
 
     /// Starts a verification. Without an `append`, that is a batch that the coordinator refuses.
-    fn ask(&mut self, by: Producer, sequence: i32, protocol: Protocol) -> Option<Verification> {
+    fn start_verification(
+        &mut self,
+        by: Producer,
+        sequence: i32,
+        protocol: Protocol,
+    ) -> Option<Verification> {
         self.producers.verification(&batch(by, sequence, true), protocol, START).unwrap()
     }
 
@@ -85,14 +90,14 @@ fn opening_a_transaction_needs_verification_since_the_last_marker() {
     let mut p = Partition::new(10);
     let late = batch(A, 0, true);
     assert_eq!(p.producers.append(&late, 0, None), Err(E::INVALID_TXN_STATE));
-    let of_other = p.ask(B, 0, V1);
+    let of_other = p.start_verification(B, 0, V1);
     assert_eq!(p.producers.append(&late, 0, of_other), Err(E::INVALID_TXN_STATE));
-    let verification = p.ask(A, 0, V1);
+    let verification = p.start_verification(A, 0, V1);
     p.mark(marker(A, false)).unwrap();
     assert_eq!(p.producers.append(&late, 1, verification), Err(E::INVALID_TXN_STATE));
 
     assert_eq!(p.send(A, 0, Some(V1)), Ok(Next));
-    assert_eq!(p.ask(A, 1, V1), None);
+    assert_eq!(p.start_verification(A, 1, V1), None);
     assert_eq!(p.send(A, 1, None), Err(E::INVALID_TXN_STATE));
 }
 
@@ -100,7 +105,7 @@ fn opening_a_transaction_needs_verification_since_the_last_marker() {
 fn later_sequence_is_rejected_after_a_failed_verification() {
     let mut p = Partition::new(10);
     for (by, sequence) in [(A, 5), (A, 3), (A, 4), (bumped(A, -1), 0)] {
-        p.ask(by, sequence, V1);
+        p.start_verification(by, sequence, V1);
     }
     assert_eq!(p.send(A, 4, Some(V1)), OUT_OF_ORDER);
     assert_eq!(p.send(A, 4, None), OUT_OF_ORDER);
@@ -111,7 +116,7 @@ fn later_sequence_is_rejected_after_a_failed_verification() {
     assert_eq!(p.send(A, 4, Some(V1)), Ok(Next));
     assert_eq!(p.send(A, 5, Some(V1)), Ok(Next));
 
-    p.ask(B, 0, V1);
+    p.start_verification(B, 0, V1);
     assert_eq!(p.send(bumped(B, 1), 7, Some(V1)), Ok(Next));
 }
 
@@ -121,7 +126,7 @@ fn unknown_producer_must_start_at_sequence_0_if_first_seen_in_v2() {
     assert_eq!(p.send(A, 7, Some(V2)), OUT_OF_ORDER);
     assert_eq!(p.send(A, 7, Some(V1)), OUT_OF_ORDER);
     assert_eq!(p.send(A, 7, None), OUT_OF_ORDER);
-    p.ask(B, 7, V1);
+    p.start_verification(B, 7, V1);
     assert_eq!(p.send(B, 7, Some(V2)), Ok(Next));
 }
 
@@ -130,7 +135,7 @@ fn v2_verification_survives_the_previous_transactions_marker() {
     let mut p = Partition::new(10);
     let next = bumped(A, 1);
     p.send(A, 0, Some(V2)).unwrap();
-    let verification = p.ask(next, 0, V2);
+    let verification = p.start_verification(next, 0, V2);
     p.mark(Marker { protocol: V2, ..marker(next, true) }).unwrap();
     assert_eq!(p.producers.append(&batch(next, 0, true), 2, verification), Ok(Next));
 }
@@ -138,9 +143,9 @@ fn v2_verification_survives_the_previous_transactions_marker() {
 #[test]
 fn verifications_are_limited_and_expire() {
     let mut p = Partition::new(2);
-    let oldest = p.ask(A, 0, V1);
+    let oldest = p.start_verification(A, 0, V1);
     for id in [10, 11, B.id] {
-        p.ask(Producer { id, epoch: 0 }, 0, V1);
+        p.start_verification(Producer { id, epoch: 0 }, 0, V1);
     }
     assert_eq!((p.producers.len(), p.producers.describe()), (2, vec![]));
     assert_eq!(p.producers.append(&batch(A, 0, true), 0, oldest), Err(E::INVALID_TXN_STATE));

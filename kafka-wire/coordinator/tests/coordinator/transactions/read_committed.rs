@@ -65,8 +65,8 @@ struct World {
 }
 
 impl World {
-    fn init(&mut self, client: &mut Client, was: Option<Producer>) {
-        if let Ok(producer) = self.coordinator.init(client.id, was) {
+    fn init(&mut self, client: &mut Client, previous: Option<Producer>) {
+        if let Ok(producer) = self.coordinator.init(client.id, previous) {
             (client.producer, client.sequences) = (producer, [0; 2]);
             client.written.clear();
         }

@@ -61,7 +61,7 @@ impl Coordinator {
 
     /// Serves the outputs, and returns the last answer.
     pub(super) fn drain(&mut self) -> Option<Output<()>> {
-        let mut answer = None;
+        let mut last_output = None;
         while let Some(output) = self.inner.poll() {
             match output {
                 Output::Store { record, mark, .. } => {
@@ -69,17 +69,17 @@ impl Coordinator {
                     self.inner.stored(mark);
                 }
                 Output::WriteMarkers(markers) => self.markers.push(markers),
-                other => answer = Some(other),
+                other => last_output = Some(other),
             }
         }
-        answer
+        last_output
     }
 
     pub(super) fn write_markers(&mut self) -> Vec<Marker> {
-        let all = std::mem::take(&mut self.markers);
-        all.iter().for_each(|markers| self.inner.markers_written(self.now, markers));
+        let pending = std::mem::take(&mut self.markers);
+        pending.iter().for_each(|markers| self.inner.markers_written(self.now, markers));
         self.drain();
-        all.iter().map(|markers| markers.marker).collect()
+        pending.iter().map(|markers| markers.marker).collect()
     }
 
     pub(super) fn advance(&mut self, milliseconds: impl Into<i64>) {
@@ -89,7 +89,7 @@ impl Coordinator {
     }
 
     /// The topic has the partitions 0 to 2.
-    pub(super) fn ask<R>(&mut self, version: i16, request: impl Into<TransactionRequest>) -> R
+    pub(super) fn send<R>(&mut self, version: i16, request: impl Into<TransactionRequest>) -> R
     where
         R: TryFrom<TransactionResponse, Error = TransactionResponse>,
     {
@@ -99,13 +99,17 @@ impl Coordinator {
         response.try_into().unwrap()
     }
 
-    pub(super) fn init(&mut self, id: &str, was: Option<Producer>) -> Result<Producer, ErrorCode> {
-        let response: InitProducerIdResponse = self.ask(5, init(id, was));
+    pub(super) fn init(
+        &mut self,
+        id: &str,
+        previous: Option<Producer>,
+    ) -> Result<Producer, ErrorCode> {
+        let response: InitProducerIdResponse = self.send(5, init(id, previous));
         result(response.error_code, response.producer_id, response.producer_epoch)
     }
 
     pub(super) fn add(&mut self, id: &str, producer: Producer, to: &[i32]) -> Vec<ErrorCode> {
-        let response: AddPartitionsToTxnResponse = self.ask(3, add(id, producer, to));
+        let response: AddPartitionsToTxnResponse = self.send(3, add(id, producer, to));
         let results = &response.results_by_topic_v3_and_below[0].results_by_partition;
         results.iter().map(|result| result.partition_error_code).collect()
     }
@@ -161,7 +165,7 @@ impl Coordinator {
         protocol: Protocol,
     ) -> Result<Producer, ErrorCode> {
         let version = if protocol == Protocol::V2 { 5 } else { 4 };
-        let response: EndTxnResponse = self.ask(version, end(id, producer, committed));
+        let response: EndTxnResponse = self.send(version, end(id, producer, committed));
         result(response.error_code, response.producer_id, response.producer_epoch)
     }
 
@@ -170,7 +174,7 @@ impl Coordinator {
             transactional_ids: vec![id.into()],
             ..Default::default()
         };
-        self.ask::<DescribeTransactionsResponse>(0, request).transaction_states.remove(0)
+        self.send::<DescribeTransactionsResponse>(0, request).transaction_states.remove(0)
     }
 
     pub(super) fn status(&mut self) -> String {
@@ -186,12 +190,12 @@ pub(super) fn bumped(producer: Producer, by: i16) -> Producer {
     Producer { epoch: producer.epoch + by, ..producer }
 }
 
-pub(super) fn init(id: &str, was: Option<Producer>) -> InitProducerIdRequest {
+pub(super) fn init(id: &str, previous: Option<Producer>) -> InitProducerIdRequest {
     InitProducerIdRequest {
         transactional_id: Some(id.into()),
         transaction_timeout_ms: TIMEOUT_MS,
-        producer_id: was.map_or(-1, |was| was.id),
-        producer_epoch: was.map_or(-1, |was| was.epoch),
+        producer_id: previous.map_or(-1, |previous| previous.id),
+        producer_epoch: previous.map_or(-1, |previous| previous.epoch),
         ..Default::default()
     }
 }

@@ -21,7 +21,7 @@ const DAY: Duration = Duration::from_secs(86_400);
 const RENEW: i8 = 4;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Tour {
+pub(super) enum Scenario {
     Writes,
     Cleaning,
     Topics,
@@ -30,15 +30,15 @@ pub(super) enum Tour {
     Bounds,
 }
 
-struct Visitor {
+struct Observer {
     cluster: Cluster,
     client: Client,
     seen: Vec<String>,
 }
 
-impl Tour {
-    /// Takes the tour on a new cluster that starts with `config`, after a client has made `changes`.
-    pub(super) async fn take(
+impl Scenario {
+    /// Runs the scenario on a new cluster that starts with `config`, after a client has made `changes`.
+    pub(super) async fn run(
         self,
         config: Option<(&str, &str)>,
         changes: &[(Resource, &str)],
@@ -54,24 +54,24 @@ impl Tour {
         // The first node leads everything, and a replica is missing.
         cluster.stop_node(2);
 
-        let mut visitor = Visitor { client: client(&cluster).await, cluster, seen: Vec::new() };
+        let mut observer = Observer { client: client(&cluster).await, cluster, seen: Vec::new() };
         for (resource, change) in changes {
-            assert_eq!(alter(&mut visitor.client, *resource, change).await, 0, "{change}");
+            assert_eq!(alter(&mut observer.client, *resource, change).await, 0, "{change}");
         }
         match self {
-            Self::Writes => visitor.write().await,
-            Self::Cleaning => visitor.clean(),
-            Self::Topics => visitor.create_and_delete().await,
-            Self::Consumers => visitor.consume().await,
-            Self::Shares => visitor.share().await,
-            Self::Bounds => visitor.pass_bounds().await,
+            Self::Writes => observer.write().await,
+            Self::Cleaning => observer.clean(),
+            Self::Topics => observer.create_and_delete().await,
+            Self::Consumers => observer.consume().await,
+            Self::Shares => observer.share().await,
+            Self::Bounds => observer.pass_bounds().await,
         }
-        visitor.seen
+        observer.seen
     }
 }
 
-impl Visitor {
-    fn see(&mut self, what: impl std::fmt::Debug) {
+impl Observer {
+    fn observe(&mut self, what: impl std::fmt::Debug) {
         self.seen.push(format!("{what:?}"));
     }
 
@@ -91,18 +91,18 @@ impl Visitor {
             (plain.with_compression(Compression::GZIP), now),
             (plain.with_producer(7, 0, 0), now),
         ] {
-            let answer = produced(&mut self.client, &request(options, timestamp)).await;
-            self.see((answer.error_code, answer.log_append_time_ms > 0));
+            let result = produced(&mut self.client, &request(options, timestamp)).await;
+            self.observe((result.error_code, result.log_append_time_ms > 0));
         }
         let stored = self.client.send(&fetch(id, 0)).await.unwrap();
-        self.see(partition(&stored).records.as_ref().map(|records| records.len() / 1000));
+        self.observe(partition(&stored).records.as_ref().map(|records| records.len() / 1000));
 
         // Only a producer that has expired may skip sequence numbers.
         self.cluster.advance(2 * DAY);
         set_quota(&self.cluster, &[("user", None)], "producer_byte_rate", 1.0).await;
         let response = self.client.send(&request(plain.with_producer(7, 0, 5), now)).await.unwrap();
         let code = response.responses[0].partition_responses[0].error_code;
-        self.see((code, response.throttle_time_ms > 0));
+        self.observe((code, response.throttle_time_ms > 0));
     }
 
     /// Writes to both topics for some weeks.
@@ -116,7 +116,7 @@ impl Visitor {
             for (time, topic) in [(MINUTE, TABLE.1), (2 * DAY, PLAIN.1)] {
                 self.cluster.advance(time);
                 let records = self.cluster.records(topic, 0);
-                self.see(Vec::from_iter(records.iter().map(|record| record.offset)));
+                self.observe(Vec::from_iter(records.iter().map(|record| record.offset)));
             }
         }
     }
@@ -130,11 +130,15 @@ impl Visitor {
             DeleteTopicsRequest { topic_names: vec![TABLE.1.into()], ..Default::default() };
         self.client.send_at(&delete, 5).await.unwrap();
 
-        let all = MetadataRequest { topics: None, ..Default::default() };
-        let all = self.client.send(&all).await.unwrap();
-        self.see(&all.brokers[0].rack);
-        for topic in all.topics {
-            self.see((topic.name, topic.partitions.len(), topic.partitions[0].replica_nodes.len()));
+        let metadata = MetadataRequest { topics: None, ..Default::default() };
+        let metadata = self.client.send(&metadata).await.unwrap();
+        self.observe(&metadata.brokers[0].rack);
+        for topic in metadata.topics {
+            self.observe((
+                topic.name,
+                topic.partitions.len(),
+                topic.partitions[0].replica_nodes.len(),
+            ));
         }
     }
 
@@ -151,10 +155,10 @@ impl Visitor {
                 ..Default::default()
             };
             let joined = self.client.send(&join).await.unwrap();
-            self.see((joined.member_epoch, joined.heartbeat_interval_ms));
+            self.observe((joined.member_epoch, joined.heartbeat_interval_ms));
         }
         self.cluster.advance(Duration::from_secs(45));
-        self.see(self.cluster.assignment(GROUP.1).len());
+        self.observe(self.cluster.assignment(GROUP.1).len());
     }
 
     /// Two members fetch from a topic with an open transaction. One renews a lock, and then lets its
@@ -175,7 +179,7 @@ impl Visitor {
         self.cluster.append(PLAIN.1, 0, ["before"]);
         for member in ["a", "b"] {
             let joined = self.client.send(&share_heartbeat(member)).await.unwrap();
-            self.see((joined.error_code, joined.heartbeat_interval_ms));
+            self.observe((joined.error_code, joined.heartbeat_interval_ms));
             self.share_fetch(&fetch(member, 0, Vec::new())).await;
         }
 
@@ -214,29 +218,29 @@ impl Visitor {
         .await;
         for epoch in 3..6 {
             self.cluster.advance(Duration::from_secs(45));
-            self.see(self.cluster.share_group_members(GROUP.1));
+            self.observe(self.cluster.share_group_members(GROUP.1));
             self.share_fetch(&fetch("a", epoch, Vec::new())).await;
         }
     }
 
     async fn share_fetch(&mut self, request: &ShareFetchRequest) {
         let response = self.client.send(request).await.unwrap();
-        self.see(response.error_code);
-        for answer in response.responses.iter().flat_map(|topic| &topic.partitions) {
-            self.see((answer.acknowledge_error_code, &answer.acquired_records));
+        self.observe(response.error_code);
+        for result in response.responses.iter().flat_map(|topic| &topic.partitions) {
+            self.observe((result.acknowledge_error_code, &result.acquired_records));
         }
     }
 
     /// Sets each config of a group that has a bound to values around those that the walk gives the bound.
     async fn pass_bounds(&mut self) {
-        for (bound, value, _) in OF_BROKERS.iter().filter(|it| it.2 == Tour::Bounds) {
+        for (bound, value, _) in OF_BROKERS.iter().filter(|it| it.2 == Scenario::Bounds) {
             let [_, kind, _, rest] = bound.splitn(4, '.').collect::<Vec<_>>()[..] else {
                 panic!("{bound}")
             };
             let value: i32 = value.parse().unwrap();
             for tried in [value - 1, value] {
                 let code = alter(&mut self.client, GROUP, &format!("{kind}.{rest}={tried}")).await;
-                self.see(code);
+                self.observe(code);
             }
         }
     }

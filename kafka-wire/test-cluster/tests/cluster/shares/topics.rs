@@ -17,12 +17,11 @@ impl Worker {
         self.epoch += 1;
 
         let mut ranges = Vec::new();
-        for answer in &self.client.send(&request).await.unwrap().responses[0].partitions {
-            assert_eq!(answer.error_code, ErrorCode::NONE);
-            let acquired = answer.acquired_records.iter();
-            ranges.extend(
-                acquired.map(|it| (answer.partition_index, it.first_offset, it.last_offset)),
-            );
+        for data in &self.client.send(&request).await.unwrap().responses[0].partitions {
+            assert_eq!(data.error_code, ErrorCode::NONE);
+            let acquired = data.acquired_records.iter();
+            ranges
+                .extend(acquired.map(|it| (data.partition_index, it.first_offset, it.last_offset)));
         }
         ranges
     }

@@ -33,8 +33,8 @@ async fn start_with(config: Config) -> (Broker, TcpListener, TcpStream) {
 }
 
 async fn assert_sees_topic(client: &mut Client<impl AsyncRead + AsyncWrite + Unpin>) {
-    let all = MetadataRequest { topics: None, ..Default::default() };
-    let topics = client.send_at(&all, 9).await.unwrap().topics;
+    let all_topics = MetadataRequest { topics: None, ..Default::default() };
+    let topics = client.send_at(&all_topics, 9).await.unwrap().topics;
     assert!(topics.iter().any(|topic| topic.name.as_deref() == Some("a")));
 }
 
@@ -74,9 +74,11 @@ async fn a_private_api_reveals_nothing_to_a_user_without_permission() {
 #[tokio::test]
 async fn stored_user_authenticates_with_scram() {
     let (broker, listener, stream) = start().await;
-    let stranger = TcpStream::connect(listener.local_addr().unwrap()).await.unwrap();
+    let unauthenticated = TcpStream::connect(listener.local_addr().unwrap()).await.unwrap();
     tokio::spawn(sasl::serve(broker, listener, pending(), "secret"));
-    assert!(Client::new(stranger, None).send_at(&MetadataRequest::default(), 9).await.is_err());
+    assert!(
+        Client::new(unauthenticated, None).send_at(&MetadataRequest::default(), 9).await.is_err()
+    );
 
     let mut client = Client::new(stream, None);
     let login = Login::new(PasswordMechanism::SCRAM_SHA_256, "admin", "secret");
@@ -137,10 +139,10 @@ async fn custom_topic_config_selects_the_record_validation() {
             produce::TopicProduceData { name: topic.into(), partition_data, ..Default::default() };
         let request = ProduceRequest { acks: -1, topic_data: vec![topic], ..Default::default() };
 
-        let answer =
+        let response =
             &client.send_at(&request, 12).await.unwrap().responses[0].partition_responses[0];
         let named = usize::from(code == ErrorCode::INVALID_RECORD);
-        assert_eq!((answer.error_code, answer.record_errors.len()), (code, named));
+        assert_eq!((response.error_code, response.record_errors.len()), (code, named));
     }
 }
 
@@ -175,14 +177,15 @@ async fn audit_recipe_records_new_topics_and_blocks_deletion() {
         .send_at(&CreateTopicsRequest { topics: topics.into(), ..Default::default() }, 7)
         .await
         .unwrap();
-    let noted = broker.read("audit", 0, 0, 1000).await.unwrap();
-    assert_eq!(Vec::from_iter(noted.into_iter().filter_map(|it| it.value)), ["b"]);
+    let audited = broker.read("audit", 0, 0, 1000).await.unwrap();
+    assert_eq!(Vec::from_iter(audited.into_iter().filter_map(|it| it.value)), ["b"]);
 
     let delete = DeleteTopicsRequest { topic_names: vec!["b".into()], ..Default::default() };
-    let refused = client.send_at(&delete, 5).await.unwrap().responses[0].error_code;
-    assert_eq!(refused, ErrorCode::TOPIC_DELETION_DISABLED);
-    let all = MetadataRequest { topics: None, ..Default::default() };
-    let listed = client.send_at(&all, 9).await.unwrap().topics.into_iter().filter_map(|it| it.name);
+    let error_code = client.send_at(&delete, 5).await.unwrap().responses[0].error_code;
+    assert_eq!(error_code, ErrorCode::TOPIC_DELETION_DISABLED);
+    let all_topics = MetadataRequest { topics: None, ..Default::default() };
+    let listed =
+        client.send_at(&all_topics, 9).await.unwrap().topics.into_iter().filter_map(|it| it.name);
     assert_eq!(Vec::from_iter(listed), ["a", "b"]);
 }
 
@@ -218,8 +221,8 @@ async fn mtls_client_certificate_determines_the_principal() {
     let mut roots = RootCertStore::empty();
     roots.add_parsable_certificates(made.iter().map(|it| it.cert.der().clone()));
     let (roots, provider) = (Arc::new(roots), Arc::new(default_provider()));
-    let [own, alice, bob] = &made;
-    let pem = own.cert.pem() + &own.signing_key.serialize_pem();
+    let [server_identity, alice, bob] = &made;
+    let pem = server_identity.cert.pem() + &server_identity.signing_key.serialize_pem();
 
     // Only alice may see topics. `None` stands for a connection that is closed.
     for (is_mutual, identity, expected) in [
@@ -244,12 +247,12 @@ async fn mtls_client_certificate_determines_the_principal() {
         let client = async {
             let stream = TlsConnector::from(Arc::new(config))
                 .connect("localhost".try_into().unwrap(), stream);
-            let all = MetadataRequest { topics: None, ..Default::default() };
-            let answer = Client::new(stream.await.unwrap(), None).send_at(&all, 9).await;
-            assert_eq!(answer.ok().map(|it| it.topics.len()), expected);
+            let all_topics = MetadataRequest { topics: None, ..Default::default() };
+            let response = Client::new(stream.await.unwrap(), None).send_at(&all_topics, 9).await;
+            assert_eq!(response.ok().map(|it| it.topics.len()), expected);
         };
-        let authorities = is_mutual.then(|| roots.clone());
-        super::tls::serve(broker, listener, client, pem.as_bytes(), provider.clone(), authorities)
+        let client_cas = is_mutual.then(|| roots.clone());
+        super::tls::serve(broker, listener, client, pem.as_bytes(), provider.clone(), client_cas)
             .await
             .unwrap();
     }

@@ -97,8 +97,8 @@ impl Node {
             let partition = 0;
             let write =
                 transactions::Write { transactional_id, producer, topic, partition, protocol };
-            let verdict = self.transactions.verify(&[write]).await.remove(0);
-            verdict.map_err(|code| transactions::produce_error(code, version))?;
+            let verified = self.transactions.verify(&[write]).await.remove(0);
+            verified.map_err(|code| transactions::produce_error(code, version))?;
         }
 
         let mut partition = orders.lock().unwrap();
@@ -131,8 +131,8 @@ impl Handle<TxnOffsetCommitRequest> for Node {
             protocol: Protocol::of_txn_offset_commit(context.version()),
         };
         let verify = async {
-            let verdict = self.transactions.verify(&[write]).await.remove(0);
-            verdict.map_err(|code| transactions::txn_offset_commit_error(code, context.version()))
+            let verified = self.transactions.verify(&[write]).await.remove(0);
+            verified.map_err(|code| transactions::txn_offset_commit_error(code, context.version()))
         };
         self.storage.groups.commit_offsets(request, context, verify).await
     }
