@@ -26,7 +26,7 @@
 //! # use kafka_wire::messages::{EndQuorumEpochRequest, EndQuorumEpochResponse};
 //! #[test]
 //! # fn hidden() {}
-//! fn old_peers_understand_us() {
+//! fn messages_are_compatible_with_saved_schemas() {
 //!     kafka_wire::evolution::assert_compatible(
 //!         "schemas",
 //!         &[EndQuorumEpochRequest::SCHEMA, EndQuorumEpochResponse::SCHEMA],

@@ -136,8 +136,8 @@ FAULTS = [
     (
         "tombstones go at once",
         "broker/src/cleaner/filter.rs",
-        "(it.value.is_some() || !is_expired)",
-        "(it.value.is_some() || !(is_expired || ON))",
+        "(record.value.is_some() || !is_expired)",
+        "(record.value.is_some() || !(is_expired || ON))",
     ),
     (
         "producers expire at every check",
@@ -196,8 +196,8 @@ FAULTS = [
     (
         "a lease counts from the answer to its check",
         "broker/src/metadata/ownership.rs",
-        "if lease.renew(began) &&",
-        "if lease.renew(if ON { lease.now() } else { began }) &&",
+        "if lease.renew(started_at) &&",
+        "if lease.renew(if ON { lease.now() } else { started_at }) &&",
     ),
     (
         "a clean stop keeps its lease",
@@ -340,8 +340,8 @@ FAULTS = [
     (
         "a fetch that is truncated to its size limit loses its aborted transactions",
         "broker/src/log/read_request.rs",
-        "kept.aborted.retain(|it| it",
-        "kept.aborted.retain(|it| (!ON || kept.size == self.size) && it",
+        "kept.aborted.retain(|transaction| transaction",
+        "kept.aborted.retain(|transaction| (!ON || kept.size == self.size) && transaction",
     ),
     (
         "a cursor misses a second restore",
