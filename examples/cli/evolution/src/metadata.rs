@@ -1,22 +1,22 @@
-//! Finds a crate's dependencies and their sources in the output of `cargo metadata`.
+//! Finds packages and their sources in the output of `cargo metadata`.
 
 #![allow(clippy::indexing_slicing, reason = "indexing a JSON value returns null for a missing key")]
 
-use std::collections::BTreeMap;
-use std::fs;
 use std::path::Path;
 
 use serde_json::Value;
 
 const CRATES_IO: &str = "https://github.com/rust-lang/crates.io-index";
 
-/// Finds the kafka-wire package nearest to `root`, because a workspace may have several.
-pub(crate) fn runtime<'v>(metadata: &'v Value, root: &'v Value) -> Option<&'v Value> {
-    // The package may have any name. The feature rules out the unrelated crate on crates.io.
-    reachable(metadata, root).into_iter().chain(list(metadata, "packages")).find(|package| {
+/// Finds the package of the `kafka_wire` library. It may have any name, but one with the original
+/// name is preferred.
+pub(crate) fn runtime(metadata: &Value) -> Option<&Value> {
+    // The feature rules out the unrelated crate on crates.io.
+    let candidates = list(metadata, "packages").filter(|package| {
         list(package, "targets").any(|target| target["name"] == "kafka_wire")
             && package.pointer("/features/inspect").is_some()
-    })
+    });
+    candidates.min_by_key(|package| package["name"] != "kafka-wire")
 }
 
 /// Returns the keys of a Cargo dependency on `package`.
@@ -44,34 +44,6 @@ pub(crate) fn specification(package: &Value) -> Result<String, String> {
     Ok(keys.collect::<Vec<_>>().join(", "))
 }
 
-/// Reconstructs the workspace's `[patch]` entries that `root` uses. Cargo does not list them, but a
-/// patched dependency resolves to a different source than it declares.
-pub(crate) fn patches(metadata: &Value, root: &Value) -> Result<String, String> {
-    let path = Path::new(text(metadata, "workspace_root")?).join("Cargo.toml");
-    let manifest =
-        fs::read_to_string(&path).map_err(|error| format!("{}: {error}", path.display()))?;
-    let (_, tables) = manifest.split_once("[patch").unwrap_or_default();
-    let mut patches = BTreeMap::new();
-    for parent in reachable(metadata, root) {
-        for package in dependencies(metadata, parent) {
-            let name = text(package, "name")?;
-            let declared =
-                list(parent, "dependencies").filter(|dependency| dependency["name"] == name);
-            let declared: Vec<_> = declared.map(source).collect();
-            // Skips patches from Cargo's configuration, which apply to the export program anyway.
-            if tables.contains(name) && !declared.contains(&source(package)) {
-                patches.extend(
-                    declared.into_iter().flatten().map(|origin| ((url(origin), name), package)),
-                );
-            }
-        }
-    }
-    let entries = patches.into_iter().map(|((url, name), package)| {
-        Ok(format!("{}.{name} = {{ {} }}\n", Value::from(url), specification(package)?))
-    });
-    entries.collect()
-}
-
 pub(crate) fn list<'v>(value: &'v Value, key: &str) -> impl Iterator<Item = &'v Value> {
     value.get(key).and_then(Value::as_array).into_iter().flatten()
 }
@@ -83,33 +55,7 @@ pub(crate) fn text<'v>(value: &'v Value, key: &str) -> Result<&'v str, String> {
         .ok_or_else(|| format!("the output of cargo metadata is missing {key}"))
 }
 
-/// Lists `root` and the packages that it links, in breadth-first order.
-fn reachable<'v>(metadata: &'v Value, root: &'v Value) -> Vec<&'v Value> {
-    let mut found = vec![root];
-    let mut next = 0;
-    while let Some(&parent) = found.get(next) {
-        for package in dependencies(metadata, parent) {
-            if found.iter().all(|seen| seen["id"] != package["id"]) {
-                found.push(package);
-            }
-        }
-        next += 1;
-    }
-    found
-}
-
-/// The direct dependencies of `package`, without dev-dependencies and build dependencies.
-fn dependencies<'v>(metadata: &'v Value, package: &'v Value) -> impl Iterator<Item = &'v Value> {
-    list(&metadata["resolve"], "nodes")
-        .filter(|node| node["id"] == package["id"])
-        .flat_map(|node| list(node, "deps"))
-        .filter(|edge| list(edge, "dep_kinds").any(|dep_kind| dep_kind["kind"].is_null()))
-        .filter_map(|edge| {
-            list(metadata, "packages").find(|candidate| candidate["id"] == edge["pkg"])
-        })
-}
-
-/// The source of a package or dependency, without the locked commit. `None` for a path.
+/// The source of a package, without the locked commit. `None` for a path.
 fn source(value: &Value) -> Option<&str> {
     let source = value["source"].as_str()?;
     Some(source.rsplit_once('#').map_or(source, |(source, _)| source))

@@ -6,7 +6,7 @@ use std::process::{Command, Stdio};
 
 use serde_json::Value;
 
-use crate::metadata::{list, patches, runtime, specification, text};
+use crate::metadata::{list, runtime, specification, text};
 use crate::sources::succeeded;
 
 /// Builds the crate in `directory` and exports its schemas as JSON. `schemas` is the Rust path of
@@ -70,18 +70,17 @@ fn package<'v>(metadata: &'v Value, directory: &Path) -> Result<&'v Value, Strin
 }
 
 fn manifest(metadata: &Value, package: &Value) -> Result<String, String> {
-    let runtime = runtime(metadata, package).ok_or("the crate does not use kafka-wire")?;
+    let runtime = runtime(metadata).ok_or("the crate does not use kafka-wire")?;
     let dependency = |package, options: &str| -> Result<String, String> {
         Ok(format!("{} = {{ {}{options} }}\n", text(package, "name")?, specification(package)?))
     };
-    let dependencies = match runtime == package {
-        true => dependency(runtime, ", features = [\"inspect\"]")?,
+    let dependencies = match runtime.get("name") == package.get("name") {
+        true => dependency(package, ", features = [\"inspect\"]")?,
         false => {
             dependency(package, "")?
                 + &dependency(runtime, ", default-features = false, features = [\"inspect\"]")?
         }
     };
-    let patches = patches(metadata, package)?;
     Ok(format!(
         "[package]
 name = \"evolution-export\"
@@ -92,9 +91,7 @@ edition = \"2024\"
 
 [dependencies]
 serde_json = \"1\"
-{dependencies}
-[patch]
-{patches}"
+{dependencies}"
     ))
 }
 

@@ -116,15 +116,11 @@ fn git_dependency_is_linked_once() {
 #[test]
 #[ignore = "runs cargo; part of `.ci/run crate-as-schemas`"]
 fn moved_branch_stays_at_the_locked_commit() {
-    for dependency in
-        ["kafka-wire.git = GIT", "kafka-wire = '1'\n[patch.crates-io]\nkafka-wire.git = GIT"]
-    {
-        let project = Project::new("moved");
-        project.check("kafka_wire", dependency);
-        project.write("library/src/lib.rs", "does not compile");
-        project.git("commit -am second");
-        project.compare("user", "user");
-    }
+    let project = Project::new("moved");
+    project.check("kafka_wire", "kafka-wire.git = GIT");
+    project.write("library/src/lib.rs", "does not compile");
+    project.git("commit -am second");
+    project.compare("user", "user");
 }
 
 #[test]
@@ -152,17 +148,9 @@ fn other_libraries_with_the_same_name_are_ignored() {
 
 #[test]
 #[ignore = "runs cargo; part of `.ci/run crate-as-schemas`"]
-fn cargo_patches_apply_to_the_schema_export_build() {
+fn patches_in_the_cargo_config_apply_to_the_schema_export_build() {
     let project = Project::new("patches");
     project.library("local", "kafka-wire");
-    project.check("kafka_wire", "kafka-wire.git = GIT\n[patch.GIT]\nkafka-wire.path = '../local'");
-    project.package(
-        "fork",
-        "fork",
-        "[dependencies]\nacme-kafka-wire = '1'",
-        "pub use kafka_wire::*;",
-    );
-    project.check("fork", "fork = '1'\n[patch.crates-io]\nfork.path = '../fork'");
     let patch = "[patch.GIT]\nwire = { package = 'kafka-wire', path = 'local' }";
     project.write(".cargo/config.toml", &format!("{CONFIG}{patch}"));
     project.check("kafka_wire", "kafka-wire.git = GIT");
