@@ -309,6 +309,8 @@ fn none_suggestion_for_uuid_shows_zero_uuid() {
     }
     assert_eq!(field(&format!("none = {zero}")), "");
     assert!(!suggestions("struct A { a: Option<i32> }").contains(zero));
+    let error_code = "struct A { #[kafka(none = ErrorCode(0))] a: Option<ErrorCode> }";
+    assert!(!suggestions(error_code).contains(zero));
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Suggests the equivalent literal when a default is written as a Rust expression, such as
 //! `Some(1)`.
 
+use kafka_rules::Primitive;
 use proc_macro2::{TokenStream, TokenTree};
 use syn::{Lit, LitInt};
 
@@ -15,8 +16,11 @@ const UNITS: &[(&str, u64)] =
 /// Suggests replacing the Rust expression `code` with the equivalent literal. If the expression's
 /// value is unknown, the suggestion has a placeholder instead.
 pub(crate) fn literal_for_code(key: Key, code: &TokenStream) -> Fix {
+    // The field's type is unknown here, so only the expression can show that a UUID is meant.
+    let text = code.to_string().to_lowercase();
+    let is_uuid = text.contains("uuid") || text.ends_with("16]");
     from_code(key, code).unwrap_or_else(|| match key {
-        Key::NoneValue => none_form(None),
+        Key::NoneValue if is_uuid => none_form(Primitive::Uuid),
         _ => form(key),
     })
 }

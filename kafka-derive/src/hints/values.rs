@@ -33,13 +33,13 @@ pub(crate) fn form(key: Key) -> Fix {
     Fix::manual(format!("write {form}"))
 }
 
-/// Suggests the form of `none` for the wire type `ty`. If the type is a UUID or is unknown, the
-/// suggestion also spells the zero UUID, because Kafka's base64 notation is hard to guess.
-pub(crate) fn none_form(ty: Option<Primitive>) -> Fix {
+/// Suggests the form of `none` for the wire type `ty`. For a UUID, the suggestion also spells the
+/// zero UUID, because Kafka's base64 notation is hard to guess.
+pub(crate) fn none_form(ty: Primitive) -> Fix {
     let fix = form(Key::NoneValue);
     match ty {
-        Some(Primitive::Uuid) | None => fix.when(&format!("(the zero UUID is `{ZERO_UUID}`)")),
-        Some(_) => fix,
+        Primitive::Uuid => fix.when(&format!("(the zero UUID is `{ZERO_UUID}`)")),
+        _ => fix,
     }
 }
 

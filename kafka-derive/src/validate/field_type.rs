@@ -42,7 +42,7 @@ pub(super) fn check_field_type(
 
     match (kafka_type(inner).outer().filter(|ty| !ty.can_be_null()), classify(inner)) {
         (Some(number), _) => {
-            let none = is_plain.then(|| hints::none_form(Some(number)));
+            let none = is_plain.then(|| hints::none_form(number));
             let bare = Fix::change_type(spelled(inner));
             errors.report(ty, field::never_null(number)).fixes(none).fixes(optional).fix(bare);
         }

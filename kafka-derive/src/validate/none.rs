@@ -67,7 +67,7 @@ fn check_value(
         Some(Value::Text(text)) => hints::unquoted_default(Key::NoneValue, text, ty),
         _ => None,
     };
-    let fix = unquoted.unwrap_or_else(|| hints::none_form(Some(ty)));
+    let fix = unquoted.unwrap_or_else(|| hints::none_form(ty));
     let null = ty.can_be_null().then(|| Fix::Remove(Key::NoneValue).when("if `None` is null"));
     let problem = format!(
         "the value of `none` must fit the wire type, which is {}{}",

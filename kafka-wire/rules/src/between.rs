@@ -87,8 +87,11 @@ impl Use<'_> {
         let text = Text::new("").push(self.name).push(" exists in versions ").range(self.exists);
         let text = text.push(", but the field exists in versions ").range(here);
         // Narrowing the versions of a header field would encode a second header in the body. A
-        // nested struct's schema has no kind, so headers are recognized by name.
-        let is_header = matches!(self.name.as_bytes(), b"RequestHeader" | b"ResponseHeader");
+        // nested struct's schema has no kind, so headers are recognized by their names and versions.
+        let is_header = matches!(
+            (self.name.as_bytes(), self.exists.min(), self.exists.max()),
+            (b"RequestHeader", 0, 2) | (b"ResponseHeader", 0, 1)
+        );
         if is_header && matches!(self.syntax, Syntax::Attribute) {
             let text = text.fix("the frame carries the header, so remove the field");
             let text = text.or("make `skip` its only attribute");

@@ -19,4 +19,16 @@ pub struct HeadersBelongInTheFrame {
     pub no_version_shared: Option<kafka_wire::ResponseHeader>,
 }
 
+#[derive(KafkaMessage)]
+#[kafka(versions = "1+")]
+pub struct RequestHeader {
+    pub key: String,
+}
+
+#[derive(KafkaMessage)]
+#[kafka(data, versions = "0-3", flexible = "2+")]
+pub struct UnrelatedStructNamedLikeAHeader {
+    pub headers: Vec<RequestHeader>,
+}
+
 fn main() {}
