@@ -227,7 +227,9 @@ impl Proxy {
         self.errors.read_to_string(&mut errors).expect("text");
 
         // The proxy says so if another process has the port that it prefers for a broker.
-        let lines = errors.split_inclusive('\n').filter(|line| !line.starts_with("proxy: port "));
+        let lines = errors
+            .split_inclusive('\n')
+            .filter(|line| !line.starts_with("proxy: cannot bind port "));
         (self.child.wait().expect("an end").code(), out, lines.collect())
     }
 }
