@@ -4,19 +4,19 @@
 
 #[path = "../../support/batch_bytes.rs"]
 mod batch_bytes;
+#[path = "../../support/batch_checksum.rs"]
+mod batch_checksum;
 #[path = "../../support/counting.rs"]
 mod counting;
-#[path = "../../support/sealed.rs"]
-mod sealed;
 
+use batch_checksum::set_checksum;
 use counting::{Counting, usage};
-use kafka_wire::records::{
-    Compression, Decompressor, RecordBatch, RecordsOptions, TimestampType,
-    ValidatedBatch, ValidationError, ValidationOptions,
-};
 use kafka_wire::Records;
+use kafka_wire::records::{
+    Compression, Decompressor, RecordBatch, RecordsOptions, TimestampType, ValidatedBatch,
+    ValidationError, ValidationOptions,
+};
 use libfuzzer_sys::fuzz_target;
-use sealed::seal;
 
 #[global_allocator]
 static ALLOCATOR: Counting = Counting;
@@ -44,7 +44,7 @@ fuzz_target!(|data: &[u8]| {
 });
 
 fn check(options: &ValidationOptions, mut bytes: Vec<u8>) {
-    seal(&mut bytes);
+    set_checksum(&mut bytes);
     let (result, used) = usage(|| validate(options, bytes));
     assert!(used.peak <= LIMIT * 8 + BESIDE, "{used:?}");
     match result {

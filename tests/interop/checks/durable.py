@@ -89,7 +89,7 @@ def s3_parts(given: argparse.Namespace, program: Callable[[str], str], bucket: s
         parts[f"s3, {name}"] = partial(on_new_broker, [S3_BROKER, f"--store={bucket}/{name}"], work)
     # This part takes minutes, so it runs only on request.
     if given.only == "aged":
-        parts["s3, aged"] = partial(rust_test_on_s3, "reopens_store_with_many_generations_without_losing_offsets", f"{bucket}/aged")
+        parts["s3, aged"] = partial(rust_test_on_s3, "aged_store_reopens_without_losing_offsets", f"{bucket}/aged")
     return parts | {"s3, contract": partial(rust_test_on_s3, "stores_pass_conformance_on_s3", f"{bucket}/contract")}
 
 

@@ -4,13 +4,13 @@
 use kafka_wire::{KafkaMessage, TaggedFields};
 use uuid::Uuid;
 
-use crate::both_ways::{both_ways, written};
+use crate::encoding_checks::{assert_wire_bytes, encode_checked};
 use crate::message::Message;
 
 /// Checks the bytes of version 0 in buffers of every capacity, and that a buffer grows only if it must.
 #[track_caller]
 fn assert_encodes_at_any_capacity<M: Message>(message: &M, expected: &str) {
-    both_ways(message, 0, expected);
+    assert_wire_bytes(message, 0, expected);
     let expected = hex::decode(expected.replace(' ', "")).expect("hex digits");
     for capacity in 0..expected.len() + 64 {
         let mut buf = Vec::with_capacity(capacity);
@@ -64,5 +64,5 @@ fn tagged_numbers_and_unknown_tags_encode_in_tag_order() {
     // A tag of a later version is unknown here. Decoding would reject it by default.
     message.unknown.insert(1, vec![0xbb]);
     let expected = "04 00 02 0007 01 01 bb 02 08 fffffffffffffffe 03 01 aa";
-    assert_eq!(hex::encode(written(&message, 0)), expected.replace(' ', ""));
+    assert_eq!(hex::encode(encode_checked(&message, 0)), expected.replace(' ', ""));
 }

@@ -8,7 +8,7 @@ use kafka_wire::{ApiKey, KafkaMessage, TaggedFields};
 use kafka_wire::{RequestHeader, ResponseHeader};
 use serde_json::Value;
 
-use crate::both_ways::both_ways;
+use crate::encoding_checks::assert_wire_bytes;
 use crate::message::Message;
 
 fn lines(file: &str) -> Vec<Value> {
@@ -24,7 +24,7 @@ fn bytes(line: &Value) -> Bytes {
 /// Decodes Kafka's bytes, and checks every way to decode and encode them.
 fn decode_and_round_trip<M: Message>(bytes: &Bytes, version: i16) -> M {
     let message = M::from_bytes(bytes, version).expect("Kafka wrote it");
-    both_ways(&message, version, &hex::encode(bytes));
+    assert_wire_bytes(&message, version, &hex::encode(bytes));
     message
 }
 

@@ -9,7 +9,7 @@ use kafka_wire::{
 use serde_json::{Value, json};
 use uuid::Uuid;
 
-use crate::both_ways::{both_ways, written};
+use crate::encoding_checks::{assert_wire_bytes, encode_checked};
 
 mod all;
 mod small;

@@ -2,12 +2,12 @@
 
 mod attributes;
 mod blocks;
-#[path = "../../support/both_ways.rs"]
-mod both_ways;
 mod boundaries;
 mod bytes;
 #[path = "../../support/counting.rs"]
 mod counting;
+#[path = "../../support/encoding_checks.rs"]
+mod encoding_checks;
 mod error_texts;
 #[path = "../../support/everything.rs"]
 mod everything;

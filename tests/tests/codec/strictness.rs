@@ -10,7 +10,7 @@ use kafka_wire::{
 };
 use uuid::Uuid;
 
-use crate::both_ways::{both_ways, written};
+use crate::encoding_checks::{assert_wire_bytes, encode_checked};
 use crate::message::Message;
 
 mod decoding;

@@ -13,8 +13,8 @@ use kafka_wire::{
     RecordsRef, RequestHeader, TaggedFields, Writer,
 };
 
-use crate::both_ways::{both_ways, written};
 use crate::counting::{Usage, usage};
+use crate::encoding_checks::{assert_wire_bytes, encode_checked};
 
 mod decoding;
 mod encoding;
@@ -151,8 +151,8 @@ fn reader_share_behaves_like_bytes_slice_ref() {
 #[test]
 fn borrowed_and_shared_values_encode_the_same() {
     let message = Shared { unknown_tagged_fields: TaggedFields::new(), ..shared(50) };
-    let bytes = written(&message, 1);
+    let bytes = encode_checked(&message, 1);
     let borrowed = Borrowed::from_slice(&bytes, 1).expect("it was written");
-    assert_eq!(written(&borrowed, 1), bytes);
-    both_ways(&message, 1, &hex::encode(&bytes));
+    assert_eq!(encode_checked(&borrowed, 1), bytes);
+    assert_wire_bytes(&message, 1, &hex::encode(&bytes));
 }

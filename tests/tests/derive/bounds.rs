@@ -4,7 +4,7 @@
 use kafka_wire::messages::HeartbeatResponse;
 use kafka_wire::{Codec, KafkaMessage, KafkaMessageOwned, Request};
 
-use crate::both_ways::{both_ways, written};
+use crate::encoding_checks::{assert_wire_bytes, encode_checked};
 
 trait Payload: for<'any> Codec<'any> {}
 
@@ -29,10 +29,10 @@ where
 #[test]
 fn derives_when_a_type_parameter_bound_implies_codec() {
     let stamped = Stamped::<HeartbeatResponse, String>::default();
-    both_ways(&stamped, 0, "0000 ff 0000");
+    assert_wire_bytes(&stamped, 0, "0000 ff 0000");
 
     let stamped = Stamped { wrapped: Some(Wrapped("w".to_owned())), ..stamped };
-    both_ways(&stamped, 1, "00000000 0000 00 ff 01 01 00 02 0277");
+    assert_wire_bytes(&stamped, 1, "00000000 0000 00 ff 01 01 00 02 0277");
 }
 
 #[derive(KafkaMessage)]
@@ -62,5 +62,5 @@ fn type_parameter_with_a_non_codec_bound_can_borrow() {
 #[test]
 fn a_request_with_bounds_has_a_generic_response() {
     let found = <FindRequest<i8> as Request>::Response::default();
-    assert_eq!(written(&found, 0), "\0\0\0\0");
+    assert_eq!(encode_checked(&found, 0), "\0\0\0\0");
 }

@@ -8,7 +8,7 @@ use kafka_wire::inspect::schema_json;
 use kafka_wire::values::{assert_round_trip, assert_round_trip_keeps};
 use kafka_wire::{Adapter, DecodeErrorKind, Each, KafkaMessage, KafkaString, Millis, json};
 
-use crate::both_ways::{both_ways, written};
+use crate::encoding_checks::{assert_wire_bytes, encode_checked};
 
 #[derive(Debug, PartialEq, KafkaMessage)]
 struct State {
@@ -28,26 +28,26 @@ struct Position {
 
 #[test]
 fn optional_field_is_none_in_a_version_without_it() {
-    both_ways(&Position { epoch: None, rack: None, state: None }, 0, "");
+    assert_wire_bytes(&Position { epoch: None, rack: None, state: None }, 0, "");
 }
 
 #[test]
 fn optional_inline_none_encodes_as_the_default() {
-    assert_eq!(written(&Position::default(), 1), &b"\xff\0\0"[..]);
-    both_ways(&Position { epoch: Some(-1), rack: Some(None), state: None }, 1, "ff 00 00");
+    assert_eq!(encode_checked(&Position::default(), 1), &b"\xff\0\0"[..]);
+    assert_wire_bytes(&Position { epoch: Some(-1), rack: Some(None), state: None }, 1, "ff 00 00");
 }
 
 #[test]
 fn a_tagged_some_is_written_even_if_it_is_the_default() {
     let position =
         Position { epoch: Some(1), rack: Some(Some("r".into())), state: Some(State { id: 0 }) };
-    both_ways(&position, 1, "01 0272 01 00 02 0000");
+    assert_wire_bytes(&position, 1, "01 0272 01 00 02 0000");
 }
 
 #[test]
 fn non_default_some_in_an_absent_field_fails_unless_ignorable() {
     let droppable = Position { epoch: Some(-1), rack: Some(Some("r".into())), state: None };
-    assert_eq!(written(&droppable, 0), "");
+    assert_eq!(encode_checked(&droppable, 0), "");
 
     let error = Position { epoch: Some(0), ..Default::default() }.to_bytes(0).unwrap_err();
     assert!(error.to_string().starts_with("Position.epoch: the field exists only in versions 1+"));
@@ -84,8 +84,8 @@ fn struct_with_some_of_the_default_counts_as_default() {
 
     let decoded = Moved::from_slice(b"\xff", 1).unwrap();
     assert_eq!(decoded.around.leader.id, Some(-1));
-    assert_eq!(written(&decoded, 0), "");
-    assert_eq!(written(&decoded, 2), "\0");
+    assert_eq!(encode_checked(&decoded, 0), "");
+    assert_eq!(encode_checked(&decoded, 2), "\0");
 }
 
 #[test]
@@ -98,8 +98,8 @@ fn each_adapter_converts_vec_elements() {
     }
 
     let pauses = Some(vec![Duration::ZERO, Duration::from_secs(1)]);
-    both_ways(&Retries { pauses }, 0, "03 00000000 000003e8 00");
-    both_ways(&Retries { pauses: None }, 0, "00 00");
+    assert_wire_bytes(&Retries { pauses }, 0, "03 00000000 000003e8 00");
+    assert_wire_bytes(&Retries { pauses: None }, 0, "00 00");
 
     let error = Retries::from_slice(b"\x02\xff\xff\xff\xff\0", 0).unwrap_err();
     assert_eq!(error.to_string(), "Retries.pauses: duration is negative (offset 0, version 0)");
@@ -126,8 +126,8 @@ fn settings(session: Duration, retention: Option<Duration>) -> Settings {
 #[test]
 fn millis_round_trips_and_maps_a_negative_default_to_none() {
     let second = Duration::from_secs(1);
-    both_ways(&settings(second, Some(second)), 0, "00000001 000003e8 00000000000003e8");
-    both_ways(
+    assert_wire_bytes(&settings(second, Some(second)), 0, "00000001 000003e8 00000000000003e8");
+    assert_wire_bytes(
         &Settings { groups: vec![Timeouts::default()] },
         1,
         "02 000001f4 ffffffffffffffff 00 00",
@@ -214,6 +214,10 @@ fn adapters_and_optional_work_with_type_parameters() {
         value: Option<V>,
     }
 
-    both_ways(&Entry::<(), i8>::default(), 0, "07");
-    both_ways(&Entry::<(), i8> { value: Some(0), ..Default::default() }, 1, "07 01 00 01 00");
+    assert_wire_bytes(&Entry::<(), i8>::default(), 0, "07");
+    assert_wire_bytes(
+        &Entry::<(), i8> { value: Some(0), ..Default::default() },
+        1,
+        "07 01 00 01 00",
+    );
 }

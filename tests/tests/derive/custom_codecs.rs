@@ -8,7 +8,7 @@ use kafka_wire::{
     MessageSchema, Nullable, Reader, Writer,
 };
 
-use crate::both_ways::both_ways;
+use crate::encoding_checks::assert_wire_bytes;
 
 mod types;
 
@@ -32,8 +32,8 @@ struct Nulls {
 
 #[test]
 fn default_nullable_methods_encode_the_wire_types_null() {
-    both_ways(&Nulls::default(), 0, "ffff ffffffff ffffffff ff");
-    both_ways(&Nulls::default(), 1, "00 00 00 ff 01 00");
+    assert_wire_bytes(&Nulls::default(), 0, "ffff ffffffff ffffffff ff");
+    assert_wire_bytes(&Nulls::default(), 1, "00 00 00 ff 01 00");
 
     let mut full = Nulls {
         text: Some(Name(Careless("a".into()))),
@@ -42,9 +42,9 @@ fn default_nullable_methods_encode_the_wire_types_null() {
         point: Some(Careless(Point { x: 4 })),
         last: KafkaString::new(),
     };
-    both_ways(&full, 0, "000161 0000000162 0000000103 0104");
+    assert_wire_bytes(&full, 0, "000161 0000000162 0000000103 0104");
     full.last = KafkaString::from_static("z");
-    both_ways(&full, 1, "0261 0262 0203 010400 027a 00");
+    assert_wire_bytes(&full, 1, "0261 0262 0203 010400 027a 00");
 }
 
 #[test]
@@ -68,8 +68,8 @@ fn rejects_encoding_none_for_a_numeric_codec() {
         value: Option<Careless<i16>>,
     }
 
-    both_ways(&Count { value: Some(Careless(-1)) }, 0, "ffff");
-    both_ways(&Count { value: Some(Careless(0)) }, 1, "0000 00");
+    assert_wire_bytes(&Count { value: Some(Careless(-1)) }, 0, "ffff");
+    assert_wire_bytes(&Count { value: Some(Careless(0)) }, 1, "0000 00");
     for version in 0..=1 {
         let error = Count { value: None }.to_bytes(version).unwrap_err().to_string();
         assert!(error.starts_with("Count.value: a number cannot be null"), "{error}");
@@ -83,8 +83,8 @@ impl KafkaMessage for Careless<HeartbeatResponse> {
 #[test]
 fn a_hand_written_message_is_encoded_by_its_codec() {
     let response = Careless(HeartbeatResponse { error_code: ErrorCode(27), ..Default::default() });
-    both_ways(&response, 0, "001b");
-    both_ways(&response, 4, "00000000 001b 00");
+    assert_wire_bytes(&response, 0, "001b");
+    assert_wire_bytes(&response, 4, "00000000 001b 00");
 }
 
 impl Copy for Careless<i16> {}

@@ -2,12 +2,12 @@
 // These lint groups work only at the root of a crate; `hygiene_pedantic` denies the others.
 #![deny(clippy::cargo, future_incompatible, non_ascii_idents, rust_2024_compatibility)]
 
-#[path = "../../support/both_ways.rs"]
-mod both_ways;
 mod bounds;
 mod captured;
 mod conversions;
 mod custom_codecs;
+#[path = "../../support/encoding_checks.rs"]
+mod encoding_checks;
 mod forbidden_lints;
 mod hygiene;
 pub mod hygiene_pedantic;

@@ -3,7 +3,7 @@
 use kafka_wire::KafkaMessage;
 use kafka_wire::requests::Requests;
 
-use crate::both_ways::both_ways;
+use crate::encoding_checks::assert_wire_bytes;
 
 #[derive(Debug, PartialEq, KafkaMessage)]
 struct IntArray {
@@ -23,7 +23,7 @@ struct Matrix {
 #[test]
 fn user_types_named_cow_and_int_array_round_trip() {
     let matrix = Matrix { id: Cow(7), rows: vec![IntArray { values: vec![9] }] };
-    both_ways(&matrix, 0, "07 00000001 00000001 00000009");
+    assert_wire_bytes(&matrix, 0, "07 00000001 00000001 00000009");
 }
 
 #[test]

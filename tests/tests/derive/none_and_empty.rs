@@ -7,7 +7,7 @@ use kafka_wire::values::{assert_round_trip, assert_round_trip_keeps};
 use kafka_wire::{DefaultValue, EncodeErrorKind, ErrorCode, KafkaMessage, Millis};
 use uuid::Uuid;
 
-use crate::both_ways::{both_ways, written};
+use crate::encoding_checks::{assert_wire_bytes, encode_checked};
 
 const NEVER: i32 = -1;
 
@@ -26,11 +26,11 @@ struct Partition {
 fn none_round_trips_as_its_sentinel_value() {
     let all_none = Partition { leader: None, wait: None, epoch: None };
     assert_eq!(Partition::default(), all_none);
-    both_ways(&all_none, 0, "ff");
-    both_ways(&all_none, 1, "ff ffffffff 00");
+    assert_wire_bytes(&all_none, 0, "ff");
+    assert_wire_bytes(&all_none, 1, "ff ffffffff 00");
 
     let zeros = Partition { leader: Some(0), wait: Some(Duration::ZERO), epoch: Some(0) };
-    both_ways(&zeros, 1, "00 00000000 01 00 01 00");
+    assert_wire_bytes(&zeros, 1, "00 00000000 01 00 01 00");
 
     assert!(Partition::SCHEMA.root.fields.iter().all(|it| it.default == DefaultValue::Int(-1)));
     assert_round_trip::<Partition>();
@@ -72,7 +72,7 @@ fn sentinel_can_be_a_uuid_a_constant_empty_or_nan() {
         quota: Option<f64>,
     }
 
-    let bytes = written(&Values::default(), 0);
+    let bytes = encode_checked(&Values::default(), 0);
     assert_eq!(hex::encode(&bytes), ["00".repeat(18), "800000007ff8000000000000".into()].concat());
     let all_none = Values { id: None, error: None, operations: None, member: None, quota: None };
     assert_eq!(Values::from_slice(&bytes, 0).unwrap(), all_none);
@@ -92,8 +92,12 @@ fn null_decodes_as_empty_and_is_never_written() {
     let empty = Aborted::<i8> { producers: vec![], reason: None };
     assert_eq!(Aborted::from_slice(b"\xff\xff\xff\xff\xff\xff", 0).unwrap(), empty);
     assert_eq!(Aborted::from_slice(b"\0\xff\xff\0", 1).unwrap(), empty);
-    both_ways(&empty, 0, "00000000 0000");
-    both_ways(&Aborted { producers: vec![7_i8], reason: Some("r".into()) }, 1, "02 07 0001 72 00");
+    assert_wire_bytes(&empty, 0, "00000000 0000");
+    assert_wire_bytes(
+        &Aborted { producers: vec![7_i8], reason: Some("r".into()) },
+        1,
+        "02 07 0001 72 00",
+    );
 
     assert!(Aborted::<i8>::SCHEMA.root.fields.iter().all(|field| field.is_nullable(0)));
     assert_round_trip::<Aborted<i8>>();

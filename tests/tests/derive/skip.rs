@@ -6,7 +6,7 @@ use std::time::Instant;
 
 use kafka_wire::{KafkaMessage, TaggedFields};
 
-use crate::both_ways::written;
+use crate::encoding_checks::encode_checked;
 
 #[derive(KafkaMessage)]
 #[kafka(std_traits, inline)]
@@ -34,7 +34,7 @@ struct Reply<'a, H> {
 fn a_skipped_field_is_neither_in_the_bytes_nor_in_the_schema() {
     let decoded = Reply::<u64>::from_slice(b"\x07\0", 1).unwrap();
     assert_eq!((decoded.id, decoded.header), (7, 0));
-    assert_eq!(written(&Reply { id: 7, header: 9_u64, ..Default::default() }, 1), "\x07\0");
+    assert_eq!(encode_checked(&Reply { id: 7, header: 9_u64, ..Default::default() }, 1), "\x07\0");
 
     let names: Vec<_> = Reply::<u64>::SCHEMA.root.fields.iter().map(|field| field.name).collect();
     assert_eq!(names, ["id", "leader"]);
@@ -44,8 +44,8 @@ fn a_skipped_field_is_neither_in_the_bytes_nor_in_the_schema() {
 fn default_check_ignores_skipped_fields() {
     let leader = Leader { seen: Some(Instant::now()), ..Default::default() };
     let reply = Reply::<()> { leader, ..Default::default() };
-    assert_eq!(written(&reply, 0), "\0");
-    assert_eq!(written(&reply, 1), "\0\0");
+    assert_eq!(encode_checked(&reply, 0), "\0");
+    assert_eq!(encode_checked(&reply, 1), "\0\0");
 }
 
 #[test]

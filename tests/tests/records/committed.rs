@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::committed_support::committed_offsets;
 use super::lines::lines;
-use crate::sealed::seal;
+use crate::batch_checksum::set_checksum;
 
 #[test]
 fn read_committed_returns_the_same_offsets_as_kafkas_consumer() {
@@ -31,7 +31,7 @@ fn a_control_record_without_a_type_is_an_error() {
     builder.append(1, Some(&[0, 0]), None, &[]).expect("a record");
     let mut bytes = builder.build().expect("a batch");
     bytes[22] |= 1 << 5; // control, in the attributes
-    seal(&mut bytes);
+    set_checksum(&mut bytes);
     let batch = RecordBatch::from_slice(&bytes).expect("a batch");
     let mut decompressor = Decompressor::default();
     let error = ReadCommitted::new([(7, 0)]).reads(&batch, &mut decompressor).unwrap_err();

@@ -2,6 +2,8 @@
 
 #[path = "../../support/batch_bytes.rs"]
 mod batch_bytes;
+#[path = "../../support/batch_checksum.rs"]
+mod batch_checksum;
 mod batch_index;
 #[path = "../../support/batch_json.rs"]
 mod batch_json;
@@ -27,8 +29,6 @@ mod properties;
 mod reading;
 mod reuse;
 mod round_trip;
-#[path = "../../support/sealed.rs"]
-mod sealed;
 #[path = "../../support/seeded.rs"]
 mod seeded;
 mod stricter_than_kafka;

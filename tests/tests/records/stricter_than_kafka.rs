@@ -4,8 +4,8 @@
 use kafka_wire::records::{BatchOptions, Batches, Compression, Decompressor, RecordBatchBuilder};
 
 use crate::batch_bytes::batch;
+use crate::batch_checksum::set_checksum;
 use crate::compressed_record::compressed;
-use crate::sealed::seal;
 
 /// A record of magic 2: its length, attributes, deltas of timestamp and offset, and the rest.
 fn record(rest: &[u8]) -> Vec<u8> {
@@ -15,7 +15,7 @@ fn record(rest: &[u8]) -> Vec<u8> {
 
 #[track_caller]
 fn assert_rejected(mut bytes: Vec<u8>, error: &str) {
-    seal(&mut bytes);
+    set_checksum(&mut bytes);
     let mut decompressor = Decompressor::default();
     let mut read = || {
         for batch in Batches::new(&bytes).whole() {

@@ -10,10 +10,10 @@ use kafka_wire::{ErrorCode, Records};
 use serde_json::Value;
 
 use crate::batch_bytes::batch;
+use crate::batch_checksum::set_checksum;
 use crate::batch_json::batches_json;
 use crate::compressed_record::compressed;
 use crate::counting::usage;
-use crate::sealed::seal;
 
 const CODECS: [Compression; 5] = [
     Compression::NONE,
@@ -157,7 +157,7 @@ fn records_are_decompressed_once() {
 fn rejects_a_decompression_bomb_at_the_limit() {
     for compression in &CODECS[1..] {
         let mut bomb = batch(*compression, 1, &compressed(*compression, 0, &vec![0; 8 << 20]));
-        seal(&mut bomb);
+        set_checksum(&mut bomb);
         let records = Records::from(bomb);
         let options = RecordsOptions::new().with_batch_limit(1 << 20);
         let mut decompressor = Decompressor::new(options);
@@ -342,7 +342,7 @@ fn mutated_batch_is_rejected_or_stored_with_a_valid_crc() {
         for at in 21..good.len() {
             let mut bytes = good.clone();
             bytes[at] = bytes[at].wrapping_add(1 << (at % 8));
-            seal(&mut bytes);
+            set_checksum(&mut bytes);
             for options in &topics {
                 if let Ok(validated) = validate(options, &bytes) {
                     let stored = validated.to_bytes();
@@ -366,7 +366,7 @@ fn errors_have_the_expected_texts() {
     let changed = |change: &dyn Fn(&mut Vec<u8>)| {
         let mut bytes = produced(Compression::NONE, 2);
         change(&mut bytes);
-        seal(&mut bytes);
+        set_checksum(&mut bytes);
         texts(&bytes)
     };
     let set = |at: usize, field: &'static [u8]| {

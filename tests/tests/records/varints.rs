@@ -6,7 +6,7 @@ use kafka_wire::records::{
 };
 
 use crate::batch_bytes::batch;
-use crate::sealed::seal;
+use crate::batch_checksum::set_checksum;
 
 const BATCH_HEADER: usize = 61;
 const BASE_OFFSET: i64 = 1000;
@@ -146,7 +146,7 @@ fn an_invalid_later_record_leaves_the_batch_unchanged() {
 fn reads_varints_that_are_padded_with_zeros() {
     // A null key, a null value and a header count of 0, in two bytes each.
     let mut bytes = batch(Compression::NONE, 1, &[18, 0, 0, 0, 0x81, 0, 0x81, 0, 0x80, 0]);
-    seal(&mut bytes);
+    set_checksum(&mut bytes);
     let mut decompressor = Decompressor::default();
     let batch = RecordBatch::from_slice(&bytes).expect("a batch");
     let read = batch.records(&mut decompressor).expect("records");

@@ -10,7 +10,7 @@ const ROUNDS: i64 = 250;
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "takes minutes: set S3_BROKER_STORE to a new s3://bucket/prefix, and the AWS_* variables"]
-async fn reopens_store_with_many_generations_without_losing_offsets() {
+async fn aged_store_reopens_without_losing_offsets() {
     let url = std::env::var("S3_BROKER_STORE").unwrap().parse().unwrap();
     let start = async |options| {
         let store = SlateStore::connect(&url, options).await.unwrap();

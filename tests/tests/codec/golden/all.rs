@@ -137,27 +137,27 @@ fn full(version: i16) -> AllM {
 
 #[test]
 fn defaults_round_trip_in_every_version() {
-    both_ways(
+    assert_wire_bytes(
         &AllM::default(),
         0,
         "0000000000000000000000000000000000000000000000000000000000000000000000000000\
          000000000000000000000000000000000000000000000000ffffffff00000000000000000000\
          0000000000000000000000000000",
     );
-    both_ways(
+    assert_wire_bytes(
         &AllM::default(),
         1,
         "0000000000000000000000000000000000000000000000000000000000000000000000000000\
          000000000000000000000000000000000000000000000000ffffffff000000000000ff000000\
          0000000000000000000000000000000000",
     );
-    both_ways(
+    assert_wire_bytes(
         &AllM::default(),
         2,
         "0000000000000000000000000000000000000000000000000000000000000000000000000000\
          0000000000000000010101010100000000000100ff0101010100000100",
     );
-    both_ways(
+    assert_wire_bytes(
         &AllM::default(),
         3,
         "0000000000000000000000000000000000000000000000000000000000000000000000000000\
@@ -167,7 +167,7 @@ fn defaults_round_trip_in_every_version() {
 
 #[test]
 fn full_values_round_trip_in_every_version() {
-    both_ways(
+    assert_wire_bytes(
         &full(0),
         0,
         "01fefffdfffffffffffcfffffffffffffffffffffffb3ff80000000000000123456789abcdef\
@@ -175,7 +175,7 @@ fn full_values_round_trip_in_every_version() {
          000000060000000200000001ffffffffffffffff0000000200016100000000000200026b3100\
          00000100026b320000000200036c656700036d6978",
     );
-    both_ways(
+    assert_wire_bytes(
         &full(1),
         1,
         "01fefffdfffffffffffcfffffffffffffffffffffffb3ff80000000000000123456789abcdef\
@@ -183,7 +183,7 @@ fn full_values_round_trip_in_every_version() {
          00000600017901000000080000000200000001ffffffffffffffff0000000200016100000000\
          000200026b310000000100026b320000000200036c656700036d6978",
     );
-    both_ways(
+    assert_wire_bytes(
         &full(2),
         2,
         "01fefffdfffffffffffcfffffffffffffffffffffffb3ff80000000000000123456789abcdef\
@@ -192,7 +192,7 @@ fn full_values_round_trip_in_every_version() {
          0b00010101040000000702020274030101040500000009000501000605020000000507100000\
          00000000000100000000000000020808bff0000000000000090202030a0100",
     );
-    both_ways(
+    assert_wire_bytes(
         &full(3),
         3,
         "01fefffdfffffffffffcfffffffffffffffffffffffb3ff80000000000000123456789abcdef\
@@ -206,7 +206,7 @@ fn full_values_round_trip_in_every_version() {
 #[test]
 fn every_truncation_fails_with_an_in_bounds_offset() {
     for version in 0..=3 {
-        let bytes = written(&full(version), version);
+        let bytes = encode_checked(&full(version), version);
         for length in 0..bytes.len() {
             let error = AllM::from_slice(&bytes[..length], version).expect_err("cut short");
             assert!(error.offset() <= length, "{error}");

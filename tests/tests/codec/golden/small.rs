@@ -14,10 +14,10 @@ fn nullable_struct_is_prefixed_with_a_presence_byte() {
     struct M {
         s: Option<X>,
     }
-    both_ways(&M { s: None }, 0, "ff");
-    both_ways(&M { s: None }, 2, "ff00");
-    both_ways(&M { s: Some(X { x: 0 }) }, 0, "0100000000");
-    both_ways(&M { s: Some(X { x: 0 }) }, 2, "01000000000000");
+    assert_wire_bytes(&M { s: None }, 0, "ff");
+    assert_wire_bytes(&M { s: None }, 2, "ff00");
+    assert_wire_bytes(&M { s: Some(X { x: 0 }) }, 0, "0100000000");
+    assert_wire_bytes(&M { s: Some(X { x: 0 }) }, 2, "01000000000000");
 }
 
 #[test]
@@ -28,8 +28,8 @@ fn presence_byte_is_written_only_in_nullable_versions() {
         #[kafka(nullable = "1+", default = empty)]
         s: Option<X>,
     }
-    both_ways(&M::default(), 0, "00000000");
-    both_ways(&M::default(), 1, "0100000000");
+    assert_wire_bytes(&M::default(), 0, "00000000");
+    assert_wire_bytes(&M::default(), 1, "0100000000");
 }
 
 #[derive(Debug, Clone, PartialEq, KafkaMessage)]
@@ -45,8 +45,8 @@ fn a_tagged_nullable_struct_can_default_to_null() {
         #[kafka(versions = "2+", tagged = 0, default = null)]
         s: Option<B>,
     }
-    both_ways(&M { s: None }, 2, "00");
-    both_ways(&M { s: Some(B::default()) }, 2, "010003010100");
+    assert_wire_bytes(&M { s: None }, 2, "00");
+    assert_wire_bytes(&M { s: Some(B::default()) }, 2, "010003010100");
 }
 
 #[derive(Debug, Clone, PartialEq, KafkaMessage)]
@@ -58,8 +58,8 @@ struct TaggedB {
 
 #[test]
 fn a_tagged_nullable_struct_can_default_to_empty() {
-    both_ways(&TaggedB { s: None }, 2, "01000100");
-    both_ways(&TaggedB::default(), 2, "00");
+    assert_wire_bytes(&TaggedB { s: None }, 2, "01000100");
+    assert_wire_bytes(&TaggedB::default(), 2, "00");
 }
 
 #[test]
@@ -73,7 +73,7 @@ fn tag_size_of_a_nullable_struct_includes_the_presence_byte() {
         (127, "0100830101 8001"),
     ] {
         let message = TaggedB { s: Some(B { b: vec![7; length].into() }) };
-        both_ways(&message, 2, &format!("{head}{}00", "07".repeat(length)));
+        assert_wire_bytes(&message, 2, &format!("{head}{}00", "07".repeat(length)));
     }
 }
 
@@ -86,7 +86,7 @@ fn a_tagged_nan_is_written_even_if_it_is_the_default() {
         f: f64,
     }
     let bytes = "0100087ff8000000000000";
-    assert_eq!(hex::encode(written(&M::default(), 2)), bytes);
+    assert_eq!(hex::encode(encode_checked(&M::default(), 2)), bytes);
     let again = M::from_slice(&hex::decode(bytes).expect("hex digits"), 2).expect("a NaN");
     assert_eq!(again.f.to_bits(), 0x7ff8_0000_0000_0000);
 }
@@ -99,9 +99,9 @@ fn tagged_float_omits_negative_zero_but_writes_nan() {
         #[kafka(versions = "2+", tagged = 0)]
         f: f64,
     }
-    assert_eq!(hex::encode(written(&M { f: -0.0 }, 2)), "00");
+    assert_eq!(hex::encode(encode_checked(&M { f: -0.0 }, 2)), "00");
     let nan = f64::from_bits(0x7ff8_0000_0000_0000);
-    assert_eq!(hex::encode(written(&M { f: nan }, 2)), "0100087ff8000000000000");
+    assert_eq!(hex::encode(encode_checked(&M { f: nan }, 2)), "0100087ff8000000000000");
 }
 
 #[derive(Debug, Clone, PartialEq, KafkaMessage)]
@@ -117,13 +117,17 @@ struct TwoTags {
 
 #[test]
 fn tagged_fields_are_written_in_tag_order() {
-    both_ways(&TwoTags { a: 1, b: 2, ..Default::default() }, 2, "02000400000001010400000002");
+    assert_wire_bytes(
+        &TwoTags { a: 1, b: 2, ..Default::default() },
+        2,
+        "02000400000001010400000002",
+    );
 }
 
 #[test]
 fn keeps_an_unknown_tag_after_known_ones() {
     let rest = TaggedFields::from_iter([(5, &[9][..])]);
-    both_ways(&TwoTags { a: 0, b: 2, rest }, 2, "02010400000002050109");
+    assert_wire_bytes(&TwoTags { a: 0, b: 2, rest }, 2, "02010400000002050109");
 }
 
 #[test]
@@ -134,9 +138,9 @@ fn inline_field_can_become_tagged_in_a_later_version() {
         #[kafka(versions = "0+", tagged = 0, tagged_versions = "3+")]
         x: i32,
     }
-    both_ways(&M { x: 1 }, 2, "0000000100");
-    both_ways(&M { x: 1 }, 3, "01000400000001");
-    both_ways(&M { x: 0 }, 3, "00");
+    assert_wire_bytes(&M { x: 1 }, 2, "0000000100");
+    assert_wire_bytes(&M { x: 1 }, 3, "01000400000001");
+    assert_wire_bytes(&M { x: 0 }, 3, "00");
 }
 
 #[test]
@@ -154,8 +158,8 @@ fn tagged_struct_is_written_when_only_a_newer_field_is_set() {
         y: KafkaString,
     }
     let message = M { s: S { x: 0, y: "q".into() } };
-    assert_eq!(hex::encode(written(&message, 2)), "0100050000000000");
-    both_ways(&message, 3, "01000700000000027100");
+    assert_eq!(hex::encode(encode_checked(&message, 2)), "0100050000000000");
+    assert_wire_bytes(&message, 3, "01000700000000027100");
 }
 
 #[test]
@@ -174,7 +178,7 @@ fn a_tagged_array_of_structs_with_tags_round_trips() {
         v: Vec<i32>,
     }
     let a = vec![E { k: "a".into(), v: vec![1] }, E { k: "b".into(), v: vec![] }];
-    both_ways(&M { a }, 2, "01000e0302610100050200000001026200");
+    assert_wire_bytes(&M { a }, 2, "01000e0302610100050200000001026200");
 }
 
 #[test]
@@ -188,9 +192,9 @@ fn fields_can_override_flexible_versions() {
         b: Bytes,
     }
     let message = M { s: "ab".into(), b: Bytes::from_static(&[1]) };
-    both_ways(&message, 1, "000261620000000101");
-    both_ways(&message, 2, "00026162020100");
-    both_ways(&message, 3, "036162000000010100");
+    assert_wire_bytes(&message, 1, "000261620000000101");
+    assert_wire_bytes(&message, 2, "00026162020100");
+    assert_wire_bytes(&message, 3, "036162000000010100");
 }
 
 #[test]
@@ -202,8 +206,8 @@ fn the_longest_string_round_trips() {
     }
     let text = "61".repeat(32767);
     let message = M { s: "a".repeat(32767).into() };
-    both_ways(&message, 1, &format!("7fff{text}"));
-    both_ways(&message, 2, &format!("808002{text}00"));
+    assert_wire_bytes(&message, 1, &format!("7fff{text}"));
+    assert_wire_bytes(&message, 2, &format!("808002{text}00"));
 }
 
 #[derive(Debug, Clone, PartialEq, KafkaMessage)]
@@ -217,7 +221,7 @@ fn an_array_of_empty_structs_round_trips() {
         a: Vec<Nothing>,
     }
     let message = M { a: vec![Nothing; 3] };
-    assert_eq!(hex::encode(written(&message, 0)), "00000003");
+    assert_eq!(hex::encode(encode_checked(&message, 0)), "00000003");
     // As in Kafka, a count needs at least as many remaining bytes, although these elements take
     // none.
     let error = M::from_slice(&[0, 0, 0, 3], 0).expect_err("three elements in no bytes");
@@ -226,7 +230,7 @@ fn an_array_of_empty_structs_round_trips() {
         "M.a: 3 elements of at least 1 byte cannot fit in the 0 bytes that remain (offset 0, \
          version 0)"
     );
-    both_ways(&message, 2, "0400000000");
+    assert_wire_bytes(&message, 2, "0400000000");
 }
 
 #[test]
@@ -234,8 +238,8 @@ fn an_empty_message_round_trips() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-3", flexible = "2+")]
     struct M;
-    both_ways(&M, 0, "");
-    both_ways(&M, 2, "00");
+    assert_wire_bytes(&M, 0, "");
+    assert_wire_bytes(&M, 2, "00");
 }
 
 #[test]
@@ -256,6 +260,6 @@ fn api_versions_request_round_trips() {
         client_software_name: "x".into(),
         client_software_version: "1".into(),
     };
-    both_ways(&message, 3, "0278023100");
-    assert_eq!(written(&message, 0), "");
+    assert_wire_bytes(&message, 3, "0278023100");
+    assert_eq!(encode_checked(&message, 0), "");
 }

@@ -96,7 +96,10 @@ fn owned() -> impl Strategy<Value = Owned> {
 }
 
 /// Returns the bytes, or the text of the error.
-fn written<'de, M: KafkaMessage + Codec<'de>>(message: &M, version: i16) -> Result<Bytes, String> {
+fn encode_checked<'de, M: KafkaMessage + Codec<'de>>(
+    message: &M,
+    version: i16,
+) -> Result<Bytes, String> {
     message.to_bytes(version).map_err(|error| error.to_string())
 }
 
@@ -124,7 +127,7 @@ proptest! {
                 }
                 // Encode as the version that was decoded and as all others.
                 for other in -1..=4 {
-                    prop_assert_eq!(written(&borrowed, other), written(&again, other));
+                    prop_assert_eq!(encode_checked(&borrowed, other), encode_checked(&again, other));
                     prop_assert_eq!(
                         borrowed.encoded_len(other).ok(),
                         again.encoded_len(other).ok()

@@ -87,7 +87,7 @@ fn rejects_a_uvarint_that_is_too_long_or_too_large() {
     // As in Kafka, padding zeros are accepted and not written again.
     let report = read::<Report>(2, "00 8180808000 81808000 808000");
     assert_eq!(report, Report::default());
-    assert_eq!(hex::encode(written(&report, 2)), "00010100");
+    assert_eq!(hex::encode(encode_checked(&report, 2)), "00010100");
 }
 
 #[test]
@@ -118,7 +118,7 @@ fn rejects_a_length_below_minus_one() {
         "Lengths.ints",
         10,
     );
-    both_ways(&Lengths::default(), 0, "ffffffffffffffffffffffffffff");
+    assert_wire_bytes(&Lengths::default(), 0, "ffffffffffffffffffffffffffff");
 
     // Read as unsigned, a length below -1 is 2^31 or more.
     let large = |length| DecodeErrorKind::LengthTooLarge { length };
@@ -129,7 +129,7 @@ fn rejects_a_length_below_minus_one() {
     assert_rejected::<Lengths>(1, "00 00 00 ffffffff0f", large(0xffff_fffe), "Lengths.ints", 3);
     let end = |needed, remaining| DecodeErrorKind::UnexpectedEnd { needed, remaining };
     assert_rejected::<Lengths>(1, "00 8080808008 00", end(0x7fff_ffff, 1), "Lengths.bytes", 1);
-    both_ways(&Lengths::default(), 1, "0000000000");
+    assert_wire_bytes(&Lengths::default(), 1, "0000000000");
 }
 
 #[test]
@@ -163,7 +163,7 @@ fn a_bool_is_true_unless_it_is_0() {
     for byte in 1..=255 {
         let report = Report::from_slice(&[byte, 1, 1, 0], 2).expect("a bool");
         assert!(report.done);
-        assert_eq!(hex::encode(written(&report, 2)), "01010100");
+        assert_eq!(hex::encode(encode_checked(&report, 2)), "01010100");
     }
     assert!(!read::<Report>(2, "00 01 01 00").done);
 }

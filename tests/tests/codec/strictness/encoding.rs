@@ -92,10 +92,10 @@ fn changes() -> Vec<(&'static str, Change)> {
 
 #[test]
 fn rejects_a_non_default_field_absent_from_the_version() {
-    both_ways(&Late::default(), 0, "");
+    assert_wire_bytes(&Late::default(), 0, "");
     // Minus zero equals zero.
     let minus = Late { zero: -0.0, ..Late::default() };
-    both_ways(&minus, 0, "");
+    assert_wire_bytes(&minus, 0, "");
 
     let versions = VersionRange::from(1);
     for (name, change) in changes() {
@@ -127,7 +127,7 @@ fn rejects_a_non_default_field_absent_from_a_flexible_version() {
         #[kafka(versions = "3+", tagged = 0)]
         tagged: i32,
     }
-    both_ways(&Dropped { old: 1, ..Dropped::default() }, 2, "0000000100");
+    assert_wire_bytes(&Dropped { old: 1, ..Dropped::default() }, 2, "0000000100");
     let not_in = |versions| EncodeErrorKind::FieldNotInVersion { versions };
     let (old, never) = (VersionRange::new(0, 2), VersionRange::NONE);
     assert_encode_fails(&Dropped { old: 1, ..Dropped::default() }, 3, not_in(old), "Dropped.old");
@@ -174,8 +174,8 @@ fn drops_an_ignorable_field_absent_from_the_version() {
     let tagged = Some(Payload(Bytes::from_static(&[6])));
     let message =
         Ignorable { kept: 1, text: "t".into(), inner: inner.clone(), tagged, old: f64::NAN };
-    assert_eq!(hex::encode(written(&message, 0)), "017ff8000000000000");
-    assert_eq!(hex::encode(written(&message, 3)), "010274050104017a0100020206");
+    assert_eq!(hex::encode(encode_checked(&message, 0)), "017ff8000000000000");
+    assert_eq!(hex::encode(encode_checked(&message, 3)), "010274050104017a0100020206");
     // Version 1 has the field, so its unknown tags must be encoded, but this version is not
     // flexible.
     let kind = EncodeErrorKind::TagsNotFlexible { tag: 4 };
@@ -214,11 +214,11 @@ fn a_nan_is_never_the_default() {
     }
     let kind = EncodeErrorKind::FieldNotInVersion { versions: VersionRange::from(1) };
     assert_encode_fails(&Nan::default(), 0, kind, "Nan.nan");
-    assert_eq!(hex::encode(written(&Nan::default(), 1)), "7ff800000000000000");
+    assert_eq!(hex::encode(encode_checked(&Nan::default(), 1)), "7ff800000000000000");
     // The payload of a NaN survives too.
     let payload = "fff80000deadbeef";
     let nan = read::<Nan>(1, &format!("{payload}00"));
-    assert_eq!(hex::encode(written(&nan, 1)), format!("{payload}00"));
+    assert_eq!(hex::encode(encode_checked(&nan, 1)), format!("{payload}00"));
 }
 
 #[test]
@@ -238,8 +238,8 @@ fn infinities_and_minus_zero_can_be_defaults() {
     let floats = Floats::default();
     assert_eq!((floats.high, floats.low), (f64::INFINITY, f64::NEG_INFINITY));
     assert!(floats.minus.is_sign_negative());
-    both_ways(&floats, 1, "00");
-    both_ways(&Floats { minus: 0.0, ..floats }, 1, "00");
+    assert_wire_bytes(&floats, 1, "00");
+    assert_wire_bytes(&Floats { minus: 0.0, ..floats }, 1, "00");
 }
 
 #[test]
@@ -288,7 +288,7 @@ fn rejects_a_string_over_32767_bytes() {
 
     let mut texts = texts(|t, s| t.shared = s.into());
     texts.shared = "a".repeat(32767).into();
-    assert_eq!(Texts::from_bytes(&written(&texts, 0), 0), Ok(texts));
+    assert_eq!(Texts::from_bytes(&encode_checked(&texts, 0), 0), Ok(texts));
 }
 
 #[test]

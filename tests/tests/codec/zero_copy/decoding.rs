@@ -7,7 +7,7 @@ fn a_message_shares_the_bytes_that_it_is_decoded_from() {
     for length in [1, 200, 5000] {
         for version in [0, 1] {
             let message = if version == 0 { untagged(shared(length)) } else { shared(length) };
-            let bytes = written(&message, version);
+            let bytes = encode_checked(&message, version);
             let again = Shared::from_bytes(&bytes, version).expect("it was written");
             assert_eq!(parts(&again).len(), if version == 0 { 8 } else { 12 });
             for part in parts(&again).into_iter().filter(|part| !part.is_empty()) {
@@ -29,7 +29,7 @@ fn a_message_shares_the_bytes_that_it_is_decoded_from() {
 
 #[test]
 fn shared_values_outlive_the_frame() {
-    let bytes = written(&shared(3000), 1);
+    let bytes = encode_checked(&shared(3000), 1);
     let message = Shared::from_bytes(&bytes, 1).expect("it was written");
     drop(bytes);
     assert_eq!(message, shared(3000));
@@ -118,7 +118,7 @@ fn borrowed_message_allocates_only_for_vec_fields() {
         note: None,
     };
     for version in [0, 1] {
-        let bytes = written(&message, version);
+        let bytes = encode_checked(&message, version);
         let (again, used) = usage(|| Topics::from_slice(&bytes, version));
         assert_eq!(again.as_ref(), Ok(&message));
         // The topics, their ids and the names; an empty `Vec` takes no memory.
@@ -136,7 +136,7 @@ fn short_strings_are_kept_inline() {
     }
     for (length, calls) in [(0, 0), (1, 0), (23, 0), (24, 1), (100, 1)] {
         let message = Text { text: "x".repeat(length).into() };
-        let bytes = written(&message, 0);
+        let bytes = encode_checked(&message, 0);
         let (again, used) = usage(|| Text::from_bytes(&bytes, 0));
         assert_eq!((again.as_ref(), used.calls), (Ok(&message), calls));
         let (_, used) = usage(|| again.clone());
@@ -147,7 +147,7 @@ fn short_strings_are_kept_inline() {
 #[test]
 fn empty_tagged_fields_allocate_nothing() {
     assert_eq!(size_of::<TaggedFields>(), size_of::<usize>());
-    let bytes = written(&EndQuorumEpochResponse::default(), 1);
+    let bytes = encode_checked(&EndQuorumEpochResponse::default(), 1);
     let (_, used) = usage(|| EndQuorumEpochResponse::from_bytes(&bytes, 1).is_ok());
     assert_eq!(used, NO_ALLOCATIONS);
 }

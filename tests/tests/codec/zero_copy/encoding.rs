@@ -31,7 +31,7 @@ fn encoding_into_a_reused_buffer_does_not_allocate() {
     for length in [0, 1, 100, 127, 128, 1000, 16_384, 100_000] {
         assert_encodes_without_allocating(&untagged(shared(length)), 0);
         assert_encodes_without_allocating(&shared(length), 1);
-        let bytes = written(&shared(length), 1);
+        let bytes = encode_checked(&shared(length), 1);
         assert_encodes_without_allocating(
             &Shared::from_bytes(&bytes, 1).expect("it was written"),
             1,
@@ -47,7 +47,7 @@ fn encoding_into_a_reused_buffer_does_not_allocate() {
 fn encoding_into_an_exactly_sized_buffer_does_not_allocate() {
     for length in [0, 100, 1000, 1023, 1024, 16_384, 100_000] {
         for (version, message) in [(0, untagged(shared(length))), (1, shared(length))] {
-            let bytes = written(&message, version);
+            let bytes = encode_checked(&message, version);
             let mut buf = Vec::with_capacity(bytes.len());
             let (result, used) = usage(|| message.encode_into(version, &mut buf));
             result.expect("it can be written");
@@ -83,7 +83,7 @@ fn to_segments_does_not_copy_large_payloads() {
         {
             let (segments, used) = usage(|| message.to_segments(version));
             let segments = segments.expect("it can be written");
-            assert_eq!(segments.concat(), written(&message, version));
+            assert_eq!(segments.concat(), encode_checked(&message, version));
             let parts = parts(&message).into_iter().filter(|part| !part.is_empty());
             let large = segments.iter().filter(|segment| segment.len() >= length);
             assert!(large.clone().map(|s| range(s)).eq(parts.map(|part| range(part))));
@@ -99,7 +99,7 @@ fn small_payloads_are_copied_into_one_segment() {
     let message = shared(1023);
     let segments = message.to_segments(1).expect("it can be written");
     assert_eq!(segments.len(), 1);
-    assert_eq!(segments[0], written(&message, 1));
+    assert_eq!(segments[0], encode_checked(&message, 1));
 }
 
 #[test]
@@ -109,7 +109,7 @@ fn copied_segments_alternate_with_large_shared_payloads() {
     message.records = large.clone().into();
     message.chunks = vec![large.clone(), Bytes::new(), large.clone()];
     let segments = message.to_segments(0).expect("it can be written");
-    assert_eq!(segments.concat(), written(&message, 0));
+    assert_eq!(segments.concat(), encode_checked(&message, 0));
     let is_large = |segment: &Bytes| range(segment) == range(&large);
     let shape: Vec<bool> = segments.iter().map(is_large).collect();
     assert_eq!(shape, [false, true, false, true, false, true, false]);
@@ -176,7 +176,7 @@ fn large_payloads_in_nested_tags_get_separate_segments() {
             small: Bytes::from_static(b"small"),
         };
         let outer = Outer { first: part(1), inners: vec![inner(10), inner(20)], last: part(2) };
-        let bytes = written(&outer, 0);
+        let bytes = encode_checked(&outer, 0);
         assert_eq!(Outer::from_bytes(&bytes, 0), Ok(outer.clone()), "{length}");
         let segments = outer.to_segments(0).expect("it can be written");
         let large = segments.iter().filter(|segment| segment.len() == length).count();

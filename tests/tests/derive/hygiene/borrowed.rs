@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use kafka_wire::{IntArray, KafkaMessage, KafkaString, LazyArray, TaggedFields};
 
-use crate::both_ways::written;
+use crate::encoding_checks::encode_checked;
 
 #[test]
 fn cow_fields_decode_borrowed_and_encode_the_same_when_owned() {
@@ -26,7 +26,7 @@ fn cow_fields_decode_borrowed_and_encode_the_same_when_owned() {
     assert!(matches!(cows.text, Cow::Borrowed("a")));
     assert!(matches!(cows.bytes, Cow::Borrowed(b"b")));
     assert!(matches!(cows.texts[..], [Cow::Borrowed("d")]));
-    assert_eq!(written(&cows, 1), bytes);
+    assert_eq!(encode_checked(&cows, 1), bytes);
     let owned = Cows {
         text: Cow::Owned("a".to_owned()),
         bytes: Cow::Owned(vec![b'b']),
@@ -35,7 +35,7 @@ fn cow_fields_decode_borrowed_and_encode_the_same_when_owned() {
         tagged: Cow::Owned("e".to_owned()),
         ..Cows::default()
     };
-    assert_eq!(written(&owned, 1), bytes);
+    assert_eq!(encode_checked(&owned, 1), bytes);
     assert_eq!(Cows::default().text, "x");
 }
 
@@ -62,11 +62,14 @@ fn lazy_array_re_encodes_in_another_version() {
     let old = bytes("00000002 000161 05 000162 06 ffffffff 00000001 0009");
     let message = Message::from_slice(&old, 1).expect("the bytes are right");
     assert_eq!(message.rows.iter().map(|row| row.old).collect::<Vec<_>>(), [5, 6]);
-    let at = |version| hex::encode(written(&message, version));
+    let at = |version| hex::encode(encode_checked(&message, version));
     assert_eq!(at(1), hex::encode(&old));
-    assert_eq!(bytes("00000002 000161 000162 ffffffff 00000001 0009"), *written(&message, 0));
-    assert_eq!(bytes("03 0261 05 00 0262 06 00 00 02 0009 00"), *written(&message, 2));
-    assert_eq!(bytes("03 0261 0000 00 0262 0000 00 00 02 0009 00"), *written(&message, 3));
+    assert_eq!(
+        bytes("00000002 000161 000162 ffffffff 00000001 0009"),
+        *encode_checked(&message, 0)
+    );
+    assert_eq!(bytes("03 0261 05 00 0262 06 00 00 02 0009 00"), *encode_checked(&message, 2));
+    assert_eq!(bytes("03 0261 0000 00 0262 0000 00 00 02 0009 00"), *encode_checked(&message, 3));
 
     // The error about a field that the other version lacks names the element.
     let new = bytes("03 0261 0000 00 0262 0007 00 01 01 00");
@@ -79,7 +82,7 @@ fn lazy_array_re_encodes_in_another_version() {
     );
     let with_tag = bytes("02 0261 00 01 0900 00 01 00");
     let message = Message::from_slice(&with_tag, 2).expect("the bytes are right");
-    assert_eq!(written(&message, 2), with_tag);
+    assert_eq!(encode_checked(&message, 2), with_tag);
     let error = message.to_bytes(1).expect_err("no tags");
     assert_eq!(
         error.to_string(),
@@ -105,6 +108,6 @@ fn lazy_array_from_a_flexible_message_encodes_as_non_flexible() {
     }
     let compact = Compact::from_slice(b"\x02\x02a\0\0", 0).expect("the bytes are right");
     let old = Old { rows: compact.rows.clone() };
-    assert_eq!(written(&old, 0), &b"\0\0\0\x01\0\x01a"[..]);
-    assert_eq!(written(&compact, 0), &b"\x02\x02a\0\0"[..]);
+    assert_eq!(encode_checked(&old, 0), &b"\0\0\0\x01\0\x01a"[..]);
+    assert_eq!(encode_checked(&compact, 0), &b"\x02\x02a\0\0"[..]);
 }

@@ -3,7 +3,7 @@
 use bytes::Bytes;
 use kafka_wire::{KafkaMessage, KafkaString, TaggedFields};
 
-use crate::both_ways::both_ways;
+use crate::encoding_checks::assert_wire_bytes;
 
 /// Numbers in one block, separate texts, and tags; two of each.
 #[derive(Debug, Clone, PartialEq, KafkaMessage)]
@@ -95,7 +95,7 @@ fn field_names_do_not_clash_with_generated_locals() {
         flexible: "f".into(),
         ..Fields::default()
     };
-    both_ways(
+    assert_wire_bytes(
         &fields,
         0,
         &format!(
@@ -114,7 +114,7 @@ fn field_names_do_not_clash_with_generated_locals() {
         ..fields
     };
     let row = format!("{} 00", "00".repeat(16));
-    both_ways(
+    assert_wire_bytes(
         &fields,
         2,
         &format!(
@@ -132,7 +132,7 @@ fn field_names_do_not_clash_with_generated_locals() {
         __next: 6,
         __unknown: TaggedFields::from_iter([(9, &b""[..])]),
     };
-    both_ways(&fields, 1, "01 0278 02 03 04 03 000105 010106 0900");
+    assert_wire_bytes(&fields, 1, "01 0278 02 03 04 03 000105 010106 0900");
 }
 
 /// Kafka tells these apart in every spelling: `fooBar` and `foobar`, `foo_bar` and `foobar`.
@@ -146,7 +146,7 @@ struct WordBoundaries {
 #[test]
 fn names_can_differ_only_in_a_word_boundary() {
     let fields = WordBoundaries { foo_bar: 1, foobar: 2 };
-    both_ways(&fields, 0, "01 02");
+    assert_wire_bytes(&fields, 0, "01 02");
     let names = WordBoundaries::SCHEMA.root.fields.iter().map(|field| field.schema_name);
     assert_eq!(names.collect::<Vec<_>>(), ["FooBar", "Foobar"]);
 }

@@ -9,7 +9,7 @@ use kafka_wire::{
 };
 use uuid::Uuid;
 
-use crate::both_ways::{both_ways, written};
+use crate::encoding_checks::{assert_wire_bytes, encode_checked};
 
 #[derive(Debug, Clone, PartialEq, KafkaMessage)]
 #[kafka(data, versions = "0-1", flexible = "1+")]
@@ -55,13 +55,13 @@ fn derives_with_one_lifetime() {
     assert_eq!(one.lazy.iter().collect::<Vec<_>>(), [Inner { name: Name("g") }]);
     assert_eq!(one.boxed.as_deref(), Some(&Inner { name: Name("h") }));
     assert_eq!(one.tagged, "x");
-    assert_eq!(written(&one, 1), bytes);
+    assert_eq!(encode_checked(&one, 1), bytes);
     // The text borrows from the bytes, so it outlives the message.
     let text = one.text;
     drop(one);
     assert_eq!(text.as_ptr(), bytes[1..].as_ptr());
     assert_eq!(
-        hex::encode(written(&One::default(), 0)),
+        hex::encode(encode_checked(&One::default(), 0)),
         "0000 ffff 00000000 ffffffff 00000000 0000 00000000 00000000 ff".replace(' ', "")
     );
 }
@@ -84,7 +84,7 @@ struct Pair<'x, 'y: 'x> {
 fn derives_with_two_lifetimes() {
     let right = vec![1];
     let two = Two { left: "l", right: Some(&right), pair: Pair { x: "x", ys: vec!["y"] } };
-    let bytes = written(&two, 0);
+    let bytes = encode_checked(&two, 0);
     assert_eq!(hex::encode(&bytes), "00016c 0000000101 000178 00000001 000179".replace(' ', ""));
     assert_eq!(Two::from_slice(&bytes, 0).expect("it was written"), two);
 }
@@ -122,14 +122,18 @@ fn derives_with_type_parameters() {
         row: row(4),
         rows: vec![Row { cell: 5i32, boxed: Box::new(6) }],
     };
-    both_ways(&list, 0, "0001 00000002 0002 0003 ffffffff 0004 0004 00000001 00000005 00000006");
+    assert_wire_bytes(
+        &list,
+        0,
+        "0001 00000002 0002 0003 ffffffff 0004 0004 00000001 00000005 00000006",
+    );
     let list = List::<KafkaString, Uuid> {
         first: "a".into(),
         tagged: vec![Uuid::from_u128(1)],
         ..List::default()
     };
     let id = format!("{}01", "00".repeat(15));
-    both_ways(&list, 1, &format!("0261 01 00 01 01 00 01 01 00 11 02 {id}"));
+    assert_wire_bytes(&list, 1, &format!("0261 01 00 01 01 00 01 01 00 11 02 {id}"));
 }
 
 /// Defaults other than the type's own.
@@ -150,9 +154,9 @@ struct Defaults<N, T, R> {
 fn derives_with_default_values_on_generic_fields() {
     let defaults = Defaults::<i16, KafkaString, Row<i8>>::default();
     assert_eq!((defaults.number, defaults.text.as_deref(), defaults.tagged), (7, Some("x"), -1));
-    both_ways(&defaults, 0, "000178 01 00 00");
-    both_ways(&defaults, 1, "0007 0278 01 00 00 00 00");
-    both_ways(&Defaults { tagged: 0, ..defaults }, 1, "0007 0278 01 00 00 00 01 00020000");
+    assert_wire_bytes(&defaults, 0, "000178 01 00 00");
+    assert_wire_bytes(&defaults, 1, "0007 0278 01 00 00 00 00");
+    assert_wire_bytes(&Defaults { tagged: 0, ..defaults }, 1, "0007 0278 01 00 00 00 01 00020000");
 }
 
 /// A lifetime and a type parameter.
@@ -170,7 +174,7 @@ where
 #[test]
 fn derives_with_a_lifetime_and_a_type_parameter() {
     let both = Both { key: "k", value: Some("v"), values: LazyArray::from(&["a", "b"][..]) };
-    let bytes = written(&both, 0);
+    let bytes = encode_checked(&both, 0);
     assert_eq!(hex::encode(&bytes), "00016b 000176 00000002 000161 000162".replace(' ', ""));
     let again = Both::<KafkaString>::from_slice(&bytes, 0).expect("it was written");
     assert_eq!((again.key, again.value.as_deref()), ("k", Some("v")));
@@ -201,7 +205,7 @@ fn tuple_structs_can_be_generic() {
         many: vec![Wrapper(Wrapper(2))],
         lent: Lent(b"l"),
     };
-    let bytes = written(&wrapped, 0);
+    let bytes = encode_checked(&wrapped, 0);
     assert_eq!(hex::encode(&bytes), "01 00016d 00000001 0002 000000016c".replace(' ', ""));
     assert_eq!(Wrapped::from_slice(&bytes, 0).expect("it was written"), wrapped);
 }
@@ -234,8 +238,8 @@ struct Number<const MOST: usize>(i16);
 #[test]
 fn derives_with_const_parameters() {
     let limited = Limited::<3> { names: vec!["a".into()], ..Limited::default() };
-    both_ways(&limited, 1, "02 0261 000000 00");
-    both_ways(&OnlyConstant::<4>::default(), 0, "ffff 00000000");
+    assert_wire_bytes(&limited, 1, "02 0261 000000 00");
+    assert_wire_bytes(&OnlyConstant::<4>::default(), 0, "ffff 00000000");
 }
 
 /// A request with any payload, and a function over all such requests.
@@ -267,7 +271,7 @@ fn derives_generic_messages() {
     assert_eq!(carry(KafkaString::from("a")), &b"\0\x01a"[..]);
     assert_eq!(carry(vec![1i8]), &b"\0\0\0\x01\x01"[..]);
     assert_eq!(key::<CarryRequest<Bytes>>(), 903);
-    both_ways(&CarryResponse::<Bytes>::default(), 0, "00000000");
+    assert_wire_bytes(&CarryResponse::<Bytes>::default(), 0, "00000000");
     assert_eq!(CarryRequest::<Vec<Row<Uuid>>>::SCHEMA.root.fields.len(), 1);
 }
 
@@ -348,7 +352,7 @@ fn derives_with_bounded_parameters() {
     let bounded = Bounded { one: "a".into(), many: Some(vec!["b".into()]), other: 3 };
     let wider = Bounded { one: 1, many: None, other: 4 };
     let message = Message { bounded, wider, new: Some(BoundedNew(vec![5])) };
-    both_ways(&message, 0, "0261 020262 03 00 0001 00 0004 00 0205 00");
+    assert_wire_bytes(&message, 0, "0261 020262 03 00 0001 00 0004 00 0205 00");
 
     #[derive(KafkaMessage)]
     #[kafka(data, versions = "0", flexible = "none")]
@@ -356,6 +360,6 @@ fn derives_with_bounded_parameters() {
         broker: NameOf<Broker>,
     }
     let broker = NameOf { name: "a".into(), others: None };
-    assert_eq!(written(&Names { broker }, 0), &b"\0\x01a\xff\xff\xff\xff"[..]);
+    assert_eq!(encode_checked(&Names { broker }, 0), &b"\0\x01a\xff\xff\xff\xff"[..]);
     let _ = N;
 }

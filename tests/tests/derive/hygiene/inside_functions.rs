@@ -2,7 +2,7 @@
 
 use kafka_wire::{KafkaMessage, TaggedFields};
 
-use crate::both_ways::both_ways;
+use crate::encoding_checks::assert_wire_bytes;
 
 #[test]
 fn derives_types_declared_in_a_function() {
@@ -37,8 +37,8 @@ fn derives_types_declared_in_a_function() {
     }
 
     let inner = Some(Inner { x: 3, ..Inner::default() });
-    both_ways(&PingRequest { id: Id(1), level: Level::Low, inner }, 0, "0001 01 0103");
-    both_ways(&PingResponse, 0, "");
+    assert_wire_bytes(&PingRequest { id: Id(1), level: Level::Low, inner }, 0, "0001 01 0103");
+    assert_wire_bytes(&PingResponse, 0, "");
 }
 
 /// Enums with the same name and the same variants, in two nested scopes.

@@ -2,7 +2,7 @@
 
 use kafka_wire::{KafkaMessage, KafkaString, TaggedFields};
 
-use crate::both_ways::both_ways;
+use crate::encoding_checks::assert_wire_bytes;
 
 /// All names come from the caller.
 macro_rules! message {
@@ -103,9 +103,9 @@ struct OfMacros {
 #[test]
 fn derives_in_a_macro_with_the_callers_names() {
     assert_eq!(Callers::default(), Callers { version: -1, text: "none".into(), r#type: true });
-    both_ways(&Callers::default(), 0, "00");
+    assert_wire_bytes(&Callers::default(), 0, "00");
     let message = Callers { version: 2, text: "".into(), r#type: false };
-    both_ways(&message, 1, "03 000400000002 010101 020100");
+    assert_wire_bytes(&message, 1, "03 000400000002 010101 020100");
 }
 
 #[test]
@@ -117,7 +117,7 @@ fn derives_with_field_names_from_both_macro_and_caller() {
         tagged: 5,
         ..First::default()
     };
-    both_ways(&first, 1, "00000001 01 00000002 00 03 0003 0004 00 01 000400000005");
+    assert_wire_bytes(&first, 1, "00000001 01 00000002 00 03 0003 0004 00 01 000400000005");
     let second = Second {
         cursor: "a".into(),
         value: Some(SecondInner { cursor: "b".into() }),
@@ -126,7 +126,7 @@ fn derives_with_field_names_from_both_macro_and_caller() {
         tagged: "c".into(),
         ..Second::default()
     };
-    both_ways(&second, 1, "0261 01 0262 00 02 00000006 00 01 01 00020263");
+    assert_wire_bytes(&second, 1, "0261 01 0262 00 02 00000006 00 01 01 00020263");
 }
 
 #[test]
@@ -138,5 +138,5 @@ fn derives_macro_generated_newtypes_and_int_enums() {
         level: Level::High,
         moods: vec![Mood::Good, Mood::Other(9)],
     };
-    both_ways(&message, 0, "0000000000000001 00016e 00000001 000161 0002 00000002 01 09");
+    assert_wire_bytes(&message, 0, "0000000000000001 00016e 00000001 000161 0002 00000002 01 09");
 }

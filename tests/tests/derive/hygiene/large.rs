@@ -5,7 +5,7 @@ use kafka_wire::{KafkaMessage, KafkaString};
 use uuid::Uuid;
 
 use super::types::{Fixed, Inner, Level};
-use crate::both_ways::{both_ways, written};
+use crate::encoding_checks::{assert_wire_bytes, encode_checked};
 
 /// A message of 70 fields, some of which are decoded together in one block.
 macro_rules! wide {
@@ -31,7 +31,7 @@ wide! {
 #[test]
 fn derives_a_message_of_70_fields() {
     let wide = Wide { f00: 1, f35: 2, f49: Inner(3), f68: Uuid::max(), ..Wide::default() };
-    let bytes = written(&wide, 1);
+    let bytes = encode_checked(&wide, 1);
     assert_eq!(Wide::from_bytes(&bytes, 1), Ok(wide.clone()));
     // Seven times the numbers; then a text, bytes, an array, a struct, two numbers and null; and
     // the tags.
@@ -69,7 +69,7 @@ fn derives_a_message_of_70_tags() {
         t60: 60, t61: 61, t62: 62, t63: 63, t64: 64, t65: 65, t66: 66, t67: 67, t68: 68, t69: 69,
     }
     let bytes: String = (0..70).map(|tag| format!("{tag:02x}01{:02x}", tag + 1)).collect();
-    both_ways(&Tagged::full(), 0, &format!("46{bytes}"));
+    assert_wire_bytes(&Tagged::full(), 0, &format!("46{bytes}"));
 }
 
 mod deep {
@@ -127,7 +127,7 @@ mod deep {
     #[test]
     fn derives_structs_nested_ten_deep() {
         let mut message = Message { top: top(), ..Message::default() };
-        let bytes = written(&message, 0);
+        let bytes = encode_checked(&message, 0);
         assert_eq!(Message::from_bytes(&bytes, 0).as_ref(), Ok(&message));
         let error = Message::from_slice(&bytes[..bytes.len() - 1], 0).expect_err("cut short");
         assert_eq!(
@@ -136,7 +136,7 @@ mod deep {
         );
 
         message.tagged = Some(L10 { after: "x".into(), ..top() });
-        let bytes = written(&message, 1);
+        let bytes = encode_checked(&message, 1);
         assert_eq!(Message::from_bytes(&bytes, 1).as_ref(), Ok(&message));
         message.top.next.as_mut().expect("it is there").next.next[0].after = "y".into();
         assert_eq!(message.to_bytes(0).expect_err("no tags").path().to_string(), "Message.tagged");

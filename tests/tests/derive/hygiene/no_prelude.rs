@@ -1,7 +1,7 @@
 //! Without the prelude: no `Vec`, `Some`, `From` or `Default` is in scope.
 #![no_implicit_prelude]
 
-use crate::both_ways::both_ways;
+use crate::encoding_checks::assert_wire_bytes;
 
 #[derive(
     ::core::fmt::Debug, ::core::clone::Clone, ::core::cmp::PartialEq, ::kafka_wire::KafkaMessage,
@@ -112,15 +112,15 @@ fn derives_for_code_size_without_the_prelude() {
         })),
         ..::core::default::Default::default()
     };
-    both_ways(&message, 0, "01 00000001 00000007");
+    assert_wire_bytes(&message, 0, "01 00000001 00000007");
     let message = BareSmall { text: ::core::convert::Into::into("y"), ..message };
-    both_ways(&message, 1, "00 01 02 00000007 00 01 00 02 0279");
+    assert_wire_bytes(&message, 1, "00 01 02 00000007 00 01 00 02 0279");
 }
 
 #[::core::prelude::v1::test]
 fn derives_without_the_prelude() {
     let message: BareRequest = ::core::default::Default::default();
-    both_ways(
+    assert_wire_bytes(
         &message,
         0,
         "00 00000000 00000000000000000000000000000000 000178 0000 00000000 ffffffff 00 00000000 \
@@ -137,18 +137,18 @@ fn derives_without_the_prelude() {
         maybe_tagged: ::core::option::Option::Some(BareInner { left: 4, right: 5 }),
         ..message
     };
-    both_ways(
+    assert_wire_bytes(
         &message,
         2,
         "00 00000000 00000000000000000000000000000000 0278 01 01 00 01 0200000007 01 0001000200 \
          01 02 0008 0000000000000003 0106 01 0004000500",
     );
-    both_ways(&BareResponse, 1, "00");
+    assert_wire_bytes(&BareResponse, 1, "00");
     let generic: BareGeneric<::kafka_wire::KafkaString> = BareGeneric {
         one: ::core::option::Option::Some(::core::convert::Into::into("a")),
         many: ::std::vec![],
     };
-    both_ways(&generic, 0, "0261 01 00");
+    assert_wire_bytes(&generic, 0, "0261 01 00");
     let bytes = [2, b'a', 1, 2, 0, 0, 0, 9, 1, 0];
     let borrowed = <BareBorrowed<'_> as ::kafka_wire::KafkaMessage>::from_slice(&bytes, 0);
     ::core::assert_eq!(borrowed.map(|message| message.text), ::core::result::Result::Ok("a"));

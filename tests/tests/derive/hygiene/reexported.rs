@@ -1,6 +1,6 @@
 //! The runtime at another path than `::kafka_wire`.
 
-use crate::both_ways::both_ways;
+use crate::encoding_checks::assert_wire_bytes;
 
 /// A crate that hides what it is built on.
 mod facade {
@@ -69,7 +69,7 @@ fn derives_over_a_reexported_runtime() {
         tagged: 3,
         ..HiddenRequest::default()
     };
-    both_ways(&message, 1, "0278 0001 01 02 02 00 01 000400000003");
-    both_ways(&HiddenResponse, 0, "");
-    both_ways(&Plain { x: 1 }, 0, "01");
+    assert_wire_bytes(&message, 1, "0278 0001 01 02 02 00 01 000400000003");
+    assert_wire_bytes(&HiddenResponse, 0, "");
+    assert_wire_bytes(&Plain { x: 1 }, 0, "01");
 }

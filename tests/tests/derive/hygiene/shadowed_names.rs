@@ -8,7 +8,7 @@
 
 use kafka_wire::{KafkaMessage, KafkaString as Text};
 
-use crate::both_ways::both_ways;
+use crate::encoding_checks::assert_wire_bytes;
 
 // Names that the expansion must not resolve to.
 struct Result;
@@ -129,7 +129,7 @@ fn derives_when_user_types_shadow_std_and_runtime_names() {
         text: "t".to_owned(),
         ..::std::default::Default::default()
     };
-    both_ways(
+    assert_wire_bytes(
         &message,
         0,
         "000161 01 0203 0004 05 00000006 01 00000001 000162 00000002 07 08 ff 01 09 000174",
@@ -139,7 +139,7 @@ fn derives_when_user_types_shadow_std_and_runtime_names() {
         tagged_maybe: Option::Some(Bytes { x: 2, y: 3 }),
         ..message
     };
-    both_ways(
+    assert_wire_bytes(
         &message,
         1,
         "0261 00 0100 020300 0004 0500 00000006 01 02 0262 00 03 0700 0800 ff 01 0900 0274 \

@@ -4,7 +4,7 @@ use bytes::Bytes;
 use kafka_wire::{Codec, KafkaMessage, KafkaString, Records};
 use uuid::Uuid;
 
-use crate::both_ways::{both_ways, written};
+use crate::encoding_checks::{assert_wire_bytes, encode_checked};
 
 /// A message that holds only `$ty`, and `$value` as bytes without and with compact lengths.
 macro_rules! new_types {
@@ -25,17 +25,17 @@ macro_rules! new_types {
 
             let new = New($value);
             let one = Message { one: new.clone(), ..Message::default() };
-            let tail = written(&Message::default(), 0);
+            let tail = encode_checked(&Message::default(), 0);
             assert_eq!(New::default(), New(Default::default()));
-            let empty = written(&Message { many: vec![], ..one.clone() }, 0);
+            let empty = encode_checked(&Message { many: vec![], ..one.clone() }, 0);
             assert_eq!(hex::encode(&empty), format!("{}00000000", $old.replace(' ', "")));
-            both_ways(&one, 0, &format!("{} 00000000", $old));
-            both_ways(&one, 1, &format!("{} 01 00", $new));
+            assert_wire_bytes(&one, 0, &format!("{} 00000000", $old));
+            assert_wire_bytes(&one, 1, &format!("{} 01 00", $new));
             let two = Message { many: vec![new.clone(), new.clone()], ..one };
-            both_ways(&two, 0, &format!("{} 00000002 {} {}", $old, $old, $old));
+            assert_wire_bytes(&two, 0, &format!("{} 00000002 {} {}", $old, $old, $old));
             let size = $new.replace(' ', "").len() / 2;
             let all = Message { tagged: new, ..two };
-            both_ways(
+            assert_wire_bytes(
                 &all,
                 1,
                 &format!("{} 03 {} {} 01 00 {size:02x} {}", $new, $new, $new, $new),
@@ -105,14 +105,14 @@ fn tuple_structs_can_hold_arrays_and_records() {
         batches: Batches(Bytes::from_static(b"b").into()),
         ..Message::default()
     };
-    both_ways(&message, 0, "00000001 00000007 ffffffff 00000001 62 ffffffff");
+    assert_wire_bytes(&message, 0, "00000001 00000007 ffffffff 00000001 62 ffffffff");
     let message = Message {
         maybe_ints: Some(Ints(vec![])),
         maybe_batches: Some(Batches::default()),
         tagged: Some(Ints(vec![8])),
         ..message
     };
-    both_ways(&message, 1, "02 00000007 01 0262 01 01 00 05 02 00000008");
+    assert_wire_bytes(&message, 1, "02 00000007 01 0262 01 01 00 05 02 00000008");
 }
 
 #[test]
@@ -137,8 +137,8 @@ fn tuple_structs_can_be_nullable() {
     }
     let message = Message::default();
     assert_eq!(message.name, Some(Name("none".into())));
-    both_ways(&message, 0, "0004 6e6f6e65 ff ff 0000");
-    both_ways(&message, 1, "05 6e6f6e65 ff ff 01 000000 00");
+    assert_wire_bytes(&message, 0, "0004 6e6f6e65 ff ff 0000");
+    assert_wire_bytes(&message, 1, "05 6e6f6e65 ff ff 01 000000 00");
     let row = Some(Row(Fixed { x: 1, y: 2 }));
     let message = Message {
         name: None,
@@ -148,7 +148,7 @@ fn tuple_structs_can_be_nullable() {
         tagged_row: row,
         ..message
     };
-    both_ways(&message, 1, "00 01 010200 01 010200 01 000000 02 00 01 00 01 04 01 010200");
+    assert_wire_bytes(&message, 1, "00 01 010200 01 010200 01 000000 02 00 01 00 01 04 01 010200");
 }
 
 /// An enum over each integer type: its numbers, an unknown number, and its default 0.
@@ -182,12 +182,12 @@ macro_rules! enums {
             assert_eq!(Message::default().number, Number::Next);
             let numbers = vec![Number::High, Number::Other(42)];
             let message = Message { number: Number::High, numbers, ..Message::default() };
-            both_ways(&message, 0, concat!($high, " 00000002 ", $high, $other));
-            both_ways(&message, 1, concat!($high, " 03 ", $high, $other, " 00"));
+            assert_wire_bytes(&message, 0, concat!($high, " 00000002 ", $high, $other));
+            assert_wire_bytes(&message, 1, concat!($high, " 03 ", $high, $other, " 00"));
             let size = size_of::<$repr>();
             let message =
                 Message { number: Number::Other(42), numbers: vec![], tagged: Number::High };
-            both_ways(&message, 1, &format!("{} 01 01 00 {size:02x} {}", $other, $high));
+            assert_wire_bytes(&message, 1, &format!("{} 01 01 00 {size:02x} {}", $other, $high));
             assert_eq!(<Number as Codec>::TYPE, <$repr as Codec>::TYPE);
             let low = Message { number: Number::Low, ..Message::default() }.to_bytes(0);
             assert!(low.expect("a number").starts_with(&$repr::to_be_bytes(-7)));
@@ -228,7 +228,7 @@ fn enums_can_be_unsigned() {
     assert_eq!(Message::default().port, Port::Other(0));
     let sizes = vec![Size::Most, Size::Other(1)];
     let message = Message { port: Port::Kafka, size: Size::Most, sizes };
-    both_ways(&message, 0, "2384 ffffffff 00000002 ffffffff 00000001");
+    assert_wire_bytes(&message, 0, "2384 ffffffff 00000002 ffffffff 00000001");
 }
 
 #[test]
@@ -247,11 +247,11 @@ fn derives_unit_structs() {
         #[kafka(versions = "1+", tagged = 0)]
         tagged: Option<NoFields>,
     }
-    both_ways(&Nothing, 0, "");
-    both_ways(&Nothing, 1, "00");
+    assert_wire_bytes(&Nothing, 0, "");
+    assert_wire_bytes(&Nothing, 1, "00");
     let holder = Holder { maybe: Some(NoFields {}), ..Holder::default() };
-    both_ways(&holder, 0, "01 00000000");
+    assert_wire_bytes(&holder, 0, "01 00000000");
     let many = vec![NoFields {}; 2];
     let holder = Holder { many, tagged: Some(NoFields {}), ..holder };
-    both_ways(&holder, 1, "00 01 00 03 00 00 01 00 02 01 00");
+    assert_wire_bytes(&holder, 1, "00 01 00 03 00 00 01 00 02 01 00");
 }

@@ -99,8 +99,8 @@ fn string_count_must_fit_the_input() {
         array: Vec<KafkaString>,
     }
     let message = Message { array: vec!["".into(); 3] };
-    both_ways(&message, 0, "00000003 0000 0000 0000");
-    both_ways(&message, 1, "04 01 01 01 00");
+    assert_wire_bytes(&message, 0, "00000003 0000 0000 0000");
+    assert_wire_bytes(&message, 1, "04 01 01 01 00");
     let large =
         |element, remaining| DecodeErrorKind::CountTooLarge { count: 3, element, remaining };
     assert_rejected::<Message>(0, "00000003 0000 0000 00", large(2, 5), "Message.array", 0);

@@ -120,7 +120,7 @@ fn rejects_impossible_tag_counts_and_sizes() {
     assert_rejected::<Report>(2, "00 01 01 01 ffffffff0f 00", large(0xffff_ffff), path, 4);
     // Kafka decodes the highest tag, but cannot encode it again.
     let rest = TaggedFields::from_iter([(0x7fff_ffff, &b"x"[..])]);
-    both_ways(&Report { rest, ..Default::default() }, 2, "00010101ffffffff070178");
+    assert_wire_bytes(&Report { rest, ..Default::default() }, 2, "00010101ffffffff070178");
 }
 
 /// Tag 2 is known, but tagged only from version 3 on.
@@ -145,7 +145,7 @@ fn option_keeps_a_known_tag_in_an_untagged_version() {
     let report = Report::from_slice_with(&bytes, 2, &options).expect("kept");
     assert_eq!(report.late, "");
     assert_eq!(report.rest.get(2).map(|value| &value[..]), Some(&b"\x02aa"[..]));
-    assert_eq!(written(&report, 2), bytes);
+    assert_eq!(encode_checked(&report, 2), bytes);
     // In version 3, the tag belongs to the field.
     let kind = EncodeErrorKind::TagTaken { tag: 2 };
     assert_encode_fails(&report, 3, kind, "Report.late (tag 2)");

@@ -20,25 +20,25 @@ fn rejects_null_outside_the_nullable_versions() {
     struct Nothing;
     let null = |min, max| EncodeErrorKind::UnexpectedNull { versions: VersionRange::new(min, max) };
     let default = Nulls::default;
-    both_ways(&default(), 0, "0000 00000000 00000000");
-    both_ways(&default(), 1, "0000 00000000 00000000 01");
-    both_ways(&default(), 2, "01 01 01 0100 00");
+    assert_wire_bytes(&default(), 0, "0000 00000000 00000000");
+    assert_wire_bytes(&default(), 1, "0000 00000000 00000000 01");
+    assert_wire_bytes(&default(), 2, "01 01 01 0100 00");
 
     let text = Nulls { text: None, ..default() };
     assert_encode_fails(&text, 0, null(1, i16::MAX), "Nulls.text");
-    both_ways(&text, 1, "ffff 00000000 00000000 01");
-    both_ways(&text, 3, "00 01 01 0100 00");
+    assert_wire_bytes(&text, 1, "ffff 00000000 00000000 01");
+    assert_wire_bytes(&text, 3, "00 01 01 0100 00");
     let bytes = Nulls { bytes: None, ..default() };
     assert_encode_fails(&bytes, 3, null(0, 2), "Nulls.bytes");
-    both_ways(&bytes, 0, "0000 ffffffff 00000000");
+    assert_wire_bytes(&bytes, 0, "0000 ffffffff 00000000");
     let ints = Nulls { ints: None, ..default() };
     for version in [0, 1, 3] {
         assert_encode_fails(&ints, version, null(2, 2), "Nulls.ints");
     }
-    both_ways(&ints, 2, "01 01 00 0100 00");
+    assert_wire_bytes(&ints, 2, "01 01 00 0100 00");
     let inner = Nulls { inner: None, ..default() };
     assert_encode_fails(&inner, 0, null(1, i16::MAX), "Nulls.inner");
-    both_ways(&inner, 2, "01 01 01 ff 00");
+    assert_wire_bytes(&inner, 2, "01 01 01 ff 00");
 
     // Decoding null where it is not allowed fails too.
     let kind = DecodeErrorKind::UnexpectedNull;
@@ -59,10 +59,10 @@ fn encodes_a_tagged_null_if_the_default_differs() {
         #[kafka(tagged = 2, default = "x")]
         named: Option<KafkaString>,
     }
-    both_ways(&Nulls::default(), 0, "00");
-    both_ways(&Nulls { text: None, ints: None, named: None }, 0, "03000100010100020100");
+    assert_wire_bytes(&Nulls::default(), 0, "00");
+    assert_wire_bytes(&Nulls { text: None, ints: None, named: None }, 0, "03000100010100020100");
     let empty = Nulls { named: Some("".into()), ..Nulls::default() };
-    both_ways(&empty, 0, "01020101");
+    assert_wire_bytes(&empty, 0, "01020101");
 }
 
 #[test]
@@ -79,12 +79,12 @@ fn encodes_an_empty_tagged_value_if_the_default_is_null() {
         #[kafka(tagged = 3)]
         inner: Option<Inner>,
     }
-    both_ways(&Empties::default(), 0, "00");
+    assert_wire_bytes(&Empties::default(), 0, "00");
     let empties = Empties {
         text: Some("".into()),
         bytes: Some(vec![]),
         ints: Some(vec![]),
         inner: Some(Inner::default()),
     };
-    both_ways(&empties, 0, "04 000101 010101 020101 0303010300");
+    assert_wire_bytes(&empties, 0, "04 000101 010101 020101 0303010300");
 }

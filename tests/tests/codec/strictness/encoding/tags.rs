@@ -22,15 +22,15 @@ struct Tags {
 fn merges_known_and_unknown_tags_in_ascending_order() {
     let tags = |tags: &[u32]| tags.iter().map(|tag| (*tag, &b"\xff"[..])).collect();
     let known = Tags { a: 1, b: 2, c: 3, d: 4, rest: TaggedFields::new() };
-    both_ways(&known, 1, "04 000101 010102 020103 030104");
+    assert_wire_bytes(&known, 1, "04 000101 010102 020103 030104");
     let more = Tags { rest: tags(&[300, 4, 5]), ..known.clone() };
-    both_ways(&more, 1, "07 000101 010102 020103 030104 0401ff 0501ff ac0201ff");
+    assert_wire_bytes(&more, 1, "07 000101 010102 020103 030104 0401ff 0501ff ac0201ff");
     let some = Tags { b: 2, rest: tags(&[9]), ..Tags::default() };
-    both_ways(&some, 1, "020101020901ff");
+    assert_wire_bytes(&some, 1, "020101020901ff");
     // In version 0, tag 2 is unknown, and is written between the known tags.
     let between = Tags { c: 0, rest: tags(&[2, 9]), ..known };
     let bytes = "05 000101 010102 0201ff 030104 0901ff".replace(' ', "");
-    assert_eq!(hex::encode(written(&between, 0)), bytes);
+    assert_eq!(hex::encode(encode_checked(&between, 0)), bytes);
     assert_encode_fails(&between, 1, EncodeErrorKind::TagTaken { tag: 2 }, "Tags.c (tag 2)");
 }
 
@@ -47,7 +47,7 @@ fn rejects_an_unknown_tag_that_collides_with_a_declared_one() {
         }
     }
     let rest = TaggedFields::from_iter([(4, &b"\x09"[..])]);
-    both_ways(&Tags { rest, ..Tags::default() }, 1, "01040109");
+    assert_wire_bytes(&Tags { rest, ..Tags::default() }, 1, "01040109");
 
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-1", flexible = "0+")]
@@ -99,7 +99,7 @@ fn rejects_unknown_tags_in_a_version_without_tags() {
     let message = Message { inners: vec![Inner::default(), with_tags], ..Message::default() };
     assert_encode_fails(&message, 0, kind, "Message.inners[1].tagged_fields (tag 8)");
     assert_encode_fails(&Never { rest }, 0, kind, "Never.tagged_fields (tag 8)");
-    both_ways(&Never::default(), 0, "");
+    assert_wire_bytes(&Never::default(), 0, "");
 }
 
 #[test]

@@ -4,7 +4,7 @@ use kafka_wire::DecodeErrorKind;
 use kafka_wire::records::{RecordBatch, RecordsErrorKind};
 
 /// Sets the right checksum, if the bytes are a batch.
-pub fn seal(bytes: &mut [u8]) {
+pub fn set_checksum(bytes: &mut [u8]) {
     let checked = RecordBatch::from_slice(bytes).map(|batch| (batch.magic(), batch.verify_crc()));
     if let Ok((magic, Err(error))) = checked
         && let DecodeErrorKind::Records(RecordsErrorKind::Checksum { computed, .. }) = error.kind()

@@ -8,9 +8,9 @@ use super::message::Message;
 /// Checks that `message` encodes to `expected`, in hex, and decodes from it. Spaces in the hex are
 /// ignored.
 #[track_caller]
-pub fn both_ways<M: Message>(message: &M, version: i16, expected: &str) {
+pub fn assert_wire_bytes<M: Message>(message: &M, version: i16, expected: &str) {
     let expected = expected.replace(' ', "");
-    assert_eq!(hex::encode(written(message, version)), expected, "version {version}");
+    assert_eq!(hex::encode(encode_checked(message, version)), expected, "version {version}");
     let bytes = Bytes::from(hex::decode(expected).expect("hex digits"));
     let read = M::from_bytes(&bytes, version).expect("these bytes are legal");
     assert_eq!(read, *message, "version {version}");
@@ -20,7 +20,7 @@ pub fn both_ways<M: Message>(message: &M, version: i16, expected: &str) {
 
 /// The bytes of `message`, after checking that every way to encode gives the same.
 #[track_caller]
-pub fn written<'de, M: KafkaMessage + Codec<'de>>(message: &M, version: i16) -> Bytes {
+pub fn encode_checked<'de, M: KafkaMessage + Codec<'de>>(message: &M, version: i16) -> Bytes {
     let bytes = message.to_bytes(version).expect("the version can carry it");
     let mut buf = b"before".to_vec();
     message.encode_into(version, &mut buf).expect("as above");
