@@ -141,7 +141,7 @@ fn write_delays(text: &mut Text, status: &Status) {
     }
 
     let help = "1 while the validator's circuit breaker rejects batches for the topic. It opens \
-                when validation times out, or fails slowly for an acks=0 request.";
+                when validation times out, or fails slowly for an acks=0 or disconnected producer.";
     text.gauge("kafka_broker_validator_hangs", help);
     for topic in &status.validator_hangs {
         text.add(&[("topic", topic)], 1);

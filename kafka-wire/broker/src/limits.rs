@@ -47,9 +47,9 @@ pub struct Limits {
     /// How long each startup step is retried while the store is failing. Defaults to 60 seconds.
     pub start_timeout: Duration,
     /// The timeout for each [`Validator`](crate::Validator) call. After a timeout, the topic's
-    /// batches are rejected until the validator recovers. For an `acks=0` request, a call that runs
-    /// for at least a quarter of this time and then panics or returns a retriable error also counts
-    /// as a timeout. Defaults to 10 seconds.
+    /// batches are rejected until the validator recovers. For an `acks=0` request or a disconnected
+    /// client, a call that runs for at least a quarter of this time and then panics or returns a
+    /// retriable error also counts as a timeout. Defaults to 10 seconds.
     pub validator_timeout: Duration,
     /// The maximum number of record bytes in a Fetch response: Kafka's `fetch.max.bytes` broker
     /// config.

@@ -34,7 +34,8 @@ pub struct Status {
     /// The topics whose batches are being rejected because the validator is not responding. A topic
     /// is added when a validator call exceeds
     /// [`validator_timeout`](crate::Limits::validator_timeout), or fails slowly for an `acks=0`
-    /// request. It is removed when the validator recovers, or one minute after the last such call.
+    /// request or a disconnected client. It is removed when the validator recovers, or one minute
+    /// after the last such call.
     pub validator_hangs: BTreeSet<KafkaString>,
     /// The number of open connections across all servers created by [`Broker::server`].
     pub connections: usize,

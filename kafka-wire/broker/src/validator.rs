@@ -50,11 +50,11 @@ const MAX_MESSAGE_CHARS: usize = 1000;
 /// exceed [`max_waiting_bytes`](crate::Limits::max_waiting_bytes).
 ///
 /// Each topic has a circuit breaker. It opens when the broker cancels a call after
-/// [`validator_timeout`](crate::Limits::validator_timeout). It also opens when a call for an
-/// `acks=0` request takes at least a quarter of that time and then panics or returns
-/// [`BatchError::retriable`]. While the breaker is open, the topic's producers get a retriable
-/// error immediately. The broker still validates one batch at a time in the background, as a probe,
-/// until the validator responds in time.
+/// [`validator_timeout`](crate::Limits::validator_timeout). It also opens when a call takes at
+/// least a quarter of that time and then panics or returns [`BatchError::retriable`], but only if
+/// the request has `acks=0` or its client has disconnected meanwhile. While the breaker is open,
+/// the topic's producers get a retriable error immediately. The broker still validates one batch at
+/// a time in the background, as a probe, until the validator responds in time.
 ///
 /// A validator outage delays a connection by about two timeouts in total, no matter how many topics
 /// are affected. After that, the connection waits for a topic's validation only once a probe for

@@ -30,6 +30,9 @@ struct Breaker {
     topic: KafkaString,
     last_timeout: Instant,
     is_probing: bool,
+    /// Whether a slow failure has tripped the breaker. Some connection then depends on it, so every
+    /// failed probe keeps it open. Otherwise, one producer's failing record must not do that.
+    has_slow_failure: bool,
 }
 
 /// Whether the validator is called for a batch, and whether the connection waits for the result.
@@ -62,17 +65,22 @@ impl CircuitBreakers {
         Some(if was_probing { Admission::Reject } else { Admission::TopicProbe })
     }
 
-    /// Opens the topic's breaker, or keeps it open, after a call timed out or an `acks=0` request
-    /// failed slowly.
-    pub(super) fn trip(&self, topic: &TopicInfo, timeout: Duration) {
+    /// Opens the topic's breaker, or keeps it open, after a call timed out or failed slowly.
+    pub(super) fn trip(&self, topic: &TopicInfo, timeout: Duration, is_slow_failure: bool) {
         let last_timeout = Instant::now();
         let mut breakers = self.0.lock();
         if let Some(breaker) = breakers.get_mut(&topic.id).filter(|breaker| breaker.is_open()) {
             breaker.last_timeout = last_timeout;
+            breaker.has_slow_failure |= is_slow_failure;
             return;
         }
         breakers.retain(|_, breaker| breaker.is_open());
-        let breaker = Breaker { topic: topic.name.clone(), last_timeout, is_probing: false };
+        let breaker = Breaker {
+            topic: topic.name.clone(),
+            last_timeout,
+            is_probing: false,
+            has_slow_failure: is_slow_failure,
+        };
         breakers.insert(topic.id, breaker);
         drop(breakers);
 
@@ -87,7 +95,9 @@ impl CircuitBreakers {
         let mut breakers = self.0.lock();
         let Some(breaker) = breakers.get_mut(&topic.id) else { return };
         breaker.is_probing = false;
-        if has_responded && breaker.last_timeout.elapsed() >= COOLDOWN {
+        if !has_responded && breaker.has_slow_failure {
+            breaker.last_timeout = Instant::now();
+        } else if has_responded && breaker.last_timeout.elapsed() >= COOLDOWN {
             breakers.remove(&topic.id);
             drop(breakers);
             info!(topic = topic.name.as_str(), "validator is responding again");

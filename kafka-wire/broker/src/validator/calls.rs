@@ -5,11 +5,11 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
-use kafka_wire::server::{__truncated as truncated, Context};
+use kafka_wire::server::{__LogLimit as LogLimit, __truncated as truncated, Context};
 use kafka_wire::{ErrorCode, KafkaString};
 use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::time::Instant;
-use tracing::error;
+use tracing::{error, warn};
 
 use super::breakers::{Admission, CircuitBreakers};
 use super::wait_budget::WaitBudget;
@@ -52,6 +52,7 @@ pub(crate) struct Calls {
     topic_probe_memory: MemoryBudget,
     connection_probe_memory: MemoryBudget,
     breakers: CircuitBreakers,
+    slow_failures: LogLimit,
 }
 
 /// Limits the memory that calls in flight hold.
@@ -77,6 +78,7 @@ impl Calls {
             topic_probe_memory: MemoryBudget::new(limits.max_waiting_bytes.div_ceil(8)),
             connection_probe_memory: MemoryBudget::new(limits.max_waiting_bytes.div_ceil(8)),
             breakers: CircuitBreakers::default(),
+            slow_failures: LogLimit::default(),
         })
     }
 
@@ -162,10 +164,16 @@ impl Calls {
                     return Ok(Err(error));
                 }
                 // A slow failure may concern only this producer's records, so leave it to the wait
-                // budget. That does not work with `acks=0`, because a rejection closes the
-                // connection and thereby resets its budget.
-                if has_timed_out || acks == 0 {
-                    self.breakers.trip(&batch.topic, took.min(self.timeout));
+                // budget. That does not work if the failure ends the connection, and with it the
+                // budget: a rejection does so with `acks=0`, and so does a client that times out.
+                let has_disconnected = admission == Admission::Wait && context.is_closed();
+                if has_timed_out || acks == 0 || has_disconnected {
+                    self.breakers.trip(&batch.topic, took.min(self.timeout), !has_timed_out);
+                } else if let Some(line) =
+                    self.slow_failures.admit(context.peer().ip(), batch.topic.id)
+                {
+                    let (topic, peer) = (batch.topic.name.as_str(), context.peer());
+                    warn!(topic, %peer, ?took, skipped = line.skipped, "validator failed slowly");
                 }
                 Err(error)
             }

@@ -181,7 +181,7 @@ async fn a_healthy_topic_continues_in_order_next_to_several_broken_ones() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_slow_failure_opens_the_breaker_only_without_acks() {
+async fn a_connected_producers_slow_failure_opens_the_breaker_only_with_acks_0() {
     for acks in [0, 1, -1] {
         for (failure, opens) in [
             ("fail 2000", false),
@@ -209,5 +209,34 @@ async fn one_producers_failing_record_does_not_affect_other_producers() {
         assert_eq!(timed(&mut failing, FIRST, "fail 3000").await.0, E::NOT_ENOUGH_REPLICAS);
         assert_eq!(timed(&mut healthy, FIRST, "accept 0").await, (E::NONE, Duration::ZERO));
         assert_eq!(timed(&mut healthy, FIRST, "accept 1000").await, (E::NONE, SECOND));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_slow_failure_opens_the_breaker_if_its_client_has_disconnected() {
+    let (broker, mut client, _) = with_topics(0).await;
+    lines();
+    timed(&mut client, FIRST, "fail 3000").await;
+    assert_logged(&["WARN validator failed slowly topic=\"orders\"…"]);
+    assert!(broker.status().validator_hangs.is_empty());
+
+    tokio::time::timeout(SECOND, timed(&mut client, FIRST, "fail 3000")).await.unwrap_err();
+    drop(client);
+    sleep(3 * SECOND).await;
+    assert!(broker.status().validator_hangs.contains("orders"));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_slowly_failing_probe_prolongs_only_a_breaker_that_a_slow_failure_opened() {
+    for (cause, stays_open) in [(HANG, false), ("fail 3000", true)] {
+        let (broker, mut client, _) = with_topics(0).await;
+        client.queue(&ProduceRequest { acks: 0, timeout_ms: 30_000, ..plain(FIRST, &[cause]) }, 12);
+        client.receive::<ProduceRequest>(12).await;
+
+        let mut client = Client::of(&broker.server());
+        assert!(timed(&mut client, FIRST, "fail 3000").await.1.is_zero());
+        sleep(4 * SECOND).await;
+        timed(&mut client, FIRST, "accept 0").await;
+        assert_eq!(broker.status().validator_hangs.contains("orders"), stays_open, "{cause}");
     }
 }
