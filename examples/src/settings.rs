@@ -144,10 +144,12 @@ impl Settings {
             let Some(text) = text else { return true };
             let text = match line {
                 Some(line) if may_be_secret(&setting.name) => {
-                    format!("unknown setting on line {line} of the properties file")
+                    let hint = text.rfind("; the nearest is ").map_or("", |at| text.split_at(at).1);
+                    format!("unknown config on line {line} of the properties file{hint}")
                 }
-                _ => escape::line(&text).into_owned(),
+                _ => text,
             };
+            let text = escape::line(&text);
             if setting.name == "security.protocol" {
                 check_client_protocol(&setting.value, listeners, errors);
             } else if setting.source == Source::Flag {

@@ -264,13 +264,14 @@ fn settings_read_and_strict_listeners_reject_invalid_configs() {
 #[test]
 fn logs_a_pasted_secret_by_line_number_and_a_typo_by_name() {
     let file = "# comment\nlistners=a,\\\n  b\nMIIEvQsecret+/0\nsecretsecretsecre\nSecret==\n\
-                Num.Partition=1\nNUM_PARTITIONS=1\n";
+                Num.Partition=1\nNUM_PARTITIONS=1\nnumPartitions=1";
     let mut broker = Broker::start(file, "--listen 127.0.0.1:0");
     let log = broker.startup_log();
     for expected in ["listners", "line 4 ", "line 5 ", "line 6 ", "Num.Partition", "NUM_PARTITIONS"]
     {
         assert!(log.contains(expected), "{expected}: {log}");
     }
+    assert!(log.contains("line 9 of the properties file; the nearest is num.partitions"), "{log}");
     assert!(!broker.ready.is_null() && !log.contains("ecret"), "{log}");
 
     for file in ["MIIEsecret+ssl/0", "Secret=SSL://:1"] {
