@@ -240,6 +240,24 @@ class RenewedProducerId:
         return {"TransactionalId": "shop", "ProducerId": producer[0], "ProducerEpoch": producer[1]}
 
 
+class TaggedEpochStart:
+    """A clean shutdown indexes the first leader epoch, with the tag that marks its offsets as certain."""
+
+    TOPICS = ("epochs",)
+
+    def write(self, address: str) -> None:
+        create(address, "epochs", 1, retention_ms="-1")
+        append(address, "epochs", batch(-1, -1, -1, False, IN_2023, [b"first", b"second"]))
+
+    def compare(self, address: str) -> None:
+        append(address, "epochs", batch(-1, -1, -1, False, IN_2023, [b"third"]))
+        topics = [{"Name": "epochs", "Partitions": [{"PartitionIndex": 0, "Timestamp": -2}]}]
+        epoch = ask(address, "ListOffsets", 7, ReplicaId=-1, Topics=topics)["Topics"][0]["Partitions"][0]["LeaderEpoch"]
+        topics = [{"Topic": "epochs", "Partitions": [{"Partition": 0, "LeaderEpoch": epoch}]}]
+        found = ask(address, "OffsetForLeaderEpoch", 4, Topics=topics)["Topics"][0]["Partitions"][0]
+        check((found["LeaderEpoch"], found["EndOffset"]) == (epoch, 2), f"the end of epoch {epoch} is {found}")
+
+
 # Each feature, with the number of the first fixture that has it.
 FEATURES = {
     CompactedTopic(): 2,
@@ -248,4 +266,5 @@ FEATURES = {
     Administration(): 2,
     ShrunkIndex(): 5,
     RenewedProducerId(): 5,
+    TaggedEpochStart(): 6,
 }
