@@ -224,7 +224,7 @@ mod tests {
     }
 
     #[test]
-    fn a_failed_write_changes_nothing() {
+    fn dropping_changes_after_a_failed_write_leaves_files_untouched() {
         let directory = fixture();
         let at = |name| directory.path().join(name);
         let mut changes = Changes::new(true);

@@ -171,7 +171,7 @@ mod tests {
     use super::{Lines, decode, decode_or_latin1, sniff};
 
     #[test]
-    fn every_encoding_and_line_end_gives_the_same_text() {
+    fn decode_normalizes_utf8_utf16_bom_and_line_endings() {
         let text = "00 ff\n\n\u{10a}é😀\nend";
         for mark in ["", "\u{feff}"] {
             for end in ["\n", "\r\n", "\r"] {

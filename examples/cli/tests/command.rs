@@ -55,7 +55,7 @@ fn no_color_overrides_clicolor_force() {
 }
 
 #[test]
-fn completions_know_subcommands_and_flags() {
+fn shell_completion_scripts_include_subcommands_and_flags() {
     for shell in ["bash", "zsh", "fish", "powershell", "PowerShell", "elvish"] {
         let (status, script) = kafka_wire(&["completions", shell], &[]);
         assert_eq!(status, Some(0), "{shell}");

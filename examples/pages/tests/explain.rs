@@ -42,7 +42,7 @@ fn identifies_pasted_hex_as_frame_or_body_or_reports_error() {
 }
 
 #[test]
-fn recognizes_metadata_and_offset_commit_records() {
+fn identifies_pasted_hex_as_metadata_or_offset_commit_record() {
     for (name, hex, version) in [
         // Frame version 1, type 12, version 0.
         ("FeatureLevelRecord", "01 0c 00 11 6d657461646174612e76657273696f6e 0014 00", 0),

@@ -52,7 +52,7 @@ fn renders_request_as_hex_dump_and_field_tree() {
 }
 
 #[test]
-fn nodes_match_the_reference_layout() {
+fn rendered_end_quorum_epoch_trees_match_the_reference_layout() {
     let layout = include_str!("../../../tests/data/reference_layout.jsonl");
     let layout = layout.lines().map(|line| serde_json::from_str(line).expect("a line of JSON"));
     let layout: Vec<serde_json::Value> = layout.collect();
@@ -138,7 +138,7 @@ fn length_and_tagged_fields_rows_have_descriptions() {
 
 /// `BLESS=1 cargo test -p pages --test tree` draws the picture again.
 #[test]
-fn the_picture_in_the_manual_is_current() {
+fn checked_in_svg_matches_the_rendered_end_quorum_epoch_frame() {
     // What a resigning leader among Kafka's own controllers sent.
     let frame = b"\0\0\0\x7f\0\x36\0\x01\0\0\0\x58\0\x0draft-client-1\0\
         \x17abcdefghijklmnopqrstuv\x02\x13__cluster_metadata\x02\0\0\0\0\0\0\0\x01\0\0\0\x03\x03\

@@ -48,7 +48,7 @@ async fn fetch(client: &mut Client<TcpStream>, fetch_offset: i64) -> (ErrorCode,
 }
 
 #[tokio::test]
-async fn a_fetch_waits_for_the_next_batch() {
+async fn serves_idempotent_produce_long_poll_fetch_and_list_offsets() {
     let mut command = Command::new(env!("CARGO_BIN_EXE_small_broker"));
     let mut broker =
         Running(command.arg("--listen=127.0.0.1:0").stderr(Stdio::piped()).spawn().unwrap());

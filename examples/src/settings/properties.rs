@@ -76,7 +76,7 @@ mod tests {
     use super::unescape;
 
     #[test]
-    fn joins_continued_lines_and_keeps_bare_newlines() {
+    fn unescape_joins_continued_lines_and_keeps_bare_newlines() {
         let text = "a \\\n  b\\\r\n\tc\nd=\\\"\\u00e9\\\" \\\\\ne\\";
         assert_eq!(unescape(text).as_deref(), Ok("a bc\nd=\"é\" \\\ne"));
         assert!(unescape("\\user_a").is_err());

@@ -28,7 +28,7 @@ async fn a_record_is_sent_again_after_an_error() {
 }
 
 #[tokio::test]
-async fn rskafka_follows_the_leader() {
+async fn rskafka_retries_produce_on_the_new_leader_after_a_move() {
     let cluster = Cluster::builder().nodes(3).topic("orders", 1).start().unwrap();
     let client = ClientBuilder::new(vec![cluster.address(1).to_string()]).build().await.unwrap();
     let orders = client.partition_client("orders", 0, UnknownTopicHandling::Error).await.unwrap();
@@ -69,7 +69,7 @@ fn a_consumer_joins_again_after_its_session_expired() {
 }
 
 #[test]
-fn an_aborted_record_is_not_read() {
+fn rdkafka_consumer_skips_records_of_an_aborted_transaction() {
     let cluster = Cluster::builder().topic("orders", 1).start().unwrap();
     let mut config = ClientConfig::new();
     config.set("bootstrap.servers", cluster.bootstrap_servers()).set("transactional.id", "shop");

@@ -154,7 +154,7 @@ fn enforces_max_connections_per_address() {
 }
 
 #[test]
-fn help_names_each_limit() {
+fn help_lists_every_max_limit_flag() {
     let output = broker(&["--help"]).stdout(Stdio::piped()).output().expect("the broker runs");
     let text = String::from_utf8(output.stdout).expect("text");
     for limit in [

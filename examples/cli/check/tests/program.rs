@@ -121,7 +121,7 @@ fn join_group_may_take_longer_than_the_timeout_flag() {
 }
 
 #[test]
-fn non_blocking_fetch_gets_no_extra_timeout() {
+fn non_blocking_fetch_check_times_out_at_the_timeout_flag() {
     let cluster = cluster();
     let _fault = cluster.fault::<FetchRequest>().silence();
     let text = check_with_short_timeout(&cluster, "fetch_of_nothing");
@@ -274,7 +274,7 @@ fn rules_have_unique_names_and_one_sentence_descriptions() {
 }
 
 #[test]
-fn authenticates_and_finds_leaders_and_coordinators() {
+fn check_passes_on_three_sasl_nodes_and_wrong_password_exits_with_2() {
     let cluster = Cluster::builder().nodes(3).user("alice", "secret").start().expect("a cluster");
     let only = "transactions/commit_reaches_every_partition";
     let run = |login| check(&[&address(&cluster), "--only", only, "--json", "--sasl-plain", login]);

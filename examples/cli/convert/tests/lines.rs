@@ -236,7 +236,7 @@ fn prints_help_and_rejects_positional_arguments() {
 const HEARTBEAT: &str = r#"{"message":"HeartbeatResponse","version":0,"hex":" 00 1b"}"#;
 
 #[test]
-fn strict_fails_if_any_line_does() {
+fn strict_flag_exits_with_1_if_any_line_fails_to_convert() {
     assert_eq!(run(&["--strict"], HEARTBEAT).status.code(), Some(0));
     let output = run(&["--strict"], format!("{{}}\n{HEARTBEAT}\n"));
     assert_eq!(output.status.code(), Some(1));
@@ -265,7 +265,7 @@ fn multiline_json_error_suggests_one_object_per_line() {
 
 #[cfg(target_os = "linux")]
 #[test]
-fn a_full_disk_is_an_error() {
+fn stdout_write_failure_is_reported_and_exits_nonzero() {
     let vectors = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../tests/data/vectors.jsonl");
     for (arguments, code) in [(&[][..], 1), (&["--help"], 2)] {
         let output = Command::new(env!("CARGO_BIN_EXE_convert"))

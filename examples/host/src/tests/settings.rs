@@ -100,7 +100,7 @@ async fn accepts_enforced_or_harmless_security_settings() {
 }
 
 #[tokio::test]
-async fn rejects_invalid_value_before_opening_the_store() {
+async fn startup_fails_on_non_numeric_num_partitions() {
     let error = startup_error(&format!("{PLAIN} --set=num.partitions=many")).await.unwrap();
     assert!(error.contains("num.partitions"), "{error}");
 }
@@ -128,7 +128,7 @@ async fn rejects_empty_security_and_listener_settings() {
 }
 
 #[tokio::test]
-async fn reports_every_error_once() {
+async fn startup_error_lists_every_invalid_setting_once() {
     let mistakes = [
         ("ssl.keystore.tpye", "PEM"),
         ("super.user", "User:admin"),

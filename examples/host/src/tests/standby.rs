@@ -274,7 +274,7 @@ async fn startup_without_progress_is_reported_as_stalled() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_standby_with_the_wrong_store_creates_no_cluster() {
+async fn takeover_with_an_empty_store_retries_without_creating_a_cluster() {
     pair(async |first, second, _| {
         second.own_store.replace(Some(MemoryStore::default()));
         sleep(SECOND).await;

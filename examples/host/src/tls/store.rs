@@ -204,7 +204,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn jks_conversion_command_has_a_separate_quoted_destination_per_file() {
+    fn loading_jks_fails_with_a_shell_quoted_conversion_command() {
         for (path, expected) in [
             ("/etc/kafka.keystore", "/etc/kafka.keystore -destkeystore /etc/kafka.keystore.p12 "),
             ("kafka.truststore", "kafka.truststore -destkeystore kafka.truststore.p12 "),

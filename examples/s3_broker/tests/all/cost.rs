@@ -79,7 +79,7 @@ async fn produce(producers: i32, partitions: i32) -> (f64, f64) {
 
 /// The clock is simulated, so the results are deterministic. `--nocapture` shows them.
 #[tokio::test(start_paused = true)]
-async fn producers_of_one_partition_share_their_puts() {
+async fn concurrent_produces_to_one_partition_are_batched_into_few_puts() {
     for (producers, partitions, max_requests) in [(1, 1, 70.0), (64, 1, 5.0), (64, 64, 70.0)] {
         let (requests, latency) = produce(producers, partitions).await;
         println!(
@@ -100,7 +100,7 @@ fn distant() -> Arc<Network> {
 }
 
 #[tokio::test(start_paused = true)]
-async fn on_slatedb_all_partitions_share_their_puts() {
+async fn slatedb_batches_appends_across_partitions_into_few_puts() {
     let network = distant();
     let broker = broker(&network).await;
     broker.create_topic("t", 200, &[]).await.unwrap();

@@ -123,7 +123,7 @@ async fn an_owner_whose_clock_is_behind_can_write() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_append_must_start_at_the_end() {
+async fn rejects_append_that_does_not_start_at_log_end() {
     let (_, _, log) = owner().await;
     for offsets in [1..3, 3..4] {
         let text = format!("cannot append {offsets:?} to a log with offsets 0..2");

@@ -243,7 +243,7 @@ fn accepts_valid_and_rejects_corrupt_producer_snapshot() {
 /// The file is larger than the memory that the program may use.
 #[cfg(target_os = "linux")]
 #[test]
-fn memory_does_not_grow_with_the_file() {
+fn verify_streams_a_segment_larger_than_its_memory_limit() {
     const BATCHES: i64 = 80;
     let value = vec![7; 1 << 20];
     let script = "ulimit -v 65536; exec \"$0\" --verify --kind segment /dev/stdin";
@@ -266,7 +266,7 @@ fn memory_does_not_grow_with_the_file() {
 
 #[cfg(target_os = "linux")]
 #[test]
-fn a_full_disk_is_reported_once() {
+fn stdout_write_failure_is_reported_once_for_many_files() {
     let file = partition_dir("full", "__cluster_metadata-0").join("00000000000000000000.log");
     fs::write(&file, metadata_log()).expect("written");
     let full = fs::File::options().write(true).open("/dev/full").expect("a device");

@@ -104,7 +104,7 @@ impl Project {
 
 #[test]
 #[ignore = "runs cargo; part of `.ci/run crate-as-schemas`"]
-fn git_dependency_is_linked_once() {
+fn schema_export_builds_with_git_dependency_by_branch_tag_or_rev() {
     let project = Project::new("git");
     let commit = project.git("rev-parse HEAD");
     let rev = |length: usize| format!(", rev = '{}'", &commit[..length]);
@@ -115,7 +115,7 @@ fn git_dependency_is_linked_once() {
 
 #[test]
 #[ignore = "runs cargo; part of `.ci/run crate-as-schemas`"]
-fn moved_branch_stays_at_the_locked_commit() {
+fn schema_export_uses_the_locked_commit_after_the_git_branch_moves() {
     let project = Project::new("moved");
     project.check("kafka_wire", "kafka-wire.git = GIT");
     project.write("library/src/lib.rs", "does not compile");
@@ -125,7 +125,7 @@ fn moved_branch_stays_at_the_locked_commit() {
 
 #[test]
 #[ignore = "runs cargo; part of `.ci/run crate-as-schemas`"]
-fn renamed_library_is_found_by_path_and_in_registries() {
+fn schema_export_finds_renamed_kafka_wire_by_path_or_registry() {
     let project = Project::new("renamed");
     project.check("kafka_wire", "acme-kafka-wire = '1'");
     project.check("kafka_wire", "acme-kafka-wire.path = '../public/library'");
@@ -137,7 +137,7 @@ fn renamed_library_is_found_by_path_and_in_registries() {
 
 #[test]
 #[ignore = "runs cargo; part of `.ci/run crate-as-schemas`"]
-fn other_libraries_with_the_same_name_are_ignored() {
+fn schema_export_picks_the_right_kafka_wire_among_several() {
     let project = Project::new("others");
     project.check("wire", "kafka-wire = '1'\nwire = { package = 'kafka-wire', git = GIT }");
     let (tables, code) = ("[dependencies]\nkafka-wire.git = GIT", "pub use kafka_wire::*;");
@@ -158,7 +158,7 @@ fn patches_in_the_cargo_config_apply_to_the_schema_export_build() {
 
 #[test]
 #[ignore = "runs cargo; part of `.ci/run crate-as-schemas`"]
-fn vendored_git_dependency_needs_no_repository() {
+fn schema_export_uses_vendored_git_dependency_without_its_repository() {
     let project = Project::new("vendored");
     project.check("kafka_wire", "kafka-wire.git = GIT\nserde_json = '1'");
     let config =

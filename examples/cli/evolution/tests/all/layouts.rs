@@ -87,7 +87,7 @@ fn compatible_schemas_encode_the_same_bytes() {
 }
 
 #[test]
-fn different_bytes_are_a_wire_break() {
+fn cases_whose_encoding_changes_are_labeled_as_wire_breaks() {
     let mut seen = 0;
     for case in cases() {
         let [old, new] = case.schemas();
@@ -101,7 +101,7 @@ fn different_bytes_are_a_wire_break() {
 
 /// Changes every fourth field of Kafka's schemas in each of these ways.
 #[test]
-fn changed_bytes_of_any_field_are_a_wire_break() {
+fn compare_reports_a_wire_break_if_a_field_edit_changes_the_encoding() {
     let mut counts = [0; 2];
     for schema in kafka_schemas() {
         let old = owned(&schema);

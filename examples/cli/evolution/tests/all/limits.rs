@@ -39,7 +39,7 @@ fn compares_63_nesting_levels_and_rejects_more() {
 }
 
 #[test]
-fn thousands_of_fields_are_matched_by_name_and_position() {
+fn compare_detects_renames_and_moves_among_4000_fields() {
     let wide = |prefix: &str, numbers: &mut dyn Iterator<Item = usize>| {
         let fields = numbers.map(|i| field(&format!("{prefix}{i}"), "int32"));
         owned(&message(fields.collect(), Vec::new()))

@@ -122,7 +122,7 @@ fn wire_json_and_source_levels_are_increasingly_strict() {
 }
 
 #[test]
-fn prints_json() {
+fn json_format_reports_a_violation_with_its_file_and_line() {
     let dirs = SchemaDirs::new("json");
     dirs.replace("\"type\": \"int32\"", "\"type\": \"int64\"");
     let (code, out, _) = dirs.run(&["--format", "json"]);
@@ -318,7 +318,7 @@ fn no_format_prints_control_characters() {
 
 #[cfg(target_os = "linux")]
 #[test]
-fn full_disk_is_an_error_but_closed_pipe_is_not() {
+fn stdout_write_failure_is_an_error_but_closed_pipe_is_not() {
     let dirs = SchemaDirs::new("full");
     let run = |stdout: std::process::Stdio| {
         split(program().current_dir(&dirs.0).args(["old", "new"]).stdout(stdout).output().unwrap())
@@ -348,7 +348,7 @@ fn rejects_an_oversized_schema_file() {
 }
 
 #[test]
-fn a_new_private_tag_breaks_nothing() {
+fn adding_a_field_with_a_high_tag_is_not_a_breaking_change() {
     let dirs = SchemaDirs::new("private_tag");
     let tagged = r#"{ "name": "Tier", "type": "int8", "taggedVersions": "1+", "tag": 10000 },"#;
     dirs.replace("\"fields\": [", &format!("\"fields\": [{tagged}"));

@@ -19,7 +19,7 @@ fn differences(old: &Value, new: &Value) -> Vec<(String, Option<Level>)> {
 
 /// StreamsGroupHeartbeatResponse between 4.2 and 4.4.
 #[test]
-fn a_name_that_moved_to_another_field_is_a_rename() {
+fn compare_reports_a_rename_even_if_a_new_field_takes_the_old_name() {
     let old = json!([
         { "name": "Epoch", "type": "int32", "versions": "0+" },
         { "name": "Lag", "type": "int32", "versions": "0+" },
@@ -45,7 +45,7 @@ fn a_name_that_moved_to_another_field_is_a_rename() {
 /// PartitionRecord between 3.7 and 3.8. Only the number identifies a tagged field, so a person must
 /// decide whether it was renamed.
 #[test]
-fn a_renamed_tagged_field_is_reported_once() {
+fn renamed_tagged_field_is_reported_as_new_field_and_tag_reuse() {
     let field = |name: &str| json!([{ "name": name, "type": "[]int32", "versions": "0+", "taggedVersions": "0+", "tag": 0 }]);
     assert_eq!(
         differences(&message("0", field("LastKnownELR")), &message("0", field("LastKnownElr"))),

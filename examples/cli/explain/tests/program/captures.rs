@@ -174,7 +174,7 @@ fn unmatched_response_fails_only_if_the_syn_was_captured() {
 }
 
 #[test]
-fn tls_is_recognized() {
+fn tls_capture_fails_with_a_hint_that_it_cannot_be_decoded() {
     let mut flow = TcpFlow::new();
     flow.client(&[0x16, 3, 1, 0, 5, 1, 0, 0, 1, 3], 100);
     let run = explain(&[], &pcap(&packets(&flow.segments), ETHERNET));

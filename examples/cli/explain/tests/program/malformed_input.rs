@@ -50,7 +50,7 @@ fn reports_a_size_prefix_that_differs_from_the_frame_length() {
 }
 
 #[test]
-fn the_offending_byte_is_in_brackets() {
+fn hex_dump_brackets_the_byte_at_the_decode_error() {
     // Sets the client id's length to 0x7006.
     let broken = REQUEST.replace(" 0006 ", " 7006 ");
     let run = explain(&[&broken], b"");
@@ -67,7 +67,7 @@ fn the_offending_byte_is_in_brackets() {
 }
 
 #[test]
-fn a_frame_without_its_size_is_recognized() {
+fn frame_without_size_prefix_fails_and_suggests_form_no_size() {
     let without: String = REQUEST.split(' ').skip(1).collect();
     let run = explain(&[&without], b"");
     assert_eq!(run.code, Some(1));
@@ -91,7 +91,7 @@ fn suggests_response_flags_for_a_response_parsed_as_a_request() {
 }
 
 #[test]
-fn detects_a_request_parsed_as_a_response() {
+fn request_parsed_as_a_response_fails_with_a_hint() {
     let arguments = ["--response", "--message", "EndQuorumEpoch", "--version", "1"];
     let run = explain(&[&arguments[..], &[REQUEST]].concat(), b"");
     assert_eq!(run.code, Some(1));

@@ -90,7 +90,7 @@ fn shows_fetched_records_in_every_compression_codec() {
 }
 
 #[test]
-fn decompression_has_a_limit() {
+fn records_over_the_decompress_limit_are_not_shown() {
     let record = (None, Some(vec![7; 100_000]));
     let records = fetched("orders", batch(Compression::GZIP, &[record]));
     let (out, _) = fetch(&records, &["--decompress", "50000"]);

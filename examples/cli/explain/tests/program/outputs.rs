@@ -20,7 +20,7 @@ fn html_output_needs_force_to_overwrite_an_unrelated_file() {
 
 #[test]
 #[cfg(target_os = "linux")]
-fn a_failed_write_is_an_error() {
+fn stdout_write_failure_exits_with_2() {
     for arguments in [&[REQUEST][..], &[REQUEST, "--json"], &[REQUEST, "--guess"], &["--help"]] {
         let full = fs::File::create("/dev/full").expect("a device");
         let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_explain"));

@@ -146,7 +146,7 @@ fn parses_short_hex_and_decimal_snippets() {
 }
 
 #[test]
-fn node_buffer_json_is_decimal() {
+fn parses_nodejs_buffer_json_as_decimal_bytes() {
     for text in [
         r#"{"type":"Buffer","data":[0,27]}"#,
         r#"{"data":[0,27],"type":"Buffer"}"#,

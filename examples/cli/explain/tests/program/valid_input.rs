@@ -65,7 +65,7 @@ fn byte(at: usize) -> u8 {
 }
 
 #[test]
-fn json_has_the_message_and_the_tree() {
+fn json_output_has_header_body_and_field_tree() {
     let run = explain(&["--json", REQUEST], b"");
     let [object] = objects(&run).try_into().expect("one object");
     assert_eq!(object["message"], "EndQuorumEpochRequest");
@@ -96,7 +96,7 @@ fn decodes_consecutive_frames() {
 }
 
 #[test]
-fn decodes_messages_without_a_header() {
+fn decodes_topic_record_as_bare_body_and_as_metadata_record() {
     let topic = TopicRecord { name: "orders".into(), ..Default::default() };
     let bytes = topic.to_bytes(0).expect("a record");
     let arguments = ["--message", "TopicRecord", "--json"];

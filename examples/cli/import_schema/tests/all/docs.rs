@@ -103,7 +103,7 @@ fn keeps_doc_comments_on_items_with_keyword_or_long_names() {
 }
 
 #[test]
-fn orphaned_docs_are_reported() {
+fn reimport_reports_dropped_doc_comments_of_a_renamed_field() {
     let dir = TestDir::new("docs_lost");
     dir.write("schemas/DiskReport.json", DISK);
     assert!(dir.import(&[]).status.success());

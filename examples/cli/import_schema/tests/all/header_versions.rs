@@ -26,7 +26,7 @@ const API_VERSIONS: &str = r#""apiKey": 18, "type": "response", "name": "ApiVers
 const ASK_VERSIONS: &str = r#""apiKey": 18, "type": "request", "name": "ApiVersionsRequest""#;
 
 #[test]
-fn accepts_what_kafkas_generator_accepts() {
+fn parses_valid_header_versions_maps() {
     for (head, valid, flexible, headers, of_the_last) in [
         (REQUEST, "0-5", "0+", r#"{"0+": "2"}"#, 2),
         (REQUEST, "0-5", "2+", r#"{"0-1": "1", "2+": "2"}"#, 2),
@@ -45,7 +45,7 @@ fn accepts_what_kafkas_generator_accepts() {
 }
 
 #[test]
-fn rejects_what_kafkas_generator_rejects() {
+fn rejects_invalid_header_versions_maps_with_a_reason() {
     for (head, valid, flexible, headers, reason) in [
         (REQUEST, "0-5", "2+", "{}", "must map version ranges to header"),
         (REQUEST, "0-5", "2+", r#"{"": "1"}"#, "must map version ranges to header"),

@@ -94,7 +94,7 @@ fn long_test_names_that_collide_with_rust_names_compile() {
 }
 
 #[test]
-fn nested_common_structs_are_visited_once() {
+fn cyclic_or_shared_common_structs_cause_no_exponential_blowup() {
     let size = 40;
     let name = |i: usize| format!("S{i}");
     let held = |names: &[String]| -> Value {
@@ -128,7 +128,7 @@ fn nested_common_structs_are_visited_once() {
 }
 
 #[test]
-fn an_unused_common_struct_is_checked() {
+fn reports_a_version_mismatch_in_an_unused_common_struct() {
     let mut report = message("Report", json!([]));
     report["commonStructs"] = json!([
         {"name": "Outer", "versions": "0+", "fields": [
@@ -203,7 +203,7 @@ fn long_lines_are_wrapped_like_rustfmt() {
 }
 
 #[test]
-fn accepts_a_byte_order_mark_and_crlf() {
+fn error_in_a_schema_with_bom_and_crlf_has_the_right_line_number() {
     let text = "\u{feff}/* mine */\r\n{\"name\": \"Report\", // ours\r\n\"type\": 7}\r\n";
     let reported = errors(text);
     assert!(

@@ -23,7 +23,7 @@ fn checked_in_messages_match_an_import_of_kafkas_schemas() {
 }
 
 #[test]
-fn a_custom_schema_becomes_rust() {
+fn importing_a_custom_schema_writes_its_module_and_mod_rs() {
     let dir = TestDir::new("own");
     dir.write("schemas/DiskReport.json", DISK);
     assert!(dir.import(&[]).status.success());
@@ -146,7 +146,7 @@ fn schema_errors_are_reported_and_nothing_is_written() {
 }
 
 #[test]
-fn reports_wrong_usage() {
+fn invalid_arguments_or_input_paths_exit_with_2() {
     let dir = TestDir::new("usage");
     dir.write("schemas/DiskReport.json", DISK);
     dir.write("empty/README", "");

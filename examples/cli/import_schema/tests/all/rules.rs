@@ -182,7 +182,7 @@ fn importing_only_removed_messages_gives_an_empty_module() {
 
 /// The derive then reports the unknown type, too.
 #[test]
-fn unknown_types_are_written_as_rust_types() {
+fn unknown_field_type_is_an_error_but_still_maps_to_a_rust_type() {
     for (kafkas, rusts) in
         [("int128", "i128"), ("uint8", "u8"), ("float32", "f32"), ("", "()"), ("char", "char")]
     {

@@ -11,7 +11,7 @@ use kafka_wire::messages::{
 use crate::brokers::Brokers;
 
 #[tokio::test(flavor = "multi_thread")]
-async fn secrets_and_only_secrets_are_left_out_of_the_log() -> io::Result<()> {
+async fn json_log_hides_sasl_auth_bytes_but_shows_the_mechanism() -> io::Result<()> {
     let brokers = Brokers::start().await?;
     let proxy = brokers.proxy(&["--log=json"]);
     let mut client = proxy.client().await;
@@ -28,7 +28,7 @@ async fn secrets_and_only_secrets_are_left_out_of_the_log() -> io::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn secrets_in_snapshots_and_envelopes_are_left_out() -> io::Result<()> {
+async fn json_log_hides_fetch_snapshot_records_and_envelope_data() -> io::Result<()> {
     let brokers = Brokers::start().await?;
     let proxy = brokers.proxy(&["--log=json", "--refuse=Envelope=31"]);
     let mut client = proxy.client().await;
@@ -70,7 +70,7 @@ async fn rejected_request_is_logged_with_its_response() -> io::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn clients_do_not_notice_that_the_log_is_closed() -> io::Result<()> {
+async fn proxy_keeps_forwarding_after_its_stdout_is_closed() -> io::Result<()> {
     let brokers = Brokers::start().await?;
     let mut proxy = brokers.proxy(&["--log", "--verify"]);
     proxy.close_output();

@@ -107,7 +107,7 @@ async fn verify_round_trips_compressed_batches() -> io::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn controllers_and_brokers_of_a_node_have_different_ports() -> io::Result<()> {
+async fn proxies_a_nodes_broker_and_controller_on_separate_ports() -> io::Result<()> {
     let brokers = Brokers::start().await?;
     let proxy = brokers.proxy(&[]);
     let mut bootstrap = proxy.client().await;
@@ -211,7 +211,7 @@ async fn forwards_raw_tokens_after_sasl_handshake_v0() -> io::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_unknown_request_closes_the_connection() -> io::Result<()> {
+async fn request_with_unknown_api_key_closes_the_connection() -> io::Result<()> {
     let brokers = Brokers::start().await?;
     let proxy = brokers.proxy(&[]);
     let mut stream = TcpStream::connect(&proxy.address).await?;
