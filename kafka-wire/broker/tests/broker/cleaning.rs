@@ -339,7 +339,7 @@ async fn aborted_offset_commit_does_not_compact_away_the_committed_one() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_deleted_group_stays_deleted_however_long_the_next_snapshot_takes() {
+async fn deleted_group_stays_deleted_across_restarts_from_an_older_snapshot() {
     // With these spans, a snapshot is due after a hundred commits.
     let (store, clock) = (MemoryStore::new(), Clock::new());
     let on_day = |day: u8| {
@@ -373,7 +373,7 @@ async fn a_deleted_group_stays_deleted_however_long_the_next_snapshot_takes() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_max_timestamp_ignores_records_deleted_from_a_surviving_batch() {
+async fn list_offsets_max_timestamp_ignores_deleted_records_of_a_batch() {
     let timestamps = [90, 80, 10, 20, 70, 30, 70, 5, 40, 60, 1, 2];
     for span_bytes in [128, 1 << 20] {
         let config = Clock::new().config(1, span_bytes).set("log.retention.ms", -1);

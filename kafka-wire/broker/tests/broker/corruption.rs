@@ -224,7 +224,7 @@ async fn retention_deletes_past_a_corrupt_block() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn skipping_a_corrupt_abort_marker_keeps_read_committed_correct() {
+async fn skipping_a_corrupt_abort_marker_keeps_aborted_records_hidden() {
     for is_indexed in [false, true] {
         let probe = Probe::default();
         let broker = with_orders(probe.clone(), config()).await;

@@ -304,7 +304,7 @@ async fn topics_changed_wakes_on_topic_partition_and_config_changes() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn embedder_and_clients_share_group_offsets_across_a_crash() {
+async fn embedder_and_clients_see_the_same_committed_offsets_after_a_crash() {
     let probe = Probe::default();
     let broker = with_orders(probe.clone(), config()).await;
     let orders = broker.topic("orders").await.unwrap();

@@ -223,7 +223,7 @@ async fn rejects_invalid_or_duplicate_listeners() {
 }
 
 #[tokio::test]
-async fn test_cluster_shortcuts_are_off_in_an_embedded_broker() {
+async fn internal_topics_have_one_read_only_partition_and_disk_size_is_unknown() {
     let broker = with_orders(MemoryStore::new(), config()).await;
     let mut client = Client::of(&broker.server());
     transactional(&mut client, "app").await;

@@ -111,7 +111,7 @@ async fn topic_is_not_visible_if_its_metadata_write_fails() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_failed_read_opens_the_log_again() {
+async fn fetch_reopens_the_log_after_a_failed_store_read() {
     let (probe, mut limits) = (Probe::default(), Limits::default());
     limits.max_cached_bytes = 0;
     let broker = with_orders(probe.clone(), config().with_limits(limits)).await;
@@ -129,7 +129,7 @@ async fn a_failed_read_opens_the_log_again() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_deleted_topic_leaves_no_log() {
+async fn delete_topics_removes_the_topics_logs_from_the_store() {
     let probe = Probe::default();
     let broker = with_orders(probe.clone(), config()).await;
     let before = probe.dials().names.clone();

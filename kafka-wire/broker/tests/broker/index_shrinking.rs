@@ -269,7 +269,7 @@ async fn shrinking_resumes_without_data_loss_after_a_crash_at_any_step() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_retry_is_detected_after_compaction_reaches_the_last_index_entry() {
+async fn produce_retry_is_deduplicated_after_compacting_the_last_index_entry() {
     for is_last_corrupt in [false, true] {
         let mut table = Table::new().await;
         let mut client = table.client();
@@ -318,7 +318,7 @@ async fn commit_in_a_merged_index_entry_survives_rebuild_of_the_next() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_fetch_finds_the_abort_markers_in_every_later_index_entry() {
+async fn fetch_lists_aborted_transactions_that_end_in_later_index_entries() {
     // With spans of this size, one index read returns several entries.
     let span = 64 << 10;
     let clock = Clock::new();

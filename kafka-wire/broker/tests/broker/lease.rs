@@ -126,7 +126,7 @@ async fn reopening_the_metadata_log_does_not_renew_the_lease() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_write_that_hangs_does_not_end_the_lease() {
+async fn hung_metadata_write_does_not_end_the_lease() {
     let probe = Probe::default();
     let broker = with_orders(probe.clone(), config()).await;
     let mut client = Client::of(&broker.server());

@@ -375,7 +375,7 @@ async fn concurrent_requests_cannot_exceed_the_share_group_limit() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn describe_configs_reports_the_effective_limits() {
+async fn describe_configs_reports_effective_connection_and_request_limits() {
     let others = limited(|it| {
         it.server.max_connections_per_ip = 7;
         it.server.socket_request_max_bytes = 16 * MIB;

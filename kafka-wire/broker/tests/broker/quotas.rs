@@ -83,7 +83,7 @@ async fn busy_consumers_do_not_starve_a_light_one_sharing_their_quota() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn share_consumers_with_one_quota_get_each_record_once() {
+async fn share_consumers_are_throttled_jointly_and_get_each_record_once() {
     for (partitions, has_backlog) in [(1, false), (3, true)] {
         let broker = with_quota("consumer_byte_rate", partitions).await;
         let shape = (partitions, (48 / partitions).try_into().unwrap());
@@ -132,7 +132,7 @@ async fn alter_client_quotas_response_lists_client_id_before_user() {
 }
 
 #[tokio::test]
-async fn only_a_producers_quota_makes_receive_buffers_small() {
+async fn only_a_producer_quota_shrinks_socket_receive_buffers() {
     let size_with = async |key| {
         let server = with_quota(key, 1).await.server();
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();

@@ -182,7 +182,7 @@ async fn batches_above_the_partition_limit_are_read_at_most_twice() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_oversized_batch_delays_neither_the_next_batch_nor_a_larger_fetch() {
+async fn omitted_oversized_batch_does_not_block_later_fetches_that_fit() {
     let mut limits = Limits::default();
     limits.max_cached_bytes = 0;
     let broker = with_orders(Remote::default(), scaled(1).with_limits(limits)).await;
@@ -554,7 +554,7 @@ impl Hook for Copying {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_hook_and_a_client_see_the_same_records_of_several_blocks() {
+async fn multi_block_fetch_response_is_unchanged_when_a_hook_copies_it() {
     let broker = with_orders(Remote::default(), config()).await;
     for size in [1, 5000, 10, 1024, 70_000] {
         fill(&broker, "orders", (1, 1), size).await;

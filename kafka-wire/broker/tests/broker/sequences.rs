@@ -133,7 +133,7 @@ async fn rejects_sequence_numbers_of_an_ended_transaction() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_rejected_producer_continues_after_an_abort_and_an_epoch_bump() {
+async fn abort_and_epoch_bump_recover_from_a_rejected_sequence_number() {
     let mut producer = Producer::in_second_transaction(false).await;
     producer.send(1, "c").await.unwrap_err();
     producer.end(false).await;

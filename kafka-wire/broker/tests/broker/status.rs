@@ -91,7 +91,7 @@ async fn reports_the_age_of_the_oldest_open_transaction() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_successor_has_a_higher_epoch_even_if_its_clock_is_behind() {
+async fn broker_epoch_increases_on_failover_even_if_the_clock_is_behind() {
     let store = MemoryStore::new();
     let first = Broker::open(store.clone(), config()).await.unwrap();
     let second = Broker::open(store, Clock::new().set_to(1).config(1, 1 << 20)).await.unwrap();

@@ -308,7 +308,7 @@ async fn retriable_failure_preserves_order_in_both_transaction_protocols() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_slow_batch_does_not_reopen_a_transaction_that_has_ended() {
+async fn batch_is_rejected_if_its_transaction_aborts_during_validation() {
     for (version, end_version) in [(11, 4), (12, 5)] {
         let (broker, mut client, _) = start(config()).await;
         let writer = begin(&mut client, version).await;
@@ -346,7 +346,7 @@ async fn batches_of_a_request_are_validated_concurrently_with_a_timeout() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_records_that_wait_for_the_validator_are_bounded() {
+async fn batch_is_rejected_when_pending_validations_exceed_max_waiting_bytes() {
     let mut limits = Limits::default();
     limits.max_waiting_bytes = 100_000;
     let (_broker, mut client, _) = start(config().with_limits(limits)).await;

@@ -63,7 +63,7 @@ async fn altered(client: &mut Client, changes: &[(&str, i8, Option<&str>)]) -> E
 }
 
 #[tokio::test]
-async fn configs_are_kept_and_described() {
+async fn create_topics_and_describe_configs_report_overrides_and_defaults() {
     let cluster = cluster();
     let mut client = client(&cluster).await;
     let config = CreatableTopicConfig {
@@ -104,7 +104,7 @@ async fn configs_are_kept_and_described() {
 }
 
 #[tokio::test]
-async fn configs_are_altered_all_or_none() {
+async fn incremental_alter_configs_applies_all_changes_or_none() {
     let cluster = cluster();
     let mut client = client(&cluster).await;
     topic(&mut client, "orders").await;
@@ -173,7 +173,7 @@ async fn produce_applies_topic_timestamp_compression_and_size_configs() {
 }
 
 #[tokio::test]
-async fn a_topic_falls_back_to_the_configs_of_the_brokers() {
+async fn topic_config_falls_back_to_the_dynamic_broker_default() {
     let cluster =
         Cluster::builder().config("message.max.bytes", 3000).topic("orders", 1).start().unwrap();
     let mut client = client(&cluster).await;

@@ -265,7 +265,7 @@ async fn reports_share_group_members_and_progress() {
 }
 
 #[tokio::test]
-async fn the_page_shows_nodes_and_faults_and_can_list_only_failures() {
+async fn status_page_shows_nodes_and_faults_and_filters_failed_requests() {
     let cluster = builder().start().unwrap();
     cluster.stop_node(2);
     cluster.fault::<FetchRequest>().times(3).error(E::OFFSET_OUT_OF_RANGE);

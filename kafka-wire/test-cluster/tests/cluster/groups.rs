@@ -101,7 +101,7 @@ async fn only_the_coordinator_accepts_an_offset_commit() {
 }
 
 #[tokio::test]
-async fn a_consumer_group_gets_the_partitions_of_its_topics() {
+async fn consumer_heartbeat_assigns_partitions_and_a_silent_member_expires() {
     let cluster = Cluster::builder().topic("orders", 2).start().unwrap();
     let request = ConsumerGroupHeartbeatRequest {
         group_id: "group".into(),

@@ -85,7 +85,7 @@ async fn create(client: &mut Client, name: &str, num_partitions: i32) -> ErrorCo
 }
 
 #[tokio::test]
-async fn the_partition_limit_counts_all_topics() {
+async fn create_topics_enforces_max_partitions_across_all_topics() {
     let cluster = cluster_with(|limits| limits.max_partitions = 5);
     let mut client = client(&cluster).await;
     assert_eq!(create(&mut client, "orders", 3).await, ErrorCode::NONE);
@@ -142,7 +142,7 @@ async fn max_groups_counts_all_group_types() {
 }
 
 #[tokio::test]
-async fn limits_the_size_of_a_request() {
+async fn request_over_the_frame_or_decoded_size_limit_fails() {
     let cluster = cluster_with(|limits| limits.server.socket_request_max_bytes = 1000);
     let mut small = client(&cluster).await;
     assert_eq!(create(&mut small, &"n".repeat(249), 1).await, ErrorCode::NONE);
@@ -162,7 +162,7 @@ async fn limits_the_size_of_a_request() {
 }
 
 #[tokio::test]
-async fn limits_the_decompressed_size_of_a_batch() {
+async fn produce_rejects_a_batch_over_the_decompressed_size_limit() {
     let cluster = cluster_with(|limits| limits.max_batch_bytes = 1 << 20);
     let mut client = client(&cluster).await;
     let id = topic(&mut client, "orders").await;
@@ -176,7 +176,7 @@ async fn limits_the_decompressed_size_of_a_batch() {
 }
 
 #[tokio::test]
-async fn all_groups_share_a_memory_limit() {
+async fn join_group_is_rejected_at_the_memory_limit_shared_by_all_groups() {
     let cluster = cluster_with(|limits| limits.max_group_bytes = 256 << 10);
     let mut client = client(&cluster).await;
     assert_eq!(join(&mut client, "first", 200 << 10).await, ErrorCode::NONE);

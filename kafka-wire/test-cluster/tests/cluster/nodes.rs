@@ -54,7 +54,7 @@ async fn former_leader_redirects_clients_to_the_new_leader() {
 }
 
 #[tokio::test]
-async fn replicas_take_over_from_a_stopped_node() {
+async fn leadership_leaves_a_stopped_node_and_returns_on_preferred_election() {
     let cluster = three_nodes();
     let (mut first, mut second) = (client(&cluster).await, client_of(&cluster, 2).await);
     assert_eq!(leaders(&cluster), [1, 2, 3].map(Some));

@@ -114,7 +114,7 @@ async fn throttle_time_is_computed_from_the_current_quota() {
 }
 
 #[tokio::test]
-async fn a_client_that_ignores_the_throttle_time_has_to_wait() {
+async fn throttled_producer_and_consumer_connections_are_paused() {
     let (cluster, id) = start().await;
     for key in [PRODUCED, CONSUMED] {
         set_quota(&cluster, &[CLIENT], key, 100.0).await;
@@ -129,7 +129,7 @@ async fn a_client_that_ignores_the_throttle_time_has_to_wait() {
 }
 
 #[tokio::test]
-async fn a_consumer_gets_a_burst_and_then_nothing_until_it_has_waited() {
+async fn fetch_over_quota_returns_no_records_until_the_throttle_time_ends() {
     let (cluster, id) = start().await;
     set_quota(&cluster, &[CLIENT], CONSUMED, 100.0).await;
     for _ in 0..3 {

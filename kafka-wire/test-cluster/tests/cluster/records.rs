@@ -75,7 +75,7 @@ async fn timed_out_fetch_returns_records_that_arrived_while_waiting() {
 }
 
 #[tokio::test]
-async fn a_deleted_topic_ends_the_fetches_that_wait_for_it() {
+async fn deleting_a_topic_fails_a_waiting_fetch_with_unknown_topic_id() {
     let cluster = cluster();
     let (mut consumer, mut operator) = (client(&cluster).await, client(&cluster).await);
     let id = topic(&mut operator, "orders").await;

@@ -52,7 +52,7 @@ async fn describe(client: &mut Client, topics: &[String]) -> Vec<DescribeConfigs
 }
 
 #[tokio::test]
-async fn values_are_normalized_and_come_from_synonyms() {
+async fn describe_configs_normalizes_values_and_resolves_broker_synonyms() {
     let configs = [("cleanup.policy", "compact, delete"), ("min.cleanable.dirty.ratio", "0.10")];
     let builder = Cluster::builder().config("log.retention.hours", 1).config("log.roll.hours", 2);
     let cluster = builder.topic_with("orders", 1, &configs).start().unwrap();
@@ -189,7 +189,7 @@ async fn group_config_overrides_the_heartbeat_interval() {
 }
 
 #[tokio::test]
-async fn a_consumer_reads_from_the_replica_in_its_rack() {
+async fn fetch_redirects_to_a_live_replica_in_the_clients_rack() {
     let builder = Cluster::builder().nodes(3).racks(&["a", "b", "c"]);
     let cluster = builder.topic("orders", 1).start().unwrap();
     cluster.move_leader("orders", 0, 1);

@@ -247,7 +247,7 @@ async fn records_over_a_lowered_delivery_limit_are_still_batched() {
 }
 
 #[tokio::test]
-async fn a_fetch_of_no_bytes_acquires_nothing() {
+async fn share_fetch_with_non_positive_max_bytes_acquires_no_records() {
     let cluster = cluster();
     let mut worker = Worker::join(&cluster, "a").await;
     add_jobs(&cluster, 1).await;
@@ -478,7 +478,7 @@ async fn the_transcript_has_the_names_and_codes_of_share_requests() {
 }
 
 #[tokio::test]
-async fn a_group_that_reads_committed_gets_no_open_or_aborted_record() {
+async fn read_committed_share_fetch_omits_open_and_aborted_transactions() {
     let cluster = cluster();
     configure(&cluster, "share.isolation.level", "read_committed").await;
     let mut worker = Worker::join(&cluster, "a").await;

@@ -31,7 +31,7 @@ async fn described(
 }
 
 #[tokio::test]
-async fn metadata_creates_a_missing_topic() {
+async fn metadata_auto_creates_a_topic_only_if_allowed_and_validly_named() {
     let cluster = cluster();
     let mut client = client(&cluster).await;
     let unknown = described(&mut client, Some("orders"), Uuid::nil(), false).await;
@@ -189,7 +189,7 @@ async fn partitions_can_be_added_and_topics_deleted() {
 }
 
 #[tokio::test]
-async fn partitions_are_described_in_pages() {
+async fn describe_topic_partitions_paginates_with_a_cursor() {
     let cluster = Cluster::builder().topic("a", 3).topic("b", 1).topic("c", 2).start().unwrap();
     let mut client = client(&cluster).await;
     let mut request =

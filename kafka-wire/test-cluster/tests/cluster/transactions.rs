@@ -133,7 +133,7 @@ async fn transaction_timeout_unblocks_a_read_committed_fetch() {
 }
 
 #[tokio::test]
-async fn a_fetch_lists_a_transaction_that_aborted_just_after_its_records() {
+async fn fetch_lists_an_aborted_transaction_beyond_the_last_stable_offset() {
     let cluster = orders(1);
     let mut open = Producer::new(&cluster).await;
     let mut aborting = Producer::named(&cluster, "other").await;
@@ -178,7 +178,7 @@ async fn transaction_continues_after_its_coordinator_moves() {
 }
 
 #[tokio::test]
-async fn an_operator_finds_and_aborts_a_transaction() {
+async fn write_txn_markers_aborts_a_transaction_shown_by_describe_producers() {
     let cluster = orders(1);
     let mut producer = Producer::new(&cluster).await;
     producer.write(12, "a").await;

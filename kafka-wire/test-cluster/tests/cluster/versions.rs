@@ -58,7 +58,7 @@ fn versions(api_key: ApiKey) -> impl Iterator<Item = ApiVersion> {
 }
 
 #[tokio::test]
-async fn the_cluster_is_described_in_each_version() {
+async fn discovery_apis_and_create_topics_work_in_each_version() {
     let cluster = cluster();
     let mut client = client(&cluster).await;
     topic(&mut client, "orders").await;
@@ -225,7 +225,7 @@ async fn offsets_are_committed_and_fetched_in_each_version() {
 }
 
 #[tokio::test]
-async fn versions_can_be_capped() {
+async fn max_version_caps_advertised_apis_and_the_transaction_version() {
     let builder =
         Cluster::builder().max_version(ApiKey::PRODUCE, 9).max_version(ApiKey::DESCRIBE_QUORUM, -1);
     for (cluster, produce, quorum, level) in

@@ -67,7 +67,7 @@ async fn wrapped_stream_sets_the_peer_and_still_observes_shutdown() {
 }
 
 #[test]
-fn an_ipv6_network_counts_as_one_address() {
+fn network_of_masks_ipv6_to_64_bits_and_keeps_ipv4_addresses() {
     let network = |text: &str| network_of(text.parse::<IpAddr>().unwrap()).to_string();
     assert_eq!(network("2001:db8:0:1::7"), "2001:db8:0:1::");
     assert_eq!(network("::ffff:192.0.2.1"), "192.0.2.1");

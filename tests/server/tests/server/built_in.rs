@@ -82,7 +82,7 @@ async fn api_versions_validates_client_software_and_expected_node_id() {
 }
 
 #[tokio::test]
-async fn features_with_min_version_0_are_listed_only_from_v4() {
+async fn api_versions_lists_features_with_min_version_0_only_from_v4() {
     let supported = [("metadata.version", 7), ("kraft.version", 0)].map(|(name, min_version)| {
         SupportedFeatureKey { name: name.into(), min_version, max_version: 9, ..Default::default() }
     });
@@ -156,7 +156,7 @@ async fn requests_are_not_served_before_authentication() {
 }
 
 #[tokio::test]
-async fn tokens_are_raw_after_handshake_version_0() {
+async fn sasl_accepts_raw_tokens_after_handshake_v0() {
     let (mut client, _) = connect(&secured());
     client.write(&frame(0, &SaslHandshakeRequest { mechanism: "PLAIN".into() }, 0)).await;
     client.read::<SaslHandshakeResponse>(0).await.unwrap();

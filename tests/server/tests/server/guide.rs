@@ -57,7 +57,7 @@ fn broker_recipe_code_blocks_match_their_source_files() {
 }
 
 #[test]
-fn all_code_of_the_servers_guide_is_compiled() {
+fn server_and_coordinator_guide_code_blocks_occur_in_source_files() {
     let files = [
         "examples/small_broker/src/main.rs",
         "kafka-wire/coordinator/tests/coordinator/groups/guide.rs",

@@ -95,7 +95,7 @@ async fn buffered_requests_still_run_after_the_client_disconnects() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_panic_ends_only_its_connection() {
+async fn handler_panic_closes_only_its_connection() {
     let (server, _) = server();
     let ((mut client, served), (mut other, _)) = (connect(&server), connect(&server));
     client.send(&[work("later", 10), work("panic", 0), work("", 0)]).await;
@@ -136,7 +136,7 @@ async fn half_close_completes_long_polls_with_a_response() {
 }
 
 #[tokio::test]
-async fn frames_of_any_size_arrive_whole() {
+async fn payloads_up_to_5_mib_are_echoed_intact() {
     let (mut client, _) = connect(&server().0);
     for length in [0, 8100, 8200, 65_500, 65_600, 1 << 20, 5 << 20] {
         assert!(client.call(padded(length)).await.unwrap().padding == padded(length).padding);
@@ -183,7 +183,7 @@ async fn context_exposes_the_request_memory_limit() {
 }
 
 #[test]
-fn an_ipv4_client_of_an_ipv6_listener_has_its_ipv4_address() {
+fn peer_converts_an_ipv4_mapped_address_to_ipv4() {
     let address = |text: &str| Peer::new(text.parse().unwrap()).address().to_string();
     assert_eq!(address("[::ffff:192.0.2.1]:7"), "192.0.2.1:7");
     assert_eq!(address("[fe80::1%3]:7"), "[fe80::1%3]:7");

@@ -135,7 +135,7 @@ async fn a_peer_that_never_stops_sending_is_drained_for_a_limited_time() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_largest_values_turn_limits_off() {
+async fn request_is_served_with_limits_set_to_their_maximum_values() {
     let (server, _) = server_with(|it| {
         (it.connections_max_idle, it.frame_timeout) = (Duration::MAX, Duration::MAX);
         (it.half_close_timeout, it.queued_max_request_bytes) = (Duration::MAX, usize::MAX);

@@ -88,7 +88,7 @@ async fn each_request_reaches_the_handler_of_its_enum() {
 }
 
 #[tokio::test]
-async fn apis_added_at_run_time_replace_earlier_ones() {
+async fn with_apis_replaces_the_earlier_handlers_of_the_same_apis() {
     let ((server, worker), broker) = (server(), Arc::new(Broker::default()));
     let server = server.with_apis::<Middle, _>(Arc::clone(&broker));
     assert_eq!(server.apis().map(|api| api.api_key.0).collect::<Vec<_>>(), [0, 12, 18, 1000]);

@@ -74,7 +74,7 @@ async fn denial_logging_is_rate_limited_per_client() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn client_supplied_text_is_truncated() {
+async fn client_supplied_text_is_truncated_in_log_lines() {
     let config = Clock::new().config(1, 1 << 20).set("authorizer.class.name", "any");
     let config = config.set("allow.everyone.if.no.acl.found", "true");
     let broker = with_orders(MemoryStore::new(), config).await;

@@ -55,7 +55,7 @@ async fn retry(client: &mut Client, topic: &str, value: &str) -> usize {
 }
 
 #[tokio::test(start_paused = true)]
-async fn any_outage_delays_a_connection_by_two_timeouts_in_total() {
+async fn any_outage_delays_a_connection_by_at_most_two_timeouts_in_total() {
     for (count, rounds) in [(1, 40), (50, 8)] {
         for failure in
             [HANG, "fail 9900", "fail 5000", "fail 900", "fail 70", "fail 0", "panic 5000"]
@@ -154,7 +154,7 @@ async fn one_broken_topic_costs_a_slow_healthy_topic_no_batch() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_healthy_topic_continues_in_order_next_to_several_broken_ones() {
+async fn healthy_topic_recovers_in_order_while_validation_hangs_for_others() {
     let (broker, mut client, topics) = with_topics(2).await;
     for topic in topics.iter().cycle().take(4) {
         timed(&mut client, (topic, 0), HANG).await;

@@ -57,7 +57,7 @@ fn existing_offsets_can_be_overwritten_at_the_memory_limit() {
 }
 
 #[test]
-fn repeating_a_partition_cannot_inflate_a_response() {
+fn offset_fetch_rejects_a_partition_repeated_too_often() {
     let mut broker = Broker::new(config(), &[topic(0, 1)]);
     broker.commit(commit("g", 0, 1, &"m".repeat(4000)));
     for (repeats, code) in [(2, ErrorCode::NONE), (1000, ErrorCode::INVALID_REQUEST)] {
@@ -70,7 +70,7 @@ fn repeating_a_partition_cannot_inflate_a_response() {
 }
 
 #[test]
-fn the_longest_client_id_still_gets_a_member_id() {
+fn join_group_omits_a_max_length_client_id_from_the_member_id() {
     let mut broker = Broker::new(config(), &[]);
     let id = "c".repeat(32_767);
     let response = broker.send_as(&Client::new(&id, ""), 3, join("g", 0));

@@ -251,7 +251,7 @@ fn classic_group_is_upgraded_during_the_initial_rebalance_delay() {
 }
 
 #[test]
-fn partitions_that_do_not_exist_do_not_hinder_an_upgrade() {
+fn upgrade_ignores_nonexistent_partitions_in_a_classic_assignment() {
     let (mut broker, old) = classic_group(config(), "range", &[-1, 0, 9], b"");
     let mut members = [Member::new(Protocol::Consumer, "new"), old];
     settle(&mut broker, &mut members);
@@ -299,7 +299,7 @@ fn rejected_upgrade_leaves_the_classic_group_unchanged() {
 }
 
 #[test]
-fn the_metadata_of_classic_members_counts_against_the_memory() {
+fn classic_join_is_rejected_if_its_metadata_exceeds_the_memory_limit() {
     let mut config = config();
     config.max_bytes = 100_000;
     let mut broker = Broker::new(config, &[topic(0, 4)]);

@@ -120,7 +120,7 @@ fn replay_applies_transactional_offsets_only_on_commit() {
 }
 
 #[test]
-fn a_malformed_record_is_an_error_and_an_unknown_one_is_skipped() {
+fn replay_rejects_malformed_records_and_skips_unknown_ones() {
     let mut broker = Broker::new(config(), &[topic(0, 2)]);
     broker.commit(commit("g", 0, 5, ""));
     let Record { key, value } = broker.log.remove(0);
@@ -173,7 +173,7 @@ fn loads_records_written_by_release_0_1_1() {
 }
 
 #[test]
-fn a_loaded_coordinator_deletes_the_offsets_of_topics_that_are_gone() {
+fn delete_stale_offsets_drops_offsets_of_deleted_or_recreated_topics() {
     let mut first = Broker::new(config(), &[topic(0, 2)]);
     first.commit(commit("g", 0, 5, ""));
     first.commit(commit("g", 1, 6, ""));

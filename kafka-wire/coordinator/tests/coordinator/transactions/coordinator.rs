@@ -26,7 +26,7 @@ fn idempotent_producers_get_new_ids_without_a_log_write() {
 }
 
 #[test]
-fn invalid_init_requests_change_nothing() {
+fn invalid_init_producer_id_is_rejected_without_a_log_write() {
     let mut c = Coordinator::new();
     let mut code = |change: fn(&mut InitProducerIdRequest)| {
         let mut request = init(ID, None);
@@ -45,7 +45,7 @@ fn invalid_init_requests_change_nothing() {
 }
 
 #[test]
-fn a_producer_bumps_its_epoch_and_may_retry() {
+fn init_producer_id_bumps_the_epoch_idempotently_and_fences_others() {
     let mut c = Coordinator::new();
     let first = c.init(ID, None).unwrap();
     assert_eq!(c.init(ID, Some(first)), Ok(bumped(first, 1)));
@@ -58,7 +58,7 @@ fn a_producer_bumps_its_epoch_and_may_retry() {
 }
 
 #[test]
-fn a_new_producer_aborts_the_open_transaction() {
+fn init_producer_id_aborts_the_open_transaction_and_fences_its_producer() {
     for protocol in [V1, V2] {
         let mut c = Coordinator::with(|config| config.protocol = protocol);
         let old = c.init(ID, None).unwrap();
@@ -81,7 +81,7 @@ fn a_new_producer_aborts_the_open_transaction() {
 }
 
 #[test]
-fn old_versions_get_invalid_producer_epoch() {
+fn old_api_versions_get_invalid_producer_epoch_instead_of_fenced() {
     let (mut c, producer) = Coordinator::ongoing();
     let stale = bumped(producer, 5);
     let offsets = AddOffsetsToTxnRequest {
@@ -104,7 +104,7 @@ fn old_versions_get_invalid_producer_epoch() {
 }
 
 #[test]
-fn partitions_are_added_all_or_not_at_all() {
+fn add_partitions_to_txn_is_atomic_and_idempotent() {
     let mut c = Coordinator::new();
     let producer = c.init(ID, None).unwrap();
     assert_eq!(
@@ -146,7 +146,7 @@ fn add_offsets_to_txn_adds_the_groups_offsets_partition() {
 }
 
 #[test]
-fn a_write_is_verified_in_v1_and_adds_its_partition_in_v2() {
+fn verify_adds_a_missing_partition_only_in_transaction_protocol_v2() {
     let (mut c, producer) = Coordinator::ongoing();
     assert_eq!(c.verify(ID, producer, 0, V1), Ok(()));
     assert_eq!(c.verify(ID, producer, 1, V1), Err(E::TRANSACTION_ABORTABLE));
@@ -221,7 +221,7 @@ fn end_txn_rejects_a_wrong_id_or_epoch() {
 }
 
 #[test]
-fn only_v2_aborts_without_a_transaction() {
+fn abort_without_an_open_transaction_needs_transaction_protocol_v2() {
     let mut c = Coordinator::new();
     let mut producer = c.init(ID, None).unwrap();
     assert_eq!(c.end(ID, producer, false, V1), Err(E::INVALID_TXN_STATE));
@@ -251,7 +251,7 @@ fn transaction_timeout_starts_when_the_first_partition_is_added() {
 }
 
 #[test]
-fn an_unused_id_expires_with_a_tombstone() {
+fn idle_transactional_id_expires_with_a_tombstone() {
     let mut c = Coordinator::with(|config| config.id_expiration_ms = 1000);
     let old = c.init(ID, None).unwrap();
     c.advance(999);
@@ -277,7 +277,7 @@ fn at_last_epoch() -> (Coordinator, Producer) {
 }
 
 #[test]
-fn init_gives_a_new_id_when_the_epochs_run_out() {
+fn init_producer_id_returns_a_new_id_on_epoch_exhaustion() {
     let (mut c, old) = at_last_epoch();
     let new = Producer { id: 1000, epoch: 0 };
     assert_eq!(c.init(ID, Some(old)), Ok(new));
@@ -371,7 +371,7 @@ fn memory_is_bounded_and_released_when_transactions_end() {
 }
 
 #[test]
-fn the_partitions_of_one_request_are_added_with_one_record() {
+fn verifying_many_partitions_adds_them_with_one_log_record() {
     let (mut c, producer) = Coordinator::ongoing();
     let records = c.log.len();
     assert_eq!(c.verify_all(ID, producer, 0..100), [Ok(()); 100]);
@@ -380,7 +380,7 @@ fn the_partitions_of_one_request_are_added_with_one_record() {
 }
 
 #[test]
-fn a_request_that_repeats_a_transaction_stores_it_once() {
+fn batched_add_partitions_rejects_a_second_add_to_the_same_transaction() {
     let (mut c, producer) = Coordinator::ongoing();
     let records = c.log.len();
     let transactions = [1, 2].map(|partition| AddPartitionsToTxnTransaction {

@@ -102,7 +102,7 @@ fn opening_a_transaction_needs_verification_since_the_last_marker() {
 }
 
 #[test]
-fn later_sequence_is_rejected_after_a_failed_verification() {
+fn batch_cannot_overtake_a_lower_sequence_awaiting_verification() {
     let mut p = Partition::new(10);
     for (by, sequence) in [(A, 5), (A, 3), (A, 4), (bumped(A, -1), 0)] {
         p.start_verification(by, sequence, V1);
@@ -121,7 +121,7 @@ fn later_sequence_is_rejected_after_a_failed_verification() {
 }
 
 #[test]
-fn unknown_producer_must_start_at_sequence_0_if_first_seen_in_v2() {
+fn producer_first_seen_in_txn_protocol_v2_must_start_at_sequence_0() {
     let mut p = Partition::new(10);
     assert_eq!(p.send(A, 7, Some(V2)), OUT_OF_ORDER);
     assert_eq!(p.send(A, 7, Some(V1)), OUT_OF_ORDER);
@@ -131,7 +131,7 @@ fn unknown_producer_must_start_at_sequence_0_if_first_seen_in_v2() {
 }
 
 #[test]
-fn v2_verification_survives_the_previous_transactions_marker() {
+fn txn_protocol_v2_verification_survives_the_previous_end_marker() {
     let mut p = Partition::new(10);
     let next = bumped(A, 1);
     p.send(A, 0, Some(V2)).unwrap();
@@ -141,7 +141,7 @@ fn v2_verification_survives_the_previous_transactions_marker() {
 }
 
 #[test]
-fn verifications_are_limited_and_expire() {
+fn pending_verifications_are_evicted_at_the_limit_and_expire() {
     let mut p = Partition::new(2);
     let oldest = p.start_verification(A, 0, V1);
     for id in [10, 11, B.id] {
@@ -158,7 +158,7 @@ fn verifications_are_limited_and_expire() {
 }
 
 #[test]
-fn markers_fence_producers_and_coordinators() {
+fn marker_fences_older_producer_and_coordinator_epochs() {
     let mut p = Partition::new(10);
     let next = bumped(A, 1);
     let commit = Marker { protocol: V2, ..marker(next, true) };

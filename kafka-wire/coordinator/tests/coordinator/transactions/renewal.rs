@@ -40,7 +40,7 @@ fn assert_fenced(coordinator: &mut Coordinator, zombie: Producer) {
 }
 
 #[test]
-fn known_transactional_id_gets_a_nonzero_epoch_after_reload() {
+fn init_after_reload_returns_a_new_producer_id_at_epoch_1() {
     for protocol in [Protocol::V1, Protocol::V2] {
         for status in ["Empty", "Ongoing", "PrepareCommit", "CompleteCommit"] {
             let mut coordinator = renewing(protocol);
@@ -78,7 +78,7 @@ fn expired_transactional_id_restarts_at_epoch_zero() {
 }
 
 #[test]
-fn epoch_exhaustion_gives_epoch_zero() {
+fn renewed_producer_id_starts_at_epoch_0_only_on_epoch_exhaustion() {
     for (producer_epoch, epoch) in [(i16::MAX - 2, 1), (i16::MAX - 1, 0)] {
         let value = TransactionLogValue {
             producer_epoch,
@@ -115,7 +115,7 @@ fn a_superseded_producer_is_fenced_after_any_number_of_renewals() {
 }
 
 #[test]
-fn a_zombie_is_not_mistaken_for_a_retry_when_its_epoch_matches() {
+fn old_producer_id_is_fenced_even_if_its_epoch_matches_a_retry() {
     let mut coordinator = renewing(Protocol::V2);
     let zombie = new_producer(&mut coordinator);
     coordinator.restart();

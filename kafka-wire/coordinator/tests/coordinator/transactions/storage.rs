@@ -66,7 +66,7 @@ fn marker_acks_may_be_partial_and_stale_ones_are_ignored() {
 }
 
 #[test]
-fn a_restart_keeps_the_timeout_and_finishes_the_markers() {
+fn transaction_timeout_and_pending_markers_survive_a_restart() {
     let (mut c, _) = Coordinator::ongoing();
     c.advance(TIMEOUT_MS);
     c.restart();

@@ -55,7 +55,7 @@ async fn private_api_is_served_alongside_kafka_apis() {
 }
 
 #[tokio::test]
-async fn a_private_api_reveals_nothing_to_a_user_without_permission() {
+async fn private_api_denies_unauthorized_users_even_for_a_missing_topic() {
     let config = Config::new("localhost:9092").set("authorizer.class.name", "acls");
     let (broker, listener, stream) = start_with(config).await;
     tokio::spawn(private_api::serve(broker, listener, pending()));
