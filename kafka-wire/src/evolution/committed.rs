@@ -273,7 +273,7 @@ mod tests {
     }
 
     #[test]
-    fn a_missing_schema_counts_as_removed() {
+    fn committed_schema_without_a_struct_is_reported_as_removed() {
         let directory = temp_directory("gone");
         assert_eq!(run(&directory, released::Point::SCHEMA, true), Ok(()));
         let none = Committed { folder: &directory, schemas: &[], level: Level::Wire };

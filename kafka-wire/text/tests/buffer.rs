@@ -10,7 +10,7 @@ fn with_capacity(capacity: usize) -> Buffer {
 }
 
 #[test]
-fn appends_within_the_capacity_only() {
+fn append_fails_without_writing_if_capacity_is_exceeded() {
     let mut buf = with_capacity(8);
     assert!(buf.append(b"kafka"));
     let too_many = vec![7; buf.room() + 1];
@@ -65,7 +65,7 @@ fn push_in_capacity_panics_when_full() {
 }
 
 #[test]
-fn appends_all_items_or_none() {
+fn append_each_writes_all_items_or_none() {
     let mut buf = with_capacity(8);
     assert!(buf.append(&[9]));
     let two = |n: &u16, bytes: &mut [u8]| {

@@ -64,7 +64,7 @@ fn clones_outlive_their_originals() {
 }
 
 #[test]
-fn long_text_is_shared_and_short_text_is_not() {
+fn clone_shares_long_text_and_copies_short_text() {
     let long = Text::from("a".repeat(INLINE + 1));
     assert_eq!(long.as_str().as_ptr(), long.clone().as_str().as_ptr());
     let short = Text::from("a".repeat(INLINE));
@@ -110,7 +110,7 @@ fn ascii_prefix_ignores_trailing_bytes() {
 }
 
 #[test]
-fn text_must_be_utf8() {
+fn from_utf8_rejects_a_truncated_multibyte_character() {
     for before in 0..=2 * INLINE {
         let text = "a".repeat(before) + "é";
         let found = Text::from_utf8(text.as_bytes());

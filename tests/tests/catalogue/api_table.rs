@@ -79,7 +79,7 @@ fn api_key_reports_broker_and_controller_listeners() {
 }
 
 #[test]
-fn an_unstable_version_is_supported_but_not_advertised() {
+fn stable_versions_excludes_the_unstable_latest_version() {
     assert_eq!(ApiKey::INIT_PRODUCER_ID.versions(), VersionRange::new(0, 6));
     assert_eq!(ApiKey::INIT_PRODUCER_ID.stable_versions(), VersionRange::new(0, 5));
 }

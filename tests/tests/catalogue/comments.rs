@@ -29,7 +29,7 @@ const MAX_REPEATS: usize = 5;
 const TO_DO: &str = "To be described.";
 
 #[test]
-fn every_definition_has_a_comment() {
+fn every_definition_has_a_doc_comment() {
     for (file, text) in files() {
         assert!(text.starts_with("//! "), "{file}: without a heading");
     }
@@ -72,7 +72,7 @@ fn no_comment_restates_the_name() {
 }
 
 #[test]
-fn every_api_and_error_code_has_a_comment() {
+fn every_api_key_and_error_code_has_a_unique_doc_comment() {
     for (table, at_least) in [("api_key/table.rs", 90), ("error_code/table.rs", 130)] {
         let text = fs::read_to_string(sources().join(table)).expect("a table");
         let mut comments = BTreeSet::new();

@@ -208,7 +208,7 @@ fn proptest_strategies_generate_valid_messages() {
 }
 
 #[test]
-fn a_failing_property_shrinks() {
+fn proptest_strategy_shrinks_a_failing_message() {
     let few_topics = |response: MetadataResponse| match response.topics.len() {
         0 | 1 => Ok(()),
         _ => Err(proptest::test_runner::TestCaseError::fail("topics")),

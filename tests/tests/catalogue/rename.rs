@@ -114,7 +114,7 @@ fn no_op_visitor_leaves_messages_unchanged() {
 }
 
 #[test]
-fn only_renamable_fields_change() {
+fn renaming_a_message_changes_only_renamable_fields() {
     let mut changed = 0;
     for (schema, version, body) in traffic().into_iter().chain(vectors()) {
         let Ok(renamed) = rename(schema, version, &body, &OPTIONS, &mut change) else {

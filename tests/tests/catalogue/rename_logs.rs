@@ -99,7 +99,7 @@ fn no_op_visitor_leaves_records_unchanged() {
 }
 
 #[test]
-fn only_renamable_fields_change() {
+fn renaming_an_internal_log_record_changes_only_renamable_fields() {
     let mut changed = 0;
     for logged in captured_records().iter().chain(&vectors()) {
         let Some(after) = renamed(logged, &mut change) else { continue };
@@ -244,7 +244,7 @@ fn visitor_gets_the_node_id_with_each_broker_endpoint() {
 }
 
 #[test]
-fn unknown_types_and_versions_are_errors() {
+fn renaming_fails_for_unknown_record_types_and_versions() {
     let rename = |log, key: Option<&[u8]>, value: Option<&[u8]>| {
         rename_log_record(log, key, value, &OPTIONS, &mut |_| panic!("nothing is known"))
     };

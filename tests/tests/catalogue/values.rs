@@ -13,7 +13,7 @@ use super::random::Random;
 const VALUES: usize = 100;
 
 #[test]
-fn the_smallest_sample_of_every_version_is_decoded() {
+fn codecs_agree_on_the_sample_of_every_message_and_version() {
     let mut samples = 0;
     for message in CATALOGUE {
         for version in message.schema.versions.iter() {

@@ -215,7 +215,7 @@ fn names_the_exceeded_memory_or_frame_limit() {
 }
 
 #[test]
-fn rejects_bytes_that_are_not_frames() {
+fn split_error_identifies_negative_size_http_and_tls() {
     let split_error =
         |bytes: &[u8]| split(bytes, &DecodeOptions::new()).expect_err("no frame").to_string();
     assert_eq!(split_error(b"\xff\xff\xff\xfb"), "frame_size: negative frame size -5 (offset 0)");
@@ -259,7 +259,7 @@ fn reports_errors_of_hand_written_codecs() {
 }
 
 #[test]
-fn rejects_a_value_that_the_version_cannot_carry() {
+fn encode_errors_describe_absent_fields_nulls_and_long_strings() {
     assert_eq!(
         write(0, |report| report.owner = 7),
         "Report.owner: the field exists only in versions 1+, and its value is not the default (version \
@@ -282,7 +282,7 @@ fn rejects_a_value_that_the_version_cannot_carry() {
 }
 
 #[test]
-fn rejects_unknown_tags_that_the_version_cannot_carry() {
+fn encode_errors_describe_invalid_unknown_tags() {
     let tags = |tag| TaggedFields::from_iter([(tag, &b"x"[..])]);
     assert_eq!(
         write(1, |report| report.unknown_tagged_fields = tags(9)),
@@ -308,7 +308,7 @@ fn rejects_unknown_tags_that_the_version_cannot_carry() {
 }
 
 #[test]
-fn rejects_a_header_of_another_api() {
+fn encoding_rejects_a_header_with_a_wrong_api_key_or_version() {
     let header = RequestHeader { request_api_key: ApiKey::FETCH, ..Default::default() };
     let message = EndQuorumEpochRequest::default();
     let error = encode_request(&header, &message, &mut Vec::new()).expect_err("not a fetch");
@@ -333,7 +333,7 @@ fn alternate_path_format_uses_schema_field_names() {
 }
 
 #[test]
-fn errors_can_be_debugged_boxed_and_sent() {
+fn errors_are_debug_send_sync_and_pointer_sized() {
     let error = error(2, "818002");
     assert_eq!(
         format!("{error:?}"),

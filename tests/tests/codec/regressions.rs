@@ -63,7 +63,7 @@ fn truncation_error_names_the_field_in_a_struct_added_after_v0() {
 /// The message around a struct decides whether the struct ends with a tag section. That holds
 /// even for a struct that is also a never flexible message of its own.
 #[test]
-fn an_inflexible_message_nests_in_a_flexible_one() {
+fn non_flexible_message_nested_in_a_flexible_one_encodes_as_flexible() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-1", flexible = "none")]
     struct Inner {
@@ -211,7 +211,7 @@ fn lazy_array_of_zero_byte_elements_hits_the_memory_limit() {
 /// A struct without unknown tags leaves those of a nested struct alone, even if one of them
 /// precedes a known tag.
 #[test]
-fn keeps_unknown_tags_of_a_nested_struct() {
+fn encoding_merges_unknown_and_known_tags_of_a_nested_struct() {
     macro_rules! both {
         ($goal:ident, $outer:ident, $inner:ident) => {
             #[derive(Debug, Clone, PartialEq, KafkaMessage)]

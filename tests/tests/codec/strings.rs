@@ -69,7 +69,7 @@ fn all_string_types_encode_and_decode_the_same() {
 
 /// Inline text is written as a block that is larger than the text.
 #[test]
-fn a_buffer_with_enough_capacity_does_not_grow() {
+fn encode_into_does_not_grow_a_buffer_with_enough_capacity() {
     let texts = texts();
     for first in &texts {
         for last in &texts {

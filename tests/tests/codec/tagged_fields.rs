@@ -67,7 +67,7 @@ fn many_tags_compare_equal_in_any_insertion_order() {
 }
 
 #[test]
-fn last_value_of_a_repeated_tag_wins() {
+fn collect_and_extend_keep_the_last_value_of_a_repeated_tag() {
     let fields: TaggedFields = [(5, "a"), (3, "b"), (5, "c"), (3, "d")]
         .map(|(tag, text)| (tag, text.as_bytes()))
         .into_iter()

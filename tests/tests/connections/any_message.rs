@@ -46,7 +46,7 @@ fn every_api_round_trips_through_any_request_and_any_response() {
 }
 
 #[test]
-fn unknown_messages_stay_undecoded() {
+fn unknown_api_decodes_to_the_undecoded_variant_and_re_encodes() {
     let bytes = Bytes::from_static(b"\0\0\0\x0a\x03\xe9\0\0\0\0\0\x07ab");
     let Received { request, .. } = AnyRequest::from_frame(&bytes).unwrap();
     assert_eq!(request, AnyRequest::Undecoded(RequestFrame::from_bytes(&bytes).unwrap()));
@@ -65,7 +65,7 @@ fn unknown_messages_stay_undecoded() {
 }
 
 #[test]
-fn to_frame_sets_the_api_key_and_uses_the_header_version() {
+fn to_frame_sets_the_api_key_and_uses_the_headers_api_version() {
     let request = AnyRequest::from(HeartbeatRequest::default());
     let header = |request_api_version| RequestHeader { request_api_version, ..Default::default() };
 

@@ -202,7 +202,7 @@ fn client_software_name_defaults_to_this_crate() {
 }
 
 #[test]
-fn negotiation_fails_without_a_common_version() {
+fn api_versions_is_retried_only_with_a_lower_version() {
     let mut client = Client::new(None);
     let unsupported = |versions: Option<(i16, i16)>| ApiVersionsResponse {
         error_code: ErrorCode::UNSUPPORTED_VERSION,
@@ -234,7 +234,7 @@ fn rejects_a_response_over_the_frame_limit() {
 }
 
 #[test]
-fn a_proxy_advertises_common_versions() {
+fn intersect_keeps_only_common_apis_and_versions() {
     // The server's versions, including an unknown API.
     let theirs = [
         (ApiKey::METADATA, VersionRange::new(0, 7)),
@@ -251,7 +251,7 @@ fn a_proxy_advertises_common_versions() {
 }
 
 #[test]
-fn an_envelopes_inner_response_is_paired() {
+fn handle_paired_exposes_the_response_inside_an_envelope() {
     let inner = frame_of(&MetadataRequest::default(), 12, 41);
     let request = EnvelopeRequest { request_data: inner.slice(4..).into(), ..Default::default() };
     let mut client = client();

@@ -180,7 +180,7 @@ fn header_v3_sizes_match_kafka() {
 }
 
 #[test]
-fn a_client_sends_its_identity_once() {
+fn client_sends_its_identity_only_in_the_first_v3_header() {
     let mut client = Client::new(Some("c".into()));
     client.set_supported(SupportedVersions::of::<Served>());
     client.set_instance_id(ID);
@@ -206,7 +206,7 @@ fn a_client_sends_its_identity_once() {
 }
 
 #[test]
-fn gateway_resends_the_identity_on_each_upstream_connection() {
+fn identity_sender_writes_a_received_identity_once_per_connection() {
     let clients = [("a", ID), ("b", OTHER)];
     let mut upstream: Pairing<ClientIdentity> = Pairing::new();
     for (name, id) in clients {

@@ -47,7 +47,7 @@ fn reassembles_frames_split_at_any_byte() {
 }
 
 #[test]
-fn a_split_says_how_many_bytes_are_missing() {
+fn split_reports_how_many_bytes_of_a_frame_are_missing() {
     let options = DecodeOptions::new();
     for length in 0..REQUEST.len() {
         let missing = if length < 4 { 4 - length } else { REQUEST.len() - length };
@@ -138,7 +138,7 @@ fn request_frame_re_encodes_after_header_changes() {
 }
 
 #[test]
-fn a_client_id_may_be_null() {
+fn request_frame_with_a_null_client_id_round_trips() {
     let bytes = Bytes::from_static(b"\0\0\0\x0a\0\x36\0\0\0\0\0\x07\xff\xff");
     let frame = RequestFrame::from_bytes(&bytes).unwrap();
     assert_eq!(frame.header.client_id, None);
@@ -146,7 +146,7 @@ fn a_client_id_may_be_null() {
 }
 
 #[test]
-fn a_request_of_an_unknown_api_passes_through_whole() {
+fn frames_of_an_unknown_api_round_trip_undecoded() {
     let bytes = Bytes::from_static(b"\0\0\0\x0b\x30\x39\0\x07\0\0\0\x07\xfa\xce\xff");
     let frame = RequestFrame::from_bytes(&bytes).unwrap();
     assert_eq!(frame.header.request_api_key, ApiKey(12345));
@@ -162,7 +162,7 @@ fn a_request_of_an_unknown_api_passes_through_whole() {
 }
 
 #[test]
-fn the_oldest_controlled_shutdown_has_no_client_id() {
+fn controlled_shutdown_v0_frame_round_trips_without_a_client_id() {
     let bytes = Bytes::from_static(b"\0\0\0\x0c\0\x07\0\0\0\0\0\x07\0\0\0\x01");
     let frame = RequestFrame::from_bytes(&bytes).unwrap();
     assert_eq!(frame.header.request_api_key, ApiKey::CONTROLLED_SHUTDOWN);
@@ -171,7 +171,7 @@ fn the_oldest_controlled_shutdown_has_no_client_id() {
 }
 
 #[test]
-fn a_custom_api_is_read_by_its_schema() {
+fn request_and_response_frames_of_a_custom_api_round_trip() {
     let message = OwnRequest { payload: Bytes::from_static(b"xyz") };
     let response = OwnResponse { payload: Bytes::from_static(b"uvw") };
     let options = DecodeOptions::new();
@@ -207,7 +207,7 @@ fn a_custom_api_is_read_by_its_schema() {
 }
 
 #[test]
-fn a_whole_frame_is_decoded_and_encoded() {
+fn typed_request_and_response_frames_round_trip() {
     let options = DecodeOptions::new();
     let bytes = Bytes::from_static(REQUEST);
     let (header, message) = decode_request::<EndQuorumEpochRequest>(&bytes, &options).unwrap();
@@ -226,7 +226,7 @@ fn a_whole_frame_is_decoded_and_encoded() {
 }
 
 #[test]
-fn a_forwarded_frame_keeps_its_bytes_whatever_its_header() {
+fn frames_re_encode_to_the_same_bytes_in_every_header_version() {
     let null_id: &[u8] = b"\0\0\0\x0d\0\x36\0\0\0\0\0\x07\xff\xffabc";
     let tagged: &[u8] = b"\0\0\0\x12\0\x36\0\x01\0\0\0\x07\0\x01c\x01\x05\x01tabc";
     let no_id: &[u8] = b"\0\0\0\x0b\0\x07\0\0\0\0\0\x07abc";
@@ -250,7 +250,7 @@ fn a_forwarded_frame_keeps_its_bytes_whatever_its_header() {
 }
 
 #[test]
-fn a_large_body_is_passed_on_without_a_copy() {
+fn encoding_a_frame_as_segments_does_not_copy_a_large_body() {
     let payload = Bytes::from(vec![7; 100_000]);
     let message = OwnRequest { payload: payload.clone() };
     let header = RequestHeader { request_api_key: OwnRequest::API_KEY, ..Default::default() };

@@ -138,7 +138,7 @@ fn halves_in_separate_tasks_finish_in_any_poll_order() {
 }
 
 #[test]
-fn waiting_for_a_frame_sends_buffered_frames() {
+fn next_frame_flushes_frames_queued_on_the_send_half() {
     let (ours, mut theirs) = pair();
     let (mut receive, mut send) = halves(ours);
     for number in 0..FRAMES {
@@ -209,7 +209,7 @@ fn flush_fails_when_the_peer_exceeds_the_read_ahead_limit() {
 }
 
 #[test]
-fn a_dropped_receiver_does_not_stop_the_sender() {
+fn send_half_still_sends_after_the_receive_half_is_dropped() {
     let (ours, mut theirs) = pair();
     let (receive, mut send) = ours.into_halves(100);
     drop(receive);
@@ -226,7 +226,7 @@ fn a_dropped_receiver_does_not_stop_the_sender() {
 }
 
 #[test]
-fn the_receiver_gets_the_error_of_a_broken_frame() {
+fn next_frame_keeps_failing_after_a_negative_frame_size() {
     let (mut ours, theirs) = duplex(64);
     let connection = Connection::new(theirs, DecodeOptions::new());
     let (mut receive, mut send) = halves(connection);

@@ -279,7 +279,7 @@ fn an_exchange_records_sizes_and_times() {
 }
 
 #[test]
-fn error_codes_are_found_at_every_depth() {
+fn error_codes_collects_top_level_and_nested_errors() {
     let partition = |code| fetch::PartitionData { error_code: code, ..Default::default() };
     let message = FetchResponse {
         error_code: ErrorCode::FETCH_SESSION_ID_NOT_FOUND,

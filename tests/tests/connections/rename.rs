@@ -256,7 +256,7 @@ struct Placement {
 }
 
 #[test]
-fn custom_messages_use_the_entity_attribute() {
+fn renaming_a_custom_message_visits_only_fields_with_an_entity() {
     let placement = Placement {
         what: Uuid::from_u128(1),
         at: vec!["a".into(), "".into()],

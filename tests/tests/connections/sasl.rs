@@ -331,7 +331,7 @@ fn the_client_rejects_a_wrong_server_proof() {
 }
 
 #[test]
-fn the_first_request_may_be_api_versions_in_any_version() {
+fn server_allows_api_versions_of_any_version_before_the_handshake() {
     let (mut server, mut out) = (Server::new(Listener), SendBuffer::new());
     // First in an unsupported version, then again (KIP-511).
     for version in [99, 3] {

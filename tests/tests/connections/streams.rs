@@ -121,7 +121,7 @@ async fn client_can_send_without_negotiating_versions() {
 }
 
 #[tokio::test]
-async fn responses_come_in_the_order_of_the_requests() {
+async fn pipelined_requests_get_their_responses_in_order() {
     let (ours, theirs) = duplex(64);
     let client = async {
         let mut core = kafka_wire::client::Client::new(None);
@@ -247,7 +247,7 @@ async fn invalid_frames_close_the_connection_with_a_descriptive_error() {
 }
 
 #[tokio::test]
-async fn a_server_notices_a_closed_connection() {
+async fn closed_resolves_on_eof_without_losing_buffered_frames() {
     let (mut ours, theirs) = duplex(64);
     let mut server = Connection::new(theirs, DecodeOptions::new());
     // Half a frame, then the end of the stream.
@@ -273,7 +273,7 @@ async fn a_server_notices_a_closed_connection() {
 }
 
 #[tokio::test]
-async fn a_proxy_forwards_unknown_requests() {
+async fn fallback_variant_forwards_undecoded_requests_between_connections() {
     /// The requests that the proxy decodes.
     #[derive(KafkaMessage)]
     #[kafka(requests)]

@@ -41,7 +41,7 @@ fn vectored(out: &SendBuffer, store: &Bytes) -> (Vec<u8>, usize) {
 }
 
 #[test]
-fn records_are_sent_without_a_copy() {
+fn send_buffer_shares_large_records_without_copying() {
     let store = Bytes::from(vec![7; 200 << 10]);
     let sizes: Vec<_> = (0..100).map(|n| 1024 + n * 1000).collect();
     let response = fetched(&store, &sizes);
@@ -59,7 +59,7 @@ fn records_are_sent_without_a_copy() {
 }
 
 #[test]
-fn records_of_less_than_1024_bytes_are_copied() {
+fn send_buffer_copies_records_of_less_than_1024_bytes() {
     let store = Bytes::from(vec![7; 1024]);
     let mut out = SendBuffer::new();
     out.put_response(&header(0), &fetched(&store, &[1023]), 17).unwrap();
@@ -86,7 +86,7 @@ fn a_failed_put_leaves_the_buffer_unchanged() {
 }
 
 #[test]
-fn a_writer_that_panics_leaves_an_empty_buffer() {
+fn panic_in_put_frame_leaves_the_send_buffer_empty_and_usable() {
     let mut out = SendBuffer::new();
     let store = Bytes::from(vec![7; 4096]);
     out.put_response(&header(1), &fetched(&store, &[2000]), 17).unwrap();
@@ -107,7 +107,7 @@ fn a_writer_that_panics_leaves_an_empty_buffer() {
 }
 
 #[test]
-fn sent_bytes_are_not_sent_again_after_a_shorter_frame() {
+fn drained_send_buffer_yields_only_newly_queued_bytes() {
     let mut out = SendBuffer::new();
     out.put_bytes(&Bytes::from(vec![7; 1000]));
     out.advance(1000);
@@ -138,7 +138,7 @@ fn drained_send_buffer_releases_excess_memory() {
 
 #[test]
 #[should_panic = "past the end"]
-fn advancing_beyond_the_end_panics() {
+fn advancing_a_send_buffer_beyond_its_end_panics() {
     SendBuffer::new().advance(1);
 }
 
@@ -286,7 +286,7 @@ fn splitter_keeps_failing_after_an_invalid_frame_size() {
 }
 
 #[test]
-fn a_stream_may_end_only_between_frames() {
+fn splitter_finish_fails_on_a_partial_frame() {
     let finish = |bytes: &'static [u8]| {
         let mut splitter = Splitter::new(DecodeOptions::new());
         splitter.push(bytes);

@@ -179,7 +179,7 @@ fn captured<Own: KafkaMessageOwned, Kafkas: KafkaMessageOwned>() -> Vec<Captured
 }
 
 #[test]
-fn metadata_responses_round_trip() {
+fn metadata_responses_round_trip_through_a_custom_struct() {
     for Captured { own, kafkas, body, version } in captured::<Cluster, MetadataResponse>() {
         assert_eq!(own.to_bytes(version).unwrap(), body);
         assert_eq!(own.header, ResponseHeader::default());
@@ -188,7 +188,7 @@ fn metadata_responses_round_trip() {
 }
 
 #[test]
-fn heartbeats_decode_with_and_without_a_timeout() {
+fn heartbeat_rebalance_timeout_round_trips_as_an_optional_duration() {
     let captures = captured::<BeatRequest, ConsumerGroupHeartbeatRequest>();
     for Captured { own, kafkas, body, version } in &captures {
         assert_eq!(own.to_bytes(*version).unwrap(), body);

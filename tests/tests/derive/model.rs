@@ -22,13 +22,13 @@ const VALUES_OF_EACH: usize = 100;
 
 #[test]
 #[ignore = "`.ci/run long-tests` runs it"]
-fn long_test_a_debug_build_agrees_with_the_model() {
+fn long_test_derived_codecs_match_the_reference_model_in_debug() {
     assert_agrees("code_size", &["-Cdebug-assertions=on"]);
 }
 
 #[test]
 #[ignore = "`.ci/run long-tests` runs it"]
-fn long_test_a_release_build_agrees_with_the_model() {
+fn long_test_derived_codecs_match_the_reference_model_in_release() {
     assert_agrees("speed", &["-Cdebug-assertions=off", "-Copt-level=3"]);
 }
 

@@ -42,7 +42,7 @@ fn unknown_tag_between_known_tags_round_trips() {
 }
 
 #[test]
-fn a_peer_without_the_private_tags_forwards_them() {
+fn struct_without_the_private_tags_round_trips_them_as_unknown() {
     let upstream = Upstream::from_slice(BYTES, 0).expect("a message");
     assert_eq!(upstream.epoch, 7);
     assert_eq!(upstream.to_bytes(0).expect("bytes"), BYTES);

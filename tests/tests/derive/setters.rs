@@ -63,7 +63,7 @@ fn cargo_feature_adds_no_setters_to_user_structs() {
 }
 
 #[test]
-fn a_kafka_string_compares_with_a_string() {
+fn kafka_string_and_string_compare_for_equality_both_ways() {
     assert_eq!(KafkaString::from("a"), String::from("a"));
     assert_eq!(String::from("a"), KafkaString::from("a"));
     assert_ne!(KafkaString::from("a"), String::from("b"));

@@ -111,7 +111,7 @@ fn partial_eq_compares_every_field() {
 }
 
 #[test]
-fn nan_differs_from_itself() {
+fn struct_with_a_nan_field_is_not_equal_to_its_clone() {
     let value = by_key::Everything { late: f64::NAN, ..by_key::everything() };
     assert_ne!(value, value.clone());
 }

@@ -27,7 +27,7 @@ fn index() -> (BatchIndex, usize) {
 }
 
 #[test]
-fn whole_batches_are_read_up_to_a_limit() {
+fn read_returns_the_byte_range_of_whole_batches_within_max_bytes() {
     let (index, size) = index();
     assert_eq!((index.len(), index.last_offset()), (3, Some(15)));
     for (offset, max_bytes, at_least_one, expected) in [
@@ -80,7 +80,7 @@ fn append_merges_adjacent_indexes() {
 }
 
 #[test]
-fn a_stored_batch_is_indexed_by_its_header() {
+fn push_stored_indexes_the_offset_and_timestamp_of_a_batch() {
     let (mut index, size) = index();
     index.push_stored(&RecordBatch::from_bytes(&batch(16, 9500).to_bytes()).unwrap());
     assert_eq!(index.since(9001, 0), Some((3 * size..4 * size, 17)));

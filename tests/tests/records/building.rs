@@ -96,7 +96,7 @@ fn transaction_markers_encode_like_kafka() {
 }
 
 #[test]
-fn writes_transactional_records() {
+fn transactional_batch_encodes_like_kafka() {
     assert_batch_bytes(
         build(DEFAULTS.with_producer(77, 3, 5).with_transactional(true), |batch| {
             batch.append(0, Some(b"a"), Some(b"b"), &[])
@@ -124,7 +124,7 @@ fn magic_0_and_1_messages_encode_like_kafka() {
 }
 
 #[test]
-fn batches_without_records_keep_their_header() {
+fn empty_batch_writes_a_header_and_an_empty_builder_writes_nothing() {
     let options = DEFAULTS
         .with_base_offset(100)
         .with_partition_leader_epoch(3)
@@ -204,7 +204,7 @@ fn every_codec_level_and_magic_round_trips() {
 }
 
 #[test]
-fn the_batch_is_appended_to_the_buffer() {
+fn with_buffer_appends_the_batch_after_existing_bytes() {
     for compression in [Compression::NONE, Compression::ZSTD] {
         let options = DEFAULTS.with_compression(compression);
         let before = Vec::from(*b"before");
@@ -249,7 +249,7 @@ fn has_room_for_matches_kafkas_producer() {
 }
 
 #[test]
-fn a_broker_sets_offset_epoch_and_time_in_place() {
+fn record_batch_mut_sets_offset_epoch_and_append_time_in_place() {
     let mut bytes = build(DEFAULTS, |batch| {
         batch.append(1000, None, Some(b"a"), &[])?;
         batch.append(1001, None, Some(b"b"), &[])
@@ -284,7 +284,7 @@ fn a_broker_sets_offset_epoch_and_time_in_place() {
 }
 
 #[test]
-fn the_last_offset_can_be_one_that_compaction_removed() {
+fn set_last_offset_can_exceed_the_last_record_but_not_decrease() {
     let mut builder = RecordBatchBuilder::default();
     builder.append(0, None, None, &[]).expect("a record");
     builder.set_last_offset(9).expect("an offset");

@@ -25,7 +25,7 @@ fn read_committed_returns_the_same_offsets_as_kafkas_consumer() {
 }
 
 #[test]
-fn a_control_record_without_a_type_is_an_error() {
+fn read_committed_rejects_a_control_record_key_without_a_type() {
     let options = BatchOptions::new().with_producer(7, 0, 0).with_transactional(true);
     let mut builder = RecordBatchBuilder::new(options).expect("a batch");
     builder.append(1, Some(&[0, 0]), None, &[]).expect("a record");

@@ -150,7 +150,7 @@ fn malformed_record_errors_name_the_field_and_offset() {
 }
 
 #[test]
-fn reports_offsets_and_timestamps_out_of_range() {
+fn reports_offset_or_timestamp_overflow_and_duplicate_offsets() {
     let mut bytes = batch(Compression::NONE, 1, &[12, 0, 0, 2, 1, 1, 0]);
     bytes[0..8].copy_from_slice(&i64::MAX.to_be_bytes());
     assert_error(
@@ -198,7 +198,7 @@ fn error_offsets_are_relative_to_the_decompressed_data() {
 }
 
 #[test]
-fn reports_unknown_codecs() {
+fn reports_invalid_codecs_and_an_exceeded_decompression_limit() {
     assert_error(
         &batch(Compression(6), 1, &[0; 7]),
         "batches[0].attributes: codec Compression(6) is not valid for magic 2 (offset 21)",

@@ -38,7 +38,7 @@ fn read(bytes: &[u8], decompressor: &mut Decompressor) -> Result<usize, DecodeEr
 }
 
 #[test]
-fn rejects_every_truncation() {
+fn truncated_input_yields_complete_batches_and_reports_the_partial_one() {
     for bytes in kafka_batches() {
         let whole = Batches::new(&bytes).whole().map(|batch| batch.expect("Kafka wrote it"));
         let ends: Vec<usize> = whole

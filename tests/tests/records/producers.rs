@@ -18,7 +18,7 @@ fn batch(id: i64, epoch: i16, sequence: i32) -> ValidatedBatch {
 }
 
 #[test]
-fn a_repeated_batch_is_recognized_by_its_sequence() {
+fn sequence_check_detects_duplicates_gaps_and_stale_epochs() {
     let mut producers = ProducerSequences::new(10);
     let mut check = |epoch, sequence, offset| producers.check(&batch(7, epoch, sequence), offset);
     let again = |base_offset| Ok(Sequence::Repeated { base_offset });

@@ -58,7 +58,7 @@ fn kafka_written_control_records_round_trip() {
 }
 
 #[test]
-fn decodes_control_records_of_newer_kafkas() {
+fn control_record_read_accepts_unknown_types_and_newer_versions() {
     let record_with = |key: &'static [u8], value: &'static [u8]| Record {
         key: Some(key),
         value: Some(value),
@@ -239,7 +239,7 @@ fn with_hex_keys(headers: &Value) -> Value {
 
 /// The common way: iterate over the records with the batch at hand.
 #[test]
-fn records_are_an_iterator() {
+fn records_next_advances_while_iter_restarts_from_the_first() {
     let mut builder = RecordBatchBuilder::default();
     for value in ["a", "b", "c"] {
         builder.append(0, None, Some(value.as_bytes()), &[]).expect("a record");

@@ -30,7 +30,7 @@ fn assert_rejected(mut bytes: Vec<u8>, error: &str) {
 }
 
 #[test]
-fn rejects_bytes_after_the_fields_of_a_message() {
+fn rejects_trailing_bytes_in_a_magic_0_or_1_message() {
     for (magic, end) in [(0, 31), (1, 39)] {
         let options = BatchOptions::new().with_magic(magic);
         let mut builder = RecordBatchBuilder::new(options).expect("options");

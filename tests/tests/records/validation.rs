@@ -174,7 +174,7 @@ fn rejects_a_decompression_bomb_at_the_limit() {
 
 /// Like Kafka's `UnifiedLog`, checks the size before the checksum.
 #[test]
-fn rejects_a_batch_over_the_limit() {
+fn rejects_a_batch_over_the_max_size_before_or_after_recompression() {
     let options = ValidationOptions::new().with_max_batch_size(100);
     let mut bytes = produced(Compression::NONE, 1);
     bytes[20] ^= 1;
@@ -208,7 +208,7 @@ fn kafkas_defaults_reject_large_batches_and_future_timestamps() {
 }
 
 #[test]
-fn rejects_a_record_over_the_limit() {
+fn max_record_size_is_enforced_only_in_compressed_batches() {
     let bytes = produced(Compression::GZIP, 3);
     let options = ValidationOptions::new().with_max_record_size(109);
     let reason = "it exceeds the size limit";
@@ -220,7 +220,7 @@ fn rejects_a_record_over_the_limit() {
 }
 
 #[test]
-fn rejects_a_base_offset_other_than_0() {
+fn rejects_a_nonzero_base_offset_only_if_configured() {
     let mut bytes = produced(Compression::NONE, 1);
     RecordBatchMut::from_slice(&mut bytes).expect("a batch").set_base_offset(9);
     let options = ValidationOptions::new();

@@ -121,7 +121,7 @@ fn records_encode_the_same_at_any_buffer_capacity() {
 }
 
 #[test]
-fn an_invalid_later_record_leaves_the_batch_unchanged() {
+fn failed_append_record_leaves_the_batch_unchanged() {
     let valid = record(5, 0, None, Some(b"value"));
     let mut builder = RecordBatchBuilder::new(OPTIONS).expect("options");
     builder.append_record(&Record { timestamp: -1, ..valid }).expect("a valid record");

@@ -166,7 +166,7 @@ fn nan_and_infinity_are_strings_in_json() {
 }
 
 #[test]
-fn accepts_uuids_like_javas_decoder() {
+fn from_json_accepts_uuids_with_padding_or_excess_bits() {
     // With padding, and with excess bits.
     for text in ["ASNFZ4mrze_-3LqYdlQyEA==", "ASNFZ4mrze_-3LqYdlQyED"] {
         assert_eq!(from_json::<Types>(&with("id", json!(text)), 0), Ok(types()), "{text}");

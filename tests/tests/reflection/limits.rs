@@ -51,7 +51,7 @@ fn decode_json(
 }
 
 #[test]
-fn rejects_a_mebibyte_of_empty_strings() {
+fn all_decoders_hit_the_memory_limit_on_a_million_empty_strings() {
     let bytes = empty_strings(1 << 20);
     let schema = DescribeGroupsRequest::SCHEMA;
     for options in [DecodeOptions::new(), limit(50_000), limit(16 << 20)] {

@@ -208,7 +208,7 @@ fn each_difference_names_the_field_and_suggests_a_fix() {
 }
 
 #[test]
-fn one_field_can_be_split_by_version() {
+fn accepts_one_kafka_field_declared_as_two_with_disjoint_versions() {
     #[derive(KafkaMessage)]
     #[kafka(response, api_key = 12, versions = "0-9", flexible = "4+")]
     struct Split {
@@ -369,7 +369,7 @@ fn accepts_extra_private_tags() {
 }
 
 #[test]
-fn a_difference_can_be_accepted_by_its_path() {
+fn assert_matches_kafka_except_ignores_only_the_listed_paths() {
     let failure = |accepted: &'static [&str]| {
         let result =
             std::panic::catch_unwind(|| assert_matches_kafka_except::<BeatRequest>(accepted));
@@ -433,7 +433,7 @@ fn an_error_code_must_encode_none_as_success() {
 }
 
 #[test]
-fn an_error_code_is_recognized_by_its_reference_name_and_type() {
+fn none_check_for_error_codes_applies_only_to_int16_error_code_fields() {
     for (name, ty, expected) in [
         ("AcknowledgeErrorCode", FieldType::Int16, 1),
         ("ErrorCodeCount", FieldType::Int16, 0),
@@ -460,7 +460,7 @@ fn none_mismatch_suggests_kafkas_default_or_an_exception() {
 }
 
 #[test]
-fn a_consumer_may_send_replica_minus_one_in_offset_for_leader_epoch() {
+fn accepts_none_as_minus_one_for_offset_for_leader_epoch_replica_id() {
     #[derive(KafkaMessage)]
     #[kafka(request, api_key = 23, versions = "2-4", flexible = "4+")]
     #[kafka(response = messages::OffsetForLeaderEpochResponse)]
@@ -494,7 +494,7 @@ fn detects_swapped_fields_named_without_the_ms_suffix() {
 }
 
 #[test]
-fn a_reference_schema_replaces_the_built_in_one() {
+fn assert_matches_schema_compares_with_the_supplied_schema() {
     assert_matches_schema::<BeatRequest>(BeatRequest::SCHEMA);
     let built_in = messages::HeartbeatRequest::SCHEMA;
     assert!(std::panic::catch_unwind(|| assert_matches_schema::<BeatRequest>(built_in)).is_err());

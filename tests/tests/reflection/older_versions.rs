@@ -44,7 +44,7 @@ fn drop_absent_reports_the_fields_it_drops() {
 }
 
 #[test]
-fn random_values_can_be_written_in_each_version() {
+fn drop_absent_removes_fields_that_the_target_version_cannot_encode() {
     let mut random = Random(0xd0d0);
     let mut dropped = 0;
     for schema in [EverythingRequest::SCHEMA, BorrowedData::SCHEMA] {

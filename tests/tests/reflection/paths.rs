@@ -92,7 +92,7 @@ fn paths_of_decoding_errors_have_tags() {
 }
 
 #[test]
-fn a_path_has_segments_and_schema_names() {
+fn error_path_exposes_segments_and_formats_with_schema_names() {
     let error = Route::from_slice(b"\x01\x01\x01\x06\x02\x01\x01\x00\x01\x00", 3)
         .expect_err("the minutes are cut short");
     assert!(matches!(error.kind(), DecodeErrorKind::UnexpectedEnd { .. }));

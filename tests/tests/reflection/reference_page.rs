@@ -59,7 +59,7 @@ fn field_trees_match_the_reference_layout() {
 }
 
 #[test]
-fn samples_have_the_expected_sizes() {
+fn sample_frames_have_the_expected_sizes_and_header_versions() {
     let sizes = |schema: &'static MessageSchema| {
         [0, 1].map(|version| {
             let frame = sample_frame(schema, version).expect("a version that it has");
@@ -206,7 +206,7 @@ fn the_example_uses_the_same_colors_in_hex_dump_and_tree() {
 }
 
 #[test]
-fn the_example_reads_frames() {
+fn the_example_decodes_a_frame_from_an_argument_or_stdin() {
     let (page, code) = printed(&["--frame", FRAME], b"");
     assert_eq!(code, Some(1), "the size is one too large");
     assert!(page.contains("error: frame_size: needed 17 bytes, 16 remain (offset 0)"), "{page}");

@@ -33,7 +33,7 @@ fn rejects_malformed_subscriptions() {
 }
 
 #[test]
-fn a_newer_version_is_read_as_the_newest() {
+fn newest_decodes_a_future_version_with_the_latest_known_schema() {
     let (_, bytes) = case("CP-05");
     let newer = Bytes::from([b"\x01\x2c", &bytes[2..], b"and more"].concat());
     assert_eq!(subscription(&newer), subscription(&bytes));
@@ -45,7 +45,7 @@ fn a_newer_version_is_read_as_the_newest() {
 }
 
 #[test]
-fn ignores_trailing_bytes() {
+fn subscription_decoding_ignores_trailing_bytes_but_not_truncation() {
     let (_, bytes) = case("CP-05");
     let longer = Bytes::from([&bytes[..], b"more"].concat());
     assert_eq!(subscription(&longer), subscription(&bytes));

@@ -19,7 +19,7 @@ fn value() -> Vec<u8> {
 }
 
 #[test]
-fn decodes_a_committed_offset() {
+fn offset_commit_key_and_value_round_trip() {
     let (key, value) = (Bytes::from_static(KEY), Bytes::from(value()));
     let record = CoordinatorRecord::from_bytes(&key, Some(&value)).expect("a record");
     let offset_key: OffsetCommitKey = record.decode_key().expect("its key");
@@ -61,7 +61,7 @@ fn unknown_types_and_versions_pass_through() {
 }
 
 #[test]
-fn rejects_a_version_of_a_newer_kafka() {
+fn decode_value_rejects_an_unsupported_version() {
     let (key, value) = (Bytes::from_static(KEY), Bytes::from_static(b"\0\x63\0"));
     let record = CoordinatorRecord::from_bytes(&key, Some(&value)).expect("a record");
     assert_eq!(
@@ -71,7 +71,7 @@ fn rejects_a_version_of_a_newer_kafka() {
 }
 
 #[test]
-fn rejects_broken_keys_and_values() {
+fn rejects_truncated_or_malformed_keys_and_values() {
     let short = Bytes::from_static(b"\0");
     for record in [
         CoordinatorRecord::from_bytes(&short, None),

@@ -67,7 +67,7 @@ fn unknown_types_and_versions_pass_through() {
 }
 
 #[test]
-fn rejects_broken_frames() {
+fn rejects_a_malformed_frame_version_record_type_or_version() {
     assert_rejected("KR-06", MetadataRecord::from_bytes);
     for (bytes, text) in [
         (&b""[..], "frame_version: needed 1 byte, 0 remain (offset 0)"),

@@ -36,7 +36,7 @@ fn producer_snapshot_file_round_trips() {
 }
 
 #[test]
-fn detects_every_flipped_bit() {
+fn decode_rejects_a_bit_flip_or_truncation_at_any_byte() {
     let (_, file) = file();
     for at in 0..file.len() {
         let mut broken = file.clone();

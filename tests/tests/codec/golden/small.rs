@@ -198,7 +198,7 @@ fn fields_can_override_flexible_versions() {
 }
 
 #[test]
-fn the_longest_string_round_trips() {
+fn string_of_32767_bytes_round_trips() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-3", flexible = "2+")]
     struct M {
@@ -214,7 +214,7 @@ fn the_longest_string_round_trips() {
 struct Nothing;
 
 #[test]
-fn an_array_of_empty_structs_round_trips() {
+fn array_of_empty_structs_round_trips_only_in_flexible_versions() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-3", flexible = "2+")]
     struct M {

@@ -51,7 +51,7 @@ fn a_hand_written_codec_can_wrap_a_struct() {
 /// A hand-written type decides how it encodes null. Unlike a struct, it has no byte before it, in
 /// versions that are not flexible and in tags too.
 #[test]
-fn a_hand_written_codec_can_be_null() {
+fn nullable_hand_written_codec_round_trips_none_and_some() {
     #[derive(Debug, Clone, Default, PartialEq)]
     struct Name(String);
 

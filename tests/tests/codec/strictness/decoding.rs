@@ -159,7 +159,7 @@ fn rejects_null_in_non_nullable_fields() {
 }
 
 #[test]
-fn a_bool_is_true_unless_it_is_0() {
+fn any_nonzero_byte_decodes_as_true() {
     for byte in 1..=255 {
         let report = Report::from_slice(&[byte, 1, 1, 0], 2).expect("a bool");
         assert!(report.done);

@@ -205,7 +205,7 @@ fn field_not_in_version_error_includes_the_element_index() {
 }
 
 #[test]
-fn a_nan_is_never_the_default() {
+fn nan_never_equals_the_default_and_keeps_its_payload_bits() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-1", flexible = "1+")]
     struct Nan {

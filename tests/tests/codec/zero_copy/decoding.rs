@@ -3,7 +3,7 @@
 use super::*;
 
 #[test]
-fn a_message_shares_the_bytes_that_it_is_decoded_from() {
+fn from_bytes_shares_payloads_and_from_slice_copies_them() {
     for length in [1, 200, 5000] {
         for version in [0, 1] {
             let message = if version == 0 { untagged(shared(length)) } else { shared(length) };
@@ -128,7 +128,7 @@ fn borrowed_message_allocates_only_for_vec_fields() {
 }
 
 #[test]
-fn short_strings_are_kept_inline() {
+fn decoding_a_string_of_up_to_23_bytes_does_not_allocate() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0", flexible = "0+")]
     struct Text {

@@ -69,7 +69,7 @@ fn error_after_a_large_payload_leaves_the_buffer_unchanged() {
 }
 
 #[test]
-fn a_new_buffer_grows_a_few_times_at_most() {
+fn to_bytes_of_a_large_message_makes_few_allocations() {
     let message = shared(100_000);
     let (bytes, used) = usage(|| message.to_bytes(1).expect("it can be written"));
     assert!(used.calls <= 20, "{used:?}");

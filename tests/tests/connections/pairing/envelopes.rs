@@ -28,7 +28,7 @@ fn pair_response(response_data: Option<Bytes>) -> Paired<()> {
 }
 
 #[test]
-fn messages_inside_an_envelope_are_matched_too() {
+fn pairs_the_inner_request_and_response_of_an_envelope() {
     let paired = pair_response(Some(without_size(&metadata(5))));
     assert_eq!(paired.request.api_key, ApiKey::ENVELOPE);
     let enveloped = paired.enveloped.unwrap();

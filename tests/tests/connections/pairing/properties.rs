@@ -13,7 +13,7 @@ proptest! {
     /// Responses are paired in the order of the requests, whatever the order of steps, and a wrong
     /// response changes nothing.
     #[test]
-    fn any_order_of_requests_and_responses_is_matched(steps in vec((any::<bool>(), -3..3_i32), 0..60)) {
+    fn response_pairs_only_with_the_oldest_request_in_any_interleaving(steps in vec((any::<bool>(), -3..3_i32), 0..60)) {
         let mut pairing = Pairing::new();
         let mut waiting = std::collections::VecDeque::new();
         for (number, (is_request, id)) in steps.into_iter().enumerate() {

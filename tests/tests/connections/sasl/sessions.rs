@@ -10,7 +10,7 @@ use super::mechanisms::{Listener, User};
 use super::{alice, exchange, handshake, request, requests, take_response, token};
 
 #[test]
-fn a_session_ends_unless_it_is_renewed() {
+fn session_expires_unless_the_client_reauthenticates() {
     let mut server = Server::new(Listener);
     let mut client = Client::new(User("ONE", "alice"));
     let mut requests = requests(VersionRange::new(0, 2));

@@ -61,7 +61,7 @@ impl AsyncWrite for Watched<'_> {
 }
 
 #[tokio::test]
-async fn records_go_from_the_store_to_the_socket_without_a_copy() {
+async fn fetch_response_records_are_written_to_the_stream_without_a_copy() {
     let store = Bytes::from(vec![7; 1 << 20]);
     let (ours, theirs) = duplex(10_000);
     let mut watched = Watched { stream: theirs, store: &store, shared: 0, copied: 0 };

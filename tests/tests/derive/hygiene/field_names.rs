@@ -144,7 +144,7 @@ struct WordBoundaries {
 }
 
 #[test]
-fn names_can_differ_only_in_a_word_boundary() {
+fn fields_foo_bar_and_foobar_get_distinct_schema_names() {
     let fields = WordBoundaries { foo_bar: 1, foobar: 2 };
     assert_wire_bytes(&fields, 0, "01 02");
     let names = WordBoundaries::SCHEMA.root.fields.iter().map(|field| field.schema_name);
@@ -152,7 +152,7 @@ fn names_can_differ_only_in_a_word_boundary() {
 }
 
 #[test]
-fn schema_names_follow_from_rust_names() {
+fn schema_names_are_pascal_case_without_rust_keyword_escapes() {
     let names: Vec<_> = Fields::SCHEMA.root.fields.iter().map(|field| field.schema_name).collect();
     assert_eq!(names[..5], ["Version", "Reader", "Writer", "Self", "Block"]);
     assert_eq!(names[8..12], ["Type", "Default", "Match", "Async"]);

@@ -290,7 +290,7 @@ struct LendResponse<'a> {
 }
 
 #[test]
-fn messages_that_borrow_pass_through_generic_code() {
+fn borrowed_messages_round_trip_in_a_generic_function() {
     fn twice<'de, M: KafkaMessage + Codec<'de>>(bytes: &'de [u8]) -> (M, Bytes) {
         let message = M::from_slice(bytes, 0).expect("the bytes are right");
         let again = message.to_bytes(0).expect("it was read");

@@ -42,7 +42,7 @@ fn rejects_duplicate_or_unordered_tags() {
 }
 
 #[test]
-fn rejects_a_known_tag_shorter_than_its_size() {
+fn rejects_a_tagged_value_shorter_than_its_declared_size() {
     let left = |remaining| DecodeErrorKind::TrailingBytes { remaining };
     assert_rejected::<Report>(
         2,
@@ -68,7 +68,7 @@ fn rejects_a_known_tag_shorter_than_its_size() {
 }
 
 #[test]
-fn rejects_a_known_tag_longer_than_its_size() {
+fn rejects_a_tagged_value_longer_than_its_declared_size() {
     let end = |needed, remaining| DecodeErrorKind::UnexpectedEnd { needed, remaining };
     assert_rejected::<Report>(
         2,
