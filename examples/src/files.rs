@@ -240,7 +240,7 @@ mod tests {
     }
 
     #[test]
-    fn overwrites_foreign_file_only_with_force_and_never_an_input() {
+    fn overwrites_a_hand_written_file_only_with_force_and_never_an_input_file() {
         let directory = fixture();
         let at = |name| directory.path().join(name);
         let mut changes = Changes::new(false);

@@ -118,7 +118,7 @@ fn metrics(address: &str) -> String {
 }
 
 #[tokio::test]
-async fn serves_custom_api_hook_and_metric_with_tls_listener() {
+async fn custom_freeze_api_over_tls_blocks_topic_deletion_and_exports_a_metric() {
     let directory = tempfile::tempdir().unwrap();
     let tls = certify(directory.path(), 2100);
     fs::write(directory.path().join("server.properties"), PROPERTIES).unwrap();

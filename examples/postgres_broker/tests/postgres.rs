@@ -111,7 +111,7 @@ async fn rejects_database_with_unrelated_tables_without_modifying_it() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL"]
-async fn allows_tables_added_later_but_rejects_newer_format() {
+async fn reconnect_accepts_extra_tables_but_rejects_a_newer_format_version() {
     let (url, client) = create("newer", "").await;
     Database::connect(&url).await.unwrap();
     client.batch_execute("CREATE TABLE report (id int)").await.unwrap();
@@ -132,7 +132,7 @@ async fn rejects_database_with_latin1_encoding() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL"]
-async fn accepts_empty_schema_with_documented_grants() {
+async fn role_with_documented_grants_can_create_a_store_only_in_an_empty_schema() {
     let (url, client) = create("shared", "").await;
     let app = url.replacen("kafka@", "app@", 1);
     client.batch_execute("CREATE TABLE orders (id int); CREATE ROLE app LOGIN").await.unwrap();
@@ -188,7 +188,7 @@ async fn dropping_store_call_cancels_its_statement_on_the_server() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL"]
-async fn concurrent_log_opens_share_connections_and_fail_independently() {
+async fn concurrent_log_opens_are_pipelined_and_fail_independently() {
     let (url, client) = create("pipelined", "").await;
     let store = store(&url).await;
     let sql = "ALTER TABLE kafka.logs ADD CHECK (name <> 'log-20'), ADD session int DEFAULT pg_backend_pid();
@@ -212,7 +212,7 @@ async fn concurrent_log_opens_share_connections_and_fail_independently() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL"]
-async fn slow_reads_use_every_connection_of_the_pool() {
+async fn reads_blocked_by_a_table_lock_use_every_connection_of_the_pool() {
     let (url, client) = create("spread", "").await;
     let log = open(&store(&url).await, "log").await;
     let locker = connect(&url).await;

@@ -55,7 +55,7 @@ impl Drop for Running {
 }
 
 #[tokio::test]
-async fn accepts_valid_end_quorum_epoch_and_rejects_invalid_ones() {
+async fn end_quorum_epoch_sets_the_epoch_and_rejects_wrong_cluster_topic_or_epoch() {
     let mut command = Command::new(env!("CARGO_BIN_EXE_voter"));
     command.args(["--listen=127.0.0.1:0", "--node-id=2", "--cluster-id=c"]).stderr(Stdio::piped());
     let mut voter = Running(command.spawn().unwrap());

@@ -105,7 +105,7 @@ fn reads_listeners_from_server_properties() {
 }
 
 #[test]
-fn further_nodes_are_advertised_on_the_next_ports() {
+fn second_node_is_advertised_on_the_advertise_port_plus_one() {
     let arguments =
         ["--listen", "127.0.0.1:0", "--advertise", "[2001:db8::1]:19092", "--nodes", "2"];
     let (mut broker, address) = start_broker(&arguments);

@@ -96,7 +96,7 @@ fn overriding_the_listener_drops_the_files_advertised_address() {
 }
 
 #[test]
-fn warns_about_an_unreachable_advertised_address() {
+fn warns_about_advertising_a_wildcard_host_or_a_port_it_does_not_listen_on() {
     let mut broker = Broker::start("", "--listen 127.0.0.1:0 --advertise 0.0.0.0:1");
     assert!(broker.startup_log().contains("clients cannot connect to"));
     assert_eq!(broker.servers(), "localhost:1");
@@ -248,7 +248,7 @@ fn accepts_a_large_batch_within_the_topics_max_message_bytes() {
 }
 
 #[test]
-fn settings_read_and_strict_listeners_reject_invalid_configs() {
+fn settings_reject_unknown_keys_and_missing_or_unused_listener_protocols() {
     let listeners = |name: &str, value: &str| {
         let unknown = |name: &str| (name != "listeners").then(|| format!("unknown {name}"));
         examples::settings::Settings::read(None, false, &[(name.into(), value.into())], unknown)?
@@ -262,7 +262,7 @@ fn settings_read_and_strict_listeners_reject_invalid_configs() {
 }
 
 #[test]
-fn logs_a_pasted_secret_by_line_number_and_a_typo_by_name() {
+fn unknown_config_warning_names_a_typo_but_only_the_line_of_a_secret() {
     let file = "# comment\nlistners=a,\\\n  b\nMIIEvQsecret+/0\nsecretsecretsecre\nSecret==\n\
                 Num.Partition=1\nNUM_PARTITIONS=1\nnumPartitions=1";
     let mut broker = Broker::start(file, "--listen 127.0.0.1:0");

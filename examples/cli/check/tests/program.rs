@@ -90,7 +90,7 @@ fn check_rejoins_the_group_after_unknown_member_id() {
 }
 
 #[test]
-fn rebalance_error_is_retried_in_setup_but_not_in_the_check() {
+fn rebalance_in_progress_is_retried_in_group_setup_but_fails_a_sync_check() {
     let cluster = cluster();
     let disturb = || cluster.fault::<SyncGroupRequest>().error(ErrorCode::REBALANCE_IN_PROGRESS);
 
@@ -299,7 +299,7 @@ fn failure_shows_rule_field_and_expected_and_actual_values() {
 }
 
 #[test]
-fn a_known_failure_is_accepted_and_reported_once_it_passes() {
+fn check_listed_as_known_failure_may_fail_and_is_reported_when_it_passes() {
     let cluster = cluster();
     let options = Options::new(&address(&cluster)).only(FIRST_OFFSET).versions(Versions::Newest);
     let options = options.known(&format!("# ours\n\n{FIRST_OFFSET} # later\n"));

@@ -78,7 +78,7 @@ fn converts_unknown_tagged_fields_in_both_directions() {
 }
 
 #[test]
-fn overwrites_stale_output_keys_in_an_input_line() {
+fn conversion_replaces_or_drops_json_keys_left_by_an_earlier_run() {
     let line = |rest: &str| format!(r#"{{"message":"EndQuorumEpochResponse","version":1,{rest}}}"#);
     let json = r#""json":{"errorCode":0,"topics":[]}"#;
     assert_converts(
@@ -200,7 +200,7 @@ fn a_line_that_fails_does_not_stop_the_run() {
 }
 
 #[test]
-fn all_kafka_test_vectors_round_trip() {
+fn all_kafka_test_vectors_convert_between_hex_and_json() {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../tests/data/vectors.jsonl");
     let vectors = fs::read_to_string(path).expect("the data is in the repository");
     let vectors: Vec<Value> =

@@ -131,7 +131,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn snake_case_handles_acronyms_and_digits() {
+    fn snake_case_keeps_acronyms_and_digits_within_one_word() {
         for (name, snake, kafkas) in [
             ("TopicId", "topic_id", "topic_id"),
             ("protocolType", "protocol_type", "protocol_type"),

@@ -391,7 +391,8 @@ async fn end_epoch_rejects_an_epoch_above_the_current_one() -> io::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn finds_the_leader_via_a_follower_and_reports_a_lost_leader() -> io::Result<()> {
+async fn describe_works_via_a_follower_and_end_epoch_fails_without_a_new_leader() -> io::Result<()>
+{
     let quorum = Quorum::start(ErrorCode::NONE).await?;
     quorum.state.lock().expect("no panic").only_leader_describes = true;
     let output = quorum.run(&["describe"]).await;

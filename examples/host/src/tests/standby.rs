@@ -202,7 +202,7 @@ async fn a_fenced_owner_becomes_the_standby_and_can_take_over_again() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn network_partition_between_peers_backs_off_failovers() {
+async fn takeovers_become_less_frequent_while_peers_cannot_reach_each_other() {
     pair(async |first, second, _| {
         first.is_blind.set(true);
         second.is_blind.set(true);

@@ -46,7 +46,7 @@ async fn failed_owner_cannot_reopen_store_after_failover() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn slow_open_does_not_fence_newer_owner() {
+async fn open_with_delayed_puts_does_not_fence_a_newer_owner() {
     // An open puts its claim, then SlateDB's manifest, and then a fence.
     for passed_puts in 0..3 {
         let (network, _, _old) = owner().await;

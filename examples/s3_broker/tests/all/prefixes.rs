@@ -163,7 +163,7 @@ fn serve(listener: TcpListener, responses: &[(&str, &str, &str)]) {
 }
 
 #[test]
-fn retries_409_and_logs_expiry_rule_versioning_and_403() {
+fn startup_retries_http_409_and_logs_bucket_expiry_versioning_and_http_403() {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let endpoint = format!("http://{}", listener.local_addr().unwrap());
     let responses = &[

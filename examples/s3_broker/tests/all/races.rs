@@ -74,7 +74,7 @@ async fn put_retried_after_trim_does_not_resurrect_records() {
 }
 
 #[tokio::test]
-async fn a_dropped_put_cannot_land_after_the_next_open() {
+async fn delayed_put_of_a_canceled_append_is_not_visible_after_reopen() {
     let (network, store) = setup().await;
     let old = filled(&store, 1, []).await;
     let (gate, is_reached, release) = gate();
@@ -92,7 +92,7 @@ async fn a_dropped_put_cannot_land_after_the_next_open() {
 }
 
 #[tokio::test]
-async fn the_next_open_shows_whether_a_failed_put_has_landed() {
+async fn reopen_includes_a_failed_append_only_if_its_put_was_stored() {
     for (fault, end) in [(Fault::ResponseLost, 1), (Fault::Conflict, 0)] {
         let (network, store) = setup().await;
         let log = filled(&store, 1, []).await;
@@ -103,7 +103,7 @@ async fn the_next_open_shows_whether_a_failed_put_has_landed() {
 }
 
 #[tokio::test]
-async fn slow_open_does_not_mistake_trimmed_offset_for_log_end() {
+async fn open_with_a_delayed_put_does_not_mistake_a_trimmed_offset_for_log_end() {
     for (slow_epoch, wins) in [(3, true), (1, false)] {
         let (network, store) = setup().await;
         let owner = filled(&store, 1, [0..1, 1..2]).await;

@@ -114,7 +114,7 @@ async fn reclaims_space_after_trim_and_delete_despite_small_live_log() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn garbage_collection_drops_no_data_during_slow_startup() {
+async fn garbage_collection_drops_no_data_when_table_reads_are_slow_at_startup() {
     let network = Arc::<Network>::default();
     let store = network.slate(scaled_down()).await;
     let (mut busy, mut quiet) = busy_and_quiet(&store).await;

@@ -101,7 +101,7 @@ fn detects_secret_config_names() {
 }
 
 #[test]
-fn only_the_secret_of_a_valid_message_is_hidden() {
+fn hides_only_the_secret_config_value_in_a_create_topics_request() {
     for version in [2, 7] {
         let bytes = frame(&create_topics(), version);
         let tree = Tree::request_frame(CreateTopicsRequest::SCHEMA, &bytes, &OPTIONS);

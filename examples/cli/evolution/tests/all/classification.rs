@@ -24,7 +24,7 @@ fn wire_break_reports_field_versions_and_affected_side() {
 }
 
 #[test]
-fn compatible_changes_have_the_expected_level() {
+fn wire_compatible_changes_are_classified_as_json_source_or_no_break() {
     let mut seen = 0;
     for case in cases().iter().filter(|case| case.text("breaks") != "wire") {
         seen += 1;

@@ -137,7 +137,7 @@ fn schema_export_finds_renamed_kafka_wire_by_path_or_registry() {
 
 #[test]
 #[ignore = "runs cargo; part of `.ci/run crate-as-schemas`"]
-fn schema_export_picks_the_right_kafka_wire_among_several() {
+fn schema_export_builds_with_both_git_and_registry_kafka_wire_dependencies() {
     let project = Project::new("others");
     project.check("wire", "kafka-wire = '1'\nwire = { package = 'kafka-wire', git = GIT }");
     let (tables, code) = ("[dependencies]\nkafka-wire.git = GIT", "pub use kafka_wire::*;");

@@ -87,7 +87,7 @@ fn compatible_schemas_encode_the_same_bytes() {
 }
 
 #[test]
-fn cases_whose_encoding_changes_are_labeled_as_wire_breaks() {
+fn fixture_cases_whose_encoding_changes_are_labeled_as_wire_breaks() {
     let mut seen = 0;
     for case in cases() {
         let [old, new] = case.schemas();

@@ -111,7 +111,7 @@ fn breaking_change_exits_with_1_until_accepted() {
 }
 
 #[test]
-fn wire_json_and_source_levels_are_increasingly_strict() {
+fn level_flag_decides_whether_a_rename_or_nullability_change_fails() {
     let dirs = SchemaDirs::new("levels");
     dirs.replace("\"Payload\"", "\"Content\"");
     let code = |level: &str| dirs.run(&["--level", level]).0;
@@ -299,7 +299,7 @@ fn accepts_bom_crlf_and_utf16_files() {
 }
 
 #[test]
-fn no_format_prints_control_characters() {
+fn text_json_and_github_output_contain_no_control_characters() {
     let dirs = SchemaDirs::new("controls");
     dirs.replace("int32", "int64");
     fs::rename(dirs.0.join("new/deeper"), dirs.0.join("new/\u{202e}")).unwrap();

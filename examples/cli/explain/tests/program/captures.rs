@@ -154,7 +154,7 @@ fn response_with_low_correlation_id_is_not_mistaken_for_a_request() {
 }
 
 #[test]
-fn unmatched_response_fails_only_if_the_syn_was_captured() {
+fn response_without_a_request_is_an_error_only_if_the_syn_was_captured() {
     let mut flow = TcpFlow::without_handshake();
     flow.client(&metadata_request(5), 100);
     flow.server(&metadata_response(4), 100);
@@ -219,7 +219,7 @@ fn decodes_the_api_versions_v0_fallback_response() {
 }
 
 #[test]
-fn list_and_html_show_each_frame_and_only_filters_by_api() {
+fn list_and_html_show_every_frame_and_the_only_flag_filters_by_api() {
     let capture = pcap(&packets(&with_sample_traffic(TcpFlow::new()).segments), ETHERNET);
     let run = explain(&["--list"], &capture);
     assert_eq!(run.code, Some(0));

@@ -6,7 +6,7 @@ use kafka_wire::{KafkaMessage, version_prefixed};
 use crate::{REQUEST, explain, hex, objects};
 
 #[test]
-fn request_frame_is_the_top_guess_with_its_reasons() {
+fn guess_identifies_a_request_frame_and_prints_its_reasons() {
     let run = explain(&["--guess", REQUEST], b"");
     assert_eq!(run.code, Some(0));
     let first = run.out.lines().next().expect("a guess");
@@ -18,7 +18,7 @@ fn request_frame_is_the_top_guess_with_its_reasons() {
 }
 
 #[test]
-fn ranks_the_correct_headerless_message_first() {
+fn guess_identifies_the_type_of_messages_without_a_header() {
     let groups =
         ["billing", "shipping"].map(|name| kafka_wire::messages::list_groups::ListedGroup {
             group_id: name.into(),
@@ -49,7 +49,7 @@ fn ranks_the_correct_headerless_message_first() {
 }
 
 #[test]
-fn fails_if_no_message_type_matches() {
+fn guess_exits_with_1_if_no_known_message_decodes_the_input() {
     let run = explain(&["--guess", &hex(&[0xff; 30])], b"");
     assert_eq!(run.code, Some(1), "{}", run.out);
     assert!(run.err.contains("no known message matches the whole input"));

@@ -58,7 +58,7 @@ fn reports_bytes_missing_due_to_a_small_snap_length() {
 }
 
 #[test]
-fn counts_connections_past_the_tracking_limit_with_port_reuse() {
+fn summary_counts_all_21000_connections_despite_port_reuse() {
     let mut segments = Vec::new();
     for id in 0..21_000_u16 {
         let mut flow = TcpFlow::new();

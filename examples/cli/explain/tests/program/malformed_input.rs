@@ -103,7 +103,7 @@ fn request_parsed_as_a_response_fails_with_a_hint() {
 }
 
 #[test]
-fn decode_error_omits_coincidental_message_type_hints() {
+fn decode_error_in_a_damaged_frame_suggests_no_other_message_type() {
     // An ApiVersions response that ends in its first element, with a size that agrees.
     let arguments =
         ["-r", "-m", "ApiVersions", "-v", "3", "0000000c 00000001 0000 02 0012 0000 00"];

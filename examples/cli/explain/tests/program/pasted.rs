@@ -51,17 +51,17 @@ fn round_trip(forms: &[(&str, Print)]) {
 }
 
 #[test]
-fn hex_dump_formats_round_trip() {
+fn parses_hex_dump_formats_back_to_the_original_bytes() {
     round_trip(&DUMPS);
 }
 
 #[test]
-fn byte_list_formats_round_trip() {
+fn parses_byte_list_formats_back_to_the_original_bytes() {
     round_trip(&LISTS);
 }
 
 #[test]
-fn escaped_strings_round_trip() {
+fn parses_escaped_strings_back_to_the_original_bytes() {
     round_trip(&STRINGS);
 }
 

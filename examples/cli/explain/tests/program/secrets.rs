@@ -12,7 +12,7 @@ use kafka_wire::messages::SCHEMAS;
 const MESSAGES: [&str; 2] = ["request_data", "response_data"];
 
 #[test]
-fn is_secret_matches_the_catalogues_secret_bytes_fields() {
+fn is_secret_selects_the_fields_declared_as_secret_bytes() {
     let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../kafka-wire/src/messages");
     let mut declared = BTreeSet::new();
     for file in fs::read_dir(dir).expect("the catalogue") {

@@ -84,7 +84,7 @@ fn markup_in_about_text_renders_literally_and_compiles() {
 }
 
 #[test]
-fn reimport_escapes_unsafe_about_text_but_keeps_user_markup() {
+fn reimport_escapes_html_from_the_schema_but_not_in_hand_edited_docs() {
     let dir = TestDir::new("stored_text");
     dir.write("schemas/DiskReport.json", &DISK.replace("Who reports.", "<script>"));
     for (stored, kept) in [("<script>", r"\<script\>"), ("`Mine`, <b>", "`Mine`, <b>")] {

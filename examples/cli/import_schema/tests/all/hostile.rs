@@ -94,7 +94,7 @@ fn long_test_names_that_collide_with_rust_names_compile() {
 }
 
 #[test]
-fn cyclic_or_shared_common_structs_cause_no_exponential_blowup() {
+fn cyclic_or_repeatedly_nested_common_structs_cause_no_exponential_blowup() {
     let size = 40;
     let name = |i: usize| format!("S{i}");
     let held = |names: &[String]| -> Value {

@@ -46,7 +46,7 @@ fn fictional_release(name: &str) -> TestDir {
 }
 
 #[test]
-fn new_release_is_negotiated_and_served_alongside_old_messages() {
+fn imported_newer_release_is_negotiated_and_served_with_built_in_messages() {
     let dir = fictional_release("release");
     let project = Project::new("release");
     let (base, out) = (root().join("tests/data/schemas"), project.src.join("next"));
@@ -62,7 +62,7 @@ fn new_release_is_negotiated_and_served_alongside_old_messages() {
 }
 
 #[test]
-fn new_release_copies_catalogue_docs_without_modifying_it() {
+fn importing_a_newer_release_copies_docs_and_keeps_built_in_messages() {
     let read = |path: std::path::PathBuf| Schemas::read(&path, true).unwrap();
     let schemas = read(fictional_release("release_inside").path.join("schemas"));
     let schemas = schemas.over(read(root().join("tests/data/schemas")), None);
@@ -107,7 +107,7 @@ fn fork_reexports_unchanged_messages_from_a_custom_base_module() {
 
 /// Kafka's next schemas state the header versions of every API.
 #[test]
-fn explicit_default_header_versions_do_not_count_as_a_change() {
+fn import_with_base_skips_schemas_that_only_add_default_header_versions() {
     let (dir, base) = (TestDir::new("restated"), root().join("tests/data/schemas"));
     for schema in kafka_wire::messages::SCHEMAS.iter().filter(|it| it.header_version(0).is_some()) {
         let path = format!("clients/{}.json", schema.name());

@@ -132,7 +132,7 @@ async fn blocked_request_cannot_pass_as_a_raw_sasl_token() -> io::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn responses_are_still_rewritten_after_a_one_way_sasl_token() -> io::Result<()> {
+async fn broker_hosts_are_still_rewritten_after_a_sasl_token_with_no_response() -> io::Result<()> {
     let (_proxy, mut client, mut broker) = connect(&[]).await?;
     shake_hands(&mut client, &mut broker, ErrorCode::NONE).await;
     exchange(&mut client, &mut broker, b"\0\0\0\x04\x05\x04\0\xff", b"").await;

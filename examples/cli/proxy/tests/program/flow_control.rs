@@ -84,7 +84,7 @@ fn peak(id: &str) -> u64 {
 
 #[cfg(target_os = "linux")]
 #[tokio::test(flavor = "multi_thread")]
-async fn slow_peer_causes_backpressure_with_bounded_memory() -> io::Result<()> {
+async fn peer_that_stops_reading_causes_backpressure_with_bounded_memory() -> io::Result<()> {
     let Pair { proxy, client, broker } = pair().await?;
     let (from_proxy, to_proxy) = client.into_split();
     let (from_client, to_client) = broker.into_split();

@@ -62,7 +62,7 @@ async fn unread_log_drops_lines_instead_of_blocking_requests() -> io::Result<()>
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn delivers_pending_response_before_closing_on_a_bad_request() -> io::Result<()> {
+async fn delivers_pending_response_before_closing_on_a_negative_frame_size() -> io::Result<()> {
     let (proxy, mut client, mut broker) = connect(&[]).await?;
     // A negative size, and more than the proxy reads at once.
     client.send(&[request(&HeartbeatRequest::default(), 0), vec![0xff; 80_000]].concat()).await;

@@ -59,7 +59,7 @@ async fn clients_reach_each_broker_through_the_proxy() -> io::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn metadata_returns_the_advertise_or_listen_host() -> io::Result<()> {
+async fn rewrites_metadata_broker_hosts_to_the_advertise_or_listen_host() -> io::Result<()> {
     let brokers = Brokers::start().await?;
     let [port, _] = brokers.ports;
     let upstream = format!("127.0.0.1:{port}");
@@ -79,7 +79,7 @@ async fn metadata_returns_the_advertise_or_listen_host() -> io::Result<()> {
 
 /// The program itself must have all codecs. The batches are Kafka's.
 #[tokio::test(flavor = "multi_thread")]
-async fn verify_round_trips_compressed_batches() -> io::Result<()> {
+async fn verify_flag_finds_no_reencoding_difference_in_compressed_batches() -> io::Result<()> {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../tests/data/batches.jsonl");
     let lines = fs::read_to_string(path)?;
     let brokers = Brokers::start().await?;
