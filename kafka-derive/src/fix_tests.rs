@@ -163,7 +163,7 @@ fn set(key: Key, value: &str) -> Fix {
 }
 
 #[test]
-fn hints_name_the_likely_fix() {
+fn attribute_and_type_errors_suggest_the_corrected_key_value_or_type() {
     let change = |ty: &str| Fix::ChangeType(ty.to_owned());
     for (field, expected) in [
         (r#"#[kafka(verisons = "1+")] a: i32"#, vec![Fix::Rename(Key::Versions)]),
@@ -231,7 +231,7 @@ fn hints_name_the_likely_fix() {
 }
 
 #[test]
-fn prose_suggestions_keep_user_values_and_invent_none() {
+fn fix_text_reuses_written_values_and_never_guesses_a_tag_or_api_key() {
     let suggestion = |source: &str| {
         let errors = diagnose(&syn::parse_str(source).expect("a type"));
         let [error] = errors.all() else { panic!("not one error in {source}") };
@@ -291,7 +291,7 @@ fn suggests_placeholder_when_value_cannot_be_inferred() {
 }
 
 #[test]
-fn none_suggestion_for_uuid_shows_zero_uuid() {
+fn suggests_the_zero_uuid_as_the_none_sentinel_of_an_optional_uuid() {
     let zero = r#""AAAAAAAAAAAAAAAAAAAAAA""#;
     let field =
         |keys: &str| suggestions(&format!("struct A {{ #[kafka({keys})] a: Option<Uuid> }}"));

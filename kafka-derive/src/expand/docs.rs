@@ -296,7 +296,7 @@ mod tests {
     }
 
     #[test]
-    fn docs_show_header_versions_including_special_cases() {
+    fn docs_show_the_header_version_for_each_message_version() {
         let response = |key| {
             docs(&format!(
                 r#"#[kafka(response, api_key = {key}, versions = "0-4", flexible = "3+")] struct R;"#

@@ -34,12 +34,12 @@ fn assert_matches_golden_file(goal: &str) {
 }
 
 #[test]
-fn expands_for_speed() {
+fn expansion_optimized_for_speed_equals_the_expected_file() {
     assert_matches_golden_file("speed");
 }
 
 #[test]
-fn expands_for_code_size() {
+fn expansion_optimized_for_code_size_equals_the_expected_file() {
     assert_matches_golden_file("code_size");
 }
 

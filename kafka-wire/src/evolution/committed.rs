@@ -273,7 +273,7 @@ mod tests {
     }
 
     #[test]
-    fn committed_schema_without_a_struct_is_reported_as_removed() {
+    fn committed_schema_file_of_a_deleted_message_is_a_breaking_change() {
         let directory = temp_directory("gone");
         assert_eq!(run(&directory, released::Point::SCHEMA, true), Ok(()));
         let none = Committed { folder: &directory, schemas: &[], level: Level::Wire };
@@ -288,7 +288,7 @@ mod tests {
     }
 
     #[test]
-    fn two_schemas_with_one_name_are_reported() {
+    fn check_fails_if_two_schemas_have_the_same_name() {
         let schemas = [released::Point::SCHEMA, next::Point::SCHEMA];
         let both = Committed { folder: Path::new("none"), schemas: &schemas, level: Level::Wire };
         let text = String::from("two schemas are called Point; put them in separate directories");

@@ -91,7 +91,7 @@ fn append_each_writes_all_items_or_none() {
 }
 
 #[test]
-fn appends_inline_text_with_length_prefix() {
+fn append_inline_writes_prefix_and_text_only_if_short_and_within_capacity() {
     for length in [0, 1, 7, 8, 9, 22, 23, 24, 40] {
         let text = "kafka".chars().cycle().take(length).collect::<String>();
         let mut buf = with_capacity(40);

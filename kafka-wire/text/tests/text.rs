@@ -40,7 +40,7 @@ fn text_round_trips_through_str_and_string() {
 }
 
 #[test]
-fn static_texts_are_not_copied_and_equal_other_texts() {
+fn from_static_does_not_copy_and_equals_an_owned_copy() {
     for text in ["", "short", "a text that is too long to be inline, with 🦀"] {
         let value = Text::from_static(text);
         let clone = value.clone();

@@ -45,7 +45,7 @@ fn api_keys_are_sorted() {
 }
 
 #[test]
-fn api_table_matches_the_message_schemas() {
+fn api_names_versions_and_listeners_agree_with_the_message_schemas() {
     assert_eq!(EndQuorumEpochRequest::API_KEY, ApiKey::END_QUORUM_EPOCH);
     for &key in ApiKey::ALL {
         let request = messages::request_schema(key).expect("a request");

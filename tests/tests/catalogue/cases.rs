@@ -20,7 +20,7 @@ const ELSEWHERE: [(&str, usize); 4] = [
 ];
 
 #[test]
-fn protocol_edge_cases_round_trip_or_fail_as_expected() {
+fn edge_case_messages_round_trip_or_fail_with_the_recorded_error() {
     let cases = lines("cases.jsonl");
     let mut seen = BTreeMap::new();
     for case in &cases {

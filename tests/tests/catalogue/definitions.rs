@@ -166,7 +166,7 @@ fn schemas_are_found_by_name_and_by_api() {
 }
 
 #[test]
-fn message_files_contain_only_definitions() {
+fn message_source_files_contain_no_functions_or_impls() {
     let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("../kafka-wire/src/messages");
     for entry in fs::read_dir(directory).expect("the folder") {
         let path = entry.expect("a file").path();

@@ -74,7 +74,7 @@ fn smallest_value_is_no_longer_than_sample_or_random_values() {
 }
 
 #[test]
-fn smallest_value_is_the_same_as_bytes_struct_and_json() {
+fn smallest_message_and_smallest_json_encode_to_smallest_bytes() {
     let (schema, version) = (MetadataResponse::SCHEMA, 12);
     let bytes = smallest_bytes(schema, version).expect("a version");
     let message = smallest_message::<MetadataResponse>(version).expect("a version");
@@ -191,7 +191,7 @@ fn runner() -> TestRunner {
 }
 
 #[test]
-fn proptest_strategies_generate_valid_messages() {
+fn proptest_strategies_generate_messages_that_encode_and_decode() {
     runner()
         .run(&any::<Versioned<ProduceRequest>>(), |versioned| {
             assert_round_trips(&versioned);

@@ -61,7 +61,7 @@ fn rejects_malformed_headers_with_field_and_offset() {
 }
 
 #[test]
-fn unframed_headers_round_trip_or_fail_as_expected() {
+fn unframed_headers_round_trip_or_fail_at_the_recorded_offset() {
     let mut headers = 0;
     for case in rows(include_str!("../../data/cases.jsonl")) {
         if case["kind"] != "header" {

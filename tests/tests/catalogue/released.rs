@@ -11,7 +11,7 @@ use kafka_wire::KafkaMessage;
 use kafka_wire::evolution::assert_compatible;
 
 #[test]
-fn imported_structs_match_the_schemas_that_they_came_from() {
+fn imported_structs_are_compatible_with_their_source_json_schemas() {
     let directory = concat!(env!("CARGO_MANIFEST_DIR"), "/released/files/schemas");
     assert_compatible(directory, &[StockRequest::SCHEMA, StockResponse::SCHEMA]);
 }

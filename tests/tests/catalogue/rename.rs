@@ -28,7 +28,7 @@ fn fields(
 }
 
 #[test]
-fn every_field_is_renamable_or_listed_as_nameless() {
+fn every_field_is_renamable_or_listed_as_holding_no_resource_name() {
     // Fields that name no topic, group, transaction, producer, node, host, principal or cluster.
     // Add a new field to this list, or to the table in `gateway/rename/catalogue.rs`.
     let path = format!("{}/data/nameless_fields.txt", env!("CARGO_MANIFEST_DIR"));

@@ -11,7 +11,7 @@ use super::derived::{CATALOGUE, derived, written};
 use super::lines::{hex, int16, lines, text};
 
 #[test]
-fn bytes_and_json_round_trip() {
+fn every_test_vector_round_trips_as_bytes_and_as_json() {
     let vectors = lines("vectors.jsonl");
     for vector in &vectors {
         let (name, version) = (text(&vector["message"]), int16(&vector["version"]));
@@ -50,7 +50,7 @@ fn bytes_and_json_round_trip() {
 }
 
 #[test]
-fn every_message_and_version_has_its_vectors() {
+fn test_vectors_cover_every_message_version_except_known_gaps() {
     let vectors = lines("vectors.jsonl");
     let theirs: BTreeSet<(&str, i16)> = vectors
         .iter()

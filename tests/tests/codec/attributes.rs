@@ -211,7 +211,7 @@ mod own_names {
 }
 
 #[test]
-fn user_types_can_share_names_with_built_in_types() {
+fn derive_accepts_user_types_named_like_built_in_types() {
     let sheet = own_names::Sheet::default();
     assert_eq!(own_names::Sheet::from_bytes(&sheet.to_bytes(0).unwrap(), 0).unwrap(), sheet);
     assert_eq!(OverAReexport::default().to_bytes(0).unwrap(), &[0, 0, 0, 0][..]);

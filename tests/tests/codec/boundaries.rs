@@ -82,7 +82,7 @@ macro_rules! tests {
             }
 
             #[test]
-            fn arrays_count_once_against_the_memory_limit() {
+            fn decoding_an_array_needs_a_memory_limit_of_exactly_its_size() {
                 for count in COUNTS.into_iter().skip(1) {
                     for (version, element) in [(0, [0, 0]), (1, [1, 0])] {
                         let bytes = array(count, &element, version == 1);

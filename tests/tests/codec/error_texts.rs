@@ -162,7 +162,7 @@ fn rejects_varints_that_are_too_long() {
 }
 
 #[test]
-fn rejects_duplicate_unordered_oversized_and_misplaced_tags() {
+fn rejects_duplicate_unordered_out_of_range_and_wrong_version_tags() {
     assert_eq!(
         read(2, "01 01 00000000 02 09 00 09 00"),
         "Report.tagged_fields: duplicate tag 9 (offset 9, version 2)"
@@ -182,7 +182,7 @@ fn rejects_duplicate_unordered_oversized_and_misplaced_tags() {
 }
 
 #[test]
-fn reports_left_over_bytes() {
+fn rejects_trailing_bytes_after_a_message_or_tagged_value() {
     assert_eq!(read(0, "0000 00000000 00"), "Report: 1 trailing byte (offset 6, version 0)");
     assert_eq!(
         read(3, "01 01 00000000 01 00 06 00000002 0000"),
@@ -247,7 +247,7 @@ fn rejects_a_wrong_api_key_and_a_truncated_response() {
 }
 
 #[test]
-fn reports_errors_of_hand_written_codecs() {
+fn errors_of_hand_written_codecs_include_the_field_path_and_version() {
     assert_eq!(
         read(3, "01 01 00000000 01 00 04 00000003"),
         "Report.ttl (tag 0): an odd number (offset 9, version 3)"

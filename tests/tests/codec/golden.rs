@@ -16,7 +16,7 @@ mod small;
 
 /// The single numbers of `cases.jsonl`, from public bug reports and the protocol guide.
 #[test]
-fn varints_and_floats_match_the_reference_cases() {
+fn varint_and_float_cases_round_trip_or_fail_at_the_recorded_offset() {
     let mut seen = 0;
     for line in include_str!("../../data/cases.jsonl").lines() {
         let case: Value = serde_json::from_str(line).expect("a line of JSON");

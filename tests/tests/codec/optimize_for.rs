@@ -224,14 +224,14 @@ where
 }
 
 #[test]
-fn speed_and_code_size_agree_on_an_owned_message() {
+fn speed_and_code_size_codecs_agree_on_an_owned_message() {
     for_each_input::<large::Owned, small::Owned>(|bytes, version| {
         assert_codecs_agree::<large::Owned, small::Owned>(bytes, version);
     });
 }
 
 #[test]
-fn speed_and_code_size_agree_on_a_borrowed_message() {
+fn speed_and_code_size_codecs_agree_on_a_borrowed_message() {
     type Large<'a> = large::Borrowed<'a, Vec<large::NodeId>>;
     type Small<'a> = small::Borrowed<'a, Vec<small::NodeId>>;
     for_each_input::<Large<'static>, Small<'static>>(|bytes, version| {
@@ -240,14 +240,14 @@ fn speed_and_code_size_agree_on_a_borrowed_message() {
 }
 
 #[test]
-fn speed_and_code_size_agree_on_nested_tagged_fields() {
+fn speed_and_code_size_codecs_agree_on_nested_tagged_fields() {
     for_each_input::<large::Replicas, small::Replicas>(|bytes, version| {
         assert_codecs_agree::<large::Replicas, small::Replicas>(bytes, version);
     });
 }
 
 #[test]
-fn speed_and_code_size_agree_on_a_struct_with_many_fields() {
+fn speed_and_code_size_codecs_agree_on_a_struct_with_many_fields() {
     for_each_input::<large::Wide, small::Wide>(|bytes, version| {
         assert_codecs_agree::<large::Wide, small::Wide>(bytes, version);
     });

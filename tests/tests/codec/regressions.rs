@@ -278,7 +278,7 @@ fn type_parameter_can_be_a_field_and_the_element_of_an_int_array() {
 
 #[test]
 #[deny(non_camel_case_types)]
-fn lowercase_names_of_the_user_do_not_break_the_expansion() {
+fn derive_compiles_with_a_lowercase_static_and_type_parameter() {
     #[allow(non_upper_case_globals)]
     static default: i8 = 7;
 
@@ -291,7 +291,7 @@ fn lowercase_names_of_the_user_do_not_break_the_expansion() {
 }
 
 #[test]
-fn failed_put_frame_keeps_earlier_shared_bytes_in_the_send_buffer() {
+fn failed_put_frame_leaves_the_send_buffer_contents_unchanged() {
     let mut out = SendBuffer::new();
     out.put_bytes(&vec![1; 2000].into());
     let failed = out.put_frame(|writer| {

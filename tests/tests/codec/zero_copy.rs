@@ -149,7 +149,7 @@ fn reader_share_behaves_like_bytes_slice_ref() {
 }
 
 #[test]
-fn borrowed_and_shared_values_encode_the_same() {
+fn borrowed_and_bytes_backed_messages_encode_the_same() {
     let message = Shared { unknown_tagged_fields: TaggedFields::new(), ..shared(50) };
     let bytes = encode_checked(&message, 1);
     let borrowed = Borrowed::from_slice(&bytes, 1).expect("it was written");

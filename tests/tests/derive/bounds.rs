@@ -48,7 +48,7 @@ struct Found<T> {
 }
 
 #[test]
-fn type_parameter_with_a_non_codec_bound_can_borrow() {
+fn type_parameter_with_a_non_codec_bound_decodes_as_a_borrowed_str() {
     #[derive(KafkaMessage)]
     #[kafka(data, versions = "0", flexible = "none")]
     struct Borrowed<'a> {
@@ -60,7 +60,7 @@ fn type_parameter_with_a_non_codec_bound_can_borrow() {
 }
 
 #[test]
-fn a_request_with_bounds_has_a_generic_response() {
+fn response_type_of_a_generic_request_with_trait_bounds_encodes() {
     let found = <FindRequest<i8> as Request>::Response::default();
     assert_eq!(encode_checked(&found, 0), "\0\0\0\0");
 }

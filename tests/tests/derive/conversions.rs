@@ -45,7 +45,7 @@ fn a_tagged_some_is_written_even_if_it_is_the_default() {
 }
 
 #[test]
-fn non_default_some_in_an_absent_field_fails_unless_ignorable() {
+fn encoding_non_default_some_outside_its_versions_fails_unless_ignorable() {
     let droppable = Position { epoch: Some(-1), rack: Some(Some("r".into())), state: None };
     assert_eq!(encode_checked(&droppable, 0), "");
 
@@ -61,7 +61,7 @@ fn json_round_trip_drops_a_tagged_some_equal_to_the_default() {
 }
 
 #[test]
-fn struct_with_some_of_the_default_counts_as_default() {
+fn encoding_omits_a_tagged_struct_whose_field_is_some_of_its_default() {
     #[derive(KafkaMessage)]
     #[kafka(std_traits, inline)]
     struct Leader {
@@ -89,7 +89,7 @@ fn struct_with_some_of_the_default_counts_as_default() {
 }
 
 #[test]
-fn each_adapter_converts_vec_elements() {
+fn adapter_wrapped_in_each_converts_every_vec_element() {
     #[derive(Debug, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0", flexible = "0+")]
     struct Retries {

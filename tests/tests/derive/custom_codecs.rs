@@ -31,7 +31,7 @@ struct Nulls {
 }
 
 #[test]
-fn default_nullable_methods_encode_the_wire_types_null() {
+fn none_of_a_custom_codec_encodes_as_the_null_of_its_wire_type() {
     assert_wire_bytes(&Nulls::default(), 0, "ffff ffffffff ffffffff ff");
     assert_wire_bytes(&Nulls::default(), 1, "00 00 00 ff 01 00");
 

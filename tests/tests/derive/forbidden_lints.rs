@@ -45,7 +45,7 @@ mod forbidden {
     }
 
     #[test]
-    fn the_derive_compiles_under_forbid() {
+    fn generated_code_compiles_when_lints_are_forbidden() {
         assert_eq!(PingRequest::default().leader, NO_LEADER);
         assert_eq!(Served::APIS.len(), 1);
     }

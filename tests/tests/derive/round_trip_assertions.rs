@@ -37,7 +37,7 @@ struct Holder<T> {
 }
 
 #[test]
-fn accepts_floats_and_borrowed_strings() {
+fn assertion_passes_for_float_and_borrowed_string_fields() {
     #[derive(KafkaMessage)]
     #[kafka(data, versions = "0-1", flexible = "1+", optimize_for = code_size)]
     struct Quota<'a> {
@@ -55,7 +55,7 @@ fn accepts_floats_and_borrowed_strings() {
 
 #[test]
 #[should_panic(expected = "decoding failed: Holder.value: a negative count")]
-fn reports_a_codec_that_rejects_a_value() {
+fn assertion_panics_if_a_codec_rejects_a_generated_value() {
     assert_round_trip::<Holder<Count<true>>>();
 }
 
@@ -63,7 +63,7 @@ fn reports_a_codec_that_rejects_a_value() {
 #[should_panic(
     expected = "failed to round-trip in version 1: re-encoding changes the bytes at offset 0"
 )]
-fn a_codec_that_changes_a_value_is_reported() {
+fn assertion_panics_if_a_codec_changes_a_generated_value() {
     assert_round_trip::<Holder<Count<false>>>();
 }
 
@@ -74,13 +74,13 @@ fn skips_versions_that_cannot_encode_a_supplied_value() {
 
 #[test]
 #[should_panic(expected = "the Holder at index 1 failed to round-trip in version 1")]
-fn reports_a_supplied_value_that_does_not_round_trip() {
+fn assertion_panics_if_a_supplied_value_does_not_round_trip() {
     assert_round_trip_of([5, -5].map(|count| Holder { value: Count::<false>(count) }));
 }
 
 #[test]
 #[should_panic(expected = "the Holder at index 0 cannot be encoded in any version")]
-fn reports_a_supplied_value_that_no_version_can_encode() {
+fn assertion_panics_if_no_version_can_encode_a_supplied_value() {
     assert_round_trip_of([Holder { value: "a".repeat(40_000) }]);
 }
 
@@ -108,7 +108,7 @@ impl<'de> Codec<'de> for Timeout {
 #[should_panic(
     expected = "failed to round-trip in version 0: Wait.time changes from `30s` to `0ns`"
 )]
-fn reports_lossy_encoding() {
+fn assert_round_trip_keeps_panics_if_encoding_loses_data() {
     #[derive(Debug, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0", flexible = "none")]
     struct Wait {
@@ -120,7 +120,7 @@ fn reports_lossy_encoding() {
 
 #[test]
 #[should_panic(expected = "the type of Holder.value.time cannot build its default, Int(500)")]
-fn reports_an_unbuildable_default_even_in_an_empty_array() {
+fn assertion_panics_on_an_unconvertible_default_even_in_an_empty_array() {
     #[derive(KafkaMessage)]
     struct Wait {
         #[kafka(default = 500)]

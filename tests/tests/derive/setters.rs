@@ -18,7 +18,7 @@ struct Node<'a, T> {
 }
 
 #[test]
-fn setters_convert_their_argument_and_literals_infer() {
+fn setters_accept_convertible_values_and_unsuffixed_integer_literals() {
     let node = Node::<i16>::default().with_host("h").with_rack("r").with_type(1).with_epoch(2);
     let node = node.with_ports([3]).with_extra(4).with_hits(5);
     let expected = Node {

@@ -41,7 +41,7 @@ fn a_skipped_field_is_neither_in_the_bytes_nor_in_the_schema() {
 }
 
 #[test]
-fn default_check_ignores_skipped_fields() {
+fn struct_with_only_a_skipped_field_set_is_omitted_as_default() {
     let leader = Leader { seen: Some(Instant::now()), ..Default::default() };
     let reply = Reply::<()> { leader, ..Default::default() };
     assert_eq!(encode_checked(&reply, 0), "\0");
@@ -49,7 +49,7 @@ fn default_check_ignores_skipped_fields() {
 }
 
 #[test]
-fn std_traits_include_skipped_fields() {
+fn derived_debug_and_partial_eq_include_skipped_fields() {
     let reply = Reply { header: 9_u64, ..Default::default() };
     assert_ne!(reply, Reply::default());
 

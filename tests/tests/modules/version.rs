@@ -16,7 +16,7 @@ fn version_of(commit: &str) -> &'static str {
 }
 
 #[test]
-fn the_version_is_greater_than_every_released_version() {
+fn crate_version_is_greater_than_every_released_version() {
     let current = env!("CARGO_PKG_VERSION");
     let releases = include_str!("../../../.ci/release").lines().map(version_of);
     let newest = releases.max_by_key(|version| parse(version)).expect("a release");

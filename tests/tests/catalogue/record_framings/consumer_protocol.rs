@@ -12,7 +12,7 @@ fn subscription(bytes: &Bytes) -> Result<ConsumerProtocolSubscription, DecodeErr
 }
 
 #[test]
-fn decodes_subscriptions_of_the_oldest_and_newest_version() {
+fn subscriptions_of_the_oldest_and_newest_version_round_trip() {
     for (id, version) in [("CP-05", 3), ("CP-06", 0)] {
         let (_, bytes) = case(id);
         let value = subscription(&bytes).expect(id);
@@ -33,7 +33,7 @@ fn rejects_malformed_subscriptions() {
 }
 
 #[test]
-fn newest_decodes_a_future_version_with_the_latest_known_schema() {
+fn future_subscription_version_decodes_with_the_latest_known_schema() {
     let (_, bytes) = case("CP-05");
     let newer = Bytes::from([b"\x01\x2c", &bytes[2..], b"and more"].concat());
     assert_eq!(subscription(&newer), subscription(&bytes));
@@ -55,7 +55,7 @@ fn subscription_decoding_ignores_trailing_bytes_but_not_truncation() {
 }
 
 #[test]
-fn a_version_below_0_is_an_error() {
+fn decoding_rejects_a_subscription_with_a_negative_version() {
     let error = subscription(&Bytes::from_static(b"\xff\xff\0\0\0\0\xff\xff\xff\xff"));
     assert_eq!(
         error.expect_err("version -1").to_string(),

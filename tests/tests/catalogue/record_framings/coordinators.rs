@@ -43,7 +43,7 @@ fn tombstone_value_decodes_as_none() {
 }
 
 #[test]
-fn unknown_types_and_versions_pass_through() {
+fn unknown_record_type_round_trips_as_bytes_but_fails_typed_decoding() {
     let (key, value) = (Bytes::from_static(b"\x7f\xffk"), Bytes::from_static(b"\x01\0v"));
     let record = CoordinatorRecord::from_bytes(&key, Some(&value)).expect("a record");
     assert_eq!(record.key, CoordinatorKey { record_type: 32767, body: Bytes::from_static(b"k") });

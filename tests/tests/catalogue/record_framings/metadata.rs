@@ -26,7 +26,7 @@ fn feature_level_and_partition_records_round_trip() {
 }
 
 #[test]
-fn every_vector_round_trips_in_a_frame() {
+fn metadata_test_vectors_round_trip_with_a_type_and_version_prefix() {
     let mut records = 0;
     for vector in lines("vectors.jsonl") {
         let message = derived(text(&vector["message"]));
@@ -49,7 +49,7 @@ fn every_vector_round_trips_in_a_frame() {
 }
 
 #[test]
-fn unknown_types_and_versions_pass_through() {
+fn unknown_type_or_version_round_trips_as_bytes_but_fails_typed_decoding() {
     let bytes = Bytes::from_static(b"\x01\xff\xff\x01\xac\x02\xaa\xbb");
     let record = MetadataRecord::from_bytes(&bytes).expect("a record");
     assert_eq!((record.record_type, record.version), (32767, 300));

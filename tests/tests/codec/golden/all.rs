@@ -166,7 +166,7 @@ fn defaults_round_trip_in_every_version() {
 }
 
 #[test]
-fn full_values_round_trip_in_every_version() {
+fn populated_message_round_trips_in_every_version() {
     assert_wire_bytes(
         &full(0),
         0,

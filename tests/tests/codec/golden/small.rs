@@ -144,7 +144,7 @@ fn inline_field_can_become_tagged_in_a_later_version() {
 }
 
 #[test]
-fn tagged_struct_is_written_when_only_a_newer_field_is_set() {
+fn tagged_struct_is_written_even_if_the_version_lacks_its_only_set_field() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-3", flexible = "2+")]
     struct M {

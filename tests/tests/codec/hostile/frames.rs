@@ -177,7 +177,7 @@ fn end_quorum_epoch_request_v1_cannot_exhaust_memory() {
 }
 
 #[test]
-fn rejects_duplicate_and_unordered_tags_with_little_memory() {
+fn rejecting_duplicate_and_unordered_tags_allocates_little_memory() {
     let mut frames = Frames::new(b"\0\x36\0\x01\0\0\0\x2a\xff\xff\0\0\x01\x01");
     frames.add("tag twice", Reject, &[&[2, 9, 0, 9, 0]]);
     frames.add("tag out of order", Reject, &[&[2, 9, 0, 8, 0]]);

@@ -28,7 +28,7 @@ fn from_bytes_shares_payloads_and_from_slice_copies_them() {
 }
 
 #[test]
-fn shared_values_outlive_the_frame() {
+fn zero_copy_message_is_intact_after_its_input_bytes_are_dropped() {
     let bytes = encode_checked(&shared(3000), 1);
     let message = Shared::from_bytes(&bytes, 1).expect("it was written");
     drop(bytes);

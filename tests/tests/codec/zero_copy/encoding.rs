@@ -103,7 +103,7 @@ fn small_payloads_are_copied_into_one_segment() {
 }
 
 #[test]
-fn copied_segments_alternate_with_large_shared_payloads() {
+fn to_segments_alternates_copied_data_with_large_zero_copy_payloads() {
     let mut message = untagged(shared(10));
     let large = Bytes::from(vec![7; 5000]);
     message.records = large.clone().into();

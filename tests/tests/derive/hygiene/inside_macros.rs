@@ -101,7 +101,7 @@ struct OfMacros {
 }
 
 #[test]
-fn derives_in_a_macro_with_the_callers_names() {
+fn derives_in_a_macro_with_field_names_passed_by_the_caller() {
     assert_eq!(Callers::default(), Callers { version: -1, text: "none".into(), r#type: true });
     assert_wire_bytes(&Callers::default(), 0, "00");
     let message = Callers { version: 2, text: "".into(), r#type: false };

@@ -92,7 +92,7 @@ smallest_element! {
 }
 
 #[test]
-fn string_count_must_fit_the_input() {
+fn rejects_a_string_array_count_too_large_for_the_remaining_bytes() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-1", flexible = "1+")]
     struct Message {
@@ -121,7 +121,7 @@ struct Wide {
 }
 
 #[test]
-fn minimum_element_size_depends_on_the_version() {
+fn array_count_check_uses_the_minimum_element_size_of_the_version() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-1", flexible = "1+")]
     struct Message {

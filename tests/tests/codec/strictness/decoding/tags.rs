@@ -127,7 +127,7 @@ fn rejects_impossible_tag_counts_and_sizes() {
 const MISPLACED: &str = "00 01 01 02 02 03 026161 09 00";
 
 #[test]
-fn rejects_a_known_tag_in_an_untagged_version() {
+fn rejects_a_declared_tag_outside_its_tagged_versions() {
     let kind = DecodeErrorKind::MisplacedTag { tag: 2 };
     assert_rejected::<Report>(2, MISPLACED, kind, "Report.late (tag 2)", 4);
     let error = Report::from_slice(&[0, 1, 1, 1, 2, 0], 2).expect_err("as above");
@@ -164,7 +164,7 @@ fn option_keeps_a_known_tag_in_an_untagged_version() {
 }
 
 #[test]
-fn rejects_the_tag_of_a_field_that_is_still_inline() {
+fn rejects_a_tag_in_a_version_where_its_field_is_not_yet_tagged() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-3", flexible = "2+")]
     struct Mix {
