@@ -136,7 +136,7 @@ async fn only_the_corrupt_block_is_unreadable_until_it_is_skipped() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn skipping_store_detected_corruption_costs_only_unreadable_offsets() {
+async fn skipping_store_checksum_failures_costs_only_the_unreadable_offsets() {
     for is_indexed in [false, true] {
         let probe = Probe::default();
         let first = with_orders(probe.clone(), config()).await;

@@ -40,7 +40,7 @@ async fn time_of(producers: usize) -> Duration {
 }
 
 #[tokio::test(start_paused = true)]
-async fn concurrent_producers_share_store_writes_through_group_commit() {
+async fn group_commit_gives_64_producers_at_least_30_times_the_rate_of_one() {
     let ratio = 64.0 * time_of(1).await.div_duration_f64(time_of(64).await);
     println!("64 producers reach {ratio:.1} times the rate of one");
     assert!(ratio >= 30.0);

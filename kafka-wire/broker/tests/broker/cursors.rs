@@ -212,7 +212,7 @@ async fn saved_position_survives_restart_and_detects_restore_or_deletion() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn idle_cursors_share_a_memory_limit_without_blocking_each_other() {
+async fn idle_cursors_together_stay_within_max_cached_bytes_and_can_resume() {
     const BOUND: usize = 1 << 20;
     let mut limits = Limits::default();
     limits.max_cached_bytes = BOUND;
@@ -334,7 +334,7 @@ async fn embedder_and_clients_see_the_same_committed_offsets_after_a_crash() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn commit_offset_rejects_invalid_commits_with_kafka_error_codes() {
+async fn commit_offset_rejects_active_groups_and_bad_ids_partitions_or_offsets() {
     let broker = with_orders(MemoryStore::new(), config()).await;
     let (orders, mut client) =
         (broker.topic("orders").await.unwrap(), Client::of(&broker.server()));

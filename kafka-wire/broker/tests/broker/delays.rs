@@ -103,7 +103,7 @@ async fn late_lease_check_response_does_not_extend_the_lease() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn broker_has_no_lease_during_a_slow_shutdown() {
+async fn broker_has_no_lease_while_shutdown_waits_for_the_store() {
     let clock = Clock::new();
     let (old, way) = owner(clock).await;
     old.append("orders", 0, &[value("a")]).await.unwrap();

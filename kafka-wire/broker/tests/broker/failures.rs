@@ -77,7 +77,7 @@ async fn create_topic_succeeds_when_a_snapshot_trims_metadata_mid_read() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn waiting_writes_are_bounded_and_time_out() {
+async fn produce_to_a_slow_store_times_out_and_queues_only_up_to_the_byte_limit() {
     let (probe, mut limits) = (Probe::default(), Limits::default());
     limits.max_waiting_bytes_per_log = 2500;
     let broker = with_orders(probe.clone(), config().with_limits(limits)).await;

@@ -179,7 +179,7 @@ async fn long_log(remote: &Remote, config: Config, configs: &[(&str, &str)]) -> 
 }
 
 #[tokio::test(start_paused = true)]
-async fn long_trim_does_not_block_writes() {
+async fn appends_stay_fast_while_delete_records_trims_a_long_log() {
     let remote = Remote::default();
     let broker = long_log(&remote, Clock::new().config(1, SMALL_SPAN), &[]).await;
     Client::of(&broker.server()).send(&delete_records(FIRST, 512), 2).await;

@@ -131,7 +131,7 @@ async fn copier_recipe_truncates_its_copy_after_a_restore() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn copier_recipe_survives_deletions_and_a_full_sink() {
+async fn copier_recipe_continues_after_topic_or_record_deletion_and_a_full_sink() {
     let (broker, database) = (with_orders(Probe::default(), config()).await, Database::default());
     let mut client = Client::of(&broker.server());
     database.copy(&broker);

@@ -291,7 +291,7 @@ async fn produce_retry_is_deduplicated_after_compacting_the_last_index_entry() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn commit_in_a_merged_index_entry_survives_rebuild_of_the_next() {
+async fn committed_record_stays_visible_when_the_next_index_entry_is_rebuilt() {
     let mut table = Table::new().await;
     let mut client = table.client();
     // Each of these values ends an index entry.

@@ -134,7 +134,7 @@ fn amplification(what: &str, remote: &Remote, bytes: usize) -> f64 {
 }
 
 #[tokio::test(start_paused = true)]
-async fn concurrent_consumers_share_store_reads() {
+async fn concurrent_consumers_cause_about_one_store_read_per_block() {
     let (remote, broker) = restarted((1, 40), MIB - 200).await;
     let mut tasks = JoinSet::new();
     for _ in 0..50 {
@@ -275,7 +275,7 @@ pub(crate) async fn share_poll(
 }
 
 #[tokio::test(start_paused = true)]
-async fn share_group_members_share_store_reads() {
+async fn share_group_members_cause_about_one_store_read_per_block() {
     let (remote, broker) = restarted((1, 400), 1000).await;
     let mut tasks = JoinSet::new();
     for mut member in share_members(&broker, 50).await {
@@ -292,7 +292,7 @@ async fn share_group_members_share_store_reads() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn slow_partition_does_not_block_share_fetch() {
+async fn share_fetch_serves_other_partitions_while_one_waits_for_the_store() {
     for slow in hangs() {
         let (remote, broker) = restarted((3, 4), 10).await;
         let mut member = share_members(&broker, 1).await.remove(0);
@@ -311,7 +311,7 @@ async fn slow_partition_does_not_block_share_fetch() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn cache_evicts_old_records_for_a_newly_written_partition() {
+async fn cache_evicts_other_partitions_records_to_keep_newly_written_ones() {
     let remote = Remote::default();
     let broker = Broker::open(remote.clone(), scaled(1)).await.unwrap();
     broker.create_topic("old", 20, &[]).await.unwrap();
@@ -330,7 +330,7 @@ async fn cache_evicts_old_records_for_a_newly_written_partition() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn slow_partition_is_not_starved_by_a_busy_one() {
+async fn partition_with_slow_store_reads_is_not_starved_by_a_busy_one() {
     let remote = Remote::default();
     let first = with_orders(remote.clone(), scaled(1)).await;
     let mut client = Client::of(&first.server());
@@ -386,7 +386,7 @@ async fn fetch_needing_many_index_reads_completes_without_a_cache() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn hung_partition_delays_a_fetch_by_at_most_max_wait() {
+async fn hung_store_call_for_one_partition_delays_a_fetch_by_at_most_max_wait() {
     for hung in hangs() {
         let (remote, broker) = restarted((3, 1), 10).await;
         slow_down(&remote, hung, HOUR);
@@ -419,7 +419,7 @@ async fn hung_partition_delays_a_fetch_by_at_most_max_wait() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn hung_partition_does_not_use_up_fetch_max_bytes() {
+async fn partition_with_a_hung_store_call_does_not_use_up_fetch_max_bytes() {
     for hung in hangs() {
         let (remote, broker) = restarted((3, 4), MIB / 2).await;
         slow_down(&remote, hung, HOUR);
@@ -434,7 +434,7 @@ async fn hung_partition_does_not_use_up_fetch_max_bytes() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn cached_records_are_returned_despite_many_hung_partitions() {
+async fn fetch_returns_cached_records_while_store_reads_hang_for_other_partitions() {
     let (remote, broker) = restarted((20, 1), 10).await;
     broker.read("orders", 19, 0, MIB).await.unwrap();
     remote.set_delay(|method, _| if method == "read" { HOUR } else { TRIP });
@@ -446,7 +446,7 @@ async fn cached_records_are_returned_despite_many_hung_partitions() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn slow_store_read_serves_a_later_fetch_without_a_cache() {
+async fn store_read_that_outlasts_its_fetch_serves_a_later_fetch_without_a_cache() {
     let mut limits = Limits::default();
     limits.max_cached_bytes = 0;
     let remote = Remote::default();

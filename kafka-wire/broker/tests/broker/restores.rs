@@ -94,7 +94,7 @@ async fn producer_started_after_a_restore_fences_the_earlier_one() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn epoch_bump_after_restart_renews_the_producer_id_idempotently() {
+async fn epoch_bump_after_restart_returns_a_new_producer_id_and_the_same_on_retry() {
     for trigger in ["commit", "bump", "timeout"] {
         let mut site = Site::new().await;
         let old = site.init("app").await;
@@ -128,7 +128,7 @@ async fn epoch_bump_after_restart_renews_the_producer_id_idempotently() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn renewed_producer_id_waits_for_the_old_ids_markers() {
+async fn new_producer_id_gets_concurrent_transactions_until_old_markers_are_stored() {
     let mut site = Site::new().await;
     let old = site.init("app").await;
     site.write("app", old, "first").await;

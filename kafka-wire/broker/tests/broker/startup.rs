@@ -183,7 +183,7 @@ async fn startup_makes_no_per_partition_writes() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn cluster_id_mismatch_is_rejected_unless_the_stored_id_is_random() {
+async fn configured_cluster_id_must_equal_the_stored_one_unless_that_was_generated() {
     let open = |probe: &Probe, name| Broker::open(probe.clone(), config().with_cluster_id(name));
     let named = Probe::default();
     assert_eq!(open(&named, "first").await.unwrap().cluster_id(), "first");

@@ -20,7 +20,7 @@ const FIRST: (&str, i32) = ("orders", 0);
 const MISSING: (&str, i32) = ("orders", 9);
 
 #[tokio::test(start_paused = true)]
-async fn counts_requests_and_their_nested_error_codes() {
+async fn status_counts_requests_and_top_level_and_partition_errors_per_api() {
     let broker = with_orders(MemoryStore::new(), config()).await;
     let (mut client, mut other) = (Client::of(&broker.server()), Client::of(&broker.server()));
     client.send(&ApiVersionsRequest::default(), 0).await;

@@ -179,7 +179,7 @@ async fn init_producer_id_is_allowed_unless_the_whole_prefix_is_denied() {
 }
 
 #[tokio::test]
-async fn delete_acls_reports_matches_per_filter_up_to_a_size_limit() {
+async fn delete_acls_lists_deletions_per_filter_and_rejects_an_oversized_result() {
     let mut secured = Secured::new().await;
     for name in ["a", "b", "c"] {
         secured.create(allow(TOPIC, &name.repeat(1000), READ)).await;

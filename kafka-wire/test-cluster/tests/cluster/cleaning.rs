@@ -161,7 +161,7 @@ fn size_retention_deletes_whole_segments_and_keeps_retention_bytes() {
 }
 
 #[test]
-fn retention_needs_delete_in_the_policy() {
+fn retention_deletes_nothing_from_a_compact_only_topic() {
     let cluster = table(&[COMPACT, ("retention.bytes", "0"), ("retention.ms", "1")]);
     put(&cluster, "a b");
     cluster.advance(30 * DAY);
@@ -208,7 +208,7 @@ fn default_retention_and_compaction_run_only_with_log_cleaning_on() {
 }
 
 #[tokio::test]
-async fn compacted_batches_and_markers_match_kafka() {
+async fn compaction_leaves_the_same_batches_and_markers_as_kafka() {
     let cluster = table(&[
         COMPACT,
         ("segment.ms", "1000"),

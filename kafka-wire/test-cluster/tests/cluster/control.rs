@@ -75,7 +75,7 @@ async fn injects_faults_and_lists_requests() {
 }
 
 #[tokio::test]
-async fn modifies_and_resets_nodes_records_and_groups() {
+async fn http_endpoints_modify_and_reset_nodes_records_and_groups() {
     let cluster = builder().start().unwrap();
     let ok = |route, body, part| expect(&cluster, route, body, 200, part);
     let records =

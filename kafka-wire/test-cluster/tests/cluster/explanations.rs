@@ -74,7 +74,7 @@ async fn transcript_shows_failed_authentication_without_the_password() {
 }
 
 #[test]
-fn transcript_reports_dropped_records_and_is_bounded() {
+fn transcript_reports_evicted_records_and_keeps_at_most_4096_lines() {
     let mut limits = Limits::default();
     limits.max_partition_bytes = 1000;
     let cluster = Cluster::builder().limits(limits).topic("orders", 1).start().unwrap();

@@ -109,13 +109,13 @@ async fn config_changes_are_validated_against_the_effective_values() {
 }
 
 #[tokio::test]
-async fn invalid_startup_config_does_not_block_unrelated_changes() {
+async fn invalid_startup_config_does_not_block_altering_another_config() {
     let cluster = Cluster::builder().config("log.cleaner.dedupe.buffer.size", 200).start().unwrap();
     assert_eq!(alter(&mut client(&cluster).await, NODE, "message.max.bytes=100").await, 0);
 }
 
 #[tokio::test]
-async fn unlisted_configs_are_described_without_normalization() {
+async fn group_and_listener_overrides_are_described_verbatim_with_synonyms() {
     let cluster = cluster();
     let mut client = client(&cluster).await;
     for (resource, name, value, fallback) in [
@@ -153,7 +153,7 @@ fn misspelled_config_name_gets_a_suggestion() {
 }
 
 #[tokio::test]
-async fn describe_configs_limits_duplicate_but_not_distinct_topics() {
+async fn describe_configs_rejects_excess_repeats_but_allows_many_distinct_topics() {
     let names: Vec<_> = (0..1001).map(|number| format!("t{number}")).collect();
     let builder = names.iter().fold(Cluster::builder(), |builder, name| builder.topic(name, 1));
     let cluster = builder.start().unwrap();

@@ -233,7 +233,7 @@ async fn changed_delivery_limit_applies_to_in_flight_records() {
 }
 
 #[tokio::test]
-async fn records_over_a_lowered_delivery_limit_are_still_batched() {
+async fn records_over_a_lowered_delivery_limit_are_redelivered_several_at_a_time() {
     let cluster = cluster();
     let mut worker = Worker::join(&cluster, "a").await;
     add_jobs(&cluster, 12).await;
@@ -258,7 +258,7 @@ async fn share_fetch_with_non_positive_max_bytes_acquires_no_records() {
 }
 
 #[tokio::test]
-async fn a_closed_connection_releases_its_records() {
+async fn closing_a_connection_redelivers_its_acquired_records_to_another_member() {
     let cluster = cluster();
     let (mut one, mut other) =
         (Worker::join(&cluster, "a").await, Worker::join(&cluster, "b").await);
@@ -377,7 +377,7 @@ async fn full_group_rejects_new_members_but_allows_rejoins() {
 }
 
 #[tokio::test]
-async fn session_limit_rejects_new_sessions_but_allows_replacements() {
+async fn session_limit_rejects_a_new_member_but_lets_a_member_reopen_its_session() {
     let builder = Cluster::builder().config("group.share.max.share.sessions", 1);
     let cluster = builder.start().unwrap();
     let mut worker = Worker::join(&cluster, "a").await;
@@ -457,7 +457,7 @@ async fn injected_error_is_partition_level_and_keeps_the_session() {
 }
 
 #[tokio::test]
-async fn the_transcript_has_the_names_and_codes_of_share_requests() {
+async fn transcript_shows_group_topic_and_error_code_of_share_requests() {
     let cluster = cluster();
     let mut worker = Worker::join(&cluster, "a").await;
     worker.acknowledge(&[(0, 0, ACCEPT)]).await;

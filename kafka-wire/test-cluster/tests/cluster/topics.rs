@@ -50,7 +50,7 @@ async fn metadata_auto_creates_a_topic_only_if_allowed_and_validly_named() {
 }
 
 #[tokio::test]
-async fn create_topics_accepts_valid_and_rejects_invalid_topics() {
+async fn create_topics_validates_names_partitions_assignments_and_configs() {
     let cluster = cluster();
     let mut client = client(&cluster).await;
     topic(&mut client, "there").await;

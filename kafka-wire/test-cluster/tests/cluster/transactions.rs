@@ -150,7 +150,7 @@ async fn fetch_lists_an_aborted_transaction_beyond_the_last_stable_offset() {
 }
 
 #[tokio::test]
-async fn old_versions_reject_writes_to_partitions_not_in_the_transaction() {
+async fn txn_protocol_v1_rejects_writes_to_partitions_not_in_the_transaction() {
     let cluster = orders(1);
     let mut producer = Producer::new(&cluster).await;
     assert_eq!(producer.write(10, "a").await, E::INVALID_TXN_STATE);

@@ -26,7 +26,7 @@ impl Authorizer for Only {
 }
 
 #[tokio::test(start_paused = true)]
-async fn authorize_decides_and_logs_like_a_built_in_api() {
+async fn authorize_in_a_hook_gives_the_same_result_and_log_lines_as_fetch() {
     let acls = || config().set("authorizer.class.name", "a");
     let super_user = || acls().set("super.users", "User:ANONYMOUS");
     for (config, reader, is_allowed) in [

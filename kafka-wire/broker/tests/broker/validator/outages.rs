@@ -55,7 +55,7 @@ async fn retry(client: &mut Client, topic: &str, value: &str) -> usize {
 }
 
 #[tokio::test(start_paused = true)]
-async fn any_outage_delays_a_connection_by_at_most_two_timeouts_in_total() {
+async fn validator_outage_delays_a_connection_by_at_most_two_timeouts_in_total() {
     for (count, rounds) in [(1, 40), (50, 8)] {
         for failure in
             [HANG, "fail 9900", "fail 5000", "fail 900", "fail 70", "fail 0", "panic 5000"]
@@ -84,7 +84,7 @@ async fn any_outage_delays_a_connection_by_at_most_two_timeouts_in_total() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn delay_from_a_second_overlapping_outage_is_bounded() {
+async fn second_overlapping_validator_outage_adds_at_most_two_timeouts_of_delay() {
     for failure in [HANG, "fail 5000", "fail 900"] {
         let (_broker, mut client, topics) = with_limits(52, Limits::default()).await;
         let (broken, healthy) = topics.split_at(2);
@@ -117,7 +117,7 @@ async fn cache_hits_during_an_outage_do_not_reset_the_delay_limit() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_slow_validator_with_sporadic_failures_is_always_awaited() {
+async fn slow_validator_with_sporadic_failures_never_opens_the_circuit_breaker() {
     for count in [1, 50] {
         let (_broker, mut client, topics) = with_topics(count).await;
         for topic in topics.iter().cycle().take(50) {
@@ -133,7 +133,7 @@ async fn a_slow_validator_with_sporadic_failures_is_always_awaited() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn one_broken_topic_costs_a_slow_healthy_topic_no_batch() {
+async fn failing_validation_of_one_topic_costs_a_slowly_validated_topic_no_batch() {
     for acks in [0, -1] {
         for failure in [HANG, "fail 5000", "fail 900", "fail 0"] {
             let (broker, mut client, _) = with_topics(1).await;
@@ -181,7 +181,7 @@ async fn healthy_topic_recovers_in_order_while_validation_hangs_for_others() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_connected_producers_slow_failure_opens_the_breaker_only_with_acks_0() {
+async fn slow_validator_error_opens_breaker_for_a_connected_client_only_with_acks_0() {
     for acks in [0, 1, -1] {
         for (failure, opens) in [
             ("fail 2000", false),
@@ -213,7 +213,7 @@ async fn one_producers_failing_record_does_not_affect_other_producers() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_slow_failure_opens_the_breaker_if_its_client_has_disconnected() {
+async fn slow_validator_error_opens_the_breaker_if_the_client_has_disconnected() {
     let (broker, mut client, _) = with_topics(0).await;
     lines();
     timed(&mut client, FIRST, "fail 3000").await;

@@ -35,7 +35,7 @@ fn commit(broker: &mut Broker, version: i16, guard: Guard) -> E {
 }
 
 #[test]
-fn txn_offset_commit_is_rejected_only_after_its_own_end_marker() {
+fn txn_offset_commit_fails_if_its_transaction_ended_since_verification() {
     for (version, producer_id, epoch, code) in [
         (5, 7, 4, E::INVALID_PRODUCER_EPOCH),
         (4, 7, 4, E::INVALID_PRODUCER_EPOCH),

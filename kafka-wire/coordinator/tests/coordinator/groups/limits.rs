@@ -78,7 +78,7 @@ fn join_group_omits_a_max_length_client_id_from_the_member_id() {
 }
 
 #[test]
-fn tolerates_backward_and_extreme_forward_clock_jumps() {
+fn backward_clock_jump_keeps_members_and_maximum_jump_expires_everything() {
     let mut broker = Broker::new(config(), &[topic(0, 1)]);
     broker.commit(commit("g", 0, 1, ""));
     broker.send(3, join("h", 0));
@@ -144,7 +144,7 @@ fn config_is_set_and_validated_by_kafka_property_name() {
 }
 
 #[test]
-fn limits_are_shared_by_coordinators_but_not_applied_to_replay() {
+fn group_and_memory_limits_span_coordinators_but_do_not_apply_to_replay() {
     for (max_groups, max_bytes) in [(1, usize::MAX), (100, 2000)] {
         let (usage, mut config) = (Usage::default(), config());
         config.max_groups = max_groups;

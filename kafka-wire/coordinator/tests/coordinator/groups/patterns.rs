@@ -40,7 +40,7 @@ fn assigned(names: &[impl AsRef<str>], pattern: &str) -> Result<String, ErrorCod
 }
 
 #[test]
-fn subscription_regex_syntax_matches_kafka() {
+fn subscription_regex_accepts_and_rejects_the_same_syntax_as_kafka() {
     let names = ["orders.eu", "ordersXeu", "a-b", "zoë", "{x}"];
     for (pattern, matched) in [
         (r"\Qorders.\E.*", "orders.eu"),
@@ -76,7 +76,7 @@ fn rejects_an_overly_expensive_regex() {
 }
 
 #[test]
-fn many_patterns_are_matched_over_several_heartbeats() {
+fn resolving_300_subscription_regexes_is_spread_over_several_heartbeats() {
     let mut broker = broker(&["t0"]);
     for n in 0..300 {
         broker.send(1, subscribe(&format!("m{n}"), &format!("t0|{n}")));

@@ -93,7 +93,7 @@ async fn join_waits_for_the_initial_rebalance_delay_on_the_host_clock() {
 }
 
 #[tokio::test]
-async fn run_fires_timers_also_after_the_clock_jumped() {
+async fn rebalance_timer_fires_after_the_host_clock_jumps_forward() {
     struct Jumping(Arc<AtomicI64>, std::time::Instant);
     impl GroupHost for Jumping {
         fn store(&self, _: Vec<Record>, _: Option<Producer>) -> Write {

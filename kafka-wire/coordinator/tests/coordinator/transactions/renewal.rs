@@ -115,7 +115,7 @@ fn a_superseded_producer_is_fenced_after_any_number_of_renewals() {
 }
 
 #[test]
-fn old_producer_id_is_fenced_even_if_its_epoch_matches_a_retry() {
+fn old_producer_id_is_fenced_even_with_the_new_ids_previous_epoch() {
     let mut coordinator = renewing(Protocol::V2);
     let zombie = new_producer(&mut coordinator);
     coordinator.restart();

@@ -49,7 +49,7 @@ fn failed_write_returns_not_coordinator_until_reload() {
 }
 
 #[test]
-fn marker_acks_may_be_partial_and_stale_ones_are_ignored() {
+fn markers_written_accepts_some_partitions_and_ignores_an_older_transaction() {
     let (mut c, producer) = Coordinator::ongoing();
     c.add(ID, producer, &[1]);
     c.end(ID, producer, true, V1).unwrap();
