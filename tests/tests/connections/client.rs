@@ -86,7 +86,7 @@ fn enqueues_nothing_without_a_common_version() {
 }
 
 #[test]
-fn response_must_match_the_oldest_in_flight_request() {
+fn response_must_have_the_correlation_id_of_the_oldest_in_flight_request() {
     let mut client = client();
     let mut out = SendBuffer::new();
     let first = client.enqueue(&MetadataRequest::default(), &mut out).unwrap();

@@ -91,7 +91,7 @@ fn later_requests_inherit_the_identity_of_the_first() {
 }
 
 #[test]
-fn rejects_missing_invalid_or_changed_ids() {
+fn rejects_missing_invalid_or_changed_instance_id_and_changed_client_id() {
     let first = request(C, &tagged(ID));
     let missing = IdentityError::MissingInstanceId;
     assert_eq!(senders(&[request(C, b"\0")]), [Err(missing.clone())]);
@@ -130,7 +130,7 @@ fn rejects_missing_invalid_or_changed_ids() {
 }
 
 #[test]
-fn older_header_versions_can_interleave_with_v3() {
+fn pre_v3_headers_keep_their_client_id_and_inherit_only_the_instance_id() {
     let frames = [
         older(0, b"\0\x01a"),
         older(1, C),

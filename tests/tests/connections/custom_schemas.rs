@@ -55,7 +55,7 @@ fn renames_topics_in_plain_and_enveloped_custom_requests() {
 }
 
 #[test]
-fn builds_and_renames_error_responses_of_a_custom_api() {
+fn builds_an_error_response_and_renames_response_topics_of_a_custom_api() {
     let request = RequestFrame::from_bytes(&pin("t")).expect("a frame");
     let error_code = ErrorCode::POLICY_VIOLATION;
     let error_response =
@@ -79,7 +79,7 @@ fn finds_the_versions_with_topic_names_of_a_custom_api() {
 }
 
 #[test]
-fn narrowing_keeps_produce_v0_unless_the_minimum_is_raised() {
+fn narrowing_api_versions_to_produce_v3_keeps_v0_but_narrowing_to_v7_does_not() {
     for (wanted, kept) in [((3, 12), (0, 12)), ((7, 12), (7, 12))] {
         let produce = api_versions::ApiVersion { max_version: 13, ..Default::default() };
         let mut response = ApiVersionsResponse { api_keys: vec![produce], ..Default::default() };

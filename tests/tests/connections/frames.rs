@@ -79,7 +79,7 @@ fn default_frame_limit_is_100_mib() {
 }
 
 #[test]
-fn detects_http_and_tls_traffic() {
+fn split_rejects_http_and_tls_bytes_with_a_not_kafka_error() {
     let kind = |bytes: &[u8]| split(bytes, &DecodeOptions::new()).unwrap_err().kind();
     for http in [
         "GET / HTTP/1.1",

@@ -92,7 +92,7 @@ fn pairs_each_response_with_its_request() {
 }
 
 #[test]
-fn a_custom_api_is_paired_without_header_versions() {
+fn pairs_request_and_response_of_an_api_with_unknown_header_versions() {
     let frame = Bytes::from_static(b"\0\0\0\x0a\x30\x39\0\x01\0\0\0\x07\xff\xff");
     let mut pairing = Pairing::new();
     pairing.request(&RequestFrame::from_bytes(&frame).unwrap(), ()).unwrap();
@@ -258,7 +258,7 @@ fn pairs_captured_requests_and_responses() {
 }
 
 #[test]
-fn an_exchange_records_sizes_and_times() {
+fn exchange_records_request_and_response_sizes_and_start_and_finish_times() {
     let mut pairing = Pairing::new();
     let frame = request(&ProduceRequest { acks: 0, ..Default::default() }, 13, 1);
     let size = frame.to_bytes().unwrap().len();

@@ -110,7 +110,7 @@ fn renaming_adjusts_the_sizes_of_tagged_fields() {
 }
 
 #[test]
-fn resource_names_are_classified_by_resource_type() {
+fn visitor_gets_acl_config_and_quota_names_classified_by_resource_type() {
     let creation = |resource_type, name: &str| create_acls::AclCreation {
         resource_type,
         resource_name: name.into(),
@@ -148,7 +148,7 @@ fn resource_names_are_classified_by_resource_type() {
 }
 
 #[test]
-fn coordinator_keys_are_classified_by_key_type() {
+fn visitor_gets_coordinator_keys_as_group_transactional_or_topic_ids() {
     let request = |key_type, key: &str| FindCoordinatorRequest {
         key_type,
         coordinator_keys: vec![key.into()],
@@ -256,7 +256,7 @@ struct Placement {
 }
 
 #[test]
-fn renaming_a_custom_message_visits_only_fields_with_an_entity() {
+fn renaming_a_custom_message_visits_only_fields_with_an_entity_attribute() {
     let placement = Placement {
         what: Uuid::from_u128(1),
         at: vec!["a".into(), "".into()],

@@ -134,7 +134,7 @@ fn error_names_the_unsupported_api_or_version() {
 }
 
 #[test]
-fn the_fallback_keeps_other_requests_undecoded() {
+fn fallback_variant_keeps_unsupported_apis_and_versions_as_undecoded_frames() {
     let foreign = Bytes::from_static(b"\0\0\0\x0b\x75\x31\0\0\0\0\0\x07\xff\xff\xaa");
     let sasl = frame(&SaslHandshakeRequest::default(), 1);
     let older = frame(&OwnRequest { payload: Bytes::from_static(b"x") }, 1);
@@ -195,7 +195,7 @@ fn produce_with_acks_0_has_no_response() {
 }
 
 #[test]
-fn rejects_a_response_of_another_api_without_writing() {
+fn responder_rejects_a_response_of_another_api_and_writes_nothing() {
     let bytes = frame(&MetadataRequest::default(), 9);
     let mut out = SendBuffer::new();
     out.put_bytes(&Bytes::from_static(b"before"));

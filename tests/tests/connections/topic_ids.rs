@@ -101,7 +101,7 @@ fn client_picks_a_version_that_keeps_the_topic_name_or_id() {
 }
 
 #[test]
-fn metadata_and_delete_topics_use_a_version_that_keeps_the_topic() {
+fn metadata_and_delete_topics_use_a_version_that_encodes_the_topic_name_or_id() {
     let old = DeleteTopicsRequest { topic_names: vec!["t".into()], ..Default::default() };
     assert_eq!((picked(&old, "0+"), picked(&old, "6+")), (Some(5), None));
     let topics = vec![DeleteTopicState { name: Some("t".into()), ..Default::default() }];

@@ -172,7 +172,7 @@ fn versions_with_topic_names_excludes_id_only_versions() {
 }
 
 #[test]
-fn narrow_versions_restricts_an_api_versions_response() {
+fn narrow_versions_removes_id_only_and_unknown_versions_from_api_versions() {
     let api = |key: i16, min_version, max_version| api_versions::ApiVersion {
         api_key: key,
         min_version,

@@ -36,7 +36,7 @@ fn null_key_and_value_encode_like_kafka() {
 }
 
 #[test]
-fn writes_headers_and_decreasing_timestamps() {
+fn record_headers_and_decreasing_timestamps_encode_to_the_expected_bytes() {
     let built = build(DEFAULTS, |batch| {
         let headers = [RecordHeader::new("h", Some(&[1])), RecordHeader::new("", None)];
         batch.append(1000, Some(b"a"), Some(b"bc"), &headers)?;

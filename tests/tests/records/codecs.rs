@@ -69,7 +69,7 @@ fn gzip_and_lz4_skip_trailing_bytes() {
 const FORTY: &str = "value";
 
 #[test]
-fn reads_snappy_blocks_of_other_clients() {
+fn decompresses_an_unframed_block_from_python_snappy() {
     // Compressed by python-snappy.
     let block =
         hex::decode("d101309e0300000001900376616c7565fe0500fe0500ee05000d050000").expect("hex");
@@ -78,7 +78,7 @@ fn reads_snappy_blocks_of_other_clients() {
 }
 
 #[test]
-fn reads_lz4_frames_of_other_clients() {
+fn decompresses_liblz4_frames_and_verifies_only_header_and_block_checksums() {
     // Compressed by liblz4, with size and checksum of the content, and a checksum of the block.
     let frame = hex::decode(
         "04224d187c40d1000000000000006d17000000df9e0300000001900376616c75650500ac50616c756500\
@@ -179,7 +179,7 @@ fn rejects_a_decompression_bomb_with_bounded_memory() {
 
 /// Failed attempts count too, so that a series of bombs ends.
 #[test]
-fn failed_decompression_counts_against_the_limit() {
+fn failed_decompression_counts_toward_the_total_decompression_limit() {
     let bomb = batch(Compression::ZSTD, 1, &compressed(Compression::ZSTD, 0, &vec![0; BOMB]));
     let options = RecordsOptions::default().with_batch_limit(LIMIT).with_total_limit(3 * LIMIT);
     let mut decompressor = Decompressor::new(options);

@@ -39,7 +39,7 @@ fn zstd_decompressor_is_reusable_after_an_error() {
 }
 
 #[test]
-fn snappy_grows_its_output_a_few_times_and_within_the_limit() {
+fn snappy_decompression_allocates_few_times_and_within_the_batch_limit() {
     let plain = vec![7; 3 << 20];
     let compressed = Compression::SNAPPY.compress(&plain, None).unwrap();
     let mut decompressor = Decompressor::new(RecordsOptions::new().with_batch_limit(plain.len()));

@@ -44,7 +44,7 @@ fn rejects_trailing_bytes_in_a_magic_0_or_1_message() {
 }
 
 #[test]
-fn rejects_bytes_in_a_batch_without_records() {
+fn rejects_record_data_in_a_batch_whose_record_count_is_0() {
     let bytes = batch(Compression::NONE, 0, &record(&[1, 1, 0]));
     assert_rejected(bytes, "batches[0].records_count: 7 trailing bytes (offset 61)");
     let bytes = batch(Compression::GZIP, 0, b"not gzip data");
@@ -74,7 +74,7 @@ fn rejects_corrupt_compressed_data_after_the_last_record() {
 }
 
 #[test]
-fn rejects_negative_lengths() {
+fn rejects_a_record_key_length_below_minus_one() {
     // The length of a key is -2.
     let bytes = batch(Compression::NONE, 1, &record(&[3, 1, 0]));
     assert_rejected(

@@ -358,7 +358,7 @@ fn mutated_batch_is_rejected_or_stored_with_a_valid_crc() {
 }
 
 #[test]
-fn errors_have_the_expected_texts() {
+fn invalid_batches_fail_with_the_expected_message_and_error_code() {
     let texts = |bytes: &[u8]| {
         let error = validate(&ValidationOptions::new(), bytes).expect_err("refused");
         (error.to_string(), error.code())

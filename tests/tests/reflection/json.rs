@@ -135,7 +135,7 @@ struct Crossed {
 }
 
 #[test]
-fn rust_names_are_not_mistaken_for_schema_names() {
+fn json_keys_use_schema_names_even_if_rust_field_names_are_swapped() {
     let crossed = Crossed { first: 1, second: 2 };
     let json = to_json(&crossed, 0).expect("a message");
     assert_eq!(json.value, json!({"second": 1, "first": 2}));
@@ -174,7 +174,7 @@ fn from_json_accepts_uuids_with_padding_or_excess_bits() {
 }
 
 #[test]
-fn tagged_fields_are_present_unless_default() {
+fn to_json_omits_a_tagged_field_only_if_it_has_its_default_value() {
     let mut json = to_json(&types(), 1).expect("a value of version 1");
     assert_eq!(json.value.get("tagged"), None);
     assert_eq!(json.value["later"], "");

@@ -56,7 +56,7 @@ fn renamed(upstream: &MessageSchema) -> MessageSchema {
 }
 
 #[test]
-fn built_in_messages_match_with_fields_renamed_or_tags_removed() {
+fn renaming_fields_or_omitting_tagged_fields_is_not_reported_as_a_difference() {
     for upstream in SCHEMAS {
         let mut own = renamed(upstream);
         assert_eq!((lines(upstream), lines(&own)), (vec![], vec![]), "{}", upstream.name());
@@ -285,7 +285,7 @@ fn reports_an_adapter_that_cannot_represent_kafkas_default() {
 }
 
 #[test]
-fn always_present_field_may_have_any_default() {
+fn accepts_a_different_default_for_a_field_present_in_every_version() {
     let differences = join!(
         "1-4",
         #[kafka(optional, default = -1)] session: Option<i32>,
@@ -433,7 +433,7 @@ fn an_error_code_must_encode_none_as_success() {
 }
 
 #[test]
-fn none_check_for_error_codes_applies_only_to_int16_error_code_fields() {
+fn none_must_encode_as_0_only_in_int16_fields_whose_name_ends_in_error_code() {
     for (name, ty, expected) in [
         ("AcknowledgeErrorCode", FieldType::Int16, 1),
         ("ErrorCodeCount", FieldType::Int16, 0),
@@ -448,7 +448,7 @@ fn none_check_for_error_codes_applies_only_to_int16_error_code_fields() {
 }
 
 #[test]
-fn none_mismatch_suggests_kafkas_default_or_an_exception() {
+fn wrong_none_encoding_suggests_kafkas_default_or_excluding_the_field() {
     assert_eq!(
         join!("1", session: i32, #[kafka(none = 0)] rebalance: Option<i32>,),
         [
@@ -508,7 +508,7 @@ fn assert_matches_schema_compares_with_the_supplied_schema() {
 /// Makes every field with a stated default `optional`, in each single version. The check must pass
 /// exactly if `None` produces the bytes of Kafka's default.
 #[test]
-fn none_is_checked_against_every_explicit_default_in_every_version() {
+fn reports_none_not_encoded_as_kafkas_explicit_default_in_every_api_and_version() {
     let mut checked = 0;
     for upstream in SCHEMAS {
         for version in upstream.versions.iter() {

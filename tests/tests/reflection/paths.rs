@@ -45,7 +45,7 @@ fn decode_error(bytes: &[u8]) -> String {
 }
 
 #[test]
-fn paths_of_decoding_errors_have_tags() {
+fn decode_error_paths_include_the_tag_numbers_of_tagged_fields() {
     // The size is 8, but 5 bytes remain.
     assert_eq!(
         decode_error(b"\x01\x01\0\x08\0\0\0\0\0"),
@@ -126,7 +126,7 @@ fn encode_error(
 }
 
 #[test]
-fn paths_of_encoding_errors_have_tags() {
+fn encode_error_paths_include_the_tag_numbers_of_tagged_fields() {
     let text = "x".repeat(40_000);
     let stop = || inspect::StructValue::new(inspect_stop());
     let route = Route {

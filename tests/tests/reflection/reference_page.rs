@@ -34,7 +34,7 @@ fn with_tree<T>(schema: &'static MessageSchema, version: i16, f: impl Fn(&Tree<'
 }
 
 #[test]
-fn field_trees_match_the_reference_layout() {
+fn tree_node_names_types_values_and_offsets_equal_the_reference_layout_file() {
     let rows = |name: &str, schema| {
         with_tree(schema, 1, |tree| {
             let rows = tree.nodes().iter().map(|node| {
@@ -75,7 +75,7 @@ fn sample_frames_have_the_expected_sizes_and_header_versions() {
 }
 
 #[test]
-fn facts_list_api_key_versions_and_sizes() {
+fn frame_summary_lists_api_key_versions_and_sizes() {
     let facts = with_tree(REQUEST, 1, |tree| tree.facts());
     assert_eq!(
         facts.iter().map(|(name, text)| format!("{name}: {text}")).collect::<Vec<_>>(),

@@ -48,7 +48,7 @@ async fn connection_limits_are_shared_across_listeners() {
 }
 
 #[tokio::test]
-async fn wrapped_stream_sets_the_peer_and_still_observes_shutdown() {
+async fn serve_with_peer_sets_address_and_principal_and_ends_long_polls_on_shutdown() {
     let (server, worker) = server_with(|it| it.shutdown_grace = Duration::MAX);
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let mut client = connect(listener.local_addr().unwrap()).await;

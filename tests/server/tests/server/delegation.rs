@@ -38,7 +38,7 @@ fn changing() -> Server {
 }
 
 #[tokio::test(start_paused = true)]
-async fn post_processing_is_concurrent_only_for_deferred_responses() {
+async fn wrapping_handler_modifies_responses_concurrently_only_if_deferred() {
     for (how, expected) in [("", 3 * TIME), ("later", TIME)] {
         let (mut client, _) = connect(&changing());
         let start = Instant::now();

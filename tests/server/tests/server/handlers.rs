@@ -18,7 +18,7 @@ use tracing::{Event, Level, Metadata, Subscriber};
 use crate::support::{Raw, connect, frame, padded, peer, server, server_with, work};
 
 #[tokio::test]
-async fn the_context_describes_request_and_connection() {
+async fn context_exposes_version_client_id_peer_address_listener_and_principal() {
     let server = server().0.with_listener_name("INTERNAL");
     let (mut client, _) = connect(&server);
     for nth in 0..2 {
@@ -105,7 +105,7 @@ async fn handler_panic_closes_only_its_connection() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_bad_request_closes_the_connection_after_earlier_responses() {
+async fn malformed_or_unsupported_request_closes_connection_after_earlier_responses() {
     let mut short = frame(1, &work("", 0), 0);
     short.pop();
     short[3] -= 1;

@@ -133,7 +133,7 @@ impl Hook for Sign {
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_outer_hook_runs_around_the_earlier_ones() {
+async fn with_outer_hook_wraps_existing_hooks_and_with_hook_replaces_them() {
     let signed = server().0.with_outer_hook(Sign("a")).with_outer_hook(Sign("b"));
     let signed = signed.with_outer_hook(Sign("c"));
     for (server, padding) in [(signed.clone(), "cbaabc"), (signed.with_hook(Sign("d")), "dd")] {

@@ -101,7 +101,7 @@ async fn peer_that_does_not_read_responses_gets_backpressure() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn slow_handlers_still_respond_after_a_half_close() {
+async fn half_closed_client_gets_all_responses_when_handlers_outlast_the_idle_timeout() {
     let (mut client, served) = connect(&server().0);
     // Together they take longer than `connections_max_idle`.
     client.send(&vec![work("", 60_000); 11]).await;
@@ -122,7 +122,7 @@ async fn half_close_timeout_drops_unread_responses_but_handlers_finish() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_peer_that_never_stops_sending_is_drained_for_a_limited_time() {
+async fn closing_connection_stops_draining_a_sending_peer_after_30_seconds() {
     let (mut client, served) = stream(&server().0);
     let start = Instant::now();
     client.write_all(&[frame(0, &work("", 0), 1), vec![0; 4]].concat()).await.unwrap();

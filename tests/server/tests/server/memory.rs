@@ -131,7 +131,7 @@ async fn a_frame_beyond_the_whole_budget_closes_its_connection() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn cancelled_read_does_not_block_other_readers() {
+async fn cancelled_frame_read_does_not_block_other_connections_waiting_for_memory() {
     let mut limits = Limits::default();
     limits.queued_max_request_bytes = 100_000;
     let (gate, bytes) = (Gate::new(limits), produce(100_000));
@@ -206,7 +206,7 @@ async fn produce_requests_may_exceed_max_in_flight_up_to_a_byte_limit() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn stalled_reader_is_closed_only_when_the_response_budget_is_full() {
+async fn client_that_stops_reading_is_closed_only_when_the_response_budget_is_full() {
     let (server, _) = server_with(|it| it.queued_max_response_bytes = BUDGET);
     let request = frame(0, &padded(BUDGET * 2 / 3), 1);
     let (mut stalled, served) = stream(&server);

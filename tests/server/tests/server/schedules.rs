@@ -239,7 +239,7 @@ fn play(seed: u64) -> usize {
 }
 
 #[test]
-fn random_schedules_never_reorder_lose_or_repeat_a_response() {
+fn random_task_interleavings_never_reorder_lose_or_repeat_a_response() {
     // Only for its timers. The schedule stands in for the scheduler.
     let runtime = Builder::new_current_thread().enable_time().start_paused(true).build().unwrap();
     let _entered = runtime.enter();

@@ -86,7 +86,7 @@ fn delivers(seed: u64, receiver_waits_first: bool) -> bool {
 }
 
 #[test]
-fn put_wakes_a_receiver_that_already_waits() {
+fn queuing_a_frame_wakes_the_waiting_receive_half_to_send_it() {
     for seed in 0..200 {
         assert!(delivers(seed, true), "seed {seed}");
     }

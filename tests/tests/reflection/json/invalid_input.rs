@@ -3,7 +3,7 @@
 use super::*;
 
 #[test]
-fn rejects_json_that_does_not_match_the_fields() {
+fn rejects_json_values_with_the_wrong_type_range_or_format() {
     for (key, value, text) in [
         ("flag", json!(1), "true or false, found 1"),
         ("int8", json!(128), "an int8, -128 to 127, found 128"),
@@ -107,7 +107,7 @@ fn rejects_versions_that_the_message_does_not_have() {
 }
 
 #[test]
-fn rejects_values_that_do_not_match_the_schema() {
+fn json_write_rejects_an_out_of_range_integer_or_a_value_of_another_schema() {
     let mut values = StructValue::new(&Types::SCHEMA.root);
     *values.get_mut("int8").expect("a field") = Value::Int(128);
     let error = json::write(Types::SCHEMA, &values, 0).expect_err("too large");
@@ -119,7 +119,7 @@ fn rejects_values_that_do_not_match_the_schema() {
 }
 
 #[test]
-fn rejects_malformed_bytes() {
+fn decoding_truncated_bytes_to_json_fails_with_unexpected_end() {
     let error = decode(Types::SCHEMA, b"\x01\x80\x80", 0, &options()).expect_err("cut short");
     assert_eq!(error.to_string(), "Types.int16: needed 2 bytes, 1 remain (offset 2, version 0)");
     let ErrorKind::Decode(error) = error.kind() else { panic!("{error}") };
