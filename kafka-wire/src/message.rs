@@ -237,8 +237,8 @@ impl<M: KafkaMessage + for<'de> Codec<'de>> KafkaMessageOwned for M {}
 /// use kafka_wire::{KafkaMessage, RequestOwned};
 ///
 /// fn call<R: RequestOwned>(request: &R, peer: fn(&[u8]) -> Vec<u8>) -> Option<R::Response> {
-///     let answer = peer(&request.to_bytes(0).ok()?);
-///     R::Response::from_slice(&answer, 0).ok()
+///     let response = peer(&request.to_bytes(0).ok()?);
+///     R::Response::from_slice(&response, 0).ok()
 /// }
 /// ```
 pub trait RequestOwned: Request<Response: KafkaMessageOwned> + KafkaMessageOwned {}

@@ -48,7 +48,7 @@ fn page(directory: &Path, name: &str) -> String {
 }
 
 #[test]
-fn generates_page_for_custom_message() {
+fn custom_message_site_has_assets_escaped_docs_and_version_changes() {
     let directory = site("own", &[Oven::SCHEMA]);
     let expected = ["Oven.html", "explainer.js", "index.html", "pages.css", "pages.js"];
     assert_eq!(files(&directory), expected.map(String::from).into());

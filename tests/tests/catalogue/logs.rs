@@ -139,7 +139,7 @@ enum Offsets {
 }
 
 #[test]
-fn unknown_record_type_or_version_fails_without_a_fallback_variant() {
+fn unknown_record_type_or_version_uses_the_fallback_variant_or_fails() {
     let topic = line_of("Topic");
     let value = hex(&topic["value"]);
     assert!(matches!(

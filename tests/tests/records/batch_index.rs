@@ -48,7 +48,7 @@ fn read_returns_the_byte_range_of_whole_batches_within_max_bytes() {
 }
 
 #[test]
-fn finds_the_first_batch_at_or_after_a_timestamp() {
+fn finds_the_first_batch_at_or_after_a_timestamp_and_offset() {
     let (index, size) = index();
     let batches = [(0..size, 11), (size..2 * size, 13), (2 * size..3 * size, 15)];
     for (timestamp, offset, expected) in [

@@ -284,7 +284,7 @@ fn tree_and_derived_codec_report_the_same_size_prefix_errors() {
 }
 
 #[test]
-fn option_keeps_a_known_tag_in_an_untagged_version() {
+fn decode_option_keeps_a_tag_from_another_version_as_unknown() {
     // Tag 5 is tagged from version 3 on.
     let bytes = {
         let value = kafka_wire::inspect::sample_value(EverythingRequest::SCHEMA, 2);

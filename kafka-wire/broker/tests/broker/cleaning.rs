@@ -168,7 +168,7 @@ async fn failed_trim_after_delete_records_is_retried() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn offsets_topic_compaction_keeps_the_last_record_of_each_key() {
+async fn offsets_topic_stays_small_and_keeps_idle_group_commits_across_restarts() {
     let (probe, clock) = (Probe::default(), Clock::new());
     let mut first_start = 0;
     // The first broker has a store that cannot compact, and cuts the topic off.

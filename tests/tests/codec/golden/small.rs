@@ -116,7 +116,7 @@ struct TwoTags {
 }
 
 #[test]
-fn tagged_fields_are_written_in_tag_order() {
+fn two_tagged_fields_match_the_golden_bytes() {
     assert_wire_bytes(
         &TwoTags { a: 1, b: 2, ..Default::default() },
         2,

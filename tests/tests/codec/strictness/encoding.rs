@@ -205,7 +205,7 @@ fn field_not_in_version_error_includes_the_element_index() {
 }
 
 #[test]
-fn nan_never_equals_the_default_and_keeps_its_payload_bits() {
+fn nan_keeps_its_bits_and_fails_to_encode_in_versions_without_the_field() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-1", flexible = "1+")]
     struct Nan {

@@ -10,7 +10,7 @@ use super::mechanisms::{Listener, User};
 use super::{alice, exchange, handshake, request, requests, take_response, token};
 
 #[test]
-fn session_expires_unless_the_client_reauthenticates() {
+fn session_expires_in_all_versions_and_renews_at_most_once_per_second() {
     let mut server = Server::new(Listener);
     let mut client = Client::new(User("ONE", "alice"));
     let mut requests = requests(VersionRange::new(0, 2));

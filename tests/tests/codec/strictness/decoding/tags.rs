@@ -139,7 +139,7 @@ fn rejects_a_declared_tag_outside_its_tagged_versions() {
 }
 
 #[test]
-fn option_keeps_a_known_tag_in_an_untagged_version() {
+fn decode_option_keeps_a_tag_from_another_version_as_unknown() {
     let bytes = hex::decode(MISPLACED.replace(' ', "")).expect("hex digits");
     let options = DecodeOptions::new().with_misplaced_tags_kept(true);
     let report = Report::from_slice_with(&bytes, 2, &options).expect("kept");
