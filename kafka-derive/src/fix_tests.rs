@@ -314,10 +314,10 @@ fn suggests_the_zero_uuid_as_the_none_sentinel_of_an_optional_uuid() {
 }
 
 #[test]
-fn skip_serializing_if_suggests_optional_for_tagged_fields() {
+fn skip_serializing_if_suggests_optional_only_for_tagged_fields_that_are_not_nullable() {
     let text =
         suggestions(r#"struct A { #[kafka(tagged = 0, skip_serializing_if = "f")] a: Option<B> }"#);
-    assert!(text.contains("`optional` to omit a `None`, which works only in a `tagged`"), "{text}");
+    assert!(text.contains("`optional` only to a tagged field that is not nullable"), "{text}");
 }
 
 #[test]

@@ -166,9 +166,9 @@ fn rewritten_entry(word: &str, value: Option<&str>, place: Place) -> Option<Fix>
             "write `flexible = \"N+\"` on the message instead, which makes all its lengths compact",
         ),
         "skipserializingif" | "skipif" => Fix::manual(
-            "write `versions` if only some versions have the field, or `optional` to omit a `None`, \
-             which works only in a `tagged` field (other tagged fields omit their default); \
-             an untagged field is always encoded",
+            "write `versions` if only some versions have the field, or `tagged` to omit its default, \
+             such as the `None` of a nullable field; add `optional` only to a tagged field that is \
+             not nullable; an untagged field is always encoded",
         ),
         "type" if place == Place::Struct => {
             Fix::Set(Key::Kind(Kind::named(value?)?), String::new()).instead_of_entry()
