@@ -56,7 +56,7 @@ impl Fix {
     /// Suggests changing the type to `ty`. If `ty` contains a number type that Kafka does not
     /// support, the suggestion shows a placeholder in its place.
     pub(crate) fn change_type(ty: String) -> Self {
-        let is_bytes = ty.contains("Vec<u8>") || ty.contains("[u8]");
+        let is_bytes = ["Vec<u8>", "[u8]", "::u8>", "::u8]"].iter().any(|form| ty.contains(form));
         let is_unsupported = |word: &&str| {
             matches!(*word, "u64" | "u128" | "i128" | "usize" | "isize" | "f32")
                 || *word == "u8" && !is_bytes

@@ -21,6 +21,7 @@ mod lints;
 mod model;
 mod parse;
 mod runtime_crate;
+mod self_type;
 #[cfg(test)]
 mod stub_tests;
 mod types;
@@ -60,23 +61,24 @@ mod validate;
 #[proc_macro_derive(KafkaMessage, attributes(kafka, default))]
 pub fn kafka_message(input: proc_macro::TokenStream) -> proc_macro::TokenStream {
     let goal = if cfg!(feature = "speed-in-debug") { Goal::Speed } else { Goal::SpeedInRelease };
-    derive(&parse_macro_input!(input as DeriveInput), goal).into()
+    derive(parse_macro_input!(input as DeriveInput), goal).into()
 }
 
 /// Same as [`KafkaMessage`](macro@KafkaMessage) with `optimize_for = code_size`.
 #[deprecated = "derive `KafkaMessage`, and add `#[kafka(optimize_for = code_size)]` to a struct"]
 #[proc_macro_derive(SmallKafkaMessage, attributes(kafka, default))]
 pub fn small_kafka_message(input: proc_macro::TokenStream) -> proc_macro::TokenStream {
-    derive(&parse_macro_input!(input as DeriveInput), Goal::CodeSize).into()
+    derive(parse_macro_input!(input as DeriveInput), Goal::CodeSize).into()
 }
 
 /// Parses, validates and expands the input. `default_goal` applies to structs without
 /// `optimize_for`.
-fn derive(input: &DeriveInput, default_goal: Goal) -> TokenStream {
+fn derive(mut input: DeriveInput, default_goal: Goal) -> TokenStream {
+    self_type::replace(&mut input);
     let mut errors = Diagnostics::default();
-    let item = parse::item(input, &mut errors);
+    let item = parse::item(&input, &mut errors);
     let analysis = validate::item(&item, default_goal, &mut errors);
-    let impls = expand::item(input, &analysis);
+    let impls = expand::item(&input, &analysis);
     let errors = errors.into_compile_errors();
     quote!(#impls #errors)
 }

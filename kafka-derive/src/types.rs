@@ -3,7 +3,9 @@
 use kafka_rules::Primitive;
 use proc_macro2::{Delimiter, Ident, Span, TokenStream, TokenTree};
 use quote::{ToTokens, quote_spanned};
-use syn::{GenericArgument, Lifetime, Path, PathArguments, PathSegment, Type, TypeReference};
+use syn::{
+    GenericArgument, Lifetime, Path, PathArguments, PathSegment, Type, TypePath, TypeReference,
+};
 
 use crate::lints::allow_qualified;
 
@@ -208,14 +210,14 @@ fn path(path: &Path) -> Kind<'_> {
     }
     let (lifetimes, types) = arguments(last);
     match (name.as_str(), lifetimes, types.as_slice()) {
-        ("Vec", 0, [element]) if is_named(element, "u8") => Kind::Bytes,
+        ("Vec", 0, [element]) if is_primitive(element, "u8") => Kind::Bytes,
         ("Vec", 0, [element]) | ("IntArray" | "LazyArray", 0 | 1, [element]) => {
             Kind::Array(element)
         }
         ("Option", 0, [inner]) => Kind::Option(inner),
         ("Box", 0, [inner]) => Kind::Box(inner),
         ("RecordsRef", 1, []) => Kind::Records,
-        ("Cow", 0 | 1, [inner]) if is_named(inner, "str") => Kind::Str,
+        ("Cow", 0 | 1, [inner]) if is_primitive(inner, "str") => Kind::Str,
         ("Cow", 0 | 1, [inner]) if is_byte_slice(inner) => Kind::Bytes,
         _ => Kind::Other,
     }
@@ -230,7 +232,7 @@ fn is_self_qualified(path: &Path) -> bool {
 fn borrowed(reference: &TypeReference) -> Kind<'_> {
     match bare(&reference.elem) {
         _ if reference.mutability.is_some() => Kind::Other,
-        inner if is_named(inner, "str") => Kind::Str,
+        inner if is_primitive(inner, "str") => Kind::Str,
         inner if is_byte_slice(inner) => Kind::Bytes,
         _ => Kind::Other,
     }
@@ -246,8 +248,8 @@ pub(crate) fn adapter_item(by: impl ToTokens, of: impl ToTokens, name: &str) -> 
     quote_spanned!(first=> <#by as #adapter<#of>>::#name)
 }
 
-/// Whether any of `idents` appears in the tokens of `ty`.
-pub(crate) fn mentions(ty: &Type, idents: &[Ident]) -> bool {
+/// Whether any of `idents` appears in `syntax`.
+pub(crate) fn mentions(syntax: &impl ToTokens, idents: &[Ident]) -> bool {
     fn any(tokens: TokenStream, idents: &[Ident]) -> bool {
         tokens.into_iter().any(|tree| match tree {
             TokenTree::Ident(ident) => idents.contains(&ident),
@@ -255,7 +257,7 @@ pub(crate) fn mentions(ty: &Type, idents: &[Ident]) -> bool {
             _ => false,
         })
     }
-    !idents.is_empty() && any(ty.to_token_stream(), idents)
+    !idents.is_empty() && any(syntax.to_token_stream(), idents)
 }
 
 /// Returns the names of all lifetimes in the type. Returns `None` if the type contains a macro, a
@@ -288,7 +290,7 @@ fn collect_lifetimes(tokens: TokenStream, names: &mut Vec<Ident>) -> bool {
 
 /// Whether the type appears to be `Sized`, based on its syntax alone.
 pub(crate) fn is_sized(ty: &Type) -> bool {
-    !is_named(ty, "str") && !matches!(bare(ty), Type::Slice(_) | Type::TraitObject(_))
+    !is_primitive(ty, "str") && !matches!(bare(ty), Type::Slice(_) | Type::TraitObject(_))
 }
 
 /// Whether the type is a path without arguments.
@@ -323,12 +325,20 @@ pub(crate) fn is_named(ty: &Type, name: &str) -> bool {
     matches!(bare(ty), Type::Path(ty) if ty.qself.is_none() && ty.path.is_ident(name))
 }
 
+/// Whether the type is the primitive `name`, bare or in `core::primitive` or `std::primitive`.
+pub(crate) fn is_primitive(ty: &Type, name: &str) -> bool {
+    let Type::Path(TypePath { qself: None, path, .. }) = bare(ty) else { return false };
+    let segments = || path.segments.iter().map(|segment| &segment.ident);
+    let is_in = |library| segments().eq([library, "primitive", name].iter());
+    path.is_ident(name) || is_in("core") || is_in("std")
+}
+
 /// Whether the type unambiguously names the enclosing type `owner`.
 pub(crate) fn names_owner(ty: &Type, owner: &Ident) -> bool {
     let Type::Path(ty) = bare(ty) else { return false };
     let mut segments = ty.path.segments.iter();
     match (segments.next(), segments.next(), segments.next()) {
-        (Some(only), None, _) => only.ident == *owner || only.ident == "Self",
+        (Some(only), None, _) => only.ident == *owner,
         (Some(first), Some(last), None) => first.ident == "self" && last.ident == *owner,
         _ => false,
     }
@@ -353,5 +363,5 @@ pub(crate) fn renamed(ty: &Type, from: &str, to: &str) -> Option<String> {
 }
 
 fn is_byte_slice(ty: &Type) -> bool {
-    matches!(bare(ty), Type::Slice(slice) if is_named(&slice.elem, "u8"))
+    matches!(bare(ty), Type::Slice(slice) if is_primitive(&slice.elem, "u8"))
 }

@@ -7,7 +7,7 @@ use quote::ToTokens;
 use syn::{Path, PathSegment, Type};
 
 use crate::diagnostic::Fix;
-use crate::types::{arguments, bare, is_named, is_sized, spelled};
+use crate::types::{arguments, bare, is_primitive, is_sized, spelled};
 
 /// An entry in the table of unsupported types:
 /// `(names, type argument count, error message, suggestion)`.
@@ -60,7 +60,7 @@ const WIDTHS: &[&str] = &[
 /// Returns the error message and fixes for a type that [`classify`](crate::types::classify) does
 /// not recognize. Returns `None` if `ty` may be a user-defined type.
 pub(crate) fn unsupported_type(ty: &Type) -> Option<(&'static str, Vec<Fix>)> {
-    let vec_or_bytes = |element| match is_named(element, "u8") {
+    let vec_or_bytes = |element| match is_primitive(element, "u8") {
         true => BYTES.to_owned(),
         false => format!("Vec<{}>", spelled(element)),
     };
@@ -70,7 +70,7 @@ pub(crate) fn unsupported_type(ty: &Type) -> Option<(&'static str, Vec<Fix>)> {
         Type::Slice(slice) => Fix::change_type(vec_or_bytes(&slice.elem)),
         Type::Array(array) => {
             let is_uuid =
-                is_named(&array.elem, "u8") && array.len.to_token_stream().to_string() == "16";
+                is_primitive(&array.elem, "u8") && array.len.to_token_stream().to_string() == "16";
             let uuid = is_uuid.then(|| Fix::change_type(UUID.to_owned()));
             let prefixed = Fix::change_type(vec_or_bytes(&array.elem))
                 .when("if it has a length prefix on the wire");

@@ -63,14 +63,24 @@ pub(super) fn check_type(ty: &Type, item: &Item<'_>, errors: &mut Diagnostics) {
 
 /// Checks a type and its type arguments from the outside in, and reports the first unsupported one.
 fn check_part(ty: &Type, item: &Item<'_>, errors: &mut Diagnostics) {
+    let owner = &item.syntax.ident;
     match classify(ty) {
+        // rustc finds longer cycles.
+        _ if names_owner(ty, owner) => {
+            errors
+                .report(
+                    ty,
+                    format!("`{owner}` contains itself, but Kafka structs cannot be recursive"),
+                )
+                .fix(Fix::manual("remove the field, or use a different struct"));
+        }
         Kind::Option(inner) => {
             let problem = "`Option` must be the outermost type of a named field, because only fields can be null";
             errors.report(ty, problem).fix(Fix::change_type(spelled(inner)));
         }
         Kind::Array(element) => check_array(ty, element, item, errors),
         Kind::Box(inner) => check_box(ty, inner, item, errors),
-        Kind::Other => check_unknown_type(ty, item, errors),
+        Kind::Other => check_unknown_type(ty, errors),
         _ => {}
     }
 }
@@ -103,14 +113,8 @@ fn check_array(array: &Type, element: &Type, item: &Item<'_>, errors: &mut Diagn
     }
 }
 
-fn check_unknown_type(ty: &Type, item: &Item<'_>, errors: &mut Diagnostics) {
-    let owner = &item.syntax.ident;
-    // rustc finds longer cycles.
-    if names_owner(ty, owner) {
-        errors
-            .report(ty, format!("`{owner}` contains itself, but Kafka structs cannot be recursive"))
-            .fix(Fix::manual("remove the field, or use a different struct"));
-    } else if is_tagged_fields(ty) {
+fn check_unknown_type(ty: &Type, errors: &mut Diagnostics) {
+    if is_tagged_fields(ty) {
         errors
             .report(ty, "`TaggedFields` must be a named field of a struct")
             .fix(Fix::manual("write `unknown_tagged_fields: TaggedFields` there"));

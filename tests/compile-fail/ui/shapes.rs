@@ -139,6 +139,17 @@ mod recursive_struct {
         pub rows: Vec<Row>,
         pub parent: Option<Box<Self>>,
     }
+
+    #[derive(KafkaMessage)]
+    pub struct Tree<T> {
+        pub value: T,
+        pub children: Vec<Self>,
+    }
+
+    #[derive(KafkaMessage)]
+    pub struct Uuid {
+        pub parts: Vec<Self>,
+    }
 }
 
 mod tuple_struct_with_two_fields {

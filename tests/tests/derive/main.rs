@@ -20,12 +20,14 @@ mod names_of_borrowing_types;
 mod none_and_empty;
 mod ported_client;
 mod private_tags;
+mod qualified_primitives;
 #[path = "../../support/random.rs"]
 #[allow(dead_code, reason = "only the numbers are used")]
 mod random;
 mod round_trip_assertions;
 #[path = "../../support/rustc.rs"]
 mod rustc;
+mod self_type;
 mod setters;
 mod skip;
 mod small;

@@ -1,0 +1,125 @@
+//! Tests that `Self` works wherever the type's own name works.
+
+use kafka_wire::{Adapter, DefaultValue, KafkaMessage};
+
+trait Keyed {
+    type Key;
+}
+
+type KeyOf<Owner> = <Owner as Keyed>::Key;
+
+/// Declares a message whose attributes and field types name it as `$own`.
+macro_rules! commit {
+    ($module:ident, $own:ident) => {
+        mod $module {
+            use super::*;
+
+            #[derive(KafkaMessage)]
+            #[kafka(data, versions = "0-1", flexible = "1+", setters)]
+            pub(super) struct Commit {
+                #[kafka(default = $own::NO_EPOCH)]
+                epoch: i32,
+                #[kafka(none = $own::NO_EPOCH)]
+                leader: Option<i32>,
+                #[kafka(versions = "1+", tagged = 0, default = $own::NO_EPOCH)]
+                previous: i32,
+                #[kafka(with = $own)]
+                pub(super) letter: char,
+                key: <$own as Keyed>::Key,
+                keys: Vec<<$own as Keyed>::Key>,
+                #[kafka(skip)]
+                #[allow(dead_code, reason = "only its type matters")]
+                parent: Option<Box<$own>>,
+            }
+
+            impl Commit {
+                const NO_EPOCH: i32 = -1;
+            }
+
+            impl Keyed for Commit {
+                type Key = i16;
+            }
+
+            impl Adapter<char> for Commit {
+                type Wire = u32;
+
+                fn to_wire(letter: &char) -> Result<u32, &'static str> {
+                    Ok(u32::from(*letter))
+                }
+                fn from_wire(number: u32) -> Result<char, &'static str> {
+                    char::from_u32(number).ok_or("not a character")
+                }
+                fn placeholder() -> char {
+                    '?'
+                }
+            }
+        }
+    };
+}
+
+commit!(by_name, Commit);
+commit!(by_self, Self);
+
+#[test]
+fn self_gives_the_same_schema_and_bytes_as_the_name() {
+    assert_eq!(format!("{:?}", by_self::Commit::SCHEMA), format!("{:?}", by_name::Commit::SCHEMA));
+    assert_eq!(by_self::Commit::SCHEMA.root.fields[0].default, DefaultValue::Int(-1));
+
+    let commit = by_self::Commit::default().with_letter('A');
+    let expected = b"\xff\xff\xff\xff\xff\xff\xff\xff\0\0\0A\0\0\x01\0";
+    assert_eq!(commit.to_bytes(1).unwrap(), &expected[..]);
+}
+
+#[test]
+fn self_includes_the_generic_arguments() {
+    #[derive(KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "none")]
+    struct Entry<'a, T> {
+        #[kafka(default = Self::NO_EPOCH)]
+        epoch: i8,
+        name: &'a str,
+        previous: KeyOf<Self>,
+        key: <Self as Keyed>::Key,
+    }
+
+    impl<T> Entry<'_, T> {
+        const NO_EPOCH: i8 = -1;
+    }
+
+    impl<T> Keyed for Entry<'_, T> {
+        type Key = T;
+    }
+
+    let entry = Entry { key: 7_i16, ..Entry::default() };
+    assert_eq!(entry.to_bytes(0).unwrap(), &b"\xff\0\0\0\0\0\x07"[..]);
+}
+
+#[test]
+fn a_tuple_struct_can_name_self() {
+    #[derive(KafkaMessage)]
+    struct Offset(<Self as Keyed>::Key);
+
+    impl Keyed for Offset {
+        type Key = i64;
+    }
+
+    assert_eq!(Offset::default().0, 0);
+}
+
+#[test]
+fn a_generic_struct_can_skip_a_field_that_contains_self() {
+    /// The derived `Default` requires `T: Default`.
+    #[derive(Default)]
+    struct Link<T>(Option<Box<T>>);
+
+    #[derive(KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "none")]
+    struct Node<T> {
+        value: T,
+        #[kafka(skip)]
+        next: Link<Self>,
+    }
+
+    let node = Node::<i8>::from_slice(&[7], 0).unwrap();
+    assert!(node.value == 7 && node.next.0.is_none());
+}
