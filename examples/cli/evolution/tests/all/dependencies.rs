@@ -169,3 +169,13 @@ fn schema_export_uses_vendored_git_dependency_without_its_repository() {
     }
     project.compare("user", "user");
 }
+
+#[test]
+#[cfg(unix)]
+#[ignore = "runs cargo; part of `.ci/run crate-as-schemas`"]
+fn schema_export_finds_the_crate_through_a_symlink() {
+    let project = Project::new("symlink");
+    project.check("kafka_wire", "kafka-wire.path = '../library'");
+    std::os::unix::fs::symlink("user", project.0.join("link")).unwrap();
+    project.compare("link", "user");
+}

@@ -192,7 +192,7 @@ fn compares_against_schemas_in_a_git_commit() {
 #[ignore = "cargo builds a crate and what it depends on; CI runs it"]
 fn a_crate_can_be_the_new_side_of_a_schema_comparison() {
     let dirs = SchemaDirs::new("of_crate");
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..").canonicalize().unwrap();
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(3).unwrap();
     let dir = dirs.0.join("ping");
     fs::create_dir_all(dir.join("src")).unwrap();
     let manifest = format!(
