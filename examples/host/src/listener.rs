@@ -54,13 +54,13 @@ impl Listener {
                  set advertised.listeners or --advertise"
             );
         }
-        Ok(Self { name, advertised, address, held: Some(socket), security })
+        Ok(Self { name, advertised, address, held: reserve(socket), security })
     }
 
     /// Reserves the port again after the socket from [`listen`](Self::listen) has been dropped.
     pub(crate) fn hold(&mut self) -> Result<(), String> {
         if self.held.is_none() {
-            self.held = Some(bind(self.address).map_err(|error| self.describe_error(&error))?);
+            self.held = reserve(bind(self.address).map_err(|error| self.describe_error(&error))?);
         }
         Ok(())
     }
@@ -154,6 +154,12 @@ async fn bind_first(HostPort { host, port }: &HostPort) -> io::Result<TcpSocket>
         result = result.or_else(|_| bind(address));
     }
     result
+}
+
+/// Keeps a bound socket, to reserve its port. On Apple's systems it closes the socket, because a
+/// connection to a socket that is bound but not listening hangs there instead of being refused.
+fn reserve(socket: TcpSocket) -> Option<TcpSocket> {
+    (!cfg!(target_vendor = "apple")).then_some(socket)
 }
 
 fn bind(address: SocketAddr) -> io::Result<TcpSocket> {

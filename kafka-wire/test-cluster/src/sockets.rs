@@ -34,7 +34,7 @@ pub(crate) struct Node {
     pub(crate) transcript: Transcript,
 }
 
-/// A node's port, which stays bound while the node is stopped.
+/// A node's port, which stays the same when the node restarts.
 #[derive(Debug)]
 pub(crate) struct Port {
     pub(crate) node: Node,
@@ -136,6 +136,9 @@ impl Port {
         let Some(serving) = self.serving.take() else { return };
         serving.abort();
         drop(block_on(serving));
-        self.reserved = bind(self.address).ok();
+        // On Apple's systems, a connection to a reserved port would hang instead of being refused.
+        if !cfg!(target_vendor = "apple") {
+            self.reserved = bind(self.address).ok();
+        }
     }
 }

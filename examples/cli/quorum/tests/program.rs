@@ -320,6 +320,10 @@ async fn end_epoch_succeeds_with_one_unreachable_voter() -> io::Result<()> {
     held.bind(([127, 0, 0, 1], 0).into())?;
     let gone = held.local_addr()?.port();
     let quorum = Quorum::start_with(ErrorCode::NONE, Some(gone)).await?;
+    // On Apple's systems, a connection to that socket would hang instead of being refused.
+    if cfg!(target_vendor = "apple") {
+        drop(held);
+    }
     let output = quorum.run(&["end-epoch", "--yes"]).await;
     assert_eq!(output.status.code(), Some(0));
     let out = text(output.stdout);
