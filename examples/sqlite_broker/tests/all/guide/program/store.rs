@@ -7,9 +7,10 @@ use rusqlite::{Connection, OptionalExtension, TransactionBehavior, params};
 use tokio::sync::Mutex;
 use tokio::task::spawn_blocking;
 
-/// With `synchronous = FULL`, a commit returns when it is on the disk.
+/// With `synchronous = FULL`, a commit returns when it is on the disk. macOS also needs `fullfsync`.
 const SETUP: &str = "
-    PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA foreign_keys = ON;
+    PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON;
+    PRAGMA foreign_keys = ON;
     CREATE TABLE IF NOT EXISTS logs (
         id INTEGER PRIMARY KEY AUTOINCREMENT, name UNIQUE, epoch, opening, end_offset
     );
