@@ -3,7 +3,7 @@
 
 use std::future::pending;
 use std::io::{BufRead, BufReader};
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Command, ExitCode, Stdio};
 
 use clap::Parser;
 use kafka_wire::messages::describe_quorum::{
@@ -76,7 +76,8 @@ async fn end_quorum_epoch_sets_the_epoch_and_rejects_wrong_cluster_topic_or_epoc
         "--wait=0.1",
     ]);
     // `quorum` exits with an error, because no election follows.
-    tokio::task::spawn_blocking(|| quorum::run(args)).await.unwrap();
+    let code = tokio::task::spawn_blocking(|| quorum::run(args)).await.unwrap();
+    assert_eq!(code, ExitCode::FAILURE);
 
     let mut client = Client::new(TcpStream::connect(("127.0.0.1", port)).await.unwrap(), None);
     for (cluster_id, topic, expected) in [

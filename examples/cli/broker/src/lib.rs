@@ -96,7 +96,6 @@ impl fmt::Debug for Args {
 
 /// Runs the broker until it receives a signal or, with `--exit-with-stdin`, until standard input
 /// closes. The exit code is 2 if startup fails.
-#[must_use]
 pub fn run(args: Args) -> ExitCode {
     let log = match args.verbose {
         true => trace_to_stderr(Level::DEBUG),

@@ -96,7 +96,6 @@ enum Which {
 }
 
 /// Runs the program.
-#[must_use]
 pub fn run(args: Args) -> ExitCode {
     let result = options(&args)
         .and_then(|options| if args.list { list(&args, &options) } else { check(&args, &options) });

@@ -34,6 +34,7 @@ impl Clock {
         self.read(system_time)
     }
 
+    #[allow(deprecated, reason = "`try_update` needs Rust 1.95")]
     pub(crate) fn advance(&self, time: Duration) {
         let later = |ahead: i64| Some(ahead.saturating_add(milliseconds(time)));
         let _ = self.ahead.fetch_update(Relaxed, Relaxed, later);

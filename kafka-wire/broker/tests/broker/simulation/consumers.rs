@@ -89,7 +89,11 @@ pub(super) async fn run_wide(world: Arc<World>) {
 /// The host's own reader, which gives its calls up now and then.
 pub(super) async fn follow(world: Arc<World>, broker: Broker) -> Infallible {
     let place = ORDERS[0];
-    let Ok(topic) = broker.topic(place.0).await else { return pending().await };
+    let Ok(topic) = broker.topic(place.0).await else {
+        loop {
+            pending::<()>().await;
+        }
+    };
     let mut cursor = broker.cursor(&topic, place.1, Some(0));
     let mut from = 0;
     while world.stage() != Stage::Calm {

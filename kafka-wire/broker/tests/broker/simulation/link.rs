@@ -45,7 +45,7 @@ impl Link {
                 world.check_leases();
                 responses.push(response);
             }
-            self.client = Some(client).filter(|_| responses.len() == requests.len());
+            self.client = (responses.len() == requests.len()).then_some(client);
         }
         self.has_given_up |= self.client.is_none();
         responses
