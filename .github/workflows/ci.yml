@@ -1,4 +1,4 @@
-# `.ci/run` has all checks; the derive and the runtime are also built and tested on other systems.
+# `.ci/run` has all checks; the README's commands also run on other systems.
 name: CI
 on: [push, pull_request]
 permissions:
@@ -6,6 +6,7 @@ permissions:
 jobs:
   checks:
     runs-on: ubuntu-latest
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
         with: { fetch-depth: 0 } # with the released commit
@@ -16,18 +17,25 @@ jobs:
         uses: actions/upload-artifact@v4
         with: { name: logs, path: target/logs }
   codec:
-    strategy:
-      fail-fast: false
-      matrix:
-        os: [ubuntu-latest, macos-latest, windows-latest]
-    runs-on: ${{ matrix.os }}
+    runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v4
       - run: cargo test-codec --locked --no-fail-fast
+  readme:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+      - run: cargo run --locked -p examples --example end_quorum_epoch
+      - run: cargo test --locked --no-fail-fast
   compilers:
     strategy:
       matrix:
-        rust: ["1.88.0", stable, nightly]
+        rust: ["1.88.0", "1.89.0", stable, nightly]
         os: [ubuntu-latest, macos-latest, windows-latest]
     runs-on: ${{ matrix.os }}
     steps:
@@ -35,8 +43,8 @@ jobs:
       - run: rustup toolchain install ${{ matrix.rust }} --profile minimal
       - if: matrix.rust != '1.88.0'
         run: cargo +${{ matrix.rust }} build --locked -p kafka-wire --all-features
-      - if: matrix.rust == '1.88.0' # all features but crc-fast, which needs 1.89
+      - if: matrix.rust == '1.88.0' # all features but crc-fast and gzip, which need 1.89
         shell: bash
         run: |
-          features=$(sed -n '/^default = /,/^\[dependencies\]/s/^\([a-z0-9-]*\) = .*/\1/p' kafka-wire/Cargo.toml | grep -vx crc-fast)
+          features=$(sed -n '/^default = /,/^\[dependencies\]/s/^\([a-z0-9-]*\) = .*/\1/p' kafka-wire/Cargo.toml | grep -vx -e crc-fast -e gzip)
           cargo +1.88.0 build --locked -p kafka-wire --features "$(echo $features)"
