@@ -283,7 +283,7 @@ fn connect(path: &Path) -> Result<Connection, StoreError> {
     let application: i32 = db.pragma_query_value(None, "application_id", |row| row.get(0))?;
     let format: i32 = db.pragma_query_value(None, "user_version", |row| row.get(0))?;
 
-    if path.metadata()?.len() == 0 {
+    if path.metadata()?.len() == 0 || is_unfinished(&db)? {
         create_tables(&mut db)?;
     } else if application != APPLICATION_ID {
         return Err(StoreError::failed("the file is not a database created by this broker"));
@@ -302,6 +302,16 @@ fn connect(path: &Path) -> Result<Connection, StoreError> {
     )?;
     db.pragma_update(None, "journal_size_limit", WAL_BYTES)?;
     Ok(db)
+}
+
+/// Whether a crash has interrupted [`create_tables`]. Setting `auto_vacuum` commits the first page,
+/// so the file then has our page layout and nothing else.
+fn is_unfinished(db: &Connection) -> rusqlite::Result<bool> {
+    let sql = "SELECT (page_size, auto_vacuum, application_id, user_version, schema_version)
+            = (16384, 2, 0, 0, 0)
+        FROM pragma_page_size, pragma_auto_vacuum, pragma_application_id, pragma_user_version,
+            pragma_schema_version";
+    db.query_row(sql, [], |row| row.get(0))
 }
 
 fn create_tables(db: &mut Connection) -> rusqlite::Result<()> {

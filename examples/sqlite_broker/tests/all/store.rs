@@ -91,6 +91,27 @@ async fn concurrent_opens_and_deletes_use_group_commit() {
     assert!(pages() < 100, "{}", pages());
 }
 
+/// The statements that the first startup commits before it creates the tables.
+const PAGE_LAYOUT: &str = "PRAGMA page_size = 16384; PRAGMA auto_vacuum = INCREMENTAL";
+
+#[tokio::test]
+async fn new_or_half_created_database_gets_large_pages_and_incremental_vacuum() {
+    let directory = tempdir().unwrap();
+    let [new, crashed] = ["new", "crashed"].map(|name| directory.path().join(name));
+    Connection::open(&crashed).unwrap().execute_batch(PAGE_LAYOUT).unwrap();
+    assert_eq!(fs::metadata(&crashed).unwrap().len(), 16384);
+
+    for path in [new, crashed] {
+        drop(SqliteStore::new(&path).await.unwrap());
+        let store = SqliteStore::new(&path).await.unwrap();
+        store.open(&LogName::new("first").unwrap(), 1).await.unwrap();
+
+        let db = Connection::open(path).unwrap();
+        let pragma = |name| db.pragma_query_value(None, name, |row| row.get(0));
+        assert_eq!(["page_size", "auto_vacuum"].map(pragma), [Ok(16384), Ok(2)]);
+    }
+}
+
 /// Returns the error for a rejected file, after checking that the file is unchanged.
 async fn open_error(path: &Path) -> String {
     let before = fs::read(path).unwrap();
@@ -116,7 +137,18 @@ async fn rejects_foreign_or_newer_database_file_without_modifying_it() {
     fs::copy(path("other"), path("crashed")).unwrap();
     fs::copy(path("other-wal"), path("crashed-wal")).unwrap();
     drop(other);
-    for name in ["other", "crashed"] {
+    // Each of these differs in one respect from a database that the broker has half created.
+    let similar = [
+        ("application", format!("{PAGE_LAYOUT}; PRAGMA application_id = 1")),
+        ("version", format!("{PAGE_LAYOUT}; PRAGMA user_version = 1")),
+        ("view", format!("{PAGE_LAYOUT}; CREATE VIEW one AS SELECT 1")),
+        ("pages", PAGE_LAYOUT.replace("16384", "4096")),
+        ("vacuum", PAGE_LAYOUT.replace("INCREMENTAL", "FULL")),
+    ];
+    for (name, sql) in &similar {
+        Connection::open(path(name)).unwrap().execute_batch(sql).unwrap();
+    }
+    for name in similar.map(|(name, _)| name).into_iter().chain(["other", "crashed"]) {
         assert_eq!(
             open_error(&path(name)).await,
             "the file is not a database created by this broker"
@@ -124,7 +156,9 @@ async fn rejects_foreign_or_newer_database_file_without_modifying_it() {
     }
 
     drop(SqliteStore::new(path("newer")).await.unwrap());
-    Connection::open(path("newer")).unwrap().pragma_update(None, "user_version", 2).unwrap();
+    // The dropped store closes in the background, and must find nothing left to checkpoint.
+    let upgrade = "PRAGMA user_version = 2; PRAGMA wal_checkpoint(TRUNCATE)";
+    Connection::open(path("newer")).unwrap().execute_batch(upgrade).unwrap();
     assert_eq!(
         open_error(&path("newer")).await,
         "the database has format 2, but this broker supports only format 1"
