@@ -14,7 +14,12 @@ use crate::escape;
 /// help text cannot be written.
 #[cfg(feature = "arguments")]
 pub fn parse<Args: clap::Parser>() -> Args {
-    Args::try_parse().unwrap_or_else(|error| {
+    Args::try_parse().unwrap_or_else(|mut error| {
+        // clap quotes the argument, which may be a private key.
+        if error.to_string().contains("-----BEGIN") {
+            let text = "an argument is PEM text; put the text in a file, and pass its path\n";
+            error = clap::Error::raw(error.kind(), text);
+        }
         if let Err(error) = written(error.print().and_then(|()| io::stdout().flush())) {
             complain(&format!("{}: {error}", Args::command().get_name()));
             std::process::exit(2);

@@ -210,7 +210,8 @@ pub fn has_placeholder(value: &str) -> bool {
 /// Reads a configuration file, such as a keystore, a JAAS file or a properties file.
 ///
 /// # Errors
-/// Fails if the file cannot be read, or is 1 MiB or larger. The error includes the path.
+/// Fails if the file cannot be read, or is 1 MiB or larger. The error includes the path, unless
+/// that is PEM text, which may be a private key.
 pub fn read_file(path: &Path) -> Result<Vec<u8>, String> {
     let mut bytes = Vec::new();
     match File::open(path).and_then(|file| file.take(MAX_FILE_BYTES).read_to_end(&mut bytes)) {
@@ -248,6 +249,9 @@ fn read_properties(path: &Path) -> Result<Vec<properties::Property>, String> {
 }
 
 fn cannot_read(path: &Path, why: impl Display) -> String {
+    if path.to_string_lossy().contains("-----BEGIN") {
+        return "this setting takes a path, but got PEM text; put the text in a file".into();
+    }
     format!("cannot read {}: {why}", path.display())
 }
 

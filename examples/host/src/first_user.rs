@@ -25,7 +25,9 @@ impl FirstUser {
                 "--first-user requires a SASL listener; set listeners=SASL_SSL://HOST:PORT".into(),
             );
         }
-        Ok(Some(Self { name: name.clone(), password: read_password(file)? }))
+        let password =
+            read_password(file).map_err(|error| format!("--first-password-file: {error}"))?;
+        Ok(Some(Self { name: name.clone(), password }))
     }
 
     /// Creates the user if needed. An existing user keeps its password, which an operator may have

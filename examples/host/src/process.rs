@@ -240,7 +240,11 @@ impl Process {
         });
         tokio::select! {
             biased;
-            opened = open(config) => opened,
+            // The store's error may quote a path, and an operator may have put a private key there.
+            opened = open(config) => opened.map_err(|error| {
+                let hint = "a store setting takes a path, but got PEM text; put the text in a file";
+                if error.to_string().contains("-----BEGIN") { hint.into() } else { error }
+            }),
             () = self.state.until_stalled() => {
                 Err(format!("the store has not responded for {:?}", self.state.startup_timeout).into())
             }

@@ -127,6 +127,10 @@ fn read_roots(path: &Path) -> Result<Vec<CertificateDer<'static>>, String> {
     match CertificateDer::pem_file_iter(path).and_then(Iterator::collect::<Result<Vec<_>, _>>) {
         Ok(listed) if !listed.is_empty() => Ok(listed),
         Ok(_) => Err(format!("sslrootcert {} contains no PEM certificate", path.display())),
+        // The text may include a private key.
+        Err(_) if path.to_string_lossy().contains("-----BEGIN") => {
+            Err("sslrootcert takes a path, but got PEM text; put the text in a file".into())
+        }
         Err(error) => Err(format!("cannot read sslrootcert {}: {error}", path.display())),
     }
 }

@@ -376,3 +376,13 @@ fn errors_never_quote_the_password_of_a_connection_string() {
         assert!(error.contains(expected) && !error.contains("secret"), "{url}: {error}");
     }
 }
+
+#[test]
+fn pem_text_in_sslrootcert_is_not_quoted() {
+    let pem = "-----BEGIN PRIVATE KEY-----\nsecret\n-----END PRIVATE KEY-----";
+    let error = Database::check_url(&format!("host=127.0.0.1 sslrootcert='{pem}'")).unwrap_err();
+    assert_eq!(
+        error.to_string(),
+        "sslrootcert takes a path, but got PEM text; put the text in a file"
+    );
+}

@@ -31,6 +31,9 @@ impl Tls {
     pub(crate) fn publish(&self, cluster: &Cluster) -> Result<Option<String>, String> {
         let certificate = cluster.certificate();
         if let (Some(path), Some(text)) = (&self.write_certificate, &certificate) {
+            if path.to_string_lossy().contains("-----BEGIN") {
+                return Err("--write-certificate takes a path, but got PEM text".into());
+            }
             fs::write(path, text)
                 .map_err(|error| format!("cannot write {}: {error}", path.display()))?;
         }

@@ -52,7 +52,7 @@ impl<T> Store<T> {
             format!("{name}.location is missing; set it to a PEM or PKCS#12 file")
         })?;
 
-        let bytes = read_file(&path)?;
+        let bytes = read_file(&path).map_err(|error| format!("{name}.location: {error}"))?;
         let value = load(&path, &bytes, &password, &make)?;
         Ok(Self { path, value, password, make: Box::new(make), last_read: Ok(bytes) })
     }

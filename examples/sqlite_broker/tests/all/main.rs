@@ -7,5 +7,6 @@ mod guide {
     #[allow(unreachable_pub)]
     mod program;
 }
+mod secrets;
 mod space;
 mod store;

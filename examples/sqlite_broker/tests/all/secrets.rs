@@ -1,0 +1,56 @@
+//! The binary does not print a private key that is given where a path belongs.
+
+use std::process::Command;
+
+use tempfile::tempdir;
+
+/// The slash makes this an invalid path for a new file too.
+const KEY: &str = "-----BEGIN PRIVATE KEY-----\nsecret/secret\n-----END PRIVATE KEY-----";
+
+/// Runs the broker until it fails, and returns its log. Words that start with `KAFKA_` are
+/// environment variables, and `$KEY` stands for `key`.
+fn startup_log(words: &str, key: &str) -> String {
+    let directory = tempdir().unwrap();
+    let mut command = Command::new(env!("CARGO_BIN_EXE_sqlite_broker"));
+    command.current_dir(&directory).args(["--from-env", "--listen=127.0.0.1:0"]);
+    if !words.contains("--data") {
+        command.arg("--data=broker.db");
+    }
+    for word in words.split(' ').map(|word| word.replace("$KEY", key)) {
+        match word.split_once('=').filter(|_| word.starts_with("KAFKA_")) {
+            Some((name, value)) => command.env(name, value),
+            None => command.arg(word),
+        };
+    }
+    let output = command.output().unwrap();
+    assert_eq!(output.status.code(), Some(2), "{words}");
+    String::from_utf8([output.stdout, output.stderr].concat()).unwrap()
+}
+
+#[test]
+fn pem_text_in_place_of_a_path_is_not_logged() {
+    let tls = "KAFKA_LISTENERS=SSL://:0 KAFKA_SSL_CLIENT_AUTH=required";
+    let sasl = "KAFKA_LISTENERS=SASL_PLAINTEXT://:0 --first-user=admin";
+    for (others, mistake, expected) in [
+        (tls, "KAFKA_SSL_KEYSTORE_LOCATION=$KEY", "ssl.keystore.location: this setting takes a"),
+        (tls, "KAFKA_SSL_KEYSTORE_FILENAME=$KEY", "ssl.keystore.location: this setting takes a"),
+        (tls, "KAFKA_SSL_KEY_CREDENTIALS=$KEY", "KEY_CREDENTIALS: this setting takes a path"),
+        (tls, "--set=ssl.truststore.location=$KEY", "truststore.location: this setting takes a"),
+        (sasl, "--first-password-file=$KEY", "--first-password-file: this setting takes a path"),
+        (sasl, "--first-password-file $KEY", "PEM text"),
+        ("--lease-ms=0", "$KEY", "PEM text"),
+        ("--lease-ms=0", "--data=$KEY", "takes a path"),
+    ] {
+        // `openssl rsa -text` prints the key's numbers before the PEM block.
+        for key in [KEY, &format!("privateExponent: secret\n{KEY}")] {
+            let log = startup_log(&format!("{others} {mistake}"), key);
+            assert!(log.contains(expected) && !log.contains("secret"), "{mistake}: {log}");
+        }
+    }
+}
+
+#[test]
+fn path_of_a_missing_file_is_logged() {
+    let log = startup_log("KAFKA_LISTENERS=SSL://:0 KAFKA_SSL_KEYSTORE_LOCATION=$KEY", "key.pem");
+    assert!(log.contains("ssl.keystore.location: cannot read key.pem: "), "{log}");
+}
