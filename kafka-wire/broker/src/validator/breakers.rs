@@ -66,7 +66,7 @@ impl CircuitBreakers {
     }
 
     /// Opens the topic's breaker, or keeps it open, after a call timed out or failed slowly.
-    pub(super) fn trip(&self, topic: &TopicInfo, timeout: Duration, is_slow_failure: bool) {
+    pub(super) fn trip(&self, topic: &TopicInfo, took: Duration, is_slow_failure: bool) {
         let last_timeout = Instant::now();
         let mut breakers = self.0.lock();
         if let Some(breaker) = breakers.get_mut(&topic.id).filter(|breaker| breaker.is_open()) {
@@ -84,11 +84,13 @@ impl CircuitBreakers {
         breakers.insert(topic.id, breaker);
         drop(breakers);
 
-        warn!(
-            topic = topic.name.as_str(),
-            ?timeout,
-            "validator timed out; rejecting batches for this topic until it recovers"
-        );
+        const EFFECT: &str = "rejecting batches for this topic until it recovers";
+        let topic = topic.name.as_str();
+        if is_slow_failure {
+            warn!(topic, ?took, "validator failed slowly; {EFFECT}");
+        } else {
+            warn!(topic, timeout = ?took, "validator timed out; {EFFECT}");
+        }
     }
 
     pub(super) fn end_probe(&self, topic: &TopicInfo, has_responded: bool) {

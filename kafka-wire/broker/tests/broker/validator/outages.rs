@@ -224,6 +224,9 @@ async fn slow_validator_error_opens_the_breaker_if_the_client_has_disconnected()
     drop(client);
     sleep(3 * SECOND).await;
     assert!(broker.status().validator_hangs.contains("orders"));
+    assert_logged(&[
+        r#"WARN validator failed slowly; rejecting batches for this topic until it recovers topic="orders" took=3s"#,
+    ]);
 }
 
 #[tokio::test(start_paused = true)]
