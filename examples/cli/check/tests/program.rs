@@ -172,6 +172,24 @@ fn delete_records_is_retried_once_after_a_timeout() {
 }
 
 #[test]
+fn list_groups_checks_wait_only_while_the_group_completes_its_rebalance() {
+    for (check, state, passes) in [
+        ("group_admin/group_is_listed", "CompletingRebalance", true),
+        ("group_admin/states_select_groups", "CompletingRebalance", true),
+        ("group_admin/group_is_listed", "PreparingRebalance", false),
+    ] {
+        let cluster = cluster();
+        let stale = cluster.fault::<ListGroupsRequest>().times(3).edit(move |response| {
+            response.groups.iter_mut().for_each(|group| group.group_state = state.into());
+        });
+
+        let report = run(&cluster, &[check]);
+        assert_eq!(report.is_ok(), passes, "{report}");
+        assert!(!passes || stale.fired() == 3, "{check} did not wait");
+    }
+}
+
+#[test]
 fn undeletable_topic_is_reported_as_a_leftover() {
     let cluster = cluster();
     let deletions = cluster.fault::<DeleteTopicsRequest>().always();

@@ -66,10 +66,7 @@ rules!(
     /// A coordinator lists its groups with their protocol type, state and type.
     #[api(LIST_GROUPS)]
     fn group_is_listed(t: &Session) {
-        let member = t.member();
-        let groups = t.send(request!(LIST_GROUPS {}).to(member.route())).ok().get("groups");
-        groups
-            .find("group_id", &member.group)
+        listed_after_sync(t, &t.member())
             .is("protocol_type", "consumer")
             .is("group_state", "Stable")
             .is("group_type", "classic");
@@ -79,6 +76,7 @@ rules!(
     #[api(LIST_GROUPS, "4+")]
     fn states_select_groups(t: &Session) {
         let member = t.member();
+        listed_after_sync(t, &member);
         listed(t, &member, "states_filter", "Stable").find("group_id", &member.group);
         listed(t, &member, "states_filter", "Empty").has_none_with("group_id", &member.group);
     }
@@ -129,6 +127,23 @@ rules!(
 #[track_caller]
 fn described(t: &Session<'_>, group: &str) -> Field {
     t.send(describe_group(group)).one("groups")
+}
+
+/// Returns the group's ListGroups entry once it has left the state CompletingRebalance. Kafka before
+/// 4.0 responds to SyncGroup just before it changes the state. DescribeGroups waits for the group's
+/// lock, but ListGroups does not.
+#[track_caller]
+fn listed_after_sync(t: &Session<'_>, member: &Member) -> Field {
+    let mut backoff = t.backoff();
+    loop {
+        let groups = t.send(request!(LIST_GROUPS {}).to(member.route())).ok().get("groups");
+        let group = groups.find("group_id", &member.group);
+        let is_early =
+            group.has("group_state") && group.text("group_state") == "CompletingRebalance";
+        if !is_early || !backoff.pause() {
+            return group;
+        }
+    }
 }
 
 /// Sends ListGroups with a single-value filter to the member's coordinator, and returns the groups.
