@@ -144,10 +144,12 @@ class Play:
 
         return partitions, "->", settled(ask)["codes"]
 
-    def next_batch(self, producer: Producer, _who: Message, partition: int) -> tuple[int, bool]:
+    def next_batch(self, producer: Producer, who: Message, partition: int) -> tuple[int, bool]:
         """Chooses a batch's sequence number and whether it is transactional. Both are sometimes wrong."""
         sequence = max(0, producer.sequences.get(partition, 0) + self.random.choices([0, -1, 1], [12, 2, 1])[0])
-        return sequence, self.random.random() < 0.95
+        # Nothing verifies the epoch of a non-transactional batch. If the coordinator has not issued it yet, Kafka's
+        # partition then rejects the next transaction's marker, and the coordinator retries forever.
+        return sequence, self.random.random() < 0.95 or who["ProducerEpoch"] > self.describe(producer)["ProducerEpoch"]
 
     def produce(self, producer: Producer) -> tuple[Any, ...]:
         version = 12 if producer.is_new else self.random.choice([9, 11])

@@ -122,26 +122,30 @@ pub fn explain_target(
     (all_classic && !records.is_empty() && records.iter().all(is_our_target)).then_some(IDLE)
 }
 
-/// Accepts another order of the sessions that end in the last of `steps`.
+/// Accepts another order of the sessions that end in the last of `steps`, if that explains every group
+/// whose records differ.
 pub fn explain_timers(steps: &[Value], difference: &Difference) -> Option<&'static str> {
-    let group = group_of(difference.records.keys().next()?);
-    let group = group.as_str()?;
-    if difference.records.keys().any(|key| group_of(key) != group) {
-        return None;
-    }
+    let records = &difference.records;
+    let is_explained = |key: &String| {
+        group_of(key).as_str().is_some_and(|group| downgrades_at_deadline(steps, difference, group))
+    };
+    (!records.is_empty() && records.keys().all(is_explained)).then_some(SAME_DEADLINE)
+}
 
+/// Whether the downgrade of `group` differs, in the step in which all of its sessions end.
+fn downgrades_at_deadline(steps: &[Value], difference: &Difference, group: &str) -> bool {
     // A reload or an upgrade starts the sessions of all members at once.
     let is_upgrade = |pair: &[Entry]| {
         conversion(pair) == Some(UPGRADES) && is(&record(&pair[0]).0, CLASSIC, group)
     };
-    let start = steps.iter().rposition(|step| {
-        step["reload"] == true || kafka(step).entries.windows(2).any(is_upgrade)
-    })?;
+    let start = steps
+        .iter()
+        .rposition(|step| step["reload"] == true || kafka(step).entries.windows(2).any(is_upgrade));
     let downgrades = difference
         .records
         .iter()
         .any(|(key, sides)| is(key, CLASSIC, group) && sides.iter().flatten().any(has_members));
-    (downgrades && ends_in_last_step(&steps[start..], SESSION_MS)).then_some(SAME_DEADLINE)
+    downgrades && start.is_some_and(|start| ends_in_last_step(&steps[start..], SESSION_MS))
 }
 
 /// Accepts that only Kafka expires a member of the new protocol, just when the time runs out that a
@@ -193,4 +197,27 @@ fn is_classic(profile: &Value) -> bool {
 
 fn has_members(group: &Value) -> bool {
     group[0][1]["members"].as_array().is_some_and(|members| !members.is_empty())
+}
+
+#[test]
+fn expiry_order_excuses_only_groups_that_downgrade_at_the_deadline() {
+    use serde_json::json;
+
+    let classic = vec![json!([[3, {"members": [{}]}], null])];
+    let downgrade = |group| (format!("{CLASSIC} {}", json!({"group": group})), classic.clone());
+    let epoch = |group| (format!("{EPOCH} {}", json!({"groupId": group})), vec![Value::Null]);
+    for (ours, advance_ms, is_excused) in [
+        (vec![downgrade("g"), downgrade("h"), epoch("h")], SESSION_MS, true),
+        (vec![downgrade("g"), downgrade("h")], SESSION_MS - 1, false),
+        (vec![downgrade("g"), epoch("h")], SESSION_MS, false),
+        (vec![], SESSION_MS, false),
+    ] {
+        let steps = [
+            json!({"reload": true, "answers": [], "records": []}),
+            json!({"advance_ms": advance_ms, "answers": [], "records": []}),
+        ];
+        let records = ours.into_iter().map(|(key, values)| (key, [Vec::new(), values])).collect();
+        let difference = Difference { answers: Default::default(), records };
+        assert_eq!(explain_timers(&steps, &difference).is_some(), is_excused);
+    }
 }
