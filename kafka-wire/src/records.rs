@@ -52,7 +52,7 @@
 //!
 //! | feature | crate | reason |
 //! |---|---|---|
-//! | `gzip` | `flate2` over `zlib-rs`, in Rust | faster than `miniz_oxide`. `libdeflater` does not report where a member ends, so it cannot read two |
+//! | `gzip` | `sirocco`, in Rust | faster than `zlib-rs` and `miniz_oxide`. `libdeflater` does not report where a member ends, so it cannot read two |
 //! | `snappy` | `snap`, in Rust | it needs no C compiler |
 //! | `lz4` | `lz4`, the C library | it has Kafka's levels, which `lz4_flex` lacks, and is faster |
 //! | `zstd` | `zstd-safe`, the C library | it has Kafka's levels, which `ruzstd` lacks, and is faster |

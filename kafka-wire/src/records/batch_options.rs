@@ -120,7 +120,7 @@ impl BatchOptions {
 
     /// Sets the compression level. The ranges match Kafka's settings:
     ///
-    /// - `compression.gzip.level`: 1 to 9, default 6.
+    /// - `compression.gzip.level`: 1 to 9, default 6. Level 5 is the same as 6, and 8 the same as 9.
     /// - `compression.lz4.level`: 1 to 17, default 9. Level 9 selects the fast algorithm; all other
     ///   levels compress better.
     /// - `compression.zstd.level`: -131072 to 22, default 3.

@@ -1,11 +1,12 @@
 //! Reading batches and records never panics and never takes more memory than the limit, whatever
-//! the bytes. Batches that can be read can be built again.
+//! the bytes. Batches that can be read can be built again. The gzip codec agrees with zlib-rs.
 #![no_main]
 
 #[path = "../../support/batch_bytes.rs"]
 mod batch_bytes;
 #[path = "../../support/counting.rs"]
 mod counting;
+mod zlib_rs;
 
 use counting::{Counting, usage};
 use kafka_wire::DecodeError;
@@ -29,6 +30,9 @@ fuzz_target!(|data: &[u8]| {
     if let Some((&head, records)) = data.split_first() {
         let count = i32::from(head >> 3);
         read(&batch_bytes::batch(Compression(head & 7), count, records));
+        if Compression(head & 7) == Compression::GZIP {
+            zlib_rs::compare(records, count % 9 + 1);
+        }
     }
 });
 

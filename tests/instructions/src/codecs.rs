@@ -5,6 +5,7 @@ use std::hint::black_box;
 use std::io::{Read, Write};
 
 use kafka_wire::records::Compression;
+use sirocco::{Format, deflate, inflate};
 
 use crate::measure;
 use crate::records::{batch, values};
@@ -16,23 +17,20 @@ fn plain() -> Vec<u8> {
 
 pub fn gzip_read() {
     let compressed = batch(Compression::GZIP, &values(), Vec::new()).split_off(61);
-    let mut out = Vec::new();
+    let mut out = vec![0; plain().len()];
+    let mut decoder = inflate::Decoder::new(Format::Gzip);
     measure(|| {
-        out.clear();
-        flate2::bufread::GzDecoder::new(black_box(&compressed[..]))
-            .read_to_end(&mut out)
-            .expect("gzip");
+        assert!(decoder.decompress(black_box(&compressed), &mut out, true).expect("gzip").done);
         black_box(&out);
     });
 }
 
 pub fn gzip_write() {
     let plain = plain();
-    let mut out = Vec::new();
+    let mut out = vec![0; deflate::compress_bound(Format::Gzip, plain.len())];
+    let mut encoder = deflate::Encoder::new(Format::Gzip, deflate::Level::new(6));
     measure(|| {
-        out.clear();
-        let mut encoder = flate2::write::GzEncoder::new(&mut out, flate2::Compression::new(6));
-        encoder.write_all(black_box(&plain)).and_then(|()| encoder.finish()).expect("gzip");
+        assert!(encoder.compress(black_box(&plain), &mut out, deflate::Flush::Finish).done);
         black_box(&out);
     });
 }

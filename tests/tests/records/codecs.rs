@@ -158,6 +158,8 @@ const LIMIT: usize = 64 << 10;
 
 #[test]
 fn rejects_a_decompression_bomb_with_bounded_memory() {
+    // Allocates the thread's gzip decoder, which outlives the batch.
+    values(Compression::GZIP, 1, &compressed(Compression::GZIP, 0, b"one")).expect("a record");
     for compression in CODECS {
         let bomb = batch(compression, 1, &compressed(compression, 0, &vec![0; BOMB]));
         assert!(bomb.len() < BOMB / 20, "{compression}: {}", bomb.len());

@@ -19,6 +19,7 @@ mod compressed_record;
 mod counting;
 mod custom_compression;
 mod errors;
+mod gzip;
 mod hostile;
 mod inspect_tree;
 #[path = "../catalogue/lines.rs"]

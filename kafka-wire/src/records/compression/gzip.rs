@@ -1,12 +1,14 @@
 //! gzip, RFC 1952.
 
-use std::io::{Read, Write};
+mod context;
 
-use flate2::bufread::GzDecoder;
-use flate2::write::GzEncoder;
-use flate2::{Crc, Decompress, FlushDecompress, Status};
+use sirocco::Format;
+use sirocco::deflate::{Flush, Level};
+use sirocco::inflate::{Decoder, Error};
 
 use super::{End, Fault};
+use crate::checksum::crc32;
+use context::{with_decoder, with_encoder};
 
 /// The first bytes of every gzip member: the magic number and the compression method (deflate).
 const MEMBER: [u8; 3] = [0x1f, 0x8b, 8];
@@ -16,42 +18,40 @@ const FIRST_ROOM: usize = 4 << 10;
 
 /// Decompresses all gzip members in `input`. As in Kafka, trailing bytes that do not start a gzip
 /// member are ignored.
+///
+/// The buffer never exceeds the limit by more than one byte. After an error it keeps its length,
+/// which is charged against the total limit, because the decoder does not report how much it wrote.
 pub(super) fn decompress(input: &[u8], out: &mut Vec<u8>, limit: usize) -> Result<(), Fault> {
-    let mut rest = input;
-    loop {
-        let mut decoder = GzDecoder::new(rest);
-        read_all(&mut decoder, out, limit)?;
-        rest = decoder.into_inner();
-        if !rest.starts_with(&MEMBER) {
-            return Ok(());
-        }
-    }
-}
-
-/// Reads to the end, into a buffer that never exceeds the limit by more than one byte.
-fn read_all(decoder: &mut impl Read, out: &mut Vec<u8>, limit: usize) -> Result<(), Fault> {
-    let mut filled = out.len();
-    loop {
-        if filled == out.len() {
-            let additional = filled.max(FIRST_ROOM).min(limit.saturating_add(1) - filled);
-            out.reserve_exact(additional);
-            out.resize(filled + additional, 0);
-        }
-        match decoder.read(out.get_mut(filled..).unwrap_or_default()) {
-            Ok(0) => {
-                out.truncate(filled);
-                return Ok(());
+    with_decoder(|decoder| {
+        let mut rest = input;
+        let mut filled = out.len();
+        let mut member_start = filled;
+        loop {
+            if filled == out.len() {
+                let additional = filled.max(FIRST_ROOM).min(limit.saturating_add(1) - filled);
+                out.reserve_exact(additional);
+                out.resize(filled + additional, 0);
             }
-            Ok(more) => filled += more,
-            Err(error) if error.kind() == std::io::ErrorKind::UnexpectedEof => {
-                return Err(Fault::Malformed("truncated member"));
+            // The decoder resumes where it stopped, and uses the member's output as its window.
+            let member = out.get_mut(member_start..).unwrap_or_default();
+            let progress = decoder.decompress(rest, member, true).map_err(|error| match error {
+                Error::Truncated => Fault::Malformed("truncated member"),
+                _ => Fault::Malformed("corrupt header, block or checksum"),
+            })?;
+            rest = rest.get(progress.consumed..).unwrap_or_default();
+            filled += progress.output.len();
+            if filled > limit {
+                return Err(Fault::Limit);
             }
-            Err(_) => return Err(Fault::Malformed("corrupt header, block or checksum")),
+            if progress.done {
+                if !rest.starts_with(&MEMBER) {
+                    out.truncate(filled);
+                    return Ok(());
+                }
+                member_start = filled;
+            }
         }
-        if filled > limit {
-            return Err(Fault::Limit);
-        }
-    }
+    })
 }
 
 /// How many bytes Java's `GZIPInputStream` reads at a time in Kafka.
@@ -73,9 +73,9 @@ pub(super) fn delivered(input: &[u8], out: &mut Vec<u8>, limit: usize) -> End {
     const BROKEN: End = End::Broken("corrupt header, block or checksum");
     let Some(mut at) = header_size(input) else { return BROKEN };
     let mut filled = at;
-    let mut chunk = std::vec![0; READ];
+    let mut decoder = Box::new(Decoder::new(Format::Deflate));
     loop {
-        let end = member(input, &mut at, &mut filled, &mut chunk, out, limit);
+        let end = member(input, &mut at, &mut filled, &mut decoder, out, limit);
         let Some(end) = end else { return BROKEN };
         let trailer = input.get(at..).and_then(<[u8]>::first_chunk);
         if trailer != Some(&end) {
@@ -97,30 +97,29 @@ fn member(
     input: &[u8],
     at: &mut usize,
     filled: &mut usize,
-    chunk: &mut [u8],
+    decoder: &mut Decoder,
     out: &mut Vec<u8>,
     limit: usize,
 ) -> Option<[u8; TRAILER]> {
-    let mut inflater = Decompress::new(false);
-    let mut crc = Crc::new();
+    let start = out.len();
     loop {
-        let before = (inflater.total_in(), inflater.total_out());
         let source = input.get(*at..*filled)?;
-        let status = inflater.decompress(source, chunk, FlushDecompress::Sync).ok()?;
-        let consumed = usize::try_from(inflater.total_in() - before.0).ok()?;
-        let produced = usize::try_from(inflater.total_out() - before.1).ok()?;
-        *at += consumed;
-        let produced = chunk.get(..produced)?;
-        out.extend_from_slice(produced);
-        crc.update(produced);
-        if status == Status::StreamEnd {
-            let mut trailer = [0; TRAILER];
-            let (sum, size) = trailer.split_at_mut(TRAILER / 2);
-            sum.copy_from_slice(&crc.sum().to_le_bytes());
-            size.copy_from_slice(&crc.amount().to_le_bytes());
-            return Some(trailer);
+        let before = out.len();
+        out.resize(before + READ, 0);
+        let Ok(progress) = decoder.decompress(source, out.get_mut(start..)?, false) else {
+            out.truncate(before);
+            return None;
+        };
+        let (produced, done) = (progress.output.len(), progress.done);
+        *at += progress.consumed;
+        out.truncate(before + produced);
+        if done {
+            let plain = out.get(start..)?;
+            // The checksum, then the length modulo 2^32.
+            let trailer = u64::from(crc32(plain)) | (plain.len() as u64) << 32;
+            return Some(trailer.to_le_bytes());
         }
-        if produced.is_empty() {
+        if produced == 0 {
             if *at < *filled || *filled == input.len() {
                 return None;
             }
@@ -154,10 +153,9 @@ fn header_size(input: &[u8]) -> Option<usize> {
         }
     }
     if flags & CHECKSUM != 0 {
-        let mut crc = Crc::new();
-        crc.update(input.get(..input.len() - rest.len())?);
+        let crc = crc32(input.get(..input.len() - rest.len())?);
         let (stored, after) = rest.split_first_chunk()?;
-        if crc.sum() & 0xffff != u32::from(u16::from_le_bytes(*stored)) {
+        if crc & 0xffff != u32::from(u16::from_le_bytes(*stored)) {
             return None;
         }
         rest = after;
@@ -167,8 +165,22 @@ fn header_size(input: &[u8]) -> Option<usize> {
 
 /// Compresses `input` as a single gzip member.
 pub(super) fn compress(input: &[u8], out: &mut Vec<u8>, level: i32) -> Result<(), &'static str> {
-    let level = flate2::Compression::new(level.unsigned_abs());
-    let mut encoder = GzEncoder::new(out, level);
-    let written = encoder.write_all(input).and_then(|()| encoder.finish());
-    written.map(drop).map_err(|_| "failed to write gzip data")
+    let level = match u8::try_from(level) {
+        // At these two levels, sirocco's output for log lines is over 2% larger than zlib-rs's.
+        Ok(level @ (5 | 8)) => level + 1,
+        Ok(level @ 1..=9) => level,
+        _ => return Err("invalid level"),
+    };
+    with_encoder(Level::new(level), |encoder| {
+        // Sizing `out` for the worst case would leave it with the capacity of the uncompressed
+        // input, and a broker keeps that buffer.
+        let mut chunk = [0; 4 << 10];
+        loop {
+            let progress = encoder.compress(input, &mut chunk, Flush::Finish);
+            out.extend_from_slice(progress.output);
+            if progress.done {
+                return Ok(());
+            }
+        }
+    })
 }

@@ -26,7 +26,11 @@ fn build(compression: Compression, values: &[String]) -> Vec<u8> {
 }
 
 pub fn rows(codec: &str, count: u64) -> [Row; 3] {
-    let compression = if codec == "zstd" { Compression::ZSTD } else { Compression::NONE };
+    let compression = match codec {
+        "gzip" => Compression::GZIP,
+        "zstd" => Compression::ZSTD,
+        _ => Compression::NONE,
+    };
     let value = |id: u64| {
         let user = (id + 1).wrapping_mul(0x9e37_79b9_7f4a_7c15);
         format!(
@@ -73,7 +77,7 @@ fn time(work: &mut dyn FnMut()) -> f64 {
 
 fn main() {
     println!("codec\trecords\toperation\tns");
-    for codec in ["none", "zstd"] {
+    for codec in ["none", "gzip", "zstd"] {
         for (name, mut work) in [1, 16, 1000].into_iter().flat_map(|count| rows(codec, count)) {
             let mut times: Vec<f64> = (0..ROUNDS).map(|_| time(&mut work)).collect();
             println!("{name}\t{:.0}", median(&mut times));
