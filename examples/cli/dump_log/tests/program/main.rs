@@ -5,9 +5,8 @@ mod secret_detection;
 mod selection;
 
 use std::fs;
-use std::io::Write as _;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output, Stdio};
+use std::process::{Command, Output};
 
 use kafka_wire::coordinator_record::encode_key;
 use kafka_wire::messages::{
@@ -244,6 +243,9 @@ fn accepts_valid_and_rejects_corrupt_producer_snapshot() {
 #[cfg(target_os = "linux")]
 #[test]
 fn verify_streams_a_segment_larger_than_its_memory_limit() {
+    use std::io::Write as _;
+    use std::process::Stdio;
+
     const BATCHES: i64 = 80;
     let value = vec![7; 1 << 20];
     let script = "ulimit -v 65536; exec \"$0\" --verify --kind segment /dev/stdin";
