@@ -3,7 +3,7 @@
 mod context;
 
 use sirocco::Format;
-use sirocco::deflate::{Flush, Level};
+use sirocco::deflate::{Flush, Level, compress_bound};
 use sirocco::inflate::{Decoder, Error};
 
 use super::{End, Fault};
@@ -163,6 +163,9 @@ fn header_size(input: &[u8]) -> Option<usize> {
     Some(input.len() - rest.len())
 }
 
+/// The most output per call of the encoder, which writes a block faster if all of it fits.
+const CHUNK: usize = 64 << 10;
+
 /// Compresses `input` as a single gzip member.
 pub(super) fn compress(input: &[u8], out: &mut Vec<u8>, level: i32) -> Result<(), &'static str> {
     let level = match u8::try_from(level) {
@@ -174,7 +177,7 @@ pub(super) fn compress(input: &[u8], out: &mut Vec<u8>, level: i32) -> Result<()
     with_encoder(Level::new(level), |encoder| {
         // Sizing `out` for the worst case would leave it with the capacity of the uncompressed
         // input, and a broker keeps that buffer.
-        let mut chunk = [0; 4 << 10];
+        let mut chunk = std::vec![0; compress_bound(Format::Gzip, input.len()).min(CHUNK)];
         loop {
             let progress = encoder.compress(input, &mut chunk, Flush::Finish);
             out.extend_from_slice(progress.output);
