@@ -156,7 +156,8 @@ fn array_with_unknown_tags_counts_once_against_the_memory_limit() {
     let mut rows = Rows { rows: vec![row; 1000] };
     rows.rows[500].unknown_tagged_fields.insert(0, &b""[..]);
     let bytes = rows.to_bytes(0).expect("it has tags");
-    let memory = 1000 * size_of::<Row>() + size_of::<(Vec<(u32, Bytes)>, usize)>() + 40;
+    let tags = size_of::<(Vec<(u32, Bytes)>, usize)>() + size_of::<(u32, Bytes)>();
+    let memory = 1000 * size_of::<Row>() + tags;
     let options = DecodeOptions::new().with_memory_limit(memory);
     assert_eq!(Rows::from_bytes_with(&bytes, 0, &options).expect("just enough"), rows);
     let options = DecodeOptions::new().with_memory_limit(memory - 1);

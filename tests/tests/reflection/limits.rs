@@ -59,9 +59,15 @@ fn all_decoders_hit_the_memory_limit_on_a_million_empty_strings() {
             .expect_err("24 bytes for each");
         assert!(is_over_limit(&derived), "{derived}");
         let (tree, tree_usage) = usage(|| Tree::body(schema, &bytes, 5, &options));
-        let tree = tree.error().expect("over the limit").clone();
         let (value, value_usage) = usage(|| read(schema, &bytes, 5, &options));
         let (json, json_usage) = usage(|| decode_json(schema, &bytes, 5, &options));
+        // On a 32-bit target, the rows fit their default limit, which is six times higher.
+        if cfg!(target_pointer_width = "32") && options == DecodeOptions::new() {
+            let peak = tree_usage.peak.max(value_usage.peak).max(json_usage.peak);
+            assert!(peak <= 6 * options.memory_limit(bytes.len()), "{peak}");
+            continue;
+        }
+        let tree = tree.error().expect("over the limit").clone();
         for (error, usage) in [
             (tree, tree_usage),
             (value.expect_err("over the limit"), value_usage),
