@@ -11,6 +11,10 @@ use std::collections::BTreeMap;
 use std::io::{BufRead, stdin};
 use std::process::ExitCode;
 
+// `cargo test` builds no other program of this package, so Cargo would report these as unused.
+#[cfg(test)]
+use {kafka_check as _, kafka_test_cluster as _};
+
 #[cfg(test)]
 mod allocations;
 mod compare;
