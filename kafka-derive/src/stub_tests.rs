@@ -80,7 +80,7 @@ impl Random {
     fn members(&mut self, form: &str) -> String {
         let count = self.pick(&[1, 2, 3]);
         let member = |_| {
-            let keys = self.pick(&[&[""], &[""], FIELD_KEYS]);
+            let keys = self.pick(&[&[""][..], &[""], FIELD_KEYS]);
             let (keys, name) = (self.pick(keys), self.pick(&["a", "b", "c", "d", "e", "r#e"]));
             format!("#[kafka({keys})] {},", form.replace('N', name).replace('T', &self.ty()))
         };
