@@ -110,7 +110,8 @@ fn member(
             out.truncate(before);
             return None;
         };
-        let (produced, done) = (progress.output.len(), progress.done);
+        let produced = progress.output.len();
+        let done = progress.done;
         *at += progress.consumed;
         out.truncate(before + produced);
         if done {

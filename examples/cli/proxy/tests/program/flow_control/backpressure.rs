@@ -79,7 +79,7 @@ async fn peer_that_stops_reading_causes_backpressure_with_bounded_memory() -> io
     Ok(())
 }
 
-/// The proxy's own answers are held back like the broker's.
+/// Backpressure also applies to the error responses that the proxy generates.
 #[tokio::test(flavor = "multi_thread")]
 async fn unread_error_responses_cause_backpressure_with_bounded_memory() -> io::Result<()> {
     let listener = TcpListener::bind("127.0.0.1:0").await?;
@@ -89,7 +89,7 @@ async fn unread_error_responses_cause_backpressure_with_bounded_memory() -> io::
     // The broker sees nothing.
     let (_broker, _) = listener.accept().await?;
     let (mut from_proxy, mut to_proxy) = client.into_split();
-    // The answer has all names again.
+    // The response repeats every topic name, so it is as large as the request.
     let request = delete_topics();
     let sent = Arc::new(AtomicU64::new(0));
     let counter = Arc::clone(&sent);
