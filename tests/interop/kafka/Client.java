@@ -16,7 +16,9 @@ import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -92,12 +94,15 @@ public class Client {
         try (KafkaConsumer<byte[], byte[]> consumer =
                  new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             consumer.subscribe(List.of(topic));
-            for (int seen = 0; seen < count; OUT.flush())
-                for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(200))) {
-                    print(record);
-                    seen++;
-                }
-            consumer.commitSync();
+            Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+            for (int seen = 0; seen < count; OUT.flush()) {
+                ConsumerRecords<byte[], byte[]> records = consumer.poll(Duration.ofMillis(200));
+                records.forEach(Client::print);
+                seen += records.count();
+                offsets.putAll(records.nextOffsets());
+            }
+            // Without an argument, this omits a partition whose position awaits validation after a leader change.
+            consumer.commitSync(offsets);
         }
     }
 
