@@ -3,11 +3,11 @@
 
 use proc_macro2::{Group, Ident, Span, TokenStream, TokenTree};
 use quote::{ToTokens, quote};
-use syn::{Attribute, Data, DeriveInput, Meta};
+use syn::{Attribute, Data, DeriveInput, Field, Meta};
 
 use crate::types::mentions;
 
-/// Replaces `Self` in the attributes and field types of `input`.
+/// Replaces `Self` in the attributes and field types of `input`, where the generated code needs it.
 pub(crate) fn replace(input: &mut DeriveInput) {
     let DeriveInput { attrs, ident, generics, data, .. } = input;
     let (_, arguments, _) = generics.split_for_impl();
@@ -21,10 +21,9 @@ pub(crate) fn replace(input: &mut DeriveInput) {
     };
     for field in fields {
         owner.replace_in_attributes(&mut field.attrs);
-        // A skipped or converted field may contain its own struct. If its type named a type
+        // A skipped or converted field may contain its own struct. If its type named a generic
         // parameter, it would get a bound, and that bound would be cyclic.
-        let keeps_self = generics.type_params().next().is_some()
-            && field.attrs.iter().any(|attribute| has_word(attribute, &["skip", "with"]));
+        let keeps_self = has_key(field, "skip") || (owner.is_generic && has_key(field, "with"));
         if has_self(&field.ty)
             && !keeps_self
             && let Ok(ty) = syn::parse2(owner.replace(field.ty.to_token_stream()))
@@ -41,9 +40,11 @@ struct Owner {
 }
 
 impl Owner {
+    /// A generic type keeps `Self`, because its attributes are only used inside its impls.
     fn replace_in_attributes(&self, attributes: &mut [Attribute]) {
         for attribute in attributes {
             if let Meta::List(list) = &mut attribute.meta
+                && !self.is_generic
                 && has_self(&list.tokens)
             {
                 list.tokens = self.replace(list.tokens.clone());
@@ -51,30 +52,33 @@ impl Owner {
         }
     }
 
+    /// A macro's arguments are unchanged, because the name could select another of its rules.
     fn replace(&self, tokens: TokenStream) -> TokenStream {
         let mut replaced = TokenStream::new();
-        let mut tokens = tokens.into_iter().peekable();
-        while let Some(token) = tokens.next() {
-            // A default's path cannot have generic arguments, so a generic type keeps `Self::NAME`.
-            let keeps_self = self.is_generic
-                && matches!(tokens.peek(), Some(TokenTree::Punct(sign)) if sign.as_char() == ':');
-            match token {
-                TokenTree::Ident(word) if word == "Self" && !keeps_self => {
+        let mut is_macro_call = false;
+        for token in tokens {
+            match &token {
+                TokenTree::Ident(word) if word == "Self" => {
                     for mut part in self.ty.clone() {
                         part.set_span(part.span().located_at(word.span()));
                         part.to_tokens(&mut replaced);
                     }
                 }
-                TokenTree::Group(group) => {
+                TokenTree::Group(group) if !is_macro_call => {
                     let mut new = Group::new(group.delimiter(), self.replace(group.stream()));
                     new.set_span(group.span());
                     new.to_tokens(&mut replaced);
                 }
                 token => token.to_tokens(&mut replaced),
             }
+            is_macro_call = matches!(token, TokenTree::Punct(sign) if sign.as_char() == '!');
         }
         replaced
     }
+}
+
+fn has_key(field: &Field, key: &str) -> bool {
+    field.attrs.iter().any(|each| each.path().is_ident("kafka") && has_word(each, &[key]))
 }
 
 /// Whether `tokens` use the derived type's `Self`. An item in a const block has its own.

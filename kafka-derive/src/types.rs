@@ -338,7 +338,7 @@ pub(crate) fn names_owner(ty: &Type, owner: &Ident) -> bool {
     let Type::Path(ty) = bare(ty) else { return false };
     let mut segments = ty.path.segments.iter();
     match (segments.next(), segments.next(), segments.next()) {
-        (Some(only), None, _) => only.ident == *owner,
+        (Some(only), None, _) => only.ident == *owner || only.ident == "Self",
         (Some(first), Some(last), None) => first.ident == "self" && last.ident == *owner,
         _ => false,
     }

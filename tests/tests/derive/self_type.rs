@@ -123,3 +123,71 @@ fn a_generic_struct_can_skip_a_field_that_contains_self() {
     let node = Node::<i8>::from_slice(&[7], 0).unwrap();
     assert!(node.value == 7 && node.next.0.is_none());
 }
+
+#[test]
+fn a_struct_with_a_const_parameter_can_skip_a_field_that_contains_self() {
+    #[derive(KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "none", std_traits)]
+    struct Node<const N: usize> {
+        value: i8,
+        #[kafka(skip)]
+        children: Vec<Self>,
+    }
+
+    assert_eq!(Node::<3>::from_slice(&[7], 0).unwrap(), Node { value: 7, children: Vec::new() });
+}
+
+#[test]
+fn a_generic_struct_can_be_its_own_adapter() {
+    #[derive(KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "none")]
+    struct Entry<T> {
+        #[kafka(with = Self, none = u16::MAX)]
+        level: Option<u8>,
+        #[rustfmt::skip]
+        key: KeyOf<Self>,
+        value: T,
+    }
+
+    impl<T> Keyed for Entry<T> {
+        type Key = i8;
+    }
+
+    impl<T> Adapter<u8> for Entry<T> {
+        type Wire = u16;
+
+        fn to_wire(level: &u8) -> Result<u16, &'static str> {
+            Ok(u16::from(*level))
+        }
+        fn from_wire(level: u16) -> Result<u8, &'static str> {
+            u8::try_from(level).map_err(|_| "too large")
+        }
+        fn placeholder() -> u8 {
+            0
+        }
+    }
+
+    let entry = Entry { level: None, key: 1, value: 2_i8 };
+    assert_eq!(entry.to_bytes(0).unwrap(), &b"\xff\xff\x01\x02"[..]);
+}
+
+#[test]
+fn a_macro_receives_self_unchanged() {
+    macro_rules! id {
+        (Self) => {
+            i16
+        };
+        ($other:ty) => {
+            i64
+        };
+    }
+
+    #[derive(KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "none")]
+    struct Node {
+        own: id!(Self),
+        parent: id!(Node),
+    }
+
+    assert_eq!(Node { own: 1, parent: 2 }.to_bytes(0).unwrap(), &b"\0\x01\0\0\0\0\0\0\0\x02"[..]);
+}
