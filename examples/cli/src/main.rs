@@ -22,7 +22,7 @@ Output is colored only on a terminal, and never if NO_COLOR is set.";
 
 /// Tools for Apache Kafka's protocol
 #[derive(Parser)]
-#[command(name = "kafka-wire", bin_name = "kafka-wire", version, after_help = EXAMPLES)]
+#[command(name = "kafka-wire", version, after_help = EXAMPLES)]
 #[allow(clippy::large_enum_variant, reason = "there is one value")]
 enum Command {
     #[command(flatten)]

@@ -1,5 +1,6 @@
 //! Tests the top-level command. `.ci/command` installs it and runs each subcommand.
 
+use std::env::consts::EXE_SUFFIX;
 use std::process::Command;
 
 const PROGRAMS: [&str; 10] = [
@@ -33,7 +34,7 @@ fn each_subcommand_has_its_name_and_an_example_in_its_help() {
     for name in PROGRAMS {
         let (status, help) = kafka_wire(&[name, "--help"], &[]);
         assert_eq!(status, Some(0), "{name}");
-        assert!(help.contains(&format!("Usage: kafka-wire {name}")), "{help}");
+        assert!(help.contains(&format!("Usage: kafka-wire{EXE_SUFFIX} {name}")), "{help}");
         assert!(help.contains("Example"), "{help}");
     }
 }
