@@ -283,7 +283,8 @@ fn connect(path: &Path) -> Result<Connection, StoreError> {
     let application: i32 = db.pragma_query_value(None, "application_id", |row| row.get(0))?;
     let format: i32 = db.pragma_query_value(None, "user_version", |row| row.get(0))?;
 
-    if path.metadata()?.len() == 0 || is_unfinished(&db)? {
+    let bytes = path.metadata()?.len();
+    if bytes == 0 || (bytes == 16384 && is_unfinished(&db)?) {
         create_tables(&mut db)?;
     } else if application != APPLICATION_ID {
         return Err(StoreError::failed("the file is not a database created by this broker"));
@@ -305,7 +306,7 @@ fn connect(path: &Path) -> Result<Connection, StoreError> {
 }
 
 /// Whether a crash has interrupted [`create_tables`]. Setting `auto_vacuum` commits the first page,
-/// so the file then has our page layout and nothing else.
+/// so the file is then a single page with our layout and nothing else.
 fn is_unfinished(db: &Connection) -> rusqlite::Result<bool> {
     let sql = "SELECT (page_size, auto_vacuum, application_id, user_version, schema_version)
             = (16384, 2, 0, 0, 0)

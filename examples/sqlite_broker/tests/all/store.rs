@@ -142,6 +142,7 @@ async fn rejects_foreign_or_newer_database_file_without_modifying_it() {
         ("application", format!("{PAGE_LAYOUT}; PRAGMA application_id = 1")),
         ("version", format!("{PAGE_LAYOUT}; PRAGMA user_version = 1")),
         ("view", format!("{PAGE_LAYOUT}; CREATE VIEW one AS SELECT 1")),
+        ("table", format!("{PAGE_LAYOUT}; CREATE TABLE one (x); PRAGMA schema_version = 0")),
         ("pages", PAGE_LAYOUT.replace("16384", "4096")),
         ("vacuum", PAGE_LAYOUT.replace("INCREMENTAL", "FULL")),
     ];
