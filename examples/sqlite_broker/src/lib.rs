@@ -280,8 +280,9 @@ fn connect(path: &Path) -> Result<Connection, StoreError> {
     // Closing a connection can checkpoint. Disable that until we know that the file is ours.
     let mut db = Connection::open(path)?;
     db.set_db_config(SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, true)?;
-    let application: i32 = db.pragma_query_value(None, "application_id", |row| row.get(0))?;
-    let format: i32 = db.pragma_query_value(None, "user_version", |row| row.get(0))?;
+    // `pragma_query_value` would parse the schema, which can fail for a foreign or newer file.
+    let application: i32 = db.query_row("PRAGMA application_id", [], |row| row.get(0))?;
+    let format: i32 = db.query_row("PRAGMA user_version", [], |row| row.get(0))?;
 
     let bytes = path.metadata()?.len();
     if bytes == 0 || (bytes == 16384 && is_unfinished(&db)?) {

@@ -158,7 +158,8 @@ async fn rejects_foreign_or_newer_database_file_without_modifying_it() {
 
     drop(SqliteStore::new(path("newer")).await.unwrap());
     // The dropped store closes in the background, and must find nothing left to checkpoint.
-    let upgrade = "PRAGMA user_version = 2; PRAGMA wal_checkpoint(TRUNCATE)";
+    let upgrade = "PRAGMA user_version = 2; PRAGMA writable_schema = ON;
+        UPDATE sqlite_schema SET sql = sql || ' UNKNOWN_SYNTAX'; PRAGMA wal_checkpoint(TRUNCATE)";
     Connection::open(path("newer")).unwrap().execute_batch(upgrade).unwrap();
     assert_eq!(
         open_error(&path("newer")).await,
