@@ -34,13 +34,33 @@ macro_rules! for_one {
 
 for_one!(
     JoinGroupRequest => INCONSISTENT_GROUP_PROTOCOL,
-    SyncGroupRequest,
-    HeartbeatRequest,
     LeaveGroupRequest,
     ConsumerGroupHeartbeatRequest => GROUP_ID_NOT_FOUND,
     OffsetCommitRequest => GROUP_ID_NOT_FOUND,
     OffsetDeleteRequest
 );
+
+/// Implements a handler that responds with `$code` while the coordinator is loading, which it does
+/// after every failed write. `COORDINATOR_LOAD_IN_PROGRESS` would end the member's consumer.
+macro_rules! for_member {
+    ($request:ty => $response:ident, $code:ident) => {
+        impl Handle<$request> for Broker {
+            async fn handle(&self, request: $request, context: &Context) -> Reply<$response> {
+                self.respond_under_lease(context);
+                match self.0.groups.of(&request.group_id).await {
+                    Err(ErrorCode::COORDINATOR_LOAD_IN_PROGRESS) => {
+                        Ok($response { error_code: ErrorCode::$code, ..Default::default() }.into())
+                    }
+                    groups => groups?.handle(request, context).await,
+                }
+            }
+        }
+    };
+}
+
+// Kafka also acknowledges heartbeats while it loads.
+for_member!(HeartbeatRequest => HeartbeatResponse, NONE);
+for_member!(SyncGroupRequest => SyncGroupResponse, REBALANCE_IN_PROGRESS);
 
 /// Defines the handler for a request that names several groups. The handler splits the request's
 /// `$asked` list by coordinator, and merges the results into the response's `$answered` list.
