@@ -115,8 +115,10 @@ impl FetchReads {
             None if log.loaded().is_ok() => Read::Done(Ok(ReadBatches::none(read_request.offset))),
             None => log.start_read(ReadRequest::OPEN),
         };
-        if let Some(Ok(batches)) = read.result() {
-            self.has_records |= batches.size() > 0;
+        if let Some(Ok(batches)) = read.result()
+            && batches.has_records
+        {
+            self.has_records = true;
             self.budget -= batches.size().min(read_request.max_bytes);
         }
         if let Read::Shared(shared) = &read {

@@ -1,8 +1,8 @@
 //! Tracks the corrupt record blocks of a log, and the offsets skipped because of them.
 //!
-//! A skipped block is returned to readers as an empty batch. A single read never continues past a
-//! skipped block, because the block may have contained a transaction marker, and the consumer would
-//! wait for that marker forever.
+//! A skipped block is read as an empty batch. A single read never returns records from both sides
+//! of a skipped block, because the block may have contained a transaction marker, and the consumer
+//! would wait for that marker forever.
 
 use std::ops::Range;
 

@@ -1,5 +1,11 @@
 //! A consumer read: opens the log, reads batches and lists aborted transactions.
+//!
+//! A read omits the batches in which compaction has left nothing for the reader. KafkaJS and rskafka
+//! advance only past records, so they would fetch such a batch forever, and kafka-go cannot parse
+//! two empty batches in a row. The last visible batch is never omitted, because other clients need
+//! it to reach the end offset.
 
+use std::net::Ipv4Addr;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -10,11 +16,15 @@ use kafka_wire::{ErrorCode, Records};
 
 use super::PartitionLog;
 use crate::error::Error;
+use crate::runtime::work::is_light;
 
 /// How many offsets past the returned records a read searches for aborted transactions. This
 /// approximates Kafka, which searches up to its next index entry. Kafka's index entries are 4 KiB
 /// apart, which is 60 batches of the minimum size.
 const ABORTED_LOOKAHEAD: i64 = 60;
+/// The minimum store read size, in bytes, while a read passes blocks that compaction has emptied.
+/// This covers over 1,000 such blocks.
+const EMPTIED_READ_BYTES: usize = 64 << 10;
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct ReadRequest {
@@ -33,7 +43,10 @@ pub(crate) struct ReadBatches {
     /// returned whole is not copied.
     parts: Vec<Bytes>,
     size: usize,
-    /// The offset after the batches.
+    /// Whether the batches have a record at or after the requested offset. A transaction marker
+    /// counts as a record.
+    pub(crate) has_records: bool,
+    /// The offset after the batches, including any that were omitted.
     pub(crate) next: i64,
     /// The aborted transactions that overlap the batches. The list may also include later
     /// transactions. It is empty unless the read had `only_committed` set.
@@ -52,36 +65,32 @@ impl PartitionLog {
         self: Arc<Self>,
         read_request: ReadRequest,
     ) -> Result<ReadBatches, Error> {
-        let ReadRequest { offset, only_committed, max_bytes, min_bytes } = read_request;
+        let ReadRequest { offset, only_committed, max_bytes, .. } = read_request;
         self.load().await?;
         let end = {
             let state = self.state();
             if offset < state.start.offset {
                 return Err(ErrorCode::OFFSET_OUT_OF_RANGE.into());
             }
-            // Stop after a skipped range, because it may have contained a transaction marker.
-            let skipped = state.next_skipped(offset).map_or(i64::MAX, |skipped| skipped.end);
-            state.visible_end(only_committed).min(skipped)
+            state.visible_end(only_committed)
         };
 
-        let mut read = ReadBatches::none(offset);
-        while read.next < end {
-            let blocks = match self.blocks(read.next, max_bytes.saturating_sub(read.size)).await {
-                Ok(blocks) => blocks,
-                // Deliver the records read so far. The next read reports the error.
-                Err(_) if read.size > 0 => break,
-                Err(error) => return Err(error),
-            };
-            let has_capacity = blocks.iter().all(|block| read.push(&block.bytes, end, max_bytes));
-            if !has_capacity || read.size >= min_bytes.min(max_bytes) {
-                break;
+        let mut read = self.read_range(offset..end, read_request).await?;
+        if let Some(next) = self.exhausted_batch_end(&read, offset).await? {
+            if next < end {
+                read = self.read_range(next..end, read_request).await?;
+            } else {
+                read.has_records = false;
             }
         }
 
+        let Some(first) = read.batches().next() else { return Ok(read) };
         if read.size > max_bytes {
-            self.state().readers.record_oversized(offset..read.next, read.size);
+            self.state().readers.record_oversized(offset..first.last_offset() + 1, read.size);
         }
-        if only_committed && read.size > 0 {
+        if only_committed {
+            // Do not list a transaction that ended in a skipped range before the first batch.
+            let offset = offset.max(first.base_offset());
             // Skip the index read if there are no transactional records.
             let is_indexed = self.state().is_indexed(offset);
             if !is_indexed || read.batches().any(|batch| batch.is_transactional()) {
@@ -92,12 +101,73 @@ impl PartitionLog {
         }
         Ok(read)
     }
+
+    /// Reads the first batches of `offsets`, within the size limits of the request.
+    async fn read_range(
+        &self,
+        offsets: Range<i64>,
+        ReadRequest { max_bytes, min_bytes, .. }: ReadRequest,
+    ) -> Result<ReadBatches, Error> {
+        let mut read = ReadBatches::none(offsets.start);
+        let mut read_bytes = max_bytes;
+        while read.next < offsets.end {
+            let blocks = match self.blocks(read.next, read_bytes).await {
+                Ok(blocks) => blocks,
+                // Deliver the records read so far. The next read reports the error.
+                Err(_) if read.size > 0 => break,
+                Err(error) => return Err(error),
+            };
+            let size_before = read.size;
+            let has_capacity =
+                blocks.iter().all(|block| read.push(&block.bytes, offsets.end, max_bytes));
+
+            // Stop at a skipped range, because it may have contained a transaction marker.
+            let is_done = !has_capacity
+                || read.size >= min_bytes.min(max_bytes)
+                || self.state().next_skipped(read.next).is_some_and(|it| it.contains(&read.next));
+            if read.size > 0 && is_done {
+                break;
+            }
+
+            read_bytes = max_bytes.saturating_sub(read.size);
+            if read.size == size_before {
+                read_bytes = read_bytes.max(EMPTIED_READ_BYTES);
+            }
+        }
+        Ok(read)
+    }
+
+    /// Returns the offset after the first batch of `read`, if all its records come before `offset`.
+    /// This happens when compaction has removed the last records of that batch.
+    async fn exhausted_batch_end(
+        &self,
+        read: &ReadBatches,
+        offset: i64,
+    ) -> Result<Option<i64>, Error> {
+        // With more records than offsets before `offset`, the batch need not be decoded.
+        let first = read.batches().next().filter(|batch| {
+            (1..=offset - batch.base_offset()).contains(&batch.records_count().unwrap_or(0).into())
+        });
+        let Some(first) = first else { return Ok(None) };
+
+        let bytes = first.to_bytes();
+        let light = is_light(&bytes) || self.storage.tuning.compacts_inline;
+        let mut decompressor = self.storage.limits.decompressor();
+        let last_record = move || {
+            let batch = RecordBatch::from_bytes(&bytes).ok()?.without_crc_check();
+            Some(batch.records(&mut decompressor).ok()?.iter().last()?.ok()?.offset)
+        };
+        // Clients share reads, so all reads count as one address. Boxed to keep the future small.
+        let work = self.storage.read_work.run(Ipv4Addr::UNSPECIFIED.into(), light, last_record);
+        let is_exhausted = Box::pin(work).await?.is_some_and(|last| last < offset);
+        Ok(is_exhausted.then(|| first.last_offset() + 1))
+    }
 }
 
 impl ReadBatches {
     /// An empty result at `offset`.
     pub(crate) fn none(offset: i64) -> Self {
-        Self { parts: Vec::new(), size: 0, next: offset, aborted: Vec::new() }
+        Self { parts: Vec::new(), size: 0, has_records: false, next: offset, aborted: Vec::new() }
     }
 
     /// The total size of the batches, in bytes.
@@ -106,7 +176,13 @@ impl ReadBatches {
     }
 
     pub(crate) fn batches(&self) -> impl Iterator<Item = RecordBatch<'_>> {
-        self.parts.iter().flat_map(|part| Batches::new(part).flatten())
+        self.parts.iter().flat_map(|part| Batches::shared(part).flatten())
+    }
+
+    /// Whether this read found no record in `visible`, but did not search that whole range.
+    pub(crate) fn is_behind(&self, visible: Range<i64>) -> bool {
+        let is_unsearched = self.next < visible.end || self.next == ReadRequest::OPEN.offset;
+        !self.has_records && !visible.is_empty() && is_unsearched
     }
 
     /// Returns the `read_committed` filter for these batches.
@@ -125,10 +201,11 @@ impl ReadBatches {
         }
         let mut kept = Self { aborted: self.aborted, ..Self::none(0) };
         for part in &self.parts {
-            if !kept.push(part, i64::MAX, max_bytes) {
+            if !kept.push(part, self.next, max_bytes) {
                 break;
             }
         }
+        kept.has_records = self.has_records;
         kept.aborted.retain(|transaction| transaction.first_offset < kept.next + ABORTED_LOOKAHEAD);
         kept
     }
@@ -139,20 +216,26 @@ impl ReadBatches {
     }
 
     /// Adds the batches of `block` that lie between the offsets `self.next` and `end`, as long as
-    /// the total size stays within `max_bytes`. The first batch of a read is always added. Returns
-    /// whether the whole block was consumed.
+    /// the total size stays within `max_bytes`. The first batch of a read is always added. An empty
+    /// batch is added only if it reaches `end`. Returns whether the whole block was consumed.
     fn push(&mut self, block: &Bytes, end: i64, max_bytes: usize) -> bool {
         let mut from = 0;
         let mut to = 0;
         for batch in Batches::new(block).flatten() {
+            let is_empty = batch.records_count() == Some(0);
             if batch.last_offset() < self.next {
                 from += batch.size();
             } else if batch.base_offset() >= end {
                 // Compaction may have left no batch for the last offsets.
                 self.next = self.next.max(end);
                 break;
+            } else if is_empty && batch.last_offset() + 1 < end {
+                self.parts.extend((from < to).then(|| detached_slice(block, from..to)));
+                from = to + batch.size();
+                self.next = batch.last_offset() + 1;
             } else if self.size == 0 || self.size + batch.size() <= max_bytes {
                 self.size += batch.size();
+                self.has_records |= !is_empty;
                 self.next = batch.last_offset() + 1;
             } else {
                 break;
@@ -164,10 +247,10 @@ impl ReadBatches {
     }
 }
 
-/// Returns a range of `bytes`. If the range is only part of the buffer, it is copied. A shared
-/// slice would keep the whole buffer alive, so a response could hold more memory than it has
-/// reserved.
+/// Returns a range of `bytes`. A shared slice keeps the whole buffer alive, so a response could
+/// hold more memory than it has reserved. The range is therefore copied unless it is nearly the
+/// whole buffer, such as a compacted block without its final empty batch.
 pub(crate) fn detached_slice(bytes: &Bytes, range: Range<usize>) -> Bytes {
     let part = bytes.slice(range);
-    if part.len() < bytes.len() { Bytes::copy_from_slice(&part) } else { part }
+    if bytes.len() - part.len() > bytes.len() / 64 { Bytes::copy_from_slice(&part) } else { part }
 }

@@ -19,6 +19,7 @@ use crate::runtime::clock::Clock;
 use crate::runtime::lease::OwnerLease;
 use crate::runtime::locks::{Lock, Rank};
 use crate::runtime::sync::{back_off, catch_panic_async, start, with_timeout};
+use crate::runtime::work::Work;
 use crate::store::erased::{AnyLog, AnyStore, Call};
 use crate::store::{LogName, StoreError};
 
@@ -55,6 +56,8 @@ pub(crate) struct Storage {
     /// Write queue capacity across all logs, with one permit per byte.
     pub(crate) queue_capacity: Arc<Semaphore>,
     pub(crate) cache: Lock<Cache>,
+    /// Decompresses batches for reads, which must not wait behind the validation of writes.
+    pub(super) read_work: Work,
     /// The total number of producers tracked by all logs.
     pub(crate) producers: AtomicUsize,
     /// Whether the store can replace blocks, once that is known.
@@ -99,8 +102,8 @@ pub(crate) struct Tuning {
     pub(crate) store_lends_slices: bool,
     /// Whether reads verify checksums, which dominates fetch time in debug builds.
     pub(crate) verifies_checksums: bool,
-    /// Whether compaction runs on the calling thread instead of a background thread. This is needed
-    /// if the caller blocks the async runtime.
+    /// Whether compaction, and reads of compacted batches, run on the calling thread instead of a
+    /// background thread. This is needed if the caller blocks the async runtime.
     pub(crate) compacts_inline: bool,
     /// Whether to reject a batch that has the sequence numbers of a batch in an ended transaction.
     /// Kafka acknowledges it as a duplicate.
@@ -155,6 +158,7 @@ impl Storage {
                 limits.max_waiting_bytes.min(Semaphore::MAX_PERMITS),
             )),
             cache: Lock::new(Rank::Cache, Cache::new(limits.max_cached_bytes)),
+            read_work: Work::new(),
             limits,
             producers: AtomicUsize::new(0),
             can_replace: OnceLock::new(),

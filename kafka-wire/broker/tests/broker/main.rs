@@ -3,6 +3,7 @@
 
 mod age;
 mod cleaning;
+mod consumers;
 mod contract;
 mod corruption;
 mod costs;

@@ -86,14 +86,18 @@ fn bytes_of(response: &FetchResponse) -> usize {
 }
 
 /// Consumers that send a fetch, and read nothing.
-async fn stalled(server: &Server, count: usize) -> Vec<DuplexStream> {
+pub(crate) async fn stalled(
+    server: &Server,
+    request: &FetchRequest,
+    count: usize,
+) -> Vec<DuplexStream> {
     let header = RequestHeader {
         request_api_key: ApiKey::FETCH,
         request_api_version: 12,
         ..Default::default()
     };
     let mut frame = Vec::new();
-    encode_request(&header, &fetch_all(), &mut frame).unwrap();
+    encode_request(&header, request, &mut frame).unwrap();
 
     let mut streams = Vec::new();
     for _ in 0..count {
@@ -114,7 +118,7 @@ async fn consumers_that_do_not_read_do_not_starve_an_active_consumer() {
 
     let mut streams = Vec::new();
     for count in [50, 500] {
-        streams.extend(stalled(&server, count - streams.len()).await);
+        streams.extend(stalled(&server, &fetch_all(), count - streams.len()).await);
         let began = Instant::now();
         let (held, got) =
             (broker.status().response_bytes, bytes_of(&reader.send(&fetch_all(), 12).await));
@@ -132,7 +136,7 @@ async fn consumers_that_do_not_read_do_not_starve_an_active_consumer() {
 async fn exhausted_budget_gives_empty_fetches_until_stalled_clients_close() {
     let (server, broker) =
         with_backlog(3, MIB, limited(|it| it.server.queued_max_response_bytes = 8 * MIB)).await;
-    let _streams = stalled(&server, 50).await;
+    let _streams = stalled(&server, &fetch_all(), 50).await;
     assert!((8 * MIB..9 * MIB).contains(&broker.status().response_bytes));
 
     let (mut reader, began) = (Client::of(&server), Instant::now());
@@ -147,7 +151,7 @@ async fn exhausted_budget_gives_empty_fetches_until_stalled_clients_close() {
 async fn waiting_fetches_resume_when_response_memory_is_freed() {
     let (server, _broker) =
         with_backlog(3, MIB, limited(|it| it.server.queued_max_response_bytes = 8 * MIB)).await;
-    let streams = stalled(&server, 50).await;
+    let streams = stalled(&server, &fetch_all(), 50).await;
     let mut fetches = JoinSet::new();
     for _ in 0..5 {
         let mut reader = Client::of(&server);
@@ -295,7 +299,7 @@ async fn share_fetch_returns_less_while_other_consumers_do_not_read() {
         ..Default::default()
     };
 
-    let _streams = stalled(&server, 3).await;
+    let _streams = stalled(&server, &fetch_all(), 3).await;
     assert!(broker.status().response_bytes > 2 * MIB);
     let response = client.send(&request, 1).await;
     let partitions = &response.responses[0].partitions;

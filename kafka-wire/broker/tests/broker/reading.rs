@@ -470,8 +470,10 @@ async fn store_read_that_outlasts_its_fetch_serves_a_later_fetch_without_a_cache
 
 #[tokio::test(start_paused = true)]
 async fn abandoned_store_reads_are_bounded() {
-    let (remote, broker) = restarted((1, 50), 10).await;
-    broker.offsets("orders", 0).await.unwrap();
+    let (remote, broker) = restarted((2, 50), 10).await;
+    for partition in 0..2 {
+        broker.offsets("orders", partition).await.unwrap();
+    }
     slow_down(&remote, ("read", 0), 28 * SECOND);
 
     // The status counts only the calls that have ended.
@@ -479,7 +481,11 @@ async fn abandoned_store_reads_are_bounded() {
     let reads = || broker.status().store["read"].calls;
     let before = reads();
     for offset in 0..50 {
-        assert_eq!(client.fetch(&fetch(FIRST, offset, false)).await.error_code, E::NONE);
+        // With a second partition, the fetch abandons its read after half a second.
+        let mut request = fetch(FIRST, offset, false);
+        let idle = FetchPartition { partition: 1, fetch_offset: 50, ..Default::default() };
+        request.topics[0].partitions.push(idle);
+        assert_eq!(client.fetch(&request).await.error_code, E::NONE);
     }
     sleep(MINUTE).await;
     assert!((1..=16).contains(&(reads() - before)));
@@ -491,7 +497,7 @@ async fn late_store_read_failure_is_reported_to_the_next_fetch() {
     broker.offsets("orders", 0).await.unwrap();
     remote.set_delay(|method, _| if method == "read" { HOUR } else { TRIP });
     let mut consumer = Consumer::new(&broker, "orders", 1);
-    consumer.poll().await;
+    assert_eq!(consumer.try_poll().await[0].error_code, E::NOT_LEADER_OR_FOLLOWER);
 
     remote.set_delay(|_, _| TRIP);
     sleep(MINUTE).await;

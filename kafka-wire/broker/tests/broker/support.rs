@@ -20,7 +20,7 @@ use kafka_wire::messages::txn_offset_commit::{
     TxnOffsetCommitRequestPartition, TxnOffsetCommitRequestTopic,
 };
 use kafka_wire::messages::*;
-use kafka_wire::records::{BatchOptions, RecordBatchBuilder};
+use kafka_wire::records::{BatchOptions, Decompressor, RecordBatchBuilder};
 use kafka_wire::server::{Peer, Server};
 use kafka_wire::tokio::Connection;
 use kafka_wire::{ApiVersion, Codec, DecodeOptions, ErrorCode, Request, RequestHeader};
@@ -33,11 +33,14 @@ pub(crate) const HOUR: Duration = Duration::from_secs(3600);
 
 /// A request that a [`Client`] can send.
 pub(crate) trait Sendable:
-    Request<Response: for<'de> Codec<'de>> + for<'de> Codec<'de>
+    Request<Response: for<'de> Codec<'de> + 'static> + for<'de> Codec<'de> + 'static
 {
 }
 
-impl<M: Request<Response: for<'de> Codec<'de>> + for<'de> Codec<'de>> Sendable for M {}
+impl<M> Sendable for M where
+    M: Request<Response: for<'de> Codec<'de> + 'static> + for<'de> Codec<'de> + 'static
+{
+}
 
 pub(crate) struct Client(Connection<DuplexStream>);
 
@@ -253,6 +256,16 @@ pub(crate) fn fetched(mut response: FetchResponse) -> PartitionData {
         return PartitionData { error_code, ..Default::default() };
     }
     response.responses.remove(0).partitions.remove(0)
+}
+
+/// The offsets of all records in a Fetch response, including aborted records and markers.
+pub(crate) fn record_offsets(data: &PartitionData) -> Vec<i64> {
+    let mut offsets = Vec::new();
+    for batch in data.records.as_ref().unwrap().batches().flatten() {
+        let mut decompressor = Decompressor::default();
+        offsets.extend(batch.records(&mut decompressor).unwrap().map(|it| it.unwrap().offset));
+    }
+    offsets
 }
 
 pub(crate) fn list_offsets(
