@@ -20,6 +20,7 @@ mod checker;
 mod consumers;
 mod corruption;
 mod disk;
+mod fetch_rules;
 mod history;
 mod link;
 mod members;

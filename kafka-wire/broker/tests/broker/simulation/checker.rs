@@ -11,9 +11,10 @@ use kafka_wire::messages::offset_for_leader_epoch::{
 use kafka_wire::messages::{DescribeConfigsRequest, OffsetForLeaderEpochRequest};
 
 use super::consumers::records_of;
+use super::fetch_rules;
 use super::history::{Fate, History, ORDERS, Place, TRIMMED};
 use super::world::World;
-use crate::support::{Client, fetch, fetched_offset, list_offsets, offset_fetch};
+use crate::support::{Client, fetch, fetched, fetched_offset, list_offsets, offset_fetch};
 
 /// A partition's records by offset, and the timestamp of each batch, markers included.
 #[derive(Default)]
@@ -52,7 +53,10 @@ pub(super) async fn read(client: &mut Client, place: Place, skipped: Range<i64>)
     for only_committed in [false, true] {
         let mut offset = start;
         loop {
-            let data = client.fetch(&fetch(place, offset, only_committed)).await;
+            let request = fetch(place, offset, only_committed);
+            let response = client.send(&request, 12).await;
+            fetch_rules::check(&request, &response);
+            let data = fetched(response);
             assert!(!data.error_code.is_error(), "{place:?} at {offset}: {}", data.error_code);
             assert_eq!(
                 data.last_stable_offset, data.high_watermark,

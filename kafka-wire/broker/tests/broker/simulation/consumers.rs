@@ -29,10 +29,6 @@ pub(super) async fn run(world: Arc<World>, only_committed: bool) {
         let acknowledged = world.history().acknowledged_end(place);
         let read = |it| Some(fetched(it)).map(|it| result(it.error_code, it)).unwrap();
         let data = link.send_with_retries(&request, 12, read).await.unwrap();
-        if data.high_watermark == -1 && data.records.as_ref().is_some_and(|it| it.is_empty()) {
-            // The partition is still opening.
-            continue;
-        }
         assert!(data.high_watermark >= acknowledged, "an answer lacks acknowledged records");
 
         let (records, next) = records_of(&data, offset, only_committed);

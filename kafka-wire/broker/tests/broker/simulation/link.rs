@@ -1,11 +1,13 @@
 //! A client connection that is dropped at random.
 
+use std::any::Any;
 use std::sync::Arc;
 use std::time::Duration;
 
 use kafka_wire::{ApiVersion, ErrorCode};
 use tokio::time::{Instant, timeout_at};
 
+use super::fetch_rules;
 use super::world::World;
 use crate::support::{Client, Sendable};
 
@@ -39,10 +41,13 @@ impl Link {
         let mut responses = Vec::new();
         if let Some(mut client) = self.client.take().or_else(|| world.connect()) {
             requests.iter().for_each(|request| client.queue(request, version));
-            while responses.len() < requests.len()
+            while let Some(request) = requests.get(responses.len())
                 && let Ok(Some(response)) = timeout_at(deadline, client.receive::<M>(version)).await
             {
                 world.check_leases();
+                if let Some(request) = (request as &dyn Any).downcast_ref() {
+                    fetch_rules::check(request, (&response as &dyn Any).downcast_ref().unwrap());
+                }
                 responses.push(response);
             }
             self.client = (responses.len() == requests.len()).then_some(client);

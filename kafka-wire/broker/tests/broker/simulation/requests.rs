@@ -4,16 +4,19 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use bytes::Bytes;
+use kafka_wire::frame::{decode_request, decode_response};
 use kafka_wire::inspect::{StructValue, Value, write};
 use kafka_wire::messages::create_topics::CreatableTopic;
 use kafka_wire::messages::{
     ApiVersionsRequest, CreateTopicsRequest, MetadataRequest, request_schema,
 };
-use kafka_wire::{ApiKey, ApiVersion};
+use kafka_wire::{ApiKey, ApiVersion, DecodeOptions};
 use kafka_wire::{EntityType, FieldSchema, FieldType, MessageSchema, StructSchema};
 use tokio::time::timeout;
 use uuid::Uuid;
 
+use super::fetch_rules;
 use super::processes::Processes;
 use super::state::{describe, until_transactions_end};
 use super::world::World;
@@ -63,8 +66,17 @@ pub(super) async fn run(seed: u64) {
             let schema = request_schema(ApiKey(api.api_key)).unwrap();
             let version = world.one_of(&Vec::from_iter(api.min_version..=api.max_version));
             let Some(frame) = generator.frame(schema, version) else { continue };
-            if !matches!(timeout(SECOND, client.send_frame(frame)).await, Ok(Some(_))) {
-                client = world.connect().unwrap();
+            match timeout(SECOND, client.send_frame(frame.clone())).await {
+                Ok(Some(response)) if ApiKey(api.api_key) == ApiKey::FETCH => {
+                    let options = DecodeOptions::new();
+                    let request = Bytes::from(frame).slice(4..);
+                    fetch_rules::check(
+                        &decode_request(&request, &options).unwrap().1,
+                        &decode_response(&response, version, &options).unwrap().1,
+                    );
+                }
+                Ok(Some(_)) => {}
+                _ => client = world.connect().unwrap(),
             }
         }
 

@@ -15,7 +15,8 @@ use super::retention::offset;
 use super::state::log_of;
 use super::world::{SKEW, World};
 use crate::support::{
-    NO_PRODUCER_ID, Writer, end, fetch, fetched, init, produce_keyed, produced, result,
+    NO_PRODUCER_ID, Writer, end, fetch, fetched, init, produce_keyed, produced, record_offsets,
+    result,
 };
 
 /// The second one also deletes what is beyond [`BYTES`].
@@ -23,6 +24,15 @@ const TABLES: [Place; 2] = [("table", 0), ("bounded", 0)];
 const BYTES: usize = 4000;
 /// How long a tombstone stays, in milliseconds.
 const TOMBSTONES: i64 = 6000;
+
+/// How a reader finds its next fetch offset.
+#[derive(Clone, Copy)]
+enum Advance {
+    /// Past the last batch, like Java's consumer.
+    ByBatches,
+    /// Past the last record, like rskafka. A response without a new record means the end to it.
+    ByRecords,
+}
 
 pub(super) async fn create_topics(broker: &Broker) {
     let (tombstones, bytes) = (TOMBSTONES.to_string(), BYTES.to_string());
@@ -82,7 +92,8 @@ pub(super) async fn read(world: Arc<World>) {
     let (mut link, mut last_steps) = (Link::new(&world), 0);
     while world.should_continue(&mut last_steps) {
         world.pause(0..2500).await;
-        read_all(&mut link, world.one_of(&TABLES)).await;
+        let advance = world.one_of(&[Advance::ByBatches, Advance::ByRecords]);
+        read_all(&mut link, world.one_of(&TABLES), advance).await;
     }
 }
 
@@ -102,7 +113,8 @@ pub(super) async fn check(world: &Arc<World>) {
     }
 
     for place in TABLES {
-        let table = read_all(&mut link, place).await;
+        read_all(&mut link, place, Advance::ByRecords).await;
+        let table = read_all(&mut link, place, Advance::ByBatches).await;
         let start = offset(&mut link, place, -2).await;
         let name = log_of(&mut link, place).await;
         let stored = world.disk().logs[&name].clone();
@@ -183,23 +195,18 @@ fn records_of(batch: &RecordBatch<'_>) -> Vec<(i64, Keyed)> {
 }
 
 /// All records that `read_committed` sees. Each fetch goes into the history.
-async fn read_all(link: &mut Link, place: Place) -> BTreeMap<i64, Keyed> {
+async fn read_all(link: &mut Link, place: Place, advance: Advance) -> BTreeMap<i64, Keyed> {
     let (mut visible, mut next) = (BTreeMap::new(), offset(link, place, -2).await);
     let mut end = None;
     while end.is_none_or(|end| next < end) {
         let read = |it| Some(fetched(it)).map(|it| result(it.error_code, it)).unwrap();
-        let requested_at = link.world.now();
-        let data = match link.send_with_retries(&fetch(place, next, true), 12, read).await {
+        let mut request = fetch(place, next, true);
+        request.max_bytes = link.world.one_of(&[1, 300, 1 << 20]);
+        let data = match link.send_with_retries(&request, 12, read).await {
             Ok(data) => data,
             Err(ErrorCode::OFFSET_OUT_OF_RANGE) if offset(link, place, -2).await > next => break,
             Err(code) => panic!("{place:?} at {next}: {code}"),
         };
-        // After half a second, a fetch stops waiting for the store. With a full budget, it does so at once.
-        let is_held_back = link.world.now() - requested_at >= 500 || next < data.last_stable_offset;
-        if data.records.as_ref().unwrap().is_empty() && is_held_back {
-            link.world.pause(10..50).await;
-            continue;
-        }
         end.get_or_insert(data.last_stable_offset);
 
         let aborted = data.aborted_transactions.iter().flatten();
@@ -210,6 +217,10 @@ async fn read_all(link: &mut Link, place: Place) -> BTreeMap<i64, Keyed> {
                 records.extend(records_of(&batch));
             }
             next = batch.last_offset() + 1;
+        }
+        if let Advance::ByRecords = advance {
+            let last = record_offsets(&data).pop().filter(|last| *last >= first);
+            next = last.map_or(first.max(data.last_stable_offset), |last| last + 1);
         }
         assert!(
             next > first || first >= data.last_stable_offset,
