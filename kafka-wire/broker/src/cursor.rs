@@ -189,8 +189,7 @@ async fn read_or_wait(
     }
 
     let max_bytes = max_bytes.clamp(SMALLEST_READ, LARGEST_READ);
-    let read =
-        log.read(ReadRequest { offset, only_committed: true, max_bytes, min_bytes: 0 }).await?;
+    let read = log.read(ReadRequest::new(offset, true, max_bytes)).await?;
     // Compaction may have left no batch before the end.
     let offset = if read.size() == 0 { read.next } else { offset };
     let filter = read.filter();

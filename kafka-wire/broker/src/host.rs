@@ -252,8 +252,7 @@ async fn read(
     let has_more = |next| next < end.min(log.state().visible_end(only_committed));
     while has_more(next) && (size < max_bytes || records.is_empty()) {
         let max_bytes = max_bytes.saturating_sub(size).min(MAX_READ_BYTES);
-        let read =
-            log.read(ReadRequest { offset: next, only_committed, max_bytes, min_bytes: 0 }).await?;
+        let read = log.read(ReadRequest::new(next, only_committed, max_bytes)).await?;
 
         let mut filter = read.filter();
         let mut decompressor = log.storage.limits.decompressor();

@@ -109,7 +109,10 @@ impl<'a> LongPoll<'a> {
     /// An empty response is not an option: brod takes it for a compacted gap and skips a record.
     /// With several partitions, waiting would let a slow partition delay the others.
     async fn catch_up(&mut self) -> Round<'a> {
-        let end = self.reads.deadline.max(Instant::now() + MAX_CATCH_UP);
+        // Count from the start of a pending read, so that each retry of a hung read does not block
+        // the connection again.
+        let since = self.reads.pending_since().unwrap_or_else(Instant::now);
+        let end = self.reads.end(0).max(since + MAX_CATCH_UP);
         while !self.is_over(end) {
             let round = self.read(end).await;
             if !round.attempt.is_behind {

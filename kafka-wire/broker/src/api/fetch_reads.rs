@@ -159,6 +159,11 @@ impl FetchReads {
         bytes == 0 && !self.running.is_empty()
     }
 
+    /// When the oldest pending read began.
+    pub(super) fn pending_since(&self) -> Option<Instant> {
+        self.running.values().map(|read| read.began).min()
+    }
+
     /// Returns the deadline for a response that contains `bytes` of records so far.
     ///
     /// An empty response waits for pending reads even if `max_wait_ms` is 0. Otherwise, a client

@@ -1,9 +1,8 @@
 //! A consumer read: opens the log, reads batches and lists aborted transactions.
 //!
-//! A read omits the batches in which compaction has left nothing for the reader. KafkaJS and rskafka
-//! advance only past records, so they would fetch such a batch forever, and kafka-go cannot parse
-//! two empty batches in a row. The last visible batch is never omitted, because other clients need
-//! it to reach the end offset.
+//! Compaction can leave batches with nothing to read. KafkaJS and rskafka advance only past records,
+//! so a read must not start with such a batch, and kafka-go cannot parse two empty batches in a row.
+//! The last visible batch is never omitted, because other clients need it to reach the end offset.
 
 use std::net::Ipv4Addr;
 use std::ops::Range;
@@ -34,6 +33,8 @@ pub(crate) struct ReadRequest {
     pub(crate) max_bytes: usize,
     /// The read continues until it has this many bytes, because stores may return short reads.
     pub(crate) min_bytes: usize,
+    /// Whether to omit a first batch whose remaining records all come before `offset`.
+    pub(crate) omits_exhausted: bool,
 }
 
 /// The whole batches returned by a read.
@@ -43,8 +44,8 @@ pub(crate) struct ReadBatches {
     /// returned whole is not copied.
     parts: Vec<Bytes>,
     size: usize,
-    /// Whether the batches have a record at or after the requested offset. A transaction marker
-    /// counts as a record.
+    /// Whether the first batch is known to have a record at or after the requested offset. A
+    /// transaction marker counts as a record.
     pub(crate) has_records: bool,
     /// The offset after the batches, including any that were omitted.
     pub(crate) next: i64,
@@ -56,8 +57,12 @@ pub(crate) struct ReadBatches {
 impl ReadRequest {
     /// A request that opens the log without reading any records. It uses an offset that no log
     /// contains.
-    pub(crate) const OPEN: Self =
-        Self { offset: i64::MAX, only_committed: false, max_bytes: 0, min_bytes: 0 };
+    pub(crate) const OPEN: Self = Self::new(i64::MAX, false, 0);
+
+    /// A request for a reader that advances past whole batches, and accepts a short read.
+    pub(crate) const fn new(offset: i64, only_committed: bool, max_bytes: usize) -> Self {
+        Self { offset, only_committed, max_bytes, min_bytes: 0, omits_exhausted: false }
+    }
 }
 
 impl PartitionLog {
@@ -65,7 +70,7 @@ impl PartitionLog {
         self: Arc<Self>,
         read_request: ReadRequest,
     ) -> Result<ReadBatches, Error> {
-        let ReadRequest { offset, only_committed, max_bytes, .. } = read_request;
+        let ReadRequest { offset, only_committed, max_bytes, omits_exhausted, .. } = read_request;
         self.load().await?;
         let end = {
             let state = self.state();
@@ -76,11 +81,14 @@ impl PartitionLog {
         };
 
         let mut read = self.read_range(offset..end, read_request).await?;
-        if let Some(next) = self.exhausted_batch_end(&read, offset).await? {
-            if next < end {
+        let first = read.batches().next();
+        if let Some(first) = first.filter(|first| may_be_exhausted(first, offset)) {
+            let next = first.last_offset() + 1;
+            // Boxed to keep the future small for other reads.
+            read.has_records =
+                omits_exhausted && Box::pin(self.has_record_from(first.to_bytes(), offset)).await?;
+            if omits_exhausted && !read.has_records && next < end {
                 read = self.read_range(next..end, read_request).await?;
-            } else {
-                read.has_records = false;
             }
         }
 
@@ -137,31 +145,26 @@ impl PartitionLog {
         Ok(read)
     }
 
-    /// Returns the offset after the first batch of `read`, if all its records come before `offset`.
-    /// This happens when compaction has removed the last records of that batch.
-    async fn exhausted_batch_end(
-        &self,
-        read: &ReadBatches,
-        offset: i64,
-    ) -> Result<Option<i64>, Error> {
-        // With more records than offsets before `offset`, the batch need not be decoded.
-        let first = read.batches().next().filter(|batch| {
-            (1..=offset - batch.base_offset()).contains(&batch.records_count().unwrap_or(0).into())
-        });
-        let Some(first) = first else { return Ok(None) };
-
-        let bytes = first.to_bytes();
-        let light = is_light(&bytes) || self.storage.tuning.compacts_inline;
+    /// Whether `batch` has a record at or after `offset`. A batch that cannot be decoded counts as
+    /// having one, so that the consumer gets it.
+    async fn has_record_from(&self, batch: Bytes, offset: i64) -> Result<bool, Error> {
+        let light = is_light(&batch) || self.storage.tuning.compacts_inline;
         let mut decompressor = self.storage.limits.decompressor();
         let last_record = move || {
-            let batch = RecordBatch::from_bytes(&bytes).ok()?.without_crc_check();
+            let batch = RecordBatch::from_bytes(&batch).ok()?.without_crc_check();
             Some(batch.records(&mut decompressor).ok()?.iter().last()?.ok()?.offset)
         };
-        // Clients share reads, so all reads count as one address. Boxed to keep the future small.
-        let work = self.storage.read_work.run(Ipv4Addr::UNSPECIFIED.into(), light, last_record);
-        let is_exhausted = Box::pin(work).await?.is_some_and(|last| last < offset);
-        Ok(is_exhausted.then(|| first.last_offset() + 1))
+        // Clients share reads, so all reads count as one address.
+        let last = self.storage.read_work.run(Ipv4Addr::UNSPECIFIED.into(), light, last_record);
+        Ok(last.await?.is_none_or(|last| last >= offset))
     }
+}
+
+/// Whether the batch has records, but so few that all of them could come before `offset`. This is
+/// possible only if compaction has removed some.
+fn may_be_exhausted(batch: &RecordBatch<'_>, offset: i64) -> bool {
+    let count = i64::from(batch.records_count().unwrap_or(0));
+    (1..=offset - batch.base_offset()).contains(&count)
 }
 
 impl ReadBatches {
@@ -216,26 +219,33 @@ impl ReadBatches {
     }
 
     /// Adds the batches of `block` that lie between the offsets `self.next` and `end`, as long as
-    /// the total size stays within `max_bytes`. The first batch of a read is always added. An empty
-    /// batch is added only if it reaches `end`. Returns whether the whole block was consumed.
+    /// the total size stays within `max_bytes`. The first batch of a read is always added. Returns
+    /// whether the whole block was consumed.
+    ///
+    /// An empty batch is added only if it reaches `end`, or if records precede it in the read and
+    /// follow it in the block. Omitting it there would split the block.
     fn push(&mut self, block: &Bytes, end: i64, max_bytes: usize) -> bool {
         let mut from = 0;
         let mut to = 0;
-        for batch in Batches::new(block).flatten() {
-            let is_empty = batch.records_count() == Some(0);
+        let is_empty = |batch: &RecordBatch<'_>| batch.records_count() == Some(0);
+        let mut batches = Batches::new(block).flatten().peekable();
+        while let Some(batch) = batches.next() {
             if batch.last_offset() < self.next {
                 from += batch.size();
             } else if batch.base_offset() >= end {
                 // Compaction may have left no batch for the last offsets.
                 self.next = self.next.max(end);
                 break;
-            } else if is_empty && batch.last_offset() + 1 < end {
+            } else if is_empty(&batch)
+                && batch.last_offset() + 1 < end
+                && (self.size == 0 || batches.peek().is_none_or(is_empty))
+            {
                 self.parts.extend((from < to).then(|| detached_slice(block, from..to)));
                 from = to + batch.size();
                 self.next = batch.last_offset() + 1;
             } else if self.size == 0 || self.size + batch.size() <= max_bytes {
                 self.size += batch.size();
-                self.has_records |= !is_empty;
+                self.has_records |= !is_empty(&batch);
                 self.next = batch.last_offset() + 1;
             } else {
                 break;

@@ -112,10 +112,12 @@ async fn fetch_at_any_offset_of_a_compacted_log_returns_the_next_record() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn only_the_last_visible_batch_is_sent_without_new_records() {
+async fn empty_batch_is_sent_only_between_records_or_at_the_end() {
     let (_, broker) = compacted(&aged(), Compression::NONE).await;
     let mut client = Client::of(&broker.server());
-    for (offset, batches) in [(0, &[3, 9, 15, 20, 23][..]), (16, &[20, 23]), (21, &[23])] {
+    for (offset, batches) in
+        [(0, &[3, 9, 14, 15, 20, 23][..]), (13, &[15, 20, 23]), (16, &[20, 23]), (21, &[23])]
+    {
         let request = FetchRequest { min_bytes: 1 << 20, ..fetch(FIRST, offset, false) };
         assert_eq!(base_offsets(&client.fetch(&request).await), batches);
     }
@@ -164,6 +166,22 @@ async fn share_groups_cursors_and_the_host_read_a_compacted_log_to_its_end() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn share_fetch_acquires_the_removed_offsets_of_a_batch_as_in_kafka() {
+    let (_, broker) = compacted(&[vec![(0..3, &[0]), (3..4, &[3])]], Compression::NONE).await;
+    let mut member = share_members(&broker, 1).await.remove(0);
+    member.1.max_records = 1;
+    member.1.share_acquire_mode = 1;
+
+    let mut acquired = 0;
+    while let counts = share_poll(&mut member).await
+        && !counts.is_empty()
+    {
+        acquired += counts.values().sum::<i64>();
+    }
+    assert_eq!(acquired, 2 * 4);
+}
+
+#[tokio::test(start_paused = true)]
 async fn fetch_passes_a_thousand_emptied_blocks_in_few_store_reads() {
     let mut blocks: Vec<Vec<Batch>> = vec![vec![(0..1, &[0])]];
     blocks.extend((1..1001).map(|offset| vec![(offset..offset + 1, &[][..])]));
@@ -202,7 +220,7 @@ async fn fetch_of_one_partition_waits_for_a_slow_store_and_then_fails_retriably(
     for method in ["open", "read"] {
         // The store's delay, `max_wait_ms`, and the error with the time after which it is sent.
         for (delay, max_wait_ms, failure) in
-            [(1, 0, None), (3, 10_000, None), (25, 0, Some(4500)), (25, 10_000, Some(10_000))]
+            [(1, 0, None), (3, 10_000, None), (25, 0, Some(4000)), (25, 10_000, Some(10_000))]
         {
             let (remote, broker) = compacted(&[vec![(0..1, &[0])]], Compression::NONE).await;
             remote.set_delay(move |it, _| if it == method { delay * SECOND } else { TRIP });
@@ -215,7 +233,10 @@ async fn fetch_of_one_partition_waits_for_a_slow_store_and_then_fails_retriably(
                 assert_eq!(data.error_code, E::NOT_LEADER_OR_FOLLOWER);
                 assert_eq!(began.elapsed().as_millis(), ms);
                 while data.error_code == E::NOT_LEADER_OR_FOLLOWER {
+                    let began = Instant::now();
                     data = client.fetch(&request).await;
+                    // A retry does not wait four more seconds for the same read.
+                    assert!(max_wait_ms > 0 || began.elapsed() <= SECOND / 2);
                 }
             }
             assert_eq!(base_offsets(&data), [0], "{method} takes {delay} s");

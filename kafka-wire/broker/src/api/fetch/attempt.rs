@@ -109,8 +109,13 @@ impl<'a> FetchAttempt<'a> {
         let needs_read =
             preferred.is_none() && !is_at_end && !reads.defer_oversized(&log, offset, limit);
         let max_bytes = if needs_read { limit.max(1) } else { 0 };
-        let read_request =
-            ReadRequest { offset, only_committed, max_bytes, min_bytes: self.min_bytes() };
+        let read_request = ReadRequest {
+            offset,
+            only_committed,
+            max_bytes,
+            min_bytes: self.min_bytes(),
+            omits_exhausted: true,
+        };
         let read = reads.start(&log, read_request);
         Ok(PendingPartition { log, read, end, preferred })
     }

@@ -56,10 +56,7 @@ pub(super) async fn acquire(
     };
 
     let max_bytes = max_bytes.min(MAX_READ_BYTES);
-    let read = reads.start(
-        &partition.log,
-        ReadRequest { offset: from, only_committed, max_bytes, min_bytes: 0 },
-    );
+    let read = reads.start(&partition.log, ReadRequest::new(from, only_committed, max_bytes));
     reads.wait().await;
     let read = match reads.take(read) {
         Some(Ok(read)) => read.limited_to(max_bytes),
