@@ -44,9 +44,9 @@ pub(super) struct FieldPlan<'m> {
     /// The field's `with` adapter, and the Rust type that it converts. In both types, the struct's
     /// lifetimes are replaced with the lifetime of the input buffer.
     pub(super) adapter: Option<(TokenStream, TokenStream)>,
-    /// The field's wire type, wrapped in `Option` if the field is nullable. The struct's lifetimes
-    /// are replaced with the lifetime of the input buffer.
-    pub(super) wire: TokenStream,
+    /// The field's wire type, without an `Option`. The struct's lifetimes are replaced with the
+    /// lifetime of the input buffer.
+    pub(super) inner: TokenStream,
     pub(super) width: Width,
     pub(super) existing: Presence,
     pub(super) positional: Presence,
@@ -86,10 +86,7 @@ impl<'m> Context<'m> {
                 .adapter
                 .as_ref()
                 .map(|adapter| (impls.ty(&adapter.by), impls.ty(&adapter.of))),
-            wire: match (field.is_nullable, impls.ty(&field.inner)) {
-                (true, inner) => quote!(__kafka::Option<#inner>),
-                (false, inner) => inner,
-            },
+            inner: impls.ty(&field.inner),
             width: if field.is_nullable || field.flexible_versions.is_some() || field.is_converted()
             {
                 Width::Variable
@@ -266,21 +263,20 @@ impl<'m> Context<'m> {
         // for rustc.
         let mut seen: Vec<String> = Vec::new();
         for planned in &generic {
-            let inner = self.impls.ty(&planned.field.inner);
+            let inner = &planned.inner;
             let name = inner.to_string();
             if seen.contains(&name) {
                 continue;
             }
-            let same_type =
-                || generic.iter().filter(|p| self.impls.ty(&p.field.inner).to_string() == name);
+            let same_type = || generic.iter().filter(|p| p.inner.to_string() == name);
             let nullable = same_type().any(|p| p.field.is_nullable || p.field.null_as_empty);
             bounds.extend(planned.adapter_bound());
             bounds.push(match same_type().any(|p| p.has_default_value() || p.adapter.is_some()) {
-                true => self.impls.any_bound(&inner, nullable),
+                true => self.impls.any_bound(inner, nullable),
                 false => self.impls.bound(&planned.field.inner, de, nullable),
             });
             if self.model.std_traits {
-                let value = planned.adapter.as_ref().map_or(&inner, |(_, of)| of);
+                let value = planned.adapter.as_ref().map_or(inner, |(_, of)| of);
                 bounds.push(quote!(#value: ::core::fmt::Debug + ::core::cmp::PartialEq));
             }
             seen.push(name);

@@ -24,7 +24,7 @@ fn bounds(context: &Context<'_>) -> Vec<TokenStream> {
     let impls = &context.impls;
     let generic = context.fields.iter().filter(|p| impls.is_generic(&p.field.inner));
     let bound = |planned: &FieldPlan<'_>| {
-        let inner = &impls.ty(&planned.field.inner);
+        let inner = &planned.inner;
         match planned.field.is_nullable && !is_some(planned) {
             _ if planned.field.absence.is_some() => None,
             _ if planned.adapter.is_some() => {
@@ -69,8 +69,9 @@ fn literal(planned: &FieldPlan<'_>) -> Option<TokenStream> {
 /// `None` unless the field has a `none`, `optional` or `with` attribute.
 pub(super) fn conversion(planned: &FieldPlan<'_>) -> Option<TokenStream> {
     let field = planned.field;
-    let wire = &planned.wire;
+    let inner = &planned.inner;
     field.is_converted().then(|| {
+        let wire = if field.is_nullable { quote!(__kafka::Option<#inner>) } else { quote!(#inner) };
         let make = wire_value(planned);
         let test = wire_test(planned, &quote!((*__wire)));
         let adapter = planned.adapter_functions().map(|functions| match field.is_nullable {
@@ -126,7 +127,7 @@ fn wire_value(planned: &FieldPlan<'_>) -> TokenStream {
             true => quote!(__kafka::Codec::from_default),
             false => planned.item("from_default"),
         };
-        let default = in_schema(planned.field);
+        let default = in_schema(planned);
         quote!(#from_default(#default))
     };
     if is_nullable { quote!(__kafka::Some(#value)) } else { value }
@@ -178,7 +179,7 @@ fn wire_test(planned: &FieldPlan<'_>, place: &TokenStream) -> TokenStream {
         return quote!((#place != #place));
     }
     let is_default = planned.item("is_default");
-    let default = in_schema(planned.field);
+    let default = in_schema(planned);
     quote!(#is_default(&#place, #default))
 }
 
@@ -216,8 +217,8 @@ fn has_one_default(context: &Context<'_>) -> bool {
 }
 
 /// Generates the `DefaultValue` expression for the field's schema.
-pub(super) fn in_schema(field: &Field) -> TokenStream {
-    let value = match field.default.as_ref().map(|default| &default.value) {
+pub(super) fn in_schema(planned: &FieldPlan<'_>) -> TokenStream {
+    let value = match planned.field.default.as_ref().map(|default| &default.value) {
         None => quote!(Unset),
         Some(DefaultLiteral::Null) => quote!(Null),
         Some(DefaultLiteral::Empty) => quote!(Empty),
@@ -234,7 +235,7 @@ pub(super) fn in_schema(field: &Field) -> TokenStream {
         }
         Some(DefaultLiteral::Text(text)) => quote!(Text(#text)),
         Some(DefaultLiteral::Named(path)) => {
-            let number = number_of_named(field, path);
+            let number = number_of_named(planned, path);
             quote!(Int(#number))
         }
     };
@@ -243,9 +244,9 @@ pub(super) fn in_schema(field: &Field) -> TokenStream {
 
 /// Generates the `i64` value of a default that names a variant or constant. The constant must have
 /// the field's wire type.
-fn number_of_named(field: &Field, path: &Path) -> TokenStream {
-    let ty = &field.inner;
-    let number = if field.adapter.is_some() || matches!(classify(ty), Kind::Int(_)) {
+fn number_of_named(planned: &FieldPlan<'_>, path: &Path) -> TokenStream {
+    let FieldPlan { field, inner: ty, .. } = planned;
+    let number = if field.adapter.is_some() || matches!(classify(&field.inner), Kind::Int(_)) {
         quote!(*__value as ::core::primitive::i64)
     } else {
         let number_of = at(quote!(__number_of_named_default), path.span());

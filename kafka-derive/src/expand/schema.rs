@@ -41,11 +41,11 @@ fn field(context: &Context<'_>, planned: &FieldPlan<'_>) -> TokenStream {
         .then(|| with_range(quote!(nullable), field.nullable_versions));
     let flexible = field.flexible_versions.map(|versions| with_range(quote!(flexible), versions));
     let default = field.default.is_some().then(|| {
-        let value = default::in_schema(field);
+        let value = default::in_schema(planned);
         quote!(.default(#value))
     });
     let make_default = (planned.has_default_value() && !types::is_known(&field.inner)).then(|| {
-        let inner = context.impls.ty(&field.inner);
+        let inner = &planned.inner;
         quote!(.made_by::<#inner>())
     });
     let holds = default::holds(planned).map(|holds| quote!(.holds(#holds)));
