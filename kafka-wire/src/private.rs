@@ -1,6 +1,8 @@
 //! The items that the derive's generated code uses. They are not public API and can change in any
 //! release, so the derive requires exactly this version of the crate.
 
+use alloc::boxed::Box;
+use alloc::vec::Vec;
 use core::marker::PhantomData;
 
 pub use crate::codec::{
@@ -33,6 +35,7 @@ pub use crate::{
     Nullable, Reader, Request, RequestHeader, Response, StructSchema, VersionRange, Writer,
 };
 
+use crate::codec::LazyArray;
 use crate::tagged::TaggedFields;
 
 /// Provides compile-time information about a field or variant type, even if the type is invalid.
@@ -69,7 +72,19 @@ impl<T: Derived> Known<T> {
 }
 
 impl<T> Known<(T, T)> {
-    pub const IS_SAME: bool = true;
+    pub const HOLDS: bool = true;
+}
+
+impl<T> Known<(Vec<T>, T)> {
+    pub const HOLDS: bool = true;
+}
+
+impl<T> Known<(LazyArray<'_, T>, T)> {
+    pub const HOLDS: bool = true;
+}
+
+impl<T> Known<(Box<T>, T)> {
+    pub const HOLDS: bool = true;
 }
 
 /// Fallback constants for a type that does not implement the required trait.
@@ -92,8 +107,8 @@ pub trait Unknown {
     const MESSAGE: &'static MessageSchema = Self::SCHEMAS.0;
     /// Whether the type is a struct that derives `KafkaMessage`.
     const IS_DERIVED: bool = false;
-    /// Whether both types of a pair are the same.
-    const IS_SAME: bool = false;
+    /// Whether the first type of a pair is the second type, or an array or box of it.
+    const HOLDS: bool = false;
 }
 
 impl<T> Unknown for Known<T> {}

@@ -90,8 +90,13 @@ impl Proof<'_> {
         // message. The message itself checks only for direct recursion, because its fields may
         // contain a cycle that it is not part of.
         let self_type = self.impls.with_static_lifetimes(&self.impls.ty);
-        let same =
-            nested_if(quote_spanned!(span=> __kafka::Known::<(#self_type, #inside)>::IS_SAME));
+        // The message counts as a type argument only if each enclosing type stores its argument.
+        let stored = chain.iter().zip(chain.iter().skip(1)).map(|(inner, outer)| {
+            let holds = quote_spanned!(span=> __kafka::Known::<(#outer, #inner)>::HOLDS);
+            quote_spanned!(span=> (__kafka::Known::<#outer>::IS_DERIVED || #holds))
+        });
+        let is_same = quote_spanned!(span=> __kafka::Known::<(#self_type, #inside)>::HOLDS);
+        let same = nested_if(quote_spanned!(span=> #is_same #(&& #stored)*));
         let same =
             self.impls.is_one_type().then(|| quote_spanned!(span=> #same: __kafka::#acyclic,));
         quote_spanned!(span=> #derived: __kafka::Through<#through>, #same)
