@@ -219,7 +219,10 @@ fn attribute_and_type_errors_suggest_the_corrected_key_value_or_type() {
             vec![Fix::RemoveEntry, set(Key::Optional, ""), set(Key::Versions, "\"1+\"")],
         ),
         ("#[kafka(min_version = 2)] a: i32", vec![Fix::RemoveEntry, set(Key::Versions, "\"2+\"")]),
-        ("#[kafka(default = NO_LEADER)] a: i32", vec![set(Key::Default, "self::NO_LEADER")]),
+        (
+            "#[kafka(default = NO_LEADER)] a: i32",
+            vec![set(Key::Default, "self::NO_LEADER"), set(Key::Default, "Self::NO_LEADER")],
+        ),
         ("a: HashSet<Topic>", vec![change("Vec<Topic>")]),
     ] {
         assert_eq!(edits(&format!("struct A {{ {field} }}")), expected, "{field}");

@@ -95,7 +95,7 @@ fn word(tokens: &TokenStream) -> Result<DefaultLiteral, Mistake> {
             None if is_constant(tokens) => {
                 return Err((
                     "a constant must be written as a path",
-                    vec![format!("self::{word}")],
+                    vec![format!("self::{word}"), format!("Self::{word}")],
                 ));
             }
             None => DefaultLiteral::Named(path(tokens).ok_or((NOT_A_DEFAULT, Vec::new()))?),
