@@ -200,7 +200,8 @@ fn each_difference_names_the_field_and_suggests_a_fix() {
              write an `Option` with `nullable = \"12+\", default = null`",
             "ReadRequest.state: can be null in version 15, but Kafka's ReplicaState cannot; \
              add `optional` if `None` means absent, or remove the `Option`",
-            "ReadRequest.tier: Kafka's schema has no matching field with tag 2 in version 15; remove the field",
+            "ReadRequest.tier: Kafka's schema has no matching field with tag 2 in version 15; \
+             remove the field, or add `private_tags` to its struct if the tag is your own extension",
             "ReadRequest: is missing Kafka's IsolationLevel; add `isolation_level: i8` after `max_bytes`",
         ]
     );
@@ -366,6 +367,25 @@ fn accepts_extra_private_tags() {
     }
 
     assert_matches_kafka::<Forked>();
+}
+
+#[test]
+fn does_not_suggest_private_tags_for_a_field_that_is_also_inline() {
+    #[derive(KafkaMessage)]
+    #[kafka(response, api_key = 12, versions = "3-4", flexible = "4+")]
+    struct Forked {
+        throttle: i32,
+        error: ErrorCode,
+        #[kafka(versions = "3+", tagged = 0, tagged_versions = "4+")]
+        tier: i8,
+    }
+
+    assert_eq!(
+        lines(Forked::SCHEMA),
+        [
+            "Forked.tier: Kafka's schema has no matching field with tag 0 in versions 3-4; remove the field"
+        ]
+    );
 }
 
 #[test]

@@ -7,12 +7,21 @@ use crate::inspect::Value;
 use crate::schema::{FieldSchema, FieldType};
 use crate::version::VersionRange;
 
-/// Reports a field that has no counterpart in Kafka's message.
-pub(super) fn extra(own: &FieldSchema, within: VersionRange) -> Option<String> {
+/// Reports a field that has no counterpart in Kafka's message. `may_be_private` says whether
+/// `private_tags` would allow the field.
+pub(super) fn extra(
+    own: &FieldSchema,
+    within: VersionRange,
+    may_be_private: bool,
+) -> Option<String> {
     let wrong = versions([own.versions.intersect(within)].into_iter())?;
+    let or_private = match may_be_private {
+        true => ", or add `private_tags` to its struct if the tag is your own extension",
+        false => "",
+    };
     Some(match own.tag {
         Some(tag) => format!(
-            "Kafka's schema has no matching field with tag {tag} in {wrong}; remove the field"
+            "Kafka's schema has no matching field with tag {tag} in {wrong}; remove the field{or_private}"
         ),
         None => format!("Kafka has no such field in {wrong}; remove it"),
     })

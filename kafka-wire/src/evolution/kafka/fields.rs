@@ -36,7 +36,9 @@ impl Scope<'_> {
 
 impl Comparison {
     pub(super) fn structs(&mut self, mut own: Vec<Member>, kafka: &[Member], scope: Scope<'_>) {
-        own.retain(|field| !is_fork_extension(field, kafka, scope.versions));
+        own.retain(|field| {
+            !(field.rust.has_private_tag && may_be_private(field, kafka, scope.versions))
+        });
         let Some(pairs) = pairs::by_bytes(&own, kafka, scope.versions, self.flexible) else {
             return self.different_structs(&own, kafka, scope);
         };
@@ -64,7 +66,8 @@ impl Comparison {
             let pair = all_pairs.iter().find(|pair| pair.0 == index);
             let Some((pair, kafka_field)) = pair.and_then(|pair| Some((pair, kafka.get(pair.1)?)))
             else {
-                self.report(scope, field, field::extra(field, scope.versions));
+                let may_be_private = may_be_private(field, kafka, scope.versions);
+                self.report(scope, field, field::extra(field, scope.versions, may_be_private));
                 continue;
             };
 
@@ -154,12 +157,9 @@ fn is_inline(field: &FieldSchema, versions: VersionRange) -> bool {
     versions.iter().any(|version| field.is_positional(version))
 }
 
-/// Whether the field is a fork's extension: a tag that Kafka does not define, in a struct with
-/// `private_tags`.
-fn is_fork_extension(field: &FieldSchema, kafka: &[Member], versions: VersionRange) -> bool {
-    field.rust.has_private_tag
-        && !is_inline(field, versions)
-        && kafka.iter().all(|kafka_field| kafka_field.tag != field.tag)
+/// Whether `private_tags` allows the field: it is never inline, and Kafka does not define its tag.
+fn may_be_private(field: &FieldSchema, kafka: &[Member], versions: VersionRange) -> bool {
+    !is_inline(field, versions) && kafka.iter().all(|kafka_field| kafka_field.tag != field.tag)
 }
 
 /// Describes where Kafka's field at index `partner` belongs in the user's struct: first, or after a
