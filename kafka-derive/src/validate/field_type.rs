@@ -33,7 +33,9 @@ pub(super) fn check_field_type(
     item: &Item<'_>,
     errors: &mut Diagnostics,
 ) {
-    let Kind::Option(inner) = classify(ty) else { return check_type(ty, item, errors) };
+    let (Kind::Option(inner), None) = (classify(ty), find_owner(ty, item)) else {
+        return check_type(ty, item, errors);
+    };
     let is_plain = attrs.absence().is_none();
     let optional = is_plain.then(|| {
         Fix::Set(Key::Optional, String::new())
@@ -56,30 +58,38 @@ pub(super) fn check_field_type(
 
 /// Checks a type that cannot be null.
 pub(super) fn check_type(ty: &Type, item: &Item<'_>, errors: &mut Diagnostics) {
-    if errors.if_none(|errors| check_part(ty, item, errors)).is_some() {
+    if let Some(own) = find_owner(ty, item) {
+        let owner = &item.syntax.ident;
+        errors
+            .report(
+                own,
+                format!("`{owner}` contains itself, but Kafka structs cannot be recursive"),
+            )
+            .fix(Fix::manual("remove the field, or use a different struct"));
+    } else if errors.if_none(|errors| check_part(ty, errors)).is_some() {
         check_lifetimes(ty, errors);
     }
 }
 
-/// Checks a type and its type arguments from the outside in, and reports the first unsupported one.
-fn check_part(ty: &Type, item: &Item<'_>, errors: &mut Diagnostics) {
-    let owner = &item.syntax.ident;
+/// Finds the derived type inside any arrays, boxes and options; rustc finds longer cycles. This
+/// precedes the other checks, which would take a struct named `Records` for the built-in type.
+fn find_owner<'t>(ty: &'t Type, item: &Item<'_>) -> Option<&'t Type> {
     match classify(ty) {
-        // rustc finds longer cycles.
-        _ if names_owner(ty, owner) => {
-            errors
-                .report(
-                    ty,
-                    format!("`{owner}` contains itself, but Kafka structs cannot be recursive"),
-                )
-                .fix(Fix::manual("remove the field, or use a different struct"));
-        }
+        _ if names_owner(ty, &item.syntax.ident) => Some(ty),
+        Kind::Array(inner) | Kind::Box(inner) | Kind::Option(inner) => find_owner(inner, item),
+        _ => None,
+    }
+}
+
+/// Checks a type and its type arguments from the outside in, and reports the first unsupported one.
+fn check_part(ty: &Type, errors: &mut Diagnostics) {
+    match classify(ty) {
         Kind::Option(inner) => {
             let problem = "`Option` must be the outermost type of a named field, because only fields can be null";
             errors.report(ty, problem).fix(Fix::change_type(spelled(inner)));
         }
-        Kind::Array(element) => check_array(ty, element, item, errors),
-        Kind::Box(inner) => check_box(ty, inner, item, errors),
+        Kind::Array(element) => check_array(ty, element, errors),
+        Kind::Box(inner) => check_box(ty, inner, errors),
         Kind::Other => check_unknown_type(ty, errors),
         _ => {}
     }
@@ -87,17 +97,17 @@ fn check_part(ty: &Type, item: &Item<'_>, errors: &mut Diagnostics) {
 
 /// Checks that the `Box` type `outer` holds a struct, looking through nested boxes. `inner` is the
 /// boxed type.
-fn check_box(outer: &Type, inner: &Type, item: &Item<'_>, errors: &mut Diagnostics) {
+fn check_box(outer: &Type, inner: &Type, errors: &mut Diagnostics) {
     let fixes = match classify(inner) {
-        Kind::Box(inner) => return check_box(outer, inner, item, errors),
-        Kind::Other | Kind::Option(_) if is_sized(inner) => return check_part(inner, item, errors),
+        Kind::Box(inner) => return check_box(outer, inner, errors),
+        Kind::Other | Kind::Option(_) if is_sized(inner) => return check_part(inner, errors),
         Kind::Other => hints::unsupported_type(inner).map(|(_, fixes)| fixes).unwrap_or_default(),
         _ => vec![Fix::change_type(spelled(inner))],
     };
     errors.report(outer, "only a struct can be boxed").fixes(fixes);
 }
 
-fn check_array(array: &Type, element: &Type, item: &Item<'_>, errors: &mut Diagnostics) {
+fn check_array(array: &Type, element: &Type, errors: &mut Diagnostics) {
     if let Some(Refused { why, advice }) = field::element(kafka_type(element)) {
         errors.report(element, why).fix(Fix::manual(advice));
     } else if ends_in(array, "IntArray") && !matches!(classify(element), Kind::Int(_) | Kind::Other)
@@ -109,7 +119,7 @@ fn check_array(array: &Type, element: &Type, item: &Item<'_>, errors: &mut Diagn
             )
             .fix(Fix::change_type(spelled(array).replacen("IntArray", "LazyArray", 1)));
     } else {
-        check_part(element, item, errors);
+        check_part(element, errors);
     }
 }
 

@@ -150,6 +150,15 @@ mod recursive_struct {
     pub struct Uuid {
         pub parts: Vec<Self>,
     }
+
+    #[derive(KafkaMessage)]
+    pub struct Records {
+        pub next: Option<Box<Self>>,
+        pub previous: Option<Box<Records>>,
+    }
+
+    #[derive(KafkaMessage)]
+    pub struct Bytes(pub Box<Self>);
 }
 
 mod tuple_struct_with_two_fields {
