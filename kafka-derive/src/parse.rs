@@ -1,5 +1,5 @@
 //! The first stage of the derive: parses the attributes of the item, its fields and its variants.
-//! Each attribute is parsed only once.
+//! Later stages use only the parsed values.
 //!
 //! This stage checks only syntax. A malformed value is reported here, and later stages treat it as
 //! unknown.
@@ -16,7 +16,7 @@ mod entries;
 mod literal;
 mod values;
 
-pub(crate) use attrs::Attrs;
+pub(crate) use attrs::{Attrs, parse as attributes};
 pub(crate) use entries::Entry;
 
 /// The input of the derive.

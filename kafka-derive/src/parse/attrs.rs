@@ -50,7 +50,7 @@ pub(crate) struct Attrs {
     pub(crate) optimize_for: Option<Goal>,
 }
 
-pub(super) fn parse(attributes: &[Attribute], place: Place, errors: &mut Diagnostics) -> Attrs {
+pub(crate) fn parse(attributes: &[Attribute], place: Place, errors: &mut Diagnostics) -> Attrs {
     let mut attrs = Attrs {
         docs: docs(attributes),
         expects_dead_code: attributes.iter().any(expects_dead_code),

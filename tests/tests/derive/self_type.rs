@@ -1,6 +1,6 @@
-//! Tests that `Self` works wherever the type's own name works.
+//! Tests `Self` in attributes and field types.
 
-use kafka_wire::{Adapter, DefaultValue, KafkaMessage};
+use kafka_wire::{Adapter, DefaultValue, ErrorCode, KafkaMessage};
 
 trait Keyed {
     type Key;
@@ -190,4 +190,107 @@ fn a_macro_receives_self_unchanged() {
     }
 
     assert_eq!(Node { own: 1, parent: 2 }.to_bytes(0).unwrap(), &b"\0\x01\0\0\0\0\0\0\0\x02"[..]);
+}
+
+#[test]
+fn a_named_default_can_have_a_type_with_the_second_lifetime() {
+    #[derive(KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "none")]
+    struct Outcome<'t, 'm> {
+        topic: &'t str,
+        message: &'m str,
+        #[kafka(default = ErrorCode::CORRUPT_MESSAGE)]
+        by_self: <Self as Keyed>::Key,
+        #[kafka(none = ErrorCode::OFFSET_OUT_OF_RANGE)]
+        by_name: Option<<Outcome<'t, 'm> as Keyed>::Key>,
+    }
+
+    impl Keyed for Outcome<'_, '_> {
+        type Key = ErrorCode;
+    }
+
+    assert_eq!(Outcome::default().to_bytes(0).unwrap(), &b"\0\0\0\0\0\x02\0\x01"[..]);
+}
+
+#[test]
+fn a_const_parameter_can_have_the_name_of_a_type() {
+    type N = i16;
+
+    #[derive(KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "none")]
+    struct Block<const N: usize> {
+        key: <Self as Keyed>::Key,
+    }
+
+    impl<const M: usize> Keyed for Block<M> {
+        type Key = N;
+    }
+
+    assert_eq!(Block::<4> { key: 7 }.to_bytes(0).unwrap(), &b"\0\x07"[..]);
+}
+
+#[test]
+fn a_message_that_passes_self_to_an_alias_is_not_recursive() {
+    #[derive(KafkaMessage)]
+    struct Page<T> {
+        item: T,
+    }
+
+    #[derive(KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "0+")]
+    struct Index {
+        first: KeyOf<Self>,
+        others: Page<KeyOf<Self>>,
+    }
+
+    impl Keyed for Index {
+        type Key = Vec<i8>;
+    }
+
+    let index = Index { first: vec![7], ..Index::default() };
+    assert_eq!(index.to_bytes(0).unwrap(), &b"\x02\x07\x01\0\0"[..]);
+}
+
+#[test]
+fn the_name_of_a_generic_struct_works_where_an_impl_requires_a_bound() {
+    #[derive(KafkaMessage)]
+    #[kafka(request, api_key = 1000, versions = "0", flexible = "none")]
+    #[kafka(response = <GetRequest<T> as Keyed>::Key)]
+    struct GetRequest<T: Keyed> {
+        #[kafka(with = GetRequest<T>)]
+        level: u8,
+        value: T,
+    }
+
+    #[derive(KafkaMessage)]
+    #[kafka(response, api_key = 1000, versions = "0", flexible = "none")]
+    struct GetResponse;
+
+    #[derive(Clone, Copy, KafkaMessage)]
+    struct Shard(i8);
+
+    impl Keyed for Shard {
+        type Key = GetResponse;
+    }
+
+    impl<T: Keyed> Keyed for GetRequest<T> {
+        type Key = T::Key;
+    }
+
+    impl<T: Keyed + Copy> Adapter<u8> for GetRequest<T> {
+        type Wire = u16;
+
+        fn to_wire(level: &u8) -> Result<u16, &'static str> {
+            Ok(u16::from(*level))
+        }
+        fn from_wire(level: u16) -> Result<u8, &'static str> {
+            u8::try_from(level).map_err(|_| "too large")
+        }
+        fn placeholder() -> u8 {
+            0
+        }
+    }
+
+    let _: <GetRequest<Shard> as kafka_wire::Request>::Response = GetResponse;
+    assert_eq!(GetRequest { level: 1, value: Shard(2) }.to_bytes(0).unwrap(), &b"\0\x01\x02"[..]);
 }
