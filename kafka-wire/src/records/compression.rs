@@ -39,6 +39,8 @@ use fault::Fault;
 pub(super) enum End {
     /// The stream ended normally.
     Reached,
+    /// The stream ended normally, but only because it ignores corruption that our readers reject.
+    Tolerated,
     /// Decompression failed for the given reason.
     Broken(&'static str),
     /// The input ended inside an LZ4 checksum, a case that Kafka's stream does not handle.
@@ -66,11 +68,15 @@ impl Decompressor {
             }
             Err(Fault::Malformed(reason)) => {
                 buffer.clear();
-                match self.custom(compression) {
+                let end = match self.custom(compression) {
                     // With a custom codec, we cannot know how much output precedes the error.
                     Some(_) => End::Broken(reason),
                     None => delivered(compression, records, &mut buffer, limit, reason),
+                };
+                if buffer.len() > limit {
+                    return Err(self.failed(Fault::Limit, compression, limit, limit));
                 }
+                if end == End::Reached { End::Tolerated } else { end }
             }
         };
         Ok((self.keep(buffer), end))

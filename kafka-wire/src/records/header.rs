@@ -14,6 +14,7 @@ pub(crate) mod at {
     pub(crate) const CRC: usize = 17;
     /// The attributes, where the checksummed part starts.
     pub(crate) const ATTRIBUTES: usize = 21;
+    pub(crate) const BASE_TIMESTAMP: usize = 27;
     pub(crate) const MAX_TIMESTAMP: usize = 35;
     pub(crate) const RECORDS_COUNT: usize = 57;
     /// The start of the records, which is also the header size.

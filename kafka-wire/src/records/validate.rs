@@ -11,6 +11,7 @@ mod options;
 mod plain;
 mod rebuild;
 mod record;
+mod repair;
 
 use alloc::vec::Vec;
 
@@ -18,6 +19,7 @@ use bytes::Bytes;
 
 use super::attributes::{Attributes, Compression, TimestampType};
 use super::compression::End;
+use super::decode;
 use super::error::RecordsErrorKind;
 use super::header::{Header, LEAST_LENGTH, LOG_OVERHEAD, at};
 use super::in_place::set_max_timestamp;
@@ -29,6 +31,7 @@ use crate::version::ApiVersion;
 use error::MOST_RECORDS;
 use rebuild::Rebuild;
 use record::{Fields, Flaw, Mode, Source};
+use repair::repair;
 
 pub use batch::ValidatedBatch;
 pub use error::{InvalidRecord, InvalidRecordKind, ValidationError, ValidationErrorKind};
@@ -58,6 +61,11 @@ impl ValidationOptions {
     /// header is rewritten, with the topic's timestamp type and the maximum timestamp. The maximum
     /// timestamp is computed from the records, because some clients send an incorrect value. If the
     /// topic uses a different codec, the records are re-encoded.
+    ///
+    /// Kafka accepts some malformed batches that this crate's readers reject, such as a snappy
+    /// stream with trailing bytes or a key length of -2. Their records are re-encoded with the same
+    /// codec, so that the stored batch is readable. The maximum batch size applies only to the
+    /// original of such a batch, because Kafka would store the original.
     ///
     /// The records are decompressed at most once, within the limits of the [`Decompressor`]. A
     /// partial batch after the first batch is dropped.
@@ -110,7 +118,9 @@ impl ValidationOptions {
         check_header(&header)?;
         let records = batch.slice(at::RECORDS..);
         let (bytes, end, mode) = match source {
-            Compression::NONE => (&*records, End::Reached, Mode::Buffer),
+            Compression::NONE => {
+                (batch.get(at::RECORDS..).unwrap_or_default(), End::Reached, Mode::Buffer)
+            }
             _ => {
                 let mode = if source == target { Mode::Skip } else { Mode::Stream };
                 let (bytes, end) = decompress(source, &records, decompressor)?;
@@ -128,10 +138,12 @@ impl ValidationOptions {
             invalid: Vec::new(),
             invalid_count: 0,
             invalid_timestamp: false,
+            needs_repair: end == End::Tolerated,
             rebuild: (source != target)
                 .then(|| Rebuild::new(self, &header, target, now, bytes.len())),
         };
-        scan.read(source_records)?;
+        scan.read(source_records.clone())?;
+        let needs_repair = scan.needs_repair && source == target;
         let built = match scan.finish()? {
             (Some(rebuild), _) => rebuild.build()?,
             (None, max_timestamp) => {
@@ -145,6 +157,9 @@ impl ValidationOptions {
             }
         };
         self.check_size(built.size())?;
+        if needs_repair && let Some(repaired) = repair(&built, source_records) {
+            return Ok(repaired);
+        }
         Ok(built)
     }
 
@@ -279,6 +294,8 @@ struct Scan<'a> {
     invalid_count: i32,
     /// Whether any record was rejected because of its timestamp.
     invalid_timestamp: bool,
+    /// Whether this crate's readers would reject the records as they were produced.
+    needs_repair: bool,
     rebuild: Option<Rebuild>,
 }
 
@@ -311,6 +328,8 @@ impl Scan<'_> {
         append_time: Option<i64>,
         source: &mut Source<'_>,
     ) -> Result<(), ValidationError> {
+        // A well-formed record also gets here if it is close to the size limit.
+        self.needs_repair |= decode::record(source.rest, &mut ()).is_err();
         match source.next_lax() {
             Ok(fields) => {
                 self.record(index, append_time, &fields);
@@ -322,10 +341,11 @@ impl Scan<'_> {
 
     #[inline(always)]
     fn record(&mut self, index: i32, append_time: Option<i64>, fields: &Fields<'_>) {
-        let timestamp = match append_time {
+        let created = match self.header.base_timestamp.checked_add(fields.timestamp_delta) {
             Some(time) => time,
-            None => self.header.base_timestamp.wrapping_add(fields.timestamp_delta),
+            None => self.wrap_timestamp(fields.timestamp_delta),
         };
+        let timestamp = append_time.unwrap_or(created);
         if let Some(kind) = self.why_invalid(timestamp, fields) {
             self.reject_record(InvalidRecord { index, kind });
             return;
@@ -340,6 +360,13 @@ impl Scan<'_> {
         {
             rebuild.append(timestamp, fields);
         }
+    }
+
+    /// Adds a delta that overflows the base timestamp, which only Kafka's readers tolerate.
+    #[cold]
+    fn wrap_timestamp(&mut self, delta: i64) -> i64 {
+        self.needs_repair = true;
+        self.header.base_timestamp.wrapping_add(delta)
     }
 
     /// Applies the checks of `LogValidator.validateRecord`.

@@ -1,10 +1,11 @@
-"""Random Produce requests, good and broken: our verdict on each batch, and what is stored, are Kafka's."""
+"""Random Produce requests, good and broken: our verdict on each batch, and the stored records, are Kafka's."""
 
 import argparse
 import collections
 import json
 import random
 
+from batches import KAFKA as KAFKA_BATCHES
 from batches import same
 from programs import JAVA, Failed, cargo, check, ending, run
 
@@ -35,16 +36,32 @@ def compare(ours, theirs, program):
             rebuilt.append((index, found["stored"], wanted["stored"]))
         else:
             raise Failed(f"{index}: stored: Kafka {shown(wanted)}, ours {shown(found)}")
-    pairs = zip(read(program, [f for _, f, _ in rebuilt]), read(program, [w for _, _, w in rebuilt]), strict=True)
-    for (index, _, _), (found, wanted) in zip(rebuilt, pairs, strict=True):
-        same(f"{index}: written anew", wanted, found)
+    pairs = zip(read([program], [f for _, f, _ in rebuilt]), read([program], [w for _, _, w in rebuilt]), strict=True)
+    repaired = []
+    for (index, _, stored), (found, wanted) in zip(rebuilt, pairs, strict=True):
+        check(is_readable(found), f"{index}: written anew, but unreadable: {shown(found)}")
+        if is_readable(wanted):
+            same(f"{index}: written anew", wanted, found)
+        else:
+            repaired.append((index, found, stored))
+
+    # Kafka has stored these batches malformed. A repair must keep the records that Kafka reads in them.
+    for (index, found, _), wanted in zip(repaired, read(KAFKA_BATCHES, [w for _, _, w in repaired]), strict=True):
+        counts["written anew, same records"] -= 1
+        counts["repaired, same records" if is_readable(wanted) else "repaired, unreadable in Kafka"] += 1
+        if is_readable(wanted):
+            same(f"{index}: repaired", wanted, found)
     return counts
+
+
+def is_readable(batches):
+    return all("error" not in batch for batch in batches)
 
 
 def read(program, hexes):
     """Yields the batches in each records field, without the fields that depend on the compressor."""
     lines = "".join(json.dumps({"hex": text}) + "\n" for text in hexes).encode()
-    for line in answers([program, "read"], lines):
+    for line in answers([*program, "read"], lines):
         batches = line.get("batches", [{"error": line.get("error")}])
         yield [{key: value for key, value in batch.items() if key not in ("crc", "size")} for batch in batches]
 

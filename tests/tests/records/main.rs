@@ -28,6 +28,7 @@ mod lines;
 mod producers;
 mod properties;
 mod reading;
+mod repair;
 mod reuse;
 mod round_trip;
 #[path = "../../support/seeded.rs"]

@@ -90,9 +90,19 @@ fn options(line: &Value) -> ValidationOptions {
     }
 }
 
-/// Checks that the bytes are the same, or the records if the bytes depend on the compressor.
+/// Checks that the bytes are the same, or the records if the bytes depend on the compressor. If
+/// Kafka stores a batch that our readers reject, ours must be readable and have the same header.
 fn assert_matches_stored(validated: &ValidatedBatch, stored: &str, line: &Value) {
     let bytes = validated.to_bytes();
+    let kafkas = hex::decode(stored).expect("hex");
+    if batches_json(&kafkas).is_err() {
+        assert!(validated.is_rebuilt() && batches_json(&bytes).is_ok(), "{line}");
+        // A repair may change the length, the checksum and the base timestamp.
+        for field in [0..8, 12..17, 21..27, 35..61] {
+            assert_eq!(bytes.get(field.clone()), kafkas.get(field), "{line}");
+        }
+        return;
+    }
     if !validated.is_rebuilt() || validated.compression() == Compression::NONE {
         assert_eq!(hex::encode(&bytes), stored, "{line}");
         return;
@@ -105,7 +115,7 @@ fn assert_matches_stored(validated: &ValidatedBatch, stored: &str, line: &Value)
         }
         batches
     };
-    assert_eq!(records(&bytes), records(&hex::decode(stored).expect("hex")), "{line}");
+    assert_eq!(records(&bytes), records(&kafkas), "{line}");
 }
 
 #[test]

@@ -4,6 +4,9 @@
 use bytes::Bytes;
 use kafka_broker::{Broker, MemoryStore, Record, Store};
 use kafka_wire::messages::DeleteGroupsRequest;
+use kafka_wire::records::{
+    BatchOptions, Compression, RecordBatchBuilder, RecordBatchMut, TimestampType,
+};
 use tokio::time::{Instant, sleep};
 
 use crate::probe::{Broken, Probe};
@@ -398,4 +401,31 @@ async fn list_offsets_max_timestamp_ignores_deleted_records_of_a_batch() {
             assert_eq!((found.offset, found.timestamp), newest, "from {start}");
         }
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn accepted_batch_with_corrupt_compression_is_readable_and_compacted() {
+    let clock = Clock::new();
+    let broker = open(&MemoryStore::new(), clock, 1).await;
+    broker.create_topic("table", 1, &COMPACTED).await.unwrap();
+
+    // Set a reserved flag in the gzip header. Changing the maximum timestamp updates the checksum.
+    let options = BatchOptions::new().with_compression(Compression::GZIP);
+    let mut builder = RecordBatchBuilder::new(options).unwrap();
+    builder.append(clock.now(), Some(&[0]), Some(b"old"), &[]).unwrap();
+    let mut bytes = builder.build().unwrap();
+    bytes[61 + 3] |= 0x80;
+    RecordBatchMut::from_slice(&mut bytes).unwrap().set_max_timestamp(TimestampType::CreateTime, 0);
+
+    let mut request = produce(("table", 0), NO_PRODUCER_ID, None, 0, &[""]);
+    request.topic_data[0].partition_data[0].records = Some(bytes.into());
+    let mut client = Client::of(&broker.server());
+    assert!(!client.produce(&request).await.error_code.is_error());
+    assert_eq!(texts(&broker.read("table", 0, 0, 1000).await.unwrap()), ["old"]);
+    let found = client.send(&list_offsets(("table", 0), 1), 7).await;
+    assert_eq!(found.topics[0].partitions[0].offset, 0);
+
+    fill(&broker, [0; 21]).await;
+    sleep(MINUTE).await;
+    assert!(!offsets(&broker).await.contains(&0));
 }

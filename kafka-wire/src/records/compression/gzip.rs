@@ -92,7 +92,8 @@ pub(super) fn delivered(input: &[u8], out: &mut Vec<u8>, limit: usize) -> End {
 }
 
 /// Inflates one gzip member starting at `at`. `filled` tracks how much input Java's stream would
-/// have buffered. Returns the expected trailer, or `None` if the data is malformed.
+/// have buffered. Returns the expected trailer, or `None` if the data is malformed or `out` exceeds
+/// `limit`.
 fn member(
     input: &[u8],
     at: &mut usize,
@@ -114,6 +115,9 @@ fn member(
         let done = progress.done;
         *at += progress.consumed;
         out.truncate(before + produced);
+        if out.len() > limit {
+            return None;
+        }
         if done {
             let plain = out.get(start..)?;
             // The checksum, then the length modulo 2^32.
@@ -125,9 +129,6 @@ fn member(
                 return None;
             }
             *filled = input.len().min(*filled + INPUT);
-        }
-        if out.len() > limit {
-            return None;
         }
     }
 }

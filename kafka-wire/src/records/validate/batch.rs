@@ -10,7 +10,7 @@ use crate::records::in_place::put;
 
 /// A produced batch that passed [`validate`](super::ValidationOptions::validate) and is ready to be
 /// stored. It owns a copy of the header. The records share the request's buffer, unless they were
-/// re-encoded with the topic's codec.
+/// [re-encoded](Self::is_rebuilt).
 ///
 /// The batch has no offsets yet. The checksum does not cover them, so they can be assigned without
 /// recomputing it. A broker validates a batch before it locks the partition, and assigns the
@@ -86,7 +86,8 @@ impl ValidatedBatch {
         bytes.freeze()
     }
 
-    /// Whether the records were re-encoded with the topic's codec.
+    /// Whether the records were re-encoded, either with the topic's codec or to repair malformed
+    /// data that Kafka accepts.
     #[must_use]
     pub fn is_rebuilt(&self) -> bool {
         self.rebuilt

@@ -155,7 +155,7 @@ fn too_large(size: usize) -> ValidationErrorKind {
     ValidationErrorKind::BatchTooLarge { size, limit: i32::MAX as usize }
 }
 
-fn put_nullable(bytes: Option<&[u8]>, out: &mut Vec<u8>) {
+pub(super) fn put_nullable(bytes: Option<&[u8]>, out: &mut Vec<u8>) {
     match bytes {
         None => out.push(1),
         Some(bytes) => {
@@ -166,8 +166,11 @@ fn put_nullable(bytes: Option<&[u8]>, out: &mut Vec<u8>) {
 }
 
 /// Writes a length as a zig-zag varint.
-fn put_length(length: usize, out: &mut Vec<u8>) {
-    let value = (length as u64) << 1;
+pub(super) fn put_length(length: usize, out: &mut Vec<u8>) {
+    put_uvarint((length as u64) << 1, out);
+}
+
+pub(super) fn put_uvarint(value: u64, out: &mut Vec<u8>) {
     let start = out.len();
     out.resize(start + uvarlong_len(value), 0);
     BlockMut::new(out.get_mut(start..).unwrap_or_default()).put_uvarint(value);

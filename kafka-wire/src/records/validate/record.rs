@@ -53,7 +53,7 @@ const CUT: Flaw = Flaw::Invalid("the record is truncated");
 const VARINT: Flaw = Flaw::Invalid("a varint is too long");
 
 /// A cursor over the records of the batch being validated.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(super) struct Source<'a> {
     pub(super) rest: &'a [u8],
     pub(super) end: End,
@@ -152,7 +152,7 @@ impl<'a> Source<'a> {
     /// The error to report if the input ends here.
     fn at_end(&self) -> Flaw {
         match self.end {
-            End::Reached => CUT,
+            End::Reached | End::Tolerated => CUT,
             End::Broken(_) | End::ChecksumCut => Flaw::Broken,
         }
     }
@@ -161,7 +161,7 @@ impl<'a> Source<'a> {
     pub(super) fn finish(&self) -> Result<usize, Flaw> {
         match self.end {
             _ if !self.rest.is_empty() => Ok(self.rest.len()),
-            End::Reached => Ok(0),
+            End::Reached | End::Tolerated => Ok(0),
             End::Broken(_) | End::ChecksumCut => Err(Flaw::Broken),
         }
     }
