@@ -48,7 +48,7 @@ pub enum ErrorKind {
     NewerFormat,
     /// Another broker has taken ownership of the store.
     Fenced,
-    /// The broker has been shut down.
+    /// The broker, or the tokio runtime that opened it, has been shut down.
     Closed,
     /// The store lost acknowledged writes while the broker was running, for example because a
     /// backup was restored. Restart the broker.

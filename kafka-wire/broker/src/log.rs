@@ -41,6 +41,7 @@ mod read_request;
 mod rebuild;
 mod recover;
 mod rewrite;
+pub(crate) mod runtime_guard;
 mod search;
 mod segment;
 mod shrink;

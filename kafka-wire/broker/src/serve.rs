@@ -97,7 +97,8 @@ impl Broker {
     /// # Errors
     /// If a fatal error occurs, drops `serving` and returns immediately. The error kind is
     /// [`Fenced`](ErrorKind::Fenced) (another broker has taken over),
-    /// [`WentBack`](ErrorKind::WentBack) or [`Panicked`](ErrorKind::Panicked).
+    /// [`WentBack`](ErrorKind::WentBack), [`Panicked`](ErrorKind::Panicked) or
+    /// [`Closed`](ErrorKind::Closed) (the runtime that [opened](Self::open) the broker is gone).
     pub async fn run<T>(&self, serving: impl Future<Output = T>) -> Result<T, Error> {
         let storage = self.storage();
         let result = tokio::select! {

@@ -19,6 +19,7 @@ use crate::coordinators::{Shares, groups_of, transactions_of};
 use crate::cursor::read_ahead::ReadAhead;
 use crate::error::{Error, ErrorKind};
 use crate::log::handle::Handle;
+use crate::log::runtime_guard::RuntimeGuard;
 use crate::log::storage::Storage;
 use crate::metadata::producer_ids::ProducerIds;
 use crate::metadata::state::State;
@@ -47,7 +48,13 @@ impl Broker {
     ///
     /// Startup loads the metadata and coordinators, and resumes completing decided transactions.
     /// Partition logs are opened lazily. Unless the previous broker shut down cleanly, this waits
-    /// for its [lease](Config::with_lease) to expire. The tokio runtime must have timers enabled.
+    /// for its [lease](Config::with_lease) to expire.
+    ///
+    /// The broker's background tasks run on the tokio runtime that calls this method. That runtime
+    /// must have timers enabled, and must keep running for as long as you use the broker. If it
+    /// shuts down, the broker stops one lease period later, and calls on other runtimes then fail
+    /// with [`Closed`](ErrorKind::Closed). A broker without a lease does not stop, but it no longer
+    /// runs retention, compaction or group timeouts.
     ///
     /// # Errors
     /// Fails if:
@@ -144,7 +151,12 @@ impl Broker {
         let claim = || metadata.claim(config.cluster_id.clone(), testing.has_small_producer_ids);
         let claim = retry_startup_step(storage, claim).await?;
         retry_startup_step(storage, || metadata.renew_lease()).await?;
-        storage.spawn("lease renewal", Arc::clone(&metadata).keep_lease());
+        let guard = RuntimeGuard(Arc::clone(storage));
+        let renewals = Arc::clone(&metadata).keep_lease();
+        storage.spawn("lease renewal", async move {
+            let _guard = guard;
+            renewals.await;
+        });
 
         // From here on, the previous broker can acknowledge only produced records, and only in logs
         // that this broker has not opened yet. This broker finds those records when it opens the

@@ -4,10 +4,11 @@ use std::future::pending;
 use std::sync::Arc;
 use std::time::Duration;
 
-use kafka_broker::{Broker, ErrorKind};
+use kafka_broker::{Broker, ErrorKind, MemoryStore};
 use kafka_wire::KafkaMessage;
 use kafka_wire::messages::{ApiVersionsRequest, FetchRequest};
 use kafka_wire::server::Server;
+use tokio::runtime::{Builder, Runtime};
 use tokio::time::{Instant, sleep};
 
 use crate::probe::{Broken, Probe};
@@ -175,4 +176,42 @@ async fn broker_detects_fencing_with_leases_disabled() {
     let (_second, began) = (timed(&probe, Duration::ZERO).await, Instant::now());
     assert_eq!(first.run(pending::<()>()).await.unwrap_err().kind(), ErrorKind::Fenced);
     assert!(began.elapsed() <= 5 * SECOND);
+}
+
+fn paused_runtime() -> Runtime {
+    Builder::new_current_thread().enable_time().start_paused(true).build().unwrap()
+}
+
+/// Opens a broker on a runtime, and drops that runtime. The simulated wall clock keeps a short
+/// lease from expiring during startup.
+fn without_its_runtime(lease: Duration) -> Broker {
+    let open = async {
+        let config = Clock::new().config(1, 1 << 20).with_lease(lease);
+        with_orders(MemoryStore::new(), config).await
+    };
+    paused_runtime().block_on(open)
+}
+
+#[test]
+fn broker_stops_with_an_error_after_its_runtime_and_its_lease_end() {
+    let broker = without_its_runtime(Duration::from_millis(10));
+    paused_runtime().block_on(async {
+        sleep(MINUTE).await;
+        let (call, serving) = tokio::join!(broker.topics(), broker.run(pending::<()>()));
+        for error in [call.unwrap_err(), serving.unwrap_err()] {
+            assert_eq!(error.kind(), ErrorKind::Closed);
+            assert!(error.to_string().contains("runtime that called `Broker::open`"), "{error}");
+        }
+    });
+}
+
+#[test]
+fn broker_works_on_another_runtime_until_its_lease_ends() {
+    for lease in [HOUR, Duration::ZERO] {
+        let broker = without_its_runtime(lease);
+        assert_eq!(
+            paused_runtime().block_on(broker.append("orders", 0, &[value("a")])).unwrap(),
+            0
+        );
+    }
 }
