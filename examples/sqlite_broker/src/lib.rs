@@ -14,9 +14,11 @@ use rusqlite::{Connection, MAIN_DB, OptionalExtension, params};
 use tokio::sync::Mutex;
 use tokio::task::spawn_blocking;
 
+mod orphan;
 mod space;
 mod writer;
 
+use orphan::keep_orphaned_wal;
 use space::{Space, WAL_BYTES};
 use writer::Writer;
 
@@ -74,7 +76,8 @@ struct Handle {
 }
 
 impl SqliteStore {
-    /// Opens the database, or creates it if the file is missing or empty.
+    /// Opens the database, or creates it if the file is missing or empty. In that case, a leftover
+    /// write-ahead log is renamed from `FILE-wal` to `FILE-wal.orphan-N`, with a warning.
     ///
     /// # Errors
     /// Fails if the file is not a database created by this store. The file is left unchanged.
@@ -277,8 +280,9 @@ impl Handle {
 }
 
 fn connect(path: &Path) -> Result<Connection, StoreError> {
-    // Closing a connection can checkpoint. Disable that until we know that the file is ours.
     let mut db = Connection::open(path)?;
+    keep_orphaned_wal(path)?;
+    // Closing a connection can checkpoint. Disable that until we know that the file is ours.
     db.set_db_config(SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, true)?;
     // `pragma_query_value` would parse the schema, which can fail for a foreign or newer file.
     let application: i32 = db.query_row("PRAGMA application_id", [], |row| row.get(0))?;
@@ -307,12 +311,12 @@ fn connect(path: &Path) -> Result<Connection, StoreError> {
 }
 
 /// Whether a crash has interrupted [`create_tables`]. Setting `auto_vacuum` commits the first page,
-/// so the file is then a single page with our layout and nothing else.
+/// so the file is then a single page with our layout and nothing else. It is not in WAL mode yet.
 fn is_unfinished(db: &Connection) -> rusqlite::Result<bool> {
     let sql = "SELECT (page_size, auto_vacuum, application_id, user_version, schema_version)
-            = (16384, 2, 0, 0, 0)
+            = (16384, 2, 0, 0, 0) AND journal_mode <> 'wal'
         FROM pragma_page_size, pragma_auto_vacuum, pragma_application_id, pragma_user_version,
-            pragma_schema_version";
+            pragma_schema_version, pragma_journal_mode";
     db.query_row(sql, [], |row| row.get(0))
 }
 

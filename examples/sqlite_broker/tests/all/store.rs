@@ -112,6 +112,29 @@ async fn new_or_half_created_database_gets_large_pages_and_incremental_vacuum() 
     }
 }
 
+#[tokio::test]
+async fn wal_of_a_missing_or_empty_database_is_kept_under_a_new_name() {
+    let directory = tempdir().unwrap();
+    let path = |name: &str| directory.path().join(name);
+    let running = SqliteStore::new(path("running")).await.unwrap();
+    running.open(&LogName::new("recent").unwrap(), 1).await.unwrap();
+    let wal = fs::read(path("running-wal")).unwrap();
+
+    fs::write(path("empty"), "").unwrap();
+    fs::write(path("empty-wal.orphan-1"), "earlier").unwrap();
+    for (name, kept) in [("missing", "missing-wal.orphan-1"), ("empty", "empty-wal.orphan-2")] {
+        fs::write(path(&format!("{name}-wal")), &wal).unwrap();
+        let store = SqliteStore::new(path(name)).await.unwrap();
+        store.open(&LogName::new("new").unwrap(), 1).await.unwrap();
+        assert!(fs::read(path(kept)).unwrap() == wal, "{name}");
+    }
+    assert_eq!(fs::read(path("empty-wal.orphan-1")).unwrap(), b"earlier");
+
+    // The WAL of an intact database stays in place.
+    drop(SqliteStore::new(path("running")).await.unwrap());
+    assert!(!path("running-wal.orphan-1").exists());
+}
+
 /// Returns the error for a rejected file, after checking that the file is unchanged.
 async fn open_error(path: &Path) -> String {
     let before = fs::read(path).unwrap();
@@ -143,6 +166,7 @@ async fn rejects_foreign_or_newer_database_file_without_modifying_it() {
         ("version", format!("{PAGE_LAYOUT}; PRAGMA user_version = 1")),
         ("view", format!("{PAGE_LAYOUT}; CREATE VIEW one AS SELECT 1")),
         ("table", format!("{PAGE_LAYOUT}; CREATE TABLE one (x); PRAGMA schema_version = 0")),
+        ("journal", format!("{PAGE_LAYOUT}; PRAGMA journal_mode = WAL")),
         ("pages", PAGE_LAYOUT.replace("16384", "4096")),
         ("vacuum", PAGE_LAYOUT.replace("INCREMENTAL", "FULL")),
     ];
