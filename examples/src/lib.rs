@@ -15,6 +15,7 @@ pub mod nodes;
 pub mod program;
 #[cfg(feature = "progress")]
 pub mod progress;
+pub mod secrets;
 #[cfg(feature = "service")]
 pub mod service;
 #[cfg(feature = "settings")]

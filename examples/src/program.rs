@@ -10,15 +10,14 @@ use std::process::ExitCode;
 
 use crate::escape;
 
-/// Parses the command-line arguments. Unlike clap's `Parser::parse`, it exits with status 2 if the
-/// help text cannot be written.
+/// Parses the command-line arguments. Unlike clap's `Parser::parse`, it never prints PEM text, and
+/// it exits with status 2 if the help text cannot be written.
 #[cfg(feature = "arguments")]
 pub fn parse<Args: clap::Parser>() -> Args {
     Args::try_parse().unwrap_or_else(|mut error| {
         // clap quotes the argument, which may be a private key.
-        if error.to_string().contains("-----BEGIN") {
-            let text = "an argument is PEM text; put the text in a file, and pass its path\n";
-            error = clap::Error::raw(error.kind(), text);
+        if let Err(hint) = crate::secrets::check_no_pem(&error.to_string()) {
+            error = clap::Error::raw(error.kind(), format!("{hint}\n"));
         }
         if let Err(error) = written(error.print().and_then(|()| io::stdout().flush())) {
             complain(&format!("{}: {error}", Args::command().get_name()));

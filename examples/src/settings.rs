@@ -7,6 +7,7 @@ use std::path::Path;
 
 use tracing::warn;
 
+use crate::secrets::check_no_pem;
 use crate::{escape, text};
 
 mod errors;
@@ -64,6 +65,15 @@ pub struct Setting {
     pub value: String,
     /// Where the setting comes from.
     pub source: Source,
+}
+
+impl Setting {
+    /// The value to pass to the broker, which shows it to clients in DescribeConfigs. PEM text is
+    /// replaced with a placeholder, because it may be a private key and the broker never uses it.
+    #[must_use]
+    pub fn redacted_value(&self) -> &str {
+        if check_no_pem(&self.value).is_ok() { &self.value } else { "[hidden]" }
+    }
 }
 
 /// The settings from all sources. Later entries override earlier ones.
@@ -249,10 +259,8 @@ fn read_properties(path: &Path) -> Result<Vec<properties::Property>, String> {
 }
 
 fn cannot_read(path: &Path, why: impl Display) -> String {
-    if path.to_string_lossy().contains("-----BEGIN") {
-        return "this setting takes a path, but got PEM text; put the text in a file".into();
-    }
-    format!("cannot read {}: {why}", path.display())
+    let error = format!("cannot read {}: {why}", path.display());
+    check_no_pem(&path.to_string_lossy()).map_or_else(String::from, |()| error)
 }
 
 /// Whether an unknown name could be a line of a pasted PEM key rather than a misspelled setting.

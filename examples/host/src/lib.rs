@@ -1,6 +1,6 @@
 //! Turns a store into a complete broker application. See `docs/running.md` for the operator's manual.
 //!
-//! Your `main` flattens [`Args`] into its own flags and calls [`run`], as `examples/sqlite_broker` does.
+//! Your `main` flattens [`Args`] into its own flags, reads them with [`parse_args`] and calls [`run`].
 //! [`Opened`] adds custom APIs, hooks, metrics and tasks, and [`Program`] adds settings and SASL
 //! mechanisms; `examples/hosted_broker` uses both.
 
@@ -42,6 +42,17 @@ pub const VERSION: &str = env!("CARGO_PKG_VERSION");
 
 /// An error that prevents startup or stops the application.
 pub type Failure = Box<dyn Error>;
+
+/// Parses the command-line arguments into your application's flags. Use this instead of clap's
+/// `Parser::parse`, whose errors quote an invalid argument even if it is a private key.
+///
+/// If the arguments are invalid, this prints an error and exits the process with status 2. The
+/// error never contains PEM text, plain or base64-encoded. For `--help` and `--version`, this prints
+/// the text and exits with status 0.
+#[must_use]
+pub fn parse_args<A: clap::Parser>() -> A {
+    examples::program::parse()
+}
 
 /// Runs the application `name` until a shutdown signal or a fatal error.
 ///

@@ -3,6 +3,7 @@
 use std::io;
 use std::sync::Arc;
 
+use examples::secrets::check_no_pem;
 use examples::settings::Errors;
 use futures_util::future::join_all;
 use kafka_broker::kafka_wire::server::Server;
@@ -242,8 +243,10 @@ impl Process {
             biased;
             // The store's error may quote a path, and an operator may have put a private key there.
             opened = open(config) => opened.map_err(|error| {
-                let hint = "a store setting takes a path, but got PEM text; put the text in a file";
-                if error.to_string().contains("-----BEGIN") { hint.into() } else { error }
+                match check_no_pem(&error.to_string()) {
+                    Ok(()) => error,
+                    Err(hint) => format!("cannot open the store: {hint}").into(),
+                }
             }),
             () = self.state.until_stalled() => {
                 Err(format!("the store has not responded for {:?}", self.state.startup_timeout).into())

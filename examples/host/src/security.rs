@@ -114,14 +114,14 @@ impl<'a> SecuritySettings<'a> {
         for setting in settings.of_broker() {
             let name = setting.name.as_str();
             if used.contains(name) {
-                config = config.with_described(name, &setting.value);
+                config = config.with_described(name, setting.redacted_value());
                 continue;
             }
 
             // A later source may have overridden the value.
             match Classification::of(settings.get(name).unwrap_or(setting), settings, &served) {
                 Classification::Accepted => {
-                    config = config.set(name, &setting.value);
+                    config = config.set(name, setting.redacted_value());
                     accepted.push(setting);
                 }
                 // The listeners are invalid, so it is unknown whether one would use the setting.
@@ -138,7 +138,7 @@ impl<'a> SecuritySettings<'a> {
         // `Config::check` stops at the first error, so find the others one setting at a time.
         if errors.check(config.check()).is_none() {
             for setting in accepted {
-                errors.check(base.clone().set(&setting.name, &setting.value).check());
+                errors.check(base.clone().set(&setting.name, setting.redacted_value()).check());
             }
         }
         config

@@ -77,7 +77,7 @@ fn metrics(freeze: &Freeze) -> String {
 
 #[tokio::main]
 async fn main() -> ExitCode {
-    let args = Args::parse();
+    let args: Args = host::parse_args();
     let open = async |config: Config, settings: &Settings| {
         // Otherwise a Metadata request could create a topic.
         let config = config.set("auto.create.topics.enable", false);

@@ -5,11 +5,12 @@ use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use examples::secrets::check_no_pem;
 use host::__may_sign as may_sign;
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::client::verify_server_cert_signed_by_trust_anchor;
 use rustls::crypto::{self, WebPkiSupportedAlgorithms, ring};
-use rustls::pki_types::pem::PemObject;
+use rustls::pki_types::pem::{self, PemObject};
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::{
     CertificateError, ClientConfig, DigitallySignedStruct, Error, RootCertStore, SignatureScheme,
@@ -127,11 +128,15 @@ fn read_roots(path: &Path) -> Result<Vec<CertificateDer<'static>>, String> {
     match CertificateDer::pem_file_iter(path).and_then(Iterator::collect::<Result<Vec<_>, _>>) {
         Ok(listed) if !listed.is_empty() => Ok(listed),
         Ok(_) => Err(format!("sslrootcert {} contains no PEM certificate", path.display())),
-        // The text may include a private key.
-        Err(_) if path.to_string_lossy().contains("-----BEGIN") => {
-            Err("sslrootcert takes a path, but got PEM text; put the text in a file".into())
+        Err(pem::Error::Io(error)) => {
+            check_no_pem(&path.to_string_lossy()).map_err(|hint| format!("sslrootcert: {hint}"))?;
+            Err(format!("cannot read sslrootcert {}: {error}", path.display()))
         }
-        Err(error) => Err(format!("cannot read sslrootcert {}: {error}", path.display())),
+        // The parser's error quotes the file, which may include a private key.
+        Err(_) => Err(format!(
+            "sslrootcert {} is malformed PEM: a block is unterminated or is not valid base64",
+            path.display()
+        )),
     }
 }
 

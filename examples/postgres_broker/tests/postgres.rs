@@ -383,6 +383,20 @@ fn pem_text_in_sslrootcert_is_not_quoted() {
     let error = Database::check_url(&format!("host=127.0.0.1 sslrootcert='{pem}'")).unwrap_err();
     assert_eq!(
         error.to_string(),
-        "sslrootcert takes a path, but got PEM text; put the text in a file"
+        "sslrootcert: found PEM text or its base64 form; put the PEM text in a file, and pass its path"
     );
+}
+
+#[test]
+fn contents_of_a_malformed_sslrootcert_are_not_quoted() {
+    let name = format!("malformed-{}.pem", std::process::id());
+    let path = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
+    std::fs::write(&path, r"-----BEGIN PRIVATE KEY-----\nsecret\n-----END PRIVATE KEY-----\n")
+        .unwrap();
+    let quoted = path.display().to_string().replace('\\', r"\\");
+    let error = Database::check_url(&format!("host=127.0.0.1 sslrootcert='{quoted}'")).unwrap_err();
+    std::fs::remove_file(&path).unwrap();
+
+    let why = "is malformed PEM: a block is unterminated or is not valid base64";
+    assert_eq!(error.to_string(), format!("sslrootcert {} {why}", path.display()));
 }

@@ -19,7 +19,7 @@ struct Args {
     /// s3://bucket/prefix, configured by the usual AWS_* environment variables, or
     /// file:///directory.
     #[arg(long, value_name = "URL")]
-    store: Url,
+    store: String,
     /// How long to batch writes into one PUT request. Higher values cost less but increase produce
     /// latency.
     #[arg(long, value_name = "MS", default_value_t = 50)]
@@ -34,21 +34,47 @@ struct Args {
 #[tokio::main]
 async fn main() -> ExitCode {
     let args: Args = program::parse();
-    host::run("s3_broker", &args.host, async |config| open(&args, config).await).await
+    let url = match parse_store(&args.store) {
+        Ok(url) => url,
+        Err(error) => return program::exit_code("s3_broker", Err(error)),
+    };
+    host::run("s3_broker", &args.host, async |config| open(&args, &url, config).await).await
 }
 
-async fn open(args: &Args, config: Config) -> Result<Broker, Failure> {
-    let with_url = |error| format!("{}: {error}", args.store);
-    let broker = if has_chains(&args.store).await.map_err(with_url)? {
+/// Parses `--store`, and removes any credentials so that errors can quote the URL. This is not left
+/// to clap, which would print an invalid URL.
+fn parse_store(text: &str) -> Result<Url, String> {
+    let invalid = |why: &str| {
+        format!(
+            "invalid --store: {why}; write s3://bucket/prefix or file:///directory, and put \
+             credentials in the AWS_* environment variables"
+        )
+    };
+    let mut url = Url::parse(text).map_err(|error| invalid(&error.to_string()))?;
+
+    // A slash in the secret of `s3://id:secret@bucket` moves the rest of the secret into the path.
+    let authority = text.split('/').nth(2).unwrap_or_default();
+    if authority.contains(':') && !authority.contains('@') && text.contains('@') {
+        return Err(invalid("the URL contains credentials"));
+    }
+    // These calls fail only for a URL that cannot have credentials.
+    let _ = url.set_password(None);
+    let _ = url.set_username("");
+    Ok(url)
+}
+
+async fn open(args: &Args, url: &Url, config: Config) -> Result<Broker, Failure> {
+    let with_url = |error| format!("{url}: {error}");
+    let broker = if has_chains(url).await.map_err(with_url)? {
         tracing::info!(
             "the prefix uses the older chain format, which sends one PUT request per append; \
              a new prefix would cost less"
         );
-        Broker::open(S3Store::connect(&args.store).await.map_err(with_url)?, config).await?
+        Broker::open(S3Store::connect(url).await.map_err(with_url)?, config).await?
     } else {
         let mut options = Options::default();
         options.flush_interval = Duration::from_millis(args.flush_ms);
-        let store = SlateStore::connect(&args.store, options).await.map_err(with_url)?;
+        let store = SlateStore::connect(url, options).await.map_err(with_url)?;
         Broker::open(store, config).await?
     };
     args.topics.create(&broker).await?;

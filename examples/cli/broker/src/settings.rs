@@ -62,8 +62,9 @@ impl SettingsArgs {
             merged.of_broker().filter(|setting| !matches!(&*setting.name, "node.id" | "broker.id"));
         let (flags, others): (Vec<_>, Vec<_>) =
             configs.partition(|setting| setting.source == Source::Flag);
-        let set =
-            |builder: Builder, setting: &Setting| builder.config(&setting.name, &setting.value);
+        let set = |builder: Builder, setting: &Setting| {
+            builder.config(&setting.name, setting.redacted_value())
+        };
         let builder = flags.into_iter().fold(options(others.into_iter().fold(builder, set)), set);
 
         let racks: Vec<_> = self.racks.iter().map(|rack| rack.trim()).collect();

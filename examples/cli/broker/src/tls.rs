@@ -4,6 +4,7 @@ use std::fs;
 use std::path::PathBuf;
 
 use clap::Args;
+use examples::secrets::check_no_pem;
 use kafka_test_cluster::{Builder, Cluster};
 
 #[derive(Debug, Args)]
@@ -31,9 +32,8 @@ impl Tls {
     pub(crate) fn publish(&self, cluster: &Cluster) -> Result<Option<String>, String> {
         let certificate = cluster.certificate();
         if let (Some(path), Some(text)) = (&self.write_certificate, &certificate) {
-            if path.to_string_lossy().contains("-----BEGIN") {
-                return Err("--write-certificate takes a path, but got PEM text".into());
-            }
+            check_no_pem(&path.to_string_lossy())
+                .map_err(|hint| format!("--write-certificate: {hint}"))?;
             fs::write(path, text)
                 .map_err(|error| format!("cannot write {}: {error}", path.display()))?;
         }

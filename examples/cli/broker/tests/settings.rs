@@ -287,5 +287,5 @@ fn unknown_config_warning_names_a_typo_but_only_the_line_of_a_secret() {
 fn pem_text_in_place_of_the_certificate_path_is_not_logged() {
     let options = "--listen=127.0.0.1:0 --tls --write-certificate=-----BEGIN/secret";
     let log = Vec::from_iter(Broker::start("", options).log.by_ref().map(Result::unwrap)).concat();
-    assert!(log.contains("--write-certificate takes a path") && !log.contains("secret"), "{log}");
+    assert!(log.contains("--write-certificate: found PEM") && !log.contains("secret"), "{log}");
 }

@@ -105,6 +105,21 @@ async fn custom_setting_value_is_hidden_from_debug_and_describe_configs() {
     assert!(process.settings.get::<String>("num.partitions").is_err());
     assert!(!format!("{:?}", process.settings).contains("secret"));
 
+    let described = describe_configs(&mut process, &stop).await;
+    assert!(described.contains("acme.password") && !described.contains("\"secret\""));
+}
+
+#[tokio::test]
+async fn pem_text_in_an_unused_setting_is_hidden_from_describe_configs() {
+    let pasted = "--set=ssl.truststore.location=-----BEGIN/pasted --set=broker.rack=east";
+    let (mut process, stop) = start(&format!("{LISTEN} {pasted}")).await.unwrap();
+    let described = describe_configs(&mut process, &stop).await;
+    assert!(described.contains("[hidden]") && !described.contains("pasted"));
+    assert!(described.contains("\"east\""));
+}
+
+/// Serves one DescribeConfigs request for the broker, and returns the response as text.
+async fn describe_configs(process: &mut Process, stop: &CancellationToken) -> String {
     let address = process.listeners[0].advertised.to_string();
     let client = async {
         let node = DescribeConfigsResource {
@@ -119,10 +134,12 @@ async fn custom_setting_value_is_hidden_from_debug_and_describe_configs() {
             ..Default::default()
         };
         let described = format!("{:?}", connect(&address).await.send(&request).await.unwrap());
-        assert!(described.contains("acme.password") && !described.contains("\"secret\""));
         stop.cancel();
+        described
     };
-    tokio::join!(process.own(&in_memory), client).0.unwrap();
+    let (owned, described) = tokio::join!(process.own(&in_memory), client);
+    owned.unwrap();
+    described
 }
 
 #[tokio::test]

@@ -7,4 +7,5 @@ mod network;
 mod owners;
 mod prefixes;
 mod races;
+mod secrets;
 mod space;

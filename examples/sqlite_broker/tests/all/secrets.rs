@@ -6,6 +6,8 @@ use tempfile::tempdir;
 
 /// The slash makes this an invalid path for a new file too.
 const KEY: &str = "-----BEGIN PRIVATE KEY-----\nsecret/secret\n-----END PRIVATE KEY-----";
+/// The start of a key in base64, as in a Kubernetes secret.
+const BASE64_KEY: &str = "LS0tLS1CRUdJTiBQUklWQVRFIEtFWS0tLS0tCsecret/secret";
 
 /// Runs the broker until it fails, and returns its log. Words that start with `KAFKA_` are
 /// environment variables, and `$KEY` stands for `key`.
@@ -32,17 +34,17 @@ fn pem_text_in_place_of_a_path_is_not_logged() {
     let tls = "KAFKA_LISTENERS=SSL://:0 KAFKA_SSL_CLIENT_AUTH=required";
     let sasl = "KAFKA_LISTENERS=SASL_PLAINTEXT://:0 --first-user=admin";
     for (others, mistake, expected) in [
-        (tls, "KAFKA_SSL_KEYSTORE_LOCATION=$KEY", "ssl.keystore.location: this setting takes a"),
-        (tls, "KAFKA_SSL_KEYSTORE_FILENAME=$KEY", "ssl.keystore.location: this setting takes a"),
-        (tls, "KAFKA_SSL_KEY_CREDENTIALS=$KEY", "KEY_CREDENTIALS: this setting takes a path"),
-        (tls, "--set=ssl.truststore.location=$KEY", "truststore.location: this setting takes a"),
-        (sasl, "--first-password-file=$KEY", "--first-password-file: this setting takes a path"),
+        (tls, "KAFKA_SSL_KEYSTORE_LOCATION=$KEY", "ssl.keystore.location: found PEM text"),
+        (tls, "KAFKA_SSL_KEYSTORE_FILENAME=$KEY", "ssl.keystore.location: found PEM text"),
+        (tls, "KAFKA_SSL_KEY_CREDENTIALS=$KEY", "KEY_CREDENTIALS: found PEM text"),
+        (tls, "--set=ssl.truststore.location=$KEY", "truststore.location: found PEM text"),
+        (sasl, "--first-password-file=$KEY", "--first-password-file: found PEM text"),
         (sasl, "--first-password-file $KEY", "PEM text"),
         ("--lease-ms=0", "$KEY", "PEM text"),
-        ("--lease-ms=0", "--data=$KEY", "takes a path"),
+        ("--lease-ms=0", "--data=$KEY", "cannot open the store: found PEM text"),
     ] {
         // `openssl rsa -text` prints the key's numbers before the PEM block.
-        for key in [KEY, &format!("privateExponent: secret\n{KEY}")] {
+        for key in [KEY, &format!("privateExponent: secret\n{KEY}"), BASE64_KEY] {
             let log = startup_log(&format!("{others} {mistake}"), key);
             assert!(log.contains(expected) && !log.contains("secret"), "{mistake}: {log}");
         }
