@@ -112,7 +112,8 @@ async fn custom_setting_value_is_hidden_from_debug_and_describe_configs() {
 #[tokio::test]
 async fn pem_text_in_an_unused_setting_is_hidden_from_describe_configs() {
     let pasted = "--set=ssl.truststore.location=-----BEGIN/pasted --set=broker.rack=east";
-    let (mut process, stop) = start(&format!("{LISTEN} {pasted}")).await.unwrap();
+    let stop = CancellationToken::new();
+    let mut process = process(&format!("{LISTEN} {pasted}"), &stop).await.unwrap();
     let described = describe_configs(&mut process, &stop).await;
     assert!(described.contains("[hidden]") && !described.contains("pasted"));
     assert!(described.contains("\"east\""));
