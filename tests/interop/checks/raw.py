@@ -1,6 +1,7 @@
 """Single requests to a broker, as dicts with the field names of Kafka's schemas. Tagged fields are left out."""
 
 import functools
+import gzip
 import io
 import json
 import pathlib
@@ -138,26 +139,37 @@ def batch(
     sequence: int,
     transactional: bool,
     timestamp: int,
-    values: Sequence[bytes] = (b"x",),
+    values: Sequence[bytes | None] = (b"x",),
     keys: Sequence[bytes] = (),
+    gzipped: bool = False,
 ) -> bytes:
-    """A batch of records, with a key for each or for none."""
+    """A batch of records, with a key for each or for none. A value of `None` is a tombstone."""
 
     # Numbers in records are zigzag-encoded: 2n for n, and 1 for -1.
-    def sized(data: bytes) -> bytes:
-        return varint(2 * len(data)) + data
+    def sized(data: bytes | None) -> bytes:
+        return b"\1" if data is None else varint(2 * len(data)) + data
 
-    attributes, count = 16 if transactional else 0, len(values)
-    rest = struct.pack(">hiqqqhii", attributes, count - 1, timestamp, timestamp, producer_id, epoch, sequence, count)
+    records = b""
     for n, value in enumerate(values):
-        rest += sized(b"\0\0%b%b%b\0" % (varint(2 * n), sized(keys[n]) if keys else b"\1", sized(value)))
+        records += sized(b"\0\0%b%b%b\0" % (varint(2 * n), sized(keys[n] if keys else None), sized(value)))
+
+    attributes, count = (16 if transactional else 0) | (1 if gzipped else 0), len(values)
+    rest = struct.pack(">hiqqqhii", attributes, count - 1, timestamp, timestamp, producer_id, epoch, sequence, count)
+    rest += gzip.compress(records, mtime=0) if gzipped else records
     return struct.pack(">qiibI", 0, len(rest) + 9, -1, 2, crc32c(rest)) + rest
 
 
 def crc32c(data: bytes) -> int:
+    table = crc32c_table()
     crc = 0xFFFFFFFF
     for byte in data:
-        crc ^= byte
-        for _ in range(8):
-            crc = crc >> 1 ^ (0x82F63B78 if crc & 1 else 0)
+        crc = crc >> 8 ^ table[crc & 0xFF ^ byte]
     return crc ^ 0xFFFFFFFF
+
+
+@functools.cache
+def crc32c_table() -> list[int]:
+    table = list(range(256))
+    for _ in range(8):
+        table = [crc >> 1 ^ (0x82F63B78 if crc & 1 else 0) for crc in table]
+    return table

@@ -31,10 +31,13 @@ def records(address: str, topic: str, isolation: str = "read_committed") -> list
     return run([*command, f"-Xisolation.level={isolation}", "-Xfetch.wait.max.ms=10"]).decode().splitlines()
 
 
-def append(address: str, topic: str, data: bytes, transactional_id: str | None = None) -> None:
+def append(address: str, topic: str, data: bytes, transactional_id: str | None = None) -> int:
+    """Produces a batch to partition 0, and returns its base offset."""
     topics = [{"Name": topic, "PartitionData": [{"Index": 0, "Records": data}]}]
     response = ask(address, "Produce", 9, TransactionalId=transactional_id, Acks=-1, TimeoutMs=30_000, TopicData=topics)
-    check(response["Responses"][0]["PartitionResponses"][0]["ErrorCode"] == 0, f"{topic}: {response}")
+    partition = response["Responses"][0]["PartitionResponses"][0]
+    check(partition["ErrorCode"] == 0, f"{topic}: {response}")
+    return int(partition["BaseOffset"])
 
 
 def accepted(address: str, api: str, version: int, **request: object) -> Message:
