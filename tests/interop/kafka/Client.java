@@ -91,6 +91,7 @@ public class Client {
         Map<String, Object> settings = settings(
             "bootstrap.servers", bootstrap, "group.id", group, "group.protocol", protocol,
             "enable.auto.commit", false, "auto.offset.reset", "earliest");
+        if (System.getenv("READ_COMMITTED") != null) settings.put("isolation.level", "read_committed");
         try (KafkaConsumer<byte[], byte[]> consumer =
                  new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             consumer.subscribe(List.of(topic));

@@ -105,8 +105,12 @@ func finish(c *kgo.Client) {
 }
 
 func consume(bootstrap, topic, group string, count int) {
+	isolation := kgo.ReadUncommitted()
+	if _, set := os.LookupEnv("READ_COMMITTED"); set {
+		isolation = kgo.ReadCommitted()
+	}
 	c := client(bootstrap,
-		kgo.ConsumerGroup(group), kgo.ConsumeTopics(topic), kgo.DisableAutoCommit(),
+		kgo.ConsumerGroup(group), kgo.ConsumeTopics(topic), kgo.DisableAutoCommit(), kgo.FetchIsolationLevel(isolation),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
 	out := json.NewEncoder(os.Stdout)
 	for seen := 0; seen < count; {
