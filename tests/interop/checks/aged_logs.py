@@ -50,8 +50,9 @@ class Log:
 
     def batches(self, count: int, keys: int) -> Iterator[list[bytes]]:
         """Yields the keys of `count` batches of mixed sizes, drawn from `keys` distinct keys."""
-        for _ in range(count):
-            size = self.random.choice((1, 3, 30, 100))
+        # The seed changes only the order of the sizes, so that every seed fills enough blocks.
+        sizes = [(1, 3, 30, 100)[number % 4] for number in range(count)]
+        for size in self.random.sample(sizes, count):
             yield [b"key-%d" % self.random.randrange(keys) for _ in range(size)]
 
     def produce(self, keys: Sequence[bytes], producer: Producer) -> list[Record]:
