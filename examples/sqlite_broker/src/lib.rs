@@ -284,7 +284,7 @@ fn connect(path: &Path) -> Result<Connection, StoreError> {
     keep_orphaned_wal(path)?;
     // Closing a connection can checkpoint. Disable that until we know that the file is ours.
     db.set_db_config(SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, true)?;
-    // `pragma_query_value` would parse the schema, which can fail for a foreign or newer file.
+    // `pragma_query_value` may parse the schema, which can fail for a foreign or newer file.
     let application: i32 = db.query_row("PRAGMA application_id", [], |row| row.get(0))?;
     let format: i32 = db.query_row("PRAGMA user_version", [], |row| row.get(0))?;
 
