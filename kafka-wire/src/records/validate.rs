@@ -365,7 +365,8 @@ impl Scan<'_> {
     /// Adds a delta that overflows the base timestamp, which only Kafka's readers tolerate.
     #[cold]
     fn wrap_timestamp(&mut self, delta: i64) -> i64 {
-        self.needs_repair = true;
+        // With `LogAppendTime`, readers ignore the record's own timestamp.
+        self.needs_repair |= self.rules.timestamp_type == TimestampType::CreateTime;
         self.header.base_timestamp.wrapping_add(delta)
     }
 

@@ -10,6 +10,8 @@ from batches import same
 from programs import JAVA, Failed, cargo, check, ending, run
 
 KAFKA = [*JAVA, "Append"]
+# The position of the base timestamp in a hex-encoded batch.
+BASE_TIMESTAMP = slice(2 * 27, 2 * 35)
 
 
 def answers(program, lines):
@@ -38,18 +40,22 @@ def compare(ours, theirs, program):
             raise Failed(f"{index}: stored: Kafka {shown(wanted)}, ours {shown(found)}")
     pairs = zip(read([program], [f for _, f, _ in rebuilt]), read([program], [w for _, _, w in rebuilt]), strict=True)
     repaired = []
-    for (index, _, stored), (found, wanted) in zip(rebuilt, pairs, strict=True):
+    for (index, repair, stored), (found, wanted) in zip(rebuilt, pairs, strict=True):
         check(is_readable(found), f"{index}: written anew, but unreadable: {shown(found)}")
         if is_readable(wanted):
             same(f"{index}: written anew", wanted, found)
         else:
-            repaired.append((index, found, stored))
+            repaired.append((index, found, stored, repair[BASE_TIMESTAMP] != stored[BASE_TIMESTAMP]))
 
     # Kafka has stored these batches malformed. A repair must keep the records that Kafka reads in them.
-    for (index, found, _), wanted in zip(repaired, read(KAFKA_BATCHES, [w for _, _, w in repaired]), strict=True):
+    by_kafka = read(KAFKA_BATCHES, [stored for _, _, stored, _ in repaired])
+    for (index, found, _, is_rebased), wanted in zip(repaired, by_kafka, strict=True):
         counts["written anew, same records"] -= 1
         counts["repaired, same records" if is_readable(wanted) else "repaired, unreadable in Kafka"] += 1
         if is_readable(wanted):
+            # Repairing a timestamp overflow resets the base timestamp, which doubles as the delete horizon.
+            if is_rebased and "delete_horizon" in wanted[0]:
+                wanted[0]["delete_horizon"] = 0
             same(f"{index}: repaired", wanted, found)
     return counts
 

@@ -4,7 +4,7 @@
 use kafka_wire::Records;
 use kafka_wire::records::{
     BatchOptions, Compression, Decompressor, RecordBatchBuilder, RecordHeader, RecordsOptions,
-    ValidatedBatch, ValidationError, ValidationErrorKind, ValidationOptions,
+    TimestampType, ValidatedBatch, ValidationError, ValidationErrorKind, ValidationOptions,
 };
 use serde_json::{Value, json};
 
@@ -113,6 +113,10 @@ fn overflowing_timestamp_is_stored_as_kafka_reads_it() {
     set_checksum(&mut bytes);
     let records = read(&validate(ValidationOptions::new(), &bytes).unwrap().to_bytes()).unwrap();
     assert_eq!([&records[0]["timestamp"], &records[1]["timestamp"]], [i64::MAX, i64::MIN]);
+
+    let topic = ValidationOptions::new().with_timestamp_type(TimestampType::LogAppendTime);
+    let accepted = validate(topic, &bytes).unwrap();
+    assert!(!accepted.is_rebuilt() && read(&accepted.to_bytes()).is_some());
 }
 
 #[test]
