@@ -201,7 +201,7 @@ fn logs_version_first_unless_filtered_by_rust_log() {
 
 #[test]
 fn private_key_in_an_argument_is_not_printed() {
-    let ended = program().arg("-----BEGIN PRIVATE KEY-----\nsecret").output().unwrap();
+    let ended = program().args(["-----BEGIN PRIVATE KEY-----\nsecret"]).output().unwrap();
     let log = String::from_utf8(ended.stderr).unwrap();
     assert_eq!(ended.status.code(), Some(2));
     assert!(log.contains("found PEM text") && !log.contains("secret"), "{log}");
