@@ -220,7 +220,7 @@ async fn read_all(link: &mut Link, place: Place, advance: Advance) -> BTreeMap<i
         }
         if let Advance::ByRecords = advance {
             let last = record_offsets(&data).pop().filter(|last| *last >= first);
-            next = last.map_or(first.max(data.last_stable_offset), |last| last + 1);
+            next = last.map_or(data.last_stable_offset, |last| last + 1).max(first);
         }
         assert!(
             next > first || first >= data.last_stable_offset,
