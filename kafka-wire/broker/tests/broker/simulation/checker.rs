@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::Arc;
 
+use kafka_wire::ErrorCode;
 use kafka_wire::messages::describe_configs::DescribeConfigsResource;
 use kafka_wire::messages::offset_for_leader_epoch::{
     OffsetForLeaderPartition, OffsetForLeaderTopic,
@@ -57,6 +58,10 @@ pub(super) async fn read(client: &mut Client, place: Place, skipped: Range<i64>)
             let response = client.send(&request, 12).await;
             fetch_rules::check(&request, &response);
             let data = fetched(response);
+            if data.error_code == ErrorCode::NOT_LEADER_OR_FOLLOWER {
+                // A read that rebuilds a corrupt index entry can outlast the fetch.
+                continue;
+            }
             assert!(!data.error_code.is_error(), "{place:?} at {offset}: {}", data.error_code);
             assert_eq!(
                 data.last_stable_offset, data.high_watermark,
