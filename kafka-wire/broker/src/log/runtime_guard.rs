@@ -20,12 +20,13 @@ impl Drop for RuntimeGuard {
         // This needs a thread, because no other runtime may be running yet.
         let text = "the tokio runtime that called `Broker::open` has shut down; keep that runtime \
                     running for as long as you use the broker";
-        let error = || Error::new(ErrorKind::Closed, text);
-        let (storage, lease, why) = (Arc::downgrade(&self.0), self.0.lease.length, error());
+        let error = move || Error::new(ErrorKind::Closed, text);
+        let storage = Arc::downgrade(&self.0);
+        let lease = self.0.lease.length;
         let timer = thread::Builder::new().spawn(move || {
             thread::sleep(lease);
             if let Some(storage) = storage.upgrade() {
-                storage.stop(why);
+                storage.stop(error());
             }
         });
         if timer.is_err() {
