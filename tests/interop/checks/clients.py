@@ -69,8 +69,9 @@ def run_all(address, names, seed, jobs, log=None, replicas=1, moving=False):
         creator.step("streams", lambda: streams(address))
     creator.step("deleted topics are gone", lambda: deleted(creator, shared, scripts))
     table(scripts)
-    failed = [s.name for s in [creator, *scripts] if "failed" in s.steps.values()]
-    check(not failed, f"failed: {', '.join(failed)}")
+    # Repeats the reasons, because the brokers' logs push them out of the output's end, which is all that CI shows.
+    failures = [reason for s in [creator, *scripts] for reason in s.failures]
+    check(not failures, "\n".join(failures))
     gave_up = [s.name for s in [creator, *scripts] if "gave up" in s.steps.values()]
     check(not gave_up, f"gave up: {', '.join(gave_up)}", GaveUp)
 

@@ -42,7 +42,8 @@ class Client:
 
 
 class Script:
-    """Runs one client's steps against the broker at `address`; `steps` has their results."""
+    """Runs one client's steps against the broker at `address`; `steps` has their results, and `failures` the
+    reasons for the final ones."""
 
     def __init__(self, name, client, address, seed, replicas=1, moving=False):
         """Topics get `replicas` replicas. Leaders that move (`moving`) can lose records not acknowledged by all."""
@@ -57,6 +58,7 @@ class Script:
         self.group = f"{self.topic}-group"
         self.partitions = 1 if client.text else 3
         self.steps = {}
+        self.failures = []
         self.seconds = 0.0
 
     def own_topic(self):
@@ -126,7 +128,10 @@ class Script:
             self.steps[name] = "ok"
         except Failed as failed:
             self.steps[name] = "gave up" if isinstance(failed, GaveUp) else "failed"
-            print(f"-- {self.name}: {name}: {failed}", flush=True)
+            reason = f"{self.name}: {name}: {failed}"
+            print(f"-- {reason}", flush=True)
+            if not isinstance(failed, GaveUp):
+                self.failures.append(reason)
         self.seconds += time.monotonic() - start
 
     def records(self, per_codec):
@@ -206,6 +211,8 @@ class Script:
                 return self.do("list", self.topic, self.group)
             except GaveUp as failed:
                 print(f"-- {self.name} once more: {failed}", flush=True)
+                # A new leader reports no offsets until its high watermark has caught up.
+                time.sleep(1)
         return self.do("list", self.topic, self.group)
 
     def do(self, step, *arguments, lines=()):

@@ -147,6 +147,9 @@ func list(bootstrap, topic, group string) {
 	check(err)
 	offsets, err := a.FetchOffsets(ctx, group)
 	check(err)
+	// A partition that failed, for example while its leader moves, has its own error and the offset -1.
+	check(ends.Error())
+	check(offsets.Error())
 	end, committed := map[int32]int64{}, map[int32]int64{}
 	ends.Each(func(o kadm.ListedOffset) { end[o.Partition] = o.Offset })
 	offsets.Each(func(o kadm.OffsetResponse) { committed[o.Partition] = o.At })
