@@ -13,7 +13,8 @@ pub struct Limits {
     /// server: `max_connections_per_ip` is 10,000, because clients behind a proxy share one
     /// address, and `max_in_flight_produce_bytes` is 16 MiB.
     pub server: server::Limits,
-    /// The maximum decompressed size of a batch. Defaults to 64 MiB.
+    /// The maximum decompressed size of a produced batch. Defaults to 64 MiB. The broker reads
+    /// stored batches of up to three times this size, because re-encoding can enlarge records.
     pub max_batch_bytes: usize,
     /// The maximum total number of partitions, excluding internal topics. Defaults to 100,000.
     pub max_partitions: usize,
@@ -81,8 +82,17 @@ impl Default for Limits {
 }
 
 impl Limits {
-    pub(crate) fn decompressor(&self) -> Decompressor {
+    /// Creates a decompressor for produced batches.
+    pub(crate) fn produce_decompressor(&self) -> Decompressor {
         Decompressor::new(RecordsOptions::new().with_batch_limit(self.max_batch_bytes))
+    }
+
+    /// Creates a decompressor for stored batches. Validation and compaction can re-encode a record
+    /// to at most three times its size: its length and timestamp delta can take more bytes, and
+    /// each invalid byte of a header key can become the three bytes of U+FFFD.
+    pub(crate) fn decompressor(&self) -> Decompressor {
+        let limit = self.max_batch_bytes.saturating_mul(3);
+        Decompressor::new(RecordsOptions::new().with_batch_limit(limit))
     }
 }
 

@@ -67,8 +67,9 @@ impl ValidationOptions {
     /// codec, so that the stored batch is readable. The maximum batch size applies only to the
     /// original of such a batch, because Kafka would store the original.
     ///
-    /// The records are decompressed at most once, within the limits of the [`Decompressor`]. A
-    /// partial batch after the first batch is dropped.
+    /// The records are decompressed at most once, within the limits of the [`Decompressor`].
+    /// Re-encoding can make them up to three times as large, so read stored batches with a higher
+    /// limit. A partial batch after the first batch is dropped.
     ///
     /// ```
     /// use kafka_wire::records::{

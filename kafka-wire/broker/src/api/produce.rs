@@ -256,7 +256,7 @@ impl Broker {
         let records = data.records.clone().unwrap_or_default();
         let version = context.version();
         let now = self.storage().clock.wall();
-        let mut decompressor = self.storage().limits.decompressor();
+        let mut decompressor = self.storage().limits.produce_decompressor();
         // Compressing with the topic's codec is expensive even if the input is uncompressed.
         let light = !rules.has_codec && is_light(records.as_bytes());
         let options = rules.validation;

@@ -2,7 +2,8 @@
 //! `replace`.
 
 use bytes::Bytes;
-use kafka_broker::{Broker, MemoryStore, Record, Store};
+use kafka_broker::{Broker, Limits, MemoryStore, Record, Store};
+use kafka_wire::ErrorCode;
 use kafka_wire::messages::DeleteGroupsRequest;
 use kafka_wire::records::{
     BatchOptions, Compression, RecordBatchBuilder, RecordBatchMut, TimestampType,
@@ -130,7 +131,7 @@ async fn retention_ignores_stale_sizes_after_a_crash_during_compaction() {
 async fn compaction_completes_despite_failed_reads_and_replaces() {
     let (probe, clock) = (Probe::default(), Clock::new());
     probe.dials().can_replace = true;
-    let mut limits = kafka_broker::Limits::default();
+    let mut limits = Limits::default();
     limits.max_cached_bytes = 0;
     let broker =
         Broker::open(probe.clone(), clock.config(1, 1 << 16).with_limits(limits)).await.unwrap();
@@ -296,7 +297,7 @@ async fn retention_runs_between_back_to_back_compaction_passes() {
 async fn compaction_reads_ahead_and_runs_partitions_concurrently() {
     for (partitions, records) in [(1, 240), (8, 10)] {
         let remote = Remote::default();
-        let mut limits = kafka_broker::Limits::default();
+        let mut limits = Limits::default();
         limits.max_cached_bytes = 0;
         let config = Clock::new().config(1, 1 << 20).with_limits(limits);
         let broker = Broker::open(remote.clone(), config).await.unwrap();
@@ -428,4 +429,35 @@ async fn accepted_batch_with_corrupt_compression_is_readable_and_compacted() {
     fill(&broker, [0; 21]).await;
     sleep(MINUTE).await;
     assert!(!offsets(&broker).await.contains(&0));
+}
+
+#[tokio::test(start_paused = true)]
+async fn batch_that_grows_beyond_the_decompression_limit_stays_readable() {
+    let clock = Clock::new();
+    let tombstones = |count: u8| {
+        let options = BatchOptions::new().with_compression(Compression::GZIP);
+        let mut builder = RecordBatchBuilder::new(options).unwrap();
+        for key in 0..count {
+            builder.append(clock.now(), Some(&[key]), None, &[]).unwrap();
+        }
+        let mut request = produce(("table", 0), NO_PRODUCER_ID, None, 0, &[""]);
+        request.topic_data[0].partition_data[0].records = Some(builder.build().unwrap().into());
+        request
+    };
+
+    // Each tombstone takes eight bytes, until a delete horizon lengthens its timestamp delta.
+    let mut limits = Limits::default();
+    limits.max_batch_bytes = 50 * 8;
+    let config = clock.config(1, 1 << 20).with_limits(limits);
+    let broker = Broker::open(MemoryStore::new(), config).await.unwrap();
+    broker.create_topic("table", 1, &COMPACTED).await.unwrap();
+    let mut client = Client::of(&broker.server());
+    assert_eq!(client.produce(&tombstones(51)).await.error_code, ErrorCode::MESSAGE_TOO_LARGE);
+    assert_eq!(client.produce(&tombstones(50)).await.error_code, ErrorCode::NONE);
+
+    fill(&broker, [100; 21]).await;
+    sleep(MINUTE).await;
+    fill(&broker, [0; 31]).await;
+    sleep(MINUTE).await;
+    assert_eq!(offsets(&broker).await[..49], Vec::from_iter(1..50));
 }
