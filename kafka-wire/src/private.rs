@@ -72,19 +72,19 @@ impl<T: Derived> Known<T> {
 }
 
 impl<T> Known<(T, T)> {
-    pub const HOLDS: bool = true;
+    pub const __HOLDS: bool = true;
 }
 
 impl<T> Known<(Vec<T>, T)> {
-    pub const HOLDS: bool = true;
+    pub const __HOLDS: bool = true;
 }
 
 impl<T> Known<(LazyArray<'_, T>, T)> {
-    pub const HOLDS: bool = true;
+    pub const __HOLDS: bool = true;
 }
 
 impl<T> Known<(Box<T>, T)> {
-    pub const HOLDS: bool = true;
+    pub const __HOLDS: bool = true;
 }
 
 /// Fallback constants for a type that does not implement the required trait.
@@ -107,8 +107,9 @@ pub trait Unknown {
     const MESSAGE: &'static MessageSchema = Self::SCHEMAS.0;
     /// Whether the type is a struct that derives `KafkaMessage`.
     const IS_DERIVED: bool = false;
-    /// Whether the first type of a pair is the second type, or an array or box of it.
-    const HOLDS: bool = false;
+    /// Whether the first type of a pair is the second type, or an array or box of it. The
+    /// underscores avoid an ambiguity with a constant of a user's blanket trait.
+    const __HOLDS: bool = false;
 }
 
 impl<T> Unknown for Known<T> {}

@@ -92,10 +92,10 @@ impl Proof<'_> {
         let self_type = self.impls.with_static_lifetimes(&self.impls.ty);
         // The message counts as a type argument only if each enclosing type stores its argument.
         let stored = chain.iter().zip(chain.iter().skip(1)).map(|(inner, outer)| {
-            let holds = quote_spanned!(span=> __kafka::Known::<(#outer, #inner)>::HOLDS);
+            let holds = quote_spanned!(span=> __kafka::Known::<(#outer, #inner)>::__HOLDS);
             quote_spanned!(span=> (__kafka::Known::<#outer>::IS_DERIVED || #holds))
         });
-        let is_same = quote_spanned!(span=> __kafka::Known::<(#self_type, #inside)>::HOLDS);
+        let is_same = quote_spanned!(span=> __kafka::Known::<(#self_type, #inside)>::__HOLDS);
         let same = nested_if(quote_spanned!(span=> #is_same #(&& #stored)*));
         let same =
             self.impls.is_one_type().then(|| quote_spanned!(span=> #same: __kafka::#acyclic,));

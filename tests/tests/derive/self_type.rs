@@ -252,6 +252,27 @@ fn a_message_that_passes_self_to_an_alias_is_not_recursive() {
 }
 
 #[test]
+fn the_recursion_check_ignores_a_constant_of_a_blanket_trait() {
+    trait Invariant {
+        const HOLDS: i8 = 7;
+    }
+    impl<T> Invariant for T {}
+
+    #[derive(KafkaMessage)]
+    struct Leaf {
+        key: i8,
+    }
+
+    #[derive(KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "none")]
+    struct Tree {
+        leaf: Leaf,
+    }
+
+    assert_eq!(Tree { leaf: Leaf { key: Tree::HOLDS } }.to_bytes(0).unwrap(), &b"\x07"[..]);
+}
+
+#[test]
 fn the_name_of_a_generic_struct_works_where_an_impl_requires_a_bound() {
     #[derive(KafkaMessage)]
     #[kafka(request, api_key = 1000, versions = "0", flexible = "none")]
