@@ -54,7 +54,8 @@ fn parse_store(text: &str) -> Result<Url, String> {
 
     // A slash in the secret of `s3://id:secret@bucket` moves the rest of the secret into the path.
     let authority = text.split('/').nth(2).unwrap_or_default();
-    if authority.contains(':') && !authority.contains('@') && text.contains('@') {
+    let is_split = authority.contains(':') && !authority.contains('@') && text.contains('@');
+    if is_split && url.scheme() != "file" {
         return Err(invalid("the URL contains credentials"));
     }
     // These calls fail only for a URL that cannot have credentials.

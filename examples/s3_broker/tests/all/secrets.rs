@@ -8,6 +8,7 @@ fn credentials_in_the_store_url_are_not_logged() {
         // The empty path segment fails before any request is sent.
         ("s3://id:hunter2@bucket/a//b", "s3://bucket/a//b: "),
         ("s3://bucket/a:b@c//d", "s3://bucket/a:b@c//d: "),
+        ("file:/data/a:b//c@d", "file:///data/a:b//c@d: "),
         ("https://id:hunter2@bucket", "https://bucket/: expected s3://"),
         ("s3://id:hunter2/hunter2@bucket", "invalid --store: invalid port number"),
         ("s3://id:/hunter2@bucket", "invalid --store: the URL contains credentials"),
