@@ -9,8 +9,9 @@ use tracing::warn;
 /// Renames the WAL of an empty database file. SQLite would delete it, but after a crash it holds
 /// the only copy of the latest records. Call this before the first statement on a connection.
 pub(crate) fn keep_orphaned_wal(database: &Path) -> io::Result<()> {
-    // SQLite resolves symbolic links before it derives the WAL's path.
-    let database = database.canonicalize()?;
+    // SQLite resolves symbolic links before it derives the WAL's path. Some virtual drives cannot
+    // canonicalize a path at all.
+    let database = database.canonicalize().unwrap_or_else(|_| database.into());
     let with_suffix = |suffix: &str| {
         let mut name = database.clone().into_os_string();
         name.push(suffix);
