@@ -61,6 +61,7 @@ macro_rules! jobs {
 }
 
 jobs! {
+    aborted_txn::AbortedTxn
     add_offsets_to_txn_request::AddOffsetsToTxnRequest
     add_offsets_to_txn_response::AddOffsetsToTxnResponse
     add_partitions_to_txn_request::AddPartitionsToTxnRequest
@@ -99,6 +100,7 @@ jobs! {
     consumer_group_heartbeat_response::ConsumerGroupHeartbeatResponse
     consumer_protocol_assignment::ConsumerProtocolAssignment
     consumer_protocol_subscription::ConsumerProtocolSubscription
+    control_record_type_schema::ControlRecordTypeSchema
     controller_registration_request::ControllerRegistrationRequest
     controller_registration_response::ControllerRegistrationResponse
     create_acls_request::CreateAclsRequest
@@ -227,12 +229,20 @@ jobs! {
     share_group_heartbeat_response::ShareGroupHeartbeatResponse
     snapshot_footer_record::SnapshotFooterRecord
     snapshot_header_record::SnapshotHeaderRecord
+    streams_group_describe_request::StreamsGroupDescribeRequest
+    streams_group_describe_response::StreamsGroupDescribeResponse
+    streams_group_heartbeat_request::StreamsGroupHeartbeatRequest
+    streams_group_heartbeat_response::StreamsGroupHeartbeatResponse
+    streams_group_topology_description_update_request::StreamsGroupTopologyDescriptionUpdateRequest
+    streams_group_topology_description_update_response::StreamsGroupTopologyDescriptionUpdateResponse
     sync_group_request::SyncGroupRequest
     sync_group_response::SyncGroupResponse
     txn_offset_commit_request::TxnOffsetCommitRequest
     txn_offset_commit_response::TxnOffsetCommitResponse
     unregister_broker_request::UnregisterBrokerRequest
     unregister_broker_response::UnregisterBrokerResponse
+    unregister_controller_request::UnregisterControllerRequest
+    unregister_controller_response::UnregisterControllerResponse
     update_features_request::UpdateFeaturesRequest
     update_features_response::UpdateFeaturesResponse
     update_raft_voter_request::UpdateRaftVoterRequest
