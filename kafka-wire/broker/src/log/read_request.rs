@@ -81,22 +81,24 @@ impl PartitionLog {
         };
 
         let mut read = self.read_range(offset..end, read_request).await?;
-        let first = read.batches().next();
-        if let Some(first) = first.filter(|first| may_be_exhausted(first, offset)) {
+        if omits_exhausted
+            && !read.has_records
+            && let Some(first) = read.first().filter(|first| may_be_exhausted(first, offset))
+        {
             let next = first.last_offset() + 1;
             // Boxed to keep the future small for other reads.
-            read.has_records =
-                omits_exhausted && Box::pin(self.has_record_from(first.to_bytes(), offset)).await?;
-            if omits_exhausted && !read.has_records && next < end {
+            read.has_records = Box::pin(self.has_record_from(first.to_bytes(), offset)).await?;
+            if !read.has_records && next < end {
                 read = self.read_range(next..end, read_request).await?;
             }
         }
 
-        let Some(first) = read.batches().next() else { return Ok(read) };
-        if read.size > max_bytes {
+        if read.size > max_bytes
+            && let Some(first) = read.first()
+        {
             self.state().readers.record_oversized(offset..first.last_offset() + 1, read.size);
         }
-        if only_committed {
+        if only_committed && let Some(first) = read.first() {
             // Do not list a transaction that ended in a skipped range before the first batch.
             let offset = offset.max(first.base_offset());
             // Skip the index read if there are no transactional records.
@@ -182,6 +184,10 @@ impl ReadBatches {
         self.parts.iter().flat_map(|part| Batches::shared(part).flatten())
     }
 
+    fn first(&self) -> Option<RecordBatch<'_>> {
+        self.batches().next()
+    }
+
     /// Whether this read found no record in `visible`, but did not search that whole range.
     pub(crate) fn is_behind(&self, visible: Range<i64>) -> bool {
         let is_unsearched = self.next < visible.end || self.next == ReadRequest::OPEN.offset;
@@ -228,7 +234,7 @@ impl ReadBatches {
         let mut from = 0;
         let mut to = 0;
         let is_empty = |batch: &RecordBatch<'_>| batch.records_count() == Some(0);
-        let mut batches = Batches::new(block).flatten().peekable();
+        let mut batches = Batches::new(block).flatten();
         while let Some(batch) = batches.next() {
             if batch.last_offset() < self.next {
                 from += batch.size();
@@ -238,14 +244,16 @@ impl ReadBatches {
                 break;
             } else if is_empty(&batch)
                 && batch.last_offset() + 1 < end
-                && (self.size == 0 || batches.peek().is_none_or(is_empty))
+                && (self.size == 0 || batches.clone().next().as_ref().is_none_or(is_empty))
             {
                 self.parts.extend((from < to).then(|| detached_slice(block, from..to)));
                 from = to + batch.size();
                 self.next = batch.last_offset() + 1;
             } else if self.size == 0 || self.size + batch.size() <= max_bytes {
+                if self.size == 0 {
+                    self.has_records = !is_empty(&batch) && !may_be_exhausted(&batch, self.next);
+                }
                 self.size += batch.size();
-                self.has_records |= !is_empty(&batch);
                 self.next = batch.last_offset() + 1;
             } else {
                 break;
