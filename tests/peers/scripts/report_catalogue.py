@@ -14,8 +14,8 @@ def every_message():
         for op in ["decode", "encode"]:
             for size_of in ["small", "mid"]:
                 rows.append([f"{versions}, {size_of}, {op}"] + ratios(found, op, size_of))
-    line("Our instruction count divided by that of kafka-protocol 0.19, on the same bytes, for the 191"
-         " messages that both have, in the newest and in the oldest version that both know. Arrays "
+    line("Our instruction count relative to kafka-protocol 0.19, on the same bytes, for the 191 messages"
+         " that both crates support, in their newest and oldest common versions. Arrays "
          "have one element in a small message, and 8, 4 and 3 elements by depth in a mid one. "
          "Parentheses show the counts of the worst message; the worst to encode have only a few bytes.")
     line()
@@ -24,8 +24,8 @@ def every_message():
            "The same for the requests and responses of 32 APIs of daily traffic (`catalogue/daily.txt`), in "
            "their newest versions.")
     subset("expected_records.tsv",
-           "The same for 82 records of KRaft, the coordinators and storage. kafka-protocol does not publish "
-           "them; the counts are those of code from its generator (`catalogue/README.md`).")
+           "Instruction ratios for 82 KRaft, coordinator and storage records. kafka-protocol does not publish "
+           "them, so we measured the output of its code generator (`catalogue/README.md`).")
     clients()
 
 
@@ -84,10 +84,10 @@ def clients():
 
 
 def allocated():
-    line("Allocations of decoding each of the 191 messages once, in all, where every string has 8 or 40 "
-         "bytes. `KafkaString` keeps up to 23 bytes in place and copies longer text, so that a name does "
-         "not keep its frame alive; kafka-protocol's strings share the frame. Encoding allocates nothing "
-         "in either, into a buffer that has room. The last columns divide our time to decode by theirs.")
+    line("Total allocations to decode each of the 191 messages once, with strings of 8 or 40 "
+         "bytes. `KafkaString` stores up to 23 bytes inline and copies longer text, so that a name does "
+         "not keep its frame alive; kafka-protocol's strings share the frame. Neither crate allocates "
+         "when it encodes into a large enough buffer. The last columns show our decoding time relative to theirs.")
     line()
     rows = []
     for length in [8, 40]:
