@@ -15,6 +15,7 @@ use tokio::sync::Mutex;
 use tokio::task::spawn_blocking;
 
 mod orphan;
+mod paths;
 mod space;
 mod writer;
 

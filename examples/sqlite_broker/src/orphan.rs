@@ -6,27 +6,20 @@ use std::path::Path;
 
 use tracing::warn;
 
+use crate::paths::{wal_path, with_suffix};
+
 /// Renames the WAL of an empty database file. SQLite would delete it, but after a crash it holds
 /// the only copy of the latest records. Call this before the first statement on a connection.
 pub(crate) fn keep_orphaned_wal(database: &Path) -> io::Result<()> {
-    // SQLite resolves symbolic links before it derives the WAL's path. Some virtual drives cannot
-    // canonicalize a path at all.
-    let database = database.canonicalize().unwrap_or_else(|_| database.into());
-    let with_suffix = |suffix: &str| {
-        let mut name = database.clone().into_os_string();
-        name.push(suffix);
-        name
-    };
-
     // Check the WAL first, because another process that creates the database fills the file before
     // it starts a WAL. SQLite treats a one-byte file as empty.
-    let wal = with_suffix("-wal");
+    let wal = wal_path(database);
     if !fs::metadata(&wal).is_ok_and(|wal| wal.len() > 0) || database.metadata()?.len() > 1 {
         return Ok(());
     }
 
-    let mut names = (1..).map(|number: u32| with_suffix(&format!("-wal.orphan-{number}")));
-    let kept = names.find(|name| !Path::new(name).exists()).unwrap_or_default();
+    let mut names = (1..).map(|number: u32| with_suffix(&wal, &format!(".orphan-{number}")));
+    let kept = names.find(|name| !name.exists()).unwrap_or_default();
     fs::rename(wal, &kept)?;
     warn!(
         "{} was missing or empty, but had a write-ahead log; moved the log to {}. It may hold \

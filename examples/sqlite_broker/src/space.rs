@@ -9,6 +9,8 @@ use fs4::{FileExt, available_space};
 use kafka_broker::StoreError;
 use rusqlite::Connection;
 
+use crate::paths::{wal_path, with_suffix};
+
 /// The disk space, in bytes, that is kept free. It is enough to delete data and to checkpoint a
 /// full write-ahead log (WAL).
 const RESERVE: u64 = 32 << 20;
@@ -37,16 +39,9 @@ pub(crate) struct Space {
 
 impl Space {
     pub(crate) fn new(database: &Path) -> Self {
-        let with_suffix = |path: &Path, suffix| {
-            let mut name = path.as_os_str().to_owned();
-            name.push(suffix);
-            PathBuf::from(name)
-        };
-        // SQLite resolves symbolic links before it derives the WAL's path.
-        let target = database.canonicalize().unwrap_or_else(|_| database.into());
         Self {
             database: database.into(),
-            wal: with_suffix(&target, "-wal"),
+            wal: wal_path(database),
             reserve: with_suffix(database, "-reserve"),
             room: AtomicU64::new(0),
             is_low: AtomicBool::new(false),
