@@ -64,9 +64,9 @@ def elections(quorum):
     for _ in range(ELECTIONS):
         for attempt in range(1, ATTEMPTS + 1):
             done = quorum.run("--json", "end-epoch", "--yes", "--wait", "10")
-            if done.returncode == 0:
+            if done.returncode == 0 and wait_for_commit(quorum, json.loads(done.stdout)["after"]["leaderEpoch"]):
                 break
-            check(attempt < ATTEMPTS, f"no election in {ATTEMPTS} attempts: {done.stderr.decode()}")
+            check(attempt < ATTEMPTS, f"no committed election in {ATTEMPTS} attempts: {done}")
         result = json.loads(done.stdout)
         before, after = result["before"], result["after"]
         check(after["leaderEpoch"] > before["leaderEpoch"], f"the epoch did not rise: {result}")
@@ -74,6 +74,24 @@ def elections(quorum):
         leaders[after["leaderEpoch"]] = after["leaderId"]
     print(f"{ELECTIONS} elections, leaders {list(leaders.values())}", flush=True)
     return leaders
+
+
+def wait_for_commit(quorum, epoch):
+    """Waits until the leader of `epoch` has committed its LeaderChangeMessage; returns False if a later epoch begins first.
+
+    Until then, the leader reports a high watermark of -1, and another election can remove the message from the log.
+    """
+    limit = time.monotonic() + 60
+    while True:
+        done = quorum.run("--json", "describe")
+        if done.returncode == 0:
+            state = json.loads(done.stdout)
+            if state["leaderEpoch"] > epoch:
+                return False
+            if state["leaderEpoch"] == epoch and state["highWatermark"] >= 0:
+                return True
+        check(time.monotonic() < limit, f"epoch {epoch} committed nothing: {done}")
+        time.sleep(0.05)
 
 
 def refusals(quorum, cluster_id):
