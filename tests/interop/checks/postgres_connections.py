@@ -155,6 +155,12 @@ def follows_ca_rotation(clients: Clients) -> None:
     shell("mkdir .postgresql; cp other.crt .postgresql/root.crt", postgres.folder)
     url = clients.url("application_name=rotation")
     command = [clients.program, f"--url={url}", f"--listen={host.address}", "--lease-ms=1000"]
+
+    def disconnect_and_read_log() -> str:
+        # One disconnect is not enough: it misses a connection that has read the file but is still in its handshake.
+        postgres.query("postgres", disconnect)
+        return host.output.read_text()
+
     with host.running(command, clients.variables({})):
         host.becomes("serving")
         shell("cp ca.crt next.crt; mv next.crt .postgresql/root.crt", postgres.folder)
@@ -166,8 +172,8 @@ def follows_ca_rotation(clients: Clients) -> None:
         check("TLS connection to PostgreSQL failed" in warning, "a handshake error is not reported as one")
 
         shell("rm -r .postgresql", postgres.folder)
-        postgres.query("postgres", disconnect)
-        log = settled(host.output.read_text, lambda log: "cannot read sslrootcert" in log)
+        # The broker logs one store error per minute, and the first can be a statement that the disconnect interrupted.
+        log = settled(disconnect_and_read_log, lambda log: "cannot read sslrootcert" in log, 120)
         check("cannot read sslrootcert" in log, "losing the root certificate disabled verification")
 
 
