@@ -23,6 +23,7 @@ CERTIFICATES = f"""
     openssl req {KEY} -subj /CN=localhost -keyout expired.key | openssl x509 -req -key expired.key -days -1 -out expired.crt
 """
 HAS_TLS = "SELECT DISTINCT ssl FROM pg_stat_ssl JOIN pg_stat_activity USING (pid) WHERE application_name = '{}'"
+DISCONNECT = "SELECT pg_terminate_backend(pid) FROM pg_stat_ssl JOIN pg_stat_activity USING (pid) WHERE usename = 'app'"
 
 
 class Clients:
@@ -151,22 +152,23 @@ def follows_ca_rotation(clients: Clients) -> None:
     """The broker warns about plaintext while `sslrootcert` is outdated, and uses TLS once the file is updated."""
     postgres, host = clients.postgres, Host(clients.postgres.folder)
     clients.serve("signed")
-    disconnect = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'app'"
     shell("mkdir .postgresql; cp other.crt .postgresql/root.crt", postgres.folder)
     url = clients.url("application_name=rotation")
     command = [clients.program, f"--url={url}", f"--listen={host.address}", "--lease-ms=1000"]
 
+    # Both waits disconnect repeatedly. A disconnect misses a connection that has read the file but is in its handshake.
+    def reconnects_with_tls() -> bool:
+        postgres.query("postgres", f"{DISCONNECT} AND NOT ssl")
+        return "t" in postgres.query("postgres", HAS_TLS.format("rotation"))
+
     def disconnect_and_read_log() -> str:
-        # One disconnect is not enough: it misses a connection that has read the file but is still in its handshake.
-        postgres.query("postgres", disconnect)
+        postgres.query("postgres", DISCONNECT)
         return host.output.read_text()
 
     with host.running(command, clients.variables({})):
         host.becomes("serving")
         shell("cp ca.crt next.crt; mv next.crt .postgresql/root.crt", postgres.folder)
-        postgres.query("postgres", disconnect)
-        has_tls = settled(lambda: "t" in postgres.query("postgres", HAS_TLS.format("rotation")), bool)
-        check(has_tls, "new connections do not use the updated sslrootcert")
+        check(settled(reconnects_with_tls, bool), "new connections do not use the updated sslrootcert")
         warning = settled(host.output.read_text, lambda log: "falling back to plaintext" in log)
         check("falling back to plaintext" in warning and "no valid chain" in warning, "the fallback was not logged")
         check("TLS connection to PostgreSQL failed" in warning, "a handshake error is not reported as one")
