@@ -7,7 +7,7 @@ import time
 
 from broker import free_ports
 from cluster import Cluster
-from programs import JAVA, cargo, check, ending, run
+from programs import JAVA, cargo, check, ending, run, settled
 
 # Small enough that a few topics make a snapshot.
 SETTINGS = """
@@ -81,17 +81,16 @@ def wait_for_commit(quorum, epoch):
 
     Until then, the leader reports a high watermark of -1, and another election can remove the message from the log.
     """
-    limit = time.monotonic() + 60
-    while True:
-        done = quorum.run("--json", "describe")
-        if done.returncode == 0:
-            state = json.loads(done.stdout)
-            if state["leaderEpoch"] > epoch:
-                return False
-            if state["leaderEpoch"] == epoch and state["highWatermark"] >= 0:
-                return True
-        check(time.monotonic() < limit, f"epoch {epoch} committed nothing: {done}")
-        time.sleep(0.05)
+
+    def is_decided(done):
+        if done.returncode != 0:
+            return False
+        state = json.loads(done.stdout)
+        return state["leaderEpoch"] > epoch or (state["leaderEpoch"] == epoch and state["highWatermark"] >= 0)
+
+    done = settled(lambda: quorum.run("--json", "describe"), is_decided)
+    check(is_decided(done), f"epoch {epoch} committed nothing: {done}")
+    return json.loads(done.stdout)["leaderEpoch"] == epoch
 
 
 def refusals(quorum, cluster_id):
