@@ -106,8 +106,7 @@ class Copy:
         self.brokers, self.restarts = brokers, 0
         self.command = [*COPIES[client], ",".join(f"127.0.0.1:{port}" for port in brokers.ports)]
         if client == "librdkafka":
-            # Level 3 logs failed connections, which show the address that a stalled client is trying.
-            self.command += [*client_settings(client), "log_level=3"]
+            self.command += client_settings(client)
         self.output = brokers.folder / "client"
         self.start()
 

@@ -24,7 +24,8 @@ def copy(consumer: Consumer, producer: Producer) -> None:
 
 def main() -> None:
     # When a broker leaves the metadata, librdkafka 2.16 may lose the new leader of its partitions until the next refresh.
-    common = {"bootstrap.servers": sys.argv[1], "log_level": 2, "topic.metadata.refresh.interval.ms": 1000}
+    # Log level 3 includes failed connections, which show the address that a stalled client is trying.
+    common = {"bootstrap.servers": sys.argv[1], "log_level": 3, "topic.metadata.refresh.interval.ms": 1000}
     common |= dict(setting.split("=") for setting in sys.argv[2:])
     producer = Producer({**common, "transactional.id": "copy"})
     consumer = Consumer({**common, "group.id": "copy", "auto.offset.reset": "earliest", "enable.auto.commit": False})
