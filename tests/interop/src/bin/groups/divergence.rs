@@ -27,7 +27,7 @@ const CREATED: &str = "listed: Kafka made a group for a commit that it refused (
 
 pub const EPOCH: &str = "ConsumerGroupMetadataKey";
 pub const PROFILE: &str = "ConsumerGroupMemberMetadataKey";
-const CURRENT: &str = "ConsumerGroupCurrentMemberAssignmentKey";
+pub const CURRENT: &str = "ConsumerGroupCurrentMemberAssignmentKey";
 pub const TARGET: &str = "ConsumerGroupTargetAssignmentMemberKey";
 pub const TARGET_EPOCH: &str = "ConsumerGroupTargetAssignmentMetadataKey";
 

@@ -134,6 +134,7 @@ pub fn play(line: &str, restarts: bool, counts: &mut Counts) -> Result<(), Strin
                 .or_else(|| migration::explain_target(step, &difference, &kafka_log))
                 .or_else(|| migration::explain_timers(&steps[..=at], &difference))
                 .or_else(|| migration::explain_expiry(&steps[..=at], &difference))
+                .or_else(|| migration::explain_revocation(&steps[..=at], &difference))
                 .ok_or_else(|| failed(difference.describe(step)))?;
             *counts.entry(reason).or_default() += 1;
             return Ok(());

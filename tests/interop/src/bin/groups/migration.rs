@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use crate::Counts;
 use crate::compare::{Difference, record};
-use crate::divergence::{EPOCH, PROFILE, TARGET, TARGET_EPOCH, group_of, is};
+use crate::divergence::{CURRENT, EPOCH, PROFILE, TARGET, TARGET_EPOCH, group_of, is};
 use crate::history::{Entry, kafka};
 
 /// Kafka looks for each member's subscription under the protocol of the last generation.
@@ -28,6 +28,9 @@ const SAME_DEADLINE: &str = "listed: loaded or upgraded members expire in anothe
 /// A classic member returns with its old id and the new protocol. Kafka still awaits its SyncGroup.
 const STALE_TIMER: &str =
     "listed: Kafka expires an upgraded member by its classic timer (ends the history)";
+/// A JoinGroup does not cancel Kafka's revocation timer, which removes the member if its epoch is unchanged.
+const ALREADY_REVOKED: &str =
+    "listed: Kafka expires a member that revoked its partitions by JoinGroup (ends the history)";
 
 const UPGRADES: &str = "upgrades";
 const DOWNGRADES: &str = "downgrades";
@@ -35,6 +38,8 @@ const DOWNGRADES: &str = "downgrades";
 const CLASSIC: &str = "GroupMetadataKey";
 /// `group.consumer.session.timeout.ms`.
 const SESSION_MS: i64 = 45_000;
+/// The stored state of a member that must revoke partitions.
+const UNREVOKED_PARTITIONS: i64 = 1;
 
 /// Counts the groups with members that change their protocol in Kafka's records of one step.
 pub fn count(entries: &[Entry], counts: &mut Counts) {
@@ -151,12 +156,7 @@ fn downgrades_at_deadline(steps: &[Value], difference: &Difference, group: &str)
 /// Accepts that only Kafka expires a member of the new protocol, just when the time runs out that a
 /// JoinGroup of that member had left for its SyncGroup.
 pub fn explain_expiry(steps: &[Value], difference: &Difference) -> Option<&'static str> {
-    let (key, _) = difference.records.iter().find(|(key, [theirs, ours])| {
-        key.starts_with(PROFILE) && theirs.len() == 1 && theirs[0][0].is_null() && ours.is_empty()
-    })?;
-    let is_confined = difference.answers[0] == difference.answers[1]
-        && difference.records.keys().all(|other| group_of(other) == group_of(key));
-
+    let key = removed_only_by_kafka(difference).next()?;
     let (_, earlier) = steps.split_last()?;
     let (_, profile) =
         earlier.iter().flat_map(records_of).filter(|(other, _)| other == key).last()?;
@@ -168,7 +168,55 @@ pub fn explain_expiry(steps: &[Value], difference: &Difference) -> Option<&'stat
             && (is_named || records_of(step).any(|(other, _)| other == *key))
             && timeout_ms.is_some_and(|ms| ends_in_last_step(&steps[at..], ms))
     });
-    (is_confined && is_due && !is_classic(&profile)).then_some(STALE_TIMER)
+    (is_confined(difference, key) && is_due && !is_classic(&profile)).then_some(STALE_TIMER)
+}
+
+/// Accepts that only Kafka expires a member, exactly at the deadline of a revocation that it has completed.
+pub fn explain_revocation(steps: &[Value], difference: &Difference) -> Option<&'static str> {
+    let key =
+        removed_only_by_kafka(difference).find(|key| stale_revocation_timer_fires(steps, key))?;
+    is_confined(difference, key).then_some(ALREADY_REVOKED)
+}
+
+/// Whether Kafka's revocation timer for a member fires in the last step, although nothing is left to revoke.
+fn stale_revocation_timer_fires(steps: &[Value], profile_key: &str) -> bool {
+    let current_key = profile_key.replacen(PROFILE, CURRENT, 1);
+    let is_revoking = |current: &Value| current[0][1]["state"] == UNREVOKED_PARTITIONS;
+    let epoch = |current: &Value| current[0][1]["memberEpoch"].as_i64();
+
+    let (mut profile, mut current, mut timer) = (Value::Null, Value::Null, None);
+    for (at, step) in steps[..steps.len() - 1].iter().enumerate() {
+        let mut written = BTreeMap::from_iter(records_of(step));
+        let is_reconciled = written.contains_key(&current_key);
+        profile = written.remove(profile_key).unwrap_or(profile);
+        current = written.remove(&current_key).unwrap_or(current);
+
+        // For a classic member, only a reload starts or cancels the timer.
+        if step["reload"] == true || is_reconciled && !is_classic(&profile) {
+            let timeout_ms = profile[0][1]["rebalanceTimeoutMs"].as_i64();
+            timer =
+                timeout_ms.filter(|_| is_revoking(&current)).map(|ms| (at, ms, epoch(&current)));
+        }
+    }
+    timer.is_some_and(|(start, timeout_ms, start_epoch)| {
+        !is_revoking(&current)
+            && epoch(&current) == start_epoch
+            && ends_in_last_step(&steps[start..], timeout_ms)
+    })
+}
+
+/// Whether the responses are equal, and only records in the group of `key` differ.
+fn is_confined(difference: &Difference, key: &str) -> bool {
+    difference.answers[0] == difference.answers[1]
+        && difference.records.keys().all(|other| group_of(other) == group_of(key))
+}
+
+/// The profile keys of the members that only Kafka removes.
+fn removed_only_by_kafka(difference: &Difference) -> impl Iterator<Item = &String> {
+    difference.records.iter().filter_map(|(key, [theirs, ours])| {
+        let is_removed = key.starts_with(PROFILE) && theirs.len() == 1 && theirs[0][0].is_null();
+        (is_removed && ours.is_empty()).then_some(key)
+    })
 }
 
 /// Whether a timer that starts in the first of `steps` runs out in the last.
@@ -220,4 +268,28 @@ fn expiry_order_excuses_only_groups_that_downgrade_at_the_deadline() {
         let difference = Difference { answers: Default::default(), records };
         assert_eq!(explain_timers(&steps, &difference).is_some(), is_excused);
     }
+}
+
+#[test]
+fn revocation_timer_excuses_only_a_completed_revocation_at_its_deadline() {
+    let key = format!(r#"{PROFILE} {{"groupId":"g","memberId":"m"}}"#);
+    let tombstone = [vec![Value::Null], Vec::new()];
+    let removal = Difference { answers: Default::default(), records: [(key, tombstone)].into() };
+
+    let mut excused = Vec::new();
+    for line in include_str!("../../../../data/revocations.jsonl").lines() {
+        let mut counts = Counts::new();
+        crate::history::play(line, true, &mut counts).unwrap();
+        let has_kafka_bug = counts.contains_key(ALREADY_REVOKED);
+
+        // The last step of each history is the final millisecond of the rebalance timeout.
+        let history: Value = serde_json::from_str(line).unwrap();
+        let (name, steps) = (&history["seed"], history["steps"].as_array().unwrap());
+        assert_eq!(explain_revocation(steps, &removal).is_some(), has_kafka_bug, "{name}");
+        assert_eq!(explain_revocation(&steps[..steps.len() - 1], &removal), None, "{name}");
+        if has_kafka_bug {
+            excused.push(name.clone());
+        }
+    }
+    assert_eq!(excused, ["revokes by JoinGroup", "classic member revokes after a reload"]);
 }
