@@ -1,7 +1,7 @@
 //! Counts group conversions, and lists the related Kafka bugs. As in `divergence.rs`, each bug excuses
 //! only one specific difference, in the affected group.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use kafka_coordinator::groups::{GroupState, Summary, Topic};
 use kafka_wire::{Base64Uuid, ErrorCode};
@@ -137,7 +137,7 @@ pub fn explain_timers(steps: &[Value], difference: &Difference) -> Option<&'stat
     (!records.is_empty() && records.keys().all(is_explained)).then_some(SAME_DEADLINE)
 }
 
-/// Whether the downgrade of `group` differs, in the step in which all of its sessions end.
+/// Whether the downgrade of `group` differs, in a step in which several of its sessions end at once.
 fn downgrades_at_deadline(steps: &[Value], difference: &Difference, group: &str) -> bool {
     // A reload or an upgrade starts the sessions of all members at once.
     let is_upgrade = |pair: &[Entry]| {
@@ -150,7 +150,22 @@ fn downgrades_at_deadline(steps: &[Value], difference: &Difference, group: &str)
         .records
         .iter()
         .any(|(key, sides)| is(key, CLASSIC, group) && sides.iter().flatten().any(has_members));
-    downgrades && start.is_some_and(|start| ends_in_last_step(&steps[start..], SESSION_MS))
+    let is_due = |start: usize| {
+        let mut timeouts = shared_classic_timeouts(&steps[start], group);
+        timeouts.push(SESSION_MS);
+        timeouts.into_iter().any(|ms| ends_in_last_step(&steps[start..], ms))
+    };
+    downgrades && start.is_some_and(is_due)
+}
+
+/// The session timeouts that at least two classic members have, if `step` upgrades their group.
+/// Unlike a reload, an upgrade starts each session with the member's own timeout.
+fn shared_classic_timeouts(step: &Value, group: &str) -> Vec<i64> {
+    let profiles = BTreeMap::from_iter(records_of(step).filter(|(key, _)| is(key, PROFILE, group)));
+    let timeout =
+        |profile: &Value| profile[0][1]["classicMemberMetadata"]["sessionTimeoutMs"].as_i64();
+    let mut seen = BTreeSet::new();
+    profiles.values().filter_map(timeout).filter(|ms| !seen.insert(*ms)).collect()
 }
 
 /// Accepts that only Kafka expires a member of the new protocol, just when the time runs out that a
@@ -266,6 +281,51 @@ fn expiry_order_excuses_only_groups_that_downgrade_at_the_deadline() {
         ];
         let records = ours.into_iter().map(|(key, values)| (key, [Vec::new(), values])).collect();
         let difference = Difference { answers: Default::default(), records };
+        assert_eq!(explain_timers(&steps, &difference).is_some(), is_excused);
+    }
+}
+
+#[test]
+fn expiry_order_after_an_upgrade_needs_two_members_with_one_deadline() {
+    use kafka_wire::{json, messages};
+    use serde_json::json;
+
+    let encode = |prefix: &str, name: &str, fields: Value| {
+        let body = json::encode(messages::schema(name).unwrap(), &fields.into(), 0).unwrap();
+        format!("{prefix}{}", hex::encode(body))
+    };
+    let profile = |member: &str, timeout_ms: i64| {
+        let key = json!({"groupId": "g", "memberId": member});
+        let value = json!({
+            "instanceId": null,
+            "rackId": null,
+            "clientId": "",
+            "clientHost": "",
+            "subscribedTopicNames": [],
+            "subscribedTopicRegex": null,
+            "rebalanceTimeoutMs": 60_000,
+            "serverAssignor": null,
+            "classicMemberMetadata": {"sessionTimeoutMs": timeout_ms, "supportedProtocols": []},
+        });
+        json!({
+            "key": encode("0005", PROFILE, key),
+            "value": encode("0000", "ConsumerGroupMemberMetadataValue", value),
+        })
+    };
+    let group = json!({"group": "g"});
+    let tombstone = json!({"key": encode("0002", CLASSIC, group.clone()), "value": null});
+    let downgrade = [Vec::new(), vec![json!([[3, {"members": [{}]}], null])]];
+    let records = [(format!("{CLASSIC} {group}"), downgrade)].into();
+    let difference = Difference { answers: Default::default(), records };
+
+    for (second_timeout_ms, advance_ms, is_excused) in
+        [(10_000, 10_000, true), (10_000, 9_999, false), (9_999, 10_000, false)]
+    {
+        let upgrade = json!([tombstone, profile("a", 10_000), profile("b", second_timeout_ms)]);
+        let steps = [
+            json!({"answers": [], "records": upgrade}),
+            json!({"advance_ms": advance_ms, "answers": [], "records": []}),
+        ];
         assert_eq!(explain_timers(&steps, &difference).is_some(), is_excused);
     }
 }
