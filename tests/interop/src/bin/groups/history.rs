@@ -29,8 +29,9 @@ pub struct Outcome {
 }
 
 /// What surrounds a coordinator, and outlives it.
+#[derive(Clone)]
 pub struct Broker {
-    config: GroupConfig,
+    pub config: GroupConfig,
     follower: Follower,
     topics: Vec<Topic>,
     metadata_offset: i64,

@@ -19,6 +19,7 @@ pub fn check(
     log: &[Entry],
     kafka_log: &[Entry],
 ) -> Result<(), String> {
+    let mut broker = broker.clone();
     let mut queries: Vec<(i16, GroupRequest)> = Vec::new();
     for id in GROUPS {
         for require_stable in [false, true] {
@@ -30,7 +31,12 @@ pub fn check(
         let group_ids = vec![id.into()];
         queries.push((1, ConsumerGroupDescribeRequest { group_ids, ..Default::default() }.into()));
         // A classic rebalance is stored only when it ends; members that were in one join again.
-        if live.summary(id).is_some_and(|group| group.state == GroupState::Stable) {
+        if let Some(group) = live.summary(id).filter(|group| group.state == GroupState::Stable) {
+            // As in Kafka, absent static members can push a group beyond `group.max.size`. Loading it
+            // with that limit would start a rebalance, which hides the metadata that we compare.
+            let members = i32::try_from(group.members).unwrap();
+            broker.config.group_max_size = broker.config.group_max_size.max(members);
+
             let groups = vec![id.into()];
             queries.push((6, DescribeGroupsRequest { groups, ..Default::default() }.into()));
         }
