@@ -199,7 +199,9 @@ fn stale_revocation_timer_fires(steps: &[Value], profile_key: &str) -> bool {
     let is_revoking = |current: &Value| current[0][1]["state"] == UNREVOKED_PARTITIONS;
     let epoch = |current: &Value| current[0][1]["memberEpoch"].as_i64();
 
-    let (mut profile, mut current, mut timer) = (Value::Null, Value::Null, None);
+    let mut profile = Value::Null;
+    let mut current = Value::Null;
+    let mut timer = None;
     for (at, step) in steps[..steps.len() - 1].iter().enumerate() {
         let mut written = BTreeMap::from_iter(records_of(step));
         let is_reconciled = written.contains_key(&current_key);
@@ -344,7 +346,8 @@ fn revocation_timer_excuses_only_a_completed_revocation_at_its_deadline() {
 
         // The last step of each history is the final millisecond of the rebalance timeout.
         let history: Value = serde_json::from_str(line).unwrap();
-        let (name, steps) = (&history["seed"], history["steps"].as_array().unwrap());
+        let name = &history["seed"];
+        let steps = history["steps"].as_array().unwrap();
         assert_eq!(explain_revocation(steps, &removal).is_some(), has_kafka_bug, "{name}");
         assert_eq!(explain_revocation(&steps[..steps.len() - 1], &removal), None, "{name}");
         if has_kafka_bug {
