@@ -97,7 +97,7 @@ pub use routes::ServedBy;
 // For the crates of this workspace, which require exactly this version.
 #[doc(hidden)]
 pub use {
-    lease::Lease as __Lease, log_limit::LogLimit as __LogLimit,
+    drain::Linger as __Linger, lease::Lease as __Lease, log_limit::LogLimit as __LogLimit,
     log_limit::truncated as __truncated, meter::Meter as __Meter,
     responses::Reservation as __Reservation, sync::lock as __lock,
 };

@@ -17,6 +17,7 @@ use super::budget::{Charge, Share};
 use super::config::Config;
 use super::context::Session;
 use super::dispatch::{InFlight, Progress, RequestWaker};
+use super::drain::{Linger, SHORT_LINGER};
 use super::frames::{Frames, api_key_of};
 use super::lease::{LeaseLost, LeaseWatch};
 use super::limits::{Limit, Limits};
@@ -40,7 +41,7 @@ const REQUEST_MEMORY: usize = 2 << 10;
 const UNCOUNTED_DECODED: usize = 64 << 10;
 
 /// Serves a connection until it ends.
-pub(super) async fn serve<S>(config: Arc<Config>, mut stream: S, peer: Peer) -> io::Result<()>
+pub(super) async fn serve<S>(config: Arc<Config>, stream: S, peer: Peer) -> io::Result<()>
 where
     S: AsyncRead + AsyncWrite + Unpin,
 {
@@ -51,6 +52,7 @@ where
     if let Some(lease) = &config.lease {
         session.lease.get_or_init(|| Arc::clone(lease));
     }
+    let mut stream = Some(stream);
     let mut connection = Connection::new(&config, &session, &mut stream);
 
     let mut stopping = pin!(session.peer.stopping());
@@ -70,10 +72,13 @@ where
     })
     .await;
 
-    if connection.output.state == Writing::Closed && connection.output.has_written {
-        connection.note_activity();
+    connection.note_activity();
+    if connection.output.state == Writing::Closed
+        && connection.output.has_written
+        && let Some(stream) = connection.stream
+    {
         // Boxed to keep the connection's future small.
-        Box::pin(config.gate.drain_since(connection.stream, connection.active_at)).await;
+        Box::pin(connection.linger.drain(&config.gate, stream, connection.active_at)).await;
     }
     connection.error.take().map_or(Ok(()), Err)
 }
@@ -82,7 +87,8 @@ struct Connection<'a, S> {
     config: &'a Config,
     session: &'a Arc<Session>,
     limits: &'a Limits,
-    stream: &'a mut S,
+    /// `None` if the stream was closed before the handlers finished.
+    stream: &'a mut Option<S>,
     /// The frame reader; `None` once the connection has stopped reading requests.
     frames: Option<Frames>,
     /// Set when the current poll finds that the next frame has not arrived yet.
@@ -95,6 +101,9 @@ struct Connection<'a, S> {
     most_in_flight: usize,
     extra_bytes: usize,
     output: Output,
+    linger: Linger,
+    /// When to close the stream of a producer with `acks = 0`, even if handlers are still running.
+    linger_deadline: Option<Instant>,
     /// The first error, which is the connection's result.
     error: Option<io::Error>,
     /// Whether the peer's stream has ended or an error has occurred.
@@ -120,12 +129,13 @@ enum DeadlineKind {
     Idle,
     Authentication,
     HalfClose,
+    Linger,
     Pause,
     Backlog,
 }
 
 impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
-    fn new(config: &'a Config, session: &'a Arc<Session>, stream: &'a mut S) -> Self {
+    fn new(config: &'a Config, session: &'a Arc<Session>, stream: &'a mut Option<S>) -> Self {
         let now = Instant::now();
         let limits = config.gate.limits();
         let needs_sasl = session.authentication.is_some();
@@ -144,6 +154,8 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
             most_in_flight: limits.max_in_flight,
             extra_bytes: 0,
             output: Output::default(),
+            linger: Linger::default(),
+            linger_deadline: None,
             error: None,
             is_ending: false,
             is_active: false,
@@ -240,8 +252,9 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
     fn start(&mut self, cx: &mut Context<'_>) -> Option<usize> {
         let may_start = !self.awaits_frame && self.may_start();
         let frames = self.frames.as_mut().filter(|_| may_start)?;
+        let stream = self.stream.as_mut()?;
 
-        match frames.poll_next(self.stream, cx, |start| share_of(start, &self.in_flight)) {
+        match frames.poll_next(stream, cx, |start| share_of(start, &self.in_flight)) {
             Poll::Pending => self.awaits_frame = true,
             Poll::Ready(Ok(Some(frame))) => {
                 let size = frame.len();
@@ -285,6 +298,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         }
 
         let mut request = InFlight::start(self.config, self.session, frame, principal)?;
+        self.linger.record(request.asked.api.api_key, request.asked.expects_response);
         request.charge = charge;
         if request.decoded_bytes > UNCOUNTED_DECODED && !self.charge_decoded(&mut request, cx) {
             return Ok(());
@@ -413,7 +427,8 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
 
     /// Reads ahead while no request can start, so that handlers learn of a disconnect.
     fn watch_for_disconnect(&mut self, cx: &mut Context<'_>) {
-        if self.frames.as_mut().is_some_and(|frames| frames.poll_closed(self.stream, cx).is_ready())
+        if let (Some(frames), Some(stream)) = (&mut self.frames, &mut self.stream)
+            && frames.poll_closed(stream, cx).is_ready()
         {
             self.begin_to_end();
         }
@@ -452,7 +467,9 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
             ready!(lease.poll_valid(cx));
         }
 
-        if let Err(error) = ready!(self.output.poll_write(self.stream, cx, &mut self.is_active)) {
+        if let Some(stream) = self.stream
+            && let Err(error) = ready!(self.output.poll_write(stream, cx, &mut self.is_active))
+        {
             self.stop_writing(error);
         }
         Poll::Ready(())
@@ -490,6 +507,11 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
                 DeadlineKind::HalfClose,
             );
         }
+        if self.linger.has_acks_0 && self.is_stream_unused() {
+            let deadline =
+                self.linger_deadline.get_or_insert_with(|| Instant::now() + SHORT_LINGER);
+            consider(*deadline, DeadlineKind::Linger);
+        }
         if is_blocked && let Some(end) = self.output.count_backlog(self.config.gate.responses()) {
             consider(end, DeadlineKind::Backlog);
         }
@@ -497,16 +519,33 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         self.timer.poll(nearest.0, cx).map(|()| nearest.1)
     }
 
+    /// Whether the stream is still open, although nothing more will be read or written. The peer's
+    /// writes then succeed until the socket buffers are full.
+    fn is_stream_unused(&self) -> bool {
+        let owes_response = || {
+            self.output.state == Writing::Open
+                && self.in_flight.iter().any(|request| request.asked.expects_response)
+        };
+        self.frames.is_none()
+            && self.stream.is_some()
+            && !self.output.has_work()
+            && !owes_response()
+    }
+
     /// Handles an expired deadline. Returns `Ready` if the connection must close immediately.
     #[cold]
     fn expire(&mut self, due: DeadlineKind) -> Poll<()> {
         match due {
-            // These two timeouts do not cancel running handlers.
+            // These three timeouts do not cancel running handlers.
             DeadlineKind::Authentication => {
                 self.authentication_deadline = None;
                 self.stop_reading(Some(Limit::AuthenticationTimeout.into()));
             }
             DeadlineKind::HalfClose => self.stop_writing(Limit::HalfCloseTimeout.into()),
+            DeadlineKind::Linger => {
+                *self.stream = None;
+                self.output.abandon();
+            }
             DeadlineKind::Pause => {
                 self.paused_until = None;
                 self.is_muted = false;

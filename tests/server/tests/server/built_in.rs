@@ -96,12 +96,12 @@ async fn api_versions_lists_features_with_min_version_0_only_from_v4() {
     assert_eq!((response.finalized_features, response.finalized_features_epoch), (finalized, 42));
 }
 
-fn secured() -> Server {
+pub(crate) fn secured() -> Server {
     let passwords = Passwords::new(Users::new().with("alice", "secret"));
     server().0.with_sasl(passwords.with_session_lifetime(Duration::from_secs(100)))
 }
 
-fn auth_frames(token: &'static str) -> Vec<u8> {
+pub(crate) fn auth_frames(token: &'static str) -> Vec<u8> {
     let auth_bytes = Bytes::from_static(token.as_bytes()).into();
     let authenticate = SaslAuthenticateRequest { auth_bytes, ..Default::default() };
     [frame(0, &SaslHandshakeRequest { mechanism: "PLAIN".into() }, 1), frame(1, &authenticate, 2)]

@@ -5,6 +5,7 @@ mod accepting;
 mod api_overrides;
 mod async_sasl;
 mod built_in;
+mod closing;
 mod delegation;
 mod guide;
 mod handlers;
