@@ -5,10 +5,10 @@ use std::io;
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex};
 
-use kafka_wire::server::{Gate, Limits, Peer};
+use kafka_wire::server::{__Linger as Linger, Gate, Limits, Peer};
 use tokio::io::AsyncWriteExt;
 use tokio::net::{TcpListener, TcpStream};
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
@@ -148,13 +148,17 @@ impl Cluster {
                 let peer = peer.address();
                 async move {
                     let rewriter = Rewriter { cluster, is_controller };
-                    if let Err(error) = serve_client(&rewriter, &mut client, peer, &address).await {
+                    let mut linger = None;
+                    let served = serve_client(&rewriter, &mut client, &mut linger, peer, &address);
+                    if let Err(error) = served.await {
                         say(format_args!("{peer}: {error}"));
                     }
 
                     // This fails only if the client has disconnected, which is harmless.
-                    if client.shutdown().await.is_ok() {
-                        rewriter.cluster.clients.drain(&mut client).await;
+                    if client.shutdown().await.is_ok()
+                        && let Some(linger) = linger
+                    {
+                        linger.drain(&rewriter.cluster.clients, &mut client, Instant::now()).await;
                     }
                     Ok(())
                 }
@@ -164,9 +168,11 @@ impl Cluster {
     }
 }
 
+/// Sets `linger` once the broker is connected. Until then, no response can be in transit.
 async fn serve_client(
     rewriter: &Rewriter,
     client: &mut TcpStream,
+    linger: &mut Option<Linger>,
     peer: SocketAddr,
     address: &str,
 ) -> Result<()> {
@@ -174,5 +180,5 @@ async fn serve_client(
     let connected = timeout(connect_timeout, TcpStream::connect(address)).await;
     let broker = connected.unwrap_or_else(|elapsed| Err(elapsed.into()));
     let broker = broker.map_err(|error| format!("cannot connect to {address}: {error}"))?;
-    connection::pass(rewriter, client, peer, broker).await
+    connection::pass(rewriter, client, linger.insert(Linger::default()), peer, broker).await
 }

@@ -10,7 +10,7 @@ use bytes::Bytes;
 use kafka_wire::DecodeOptions;
 use kafka_wire::frame::{RequestFrame, SendBuffer};
 use kafka_wire::pairing::Pairing;
-use kafka_wire::server::{Limit, Limits};
+use kafka_wire::server::{__Linger as Linger, Limit, Limits};
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
 use tokio::sync::Notify;
@@ -63,6 +63,7 @@ enum Awaited {
 pub(crate) async fn pass(
     rewriter: &Rewriter,
     client: &mut TcpStream,
+    linger: &mut Linger,
     peer: SocketAddr,
     broker: TcpStream,
 ) -> Result<()> {
@@ -83,8 +84,11 @@ pub(crate) async fn pass(
     let moved = |_: &[u8]| *lock(&connection.active) = Instant::now();
     let (from_client, to_client) = client.split();
     let (from_broker, to_broker) = broker.into_split();
-    let requests = connection
-        .requests(InspectReader::new(from_client, moved), InspectWriter::new(to_broker, moved));
+    let requests = connection.requests(
+        InspectReader::new(from_client, moved),
+        InspectWriter::new(to_broker, moved),
+        linger,
+    );
     let responses = connection
         .responses(InspectReader::new(from_broker, moved), InspectWriter::new(to_client, moved));
     tokio::pin!(responses);
@@ -153,6 +157,7 @@ impl Connection<'_> {
         &self,
         mut client: impl AsyncRead + Unpin,
         mut broker: impl AsyncWrite + Unpin,
+        linger: &mut Linger,
     ) -> Result<()> {
         let cluster = &self.rewriter.cluster;
         let mut frames = cluster.clients.frames();
@@ -173,7 +178,7 @@ impl Connection<'_> {
             };
 
             let mut out = SendBuffer::new();
-            self.request(&frame, &mut out)?;
+            self.request(&frame, &mut out, linger)?;
             // Free the frame before a potentially long wait; `out` has a copy.
             drop(frame);
 
@@ -194,7 +199,7 @@ impl Connection<'_> {
         }
     }
 
-    fn request(&self, bytes: &Bytes, out: &mut SendBuffer) -> Result<()> {
+    fn request(&self, bytes: &Bytes, out: &mut SendBuffer, linger: &mut Linger) -> Result<()> {
         let rules = &self.rewriter.cluster.rules;
         let mut state = self.lock();
         if state.raw_tokens.takes_token(bytes, rules) {
@@ -203,6 +208,7 @@ impl Connection<'_> {
         }
 
         let mut frame = RequestFrame::from_bytes(bytes)?;
+        linger.record(frame.header.request_api_key, frame.expects_response());
         let logged = Logged::begin(rules.log.as_ref(), self.peer, &frame, bytes.len());
         match self.rewriter.request(&mut frame)? {
             Passed::On => {
@@ -221,7 +227,9 @@ impl Connection<'_> {
                 if let Some(log) = &rules.log {
                     log.rejected(logged, response.as_ref().zip(bytes.as_ref().map(Bytes::len)));
                 }
-                state.awaited.extend(bytes.map(Awaited::Local));
+                // Without a response, only closing the connection can tell the client.
+                let bytes = bytes.ok_or("--refuse rejected a Produce request with acks = 0")?;
+                state.awaited.push_back(Awaited::Local(bytes));
                 self.news.notify_one();
             }
         }

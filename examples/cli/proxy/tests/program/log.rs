@@ -57,9 +57,9 @@ async fn rejected_request_is_logged_with_its_response() -> io::Result<()> {
         let proxy = brokers.proxy(&[&[form][..], &refuse].concat());
         let mut client = proxy.client().await;
         client.send(&HeartbeatRequest::default()).await.expect("a response");
-        // It expects no answer, and gets none.
+        // It expects no response, so the proxy closes the connection.
         client.send_one_way(&ProduceRequest::default()).await.expect("sent");
-        client.send(&MetadataRequest::default()).await.expect("metadata");
+        client.send(&MetadataRequest::default()).await.expect_err("a closed connection");
         drop(client);
         let (_, out, _) = proxy.stop();
         for line in lines {

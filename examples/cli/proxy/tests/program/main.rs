@@ -2,6 +2,7 @@
 #![cfg(unix)]
 
 mod brokers;
+mod closing;
 mod enforcement;
 mod flow_control;
 mod limits;
