@@ -64,8 +64,8 @@ impl ValidationOptions {
     ///
     /// Kafka accepts some malformed batches that this crate's readers reject, such as a snappy
     /// stream with trailing bytes or a key length of -2. Their records are re-encoded with the same
-    /// codec, so that the stored batch is readable. The maximum batch size applies only to the
-    /// original of such a batch, because Kafka would store the original.
+    /// codec, so that the stored batch is readable. The maximum batch size applies to both the
+    /// original and the result, so such a batch can be too large here although Kafka accepts it.
     ///
     /// The records are decompressed at most once, within the limits of the [`Decompressor`].
     /// Re-encoding can make them up to three times as large, so read stored batches with a higher
@@ -159,6 +159,7 @@ impl ValidationOptions {
         };
         self.check_size(built.size())?;
         if needs_repair && let Some(repaired) = repair(&built, source_records) {
+            self.check_size(repaired.size())?;
             return Ok(repaired);
         }
         Ok(built)

@@ -1,11 +1,11 @@
 //! Tests that the strict readers can read every batch that validation accepts.
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
 
-use kafka_wire::Records;
 use kafka_wire::records::{
     BatchOptions, Compression, Decompressor, RecordBatchBuilder, RecordHeader, RecordsOptions,
     TimestampType, ValidatedBatch, ValidationError, ValidationErrorKind, ValidationOptions,
 };
+use kafka_wire::{ErrorCode, Records};
 use serde_json::{Value, json};
 
 use crate::batch_bytes::batch;
@@ -120,11 +120,15 @@ fn overflowing_timestamp_is_stored_as_kafka_reads_it() {
 }
 
 #[test]
-fn repair_does_not_make_a_batch_too_large() {
+fn size_limit_applies_to_the_repaired_batch() {
     // A raw snappy block lacks the stream header, which the repair adds. The key length is -2.
     let bytes = produced(Compression::SNAPPY, 1, &[7, 6 << 2, 12, 0, 0, 0, 3, 1, 0]);
-    let accepted = validate(ValidationOptions::new().with_max_batch_size(bytes.len()), &bytes);
-    assert!(accepted.unwrap().size() > bytes.len());
+    let size = validate(ValidationOptions::new(), &bytes).unwrap().size();
+    assert!(size > bytes.len());
+
+    let within = |limit| validate(ValidationOptions::new().with_max_batch_size(limit), &bytes);
+    assert_eq!(within(size).unwrap().size(), size);
+    assert_eq!(within(size - 1).unwrap_err().code(), ErrorCode::MESSAGE_TOO_LARGE);
 }
 
 #[test]
