@@ -2,9 +2,10 @@
 
 use bytes::Bytes;
 use kafka_wire::records::{
-    BatchOptions, Batches, Compression, Decompressor, InvalidRecord, InvalidRecordKind,
-    RecordBatch, RecordBatchBuilder, RecordBatchMut, RecordsOptions, TimestampType, ValidatedBatch,
-    ValidationError, ValidationErrorKind, ValidationOptions,
+    __PlainRecords as PlainRecords, BatchOptions, Batches, Compression, Decompressor,
+    InvalidRecord, InvalidRecordKind, RecordBatch, RecordBatchBuilder, RecordBatchMut,
+    RecordsOptions, TimestampType, ValidatedBatch, ValidationError, ValidationErrorKind,
+    ValidationOptions,
 };
 use kafka_wire::{ErrorCode, Records};
 use serde_json::Value;
@@ -423,4 +424,23 @@ fn invalid_batches_fail_with_the_expected_message_and_error_code() {
     let (text, code) = texts(&corrupt);
     assert!(text.starts_with("checksum mismatch: stored 00000000, computed "), "{text}");
     assert_eq!(code, ErrorCode::CORRUPT_MESSAGE);
+}
+
+/// A broker counts only these sizes against its memory limits.
+#[test]
+fn validation_results_hold_no_more_memory_than_their_sizes() {
+    for source in CODECS {
+        let records = Records::from(produced(source, 100));
+        for target in CODECS {
+            let options = ValidationOptions::new().with_compression(target);
+            let validate = || {
+                PlainRecords::validate(&options, &records, 13, 0, &mut Decompressor::default())
+                    .expect("a good batch")
+            };
+            // The first call creates the thread's codec contexts.
+            validate();
+            let ((batch, plain), used) = usage(validate);
+            assert!(used.held < batch.size() + plain.size() + 100, "{source} to {target}");
+        }
+    }
 }

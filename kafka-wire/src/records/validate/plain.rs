@@ -33,7 +33,8 @@ impl PlainRecords {
         let header = Header::read(produced);
         let bytes = match header.attributes.compression() {
             Compression::NONE => produced.slice(at::RECORDS..),
-            _ => decompressor.buffer.clone(),
+            // The buffer can be far larger than the records, and `size` must cover what is kept.
+            _ => Bytes::copy_from_slice(&decompressor.buffer),
         };
         let has_append_time = batch.timestamp_type() == TimestampType::LogAppendTime;
         let append_time = has_append_time.then(|| batch.max_timestamp());

@@ -120,7 +120,9 @@ impl Rebuild {
             let records = self.batch.get(at::RECORDS..).unwrap_or_default();
             compress(&self.options, records, &mut compressed)
                 .map_err(ValidationErrorKind::Rebuild)?;
-            self.batch = compressed;
+            // The copy has no spare capacity. A codec may reserve as much as the uncompressed size,
+            // but a broker counts only the batch's size against its memory limits.
+            self.batch = compressed.as_slice().to_vec();
         }
         if i32::try_from(self.batch.len()).is_err() {
             return Err(too_large(self.batch.len()));
