@@ -104,7 +104,9 @@ impl Handle<ProduceRequest> for Broker {
             Box::pin(self.verify_all(id, &mut batches, context)).await;
         }
 
-        let request_timeout = request_timeout(&request);
+        // With `acks = 0`, a timeout would only close the connection and lose the later requests.
+        let request_timeout =
+            if request.acks == 0 { MAX_TIMEOUT } else { request_timeout(&request) };
         let version = context.version();
         let mut waiting = Vec::new();
         let mut deadline = None;

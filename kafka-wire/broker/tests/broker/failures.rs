@@ -97,6 +97,46 @@ async fn produce_to_a_slow_store_times_out_and_queues_only_up_to_the_byte_limit(
     assert_eq!(broker.offsets("orders", 0).await.unwrap(), 0..2);
 }
 
+fn unacknowledged(text: &str) -> ProduceRequest {
+    ProduceRequest { acks: 0, ..produce(FIRST, NO_PRODUCER_ID, None, 1, &[text]) }
+}
+
+#[tokio::test(start_paused = true)]
+async fn store_stall_beyond_the_request_timeout_keeps_an_acks_0_connection_open() {
+    // With the smaller queue, the requests also wait for queue capacity.
+    for queue_bytes in [1, 1 << 20] {
+        let (probe, mut limits) = (Probe::default(), Limits::default());
+        limits.max_waiting_bytes_per_log = queue_bytes;
+        let config = config().with_limits(limits).with_lease(Duration::ZERO);
+        let broker = with_orders(probe.clone(), config).await;
+        probe.dials().delay = 12 * SECOND;
+
+        let mut client = Client::of(&broker.server());
+        for text in ["a", "b", "c"] {
+            client.queue(&unacknowledged(text), 12);
+        }
+        client.send(&metadata("orders"), 12).await;
+        assert_eq!(texts(&broker.read("orders", 0, 0, 1000).await.unwrap()), ["a", "b", "c"]);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn hung_store_delays_the_close_of_an_acks_0_connection_only_up_to_its_limits() {
+    let malformed_frame = vec![0; 4];
+    for (next_bytes, seconds) in [(Vec::new(), 120), (malformed_frame, 1)] {
+        let (probe, mut limits) = (Probe::default(), Limits::default());
+        limits.store_timeout = HOUR;
+        let broker = with_orders(probe.clone(), config().with_limits(limits)).await;
+        probe.dials().broken = Some(("-0", Broken::Hangs));
+
+        let began = Instant::now();
+        let mut client = Client::of(&broker.server());
+        client.queue(&unacknowledged("a"), 12);
+        assert_eq!(client.send_frame(next_bytes).await, None);
+        assert_eq!(began.elapsed().as_secs(), seconds);
+    }
+}
+
 #[tokio::test(start_paused = true)]
 async fn topic_is_not_visible_if_its_metadata_write_fails() {
     let probe = Probe::default();
