@@ -70,6 +70,7 @@ mod metadata;
 mod offset_for_leader_epoch;
 mod produce;
 mod reassignments;
+mod rebuilt_batches;
 mod response_budget;
 mod scram_credentials;
 mod share_fetch;

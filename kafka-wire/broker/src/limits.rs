@@ -33,6 +33,9 @@ pub struct Limits {
     /// A separate budget of the same size limits the decompressed bytes waiting for a
     /// [`Validator`](crate::Validator). An additional 25% is available for topics on which the
     /// validator has timed out.
+    ///
+    /// A third budget of the same size limits the re-encoded batches that are not queued yet. A
+    /// batch that does not fit is re-encoded again when it is queued.
     pub max_waiting_bytes: usize,
     /// The size of the block cache shared by all logs. Defaults to 64 MiB. If a store read finishes
     /// after its fetch request has ended, its blocks go into this cache for the next fetch. With a

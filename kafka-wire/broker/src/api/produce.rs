@@ -15,6 +15,7 @@ use kafka_wire::server::{Answer, Context, Handle, Reply};
 use kafka_wire::{ApiVersion, ErrorCode, KafkaMessage, KafkaString};
 use tokio::time::{Instant, timeout_at};
 
+use super::rebuilt_batches::RecordsMemory;
 use super::transactions::verify;
 use super::{for_version, with_default_message};
 use crate::access::authorizer::{Operation, Target};
@@ -53,7 +54,11 @@ struct AcceptedBatch {
     topic: KafkaString,
     index: i32,
     log: Arc<PartitionLog>,
+    /// The batch, which may have only its header until `memory` restores it.
     batch: ValidatedBatch,
+    /// The size of the complete batch.
+    size: usize,
+    memory: RecordsMemory,
     /// The result of verification by the transaction coordinator.
     verified: Result<Option<Verification>, ErrorCode>,
     /// The pending call to the application's validator.
@@ -61,6 +66,7 @@ struct AcceptedBatch {
 }
 
 /// The validation result for one partition.
+#[allow(clippy::large_enum_variant, reason = "a box would add an allocation to every batch")]
 enum ValidationOutcome {
     Accepted(AcceptedBatch),
     /// The records violate the batch format or the topic's configs.
@@ -191,12 +197,12 @@ impl Broker {
                     // This batch exceeds the remaining memory budget. The client will retry it
                     // without the batches that were accepted.
                     ValidationOutcome::Accepted(accepted)
-                        if accepted.batch.size() > capacity && !batches.is_empty() =>
+                        if accepted.size > capacity && !batches.is_empty() =>
                     {
                         error_response(index, postpone(&accepted.log, &accepted.batch))
                     }
                     ValidationOutcome::Accepted(accepted) => {
-                        capacity = capacity.saturating_sub(accepted.batch.size());
+                        capacity = capacity.saturating_sub(accepted.size);
                         batches.push(accepted);
                         PartitionProduceResponse { index, ..Default::default() }
                     }
@@ -268,12 +274,21 @@ impl Broker {
                 .map(|(batch, plain_records)| (batch, Some(plain_records))),
             false => Ok((options.validate(&records, version, now, &mut decompressor)?, None)),
         };
-        let (batch, plain_records) =
-            match self.0.work.run(context.peer().ip(), light, validate).await {
-                Ok(Ok(validated)) => validated,
-                Ok(Err(error)) => return ValidationOutcome::Invalid(error),
-                Err(code) => return ValidationOutcome::Failed(code),
-            };
+        let address = context.peer().ip();
+        let (mut batch, plain_records) = match self.0.work.run(address, light, validate).await {
+            Ok(Ok(validated)) => validated,
+            Ok(Err(error)) => return ValidationOutcome::Invalid(error),
+            Err(code) => return ValidationOutcome::Failed(code),
+        };
+
+        let size = batch.size();
+        let memory = RecordsMemory::reserve(&self.storage().rebuilt_capacity, &mut batch, || {
+            let broker = self.clone();
+            let records = data.records.clone().unwrap_or_default();
+            let mut decompressor = self.storage().limits.produce_decompressor();
+            let validate = move || options.validate(&records, version, now, &mut decompressor);
+            Box::pin(async move { broker.0.work.run(address, light, validate).await.ok()?.ok() })
+        });
 
         let call = validator.zip(plain_records).map(|((calls, topic), records)| {
             let batch = ProducedBatch { topic, partition: index, records };
@@ -286,6 +301,8 @@ impl Broker {
             index,
             log,
             batch,
+            size,
+            memory,
             verified: Ok(None),
             call,
         })
@@ -420,16 +437,17 @@ async fn enqueue(
     request_timeout: Duration,
     deadline: &mut Option<Instant>,
 ) -> Result<QueuedBatch, ErrorCode> {
-    let AcceptedBatch { place, log, batch, verified, .. } = accepted;
+    let AcceptedBatch { place, log, batch, size, memory, verified, .. } = accepted;
     let verification = verified?;
 
-    let mut capacity = log.try_reserve_queue(batch.size());
+    let mut capacity = log.try_reserve_queue(size);
     if capacity.is_none() {
         let left =
             *deadline.get_or_insert_with(|| Instant::now() + request_timeout) - Instant::now();
-        capacity = with_timeout(left, Box::pin(log.reserve_queue(batch.size()))).await.flatten();
+        capacity = with_timeout(left, Box::pin(log.reserve_queue(size))).await.flatten();
     }
     let capacity = capacity.ok_or_else(|| postpone(&log, &batch))?;
+    let batch = memory.restore(batch).await?;
 
     let has_append_time = batch.timestamp_type() == TimestampType::LogAppendTime;
     let receipt = log.push(Job::Produce { batch, verification, capacity });

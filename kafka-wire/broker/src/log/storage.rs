@@ -55,6 +55,8 @@ pub(crate) struct Storage {
     progress: Option<Progress>,
     /// Write queue capacity across all logs, with one permit per byte.
     pub(crate) queue_capacity: Arc<Semaphore>,
+    /// The budget for re-encoded batches that are not queued yet, with one permit per byte.
+    pub(crate) rebuilt_capacity: Arc<Semaphore>,
     pub(crate) cache: Lock<Cache>,
     /// Decompresses batches for reads, which must not wait behind the validation of writes.
     pub(super) read_work: Work,
@@ -144,6 +146,7 @@ impl Storage {
         settings: StorageSettings,
     ) -> Self {
         let StorageSettings { limits, tuning, lease, skips_damage, progress } = settings;
+        let waiting_bytes = limits.max_waiting_bytes.min(Semaphore::MAX_PERMITS);
         let reads = limits.max_store_reads.clamp(1, Semaphore::MAX_PERMITS);
         Self {
             store,
@@ -154,9 +157,8 @@ impl Storage {
             progress,
             tuning,
             skips_damage,
-            queue_capacity: Arc::new(Semaphore::new(
-                limits.max_waiting_bytes.min(Semaphore::MAX_PERMITS),
-            )),
+            queue_capacity: Arc::new(Semaphore::new(waiting_bytes)),
+            rebuilt_capacity: Arc::new(Semaphore::new(waiting_bytes)),
             cache: Lock::new(Rank::Cache, Cache::new(limits.max_cached_bytes)),
             read_work: Work::new(),
             limits,

@@ -25,6 +25,7 @@ mod memory;
 mod probe;
 mod quotas;
 mod reading;
+mod recompression;
 mod remote;
 mod restores;
 #[path = "../../../../tests/support/seeded.rs"]

@@ -162,6 +162,12 @@ impl ValidatedBatch {
         self.fields().last_sequence()
     }
 
+    /// Frees the records and keeps the header. The batch must not be stored afterwards.
+    #[doc(hidden)]
+    pub fn __discard_records(&mut self) {
+        self.records = Bytes::new();
+    }
+
     fn fields(&self) -> Header {
         Header::read(&self.header)
     }

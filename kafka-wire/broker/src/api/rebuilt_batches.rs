@@ -1,0 +1,53 @@
+//! Limits the memory of re-encoded batches between validation and the write queue.
+//!
+//! Such a batch can be far larger than its request. If it does not fit in the budget, its records
+//! are discarded, and rebuilt from the request once the write queue has capacity for them. Waiting
+//! for the budget would let a hung partition block other topics. Rejecting the batch would lose
+//! `acks = 0` records, and reorder those of a producer without idempotence.
+
+use std::sync::Arc;
+
+use kafka_wire::ErrorCode;
+use kafka_wire::records::ValidatedBatch;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+
+use crate::runtime::sync::BoxFuture;
+
+/// Where the records of a validated batch are until the batch is queued.
+pub(super) enum RecordsMemory {
+    /// The records share the request's buffer, which the server has counted.
+    InRequest,
+    Reserved {
+        _permit: OwnedSemaphorePermit,
+    },
+    /// The batch has only its header. The future validates the request's records again.
+    Discarded(BoxFuture<'static, Option<ValidatedBatch>>),
+}
+
+impl RecordsMemory {
+    /// Counts a re-encoded batch against `budget`, or discards its records if it does not fit.
+    pub(super) fn reserve(
+        budget: &Arc<Semaphore>,
+        batch: &mut ValidatedBatch,
+        rebuild: impl FnOnce() -> BoxFuture<'static, Option<ValidatedBatch>>,
+    ) -> Self {
+        if !batch.is_rebuilt() {
+            return Self::InRequest;
+        }
+        let bytes = batch.size().try_into().unwrap_or(u32::MAX);
+        if let Ok(permit) = Arc::clone(budget).try_acquire_many_owned(bytes) {
+            return Self::Reserved { _permit: permit };
+        }
+        batch.__discard_records();
+        Self::Discarded(rebuild())
+    }
+
+    /// Returns the complete batch. The caller must have reserved queue capacity for it.
+    pub(super) async fn restore(self, batch: ValidatedBatch) -> Result<ValidatedBatch, ErrorCode> {
+        match self {
+            // The same input has passed validation before, so only a panic can make this fail.
+            Self::Discarded(rebuild) => rebuild.await.ok_or(ErrorCode::UNKNOWN_SERVER_ERROR),
+            Self::InRequest | Self::Reserved { .. } => Ok(batch),
+        }
+    }
+}
