@@ -42,7 +42,7 @@ pub const TYPE: Group<FieldRule> = Group {
     subject: Subject::Type,
     rules: rules! {
         an_array_has_no_arrays: "an array of arrays" => "a struct around the inner array",
-        an_array_has_no_records: "an array of records" => "a struct around them",
+        an_array_has_no_records: "an array of records" => "plain `Records`, or an array of structs if the schema has one",
     },
 };
 
@@ -62,7 +62,8 @@ pub const fn element(element: Type) -> Option<Refused> {
     match element {
         Type { arrays: 0, element: Some(Primitive::Records) } => Some(Refused {
             why: "Kafka has no arrays of records",
-            advice: "move them into a struct",
+            advice: "use plain `Records` (`records` in JSON), which holds any number of batches, \
+                or an array of structs if the schema has one",
         }),
         Type { arrays: 0, .. } => None,
         _ => Some(Refused {
