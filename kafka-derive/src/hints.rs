@@ -18,5 +18,5 @@ pub(crate) use keys::{
 pub(crate) use types::unsupported_type;
 pub(crate) use values::{
     default_word, entity, flag_with_value, form, listeners, missing_value, none_form,
-    null_as_empty, octal, switched, unquoted_default, version_range,
+    null_as_empty, octal, range_as_tag, switched, unquoted_default, version_range,
 };

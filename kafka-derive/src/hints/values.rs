@@ -43,6 +43,14 @@ pub(crate) fn none_form(ty: Primitive) -> Fix {
     }
 }
 
+/// Suggests `tagged_versions` if `text`, the value of `tagged`, is an open-ended version range.
+pub(crate) fn range_as_tag(text: &str) -> Option<Fix> {
+    let range = text.parse::<Versions>().ok().filter(|_| text.ends_with('+'))?;
+    Some(Fix::manual(format!(
+        "write `tagged = <tag>, tagged_versions = \"{range}\"` with the field's tag from the schema"
+    )))
+}
+
 pub(crate) fn missing_value(key: Key, place: Place) -> Vec<Fix> {
     match key {
         // A serde-style `default` without a value is redundant, because the derive already uses the

@@ -49,7 +49,11 @@ impl Value<'_> {
             _ => hint,
         };
         let problem = format!("`{key}` takes an integer literal, without quotes or a suffix");
-        self.reject(&problem, hint.map(|number| Fix::Set(key, number.to_string())))
+        let fix = match hint {
+            None if key == Key::Tagged => hints::range_as_tag(&literal::unquoted(self.tokens)),
+            _ => hint.map(|number| Fix::Set(key, number.to_string())),
+        };
+        self.reject(&problem, fix)
     }
 
     pub(super) fn versions(self) -> Option<Versions> {
