@@ -9,9 +9,11 @@ import os
 import pathlib
 import random
 import signal
+import socket
 import tempfile
+import threading
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 
 import crashes
@@ -37,6 +39,39 @@ class Process(Host):
         self.process.wait()
 
 
+class LoadBalancer(Relay):
+    """Forwards each new connection to the process that passed `/ready` last.
+
+    Unlike the manual's load balancer, it keeps its connections to a fenced owner, so a wrong response from that
+    process still reaches the client.
+    """
+
+    def __init__(self, hosts: Sequence[Host]) -> None:
+        super().__init__(hosts[0].port)
+        for host in hosts:
+            threading.Thread(target=self.probe, args=(host,), daemon=True).start()
+
+    def probe(self, host: Host) -> None:
+        while True:
+            if host.get("/ready")[0] == 200:
+                self.target = host.port
+            time.sleep(0.1)
+
+    def accept(self) -> None:
+        while True:
+            threading.Thread(target=self.forward, args=(self.listener.accept()[0],), daemon=True).start()
+
+    def forward(self, client: socket.socket) -> None:
+        with client, contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", self.target)) as broker:
+            requests = threading.Thread(target=self.copy, args=(client, broker), daemon=True)
+            requests.start()
+            self.copy(broker, client)
+            # A killed broker can reset the connection, which `copy` does not pass on.
+            with contextlib.suppress(OSError):
+                client.shutdown(socket.SHUT_RDWR)
+            requests.join()
+
+
 class Pair:
     """An owner and its standby. To `crashes`, they look like its `Brokers`."""
 
@@ -45,11 +80,13 @@ class Pair:
         self.newest = Process(folder, port)
         self.standby = Process(folder, port)
         self.both = [self.newest, self.standby]
-        self.ports = [one.port for one in self.both]
+        # With two advertised addresses, librdkafka can miss a failover.
+        balancer = LoadBalancer(self.both)
+        self.ports = [balancer.port]
         for one, other in (self.both, self.both[::-1]):
             words, variables = command(one.relay.port)
             flags = [QUICK, f"--listen={one.address}", f"--standby=http://127.0.0.1:{other.http}"]
-            one.command = ([*words, *flags], variables)
+            one.command = ([*words, *flags, f"--advertise=127.0.0.1:{balancer.port}"], variables)
 
     @contextlib.contextmanager
     def running(self) -> Iterator[None]:
