@@ -110,9 +110,7 @@ impl Handle<ProduceRequest> for Broker {
             Box::pin(self.verify_all(id, &mut batches, context)).await;
         }
 
-        // With `acks = 0`, a timeout would only close the connection and lose the later requests.
-        let request_timeout =
-            if request.acks == 0 { MAX_TIMEOUT } else { request_timeout(&request) };
+        let request_timeout = request_timeout(&request);
         let version = context.version();
         let mut waiting = Vec::new();
         let mut deadline = None;
@@ -133,11 +131,17 @@ impl Handle<ProduceRequest> for Broker {
         }
 
         let deadline = deadline.unwrap_or_else(|| Instant::now() + request_timeout);
+        let acks = request.acks;
         let answer = Answer::later(async move {
             for QueuedBatch { place, receipt, has_append_time } in waiting {
-                // The batch stays in the queue, and may still be written, as in Kafka.
-                let timed_out = |_| Err(ErrorCode::REQUEST_TIMED_OUT.into());
-                let result = timeout_at(deadline, receipt.wait()).await.unwrap_or_else(timed_out);
+                // After a timeout, the batch stays queued and may still be written, as in Kafka.
+                let result = match timeout_at(deadline, receipt.wait()).await {
+                    Ok(result) => result,
+                    // An error would close the connection and lose its later requests. Waiting
+                    // longer would hold their request memory, which other topics need.
+                    Err(_) if acks == 0 => continue,
+                    Err(_) => Err(ErrorCode::REQUEST_TIMED_OUT.into()),
+                };
                 report(&mut response, place, result, has_append_time, version);
             }
             Ok(response)

@@ -103,27 +103,40 @@ fn unacknowledged(text: &str) -> ProduceRequest {
 
 #[tokio::test(start_paused = true)]
 async fn store_stall_beyond_the_request_timeout_keeps_an_acks_0_connection_open() {
-    // With the smaller queue, the requests also wait for queue capacity.
-    for queue_bytes in [1, 1 << 20] {
-        let (probe, mut limits) = (Probe::default(), Limits::default());
-        limits.max_waiting_bytes_per_log = queue_bytes;
-        let config = config().with_limits(limits).with_lease(Duration::ZERO);
-        let broker = with_orders(probe.clone(), config).await;
-        probe.dials().delay = 12 * SECOND;
+    let probe = Probe::default();
+    let broker = with_orders(probe.clone(), config()).await;
+    probe.dials().delay = 12 * SECOND;
 
-        let mut client = Client::of(&broker.server());
-        for text in ["a", "b", "c"] {
-            client.queue(&unacknowledged(text), 12);
-        }
+    let mut client = Client::of(&broker.server());
+    for text in ["a", "b", "c"] {
+        client.queue(&unacknowledged(text), 12);
         client.send(&metadata("orders"), 12).await;
-        assert_eq!(texts(&broker.read("orders", 0, 0, 1000).await.unwrap()), ["a", "b", "c"]);
     }
+    sleep(MINUTE).await;
+    assert_eq!(texts(&broker.read("orders", 0, 0, 1000).await.unwrap()), ["a", "b", "c"]);
 }
 
 #[tokio::test(start_paused = true)]
-async fn hung_store_delays_the_close_of_an_acks_0_connection_only_up_to_its_limits() {
-    let malformed_frame = vec![0; 4];
-    for (next_bytes, seconds) in [(Vec::new(), 120), (malformed_frame, 1)] {
+async fn full_queue_blocks_an_acks_0_connection_only_for_the_request_timeout() {
+    let (probe, mut limits) = (Probe::default(), Limits::default());
+    limits.max_waiting_bytes_per_log = 1;
+    let broker = with_orders(probe.clone(), config().with_limits(limits)).await;
+    probe.dials().delay = 25 * SECOND;
+
+    let began = Instant::now();
+    let mut client = Client::of(&broker.server());
+    client.queue(&unacknowledged("queued"), 12);
+    client.queue(&unacknowledged("blocked"), 12);
+    assert!(client.receive::<ProduceRequest>(12).await.is_none());
+    assert_eq!(began.elapsed().as_secs(), 10);
+
+    sleep(MINUTE).await;
+    assert_eq!(texts(&broker.read("orders", 0, 0, 1000).await.unwrap()), ["queued"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn hung_acks_0_batch_delays_later_requests_only_for_its_timeout() {
+    for (timeout_ms, seconds) in [(5000, 5), (i32::MAX, 120)] {
         let (probe, mut limits) = (Probe::default(), Limits::default());
         limits.store_timeout = HOUR;
         let broker = with_orders(probe.clone(), config().with_limits(limits)).await;
@@ -131,10 +144,24 @@ async fn hung_store_delays_the_close_of_an_acks_0_connection_only_up_to_its_limi
 
         let began = Instant::now();
         let mut client = Client::of(&broker.server());
-        client.queue(&unacknowledged("a"), 12);
-        assert_eq!(client.send_frame(next_bytes).await, None);
-        assert_eq!(began.elapsed().as_secs(), seconds);
+        client.queue(&ProduceRequest { timeout_ms, ..unacknowledged("a") }, 12);
+        let response = client.produce(&produce(OTHER, NO_PRODUCER_ID, None, 1, &["b"])).await;
+        assert_eq!((response.error_code, began.elapsed().as_secs()), (E::NONE, seconds));
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn hung_acks_0_batch_does_not_keep_a_closing_connection_open() {
+    let probe = Probe::default();
+    let broker = with_orders(probe.clone(), config()).await;
+    probe.dials().broken = Some(("-0", Broken::Hangs));
+
+    let began = Instant::now();
+    let mut client = Client::of(&broker.server());
+    client.queue(&unacknowledged("a"), 12);
+    let malformed_frame = vec![0; 4];
+    assert_eq!(client.send_frame(malformed_frame).await, None);
+    assert_eq!(began.elapsed().as_secs(), 1);
 }
 
 #[tokio::test(start_paused = true)]
