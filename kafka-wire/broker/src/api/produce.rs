@@ -451,7 +451,7 @@ async fn enqueue(
         capacity = with_timeout(left, Box::pin(log.reserve_queue(size))).await.flatten();
     }
     let capacity = capacity.ok_or_else(|| postpone(&log, &batch))?;
-    let batch = memory.restore(batch).await?;
+    let batch = memory.restore(batch, deadline).await?;
 
     let has_append_time = batch.timestamp_type() == TimestampType::LogAppendTime;
     let receipt = log.push(Job::Produce { batch, verification, capacity });

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use kafka_wire::ErrorCode;
 use kafka_wire::records::ValidatedBatch;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::time::Instant;
 
 use crate::runtime::sync::BoxFuture;
 
@@ -43,11 +44,19 @@ impl RecordsMemory {
     }
 
     /// Returns the complete batch. The caller must have reserved queue capacity for it.
-    pub(super) async fn restore(self, batch: ValidatedBatch) -> Result<ValidatedBatch, ErrorCode> {
-        match self {
-            // The same input has passed validation before, so only a panic can make this fail.
-            Self::Discarded(rebuild) => rebuild.await.ok_or(ErrorCode::UNKNOWN_SERVER_ERROR),
-            Self::InRequest | Self::Reserved { .. } => Ok(batch),
-        }
+    ///
+    /// Extends the request's `deadline` by the time taken, because it limits only store waits.
+    pub(super) async fn restore(
+        self,
+        batch: ValidatedBatch,
+        deadline: &mut Option<Instant>,
+    ) -> Result<ValidatedBatch, ErrorCode> {
+        let Self::Discarded(rebuild) = self else { return Ok(batch) };
+
+        let started_at = Instant::now();
+        let rebuilt = rebuild.await;
+        *deadline = deadline.map(|deadline| deadline + started_at.elapsed());
+        // The same input has passed validation before, so only a panic can make this fail.
+        rebuilt.ok_or(ErrorCode::UNKNOWN_SERVER_ERROR)
     }
 }
