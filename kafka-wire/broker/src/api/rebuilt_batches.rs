@@ -3,7 +3,7 @@
 //! Such a batch can be far larger than its request. If it does not fit in the budget, its records
 //! are discarded, and rebuilt from the request once the write queue has capacity for them. Waiting
 //! for the budget would let a hung partition block other topics. Rejecting the batch would lose
-//! `acks = 0` records, and reorder those of a producer without idempotence.
+//! `acks = 0` records, and reorder a non-idempotent producer's records.
 
 use std::sync::Arc;
 
