@@ -1,12 +1,16 @@
 """Older releases of Kafka on loopback, with KRaft or with ZooKeeper. Their jars come from Maven when first needed."""
 
+import contextlib
 import os
 import pathlib
 import subprocess
+import sys
 import tempfile
+from typing import Self
 
 from broker import SETTINGS, Kafka
-from programs import CACHE, HERE, JAVA, run
+from programs import CACHE, HERE, JAVA, check, run, settled
+from raw import Connection
 
 ZOOKEEPER = """
 dataDir={folder}/zookeeper
@@ -65,6 +69,18 @@ class KafkaWithZooKeeper(OlderKafka):
         settings = self.folder / "server.properties"
         settings.write_text("\n".join(lines).format(folder=self.folder))
         return [*self.java, "kafka.Kafka", str(settings)]
+
+    def __enter__(self) -> Self:
+        """Waits for the controller's first update. Until then, the node responds but lists no brokers."""
+        super().__enter__()
+        try:
+            with contextlib.closing(Connection(self.address)) as connection:
+                brokers = settled(lambda: connection.ask("Metadata", 9, Topics=[])["Brokers"], bool)
+            check(brokers, f"Kafka at {self.address} lists no brokers")
+        except BaseException:
+            self.__exit__(*sys.exc_info())
+            raise
+        return self
 
     def __exit__(self, *failure: object) -> None:
         self.zookeeper.kill()
