@@ -15,6 +15,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -87,7 +88,7 @@ public class Client {
             "enable.idempotence", acks == -1, "linger.ms", 20), new ByteArraySerializer(), new ByteArraySerializer());
     }
 
-    static void consume(String bootstrap, String topic, String protocol, String group, int count) {
+    static void consume(String bootstrap, String topic, String protocol, String group, int count) throws Exception {
         Map<String, Object> settings = settings(
             "bootstrap.servers", bootstrap, "group.id", group, "group.protocol", protocol,
             "enable.auto.commit", false, "auto.offset.reset", "earliest");
@@ -104,6 +105,8 @@ public class Client {
             }
             // Without an argument, this omits a partition whose position awaits validation after a leader change.
             consumer.commitSync(offsets);
+            // Closing sends a last Fetch. Behind a waiting Fetch, it could be read after a short SASL session has expired.
+            if (System.getenv("LOGIN") != null) Thread.sleep(ConsumerConfig.DEFAULT_FETCH_MAX_WAIT_MS);
         }
     }
 
