@@ -4,6 +4,7 @@ import argparse
 import collections
 import json
 import random
+import re
 
 from batches import KAFKA as KAFKA_BATCHES
 from batches import same
@@ -45,19 +46,26 @@ def compare(ours, theirs, program):
         if is_readable(wanted):
             same(f"{index}: written anew", wanted, found)
         else:
-            repaired.append((index, found, stored, repair[BASE_TIMESTAMP] != stored[BASE_TIMESTAMP]))
+            repaired.append((index, found, stored, repair))
 
     # Kafka has stored these batches malformed. A repair must keep the records that Kafka reads in them.
     by_kafka = read(KAFKA_BATCHES, [stored for _, _, stored, _ in repaired])
-    for (index, found, _, is_rebased), wanted in zip(repaired, by_kafka, strict=True):
+    repairs_by_kafka = read(KAFKA_BATCHES, [repair for _, _, _, repair in repaired])
+    for (index, found, stored, repair), wanted, kept in zip(repaired, by_kafka, repairs_by_kafka, strict=True):
         counts["written anew, same records"] -= 1
         counts["repaired, same records" if is_readable(wanted) else "repaired, unreadable in Kafka"] += 1
         if is_readable(wanted):
             # Repairing a timestamp overflow resets the base timestamp, which doubles as the delete horizon.
-            if is_rebased and "delete_horizon" in wanted[0]:
+            if repair[BASE_TIMESTAMP] != stored[BASE_TIMESTAMP] and "delete_horizon" in wanted[0]:
                 wanted[0]["delete_horizon"] = 0
-            same(f"{index}: repaired", wanted, found)
+            same(f"{index}: repaired, read by Kafka", wanted, kept)
+            same(f"{index}: repaired, read by us", merge_replacements(wanted), merge_replacements(found))
     return counts
+
+
+def merge_replacements(batches: list[dict[str, object]]) -> list[dict[str, object]]:
+    """Merges each run of U+FFFD. For a surrogate in a header key, Java prints one, and Rust prints one per byte."""
+    return json.loads(re.sub("\ufffd+", "\ufffd", json.dumps(batches, ensure_ascii=False)))
 
 
 def is_readable(batches):
