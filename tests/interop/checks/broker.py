@@ -47,7 +47,7 @@ class Broker:
     def __enter__(self):
         self.start()
         try:
-            wait_for(self.address, self.process)
+            self.wait_until_ready()
         except BaseException:
             self.__exit__(*sys.exc_info())
             raise
@@ -58,6 +58,9 @@ class Broker:
         command = self.command()
         with self.output.open("wb") as output:
             self.process = subprocess.Popen(command, stdout=output, stderr=output)
+
+    def wait_until_ready(self) -> None:
+        wait_for(self.address, self.process)
 
     def stop(self):
         """Stops the broker with a signal, as an operator does, and checks its exit code."""

@@ -4,9 +4,7 @@ import contextlib
 import os
 import pathlib
 import subprocess
-import sys
 import tempfile
-from typing import Self
 
 from broker import SETTINGS, Kafka
 from programs import CACHE, HERE, JAVA, check, run, settled
@@ -70,17 +68,12 @@ class KafkaWithZooKeeper(OlderKafka):
         settings.write_text("\n".join(lines).format(folder=self.folder))
         return [*self.java, "kafka.Kafka", str(settings)]
 
-    def __enter__(self) -> Self:
+    def wait_until_ready(self) -> None:
         """Waits for the controller's first update. Until then, the node responds but lists no brokers."""
-        super().__enter__()
-        try:
-            with contextlib.closing(Connection(self.address)) as connection:
-                brokers = settled(lambda: connection.ask("Metadata", 9, Topics=[])["Brokers"], bool)
-            check(brokers, f"Kafka at {self.address} lists no brokers")
-        except BaseException:
-            self.__exit__(*sys.exc_info())
-            raise
-        return self
+        super().wait_until_ready()
+        with contextlib.closing(Connection(self.address)) as connection:
+            brokers = settled(lambda: connection.ask("Metadata", 9, Topics=[])["Brokers"], bool)
+        check(brokers, f"Kafka at {self.address} lists no brokers")
 
     def __exit__(self, *failure: object) -> None:
         self.zookeeper.kill()
