@@ -5,21 +5,23 @@ permissions:
   contents: read
 jobs:
   checks:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with: { fetch-depth: 0 } # with the released commit
+      - uses: mamba-org/setup-micromamba@v3 # for SeaweedFS, PostgreSQL and cargo-deny
+        with: { init-shell: none }
       # `.ci/instructions` is skipped with any other compiler than the one that its counts name.
       - run: rustup default "$(sed -n '1s/^# rustc \([^ ]*\).*/\1/p' tests/instructions/expected.tsv)"
       - run: .ci/run
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with: { name: logs, path: target/logs }
   codec:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: cargo test-codec --locked --no-fail-fast
   readme:
     strategy:
@@ -29,7 +31,7 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: cargo run --locked -p examples --example end_quorum_epoch
       - run: cargo test --locked --no-fail-fast
   compilers:
@@ -39,12 +41,12 @@ jobs:
         os: [ubuntu-latest, macos-latest, windows-latest]
     runs-on: ${{ matrix.os }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: rustup toolchain install ${{ matrix.rust }} --profile minimal
       - if: matrix.rust != '1.88.0'
         run: cargo +${{ matrix.rust }} build --locked -p kafka-wire --all-features
       - if: matrix.rust == '1.88.0' # all features but crc-fast and gzip, which need 1.89
         shell: bash
         run: |
-          features=$(sed -n '/^default = /,/^\[dependencies\]/s/^\([a-z0-9-]*\) = .*/\1/p' kafka-wire/Cargo.toml | grep -vx -e crc-fast -e gzip)
-          cargo +1.88.0 build --locked -p kafka-wire --features "$(echo $features)"
+          features=$(sed -n '/^default = /,/^\[dependencies\]/s/^\([a-z0-9-]*\) = .*/\1/p' kafka-wire/Cargo.toml | grep -vx -e crc-fast -e gzip | xargs)
+          cargo +1.88.0 build --locked -p kafka-wire --features "$features"
