@@ -185,6 +185,12 @@ impl Attrs {
         self.entry(key).is_some()
     }
 
+    /// Whether the field has a mistake such as `tagged = "1+"`, whose fix also sets its versions.
+    pub(crate) fn has_range_as_tag(&self) -> bool {
+        let invalid = self.entry(Key::Tagged).filter(|_| self.tag.is_none());
+        invalid.is_some_and(|entry| hints::range_as_tag(&literal::unquoted(&entry.value)).is_some())
+    }
+
     /// Returns the field's `none` or `optional` attribute, if present. These attributes make a Rust
     /// `None` stand for a sentinel value or an absent field, instead of null.
     pub(crate) fn absence(&self) -> Option<&Entry> {

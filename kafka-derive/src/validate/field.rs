@@ -108,6 +108,7 @@ fn facts<'a>(attrs: &'a Attrs, inner: &Type, is_nullable: bool) -> facts::Field<
     };
     facts.versions = match (facts.written_versions, facts.tagged_versions) {
         (Fact::Absent, _) if !attrs.is_complete => None,
+        (Fact::Absent, Fact::Absent) if attrs.has_range_as_tag() => None,
         (Fact::Absent, Fact::Absent) => Some(Versions::ALL),
         (Fact::Absent, versions) | (versions, _) => versions.known(),
     };

@@ -55,14 +55,18 @@ pub(super) const fn tagged_later(
     field: &Field<'_>,
     parent: &Parent<'_>,
 ) -> Text {
+    const IF_OMITTED: &str = " if older versions do not have the field";
+    let there = if parent.place.is_some() { " there" } else { "" };
+
+    // Without `versions`, the field is probably new: none of Kafka's tagged fields was ever inline.
+    if matches!(field.written_versions, Fact::Absent) {
+        let text = text.setting(parent.syntax, Key::Versions, suggested).place(parent.place);
+        let text = inline_before(text.push(IF_OMITTED).or("write "), suggested, field, parent);
+        return text.push(there).push(" if they encode it inline");
+    }
     let text = inline_before(text, suggested, field, parent).place(parent.place);
-    let text = text.or("write ");
-    let text = text.setting(parent.syntax, Key::Versions, suggested);
-    let text = match parent.place {
-        Some(_) => text.push(" there"),
-        None => text,
-    };
-    text.push(" if older versions do not have the field")
+    let text = text.or("write ").setting(parent.syntax, Key::Versions, suggested);
+    text.push(there).push(IF_OMITTED)
 }
 
 /// Appends the attributes that make a field tagged in the range `suggested` and inline in earlier
