@@ -22,11 +22,13 @@ use tracing::{error, warn};
 use x509_parser::parse_x509_certificate;
 
 mod explain;
+mod handshake;
 mod identity;
 mod store;
 mod subject;
 mod trust;
 
+use handshake::HANDSHAKES;
 use identity::identity;
 use store::{Contents, Store};
 use subject::subject;
@@ -112,9 +114,9 @@ impl Tls {
         stream: TcpStream,
         peer: Peer,
     ) -> impl Future<Output = io::Result<(TlsStream<TcpStream>, Peer)>> + use<> {
-        let handshake = self.acceptor.borrow().accept(stream);
+        let acceptor = self.acceptor.borrow().clone();
         async move {
-            let stream = handshake.await.map_err(explain::handshake)?;
+            let stream = HANDSHAKES.accept(acceptor, stream).await.map_err(explain::handshake)?;
             let peer = match stream.get_ref().1.peer_certificates() {
                 Some([certificate, ..]) => peer.with_principal(subject(certificate)?),
                 _ => peer,
