@@ -4,8 +4,9 @@ import argparse
 import collections
 import contextlib
 import json
+import os
 import pathlib
-import signal
+import pwd
 import subprocess
 import tempfile
 
@@ -157,27 +158,44 @@ def main():
     if arguments.capture:
         compare(program, arguments.capture, arguments.ports)
         return
+    sudo = capture_prefix()
+    if sudo is None:
+        print("skipped: tcpdump needs root, or sudo without a password")
+        return
     with tempfile.TemporaryDirectory() as folder, Cluster() as cluster:
         capture = pathlib.Path(folder) / "capture.pcap"
         ports = [port for node in cluster.nodes for port in (node.port, node.controller_port)]
-        with captured(capture, ports):
+        with captured(capture, ports, sudo):
             talk(cluster.addresses)
         compare(program, str(capture), ports)
 
 
+def capture_prefix():
+    """Returns the command prefix that lets tcpdump capture, or None if this user has none."""
+    if os.geteuid() == 0:
+        return []
+    for prefix in ([], ["sudo", "-n"]):
+        with contextlib.suppress(FileNotFoundError):
+            if subprocess.run([*prefix, "sh", "-c", "tcpdump -i lo -L"], capture_output=True).returncode == 0:
+                return prefix
+    return None
+
+
 @contextlib.contextmanager
-def captured(path, ports):
+def captured(path, ports, sudo):
     """Writes the packets of these ports on loopback to `path`."""
     wanted = " or ".join(f"tcp port {port}" for port in ports)
-    # Unbuffered, whole packets, and as root.
-    command = ["tcpdump", "-i", "lo", "-U", "-s", "0", "-B", "65536", "-Z", "root", "-w", str(path), wanted]
-    with subprocess.Popen(command, stderr=subprocess.PIPE) as tcpdump:
-        check(b"listening" in (said := tcpdump.stderr.readline()), f"tcpdump: {said.decode()}")
+    user = pwd.getpwuid(os.geteuid()).pw_name
+    # Unbuffered, whole packets, and into a file of this user.
+    command = ["tcpdump", "-i", "lo", "-U", "-s", "0", "-B", "65536", "-Z", user, "-w", str(path), wanted]
+    # sudo does not reliably relay signals, so a shell stops tcpdump when its input closes.
+    shell = [*sudo, "sh", "-c", '"$@" 2>&1 & read -r line; kill $!; wait', "sh"]
+    with subprocess.Popen([*shell, *command], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as tcpdump:
+        check(b"listening" in (said := tcpdump.stdout.readline()), f"tcpdump: {said.decode()}")
         try:
             yield
         finally:
-            tcpdump.send_signal(signal.SIGINT)
-            words = tcpdump.communicate()[1].decode()
+            words = tcpdump.communicate()[0].decode()
     check("\n0 packets dropped" in words, words)
 
 
