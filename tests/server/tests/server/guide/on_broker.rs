@@ -86,6 +86,20 @@ async fn stored_user_authenticates_with_scram() {
     assert_sees_topic(&mut client).await;
 }
 
+#[tokio::test]
+async fn sasl_recipe_restores_neither_an_old_password_nor_a_deleted_admin() {
+    for stored_user in ["admin", "operator"] {
+        let (broker, listener, stream) = start().await;
+        broker.set_user(stored_user, "changed").await.unwrap();
+        let second = TcpStream::connect(listener.local_addr().unwrap()).await.unwrap();
+        tokio::spawn(sasl::serve(broker, listener, pending(), "secret"));
+
+        let login = |user, password| Login::new(PasswordMechanism::SCRAM_SHA_256, user, password);
+        assert!(Client::new(stream, None).authenticate(login("admin", "secret")).await.is_err());
+        Client::new(second, None).authenticate(login(stored_user, "changed")).await.unwrap();
+    }
+}
+
 /// A client of `server` that needs no socket.
 fn client_of(server: Server) -> Client<DuplexStream> {
     Client::new(stream(&server).0, None)

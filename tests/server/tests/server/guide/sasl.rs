@@ -8,7 +8,10 @@ pub async fn serve(
     shutdown: impl Future<Output = ()>,
     admin_password: &str,
 ) -> Result<(), Error> {
-    broker.set_user("admin", admin_password).await?;
+    // Without this check, a restart would undo a password change or recreate a deleted admin.
+    if !broker.has_users() {
+        broker.set_user("admin", admin_password).await?;
+    }
     let server = broker.server().with_sasl(Passwords::new(broker.clone()));
     broker.run(server.serve(listener, shutdown)).await
 }
