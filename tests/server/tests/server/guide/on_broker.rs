@@ -230,12 +230,12 @@ async fn mtls_client_certificate_determines_the_principal() {
     use tokio_rustls::rustls::pki_types::PrivateKeyDer;
     use tokio_rustls::rustls::{ClientConfig, RootCertStore};
 
-    let made = ["localhost", "alice", "bob"]
-        .map(|name| rcgen::generate_simple_self_signed([name.into()]).unwrap());
+    let made = [vec!["localhost".into()], vec!["alice".into()], vec!["bob".into()], vec![]]
+        .map(|dns_names| rcgen::generate_simple_self_signed(dns_names).unwrap());
     let mut roots = RootCertStore::empty();
     roots.add_parsable_certificates(made.iter().map(|it| it.cert.der().clone()));
     let (roots, provider) = (Arc::new(roots), Arc::new(default_provider()));
-    let [server_identity, alice, bob] = &made;
+    let [server_identity, alice, bob, without_dns_name] = &made;
     let pem = server_identity.cert.pem() + &server_identity.signing_key.serialize_pem();
 
     // Only alice may see topics. `None` stands for a connection that is closed.
@@ -243,6 +243,7 @@ async fn mtls_client_certificate_determines_the_principal() {
         (false, None, Some(0)),
         (true, Some(alice), Some(1)),
         (true, Some(bob), Some(0)),
+        (true, Some(without_dns_name), None),
         (true, None, None),
     ] {
         let config = ClientConfig::builder_with_provider(provider.clone());

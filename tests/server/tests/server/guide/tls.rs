@@ -1,4 +1,5 @@
 use std::error::Error;
+use std::io;
 use std::sync::Arc;
 
 use kafka_broker::Broker;
@@ -8,7 +9,7 @@ use tokio_rustls::rustls::crypto::CryptoProvider;
 use tokio_rustls::rustls::pki_types::pem::PemObject;
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use tokio_rustls::rustls::server::{NoServerSessionStorage, WebPkiClientVerifier};
-use tokio_rustls::rustls::{RootCertStore, ServerConfig, ServerConnection};
+use tokio_rustls::rustls::{RootCertStore, ServerConfig};
 
 /// `pem` contains the certificate chain and private key. With `authorities`, each client needs a
 /// certificate signed by one of those CAs.
@@ -38,8 +39,8 @@ pub async fn serve(
         let handshake = acceptor.accept(stream);
         async move {
             let stream = handshake.await?;
-            if let Some(name) = client_name(stream.get_ref().1) {
-                peer = peer.with_principal(name);
+            if let Some([certificate, ..]) = stream.get_ref().1.peer_certificates() {
+                peer = peer.with_principal(client_name(certificate)?);
             }
             Ok((stream, peer))
         }
@@ -47,8 +48,10 @@ pub async fn serve(
     Ok(broker.run(serving).await?)
 }
 
-/// The first DNS name in the client's certificate.
-fn client_name(connection: &ServerConnection) -> Option<String> {
-    let certificate = connection.peer_certificates()?.first()?;
-    webpki::EndEntityCert::try_from(certificate).ok()?.valid_dns_names().next().map(String::from)
+/// The certificate's first DNS name. A missing name is an error, because the client would otherwise
+/// be anonymous and bypass its DENY rules.
+fn client_name(certificate: &CertificateDer<'_>) -> io::Result<String> {
+    let certificate = webpki::EndEntityCert::try_from(certificate).map_err(io::Error::other)?;
+    let name = certificate.valid_dns_names().next().map(String::from);
+    name.ok_or_else(|| io::Error::other("client certificate has no DNS name; add a subjectAltName"))
 }
