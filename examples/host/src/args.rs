@@ -29,7 +29,8 @@ pub struct Args {
     /// Create this user if it does not exist, with both SCRAM-SHA-256 and SCRAM-SHA-512
     /// credentials. The password stays valid until you change both: run
     /// `kafka-configs.sh ... --alter --user NAME --add-config 'SCRAM-SHA-256=[password=NEW]'`, then
-    /// the same for SCRAM-SHA-512.
+    /// the same for SCRAM-SHA-512. A deleted user is recreated at the next startup or failover, so
+    /// restart without this flag and --first-password-file before you delete the user.
     #[arg(long, value_name = "NAME", requires = "first_password_file")]
     pub(crate) first_user: Option<String>,
     /// The file that contains the password for --first-user.

@@ -11,6 +11,7 @@ use crate::{Args, Failure, Program};
 
 mod extensions;
 mod jaas;
+pub(crate) mod logs;
 mod metrics;
 mod settings;
 mod standby;

@@ -2,17 +2,14 @@
 
 use std::cell::{Cell, RefCell};
 use std::future::pending;
+use std::io;
 use std::rc::Rc;
-use std::sync::Once;
 use std::time::Duration;
-use std::{fmt, io};
 
 use kafka_broker::{Broker, Config, LogName, MemoryLog, MemoryStore, Store, StoreError};
 use tokio::time::{Instant, sleep};
-use tracing::field::Field;
-use tracing::span::{Attributes, Id, Record};
-use tracing::{Event, Level, Metadata, Subscriber};
 
+use super::logs::{capture_logs, logged};
 use super::*;
 use crate::Opened;
 use crate::election::Election;
@@ -51,39 +48,6 @@ impl Store for Slow {
     async fn delete(&self, name: &LogName) -> Result<(), StoreError> {
         self.0.delete(name).await
     }
-}
-
-thread_local! {
-    /// The log output of the test on this thread.
-    static LINES: RefCell<Vec<String>> = const { RefCell::new(Vec::new()) };
-}
-
-struct Lines;
-
-impl Subscriber for Lines {
-    fn enabled(&self, metadata: &Metadata<'_>) -> bool {
-        *metadata.level() <= Level::INFO
-    }
-
-    fn event(&self, event: &Event<'_>) {
-        let mut words = vec![event.metadata().level().to_string()];
-        event.record(&mut |_: &Field, value: &dyn fmt::Debug| words.push(format!("{value:?}")));
-        LINES.with_borrow_mut(|lines| lines.push(words.join(" ")));
-    }
-
-    fn new_span(&self, _: &Attributes<'_>) -> Id {
-        Id::from_u64(1)
-    }
-
-    fn record(&self, _: &Id, _: &Record<'_>) {}
-    fn record_follows_from(&self, _: &Id, _: &Id) {}
-    fn enter(&self, _: &Id) {}
-    fn exit(&self, _: &Id) {}
-}
-
-/// The lines logged since `pair` was called that begin with `start`.
-fn logged(start: &str) -> Vec<String> {
-    LINES.with_borrow(|lines| lines.iter().filter(|it| it.starts_with(start)).cloned().collect())
 }
 
 impl Side {
@@ -146,9 +110,7 @@ async fn pair(test: impl AsyncFnOnce(&Side, &Side, &MemoryStore)) {
 
 /// Like [`pair`], but passes `flags` to both processes.
 async fn pair_with(flags: &str, test: impl AsyncFnOnce(&Side, &Side, &MemoryStore)) {
-    static LISTEN: Once = Once::new();
-    LISTEN.call_once(|| tracing::subscriber::set_global_default(Lines).unwrap());
-    LINES.take();
+    capture_logs();
 
     let mut sides = [Side::new(flags).await, Side::new(flags).await];
     sides.sort_by_key(|(side, _)| side.state.id);
