@@ -1,4 +1,4 @@
-//! A broker whose operator can freeze the list of topics.
+//! A broker whose operator can freeze the list of topics until the next restart.
 
 use std::process::ExitCode;
 use std::sync::Arc;

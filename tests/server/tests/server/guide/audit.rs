@@ -26,7 +26,7 @@ impl Handle<MetadataRequest> for Audited {
     }
 }
 
-/// Records each new topic in `audit` before responding to the client.
+/// Records each explicitly created topic in `audit` before responding to the client.
 impl Handle<CreateTopicsRequest> for Audited {
     async fn handle(
         &self,

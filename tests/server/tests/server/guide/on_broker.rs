@@ -201,6 +201,13 @@ async fn audit_recipe_records_new_topics_and_blocks_deletion() {
     let listed =
         client.send_at(&all_topics, 9).await.unwrap().topics.into_iter().filter_map(|it| it.name);
     assert_eq!(Vec::from_iter(listed), ["a", "b"]);
+
+    // The recipe warns that it misses auto-created topics.
+    let topic = metadata::MetadataRequestTopic { name: Some("c".into()), ..Default::default() };
+    let auto_create = MetadataRequest { topics: Some(vec![topic]), ..Default::default() };
+    client.send_at(&auto_create, 9).await.unwrap();
+    broker.topic("c").await.unwrap();
+    assert_eq!(broker.offsets("audit", 0).await.unwrap().end, 1);
 }
 
 #[tokio::test]
