@@ -15,12 +15,12 @@ use crate::error::EncodeError;
 /// use kafka_wire::records::{BatchOptions, Compression};
 ///
 /// let options = BatchOptions::new()
-///     .with_base_offset(100)
 ///     .with_compression(Compression::ZSTD)
 ///     .with_level(6)
 ///     .with_producer(5, 1, 10)
 ///     .with_transactional(true);
-/// # let _ = options;
+/// # let header = options.with_compression(Compression::NONE).empty_batch(0, 0).unwrap();
+/// # assert_eq!(header[..8], [0; 8], "a producer's base offset is 0");
 /// ```
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct BatchOptions {
@@ -100,7 +100,7 @@ impl BatchOptions {
     }
 
     /// Sets the batch's base offset. The first record gets this offset, unless it is appended with
-    /// an explicit offset.
+    /// an explicit offset. Producers leave it at 0, because brokers reject any other value.
     #[must_use]
     pub const fn with_base_offset(self, base_offset: i64) -> Self {
         Self { base_offset, ..self }
