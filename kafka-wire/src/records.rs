@@ -24,7 +24,11 @@
 //! let mut values = Vec::new();
 //! let mut batches = records.batches();
 //! for batch in &mut batches {
-//!     let records = batch?.records(&mut decompressor)?;
+//!     let batch = batch?;
+//!     if batch.is_control() {
+//!         continue; // a transaction marker, not data
+//!     }
+//!     let records = batch.records(&mut decompressor)?;
 //!     for record in &records {
 //!         let record = record?;
 //!         // A record borrows; what outlives it shares its memory.
@@ -36,6 +40,9 @@
 //! assert_eq!(batches.partial(), None);
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
+//!
+//! A fetch can also return records from aborted transactions, and records before the fetch offset.
+//! The example for [`ReadCommitted`] skips both.
 //!
 //! # Broker-side validation
 //!

@@ -20,7 +20,7 @@ use crate::error::{DecodeError, DecodeErrorKind, PathSegment};
 ///
 /// Records are decoded as they are iterated. They borrow the batch's own bytes, or the
 /// decompressor's memory if the batch is compressed. [`iter`](Self::iter) starts at the first record
-/// again.
+/// again. To skip aborted transactions, use [`ReadCommitted`](super::ReadCommitted).
 ///
 /// ```
 /// use kafka_wire::Records;
@@ -29,13 +29,26 @@ use crate::error::{DecodeError, DecodeErrorKind, PathSegment};
 /// # fn print(records: &Records) -> Result<(), kafka_wire::DecodeError> {
 /// let mut decompressor = Decompressor::default();
 /// for batch in records.batches() {
-///     for record in batch?.records(&mut decompressor)? {
+///     let batch = batch?;
+///     if batch.is_control() {
+///         continue; // a transaction marker, not data
+///     }
+///     for record in batch.records(&mut decompressor)? {
 ///         let record = record?;
 ///         println!("{}: {:?} = {:?}", record.offset, record.key, record.value);
+/// #       assert_eq!(record.value, Some(&b"data"[..]));
 ///     }
 /// }
 /// # Ok(())
 /// # }
+/// # use kafka_wire::records::{BatchOptions, RecordBatchBuilder};
+/// # let mut data = RecordBatchBuilder::default();
+/// # data.append(0, None, Some(b"data"), &[])?;
+/// # let options = BatchOptions::new().with_base_offset(1).with_control(true);
+/// # let mut marker = RecordBatchBuilder::with_buffer(options, data.build()?)?;
+/// # marker.append_control(0, kafka_wire::records::ControlRecordType::COMMIT, &[0; 6])?;
+/// # print(&marker.build()?.into())?;
+/// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
 #[derive(Clone)]
 pub struct BatchRecords<'a> {

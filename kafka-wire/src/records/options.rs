@@ -79,7 +79,11 @@ impl RecordsOptions {
 /// for partitions in &fetches {
 ///     decompressor.reset();
 ///     for batch in partitions.iter().flat_map(Records::batches) {
-///         for record in batch?.records(&mut decompressor)? {
+///         let batch = batch?;
+///         if batch.is_control() {
+///             continue; // a transaction marker, not data
+///         }
+///         for record in batch.records(&mut decompressor)? {
 ///             println!("{:?}", record?.value);
 ///         }
 ///     }

@@ -15,10 +15,11 @@ use crate::error::DecodeError;
 /// meant for applications. Create one filter per partition in each response.
 ///
 /// ```
+/// use kafka_wire::DecodeError;
 /// use kafka_wire::messages::fetch::PartitionData;
 /// use kafka_wire::records::{Decompressor, ReadCommitted};
 ///
-/// fn values(partition: &PartitionData) -> Result<Vec<Vec<u8>>, kafka_wire::DecodeError> {
+/// fn values(partition: &PartitionData, fetch_offset: i64) -> Result<Vec<Vec<u8>>, DecodeError> {
 ///     let aborted = partition.aborted_transactions.iter().flatten();
 ///     let aborted = aborted.map(|aborted| (aborted.producer_id, aborted.first_offset));
 ///     let mut committed = ReadCommitted::new(aborted);
@@ -30,12 +31,22 @@ use crate::error::DecodeError;
 ///             continue; // the next fetch begins after `batch.last_offset()` all the same
 ///         }
 ///         for record in &batch.records(&mut decompressor)? {
-///             values.extend(record?.value.map(<[u8]>::to_vec));
+///             // Brokers return whole batches, so the first one can start before the fetch offset.
+///             let record = record?;
+///             if record.offset >= fetch_offset {
+///                 values.extend(record.value.map(<[u8]>::to_vec));
+///             }
 ///         }
 ///     }
 ///     Ok(values)
 /// }
-/// # assert_eq!(values(&PartitionData::default()), Ok(vec![]));
+/// # assert_eq!(values(&PartitionData::default(), 0), Ok(vec![]));
+/// # let mut builder = kafka_wire::records::RecordBatchBuilder::default();
+/// # builder.append(0, None, Some(b"a"), &[])?;
+/// # builder.append(0, None, Some(b"b"), &[])?;
+/// # let partition = PartitionData { records: Some(builder.build()?.into()), ..Default::default() };
+/// # assert_eq!(values(&partition, 1)?, [b"b"]);
+/// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
 #[derive(Debug, Clone, Default)]
 pub struct ReadCommitted {
