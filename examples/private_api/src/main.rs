@@ -43,7 +43,8 @@ async fn run_client(stream: impl AsyncRead + AsyncWrite + Unpin) -> Result<Strin
         text += &format!("  {:<15}{versions}\n", api_key.to_string());
     }
 
-    let metadata = client.send(&MetadataRequest::default()).await?;
+    // `None` requests all topics. The default, an empty list, requests none.
+    let metadata = client.send(&MetadataRequest { topics: None, ..Default::default() }).await?;
     let mut topics: Vec<_> = metadata.topics.into_iter().filter_map(|topic| topic.name).collect();
     topics.push(KafkaString::from("returns"));
 

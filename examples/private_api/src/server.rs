@@ -26,12 +26,20 @@ pub(crate) fn server() -> Server {
 }
 
 impl Handle<MetadataRequest> for Store {
-    async fn handle(&self, _: MetadataRequest, _: &Context) -> Reply<MetadataResponse> {
-        let topic = |(name, ..): (&str, i64, i64)| MetadataResponseTopic {
-            name: Some(name.into()),
-            ..Default::default()
+    async fn handle(&self, request: MetadataRequest, _: &Context) -> Reply<MetadataResponse> {
+        let known = TOPICS.map(|(name, ..)| Some(name.into()));
+        let names = match request.topics {
+            Some(requested) => requested.into_iter().map(|topic| topic.name).collect(),
+            None => known.to_vec(),
         };
-        Ok(Answer::now(MetadataResponse { topics: TOPICS.map(topic).into(), ..Default::default() }))
+        let topics = names.into_iter().map(|name| {
+            let error_code = match known.contains(&name) {
+                true => ErrorCode::NONE,
+                false => ErrorCode::UNKNOWN_TOPIC_OR_PARTITION,
+            };
+            MetadataResponseTopic { error_code, name, ..Default::default() }
+        });
+        Ok(Answer::now(MetadataResponse { topics: topics.collect(), ..Default::default() }))
     }
 }
 

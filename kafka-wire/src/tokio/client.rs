@@ -25,7 +25,8 @@ use crate::version::ApiVersion;
 /// # async fn names(stream: ::tokio::io::DuplexStream) -> Result<(), kafka_wire::client::ClientError> {
 /// let mut client = Client::new(stream, Some("tool".into()));
 /// client.negotiate(&ApiVersionsRequest::default()).await?;
-/// let metadata = client.send(&MetadataRequest::default()).await?;
+/// // `None` requests all topics. The default, an empty list, requests none.
+/// let metadata = client.send(&MetadataRequest { topics: None, ..Default::default() }).await?;
 /// println!("{} topics", metadata.topics.len());
 /// # Ok(())
 /// # }
