@@ -27,17 +27,18 @@ use crate::version_prefixed::{self, read_prefix};
 /// use kafka_wire::{DecodeOptions, EntityType, logs, metadata_record};
 ///
 /// let mut value = Vec::new();
-/// let record = TopicRecord { name: "tenant-7.orders".into(), ..Default::default() };
+/// // The tenant's own name for this topic starts with the prefix too.
+/// let record = TopicRecord { name: "tenant-7.tenant-7.orders".into(), ..Default::default() };
 /// metadata_record::encode(&record, 0, &mut value)?;
 /// let options = DecodeOptions::new();
 /// let renamed =
 ///     rename_log_record(logs::CLUSTER_METADATA, None, Some(&value), &options, &mut |name| {
 ///         if let (EntityType::TopicName, NameValue::Text(topic)) = (name.entity, &mut name.value) {
-///             *topic = topic.trim_start_matches("tenant-7.").to_owned().into();
+///             *topic = topic.strip_prefix("tenant-7.").unwrap_or(topic).to_owned().into();
 ///         }
 ///     })?;
 /// let value = renamed.expect("the topic has a prefix").value.expect("a value");
-/// assert!(value.ends_with(b"\x07orders\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0"));
+/// assert!(value.ends_with(b"\x10tenant-7.orders\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0"));
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
 ///
