@@ -47,13 +47,17 @@ pub(crate) const KEY_VERSION: i16 = 0;
 /// #[kafka(coordinator_value, api_key = 3, versions = "0", flexible = "0+")]
 /// struct GroupValue {
 ///     epoch: i32,
+///     #[kafka(tagged = 0)]
+///     metadata_hash: i64,
 /// }
 ///
-/// let (key, value) = (Bytes::from_static(b"\0\x03\0\x01g"), Bytes::from_static(b"\0\0\0\0\0\x05\0"));
+/// let key = Bytes::from_static(b"\0\x03\0\x01g");
+/// let value = Bytes::from_static(b"\0\0\0\0\0\x05\x01\0\x08\0\0\0\0\0\0\0\x07");
 /// let record = CoordinatorRecord::from_bytes(&key, Some(&value))?;
 /// assert_eq!(record.key.record_type, 3);
 /// assert_eq!(record.decode_key::<GroupKey>()?.group_id, "g");
-/// assert_eq!(record.decode_value::<GroupValue>()?.unwrap().epoch, 5);
+/// let group = record.decode_value::<GroupValue>()?.unwrap();
+/// assert_eq!((group.epoch, group.metadata_hash), (5, 7));
 /// # Ok::<(), kafka_wire::DecodeError>(())
 /// ```
 #[derive(Debug, Clone, PartialEq, Eq)]
