@@ -50,6 +50,11 @@ impl Default for BatchOptions {
 /// Copies the options of an existing batch, for rebuilding it with different records or
 /// compression. To preserve its last offset, also call
 /// [`set_last_offset`](super::RecordBatchBuilder::set_last_offset).
+///
+/// A compressed batch of magic 0 or 1 gets base offset 0, so if its offsets reach 2^31, pass its
+/// first record's offset to [`with_base_offset`](BatchOptions::with_base_offset). A builder without
+/// records produces no bytes, so rebuild an empty batch with
+/// [`empty_batch`](BatchOptions::empty_batch).
 impl From<&RecordBatch<'_>> for BatchOptions {
     fn from(batch: &RecordBatch<'_>) -> Self {
         let is_broker_time = batch.timestamp_type() == Some(TimestampType::LogAppendTime);
