@@ -28,7 +28,8 @@ use crate::version_prefixed::{self, read_prefix};
 ///
 /// let mut value = Vec::new();
 /// // The tenant's own name for this topic starts with the prefix too.
-/// let record = TopicRecord { name: "tenant-7.tenant-7.orders".into(), ..Default::default() };
+/// let name = "tenant-7.orders";
+/// let record = TopicRecord { name: format!("tenant-7.{name}").into(), ..Default::default() };
 /// metadata_record::encode(&record, 0, &mut value)?;
 /// let options = DecodeOptions::new();
 /// let renamed =
