@@ -3,8 +3,6 @@
 
 mod assignors;
 mod guard;
-#[cfg(feature = "server")]
-mod guide;
 mod limits;
 mod migration;
 mod ownership;

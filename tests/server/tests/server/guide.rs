@@ -60,7 +60,6 @@ fn broker_recipe_code_blocks_match_their_source_files() {
 fn server_and_coordinator_guide_code_blocks_occur_in_source_files() {
     let files = [
         "examples/small_broker/src/main.rs",
-        "kafka-wire/coordinator/tests/coordinator/groups/guide.rs",
         "tests/server/tests/server/guide/on_server.rs",
         "tests/server/tests/server/guide/transactions.rs",
         "tests/server/tests/server/tls.rs",

@@ -5,17 +5,36 @@ use std::sync::atomic::AtomicI64;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, OnceLock};
 
-use kafka_coordinator::groups::{GroupHost, GroupService, GroupState, Groups, Resource, Write};
+use kafka_coordinator::groups::{
+    GroupHost, GroupRequest, GroupService, GroupState, Groups, Resource, Write,
+};
 use kafka_coordinator::{Producer, Record};
-use kafka_wire::ErrorCode;
 use kafka_wire::messages::{ApiVersionsRequest, OffsetFetchRequest};
-use kafka_wire::server::{Context, Peer, Server};
+use kafka_wire::server::{Context, Include, Peer, Server};
 use kafka_wire::tokio::Client;
+use kafka_wire::{ErrorCode, KafkaMessage};
 use tokio::io::DuplexStream;
 use tokio::sync::{mpsc, oneshot};
 
-use super::guide::{Api, Broker};
 use super::support::{START, commit, config, consumer_join, join, topic};
+
+#[derive(KafkaMessage)]
+#[kafka(requests)]
+enum Api {
+    Groups(GroupRequest),
+}
+
+struct Broker {
+    groups: GroupService,
+}
+
+impl Include<GroupRequest> for Broker {
+    type Handler = GroupService;
+
+    fn handler(&self) -> &GroupService {
+        &self.groups
+    }
+}
 
 /// Records, and the way to report the end of their write. Dropping it fails the write.
 type Started = (Vec<Record>, oneshot::Sender<()>);
@@ -52,7 +71,7 @@ fn groups<T>(initial_delay_ms: i32) -> Groups<T> {
     groups
 }
 
-pub(super) async fn connect(service: &GroupService) -> Client<DuplexStream> {
+async fn connect(service: &GroupService) -> Client<DuplexStream> {
     let server = Server::new::<Api, _>(Broker { groups: service.clone() });
     let (near, far) = tokio::io::duplex(1 << 16);
     let peer = Peer::new(([127, 0, 0, 1], 1).into());

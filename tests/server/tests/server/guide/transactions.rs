@@ -1,108 +1,184 @@
-//! The code of `docs/coordinators.md` for transactions, and a producer that uses it.
+//! The code of `docs/coordinators.md` for groups and transactions.
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::sync::atomic::{AtomicI64, Ordering};
+use std::sync::{Mutex, MutexGuard};
+
+use kafka_coordinator::transactions::{Checked, PartitionProducers};
+use kafka_wire::messages::{InitProducerIdRequest, fetch::*, list_offsets::*, produce::*};
+use kafka_wire::records::{BatchIndex, Decompressor, ValidationOptions};
+use kafka_wire::server::{Answer, Context, Handle, Reply, Server};
+use kafka_wire::{ErrorCode, KafkaMessage, KafkaString};
+use tokio::net::TcpListener;
+use tokio::sync::Notify;
+
+use std::sync::Arc;
+
+use kafka_coordinator::groups::{
+    GroupConfig, GroupHost, GroupRequest, GroupService, Groups, Topic,
+};
+use kafka_coordinator::{Producer, Record, Write, transactions::Marker};
+use kafka_wire::{DecodeError, server::Include, uuid::Uuid};
 
 use std::ops::Range;
-use std::sync::atomic::{AtomicI64, Ordering};
-use std::sync::{Arc, Mutex};
 
-use kafka_coordinator::groups::{GroupConfig, GroupHost, GroupService, Groups, Topic};
 use kafka_coordinator::transactions::{
-    self, Checked, Marker, OFFSETS_TOPIC, PartitionProducers, Protocol, TransactionConfig,
-    TransactionHost, TransactionService, Transactions,
+    self, OFFSETS_TOPIC, Protocol, TransactionConfig, TransactionHost, TransactionService,
+    Transactions,
 };
-use kafka_coordinator::{Producer, Record, Write};
 use kafka_wire::messages::txn_offset_commit::*;
-use kafka_wire::messages::{AddOffsetsToTxnRequest, AddPartitionsToTxnRequest};
-use kafka_wire::messages::{EndTxnRequest, InitProducerIdRequest};
-use kafka_wire::records::{BatchOptions, Decompressor, RecordBatchBuilder};
-use kafka_wire::records::{ValidatedBatch, ValidationOptions};
-use kafka_wire::server::{Context, Handle, Reply, Server};
-use kafka_wire::tokio::Client;
-use kafka_wire::{ErrorCode, KafkaMessage};
+use kafka_wire::messages::{AddOffsetsToTxnRequest, AddPartitionsToTxnRequest, EndTxnRequest};
+use kafka_wire::records::RecordBatch;
 
-use crate::support::stream;
+mod tests;
 
-/// Stands for your storage. It has one topic, `orders`, with one partition.
-struct Storage {
-    orders: Mutex<Partition>,
-    transaction_state: Mutex<Vec<Record>>,
-    next_producer_id: AtomicI64,
-    groups: GroupService,
+impl Include<GroupRequest> for Broker {
+    type Handler = GroupService;
+
+    fn handler(&self) -> &GroupService {
+        &self.groups
+    }
 }
 
-struct Partition {
-    bytes: Vec<u8>,
-    end: i64,
-    producers: PartitionProducers,
+/// Stands for `__consumer_offsets` in your storage.
+#[derive(Clone, Default)]
+struct OffsetsLog(Arc<Mutex<Vec<Entry>>>);
+
+/// Without the producer ids and markers, a replay would commit the offsets of aborted transactions.
+enum Entry {
+    Record(Record, Option<i64>),
+    Marker(Marker),
 }
 
-struct Host(Arc<Storage>);
+impl GroupHost for OffsetsLog {
+    fn store(&self, records: Vec<Record>, producer: Option<Producer>) -> Write {
+        let producer_id = producer.map(|producer| producer.id);
+        let entries = records.into_iter().map(|record| Entry::Record(record, producer_id));
+        self.0.lock().unwrap().extend(entries);
+        Write::done()
+    }
+}
+
+/// `topics` are the topics that your storage already has.
+fn start_groups(log: OffsetsLog, topics: &[Topic], seed: u64) -> Result<GroupService, DecodeError> {
+    let mut groups = Groups::new(GroupConfig::default(), seed);
+    topics.iter().for_each(|topic| groups.put_topic(topic.clone()));
+    for entry in log.0.lock().unwrap().iter() {
+        match entry {
+            Entry::Record(record, producer_id) => groups.replay(record, *producer_id)?,
+            Entry::Marker(marker) => groups.apply_marker(marker),
+        }
+    }
+    let service = GroupService::new(groups, log);
+    let running = service.clone();
+    tokio::spawn(async move { running.run().await });
+    Ok(service)
+}
+
+struct Host {
+    broker: Arc<Broker>,
+    offsets: OffsetsLog,
+    /// Stands for `__transaction_state` in your storage.
+    state: Arc<Mutex<Vec<Record>>>,
+}
 
 impl TransactionHost for Host {
     fn store(&self, _: &str, record: Record) -> Write {
-        self.0.transaction_state.lock().unwrap().push(record);
+        self.state.lock().unwrap().push(record);
         Write::done()
     }
 
-    fn write_marker(&self, topic: &str, _: i32, marker: &Marker) -> Write {
+    fn write_marker(&self, topic: &str, index: i32, marker: &Marker) -> Write {
         if topic == OFFSETS_TOPIC {
-            // On a disk, also start the marker's write to `__consumer_offsets` in this closure.
-            self.0.groups.with(|groups, _| groups.apply_marker(marker));
-            return Write::done();
-        }
-
-        // A marker that the partition refuses is outdated, and counts as written.
-        let mut partition = self.0.orders.lock().unwrap();
-        let offset = partition.end;
-        let now = self.now();
-        if partition.producers.check_marker(marker, offset, now).is_ok() {
-            partition.bytes.extend(marker.to_batch(offset, 0, now).unwrap());
-            partition.end = offset + 1;
-            partition.producers.commit(offset + 1);
+            // Write inside the closure, so that markers and offset commits are logged in order.
+            self.broker.groups.with(|groups, _| {
+                self.offsets.0.lock().unwrap().push(Entry::Marker(*marker));
+                groups.apply_marker(marker);
+            });
+        } else if let Ok(partition) = find(&mut self.broker.topics(), topic, index) {
+            // A marker that the partition rejects is outdated, and counts as written.
+            let (offset, now) = (partition.end(), self.now());
+            if partition.producers.check_marker(marker, offset, now).is_ok() {
+                let batch = marker.to_batch(offset, 0, now).unwrap();
+                partition.index.push_stored(&RecordBatch::from_slice(&batch).unwrap());
+                partition.bytes.extend(batch);
+                partition.producers.commit(partition.end());
+                self.broker.appended.notify_waiters();
+            }
         }
         Write::done()
     }
 
-    fn has_partition(&self, topic: &str, partition: i32) -> bool {
-        (topic == "orders" || topic == OFFSETS_TOPIC) && partition == 0
+    fn has_partition(&self, topic: &str, index: i32) -> bool {
+        index == 0 && (topic == OFFSETS_TOPIC || self.broker.topics().contains_key(topic))
     }
 
     fn producer_ids(&self) -> Range<i64> {
-        let first = self.0.next_producer_id.fetch_add(1000, Ordering::Relaxed);
+        let first = self.broker.next_producer_id.fetch_add(1000, Ordering::Relaxed);
         first..first + 1000
     }
 }
 
 struct Node {
-    storage: Arc<Storage>,
+    broker: Arc<Broker>,
     transactions: TransactionService,
 }
 
+impl Handle<ProduceRequest> for Node {
+    async fn handle(&self, request: ProduceRequest, context: &Context) -> Reply<ProduceResponse> {
+        let id = request.transactional_id.unwrap_or_default();
+        let mut response = ProduceResponse::default();
+        for topic in request.topic_data {
+            let mut results = TopicProduceResponse { name: topic.name, ..Default::default() };
+            for data in topic.partition_data {
+                let index = data.index;
+                let result = self.produce(&id, &results.name, data, context.version()).await;
+                results.partition_responses.push(PartitionProduceResponse {
+                    index,
+                    error_code: ErrorCode::of(&result),
+                    base_offset: result.unwrap_or(-1),
+                    ..Default::default()
+                });
+            }
+            response.responses.push(results);
+        }
+
+        self.broker.appended.notify_waiters();
+        Ok(Answer::now(response))
+    }
+}
+
 impl Node {
-    /// Appends a batch of a Produce request, and returns its offset.
+    /// Returns the offset of the batch's first record.
     async fn produce(
         &self,
         transactional_id: &str,
-        mut batch: ValidatedBatch,
+        topic: &str,
+        data: PartitionProduceData,
         version: i16,
-        now: i64,
     ) -> Result<i64, ErrorCode> {
-        let orders = &self.storage.orders;
-        let protocol = Protocol::of_produce(version);
-        let verification = orders.lock().unwrap().producers.verification(&batch, protocol, now)?;
+        let records = data.records.unwrap_or_default();
+        let mut batch = ValidationOptions::kafka_defaults()
+            .validate(&records, version, now_ms(), &mut Decompressor::default())
+            .map_err(|invalid| invalid.code())?;
 
         // Only the batch that opens the transaction in this partition waits for the coordinator.
+        let protocol = Protocol::of_produce(version);
+        let verification = find(&mut self.broker.topics(), topic, data.index)
+            .and_then(|partition| partition.producers.verification(&batch, protocol, now_ms()))?;
         if verification.is_some() {
             let producer = Producer { id: batch.producer_id(), epoch: batch.producer_epoch() };
-            let topic = "orders";
-            let partition = 0;
+            let partition = data.index;
             let write =
                 transactions::Write { transactional_id, producer, topic, partition, protocol };
             let verified = self.transactions.verify(&[write]).await.remove(0);
             verified.map_err(|code| transactions::produce_error(code, version))?;
         }
 
-        let mut partition = orders.lock().unwrap();
-        let offset = partition.end;
+        let mut topics = self.broker.topics();
+        let partition = find(&mut topics, topic, data.index)?;
+        let offset = partition.end();
         let checked = partition.producers.check(&batch, offset, verification)?;
         if let Checked::Repeated { base_offset, .. } = checked {
             return Ok(base_offset);
@@ -110,8 +186,8 @@ impl Node {
 
         batch.set_base_offset(offset);
         batch.put(&mut partition.bytes);
-        partition.end = batch.last_offset() + 1;
-        partition.producers.commit(batch.last_offset() + 1);
+        partition.index.push(&batch);
+        partition.producers.commit(partition.end());
         Ok(offset)
     }
 }
@@ -134,7 +210,7 @@ impl Handle<TxnOffsetCommitRequest> for Node {
             let verified = self.transactions.verify(&[write]).await.remove(0);
             verified.map_err(|code| transactions::txn_offset_commit_error(code, context.version()))
         };
-        self.storage.groups.commit_offsets(request, context, verify).await
+        self.broker.groups.commit_offsets(request, context, verify).await
     }
 }
 
@@ -149,114 +225,154 @@ enum CoordinatorApi {
 
 #[derive(KafkaMessage)]
 #[kafka(requests)]
-enum OffsetsApi {
+enum NodeApi {
+    #[kafka(versions = "3-12")]
+    Produce(ProduceRequest),
     TxnOffsetCommit(TxnOffsetCommitRequest),
 }
 
-/// `epoch` is higher at each start. The APIs that this adds replace those of `server`.
-fn add_transactions(server: Server, storage: Arc<Storage>, epoch: i32) -> (Server, Arc<Node>) {
-    let mut coordinator = Transactions::new(TransactionConfig::default(), epoch, 0..0);
-    for record in storage.transaction_state.lock().unwrap().iter() {
-        coordinator.replay(record).unwrap();
+/// The APIs that this adds replace those of `server`. If your logs outlive the process, raise
+/// `epoch` at every startup.
+fn add_transactions(server: Server, host: Host, epoch: i32) -> std::io::Result<Server> {
+    let mut config = TransactionConfig::default();
+    config.offsets_partitions = 1; // all groups share one `OffsetsLog`
+    let mut coordinator = Transactions::new(config, epoch, 0..0);
+    for record in host.state.lock().unwrap().iter() {
+        coordinator.replay(record).map_err(std::io::Error::other)?;
     }
 
-    let transactions = TransactionService::new(coordinator, Host(Arc::clone(&storage)));
+    let broker = Arc::clone(&host.broker);
+    let transactions = TransactionService::new(coordinator, host);
     let running = transactions.clone();
     tokio::spawn(async move { running.run().await });
 
     let server = server.with_apis::<CoordinatorApi, _>(Arc::new(transactions.clone()));
-    let node = Arc::new(Node { storage, transactions });
-    (server.with_apis::<OffsetsApi, _>(Arc::clone(&node)), node)
+    Ok(server.with_apis::<NodeApi, _>(Arc::new(Node { broker, transactions })))
 }
 
-struct Forgetful;
+// The rest stands in for `examples/small_broker`, with the lines that the guide inserts into it.
 
-impl GroupHost for Forgetful {
-    fn store(&self, _: Vec<Record>, _: Option<Producer>) -> Write {
-        Write::done()
+#[derive(KafkaMessage)]
+#[kafka(requests)]
+enum Api {
+    Groups(GroupRequest),
+}
+
+struct Broker {
+    topics: Mutex<Topics>,
+    appended: Notify,
+    next_producer_id: AtomicI64,
+    groups: GroupService,
+}
+
+type Topics = BTreeMap<KafkaString, Partition>;
+
+struct Partition {
+    /// All batches, one after the other.
+    bytes: Vec<u8>,
+    index: BatchIndex,
+    producers: PartitionProducers,
+}
+
+const LATEST: i64 = -1;
+
+impl Broker {
+    fn new(_: SocketAddr, groups: GroupService) -> Self {
+        Self {
+            topics: Mutex::default(),
+            appended: Notify::new(),
+            next_producer_id: 0.into(),
+            groups,
+        }
+    }
+
+    fn topics(&self) -> MutexGuard<'_, Topics> {
+        self.topics.lock().unwrap()
+    }
+
+    fn create(&self, name: &str) {
+        let (mut topics, name) = (self.topics(), KafkaString::from(name));
+        if !topics.contains_key(&name) {
+            topics.insert(name.clone(), Partition::new());
+            // The count is a unique id, because this broker never deletes a topic.
+            let id = Uuid::from_u64_pair(1, topics.len() as u64);
+            let topic = Topic { name: name.clone(), id, partitions: 1 };
+            self.groups.with(|groups, _| groups.put_topic(topic));
+        }
+    }
+
+    fn fetch(&self, request: &FetchRequest, requested: &FetchPartition) -> PartitionData {
+        let (max_bytes, used) = (usize::MAX, 0);
+        match find(&mut self.topics(), "orders", 0) {
+            Ok(partition) if request.isolation_level == 1 => {
+                let stable = partition.producers.last_stable_offset(partition.end());
+                let position = |offset| partition.index.read(offset, 0, false).start;
+                let size = position(stable).saturating_sub(position(requested.fetch_offset));
+                let aborted = partition.producers.aborted(requested.fetch_offset..stable);
+
+                let mut data = partition.read(requested, max_bytes, used);
+                let all = data.records.unwrap_or_default();
+                data.records = Some(all.as_bytes().slice(..size.min(all.len())).into());
+                data.last_stable_offset = stable;
+                data.aborted_transactions = Some(aborted);
+                data
+            }
+            _ => unreachable!(),
+        }
+    }
+
+    fn list_offset(&self, request: &ListOffsetsRequest) -> Result<i64, ErrorCode> {
+        let requested = ListOffsetsPartition { timestamp: LATEST, ..Default::default() };
+        match find(&mut self.topics(), "orders", 0) {
+            Ok(partition) if requested.timestamp == LATEST && request.isolation_level == 1 => {
+                Ok(partition.producers.last_stable_offset(partition.end()))
+            }
+            other => other.map(|partition| partition.end()),
+        }
     }
 }
 
-fn storage() -> Arc<Storage> {
-    let mut groups = Groups::new(GroupConfig::default(), 1);
-    groups.put_topic(Topic {
-        id: kafka_wire::uuid::Uuid::from_u128(1),
-        name: "orders".into(),
-        partitions: 1,
-    });
-    let producers = PartitionProducers::new(10);
-    Arc::new(Storage {
-        orders: Mutex::new(Partition { bytes: Vec::new(), end: 0, producers }),
-        transaction_state: Mutex::default(),
-        next_producer_id: AtomicI64::new(0),
-        groups: GroupService::new(groups, Forgetful),
-    })
+impl Partition {
+    fn new() -> Self {
+        let producers = PartitionProducers::new(10_000);
+        Self { bytes: Vec::new(), index: BatchIndex::new(), producers }
+    }
+
+    /// The offset of the next record.
+    fn end(&self) -> i64 {
+        self.index.last_offset().map_or(0, |last| last + 1)
+    }
+
+    fn read(&self, requested: &FetchPartition, max_bytes: usize, used: usize) -> PartitionData {
+        let range = self.index.read(requested.fetch_offset, max_bytes, used == 0);
+        PartitionData { records: Some(self.bytes[range].to_vec().into()), ..Default::default() }
+    }
 }
 
-fn batch(producer_id: i64, epoch: i16) -> ValidatedBatch {
-    let options = BatchOptions::new().with_producer(producer_id, epoch, 0).with_transactional(true);
-    let mut builder = RecordBatchBuilder::new(options).unwrap();
-    builder.append(0, None, Some(b"value"), &[]).unwrap();
-    let records = builder.build().unwrap().into();
-    ValidationOptions::new().validate(&records, 12, 0, &mut Decompressor::default()).unwrap()
+fn find<'a>(
+    topics: &'a mut Topics,
+    topic: &str,
+    index: i32,
+) -> Result<&'a mut Partition, ErrorCode> {
+    match topics.get_mut(topic) {
+        Some(partition) if index == 0 => Ok(partition),
+        _ => Err(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION),
+    }
 }
 
-#[tokio::test]
-async fn records_and_offsets_become_visible_on_commit() {
-    let storage = storage();
-    let (server, node) = add_transactions(crate::support::server().0, storage.clone(), 1);
-    let mut client = Client::new(stream(&server).0, None);
-    let visible = || {
-        let orders = storage.orders.lock().unwrap();
-        let offset = storage.groups.with(|groups, _| groups.committed("g", "orders", 0));
-        (orders.producers.last_stable_offset(orders.end), offset)
-    };
+fn now_ms() -> i64 {
+    0
+}
 
-    let init = InitProducerIdRequest {
-        transactional_id: Some("t".into()),
-        transaction_timeout_ms: 60_000,
-        ..Default::default()
-    };
-    let producer = client.send_at(&init, 4).await.unwrap();
-    let producer_id = producer.producer_id;
-    let producer_epoch = producer.producer_epoch;
-
-    // In the first protocol, the producer must add the partition itself.
-    let batch = || batch(producer_id, producer_epoch);
-    assert_eq!(node.produce("t", batch(), 10, 0).await, Err(ErrorCode::INVALID_TXN_STATE));
-    assert_eq!(node.produce("t", batch(), 12, 0).await, Ok(0));
-    assert_eq!(node.produce("t", batch(), 12, 0).await, Ok(0));
-
-    let partitions =
-        vec![TxnOffsetCommitRequestPartition { committed_offset: 7, ..Default::default() }];
-    let topic =
-        TxnOffsetCommitRequestTopic { name: "orders".into(), partitions, ..Default::default() };
-    let commit = TxnOffsetCommitRequest {
-        transactional_id: "t".into(),
-        group_id: "g".into(),
-        producer_id,
-        producer_epoch,
-        topics: vec![topic],
-        ..Default::default()
-    };
-    let response = client.send_at(&commit, 5).await.unwrap();
-    assert_eq!(response.topics[0].partitions[0].error_code, ErrorCode::NONE);
-    assert_eq!(visible(), (0, None));
-
-    let end = EndTxnRequest {
-        transactional_id: "t".into(),
-        producer_id,
-        producer_epoch,
-        committed: true,
-        ..Default::default()
-    };
-    assert_eq!(client.send_at(&end, 5).await.unwrap().error_code, ErrorCode::NONE);
-    assert_eq!(visible(), (2, Some(7)));
-
-    // Without a coordinator, the producer gets errors that it retries.
-    node.transactions.with(|transactions, _| transactions.resign());
-    let next = self::batch(producer_id, producer_epoch + 1);
-    assert_eq!(node.produce("t", next, 12, 0).await, Err(ErrorCode::NOT_ENOUGH_REPLICAS));
-    let code = client.send_at(&commit, 5).await.unwrap().topics[0].partitions[0].error_code;
-    assert_eq!(code, ErrorCode::COORDINATOR_LOAD_IN_PROGRESS);
+#[expect(dead_code, reason = "the tests use in-memory streams")]
+async fn main(listener: TcpListener) -> std::io::Result<()> {
+    let offsets = OffsetsLog::default();
+    let groups = start_groups(offsets.clone(), &[], now_ms().unsigned_abs())?;
+    let broker = Broker::new(listener.local_addr()?, groups);
+    let shutdown = std::future::pending();
+    let broker = Arc::new(broker);
+    let server = Server::from_arc::<Api, _>(Arc::clone(&broker));
+    let host = Host { broker, offsets, state: Arc::default() };
+    add_transactions(server, host, 0)?.serve(listener, shutdown).await;
+    Ok(())
 }
