@@ -88,6 +88,17 @@ mod tests {
     }
 
     #[tokio::test]
+    async fn empty_topic_list_requests_all_topics_only_in_version_0() {
+        for (version, count) in [(0, 2), (1, 0)] {
+            let (client, server) = tokio::io::duplex(64);
+            let request = MetadataRequest::default();
+            let client = async { Client::new(client, None).send_at(&request, version).await };
+            let (response, _) = tokio::join!(client, serve(server));
+            assert_eq!(response.expect("a response").topics.len(), count);
+        }
+    }
+
+    #[tokio::test]
     async fn version_0_response_omits_field_added_in_version_1() {
         let (client, server) = tokio::io::duplex(64);
         let client = async {

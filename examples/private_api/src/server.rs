@@ -26,9 +26,10 @@ pub(crate) fn server() -> Server {
 }
 
 impl Handle<MetadataRequest> for Store {
-    async fn handle(&self, request: MetadataRequest, _: &Context) -> Reply<MetadataResponse> {
+    async fn handle(&self, request: MetadataRequest, context: &Context) -> Reply<MetadataResponse> {
         let known = TOPICS.map(|(name, ..)| Some(name.into()));
-        let names = match request.topics {
+        // Version 0 has no null, so it requests all topics with an empty list.
+        let names = match request.topics.filter(|list| context.version() > 0 || !list.is_empty()) {
             Some(requested) => requested.into_iter().map(|topic| topic.name).collect(),
             None => known.to_vec(),
         };
