@@ -2,6 +2,8 @@ use kafka_wire::{KafkaMessage, KafkaString};
 
 #[derive(KafkaMessage)]
 pub struct Row {
+    #[kafka(flexible = "1+")]
+    pub name: KafkaString,
     #[kafka(tagged = 0)]
     pub first: i32,
     #[kafka(tagged = 1)]
@@ -12,8 +14,6 @@ pub struct Row {
     pub fourth: i32,
     #[kafka(tagged = 4)]
     pub fifth: i32,
-    #[kafka(flexible = "1+")]
-    pub name: KafkaString,
 }
 
 #[derive(KafkaMessage)]
