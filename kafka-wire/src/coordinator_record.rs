@@ -33,7 +33,7 @@ pub(crate) const KEY_VERSION: i16 = 0;
 /// Re-encoding reproduces the original bytes, even if the record type or version is unknown.
 ///
 /// ```
-/// use bytes::Bytes;
+/// use kafka_wire::bytes::Bytes;
 /// use kafka_wire::coordinator_record::CoordinatorRecord;
 /// use kafka_wire::{KafkaMessage, KafkaString};
 ///

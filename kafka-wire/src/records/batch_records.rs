@@ -270,7 +270,7 @@ impl<'a> BatchRecords<'a> {
     /// A shared result keeps the whole buffer alive.
     ///
     /// ```
-    /// use bytes::Bytes;
+    /// use kafka_wire::bytes::Bytes;
     /// use kafka_wire::records::{Decompressor, RecordBatch, RecordBatchBuilder};
     ///
     /// let mut builder = RecordBatchBuilder::default();
