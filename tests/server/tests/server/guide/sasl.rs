@@ -8,7 +8,7 @@ pub async fn serve(
     shutdown: impl Future<Output = ()>,
     admin_password: &str,
 ) -> Result<(), Error> {
-    // Without this check, a restart would undo a password change or recreate a deleted admin.
+    // Without this check, a restart would undo a password change.
     if !broker.has_users() {
         broker.set_user("admin", admin_password).await?;
     }
