@@ -1,8 +1,8 @@
 //! Type-erased messages, found by name, for tools that handle every message.
 //!
 //! ```
-//! use bytes::Bytes;
 //! use kafka_wire::any_message::codec;
+//! use kafka_wire::bytes::Bytes;
 //! use kafka_wire::messages::EndQuorumEpochResponse;
 //! use kafka_wire::{DecodeOptions, ErrorCode};
 //!

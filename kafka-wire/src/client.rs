@@ -32,7 +32,7 @@ pub use error::ClientError;
 /// Client-side connection state: the server's supported versions and the requests in flight.
 ///
 /// ```
-/// use bytes::{Buf, Bytes};
+/// use kafka_wire::bytes::{Buf, Bytes};
 /// use kafka_wire::client::Client;
 /// use kafka_wire::frame::SendBuffer;
 /// use kafka_wire::messages::EndQuorumEpochRequest;

@@ -11,10 +11,11 @@
 //! different connections.
 //!
 //! ```
-//! use bytes::Bytes;
 //! use kafka_wire::KafkaMessage;
+//! use kafka_wire::bytes::Bytes;
 //! use kafka_wire::client_identity::{ClientIdentity, IdentityReceiver};
 //! use kafka_wire::requests::Requests;
+//! use kafka_wire::uuid::Uuid;
 //!
 //! # #[derive(Debug, Clone, PartialEq, KafkaMessage)]
 //! # #[kafka(response, api_key = 900, versions = "0", flexible = "0+")]
@@ -40,7 +41,7 @@
 //!     let received = Request::from_frame(&frame)?;
 //!     let ClientIdentity { client_id, instance_id } = sender.receive(&received)?;
 //!     assert_eq!(client_id.as_deref(), Some("c"));
-//!     assert_eq!(instance_id, Some(uuid::Uuid::from_bytes(*b"abcdefghijklmnop")));
+//!     assert_eq!(instance_id, Some(Uuid::from_bytes(*b"abcdefghijklmnop")));
 //! }
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```

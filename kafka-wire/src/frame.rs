@@ -128,7 +128,7 @@ pub fn split<'a>(bytes: &'a [u8], options: &DecodeOptions) -> Result<Split<'a>, 
 /// `None` if the frame is incomplete. The frame shares the buffer's memory.
 ///
 /// ```
-/// use bytes::BytesMut;
+/// use kafka_wire::bytes::BytesMut;
 /// use kafka_wire::{DecodeOptions, frame};
 ///
 /// let mut buffer = BytesMut::from(&b"\0\0\0\x04\0\0\0\x07\0\0"[..]);

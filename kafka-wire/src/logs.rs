@@ -25,7 +25,7 @@
 //!   `None` value is a tombstone, which deletes the earlier record with the same key.
 //!
 //! ```
-//! use bytes::Bytes;
+//! use kafka_wire::bytes::Bytes;
 //! use kafka_wire::logs::{LogRecord, LogRecords};
 //! use kafka_wire::metadata_record::MetadataRecord;
 //! use kafka_wire::{KafkaMessage, KafkaString};

@@ -17,7 +17,7 @@ use crate::schema::MessageSchema;
 /// prefix. In generic code, use [`KafkaMessageOwned`] or [`RequestOwned`] as the trait bound.
 ///
 /// ```
-/// use bytes::Bytes;
+/// use kafka_wire::bytes::Bytes;
 /// use kafka_wire::messages::EndQuorumEpochResponse;
 /// use kafka_wire::{ErrorCode, KafkaMessage};
 ///

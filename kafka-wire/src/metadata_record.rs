@@ -34,7 +34,7 @@ const FRAME_VERSION: i16 = 1;
 /// Re-encoding reproduces the original bytes, even if the record type or version is unknown.
 ///
 /// ```
-/// use bytes::Bytes;
+/// use kafka_wire::bytes::Bytes;
 /// use kafka_wire::metadata_record::{MetadataRecord, encode};
 /// use kafka_wire::{KafkaMessage, KafkaString};
 ///

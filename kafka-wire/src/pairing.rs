@@ -5,8 +5,8 @@
 //! each response, along with a user-defined value. It is sans-I/O.
 //!
 //! ```
-//! use bytes::Bytes;
 //! use kafka_wire::ApiKey;
+//! use kafka_wire::bytes::Bytes;
 //! use kafka_wire::frame::RequestFrame;
 //! use kafka_wire::pairing::{Paired, Pairing};
 //!
@@ -175,7 +175,7 @@ impl<T> Pairing<T> {
     /// response.
     ///
     /// ```
-    /// use bytes::Bytes;
+    /// use kafka_wire::bytes::Bytes;
     /// use kafka_wire::frame::RequestFrame;
     /// use kafka_wire::pairing::Pairing;
     ///

@@ -26,7 +26,7 @@ const HEAD: usize = 6;
 /// Decodes a producer snapshot file and verifies its checksum.
 ///
 /// ```
-/// use bytes::Bytes;
+/// use kafka_wire::bytes::Bytes;
 /// use kafka_wire::messages::ProducerSnapshot;
 /// use kafka_wire::producer_snapshot::{decode, encode};
 ///

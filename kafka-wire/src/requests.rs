@@ -6,8 +6,8 @@
 //! matching response type.
 //!
 //! ```
-//! use bytes::{Buf, Bytes};
 //! use kafka_wire::KafkaMessage;
+//! use kafka_wire::bytes::{Buf, Bytes};
 //! use kafka_wire::frame::SendBuffer;
 //! use kafka_wire::messages::{EndQuorumEpochRequest, EndQuorumEpochResponse};
 //! use kafka_wire::requests::{Received, Requests};
@@ -213,8 +213,8 @@ pub trait Requests<'de>: Sized {
 /// [`ApiKey`], only the correlation id is taken from `header`.
 ///
 /// ```
-/// use bytes::Bytes;
 /// use kafka_wire::KafkaMessage;
+/// use kafka_wire::bytes::Bytes;
 /// use kafka_wire::messages::EndQuorumEpochRequest;
 /// use kafka_wire::requests::{self, Received, Requests};
 ///

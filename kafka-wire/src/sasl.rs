@@ -16,8 +16,8 @@
 //! This example implements a custom mechanism, a minimal PLAIN (RFC 4616), on both sides:
 //!
 //! ```
-//! use bytes::{Buf, Bytes};
 //! use kafka_wire::KafkaString;
+//! use kafka_wire::bytes::{Buf, Bytes};
 //! use kafka_wire::client;
 //! use kafka_wire::frame::SendBuffer;
 //! use kafka_wire::sasl::{

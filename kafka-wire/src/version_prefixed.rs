@@ -30,7 +30,7 @@ pub(crate) const PREFIX: usize = 2;
 /// Re-encoding reproduces the original bytes, even if the version is unknown.
 ///
 /// ```
-/// use bytes::Bytes;
+/// use kafka_wire::bytes::Bytes;
 /// use kafka_wire::messages::EndQuorumEpochResponse;
 /// use kafka_wire::version_prefixed::{VersionPrefixed, encode};
 ///
@@ -97,7 +97,7 @@ impl VersionPrefixed {
     /// are skipped.
     ///
     /// ```
-    /// use bytes::Bytes;
+    /// use kafka_wire::bytes::Bytes;
     /// use kafka_wire::messages::EndQuorumEpochResponse;
     /// use kafka_wire::version_prefixed::VersionPrefixed;
     ///

@@ -3,10 +3,11 @@
 //! ```
 //! use kafka_coordinator::groups::{Client, GroupConfig, GroupResponse, Groups, Output, Topic};
 //! use kafka_wire::messages::ConsumerGroupHeartbeatRequest;
+//! use kafka_wire::uuid::Uuid;
 //!
 //! let now = 1_700_000_000_000;
 //! let mut groups = Groups::new(GroupConfig::default(), 7);
-//! groups.put_topic(Topic { name: "orders".into(), id: uuid::Uuid::from_u128(1), partitions: 3 });
+//! groups.put_topic(Topic { name: "orders".into(), id: Uuid::from_u128(1), partitions: 3 });
 //!
 //! let request = ConsumerGroupHeartbeatRequest {
 //!     group_id: "billing".into(),

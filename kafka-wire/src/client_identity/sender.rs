@@ -30,8 +30,9 @@ impl IdentitySender {
     /// ```
     /// use kafka_wire::RequestHeader;
     /// use kafka_wire::client_identity::{ClientIdentity, IdentitySender};
+    /// use kafka_wire::uuid::Uuid;
     ///
-    /// let instance_id = Some(uuid::Uuid::from_u128(7));
+    /// let instance_id = Some(Uuid::from_u128(7));
     /// let mut sender = IdentitySender::new(ClientIdentity { client_id: Some("c".into()), instance_id });
     /// let mut header = RequestHeader::default();
     /// sender.write(&mut header, 3);

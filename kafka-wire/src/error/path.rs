@@ -64,9 +64,10 @@ impl Path {
     /// `"records"` as `name`. Returns `None` if the path has no such index.
     ///
     /// ```
+    /// use kafka_wire::bytes::Bytes;
     /// use kafka_wire::{Records, records::RecordsErrorKind};
     ///
-    /// let records = Records::from(bytes::Bytes::from_static(&[0; 61]));
+    /// let records = Records::from(Bytes::from_static(&[0; 61]));
     /// let error = records.batches().next().unwrap().unwrap_err();
     /// assert_eq!(error.path().to_string(), "batches[0].batch_length");
     /// assert_eq!(error.path().index_in("batches"), Some(0));

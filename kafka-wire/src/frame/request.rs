@@ -29,8 +29,8 @@ use crate::version::ApiVersion;
 /// id and tagged fields then remain in the body, because their encoding is unknown.
 ///
 /// ```
-/// use bytes::Bytes;
 /// use kafka_wire::ApiKey;
+/// use kafka_wire::bytes::Bytes;
 /// use kafka_wire::frame::RequestFrame;
 ///
 /// let bytes = Bytes::from_static(b"\0\0\0\x0e\0\x36\0\x63\0\0\0\x07\0\x01c\0\xaa\xbb");
@@ -228,7 +228,7 @@ impl RequestFrame {
 /// of the built-in API table, so it can also decode APIs that are not in that table.
 ///
 /// ```
-/// use bytes::Bytes;
+/// use kafka_wire::bytes::Bytes;
 /// use kafka_wire::messages::EndQuorumEpochRequest;
 /// use kafka_wire::{DecodeOptions, frame};
 ///

@@ -25,8 +25,8 @@ use crate::version::ApiVersion;
 /// the body.
 ///
 /// ```
-/// use bytes::Bytes;
 /// use kafka_wire::ApiKey;
+/// use kafka_wire::bytes::Bytes;
 /// use kafka_wire::frame::ResponseFrame;
 /// use kafka_wire::messages::EndQuorumEpochResponse;
 ///
@@ -212,7 +212,7 @@ impl ResponseFrame {
 /// version 0 (KIP-511). This function detects that case automatically.
 ///
 /// ```
-/// use bytes::Bytes;
+/// use kafka_wire::bytes::Bytes;
 /// use kafka_wire::messages::EndQuorumEpochResponse;
 /// use kafka_wire::{DecodeOptions, ErrorCode, frame};
 ///

@@ -30,7 +30,7 @@ const KEPT: usize = 64 << 10;
 /// yet written, and keeps at most 64 KiB of memory when it is empty.
 ///
 /// ```
-/// use bytes::Buf;
+/// use kafka_wire::bytes::Buf;
 /// use kafka_wire::frame::SendBuffer;
 /// use kafka_wire::messages::EndQuorumEpochResponse;
 /// use kafka_wire::ResponseHeader;

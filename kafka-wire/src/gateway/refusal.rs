@@ -33,8 +33,8 @@ use answer::Answer;
 /// per-API code is needed. The bytes match Kafka's own error responses (`getErrorResponse`).
 ///
 /// ```
-/// use bytes::Bytes;
 /// use kafka_wire::ErrorCode;
+/// use kafka_wire::bytes::Bytes;
 /// use kafka_wire::frame::RequestFrame;
 ///
 /// // DescribeGroups 0 of the groups "a" and "b".

@@ -23,8 +23,8 @@ use crate::{
 /// any clock.
 ///
 /// ```
-/// use bytes::Bytes;
 /// use kafka_wire::ErrorCode;
+/// use kafka_wire::bytes::Bytes;
 /// use kafka_wire::frame::RequestFrame;
 /// use kafka_wire::messages::EndQuorumEpochResponse;
 /// use kafka_wire::pairing::{Exchange, Handling, Pairing};
@@ -105,7 +105,7 @@ impl<I> Exchange<I> {
 /// byte tree, so it is slower than decoding the response.
 ///
 /// ```
-/// use bytes::Bytes;
+/// use kafka_wire::bytes::Bytes;
 /// use kafka_wire::frame::ResponseFrame;
 /// use kafka_wire::messages::EndQuorumEpochResponse;
 /// use kafka_wire::pairing::error_codes;

@@ -13,12 +13,13 @@ use crate::options::DecodeOptions;
 /// does not inspect frames.
 ///
 /// ```
+/// use kafka_wire::bytes::BytesMut;
 /// use kafka_wire::tokio::FrameCodec;
 /// use kafka_wire::{DecodeOptions, frame::RequestFrame};
 /// use tokio_util::codec::Decoder;
 ///
 /// let mut codec = FrameCodec::new(DecodeOptions::new());
-/// let mut read = bytes::BytesMut::from(&b"\0\0\0\x0a\0\x12\0\0\0\0\0\x07\xff\xff\0\0"[..]);
+/// let mut read = BytesMut::from(&b"\0\0\0\x0a\0\x12\0\0\0\0\0\x07\xff\xff\0\0"[..]);
 /// let frame = codec.decode(&mut read)?.unwrap(); // `framed.next().await`, in a server
 /// assert_eq!(RequestFrame::from_bytes(&frame).unwrap().header.correlation_id, 7);
 /// # Ok::<(), std::io::Error>(())

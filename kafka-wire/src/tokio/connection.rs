@@ -18,8 +18,8 @@ use crate::options::DecodeOptions;
 /// Reads frames from a stream and writes frames to it.
 ///
 /// ```
-/// use bytes::Bytes;
 /// use kafka_wire::DecodeOptions;
+/// use kafka_wire::bytes::Bytes;
 /// use kafka_wire::tokio::Connection;
 ///
 /// # ::tokio::runtime::Builder::new_current_thread().build()?.block_on(async {
