@@ -201,6 +201,38 @@ async fn failing_readiness_check_fails_ready_but_not_health_endpoint() {
     tokio::join!(process.own(&open), probes).0.unwrap();
 }
 
+/// The HAProxy example in `docs/running.md` matches the first word, and counts the lines.
+#[tokio::test(start_paused = true)]
+async fn ready_body_starts_with_the_role_and_has_a_second_line_only_for_a_failed_check() {
+    let stop = CancellationToken::new();
+    let mut process = process(LISTEN, &stop).await.unwrap();
+    let state = process.state.clone();
+    let is_warm = Arc::new(AtomicBool::new(true));
+    let open = async |config: Config| {
+        let is_warm = Arc::clone(&is_warm);
+        let check = move || is_warm.load(Relaxed).then_some(()).ok_or_else(|| "is cold".into());
+        let opened = in_memory(config.with_cluster_id("east")).await?;
+        Ok(opened.with_readiness(check).with_task(20 * SECOND, |_| pending()))
+    };
+    let expect = async |status: u16, body: String| {
+        sleep(SECOND).await;
+        let response = get(&state, "/ready").await;
+        assert!(response.starts_with(&format!("HTTP/1.0 {status} ")), "{response}");
+        assert_eq!(response.split_once("\r\n\r\n").unwrap().1, body);
+    };
+
+    let id = state.id;
+    expect(503, format!("standby {id}\n")).await;
+    let probes = async {
+        expect(200, format!("serving {id} east\n")).await;
+        is_warm.store(false, Relaxed);
+        expect(503, format!("serving {id} east\nis cold\n")).await;
+        stop.cancel();
+        expect(503, format!("stopping {id} east\n")).await;
+    };
+    tokio::join!(process.own(&open), probes).0.unwrap();
+}
+
 #[tokio::test(start_paused = true)]
 async fn shutdown_waits_for_background_tasks_up_to_their_time_limit() {
     let stop = CancellationToken::new();
