@@ -2,13 +2,14 @@
 //! effect.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use examples::settings::{Errors, Listener, Settings};
 use kafka_broker::Config;
 use tracing::warn;
 
 use crate::sasl::{self, CustomMechanisms, Sasl};
-use crate::tls::Tls;
+use crate::tls::{Handshakes, Tls};
 
 mod classify;
 
@@ -38,6 +39,8 @@ pub(crate) struct SecuritySettings<'a> {
     /// Default values of the settings whose default differs from Kafka's. DescribeConfigs reports
     /// them.
     defaults: BTreeMap<&'a str, &'a str>,
+    /// `None` until a listener uses TLS.
+    handshakes: Option<Arc<Handshakes>>,
 }
 
 /// The TLS and SASL configuration of one listener.
@@ -54,7 +57,7 @@ impl<'a> SecuritySettings<'a> {
         let used = declared.keys().map(String::as_str).collect();
         let mut defaults = BTreeMap::from([("sasl.enabled.mechanisms", sasl::DEFAULT_MECHANISMS)]);
         defaults.extend(declared.iter().map(|(name, value)| (name.as_str(), value.as_str())));
-        Self { settings, used, served: Vec::new(), defaults }
+        Self { settings, used, served: Vec::new(), defaults, handshakes: None }
     }
 
     pub(crate) fn for_listener(
@@ -79,7 +82,11 @@ impl<'a> SecuritySettings<'a> {
         };
 
         let security = errors.scope(&format!("listener {name}: "), |errors| {
-            let tls = if required.tls { Tls::new(&mut get, errors).map(Some) } else { Some(None) };
+            let tls = if required.tls {
+                Tls::new(&mut get, &mut self.handshakes, errors).map(Some)
+            } else {
+                Some(None)
+            };
             let sasl =
                 if required.sasl { Some(Sasl::new(name, custom, &mut get, errors)?) } else { None };
             Some(ListenerSecurity { protocol: required.protocol(), tls: tls?, sasl })
@@ -97,7 +104,7 @@ impl<'a> SecuritySettings<'a> {
     /// are only recorded, so that DescribeConfigs reports them. Adds an error to `errors` for each
     /// invalid value, and for each security setting that would be ignored.
     pub(crate) fn configure(self, mut config: Config, errors: &mut Errors) -> Config {
-        let Self { settings, used, served, defaults } = self;
+        let Self { settings, used, served, defaults, .. } = self;
         if let Some(class) = settings.get(AUTHORIZER).map(|setting| setting.value.as_str())
             && !(class.is_empty() || KAFKA_AUTHORIZERS.contains(&class))
         {

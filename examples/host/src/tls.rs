@@ -28,7 +28,7 @@ mod store;
 mod subject;
 mod trust;
 
-use handshake::HANDSHAKES;
+pub(crate) use handshake::Handshakes;
 use identity::identity;
 use store::{Contents, Store};
 use subject::subject;
@@ -47,6 +47,7 @@ pub(crate) struct Tls {
     /// The acceptor for new connections.
     acceptor: watch::Sender<TlsAcceptor>,
     expiry: watch::Sender<Option<i64>>,
+    handshakes: Arc<Handshakes>,
 }
 
 /// A listener's keystore and truststore. They reload independently, so an invalid key does not
@@ -61,9 +62,10 @@ struct Files {
 
 impl Tls {
     /// Reads a listener's TLS configuration and loads its certificates. `get` looks up a setting
-    /// for that listener.
+    /// for that listener. The first TLS listener starts `handshakes`, and the others share it.
     pub(crate) fn new<'a>(
         get: &mut impl FnMut(&str) -> Option<&'a str>,
+        handshakes: &mut Option<Arc<Handshakes>>,
         errors: &mut Errors,
     ) -> Option<Self> {
         let versions = errors.check(protocol_versions(get("ssl.enabled.protocols")));
@@ -92,7 +94,11 @@ impl Tls {
         files.check_dates();
         let acceptor = watch::Sender::new(errors.check(files.acceptor())?);
         let expiry = watch::Sender::new(files.expiry());
-        Some(Self { files: Arc::new(Mutex::new(files)), acceptor, expiry })
+        if handshakes.is_none() {
+            *handshakes = errors.check(Handshakes::start()).map(Arc::new);
+        }
+        let handshakes = handshakes.clone()?;
+        Some(Self { files: Arc::new(Mutex::new(files)), acceptor, expiry, handshakes })
     }
 
     /// When the broker's current certificate expires, in Unix seconds.
@@ -115,8 +121,9 @@ impl Tls {
         peer: Peer,
     ) -> impl Future<Output = io::Result<(TlsStream<TcpStream>, Peer)>> + use<> {
         let acceptor = self.acceptor.borrow().clone();
+        let handshakes = Arc::clone(&self.handshakes);
         async move {
-            let stream = HANDSHAKES.accept(acceptor, stream).await.map_err(explain::handshake)?;
+            let stream = handshakes.accept(acceptor, stream).await.map_err(explain::handshake)?;
             let peer = match stream.get_ref().1.peer_certificates() {
                 Some([certificate, ..]) => peer.with_principal(subject(certificate)?),
                 _ => peer,
