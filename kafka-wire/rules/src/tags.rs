@@ -184,7 +184,7 @@ pub const fn tagged_versions_have_no_end(
         .push(" is not")
         .fix("write ");
     if matches!(key, Key::Versions) && suggested.min() > tagged.min() {
-        let text = tagged_later(text, suggested, field, parent).push(NEVER_RETIRED);
+        let text = tagged_later(text, None, suggested, field, parent).push(NEVER_RETIRED);
         return Some(Verdict::range(key, text, Key::TaggedVersions, suggested));
     }
     let text = text.setting(parent.syntax, key, suggested);
@@ -293,7 +293,7 @@ pub const fn tagged_versions_are_flexible(
     let both = from_later(flexible.min(), Some(tagged));
     let text = text.fix("write ");
     if matches!(key, Key::Versions) {
-        let text = tagged_later(text, both, field, parent);
+        let text = tagged_later(text, None, both, field, parent);
         return Some(Verdict::range(key, text, Key::TaggedVersions, both));
     }
     let text = text.setting(syntax, key, both);

@@ -9,6 +9,8 @@ use crate::fix::{Edit, Fix};
 use crate::syntax::{Key, Syntax};
 
 const CAPACITY: usize = 1280;
+/// Enough for the three fixes of a tagged field that overrides its flexible versions.
+const MAX_MARKS: usize = 11;
 
 /// An error message of up to 1280 bytes. A longer message is truncated and ends in `…`.
 #[derive(Debug, Clone, Copy)]
@@ -16,7 +18,7 @@ pub struct Text {
     bytes: [u8; CAPACITY],
     len: usize,
     is_cut: bool,
-    marks: [Option<Mark>; 8],
+    marks: [Option<Mark>; MAX_MARKS],
 }
 
 /// Annotates the byte range `start..end` of a message.
@@ -47,7 +49,7 @@ impl Text {
     #[must_use]
     #[inline]
     pub const fn new(text: &str) -> Self {
-        Self { bytes: [0; CAPACITY], len: 0, is_cut: false, marks: [None; 8] }.push(text)
+        Self { bytes: [0; CAPACITY], len: 0, is_cut: false, marks: [None; MAX_MARKS] }.push(text)
     }
 
     /// The full message, including any suggested fixes.

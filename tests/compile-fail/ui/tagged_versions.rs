@@ -324,6 +324,8 @@ mod without_compact_length {
         pub note: KafkaString,
         #[kafka(tagged = 1, versions = "2+", flexible = "3+")]
         pub page: KafkaString,
+        #[kafka(tagged = 2, flexible = "none")]
+        pub title: KafkaString,
     }
 }
 

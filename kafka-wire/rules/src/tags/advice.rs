@@ -40,17 +40,19 @@ pub(super) const fn suggest_removing_flexible(
     let both = from_later(flexible.min(), Some(tagged));
     let text = text.push(" and write ");
     match tagged_range_key(field) {
-        Key::Versions => inline_before(text, both, field, parent),
+        Key::Versions => tagged_later(text, Some(Key::Flexible), both, field, parent),
         key => text.setting(syntax, key, both),
     }
 }
 
 /// Suggests fixes for a field that is tagged in all its versions, although a tag is valid only in
 /// the range `suggested`. In older versions, the field could be either encoded inline or omitted.
-/// Only the schema's author knows which is right, so both fixes are suggested.
+/// Only the schema's author knows which is right, so both fixes are suggested. If the first fix
+/// began by removing the attribute `removed`, the second fix removes it too.
 #[inline]
 pub(super) const fn tagged_later(
     text: Text,
+    removed: Option<Key>,
     suggested: VersionRange,
     field: &Field<'_>,
     parent: &Parent<'_>,
@@ -61,12 +63,22 @@ pub(super) const fn tagged_later(
     // Without `versions`, the field is probably new: none of Kafka's tagged fields was ever inline.
     if matches!(field.written_versions, Fact::Absent) {
         let text = text.setting(parent.syntax, Key::Versions, suggested).place(parent.place);
-        let text = inline_before(text.push(IF_OMITTED).or("write "), suggested, field, parent);
+        let text = text.push(IF_OMITTED).push(" (if it was added later, use that version)");
+        let text = inline_before(or_write(text, removed, parent), suggested, field, parent);
         return text.push(there).push(" if they encode it inline");
     }
     let text = inline_before(text, suggested, field, parent).place(parent.place);
-    let text = text.or("write ").setting(parent.syntax, Key::Versions, suggested);
+    let text = or_write(text, removed, parent).setting(parent.syntax, Key::Versions, suggested);
     text.push(there).push(IF_OMITTED)
+}
+
+/// Starts an alternative fix that removes the attribute `removed`, if any, and writes another.
+#[inline]
+const fn or_write(text: Text, removed: Option<Key>, parent: &Parent<'_>) -> Text {
+    match removed {
+        Some(key) => text.or("remove ").removed(parent.syntax, key).push(" and write "),
+        None => text.or("write "),
+    }
 }
 
 /// Appends the attributes that make a field tagged in the range `suggested` and inline in earlier
