@@ -8,6 +8,9 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
+      # `.ci/run` needs more than 15 GB, and GitHub guarantees 14. No check uses these SDKs.
+      - name: Free disk space
+        run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet /usr/local/.ghcup
       - uses: actions/checkout@v7
         with: { fetch-depth: 0 } # with the released commit
       - uses: mamba-org/setup-micromamba@v3 # for SeaweedFS, PostgreSQL and cargo-deny
