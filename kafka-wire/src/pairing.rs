@@ -27,8 +27,10 @@
 //! ```
 //!
 //! A gateway that multiplexes clients over one connection assigns each request a unique correlation
-//! id with [`Pairing::rewrite`]; the client's id is restored in the response. Use an [`Exchange`]
-//! as the value to record sizes and latencies.
+//! id with [`Pairing::rewrite`]; the client's id is restored in the response. Multiplexed clients
+//! share one principal, so the broker's ACLs cannot tell them apart.
+//!
+//! Use an [`Exchange`] as the value to record sizes and latencies.
 
 use alloc::collections::VecDeque;
 use core::mem;
