@@ -68,13 +68,7 @@ impl Drop for Handshakes {
 
 /// Builds a runtime on a temporary thread, because a failed build panics in async code.
 fn build(mut builder: Builder) -> io::Result<Runtime> {
-    let building = thread::Builder::new().spawn(move || {
-        let runtime = builder.build()?;
-        // Tokio reports no error if it reaches the thread limit after its first worker. The broker
-        // would then hang in its next blocking call, so check that another thread can start.
-        let _ = thread::Builder::new().spawn(|| ())?.join();
-        Ok(runtime)
-    })?;
+    let building = thread::Builder::new().spawn(move || builder.build())?;
     // Before 1.55, tokio panics instead of returning an error.
     building.join().unwrap_or_else(|_| Err(io::Error::other("cannot spawn a thread")))
 }
