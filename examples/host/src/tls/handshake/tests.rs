@@ -54,12 +54,13 @@ async fn queued_handshakes_advance_while_the_brokers_runtime_is_blocked() {
 }
 
 #[tokio::test]
-async fn signs_on_a_handshake_thread_and_returns_the_permit() {
+async fn starts_with_a_permit_and_signs_on_a_handshake_thread() {
     // TLS 1.3 has a second ClientHello, which follows the server's HelloRetryRequest.
     for (version, hellos) in [(&TLS12, 1), (&TLS13, 2)] {
         let server = Server::new();
         server.handshake(version).await;
         assert_eq!(server.hellos.load(Ordering::Relaxed), hellos);
+        assert_eq!(server.hellos_with_permit.load(Ordering::Relaxed), 1);
         assert_eq!(server.handshakes.admission.available_permits(), 1);
     }
 }
@@ -189,6 +190,7 @@ struct Server {
     handshakes: Handshakes,
     key: Arc<CertifiedKey>,
     hellos: AtomicUsize,
+    hellos_with_permit: AtomicUsize,
 }
 
 impl ResolvesServerCert for Server {
@@ -198,6 +200,9 @@ impl ResolvesServerCert for Server {
         // Without a cooperative budget, a client that keeps sending would keep the thread.
         assert!((0..1000).any(|_| consume_budget().now_or_never().is_none()));
         self.hellos.fetch_add(1, Ordering::Relaxed);
+        if self.handshakes.admission.available_permits() == 0 {
+            self.hellos_with_permit.fetch_add(1, Ordering::Relaxed);
+        }
         Some(Arc::clone(&self.key))
     }
 }
@@ -211,6 +216,7 @@ impl Server {
             handshakes: Handshakes::start().unwrap(),
             key: Arc::new(key.unwrap()),
             hellos: AtomicUsize::new(0),
+            hellos_with_permit: AtomicUsize::new(0),
         })
     }
 
