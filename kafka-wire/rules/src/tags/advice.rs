@@ -63,7 +63,7 @@ pub(super) const fn tagged_later(
     // Without `versions`, the field is probably new: none of Kafka's tagged fields was ever inline.
     if matches!(field.written_versions, Fact::Absent) {
         let text = text.setting(parent.syntax, Key::Versions, suggested).place(parent.place);
-        let text = text.push(IF_OMITTED).push(" (if it was added later, use that version)");
+        let text = text.push(IF_OMITTED).push(" (if a later version added it, start there)");
         let text = inline_before(or_write(text, removed, parent), suggested, field, parent);
         return text.push(there).push(" if they encode it inline");
     }
