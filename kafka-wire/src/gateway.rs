@@ -16,6 +16,7 @@
 mod any_request;
 #[cfg(feature = "any-response")]
 mod any_response;
+pub(crate) mod counterpart;
 mod error;
 mod named_versions;
 #[cfg(feature = "messages")]

@@ -87,6 +87,13 @@ pub fn response_schema(key: ApiKey) -> Option<&'static MessageSchema> {
     of_api(MessageKind::Response, key)
 }
 
-fn of_api(kind: MessageKind, key: ApiKey) -> Option<&'static MessageSchema> {
-    SCHEMAS.iter().copied().find(|schema| schema.kind == kind && schema.api_key == Some(key.0))
+pub(crate) const fn of_api(kind: MessageKind, key: ApiKey) -> Option<&'static MessageSchema> {
+    let mut schemas = SCHEMAS;
+    while let [schema, rest @ ..] = schemas {
+        if schema.kind as u8 == kind as u8 && matches!(schema.api_key, Some(own) if own == key.0) {
+            return Some(schema);
+        }
+        schemas = rest;
+    }
+    None
 }

@@ -15,6 +15,7 @@ mod build;
 mod check;
 mod display;
 mod lookup;
+mod origin;
 mod rust_field;
 mod size;
 
@@ -22,6 +23,7 @@ pub use check::{
     check_api_key, check_default, check_field, check_option, check_pair, check_record, check_served,
 };
 pub(crate) use lookup::struct_of;
+pub(crate) use origin::Origin;
 pub(crate) use size::{largest_min_size, min_size};
 
 /// A message's schema: kind, versions and fields.
@@ -49,6 +51,7 @@ pub struct MessageSchema {
     pub header_versions: &'static [HeaderVersion],
     /// The message's name and fields.
     pub root: StructSchema,
+    pub(crate) origin: Origin,
 }
 
 /// A struct's schema: the message itself, or a struct nested in it.

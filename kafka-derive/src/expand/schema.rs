@@ -9,7 +9,8 @@ use super::const_checks::defaults_of;
 use super::context::{Context, FieldPlan};
 use super::default;
 use super::generics::Impl;
-use crate::model::{Absence, Message, Versions};
+use crate::model::{Absence, Kind, Message, Versions};
+use crate::runtime_crate::is_this_runtime;
 use crate::types::{self, classify};
 
 /// Generates the slice of field schemas: `&[FieldSchema::new(…), …]`.
@@ -144,9 +145,27 @@ pub(super) fn of_message(context: &Context<'_>, message: &Message) -> TokenStrea
     });
     let log = message.log.as_ref().map(|log| quote!(.log(#log)));
     let unstable = message.latest_version_unstable.then(|| quote!(.latest_version_unstable()));
+    let origin = origin(context, message.kind);
     quote! {
         __kafka::MessageSchema::new(__kafka::MessageKind::#kind, #versions, *__kafka::struct_of::<Self>())
-            #api_key #flexible #listeners #unstable #log #headers
+            #api_key #flexible #listeners #unstable #log #headers #origin
+    }
+}
+
+/// Generates the call that marks a built-in request or response, or the only `ErrorCode` field of a
+/// custom response.
+fn origin(context: &Context<'_>, kind: Kind) -> Option<TokenStream> {
+    match kind {
+        Kind::Request | Kind::Response if is_this_runtime() => Some(quote!(.built_in())),
+        Kind::Response => {
+            let fields = context.fields.iter();
+            let mut codes =
+                fields.filter(|planned| types::ends_in(&planned.field.inner, "ErrorCode"));
+            let only = codes.next().filter(|_| codes.next().is_none())?;
+            let index = u8::try_from(only.index).ok()?;
+            Some(quote!(.error_code_at(#index)))
+        }
+        _ => None,
     }
 }
 

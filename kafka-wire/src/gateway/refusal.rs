@@ -14,9 +14,10 @@ use crate::messages;
 use crate::options::DecodeOptions;
 use crate::requests::ResponseTo;
 use crate::schema::MessageSchema;
-use crate::version::ApiVersion;
+use crate::version::{ApiVersion, VersionRange};
 
 use super::GatewayError;
+use super::counterpart::Counterpart;
 use super::walk::check_version;
 
 mod answer;
@@ -24,7 +25,8 @@ mod asked;
 mod error_fields;
 mod rules;
 
-use answer::Answer;
+use answer::{Answer, CodePlacement};
+use error_fields::{has_tagged_error, typed_error_code};
 
 /// An error response for a request of any API.
 ///
@@ -53,15 +55,27 @@ use answer::Answer;
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
 ///
-/// [`answer`](Self::answer) accepts any pair of schemas, so the same rules apply to custom
-/// messages:
+/// # Custom messages
+/// If a request and its response have Kafka's API key and layout in the requested version, they get
+/// Kafka's error response, whatever their names and defaults. This needs the `messages` feature.
 ///
-/// - The code goes into the int16 field `ErrorCode`, and the message into the string
-///   `ErrorMessage`.
-/// - If a struct has an error code, its arrays stay empty.
-/// - If a struct has no error code, its array mirrors the request array with the same name, or else
-///   the first request array with similar elements. The response array gets one element per request
-///   element, and fields with matching names are copied.
+/// A private API, a version that Kafka 4.4 does not have, and a response with a tagged `ErrorCode`
+/// or `ErrorMessage` are filled in by their schema names instead:
+///
+/// - The code goes into the int16 field `ErrorCode`, the message into the string `ErrorMessage`,
+///   and the throttle time into the top-level int32 `ThrottleTimeMs`.
+/// - If no top-level field is named `ErrorCode`, and exactly one has the type [`ErrorCode`], that
+///   field gets the code too.
+/// - If a struct has a field named `ErrorCode`, its arrays stay empty.
+/// - Otherwise, an array with error codes mirrors the request array with the same name, or else the
+///   first request array with similar elements. It gets one element per request element.
+/// - An element's field is copied from the request field with the same name and type, unless it has
+///   a `default`. Give a partition index the same name in both messages and no `default`, or the
+///   error is reported for the wrong partition.
+/// - A nested struct outside an array keeps its defaults.
+///
+/// If these rules leave no place for the code, the methods return an error, because the response
+/// would look like a success. Add `#[kafka(name = "ErrorCode")]` to the field for the code.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Refusal<'a> {
@@ -73,6 +87,9 @@ pub struct Refusal<'a> {
     /// How long the client must wait before its next request.
     pub throttle_time_ms: i32,
 }
+
+/// The schemas of a request and its response.
+type Schemas = (&'static MessageSchema, &'static MessageSchema);
 
 impl<'a> Refusal<'a> {
     /// Creates an error response with this code and message, and no throttle time.
@@ -112,12 +129,23 @@ impl<'a> Refusal<'a> {
     /// built-in ones.
     ///
     /// # Errors
-    /// Same as `answer_frame`.
+    /// Same as [`answer`](Self::answer).
     pub fn answer_frame_by(
         &self,
         request: &RequestFrame,
         request_schema: &'static MessageSchema,
         response_schema: &'static MessageSchema,
+    ) -> Result<Option<ResponseFrame>, GatewayError> {
+        let counterpart = Counterpart::find(request_schema, response_schema);
+        self.frame(request, (request_schema, response_schema), &counterpart)
+    }
+
+    /// Same as [`answer_frame_by`](Self::answer_frame_by), but does not link every built-in schema.
+    pub(crate) fn frame(
+        &self,
+        request: &RequestFrame,
+        schemas @ (request_schema, response_schema): Schemas,
+        counterpart: &Counterpart,
     ) -> Result<Option<ResponseFrame>, GatewayError> {
         let header = &request.header;
         let key = header.request_api_key;
@@ -127,7 +155,7 @@ impl<'a> Refusal<'a> {
         }
         let body = request.message_bytes(request_schema).map_err(GatewayError::Decode)?;
         let options = DecodeOptions::new();
-        let response = self.answer(request_schema, response_schema, version, &body, &options)?;
+        let response = self.body(schemas, counterpart, version, &body, &options)?;
         let header =
             ResponseHeader { correlation_id: header.correlation_id, ..ResponseHeader::default() };
         Ok(response.map(|body| ResponseFrame::new(response_schema, version, header, body)))
@@ -138,11 +166,47 @@ impl<'a> Refusal<'a> {
     ///
     /// # Errors
     /// If a schema does not have `version`, if the response must echo parts of a malformed request,
-    /// or if the response exceeds the frame limit in `options`.
+    /// if the response exceeds the frame limit in `options`, or if a custom response has no place
+    /// for the code.
     pub fn answer(
         &self,
         request: &'static MessageSchema,
         response: &'static MessageSchema,
+        version: ApiVersion,
+        body: &[u8],
+        options: &DecodeOptions,
+    ) -> Result<Option<Bytes>, GatewayError> {
+        let counterpart = Counterpart::find(request, response);
+        self.body((request, response), &counterpart, version, body, options)
+    }
+
+    /// Builds the error response body for a decoded request in `version`. Returns `None` if the
+    /// request expects no response.
+    ///
+    /// # Errors
+    /// If the request cannot be encoded in `version`, if the response exceeds the frame limit, or
+    /// if a custom response has no place for the code.
+    pub fn answer_message<'de, M: Request + Codec<'de>>(
+        &self,
+        request: &M,
+        version: ApiVersion,
+    ) -> Result<Option<Bytes>, GatewayError> {
+        let body = request.to_bytes(version).map_err(GatewayError::Encode)?;
+        let response = <M::Response as KafkaMessage>::SCHEMA;
+        self.body(
+            (M::SCHEMA, response),
+            Counterpart::of::<M>(),
+            version,
+            &body,
+            &DecodeOptions::new(),
+        )
+    }
+
+    /// Builds the response body with Kafka's schemas if they fit, and otherwise with the given ones.
+    fn body(
+        &self,
+        (request, response): Schemas,
+        counterpart: &Counterpart,
         version: ApiVersion,
         body: &[u8],
         options: &DecodeOptions,
@@ -156,13 +220,46 @@ impl<'a> Refusal<'a> {
             .and_then(|()| check_version(&body, response, version))
             .map_err(GatewayError::Decode)?;
         let body = body.at_version(version, request.is_flexible(version));
+
+        if let Some(kafka_request) = counterpart.request(request, version)
+            && let Some(kafka_response) = counterpart.response(response, version)
+            && !has_tagged_error(&response.root, version)
+        {
+            let kafka = (kafka_request, kafka_response);
+            match self.encode(kafka, true, request.versions, body.clone(), options) {
+                // The custom request may allow a null or a tag that Kafka's schema rejects.
+                Err(GatewayError::Decode(_)) => {}
+                encoded => return encoded.map(Some),
+            }
+        }
+        let is_kafkas = request.is_built_in() && response.is_built_in();
+        self.encode((request, response), is_kafkas, request.versions, body, options).map(Some)
+    }
+
+    fn encode(
+        &self,
+        (request, response): Schemas,
+        is_kafkas: bool,
+        versions: VersionRange,
+        body: Reader<'_>,
+        options: &DecodeOptions,
+    ) -> Result<Bytes, GatewayError> {
+        let version = body.version();
         let mut buf = Vec::new();
         let mut broken = None;
         let written = Writer::append(&mut buf, |writer| {
-            let limit = options.frame_limit();
-            let versions = request.versions;
-            let rules = rules::rules(key, self.code);
-            let mut answer = Answer { refusal: *self, rules, writer, version, versions, limit };
+            let mut answer = Answer {
+                refusal: *self,
+                rules: rules::rules(request.api_key.unwrap_or(-1), self.code),
+                writer,
+                version,
+                versions,
+                limit: options.frame_limit(),
+                typed_code: typed_error_code(response, version),
+                // Some of Kafka's own error responses have no code, such as DescribeLogDirs 1.
+                needs_code: self.code.is_error() && !is_kafkas,
+                placement: CodePlacement::NoField,
+            };
             match answer.message(response, request, body) {
                 Ok(()) => Ok(()),
                 Err(GatewayError::Encode(error)) => Err(error.in_message(response, version)),
@@ -176,23 +273,8 @@ impl<'a> Refusal<'a> {
         match (written, broken) {
             (Err(error), _) => Err(GatewayError::Encode(error)),
             (Ok(()), Some(error)) => Err(GatewayError::Decode(error)),
-            (Ok(()), None) => Ok(Some(Bytes::from(buf))),
+            (Ok(()), None) => Ok(Bytes::from(buf)),
         }
-    }
-
-    /// Builds the error response body for a decoded request in `version`. Returns `None` if the
-    /// request expects no response.
-    ///
-    /// # Errors
-    /// If the request cannot be encoded in `version`, or if the response exceeds the frame limit.
-    pub fn answer_message<'de, M: Request + Codec<'de>>(
-        &self,
-        request: &M,
-        version: ApiVersion,
-    ) -> Result<Option<Bytes>, GatewayError> {
-        let body = request.to_bytes(version).map_err(GatewayError::Encode)?;
-        let response = <M::Response as KafkaMessage>::SCHEMA;
-        self.answer(M::SCHEMA, response, version, &body, &DecodeOptions::new())
     }
 }
 

@@ -3,6 +3,7 @@
 use alloc::vec;
 use alloc::vec::Vec;
 
+use crate::codec::by_schema::Scalar;
 use crate::codec::{Known, Null, Reader};
 use crate::error::{DecodeError, DecodeErrorKind};
 use crate::schema::{FieldSchema, FieldType, StructSchema};
@@ -57,10 +58,11 @@ impl<'a> Fields<'a> {
 }
 
 impl<'a> Encoded<'a> {
-    /// Whether the value is a null string.
+    /// Whether the value is a null string or null bytes.
     pub(super) fn is_null(&self) -> bool {
-        let string = self.null != Null::Never && self.ty == FieldType::String;
-        string && matches!(self.reader.clone().nullable_str(), Ok(None))
+        self.null != Null::Never
+            && matches!(self.ty, FieldType::String | FieldType::Bytes | FieldType::Records)
+            && matches!(self.reader.clone().scalar(&self.ty, self.null), Ok(Scalar::Null))
     }
 
     /// Calls `each` for every array element. Does nothing for null or a value that is not an array.

@@ -4,7 +4,7 @@
 
 use super::{
     DefaultValue, EntityType, FieldSchema, FieldType, HeaderVersion, Listener, MessageKind,
-    MessageSchema, StructSchema,
+    MessageSchema, Origin, StructSchema,
 };
 use crate::version::VersionRange;
 
@@ -23,6 +23,7 @@ impl MessageSchema {
             log: None,
             header_versions: &[],
             root,
+            origin: Origin::Other,
         }
     }
 

@@ -22,6 +22,7 @@ use crate::api_key::ApiKey;
 use crate::codec::KafkaString;
 use crate::error_code::ErrorCode;
 use crate::frame::{self, RequestFrame, expects_response};
+use crate::gateway::counterpart::Counterpart;
 use crate::messages::ApiVersionsResponse;
 use crate::options::DecodeOptions;
 use crate::requests::RequestError;
@@ -80,7 +81,7 @@ impl<'a> InFlight<'a> {
         // If the input is too short to contain an API key, reading the header fails.
         let (api_key, version) = frame::peek_api(&reader).unwrap_or((ApiKey(-1), -1));
         let route = config.route(api_key);
-        let Some(Route { api, endpoint }) =
+        let Some(Route { api, counterpart, endpoint }) =
             route.filter(|route| route.api.versions.contains(version))
         else {
             return Self::unsupported(route, &frame, options);
@@ -109,7 +110,8 @@ impl<'a> InFlight<'a> {
             None => endpoint.start(&mut reader, version, context)?,
         };
         let decoded_bytes = memory.saturating_sub(reader.memory());
-        let meta = RequestMeta { api, version, correlation_id, expects_response, frame };
+        let meta =
+            RequestMeta { api, counterpart, version, correlation_id, expects_response, frame };
         if api_key == ApiKey::SASL_AUTHENTICATE {
             future = with_authentication_timeout(config, future);
         }
@@ -130,6 +132,7 @@ impl<'a> InFlight<'a> {
         let token = frame.clone();
         let meta = RequestMeta {
             api,
+            counterpart: &Counterpart::NONE,
             version: RAW_TOKENS,
             correlation_id: 0,
             expects_response: true,
@@ -155,6 +158,7 @@ impl<'a> InFlight<'a> {
             Some(api) if api.api_key == ApiKey::API_VERSIONS => {
                 let meta = RequestMeta {
                     api,
+                    counterpart: &Counterpart::NONE,
                     version: UNDERSTOOD_BY_ALL,
                     correlation_id: header.correlation_id,
                     expects_response: true,

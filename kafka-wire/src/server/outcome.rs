@@ -14,6 +14,7 @@ use crate::codec::{Codec, Reader};
 use crate::error::EncodeError;
 use crate::frame::{RequestFrame, ResponseFrame, SendBuffer};
 use crate::gateway::Refusal;
+use crate::gateway::counterpart::Counterpart;
 use crate::gateway::walk::Fields;
 use crate::header::ResponseHeader;
 use crate::message::{KafkaMessage, Response};
@@ -55,6 +56,7 @@ struct Keyed<R: ?Sized> {
 /// The request details needed to encode the response.
 pub(super) struct RequestMeta<'a> {
     pub(super) api: &'a RequestApi,
+    pub(super) counterpart: &'static Counterpart,
     pub(super) version: ApiVersion,
     pub(super) correlation_id: i32,
     pub(super) expects_response: bool,
@@ -109,7 +111,7 @@ impl Outcome {
 
     /// Throttles the client as Kafka does (KIP-219). The response is sent immediately, with `time`
     /// in its `ThrottleTimeMs` field if it has one, and the connection then starts no request for
-    /// that long.
+    /// that long. In a custom response with Kafka's layout, the field can have any name.
     ///
     /// If the handler [deferred](super::Answer::later) its response, later requests may already
     /// have started. Use [`Answer::throttled`](super::Answer::throttled) to prevent that.
@@ -170,7 +172,7 @@ impl Outcome {
         let frame_of = |mut body| {
             // Only the schema knows where the throttle time goes.
             if self.throttle_time_ms > 0 {
-                body = with_throttle_time(body, api.response, version, self.throttle_time_ms);
+                body = with_throttle_time(body, meta, self.throttle_time_ms);
             }
             let header = ResponseHeader { correlation_id, ..ResponseHeader::default() };
             ResponseFrame::new(api.response, version, header, body)
@@ -201,7 +203,7 @@ impl Outcome {
                 let request = RequestFrame::from_bytes_with(&meta.frame, &options)?;
                 Refusal::new(code, message.as_deref())
                     .with_throttle_time_ms(self.throttle_time_ms)
-                    .answer_frame_by(&request, api.schema, api.response)
+                    .frame(&request, (api.schema, api.response), meta.counterpart)
                     .map_err(io::Error::other)?
             }
         };
@@ -252,26 +254,31 @@ fn unencodable(error: EncodeError) -> io::Error {
 }
 
 /// Overwrites `ThrottleTimeMs` in an encoded response, if this version has it.
-fn with_throttle_time(
-    body: Bytes,
-    schema: &'static MessageSchema,
-    version: ApiVersion,
-    time_ms: i32,
-) -> Bytes {
-    let options = DecodeOptions::new();
-    let mut reader = Reader::new(&body, &options).at_version(version, schema.is_flexible(version));
-    let mut known = schema.root.fields.iter();
-    let known =
-        known.find(|field| field.schema_name == "ThrottleTimeMs" && field.ty == FieldType::Int32);
-    let field = known
-        .and_then(|field| Fields::read(&mut reader, &schema.root).ok()?.get(field.schema_name));
-    let Some(offset) = field.map(|field| field.reader.offset()) else { return body };
+fn with_throttle_time(body: Bytes, meta: &RequestMeta<'_>, time_ms: i32) -> Bytes {
+    let &RequestMeta { api, counterpart, version, .. } = meta;
+    let offset = throttle_time_offset(&body, api.response, version).or_else(|| {
+        throttle_time_offset(&body, counterpart.response(api.response, version)?, version)
+    });
+    let Some(offset) = offset else { return body };
 
     let mut body = Vec::from(body);
     if let Some(place) = body.get_mut(offset..).and_then(|rest| rest.first_chunk_mut()) {
         *place = time_ms.to_be_bytes();
     }
     body.into()
+}
+
+fn throttle_time_offset(
+    body: &[u8],
+    schema: &'static MessageSchema,
+    version: ApiVersion,
+) -> Option<usize> {
+    let options = DecodeOptions::new();
+    let mut reader = Reader::new(body, &options).at_version(version, schema.is_flexible(version));
+    let mut fields = schema.root.fields.iter();
+    let field = fields
+        .find(|field| field.schema_name == "ThrottleTimeMs" && field.ty == FieldType::Int32)?;
+    Some(Fields::read(&mut reader, &schema.root).ok()?.get(field.schema_name)?.reader.offset())
 }
 
 /// A type-erased response.

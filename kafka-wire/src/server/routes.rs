@@ -8,6 +8,7 @@ use super::handle::{Answer, BoxFuture, When};
 use super::{Context, Handle, Include, Outcome};
 use crate::codec::{Codec, Reader};
 use crate::error::DecodeError;
+use crate::gateway::counterpart::Counterpart;
 use crate::message::{KafkaMessage, Request};
 use crate::requests::variant::Single;
 use crate::requests::{
@@ -84,13 +85,15 @@ impl<M> OwnedRequest for M where
 #[allow(missing_debug_implementations, reason = "other crates cannot name it")]
 pub struct Route {
     pub(super) api: RequestApi,
+    pub(super) counterpart: &'static Counterpart,
     pub(super) endpoint: Arc<dyn Endpoint>,
 }
 
 impl Route {
     pub(super) fn new<M: OwnedRequest, H: Handle<M>>(handler: Shared<H>) -> Self {
         let api = RequestApi::new((M::SCHEMA, <M::Response as KafkaMessage>::SCHEMA), None);
-        Self { api, endpoint: Arc::new(Typed::<M, H> { handler, request: PhantomData }) }
+        let endpoint = Arc::new(Typed::<M, H> { handler, request: PhantomData });
+        Self { api, counterpart: Counterpart::of::<M>(), endpoint }
     }
 }
 

@@ -7,6 +7,7 @@ mod client;
 mod client_identity;
 #[path = "../../support/counting.rs"]
 mod counting;
+mod custom_error_responses;
 mod custom_schemas;
 mod deprecated;
 mod error_responses;

@@ -11,6 +11,7 @@ use super::error_fields::{
 };
 use super::rules::{Rule, Source, rule};
 use crate::api_key::ApiKey;
+use crate::codec::by_schema::Scalar;
 use crate::codec::{Codec, Null, Reader, Writer};
 use crate::error::{EncodeError, EncodeErrorKind};
 use crate::gateway::GatewayError;
@@ -28,6 +29,22 @@ pub(super) struct Answer<'w> {
     /// The maximum response size in bytes. A limit is needed because a long error message can be
     /// repeated for every element of the request.
     pub(super) limit: usize,
+    /// A field that gets the code because of its Rust type.
+    pub(super) typed_code: Option<&'static FieldSchema>,
+    /// Whether a response without a place for the code is an error.
+    pub(super) needs_code: bool,
+    pub(super) placement: CodePlacement,
+}
+
+/// What has happened to the error code so far. A later variant overrides an earlier one.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum CodePlacement {
+    NoField,
+    /// The code belongs in an array's elements, but the request has none.
+    NoElements,
+    /// The code belongs in an array's elements, but no request array matches.
+    NoRequestArray,
+    Written,
 }
 
 impl Answer<'_> {
@@ -39,7 +56,23 @@ impl Answer<'_> {
         body: Reader<'_>,
     ) -> Result<(), GatewayError> {
         self.writer.set_version(self.version, response.is_flexible(self.version));
-        self.structure(&response.root, &mut Asked::Request { schema: &request.root, body })
+        self.structure(&response.root, &mut Asked::Request { schema: &request.root, body })?;
+        let problem = match self.placement {
+            CodePlacement::NoField if self.needs_code => {
+                "no field can hold the error code; add `name = \"ErrorCode\"` to an int16 field \
+                 of the response, or of its array elements"
+            }
+            CodePlacement::NoRequestArray if self.needs_code => {
+                "the array with the error codes matches no request array; give both arrays the \
+                 same name (Kafka's names for a Kafka API), or add a top-level `ErrorCode` field"
+            }
+            _ => return Ok(()),
+        };
+        Err(EncodeError::new(EncodeErrorKind::Other(problem)).into())
+    }
+
+    fn gets_code(&self, field: &FieldSchema) -> bool {
+        is_error_code(field) || self.typed_code.is_some_and(|typed| core::ptr::eq(typed, field))
     }
 
     fn structure(
@@ -73,7 +106,8 @@ impl Answer<'_> {
                     (Some(Source::Empty), _) => answer.writer.put_length(0)?,
                     (Some(Source::Null), ty) => answer.null_or_default(field, ty)?,
                     (Some(Source::OwnVersions), _) => answer.own_versions()?,
-                    (None, _) if is_error_code(field) => {
+                    (None, _) if answer.gets_code(field) => {
+                        answer.placement = CodePlacement::Written;
                         answer.int(&field.ty, answer.refusal.code.0.into())?;
                     }
                     (None, _) if is_error_message(field) => answer.message_text(field)?,
@@ -120,7 +154,7 @@ impl Answer<'_> {
             .iter()
             .filter(|field| field.is_tagged(self.version))
             .filter(|field| {
-                (is_error_code(field) && self.refusal.code.0 != 0)
+                (self.gets_code(field) && self.refusal.code.0 != 0)
                     || (is_error_message(field) && self.refusal.message.is_some())
             })
             .collect();
@@ -130,7 +164,11 @@ impl Answer<'_> {
             self.writer.put_uvarint(field.tag.unwrap_or_default());
             let code = self.refusal.code;
             let message = self.refusal.message;
-            self.writer.put_sized(|writer| match is_error_code(field) {
+            let gets_code = self.gets_code(field);
+            if gets_code {
+                self.placement = CodePlacement::Written;
+            }
+            self.writer.put_sized(|writer| match gets_code {
                 true => {
                     writer.put_array(code.0.to_be_bytes());
                     Ok(())
@@ -157,6 +195,12 @@ impl Answer<'_> {
             count += 1;
             Ok(())
         })?;
+        if count == 0 && self.needs_code && needs_error_code(element, self.version) {
+            self.placement = self.placement.max(match request.has_arrays(names)? {
+                true => CodePlacement::NoElements,
+                false => CodePlacement::NoRequestArray,
+            });
+        }
         self.writer.put_length(count)?;
         request.elements(names, &mut |mut value| {
             let length = self.writer.written();
@@ -215,10 +259,17 @@ impl Answer<'_> {
         self.copy(value)
     }
 
-    /// Copies a number or string from the request.
+    /// Copies a non-null scalar from the request.
     fn copy(&mut self, mut value: Encoded<'_>) -> Result<(), GatewayError> {
         match value.ty {
             FieldType::String => self.text(value.reader.str()?),
+            FieldType::Bytes | FieldType::Records => {
+                if let Scalar::Bytes(bytes) = value.reader.scalar(&value.ty, Null::Never)? {
+                    self.writer.put_length(bytes.len())?;
+                    self.writer.put_slice(bytes);
+                }
+                Ok(())
+            }
             ty => {
                 let bytes = value.reader.take(ty.width())?;
                 self.writer.put_slice(bytes);

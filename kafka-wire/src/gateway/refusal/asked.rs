@@ -51,6 +51,13 @@ impl<'a> Asked<'a> {
         Ok(found.map(|(request_field, _)| request_field.schema_name))
     }
 
+    /// Whether the request has the outer arrays that `names` selects.
+    pub(super) fn has_arrays(&mut self, names: &str) -> Result<bool, DecodeError> {
+        let Some(fields) = self.fields()? else { return Ok(false) };
+        let mut outer = names.split('+').filter_map(|name| name.split('.').next());
+        Ok(outer.all(|name| fields.get(name).is_some()))
+    }
+
     /// Calls `each` for every element of the arrays selected by `names`. `A+B` selects arrays `A`
     /// and `B`; `A.B` selects array `B` within each element of `A`.
     pub(super) fn elements(

@@ -1,6 +1,6 @@
 //! Recognizes error code and error message fields in response schemas.
 
-use crate::schema::{DefaultValue, FieldSchema, FieldType, StructSchema};
+use crate::schema::{DefaultValue, FieldSchema, FieldType, MessageSchema, Origin, StructSchema};
 
 /// Whether response elements of type `element` can echo the entries of the request array
 /// `request_field`.
@@ -55,4 +55,22 @@ pub(super) fn needs_error_code(element: &FieldType, version: i16) -> bool {
                 .iter()
                 .any(|field| field.is_positional(version) && needs_error_code(&field.ty, version))
     })
+}
+
+/// Whether a struct has a tagged error code or message, at any depth.
+pub(super) fn has_tagged_error(schema: &StructSchema, version: i16) -> bool {
+    schema.fields.iter().any(|field| match field.ty.nested() {
+        Some(nested) => field.is_positional(version) && has_tagged_error(nested, version),
+        None => is_error(field) && field.is_tagged(version),
+    })
+}
+
+/// The only top-level field of the Rust type `ErrorCode`, unless a top-level field has that name.
+pub(super) fn typed_error_code(
+    response: &MessageSchema,
+    version: i16,
+) -> Option<&'static FieldSchema> {
+    let Origin::CustomWithErrorCode(index) = response.origin else { return None };
+    let field = response.root.fields.get(usize::from(index))?;
+    (field.ty == FieldType::Int16 && !has_error_code(&response.root, version)).then_some(field)
 }

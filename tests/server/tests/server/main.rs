@@ -6,6 +6,7 @@ mod api_overrides;
 mod async_sasl;
 mod built_in;
 mod closing;
+mod custom_names;
 mod delegation;
 mod guide;
 mod handlers;

@@ -1,0 +1,225 @@
+//! Tests error responses for structs that do not have Kafka's names.
+#![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use kafka_wire::gateway::Refusal;
+use kafka_wire::inspect::sample;
+use kafka_wire::messages::{
+    HeartbeatRequest, HeartbeatResponse, ProduceRequest, ProduceResponse, request_schema,
+    response_schema,
+};
+use kafka_wire::schemas::{OwnedMessage, OwnedStruct, OwnedType};
+use kafka_wire::{ApiKey, DecodeOptions, ErrorCode, KafkaMessage, MessageSchema};
+
+use crate::counting::usage;
+
+const OPTIONS: DecodeOptions = DecodeOptions::new();
+const DENIED: ErrorCode = ErrorCode::TOPIC_AUTHORIZATION_FAILED;
+const REFUSAL: Refusal<'_> = Refusal::new(DENIED, Some("no")).with_throttle_time_ms(50);
+
+/// A copy of `schema` in which every struct and field has a new, unique name.
+fn renamed(schema: &MessageSchema) -> &'static MessageSchema {
+    fn rename(schema: &mut Arc<OwnedStruct>, name: &str) {
+        let schema = Arc::make_mut(schema);
+        schema.name = name.into();
+        for (index, field) in schema.fields.iter_mut().enumerate() {
+            field.name = format!("{name}_{index}");
+            field.schema_name = field.name.clone();
+            let ty = match &mut field.ty {
+                OwnedType::Array(element) => &mut **element,
+                ty => ty,
+            };
+            if let OwnedType::Struct(nested) = ty {
+                rename(nested, &field.name);
+            }
+        }
+    }
+    let mut copy = OwnedMessage::from(schema);
+    rename(&mut copy.root, schema.kind.as_str());
+    copy.leak()
+}
+
+/// A request that has elements in its arrays, and expects a response.
+fn sample_request(schema: &'static MessageSchema, version: i16) -> Bytes {
+    let body = Bytes::copy_from_slice(&sample(schema, version).unwrap());
+    if schema.api_key != Some(ApiKey::PRODUCE.0) {
+        return body;
+    }
+    ProduceRequest::from_bytes(&body, version).unwrap().with_acks(1).to_bytes(version).unwrap()
+}
+
+#[test]
+fn renamed_schemas_get_kafkas_error_response_in_every_version() {
+    let mut versions = 0;
+    for &key in ApiKey::ALL {
+        let (request, response) = (request_schema(key).unwrap(), response_schema(key).unwrap());
+        let (own_request, own_response) = (renamed(request), renamed(response));
+        for version in key.versions().iter() {
+            let body = sample_request(request, version);
+            for refusal in [REFUSAL, Refusal::new(ErrorCode::UNSUPPORTED_VERSION, None)] {
+                let answer =
+                    |request, response| refusal.answer(request, response, version, &body, &OPTIONS);
+                let expected = Ok(Some(answer(request, response).unwrap().unwrap()));
+                assert_eq!(answer(own_request, own_response), expected, "{key} {version}");
+                assert_eq!(answer(own_request, response), expected, "{key} {version}");
+                assert_eq!(answer(request, own_response), expected, "{key} {version}");
+            }
+            versions += 1;
+        }
+    }
+    assert_eq!(versions, 309);
+}
+
+#[test]
+fn built_in_messages_skip_the_layout_comparison() {
+    let allocations = |request| {
+        usage(|| REFUSAL.answer(request, HeartbeatResponse::SCHEMA, 4, b"", &OPTIONS)).1.calls
+    };
+    assert!(allocations(HeartbeatRequest::SCHEMA) < allocations(renamed(HeartbeatRequest::SCHEMA)));
+}
+
+/// Declares `Ask` and its response `Reply` in one version, and `refuse`, which rejects an `Ask`.
+macro_rules! declare {
+    ($key:literal, $version:literal, $flexible:literal, $ask:tt => $reply:tt) => {
+        #[derive(KafkaMessage)]
+        #[kafka(request, api_key = $key, versions = $version, flexible = $flexible, response = Reply)]
+        #[kafka(optimize_for = code_size, name = "AskRequest")]
+        struct Ask $ask
+
+        #[derive(Debug, PartialEq, KafkaMessage)]
+        #[kafka(response, api_key = $key, versions = $version, flexible = $flexible)]
+        #[kafka(optimize_for = code_size)]
+        struct Reply $reply
+
+        fn refuse(request: Ask) -> Result<Reply, String> {
+            let version = Ask::SCHEMA.versions.min();
+            let body = REFUSAL.answer_message(&request, version).map_err(|error| error.to_string())?;
+            Ok(Reply::from_bytes(&body.unwrap(), version).unwrap())
+        }
+    };
+}
+
+#[derive(Debug, PartialEq, KafkaMessage)]
+struct Item {
+    key: Option<Bytes>,
+}
+
+#[derive(Debug, PartialEq, KafkaMessage)]
+struct ItemResult {
+    key: Option<Bytes>,
+    error_code: ErrorCode,
+}
+
+#[test]
+fn grouped_fields_and_wrapped_scalars_have_kafkas_layout() {
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    struct Group {
+        id: String,
+    }
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    struct Deleted {
+        group: Group,
+        status: i16,
+    }
+    declare!(42, "0", "none", { doomed: Vec<Group> } => { wait: i32, deleted: Vec<Deleted> });
+
+    let group = || Group { id: "g".into() };
+    let deleted = vec![Deleted { group: group(), status: DENIED.0 }];
+    assert_eq!(refuse(Ask { doomed: vec![group()] }), Ok(Reply { wait: 50, deleted }));
+}
+
+#[test]
+fn request_with_a_null_that_kafka_forbids_is_refused_by_name() {
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    struct Deleted {
+        group: String,
+        error_code: ErrorCode,
+    }
+    declare!(42, "0", "none", { groups: Option<Vec<String>> } => { wait: i32, groups: Vec<Deleted> });
+    assert_eq!(refuse(Ask { groups: None }), Ok(Reply::default()));
+}
+
+#[test]
+fn another_layout_under_kafkas_key_keeps_its_own_fields() {
+    declare!(16, "1", "none", {} => { error: ErrorCode, throttle_time_ms: i32 });
+    assert_eq!(refuse(Ask {}), Ok(Reply { error: DENIED, throttle_time_ms: 50 }));
+}
+
+#[test]
+fn response_never_gets_a_null_that_it_cannot_decode() {
+    declare!(36, "0", "none", { token: Bytes } => { error_code: ErrorCode, error_message: String, token: Bytes });
+    assert_eq!(refuse(Ask::default()).unwrap().error_message, "no");
+    let body = Refusal::new(DENIED, None).answer_message(&Ask::default(), 0).unwrap().unwrap();
+    assert_eq!(Reply::from_bytes(&body, 0).unwrap().error_code, DENIED);
+}
+
+#[test]
+fn tagged_error_message_of_a_fork_is_filled_in() {
+    declare!(26, "3", "3+", { id: String, producer: i64, epoch: i16, commit: bool } => {
+        throttle_time_ms: i32,
+        error: ErrorCode,
+        #[kafka(tagged = 0, versions = "3+")]
+        error_message: String,
+    });
+    let expected = Reply { throttle_time_ms: 50, error: DENIED, error_message: "no".into() };
+    assert_eq!(refuse(Ask::default()), Ok(expected));
+}
+
+#[test]
+fn only_top_level_field_of_type_error_code_gets_the_code() {
+    declare!(900, "0", "0+", { items: Vec<Item> } => {
+        #[kafka(skip)]
+        local: u8,
+        items: Vec<ItemResult>,
+        #[kafka(tagged = 0, optional)]
+        failure: Option<ErrorCode>,
+    });
+    let reply = refuse(Ask { items: vec![Item::default()] }).unwrap();
+    assert_eq!((reply.failure, reply.items[0].error_code), (Some(DENIED), DENIED));
+}
+
+#[test]
+fn field_named_error_code_takes_precedence_over_the_type() {
+    declare!(900, "0", "none", {} => { previous: ErrorCode, error_code: i16 });
+    assert_eq!(refuse(Ask {}), Ok(Reply { previous: ErrorCode::NONE, error_code: DENIED.0 }));
+}
+
+#[test]
+fn fails_if_no_field_can_hold_the_code() {
+    declare!(900, "0", "none", {} => { read: ErrorCode, write: ErrorCode, nested: ItemResult });
+    let error = refuse(Ask {}).unwrap_err();
+    assert!(error.starts_with("Reply: no field can hold the error code; add `name = "), "{error}");
+    assert!(Refusal::new(ErrorCode::NONE, None).answer_message(&Ask {}, 0).is_ok());
+}
+
+#[test]
+fn fails_if_the_array_with_the_codes_matches_no_request_array() {
+    declare!(900, "0", "none", { ids: Vec<i64> } => { results: Vec<ItemResult> });
+    let error = refuse(Ask { ids: vec![1] }).unwrap_err();
+    assert!(error.contains("matches no request array"), "{error}");
+
+    let mut fork = OwnedMessage::from(renamed(ProduceRequest::SCHEMA));
+    Arc::make_mut(&mut fork.root).fields[2].ty = OwnedType::Uint32;
+    let fork = fork.leak();
+    let body = sample_request(ProduceRequest::SCHEMA, 9);
+    let error = REFUSAL.answer(fork, ProduceResponse::SCHEMA, 9, &body, &OPTIONS).unwrap_err();
+    assert!(error.to_string().contains("matches no request array"), "{error}");
+}
+
+#[test]
+fn echoes_bytes_and_accepts_a_request_without_elements() {
+    declare!(900, "0", "0+", { items: Vec<Item>, keys: Vec<Bytes> } => {
+        items: Vec<ItemResult>,
+        keys: Vec<ItemResult>,
+    });
+    assert_eq!(refuse(Ask::default()), Ok(Reply::default()));
+
+    let keys = [Some(Bytes::from("k")), Some(Bytes::new()), None];
+    let request =
+        Ask { items: keys.clone().map(|key| Item { key }).into(), keys: vec!["s".into()] };
+    let result = |key| ItemResult { key, error_code: DENIED };
+    let expected = Reply { items: keys.map(result).into(), keys: vec![result(Some("s".into()))] };
+    assert_eq!(refuse(request), Ok(expected));
+}
