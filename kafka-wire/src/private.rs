@@ -36,6 +36,7 @@ pub use crate::{
 };
 
 use crate::codec::LazyArray;
+use crate::schema::{FloatConstant, IntegerConstant};
 use crate::tagged::TaggedFields;
 
 /// Provides compile-time information about a field or variant type, even if the type is invalid.
@@ -65,6 +66,10 @@ impl<T> Known<Option<T>> {
 
 impl Known<TaggedFields> {
     pub const IS_PLACED: bool = true;
+}
+
+impl Known<f64> {
+    pub const __CONSTANT: FloatConstant = FloatConstant;
 }
 
 impl<T: Derived> Known<T> {
@@ -110,6 +115,8 @@ pub trait Unknown {
     /// Whether the first type of a pair is the second type, or an array or box of it. The
     /// underscores avoid an ambiguity with a constant of a user's blanket trait.
     const __HOLDS: bool = false;
+    /// Converts a constant of this type to a schema default.
+    const __CONSTANT: IntegerConstant = IntegerConstant;
 }
 
 impl<T> Unknown for Known<T> {}

@@ -13,6 +13,7 @@ use crate::version::{ApiVersion, VersionRange};
 
 mod build;
 mod check;
+mod constant;
 mod display;
 mod lookup;
 mod origin;
@@ -22,6 +23,7 @@ mod size;
 pub use check::{
     check_api_key, check_default, check_field, check_option, check_pair, check_record, check_served,
 };
+pub(crate) use constant::{FloatConstant, IntegerConstant};
 pub(crate) use lookup::struct_of;
 pub(crate) use origin::Origin;
 pub(crate) use size::{largest_min_size, min_size};

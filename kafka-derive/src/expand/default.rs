@@ -173,14 +173,18 @@ fn wire_test(planned: &FieldPlan<'_>, place: &TokenStream) -> TokenStream {
     }
     // Kafka never treats NaN as equal to the default, but `none` must recognize it.
     let default = planned.field.default.as_ref().map(|default| &default.value);
-    if matches!(default, Some(DefaultLiteral::Float(value)) if value.is_nan())
-        && planned.field.absence == Some(Absence::Sentinel)
-    {
-        return quote!((#place != #place));
-    }
+    let sentinel = default.filter(|_| planned.field.absence == Some(Absence::Sentinel));
     let is_default = planned.item("is_default");
     let default = in_schema(planned);
-    quote!(#is_default(&#place, #default))
+    let is_equal = quote!(#is_default(&#place, #default));
+    match sentinel {
+        Some(DefaultLiteral::Float(value)) if value.is_nan() => quote!((#place != #place)),
+        Some(DefaultLiteral::Named(_)) if planned.adapter.is_some() => {
+            let ty = &planned.inner;
+            quote!((#is_equal || __kafka::Known::<#ty>::__CONSTANT.are_nan(&#place, #default)))
+        }
+        _ => is_equal,
+    }
 }
 
 /// Generates the check that all `fields` have their defaults and there are no unknown tagged
@@ -234,27 +238,26 @@ pub(super) fn in_schema(planned: &FieldPlan<'_>) -> TokenStream {
             quote!(Float(::core::primitive::f64::from_bits(#bits)))
         }
         Some(DefaultLiteral::Text(text)) => quote!(Text(#text)),
-        Some(DefaultLiteral::Named(path)) => {
-            let number = number_of_named(planned, path);
-            quote!(Int(#number))
-        }
+        Some(DefaultLiteral::Named(path)) => return named(planned, path),
     };
     quote!(__kafka::DefaultValue::#value)
 }
 
-/// Generates the `i64` value of a default that names a variant or constant. The constant must have
-/// the field's wire type.
-fn number_of_named(planned: &FieldPlan<'_>, path: &Path) -> TokenStream {
+/// Generates the `DefaultValue` of a default that names a variant or constant. The constant must
+/// have the field's wire type.
+fn named(planned: &FieldPlan<'_>, path: &Path) -> TokenStream {
     let FieldPlan { field, inner: ty, .. } = planned;
-    let number = if field.adapter.is_some() || matches!(classify(&field.inner), Kind::Int(_)) {
-        quote!(*__value as ::core::primitive::i64)
+    let default = if field.adapter.is_some() {
+        quote!(__kafka::Known::<#ty>::__CONSTANT.default_of(*__value as _))
+    } else if matches!(classify(&field.inner), Kind::Int(_)) {
+        quote!(__kafka::DefaultValue::Int(*__value as ::core::primitive::i64))
     } else {
         let number_of = at(quote!(__number_of_named_default), path.span());
-        quote!(<#ty>::#number_of(__value))
+        quote!(__kafka::DefaultValue::Int(<#ty>::#number_of(__value)))
     };
 
     // These spans make a type mismatch point at the constant.
     let ty = quote_spanned!(ty.span()=> &#ty);
     let value = quote_spanned!(path.span()=> &#path);
-    quote!(const { let __value: #ty = #value; #number })
+    quote!(const { let __value: #ty = #value; #default })
 }

@@ -1,6 +1,6 @@
 //! Tests defaults that name a variant or a constant.
 
-use kafka_wire::{DefaultValue, ErrorCode, KafkaMessage};
+use kafka_wire::{Adapter, DefaultValue, ErrorCode, KafkaMessage};
 
 #[derive(Debug, PartialEq, KafkaMessage)]
 #[repr(u32)]
@@ -62,4 +62,51 @@ fn integer_field_accepts_a_constant_as_its_default() {
     assert_eq!(Position::from_slice(b"", 0).as_ref().ok(), Some(&position));
     assert_eq!(position.to_bytes(1).expect("bytes"), &b"\xff\xff\xff\xff\0"[..]); // no tag
     assert_eq!(Position::SCHEMA.root.fields[0].default, DefaultValue::Int(-1));
+}
+
+const UNLIMITED: f64 = f64::MAX;
+const UNKNOWN: f64 = f64::NAN;
+
+struct Identity;
+
+impl<T: Copy + Default> Adapter<T> for Identity {
+    type Wire = T;
+
+    fn to_wire(value: &T) -> Result<T, &'static str> {
+        Ok(*value)
+    }
+
+    fn from_wire(wire: T) -> Result<T, &'static str> {
+        Ok(wire)
+    }
+
+    fn placeholder() -> T {
+        T::default()
+    }
+}
+
+#[test]
+fn constant_keeps_its_value_with_an_adapter() {
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "0+")]
+    struct Quota<T> {
+        #[kafka(with = Identity, none = self::UNLIMITED)]
+        limit: Option<f64>,
+        #[kafka(with = Identity, none = self::UNKNOWN)]
+        usage: Option<f64>,
+        #[kafka(with = Identity, tagged = 0, default = std::f64::consts::LN_2)]
+        decay: f64,
+        #[kafka(with = Identity, tagged = 1, default = self::NO_EPOCH)]
+        epoch: i32,
+        #[kafka(with = Identity, tagged = 2, none = i64::MAX)]
+        expiry: Option<i64>,
+        extra: T,
+    }
+
+    let decay = std::f64::consts::LN_2;
+    let quota = Quota { limit: None, usage: None, decay, epoch: -1, expiry: None, extra: 0_i8 };
+    let bytes = [&f64::MAX.to_be_bytes()[..], &f64::NAN.to_be_bytes(), b"\0\0"].concat();
+    assert_eq!(quota.to_bytes(0).expect("bytes"), bytes);
+    assert_eq!(Quota::from_slice(&bytes, 0), Ok(quota));
+    assert_eq!(Quota::<i8>::SCHEMA.root.fields[4].default, DefaultValue::Int(i64::MAX));
 }
