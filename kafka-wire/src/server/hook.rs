@@ -16,15 +16,14 @@ use crate::requests::RequestApi;
 /// Write `around` as an `async fn`.
 ///
 /// ```
-/// use kafka_wire::ErrorCode;
-/// use kafka_wire::messages::DeleteTopicsRequest;
 /// use kafka_wire::server::{Call, Context, Hook, Outcome};
+/// use kafka_wire::{ApiKey, ErrorCode};
 ///
 /// struct OnlyAdminDeletes;
 ///
 /// impl Hook for OnlyAdminDeletes {
 ///     async fn around(&self, call: Call<'_>, context: &Context) -> Outcome {
-///         let deletes = call.request::<DeleteTopicsRequest>().is_some();
+///         let deletes = call.api().api_key == ApiKey::DELETE_TOPICS;
 ///         if deletes && context.principal() != Some("admin") {
 ///             return Outcome::refuse(ErrorCode::TOPIC_AUTHORIZATION_FAILED);
 ///         }
@@ -32,6 +31,9 @@ use crate::requests::RequestApi;
 ///     }
 /// }
 /// ```
+///
+/// **Select requests by their API key.** [`Call::request`] returns `None` if the server decodes the
+/// API into another struct. If a decision needs the request's fields, deny the request in that case.
 ///
 /// The hook also sees ApiVersions and the SASL requests, which arrive before there is a principal.
 /// It does not see a frame that the server cannot decode, or the raw tokens after SaslHandshake
@@ -71,6 +73,9 @@ impl Call<'_> {
     }
 
     /// The request, if it is an `M`.
+    ///
+    /// **Never allow a request because this returns `None`.** It also does so for the API of `M`, if
+    /// the server decodes that API into another struct. Check the key in [`api`](Self::api) instead.
     #[must_use]
     pub fn request<M: 'static>(&self) -> Option<&M> {
         self.decoded.request().downcast_ref()

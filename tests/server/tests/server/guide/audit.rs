@@ -3,7 +3,7 @@ use std::sync::Arc;
 use kafka_broker::{Broker, Record};
 use kafka_wire::messages::*;
 use kafka_wire::server::{Call, Context, Handle, Hook, Outcome, Reply, Server};
-use kafka_wire::{ErrorCode, KafkaMessage};
+use kafka_wire::{ApiKey, ErrorCode, KafkaMessage};
 
 #[derive(KafkaMessage)]
 #[kafka(requests)]
@@ -50,9 +50,9 @@ struct NoDeletes;
 
 impl Hook for NoDeletes {
     async fn around(&self, call: Call<'_>, _: &Context) -> Outcome {
-        match call.request::<DeleteTopicsRequest>() {
-            Some(_) => Outcome::refuse(ErrorCode::TOPIC_DELETION_DISABLED),
-            None => call.run().await,
+        match call.api().api_key {
+            ApiKey::DELETE_TOPICS => Outcome::refuse(ErrorCode::TOPIC_DELETION_DISABLED),
+            _ => call.run().await,
         }
     }
 }

@@ -10,7 +10,7 @@ use kafka_wire::records::BatchIndex;
 use kafka_wire::sasl::{Login, PasswordMechanism, Passwords, Users};
 use kafka_wire::server::{Answer, Call, Context, Handle, Hook, Outcome, Reply, Server};
 use kafka_wire::tokio::Client;
-use kafka_wire::{ErrorCode, KafkaMessage, KafkaString};
+use kafka_wire::{ApiKey, ErrorCode, KafkaMessage, KafkaString};
 use tokio::net::TcpListener;
 
 use crate::support::{Worker, stream};
@@ -99,7 +99,7 @@ struct OnlyAliceWrites;
 
 impl Hook for OnlyAliceWrites {
     async fn around(&self, call: Call<'_>, context: &Context) -> Outcome {
-        if call.request::<ProduceRequest>().is_some() && context.principal() != Some("alice") {
+        if call.api().api_key == ApiKey::PRODUCE && context.principal() != Some("alice") {
             return Outcome::refuse(ErrorCode::TOPIC_AUTHORIZATION_FAILED);
         }
         call.run().await
