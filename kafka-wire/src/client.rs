@@ -127,7 +127,7 @@ impl Client {
     ///
     /// The newest versions of Produce, Fetch and other APIs identify topics by id instead of by
     /// name (KIP-516). If the request has only names, it is sent in the newest version that uses
-    /// names.
+    /// names. In a private API, this requires `entity = "topicName"` on the name.
     ///
     /// # Errors
     /// Fails and leaves the buffer unchanged if there is no common version, or if a value cannot be

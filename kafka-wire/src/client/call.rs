@@ -45,6 +45,8 @@ impl<M: Request> Call<M> {
 
     /// The response's `throttle_time_ms`: how long to wait before the next request because a quota
     /// was exceeded (KIP-219). Zero if `frame` has no such field or belongs to another call.
+    ///
+    /// If a custom response calls the field something else, add `name = "ThrottleTimeMs"` to it.
     #[must_use]
     pub fn throttle_time(&self, frame: &ResponseFrame) -> Duration {
         let schema = <M::Response>::SCHEMA;

@@ -8,6 +8,7 @@ use alloc::vec::Vec;
 use bytes::Buf;
 
 use super::scan::{Found, scan};
+use crate::api_key::ApiKey;
 use crate::codec::Codec;
 use crate::frame::{SIZE_LENGTH, SendBuffer};
 use crate::message::Request;
@@ -18,7 +19,7 @@ use crate::version::{ApiVersion, VersionRange};
 /// from topic names to topic ids.
 pub(super) const fn last_without_ids<M: Request>() -> Option<ApiVersion> {
     const {
-        match first_with_ids(&M::SCHEMA.root, M::SCHEMA.versions) {
+        match first_with_ids(&M::SCHEMA.root, M::SCHEMA.versions, Names::of::<M>()) {
             Some(first) if first > M::SCHEMA.versions.min() => Some(first - 1),
             _ => None,
         }
@@ -33,7 +34,7 @@ pub(super) fn are_lost<'de, M: Request + Codec<'de>>(request: &M, version: ApiVe
         let mut bytes = SendBuffer::new();
         bytes.put_frame(|writer| request.write(writer, version)).ok()?;
         bytes.advance(SIZE_LENGTH);
-        identified(M::SCHEMA, version, &mut bytes)
+        identified(M::SCHEMA, Names::of::<M>(), version, &mut bytes)
     };
     // If the request cannot be encoded, the caller reports that.
     let Some(here) = topics(version) else { return false };
@@ -52,15 +53,16 @@ pub(super) fn are_lost<'de, M: Request + Codec<'de>>(request: &M, version: ApiVe
 /// nonzero id. Returns `None` if the bytes are malformed.
 fn identified(
     schema: &'static MessageSchema,
+    names: Names,
     version: ApiVersion,
     bytes: &mut dyn Buf,
 ) -> Option<Vec<bool>> {
     let mut topics = Vec::new();
     scan(schema, version, bytes, &mut |owner, found| {
         let is_set = match found {
-            Found::Element(field) if holds_topics(field) => return topics.push(false),
-            Found::Length(field, length) if is_name(field) => length != Some(0),
-            Found::Fixed(field, id) if is_id(field, owner) => id != 0,
+            Found::Element(field) if names.holds_topics(field, owner) => return topics.push(false),
+            Found::Length(field, length) if names.is_name(field, owner) => length != Some(0),
+            Found::Fixed(field, id) if names.is_id(field, owner) => id != 0,
             _ => return,
         };
         if let Some(topic) = topics.last_mut() {
@@ -72,15 +74,19 @@ fn identified(
 
 /// Returns the first of `versions` in which `schema` or one of its nested structs has a topic id
 /// field.
-const fn first_with_ids(schema: &StructSchema, versions: VersionRange) -> Option<ApiVersion> {
+const fn first_with_ids(
+    schema: &StructSchema,
+    versions: VersionRange,
+    names: Names,
+) -> Option<ApiVersion> {
     let mut fields = schema.fields;
     while let [field, rest @ ..] = fields {
         let versions = versions.intersect(field.versions);
-        if is_id(field, schema) && !versions.is_empty() {
+        if names.is_id(field, schema) && !versions.is_empty() {
             return Some(versions.min());
         }
         if let FieldType::Struct(inner) | FieldType::Array(&FieldType::Struct(inner)) = field.ty
-            && let Some(first) = first_with_ids(inner, versions)
+            && let Some(first) = first_with_ids(inner, versions, names)
         {
             return Some(first);
         }
@@ -89,28 +95,73 @@ const fn first_with_ids(schema: &StructSchema, versions: VersionRange) -> Option
     None
 }
 
-/// Whether this is an array of topics: either topic names, or structs with a topic name field.
-fn holds_topics(array: &FieldSchema) -> bool {
-    matches!(array.ty, FieldType::Array(FieldType::Struct(element)) if has_name(element))
-        || is_name(array)
+/// How to recognize a topic name. A custom struct for one of Kafka's APIs may omit `entity`.
+#[derive(Clone, Copy)]
+enum Names {
+    /// Only by `entity = "topicName"`.
+    Marked,
+    /// Also any string whose versions end where those of a UUID in the same struct begin.
+    BeforeId,
+    /// Every string is a topic name.
+    AllStrings,
 }
 
-/// Whether `field` is a topic id, meaning a UUID in a struct that also has a topic name.
-const fn is_id(field: &FieldSchema, owner: &StructSchema) -> bool {
-    matches!(field.ty, FieldType::Uuid) && has_name(owner)
+impl Names {
+    const fn of<M: Request>() -> Self {
+        match M::API_KEY {
+            _ if M::SCHEMA.is_built_in() => Self::Marked,
+            ApiKey::PRODUCE
+            | ApiKey::FETCH
+            | ApiKey::OFFSET_COMMIT
+            | ApiKey::OFFSET_FETCH
+            | ApiKey::TXN_OFFSET_COMMIT
+            | ApiKey::ALTER_PARTITION => Self::BeforeId,
+            ApiKey::DELETE_TOPICS => Self::AllStrings,
+            _ => Self::Marked,
+        }
+    }
+
+    /// Whether this is an array of topics: either topic names, or structs with a topic name field.
+    fn holds_topics(self, array: &FieldSchema, owner: &StructSchema) -> bool {
+        matches!(array.ty, FieldType::Array(FieldType::Struct(element)) if self.has_name(element))
+            || self.is_name(array, owner)
+    }
+
+    /// Whether `field` is a topic id, meaning a UUID in a struct that also has a topic name.
+    const fn is_id(self, field: &FieldSchema, owner: &StructSchema) -> bool {
+        matches!(field.ty, FieldType::Uuid) && self.has_name(owner)
+    }
+
+    const fn has_name(self, schema: &StructSchema) -> bool {
+        let mut fields = schema.fields;
+        while let [field, rest @ ..] = fields {
+            if matches!(field.ty, FieldType::String) && self.is_name(field, schema) {
+                return true;
+            }
+            fields = rest;
+        }
+        false
+    }
+
+    const fn is_name(self, field: &FieldSchema, owner: &StructSchema) -> bool {
+        match (field.entity_type, self, &field.ty) {
+            (Some(entity), ..) => matches!(entity, EntityType::TopicName),
+            (None, Self::BeforeId, FieldType::String) => is_replaced_by_uuid(field, owner),
+            (None, Self::AllStrings, FieldType::String | FieldType::Array(FieldType::String)) => {
+                field.tag.is_none()
+            }
+            _ => false,
+        }
+    }
 }
 
-const fn has_name(schema: &StructSchema) -> bool {
-    let mut fields = schema.fields;
+const fn is_replaced_by_uuid(name: &FieldSchema, owner: &StructSchema) -> bool {
+    let mut fields = owner.fields;
     while let [field, rest @ ..] = fields {
-        if is_name(field) && matches!(field.ty, FieldType::String) {
+        if matches!(field.ty, FieldType::Uuid) && field.versions.min() - 1 == name.versions.max() {
             return true;
         }
         fields = rest;
     }
     false
-}
-
-const fn is_name(field: &FieldSchema) -> bool {
-    matches!(field.entity_type, Some(EntityType::TopicName))
 }

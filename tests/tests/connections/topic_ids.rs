@@ -12,8 +12,8 @@ use kafka_wire::messages::offset_fetch::{OffsetFetchRequestGroup, OffsetFetchReq
 use kafka_wire::messages::produce::{PartitionProduceData, TopicProduceData};
 use kafka_wire::messages::txn_offset_commit::TxnOffsetCommitRequestTopic;
 use kafka_wire::messages::{
-    DeleteTopicsRequest, FetchRequest, MetadataRequest, OffsetCommitRequest, OffsetFetchRequest,
-    ProduceRequest, TxnOffsetCommitRequest,
+    DeleteTopicsRequest, DeleteTopicsResponse, FetchRequest, MetadataRequest, OffsetCommitRequest,
+    OffsetFetchRequest, ProduceRequest, ProduceResponse, TxnOffsetCommitRequest,
 };
 use kafka_wire::uuid::Uuid;
 use kafka_wire::{Codec, KafkaMessage, KafkaString, Request, VersionRange};
@@ -164,4 +164,54 @@ fn acks_0_produce_keeps_the_topic_name_and_copies_no_records() {
     assert!(used.peak < 16 << 10, "{used:?}");
     let frame = RequestFrame::from_bytes(&out.copy_to_bytes(out.remaining())).unwrap();
     assert_eq!(frame.message::<ProduceRequest>().unwrap(), request);
+}
+
+#[test]
+fn custom_produce_needs_no_entity_on_the_topic_name() {
+    #[derive(KafkaMessage)]
+    #[kafka(request, api_key = 0, versions = "3-13", flexible = "9+", response = ProduceResponse)]
+    struct WriteRequest {
+        transaction: Option<KafkaString>,
+        acks: i16,
+        timeout: i32,
+        targets: Vec<Target>,
+    }
+    #[derive(KafkaMessage)]
+    struct Target {
+        #[kafka(versions = "0-12", ignorable)]
+        label: KafkaString,
+        #[kafka(versions = "13+", ignorable)]
+        id: Uuid,
+        batches: Vec<PartitionProduceData>,
+    }
+
+    check(12, |label, id| WriteRequest {
+        transaction: Some("x".into()),
+        acks: 1,
+        timeout: 0,
+        targets: vec![Target { label, id, batches: Vec::new() }],
+    });
+}
+
+#[test]
+fn custom_delete_topics_needs_no_entity_on_the_topic_names() {
+    #[derive(KafkaMessage)]
+    #[kafka(request, api_key = 20, versions = "1-6", flexible = "4+", response = DeleteTopicsResponse)]
+    struct DeleteRequest {
+        #[kafka(versions = "6+")]
+        targets: Vec<Target>,
+        #[kafka(versions = "0-5", ignorable)]
+        labels: Vec<KafkaString>,
+        timeout: i32,
+    }
+    #[derive(KafkaMessage)]
+    struct Target {
+        label: Option<KafkaString>,
+        id: Uuid,
+    }
+
+    let by_label = DeleteRequest { labels: vec!["t".into()], ..Default::default() };
+    assert_eq!((picked(&by_label, "0+"), picked(&by_label, "6+")), (Some(5), None));
+    let targets = vec![Target { label: Some("t".into()), id: NO_ID }];
+    assert_eq!(picked(&DeleteRequest { targets, ..Default::default() }, "0+"), Some(6));
 }
