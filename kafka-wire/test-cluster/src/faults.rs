@@ -1,13 +1,15 @@
 //! The fault injection API.
 
+use std::any::type_name;
 use std::fmt;
 use std::marker::PhantomData;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
+use kafka_wire::requests::RequestApi;
 use kafka_wire::server::{Call, Outcome};
-use kafka_wire::{ApiKey, Codec, ErrorCode, Request};
+use kafka_wire::{ApiKey, Codec, ErrorCode, KafkaMessage, MessageSchema, Request};
 use tokio::runtime::Handle;
 use tokio::sync::watch;
 
@@ -51,6 +53,8 @@ pub struct FaultBuilder<M> {
     conditions: Vec<Condition>,
     times: usize,
     is_after: bool,
+    /// The reason why a closure can never run, if any.
+    wrong_type: Option<String>,
     request: PhantomData<fn(M)>,
 }
 
@@ -71,6 +75,7 @@ impl<M> FaultBuilder<M> {
             conditions: Vec::new(),
             times: 1,
             is_after: false,
+            wrong_type: None,
             request: PhantomData,
         }
     }
@@ -168,7 +173,9 @@ impl<M> FaultBuilder<M> {
         only_slows: bool,
         action: impl Fn(&Call<'_>) -> Action + Send + 'static,
     ) -> Fault {
-        let Self { rules, runtime, request_filter, conditions, times, is_after, .. } = self;
+        let Self {
+            rules, runtime, request_filter, conditions, times, is_after, wrong_type, ..
+        } = self;
         let cluster_state = Arc::clone(&rules.cluster_state);
         let id = rules.next_id();
         let state = Arc::new(State {
@@ -177,6 +184,7 @@ impl<M> FaultBuilder<M> {
             name: format!("fault {id}: {description}").into(),
             mistake: request_filter
                 .why_never_matches(&cluster_state)
+                .or(wrong_type)
                 .or_else(|| (times == 0).then(|| "times is 0".into())),
             request_filter,
             left: times.into(),
@@ -208,6 +216,9 @@ impl<M> FaultBuilder<M> {
 /// These methods take closures, which run on the cluster's thread. A closure must not block, set
 /// faults, or stop a node. If a closure panics, the request's connection closes, and the test fails
 /// when the cluster is dropped.
+///
+/// A closure must take the type that the cluster serves, which is the built-in message unless you
+/// replace the API. With another struct, the fault never fires, and the transcript has a warning.
 impl<M: Request + 'static> FaultBuilder<M>
 where
     M::Response: Codec<'static> + Send + 'static,
@@ -215,7 +226,7 @@ where
     /// Matches only requests for which `condition` returns true.
     pub fn when(mut self, condition: impl Fn(&M) -> bool + Send + 'static) -> Self {
         self.conditions.push(Box::new(move |call, _| call.request().is_some_and(&condition)));
-        self
+        self.require_served::<M>(|api| api.schema)
     }
 
     /// Sends the response that `respond` returns.
@@ -231,13 +242,31 @@ where
     /// partition.
     pub fn edit(self, edit: impl Fn(&mut M::Response) + Send + Sync + 'static) -> Fault {
         let edit = Arc::new(edit);
-        self.after_effect().set("edit", false, move |_| {
+        let fault = self.require_served::<M::Response>(|api| api.response);
+        fault.after_effect().set("edit", false, move |_| {
             let edit = Arc::clone(&edit);
             Action::Edit(Box::new(move |mut outcome| {
                 outcome.response_mut().map(&*edit);
                 outcome
             }))
         })
+    }
+
+    /// Disables the fault if the cluster uses another type than `T`, which a closure takes.
+    fn require_served<T: KafkaMessage>(
+        mut self,
+        schema_of: fn(&RequestApi) -> &'static MessageSchema,
+    ) -> Self {
+        let api = self.rules.cluster_state.apis.iter().find(|api| api.api_key == M::API_KEY);
+        if let Some(served) = api.map(schema_of).filter(|served| *served != T::SCHEMA) {
+            self.conditions.push(Box::new(|_, _| false));
+            self.wrong_type = Some(format!(
+                "its closure takes {}, but the cluster uses another struct; use the cluster's {}",
+                type_name::<T>(),
+                served.name()
+            ));
+        }
+        self
     }
 }
 

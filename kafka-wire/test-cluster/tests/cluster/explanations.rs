@@ -176,3 +176,34 @@ async fn assignment_lists_group_members_and_their_partitions() {
     assert_eq!((&*member.id, &*member.client_id), ("one", "tests"));
     assert_eq!(member.partitions, [("orders".into(), 0), ("orders".into(), 1)]);
 }
+
+#[tokio::test]
+async fn a_closure_for_a_struct_that_is_not_served_gets_a_warning() {
+    #[derive(kafka_wire::KafkaMessage)]
+    #[kafka(request, api_key = 3, versions = "0", flexible = "none", response = Found)]
+    struct LookupRequest {}
+    #[derive(kafka_wire::KafkaMessage)]
+    #[kafka(response, api_key = 3, versions = "0", flexible = "none")]
+    struct Found {}
+    #[derive(kafka_wire::KafkaMessage)]
+    #[kafka(request, api_key = 3, versions = "0-13", flexible = "9+", response = MetadataResponse)]
+    struct MixedRequest {}
+
+    let cluster = Cluster::builder().topic("orders", 1).start().unwrap();
+    let mut client = client(&cluster).await;
+    let works =
+        cluster.fault::<MixedRequest>().edit(|response| response.topics[0].is_internal = true);
+    assert!(topic(&mut client, "orders").await.is_internal);
+    assert_eq!(works.fired(), 1);
+    assert!(!cluster.transcript().contains("warning"));
+
+    for (fault, served) in [
+        (cluster.fault::<LookupRequest>().when(|_| true).close(), "MetadataRequest"),
+        (cluster.fault::<LookupRequest>().respond(|_| Found {}), "MetadataRequest"),
+        (cluster.fault::<LookupRequest>().edit(|_| {}), "MetadataResponse"),
+    ] {
+        topic(&mut client, "orders").await;
+        let error = fault.wait(1).timeout(Duration::ZERO).await.unwrap_err().to_string();
+        assert_in_order(&error, &["it can never fire: its closure takes ", served]);
+    }
+}
