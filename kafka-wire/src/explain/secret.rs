@@ -29,17 +29,26 @@ const PASSWORD_CONFIGS: [&str; 5] = [
 ];
 
 /// Whether a field always holds a secret: a SASL token, the HMAC of a delegation token, or a SCRAM
-/// credential.
+/// credential. It recognizes Kafka's name for the field, as the Rust name or the schema name. In a
+/// custom message, write for example `name = "AuthBytes"`; the type `SecretBytes` is not enough.
 ///
 /// This function does not cover config values, because whether they are secret depends on other
 /// fields. [`Secrets`] finds secret config values too.
 #[must_use]
 pub fn is_secret(field: &FieldSchema) -> bool {
     matches!(field.ty, FieldType::Bytes)
-        && matches!(
-            field.name,
-            "auth_bytes" | "hmac" | "salt" | "salted_password" | "stored_key" | "server_key"
+        && is_named(
+            field,
+            &["auth_bytes", "hmac", "salt", "salted_password", "stored_key", "server_key"],
         )
+}
+
+/// Whether the field's Rust name or its schema name is one of the snake case `names`.
+fn is_named(field: &FieldSchema, names: &[&str]) -> bool {
+    fn letters(name: &str) -> impl Iterator<Item = u8> {
+        name.bytes().filter(|byte| *byte != b'_').map(|byte| byte.to_ascii_lowercase())
+    }
+    names.iter().any(|name| field.name == *name || letters(field.schema_name).eq(letters(name)))
 }
 
 /// Whether the value of the config `name` is secret. This is true for Kafka's password-typed
@@ -59,7 +68,7 @@ pub fn carries_secrets(schema: &MessageSchema) -> bool {
         is_config(schema)
             || schema.fields.iter().any(|field| {
                 is_secret(field)
-                    || matches!(field.name, "request_data" | "response_data" | "unaligned_records")
+                    || is_named(field, &["request_data", "response_data", "unaligned_records"])
                     || field.ty.nested().is_some_and(carries)
             })
     }
@@ -68,10 +77,10 @@ pub fn carries_secrets(schema: &MessageSchema) -> bool {
 
 /// Whether a struct looks like a config entry: it has string fields `value` and `name` or `key`.
 fn is_config(schema: &StructSchema) -> bool {
-    let has_string_field = |name| {
-        schema.fields.iter().any(|field| field.name == name && field.ty == FieldType::String)
+    let has_string_field = |names: &[&str]| {
+        schema.fields.iter().any(|field| field.ty == FieldType::String && is_named(field, names))
     };
-    has_string_field("value") && (has_string_field("name") || has_string_field("key"))
+    has_string_field(&["value"]) && has_string_field(&["name", "key"])
 }
 
 /// The byte ranges of an encoded message or record that contain secrets. `Secrets::default()` has

@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 use core::ops::Range;
 
-use super::{carries_secrets, is_config, is_secret, is_secret_config, value_range};
+use super::{carries_secrets, is_config, is_named, is_secret, is_secret_config, value_range};
 use crate::api_key::ApiKey;
 use crate::explain::embedded::Embedded;
 use crate::explain::log_record::Log;
@@ -58,10 +58,10 @@ impl Search {
                 (Role::UnknownValue, _) => self.add(value_range(node), start),
                 (Role::Field(field), _) if is_secret(field) => self.add(value_range(node), start),
                 (Role::Field(field), Content::Bytes(bytes))
-                    if matches!(field.name, "request_data" | "response_data") =>
+                    if is_named(field, &["request_data", "response_data"]) =>
                 {
                     let start = start + value_range(node).start;
-                    match in_envelope(field.name == "request_data", bytes, enveloped) {
+                    match in_envelope(is_named(field, &["request_data"]), bytes, enveloped) {
                         Some(tree) => self.tree(&tree, start, None, None),
                         None => self.add(0..bytes.len(), start),
                     }
@@ -86,15 +86,15 @@ impl Search {
     /// Marks a config's value and the values of its synonyms as secret, if the config is sensitive.
     fn config(&mut self, config: &Node<'_>, after: &[Node<'_>], start: usize) {
         let below = after.iter().take_while(|node| node.depth() > config.depth());
-        let fields = below.filter_map(|node| Some((node.field()?.name, node)));
-        let is_sensitive = fields.clone().any(|(name, node)| match (name, node.content()) {
-            ("name" | "key", Content::Text(name)) => is_secret_config(name),
-            ("is_sensitive", Content::Bool(marked)) => marked,
-            ("config_type", Content::Int(ty)) => ty == PASSWORD_TYPE,
+        let fields = below.filter_map(|node| Some((node.field()?, node)));
+        let is_sensitive = fields.clone().any(|(field, node)| match node.content() {
+            Content::Text(name) => is_named(field, &["name", "key"]) && is_secret_config(name),
+            Content::Bool(true) => is_named(field, &["is_sensitive"]),
+            Content::Int(PASSWORD_TYPE) => is_named(field, &["config_type"]),
             _ => false,
         });
         if is_sensitive {
-            for (_, value) in fields.filter(|(name, _)| *name == "value") {
+            for (_, value) in fields.filter(|(field, _)| is_named(field, &["value"])) {
                 self.add(value_range(value), start);
             }
         }

@@ -219,3 +219,23 @@ fn hides_secrets_in_complete_truncated_and_compressed_batches() {
         }
     }
 }
+
+#[test]
+fn finds_secrets_by_their_schema_names() {
+    #[derive(KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "none")]
+    struct Custom {
+        #[kafka(name = "AuthBytes")]
+        token: Bytes,
+        #[kafka(name = "Name")]
+        setting: String,
+        #[kafka(name = "Value")]
+        text: String,
+    }
+
+    let custom =
+        Custom { token: SECRET.into(), setting: "db.password".into(), text: SECRET.into() };
+    let bytes = custom.to_bytes(0).expect("bytes");
+    let masked = masked_bytes(&Tree::body(Custom::SCHEMA, &bytes, 0, &OPTIONS), None);
+    assert!(contains_text(&masked, "db.password") && !contains_text(&masked, SECRET));
+}
