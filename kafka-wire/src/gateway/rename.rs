@@ -44,7 +44,8 @@ pub struct Named<'a> {
     /// The field that has the value.
     pub field: &'static FieldSchema,
     /// For a broker's host or port, the id of that broker, if the id appears earlier in the same
-    /// struct or in an enclosing struct. This is the original id, before any renaming.
+    /// struct or in an enclosing struct. This is the original id, before any renaming. It is `None`
+    /// for the leader endpoints in BeginQuorumEpoch and EndQuorumEpoch requests.
     pub node_id: Option<i32>,
     /// The value. Change it to replace the original.
     pub value: NameValue<'a>,
@@ -73,7 +74,8 @@ pub enum NameValue<'a> {
 /// UUID. All other bytes stay the same. Returns `None` if nothing was changed.
 ///
 /// For Kafka's own messages, a built-in table says what each field identifies. In custom messages,
-/// mark the fields with the `entity` attribute.
+/// mark the fields with the `entity` attribute. This includes a renamed copy of Kafka's message,
+/// because Kafka's schemas do not mark hosts, ports or topic ids.
 ///
 /// ```
 /// use kafka_wire::gateway::{NameValue, rename};

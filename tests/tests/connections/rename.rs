@@ -5,10 +5,10 @@ use bytes::{Buf, Bytes};
 use kafka_wire::frame::{RequestFrame, ResponseFrame, SendBuffer};
 use kafka_wire::gateway::{GatewayError, NameValue, Named, rename, rename_message};
 use kafka_wire::messages::{
-    AlterConfigsRequest, ConsumerProtocolSubscription, CreateAclsRequest,
+    AlterConfigsRequest, BeginQuorumEpochRequest, ConsumerProtocolSubscription, CreateAclsRequest,
     DescribeClientQuotasRequest, EnvelopeRequest, EnvelopeResponse, FindCoordinatorRequest,
     JoinGroupRequest, MetadataRequest, MetadataResponse, ProduceResponse, alter_configs,
-    create_acls, describe_client_quotas, join_group, metadata, produce,
+    begin_quorum_epoch, create_acls, describe_client_quotas, join_group, metadata, produce,
 };
 use kafka_wire::pairing::RequestInfo;
 use kafka_wire::{
@@ -16,6 +16,8 @@ use kafka_wire::{
     TaggedFields,
 };
 use uuid::Uuid;
+
+use crate::counting::usage;
 
 const OPTIONS: DecodeOptions = DecodeOptions::new();
 
@@ -290,4 +292,32 @@ fn rejects_a_truncated_message() {
         let error = rename(MetadataResponse::SCHEMA, 12, &body[..end], &OPTIONS, &mut change);
         assert!(matches!(error, Err(GatewayError::Decode(_))), "{end}");
     }
+}
+
+/// Each pass over the request allocates once.
+#[test]
+fn reads_the_key_type_once_for_all_coordinator_keys() {
+    for key_type in 0..=2 {
+        let allocations = |keys| {
+            let coordinator_keys = vec!["k".into(); keys];
+            let request =
+                FindCoordinatorRequest { key_type, coordinator_keys, ..Default::default() };
+            let body = request.to_bytes(4).unwrap();
+            let schema = FindCoordinatorRequest::SCHEMA;
+            usage(|| rename(schema, 4, &body, &OPTIONS, &mut |_| {}).unwrap()).1.calls
+        };
+        assert_eq!(allocations(100), allocations(1));
+    }
+}
+
+#[test]
+fn leader_endpoint_does_not_belong_to_the_voter() {
+    let endpoint =
+        begin_quorum_epoch::LeaderEndpoint { host: "h".into(), port: 9, ..Default::default() };
+    let request = BeginQuorumEpochRequest {
+        voter_id: 2,
+        leader_endpoints: vec![endpoint],
+        ..Default::default()
+    };
+    assert_eq!(visited(&request, 1), ["brokerId 2", "nodeHost h", "nodePort 9"]);
 }

@@ -1,18 +1,20 @@
 //! Walks an encoded message and passes its names, ids and addresses to the visitor.
 
 use alloc::borrow::Cow;
+use core::cell::OnceCell;
 
 use super::catalogue::{Class, class};
 use super::copy::Copy;
 use super::lookup::Lookup;
 use super::{NameValue, Named};
+use crate::api_key::ApiKey;
 use crate::codec::by_schema::Scalar;
 use crate::codec::{Known, Null, Reader, Tags, Writer};
 use crate::error::{DecodeError, EncodeError, EncodeErrorKind};
 use crate::gateway::GatewayError;
 use crate::gateway::walk::{Encoded, Fields, skip};
 use crate::options::DecodeOptions;
-use crate::schema::{EntityType, FieldSchema, FieldType, MessageSchema, StructSchema};
+use crate::schema::{EntityType, FieldSchema, FieldType, MessageKind, MessageSchema, StructSchema};
 
 pub(super) struct Visit<'v> {
     pub(super) message: &'static MessageSchema,
@@ -32,6 +34,8 @@ pub(super) struct Site<'s, 'a> {
     /// The start of the enclosing struct.
     pub(super) start: &'s Reader<'a>,
     structure: &'static StructSchema,
+    /// Caches [`Visit::sibling`], which would otherwise read the struct for every array element.
+    sibling: &'s OnceCell<Option<NameValue<'a>>>,
 }
 
 impl Visit<'_> {
@@ -101,7 +105,7 @@ impl Visit<'_> {
         copy: &mut Copy<'a>,
     ) -> Result<(), GatewayError> {
         let class = class(self.message, self.has_table, structure, field);
-        let site = Site { field, class, start, structure };
+        let site = Site { field, class, start, structure, sibling: &OnceCell::new() };
         reader.with_length_encoding_of(field, |reader| {
             self.value(reader, &field.ty, field.null(reader.version()), site, copy)
         })
@@ -202,7 +206,7 @@ impl Visit<'_> {
             self.node_id = i32::try_from(*id).ok();
         }
         let node_id = match entity {
-            EntityType::NodeHost | EntityType::NodePort => self.node_id,
+            EntityType::NodeHost | EntityType::NodePort => self.endpoint_owner(),
             _ => None,
         };
         let mut named = Named { entity, field, node_id, value: value.clone() };
@@ -211,13 +215,25 @@ impl Visit<'_> {
         (same_kind && named.value != value).then_some(named.value)
     }
 
-    /// The value of another field in the same struct.
+    /// The node that the current host or port belongs to.
+    fn endpoint_owner(&self) -> Option<i32> {
+        // In this request, the endpoints belong to the leader, but the enclosing id is the voter's.
+        let is_voters_id = self.message.kind == MessageKind::Request
+            && self.message.api_key == Some(ApiKey::BEGIN_QUORUM_EPOCH.0);
+        self.node_id.filter(|_| !is_voters_id)
+    }
+
+    /// The value of another field in the same struct. A site must always ask for the same `name`.
     pub(super) fn sibling<'a>(
         site: Site<'_, 'a>,
         name: &str,
     ) -> Result<Option<NameValue<'a>>, DecodeError> {
+        if let Some(value) = site.sibling.get() {
+            return Ok(value.clone());
+        }
         let fields = Fields::read(&mut site.start.clone(), site.structure)?;
-        fields.get(name).map_or(Ok(None), read_any)
+        let value = fields.get(name).map_or(Ok(None), read_any)?;
+        Ok(site.sibling.get_or_init(|| value).clone())
     }
 }
 
