@@ -40,18 +40,31 @@ use crate::version::ApiVersion;
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
 ///
-/// Kafka never reuses a topic id. When a topic is deleted and recreated, the table maps its name to
-/// the new id and ignores the old id, even if a lagging broker still reports it. An
-/// `UNKNOWN_TOPIC_ID` or `INCONSISTENT_TOPIC_ID` error also removes an id, but a later message can
-/// add that id again.
+/// Kafka never reuses a topic id, so the table ignores the id of a deleted topic, even if a lagging
+/// broker still reports it. An `UNKNOWN_TOPIC_ID` or `INCONSISTENT_TOPIC_ID` error also removes an
+/// id, but a later message can add that id again.
+///
+/// When a name appears with another id, that id replaces the known one. Either id can be the stale
+/// one, so the table ignores only the next report of the replaced id. After a further report,
+/// [`name`](Self::name) resolves both ids. [`id`](Self::id) returns the replacement until it is
+/// removed.
 #[derive(Debug, Clone)]
 pub struct TopicNames {
     names: BTreeMap<Uuid, KafkaString>,
     ids: BTreeMap<KafkaString, Uuid>,
     /// The ids of deleted and replaced topics, the oldest first.
     dead: VecDeque<Uuid>,
-    is_dead: BTreeSet<Uuid>,
+    causes: BTreeMap<Uuid, Cause>,
     limit: usize,
+}
+
+/// Why an id left the table.
+#[derive(Debug, Clone, Copy, PartialEq)]
+enum Cause {
+    Deleted,
+    ReplacedBy(Uuid),
+    /// The id was replaced, but has been reported since, so it may be the live one.
+    Disputed,
 }
 
 impl TopicNames {
@@ -70,12 +83,12 @@ impl TopicNames {
             names: BTreeMap::new(),
             ids: BTreeMap::new(),
             dead: VecDeque::new(),
-            is_dead: BTreeSet::new(),
+            causes: BTreeMap::new(),
             limit,
         }
     }
 
-    /// The number of known topics.
+    /// The number of known topic ids.
     #[must_use]
     pub fn len(&self) -> usize {
         self.names.len()
@@ -101,22 +114,23 @@ impl TopicNames {
     }
 
     /// Adds a topic to the table. Returns `false` and adds nothing if `id` belongs to a topic that
-    /// was deleted or replaced, if `id` is nil, or if `name` is empty.
+    /// was deleted or has just been replaced, if `id` is nil, or if `name` is empty.
     pub fn insert(&mut self, id: Uuid, name: &str) -> bool {
-        if id.is_nil() || name.is_empty() || self.is_dead.contains(&id) {
+        if id.is_nil() || name.is_empty() || !self.accept_report(id) {
             return false;
         }
         let name = KafkaString::from(name);
-        if let Some(old) = self.ids.insert(name.clone(), id)
-            && old != id
-        {
-            self.names.remove(&old);
-            self.mark_dead(old);
+        let current = *self.ids.entry(name.clone()).or_insert(id);
+        // A disputed id does not take its name back, so a lagging broker cannot evict a live id.
+        if current != id && !self.causes.contains_key(&id) {
+            self.ids.insert(name.clone(), id);
+            self.names.remove(&current);
+            self.mark_dead(current, Cause::ReplacedBy(id));
         }
         if let Some(old) = self.names.insert(id, name.clone())
             && old != name
         {
-            self.ids.remove(&old);
+            self.release_name(&old, id);
         }
         if self.names.len() > self.limit
             && let Some(other) = self.names.keys().copied().find(|other| *other != id)
@@ -129,7 +143,7 @@ impl TopicNames {
     /// Removes a topic, but allows the same id to be added again later.
     pub fn forget(&mut self, id: Uuid) {
         if let Some(name) = self.names.remove(&id) {
-            self.ids.remove(&name);
+            self.release_name(&name, id);
         }
     }
 
@@ -137,23 +151,45 @@ impl TopicNames {
     /// add it again.
     pub fn remove(&mut self, id: Uuid) {
         self.forget(id);
-        self.mark_dead(id);
+        self.mark_dead(id, Cause::Deleted);
     }
 
-    fn mark_dead(&mut self, id: Uuid) {
-        if !id.is_nil() && self.is_dead.insert(id) {
+    /// Notes that `id` was reported as a live topic, and returns whether to believe that.
+    fn accept_report(&mut self, id: Uuid) -> bool {
+        match self.causes.get(&id).copied() {
+            None | Some(Cause::Disputed) => true,
+            Some(Cause::Deleted) => false,
+            Some(Cause::ReplacedBy(other)) => {
+                self.causes.insert(id, Cause::Disputed);
+                // The first report counts only if the replacement has been forgotten.
+                !self.names.contains_key(&other) && !self.causes.contains_key(&other)
+            }
+        }
+    }
+
+    fn release_name(&mut self, name: &KafkaString, id: Uuid) {
+        if self.ids.get(name) == Some(&id) {
+            self.ids.remove(name);
+        }
+    }
+
+    fn mark_dead(&mut self, id: Uuid, cause: Cause) {
+        if !id.is_nil() && self.causes.insert(id, cause).is_none() {
             self.dead.push_back(id);
         }
         if self.dead.len() > self.limit
             && let Some(oldest) = self.dead.pop_front()
         {
-            self.is_dead.remove(&oldest);
+            self.causes.remove(&oldest);
         }
     }
 
     /// Updates the table from a response or metadata log record. It adds topics that have both a
     /// name and an id, removes deleted topics, and forgets ids reported as unknown. Requests are
     /// ignored.
+    ///
+    /// DeleteTopics has no ids before version 6, so call [`remove`](Self::remove) for a topic that an
+    /// older version deletes.
     ///
     /// # Errors
     /// If `body` is not a message of `schema` in `version`.

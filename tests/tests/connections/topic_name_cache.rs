@@ -80,7 +80,7 @@ fn learns_nothing_from_an_error_or_a_missing_name() {
 }
 
 #[test]
-fn recreated_topic_replaces_the_old_id_permanently() {
+fn recreated_topic_replaces_the_old_id() {
     let mut topics = TopicNames::new();
     observe(&mut topics, &metadata(ONE, "t", ErrorCode::NONE));
     observe(&mut topics, &metadata(TWO, "t", ErrorCode::NONE));
@@ -104,6 +104,35 @@ fn recreated_topic_replaces_the_old_id_permanently() {
     assert_eq!(topics.id("t"), None);
     observe(&mut topics, &metadata(TWO, "t", ErrorCode::NONE));
     assert!(topics.is_empty());
+}
+
+/// A table that has seen these ids for the topic `t`.
+fn after_reports(ids: &[Uuid]) -> TopicNames {
+    let mut topics = TopicNames::new();
+    ids.iter().for_each(|id| observe(&mut topics, &metadata(*id, "t", ErrorCode::NONE)));
+    topics
+}
+
+#[test]
+fn live_id_recovers_from_a_stale_response() {
+    let (stale, live) = (ONE, TWO);
+    assert_eq!(after_reports(&[live, stale, live, live]).name(live), Some("t"));
+
+    for reports in [&[live, stale][..], &[live, stale, live], &[live, stale, live, live]] {
+        let mut topics = after_reports(reports);
+        observe(&mut topics, &unknown_topic_id(stale));
+        assert!(topics.insert(live, "t"));
+        assert_eq!((topics.name(live), topics.id("t"), topics.len()), (Some("t"), Some(live), 1));
+    }
+}
+
+#[test]
+fn lagging_broker_cannot_evict_the_new_id() {
+    let mut topics = after_reports(&[ONE, TWO, ONE, ONE, ONE, ONE]);
+    assert_eq!((topics.name(TWO), topics.id("t")), (Some("t"), Some(TWO)));
+    topics.remove(ONE);
+    assert!(!topics.insert(ONE, "t") && !topics.insert(ONE, "t"));
+    assert_eq!((topics.name(ONE), topics.id("t")), (None, Some(TWO)));
 }
 
 #[test]
