@@ -51,6 +51,8 @@ pub use read::read;
 #[cfg(feature = "json")]
 pub(crate) use read::read_for;
 pub use sample::{EMPTY_BATCH, sample, sample_frame, sample_value};
+#[cfg(feature = "evolution")]
+pub(crate) use schema_json::exported_names;
 pub use schema_json::schema_json;
 pub use tree::Tree;
 pub use value::{StructValue, Value};

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use super::accepted::Accepted;
 use super::difference::{Difference, Level};
 use super::set::compare_all;
-use crate::inspect::schema_json;
+use crate::inspect::{exported_names, schema_json};
 use crate::schema::MessageSchema;
 use crate::schemas::{OwnedMessage, Schemas, disk};
 
@@ -64,7 +64,9 @@ impl Committed<'_> {
     fn run(&self, write: bool) -> Result<(), String> {
         self.distinct()?;
         let old = self.committed()?;
-        let new: Vec<OwnedMessage> = self.schemas.iter().map(|&schema| schema.into()).collect();
+        // The committed files number structs that have the same name.
+        let as_exported = |schema| OwnedMessage::with_struct_names(schema, &exported_names(schema));
+        let new: Vec<OwnedMessage> = self.schemas.iter().copied().map(as_exported).collect();
         let missing =
             new.iter().find(|message| !old.iter().any(|old| old.name() == message.name()));
         let accepted = self.accepted()?;

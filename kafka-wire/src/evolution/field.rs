@@ -1,5 +1,7 @@
 //! Compares the old and the new definition of a field.
 
+use kafka_rules::uuid::from_base64;
+
 use super::difference::{Affected, Level, Rule};
 use super::message::{Comparison, Within};
 use super::pairs::{same_name, same_type};
@@ -72,6 +74,12 @@ impl Comparison<'_> {
             for run in without(gained, new.tagged_versions) {
                 is_broken = true;
                 self.wire(Rule::FieldNew, place, run, Affected::Both, text());
+            }
+            // A reader skips an unknown tag, but rejects one that it knows only in other versions.
+            let tagged = gained.intersect(new.tagged_versions).intersect(self.new.flexible);
+            if old.tag == new.tag && !tagged.is_empty() {
+                is_broken = true;
+                self.wire(Rule::FieldNew, place, tagged, Affected::Old, text());
             }
         }
         if is_broken || old.versions == new.versions {
@@ -254,6 +262,11 @@ impl<'f> Meaning<'f> {
                 _ => Self::Int(*value),
             },
             OwnedDefault::Float(value) if value.to_bits() != 0 => Self::Float(value.to_bits()),
+            OwnedDefault::Text(text)
+                if field.ty == OwnedType::Uuid && from_base64(text) == Some(0) =>
+            {
+                Self::Zero
+            }
             OwnedDefault::Text(text) if !text.is_empty() => Self::Text(text),
             _ => Self::Zero,
         }

@@ -66,6 +66,12 @@ pub fn schema_json(schema: &MessageSchema) -> String {
     format!("{{\n  {}\n}}\n", keys.join(",\n  "))
 }
 
+/// The structs nested in a message, each with its name in [`schema_json`].
+#[cfg(feature = "evolution")]
+pub(crate) fn exported_names(schema: &MessageSchema) -> Vec<(&'static StructSchema, String)> {
+    Structs::of(&schema.root).names
+}
+
 /// Formats a struct's fields as a JSON array, with the closing bracket at column `indent`.
 /// `versions` is the range in which the struct occurs.
 fn fields(

@@ -1,6 +1,7 @@
 //! Converts a derived `'static` schema into an owned one.
 
 use alloc::collections::BTreeMap;
+use alloc::string::String;
 use alloc::sync::Arc;
 
 use super::owned::{OwnedDefault, OwnedField, OwnedMessage, OwnedStruct, OwnedType};
@@ -8,7 +9,14 @@ use crate::schema::{DefaultValue, FieldSchema, MessageSchema, StructSchema};
 
 impl From<&MessageSchema> for OwnedMessage {
     fn from(schema: &MessageSchema) -> Self {
-        let mut structs = Structs::default();
+        Self::with_struct_names(schema, &[])
+    }
+}
+
+impl OwnedMessage {
+    /// Converts `schema`, and renames the nested structs that `names` lists.
+    pub(crate) fn with_struct_names(schema: &MessageSchema, names: &Names) -> Self {
+        let mut structs = Structs { converted: BTreeMap::new(), names };
         Self {
             kind: schema.kind,
             api_key: schema.api_key,
@@ -22,25 +30,30 @@ impl From<&MessageSchema> for OwnedMessage {
     }
 }
 
-/// A cache of converted structs, keyed by the original's address, so that a struct shared by
-/// several fields is converted once.
-#[derive(Default)]
-struct Structs(BTreeMap<usize, Arc<OwnedStruct>>);
+type Names = [(&'static StructSchema, String)];
 
-impl Structs {
+struct Structs<'n> {
+    /// A cache keyed by the original's address, so that a struct shared by several fields is
+    /// converted once.
+    converted: BTreeMap<usize, Arc<OwnedStruct>>,
+    names: &'n Names,
+}
+
+impl Structs<'_> {
     fn shared(&mut self, schema: &'static StructSchema) -> Arc<OwnedStruct> {
         let address = core::ptr::from_ref(schema).addr();
-        if let Some(known) = self.0.get(&address) {
+        if let Some(known) = self.converted.get(&address) {
             return Arc::clone(known);
         }
         let owned = Arc::new(self.fields_of(schema));
-        self.0.insert(address, Arc::clone(&owned));
+        self.converted.insert(address, Arc::clone(&owned));
         owned
     }
 
     fn fields_of(&mut self, schema: &StructSchema) -> OwnedStruct {
+        let renamed = self.names.iter().find(|(known, _)| *known == schema);
         OwnedStruct {
-            name: schema.name.into(),
+            name: renamed.map_or(schema.name, |(_, name)| name).into(),
             versions: schema.versions,
             fields: schema.fields.iter().map(|field| self.field(field)).collect(),
             docs: schema.docs.into(),
