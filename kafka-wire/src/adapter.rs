@@ -66,7 +66,8 @@ pub trait Adapter<T> {
 
     /// Returns a fallback value, used when [`from_wire`](Self::from_wire) cannot convert the
     /// field's default. The encoder does not treat this fallback as the default value, so if the
-    /// field can be absent on the wire, give the field a `none` attribute.
+    /// field can be absent on the wire, give the field a `none` attribute. The same applies if an
+    /// enclosing struct can be absent, because it is tagged or missing from some versions.
     fn placeholder() -> T;
 }
 
