@@ -41,7 +41,8 @@ impl DeleteTopicsRequest {
 
 impl FindCoordinatorRequest {
     /// Converts the request to the batched form (KIP-699). If `version` is below 4, the single
-    /// `key` is moved into `coordinator_keys`.
+    /// `key` is copied into `coordinator_keys`. Clear `key` before you encode the result in version
+    /// 4 or later, because those versions do not have that field.
     #[must_use]
     #[inline]
     pub fn batched(&self, version: ApiVersion) -> Cow<'_, Self> {
@@ -102,14 +103,24 @@ impl OffsetFetchRequest {
 impl OffsetFetchResponse {
     /// Converts a batched response to the form that `version` uses. Before version 8, the first
     /// entry of `groups` is moved into the top-level fields.
+    ///
+    /// Version 1 has no top-level error code, so a group error is set on each partition, as in
+    /// Kafka. For that version, list the requested partitions even if the group has an error.
+    /// Otherwise, the client sees no error, and assumes that no offsets are committed.
     #[must_use]
     #[inline]
     pub fn for_version(mut self, version: ApiVersion) -> Self {
         if version >= 8 || self.groups.is_empty() {
             return self;
         }
-        let group = self.groups.swap_remove(0);
+        let mut group = self.groups.swap_remove(0);
         let error_code = group.error_code;
+        if version < 2 && error_code.is_error() {
+            for partition in group.topics.iter_mut().flat_map(|topic| &mut topic.partitions) {
+                partition.error_code = error_code;
+            }
+        }
+
         let older = |topic: OffsetFetchResponseTopics| OffsetFetchResponseTopic {
             name: topic.name,
             partitions: topic.partitions.into_iter().map(older_partition).collect(),

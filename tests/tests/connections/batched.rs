@@ -68,8 +68,18 @@ fn offset_fetch_converts_between_single_and_batched_groups() {
         assert_eq!((&*topic.name, partition.partition_index), ("orders", 2));
         assert_eq!((partition.committed_offset, partition.committed_leader_epoch), (7, 3));
         assert_eq!(partition.metadata.as_deref(), Some("m"));
-        assert_eq!(partition.error_code, ErrorCode::UNSTABLE_OFFSET_COMMIT);
+        // Version 1 can report the group's error only in the partitions.
+        let expected = match version {
+            2.. => ErrorCode::UNSTABLE_OFFSET_COMMIT,
+            _ => ErrorCode::COORDINATOR_LOAD_IN_PROGRESS,
+        };
+        assert_eq!(partition.error_code, expected);
     }
+
+    let mut without_group_error = response;
+    without_group_error.groups[0].error_code = ErrorCode::NONE;
+    let converted = without_group_error.for_version(1);
+    assert_eq!(converted.topics[0].partitions[0].error_code, ErrorCode::UNSTABLE_OFFSET_COMMIT);
 }
 
 #[test]
