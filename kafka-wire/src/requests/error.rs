@@ -113,6 +113,9 @@ impl RequestError {
 
     /// Returns a responder for sending an error response, or `None` if the header could not be
     /// decoded. The response type must support the request's version.
+    ///
+    /// This responder always writes a response, because it does not know the request body. For
+    /// Produce, close the connection instead: a client that sent `acks = 0` expects no response.
     #[must_use]
     pub fn responder(&self) -> Option<Responder> {
         self.0.header.as_ref().map(Responder::of)

@@ -51,6 +51,7 @@ impl Responder {
     }
 
     /// Whether the client expects a response. This is false only for Produce with `acks = 0`.
+    /// It is always true for a responder from `RequestError::responder`, which does not know `acks`.
     #[must_use]
     pub fn expects_response(&self) -> bool {
         self.expects_response
@@ -135,6 +136,7 @@ impl<M: Request> ResponseTo<M> {
     }
 
     /// Whether the client expects a response. This is false only for Produce with `acks = 0`.
+    /// It is always true for a responder from `RequestError::responder`, which does not know `acks`.
     #[must_use]
     pub fn expects_response(&self) -> bool {
         self.responder.expects_response

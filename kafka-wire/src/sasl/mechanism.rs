@@ -86,6 +86,9 @@ impl ServerStep {
 
     /// Sets the session lifetime in milliseconds. The client must re-authenticate before it ends
     /// (KIP-368). This takes effect only on the final step of an exchange.
+    ///
+    /// A lifetime of zero ends the session immediately, but the client reads zero as unlimited. For
+    /// an unlimited session, do not call this method. Reject a credential that has no time left.
     #[must_use]
     pub fn with_lifetime_ms(mut self, lifetime_ms: u64) -> Self {
         if let Some(done) = &mut self.done {

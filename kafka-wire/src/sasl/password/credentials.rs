@@ -49,6 +49,7 @@ impl ScramCredential {
     pub const DEFAULT_ITERATIONS: u32 = 4096;
 
     /// Derives the credential of a password, with a random salt and the default iterations.
+    /// An empty password is accepted, and a client can authenticate with it.
     ///
     /// # Panics
     /// If the operating system's random number generator fails.
@@ -108,6 +109,9 @@ impl Users {
 
     /// Adds a user, or replaces a user's password. This derives the keys for SCRAM, which is slow
     /// on purpose.
+    ///
+    /// An empty password does not disable the user: PLAIN rejects it, but SCRAM accepts it. Check
+    /// for an empty password first, for example if it comes from an environment variable.
     ///
     /// # Panics
     /// If the operating system's random number generator fails.
