@@ -1,6 +1,6 @@
 //! Per-partition transaction state: producers, aborted transactions and the last stable offset.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::Range;
 
 use kafka_wire::messages::describe_producers::ProducerState;
@@ -64,9 +64,10 @@ use staged::Staged;
 #[derive(Debug)]
 pub struct PartitionProducers {
     by_id: BTreeMap<i64, Producer>,
-    /// The ids of the producers without an open transaction, keyed by the offset of each producer's
-    /// last batch or marker.
-    idle: BTreeMap<i64, i64>,
+    /// The offset of the last batch or marker, and the id, of each producer without an open
+    /// transaction. The offset alone is not unique: Kafka's snapshots have -1 for every producer
+    /// without a batch in its current epoch.
+    idle: BTreeSet<(i64, i64)>,
     /// The ids of the producers with an open transaction, keyed by the transaction's first offset.
     open: BTreeMap<i64, i64>,
     openings: Openings,
@@ -103,7 +104,7 @@ impl PartitionProducers {
     pub fn new(limit: usize) -> Self {
         Self {
             by_id: BTreeMap::new(),
-            idle: BTreeMap::new(),
+            idle: BTreeSet::new(),
             open: BTreeMap::new(),
             openings: Openings::new(limit),
             postponed: Openings::new(limit),
@@ -252,6 +253,7 @@ impl PartitionProducers {
     }
 
     /// The aborted transactions that overlap `offsets`, for a `read_committed` fetch response.
+    /// If you use snapshots, add the transactions from [`take_aborted`](Self::take_aborted).
     #[must_use]
     pub fn aborted(&self, offsets: Range<i64>) -> Vec<AbortedTransaction> {
         self.ended_since(offsets.start)
@@ -288,7 +290,7 @@ impl PartitionProducers {
         self.postponed.expire(timestamp);
 
         let by_id = &mut self.by_id;
-        self.idle.retain(|_, id| {
+        self.idle.retain(|(_, id)| {
             let stays = by_id.get(id).is_some_and(|known| known.last_timestamp > timestamp);
             if !stays {
                 by_id.remove(id);
@@ -320,14 +322,14 @@ impl PartitionProducers {
 
         let producer = self.by_id.entry(id).or_default();
         match producer.open_since {
-            Some(first_offset) => self.open.remove(&first_offset),
-            None => self.idle.remove(&producer.last_offset),
-        };
+            Some(first_offset) => _ = self.open.remove(&first_offset),
+            None => _ = self.idle.remove(&(producer.last_offset, id)),
+        }
         change(producer);
         match producer.open_since {
-            Some(first_offset) => self.open.insert(first_offset, id),
-            None => self.idle.insert(producer.last_offset, id),
-        };
+            Some(first_offset) => _ = self.open.insert(first_offset, id),
+            None => _ = self.idle.insert((producer.last_offset, id)),
+        }
 
         if self.idle.len() > self.limit
             && let Some((_, silent)) = self.idle.pop_first()

@@ -6,6 +6,7 @@ use kafka_coordinator::transactions::{
     Aborted, Checked, Marker, PartitionProducers, Protocol, Verification,
 };
 use kafka_wire::ErrorCode as E;
+use kafka_wire::messages::producer_snapshot::{ProducerEntry, ProducerSnapshot};
 use kafka_wire::records::Sequence::{self, Next, Repeated};
 
 use super::support::{START, batch, bumped};
@@ -278,4 +279,26 @@ fn a_snapshot_keeps_open_transactions_and_all_recent_batches() {
     assert_eq!(loaded.send(A, i32::MAX, Some(V1)), Ok(Repeated { base_offset: 0 }));
     assert_eq!(loaded.send(B, 0, Some(V1)), Ok(Repeated { base_offset: 3 }));
     assert_eq!(loaded.send(A, 2, Some(V1)), Ok(Next));
+}
+
+/// Kafka stores a last offset of -1 for a producer without a batch in its current epoch.
+#[test]
+fn restored_producers_without_an_offset_are_evicted_and_expire() {
+    let entries = (100..120).map(|producer_id| ProducerEntry {
+        producer_id,
+        last_sequence: -1,
+        last_offset: -1,
+        timestamp: START,
+        current_txn_first_offset: -1,
+        ..Default::default()
+    });
+    let snapshot = ProducerSnapshot { producer_entries: entries.collect(), ..Default::default() };
+    let mut p = Partition::new(10);
+    p.producers.restore(&snapshot);
+    p.send(A, 0, None).unwrap();
+    assert_eq!(p.producers.len(), 10);
+    assert_eq!(p.send(A, 0, None), Ok(Repeated { base_offset: 0 }));
+
+    p.producers.expire(START);
+    assert!(p.producers.is_empty());
 }
