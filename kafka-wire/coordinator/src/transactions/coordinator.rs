@@ -58,7 +58,8 @@ pub enum Output<T> {
         transactional_id: KafkaString,
         /// The new state of the transactional id.
         record: Record,
-        /// Identifies this write. Pass it to `Transactions::stored` once the record is durable.
+        /// Identifies this write. Pass it to `Transactions::stored` once this record and all
+        /// earlier records, in every partition, are durable.
         mark: Mark,
     },
     /// Append the marker to each partition, then call [`Transactions::markers_written`]. Retry
@@ -159,10 +160,13 @@ impl<T> Transactions<T> {
     }
 
     /// Finishes a replay by requesting markers again for transactions that were committing or
-    /// aborting.
+    /// aborting. A repeated call does not request the same markers twice, because a late duplicate
+    /// could end the producer's next transaction.
     pub fn resume(&mut self, now: Timestamp) {
-        let is_ending = |state: &Transaction| matches!(state.status, Status::Ending { .. });
-        let ending = self.by_id.iter().filter(|(_, state)| is_ending(state));
+        let needs_markers = |state: &Transaction| {
+            matches!(state.status, Status::Ending { .. }) && state.serial == 0
+        };
+        let ending = self.by_id.iter().filter(|(_, state)| needs_markers(state));
         for id in ending.map(|(id, _)| id.clone()).collect::<Vec<_>>() {
             self.request_markers(now, &id);
         }

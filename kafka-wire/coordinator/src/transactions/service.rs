@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::future::poll_fn;
 use std::ops::Range;
 use std::sync::Arc;
+use std::task::Poll;
 use std::time::Duration;
 use std::{fmt, io};
 
@@ -33,13 +34,19 @@ const BACK_OFF: (Duration, Duration) = (Duration::from_millis(20), Duration::fro
 pub trait TransactionHost: Send + Sync + 'static {
     /// Starts appending a record to `__transaction_state`. Records must be appended in call order.
     ///
-    /// The write fails if this panics, or if it is not durable within 30 seconds.
+    /// The write fails if this panics, or if it is not durable within 30 seconds. If an append
+    /// fails, fail all later appends until the reload, so that the log has no gap.
     fn store(&self, transactional_id: &str, record: Record) -> Write;
 
     /// Starts appending a marker to a partition. Also report success if the partition no longer
     /// exists or rejects the marker as stale. The service retries after a failure.
     ///
-    /// For [`OFFSETS_TOPIC`](super::OFFSETS_TOPIC), also give the marker to the group coordinator.
+    /// Fail the write if the partition exists but is not loaded. A failed or dropped write must not
+    /// reach the log after a later write, because it could end the producer's next transaction.
+    ///
+    /// For [`OFFSETS_TOPIC`](super::OFFSETS_TOPIC), also give the marker to the group coordinator,
+    /// as [`Groups::apply_marker`](crate::groups::Groups::apply_marker) describes. Fail the write
+    /// if that coordinator has resigned.
     fn write_marker(&self, topic: &str, partition: i32, marker: &Marker) -> Write;
 
     /// Whether a topic has this partition.
@@ -100,6 +107,10 @@ impl TransactionService {
 
     /// Polls the pending writes on the calling thread and completes those that are ready, without
     /// waiting for [`run`](Self::run).
+    ///
+    /// The calling thread needs no tokio runtime, unless your host's methods or writes do. If it
+    /// has a runtime, marker retries use that runtime's timers, so they must be enabled and keep
+    /// running.
     pub fn flush(&self) {
         self.0.flush();
     }
@@ -281,6 +292,7 @@ async fn write_markers(host: Arc<dyn TransactionHost>, markers: Markers) -> Repo
             break;
         }
 
+        until_in_runtime().await;
         sleep(pause).await;
         pause = BACK_OFF.1.min(pause * 2);
     }
@@ -289,4 +301,14 @@ async fn write_markers(host: Arc<dyn TransactionHost>, markers: Markers) -> Repo
         hosted.ending.remove(&markers.transactional_id);
         hosted.transactions.markers_written(hosted.host.now(), &markers);
     })
+}
+
+/// Stays pending while `flush` polls it outside a runtime, where creating a timer would panic. It
+/// needs no waker, because `flush` wakes `run` whenever it leaves a job pending.
+async fn until_in_runtime() {
+    poll_fn(|_| match tokio::runtime::Handle::try_current() {
+        Ok(_) => Poll::Ready(()),
+        Err(_) => Poll::Pending,
+    })
+    .await;
 }

@@ -101,7 +101,8 @@ pub(super) struct Transaction {
     pub(super) updated: Timestamp,
     pub(super) protocol: Protocol,
     /// A serial number that is copied into `Markers`. It distinguishes this transaction's markers
-    /// from the markers of earlier transactions.
+    /// from the markers of earlier transactions. It is 0 in a replayed state until markers are
+    /// requested.
     pub(super) serial: u64,
 }
 

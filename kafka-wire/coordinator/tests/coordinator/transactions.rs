@@ -4,5 +4,7 @@ mod coordinator;
 mod partition;
 mod read_committed;
 mod renewal;
+#[cfg(feature = "server")]
+mod service;
 mod storage;
 mod support;
