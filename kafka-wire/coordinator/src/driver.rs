@@ -27,6 +27,8 @@ const MAX_WAITING_BYTES: usize = 256 << 20;
 /// The number of bytes that each pending write counts toward `MAX_WAITING_BYTES`, in addition to
 /// the size of its records.
 const WRITE_OVERHEAD: usize = 512;
+/// Longer write timeouts are capped at about 30 years, so that a deadline cannot overflow.
+const MAX_WRITE_TIMEOUT: Duration = Duration::from_secs(30 * 365 * 24 * 60 * 60);
 
 pub(crate) type BoxFuture<T> = Pin<Box<dyn Future<Output = T> + Send>>;
 
@@ -43,7 +45,8 @@ impl Write {
     /// Creates a write that becomes durable when `stored` succeeds.
     ///
     /// The service awaits writes in order, without holding its lock. It drops `stored` if an
-    /// earlier write fails or if this write times out.
+    /// earlier write fails, if this write times out, or if the coordinator resigns or is replaced.
+    /// So start the write before you call this, and only wait for its result in `stored`.
     pub fn later(stored: impl Future<Output = io::Result<()>> + Send + 'static) -> Self {
         Self(Some(Box::pin(stored)))
     }
@@ -94,6 +97,10 @@ pub(crate) trait Machine: Sized + Send + 'static {
     fn stored(&mut self, mark: Mark);
     fn resign(&mut self);
     fn has_resigned(&self) -> bool;
+    /// Takes the error that made the coordinator resign without a call to `resign`.
+    fn take_failure(&mut self) -> Option<io::Error> {
+        None
+    }
 }
 
 /// An asynchronous operation that a coordinator is waiting for.
@@ -337,13 +344,17 @@ impl<M: Machine> State<M> {
             }
         }
         if self.machine.has_resigned() {
+            if let Some(error) = self.machine.take_failure() {
+                self.failure.get_or_insert(error);
+            }
             self.waiting.clear();
             self.waiting_bytes = 0;
         }
     }
 
     fn wait_for(&mut self, size: usize) {
-        self.waiting.push_back((Instant::now() + self.machine.write_timeout(), size));
+        let timeout = self.machine.write_timeout().min(MAX_WRITE_TIMEOUT);
+        self.waiting.push_back((Instant::now() + timeout, size));
         self.waiting_bytes += size;
         if self.waiting_bytes > MAX_WAITING_BYTES && self.waiting.len() > 1 {
             self.fail(io::Error::other("more than 256 MiB of records are waiting to be stored"));

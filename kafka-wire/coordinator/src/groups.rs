@@ -113,7 +113,8 @@ pub enum Output<T> {
         /// The producer whose transaction the records belong to, or `None` if they are not
         /// transactional. Store the producer with the records.
         producer: Option<Producer>,
-        /// Identifies this write. Pass it to `Groups::stored` once the records are durable.
+        /// Identifies this write. Pass it to `Groups::stored` once these records and all earlier
+        /// records are durable.
         mark: Mark,
     },
     /// Send a response. Every request gets exactly one.
@@ -136,6 +137,9 @@ pub struct Groups<T> {
     waiting: BTreeMap<Ticket, (T, ApiVersion)>,
     tickets: u64,
     resigned: bool,
+    /// Set if the coordinator resigned because it could not encode a record, until the service
+    /// reports that.
+    has_unreported_failure: bool,
 }
 
 impl<T> Groups<T> {
@@ -167,6 +171,7 @@ impl<T> Groups<T> {
             waiting: BTreeMap::new(),
             tickets: 0,
             resigned: false,
+            has_unreported_failure: false,
         }
     }
 
@@ -299,6 +304,16 @@ impl<T> Groups<T> {
 
     /// Applies a transaction marker, which commits or discards a producer's transactional offsets.
     /// Call this when you append the marker to `__consumer_offsets`, and when you replay it.
+    ///
+    /// If the coordinator [has resigned](Self::has_resigned), fail the marker write instead, so
+    /// that it is retried. Otherwise the next coordinator can miss the marker, and commit aborted
+    /// offsets with the producer's next transaction. If the append fails after this call,
+    /// [`resign`](Self::resign) and reload.
+    ///
+    /// This method does not check epochs, so a late duplicate ends the producer's next transaction.
+    /// If markers come from other nodes, track the batches of `__consumer_offsets` in a
+    /// `PartitionProducers`, and apply only the markers that pass
+    /// [`check_marker`](crate::transactions::PartitionProducers::check_marker).
     pub fn apply_marker(&mut self, marker: &Marker) {
         self.coordinator.markers.push(marker.producer_id, Some(marker.producer_epoch));
         self.coordinator.end_transaction(marker.producer_id, marker.committed);
@@ -383,6 +398,7 @@ impl<T> Groups<T> {
     fn flush(&mut self) {
         let cx = &mut self.coordinator.cx;
         if std::mem::take(&mut cx.unwritable) {
+            self.has_unreported_failure |= !self.resigned;
             return self.resign();
         }
 

@@ -22,6 +22,7 @@ pub trait GroupHost: Send + Sync + 'static {
     /// Starts an atomic append to `__consumer_offsets`, ordered after all earlier appends.
     ///
     /// The write fails if this panics, or if it is not durable within `offsets.commit.timeout.ms`.
+    /// If an append fails, fail all later appends until the reload, so that the log has no gap.
     fn store(&self, records: Vec<Record>, producer: Option<Producer>) -> Write;
 
     /// Decides whether a request may access a resource on this node. The default allows everything.
@@ -73,7 +74,9 @@ impl GroupService {
     /// time, and processes the outputs. Use this to report topic changes and transaction markers.
     ///
     /// When you apply a transaction marker, also start its log write inside `change`. The marker
-    /// then has the same order relative to offset commits in the log as it has in memory.
+    /// then has the same order relative to offset commits in the log as it has in memory. `change`
+    /// also runs on a resigned coordinator, whose state a reload discards, so check
+    /// [`Groups::has_resigned`] first.
     pub fn with<R>(&self, change: impl FnOnce(&mut Groups<Waiter>, Timestamp) -> R) -> R {
         self.0.with(|hosted, now| change(&mut hosted.groups, now))
     }
@@ -101,7 +104,8 @@ impl GroupService {
     ///
     /// A write that timed out may still reach the log, so fence that write before you load the new
     /// coordinator. This method also returns an error if more than 256 MiB of records are waiting
-    /// to be written.
+    /// to be written, or if a record has a string that is too long to encode. It does not return
+    /// when you call [`Groups::resign`]; use [`wait_until`](Self::wait_until) to detect that.
     pub async fn run(&self) -> io::Error {
         self.0.run().await
     }
@@ -265,5 +269,11 @@ impl Machine for Hosted {
 
     fn has_resigned(&self) -> bool {
         self.groups.has_resigned()
+    }
+
+    fn take_failure(&mut self) -> Option<io::Error> {
+        let text = "cannot encode a record for the coordinator log; \
+                    keep ids and names within 32,767 bytes";
+        std::mem::take(&mut self.groups.has_unreported_failure).then(|| io::Error::other(text))
     }
 }

@@ -4,6 +4,7 @@ use std::io;
 use std::sync::atomic::AtomicI64;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, OnceLock};
+use std::time::Duration;
 
 use kafka_coordinator::groups::{
     GroupHost, GroupRequest, GroupService, GroupState, Groups, Resource, Write,
@@ -15,6 +16,7 @@ use kafka_wire::tokio::Client;
 use kafka_wire::{ErrorCode, KafkaMessage};
 use tokio::io::DuplexStream;
 use tokio::sync::{mpsc, oneshot};
+use tokio::time::timeout;
 
 use super::support::{START, commit, config, consumer_join, join, topic};
 
@@ -219,4 +221,25 @@ async fn write_future_can_call_the_service_without_deadlock() {
     let service = slot.get_or_init(|| GroupService::new(groups(0), host));
     let response = connect(service).await.send_at(&commit("g", 0, 5, ""), 9).await.unwrap();
     assert_eq!(response.topics[0].partitions[0].error_code, ErrorCode::NONE);
+}
+
+#[tokio::test(start_paused = true)]
+async fn run_reports_an_unencodable_record_but_not_an_explicit_resignation() {
+    let service = GroupService::new(groups(0), Host::default());
+    let run = || timeout(Duration::from_secs(60), service.run());
+    let request = commit(&"g".repeat(32_768), 0, 5, "");
+    let send = async || service.ask_as_host(8, request.clone().into()).await;
+
+    let (error, _) = tokio::join!(run(), send());
+    assert!(error.unwrap().to_string().starts_with("cannot encode a record"));
+
+    // An unreported failure does not outlive its coordinator.
+    service.replace(groups(0));
+    send().await;
+    service.replace(groups(0));
+    run().await.unwrap_err();
+
+    service.with(|groups, _| groups.resign());
+    send().await;
+    run().await.unwrap_err();
 }
