@@ -6,8 +6,11 @@
 //!
 //! After each call to a state machine, [take the records](ShareState::take_records) and append them
 //! to its log. Respond to the client once these and all earlier records are durable. If a write
-//! fails, discard the state machine and replay the log into a new one. With the `server` feature,
-//! `ShareService` does all this on tokio.
+//! fails, discard the state machine and replay the log into a new one. After every replay into
+//! [`ShareGroups`], call [`ShareGroups::resume`], or dead members keep their partitions forever.
+//!
+//! With the `server` feature, `ShareService` stores the records, delays the responses and fires the
+//! timers on tokio. It neither replays nor resumes, so do both before you call its `replace`.
 
 mod acknowledge;
 mod assignor;

@@ -30,6 +30,9 @@ const NOT_STARTED: i64 = -1;
 /// Every persistent change is stored as a full `ShareSnapshot`, whose size depends on the number of
 /// in-flight records. Replay therefore needs only the latest record for each key. Locks are not
 /// persisted.
+///
+/// Replay ignores the `ShareUpdate` records that Kafka writes between snapshots. If you import
+/// Kafka's log, records that were acknowledged after the last snapshot are delivered again.
 #[derive(Debug, Default)]
 pub struct SharePartitions {
     groups: BTreeMap<KafkaString, BTreeMap<PartitionId, Partition>>,

@@ -64,6 +64,9 @@ impl<S: ShareState> ShareService<S> {
 
     /// Installs a state machine that you have loaded from the log, or resigns as coordinator if
     /// `state` is `None`. Do not call this from within the future of a `Write`.
+    ///
+    /// Call [`ShareGroups::resume`](super::ShareGroups::resume) on loaded groups first. Otherwise,
+    /// a loaded member that sends no more heartbeats never times out, and keeps its partitions.
     pub fn replace(&self, state: Option<S>) {
         self.0.replace(|hosted| hosted.state = state);
     }

@@ -32,7 +32,8 @@ pub struct Offer {
     pub from: i64,
     /// The offsets of each batch, in order.
     pub batches: Vec<Range<i64>>,
-    /// The offsets of batches that must not be delivered, such as aborted batches.
+    /// The offsets of batches that must not be delivered, such as aborted batches. The ranges may
+    /// be in any order, and may overlap.
     pub hidden: Vec<Range<i64>>,
 }
 
@@ -104,13 +105,12 @@ impl Window {
     }
 
     /// Archives the records that were just acquired but must not be delivered, such as records of
-    /// aborted transactions. `taken` holds the acquired offsets, and `hidden` holds the offsets
-    /// that must not be delivered.
+    /// aborted transactions. `taken` holds the acquired offsets in ascending order, and `hidden`
+    /// holds the offsets that must not be delivered, in any order.
     fn hide(&mut self, hidden: &[Range<i64>], taken: &[Range<i64>]) {
-        for taken in taken {
-            let later =
-                hidden.iter().skip(hidden.partition_point(|range| range.end <= taken.start));
-            for hidden in later.take_while(|hidden| hidden.start < taken.end) {
+        for hidden in hidden {
+            let later = taken.iter().skip(taken.partition_point(|range| range.end <= hidden.start));
+            for taken in later.take_while(|taken| taken.start < hidden.end) {
                 let overlap = hidden.start.max(taken.start)..hidden.end.min(taken.end);
                 self.change(overlap, |run| run.status = Status::Archived);
                 self.is_changed = true;
