@@ -4,6 +4,9 @@ use std::collections::VecDeque;
 
 /// A sequence number that identifies one of a coordinator's log writes. Later writes have greater
 /// marks.
+///
+/// A mark is valid only for the coordinator that issued it. Discard pending marks when you reload,
+/// because they would confirm writes of the new coordinator that are not durable yet.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Mark(u64);
 

@@ -92,11 +92,17 @@ impl TransactionHost for Host {
     fn write_marker(&self, topic: &str, index: i32, marker: &Marker) -> Write {
         if topic == OFFSETS_TOPIC {
             // Write inside the closure, so that markers and offset commits are logged in order.
-            self.broker.groups.with(|groups, _| {
+            return self.broker.groups.with(|groups, _| {
+                // A reload may already have read the log. Fail, so that the service retries.
+                if groups.has_resigned() {
+                    return Write::later(async { Err(std::io::Error::other("reloading groups")) });
+                }
                 self.offsets.0.lock().unwrap().push(Entry::Marker(*marker));
                 groups.apply_marker(marker);
+                Write::done()
             });
-        } else if let Ok(partition) = find(&mut self.broker.topics(), topic, index) {
+        }
+        if let Ok(partition) = find(&mut self.broker.topics(), topic, index) {
             // A marker that the partition rejects is outdated, and counts as written.
             let (offset, now) = (partition.end(), self.now());
             if partition.producers.check_marker(marker, offset, now).is_ok() {
@@ -248,6 +254,16 @@ fn add_transactions(server: Server, host: Host, epoch: i32) -> std::io::Result<S
 
     let server = server.with_apis::<CoordinatorApi, _>(Arc::new(transactions.clone()));
     Ok(server.with_apis::<NodeApi, _>(Arc::new(Node { broker, transactions })))
+}
+
+/// Runs the group coordinator until it needs a reload.
+async fn run_until_resigned(service: &GroupService) -> std::io::Error {
+    let resigned = service.wait_until(|groups| groups.has_resigned().then_some(()));
+    tokio::select! {
+        biased;
+        error = service.run() => error,
+        () = resigned => std::io::Error::other("the group coordinator resigned"),
+    }
 }
 
 // The rest stands in for `examples/small_broker`, with the lines that the guide inserts into it.

@@ -155,3 +155,35 @@ async fn producer_gets_retriable_errors_without_a_coordinator() {
     let code = commit_offset(&mut client, producer, 7, 5).await;
     assert_eq!(code, ErrorCode::COORDINATOR_LOAD_IN_PROGRESS);
 }
+
+#[tokio::test(start_paused = true)]
+async fn abort_marker_during_a_group_reload_reaches_the_new_coordinator() {
+    let (server, broker, offsets) = start();
+    let mut client = Client::new(stream(&server).0, None);
+    let init = InitProducerIdRequest {
+        transactional_id: Some("t".into()),
+        transaction_timeout_ms: 60_000,
+        ..Default::default()
+    };
+    let response = client.send_at(&init, 4).await.unwrap();
+    let producer = Producer { id: response.producer_id, epoch: response.producer_epoch };
+    assert_eq!(commit_offset(&mut client, producer, 50, 5).await, ErrorCode::NONE);
+
+    broker.groups.with(|groups, _| groups.resign());
+    run_until_resigned(&broker.groups).await;
+    let mut loaded = Groups::new(GroupConfig::default(), 2);
+    for entry in offsets.0.lock().unwrap().iter() {
+        let Entry::Record(record, producer_id) = entry else { panic!("unexpected marker") };
+        loaded.replay(record, *producer_id).unwrap();
+    }
+
+    // InitProducerId aborts the open transaction, and succeeds once its marker is written.
+    client.send_at(&init, 4).await.unwrap();
+    broker.groups.replace(loaded);
+    tokio::time::sleep(std::time::Duration::from_secs(10)).await;
+    assert_eq!(client.send_at(&init, 4).await.unwrap().error_code, ErrorCode::NONE);
+
+    // The producer's next commit finds no pending offset.
+    broker.groups.with(|groups, _| groups.end_transaction(producer.id, true));
+    assert_eq!(committed(&broker, &offsets), [None; 2]);
+}
