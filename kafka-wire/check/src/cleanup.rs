@@ -2,7 +2,7 @@
 
 use kafka_wire::{ApiKey, ErrorCode};
 
-use crate::request::{Request, Route};
+use crate::request::{Request, Route, request};
 use crate::session::{Kind, Session};
 use crate::steps::groups::{delete_group, describe_group};
 use crate::steps::topics::{delete_topic, metadata};
@@ -30,6 +30,9 @@ pub(crate) fn clean_up(t: &Session<'_>) -> Vec<String> {
                 (Kind::Topic, Err(Stop::Skip(_))) => {
                     t.supports(ApiKey::DELETE_TOPICS) && topic_exists(t, name)
                 }
+                (Kind::Group, Err(Stop::Skip(_))) => {
+                    t.supports(ApiKey::DELETE_GROUPS) && group_exists(t, name)
+                }
                 (_, Err(stop)) => matches!(stop, Stop::Wrong(..) | Stop::Late(..)),
             };
             if is_left {
@@ -52,6 +55,12 @@ fn remove_topic(t: &Session<'_>, name: &str) {
 /// not deleting them.
 fn topic_exists(t: &Session<'_>, name: &str) -> bool {
     stop::catch(&mut || drop(t.send(metadata(name).since(4).setup()).one("topics").ok())).is_ok()
+}
+
+/// Same as [`topic_exists`], for a group. Unlike DescribeGroups, ListGroups covers all group types.
+fn group_exists(t: &Session<'_>, group: &str) -> bool {
+    let list = || request!(LIST_GROUPS {}).to(Route::Group(group.to_owned())).setup();
+    stop::catch(&mut || drop(t.send(list()).get("groups").find("group_id", group))).is_ok()
 }
 
 fn remove_group(t: &Session<'_>, group: &str) {

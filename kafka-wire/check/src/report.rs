@@ -18,6 +18,8 @@ pub struct Report {
 
 impl Report {
     /// Returns `true` if there are no failures other than known differences.
+    ///
+    /// A skipped check is not a failure, so this can be `true` even if the user has no permissions.
     #[must_use]
     pub fn is_ok(&self) -> bool {
         self.outcomes.iter().all(|each| each.is_known || !matches!(each.verdict, Verdict::Fail(_)))

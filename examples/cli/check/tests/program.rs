@@ -10,9 +10,9 @@ use kafka_check::{Options, Report, Verdict, Versions};
 use kafka_test_cluster::Cluster;
 use kafka_test_cluster::kafka_wire::blocking::Client;
 use kafka_test_cluster::kafka_wire::messages::{
-    CreatePartitionsRequest, CreateTopicsRequest, DeleteRecordsRequest, DeleteTopicsRequest,
-    FetchRequest, IncrementalAlterConfigsRequest, InitProducerIdRequest, JoinGroupRequest,
-    ListGroupsRequest, MetadataRequest, ProduceRequest, SyncGroupRequest,
+    CreatePartitionsRequest, CreateTopicsRequest, DeleteGroupsRequest, DeleteRecordsRequest,
+    DeleteTopicsRequest, FetchRequest, IncrementalAlterConfigsRequest, InitProducerIdRequest,
+    JoinGroupRequest, ListGroupsRequest, MetadataRequest, ProduceRequest, SyncGroupRequest,
 };
 use kafka_test_cluster::kafka_wire::{ApiKey, ErrorCode};
 
@@ -199,6 +199,22 @@ fn undeletable_topic_is_reported_as_a_leftover() {
     let left: Vec<_> = report.outcomes.iter().flat_map(|each| each.leftovers.clone()).collect();
     assert_eq!(left, cluster.topics().into_keys().collect::<Vec<_>>());
     assert_eq!(left.len(), 1);
+}
+
+#[test]
+fn undeletable_group_is_reported_as_a_leftover_only_if_it_exists() {
+    let cluster = cluster();
+    let denied = ErrorCode::GROUP_AUTHORIZATION_FAILED;
+    let leftovers = || {
+        let report = run(&cluster, &["group_admin/group_is_listed"]);
+        report.outcomes.iter().flat_map(|each| &each.leftovers).count()
+    };
+
+    let _deletions = cluster.fault::<DeleteGroupsRequest>().always().error(denied);
+    assert_eq!(leftovers(), 1);
+
+    let _joins = cluster.fault::<JoinGroupRequest>().always().error(denied);
+    assert_eq!(leftovers(), 0);
 }
 
 #[test]
