@@ -172,6 +172,9 @@ impl Server {
     ///
     /// If SASL is not configured but the enum lists these two APIs, the server responds to them
     /// with `ILLEGAL_SASL_STATE`, like a Kafka listener without SASL.
+    ///
+    /// Reject a client in the mechanism, or in a [`Hook`] before [`Call::run`]. If a hook replaces
+    /// a successful SaslAuthenticate response with an error, **the client stays authenticated**.
     #[must_use]
     pub fn with_sasl<M>(self, mechanisms: M) -> Self
     where

@@ -143,6 +143,9 @@ impl Config {
     ///
     /// An unknown name is an error. Kafka configs that have no effect in this broker are listed in
     /// a single warning.
+    ///
+    /// **Settings such as `listeners` and `ssl.client.auth` do not enable TLS or SASL here.**
+    /// Configure both on the [server](crate::Broker::server).
     pub fn set(mut self, name: &str, value: impl fmt::Display) -> Self {
         self.settings.push((name.into(), value.to_string()));
         self

@@ -160,7 +160,7 @@ impl<R> Answer<R> {
     ///
     /// # Errors
     /// If the response is not deferred and `change` fails. The effects of the handler that produced
-    /// the response are not rolled back.
+    /// the response are not rolled back, but its throttle time is dropped.
     pub async fn and_then<T, F>(self, change: impl FnOnce(R) -> F + Send + 'static) -> Reply<T>
     where
         R: Send + 'static,
