@@ -6,6 +6,9 @@
 //! type, and the two implementations can be tested against each other. Schema-driven decoding is as
 //! strict as derived decoding and returns the same errors, but it is slower.
 //!
+//! Trees and values do not hide secrets, even in `Debug` output. Use `explain::Secrets` to mask
+//! them.
+//!
 //! ```
 //! use kafka_wire::inspect::{sample_frame, schema_json, Tree};
 //! use kafka_wire::messages::EndQuorumEpochRequest;

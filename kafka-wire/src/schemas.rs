@@ -128,8 +128,9 @@ impl Schemas {
         &self.errors
     }
 
-    /// Warnings about parts of the files that were ignored or reinterpreted. These warnings never
-    /// affect the encoding.
+    /// Warnings about parts of the files that were ignored or reinterpreted. Two of them can mean
+    /// that the encoding is not the intended one: a missing `flexibleVersions` is read as `"none"`,
+    /// and text after the schema's closing brace is ignored.
     #[must_use]
     pub fn notes(&self) -> &[Error] {
         &self.notes
@@ -159,7 +160,7 @@ impl Schemas {
 }
 
 impl OwnedMessage {
-    /// Parses one schema.
+    /// Parses one schema like [`Schemas::parse_each`], but discards the [notes](Schemas::notes).
     ///
     /// # Errors
     /// Returns the first error in the schema.

@@ -25,9 +25,9 @@ pub struct Guess {
     pub versions: VersionRange,
     /// The framing around the message.
     pub form: Form,
-    /// Reasons for the guess.
+    /// Reasons for the guess. They quote strings from the input, which may be secret.
     pub reasons: Vec<String>,
-    /// Reasons against the guess.
+    /// Reasons against the guess. They can also quote strings from the input.
     pub doubts: Vec<String>,
     points: i64,
 }

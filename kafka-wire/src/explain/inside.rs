@@ -110,6 +110,13 @@ impl Context {
 /// are omitted, such as the metadata of protocols other than `consumer`, and records of unknown
 /// types.
 ///
+/// The result holds all decompressed batches, and **their total size is unlimited by default**. For
+/// untrusted input, pass a [total limit](RecordsOptions::with_total_limit) to
+/// [`Context::with_records_options`].
+///
+/// Only `bytes` fields are reported as secrets. [`Secrets`](super::Secrets) also finds passwords in
+/// config values.
+///
 /// ```
 /// use kafka_wire::explain::{Context, What, inside};
 /// use kafka_wire::inspect::Tree;

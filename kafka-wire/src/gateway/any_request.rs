@@ -14,6 +14,10 @@ macro_rules! any_request {
         /// Any decoded request of Kafka 4.4. A request whose API or version has no built-in schema
         /// stays undecoded.
         ///
+        /// An unstable version, such as InitProducerId 6, also stays undecoded. An unknown version
+        /// of ApiVersions is an error. A gateway that checks or rewrites requests should reject
+        /// undecoded requests instead of forwarding them.
+        ///
         /// This is an ordinary `#[kafka(requests)]` enum; see
         /// [`Requests`](crate::requests::Requests). Using it links the decoders of all requests
         /// into your binary. Prefer an enum of only the requests you serve, or
@@ -25,7 +29,7 @@ macro_rules! any_request {
         #[allow(clippy::large_enum_variant, reason = "requests are moved once, and a box is an allocation")]
         pub enum AnyRequest {
             $($(#[$doc])* $variant($request),)*
-            /// A request whose API or version has no built-in schema.
+            /// A request whose API or version has no stable built-in schema.
             #[kafka(fallback)]
             Undecoded(RequestFrame),
         }

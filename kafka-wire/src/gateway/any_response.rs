@@ -44,6 +44,9 @@ macro_rules! any_response {
             /// Encodes the response as a frame with `header` in `version`. An undecoded response
             /// ignores `version` and keeps its original one.
             ///
+            /// To forward a response, pass its frame's [`version`](ResponseFrame::version), not the
+            /// request's. They differ if a server rejects the version of an ApiVersions request.
+            ///
             /// # Errors
             /// If the message does not have `version`, or if a value cannot be encoded in it.
             pub fn to_frame(

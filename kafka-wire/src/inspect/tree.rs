@@ -23,8 +23,9 @@ use crate::version::ApiVersion;
 /// elements.
 ///
 /// The tree's rows count against [`DecodeOptions::memory_limit`], and so does the dynamic value
-/// that can be built from them. Rows for record batches use at most half of that limit; records
-/// that do not fit are reported in a single row.
+/// that can be built from them. The rows of each records field use at most half of the remaining
+/// memory; records that do not fit are reported in a single row. A message with many records fields
+/// can therefore still exceed the limit. [`read`](super::read) builds no rows for records.
 #[derive(Clone)]
 pub struct Tree<'a> {
     schema: &'static MessageSchema,

@@ -10,6 +10,9 @@ use crate::version::ApiVersion;
 
 /// Encodes a message, using only its schema. See [`read`](super::read).
 ///
+/// A tagged field that holds its default is omitted, even if it is `optional`. Reading and writing
+/// such a field therefore turns `Some(default)` into `None`.
+///
 /// # Errors
 /// Same as [`to_bytes`](crate::KafkaMessage::to_bytes). Also fails if the value does not match the
 /// schema.
