@@ -40,6 +40,7 @@
 //!   error, for which Kafka closes the connection.
 //! - A client may send any request before ApiVersions, with any client id or none.
 //! - A Produce request with `acks = 0` has no response: encoding one writes nothing.
+//!   The exception is [`RequestError::responder`], which does not know `acks`.
 //! - Responses must be sent in request order. Handling one request per connection at a time, as
 //!   Kafka does, guarantees this.
 

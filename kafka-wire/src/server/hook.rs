@@ -103,6 +103,9 @@ impl Call<'_> {
     /// Runs any inner hooks and then the handler. If the handler [defers](super::Answer::later) its
     /// response, this method waits for that response, and the connection's next request can start
     /// in the meantime.
+    ///
+    /// Replacing the outcome does not undo the request. For example, the client stays authenticated
+    /// after a successful SaslAuthenticate.
     pub async fn run(self) -> Outcome {
         self.decoded.run(self.context).await
     }

@@ -113,6 +113,8 @@ impl Outcome {
     /// in its `ThrottleTimeMs` field if it has one, and the connection then starts no request for
     /// that long. In a custom response with Kafka's layout, the field can have any name.
     ///
+    /// This replaces the throttle time of the handler or an inner hook, even if `time` is zero.
+    ///
     /// If the handler [deferred](super::Answer::later) its response, later requests may already
     /// have started. Use [`Answer::throttled`](super::Answer::throttled) to prevent that.
     pub fn throttled(self, time: Duration) -> Self {

@@ -138,7 +138,8 @@ impl<M> FaultBuilder<M> {
     /// A topic or partition error can be reported only for a topic that the request lists. With
     /// such a code, the fault therefore does not fire for Metadata, Fetch, ShareFetch or
     /// ShareAcknowledge requests that list no topics. Likewise, `INVALID_RECORD_STATE` does not
-    /// fire for a ShareFetch without acknowledgements.
+    /// fire for a ShareFetch without acknowledgements. DescribeLogDirs before version 3 does not
+    /// report the code.
     pub fn error(mut self, code: ErrorCode) -> Fault {
         self.conditions
             .push(Box::new(move |call, context| errors::can_report(call, context.version(), code)));
