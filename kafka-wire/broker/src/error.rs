@@ -39,8 +39,8 @@ pub enum ErrorKind {
     Config,
     /// The operation was rejected with the error code that Kafka would return.
     Refused(ErrorCode),
-    /// A store call failed or timed out, or repeated failures caused the lease to expire. A write
-    /// may still have taken effect.
+    /// A store call failed, timed out or was cancelled, or repeated failures caused the lease to
+    /// expire. A write may still have taken effect.
     Store,
     /// The store returned corrupt data. The message identifies the log and offset.
     Damaged,
@@ -119,6 +119,14 @@ impl Error {
             escape_control_chars(error.with_causes())
         );
         Self::caused(ErrorKind::Store, text, Some(error.into()))
+    }
+
+    /// Creates the error for a store call whose task was dropped. As after a timeout, the call may
+    /// still take effect.
+    pub(crate) fn task_dropped() -> Self {
+        let text = "a store call was cancelled because its tokio runtime shut down; call the broker \
+                    from a runtime that keeps running";
+        Self::new(ErrorKind::Store, text)
     }
 
     pub(crate) fn damaged(log: &LogName, offset: i64, cause: impl Display) -> Self {

@@ -2,6 +2,7 @@
 //! Every result, including a rejection, is returned only while the lease is valid.
 
 use std::ops::Range;
+use std::pin::pin;
 use std::sync::Arc;
 
 use kafka_wire::ErrorCode;
@@ -47,7 +48,8 @@ impl Broker {
     /// Returns all topics except Kafka's internal topics, sorted by name.
     ///
     /// # Errors
-    /// Fails if the broker has stopped or has no lease.
+    /// Fails if the broker has stopped or has lost its [lease](crate::Config::with_lease). If the
+    /// lease is disabled, this method succeeds even after shutdown.
     pub async fn topics(&self) -> Result<Vec<TopicInfo>, Error> {
         let topics = async {
             let state = self.state();
@@ -60,8 +62,8 @@ impl Broker {
     /// Looks up a topic by name, including internal topics.
     ///
     /// # Errors
-    /// Returns `Refused(UNKNOWN_TOPIC_OR_PARTITION)` if the topic does not exist. Also fails if the
-    /// broker has stopped or has no lease.
+    /// Returns `Refused(UNKNOWN_TOPIC_OR_PARTITION)` if the topic does not exist. Also fails
+    /// whenever [`topics`](Self::topics) does.
     pub async fn topic(&self, name: &str) -> Result<TopicInfo, Error> {
         let topic = async {
             let state = self.state();
@@ -98,6 +100,9 @@ impl Broker {
     /// password. Only salted hashes are stored. Deriving them blocks the calling thread for several
     /// milliseconds.
     ///
+    /// **An empty password is accepted**, and lets anyone authenticate as this user with SCRAM.
+    /// Reject it yourself, especially if it comes from an environment variable that may be unset.
+    ///
     /// # Errors
     /// Fails if the name is empty or longer than 1,000 bytes, the limit of 10,000 users is reached,
     /// or the store fails.
@@ -122,8 +127,18 @@ impl Broker {
         self.under_lease(stored).await?
     }
 
-    /// Appends records as one batch, and returns its base offset once it is durable. The topic's
-    /// size, key and timestamp restrictions do not apply.
+    /// Appends records as one batch, and returns its base offset once it is durable.
+    ///
+    /// The records are stored as given, so an import keeps its timestamps. This method ignores the
+    /// topic's `compression.type`, `message.timestamp.type=LogAppendTime`, and its size, key and
+    /// timestamp restrictions. As a result:
+    /// - Time-based retention can delete a record with an old timestamp at its next check. A future
+    ///   timestamp keeps it from deleting that record and all later ones.
+    /// - On a compacted topic, compaction removes records without a key.
+    /// - By default, librdkafka cannot read past a batch of over 100 MB
+    ///   (`receive.message.max.bytes`), so split a large import into several calls.
+    ///
+    /// If you drop the future, for example after a timeout, the batch may still be stored.
     ///
     /// # Errors
     /// Fails if the partition does not exist, the topic is internal, or the store fails. After a
@@ -179,9 +194,11 @@ impl Broker {
         self.under_lease(offsets).await
     }
 
-    /// Reads about `max_bytes` of records starting at `offset`, with `read_uncommitted` isolation.
-    /// The result includes records from aborted and open transactions, and is empty only at the end
-    /// of the log.
+    /// Reads records starting at `offset`, with `read_uncommitted` isolation. The result includes
+    /// records from aborted and open transactions, and is empty only at the end of the log.
+    ///
+    /// This method reads whole batches until their stored, compressed size reaches `max_bytes`, so
+    /// the result can be much larger. To limit its decompressed size, use a [`cursor`](Self::cursor).
     ///
     /// # Errors
     /// Returns `Refused(OFFSET_OUT_OF_RANGE)` if `offset` is outside the log. Also fails if the
@@ -220,9 +237,14 @@ impl Broker {
         &self,
         call: impl Future<Output = Result<T, Error>>,
     ) -> Result<T, Error> {
-        self.storage().confirm_lease().await?;
-        let result = call.await;
-        self.storage().confirm_lease().await.and(result)
+        let storage = self.storage();
+        // Without a lease, a write that is in flight when the broker stops can still be acknowledged.
+        if storage.lease.is_off() {
+            return call.await;
+        }
+        storage.confirm_lease().await?;
+        let result = storage.cancel_on_stop(pin!(call)).await;
+        storage.confirm_lease().await.and(result)
     }
 
     fn log(&self, topic: &str, partition: i32) -> Result<Arc<PartitionLog>, ErrorCode> {

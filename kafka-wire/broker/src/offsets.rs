@@ -1,5 +1,7 @@
 //! Lets the application commit and fetch group offsets through the group coordinator.
 
+use std::pin::pin;
+
 use kafka_coordinator::groups::{GroupRequest, GroupResponse};
 use kafka_wire::messages::offset_commit::*;
 use kafka_wire::messages::offset_fetch::*;
@@ -19,8 +21,9 @@ impl Broker {
     /// Commits a group's offset for a partition, and returns once the commit is durable. Kafka's
     /// tools then show the group and its lag.
     ///
-    /// The offset expires `offsets.retention.minutes` (7 days by default) after its last commit,
-    /// like the offsets of any group that has no members.
+    /// The offset expires `offsets.retention.minutes` (7 days by default) after its last commit.
+    /// However, if consumers with the classic protocol have used the group, that period starts when
+    /// the last one left, and commits do not extend it. Use a group id that no consumer has joined.
     ///
     /// # Errors
     /// Returns `Refused(UNKNOWN_TOPIC_ID)` if the topic was deleted, `Refused(UNKNOWN_MEMBER_ID)`
@@ -73,7 +76,8 @@ impl Broker {
             let mut partitions = response.topics.iter().flat_map(|topic| &topic.partitions);
             partitions.try_for_each(|partition| check(partition.error_code))
         };
-        self.under_lease(commit).await
+        // A coordinator completes no writes after the broker has stopped.
+        self.under_lease(self.storage().cancel_on_stop(pin!(commit))).await
     }
 
     /// Returns a group's committed offset for a partition, if any. Offsets in open transactions are
@@ -125,7 +129,8 @@ impl Broker {
             let leader_epoch = found.committed_leader_epoch;
             Ok((offset >= 0).then_some(Position { offset, leader_epoch }))
         };
-        self.under_lease(fetch).await
+        // The response waits for earlier commits, which never complete after the broker has stopped.
+        self.under_lease(self.storage().cancel_on_stop(pin!(fetch))).await
     }
 
     async fn call_coordinator<R>(&self, group: &str, request: GroupRequest) -> Result<R, Error>

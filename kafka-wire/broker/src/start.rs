@@ -54,7 +54,19 @@ impl Broker {
     /// must have timers enabled, and must keep running for as long as you use the broker. If it
     /// shuts down, the broker stops one lease period later, and calls on other runtimes then fail
     /// with [`Closed`](ErrorKind::Closed). A broker without a lease does not stop, but it no longer
-    /// runs retention, compaction or group timeouts.
+    /// runs retention or compaction, and group timeouts become unreliable.
+    ///
+    /// # Calling from blocking code
+    /// Open the broker on a multi-threaded runtime, and keep that runtime's
+    /// [`Handle`](tokio::runtime::Handle). Then call `handle.block_on(broker.append(..))` from your
+    /// own threads or from `spawn_blocking`.
+    ///
+    /// Avoid other runtimes unless they keep running too. A call can start a task on the caller's
+    /// runtime, and that task can outlive the call and serve other clients:
+    /// - **An idle runtime stalls its tasks**, and every client that needs the same partition or
+    ///   coordinator. A current-thread runtime is idle outside `Runtime::block_on`.
+    /// - A runtime that shuts down drops its tasks. The broker recovers as it does after a store
+    ///   timeout, so concurrent calls can fail with [`Store`](ErrorKind::Store), and clients retry.
     ///
     /// # Errors
     /// Fails if:

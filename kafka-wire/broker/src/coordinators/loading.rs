@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering::SeqCst};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::SeqCst};
 use std::time::Duration;
 
 use kafka_coordinator::{Producer, Record, Write};
@@ -65,7 +65,12 @@ struct Slot<K: CoordinatorKind> {
     /// The leader epoch in which the coordinator was loaded, or `None` if it is not active.
     epoch: Lock<Option<i32>>,
     loading: AsyncLock,
+    is_supervised: AtomicBool,
 }
+
+/// Restarts a coordinator's task if a runtime shuts down and drops it. The timers and pending
+/// writes belong to the service, so the new task continues without a reload.
+struct SupervisorGuard<K: CoordinatorKind>(Arc<Slot<K>>);
 
 impl StateLog {
     /// Calls `apply` for each stored batch. After the replay, the coordinator can write to the log
@@ -189,6 +194,7 @@ impl<K: CoordinatorKind> Coordinators<K> {
     fn slot(&self, index: i32) -> Result<Arc<Slot<K>>, ErrorCode> {
         let mut slots = self.slots.lock();
         if let Some(slot) = slots.get(&index) {
+            slot.ensure_supervised();
             return Ok(Arc::clone(slot));
         }
 
@@ -208,8 +214,9 @@ impl<K: CoordinatorKind> Coordinators<K> {
             state_log,
             epoch: Lock::default(),
             loading: AsyncLock::default(),
+            is_supervised: AtomicBool::new(false),
         });
-        self.metadata.storage.spawn("a coordinator", Arc::clone(&slot).supervise());
+        slot.ensure_supervised();
         slots.insert(index, Arc::clone(&slot));
         Ok(slot)
     }
@@ -242,18 +249,33 @@ impl<K: CoordinatorKind> Slot<K> {
         self.loading.run(load).await
     }
 
+    /// Spawns the coordinator's task, unless it is running or is no longer needed.
+    fn ensure_supervised(self: &Arc<Self>) {
+        let storage = &self.state_log.metadata.storage;
+        if self.is_supervised.swap(true, SeqCst)
+            || self.state_log.journal.log.is_closed()
+            || storage.check_running().is_err()
+        {
+            return;
+        }
+        let guard = SupervisorGuard(Arc::clone(self));
+        storage.spawn("a coordinator", async move { guard.0.supervise().await });
+    }
+
     /// Runs the coordinator's timers and writes, and reloads the coordinator after each failure.
     /// The reload does not wait for a request, because transactions must complete even if none
     /// arrives.
-    async fn supervise(self: Arc<Self>) {
+    async fn supervise(self: &Arc<Self>) {
         let monitor = &self.state_log.metadata.storage.monitor;
         let mut failures = 0;
         while !self.state_log.journal.log.is_closed() {
-            match Arc::clone(&self).load().await {
+            match Arc::clone(self).load().await {
                 Ok(()) => {
                     failures = 0;
                     let error = K::run(&self.service).await;
                     monitor.warn("coordinator failed and will be reloaded", K::TOPIC, error);
+                    // Also unload before waiting for the lock, in case this task is dropped there.
+                    *self.epoch.lock() = None;
                     self.loading.run(async { *self.epoch.lock() = None }).await;
                 }
                 Err(error) => monitor.warn("cannot load a coordinator", K::TOPIC, error),
@@ -261,5 +283,13 @@ impl<K: CoordinatorKind> Slot<K> {
             failures += 1;
             sleep(back_off(failures)).await;
         }
+    }
+}
+
+impl<K: CoordinatorKind> Drop for SupervisorGuard<K> {
+    fn drop(&mut self) {
+        let slot = Arc::clone(&self.0);
+        slot.is_supervised.store(false, SeqCst);
+        self.0.state_log.metadata.storage.restart_task(move || slot.ensure_supervised());
     }
 }

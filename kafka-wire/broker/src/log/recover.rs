@@ -41,7 +41,8 @@ impl PartitionLog {
             let mut state = self.state();
             let is_newest =
                 |handles: &Handles| handles.records.is(failed) || handles.index.is(failed);
-            if state.health != Health::Writable || !state.handles.as_ref().is_some_and(is_newest) {
+            // An unopened log may also need a driver, if a runtime has dropped the last one.
+            if state.is_closed() || !state.handles.as_ref().is_some_and(is_newest) {
                 return;
             }
             state.health = Health::Unopened;

@@ -69,7 +69,13 @@ pub(crate) struct SharedRead {
     /// Signals that the read has completed. `Notify` wakes waiters in order, which keeps
     /// simulations deterministic; tokio's `watch` wakes them in random order.
     has_ended: Notify,
-    task: AbortHandle,
+    task: OnceLock<AbortHandle>,
+}
+
+/// Completes a shared read. If a runtime shuts down and drops this task, the read fails.
+struct ReadTask {
+    log: Arc<PartitionLog>,
+    shared: Weak<SharedRead>,
 }
 
 impl PartitionLog {
@@ -136,7 +142,8 @@ impl PartitionLog {
         id: ReadId,
         read: BoxFuture<'static, Result<ReadBatches, Error>>,
     ) -> Arc<SharedRead> {
-        let readers = &mut self.state().readers;
+        let mut state = self.state();
+        let readers = &mut state.readers;
         // Another thread may have started the same read.
         if let Some(other) = readers.join(&id) {
             return other;
@@ -145,35 +152,46 @@ impl PartitionLog {
             readers.reads.retain(|_, read| Arc::strong_count(read) > 1);
         }
 
-        let shared = Arc::new_cyclic(|shared| SharedRead {
+        let shared = Arc::new(SharedRead {
             id: id.clone(),
             began: Instant::now(),
             result: OnceLock::new(),
             has_ended: Notify::new(),
-            task: tokio::spawn(Arc::clone(self).finish(read, Weak::clone(shared))).abort_handle(),
+            task: OnceLock::new(),
         });
         readers.reads.insert(id, Arc::clone(&shared));
+        // Unlock first, because a runtime that is shutting down drops the task inside `spawn`.
+        drop(state);
+
+        let task = ReadTask { log: Arc::clone(self), shared: Arc::downgrade(&shared) };
+        shared.task.get_or_init(|| tokio::spawn(task.run(read)).abort_handle());
         shared
     }
+}
 
-    async fn finish(
-        self: Arc<Self>,
-        read: BoxFuture<'static, Result<ReadBatches, Error>>,
-        shared: Weak<SharedRead>,
-    ) {
+impl ReadTask {
+    async fn run(mut self, read: BoxFuture<'static, Result<ReadBatches, Error>>) {
         let result = catch_panic_async(read).await;
-        let result =
-            result.unwrap_or_else(|message| Err(self.storage.stop_after_panic("a read", &message)));
+        let result = result
+            .unwrap_or_else(|message| Err(self.log.storage.stop_after_panic("a read", &message)));
 
-        // Lock before upgrading: `share` holds the lock until `shared` is initialized.
-        let readers = &mut self.state().readers;
-        let Some(shared) = shared.upgrade() else { return };
+        let readers = &mut self.log.state().readers;
+        let Some(shared) = std::mem::take(&mut self.shared).upgrade() else { return };
         let is_awaited = Arc::strong_count(&shared) > 2;
         if result.is_ok() || is_awaited {
-            readers.reads.retain(|_, other| !Arc::ptr_eq(other, &shared));
+            readers.remove(&shared);
         }
-        shared.result.get_or_init(|| result);
-        shared.has_ended.notify_waiters();
+        shared.complete(result);
+    }
+}
+
+impl Drop for ReadTask {
+    fn drop(&mut self) {
+        if let Some(shared) = self.shared.upgrade() {
+            // The store has not failed, so do not save the error for the next consumer.
+            self.log.state().readers.remove(&shared);
+            shared.complete(Err(Error::task_dropped()));
+        }
     }
 }
 
@@ -213,6 +231,10 @@ impl Readers {
         self.waiting.push(Arc::downgrade(appended));
     }
 
+    fn remove(&mut self, read: &Arc<SharedRead>) {
+        self.reads.retain(|_, other| !Arc::ptr_eq(other, read));
+    }
+
     fn join(&mut self, id: &ReadId) -> Option<Arc<SharedRead>> {
         let read = self.reads.get(id)?;
         // A saved error is reported only once.
@@ -245,10 +267,17 @@ impl SharedRead {
             }
         }
     }
+
+    fn complete(&self, result: Result<ReadBatches, Error>) {
+        self.result.get_or_init(|| result);
+        self.has_ended.notify_waiters();
+    }
 }
 
 impl Drop for SharedRead {
     fn drop(&mut self) {
-        self.task.abort();
+        if let Some(task) = self.task.get() {
+            task.abort();
+        }
     }
 }

@@ -3,10 +3,12 @@
 
 use std::fmt::Display;
 use std::ops::Range;
+use std::pin::Pin;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use tokio::runtime::Handle;
 use tokio::sync::{Notify, Semaphore, SemaphorePermit};
 use tokio::time::{Instant, sleep};
 use tracing::error;
@@ -45,6 +47,8 @@ pub(crate) type Progress = Arc<dyn Fn() + Send + Sync>;
 /// share.
 pub(crate) struct Storage {
     store: Arc<dyn AnyStore>,
+    /// The runtime that opened the broker.
+    runtime: Handle,
     pub(crate) epoch: u64,
     pub(crate) clock: Arc<Clock>,
     pub(crate) limits: Limits,
@@ -150,6 +154,7 @@ impl Storage {
         let reads = limits.max_store_reads.clamp(1, Semaphore::MAX_PERMITS);
         Self {
             store,
+            runtime: Handle::current(),
             epoch,
             lease: Arc::new(OwnerLease::new(lease, Arc::clone(&clock))),
             clock,
@@ -336,6 +341,18 @@ impl Storage {
         }
     }
 
+    /// Runs `call`, and cancels it if it has to wait after the broker has stopped.
+    pub(crate) async fn cancel_on_stop<T>(
+        &self,
+        call: Pin<&mut impl Future<Output = Result<T, Error>>>,
+    ) -> Result<T, Error> {
+        tokio::select! {
+            biased;
+            result = call => result,
+            error = self.until_stopped() => Err(error),
+        }
+    }
+
     /// Spawns a background task that runs until the broker stops.
     pub(crate) fn spawn(
         self: &Arc<Self>,
@@ -352,6 +369,17 @@ impl Storage {
         task: impl Future<Output = ()> + Send + 'static,
     ) {
         start(Arc::clone(self).supervise(name, task));
+    }
+
+    /// Calls `restart` on the runtime that opened the broker, to replace a task that another runtime
+    /// dropped when it shut down. Does nothing if the broker has stopped.
+    ///
+    /// The opening runtime may be gone, or blocked on a call to the broker. Tasks therefore start on
+    /// their caller's runtime, and the next caller must also be able to restart them.
+    pub(crate) fn restart_task(self: &Arc<Self>, restart: impl FnOnce() + Send + 'static) {
+        if self.check_running().is_ok() {
+            self.runtime.spawn(Arc::clone(self).supervise("a task restart", async { restart() }));
+        }
     }
 
     /// Cancels a task when the broker stops, and stops the broker if the task panics.

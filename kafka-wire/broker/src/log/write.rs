@@ -6,6 +6,7 @@ use kafka_coordinator::Timestamp;
 use kafka_coordinator::transactions::{Checked, Marker, Verification};
 use kafka_wire::ErrorCode;
 use kafka_wire::records::{RecordBatch, RecordBatchMut, ValidatedBatch};
+use tokio::sync::oneshot::error::TryRecvError;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
 use tokio::time::sleep;
 
@@ -69,6 +70,12 @@ pub(crate) struct Appended {
 pub(crate) struct Receipt {
     pub(crate) log: Arc<PartitionLog>,
     result: oneshot::Receiver<Result<Appended, Error>>,
+}
+
+/// Fails the log, as a store timeout does, if a runtime shuts down and drops the log's driver.
+struct DriverGuard<'a> {
+    log: &'a Arc<PartitionLog>,
+    has_finished: bool,
 }
 
 enum Step {
@@ -169,7 +176,11 @@ impl PartitionLog {
     }
 
     async fn run(self: Arc<Self>) {
-        if let Err(message) = catch_panic_async(self.take_steps()).await {
+        let mut guard = DriverGuard { log: &self, has_finished: false };
+        let result = catch_panic_async(self.take_steps()).await;
+        guard.has_finished = true;
+
+        if let Err(message) = result {
             let task = format!("the driver of the log {}", self.name);
             let error = self.storage.stop_after_panic(task, &message);
             let mut state = self.state();
@@ -414,21 +425,42 @@ impl PartitionLog {
         }
     }
 
-    /// Marks the log for reopening and fails all queued jobs. Returns the backoff before the next
-    /// attempt.
+    /// Handles a failed step. Returns the backoff before the next attempt.
     fn fail(&self, error: &Error) -> std::time::Duration {
         self.storage.monitor.failed(&self.name, error);
         let now = self.storage.clock.wall();
         let mut state = self.state();
-        state.producers.roll_back(now);
-        state.fail_queued(error, now);
-
-        if state.health == Health::Writable {
-            state.health = Health::Unopened;
-        }
-        state.generation += 1;
+        state.fail(error, now);
         state.failures += 1;
         back_off(state.failures)
+    }
+}
+
+impl Drop for DriverGuard<'_> {
+    fn drop(&mut self) {
+        if self.has_finished {
+            return;
+        }
+        let storage = &self.log.storage;
+        let error = Error::task_dropped();
+        let now = storage.clock.wall();
+
+        let mut state = self.log.state();
+        if state.health != Health::Writable && !self.log.name.is_metadata() {
+            storage.mark_open_in_doubt();
+        }
+        state.fail(&error, now);
+        // The driver may have been replacing blocks.
+        state.readers.forget_reads();
+        state.is_writing = false;
+        state.is_driven = false;
+        drop(state);
+
+        let log = Arc::clone(self.log);
+        storage.restart_task(move || {
+            log.storage.monitor.warn("log operation interrupted", log.name.as_str(), error);
+            log.drive();
+        });
     }
 }
 
@@ -498,6 +530,17 @@ impl LogState {
         size
     }
 
+    /// Marks the log for reopening and fails all queued jobs.
+    fn fail(&mut self, error: &Error, now: Timestamp) {
+        self.producers.roll_back(now);
+        self.fail_queued(error, now);
+
+        if self.health == Health::Writable {
+            self.health = Health::Unopened;
+        }
+        self.generation += 1;
+    }
+
     fn fail_queued(&mut self, error: &Error, now: Timestamp) {
         for entry in std::mem::take(&mut self.queue) {
             if let QueueEntry::Append(job, _) = &entry {
@@ -531,12 +574,20 @@ impl Job {
 impl Receipt {
     /// Takes the result if it is ready.
     pub(crate) fn take(&mut self) -> Option<Result<Appended, Error>> {
-        self.result.try_recv().ok()
+        match self.result.try_recv() {
+            Ok(result) => Some(result),
+            Err(TryRecvError::Empty) => None,
+            Err(TryRecvError::Closed) => Some(Err(self.driver_error())),
+        }
     }
 
-    pub(crate) async fn wait(self) -> Result<Appended, Error> {
+    pub(crate) async fn wait(mut self) -> Result<Appended, Error> {
         self.log.drive();
-        let closed = || Err(Error::new(ErrorKind::Closed, "the broker's runtime has shut down"));
-        self.result.await.unwrap_or_else(|_| closed())
+        (&mut self.result).await.unwrap_or_else(|_| Err(self.driver_error()))
+    }
+
+    /// The error for an operation whose driver panicked or was dropped.
+    fn driver_error(&self) -> Error {
+        self.log.storage.check_running().err().unwrap_or_else(Error::task_dropped)
     }
 }

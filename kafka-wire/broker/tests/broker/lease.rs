@@ -178,7 +178,7 @@ async fn broker_detects_fencing_with_leases_disabled() {
     assert!(began.elapsed() <= 5 * SECOND);
 }
 
-fn paused_runtime() -> Runtime {
+pub(crate) fn paused_runtime() -> Runtime {
     Builder::new_current_thread().enable_time().start_paused(true).build().unwrap()
 }
 

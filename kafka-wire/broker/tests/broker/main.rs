@@ -28,6 +28,7 @@ mod reading;
 mod recompression;
 mod remote;
 mod restores;
+mod runtimes;
 #[path = "../../../../tests/support/seeded.rs"]
 mod seeded;
 mod sequences;
