@@ -72,6 +72,10 @@ impl Listener {
             .map_err(|error| self.describe_error(&error))
     }
 
+    pub(crate) fn uses_tls(&self) -> bool {
+        self.security.tls.is_some()
+    }
+
     /// Returns the listener's name and a watch channel with its certificate's expiry time. Returns
     /// `None` if the listener does not use TLS.
     pub(crate) fn expiry(&self) -> Option<(String, watch::Receiver<Option<i64>>)> {

@@ -23,6 +23,7 @@ use crate::listener::{self, Listener};
 use crate::opened::Opened;
 use crate::security::SecuritySettings;
 use crate::state::{Report, Role, Served, State};
+use crate::tls::check_reload_thread;
 use crate::traffic::Traffic;
 
 pub(crate) struct Process {
@@ -179,6 +180,10 @@ impl Process {
         spawned: &mut JoinSet<()>,
     ) -> Result<(), Failure> {
         let Opened { broker, server, probes, tasks, stop: stop_tasks } = opened;
+        // Check only now, because the store may have taken the last available thread.
+        if self.listeners.iter().any(Listener::uses_tls) {
+            self.stop.run_until_cancelled(check_reload_thread()).await.transpose()?;
+        }
         if let Some(user) = &self.first_user {
             user.create(&broker).await?;
         }

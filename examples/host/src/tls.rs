@@ -24,12 +24,14 @@ use x509_parser::parse_x509_certificate;
 mod explain;
 mod handshake;
 mod identity;
+mod reload_thread;
 mod store;
 mod subject;
 mod trust;
 
 pub(crate) use handshake::Handshakes;
 use identity::identity;
+pub(crate) use reload_thread::check_reload_thread;
 use store::{Contents, Store};
 use subject::subject;
 use trust::ClientVerifier;
