@@ -97,6 +97,13 @@ impl Cluster {
     }
 
     /// Appends one batch of records without keys, and returns the offset of the first.
+    ///
+    /// This method ignores the topic's `compression.type`, `message.timestamp.type=LogAppendTime`,
+    /// and its size, key and timestamp restrictions. As a result:
+    /// - Compaction removes records without a key, so use [`append_keyed`](Self::append_keyed) for
+    ///   a compacted topic.
+    /// - By default, librdkafka cannot read past a batch of over 100 MB
+    ///   (`receive.message.max.bytes`), so split that much data into several calls.
     #[track_caller]
     pub fn append(
         &self,
@@ -125,6 +132,10 @@ impl Cluster {
 
     /// Same as [`append`](Self::append), for records with headers or timestamps, and for tombstones.
     /// Their offsets are ignored.
+    ///
+    /// Timestamps are kept even on a `LogAppendTime` topic, so the next
+    /// [`clean_logs`](Self::clean_logs) can delete an old record. A future timestamp keeps
+    /// time-based retention from deleting that record and all later ones.
     #[track_caller]
     pub fn append_records(
         &self,
