@@ -17,8 +17,13 @@ use crate::message::{Request, Response};
 use crate::options::DecodeOptions;
 use crate::version::ApiVersion;
 
-/// Maximum capacity, in bytes, that a drained buffer retains for reuse.
+/// Maximum capacity, in bytes, that a drained buffer retains for reuse. It applies separately to
+/// the encoded bytes and to the segment list.
 const KEPT: usize = 64 << 10;
+/// Minimum number of bytes that a compaction reclaims.
+const MIN_RECLAIMED: usize = KEPT / 2;
+/// The size of an entry in the segment list.
+const ENTRY_SIZE: usize = size_of::<(usize, Bytes)>();
 
 /// A queue of outgoing frames. `Bytes` and `Records` of 1024 bytes or more are zero-copy.
 ///
@@ -26,8 +31,9 @@ const KEPT: usize = 64 << 10;
 /// vectored writes if the socket supports them. Any other code that calls `chunks_vectored` can do
 /// the same.
 ///
-/// You can reuse one buffer for the lifetime of a connection. It holds only the frames that are not
-/// yet written, and keeps at most 64 KiB of memory when it is empty.
+/// You can reuse one buffer for the lifetime of a connection, even if it never drains. It drops
+/// each zero-copy value as soon as that value is written, and its own memory is proportional to the
+/// unsent data. An empty buffer keeps at most 128 KiB of capacity.
 ///
 /// ```
 /// use kafka_wire::bytes::Buf;
@@ -43,6 +49,10 @@ const KEPT: usize = 64 << 10;
 /// assert!(!buffer.has_remaining());
 /// # Ok::<(), kafka_wire::EncodeError>(())
 /// ```
+///
+/// # Panics
+/// If encoding panics, for example in a custom [`Codec`], the buffer discards all unsent bytes,
+/// including the rest of a partially written frame. If you catch the panic, close the connection.
 pub struct SendBuffer {
     /// Holds the encoded bytes, the zero-copy segments between them, and the remaining length of
     /// those segments.
@@ -179,10 +189,17 @@ impl SendBuffer {
         let unfinished = Unfinished(self);
         let result = write(&mut unfinished.0.writer);
         if result.is_err() {
-            unfinished.0.writer.rewind(at);
+            unfinished.0.roll_back(at);
         }
         mem::forget(unfinished);
         result
+    }
+
+    /// Discards the frame that starts at `at`, and frees its memory.
+    #[cold]
+    fn roll_back(&mut self, at: usize) {
+        self.writer.rewind(at);
+        self.writer.shrink(KEPT);
     }
 
     /// The unsent shared segments, each with its insertion offset in the encoded bytes.
@@ -201,22 +218,27 @@ impl SendBuffer {
         self.writer.between(start, end)
     }
 
-    /// Advances by `count` bytes, which must not go past the current chunk.
-    fn skip(&mut self, count: usize) {
-        let written = self.written;
-        let next = self.next;
+    /// Advances by `count` bytes or to the end of the current chunk, whichever comes first, and
+    /// returns the distance. At least `count` bytes must remain in the buffer.
+    fn skip(&mut self, mut count: usize) -> usize {
         if let Some(segments) = self.writer.shared_mut()
-            && let Some((at, bytes)) = segments.shared.get_mut(next)
-            && *at == written
+            && let Some((at, bytes)) = segments.shared.get_mut(self.next)
         {
-            segments.length -= count;
-            bytes.advance(count);
-            if bytes.is_empty() {
-                self.next += 1;
+            if *at == self.written {
+                count = count.min(bytes.len());
+                segments.length -= count;
+                bytes.advance(count);
+                if bytes.is_empty() {
+                    // A consumed `Bytes` still keeps its allocation alive.
+                    *bytes = Bytes::new();
+                    self.next += 1;
+                }
+                return count;
             }
-            return;
+            count = count.min(*at - self.written);
         }
         self.written += count;
+        count
     }
 
     /// Consumes `count` bytes. `advance` calls this after a partial write, when data remains in the
@@ -225,10 +247,30 @@ impl SendBuffer {
         assert!(count <= self.remaining(), "cannot advance past the end of the send buffer");
         let mut left = count;
         while left > 0 {
-            let step = left.min(self.chunk().len());
-            self.skip(step);
-            left -= step;
+            left -= self.skip(left);
         }
+
+        // A compaction never moves more than it reclaims, which keeps the total time linear.
+        let consumed = self.written + self.next * ENTRY_SIZE;
+        if consumed >= MIN_RECLAIMED && consumed >= self.stored() - consumed {
+            self.compact();
+        }
+    }
+
+    /// The size of the encoded bytes and the segment list, including their consumed parts.
+    fn stored(&self) -> usize {
+        let entries = self.writer.shared().map_or(0, |segments| segments.shared.len());
+        self.writer.encoded() + entries * ENTRY_SIZE
+    }
+
+    /// Reclaims the consumed parts of the encoded bytes and the segment list.
+    #[cold]
+    #[inline(never)]
+    fn compact(&mut self) {
+        self.writer.remove_front(self.written, self.next);
+        self.writer.shrink(KEPT);
+        self.written = 0;
+        self.next = 0;
     }
 
     /// Releases memory after everything is written.

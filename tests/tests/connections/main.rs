@@ -20,6 +20,9 @@ mod pairing;
 mod rename;
 mod requests;
 mod sasl;
+#[path = "../../support/seeded.rs"]
+mod seeded;
+mod send_backlog;
 mod serde_support;
 mod streams;
 mod throttling;

@@ -171,6 +171,31 @@ impl Writer {
         }
     }
 
+    /// Removes the first `bytes` bytes of the buffer and the first `count` zero-copy segments,
+    /// which must be empty. This shifts all positions.
+    pub(crate) fn remove_front(&mut self, bytes: usize, count: usize) {
+        self.buf.with_vec(|buf| drop(buf.drain(..bytes)));
+        let Some(segments) = self.shared_mut() else { return };
+        segments.shared.drain(..count);
+        for (position, _) in &mut segments.shared {
+            *position -= bytes;
+        }
+    }
+
+    /// Frees excess capacity of the buffer and of the segment list. Each may keep `kept` bytes.
+    pub(crate) fn shrink(&mut self, kept: usize) {
+        fn shrink_vec<T>(items: &mut Vec<T>, kept: usize) {
+            // A steady queue must not reallocate. Its length doubles between compactions, and `Vec`
+            // may reserve twice that.
+            items.shrink_to(items.len().saturating_mul(4).max(kept / size_of::<T>()));
+        }
+
+        self.buf.with_vec(|buf| shrink_vec(buf, kept));
+        if let Some(segments) = self.shared_mut() {
+            shrink_vec(&mut segments.shared, kept);
+        }
+    }
+
     /// Clears the output, keeping at most `max_capacity` bytes of capacity.
     #[inline(always)]
     pub(crate) fn clear(&mut self, max_capacity: usize) {
