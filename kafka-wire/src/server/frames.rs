@@ -9,7 +9,7 @@ use std::{fmt, io};
 
 use ::tokio::io::{AsyncRead, ReadBuf};
 use ::tokio::time::Instant;
-use bytes::{Bytes, BytesMut};
+use bytes::{BufMut, Bytes, BytesMut};
 use tokio_util::io::poll_read_buf;
 
 use super::budget::{Charge, Share};
@@ -164,7 +164,7 @@ impl Frames {
             if self.buffer.len() >= UNCOUNTED {
                 ready!(self.poll_reserve(size, cx, &share))?;
             }
-            if self.poll_read(stream, cx).is_pending() {
+            if self.poll_read(stream, cx, size).is_pending() {
                 if self.buffer.is_empty() {
                     return Poll::Pending;
                 }
@@ -205,7 +205,7 @@ impl Frames {
             if self.buffer.len() >= self.read_ahead() {
                 return Poll::Pending;
             }
-            ready!(self.poll_read(stream, cx));
+            ready!(self.poll_read(stream, cx, 0));
         }
         Poll::Ready(())
     }
@@ -280,15 +280,22 @@ impl Frames {
         if self.is_authenticated { READ_AHEAD } else { UNCOUNTED }
     }
 
-    /// Performs one read from `stream`. If the buffer has already been grown for a large frame,
-    /// this reads directly into it. Otherwise, it reads into a stack buffer and copies the bytes.
+    /// Performs one read from `stream`, which fills the buffer up to `frame_size` bytes or the
+    /// read-ahead limit, whichever is greater. The buffer must hold less than that.
+    ///
+    /// If the buffer is already large and has spare capacity, this reads directly into it.
+    /// Otherwise, it reads into a stack buffer and copies the bytes.
     fn poll_read<S: AsyncRead + Unpin>(
         &mut self,
         stream: &mut S,
         cx: &mut Context<'_>,
+        frame_size: usize,
     ) -> Poll<()> {
         let read = match self.buffer.len() >= UNCOUNTED && self.spare_capacity() > 0 {
-            true => poll_read_buf(Pin::new(stream), cx, &mut self.buffer),
+            true => {
+                let wanted = frame_size.max(self.read_ahead()) - self.buffer.len();
+                poll_read_buf(Pin::new(stream), cx, &mut (&mut self.buffer).limit(wanted))
+            }
             false => self.poll_copy(stream, cx),
         };
 
@@ -321,8 +328,10 @@ impl Frames {
             return Poll::Ready(Ok(bytes.len()));
         }
         if bytes.len() > self.spare_capacity() {
+            // The capacity may exceed `limit`. Otherwise, refilling the read-ahead would reallocate
+            // after every frame, and each in-flight request would keep a whole buffer alive.
             let have = self.buffer.len();
-            self.reallocate((have + bytes.len()).max(limit.min(2 * have)));
+            self.reallocate((have + bytes.len()).max(2 * have));
         }
         self.buffer.extend_from_slice(bytes);
         Poll::Ready(Ok(bytes.len()))

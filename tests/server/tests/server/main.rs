@@ -14,6 +14,7 @@ mod hook;
 mod limits;
 mod memory;
 mod nested_enums;
+mod read_ahead;
 mod schedules;
 #[path = "../../../support/seeded.rs"]
 mod seeded;

@@ -59,6 +59,17 @@ async fn large_pipelined_and_half_closed_requests_pass_through_tls() {
 }
 
 #[tokio::test]
+async fn backlog_of_mixed_sizes_passes_through_tls() {
+    let (address, connector) = listen(server().0).await;
+    let mut client = connect(address, &connector).await.unwrap();
+    // Each handler waits, so the server reads ahead. The response does not echo `how`.
+    let sizes = [0, 200, 9000, 30, 32_000].repeat(6);
+    let requests: Vec<_> = sizes.iter().map(|size| work(&"x".repeat(*size), 1)).collect();
+    client.send(&requests).await;
+    assert_eq!(client.finish().await.ids().await, Vec::from_iter(0..30));
+}
+
+#[tokio::test]
 async fn stalled_handshake_times_out() {
     let (address, _) =
         listen(server_with(|it| it.authentication_timeout = Duration::from_millis(1)).0).await;
