@@ -19,7 +19,7 @@ use crate::error::EncodeError;
 ///     .with_level(6)
 ///     .with_producer(5, 1, 10)
 ///     .with_transactional(true);
-/// # let header = options.with_compression(Compression::NONE).empty_batch(0, 0).unwrap();
+/// # let header = options.empty_batch(0, 0).unwrap();
 /// # assert_eq!(header[..8], [0; 8], "a producer's base offset is 0");
 /// ```
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -185,6 +185,9 @@ impl BatchOptions {
     /// Builds a 61-byte batch that has no records and ends at `last_offset`. Compaction leaves such
     /// batches behind to preserve the header.
     ///
+    /// The batch is always uncompressed, as in Kafka, because consumers fail on a batch that names
+    /// a codec but has no payload.
+    ///
     /// # Errors
     /// If the options conflict, if the magic is 0 or 1, or if `last_offset` is out of range for the
     /// base offset.
@@ -203,7 +206,7 @@ impl BatchOptions {
         let fields =
             Fields { last_offset_delta, base_timestamp: -1, max_timestamp, records_count: 0 };
         let mut batch = [0; at::RECORDS];
-        self.put_header(&fields, &mut batch);
+        self.with_compression(Compression::NONE).put_header(&fields, &mut batch);
         Ok(batch)
     }
 

@@ -244,10 +244,13 @@ impl RecordBatchBuilder {
         Ok(())
     }
 
-    /// Grows the buffer to at least `end` bytes, normally to `2 * end`. It does not reallocate if
-    /// `end` fits in the current capacity.
+    /// Grows the buffer to at least `end` bytes, normally to twice the batch's size. It does not
+    /// reallocate if `end` fits in the current capacity.
     fn grow_buffer(&mut self, end: usize) {
-        let doubled = end.saturating_mul(2).max(FIRST_ROOM);
+        // Doubling the earlier content too would make appending many batches quadratic, because
+        // each batch zeroes its spare space.
+        let batch_space = (end - self.start).saturating_mul(2).max(FIRST_ROOM);
+        let doubled = self.start.saturating_add(batch_space);
         let capacity = self.buf.capacity();
         self.buf.resize(if end <= capacity { doubled.min(capacity) } else { doubled }, 0);
     }
@@ -358,6 +361,9 @@ impl RecordBatchBuilder {
 
     /// Finishes the batch and appends it to the buffer. An empty builder produces no bytes, as in
     /// Kafka.
+    ///
+    /// The buffer keeps the capacity that the uncompressed records needed. If you queue or cache
+    /// compressed batches, call [`Vec::shrink_to_fit`] on each one.
     ///
     /// # Errors
     /// If the batch is 2 GiB or larger.

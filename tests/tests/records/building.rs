@@ -8,6 +8,8 @@ use kafka_wire::records::{
     RecordBatchBuilder, RecordBatchMut, RecordHeader, TimestampType,
 };
 
+use crate::counting::usage;
+
 type Built = Result<Vec<u8>, EncodeError>;
 
 fn build(
@@ -140,6 +142,18 @@ fn empty_batch_writes_a_header_and_an_empty_builder_writes_nothing() {
     assert!(nothing.is_empty());
 }
 
+#[test]
+fn emptied_batch_has_no_codec() {
+    let options = DEFAULTS.with_producer(5, 1, 10).with_transactional(true);
+    for codec in [Compression::GZIP, Compression::SNAPPY, Compression::LZ4, Compression::ZSTD] {
+        let bytes = build(options.with_compression(codec), |it| it.append(9, None, None, &[]));
+        let bytes = bytes.expect("a batch");
+        let copied = BatchOptions::from(&RecordBatch::from_slice(&bytes).expect("a batch"));
+        let emptied = copied.empty_batch(0, 9).expect("a batch");
+        assert_eq!(emptied, options.empty_batch(0, 9).expect("a batch"), "{codec}");
+    }
+}
+
 /// Every codec with representative levels, in every format that supports it.
 fn all_options() -> Vec<BatchOptions> {
     let mut combinations = vec![DEFAULTS, DEFAULTS.with_magic(0), DEFAULTS.with_magic(1)];
@@ -201,6 +215,27 @@ fn every_codec_level_and_magic_round_trips() {
         assert_eq!((numbers.start, last), (1000, 12 + 3 * 999), "{options:?}");
         assert!(!compressed || bytes.len() < uncompressed / 2, "{options:?}: {}", bytes.len());
     }
+}
+
+#[test]
+fn chained_batches_take_linear_work() {
+    let mut log = Vec::new();
+    let mut allocations = 0;
+    for size in [100, 3000].repeat(100) {
+        let start = log.len();
+        let value = vec![7; size];
+        let (builder, used) = usage(|| {
+            let mut builder = RecordBatchBuilder::with_buffer(DEFAULTS, log).expect("options");
+            builder.append(0, None, Some(&value), &[]).expect("a record");
+            builder
+        });
+        allocations += used.calls;
+        // A clone allocates exactly the initialized part of the buffer.
+        let zeroed = usage(|| builder.clone()).1.held - start;
+        assert!(zeroed <= 2 * size + 1024, "{zeroed} bytes after {start}");
+        log = builder.build().expect("a batch");
+    }
+    assert!(allocations < 20, "{allocations}");
 }
 
 #[test]

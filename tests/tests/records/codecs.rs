@@ -54,6 +54,13 @@ fn reads_concatenated_frames_except_in_lz4() {
 }
 
 #[test]
+fn reads_an_empty_batch_that_names_a_codec() {
+    for compression in CODECS {
+        assert_eq!(values(compression, 0, &[]), Ok(Vec::new()), "{compression}");
+    }
+}
+
+#[test]
 fn gzip_and_lz4_skip_trailing_bytes() {
     for compression in [Compression::GZIP, Compression::LZ4] {
         let garbage = [&compressed(compression, 0, b"one")[..], b"garbage"].concat();
