@@ -66,8 +66,10 @@ impl Decompressor {
             Err(fault @ Fault::Limit) => {
                 return Err(self.failed(fault, compression, limit, limit));
             }
-            Err(Fault::Malformed(reason)) => {
-                buffer.clear();
+            Err(fault @ (Fault::Malformed(reason) | Fault::Discarded { reason, .. })) => {
+                let charge = fault.charge(buffer.len(), limit);
+                // Drop the buffer, because corrupt data may have left it large.
+                buffer = Vec::new();
                 let end = match self.custom(compression) {
                     // With a custom codec, we cannot know how much output precedes the error.
                     Some(_) => End::Broken(reason),
@@ -76,7 +78,13 @@ impl Decompressor {
                 if buffer.len() > limit {
                     return Err(self.failed(Fault::Limit, compression, limit, limit));
                 }
-                if end == End::Reached { End::Tolerated } else { end }
+                if end == End::Reached {
+                    End::Tolerated
+                } else {
+                    // `keep` charges the bytes in the buffer.
+                    self.total = self.total.saturating_add(charge.saturating_sub(buffer.len()));
+                    end
+                }
             }
         };
         Ok((self.keep(buffer), end))
@@ -174,9 +182,7 @@ impl Decompressor {
         &self.buffer
     }
 
-    /// Charges a failed decompression's output against the total limit, and returns the error. A
-    /// decompression bomb is charged the full `limit`, so that a peer cannot send bombs
-    /// indefinitely.
+    /// Charges a failed decompression's output against the total limit, and returns the error.
     fn failed(
         &mut self,
         fault: Fault,
@@ -184,14 +190,15 @@ impl Decompressor {
         limit: usize,
         size: usize,
     ) -> RecordsErrorKind {
-        let counted = if fault == Fault::Limit { limit } else { size.min(limit) };
-        self.total = self.total.saturating_add(counted);
+        self.total = self.total.saturating_add(fault.charge(size, limit));
         match fault {
             Fault::Limit if limit == self.options.batch_limit() => {
                 RecordsErrorKind::BatchLimit { limit }
             }
             Fault::Limit => RecordsErrorKind::TotalLimit { limit: self.options.total_limit() },
-            Fault::Malformed(reason) => RecordsErrorKind::Decompress { compression, reason },
+            Fault::Malformed(reason) | Fault::Discarded { reason, .. } => {
+                RecordsErrorKind::Decompress { compression, reason }
+            }
         }
     }
 }

@@ -51,6 +51,9 @@ impl RecordsOptions {
     /// Maximum total decompressed bytes since [`Decompressor::reset`]. The default is unlimited,
     /// which suits long-running consumers: each batch is still limited, and memory is reused
     /// between batches.
+    ///
+    /// Corrupt batches count too. The codecs do not report how much they wrote before an error, so
+    /// such a batch is charged the space that was reserved for its output, up to the batch limit.
     #[must_use]
     pub const fn total_limit(&self) -> usize {
         self.total_limit

@@ -15,6 +15,7 @@ mod committed;
 mod committed_support;
 #[path = "../../support/compressed_record.rs"]
 mod compressed_record;
+mod corrupt_output;
 #[path = "../../support/counting.rs"]
 mod counting;
 mod custom_compression;

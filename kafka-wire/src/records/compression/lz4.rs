@@ -49,7 +49,7 @@ struct Blocks {
 
 /// The error for input that ends inside a block or content checksum. It is a separate case because
 /// Kafka reads these checksums without a length check.
-const CHECKSUM_CUT: Fault = Fault::Malformed("truncated checksum");
+const CHECKSUM_CUT: &str = "truncated checksum";
 
 /// Decompresses one frame; `magic` is the batch's format version. The limit is checked after each
 /// block, so the output can exceed it by up to 4 MiB.
@@ -67,7 +67,7 @@ pub(super) fn decompress(
         // The end mark; Kafka ignores its top bit.
         if size == 0 {
             return match blocks.content_checksum && rest.len() < size_of::<u32>() {
-                true => Err(CHECKSUM_CUT),
+                true => Err(Fault::Malformed(CHECKSUM_CUT)),
                 false => Ok(()),
             };
         }
@@ -90,12 +90,13 @@ pub(super) fn decompress(
                 take(&mut rest).map_err(|_| CHECKSUM_CUT).and_then(
                     |stored| match u32::from_le_bytes(stored) == XxHash32::oneshot(0, block) {
                         true => Ok(()),
-                        false => Err(Fault::Malformed("block checksum mismatch")),
+                        false => Err("block checksum mismatch"),
                     },
                 );
-            if let Err(fault) = checked {
+            if let Err(reason) = checked {
+                let size = out.len() - start;
                 out.truncate(start);
-                return Err(fault);
+                return Err(Fault::Discarded { reason, size });
             }
         }
         if out.len() > limit {
@@ -123,7 +124,7 @@ fn decompress_block(block: &[u8], out: &mut Vec<u8>, max_size: usize) -> Result<
         }
         Err(_) => {
             out.truncate(start);
-            Err(Fault::Malformed("corrupt block"))
+            Err(Fault::Discarded { reason: "corrupt block", size: max_size })
         }
     }
 }
@@ -133,8 +134,10 @@ fn decompress_block(block: &[u8], out: &mut Vec<u8>, max_size: usize) -> Result<
 pub(super) fn delivered(input: &[u8], out: &mut Vec<u8>, limit: usize) -> End {
     match decompress(input, out, limit, 2) {
         Ok(()) => End::Reached,
-        Err(CHECKSUM_CUT) => End::ChecksumCut,
-        Err(Fault::Malformed(reason)) => End::Broken(reason),
+        Err(Fault::Malformed(reason) | Fault::Discarded { reason, .. }) => match reason {
+            CHECKSUM_CUT => End::ChecksumCut,
+            _ => End::Broken(reason),
+        },
         Err(Fault::Limit) => End::Broken("size limit exceeded"),
     }
 }

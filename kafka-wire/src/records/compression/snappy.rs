@@ -87,7 +87,7 @@ fn blocks(input: &[u8], out: &mut Vec<u8>, limit: usize) -> End {
 fn end_of(read: Result<(), Fault>) -> End {
     match read {
         Ok(()) => End::Reached,
-        Err(Fault::Malformed(reason)) => End::Broken(reason),
+        Err(Fault::Malformed(reason) | Fault::Discarded { reason, .. }) => End::Broken(reason),
         Err(Fault::Limit) => End::Broken("size limit exceeded"),
     }
 }
@@ -123,7 +123,7 @@ fn block(compressed: &[u8], out: &mut Vec<u8>, limit: usize) -> Result<(), Fault
         Ok(_) => Ok(()),
         Err(_) => {
             out.truncate(start);
-            Err(Fault::Malformed("corrupt block"))
+            Err(Fault::Discarded { reason: "corrupt block", size })
         }
     }
 }

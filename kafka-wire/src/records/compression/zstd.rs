@@ -11,13 +11,20 @@ use zstd_safe::{compress_bound, decompress_bound, get_error_name};
 use super::{End, Fault};
 use context::{with_compression_context, with_decompression_context};
 
+/// Maximum expansion ratio: a four-byte RLE block yields up to 128 KiB.
+const MOST_RATIO: usize = 32 << 10;
+
 /// Decompresses all zstd frames in one pass. zstd uses the output buffer as its window, so no
 /// separate window buffer is allocated, even if a frame requests a 128 MiB window.
 pub(super) fn decompress(input: &[u8], out: &mut Vec<u8>, limit: usize) -> Result<(), Fault> {
     // An upper bound on the decompressed size, computed without decompressing.
     let bound = decompress_bound(input).map_err(|_| Fault::Malformed("corrupt frame"))?;
     let bound = usize::try_from(bound).unwrap_or(usize::MAX);
-    out.reserve_exact(bound.min(limit));
+    // The bound comes from the sizes that the frames declare, which may be false.
+    let bound = bound.min(input.len().saturating_mul(MOST_RATIO));
+    let size = bound.min(limit);
+    out.try_reserve_exact(size)
+        .map_err(|_| Fault::Malformed("declared size is too large to allocate"))?;
     let capacity = out.capacity();
     match with_decompression_context(|context| context.decompress(out, input)) {
         Ok(_) if out.len() <= limit => Ok(()),
@@ -26,7 +33,7 @@ pub(super) fn decompress(input: &[u8], out: &mut Vec<u8>, limit: usize) -> Resul
         // just an upper bound, so it may exceed the limit for valid data. Any other error means
         // malformed data.
         Err(code) if capacity < bound && is_too_small(code) => Err(Fault::Limit),
-        Err(code) => Err(Fault::Malformed(get_error_name(code))),
+        Err(code) => Err(Fault::Discarded { reason: get_error_name(code), size }),
     }
 }
 
