@@ -151,7 +151,9 @@ impl Values {
     /// Returns the next value as the message type `M`, which may be a custom message.
     ///
     /// # Errors
-    /// If the message does not have the version.
+    /// If the message does not have the version, or if an [`Adapter`](crate::Adapter) or a
+    /// hand-written [`Codec`] rejects the value. For example, [`Millis`](crate::Millis) rejects
+    /// negative numbers. Call this method again to get another value.
     pub fn message<M: KafkaMessage + for<'de> Codec<'de>>(
         &mut self,
         version: ApiVersion,

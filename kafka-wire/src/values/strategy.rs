@@ -39,6 +39,7 @@ use proptest::strategy::{BoxedStrategy, Strategy};
 
 use super::{Values, Versioned};
 use crate::codec::Codec;
+use crate::error::DecodeErrorKind;
 use crate::inspect::StructValue;
 use crate::message::KafkaMessage;
 use crate::schema::MessageSchema;
@@ -47,12 +48,15 @@ use crate::version::ApiVersion;
 /// Maximum random input per generated value, in bytes. Once it runs out, the remaining fields get
 /// their defaults.
 const DATA: usize = 1024;
+/// The number of seeds to try if an adapter rejects even the default message.
+const SEEDS: u64 = 1024;
 
 /// Returns a strategy that generates messages valid in `version`. Failing cases shrink towards the
-/// default message.
+/// default message. Values that an [`Adapter`](crate::Adapter) rejects are skipped.
 ///
 /// # Panics
-/// If `M` does not support `version`.
+/// If `M` does not support `version`. The strategy panics if a hand-written [`Codec`] rejects a
+/// generated value, or if an adapter rejects all of them.
 pub fn message<M>(version: ApiVersion) -> impl Strategy<Value = M> + Clone
 where
     M: KafkaMessage + for<'de> Codec<'de> + fmt::Debug,
@@ -97,10 +101,25 @@ fn data() -> impl Strategy<Value = Vec<u8>> + Clone {
     vec(any::<u8>(), 0..=DATA)
 }
 
+/// Generates a message from `data`. If an adapter rejects it, retries with ever shorter suffixes of
+/// `data`, which end at the default message, and then with fixed seeds.
+// A proptest filter would reach its rejection limit on a message with many adapted fields.
 fn generate<M: KafkaMessage + for<'de> Codec<'de>>(data: &[u8], version: ApiVersion) -> M {
-    match Values::from_data(data).message(version) {
-        Ok(message) => message,
-        Err(error) => panic!("a `Codec` rejected a value that is valid for its wire type: {error}"),
+    let suffixes = (1..).map_while(|start| data.get(start..)).map(Values::from_data);
+    let mut retries = suffixes.chain((0..SEEDS).map(Values::new));
+    let mut values = Values::from_data(data);
+    loop {
+        let error = match values.message(version) {
+            Ok(message) => return message,
+            Err(error) => error,
+        };
+        assert!(
+            matches!(error.kind(), DecodeErrorKind::Conversion(_)),
+            "a `Codec` rejected a value that is valid for its wire type: {error}"
+        );
+        values = retries.next().unwrap_or_else(|| {
+            panic!("an `Adapter` rejected every generated value: {error}; write a custom strategy")
+        });
     }
 }
 

@@ -1,6 +1,7 @@
 //! Tests all of Kafka's messages against bytes that Kafka wrote, traffic of real clients, and
 //! Kafka's tables.
 
+mod adapted_strategies;
 mod api_table;
 mod broken;
 mod cases;
