@@ -49,7 +49,8 @@
 //! A broker validates a produced batch and corrects its header before storing it.
 //! [`ValidationOptions::validate`] returns either the [`ValidatedBatch`] to store or the error code
 //! that Kafka would return. [`ProducerSequences`] detects duplicate batches from idempotent
-//! producers. A [`BatchIndex`] finds stored batches by offset and by timestamp.
+//! producers in an in-memory log; if writes can fail, use `PartitionProducers` from
+//! `kafka-coordinator` instead. A [`BatchIndex`] finds stored batches by offset and by timestamp.
 //!
 //! # Codecs
 //!

@@ -207,6 +207,10 @@ impl<'de> Reader<'de> {
     /// Afterwards, pass the sub-reader to [`rejoin`](Self::rejoin), so that its allocations count
     /// against this reader's memory limit.
     ///
+    /// Rejoin each sub-reader before you use this reader again, even to create another sub-reader.
+    /// `rejoin` replaces this reader's memory budget with the sub-reader's, so any other
+    /// allocations in between would not count.
+    ///
     /// # Errors
     /// If fewer bytes remain.
     #[inline]

@@ -32,9 +32,11 @@ const ROOM: usize = 1 << 10;
 ///
 /// # Memory
 /// The size prefix is validated as soon as it arrives, but no memory is allocated for the size that
-/// it claims. The buffer grows as data arrives, to at most twice the received data plus 64 KiB. A
-/// peer that announces 100 MiB and then sends one byte per minute uses memory only for the bytes
-/// that it has sent.
+/// it claims. The buffer grows only as data arrives. A peer that announces 100 MiB and then sends
+/// one byte per minute uses memory only for the bytes that it has sent.
+///
+/// The buffer is reused, so its size stays proportional to the largest frame so far, even while the
+/// stream is idle. Drop the splitter to free it.
 ///
 /// Frames share the buffer's allocation. The allocation is not freed while any frame, or any
 /// zero-copy field decoded from a frame, is still alive.

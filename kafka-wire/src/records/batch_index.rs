@@ -12,7 +12,7 @@ use super::validate::ValidatedBatch;
 /// The index stores only byte positions, so the segment can be in memory or in a file. Each batch's
 /// maximum timestamp is computed from its records during [validation](ValidatedBatch). An incorrect
 /// timestamp in a client's batch header therefore cannot hide records from a search, and a search
-/// needs to decompress only one batch.
+/// usually decompresses only one batch; see [`since`](Self::since).
 ///
 /// ```
 /// use kafka_wire::records::{
@@ -138,6 +138,10 @@ impl BatchIndex {
 
     /// Finds the first batch at or after `offset` with a record timestamp of at least `timestamp`.
     /// Returns the batch's byte range and last offset.
+    ///
+    /// If `offset` is inside that batch, all of its matching records may precede `offset`.
+    /// [`RecordBatch::offset_since`] then returns `None`; search again from the returned last
+    /// offset plus one.
     #[must_use]
     pub fn since(&self, timestamp: i64, offset: i64) -> Option<(Range<usize>, i64)> {
         if self.max_timestamp < Some(timestamp) {

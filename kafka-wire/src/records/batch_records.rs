@@ -84,7 +84,7 @@ impl<'a> RecordBatch<'a> {
         let decompressed = match (self.magic() < 2, self.compression()) {
             (true, Compression::NONE) => return BatchRecords::plain(*self, self.bytes),
             (false, Compression::NONE) => return BatchRecords::plain(*self, records),
-            // A batch whose records were all removed by compaction keeps its attributes.
+            // A stored empty batch may name a codec: `empty_batch` wrote such batches up to 0.1.11.
             (false, _) if records.is_empty() && self.records_count() == Some(0) => {
                 return BatchRecords::plain(*self, records);
             }
@@ -238,8 +238,9 @@ impl<'a> BatchRecords<'a> {
     }
 
     /// Checks that the record offsets ascend and lie between [`base_offset`](Self::base_offset) and
-    /// the batch's last offset. A broker performs this check on produced batches. Iterating over
-    /// the records does not check offsets, and Kafka's consumers do not check them either.
+    /// the batch's last offset. Iterating over the records does not check offsets, and Kafka's
+    /// consumers do not check them either. [Validation](super::ValidationOptions::validate) does
+    /// not check the record offsets of an uncompressed batch.
     ///
     /// # Errors
     /// If an offset is wrong, or if reading the records fails.
@@ -267,7 +268,9 @@ impl<'a> BatchRecords<'a> {
     /// - For an uncompressed batch read from `Bytes`, the result shares the input buffer.
     /// - In any other case, or if `part` is not from these records, `part` is copied.
     ///
-    /// A shared result keeps the whole buffer alive.
+    /// A shared result keeps the whole buffer alive, including its spare capacity. Even a small
+    /// batch can have a large buffer: typically 64 KiB with LZ4, and 128 KiB with zstd if the
+    /// producer does not declare the size. Copy small values that you keep for a long time.
     ///
     /// ```
     /// use kafka_wire::bytes::Bytes;

@@ -12,6 +12,11 @@ const BATCHES: usize = 5;
 /// The idempotent producer state of a partition (KIP-98). It keeps the sequence numbers of each
 /// producer's last five batches, so that retried batches are deduplicated.
 ///
+/// **Use this type only if appending cannot fail**, as with an in-memory log.
+/// [`check`](Self::check) records a batch before you write it, and cannot be undone. The retry of a
+/// failed write is therefore [`Sequence::Repeated`], and acknowledging it loses the records. If
+/// writes can fail, use `kafka_coordinator::transactions::PartitionProducers`, which can roll back.
+///
 /// ```
 /// use kafka_wire::records::{
 ///     BatchOptions, Decompressor, ProducerSequences, RecordBatchBuilder, Sequence,
@@ -93,7 +98,7 @@ impl ProducerSequences {
     }
 
     /// Checks a batch's sequence numbers. Unless the batch is a duplicate, records it as appended
-    /// at `base_offset`.
+    /// at `base_offset`. This cannot be undone, so the append must not fail.
     ///
     /// # Errors
     /// - `OUT_OF_ORDER_SEQUENCE_NUMBER` (45) if there is a gap in the sequence numbers, or if the

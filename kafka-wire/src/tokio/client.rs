@@ -32,8 +32,14 @@ use crate::version::ApiVersion;
 /// # }
 /// ```
 ///
+/// # Cancellation
 /// If a call is cancelled, for example by a timeout, the connection remains usable: the response is
-/// discarded when it arrives.
+/// discarded when it arrives. However, **a cancelled request is still sent** during later calls,
+/// even if none of it had been written. Retries against a stalled server therefore pile up in
+/// memory, and the server processes all of them when it recovers.
+///
+/// After a timeout, drop the client and reconnect before you retry. The server may already have
+/// received the request, so a retried Produce can duplicate records unless it is idempotent.
 #[derive(Debug)]
 pub struct Client<S> {
     connection: Connection<S>,

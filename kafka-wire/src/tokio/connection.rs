@@ -41,8 +41,9 @@ use crate::options::DecodeOptions;
 /// function again. Nothing is lost.
 ///
 /// # Memory
-/// A connection allocates memory in two places. Its [`Splitter`] holds at most twice the received
-/// part of the incoming frame, plus 64 KiB. Its [`SendBuffer`] holds the unsent frames.
+/// A connection allocates memory in two places. Its [`Splitter`] reuses one receive buffer, whose
+/// size stays proportional to the largest frame so far, even while the connection is idle. Its
+/// [`SendBuffer`] holds the unsent frames.
 ///
 /// If a server flushes each response before reading the next request, it buffers only one request
 /// and one response, however slow the peer is. Use `timeout` to limit how long it waits for the

@@ -43,7 +43,12 @@ pub struct ValidatedBatch {
 }
 
 impl ValidatedBatch {
-    /// Assigns consecutive offsets starting at `offset`, and returns the next free offset.
+    /// Sets the batch's base offset, and returns the next free offset.
+    ///
+    /// Each record's offset is the base offset plus the record's offset delta. As in Kafka,
+    /// validation does not check the deltas of an uncompressed batch, so a faulty producer can
+    /// cause duplicate or out-of-range offsets. If you store records by offset, check them with
+    /// [`verify_offsets`](crate::records::BatchRecords::verify_offsets).
     pub fn set_base_offset(&mut self, offset: i64) -> i64 {
         put(&mut self.header, 0, offset.to_be_bytes());
         self.last_offset().wrapping_add(1)
