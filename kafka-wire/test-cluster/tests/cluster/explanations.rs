@@ -191,9 +191,10 @@ async fn a_closure_for_a_struct_that_is_not_served_gets_a_warning() {
 
     let cluster = Cluster::builder().topic("orders", 1).start().unwrap();
     let mut client = client(&cluster).await;
-    let works =
-        cluster.fault::<MixedRequest>().edit(|response| response.topics[0].is_internal = true);
-    assert!(topic(&mut client, "orders").await.is_internal);
+    let works = cluster
+        .fault::<MixedRequest>()
+        .edit(|response| response.topics[0].topic_id = uuid::Uuid::max());
+    assert!(topic(&mut client, "orders").await.is_max());
     assert_eq!(works.fired(), 1);
     assert!(!cluster.transcript().contains("warning"));
 
