@@ -32,8 +32,9 @@ const ENTRY_SIZE: usize = size_of::<(usize, Bytes)>();
 /// the same.
 ///
 /// You can reuse one buffer for the lifetime of a connection, even if it never drains. It drops
-/// each zero-copy value as soon as that value is written, and its own memory is proportional to the
-/// unsent data. An empty buffer keeps at most 128 KiB of capacity.
+/// each zero-copy value as soon as that value is written. It reclaims other written bytes when you
+/// append, so its memory stays proportional to the unsent data. An empty buffer keeps at most
+/// 128 KiB of capacity.
 ///
 /// ```
 /// use kafka_wire::bytes::Buf;
@@ -184,6 +185,10 @@ impl SendBuffer {
         &mut self,
         write: impl FnOnce(&mut Writer) -> Result<(), EncodeError>,
     ) -> Result<(), EncodeError> {
+        // Compacting here instead of in `advance` saves the copy for a buffer that only drains.
+        if self.written > 0 || self.next > 0 {
+            self.compact();
+        }
         self.writer.keep_segments();
         let at = self.writer.encoded();
         let unfinished = Unfinished(self);
@@ -229,8 +234,6 @@ impl SendBuffer {
                 segments.length -= count;
                 bytes.advance(count);
                 if bytes.is_empty() {
-                    // A consumed `Bytes` still keeps its allocation alive.
-                    *bytes = Bytes::new();
                     self.next += 1;
                 }
                 return count;
@@ -245,28 +248,37 @@ impl SendBuffer {
     /// buffer.
     fn advance_within(&mut self, count: usize) {
         assert!(count <= self.remaining(), "cannot advance past the end of the send buffer");
+        let first = self.next;
         let mut left = count;
         while left > 0 {
             left -= self.skip(left);
         }
-
-        // A compaction never moves more than it reclaims, which keeps the total time linear.
-        let consumed = self.written + self.next * ENTRY_SIZE;
-        if consumed >= MIN_RECLAIMED && consumed >= self.stored() - consumed {
-            self.compact();
+        if self.next > first {
+            self.drop_segments(first);
         }
     }
 
-    /// The size of the encoded bytes and the segment list, including their consumed parts.
-    fn stored(&self) -> usize {
-        let entries = self.writer.shared().map_or(0, |segments| segments.shared.len());
-        self.writer.encoded() + entries * ENTRY_SIZE
+    /// Drops the consumed segments from index `first`. Even an empty `Bytes` keeps its allocation.
+    // Not inlined, so that `advance_within` need not save registers.
+    #[inline(never)]
+    fn drop_segments(&mut self, first: usize) {
+        let Some(segments) = self.writer.shared_mut() else { return };
+        for (_, bytes) in segments.shared.get_mut(first..self.next).unwrap_or_default() {
+            *bytes = Bytes::new();
+        }
     }
 
-    /// Reclaims the consumed parts of the encoded bytes and the segment list.
+    /// Reclaims the consumed parts of the encoded bytes and the segment list. It never moves more
+    /// than it reclaims, which keeps the total time linear.
     #[cold]
     #[inline(never)]
     fn compact(&mut self) {
+        let entries = self.writer.shared().map_or(0, |segments| segments.shared.len());
+        let stored = self.writer.encoded() + entries * ENTRY_SIZE;
+        let consumed = self.written + self.next * ENTRY_SIZE;
+        if consumed < MIN_RECLAIMED || consumed < stored - consumed {
+            return;
+        }
         self.writer.remove_front(self.written, self.next);
         self.writer.shrink(KEPT);
         self.written = 0;

@@ -66,8 +66,9 @@ fn memory_of_a_burst_or_failed_frame_is_freed_without_draining() {
             while out.remaining() > 2000 {
                 out.advance(1500);
             }
+            out.put_bytes(&COPIED);
         });
-        assert!(used.held <= 2 * SMALL, "{used:?}");
+        assert!(used.held <= SMALL, "{used:?}");
     }
 }
 
@@ -80,6 +81,8 @@ fn compaction_moves_fewer_bytes_than_are_sent() {
     while out.remaining() > 1500 {
         let unmoved = out.chunk()[1500..].as_ptr();
         out.advance(1500);
+        assert_eq!(out.chunk().as_ptr(), unmoved, "only a put compacts");
+        out.put_bytes(&Bytes::new());
         if out.chunk().as_ptr() != unmoved {
             moved += out.remaining();
         }
