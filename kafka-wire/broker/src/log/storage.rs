@@ -2,10 +2,12 @@
 //! store calls, and stops the broker after a fatal error.
 
 use std::fmt::Display;
+use std::future::poll_fn;
 use std::ops::Range;
-use std::pin::Pin;
+use std::pin::{Pin, pin};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};
+use std::task::Poll;
 use std::time::Duration;
 
 use tokio::runtime::Handle;
@@ -344,13 +346,16 @@ impl Storage {
     /// Runs `call`, and cancels it if it has to wait after the broker has stopped.
     pub(crate) async fn cancel_on_stop<T>(
         &self,
-        call: Pin<&mut impl Future<Output = Result<T, Error>>>,
+        mut call: Pin<&mut impl Future<Output = Result<T, Error>>>,
     ) -> Result<T, Error> {
-        tokio::select! {
-            biased;
-            result = call => result,
-            error = self.until_stopped() => Err(error),
-        }
+        // `select!` would yield once the task's cooperative budget is spent, even if `call` is ready.
+        // That would hang a task that blocks on the call.
+        let mut stopped = pin!(self.until_stopped());
+        poll_fn(|cx| match call.as_mut().poll(cx) {
+            Poll::Pending => stopped.as_mut().poll(cx).map(Err),
+            ready => ready,
+        })
+        .await
     }
 
     /// Spawns a background task that runs until the broker stops.

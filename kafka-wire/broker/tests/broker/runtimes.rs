@@ -1,6 +1,8 @@
 //! Calls return even if a runtime drops the tasks that they share, or if the broker stops.
 
 use std::future::pending;
+use std::pin::pin;
+use std::task::{Context, Poll, Waker};
 use std::time::Duration;
 
 use kafka_broker::{Broker, ErrorKind, TopicInfo};
@@ -202,4 +204,16 @@ async fn calls_in_flight_end_when_the_broker_is_fenced() {
         let (returned_at, stopped_at, _) = tokio::join!(timeout(MINUTE, calls), stop, standby);
         assert_eq!(returned_at, Ok(stopped_at));
     }
+}
+
+/// A task that blocks on the call cannot yield to get a new cooperative budget.
+#[tokio::test(start_paused = true)]
+async fn ready_call_completes_without_a_cooperative_budget() {
+    let broker = with_orders(Remote::default(), config()).await;
+    broker.topic("orders").await.unwrap();
+
+    let mut cx = Context::from_waker(Waker::noop());
+    let permits = tokio::sync::Semaphore::new(1);
+    assert!((0..10_000).any(|_| pin!(permits.acquire()).poll(&mut cx).is_pending()));
+    assert!(matches!(pin!(broker.topic("orders")).poll(&mut cx), Poll::Ready(Ok(_))));
 }
