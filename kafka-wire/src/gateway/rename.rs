@@ -125,7 +125,15 @@ fn rename_body(
     reader.set_version(version, schema.is_flexible(version));
     let mut copy = Copy::new(body, 0);
     let has_table = has_table(schema);
-    let mut visit = Visit { message: schema, has_table, options, lookup, node_id: None, visitor };
+    let mut visit = Visit {
+        message: schema,
+        has_table,
+        options,
+        lookup,
+        node_id: None,
+        last_type: None,
+        visitor,
+    };
     visit.structure(&mut reader, &schema.root, &mut copy).map_err(|error| match error {
         GatewayError::Decode(error) => GatewayError::Decode(error.in_message(schema, version)),
         GatewayError::Encode(error) => GatewayError::Encode(error.in_message(schema, version)),

@@ -20,12 +20,7 @@ impl Visit<'_> {
         text: Cow<'a, str>,
         site: Site<'_, 'a>,
     ) -> Result<Option<NameValue<'a>>, GatewayError> {
-        let number = |name| {
-            Ok::<_, GatewayError>(match Self::sibling(site, name)? {
-                Some(NameValue::Int(number)) => number,
-                _ => 0,
-            })
-        };
+        let mut number = |name| self.type_number(site, name);
         let entity = match site.class {
             Class::AclResource(ty) => match number(ty)? {
                 2 => EntityType::TopicName,
@@ -52,6 +47,22 @@ impl Visit<'_> {
             },
         };
         Ok(self.show(entity, site.field, NameValue::Text(text)))
+    }
+
+    /// The number in the sibling field `name`, or 0 if this version does not have the field.
+    fn type_number(&mut self, site: Site<'_, '_>, name: &str) -> Result<i64, GatewayError> {
+        if let Some((offset, field, number)) = self.last_type
+            && offset == site.start.offset()
+            && core::ptr::eq(field, site.field)
+        {
+            return Ok(number);
+        }
+        let number = match Self::sibling(site, name)? {
+            Some(NameValue::Int(number)) => number,
+            _ => 0,
+        };
+        self.last_type = Some((site.start.offset(), site.field, number));
+        Ok(number)
     }
 
     /// Visits a node id stored as a decimal string.

@@ -1,7 +1,6 @@
 //! Walks an encoded message and passes its names, ids and addresses to the visitor.
 
 use alloc::borrow::Cow;
-use core::cell::OnceCell;
 
 use super::catalogue::{Class, class};
 use super::copy::Copy;
@@ -23,6 +22,9 @@ pub(super) struct Visit<'v> {
     pub(super) options: &'v DecodeOptions,
     pub(super) lookup: Lookup<'v>,
     pub(super) node_id: Option<i32>,
+    /// The last resource or key type, with the struct offset and the field that it was read for.
+    /// Without this cache, each element of an array of names would read the whole struct again.
+    pub(super) last_type: Option<(usize, &'static FieldSchema, i64)>,
     pub(super) visitor: &'v mut dyn FnMut(&mut Named<'_>),
 }
 
@@ -34,8 +36,6 @@ pub(super) struct Site<'s, 'a> {
     /// The start of the enclosing struct.
     pub(super) start: &'s Reader<'a>,
     structure: &'static StructSchema,
-    /// Caches [`Visit::sibling`], which would otherwise read the struct for every array element.
-    sibling: &'s OnceCell<Option<NameValue<'a>>>,
 }
 
 impl Visit<'_> {
@@ -105,7 +105,7 @@ impl Visit<'_> {
         copy: &mut Copy<'a>,
     ) -> Result<(), GatewayError> {
         let class = class(self.message, self.has_table, structure, field);
-        let site = Site { field, class, start, structure, sibling: &OnceCell::new() };
+        let site = Site { field, class, start, structure };
         reader.with_length_encoding_of(field, |reader| {
             self.value(reader, &field.ty, field.null(reader.version()), site, copy)
         })
@@ -223,17 +223,13 @@ impl Visit<'_> {
         self.node_id.filter(|_| !is_voters_id)
     }
 
-    /// The value of another field in the same struct. A site must always ask for the same `name`.
+    /// The value of another field in the same struct.
     pub(super) fn sibling<'a>(
         site: Site<'_, 'a>,
         name: &str,
     ) -> Result<Option<NameValue<'a>>, DecodeError> {
-        if let Some(value) = site.sibling.get() {
-            return Ok(value.clone());
-        }
         let fields = Fields::read(&mut site.start.clone(), site.structure)?;
-        let value = fields.get(name).map_or(Ok(None), read_any)?;
-        Ok(site.sibling.get_or_init(|| value).clone())
+        fields.get(name).map_or(Ok(None), read_any)
     }
 }
 
