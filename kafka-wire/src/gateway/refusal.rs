@@ -58,9 +58,11 @@ use error_fields::{has_tagged_error, typed_error_code};
 /// # Custom messages
 /// If a request and its response have Kafka's API key and layout in the requested version, they get
 /// Kafka's error response, whatever their names and defaults. This needs the `messages` feature.
+/// The response must allow null wherever Kafka's does. Kafka's error responses often contain -1, so
+/// a client needs `none = -1` on a field whose adapter rejects that value.
 ///
-/// A private API, a version that Kafka 4.4 does not have, and a response with a tagged `ErrorCode`
-/// or `ErrorMessage` are filled in by their schema names instead:
+/// A private API, a different layout, a version that Kafka 4.4 does not have, and a response with a
+/// tagged `ErrorCode` or `ErrorMessage` are filled in by their schema names instead:
 ///
 /// - The code goes into the int16 field `ErrorCode`, the message into the string `ErrorMessage`,
 ///   and the throttle time into the top-level int32 `ThrottleTimeMs`.
@@ -75,7 +77,11 @@ use error_fields::{has_tagged_error, typed_error_code};
 /// - A nested struct outside an array keeps its defaults.
 ///
 /// If these rules leave no place for the code, the methods return an error, because the response
-/// would look like a success. Add `#[kafka(name = "ErrorCode")]` to the field for the code.
+/// would look like a success. Add `#[kafka(name = "ErrorCode")]` to the field for the code. A
+/// null request array leaves no place either, but an empty one gets an empty response array.
+///
+/// The methods that take schemas link all built-in schemas into your binary.
+/// [`answer_message`](Self::answer_message) and the server link only those of your APIs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Refusal<'a> {

@@ -11,7 +11,7 @@ use crate::schema::{FieldSchema, FieldType, StructSchema};
 /// The fields of an encoded struct and their positions.
 #[derive(Debug)]
 pub(crate) struct Fields<'a> {
-    schema: &'static StructSchema,
+    pub(super) schema: &'static StructSchema,
     /// A reader positioned at each field, in schema order; `None` if the field is absent.
     starts: Vec<Option<Reader<'a>>>,
 }

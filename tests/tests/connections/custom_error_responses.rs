@@ -131,14 +131,15 @@ fn grouped_fields_and_wrapped_scalars_have_kafkas_layout() {
 }
 
 #[test]
-fn request_with_a_null_that_kafka_forbids_is_refused_by_name() {
+fn null_array_that_kafka_forbids_is_decoded_but_leaves_no_place_for_the_code() {
     #[derive(Debug, PartialEq, KafkaMessage)]
     struct Deleted {
         group: String,
         error_code: ErrorCode,
     }
     declare!(42, "0", "none", { groups: Option<Vec<String>> } => { wait: i32, groups: Vec<Deleted> });
-    assert_eq!(refuse(Ask { groups: None }), Ok(Reply::default()));
+    let error = refuse(Ask { groups: None }).unwrap_err();
+    assert!(error.contains("only a null one"), "{error}");
 }
 
 #[test]
@@ -222,4 +223,12 @@ fn echoes_bytes_and_accepts_a_request_without_elements() {
     let result = |key| ItemResult { key, error_code: DENIED };
     let expected = Reply { items: keys.map(result).into(), keys: vec![result(Some("s".into()))] };
     assert_eq!(refuse(request), Ok(expected));
+}
+
+#[test]
+fn absent_tagged_array_is_an_empty_request() {
+    declare!(900, "0", "0+", { #[kafka(tagged = 0)] items: Vec<Item> } => { results: Vec<ItemResult> });
+    assert_eq!(refuse(Ask::default()), Ok(Reply::default()));
+    let reply = refuse(Ask { items: vec![Item::default()] }).unwrap();
+    assert_eq!(reply.results[0].error_code, DENIED);
 }

@@ -7,7 +7,8 @@ use uuid::Uuid;
 use super::Refusal;
 use super::asked::Asked;
 use super::error_fields::{
-    has_default, has_error_code, is_error, is_error_code, is_error_message, needs_error_code,
+    has_default, has_error_code, has_null_default, is_error, is_error_code, is_error_message,
+    needs_error_code,
 };
 use super::rules::{Rule, Source, rule};
 use crate::api_key::ApiKey;
@@ -42,7 +43,7 @@ pub(super) enum CodePlacement {
     NoField,
     /// The code belongs in an array's elements, but the request has none.
     NoElements,
-    /// The code belongs in an array's elements, but no request array matches.
+    /// The code belongs in an array's elements, but the request array is missing or null.
     NoRequestArray,
     Written,
 }
@@ -63,8 +64,9 @@ impl Answer<'_> {
                  of the response, or of its array elements"
             }
             CodePlacement::NoRequestArray if self.needs_code => {
-                "the array with the error codes matches no request array; give both arrays the \
-                 same name (Kafka's names for a Kafka API), or add a top-level `ErrorCode` field"
+                "the array with the error codes matches no request array, or only a null one; \
+                 add a top-level `ErrorCode` field, or give both arrays the same name (Kafka's \
+                 names for a Kafka API)"
             }
             _ => return Ok(()),
         };
@@ -315,11 +317,7 @@ impl Answer<'_> {
     /// Writes a field's default.
     fn default(&mut self, field: &FieldSchema) -> Result<(), GatewayError> {
         let nullable = field.is_nullable(self.version);
-        let is_null = match field.default {
-            DefaultValue::Null => true,
-            DefaultValue::Unset => !field.nullable_versions.is_empty(),
-            _ => false,
-        };
+        let is_null = has_null_default(field);
         match field.ty {
             FieldType::Struct(_) if is_null && nullable => self.writer.put_array([0xff]),
             FieldType::Struct(schema) => {

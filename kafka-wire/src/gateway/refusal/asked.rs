@@ -1,6 +1,6 @@
 //! Reads the parts of a request that its error response echoes.
 
-use super::error_fields::can_echo;
+use super::error_fields::{can_echo, has_null_default};
 use crate::codec::Reader;
 use crate::error::DecodeError;
 use crate::gateway::GatewayError;
@@ -42,20 +42,40 @@ impl<'a> Asked<'a> {
         version: i16,
     ) -> Result<Option<&'static str>, DecodeError> {
         let Some(fields) = self.fields()? else { return Ok(None) };
-        let arrays = || fields.iter().filter(|(_, value)| matches!(value.ty, FieldType::Array(_)));
-        let mut same_name =
-            arrays().filter(|(request_field, _)| request_field.schema_name == field.schema_name);
-        let mut matching =
-            arrays().filter(|(request_field, _)| can_echo(request_field, element, version));
-        let found = same_name.next().or_else(|| matching.next());
-        Ok(found.map(|(request_field, _)| request_field.schema_name))
+        let find = |candidates: &mut dyn Iterator<Item = &'static FieldSchema>| {
+            let mut similar = None;
+            for array in candidates.filter(|array| matches!(array.ty, FieldType::Array(_))) {
+                if array.schema_name == field.schema_name {
+                    return Some(array);
+                }
+                similar = similar.or_else(|| can_echo(array, element, version).then_some(array));
+            }
+            similar
+        };
+        let mut present = fields.iter().map(|(array, _)| array);
+        // An empty tagged array is not encoded.
+        let mut tagged = fields.schema.fields.iter().filter(|array| array.is_tagged(version));
+        Ok(find(&mut present).or_else(|| find(&mut tagged)).map(|array| array.schema_name))
     }
 
-    /// Whether the request has the outer arrays that `names` selects.
+    /// Whether the request has the outer arrays that `names` selects, and none of them is null.
+    /// Unlike an empty array, null usually asks for everything.
     pub(super) fn has_arrays(&mut self, names: &str) -> Result<bool, DecodeError> {
         let Some(fields) = self.fields()? else { return Ok(false) };
-        let mut outer = names.split('+').filter_map(|name| name.split('.').next());
-        Ok(outer.all(|name| fields.get(name).is_some()))
+        for name in names.split('+').filter_map(|name| name.split('.').next()) {
+            let field = fields.schema.fields.iter().find(|field| field.schema_name == name);
+            let Some(field @ FieldSchema { ty: FieldType::Array(element), .. }) = field else {
+                return Ok(false);
+            };
+            let is_null = match fields.get(name) {
+                Some(mut array) => array.reader.count_of(element, array.null)?.is_none(),
+                None => has_null_default(field),
+            };
+            if is_null && !field.null_as_empty {
+                return Ok(false);
+            }
+        }
+        Ok(true)
     }
 
     /// Calls `each` for every element of the arrays selected by `names`. `A+B` selects arrays `A`

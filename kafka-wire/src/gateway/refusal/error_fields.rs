@@ -41,6 +41,14 @@ pub(super) fn has_default(field: &FieldSchema) -> bool {
     !matches!(field.default, DefaultValue::Unset | DefaultValue::Empty)
 }
 
+pub(super) fn has_null_default(field: &FieldSchema) -> bool {
+    match field.default {
+        DefaultValue::Null => true,
+        DefaultValue::Unset => !field.nullable_versions.is_empty(),
+        _ => false,
+    }
+}
+
 /// Whether a struct itself has an error code.
 pub(super) fn has_error_code(schema: &StructSchema, version: i16) -> bool {
     schema.fields.iter().any(|field| is_error_code(field) && field.versions.contains(version))
