@@ -47,7 +47,7 @@ use crate::version::ApiVersion;
 /// When a name appears with another id, that id replaces the known one. Either id can be the stale
 /// one, so the table ignores only the next report of the replaced id. After a further report,
 /// [`name`](Self::name) resolves both ids. [`id`](Self::id) returns the replacement until it is
-/// removed.
+/// removed; a further report then gives the name back to the replaced id.
 #[derive(Debug, Clone)]
 pub struct TopicNames {
     names: BTreeMap<Uuid, KafkaString>,

@@ -35,7 +35,7 @@ pub(super) struct Output {
 /// Tracks responses that are still buffered because the peer has not read them.
 struct Backlog {
     /// The memory charged for the unsent bytes. The reservation never shrinks, because the send
-    /// buffer frees no memory until it is empty.
+    /// buffer may keep written bytes until it is empty.
     reservation: Reservation,
     /// Bytes written in the window that ends at `period_end`.
     written: usize,
