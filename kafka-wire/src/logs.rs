@@ -141,7 +141,11 @@ pub trait LogRecords<'de>: Sized {
     };
 
     #[doc(hidden)]
-    const FRAMING: Framing;
+    const HAS_KEYED_RECORDS: bool = false;
+
+    #[doc(hidden)]
+    const FRAMING: Framing =
+        if Self::HAS_KEYED_RECORDS { Framing::Coordinator } else { Framing::Metadata };
 
     /// Decodes a record into the variant at index `position`.
     #[doc(hidden)]

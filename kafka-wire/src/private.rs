@@ -10,7 +10,6 @@ pub use crate::codec::{
     Null, NumberInOption, OptionalField, Struct, TagSection, WireLayout, decode_struct,
     encode_struct, struct_of,
 };
-pub use crate::logs::Framing;
 pub use crate::logs::record_codec::{RecordCodec, RecordParts};
 pub use crate::requests::{Included, RequestCodec};
 pub use crate::schema::{

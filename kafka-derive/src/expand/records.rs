@@ -21,19 +21,17 @@ pub(super) fn expand(ident: &Ident, generics: &Generics, shape: &Records) -> Tok
     let index = 0..shape.variants.len();
     let reads = shape.variants.iter().map(|variant| read(&variants, variant));
     let writes = shape.variants.iter().map(|variant| write(&variants, variant));
-    let (framing, frame, keep) = match shape.framing {
-        Framing::Metadata => {
-            (quote!(Metadata), quote!(__kafka::MetadataRecord), quote!(keep_metadata))
-        }
+    let (has_keys, frame, keep) = match shape.framing {
+        Framing::Metadata => (false, quote!(__kafka::MetadataRecord), quote!(keep_metadata)),
         Framing::Coordinator => {
-            (quote!(Coordinator), quote!(__kafka::CoordinatorRecord), quote!(keep_coordinator))
+            (true, quote!(__kafka::CoordinatorRecord), quote!(keep_coordinator))
         }
     };
     let fallback = shape.fallback.as_slice();
     let missing = shape.is_partial.then(|| quote!(_ => ::core::unimplemented!(),));
     let items = quote! {
         const TYPES: &'static [__kafka::RecordType] = #rows;
-        const FRAMING: __kafka::Framing = __kafka::Framing::#framing;
+        const HAS_KEYED_RECORDS: ::core::primitive::bool = #has_keys;
         // Inlined so that a library that defines the enum does not compile the messages' codecs.
         #[inline]
         fn read_variant(
