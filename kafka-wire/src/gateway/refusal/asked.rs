@@ -42,20 +42,19 @@ impl<'a> Asked<'a> {
         version: i16,
     ) -> Result<Option<&'static str>, DecodeError> {
         let Some(fields) = self.fields()? else { return Ok(None) };
-        let find = |candidates: &mut dyn Iterator<Item = &'static FieldSchema>| {
-            let mut similar = None;
-            for array in candidates.filter(|array| matches!(array.ty, FieldType::Array(_))) {
-                if array.schema_name == field.schema_name {
-                    return Some(array);
-                }
-                similar = similar.or_else(|| can_echo(array, element, version).then_some(array));
-            }
-            similar
+        let has_name = |array: &&FieldSchema| {
+            matches!(array.ty, FieldType::Array(_)) && array.schema_name == field.schema_name
         };
-        let mut present = fields.iter().map(|(array, _)| array);
+        let is_similar = |array: &&FieldSchema| can_echo(array, element, version);
+        let present = || fields.iter().map(|(array, _)| array);
         // An empty tagged array is not encoded.
-        let mut tagged = fields.schema.fields.iter().filter(|array| array.is_tagged(version));
-        Ok(find(&mut present).or_else(|| find(&mut tagged)).map(|array| array.schema_name))
+        let tagged = || fields.schema.fields.iter().filter(|array| array.is_tagged(version));
+        let found = present()
+            .find(has_name)
+            .or_else(|| present().find(is_similar))
+            .or_else(|| tagged().find(has_name))
+            .or_else(|| tagged().find(is_similar));
+        Ok(found.map(|array| array.schema_name))
     }
 
     /// Whether the request has the outer arrays that `names` selects, and none of them is null.
