@@ -81,7 +81,7 @@ use error_fields::{has_tagged_error, typed_error_code};
 /// null request array leaves no place either, but an empty one gets an empty response array.
 ///
 /// The methods that take schemas link all built-in schemas into your binary.
-/// [`answer_message`](Self::answer_message) and the server link only those of your APIs.
+/// [`answer_message`](Self::answer_message) and the server link only the schemas of your APIs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Refusal<'a> {
