@@ -22,8 +22,8 @@ FAULTS = [
     (
         "a partition remembers a batch whose write has failed",
         "broker/src/log/write.rs",
-        "state.producers.roll_back(now);",
-        "if ON { state.producers.commit(i64::MAX) } else { state.producers.roll_back(now) }",
+        "self.producers.roll_back(now);",
+        "if ON { self.producers.commit(i64::MAX) } else { self.producers.roll_back(now) }",
     ),
     (
         "offsets that arrive after their transaction's marker stay pending",
@@ -184,8 +184,8 @@ FAULTS = [
     (
         "a failed read keeps its handle",
         "broker/src/log/recover.rs",
-        "if state.health != Health::Writable ||",
-        "if ON && !self.name.is_metadata() || state.health != Health::Writable ||",
+        "if state.is_closed() ||",
+        "if ON && !self.name.is_metadata() || state.is_closed() ||",
     ),
     (
         "a deleted topic is forgotten while an open may land",
@@ -268,8 +268,8 @@ FAULTS = [
     (
         "a call of the host returns after the lease has lapsed",
         "broker/src/host.rs",
-        "self.storage().confirm_lease().await.and(result)",
-        "if ON { result } else { self.storage().confirm_lease().await.and(result) }",
+        "storage.confirm_lease().await.and(result)",
+        "if ON { result } else { storage.confirm_lease().await.and(result) }",
     ),
     (
         "room for responses wakes only one of the fetches that wait",
