@@ -321,3 +321,23 @@ fn leader_endpoint_does_not_belong_to_the_voter() {
     };
     assert_eq!(visited(&request, 1), ["brokerId 2", "nodeHost h", "nodePort 9"]);
 }
+
+/// A private request with the API key of BeginQuorumEpoch.
+#[derive(Debug, Clone, PartialEq, KafkaMessage)]
+#[kafka(request, api_key = 53, versions = "0", flexible = "none", response = AnnounceResponse)]
+struct AnnounceRequest {
+    #[kafka(entity = "brokerId")]
+    node: i32,
+    #[kafka(entity = "nodePort")]
+    port: u16,
+}
+
+#[derive(Debug, Clone, PartialEq, KafkaMessage)]
+#[kafka(response, api_key = 53, versions = "0", flexible = "none")]
+struct AnnounceResponse {}
+
+#[test]
+fn private_request_keeps_the_owner_of_its_endpoint() {
+    let request = AnnounceRequest { node: 2, port: 9 };
+    assert_eq!(visited(&request, 0), ["brokerId 2", "nodePort 9 of node 2"]);
+}

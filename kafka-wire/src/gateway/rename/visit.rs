@@ -6,14 +6,13 @@ use super::catalogue::{Class, class};
 use super::copy::Copy;
 use super::lookup::Lookup;
 use super::{NameValue, Named};
-use crate::api_key::ApiKey;
 use crate::codec::by_schema::Scalar;
 use crate::codec::{Known, Null, Reader, Tags, Writer};
 use crate::error::{DecodeError, EncodeError, EncodeErrorKind};
 use crate::gateway::GatewayError;
 use crate::gateway::walk::{Encoded, Fields, skip};
 use crate::options::DecodeOptions;
-use crate::schema::{EntityType, FieldSchema, FieldType, MessageKind, MessageSchema, StructSchema};
+use crate::schema::{EntityType, FieldSchema, FieldType, MessageSchema, StructSchema};
 
 pub(super) struct Visit<'v> {
     pub(super) message: &'static MessageSchema,
@@ -218,8 +217,7 @@ impl Visit<'_> {
     /// The node that the current host or port belongs to.
     fn endpoint_owner(&self) -> Option<i32> {
         // In this request, the endpoints belong to the leader, but the enclosing id is the voter's.
-        let is_voters_id = self.message.kind == MessageKind::Request
-            && self.message.api_key == Some(ApiKey::BEGIN_QUORUM_EPOCH.0);
+        let is_voters_id = self.has_table && self.message.name() == "BeginQuorumEpochRequest";
         self.node_id.filter(|_| !is_voters_id)
     }
 
