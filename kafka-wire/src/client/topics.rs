@@ -100,7 +100,7 @@ const fn first_with_ids(
 enum Names {
     /// Only by `entity = "topicName"`.
     Marked,
-    /// Also any string that a UUID in the same struct replaces in a later version.
+    /// Also any string that a UUID in the same struct replaces in the next version.
     BeforeId,
     /// Every string is a topic name.
     AllStrings,

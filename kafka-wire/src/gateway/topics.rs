@@ -47,7 +47,8 @@ use crate::version::ApiVersion;
 /// When a name appears with another id, that id replaces the known one. Either id can be the stale
 /// one, so the table ignores only the next report of the replaced id. After a further report,
 /// [`name`](Self::name) resolves both ids. [`id`](Self::id) returns the replacement until it is
-/// removed; a further report then gives the name back to the replaced id.
+/// removed; a further report then gives the name back to the replaced id. If the replacement has
+/// been [forgotten](Self::forget) or evicted, even the first report counts.
 #[derive(Debug, Clone)]
 pub struct TopicNames {
     names: BTreeMap<Uuid, KafkaString>,
