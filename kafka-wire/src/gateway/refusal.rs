@@ -70,15 +70,19 @@ use error_fields::{has_tagged_error, typed_error_code};
 ///   field gets the code too.
 /// - If a struct has a field named `ErrorCode`, its arrays stay empty.
 /// - Otherwise, an array with error codes mirrors the request array with the same name, or else the
-///   first request array with similar elements. It gets one element per request element.
+///   first request array with similar elements. It gets one element per request element. A tagged
+///   array that is absent from the request is tried last.
 /// - An element's field is copied from the request field with the same name and type, unless it has
 ///   a `default`. Give a partition index the same name in both messages and no `default`, or the
 ///   error is reported for the wrong partition.
 /// - A nested struct outside an array keeps its defaults.
 ///
 /// If these rules leave no place for the code, the methods return an error, because the response
-/// would look like a success. Add `#[kafka(name = "ErrorCode")]` to the field for the code. A
-/// null request array leaves no place either, but an empty one gets an empty response array.
+/// would look like a success. Add `#[kafka(name = "ErrorCode")]` to the field for the code.
+///
+/// An empty request array gets an empty response array. A null one leaves no place for the code,
+/// except that it counts as empty with `null_as_empty`, and in Metadata and ElectLeaders messages
+/// with Kafka's names.
 ///
 /// The methods that take schemas link all built-in schemas into your binary.
 /// [`answer_message`](Self::answer_message) and the server link only the schemas of your APIs.

@@ -7,8 +7,8 @@ use bytes::Bytes;
 use kafka_wire::gateway::Refusal;
 use kafka_wire::inspect::sample;
 use kafka_wire::messages::{
-    HeartbeatRequest, HeartbeatResponse, ProduceRequest, ProduceResponse, request_schema,
-    response_schema,
+    HeartbeatRequest, HeartbeatResponse, MetadataRequest, MetadataResponse, ProduceRequest,
+    ProduceResponse, request_schema, response_schema,
 };
 use kafka_wire::schemas::{OwnedMessage, OwnedStruct, OwnedType};
 use kafka_wire::{ApiKey, DecodeOptions, ErrorCode, KafkaMessage, MessageSchema};
@@ -223,6 +223,22 @@ fn echoes_bytes_and_accepts_a_request_without_elements() {
     let result = |key| ItemResult { key, error_code: DENIED };
     let expected = Reply { items: keys.map(result).into(), keys: vec![result(Some("s".into()))] };
     assert_eq!(refuse(request), Ok(expected));
+}
+
+#[test]
+fn request_for_all_topics_gets_kafkas_response_by_name() {
+    let mut fork = OwnedMessage::from(MetadataResponse::SCHEMA);
+    let fields = &mut Arc::make_mut(&mut fork.root).fields;
+    fields.iter_mut().find(|field| field.name == "brokers").unwrap().ty =
+        OwnedType::Array(Box::new(OwnedType::Int32));
+    let fork = fork.leak();
+
+    let request = MetadataRequest { topics: None, ..Default::default() };
+    for version in 1..=12 {
+        let body = request.to_bytes(version).unwrap();
+        let response = REFUSAL.answer(MetadataRequest::SCHEMA, fork, version, &body, &OPTIONS);
+        assert_eq!(response.unwrap(), REFUSAL.answer_message(&request, version).unwrap());
+    }
 }
 
 #[test]

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use uuid::Uuid;
 
 use super::Refusal;
-use super::asked::Asked;
+use super::asked::{Asked, NullArray};
 use super::error_fields::{
     has_default, has_error_code, has_null_default, is_error, is_error_code, is_error_message,
     needs_error_code,
@@ -99,7 +99,7 @@ impl Answer<'_> {
                     (Some(Source::Int(value)), ty) => answer.int(ty, value)?,
                     (Some(Source::Text(text)), _) => answer.text(text)?,
                     (Some(Source::Asked(names)), FieldType::Array(element)) => {
-                        answer.mirror(element, names, request)?;
+                        answer.mirror(element, names, NullArray::Empty, request)?;
                     }
                     (Some(Source::Asked(name)), _) => {
                         answer.copy_or_default(field, request.field(name)?)?;
@@ -122,7 +122,8 @@ impl Answer<'_> {
                         if !reports_error && needs_error_code(element, answer.version) =>
                     {
                         let name = request.array_like(field, element, answer.version)?;
-                        answer.mirror(element, name.unwrap_or_default(), request)?;
+                        let name = name.unwrap_or_default();
+                        answer.mirror(element, name, NullArray::Missing, request)?;
                     }
                     (None, _) if key.is_some_and(|key| core::ptr::eq(key, field)) => {
                         let Asked::Scalar(value) = request else { return Ok(()) };
@@ -186,6 +187,7 @@ impl Answer<'_> {
         &mut self,
         element: &FieldType,
         names: &str,
+        null: NullArray,
         request: &mut Asked<'_>,
     ) -> Result<(), GatewayError> {
         let FieldType::Struct(schema) = element else {
@@ -198,7 +200,7 @@ impl Answer<'_> {
             Ok(())
         })?;
         if count == 0 && self.needs_code && needs_error_code(element, self.version) {
-            self.placement = self.placement.max(match request.has_arrays(names)? {
+            self.placement = self.placement.max(match request.has_arrays(names, null)? {
                 true => CodePlacement::NoElements,
                 false => CodePlacement::NoRequestArray,
             });

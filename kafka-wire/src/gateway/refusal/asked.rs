@@ -17,6 +17,15 @@ pub(super) enum Asked<'a> {
     Scalar(Encoded<'a>),
 }
 
+/// How an error response treats a null request array, which usually asks for everything.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum NullArray {
+    /// Like an empty array, as Kafka does for Metadata.
+    Empty,
+    /// Like a missing array, because an empty response would look like a success.
+    Missing,
+}
+
 impl<'a> Asked<'a> {
     fn fields(&mut self) -> Result<Option<&Fields<'a>>, DecodeError> {
         if let Self::Request { schema, body } = self {
@@ -57,9 +66,8 @@ impl<'a> Asked<'a> {
         Ok(found.map(|array| array.schema_name))
     }
 
-    /// Whether the request has the outer arrays that `names` selects, and none of them is null.
-    /// Unlike an empty array, null usually asks for everything.
-    pub(super) fn has_arrays(&mut self, names: &str) -> Result<bool, DecodeError> {
+    /// Whether the request has the outer arrays that `names` selects.
+    pub(super) fn has_arrays(&mut self, names: &str, null: NullArray) -> Result<bool, DecodeError> {
         let Some(fields) = self.fields()? else { return Ok(false) };
         for name in names.split('+').filter_map(|name| name.split('.').next()) {
             let field = fields.schema.fields.iter().find(|field| field.schema_name == name);
@@ -70,7 +78,7 @@ impl<'a> Asked<'a> {
                 Some(mut array) => array.reader.count_of(element, array.null)?.is_none(),
                 None => has_null_default(field),
             };
-            if is_null && !field.null_as_empty {
+            if is_null && null == NullArray::Missing && !field.null_as_empty {
                 return Ok(false);
             }
         }
