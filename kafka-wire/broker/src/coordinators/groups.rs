@@ -135,9 +135,14 @@ impl GroupHost for BrokerGroupHost {
         self.0.store(&records, producer)
     }
 
-    fn admit(&self, resource: Resource<'_>, context: &Context) -> Result<(), ErrorCode> {
+    /// Replaces `admit`, because the header of a delegated request has another API's key.
+    fn __admit(
+        &self,
+        api: ApiKey,
+        resource: Resource<'_>,
+        context: &Context,
+    ) -> Result<(), ErrorCode> {
         let state = self.0.metadata.state();
-        let api = context.header().request_api_key;
         let (on_group, on_topic) = operations(api);
         match resource {
             Resource::Group(id) => {

@@ -52,6 +52,13 @@ macro_rules! apis {
                 })*
                 Ok(None)
             }
+
+            #[cfg(feature = "server")]
+            pub(super) fn api_key(&self) -> ApiKey {
+                match self {
+                    $(Self::$api(_) => <$request as kafka_wire::Request>::API_KEY,)*
+                }
+            }
         }
 
         impl GroupResponse {

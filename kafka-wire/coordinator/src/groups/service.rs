@@ -6,7 +6,7 @@ use std::{fmt, io};
 
 use kafka_wire::messages::{TxnOffsetCommitRequest, TxnOffsetCommitResponse};
 use kafka_wire::server::{Answer, Context, Handle, Reply};
-use kafka_wire::{ErrorCode, Request};
+use kafka_wire::{ApiKey, ErrorCode, Request};
 use tokio::sync::oneshot;
 
 use crate::driver::{Driver, Job, Machine, Write, monotonic_now, size};
@@ -27,11 +27,28 @@ pub trait GroupHost: Send + Sync + 'static {
 
     /// Decides whether a request may access a resource on this node. The default allows everything.
     ///
+    /// `context` has the header that the client sent. If a handler of another API delegates to the
+    /// service, **the header's API key is not the group request's**. If you choose permissions by
+    /// that key, deny every key that you do not expect, and let no handler of a group API delegate
+    /// another group API.
+    ///
     /// # Errors
     /// The error code to return to the client for this resource.
     fn admit(&self, resource: Resource<'_>, context: &Context) -> Result<(), ErrorCode> {
         let _ = (resource, context);
         Ok(())
+    }
+
+    /// Same as [`admit`](Self::admit), but also receives the API key of the group request. Only for
+    /// `kafka-broker`.
+    #[doc(hidden)]
+    fn __admit(
+        &self,
+        _api: ApiKey,
+        resource: Resource<'_>,
+        context: &Context,
+    ) -> Result<(), ErrorCode> {
+        self.admit(resource, context)
     }
 
     /// Returns the current time. The default starts from the system time and then advances
@@ -191,10 +208,11 @@ impl GroupService {
     ) -> oneshot::Receiver<GroupResponse> {
         let (sender, receiver) = oneshot::channel();
         let address = format!("/{}", context.peer().ip().to_canonical());
+        let api = request.api_key();
         self.0.with(|Hosted { groups, host }, now| {
             let admit = |resource: Resource<'_>| match (resource, verified) {
                 (Resource::Transaction { .. }, Some((_, Err(code)))) => Err(code),
-                _ => host.admit(resource, context),
+                _ => host.__admit(api, resource, context),
             };
             let client = Client::new(context.client_id().unwrap_or_default(), &address);
             let client = verified.map_or(client, |(guard, _)| client.with_guard(guard));
