@@ -52,8 +52,14 @@ FAULTS = [
     (
         "a new producer's second batch overtakes its first",
         "coordinator/src/transactions/partition/staged.rs",
-        "if id >= 0 && ",
-        "if !ON && id >= 0 && ",
+        "if !self.by_id.contains_key(&id) {",
+        "if !ON && !self.by_id.contains_key(&id) {",
+    ),
+    (
+        "the batches behind a failed one get a sequence gap",
+        "coordinator/src/transactions/partition/staged.rs",
+        "self.retries.record(id, batch, now);",
+        "if !ON { self.retries.record(id, batch, now); }",
     ),
     (
         "a snapshot commits aborted offsets",

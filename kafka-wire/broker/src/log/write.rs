@@ -277,7 +277,8 @@ impl PartitionLog {
             if block.bytes.capacity() == 0 {
                 block.bytes.reserve_exact(state.next_block_size(job.size(), max_block));
             }
-            let (result, capacity) = self.stage(state, job, &mut block, &mut gathered.unchecked);
+            let (result, capacity) =
+                self.stage(state, job, &sender, &mut block, &mut gathered.unchecked);
             gathered.answers.push((sender, result, capacity));
         }
         gathered.blocks.extend(block.finish());
@@ -292,6 +293,7 @@ impl PartitionLog {
         &self,
         state: &mut LogState,
         job: Job,
+        sender: &Sender,
         block: &mut OpenBlock,
         unchecked: &mut Vec<Vec<u8>>,
     ) -> (Result<Appended, Error>, Option<QueuePermits>) {
@@ -305,6 +307,11 @@ impl PartitionLog {
         match job {
             Job::Produce { mut batch, verification, capacity } => {
                 let checked = state.producers.check(&batch, offset, verification);
+                // `check` holds a batch back only once. If the request has timed out, the producer
+                // never sees that error, so its retry must be held back too.
+                if checked == Err(ErrorCode::NOT_LEADER_OR_FOLLOWER) && sender.is_closed() {
+                    state.producers.postpone(&batch, self.storage.clock.wall());
+                }
                 if let Ok(Checked::Repeated { base_offset, .. }) = checked
                     && batch.is_transactional()
                     && self.storage.tuning.rejects_reused_sequences
@@ -400,14 +407,21 @@ impl PartitionLog {
             offsets.is_sorted(),
             "log start, last stable and end offsets are out of order: {offsets:?}"
         );
+        let durable_end = state.end.offset;
         drop(state);
 
         for (sender, result, _capacity) in answers {
             if let Err(error) = &result {
                 self.report_rejection(error);
             }
+            let result = match result {
+                // The retry of a durable batch succeeds even if this append has failed. It was not
+                // staged, so a failure would not hold back the producer's later batches.
+                Ok(batch) if batch.is_duplicate && batch.offset < durable_end => Ok(batch),
+                result => stored.clone().and(result),
+            };
             // The receiver may have been dropped.
-            let _ = sender.send(stored.clone().and(result));
+            let _ = sender.send(result);
         }
         stored.and(indexed)
     }

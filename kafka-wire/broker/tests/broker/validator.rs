@@ -230,7 +230,7 @@ async fn assert_keeps_order(
     version: i16,
     first: &str,
 ) {
-    let (values, late) = ([first, "b", "c"], E::OUT_OF_ORDER_SEQUENCE_NUMBER);
+    let (values, late) = ([first, "b", "c"], E::NOT_LEADER_OR_FOLLOWER);
     let codes = pipeline(client, writer, id, version, &values).await;
     assert_eq!(codes, [E::NOT_ENOUGH_REPLICAS, late, late], "{writer:?}, version {version}");
     assert_eq!(pipeline(client, writer, id, version, &values).await, [E::NONE; 3]);
@@ -481,7 +481,7 @@ async fn open_circuit_breaker_preserves_batch_order() {
     sleep(SECOND).await;
     for writer in writers {
         let early = pipeline(&mut client, Writer { sequence: 1, ..writer }, None, 12, &["b"]).await;
-        assert_eq!(early, [E::OUT_OF_ORDER_SEQUENCE_NUMBER]);
+        assert_eq!(early, [E::NOT_LEADER_OR_FOLLOWER]);
         assert_eq!(pipeline(&mut client, writer, None, 12, &["a", "b"]).await, [E::NONE; 2]);
     }
     assert_eq!(stored(&broker, FIRST).await, ["a", "b", "a", "b"]);

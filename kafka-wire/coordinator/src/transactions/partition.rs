@@ -12,9 +12,11 @@ use super::marker::{Marker, Protocol};
 use super::producer::{Batch, Producer};
 use super::verification::{Openings, Verification};
 
+mod retries;
 mod snapshot;
 mod staged;
 
+use retries::Retries;
 pub use snapshot::Aborted;
 pub use staged::Checked;
 use staged::Staged;
@@ -60,7 +62,7 @@ use staged::Staged;
 ///
 /// The limit passed to `new` also applies to producers that have a pending [`Verification`] but
 /// have not opened their transaction yet. When there are too many, the oldest verification is
-/// invalidated.
+/// invalidated. The same limit applies to producers that have yet to retry a failed batch.
 #[derive(Debug)]
 pub struct PartitionProducers {
     by_id: BTreeMap<i64, Producer>,
@@ -74,6 +76,7 @@ pub struct PartitionProducers {
     /// Producers whose first batch for this partition has failed and must be retried. They have no
     /// other state here yet, and are tracked so that their later batches cannot overtake the retry.
     postponed: Openings,
+    retries: Retries,
     staged: Staged,
     /// Completed transactions, ordered by marker offset.
     ended: VecDeque<Ended>,
@@ -108,6 +111,7 @@ impl PartitionProducers {
             open: BTreeMap::new(),
             openings: Openings::new(limit),
             postponed: Openings::new(limit),
+            retries: Retries::new(limit),
             staged: Staged::default(),
             ended: VecDeque::new(),
             log_start: 0,
@@ -115,13 +119,14 @@ impl PartitionProducers {
         }
     }
 
-    /// The number of tracked producers and pending verifications, for estimating memory use.
+    /// The number of tracked producers, pending verifications and pending retries, for estimating
+    /// memory use.
     #[must_use]
     pub fn len(&self) -> usize {
-        self.by_id.len() + self.openings.len() + self.postponed.len()
+        self.by_id.len() + self.openings.len() + self.postponed.len() + self.retries.len()
     }
 
-    /// Whether there are no tracked producers and no pending verifications.
+    /// Whether [`len`](Self::len) is 0.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.len() == 0
@@ -253,7 +258,10 @@ impl PartitionProducers {
     }
 
     /// The aborted transactions that overlap `offsets`, for a `read_committed` fetch response.
-    /// If you use snapshots, add the transactions from [`take_aborted`](Self::take_aborted).
+    ///
+    /// If you use snapshots, add the transactions from [`take_aborted`](Self::take_aborted), and
+    /// **sort the combined list by `first_offset`**. KafkaJS and franz-go do not sort it, and would
+    /// deliver aborted records or skip committed ones.
     #[must_use]
     pub fn aborted(&self, offsets: Range<i64>) -> Vec<AbortedTransaction> {
         self.ended_since(offsets.start)
@@ -283,11 +291,12 @@ impl PartitionProducers {
     }
 
     /// Removes producers that have no open transaction and last wrote at or before `timestamp`.
-    /// Also removes pending verifications that began at or before `timestamp`. Kafka does this
-    /// every ten minutes, using the current time minus `producer.id.expiration.ms`.
+    /// Also removes pending verifications and retries that began at or before `timestamp`. Kafka
+    /// does this every ten minutes, using the current time minus `producer.id.expiration.ms`.
     pub fn expire(&mut self, timestamp: i64) {
         self.openings.expire(timestamp);
         self.postponed.expire(timestamp);
+        self.retries.expire(timestamp);
 
         let by_id = &mut self.by_id;
         self.idle.retain(|(_, id)| {

@@ -11,7 +11,7 @@ use super::marker::{Marker, Protocol};
 use super::verification::{Opening, Verification};
 
 /// The maximum number of in-flight batches per producer. Any of them may be retried.
-const IN_FLIGHT: usize = 5;
+pub(super) const IN_FLIGHT: usize = 5;
 
 /// The batch header fields needed for validation.
 #[derive(Debug, Clone, Copy)]

@@ -4,6 +4,7 @@ mod coordinator;
 mod partition;
 mod read_committed;
 mod renewal;
+mod retries;
 #[cfg(feature = "server")]
 mod service;
 mod storage;

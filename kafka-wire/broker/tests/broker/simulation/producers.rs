@@ -17,6 +17,7 @@ pub(super) async fn run(world: Arc<World>, number: usize) {
         // A partition accepts any first sequence number from a new producer, so those are the hard case.
         if world.once_in(4) {
             writer = new_writer(&mut link).await;
+            link.has_given_up = false;
         }
 
         let mut batches = Vec::new();
@@ -33,6 +34,7 @@ pub(super) async fn run(world: Arc<World>, number: usize) {
         let (last, last_values) = batches.last().unwrap().clone();
         while !batches.is_empty() {
             let requests: Vec<_> = batches.iter().map(|(request, _)| request.clone()).collect();
+            let has_old_copies = link.has_given_up;
             let mut responses = link.send_all(&requests, 12).await.into_iter().map(produced);
             let mut has_failed = false;
             batches.retain(|(_, values)| {
@@ -45,9 +47,12 @@ pub(super) async fn run(world: Arc<World>, number: usize) {
                         false
                     }
                     Some(Err(code)) => {
-                        // A producer goes on after a gap only if an earlier batch explains it.
-                        let follows = has_failed && code == ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER;
-                        assert!(is_retried(code) || follows, "{values:?} got {code}");
+                        // A gap makes librdkafka renumber stored batches, so a producer that retries
+                        // in order must get none. The exception is a batch whose copy on an
+                        // abandoned connection has been held back instead, which happens only once.
+                        let is_gap = code == ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER;
+                        let is_excused = is_gap && has_failed && has_old_copies;
+                        assert!(is_retried(code) || is_excused, "{values:?} got {code}");
                         has_failed = true;
                         true
                     }

@@ -169,7 +169,7 @@ async fn healthy_topic_recovers_in_order_while_validation_hangs_for_others() {
     sleep(2 * SECOND).await;
     let early =
         pipeline(&mut client, Writer { sequence: 1, ..writer }, None, 12, &values[1..]).await;
-    assert_eq!(early, [E::OUT_OF_ORDER_SEQUENCE_NUMBER]);
+    assert_eq!(early, [E::NOT_LEADER_OR_FOLLOWER]);
     assert_eq!(pipeline(&mut client, writer, None, 12, &values).await, [E::NONE; 2]);
     assert_eq!(stored(&broker, FIRST).await, values);
 

@@ -18,7 +18,7 @@ pub struct Aborted {
 impl PartitionProducers {
     /// Returns the producer state as of the last durable write, in Kafka's snapshot format. Kafka
     /// keeps only each producer's last batch; this snapshot has an entry for every batch that may
-    /// be retried.
+    /// be retried. [`kafka_wire::producer_snapshot`] encodes and decodes it.
     ///
     /// **A snapshot does not include aborted transactions.** Store the result of
     /// [`take_aborted`](Self::take_aborted) atomically with it. Otherwise, `read_committed`
@@ -43,6 +43,7 @@ impl PartitionProducers {
     /// Removes the transactions whose markers precede `offset`, and returns the aborted
     /// transactions among them. Snapshots do not include aborted transactions, so store the
     /// returned list separately and merge it into the results of [`aborted`](Self::aborted).
+    /// **Sort the merged list by `first_offset`**, or some consumers receive aborted records.
     /// Keep each transaction until the log start offset passes its marker.
     ///
     /// `offset` must not exceed the high watermark. Otherwise, the last stable offset can pass a

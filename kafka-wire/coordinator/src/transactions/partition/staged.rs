@@ -61,6 +61,8 @@ impl PartitionProducers {
     /// - `INVALID_TXN_STATE` if the batch opens a transaction without a valid [`Verification`], or
     ///   is non-transactional while its producer has an open transaction.
     /// - `INVALID_PRODUCER_EPOCH` if the producer is fenced.
+    /// - `NOT_LEADER_OR_FOLLOWER` if the batch may have been in flight behind one that was rolled
+    ///   back or [postponed](Self::postpone). Return it to the producer, which retries both.
     /// - `OUT_OF_ORDER_SEQUENCE_NUMBER` if there is a sequence gap, a new epoch does not start at
     ///   sequence 0, or the producer must first retry an earlier batch.
     pub fn check(
@@ -76,6 +78,7 @@ impl PartitionProducers {
         let batch = Batch::of(batch, base_offset);
         let mut producer = self.ahead(producer_id).cloned().unwrap_or_default();
         if let Some(original) = producer.repeated(&batch) {
+            self.retries.check(producer_id, &batch, Ok(()))?;
             let first_in_flight = self.staged.writes.front().map_or(i64::MAX, Write::offset);
             return Ok(Checked::Repeated {
                 base_offset: original.base_offset,
@@ -87,12 +90,13 @@ impl PartitionProducers {
         let used = self.staged.ahead.get(&producer_id).and_then(|ahead| ahead.used);
         let opening =
             self.openings.get(producer_id).filter(|opening| Some(opening.verification) != used);
-        producer.check(&batch, opening, verification)?;
+        let mut checked = producer.check(&batch, opening, verification);
 
         let postponed = self.postponed.get(producer_id).filter(|_| producer.epoch < 0);
         if postponed.is_some_and(|postponed| batch.sequences.0 > postponed.lowest_sequence) {
-            return Err(ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER);
+            checked = checked.and(Err(ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER));
         }
+        self.retries.check(producer_id, &batch, checked)?;
 
         let opening =
             opening.filter(|_| batch.is_transactional).map(|opening| opening.verification);
@@ -175,11 +179,15 @@ impl PartitionProducers {
         self.record_postponed(batch.producer_id(), &Batch::of(batch, -1), now);
     }
 
-    /// Remembers a failed batch from a producer that is new to this partition, so that later
-    /// batches cannot overtake its retry. The normal sequence check cannot prevent that, because a
-    /// new producer may start at any sequence number.
+    /// Remembers a failed batch, so that later batches cannot overtake its retry.
     fn record_postponed(&mut self, id: i64, batch: &Batch, now: Timestamp) {
-        if id >= 0 && !self.by_id.contains_key(&id) {
+        if id < 0 {
+            return;
+        }
+        self.retries.record(id, batch, now);
+
+        // The sequence check does not protect a new producer, which may start at any number.
+        if !self.by_id.contains_key(&id) {
             let producer = crate::Producer { id, epoch: batch.epoch };
             self.postponed.attempt(producer, batch.sequences.0, Protocol::V1, now);
         }

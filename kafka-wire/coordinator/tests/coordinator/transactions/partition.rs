@@ -224,6 +224,7 @@ fn rolled_back_batches_can_be_retried_in_order() {
     producers.roll_back(START);
 
     // The partition does not know the producer, and yet the second batch cannot overtake the first.
+    assert_eq!(producers.check(&second, 0, None), Err(E::NOT_LEADER_OR_FOLLOWER));
     assert_eq!(producers.check(&second, 0, None), Err(E::OUT_OF_ORDER_SEQUENCE_NUMBER));
     assert_eq!(producers.check(&first, 0, None), Ok(Checked::Next));
     assert_eq!(producers.check(&second, 1, None), Ok(Checked::Next));

@@ -1,0 +1,91 @@
+//! Holds back the batches that are in flight behind a failed batch.
+//!
+//! These batches must not get `OUT_OF_ORDER_SEQUENCE_NUMBER`, because librdkafka would then bump
+//! its epoch and renumber its unacknowledged batches in all partitions, including stored ones. They
+//! must not be appended either, because they could push a stored batch out of the producer's recent
+//! batches before its retry arrives.
+
+use std::collections::BTreeMap;
+
+use kafka_wire::ErrorCode;
+
+use crate::Timestamp;
+use crate::transactions::producer::{Batch, IN_FLIGHT};
+
+/// The error for a held batch. Unlike most retriable codes, it does not count against librdkafka's
+/// `retries`.
+const HELD: ErrorCode = ErrorCode::NOT_LEADER_OR_FOLLOWER;
+
+/// The latest failed batch of each producer, until the producer retries it.
+#[derive(Debug)]
+pub(super) struct Retries {
+    by_id: BTreeMap<i64, Failure>,
+    limit: usize,
+}
+
+#[derive(Debug)]
+struct Failure {
+    epoch: i16,
+    /// The base sequence of the failed batch.
+    sequence: i32,
+    /// The base sequences of the batches that have been held since the failure.
+    held: Vec<i32>,
+    since: Timestamp,
+}
+
+impl Retries {
+    /// Creates a table for up to `limit` producers. When it is full, the lowest id is evicted.
+    pub(super) fn new(limit: usize) -> Self {
+        Self { by_id: BTreeMap::new(), limit }
+    }
+
+    pub(super) fn len(&self) -> usize {
+        self.by_id.len()
+    }
+
+    /// Records that `batch` failed with a retriable error.
+    pub(super) fn record(&mut self, id: i64, batch: &Batch, now: Timestamp) {
+        let (epoch, sequence) = (batch.epoch, batch.sequences.0);
+        self.by_id.insert(id, Failure { epoch, sequence, held: Vec::new(), since: now });
+        if self.by_id.len() > self.limit {
+            self.by_id.pop_first();
+        }
+    }
+
+    /// Holds `batch` if its producer may have sent it before seeing a failure. Otherwise returns
+    /// `checked`, the result of the other checks.
+    ///
+    /// A producer that has given up on the failed batch needs the real result to recover. So no
+    /// batch is held twice, and only as many are held as can be in flight. A timer cannot replace
+    /// these rules: it would expire during a slow recovery, or delay such a producer.
+    pub(super) fn check(
+        &mut self,
+        id: i64,
+        batch: &Batch,
+        checked: Result<(), ErrorCode>,
+    ) -> Result<(), ErrorCode> {
+        let failure = self.by_id.get_mut(&id).filter(|failure| failure.epoch == batch.epoch);
+        let Some(failure) = failure else { return checked };
+
+        let sequence = batch.sequences.0;
+        // Sequence numbers wrap from `i32::MAX` to 0.
+        let distance = sequence.wrapping_sub(failure.sequence) & i32::MAX;
+        let is_early = match checked {
+            Err(ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER) => true,
+            Ok(()) if distance <= i32::MAX / 2 => distance > 0,
+            // The failed batch is still due, because this one precedes it or is invalid.
+            _ => return checked,
+        };
+        if is_early && !failure.held.contains(&sequence) && failure.held.len() < IN_FLIGHT - 1 {
+            failure.held.push(sequence);
+            return Err(HELD);
+        }
+        self.by_id.remove(&id);
+        checked
+    }
+
+    /// Removes the failures that happened at or before `timestamp`.
+    pub(super) fn expire(&mut self, timestamp: Timestamp) {
+        self.by_id.retain(|_, failure| failure.since > timestamp);
+    }
+}
