@@ -27,6 +27,16 @@ use crate::validator::calls::Calls;
 ///
 /// `Broker` implements [`Handle`](kafka_wire::server::Handle) for every request that it serves, so
 /// custom handlers can delegate to it.
+///
+/// # Delegating a request of another API
+/// The request needs the same permissions, and counts against the same quotas, as if the client had
+/// sent it. An [`Authorizer`](crate::Authorizer) and the audit log see the client's own header.
+///
+/// The request is interpreted in the context's version, which the client chooses. For example,
+/// EndTxn bumps the producer's epoch from version 5. Set both the name and the id of each topic.
+/// Also set both the single and the batched fields of OffsetFetch, FindCoordinator, LeaveGroup and
+/// AddPartitionsToTxn. They fail with `INVALID_REQUEST` if you set only fields that the context's
+/// version ignores.
 #[derive(Clone)]
 pub struct Broker(pub(crate) Arc<BrokerInner>);
 

@@ -2,14 +2,15 @@
 
 use std::time::Duration;
 
+use kafka_wire::ErrorCode;
 use kafka_wire::messages::fetch::{FetchRequest, FetchResponse};
 use kafka_wire::server::{Answer, Context, Handle, Reply};
-use kafka_wire::{ErrorCode, KafkaMessage};
 use tokio::select;
 use tokio::task::consume_budget;
 use tokio::time::Instant;
 
 use self::attempt::{FetchAttempt, size};
+use super::delegation::quota_size;
 use super::fetch_reads::FetchReads;
 use super::response_budget::ResponseBudget;
 use crate::access::quotas::CONSUMER_BYTE_RATE;
@@ -65,7 +66,7 @@ impl Handle<FetchRequest> for Broker {
         let reads = FetchReads::new(request.max_wait_ms);
         let mut poll = LongPoll { broker: self, request: &request, context, max_bytes, reads };
         let Round { attempt, response, budget } = poll.wait_for_records().await;
-        let size = || response.encoded_len(context.version()).unwrap_or(0);
+        let size = || quota_size(&response, context);
         Ok(match quota.map_or(Ok(0), |quota| quota.charge_fetch(size())) {
             Ok(wait) => budget.keep_for(throttled(response, wait), attempt.bytes),
             Err(wait) => throttled(FetchResponse::default(), wait),

@@ -5,6 +5,7 @@ use kafka_wire::messages::find_coordinator::*;
 use kafka_wire::server::{Context, Refused};
 use kafka_wire::{ApiVersion, ErrorCode, KafkaString};
 
+use super::delegation::check_form;
 use super::{invalid_request, with_default_message};
 use crate::access::authorizer::{Operation, Target};
 use crate::broker::Broker;
@@ -27,6 +28,10 @@ async fn respond(
     request: FindCoordinatorRequest,
     context: &Context,
 ) -> Result<FindCoordinatorResponse, Refused> {
+    let key = ("key", !request.key.is_empty());
+    let keys = ("coordinator_keys", request.coordinator_keys.iter().any(|key| !key.is_empty()));
+    check_form(context, key, keys, SEVERAL_KEYS)?;
+
     let request = request.batched(context.version());
     let is_allowed =
         |key: &KafkaString| admit(&broker.state(), context, key, request.key_type).is_ok();

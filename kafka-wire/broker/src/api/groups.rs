@@ -9,14 +9,15 @@ use kafka_wire::messages::*;
 use kafka_wire::server::{Context, Handle, Refused, Reply};
 use kafka_wire::{ApiVersion, ErrorCode, Request};
 
+use super::delegation::check_form;
 use super::fan_out::by_partition;
 use super::share_groups::{self, reject_share_group};
 use super::transactions::verify;
 use crate::access::authorizer::{Operation, Target};
 use crate::broker::Broker;
 
-/// The first OffsetFetch version that can query several groups in one request.
-const SEVERAL_GROUPS: ApiVersion = 8;
+/// The first LeaveGroup version that has a list of members.
+const SEVERAL_MEMBERS: ApiVersion = 3;
 
 /// Implements handlers for requests that name a single group. With `Request => CODE`, the handler
 /// fails with `CODE` if the group is a share group.
@@ -34,7 +35,6 @@ macro_rules! for_one {
 
 for_one!(
     JoinGroupRequest => INCONSISTENT_GROUP_PROTOCOL,
-    LeaveGroupRequest,
     ConsumerGroupHeartbeatRequest => GROUP_ID_NOT_FOUND,
     OffsetCommitRequest => GROUP_ID_NOT_FOUND,
     OffsetDeleteRequest
@@ -66,7 +66,7 @@ for_member!(SyncGroupRequest => SyncGroupResponse, REBALANCE_IN_PROGRESS);
 /// `$asked` list by coordinator, and merges the results into the response's `$answered` list.
 macro_rules! for_several {
     ($name:ident: $request:ty, $request_field:ident => $response_field:ident, $id:expr) => {
-        async fn $name(
+        pub(super) async fn $name(
             broker: &Broker,
             mut request: $request,
             context: &Context,
@@ -120,16 +120,15 @@ describes!(ConsumerGroupDescribeRequest => describe_consumers);
 handles!(DeleteGroupsRequest => delete);
 handles!(ListGroupsRequest => list);
 
-impl Handle<OffsetFetchRequest> for Broker {
+impl Handle<LeaveGroupRequest> for Broker {
     async fn handle(
         &self,
-        request: OffsetFetchRequest,
+        request: LeaveGroupRequest,
         context: &Context,
-    ) -> Reply<OffsetFetchResponse> {
+    ) -> Reply<LeaveGroupResponse> {
         self.respond_under_lease(context);
-        if context.version() >= SEVERAL_GROUPS {
-            return fetch_offsets(self, request, context).await.map(Into::into);
-        }
+        let member = ("member_id", !request.member_id.is_empty());
+        check_form(context, member, ("members", !request.members.is_empty()), SEVERAL_MEMBERS)?;
         self.0.groups.of(&request.group_id).await?.handle(request, context).await
     }
 }

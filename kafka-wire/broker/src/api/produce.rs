@@ -12,9 +12,10 @@ use kafka_wire::records::{
     __PlainRecords as PlainRecords, TimestampType, ValidatedBatch, ValidationError,
 };
 use kafka_wire::server::{Answer, Context, Handle, Reply};
-use kafka_wire::{ApiVersion, ErrorCode, KafkaMessage, KafkaString};
+use kafka_wire::{ApiVersion, ErrorCode, KafkaString};
 use tokio::time::{Instant, timeout_at};
 
+use super::delegation::quota_size;
 use super::rebuilt_batches::RecordsMemory;
 use super::transactions::verify;
 use super::{for_version, with_default_message};
@@ -90,7 +91,7 @@ impl Handle<ProduceRequest> for Broker {
     ) -> Reply<ProduceResponse> {
         self.respond_under_lease(context);
         let quota = self.0.meters.quota(&self.state(), context, PRODUCER_BYTE_RATE);
-        let size = || request.encoded_len(context.version()).unwrap_or(0);
+        let size = || quota_size(&request, context);
         let throttle_time_ms = quota.map_or(0, |quota| quota.charge_produce(size()));
 
         let is_transactional = authorize_transaction(self, &request, context)?;
@@ -350,7 +351,11 @@ impl Broker {
 
         for (accepted, result) in batches.into_iter().zip(results) {
             if let Err(code) = result {
-                accepted.verified = Err(produce_error(code, context.version()));
+                let code = produce_error(code, context.version());
+                if code.is_retriable() {
+                    postpone(&accepted.log, &accepted.batch);
+                }
+                accepted.verified = Err(code);
             }
         }
     }

@@ -7,11 +7,12 @@ use kafka_wire::messages::share_acknowledge::{self as acknowledge, Acknowledgeme
 use kafka_wire::messages::share_fetch::{NodeEndpoint, PartitionData, ShareFetchableTopicResponse};
 use kafka_wire::messages::*;
 use kafka_wire::server::{Answer, Context, Handle, Refused, Reply};
-use kafka_wire::{ErrorCode, KafkaMessage, Records};
+use kafka_wire::{ErrorCode, Records};
 use tokio::select;
 use tokio::task::consume_budget;
 use tokio::time::Instant;
 
+use super::delegation::quota_size;
 use super::fetch_reads::FetchReads;
 use super::response_budget::ResponseBudget;
 use super::{invalid_request, with_default_message};
@@ -40,6 +41,7 @@ impl Handle<ShareFetchRequest> for Broker {
         request: ShareFetchRequest,
         context: &Context,
     ) -> Reply<ShareFetchResponse> {
+        self.respond_under_lease(context);
         let (response, budget) = fetch(self, request, context).await?;
         let bytes = record_bytes(&response);
         let pause = duration(response.throttle_time_ms);
@@ -112,7 +114,7 @@ async fn fetch(
         ..Default::default()
     };
     if let Some(quota) = quota {
-        let bytes = response.encoded_len(context.version()).unwrap_or(0);
+        let bytes = quota_size(&response, context);
         response.throttle_time_ms = quota.charge_share_fetch(bytes, record_bytes(&response));
     }
     Ok((response, budget))

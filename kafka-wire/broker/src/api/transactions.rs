@@ -14,6 +14,7 @@ use kafka_wire::messages::*;
 use kafka_wire::server::{Context, Refused};
 use kafka_wire::{ApiVersion, ErrorCode};
 
+use super::delegation::check_form;
 use super::fan_out::by_partition;
 use crate::access::authorizer::{Operation, Target};
 use crate::broker::Broker;
@@ -114,6 +115,9 @@ async fn add_partitions(
     mut request: AddPartitionsToTxnRequest,
     context: &Context,
 ) -> Result<AddPartitionsToTxnResponse, Refused> {
+    let id = ("v3_and_below_transactional_id", !request.v3_and_below_transactional_id.is_empty());
+    check_form(context, id, ("transactions", !request.transactions.is_empty()), FROM_BROKERS)?;
+
     if context.version() < FROM_BROKERS {
         let id = &request.v3_and_below_transactional_id;
         broker.state().permissions.check(context, Operation::Write, Target::Transaction(id))?;

@@ -14,7 +14,7 @@ use tokio::time::{Instant, sleep};
 
 use crate::corruption::{FLIP, corrupt_block};
 use crate::memory::stalled;
-use crate::probe::Probe;
+use crate::probe::{Broken, Probe};
 use crate::reading::{share_members, share_poll};
 use crate::remote::{Remote, TRIP};
 use crate::support::*;
@@ -313,4 +313,34 @@ async fn group_member_gets_no_loading_error_in_a_store_outage() {
     probe.dials().fails = None;
     sleep(10 * SECOND).await;
     assert_eq!(Client::of(&broker.server()).send(&sync, 3).await.error_code, E::NONE);
+}
+
+/// librdkafka does not retry an offset lookup after `NOT_COORDINATOR`.
+#[tokio::test(start_paused = true)]
+async fn offset_lookup_behind_a_failed_commit_reports_a_load() {
+    let single = OffsetFetchRequest { require_stable: false, ..offset_fetch("readers", FIRST) };
+    let group = offset_fetch::OffsetFetchRequestGroup::default().with_group_id("readers");
+    let batched = OffsetFetchRequest::default().with_groups([group]);
+
+    for (request, version) in [(&single, 1), (&single, 7), (&batched, 9)] {
+        let probe = Probe::default();
+        let broker = with_orders(probe.clone(), config()).await;
+        let mut client = Client::of(&broker.server());
+        client.send(&commit("readers", FIRST, 1), 9).await;
+
+        probe.dials().delay = SECOND;
+        probe.dials().broken = Some(("-0", Broken::Fails));
+        client.queue(&commit("others", FIRST, 2), 9);
+        client.queue(request, version);
+        let committed = client.receive::<OffsetCommitRequest>(9).await.unwrap();
+        assert_eq!(committed.topics[0].partitions[0].error_code, E::NOT_COORDINATOR);
+
+        let response = client.receive::<OffsetFetchRequest>(version).await.unwrap();
+        let code = match version {
+            1 => response.topics[0].partitions[0].error_code,
+            7 => response.error_code,
+            _ => response.groups[0].error_code,
+        };
+        assert_eq!(code, E::COORDINATOR_LOAD_IN_PROGRESS, "version {version}");
+    }
 }

@@ -12,6 +12,7 @@ mod costs;
 mod counting;
 mod cursors;
 mod delays;
+mod delegation;
 mod embedding;
 mod events;
 mod failures;
@@ -28,6 +29,7 @@ mod reading;
 mod recompression;
 mod remote;
 mod restores;
+mod retries;
 mod runtimes;
 #[path = "../../../../tests/support/seeded.rs"]
 mod seeded;

@@ -44,6 +44,8 @@ pub(crate) struct Dials {
 #[derive(Clone, Copy)]
 pub(crate) enum Broken {
     Fails,
+    /// Stores the blocks, and then reports a failure.
+    InDoubt,
     Hangs,
     Panics,
 }
@@ -131,6 +133,10 @@ impl Log for ProbeLog {
         }
         match broken {
             Some((_, Broken::Fails)) => Err(StoreError::failed("the disk is full")),
+            Some((_, Broken::InDoubt)) => {
+                self.log.append(blocks).await?;
+                Err(StoreError::failed("the connection was cut"))
+            }
             Some((_, Broken::Hangs)) => std::future::pending().await,
             Some((_, Broken::Panics)) => panic!("a mistake in the store"),
             None => {

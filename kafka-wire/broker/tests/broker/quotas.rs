@@ -20,7 +20,7 @@ const BATCH: u16 = 10_000;
 const SECOND: Duration = Duration::from_secs(1);
 
 /// A broker with the topic `orders`, whose clients all share one quota.
-async fn with_quota(key: &str, partitions: i32) -> Broker {
+pub(crate) async fn with_quota(key: &str, partitions: i32) -> Broker {
     let config = Clock::new().config(1, 1 << 20).set("log.retention.ms", -1);
     let broker = Broker::open(Remote::default(), config).await.unwrap();
     broker.create_topic("orders", partitions.try_into().unwrap(), &[]).await.unwrap();

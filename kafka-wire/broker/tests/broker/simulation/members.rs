@@ -57,9 +57,10 @@ pub(super) async fn run(world: Arc<World>, number: usize) {
             Err(_) => member = None,
         }
 
-        if let Ok(found) =
-            reader.send_once(&offset_fetch(group, place), 7, |it| fetched_offset(&it)).await
-        {
+        let found =
+            reader.send_once(&offset_fetch(group, place), 7, |it| fetched_offset(&it)).await;
+        assert_ne!(found, Err(ErrorCode::NOT_COORDINATOR), "librdkafka would not retry");
+        if let Ok(found) = found {
             assert!(world.history().offsets[&key].has(found), "{group} has the offset {found}");
         }
     }

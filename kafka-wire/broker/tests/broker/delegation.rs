@@ -1,0 +1,114 @@
+//! Tests requests that the handler of another API delegates to the broker.
+
+use kafka_broker::{Broker, Config, MemoryStore, Operation, Store};
+use kafka_wire::ErrorCode as E;
+use kafka_wire::messages::add_partitions_to_txn::AddPartitionsToTxnTransaction;
+use kafka_wire::messages::leave_group::MemberIdentity;
+use kafka_wire::messages::offset_fetch::{OffsetFetchRequestGroup, OffsetFetchRequestTopics};
+use kafka_wire::messages::*;
+
+use crate::events::{assert_logged, lines};
+use crate::quotas::with_quota;
+use crate::reading::{fill, share_members};
+use crate::support::*;
+
+mod every_api;
+mod private_api;
+
+use private_api::delegate;
+
+const FIRST: (&str, i32) = ("orders", 0);
+
+/// A broker on which the group `billing` has committed offset 5.
+async fn with_offset(store: impl Store, config: Config) -> Broker {
+    let broker = with_orders(store, config).await;
+    broker.commit_offset("billing", &broker.topic("orders").await.unwrap(), 0, 5).await.unwrap();
+    broker
+}
+
+#[tokio::test(start_paused = true)]
+async fn acls_deny_a_delegated_group_request_and_the_audit_log_has_the_clients_api() {
+    let store = MemoryStore::new();
+    let setup = with_offset(store.clone(), config()).await;
+    let mut grant = create_acl("billing");
+    grant.creations[0].resource_type = 3;
+    grant.creations[0].principal = "User:ANONYMOUS".into();
+    grant.creations[0].operation = Operation::Read as i8;
+    let mut describe = create_acl("orders").creations.remove(0);
+    describe.principal = "User:ANONYMOUS".into();
+    describe.operation = Operation::Describe as i8;
+    grant.creations.push(describe);
+    Client::of(&setup.server()).send(&grant, 2).await;
+    shut_down(setup).await;
+
+    let broker = Broker::open(store, config().set("authorizer.class.name", "a")).await.unwrap();
+    lines();
+    let delete = DeleteGroupsRequest { groups_names: vec!["billing".into()], ..Default::default() };
+    let deleted = delegate(&broker, &delete, 2, 0).await.unwrap();
+    assert_eq!(deleted.results[0].error_code, E::GROUP_AUTHORIZATION_FAILED);
+    let committed = delegate(&broker, &commit("billing", FIRST, 9), 8, 0).await.unwrap();
+    assert_eq!(committed.topics[0].partitions[0].error_code, E::TOPIC_AUTHORIZATION_FAILED);
+    assert_logged(&[
+        "INFO denied a request…operation=Delete resource=\"Group\"…30000…",
+        "INFO denied a request…operation=Read resource=\"Topic\"…30000…",
+    ]);
+
+    let fetched = delegate(&broker, &offset_fetch("billing", FIRST), 7, 0).await.unwrap();
+    assert_eq!(fetched_offset(&fetched), Ok(5));
+}
+
+/// Checks that `request` is rejected unless the context's version is in `works_in`.
+async fn assert_form<M: Sendable>(request: M, version: i16, works_in: std::ops::Range<i16>) {
+    let broker = with_offset(MemoryStore::new(), config()).await;
+    transactional(&mut Client::of(&broker.server()), "app").await;
+    for outer in [0, 2, 3, 4, 7, 8, 9, 10, 30] {
+        let error = delegate(&broker, &request, version, outer).await.err();
+        let expected = (!works_in.contains(&outer)).then_some(E::INVALID_REQUEST);
+        assert_eq!(error, expected, "{} {version} in version {outer}", M::API_KEY);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn rejects_a_form_that_the_contexts_version_would_ignore() {
+    let topic_id = uuid::Uuid::from_u128(7);
+    let topic = OffsetFetchRequestTopics { name: "orders".into(), topic_id, ..Default::default() };
+    let group = OffsetFetchRequestGroup::default().with_group_id("billing");
+    let batched = OffsetFetchRequest::default().with_groups([group.with_topics(vec![topic])]);
+    assert_form(offset_fetch("billing", FIRST), 7, 0..8).await;
+    assert_form(batched.clone(), 8, 8..10).await;
+    assert_form(batched, 10, 10..31).await;
+
+    let find = FindCoordinatorRequest::default;
+    assert_form(find().with_key("billing"), 3, 0..4).await;
+    assert_form(find().with_coordinator_keys(["billing".into()]), 4, 4..31).await;
+
+    let leave = || LeaveGroupRequest::default().with_group_id("billing");
+    assert_form(leave().with_member_id("a"), 2, 0..3).await;
+    assert_form(leave().with_members([MemberIdentity::default()]), 3, 3..31).await;
+
+    let add = AddPartitionsToTxnRequest::default;
+    let transaction = AddPartitionsToTxnTransaction::default().with_transactional_id("app");
+    assert_form(add().with_v3_and_below_transactional_id("app"), 3, 0..4).await;
+    assert_form(add().with_transactions([transaction]), 4, 4..31).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn delegated_records_count_against_quotas_in_any_version() {
+    // One batch exceeds the burst allowance.
+    const SIZE: usize = 200_000;
+    for outer in [0, 2, 9, 30] {
+        let broker = with_quota("producer_byte_rate", 1).await;
+        let request = produce(FIRST, NO_PRODUCER_ID, None, 0, &[vec![0; SIZE]]);
+        assert!(delegate(&broker, &request, 9, outer).await.unwrap().throttle_time_ms > 0);
+
+        let broker = with_quota("consumer_byte_rate", 1).await;
+        fill(&broker, "orders", (1, 1), SIZE).await;
+        let request = fetch(FIRST, 0, false);
+        assert!(delegate(&broker, &request, 12, outer).await.unwrap().throttle_time_ms > 0);
+
+        let broker = with_quota("consumer_byte_rate", 1).await;
+        fill(&broker, "orders", (1, 1), SIZE).await;
+        let (_, request) = share_members(&broker, 1).await.remove(0);
+        assert!(delegate(&broker, &request, 2, outer).await.unwrap().throttle_time_ms > 0);
+    }
+}
