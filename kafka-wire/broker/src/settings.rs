@@ -114,6 +114,7 @@ pub(crate) struct ResolvedConfig {
 
 impl Config {
     /// Creates a config with Kafka's defaults. `address` is the `HOST:PORT` advertised to clients.
+    /// It is not the listen address: with `0.0.0.0` or `[::]`, only local clients can connect.
     ///
     /// Unlike in Kafka, `offsets.topic.num.partitions`, `transaction.state.log.num.partitions` and
     /// `share.coordinator.state.topic.num.partitions` default to 1. They apply when the internal

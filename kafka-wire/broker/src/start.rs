@@ -21,6 +21,7 @@ use crate::error::{Error, ErrorKind};
 use crate::log::handle::Handle;
 use crate::log::runtime_guard::RuntimeGuard;
 use crate::log::storage::Storage;
+use crate::metadata::nodes::Node;
 use crate::metadata::producer_ids::ProducerIds;
 use crate::metadata::state::State;
 use crate::metadata::topics::{TRANSACTIONS_TOPIC, is_internal};
@@ -66,7 +67,9 @@ impl Broker {
     /// - **An idle runtime stalls its tasks**, and every client that needs the same partition or
     ///   coordinator. A current-thread runtime is idle outside `Runtime::block_on`.
     /// - A runtime that shuts down drops its tasks. The broker recovers as it does after a store
-    ///   timeout, so concurrent calls can fail with [`Store`](ErrorKind::Store), and clients retry.
+    ///   timeout, so concurrent calls can fail with [`Store`](ErrorKind::Store). Other clients
+    ///   are affected even if your calls succeed: **their retries can duplicate and reorder records**
+    ///   unless they are idempotent, and their offset commits can stall.
     ///
     /// # Errors
     /// Fails if:
@@ -96,6 +99,13 @@ impl Broker {
             warn!(
                 "default.replication.factor is {replicas}, which exceeds the number of nodes, \
                  so topics that use the default cannot be created; set it to at most {nodes}"
+            );
+        }
+        for endpoint in checked.nodes.all.iter().flat_map(Node::wildcard_endpoints) {
+            warn!(
+                "advertising the wildcard address {endpoint}, which only clients on this machine \
+                 can reach; pass a hostname or address that clients can reach to Config::new or \
+                 Config::with_listener"
             );
         }
 

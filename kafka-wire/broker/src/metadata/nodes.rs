@@ -1,6 +1,7 @@
 //! Cluster nodes and replica placement.
 
 use std::fmt;
+use std::net::IpAddr;
 
 use kafka_wire::server::{Context, Refused};
 use kafka_wire::{ErrorCode, KafkaString};
@@ -47,6 +48,14 @@ impl Node {
         let name = context.listener().rsplit('/').next().unwrap_or_default();
         let named = self.named.iter().find(|endpoint| endpoint.listener.eq_ignore_ascii_case(name));
         named.unwrap_or(&self.default)
+    }
+
+    /// The endpoints whose host is `0.0.0.0` or `::`.
+    pub(crate) fn wildcard_endpoints(&self) -> impl Iterator<Item = &Endpoint> {
+        let is_wildcard = |endpoint: &&Endpoint| {
+            endpoint.host.parse::<IpAddr>().is_ok_and(|address| address.is_unspecified())
+        };
+        [&self.default].into_iter().chain(&self.named).filter(is_wildcard)
     }
 
     /// The value of `advertised.listeners`.

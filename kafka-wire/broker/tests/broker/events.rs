@@ -5,7 +5,7 @@ use std::fmt::{self, Write};
 use std::future::pending;
 use std::sync::Once;
 
-use kafka_broker::{Broker, MemoryStore};
+use kafka_broker::{Broker, Config, MemoryStore};
 use kafka_wire::ErrorCode as E;
 use kafka_wire::messages::*;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -122,6 +122,24 @@ async fn overdue_retention_and_its_completion_are_logged() {
         lines().last().unwrap(),
         "INFO overdue housekeeping round finished task=\"retention\""
     );
+}
+
+#[tokio::test(start_paused = true)]
+async fn startup_warns_once_about_each_advertised_wildcard_address() {
+    for (config, endpoints) in [
+        (Config::new("0.0.0.0:9092"), &["PLAINTEXT://0.0.0.0:9092"][..]),
+        (Config::new("[::]:9092"), &["PLAINTEXT://[::]:9092"]),
+        (Config::new("a:1").with_listener("OUTER", "0.0.0.0:2"), &["OUTER://0.0.0.0:2"]),
+        (Config::new("127.0.0.1:9092"), &[]),
+    ] {
+        lines();
+        Broker::open(MemoryStore::new(), config).await.unwrap();
+        let warnings = Vec::from_iter(lines().into_iter().filter(|it| it.starts_with("WARN")));
+        assert_eq!(warnings.len(), endpoints.len(), "{warnings:?}");
+        for (warning, endpoint) in warnings.iter().zip(endpoints) {
+            assert!(warning.contains(endpoint) && warning.contains("Config::new"), "{warning}");
+        }
+    }
 }
 
 #[tokio::test(start_paused = true)]
