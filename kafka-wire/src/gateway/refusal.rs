@@ -27,12 +27,18 @@ mod rules;
 
 use answer::{Answer, CodePlacement};
 use error_fields::{has_tagged_error, typed_error_code};
+use rules::Rule;
 
 /// An error response for a request of any API.
 ///
 /// Depending on the API, the response either has a top-level error, or lists each requested topic,
 /// partition, group or resource with the error. The layout is derived from the schemas, so no
 /// per-API code is needed. The bytes match Kafka's own error responses (`getErrorResponse`).
+///
+/// The exception is `TOPIC_AUTHORIZATION_FAILED` for Fetch and ShareFetch. It goes on each
+/// partition, as in a denial by Kafka's broker, because consumers hide a top-level code from the
+/// application. If the request lists no partitions, a Fetch gets the code at the top level, and a
+/// ShareFetch gets `SHARE_SESSION_NOT_FOUND`. The consumer then lists them in its next request.
 ///
 /// ```
 /// use kafka_wire::ErrorCode;
@@ -68,10 +74,10 @@ use error_fields::{has_tagged_error, typed_error_code};
 ///   and the throttle time into the top-level int32 `ThrottleTimeMs`.
 /// - If no top-level field is named `ErrorCode`, and exactly one has the type [`ErrorCode`], that
 ///   field gets the code too.
-/// - If a struct has a field named `ErrorCode`, its arrays stay empty.
+/// - If a struct has an untagged field named `ErrorCode`, its arrays stay empty.
 /// - Otherwise, an array with error codes mirrors the request array with the same name, or else the
-///   first request array with similar elements. It gets one element per request element. A tagged
-///   array that is absent from the request is tried last.
+///   first request array with similar elements, preferring one that is not empty. It gets one
+///   element per request element. A tagged array that is absent from the request is tried last.
 /// - An element's field is copied from the request field with the same name and type, unless it has
 ///   a `default`. Give a partition index the same name in both messages and no `default`, or the
 ///   error is reported for the wrong partition.
@@ -81,8 +87,8 @@ use error_fields::{has_tagged_error, typed_error_code};
 /// would look like a success. Add `#[kafka(name = "ErrorCode")]` to the field for the code.
 ///
 /// An empty request array gets an empty response array. A null one leaves no place for the code,
-/// except that it counts as empty with `null_as_empty`, and in Metadata and ElectLeaders messages
-/// with Kafka's names.
+/// except that it counts as empty with `nullable = empty`, and in Metadata and ElectLeaders
+/// messages with Kafka's names.
 ///
 /// The methods that take schemas link all built-in schemas into your binary.
 /// [`answer_message`](Self::answer_message) and the server link only the schemas of your APIs.
@@ -246,31 +252,63 @@ impl<'a> Refusal<'a> {
         self.encode((request, response), is_kafkas, request.versions, body, options).map(Some)
     }
 
+    /// Encodes the response with the rules for this API and code.
     fn encode(
         &self,
-        (request, response): Schemas,
+        schemas @ (request, _): Schemas,
         is_kafkas: bool,
         versions: VersionRange,
         body: Reader<'_>,
         options: &DecodeOptions,
     ) -> Result<Bytes, GatewayError> {
+        let key = request.api_key.unwrap_or(-1);
+        let mut refusal = *self;
+        if let Some(rules) = rules::denial(key, self.code) {
+            match self.encode_by(rules, schemas, true, versions, body.clone(), options) {
+                Ok((response, CodePlacement::Written)) => return Ok(response),
+                // An idle share consumer lists its partitions only when it opens a session.
+                Ok((_, CodePlacement::NoElements)) if key == ApiKey::SHARE_FETCH.0 => {
+                    refusal.code = ErrorCode::SHARE_SESSION_NOT_FOUND;
+                }
+                // No partition can hold the code, so it goes where any other code does.
+                _ => {}
+            }
+        }
+
+        // Some of Kafka's own error responses have no code, such as DescribeLogDirs 1.
+        let needs_code = self.code.is_error() && !is_kafkas;
+        let rules = rules::rules(key, self.code);
+        Ok(refusal.encode_by(rules, schemas, needs_code, versions, body, options)?.0)
+    }
+
+    fn encode_by(
+        &self,
+        rules: &'static [Rule],
+        (request, response): Schemas,
+        needs_code: bool,
+        versions: VersionRange,
+        body: Reader<'_>,
+        options: &DecodeOptions,
+    ) -> Result<(Bytes, CodePlacement), GatewayError> {
         let version = body.version();
         let mut buf = Vec::new();
         let mut broken = None;
+        let mut placement = CodePlacement::NoField;
         let written = Writer::append(&mut buf, |writer| {
             let mut answer = Answer {
                 refusal: *self,
-                rules: rules::rules(request.api_key.unwrap_or(-1), self.code),
+                rules,
                 writer,
                 version,
                 versions,
                 limit: options.frame_limit(),
                 typed_code: typed_error_code(response, version),
-                // Some of Kafka's own error responses have no code, such as DescribeLogDirs 1.
-                needs_code: self.code.is_error() && !is_kafkas,
-                placement: CodePlacement::NoField,
+                needs_code,
+                placement,
             };
-            match answer.message(response, request, body) {
+            let result = answer.message(response, request, body);
+            placement = answer.placement;
+            match result {
                 Ok(()) => Ok(()),
                 Err(GatewayError::Encode(error)) => Err(error.in_message(response, version)),
                 Err(GatewayError::Decode(error)) => {
@@ -283,7 +321,7 @@ impl<'a> Refusal<'a> {
         match (written, broken) {
             (Err(error), _) => Err(GatewayError::Encode(error)),
             (Ok(()), Some(error)) => Err(GatewayError::Decode(error)),
-            (Ok(()), None) => Ok(Bytes::from(buf)),
+            (Ok(()), None) => Ok((Bytes::from(buf), placement)),
         }
     }
 }

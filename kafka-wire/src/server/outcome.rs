@@ -77,7 +77,8 @@ impl Outcome {
 
     /// Closes the connection without responding to this request. Responses to earlier requests are
     /// sent first. Later requests do not run, with one exception: if this request's handler
-    /// [deferred](super::Answer::later) its response, they may already have started.
+    /// [deferred](super::Answer::later) its response, they can start until the earlier responses
+    /// are complete. To prevent that, close before [`Call::run`](super::Call::run).
     pub fn close() -> Self {
         Self::fail(io::Error::new(io::ErrorKind::ConnectionAborted, "closed by the hook"))
     }

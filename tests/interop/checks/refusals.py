@@ -1,10 +1,14 @@
-"""Error responses of every API: our answers to random requests equal those of Kafka's request classes."""
+"""Error responses of every API: our answers to random requests equal those of Kafka's request classes.
+
+A denied Fetch or ShareFetch is compared with a denial by Kafka's broker instead.
+"""
 
 import argparse
 import collections
 import json
 import random
 
+import denials
 import values
 from messages import ask, shortened
 from programs import JAVA, SCHEMAS, Failed, cargo, check, ending, run
@@ -113,11 +117,12 @@ def main():
     given = arguments.parse_args()
     print(f"refusals: seed {given.seed}", flush=True)
     program = [given.program or cargo("gateway")]
-    counts, versions = collections.Counter(), set()
+    counts, versions, denied = collections.Counter(), set(), set()
     # In parts, to limit memory.
     for part in range(0, given.per_version, 20):
         asked = list(requests(f"{given.seed}/{part}", min(20, given.per_version - part)))
-        kafka = answers([*JAVA, "Refusals"], asked)
+        denied |= {(line["api"], line["version"]) for line in asked if line["api"] in denials.APIS}
+        kafka = answers([*JAVA, "Refusals"], [line for line in asked if not denials.is_denial(line)])
         counts["refused by Kafka's request classes"] += sum("error" in line for line in kafka)
         kafka = [line for line in kafka if "error" not in line]
         texts = [text_in(answer) for answer in decoded(kafka)]
@@ -125,6 +130,9 @@ def main():
         for line in told:
             versions.add((line["api"], line["version"]))
         counts += compare(kafka, answers(program, told), {0, 27, 34, 50, 51})
+    with denials.denier(str(given.seed)) as denier:
+        kafka = [denier.deny(api, version) for api, version in sorted(denied) for _ in range(5)]
+    counts["denials with the bytes of Kafka's broker"] = compare(kafka, answers(program, kafka), set()).total()
     print(f"{len(versions)} versions of {len({api for api, _ in versions})} APIs")
     for what, count in sorted(counts.items()):
         print(f"{count} {what}")

@@ -248,3 +248,44 @@ fn absent_tagged_array_is_an_empty_request() {
     let reply = refuse(Ask { items: vec![Item::default()] }).unwrap();
     assert_eq!(reply.results[0].error_code, DENIED);
 }
+
+#[test]
+fn array_with_the_codes_mirrors_the_similar_array_that_has_elements() {
+    declare!(900, "0", "0+", { puts: Vec<Item>, deletes: Vec<Item>, options: Vec<i32> } => {
+        results: Vec<ItemResult>,
+    });
+    let reply = refuse(Ask { deletes: vec![Item::default()], ..Ask::default() }).unwrap();
+    assert_eq!(reply.results, [ItemResult { key: None, error_code: DENIED }]);
+    assert_eq!(refuse(Ask { options: vec![1], ..Ask::default() }), Ok(Reply::default()));
+}
+
+#[test]
+fn tagged_top_level_code_does_not_replace_the_codes_of_the_elements() {
+    declare!(900, "0", "0+", { items: Vec<Item> } => {
+        items: Vec<ItemResult>,
+        #[kafka(tagged = 0)]
+        error_code: ErrorCode,
+    });
+    let items = vec![ItemResult { key: None, error_code: DENIED }];
+    let reply = refuse(Ask { items: vec![Item::default()] });
+    assert_eq!(reply, Ok(Reply { items, error_code: DENIED }));
+}
+
+#[test]
+fn error_mentions_null_if_a_missing_option_changes_kafkas_layout() {
+    declare!(36, "0", "none", { token: Bytes } => { status: i16, message: String, token: Bytes });
+    let error = refuse(Ask::default()).unwrap_err();
+    assert!(error.contains("an `Option` wherever its response allows null"), "{error}");
+}
+
+#[test]
+fn denied_fetch_with_another_layout_keeps_its_top_level_code() {
+    declare!(1, "12", "0+", { topics: Vec<Item> } => { error_code: ErrorCode, data: Vec<i64> });
+    let mut response = OwnedMessage::from(Reply::SCHEMA);
+    Arc::make_mut(&mut response.root).name = "FetchResponse".into();
+    let request = Ask { topics: vec![Item::default()] };
+    let body = request.to_bytes(12).unwrap();
+    let reply = REFUSAL.answer(Ask::SCHEMA, response.leak(), 12, &body, &OPTIONS).unwrap().unwrap();
+    assert_eq!(Reply::from_bytes(&reply, 12).unwrap().error_code, DENIED);
+    assert_eq!(refuse(request).unwrap().error_code, DENIED);
+}

@@ -8,7 +8,8 @@ use kafka_wire::frame::{RequestFrame, ResponseFrame, SendBuffer};
 use kafka_wire::gateway::{GatewayError, Refusal};
 use kafka_wire::inspect::{StructValue, Value, read, sample};
 use kafka_wire::messages::{
-    DescribeGroupsRequest, DescribeGroupsResponse, ProduceRequest, request_schema, response_schema,
+    DescribeGroupsRequest, DescribeGroupsResponse, FetchRequest, FetchResponse, ProduceRequest,
+    ShareFetchRequest, ShareFetchResponse, request_schema, response_schema,
 };
 use kafka_wire::requests::{Received, Requests};
 use kafka_wire::{
@@ -31,7 +32,8 @@ fn frame<M: Request + for<'de> kafka_wire::Codec<'de>>(message: &M, version: i16
     out.copy_to_bytes(out.remaining())
 }
 
-/// The answers of Kafka's own request classes, for nearly every version.
+/// The responses of Kafka's own request classes, for nearly every version. Those to a denied Fetch
+/// or ShareFetch are from Kafka's broker.
 #[test]
 fn error_responses_match_kafka_byte_for_byte() {
     let mut versions = 0;
@@ -53,6 +55,47 @@ fn error_responses_match_kafka_byte_for_byte() {
         versions += 1;
     }
     assert!(versions >= 300, "{versions}");
+}
+
+#[test]
+fn fetch_codes_other_than_a_topic_denial_stay_at_the_top_level() {
+    for code in (-1..140).map(ErrorCode).filter(|code| *code != DENIED) {
+        let respond = |request, response, version| {
+            let body = sample(request, version).unwrap();
+            Refusal::new(code, None).answer(request, response, version, &body, &OPTIONS)
+        };
+        let body = respond(FetchRequest::SCHEMA, FetchResponse::SCHEMA, 17).unwrap().unwrap();
+        let response = FetchResponse::from_bytes(&body, 17).unwrap();
+        assert_eq!((response.error_code, response.responses), (code, vec![]));
+
+        let body = respond(ShareFetchRequest::SCHEMA, ShareFetchResponse::SCHEMA, 1);
+        let response = ShareFetchResponse::from_bytes(&body.unwrap().unwrap(), 1).unwrap();
+        assert_eq!((response.error_code, response.responses), (code, vec![]));
+    }
+}
+
+#[test]
+fn denied_fetch_without_partitions_makes_the_consumer_list_them() {
+    let refusal = Refusal::new(DENIED, None);
+    for topics in [0, 1] {
+        let request = FetchRequest {
+            session_id: 5,
+            session_epoch: 3,
+            topics: vec![Default::default(); topics],
+            ..Default::default()
+        };
+        let body = refusal.answer_message(&request, 17).unwrap().unwrap();
+        assert_eq!(FetchResponse::from_bytes(&body, 17).unwrap().error_code, DENIED);
+
+        let request = ShareFetchRequest {
+            share_session_epoch: 3,
+            topics: vec![Default::default(); topics],
+            ..Default::default()
+        };
+        let body = refusal.answer_message(&request, 1).unwrap().unwrap();
+        let response = ShareFetchResponse::from_bytes(&body, 1).unwrap();
+        assert_eq!(response.error_code, ErrorCode::SHARE_SESSION_NOT_FOUND);
+    }
 }
 
 /// Collects the error codes in a response, at any depth.

@@ -5,10 +5,9 @@ use alloc::vec::Vec;
 use uuid::Uuid;
 
 use super::Refusal;
-use super::asked::{Asked, NullArray};
+use super::asked::{Asked, NullArray, has_elements};
 use super::error_fields::{
-    has_default, has_error_code, has_null_default, is_error, is_error_code, is_error_message,
-    needs_error_code,
+    has_default, has_null_default, is_error, is_error_code, is_error_message, needs_error_code,
 };
 use super::rules::{Rule, Source, rule};
 use crate::api_key::ApiKey;
@@ -61,12 +60,14 @@ impl Answer<'_> {
         let problem = match self.placement {
             CodePlacement::NoField if self.needs_code => {
                 "no field can hold the error code; add `name = \"ErrorCode\"` to an int16 field \
-                 of the response, or of its array elements"
+                 of the response, or of its array elements. For a Kafka API, you can instead \
+                 use Kafka's layout, with an `Option` wherever its response allows null"
             }
             CodePlacement::NoRequestArray if self.needs_code => {
                 "the array with the error codes matches no request array, or only a null one; \
-                 add a top-level `ErrorCode` field, or give both arrays the same name (Kafka's \
-                 names for a Kafka API)"
+                 add a top-level `ErrorCode` field, or give both arrays the same name. For a \
+                 Kafka API, use Kafka's names, or Kafka's layout with an `Option` wherever its \
+                 response allows null"
             }
             _ => return Ok(()),
         };
@@ -83,7 +84,9 @@ impl Answer<'_> {
         request: &mut Asked<'_>,
     ) -> Result<(), GatewayError> {
         let is_root = matches!(request, Asked::Request { .. });
-        let reports_error = has_error_code(schema, self.version);
+        // A tagged code does not count, because a client that does not know the tag skips it.
+        let mut inline = schema.fields.iter().filter(|field| field.is_positional(self.version));
+        let reports_error = inline.any(is_error_code);
         // A number or string from the request goes into the first field that can hold it.
         let key = match request {
             Asked::Scalar(value) => schema.fields.iter().find(|field| {
@@ -103,6 +106,10 @@ impl Answer<'_> {
                     }
                     (Some(Source::Asked(name)), _) => {
                         answer.copy_or_default(field, request.field(name)?)?;
+                    }
+                    (Some(Source::CodeIfAny(name)), ty) => {
+                        let has_any = request.field(name)?.is_some_and(has_elements);
+                        answer.int(ty, if has_any { answer.refusal.code.0.into() } else { 0 })?;
                     }
                     (Some(Source::Default | Source::AskedUpTo(..)), _) => answer.default(field)?,
                     (Some(Source::Empty), _) => answer.writer.put_length(0)?,

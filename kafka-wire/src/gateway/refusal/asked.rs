@@ -43,7 +43,7 @@ impl<'a> Asked<'a> {
 
     /// Finds the request array whose entries a response array should echo. Prefers an array with
     /// the same name, and falls back to the first array whose elements have a value that the
-    /// response can copy.
+    /// response can copy, preferring one that is not empty.
     pub(super) fn array_like(
         &mut self,
         field: &FieldSchema,
@@ -55,11 +55,14 @@ impl<'a> Asked<'a> {
             matches!(array.ty, FieldType::Array(_)) && array.schema_name == field.schema_name
         };
         let is_similar = |array: &&FieldSchema| can_echo(array, element, version);
+        let is_filled =
+            |array: &&FieldSchema| fields.get(array.schema_name).is_some_and(has_elements);
         let present = || fields.iter().map(|(array, _)| array);
         // An empty tagged array is not encoded.
         let tagged = || fields.schema.fields.iter().filter(|array| array.is_tagged(version));
         let found = present()
             .find(has_name)
+            .or_else(|| present().filter(is_similar).find(is_filled))
             .or_else(|| present().find(is_similar))
             .or_else(|| tagged().find(has_name))
             .or_else(|| tagged().find(is_similar));
@@ -108,4 +111,10 @@ impl<'a> Asked<'a> {
         }
         Ok(())
     }
+}
+
+/// Whether `value` is an array with at least one element.
+pub(super) fn has_elements(mut value: Encoded<'_>) -> bool {
+    let FieldType::Array(element) = value.ty else { return false };
+    matches!(value.reader.count_of(element, value.null), Ok(Some(1..)))
 }

@@ -50,7 +50,7 @@ pub(super) fn has_null_default(field: &FieldSchema) -> bool {
 }
 
 /// Whether a struct itself has an error code.
-pub(super) fn has_error_code(schema: &StructSchema, version: i16) -> bool {
+fn has_error_code(schema: &StructSchema, version: i16) -> bool {
     schema.fields.iter().any(|field| is_error_code(field) && field.versions.contains(version))
 }
 

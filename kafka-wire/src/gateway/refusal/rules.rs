@@ -16,6 +16,8 @@ pub(super) enum Source {
     Asked(&'static str),
     /// Same as `Asked` up to the given version. In later versions, the array is empty.
     AskedUpTo(i16, &'static str),
+    /// The error code if the request array with this name has elements, and otherwise 0.
+    CodeIfAny(&'static str),
     /// The field's default value, even though the request has a value that could be echoed.
     Default,
     /// An empty value instead of null, for a field whose default is null.
@@ -29,7 +31,7 @@ pub(super) enum Source {
 /// An override for one response field: `(API key, struct name, field name, value source)`.
 pub(super) type Rule = (i16, &'static str, &'static str, Source);
 
-use Source::{Asked, AskedUpTo, Default, Empty, Int, Null, Text};
+use Source::{Asked, AskedUpTo, CodeIfAny, Default, Empty, Int, Null, Text};
 
 /// All overrides, sorted by API key. Other fields are inferred from the schemas.
 const RULES: &[Rule] = &[
@@ -79,6 +81,38 @@ const RULES: &[Rule] = &[
     // Not echoed, although the request has a `LeaderEpoch` field too.
     (87, "PartitionResult", "LeaderEpoch", Default),
 ];
+
+/// A Fetch response in which Kafka's broker denies every topic. It has no session id, so the
+/// consumer's session ends.
+const DENIED_FETCH: &[Rule] = &[
+    (1, "FetchResponse", "ErrorCode", Int(0)),
+    (1, "FetchResponse", "Responses", Asked("Topics")),
+    (1, "FetchableTopicResponse", "Partitions", Asked("Partitions")),
+    (1, "PartitionData", "PartitionIndex", Asked("Partition")),
+    (1, "PartitionData", "HighWatermark", Int(-1)),
+    (1, "PartitionData", "Records", Empty),
+];
+
+/// A ShareFetch response in which Kafka's broker denies every topic.
+const DENIED_SHARE_FETCH: &[Rule] = &[
+    (78, "ShareFetchResponse", "ErrorCode", Int(0)),
+    (78, "ShareFetchResponse", "ErrorMessage", Null),
+    (78, "ShareFetchResponse", "Responses", Asked("Topics")),
+    (78, "PartitionData", "AcknowledgeErrorCode", CodeIfAny("AcknowledgementBatches")),
+    (78, "PartitionData", "Records", Empty),
+];
+
+/// Returns the overrides that move `code` to the partitions, if consumers report it only there.
+///
+/// Other codes stay at the top level. KRaft needs them there, and Java's consumer throws on most
+/// partition codes, even on retriable ones.
+pub(super) fn denial(api_key: i16, code: ErrorCode) -> Option<&'static [Rule]> {
+    match (ApiKey(api_key), code) {
+        (ApiKey::FETCH, ErrorCode::TOPIC_AUTHORIZATION_FAILED) => Some(DENIED_FETCH),
+        (ApiKey::SHARE_FETCH, ErrorCode::TOPIC_AUTHORIZATION_FAILED) => Some(DENIED_SHARE_FETCH),
+        _ => None,
+    }
+}
 
 /// Returns the field overrides for an API's error response with `code`.
 pub(super) fn rules(api_key: i16, code: ErrorCode) -> &'static [Rule] {
