@@ -15,6 +15,7 @@ from functools import partial
 import crashes
 import postgres_connections
 import postgres_recovery
+import postgres_retries
 import stored
 from broker import free_ports, wait_for
 from crashes import ask, committed, create, kill, take_over_from_frozen
@@ -213,6 +214,7 @@ def main() -> None:
         parts["fixtures"] = partial(fixtures, postgres, given)
         parts["json"] = partial(json_topics, postgres)
         parts["json, cut"] = partial(copy_after_a_cut, postgres)
+        parts["retries"] = partial(postgres_retries.stores_each_record_once, postgres, cargo("postgres_broker"))
         parts["connections, tls"] = partial(postgres_connections.like_libpq, programs)
         parts["connections, replica"] = partial(postgres_connections.only_the_primary, programs)
         parts["contract"] = partial(contract, postgres)
