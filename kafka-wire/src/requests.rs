@@ -190,16 +190,15 @@ pub trait Requests<'de>: Sized {
     /// # Errors
     /// Same as [`from_frame`](Self::from_frame), except that there is no size to check.
     fn read(reader: &mut Reader<'de>) -> Result<Received<Self>, RequestError> {
-        let start = reader.peek();
         // If the input is too short to contain an API key, reading the header fails.
         let (api_key, version) = frame::peek_api(reader).unwrap_or((ApiKey(-1), -1));
-        let Some(api) = Self::position(api_key).and_then(|at| Self::APIS.get(at)) else {
-            return unknown(reader, start, None);
+        let api = Self::position(api_key).and_then(|at| Self::APIS.get(at));
+        // A struct knows the header layout only of its own versions.
+        let Some(api) = api.filter(|api| api.versions.contains(version)) else {
+            return unknown(reader, api);
         };
-        let header_version = api.header_layout(version);
-        match frame::read_request_header(reader, header_version) {
-            Ok(header) if api.versions.contains(version) => Self::read_variant(header, reader),
-            Ok(_) => unknown(reader, start, Some(api)),
+        match frame::read_request_header(reader, api.header_layout(version)) {
+            Ok(header) => Self::read_variant(header, reader),
             Err(error) => Err(RequestError::broken(error, None)),
         }
     }
@@ -270,14 +269,12 @@ impl<R> Received<R> {
 }
 
 /// Handles a request whose API or version matches no variant: returns the fallback variant or an
-/// error. `start` is the input from the request header onward.
+/// error.
 #[cold]
 fn unknown<'de, R: Requests<'de>>(
     reader: &mut Reader<'de>,
-    start: &'de [u8],
     api: Option<&'static RequestApi>,
 ) -> Result<Received<R>, RequestError> {
-    reader.set_rest(start);
     let frame = match RequestFrame::read(reader) {
         Ok(frame) => frame,
         Err(error) => return Err(RequestError::broken(error, None)),

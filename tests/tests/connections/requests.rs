@@ -153,6 +153,30 @@ fn fallback_variant_keeps_unsupported_apis_and_versions_as_undecoded_frames() {
 }
 
 #[test]
+fn version_older_than_an_always_flexible_struct_is_not_malformed() {
+    #[derive(Debug, KafkaMessage)]
+    #[kafka(request, api_key = 3, versions = "9", flexible = "0+", response = MetadataResponse)]
+    struct NewMetadataRequest {}
+    #[derive(Debug, KafkaMessage)]
+    #[kafka(request, api_key = 18, versions = "3", flexible = "0+", response = ApiVersionsResponse)]
+    struct NewApiVersionsRequest {}
+    #[derive(Debug, KafkaMessage)]
+    #[kafka(requests)]
+    enum Proxy {
+        Metadata(NewMetadataRequest),
+        ApiVersions(NewApiVersionsRequest),
+        #[kafka(fallback)]
+        Other(RequestFrame),
+    }
+
+    let bytes = frame(&MetadataRequest { topics: None, ..Default::default() }, 8);
+    let Proxy::Other(old) = Proxy::from_frame(&bytes).unwrap().request else { panic!("decoded") };
+    assert_eq!(old.to_bytes().unwrap(), bytes);
+    let error = Proxy::from_frame(&frame(&ApiVersionsRequest::default(), 0)).unwrap_err();
+    assert!(error.answer(&mut SendBuffer::new()), "{error}");
+}
+
+#[test]
 fn decodes_present_and_null_client_ids() {
     let with = b"\0\0\0\x0f\0\x03\0\x01\0\0\0\x07\0\x01c\0\0\0\0";
     let without = b"\0\0\0\x0e\0\x03\0\x01\0\0\0\x07\xff\xff\0\0\0\0";
