@@ -60,7 +60,7 @@ pub(crate) fn is_known(ty: &Type) -> bool {
 
 /// Whether the type has a qualified path that does not start with a known crate such as `std` or
 /// `bytes`.
-fn has_custom_path(ty: &Type) -> bool {
+pub(crate) fn has_custom_path(ty: &Type) -> bool {
     let Type::Path(ty) = bare(ty) else { return false };
     let mut segments = ty.path.segments.iter();
     let first = segments.next();
@@ -153,11 +153,6 @@ impl Int {
 
     pub(crate) fn rust(self) -> &'static str {
         self.0.rust()
-    }
-
-    /// The size in bytes.
-    pub(crate) fn width(self) -> usize {
-        self.0.width()
     }
 
     pub(crate) fn range(self) -> std::ops::RangeInclusive<i128> {

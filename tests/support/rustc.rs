@@ -40,9 +40,20 @@ pub(crate) fn run_program(name: &str, directory: &Path, root: &str) {
 
 /// Same as [`run_program`] with these flags, but returns the program's path instead of running it.
 pub(crate) fn build_root(name: &str, directory: &Path, root: &str, flags: &[&str]) -> PathBuf {
+    program(name, &diagnose_program(name, directory, root, flags))
+}
+
+/// Same as [`build_root`], but returns the diagnostics. They include the errors in generic code,
+/// which type checking does not report.
+pub(crate) fn diagnose_program(
+    name: &str,
+    directory: &Path,
+    root: &str,
+    flags: &[&str],
+) -> Vec<Diagnostic> {
     let mut rustc = rustc(name, directory);
     rustc.arg("--emit=link").args(flags);
-    program(name, &diagnostics_of_root(rustc, root))
+    diagnostics_of_root(rustc, root)
 }
 
 /// Builds the program `file` of `directory` and returns its path.

@@ -57,7 +57,7 @@ fn may_be_wrong(planned: &FieldPlan<'_>) -> bool {
 
 /// Whether `ty` has a built-in name, such as `Bytes`, that a user-defined type might shadow.
 fn may_be_shadowed(ty: &Type) -> bool {
-    ["Bytes", "Records", "String", "Uuid"].iter().any(|name| types::is_named(ty, name))
+    ["Bytes", "Records", "String", "Uuid", "f64"].iter().any(|name| types::is_named(ty, name))
 }
 
 /// Generates const checks for fields whose types the macro cannot resolve. They check that each
@@ -115,7 +115,8 @@ pub(super) fn defaults_of(context: &Context<'_>, schema: &TokenStream) -> Vec<To
         let default = planned.field.default.as_ref()?;
         let index = planned.index;
         let field = planned.field;
-        let is_unknown = matches!(classify(&field.inner), types::Kind::Other);
+        let is_unknown = matches!(classify(&field.inner), types::Kind::Other)
+            || types::has_custom_path(&field.inner);
         if !is_unknown && !may_be_shadowed(&field.inner) {
             return None;
         }

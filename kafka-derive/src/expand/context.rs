@@ -7,6 +7,7 @@ use syn::{Ident, Lifetime, Type, parse_quote};
 use super::generics::{Impl, Qualified};
 use super::presence::Presence;
 use crate::model::{DefaultLiteral, Field, Goal, Kind, Model, Struct};
+use crate::runtime_crate::is_runtime;
 use crate::types::{self, classify, is_plain_path};
 
 /// The input for generating a struct's impls.
@@ -61,8 +62,8 @@ pub(super) struct FieldPlan<'m> {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Width {
     Bytes(usize),
-    /// The name does not determine the width. This covers user-defined types, and `Uuid`, which
-    /// several crates define.
+    /// The name does not determine the width. This covers types that are or may be user-defined,
+    /// and `Uuid`, which several crates define.
     Unknown,
     Variable,
 }
@@ -91,7 +92,7 @@ impl<'m> Context<'m> {
             {
                 Width::Variable
             } else {
-                width(&field.inner, &impls)
+                width(field, &impls)
             },
             existing: Presence::existing(field, shape.versions),
             positional: Presence::positional(field, shape.versions),
@@ -370,13 +371,26 @@ fn has_codec(ty: &Type) -> bool {
         }
 }
 
-fn width(ty: &Type, impls: &Impl) -> Width {
+fn width(field: &Field, impls: &Impl) -> Width {
+    use types::Kind::{Bool, Float64, Int, Other, Uuid};
+
+    let ty = &field.inner;
     match classify(ty) {
-        types::Kind::Bool => Width::Bytes(1),
-        types::Kind::Int(int) => Width::Bytes(int.width()),
-        types::Kind::Float64 => Width::Bytes(8),
-        types::Kind::Uuid => Width::Unknown,
-        types::Kind::Other if is_plain_path(ty) && !impls.is_generic(ty) => Width::Unknown,
+        _ if impls.is_generic(ty) => Width::Variable,
+        kind @ (Bool | Int(_) | Float64) if is_real_primitive(field) => {
+            Width::Bytes(kind.primitive().width())
+        }
+        Bool | Int(_) | Float64 | Uuid => Width::Unknown,
+        Other if is_plain_path(ty) => Width::Unknown,
         _ => Width::Variable,
     }
+}
+
+/// Whether a type with a primitive's name cannot be a user's type of another width. rustc checks
+/// that only if the field's default is generated as a literal. The runtime shadows no primitive.
+fn is_real_primitive(field: &Field) -> bool {
+    let default = field.default.as_ref().map(|default| &default.value);
+    let has_literal = !matches!(classify(&field.inner), types::Kind::Float64)
+        && !matches!(default, Some(DefaultLiteral::Named(_)));
+    types::is_known(&field.inner) && (has_literal || is_runtime())
 }

@@ -29,6 +29,9 @@ pub(super) fn expand(ident: &Ident, generics: &Generics, shape: &Records) -> Tok
     };
     let fallback = shape.fallback.as_slice();
     let missing = shape.is_partial.then(|| quote!(_ => ::core::unimplemented!(),));
+    // A generic enum has its checks in `TYPES`, which only decoding would otherwise evaluate.
+    let evaluate_checks = (!variants.impls.is_one_type())
+        .then(|| quote!(let _ = <Self as __kafka::LogRecords<#de>>::TYPES;));
     let items = quote! {
         const TYPES: &'static [__kafka::RecordType] = #rows;
         const HAS_KEYED_RECORDS: ::core::primitive::bool = #has_keys;
@@ -48,6 +51,7 @@ pub(super) fn expand(ident: &Ident, generics: &Generics, shape: &Records) -> Tok
             &self,
             api_version: __kafka::ApiVersion,
         ) -> __kafka::Result<__kafka::RecordBytes, __kafka::EncodeError> {
+            #evaluate_checks
             match self {
                 #(#writes)*
                 #(Self::#fallback(__record) => __kafka::RecordBytes::#keep(__record),)*

@@ -29,4 +29,16 @@ pub struct Ledger {
     pub topic: String,
 }
 
+#[allow(non_camel_case_types)]
+pub mod narrow {
+    #[derive(kafka_wire::KafkaMessage)]
+    pub struct i32(i8);
+}
+
+#[derive(KafkaMessage)]
+pub struct Limits {
+    #[kafka(default = 1000)]
+    pub limit: narrow::i32,
+}
+
 fn main() {}

@@ -9,6 +9,7 @@ mod custom_codecs;
 #[path = "../../support/encoding_checks.rs"]
 mod encoding_checks;
 mod forbidden_lints;
+mod generic_records;
 mod hygiene;
 pub mod hygiene_pedantic;
 mod int_enums;

@@ -44,3 +44,55 @@ fn a_custom_type_named_u8_is_not_a_byte() {
     let custom = Custom { values: vec![primitive::u8(7)] };
     assert_eq!(custom.to_bytes(0).unwrap(), &b"\0\0\0\x01\0\x07"[..]);
 }
+
+#[allow(non_camel_case_types)]
+mod wide {
+    use kafka_wire::KafkaMessage;
+
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    pub(super) struct bool(pub(super) i16);
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    pub(super) struct i32(pub(super) i64);
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    pub(super) struct f64(pub(super) String);
+}
+
+/// Checks the straight-line code of a message with a `value` next to an int8.
+macro_rules! assert_keeps_encoding {
+    ($(#[$attribute:meta])? $ty:ty $(where $parameter:ident = $argument:ty)?, $value:expr, $bytes:literal) => {{
+        #[derive(Debug, PartialEq, KafkaMessage)]
+        #[kafka(data, versions = "0", flexible = "0+", optimize_for = speed)]
+        struct Row$(<$parameter>)? {
+            $(#[$attribute])?
+            value: $ty,
+            next: i8,
+        }
+        let row = Row$(::<$argument>)? { value: $value, next: 1 };
+        let bytes = [&$bytes[..], b"\x01\0"].concat();
+        assert_eq!(row.to_bytes(0).unwrap(), bytes);
+        assert_eq!(Row::from_slice(&bytes, 0), Ok(row));
+    }};
+}
+
+#[test]
+fn qualified_types_with_primitive_names_keep_their_encoding() {
+    assert_keeps_encoding!(wide::bool, wide::bool(7), b"\0\x07");
+    assert_keeps_encoding!(wide::i32, wide::i32(7), b"\0\0\0\0\0\0\0\x07");
+    assert_keeps_encoding!(wide::f64, wide::f64("a".into()), b"\x02a");
+}
+
+#[test]
+#[allow(non_camel_case_types, clippy::builtin_type_shadow)]
+fn types_that_shadow_primitives_keep_their_encoding() {
+    use wide::f64;
+    type u16 = i32;
+
+    assert_keeps_encoding!(f64, f64("a".into()), b"\x02a");
+    assert_keeps_encoding!(
+        #[kafka(default = u16::MAX)]
+        u16,
+        7,
+        b"\0\0\0\x07"
+    );
+    assert_keeps_encoding!(i64 where i64 = i16, 7, b"\0\x07");
+}
