@@ -23,6 +23,8 @@ use crate::{Failure, Result};
 const MAX_BYTES: i32 = 1 << 20;
 /// How long the leader waits for new records before it returns an empty response.
 const MAX_WAIT: Duration = Duration::from_millis(500);
+/// How many times a snapshot download is restarted after `UNKNOWN_SERVER_ERROR`.
+const SNAPSHOT_RETRIES: u32 = 5;
 
 /// A fetch position: the next offset to fetch and the epoch of the last fetched record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -42,6 +44,8 @@ pub(crate) struct Log {
     /// Fetched records that are not committed yet, because a majority of the voters does not have
     /// them. A new leader may discard them.
     pending: VecDeque<Entry>,
+    /// The downloads that have failed with `UNKNOWN_SERVER_ERROR` since the last complete snapshot.
+    snapshot_failures: u32,
     decompressor: Decompressor,
     show_secrets: bool,
 }
@@ -58,7 +62,14 @@ pub(crate) enum Fetched {
 impl Log {
     pub(crate) fn new(position: Position, show_secrets: bool) -> Self {
         let (pending, decompressor) = Default::default();
-        Self { position, committed: position, pending, decompressor, show_secrets }
+        Self {
+            position,
+            committed: position,
+            pending,
+            snapshot_failures: 0,
+            decompressor,
+            show_secrets,
+        }
     }
 
     /// The offset after the last committed record.
@@ -189,8 +200,15 @@ impl Log {
                 Ok(response) => response,
                 Err(error) => return Ok(Fetched::NotLeader(error)),
             };
-            if response.error_code.is_error() {
-                return not_leader(response.error_code, "FetchSnapshot");
+            // Kafka 4.4 reports a partition's error, such as a new leader, with this top-level code.
+            let error = response.error_code;
+            if error == ErrorCode::UNKNOWN_SERVER_ERROR && self.snapshot_failures < SNAPSHOT_RETRIES
+            {
+                self.snapshot_failures += 1;
+                return Ok(Fetched::NotLeader(format!("FetchSnapshot: {error}")));
+            }
+            if error.is_error() {
+                return not_leader(error, "FetchSnapshot");
             }
             let mut partitions = response.topics.into_iter().flat_map(|topic| topic.partitions);
             let Some(part) = partitions.next() else {
@@ -232,6 +250,7 @@ impl Log {
                 buffer.len()
             )));
         }
+        self.snapshot_failures = 0;
         self.restart(Position { offset: id.end_offset, epoch: id.epoch });
         Ok(Fetched::Committed(Vec::new()))
     }

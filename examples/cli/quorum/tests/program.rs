@@ -11,11 +11,15 @@ use kafka_wire::messages::describe_cluster::DescribeClusterBroker;
 use kafka_wire::messages::describe_quorum::{
     Listener, Node, ReplicaState, ResponsePartitionData, ResponseTopicData,
 };
-use kafka_wire::messages::fetch::{EpochEndOffset, FetchableTopicResponse, PartitionData};
+use kafka_wire::messages::fetch::{
+    EpochEndOffset, FetchableTopicResponse, PartitionData, SnapshotId,
+};
+use kafka_wire::messages::fetch_snapshot::{ResponsePartitionSnapshot, ResponseTopicSnapshot};
 use kafka_wire::messages::{
     ApiVersionsRequest, ConfigRecord, DescribeClusterRequest, DescribeClusterResponse,
     DescribeQuorumRequest, DescribeQuorumResponse, EndQuorumEpochRequest, EndQuorumEpochResponse,
-    FetchRequest, FetchResponse, NoOpRecord, SaslHandshakeRequest, SaslHandshakeResponse,
+    FetchRequest, FetchResponse, FetchSnapshotRequest, FetchSnapshotResponse, NoOpRecord,
+    SaslHandshakeRequest, SaslHandshakeResponse,
 };
 use kafka_wire::records::{BatchOptions, RecordBatchBuilder};
 use kafka_wire::requests::{Received, Requests as _};
@@ -31,6 +35,7 @@ enum Request {
     DescribeQuorum(DescribeQuorumRequest),
     EndQuorumEpoch(EndQuorumEpochRequest),
     Fetch(FetchRequest),
+    FetchSnapshot(FetchSnapshotRequest),
 }
 
 const HIGH_WATERMARK: i64 = 40;
@@ -44,6 +49,18 @@ fn log() -> Vec<u8> {
         batch.append(0, None, Some(&value), &[]).expect("a record");
     }
     batch.build().expect("a batch")
+}
+
+/// A response with a whole snapshot, which has the same records as the log.
+fn snapshot() -> FetchSnapshotResponse {
+    let records = log();
+    let partition = ResponsePartitionSnapshot {
+        size: records.len().try_into().expect("a small snapshot"),
+        unaligned_records: records.into(),
+        ..Default::default()
+    };
+    let topic = ResponseTopicSnapshot { partitions: vec![partition], ..Default::default() };
+    FetchSnapshotResponse { topics: vec![topic], ..Default::default() }
 }
 
 /// Three voters; the first one leads, and after an election the third one.
@@ -67,6 +84,8 @@ struct State {
     script: VecDeque<PartitionData>,
     /// The offset and last epoch of each Fetch.
     fetched: Vec<(i64, i32)>,
+    /// How many of the next FetchSnapshot requests get `UNKNOWN_SERVER_ERROR`.
+    snapshot_errors: usize,
 }
 
 impl Quorum {
@@ -166,6 +185,17 @@ impl Quorum {
                 let topic =
                     FetchableTopicResponse { partitions: vec![partition], ..Default::default() };
                 let response = FetchResponse { responses: vec![topic], ..Default::default() };
+                responder.for_request(&request).encode(&response, out)
+            }
+            Request::FetchSnapshot(request) => {
+                let response = match state.snapshot_errors.checked_sub(1) {
+                    Some(left) => {
+                        state.snapshot_errors = left;
+                        let error_code = ErrorCode::UNKNOWN_SERVER_ERROR;
+                        FetchSnapshotResponse { error_code, ..Default::default() }
+                    }
+                    None => snapshot(),
+                };
                 responder.for_request(&request).encode(&response, out)
             }
             Request::EndQuorumEpoch(request) => {
@@ -440,6 +470,26 @@ async fn watch_resumes_from_the_committed_offset_after_divergence() -> io::Resul
     let names = out.split("\"name\":\"").skip(1).filter_map(|rest| rest.split('"').next());
     assert!(names.eq(["a", "b", "c"]), "{out}");
     assert_eq!(quorum.state.lock().expect("no panic").fetched, [(0, 0), (39, 3), (38, 1)]);
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn watch_retries_an_interrupted_snapshot_five_times() -> io::Result<()> {
+    let run = async |snapshot_errors| {
+        let quorum = Quorum::start(ErrorCode::NONE).await?;
+        let snapshot_id = SnapshotId { end_offset: HIGH_WATERMARK, epoch: 7, ..Default::default() };
+        let script = vec![PartitionData { snapshot_id, ..Default::default() }; 7].into();
+        *quorum.state.lock().expect("no panic") =
+            State { epoch: 7, script, snapshot_errors, ..State::default() };
+        io::Result::Ok(quorum.run(&["watch", "--until-now"]).await)
+    };
+    let (recovered, failed) = tokio::try_join!(run(5), run(6))?;
+
+    assert_eq!(recovered.status.code(), Some(0), "{}", text(recovered.stderr));
+    assert_eq!(text(recovered.stdout).lines().count(), 40);
+    let errors = text(failed.stderr);
+    assert_eq!(failed.status.code(), Some(1), "{errors}");
+    assert_eq!(errors.matches("FetchSnapshot: UNKNOWN_SERVER_ERROR").count(), 6, "{errors}");
     Ok(())
 }
 
