@@ -29,9 +29,7 @@ pub(super) fn expand(ident: &Ident, generics: &Generics, shape: &Records) -> Tok
     };
     let fallback = shape.fallback.as_slice();
     let missing = shape.is_partial.then(|| quote!(_ => ::core::unimplemented!(),));
-    // A generic enum has its checks in `TYPES`, which only decoding would otherwise evaluate.
-    let evaluate_checks = (!variants.impls.is_one_type())
-        .then(|| quote!(let _ = <Self as __kafka::LogRecords<#de>>::TYPES;));
+    let encode_checks = (!variants.impls.is_one_type()).then(|| encode_checks(&variants, shape));
     let items = quote! {
         const TYPES: &'static [__kafka::RecordType] = #rows;
         const HAS_KEYED_RECORDS: ::core::primitive::bool = #has_keys;
@@ -51,7 +49,7 @@ pub(super) fn expand(ident: &Ident, generics: &Generics, shape: &Records) -> Tok
             &self,
             api_version: __kafka::ApiVersion,
         ) -> __kafka::Result<__kafka::RecordBytes, __kafka::EncodeError> {
-            #evaluate_checks
+            #encode_checks
             match self {
                 #(#writes)*
                 #(Self::#fallback(__record) => __kafka::RecordBytes::#keep(__record),)*
@@ -68,14 +66,24 @@ pub(super) fn expand(ident: &Ident, generics: &Generics, shape: &Records) -> Tok
 
 /// Generates the `RecordType` table, with one row per variant.
 fn table(shape: &Records, path: &dyn Fn(&Type) -> TokenStream) -> TokenStream {
-    let rows = shape.variants.iter().map(|variant| {
-        let value = path(&variant.value);
-        match variant.key.as_ref().map(path) {
-            Some(key) => quote!(__kafka::RecordType::pair(#key::MESSAGE, #value::MESSAGE)),
-            None => quote!(__kafka::RecordType::alone(#value::MESSAGE)),
-        }
-    });
+    let rows = shape.variants.iter().map(|variant| row(variant, path));
     quote!(&[#(#rows),*])
+}
+
+fn row(variant: &RecordVariant, path: &dyn Fn(&Type) -> TokenStream) -> TokenStream {
+    let value = path(&variant.value);
+    match variant.key.as_ref().map(path) {
+        Some(key) => quote!(__kafka::RecordType::pair(#key::MESSAGE, #value::MESSAGE)),
+        None => quote!(__kafka::RecordType::alone(#value::MESSAGE)),
+    }
+}
+
+/// Generates the checks for encoding a generic enum. Its other checks are in `TYPES`, which only
+/// decoding evaluates.
+fn encode_checks(variants: &Variants, shape: &Records) -> TokenStream {
+    let rows = shape.variants.iter().map(|variant| row(variant, &|ty| variants.message(ty)));
+    let names = shape.variants.iter().map(|variant| variant.ident.to_string());
+    quote!(const { #(#rows.__check_encodable(#names);)* };)
 }
 
 /// The message types in the variant.

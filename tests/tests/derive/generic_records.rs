@@ -28,11 +28,13 @@ fn mismatched_key_and_value_do_not_compile() {
 }
 
 #[test]
-fn matching_key_and_value_encode_like_the_built_in_enum() {
+fn valid_records_encode_even_if_decoding_could_not_tell_the_variants_apart() {
     #[derive(KafkaMessage)]
     #[kafka(records)]
+    #[allow(dead_code, reason = "the second variant only has to compile")]
     enum Log<V> {
         Offset(OffsetCommitKey, Option<V>),
+        SameType(OffsetCommitKey, Option<OffsetCommitValue>),
     }
 
     let own = Log::Offset(OffsetCommitKey::default(), Some(OffsetCommitValue::default()));

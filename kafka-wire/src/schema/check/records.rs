@@ -17,6 +17,25 @@ pub const fn check_record(types: &[RecordType], variants: &[&str], index: usize,
     }
 }
 
+impl RecordType {
+    /// Checks that `variant` encodes a valid record. It may conflict with the enum's other variants,
+    /// because only decoding has to tell them apart.
+    #[doc(hidden)]
+    #[track_caller]
+    #[inline]
+    pub const fn __check_encodable(self, variant: &str) {
+        let Self { key, value, .. } = self;
+        let Some(key) = key else { return is_of_kind(value, MessageKind::Metadata, variant, None) };
+        is_of_kind(key, MessageKind::CoordinatorKey, variant, Some(value));
+        is_of_kind(value, MessageKind::CoordinatorValue, variant, Some(key));
+        if let (Some(wrong), _) | (_, Some(wrong)) =
+            (type_of_key(key, value), log_of_key(&[], key, value))
+        {
+            panic(&wrong);
+        }
+    }
+}
+
 /// Checks the value message of variant `index`. The message must have the right kind, must not
 /// share its record type with an earlier variant, and must belong to the same log as the other
 /// variants.
