@@ -1,4 +1,4 @@
-//! Copes with delegated requests, whose context has the version of another API.
+//! Handles delegated requests, whose context has the version of another API.
 
 use kafka_wire::server::{Context, Refused};
 use kafka_wire::{ApiVersion, KafkaMessageOwned};
