@@ -8,6 +8,7 @@ use kafka_broker::{Block, Broker, Limits, Log, LogName, Store};
 use kafka_wire::ErrorCode as E;
 use kafka_wire::messages::fetch::{FetchPartition, PartitionData};
 use kafka_wire::messages::join_group::JoinGroupRequestProtocol;
+use kafka_wire::messages::offset_fetch::OffsetFetchRequestGroup;
 use kafka_wire::messages::*;
 use kafka_wire::records::{BatchOptions, Compression, Record, RecordBatchBuilder};
 use tokio::time::{Instant, sleep};
@@ -319,8 +320,8 @@ async fn group_member_gets_no_loading_error_in_a_store_outage() {
 #[tokio::test(start_paused = true)]
 async fn offset_lookup_behind_a_failed_commit_reports_a_load() {
     let single = OffsetFetchRequest { require_stable: false, ..offset_fetch("readers", FIRST) };
-    let group = offset_fetch::OffsetFetchRequestGroup::default().with_group_id("readers");
-    let batched = OffsetFetchRequest::default().with_groups([group]);
+    let group = OffsetFetchRequestGroup { group_id: "readers".into(), ..Default::default() };
+    let batched = OffsetFetchRequest { groups: vec![group], ..Default::default() };
 
     for (request, version) in [(&single, 1), (&single, 7), (&batched, 9)] {
         let probe = Probe::default();

@@ -69,27 +69,46 @@ async fn assert_form<M: Sendable>(request: M, version: i16, works_in: std::ops::
 }
 
 #[tokio::test(start_paused = true)]
-async fn rejects_a_form_that_the_contexts_version_would_ignore() {
+async fn rejects_an_offset_fetch_that_the_contexts_version_would_ignore() {
+    assert_form(offset_fetch("billing", FIRST), 7, 0..8).await;
+
+    // Each version encodes either the name or the id.
     let topic_id = uuid::Uuid::from_u128(7);
     let topic = OffsetFetchRequestTopics { name: "orders".into(), topic_id, ..Default::default() };
-    let group = OffsetFetchRequestGroup::default().with_group_id("billing");
-    let batched = OffsetFetchRequest::default().with_groups([group.with_topics(vec![topic])]);
-    assert_form(offset_fetch("billing", FIRST), 7, 0..8).await;
+    let topics = Some(vec![topic]);
+    let group =
+        OffsetFetchRequestGroup { group_id: "billing".into(), topics, ..Default::default() };
+    let batched = OffsetFetchRequest { groups: vec![group], ..Default::default() };
     assert_form(batched.clone(), 8, 8..10).await;
     assert_form(batched, 10, 10..31).await;
+}
 
-    let find = FindCoordinatorRequest::default;
-    assert_form(find().with_key("billing"), 3, 0..4).await;
-    assert_form(find().with_coordinator_keys(["billing".into()]), 4, 4..31).await;
+#[tokio::test(start_paused = true)]
+async fn rejects_a_find_coordinator_that_the_contexts_version_would_ignore() {
+    let single = FindCoordinatorRequest { key: "billing".into(), ..Default::default() };
+    assert_form(single, 3, 0..4).await;
+    let coordinator_keys = vec!["billing".into()];
+    assert_form(FindCoordinatorRequest { coordinator_keys, ..Default::default() }, 4, 4..31).await;
+}
 
-    let leave = || LeaveGroupRequest::default().with_group_id("billing");
-    assert_form(leave().with_member_id("a"), 2, 0..3).await;
-    assert_form(leave().with_members([MemberIdentity::default()]), 3, 3..31).await;
+#[tokio::test(start_paused = true)]
+async fn rejects_a_leave_group_that_the_contexts_version_would_ignore() {
+    let leave = LeaveGroupRequest { group_id: "billing".into(), ..Default::default() };
+    assert_form(LeaveGroupRequest { member_id: "a".into(), ..leave.clone() }, 2, 0..3).await;
+    let members = vec![MemberIdentity::default()];
+    assert_form(LeaveGroupRequest { members, ..leave }, 3, 3..31).await;
+}
 
-    let add = AddPartitionsToTxnRequest::default;
-    let transaction = AddPartitionsToTxnTransaction::default().with_transactional_id("app");
-    assert_form(add().with_v3_and_below_transactional_id("app"), 3, 0..4).await;
-    assert_form(add().with_transactions([transaction]), 4, 4..31).await;
+#[tokio::test(start_paused = true)]
+async fn rejects_an_add_partitions_to_txn_that_the_contexts_version_would_ignore() {
+    let v3_and_below_transactional_id = "app".into();
+    let single = AddPartitionsToTxnRequest { v3_and_below_transactional_id, ..Default::default() };
+    assert_form(single, 3, 0..4).await;
+
+    let transactional_id = "app".into();
+    let transactions =
+        vec![AddPartitionsToTxnTransaction { transactional_id, ..Default::default() }];
+    assert_form(AddPartitionsToTxnRequest { transactions, ..Default::default() }, 4, 4..31).await;
 }
 
 #[tokio::test(start_paused = true)]
