@@ -193,7 +193,7 @@ pub trait Requests<'de>: Sized {
         // If the input is too short to contain an API key, reading the header fails.
         let (api_key, version) = frame::peek_api(reader).unwrap_or((ApiKey(-1), -1));
         let api = Self::position(api_key).and_then(|at| Self::APIS.get(at));
-        // A struct knows the header layout only of its own versions.
+        // Check the version first, because the schema's header layout may be wrong outside its range.
         let Some(api) = api.filter(|api| api.versions.contains(version)) else {
             return unknown(reader, api);
         };

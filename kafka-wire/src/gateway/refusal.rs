@@ -35,7 +35,7 @@ use rules::Rule;
 /// partition, group or resource with the error. The layout is derived from the schemas, so no
 /// per-API code is needed. The bytes match Kafka's own error responses (`getErrorResponse`).
 ///
-/// The exception is `TOPIC_AUTHORIZATION_FAILED` for Fetch and ShareFetch. It goes on each
+/// The exception is `TOPIC_AUTHORIZATION_FAILED` for Fetch and ShareFetch. It is set on each
 /// partition, as in a denial by Kafka's broker, because consumers hide a top-level code from the
 /// application. If the request lists no partitions, a Fetch gets the code at the top level, and a
 /// ShareFetch gets `SHARE_SESSION_NOT_FOUND`. The consumer then lists them in its next request.

@@ -45,8 +45,9 @@ impl Retries {
 
     /// Records that `batch` failed with a retriable error.
     pub(super) fn record(&mut self, id: i64, batch: &Batch, now: Timestamp) {
-        let (epoch, sequence) = (batch.epoch, batch.sequences.0);
-        self.by_id.insert(id, Failure { epoch, sequence, held: Vec::new(), since: now });
+        let sequence = batch.sequences.0;
+        let failure = Failure { epoch: batch.epoch, sequence, held: Vec::new(), since: now };
+        self.by_id.insert(id, failure);
         if self.by_id.len() > self.limit {
             self.by_id.pop_first();
         }
@@ -55,7 +56,7 @@ impl Retries {
     /// Holds `batch` if its producer may have sent it before seeing a failure. Otherwise returns
     /// `checked`, the result of the other checks.
     ///
-    /// A producer that has given up on the failed batch needs the real result to recover. So no
+    /// A producer that has discarded the failed batch needs the real result to recover. So no
     /// batch is held twice, and only as many are held as can be in flight. A timer cannot replace
     /// these rules: it would expire during a slow recovery, or delay such a producer.
     pub(super) fn check(
