@@ -260,8 +260,8 @@ impl PartitionProducers {
     /// The aborted transactions that overlap `offsets`, for a `read_committed` fetch response.
     ///
     /// If you use snapshots, add the transactions from [`take_aborted`](Self::take_aborted), and
-    /// **sort the combined list by `first_offset`**. KafkaJS and franz-go do not sort it, and would
-    /// deliver aborted records or skip committed ones.
+    /// **sort the combined list by `first_offset`**. KafkaJS does not sort it, nor does franz-go
+    /// before 1.21.4, so they would deliver aborted records or skip committed ones.
     #[must_use]
     pub fn aborted(&self, offsets: Range<i64>) -> Vec<AbortedTransaction> {
         self.ended_since(offsets.start)
