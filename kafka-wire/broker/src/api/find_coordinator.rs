@@ -3,7 +3,7 @@
 use kafka_coordinator::transactions::OFFSETS_TOPIC;
 use kafka_wire::messages::find_coordinator::*;
 use kafka_wire::server::{Context, Refused};
-use kafka_wire::{ApiVersion, ErrorCode, KafkaString};
+use kafka_wire::{ApiKey, ApiVersion, ErrorCode, KafkaString};
 
 use super::delegation::check_form;
 use super::{invalid_request, with_default_message};
@@ -25,9 +25,17 @@ handles!(FindCoordinatorRequest => respond);
 
 async fn respond(
     broker: &Broker,
-    request: FindCoordinatorRequest,
+    mut request: FindCoordinatorRequest,
     context: &Context,
 ) -> Result<FindCoordinatorResponse, Refused> {
+    // A custom FindCoordinator handler may have moved an older client's key into the list.
+    if context.header().request_api_key == ApiKey::FIND_COORDINATOR
+        && context.version() < SEVERAL_KEYS
+        && request.key.is_empty()
+    {
+        request.key = request.coordinator_keys.first().cloned().unwrap_or_default();
+    }
+
     let key = ("key", !request.key.is_empty());
     let keys = ("coordinator_keys", request.coordinator_keys.iter().any(|key| !key.is_empty()));
     check_form(context, key, keys, SEVERAL_KEYS)?;

@@ -1,11 +1,12 @@
 //! Tests requests that the handler of another API delegates to the broker.
 
 use kafka_broker::{Broker, Config, MemoryStore, Operation, Store};
-use kafka_wire::ErrorCode as E;
 use kafka_wire::messages::add_partitions_to_txn::AddPartitionsToTxnTransaction;
 use kafka_wire::messages::leave_group::MemberIdentity;
 use kafka_wire::messages::offset_fetch::{OffsetFetchRequestGroup, OffsetFetchRequestTopics};
 use kafka_wire::messages::*;
+use kafka_wire::server::{Context, Handle, Reply, Server};
+use kafka_wire::{ErrorCode as E, KafkaMessage};
 
 use crate::events::{assert_logged, lines};
 use crate::quotas::with_quota;
@@ -89,6 +90,42 @@ async fn rejects_a_find_coordinator_that_the_contexts_version_would_ignore() {
     assert_form(single, 3, 0..4).await;
     let coordinator_keys = vec!["billing".into()];
     assert_form(FindCoordinatorRequest { coordinator_keys, ..Default::default() }, 4, 4..31).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_find_coordinator_handler_can_pass_on_the_batched_form_in_any_version() {
+    #[derive(KafkaMessage)]
+    #[kafka(requests)]
+    enum Api {
+        Find(FindCoordinatorRequest),
+    }
+
+    struct Batching(Broker);
+
+    impl Handle<FindCoordinatorRequest> for Batching {
+        async fn handle(
+            &self,
+            request: FindCoordinatorRequest,
+            context: &Context,
+        ) -> Reply<FindCoordinatorResponse> {
+            let batched = request.batched(context.version()).into_owned();
+            self.0.handle(FindCoordinatorRequest { key: "".into(), ..batched }, context).await
+        }
+    }
+
+    let broker = with_offset(MemoryStore::new(), config()).await;
+    let mut direct = Client::of(&broker.server());
+    let mut wrapped = Client::of(&Server::new::<Api, _>(Batching(broker.clone())));
+    for version in 0..=6 {
+        let mut request = FindCoordinatorRequest::default();
+        match version {
+            ..4 => request.key = "billing".into(),
+            _ => request.coordinator_keys = vec!["billing".into()],
+        }
+        let found = wrapped.send(&request, version).await;
+        assert_eq!(found.error_code, E::NONE, "version {version}");
+        assert_eq!(found, direct.send(&request, version).await, "version {version}");
+    }
 }
 
 #[tokio::test(start_paused = true)]
