@@ -46,7 +46,8 @@ pub(super) struct Consumer {
     /// The hash of the subscribed topics in this epoch.
     hash: i64,
     /// The cached hash of the subscribed topics, as `(changes, hash)`. `changes` is the value that
-    /// `Topics::changes` had when the hash was computed.
+    /// `Topics::changes` had when the hash was computed. `None` makes the next heartbeat check the
+    /// topics.
     seen: Option<(u64, i64)>,
     /// The group's epoch for which the target assignment was computed.
     target_epoch: i32,
@@ -208,12 +209,17 @@ impl Consumer {
             return Some(successor);
         }
 
+        let is_check_due = self.topics_changed(cx);
         for id in ids {
             if let Some(member) = self.remove(cx, id) {
                 self.drop_unused_pattern(cx, &member.profile.subscription.pattern);
             }
         }
         self.refresh(cx, Some("a member has left or timed out"));
+        if is_check_due {
+            // As in Kafka, the check stays due. The next heartbeat may drop a pattern's topics.
+            self.seen = None;
+        }
         if self.is_empty() {
             self.target_epoch = self.epoch;
             self.target_time = 0;
