@@ -90,6 +90,8 @@ pub use choices::Choices;
 pub use client::{Client, Resource};
 pub use config::{GroupConfig, GroupOverrides};
 pub use guard::Guard;
+#[doc(hidden)]
+pub use offsets::__failed_offset_fetch;
 #[cfg(feature = "server")]
 pub use service::{GroupHost, GroupService, Waiter};
 pub use summary::{GroupState, Summary};

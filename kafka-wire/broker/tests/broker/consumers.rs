@@ -345,3 +345,28 @@ async fn offset_lookup_behind_a_failed_commit_reports_a_load() {
         assert_eq!(code, E::COORDINATOR_LOAD_IN_PROGRESS, "version {version}");
     }
 }
+
+/// aiokafka ignores the top-level code, and resets its position in a partition that is not listed.
+#[tokio::test(start_paused = true)]
+async fn offset_lookup_in_a_store_outage_reports_a_load_for_each_partition() {
+    let probe = Probe::default();
+    let broker = with_orders(probe.clone(), config().with_lease(Duration::ZERO)).await;
+    let mut client = Client::of(&broker.server());
+    client.send(&commit("readers", FIRST, 5), 9).await;
+
+    // A failed commit unloads the coordinator.
+    probe.fail(|_, _| true);
+    client.send(&commit("others", FIRST, 1), 9).await;
+    let request = OffsetFetchRequest { require_stable: false, ..offset_fetch("readers", FIRST) };
+    let loading = E::COORDINATOR_LOAD_IN_PROGRESS;
+    for version in 1..8 {
+        let response = client.send(&request, version).await;
+        assert_eq!(response.error_code, if version == 1 { E::NONE } else { loading });
+        let partition = &response.topics[0].partitions[0];
+        assert_eq!((partition.error_code, partition.committed_offset), (loading, -1));
+    }
+
+    probe.dials().fails = None;
+    sleep(10 * SECOND).await;
+    assert_eq!(fetched_offset(&client.send(&request, 7).await), Ok(5));
+}

@@ -2,6 +2,7 @@
 //! after every step; these tests cover cases where Kafka cannot serve as the oracle.
 
 mod assignors;
+mod failed_lookups;
 mod guard;
 mod limits;
 mod migration;
