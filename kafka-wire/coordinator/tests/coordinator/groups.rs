@@ -11,5 +11,6 @@ mod ownership;
 mod patterns;
 #[cfg(feature = "server")]
 mod service;
+mod static_members;
 mod storage;
 mod support;

@@ -10,8 +10,8 @@ use kafka_wire::{
 };
 use serde_json::{Value, json};
 
-use crate::Counts;
 use crate::history::{Entry, Outcome, text, version};
+use crate::{Counts, departures};
 
 /// Kafka drops a waiting request when its member sends another or leaves, and its connection hangs.
 const UNANSWERED: &str = "listed: we answer with an error where Kafka never answers";
@@ -51,15 +51,19 @@ pub fn step(
     ours: &Outcome,
     counts: &mut Counts,
 ) -> Result<(), Difference> {
-    if theirs == ours {
+    let has_cleared_id = departures::has_cleared_id(&steps[at]);
+    if theirs == ours && !has_cleared_id {
         return Ok(());
     }
     let mut count = |what| *counts.entry(what).or_default() += 1;
-    let [their_responses, mut our_responses] = [theirs, ours].map(|side| {
+    let [mut their_responses, mut our_responses] = [theirs, ours].map(|side| {
         let decode =
             |(&ticket, body): (&usize, &Vec<u8>)| (ticket, decode_response(&steps[ticket], body));
         side.answers.iter().map(decode).collect::<BTreeMap<_, _>>()
     });
+    if has_cleared_id && their_responses.get_mut(&at).map_or(0, departures::unfence) > 0 {
+        count(departures::CLEARED_ID);
+    }
     if let (Some(theirs), Some(ours)) = (their_responses.get(&at), our_responses.get_mut(&at))
         && theirs["errorCode"] == -1
         && steps[at]["request"] == "JoinGroupRequest"

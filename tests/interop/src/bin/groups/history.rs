@@ -11,7 +11,7 @@ use serde_json::Value;
 
 use crate::divergence::{Unlogged, explain_heartbeat};
 use crate::follow::{Follower, Following};
-use crate::{Counts, compare, migration, restart};
+use crate::{Counts, compare, departures, migration, restart};
 
 /// An entry of `__consumer_offsets`.
 #[derive(Debug, Clone, PartialEq)]
@@ -68,6 +68,19 @@ impl Broker {
         groups
     }
 
+    /// Sends a step's request to a separate coordinator, which is loaded from `log`.
+    pub fn handle_on_copy(&self, log: &[Entry], step: &Value) -> Outcome {
+        let (mut groups, mut outcome) = (self.load(log), Outcome::default());
+        self.handle(&mut groups, 0, step);
+        drain(&mut groups, std::slice::from_ref(step), &mut outcome);
+        outcome
+    }
+
+    fn handle(&self, groups: &mut Groups<usize>, ticket: usize, step: &Value) {
+        let client = Client::new(text(&step["client_id"]), text(&step["host"]));
+        groups.handle(self.now, ticket, &client, version(step), request(step));
+    }
+
     fn change_topics(&mut self, groups: &mut Groups<usize>, new: Vec<Topic>) {
         self.metadata_offset += 1;
         groups.set_metadata_offset(self.metadata_offset);
@@ -104,9 +117,15 @@ pub fn play(line: &str, restarts: bool, counts: &mut Counts) -> Result<(), Strin
         unlogged.note(step, &groups, &log);
         let summary = step["json"]["groupId"].as_str().and_then(|id| groups.summary(id));
 
+        let failed = |what| format!("history {}, step {at}: {what}", history["seed"]);
+        if departures::is_repeated_join(step, at, &theirs, &kafka_log) {
+            departures::check_repeated_join(&broker, &log, step).map_err(failed)?;
+            *counts.entry(departures::REPEATED_JOIN).or_default() += 1;
+            continue;
+        }
+
         if step.get("request").is_some() {
-            let client = Client::new(text(&step["client_id"]), text(&step["host"]));
-            groups.handle(broker.now, at, &client, version(step), request(step));
+            broker.handle(&mut groups, at, step);
         } else if let Some(ms) = step["advance_ms"].as_i64() {
             broker.now += ms;
             groups.advance(broker.now);
@@ -125,7 +144,6 @@ pub fn play(line: &str, restarts: bool, counts: &mut Counts) -> Result<(), Strin
         log.extend(ours.entries.clone());
         kafka_log.extend(theirs.entries.clone());
 
-        let failed = |what| format!("history {}, step {at}: {what}", history["seed"]);
         if let Err(difference) = compare::step(steps, at, &responded, &theirs, &ours, counts) {
             let before = kafka_log.len() - theirs.entries.len();
             let reason = explain_heartbeat(step, &difference, &kafka_log, before)

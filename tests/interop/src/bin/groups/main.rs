@@ -2,8 +2,8 @@
 //! response and record.
 //!
 //! Reads one history a line, as `checks/group_histories.py` writes them. Prints each difference that
-//! is not listed in `compare.rs`, `divergence.rs` or `migration.rs`, then the counts. The exit code is 1 if
-//! there was such a difference.
+//! is not listed in `compare.rs`, `departures.rs`, `divergence.rs` or `migration.rs`, then the
+//! counts. The exit code is 1 if there was such a difference.
 //!
 //! With the argument `patterns`, it is our side of the check of that name instead.
 
@@ -21,6 +21,7 @@ mod compare;
 #[cfg(test)]
 #[path = "../../../../support/counting.rs"]
 mod counting;
+mod departures;
 mod divergence;
 mod follow;
 mod history;
@@ -62,5 +63,6 @@ fn replayed_group_histories_match_kafka_and_survive_restarts() {
     }
     assert!(counts["steps"] > 500, "{counts:?}");
     assert!(counts["upgrades"] > 5 && counts["downgrades"] > 5, "{counts:?}");
-    assert_eq!(counts["steps compared"], counts["steps"]);
+    assert_eq!([counts[departures::CLEARED_ID], counts[departures::REPEATED_JOIN]], [16, 1]);
+    assert_eq!(counts["steps compared"] + counts[departures::REPEATED_JOIN], counts["steps"]);
 }
