@@ -29,6 +29,9 @@ SETTINGS = """
 transaction.abort.timed.out.transaction.cleanup.interval.ms=100
 broker.session.timeout.ms=900000
 """
+# A version 5 commit that arrives after an abort gets INVALID_TXN_STATE from Kafka 4.4, and must get PRODUCER_FENCED from us.
+LATE_COMMIT = "  late commit ->"
+KAFKA_LATE_COMMIT, OUR_LATE_COMMIT = f"{LATE_COMMIT} 48", f"{LATE_COMMIT} 90"
 PLAYS = itertools.count()
 # Kafka verifies waiting writes together, and answers all as if they had the same version: one client may get the 48
 # or 120 that suits another. So the scripts take turns to write.
@@ -176,10 +179,15 @@ class Play:
         # Once, repeated, or contradicted.
         ends = self.random.choices([[first], [first, first], [first, not first]], [4, 1, 1])[0]
         answers = []
+        state = self.describe(producer)
         for commit in ends:
             answer = settled(lambda: self.ask("EndTxn", version, Committed=commit, **who))  # noqa: B023
-            answers.append(self.take(producer, answer))
-            self.describe(producer)
+            is_stale = any(who[key] != state[key] for key in ("ProducerId", "ProducerEpoch"))
+            if version == 5 and commit and is_stale and state["TransactionState"] == "CompleteAbort":
+                self.note(LATE_COMMIT, *self.take(producer, answer))
+            else:
+                answers.append(self.take(producer, answer))
+            state = self.describe(producer)
         return version, ends, "->", answers
 
     def commit_offset(self, producer: Producer) -> tuple[Any, ...]:
@@ -258,6 +266,7 @@ def differs(kafka: str, mine: list[str], seed: str, script: Script = Play) -> bo
     """Prints each play's first difference. Kafka has timeouts and races of its own, so it gets three plays."""
     for attempt in (1, 2, 3):
         theirs = play(kafka, seed, may_stall=True, script=script)
+        theirs = [OUR_LATE_COMMIT if line == KAFKA_LATE_COMMIT else line for line in theirs]
         if theirs == mine:
             return False
         at = next(at for at, pair in enumerate(zip(theirs, mine, strict=False)) if pair[0] != pair[1])

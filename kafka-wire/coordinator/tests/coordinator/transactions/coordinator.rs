@@ -187,17 +187,21 @@ fn end_txn_can_be_retried_but_not_with_the_opposite_result() {
         for (commit, word) in [(true, "Commit"), (false, "Abort")] {
             let (mut c, producer) = Coordinator::ongoing();
             let next = bumped(producer, bump);
+            let conflict = match (protocol, commit) {
+                (V2, false) => E::PRODUCER_FENCED,
+                _ => E::INVALID_TXN_STATE,
+            };
             assert_eq!(c.end(ID, producer, commit, protocol), Ok(next));
             assert_eq!(c.status(), format!("Prepare{word}"));
             assert_eq!(c.end(ID, producer, commit, protocol), Err(E::CONCURRENT_TRANSACTIONS));
-            assert_eq!(c.end(ID, producer, !commit, protocol), Err(E::INVALID_TXN_STATE));
+            assert_eq!(c.end(ID, producer, !commit, protocol), Err(conflict));
             assert_eq!(c.add(ID, next, &[0]), [E::CONCURRENT_TRANSACTIONS]);
 
             let written = c.write_markers();
             assert_eq!((written[0].committed, written[0].producer_epoch), (commit, next.epoch));
             assert_eq!(c.status(), format!("Complete{word}"));
             assert_eq!(c.end(ID, producer, commit, protocol), Ok(next));
-            assert_eq!(c.end(ID, producer, !commit, protocol), Err(E::INVALID_TXN_STATE));
+            assert_eq!(c.end(ID, producer, !commit, protocol), Err(conflict));
             assert_eq!(c.write_markers(), []);
             assert_eq!(c.add(ID, next, &[1]), [E::NONE]);
             assert_eq!(c.describe(ID).topics[0].partitions, [1]);
@@ -247,6 +251,31 @@ fn transaction_timeout_starts_when_the_first_partition_is_added() {
         assert!(!c.write_markers()[0].committed);
         assert_eq!(c.add(ID, producer, &[0]), [E::PRODUCER_FENCED]);
         assert_eq!(c.init(ID, Some(producer)).ok(), can_resume.then(|| bumped(producer, 1)));
+    }
+}
+
+/// `INVALID_TXN_STATE` would end Kafka Streams. A store outage also reloads the coordinator, which
+/// can renew the producer id.
+#[test]
+fn commit_after_the_transaction_timeout_is_fenced_and_stores_nothing() {
+    let late_commit = |c: &mut Coordinator, producer, status| {
+        let stored = c.log.len();
+        assert_eq!(c.end(ID, producer, true, V2), Err(E::PRODUCER_FENCED));
+        assert_eq!((c.status().as_str(), c.log.len()), (status, stored));
+    };
+    for (renews, restarts) in [(false, 0), (false, 1), (true, 0), (true, 1), (true, 3)] {
+        let mut c = Coordinator::with(|config| config.renews_producer_ids = renews);
+        let producer = c.init(ID, None).unwrap();
+        c.add(ID, producer, &[0]);
+        (0..restarts).for_each(|_| c.restart());
+        c.advance(TIMEOUT_MS + 1);
+        (0..restarts).for_each(|_| c.restart());
+        late_commit(&mut c, producer, "PrepareAbort");
+
+        assert!(!c.write_markers()[0].committed);
+        (0..restarts).for_each(|_| c.restart());
+        late_commit(&mut c, producer, "CompleteAbort");
+        assert!(c.end(ID, producer, false, V2).is_ok());
     }
 }
 
@@ -307,7 +336,9 @@ fn timeout_abort_at_the_max_epoch_waits_for_a_free_producer_id() {
     assert_eq!(c.status(), "Ongoing");
     *c.inner.producer_ids() = 50..60;
     c.advance(1000);
+    assert_eq!(c.end(ID, old, true, V2), Err(E::PRODUCER_FENCED));
     c.write_markers();
+    assert_eq!(c.end(ID, old, true, V2), Err(E::PRODUCER_FENCED));
     assert_eq!(c.init(ID, Some(old)), Ok(Producer { id: 50, epoch: 0 }));
 }
 
