@@ -8,7 +8,7 @@ import tempfile
 from group_histories import record
 from programs import JAVA, cargo, check, ending
 
-# About 87 % are compared; the rest follow a listed fault of Kafka. Small samples scatter.
+# About 84 % are compared; the rest are repeated joins, or follow a listed fault of Kafka. Small samples scatter.
 LEAST_COMPARED = 0.78
 
 
