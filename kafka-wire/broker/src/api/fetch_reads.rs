@@ -20,7 +20,7 @@ use crate::runtime::clock::duration;
 
 /// How long a fetch waits for one partition's read. After this time, the read counts as slow, and
 /// the fetch can respond with the other partitions' records.
-const SLOW_READ_THRESHOLD: Duration = Duration::from_millis(500);
+pub(super) const SLOW_READ_THRESHOLD: Duration = Duration::from_millis(500);
 /// The upper limit on `max_wait_ms`.
 const MAX_WAIT: Duration = Duration::from_secs(60);
 

@@ -23,9 +23,12 @@ use crate::metadata::state::State;
 use crate::runtime::clock::duration;
 
 mod acquire;
+mod delivery;
 mod member;
 mod start;
 
+use acquire::Acquisition;
+use delivery::Delivery;
 use member::{Acknowledgements, Member};
 
 /// The `record_limit` acquire mode, in which a member never gets more records than it requested
@@ -264,7 +267,7 @@ async fn wait_for_records(
 }
 
 /// Acquires the records that are available now and adds them to `results`. Returns the end offset
-/// of each partition in which no records were acquired.
+/// of each partition that is worth another try if the response is still empty.
 async fn acquire(
     member: &Member<'_>,
     request: &ShareFetchRequest,
@@ -274,7 +277,9 @@ async fn acquire(
     reads: &mut FetchReads,
     results: &mut PartitionResults,
 ) -> Vec<(PartitionId, i64)> {
+    let mut delivery = Delivery::new(member);
     let mut wish = Wish::default();
+    wish.__response = Some(delivery.id);
     let (_, (_, member_id)) = member.session();
     wish.member = member_id.clone();
     wish.max_records = request.max_records;
@@ -282,7 +287,7 @@ async fn acquire(
     wish.is_exact = request.share_acquire_mode == RECORD_LIMIT;
 
     let mut opened = member.open(partitions, reads).await;
-    start::start(member, &mut opened).await;
+    start::start(member, &mut opened, reads.deadline).await;
 
     let mut ends = Vec::new();
     for (id, partition) in opened {
@@ -294,23 +299,17 @@ async fn acquire(
         };
         match found {
             Err(code) => results.entry(id).or_default().error_code = code,
-            Ok(found) if found.acquired.is_empty() => ends.push((id, found.end)),
-            Ok(found) => {
-                let count: i64 = found
-                    .acquired
-                    .iter()
-                    .map(|range| range.last_offset - range.first_offset + 1)
-                    .sum();
-                wish.max_records =
-                    wish.max_records.saturating_sub(count.try_into().unwrap_or(i32::MAX));
-                max_bytes = max_bytes.saturating_sub(found.bytes.len());
-
-                let data = results.entry(id).or_default();
-                data.records = Some(Records::from(found.bytes));
-                data.acquired_records = found.acquired;
+            Ok(Acquisition { end, acquired }) => {
+                ends.push((id, end));
+                let Some(acquired) = acquired else { continue };
+                let count = acquired.count().try_into().unwrap_or(i32::MAX);
+                wish.max_records = wish.max_records.saturating_sub(count);
+                max_bytes = max_bytes.saturating_sub(acquired.bytes.len());
+                delivery.add(id, acquired);
             }
         }
     }
+    delivery.send(results).await;
     ends
 }
 

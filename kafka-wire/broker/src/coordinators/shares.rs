@@ -161,7 +161,12 @@ impl StoredShareState for ShareGroups {
 impl StoredShareState for SharePartitions {
     const TOPIC: &'static str = SHARES_TOPIC;
 
-    fn loaded(&mut self, _: &State) {}
+    fn loaded(&mut self, state: &State) {
+        let storage = Arc::clone(&state.storage);
+        self.__on_exhausted(move |group, id, count| {
+            storage.monitor.warn_archived(group, id, count)
+        });
+    }
 }
 
 impl<S: StoredShareState> CoordinatorKind for ShareKind<S> {

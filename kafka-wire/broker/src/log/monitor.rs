@@ -5,6 +5,7 @@ use std::fmt::Display;
 use std::time::Duration;
 
 use kafka_wire::KafkaString;
+use kafka_wire::server::__truncated as truncated;
 use tokio::time::Instant;
 use tracing::{error, info, warn};
 use uuid::Uuid;
@@ -138,6 +139,18 @@ impl Monitor {
         if let Some(suppressed) = admitted {
             warn!(of, error = %escape_control_chars(error), suppressed, "{message}");
         }
+    }
+
+    /// Logs a rate-limited warning that a share group has archived `records` records of a
+    /// partition because of its delivery limit.
+    pub(crate) fn warn_archived(&self, group: &str, (topic, partition): (Uuid, i32), records: i64) {
+        const MESSAGE: &str = "share group archived records that reached the delivery limit";
+        let mut seen = self.0.lock();
+        let Some(suppressed) = seen.admit(MESSAGE) else { return };
+        let topic = seen.topics.get(&topic).cloned();
+        drop(seen);
+        let group = truncated(group);
+        warn!(group, topic = topic.as_deref(), partition, records, suppressed, "{MESSAGE}");
     }
 
     /// Records a failure, and reports it at most once per minute for each log.

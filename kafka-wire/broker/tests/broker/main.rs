@@ -34,6 +34,7 @@ mod runtimes;
 #[path = "../../../../tests/support/seeded.rs"]
 mod seeded;
 mod sequences;
+mod shares;
 mod simulation;
 mod startup;
 mod status;

@@ -68,10 +68,13 @@ pub(super) fn apply(
     window.delivery_limit = settings.delivery_count_limit;
     for (offsets, kind) in batches.flat_map(by_type) {
         window.is_changed |= kind != RENEW;
+        if kind == RELEASE {
+            window.release_within(offsets, |_| true);
+            continue;
+        }
         window.change(offsets, |run| match (kind, &mut run.status) {
             (RENEW, Status::Acquired(lock)) => lock.until = until,
             (ACCEPT, status) => *status = Status::Acknowledged,
-            (RELEASE, _) => run.release(settings.delivery_count_limit),
             (_, status) => *status = Status::Archived,
         });
     }

@@ -1,6 +1,8 @@
 //! Per-group delivery state of share partitions.
 
 use std::collections::BTreeMap;
+use std::fmt;
+use std::panic::AssertUnwindSafe;
 
 use kafka_wire::messages::share_acknowledge::AcknowledgementBatch;
 use kafka_wire::messages::share_fetch::AcquiredRecords;
@@ -40,7 +42,13 @@ pub struct SharePartitions {
     locks: Timers<(KafkaString, PartitionId)>,
     now: Timestamp,
     records: Vec<Record>,
+    on_exhausted: Option<OnExhausted>,
 }
+
+type Report = dyn Fn(&str, PartitionId, i64) + Send + Sync;
+
+/// Wraps the callback, so that [`SharePartitions`] is `Debug` and unwind safe.
+struct OnExhausted(AssertUnwindSafe<Box<Report>>);
 
 #[derive(Debug, Default)]
 struct Partition {
@@ -197,6 +205,40 @@ impl SharePartitions {
         self.change(group, id, |partition| partition.window.release(|lock| lock.member == member));
     }
 
+    /// Counts the delivery of the `count` records that were acquired for `response`, and returns
+    /// `true`. If the member no longer holds all of them, withdraws the rest and returns `false`.
+    /// Internal API for `kafka-broker`.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn __send(&mut self, group: &str, id: PartitionId, response: u64, count: i64) -> bool {
+        let is_unsent =
+            |status: &Status| status.lock().is_some_and(|it| it.unsent == Some(response));
+        let is_held = self.started(group, id).is_some_and(|it| it.window.count(is_unsent) == count);
+        if is_held {
+            self.change(group, id, |partition| partition.window.mark_sent(response));
+        } else {
+            self.__withdraw(group, id, response);
+        }
+        is_held
+    }
+
+    /// Makes the records that were acquired for `response` available again, with their previous
+    /// delivery counts. Internal API for `kafka-broker`.
+    #[doc(hidden)]
+    pub fn __withdraw(&mut self, group: &str, id: PartitionId, response: u64) {
+        self.change(group, id, |it| it.window.release(|lock| lock.unsent == Some(response)));
+    }
+
+    /// Sets a callback that receives the group, the partition and the number of records whenever
+    /// records are archived because of the delivery limit. Internal API for `kafka-broker`.
+    #[doc(hidden)]
+    pub fn __on_exhausted(
+        &mut self,
+        report: impl Fn(&str, PartitionId, i64) + Send + Sync + 'static,
+    ) {
+        self.on_exhausted = Some(OnExhausted(AssertUnwindSafe(Box::new(report))));
+    }
+
     /// Applies new settings to already acquired records. Without this call, a partition keeps the
     /// `delivery_count_limit` from its last fetch or acknowledgement.
     pub fn reconfigure(&mut self, group: &str, settings: &ShareSettings) {
@@ -240,6 +282,11 @@ impl SharePartitions {
         let partition = self.groups.get_mut(group).and_then(|partitions| partitions.get_mut(&id));
         let Some(Partition { window, header }) = partition else { return };
         window.move_start(window.start);
+
+        let exhausted = std::mem::take(&mut window.exhausted);
+        if let Some(OnExhausted(report)) = self.on_exhausted.as_ref().filter(|_| exhausted > 0) {
+            report(group, id, exhausted);
+        }
 
         match window.deadline() {
             Some(deadline) => self.locks.set((group.into(), id), deadline),
@@ -304,6 +351,12 @@ impl ShareState for SharePartitions {
 
     fn take_records(&mut self) -> Vec<Record> {
         std::mem::take(&mut self.records)
+    }
+}
+
+impl fmt::Debug for OnExhausted {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("OnExhausted").finish_non_exhaustive()
     }
 }
 

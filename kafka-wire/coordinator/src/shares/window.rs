@@ -31,6 +31,8 @@ pub(super) struct Window {
     /// The group's current delivery limit. Records released after this many deliveries are
     /// archived.
     pub(super) delivery_limit: i16,
+    /// The number of records that have reached the delivery limit and have not been reported yet.
+    pub(super) exhausted: i64,
 }
 
 /// Consecutive records in the same state.
@@ -61,6 +63,8 @@ pub(super) enum Status {
 pub(super) struct Lock {
     pub(super) member: KafkaString,
     pub(super) until: Timestamp,
+    /// The id of the response that will carry the records, until that response is sent.
+    pub(super) unsent: Option<u64>,
 }
 
 impl Window {
@@ -153,9 +157,43 @@ impl Window {
 
     /// Releases the records whose lock satisfies `has_ended`.
     pub(super) fn release(&mut self, has_ended: impl Fn(&Lock) -> bool) {
-        for run in self.runs.values_mut().filter(|run| run.status.lock().is_some_and(&has_ended)) {
-            run.release(self.delivery_limit);
+        self.release_within(self.start..self.end(), has_ended);
+    }
+
+    /// Releases the records within `offsets` whose lock satisfies `has_ended`.
+    pub(super) fn release_within(
+        &mut self,
+        offsets: Range<i64>,
+        has_ended: impl Fn(&Lock) -> bool,
+    ) {
+        self.split_at(offsets.start);
+        self.split_at(offsets.end);
+        for (first, run) in self.runs.range_mut(offsets) {
+            let Some(lock) = run.status.lock().filter(|lock| has_ended(lock)) else { continue };
+            let is_sent = lock.unsent.is_none();
+            run.status = Status::Available;
+            if !is_sent {
+                // The stored state never counted this delivery, so undoing it needs no write.
+                run.deliveries -= 1;
+                continue;
+            }
+
             self.is_changed = true;
+            if run.deliveries >= self.delivery_limit {
+                run.status = Status::Archived;
+                self.exhausted += run.end - first;
+            }
+        }
+    }
+
+    /// Marks the records that are locked for `response` as sent, so that their delivery counts.
+    pub(super) fn mark_sent(&mut self, response: u64) {
+        for run in self.runs.values_mut() {
+            if let Status::Acquired(lock) = &mut run.status
+                && lock.unsent == Some(response)
+            {
+                lock.unsent = None;
+            }
         }
     }
 
@@ -199,13 +237,6 @@ impl Window {
             run.end = offset;
             self.runs.insert(offset, rest);
         }
-    }
-}
-
-impl Run {
-    pub(super) fn release(&mut self, delivery_limit: i16) {
-        let is_exhausted = self.deliveries >= delivery_limit;
-        self.status = if is_exhausted { Status::Archived } else { Status::Available };
     }
 }
 

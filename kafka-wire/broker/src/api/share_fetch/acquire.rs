@@ -21,19 +21,31 @@ pub(super) const MAX_READ_BYTES: usize = 1 << 20;
 /// A batch's offsets and its size in bytes.
 type Batch = (Range<i64>, usize);
 
-#[derive(Default)]
 pub(super) struct Acquisition {
-    /// The encoded batches to send, from the batch with the first acquired record through the batch
-    /// with the last.
-    pub(super) bytes: Bytes,
-    pub(super) acquired: Vec<AcquiredRecords>,
+    /// `None` if no batch was read. If batches were read, the share state may have changed even if
+    /// no record was acquired, for example because all of them were aborted.
+    pub(super) acquired: Option<Acquired>,
     /// Tells the caller when a retry is worthwhile: a retry can acquire records only if the group's
     /// next offset is below this offset.
     pub(super) end: i64,
 }
 
+/// The records that are locked for a response in one partition.
+pub(super) struct Acquired {
+    /// The encoded batches to send, from the batch with the first acquired record through the batch
+    /// with the last.
+    pub(super) bytes: Bytes,
+    pub(super) ranges: Vec<AcquiredRecords>,
+}
+
+impl Acquired {
+    pub(super) fn count(&self) -> i64 {
+        self.ranges.iter().map(|range| range.last_offset - range.first_offset + 1).sum()
+    }
+}
+
 /// Acquires the partition's available records. Partitions are read sequentially, because the first
-/// may satisfy the whole request.
+/// may satisfy the whole request. The result may depend on share state that is not durable yet.
 pub(super) async fn acquire(
     member: &Member<'_>,
     partition: &LeaderPartition,
@@ -52,7 +64,7 @@ pub(super) async fn acquire(
     });
     let is_wanted = |from: &i64| *from < end && wish.max_records > 0 && max_bytes > 0;
     let Some(from) = next.map_err(|_| NOT_STORED)?.filter(is_wanted) else {
-        return Ok(Acquisition { end, ..Acquisition::default() });
+        return Ok(Acquisition { end, acquired: None });
     };
 
     let max_bytes = max_bytes.min(MAX_READ_BYTES);
@@ -62,17 +74,14 @@ pub(super) async fn acquire(
         Some(Ok(read)) => read.limited_to(max_bytes),
         // The records have just been deleted. The next round starts after them.
         Some(Err(error)) if error.code() == ErrorCode::OFFSET_OUT_OF_RANGE => {
-            return Ok(Acquisition { end, ..Acquisition::default() });
+            return Ok(Acquisition { end, acquired: None });
         }
         Some(Err(error)) => return Err(error.code()),
-        None => return Ok(Acquisition { end: from, ..Acquisition::default() }),
+        None => return Ok(Acquisition { end: from, acquired: None }),
     };
     if read.size() == 0 {
         // Either the response budget is exhausted, or compaction left no batch.
-        return Ok(Acquisition {
-            end: if read.next < end { end } else { from },
-            ..Acquisition::default()
-        });
+        return Ok(Acquisition { end: if read.next < end { end } else { from }, acquired: None });
     }
 
     let batches: Vec<_> = read
@@ -84,7 +93,7 @@ pub(super) async fn acquire(
     offer.hidden = aborted(&read);
 
     // The settings and the remaining quota may have changed during the read.
-    let acquired = member.locks.call(|locks, _| {
+    let ranges = member.locks.with(|locks, _| {
         let settings = share_settings(&member.broker.state(), group);
         let mut acquire = |allowance| {
             offer.batches = affordable(&batches, allowance);
@@ -97,9 +106,9 @@ pub(super) async fn acquire(
             None => acquire(usize::MAX).0,
         }
     });
-    let acquired = acquired.await.map_err(|_| NOT_STORED)?;
-    let bytes = detached_slice(read.into_records().as_bytes(), byte_range(&batches, &acquired));
-    Ok(Acquisition { bytes, acquired, end })
+    let ranges = ranges.map_err(|_| NOT_STORED)?;
+    let bytes = detached_slice(read.into_records().as_bytes(), byte_range(&batches, &ranges));
+    Ok(Acquisition { acquired: Some(Acquired { bytes, ranges }), end })
 }
 
 /// Returns the offset ranges of the first batches that together fit in `allowance` bytes. If

@@ -6,31 +6,35 @@ use std::collections::BTreeMap;
 use kafka_coordinator::shares::PartitionId;
 use kafka_wire::ErrorCode;
 use kafka_wire::records::RecordBatch;
+use tokio::time::Instant;
 
 use super::member::{LeaderPartition, Member, NOT_STORED};
+use crate::api::fetch_reads::SLOW_READ_THRESHOLD;
 use crate::configs::offset_reset::OffsetReset;
 use crate::coordinators::subscribe;
+use crate::runtime::sync::run_concurrently;
 use crate::runtime::work::is_light;
 
 /// Initializes any missing start offsets and waits until they are durable. Failures are reported
 /// per partition in `opened`.
+///
+/// A `by_duration` offset needs a search in the log. If the searches last until `deadline`, the
+/// remaining partitions are left to the next fetch.
 pub(super) async fn start(
     member: &Member<'_>,
     opened: &mut [(PartitionId, Result<LeaderPartition, ErrorCode>)],
+    deadline: Instant,
 ) {
     let is_new = |id| member.locks.with(|locks, _| locks.progress(member.group(), id).is_none());
-    let mut offsets = BTreeMap::new();
-    for (id, result) in &mut *opened {
-        if let Ok(partition) = result
-            && is_new(*id) == Ok(true)
-        {
-            match Box::pin(reset_offset(member, partition)).await {
-                Ok(offset) => _ = offsets.insert(*id, offset),
-                Err(code) => *result = Err(code),
-            }
-        }
+    let new: Vec<_> = opened
+        .iter_mut()
+        .filter(|(id, result)| result.is_ok() && is_new(*id) == Ok(true))
+        .collect();
+    if new.is_empty() {
+        return;
     }
 
+    let offsets = Box::pin(reset_offsets(member, new, deadline)).await;
     if !offsets.is_empty()
         && let Err(code) = Box::pin(store(member, &offsets)).await
     {
@@ -38,6 +42,29 @@ pub(super) async fn start(
             *result = Err(code);
         }
     }
+}
+
+/// Resolves the start offsets of `partitions` concurrently. Replaces a partition with its error if
+/// that fails.
+async fn reset_offsets(
+    member: &Member<'_>,
+    partitions: Vec<&mut (PartitionId, Result<LeaderPartition, ErrorCode>)>,
+    deadline: Instant,
+) -> BTreeMap<PartitionId, i64> {
+    let mut offsets = vec![None; partitions.len()];
+    let jobs = partitions.into_iter().zip(&mut offsets).collect();
+    let deadline = deadline.max(Instant::now() + SLOW_READ_THRESHOLD);
+    let _ = run_concurrently(jobs, |((id, result), offset)| async move {
+        let Ok(partition) = result else { return Ok(()) };
+        match reset_offset(member, partition).await {
+            Ok(found) => *offset = Some((*id, found)),
+            Err(code) => *result = Err(code),
+        }
+        // An error keeps further jobs from starting.
+        if Instant::now() < deadline { Ok(()) } else { Err(()) }
+    })
+    .await;
+    offsets.into_iter().flatten().collect()
 }
 
 /// Stores all start offsets in one write.

@@ -22,6 +22,10 @@ pub struct Wish {
     /// Whether `max_records` is a strict limit (KIP-1206). If not, the last batch is acquired in
     /// full.
     pub is_exact: bool,
+    /// A unique id for the response that will carry the records. If it is set, the delivery counts
+    /// only after `SharePartitions::__send`. Internal API for `kafka-broker`.
+    #[doc(hidden)]
+    pub __response: Option<u64>,
 }
 
 /// The batches read from a partition's log, from which records can be acquired.
@@ -223,8 +227,11 @@ impl Acquisition<'_> {
     fn take(&mut self, offsets: Range<i64>) {
         self.window.change(offsets.clone(), |run| {
             run.deliveries = run.deliveries.saturating_add(1);
-            run.status =
-                Status::Acquired(Lock { member: self.wish.member.clone(), until: self.until });
+            run.status = Status::Acquired(Lock {
+                member: self.wish.member.clone(),
+                until: self.until,
+                unsent: self.wish.__response,
+            });
         });
         self.room -= offsets.end - offsets.start;
         self.taken.push(offsets);
