@@ -24,7 +24,7 @@ use kafka_wire::records::{BatchOptions, Decompressor, RecordBatchBuilder};
 use kafka_wire::server::{Peer, Server};
 use kafka_wire::tokio::Connection;
 use kafka_wire::{ApiVersion, Codec, DecodeOptions, ErrorCode, Request, RequestHeader};
-use tokio::io::DuplexStream;
+use tokio::io::{AsyncWriteExt, DuplexStream};
 use tokio::time::Instant;
 
 pub(crate) const SECOND: Duration = Duration::from_secs(1);
@@ -144,6 +144,13 @@ impl Client {
     ) -> M::Response {
         self.queue(request, version);
         self.receive::<M>(version).await.unwrap()
+    }
+
+    /// Closes the client's side of the stream. The client can still read responses.
+    pub(crate) async fn half_close(self) -> Self {
+        let mut stream = self.0.into_stream();
+        stream.shutdown().await.unwrap();
+        Self(Connection::new(stream, DecodeOptions::new()))
     }
 
     /// Sends a whole frame, and returns the response; `None` if the connection has ended.

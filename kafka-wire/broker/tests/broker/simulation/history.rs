@@ -30,9 +30,11 @@ pub(super) struct History {
     /// Whether an ACL, a user, a config or a group exists; `None` if a request has got no answer.
     pub(super) settings: BTreeMap<(Setting, String), Option<bool>>,
     pub(super) table_reads: Vec<TableRead>,
-    /// The offsets that the share group has got, and those whose acceptance the broker has confirmed.
-    pub(super) delivered: BTreeSet<i64>,
-    pub(super) accepted: BTreeSet<i64>,
+    /// The number of responses in which the share group has received each record.
+    pub(super) delivered: BTreeMap<(Place, i64), i16>,
+    /// The records that the share group has tried to accept, and those that the broker has confirmed.
+    pub(super) maybe_accepted: BTreeSet<(Place, i64)>,
+    pub(super) accepted: BTreeSet<(Place, i64)>,
     pub(super) restores: usize,
     pub(super) outages: usize,
     pub(super) faults: usize,

@@ -178,7 +178,6 @@ impl World {
             .set("offsets.topic.num.partitions", 2)
             .set("transaction.state.log.num.partitions", 2)
             .set("share.coordinator.state.topic.num.partitions", 2)
-            .set("group.share.delivery.count.limit", 10)
             .set("auto.create.topics.enable", false)
             .set("producer.id.expiration.check.interval.ms", 2000)
             .set("log.cleaner.backoff.ms", 700)
