@@ -1,5 +1,6 @@
 //! Builds a batch, record by record.
 
+mod compaction;
 mod legacy;
 mod usual;
 
@@ -175,13 +176,19 @@ impl RecordBatchBuilder {
         };
         match put {
             Ok(last_offset_delta) => {
-                self.count += 1;
-                self.last_offset_delta = last_offset_delta;
-                self.max_timestamp = self.max_timestamp.max(record.timestamp);
+                self.count_record(last_offset_delta, record.timestamp);
                 Ok(())
             }
             Err(error) => Err(in_record(error, self.count)),
         }
+    }
+
+    /// Updates the header fields for a record that has been written.
+    #[inline(always)]
+    fn count_record(&mut self, offset_delta: i32, timestamp: i64) {
+        self.count += 1;
+        self.last_offset_delta = offset_delta;
+        self.max_timestamp = self.max_timestamp.max(timestamp);
     }
 
     /// Writes a record and returns its offset delta.
@@ -200,10 +207,14 @@ impl RecordBatchBuilder {
     #[inline]
     fn deltas(&self, record: &Record<'_>) -> Result<Deltas, BuildErrorKind> {
         let offset = self.checked_offset_delta(record)?;
-        let timestamp = record.timestamp;
+        Ok(Deltas { offset, timestamp: self.timestamp_delta(record.timestamp)? })
+    }
+
+    #[inline(always)]
+    fn timestamp_delta(&self, timestamp: i64) -> Result<i64, BuildErrorKind> {
         let base_timestamp = self.base_timestamp;
         match timestamp.checked_sub(base_timestamp) {
-            Some(timestamp) => Ok(Deltas { offset, timestamp }),
+            Some(delta) => Ok(delta),
             None => Err(BuildErrorKind::TimestampRange { timestamp, base_timestamp }),
         }
     }
@@ -214,6 +225,12 @@ impl RecordBatchBuilder {
         if timestamp < -1 {
             return Err(BuildErrorKind::Timestamp { timestamp });
         }
+        self.next_offset_delta(offset)
+    }
+
+    /// The delta of `offset`, which must come after the last record's offset.
+    #[inline(always)]
+    fn next_offset_delta(&self, offset: i64) -> Result<i32, BuildErrorKind> {
         let delta = self.options.offset_delta(offset)?;
         match delta > self.last_offset_delta {
             true => Ok(delta),

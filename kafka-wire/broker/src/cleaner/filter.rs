@@ -8,7 +8,7 @@ use kafka_coordinator::Timestamp;
 use kafka_wire::messages::ProducerSnapshot;
 use kafka_wire::records::{
     BatchOptions, Batches, ControlRecordType, Decompressor, ReadCommitted, Record, RecordBatch,
-    RecordBatchBuilder, TimestampType,
+    RecordBatchBuilder,
 };
 
 use super::merge::FilteredBlock;
@@ -133,7 +133,7 @@ impl RecordFilter {
             }
 
             // Keep the header of the last batch in the pass, so that consumers can advance past it.
-            filtered.remove(&batch, header_of(&batch)?);
+            filtered.remove(&batch, batch.__without_records());
             if self.is_last_of_producer(&batch) || batch.last_offset() + 1 == offsets.end {
                 filtered.keep_header();
             }
@@ -181,21 +181,15 @@ impl RecordFilter {
             }
         }
 
-        let mut options = BatchOptions::from(batch);
-        if has_tombstone && batch.delete_horizon().is_none() {
-            options = options.with_delete_horizon(self.horizon);
+        let mut horizon = batch.delete_horizon();
+        if has_tombstone && horizon.is_none() {
+            horizon = Some(self.horizon);
         } else if count == 0 {
             return Ok(Vec::new());
         } else if count == records.len() {
             return Ok(batch.as_bytes().to_vec());
         }
-
-        let mut builder = RecordBatchBuilder::new(options)?;
-        for record in records.iter().flatten().filter(stays) {
-            builder.append_record(&record)?;
-        }
-        builder.set_last_offset(batch.last_offset())?;
-        Ok(builder.build()?)
+        Ok(records.__retain(horizon, stays)?)
     }
 
     fn is_expired(&self, batch: &RecordBatch<'_>) -> bool {
@@ -227,18 +221,4 @@ impl OffsetMap {
     fn hash(&self, key: &[u8]) -> [u64; 2] {
         self.seeds.each_ref().map(|seed| seed.hash_one(key))
     }
-}
-
-/// Returns the batch header without records, compression codec or delete horizon.
-fn header_of(batch: &RecordBatch<'_>) -> Result<[u8; 61], BatchReadError> {
-    let mut options = BatchOptions::new()
-        .with_base_offset(batch.base_offset())
-        .with_partition_leader_epoch(batch.partition_leader_epoch())
-        .with_producer(batch.producer_id(), batch.producer_epoch(), batch.base_sequence())
-        .with_transactional(batch.is_transactional())
-        .with_control(batch.is_control());
-    if batch.timestamp_type() == Some(TimestampType::LogAppendTime) {
-        options = options.with_log_append_time(batch.max_timestamp());
-    }
-    Ok(options.empty_batch(batch.last_offset(), batch.max_timestamp())?)
 }

@@ -14,6 +14,8 @@ use crate::probe::{Broken, Probe};
 use crate::remote::{Remote, TRIP};
 use crate::support::*;
 
+mod unusual_batches;
+
 const COMPACTED: [(&str, &str); 2] = [("cleanup.policy", "compact"), ("segment.bytes", "1048576")];
 
 async fn open(store: &(impl Store + Clone), clock: Clock, seed: u64) -> Broker {
