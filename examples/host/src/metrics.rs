@@ -140,6 +140,9 @@ fn write_delays(text: &mut Text, status: &Status) {
         text.add(&[("task", task)], late.as_secs());
     }
 
+    let help = "Partitions whose compaction is stuck at a corrupt or malformed batch.";
+    text.gauge("kafka_broker_uncleanable_partitions", help).add(&[], status.uncleanable_partitions);
+
     let help = "1 while the validator's circuit breaker rejects batches for the topic. It opens \
                 when validation times out, or fails slowly for an acks=0 or disconnected producer.";
     text.gauge("kafka_broker_validator_hangs", help);

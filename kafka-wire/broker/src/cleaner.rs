@@ -69,7 +69,9 @@ struct Progress {
     dirty: Option<DirtyRange>,
     /// The log start offset of the last successful trim.
     trimmed: i64,
-    paused_until: i64,
+    /// When to retry compaction after it found corruption. This stays set until a retry succeeds,
+    /// so that the partition counts as uncleanable during the retry too.
+    paused_until: Option<i64>,
     /// Set if retention skipped the partition because it was being compacted. The compaction task
     /// then runs the retention check.
     awaits_retention: bool,
@@ -129,6 +131,19 @@ impl Cleaner {
             .into()
     }
 
+    /// Counts the partitions whose compaction is paused, unless their topic has since been deleted
+    /// or is no longer compacted.
+    pub(crate) fn uncleanable_partitions(&self) -> usize {
+        let state = self.metadata.state();
+        let progress = self.progress.lock();
+        progress
+            .iter()
+            .filter(|(_, progress)| progress.paused_until.is_some())
+            .filter_map(|((topic_id, _), _)| state.topics.name_of(*topic_id))
+            .filter(|topic| is_internal(topic) || Compaction::of(&state.configs, topic).is_some())
+            .count()
+    }
+
     /// Runs the rounds that are due after a test has advanced the broker's clock.
     pub(crate) async fn fire_timers(&self) {
         let round = async {
@@ -184,16 +199,20 @@ impl Cleaner {
     async fn compact_all(&self, settings: fn(&Configs, &str) -> Option<Compaction>) {
         let clock = &self.metadata.storage.clock;
         let mut tasks = self.tasks(settings);
-        tasks.retain(|task| self.progress(task.key).paused_until <= clock.monotonic());
+        tasks.retain(|task| {
+            self.progress(task.key).paused_until.is_none_or(|until| until <= clock.monotonic())
+        });
 
         let memory = &Semaphore::new(KEY_MEMORY_SHARES as usize);
         let compact = |task: Task<Compaction>| async move {
-            if let Err(error) = self.compact_if_due(&task, memory).await {
-                report("compaction failed", &task, &error);
-                if error.kind() == ErrorKind::Damaged {
-                    self.update_progress(task.key, |progress| {
-                        progress.paused_until = clock.monotonic() + CORRUPTION_BACKOFF_MS
-                    });
+            match self.compact_if_due(&task, memory).await {
+                Ok(()) => self.update_progress(task.key, |progress| progress.paused_until = None),
+                Err(error) => {
+                    report("compaction failed", &task, &error);
+                    if error.kind() == ErrorKind::Damaged {
+                        let until = Some(clock.monotonic() + CORRUPTION_BACKOFF_MS);
+                        self.update_progress(task.key, |progress| progress.paused_until = until);
+                    }
                 }
             }
             if self.progress(task.key).awaits_retention {

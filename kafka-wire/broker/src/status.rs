@@ -31,6 +31,12 @@ pub struct Status {
     /// The value is zero until a round of the task runs so long that the next round is three
     /// intervals late. The store may grow while a task is overdue.
     pub overdue: BTreeMap<&'static str, Duration>,
+    /// The number of partitions whose compaction is stuck at a corrupt or malformed batch, so that
+    /// deleted values stay readable. Ordinary store failures do not count.
+    ///
+    /// The broker logs `compaction failed` and retries every hour. A partition counts until a retry
+    /// succeeds, or until its topic is deleted or no longer compacted.
+    pub uncleanable_partitions: usize,
     /// The topics whose batches are being rejected because the validator is not responding. A topic
     /// is added when a validator call exceeds
     /// [`validator_timeout`](crate::Limits::validator_timeout), or fails slowly for an `acks=0`
@@ -126,6 +132,7 @@ impl Broker {
             has_lease: self.has_lease(),
             failing_logs: storage.monitor.failing_logs(),
             overdue: self.0.cleaner.overdue(),
+            uncleanable_partitions: self.0.cleaner.uncleanable_partitions(),
             validator_hangs: self
                 .0
                 .validator

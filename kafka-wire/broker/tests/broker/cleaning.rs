@@ -14,6 +14,7 @@ use crate::probe::{Broken, Probe};
 use crate::remote::{Remote, TRIP};
 use crate::support::*;
 
+mod uncleanable;
 mod unusual_batches;
 
 const COMPACTED: [(&str, &str); 2] = [("cleanup.policy", "compact"), ("segment.bytes", "1048576")];
