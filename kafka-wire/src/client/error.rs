@@ -70,11 +70,19 @@ impl fmt::Display for ClientError {
             ),
             #[cfg(feature = "std")]
             Self::Io(error) => error.fmt(f),
-            Self::TopicsLost { api_key, version } => write!(
-                f,
-                "a topic cannot be identified in version {version} of {api_key}; \
-                 set both the name and the id of each topic"
-            ),
+            Self::TopicsLost { api_key, version } => {
+                // Brokers reject a name together with an id in DeleteTopics, and any id in Metadata
+                // below version 12.
+                let fix = match *api_key {
+                    ApiKey::DELETE_TOPICS => {
+                        "list each topic in `topics` instead of `topic_names`, with either its name \
+                         or its id"
+                    }
+                    ApiKey::METADATA => "set only the name of each topic",
+                    _ => "set both the name and the id of each topic",
+                };
+                write!(f, "a topic cannot be identified in version {version} of {api_key}; {fix}")
+            }
         }
     }
 }

@@ -117,6 +117,20 @@ fn metadata_and_delete_topics_use_a_version_that_encodes_the_topic_name_or_id() 
 }
 
 #[test]
+fn metadata_and_delete_topics_errors_do_not_suggest_both_name_and_id() {
+    let request = DeleteTopicsRequest { topic_names: vec!["t".into()], ..Default::default() };
+    let mut client = client::<DeleteTopicsRequest>("6+".parse().unwrap());
+    let error = client.enqueue(&request, &mut SendBuffer::new()).unwrap_err().to_string();
+    assert!(error.ends_with("with either its name or its id"), "{error}");
+
+    let topic = MetadataRequestTopic { topic_id: ID, ..Default::default() };
+    let request = MetadataRequest { topics: Some(vec![topic]), ..Default::default() };
+    let mut client = self::client::<MetadataRequest>("0-9".parse().unwrap());
+    let error = client.enqueue(&request, &mut SendBuffer::new()).unwrap_err().to_string();
+    assert!(error.ends_with("set only the name of each topic"), "{error}");
+}
+
+#[test]
 fn custom_api_uses_a_version_that_keeps_the_topic_name_or_id() {
     #[derive(KafkaMessage)]
     #[kafka(request, api_key = 900, versions = "0-3", flexible = "1+", response = SizeResponse)]
