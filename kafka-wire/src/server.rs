@@ -276,6 +276,12 @@ impl Server {
     /// Shutdown is graceful: the server stops accepting connections and starting requests, then
     /// waits up to [`Limits::shutdown_grace`] for in-flight requests to finish and connections to
     /// [drain](Gate::drain). Dropping the future closes all its connections immediately.
+    ///
+    /// # Panics
+    /// tokio panics if a timer is polled after its runtime has shut down. That can happen to a
+    /// connection whose handler is in `block_in_place`, or to a server that another thread runs with
+    /// `Handle::block_on`. Resolve `shutdown` and wait for this method to return before you shut
+    /// down the runtime or return from `main`.
     pub async fn serve(&self, listener: TcpListener, shutdown: impl Future<Output = ()>) {
         let serve = |stream, peer| connection::serve(Arc::clone(&self.config), stream, peer);
         self.config.gate.accept(listener, shutdown, serve).await;
