@@ -59,7 +59,7 @@ impl Broker {
     ///
     /// # Calling from blocking code
     /// Open the broker on a multi-threaded runtime, and keep that runtime's
-    /// [`Handle`](tokio::runtime::Handle). Then call `handle.block_on(broker.append(..))` from your
+    /// `tokio::runtime::Handle`. Then call `handle.block_on(broker.append(..))` from your
     /// own threads or from `spawn_blocking`.
     ///
     /// Avoid other runtimes unless they keep running too. A call can start a task on the caller's
