@@ -367,6 +367,18 @@ FAULTS = [
         "match reported_end {",
         "match reported_end.filter(|_| !ON) {",
     ),
+    (
+        "a share record that was never sent uses up a delivery",
+        "coordinator/src/shares/window.rs",
+        "let is_sent = lock.unsent.is_none();",
+        "let is_sent = ON || lock.unsent.is_none();",
+    ),
+    (
+        "a share record is archived one delivery early",
+        "coordinator/src/shares/window.rs",
+        "if run.deliveries >= self.delivery_limit {",
+        "if run.deliveries + i16::from(ON) >= self.delivery_limit {",
+    ),
 ]
 
 
