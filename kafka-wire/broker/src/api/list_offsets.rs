@@ -4,16 +4,18 @@ use std::collections::HashMap;
 use std::ops::Range;
 use std::sync::Arc;
 
-use kafka_wire::ErrorCode;
+use bytes::Bytes;
 use kafka_wire::messages::list_offsets::*;
-use kafka_wire::records::RecordBatch;
+use kafka_wire::records::{Decompressor, RecordBatch};
 use kafka_wire::server::{Context, Handle, Reply};
+use kafka_wire::{DecodeError, ErrorCode};
 
 use super::READ_COMMITTED;
 use crate::access::authorizer::{Operation, Target};
 use crate::broker::Broker;
 use crate::error::Error;
-use crate::log::PartitionLog;
+use crate::log::{PartitionLog, SearchLimit};
+use crate::runtime::sync::{AsyncLock, MAX_CONCURRENT_JOBS, map_concurrently};
 use crate::runtime::work::is_light;
 
 /// The sentinel timestamp that requests the latest offset.
@@ -29,6 +31,17 @@ const EARLIEST_PENDING_UPLOAD: i64 = -6;
 /// The result of a lookup, as `(offset, timestamp)`. A value that is not available is -1.
 type OffsetAndTimestamp = (i64, i64);
 const NOTHING: OffsetAndTimestamp = (-1, -1);
+
+/// The state that the concurrent lookups of one request share.
+struct Lookups<'a> {
+    broker: &'a Broker,
+    context: &'a Context,
+    only_committed: bool,
+    searches: SearchLimit<'a>,
+    /// Held while a batch is decoded. Produce validates batches on the same threads, and must not
+    /// queue behind all of the request's searches.
+    decoding: AsyncLock,
+}
 
 impl Handle<ListOffsetsRequest> for Broker {
     async fn handle(
@@ -54,95 +67,133 @@ impl Handle<ListOffsetsRequest> for Broker {
         self.load_logs(context, Operation::Describe, requested.collect()).await;
 
         let mut topics = Vec::new();
-        for topic in &request.topics {
+        let mut wanted = Vec::new();
+        for (position, topic) in request.topics.iter().enumerate() {
             let target = Target::Topic(&topic.name);
             let allowed = self.state().permissions.check(context, Operation::Describe, target);
             let counts = counts.entry(topic.name.clone()).or_default();
 
-            let mut partitions = Vec::new();
             for partition in &topic.partitions {
-                let index = partition.partition_index;
-                let found = match (allowed, counts.remove(&index)) {
+                let admitted = match (allowed, counts.remove(&partition.partition_index)) {
                     (Err(code), _) => Err(code),
                     // A duplicate that is already in the response.
                     (Ok(()), None) => continue,
                     (Ok(()), Some(2..)) => Err(ErrorCode::INVALID_REQUEST),
-                    (Ok(()), _) => {
-                        self.offset(context, &topic.name, partition, request.isolation_level).await
-                    }
+                    (Ok(()), _) => Ok(()),
                 };
-                let (offset, timestamp) = found.unwrap_or(NOTHING);
-                let epoch =
-                    self.state().log(&topic.name, index).map(|log| log.state().epoch_at(offset));
-                partitions.push(ListOffsetsPartitionResponse {
-                    partition_index: partition.partition_index,
-                    error_code: ErrorCode::of(&found),
-                    timestamp,
-                    offset,
-                    leader_epoch: epoch.ok().filter(|_| context.version() >= 4).unwrap_or(-1),
-                    ..Default::default()
-                });
+                wanted.push((position, &topic.name, partition, admitted));
             }
-            topics.push(ListOffsetsTopicResponse {
-                name: topic.name.clone(),
-                partitions,
-                ..Default::default()
-            });
+            topics
+                .push(ListOffsetsTopicResponse { name: topic.name.clone(), ..Default::default() });
+        }
+
+        let lookups = &Lookups {
+            broker: self,
+            context,
+            only_committed: request.isolation_level == READ_COMMITTED,
+            searches: SearchLimit::new(self.storage()),
+            decoding: AsyncLock::default(),
+        };
+        let responses = map_concurrently(
+            MAX_CONCURRENT_JOBS,
+            wanted,
+            |(position, topic, partition, admitted)| async move {
+                (position, lookups.respond(topic, partition, admitted).await)
+            },
+        );
+        for (position, response) in responses.await {
+            if let Some(topic) = topics.get_mut(position) {
+                topic.partitions.push(response);
+            }
         }
         Ok(ListOffsetsResponse { topics, ..Default::default() }.into())
     }
 }
 
-impl Broker {
+impl Lookups<'_> {
+    async fn respond(
+        &self,
+        topic: &str,
+        requested: &ListOffsetsPartition,
+        admitted: Result<(), ErrorCode>,
+    ) -> ListOffsetsPartitionResponse {
+        let found = match admitted {
+            Ok(()) => self.offset(topic, requested).await,
+            Err(code) => Err(code),
+        };
+        let index = requested.partition_index;
+        let (offset, timestamp) = found.unwrap_or(NOTHING);
+        let epoch = self.broker.state().log(topic, index).map(|log| log.state().epoch_at(offset));
+        ListOffsetsPartitionResponse {
+            partition_index: index,
+            error_code: ErrorCode::of(&found),
+            timestamp,
+            offset,
+            leader_epoch: epoch.ok().filter(|_| self.context.version() >= 4).unwrap_or(-1),
+            ..Default::default()
+        }
+    }
+
     /// Resolves a sentinel timestamp, or finds the first record at or after a real timestamp.
     async fn offset(
         &self,
-        context: &Context,
         topic: &str,
         requested: &ListOffsetsPartition,
-        isolation_level: i8,
     ) -> Result<OffsetAndTimestamp, ErrorCode> {
+        let context = self.context;
         let index = requested.partition_index;
         let epoch = requested.current_leader_epoch;
         let log = {
-            let state = self.state();
+            let state = self.broker.state();
             if first_version(requested.timestamp).is_none_or(|first| context.version() < first) {
                 return Err(ErrorCode::UNSUPPORTED_VERSION);
             }
             Arc::clone(state.leader_log(context, topic, index, epoch)?)
         };
-        let (start, end) = {
-            let log = log.loaded()?;
-            (log.start.offset, log.visible_end(isolation_level == READ_COMMITTED))
-        };
 
-        // If records are deleted during the search, return a retriable error.
-        let code = |error: Error| match error.code() {
-            ErrorCode::OFFSET_OUT_OF_RANGE => ErrorCode::OFFSET_NOT_AVAILABLE,
-            code => code,
-        };
-        let timestamp = match requested.timestamp {
-            LATEST => return Ok((end, -1)),
-            EARLIEST | EARLIEST_LOCAL => return Ok((start, -1)),
-            MAX_TIMESTAMP => self.max_timestamp(context, &log, start..end).await.map_err(code)?,
-            timestamp => timestamp,
-        };
+        match requested.timestamp {
+            LATEST => Ok((self.visible(&log)?.end, -1)),
+            EARLIEST | EARLIEST_LOCAL => Ok((self.visible(&log)?.start, -1)),
+            timestamp => {
+                // Boxed to keep the future small for the other lookups.
+                Box::pin(self.search(&log, timestamp)).await.map_err(|error| match error.code() {
+                    // If records are deleted during the search, return a retriable error.
+                    ErrorCode::OFFSET_OUT_OF_RANGE => ErrorCode::OFFSET_NOT_AVAILABLE,
+                    code => code,
+                })
+            }
+        }
+    }
+
+    /// The offsets that the client may read.
+    fn visible(&self, log: &PartitionLog) -> Result<Range<i64>, ErrorCode> {
+        let log = log.loaded()?;
+        Ok(log.start.offset..log.visible_end(self.only_committed))
+    }
+
+    /// Finds the first record at or after `timestamp`, which can be `MAX_TIMESTAMP`.
+    async fn search(
+        &self,
+        log: &PartitionLog,
+        mut timestamp: i64,
+    ) -> Result<OffsetAndTimestamp, Error> {
+        let _permit = self.searches.acquire().await;
+        let Range { start, end } = self.visible(log)?;
+        if timestamp == MAX_TIMESTAMP {
+            timestamp = self.max_timestamp(log, start..end).await?;
+        }
         if timestamp < 0 {
             return Ok(NOTHING);
         }
 
         let mut from = start;
         loop {
-            let found = log.batch_since(timestamp, from..end).await.map_err(code)?;
+            let found = log.batch_since(timestamp, from..end).await?;
             let Some((batch, next)) = found else { return Ok(NOTHING) };
-            let light = is_light(&batch);
-            let mut decompressor = self.storage().limits.decompressor();
-            let search = move || {
-                let batch = RecordBatch::from_bytes(&batch)?.without_crc_check();
-                batch.offset_since(timestamp, start, &mut decompressor)
-            };
-            let found = self.0.work.run(context.peer().ip(), light, search).await?;
-            match found.map_err(|_| ErrorCode::CORRUPT_MESSAGE)? {
+            let found = self.decode(batch, move |batch, decompressor| {
+                batch.offset_since(timestamp, start, decompressor)
+            });
+            match found.await? {
                 Some(found) => return Ok(if found.0 < end { found } else { NOTHING }),
                 // DeleteRecords has removed the matching record, so try the next batch. This can
                 // happen only in the first batch.
@@ -154,7 +205,6 @@ impl Broker {
     /// The highest timestamp of the records that have not been deleted, or -1 if there are none.
     async fn max_timestamp(
         &self,
-        context: &Context,
         log: &PartitionLog,
         Range { start, end }: Range<i64>,
     ) -> Result<i64, Error> {
@@ -165,20 +215,29 @@ impl Broker {
 
         // The first batch's maximum timestamp may belong to a record that DeleteRecords has
         // removed, so scan the remaining records.
-        let light = is_light(&first);
-        let mut decompressor = self.storage().limits.decompressor();
-        let search = move || {
-            let batch = RecordBatch::from_bytes(&first)?.without_crc_check();
-            let records = batch.records(&mut decompressor)?;
-            records.iter().try_fold(-1, |max, record| {
+        let kept = self.decode(first, move |batch, decompressor| {
+            batch.records(decompressor)?.iter().try_fold(-1, |max, record| {
                 record.map(
                     |record| if record.offset < start { max } else { record.timestamp.max(max) },
                 )
             })
-        };
-        let kept = self.0.work.run(context.peer().ip(), light, search).await?;
-        let kept = kept.map_err(|_| ErrorCode::CORRUPT_MESSAGE)?;
+        });
+        let kept = kept.await?;
         Ok(if kept == newest { kept } else { log.max_timestamp(next).await?.max(kept) })
+    }
+
+    /// Calls `read` on a stored batch, on another thread if the batch is expensive to decode.
+    async fn decode<T: Send + 'static>(
+        &self,
+        batch: Bytes,
+        read: impl FnOnce(RecordBatch<'_>, &mut Decompressor) -> Result<T, DecodeError> + Send + 'static,
+    ) -> Result<T, ErrorCode> {
+        let light = is_light(&batch);
+        let mut decompressor = self.broker.storage().limits.decompressor();
+        let work =
+            move || read(RecordBatch::from_bytes(&batch)?.without_crc_check(), &mut decompressor);
+        let result = self.broker.0.work.run(self.context.peer().ip(), light, work);
+        self.decoding.run(result).await?.map_err(|_| ErrorCode::CORRUPT_MESSAGE)
     }
 }
 

@@ -78,6 +78,9 @@ pub(crate) struct Storage {
     /// Limits concurrent low-priority reads. They acquire a permit here before queuing for `reads`,
     /// so that they cannot crowd out other reads.
     low_priority_reads: Semaphore,
+    /// The permits that all [`SearchLimit`](super::SearchLimit)s share. They leave a quarter of
+    /// `reads` for fetches.
+    pub(super) searches: Semaphore,
     /// The last time that a store `open` call ended with an unknown outcome. Such a call may still
     /// take effect later.
     open_in_doubt: Lock<Option<Instant>>,
@@ -176,6 +179,7 @@ impl Storage {
             loads: Arc::new(Semaphore::new(MAX_CONCURRENT_LOADS)),
             reads: Semaphore::new(reads),
             low_priority_reads: Semaphore::new(reads),
+            searches: Semaphore::new(reads - reads.div_ceil(4)),
             open_in_doubt: Lock::default(),
             stopped: OnceLock::new(),
             on_stop: Notify::new(),

@@ -1,6 +1,7 @@
 //! Future combinators that avoid spawning a task or creating a timer when a store call completes
 //! immediately.
 
+use std::convert::Infallible;
 use std::future::poll_fn;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::pin::{Pin, pin};
@@ -12,10 +13,10 @@ use tokio::sync::Notify;
 use tokio::task::{JoinHandle, unconstrained};
 use tokio::time::timeout;
 
-/// The number of partitions that a housekeeping job processes concurrently. This is half of the
-/// default `max_store_reads`, which leaves the other half of the concurrent store reads for
-/// clients.
-const MAX_CONCURRENT_JOBS: usize = 32;
+/// The number of partitions that a housekeeping job or a request processes concurrently. This is
+/// half of the default `max_store_reads`, which leaves the other half of the concurrent store reads
+/// for other clients.
+pub(crate) const MAX_CONCURRENT_JOBS: usize = 32;
 
 /// A boxed future, used to reduce compile time. Each crate that awaits an `async fn` recompiles
 /// that function and everything it awaits or spawns. A function that returns this type is compiled
@@ -73,6 +74,32 @@ pub(crate) async fn run_concurrently<T, E, F: Future<Output = Result<(), E>>>(
     items: Vec<T>,
     job: impl Fn(T) -> F,
 ) -> Result<(), E> {
+    run_limited(MAX_CONCURRENT_JOBS, items, job).await
+}
+
+/// Runs `job` for each item in the current task, up to `limit` at a time. Returns the outputs in the
+/// order of the items.
+pub(crate) async fn map_concurrently<T, F: Future>(
+    limit: usize,
+    items: Vec<T>,
+    job: impl Fn(T) -> F,
+) -> Vec<F::Output> {
+    let mut outputs: Vec<_> = items.iter().map(|_| None).collect();
+    let job = &job;
+    let all =
+        run_limited(limit, items.into_iter().zip(&mut outputs), |(item, output)| async move {
+            *output = Some(job(item).await);
+            Ok::<_, Infallible>(())
+        });
+    let Ok(()) = all.await;
+    outputs.into_iter().flatten().collect()
+}
+
+async fn run_limited<T, E, F: Future<Output = Result<(), E>>>(
+    limit: usize,
+    items: impl IntoIterator<Item = T>,
+    job: impl Fn(T) -> F,
+) -> Result<(), E> {
     let mut items = items.into_iter();
     let mut running = Vec::<Pin<Box<F>>>::new();
     let mut error = None;
@@ -83,7 +110,7 @@ pub(crate) async fn run_concurrently<T, E, F: Future<Output = Result<(), E>>>(
             false
         };
         running.retain_mut(|job| is_pending(job, &mut error));
-        while running.len() < MAX_CONCURRENT_JOBS
+        while running.len() < limit
             && error.is_none()
             && let Some(item) = items.next()
         {
