@@ -62,6 +62,7 @@ pub(crate) use segment::{RollPolicy, Segment};
 pub(crate) use shrink::BlockSizes;
 use single_flight::Readers;
 use span::Spans;
+pub(crate) use trim::trim_in_background;
 pub(crate) use write::{Appended, Job, Receipt};
 
 /// A counter that increases each time a log fails. State that was loaded from the log in an earlier
@@ -89,6 +90,8 @@ pub(crate) struct PartitionLog {
     state: Lock<LogState>,
     /// A lock that is held while the log is being compacted or checked for retention.
     pub(crate) cleaning: AsyncLock,
+    /// A lock that is held while a background trim waits for its permit or runs.
+    trimming: AsyncLock,
     this: Weak<Self>,
 }
 
@@ -185,6 +188,7 @@ impl PartitionLog {
             queue_capacity: Arc::new(Semaphore::new(queue_capacity)),
             state: Lock::new(Rank::Log, state),
             cleaning: AsyncLock::default(),
+            trimming: AsyncLock::default(),
             this: Weak::clone(this),
         })
     }

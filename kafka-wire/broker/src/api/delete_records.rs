@@ -10,10 +10,10 @@ use uuid::Uuid;
 
 use crate::access::authorizer::{Operation, Target};
 use crate::broker::Broker;
-use crate::log::{LogOffset, PartitionLog};
+use crate::log::{LogOffset, PartitionLog, SearchLimit, trim_in_background};
 use crate::metadata::topics::is_internal;
 use crate::runtime::distinct::keep_last;
-use crate::runtime::sync::start;
+use crate::runtime::sync::{MAX_CONCURRENT_JOBS, map_concurrently};
 
 /// The sentinel offset that deletes all records.
 const END: i64 = -1;
@@ -43,24 +43,29 @@ async fn respond(
     });
     broker.load_logs(context, Operation::Delete, requested.collect()).await;
 
-    let mut deletions = Vec::new();
-    for topic in &request.topics {
-        for partition in &topic.partitions {
-            deletions.push(check(broker, context, &topic.name, partition).await);
-        }
-    }
+    let searches = &SearchLimit::new(broker.storage());
+    let partitions = request
+        .topics
+        .iter()
+        .flat_map(|topic| topic.partitions.iter().map(|partition| (&*topic.name, partition)));
+    let partitions: Vec<_> = partitions.collect();
+    let deletions = map_concurrently(MAX_CONCURRENT_JOBS, partitions, |(name, partition)| {
+        check(broker, context, searches, name, partition)
+    });
+    let deletions = deletions.await;
     let stored = broker.0.metadata.change_for(context, |draft| {
         for deletion in deletions.iter().flatten() {
             draft.set_log_start(deletion.topic_id, deletion.index, deletion.start);
         }
     });
     let stored = stored.await.map_err(|error| error.code());
+    if stored.is_ok() {
+        let logs = deletions.iter().flatten().map(|deletion| Arc::clone(&deletion.log));
+        trim_in_background(logs.collect());
+    }
 
     let mut starts = deletions.into_iter().map(|deletion| {
-        let log = deletion.and_then(|deletion| stored.map(|()| deletion.log))?;
-        let offset = log.state().start.offset;
-        start(async move { log.trim().await });
-        Ok(offset)
+        deletion.and_then(|deletion| stored.map(|()| deletion.log.state().start.offset))
     });
     let topics = request.topics.iter().map(|topic| {
         let partitions = topic.partitions.iter().zip(&mut starts).map(|(partition, start)| {
@@ -83,6 +88,7 @@ async fn respond(
 async fn check(
     broker: &Broker,
     context: &Context,
+    searches: &SearchLimit<'_>,
     name: &str,
     requested: &DeleteRecordsPartition,
 ) -> Result<Deletion, ErrorCode> {
@@ -107,7 +113,10 @@ async fn check(
             return Err(ErrorCode::OFFSET_OUT_OF_RANGE);
         }
         offset if offset <= old.offset => old,
-        offset => log.locate_offset(offset).await.map_err(|error| error.code())?,
+        offset => {
+            let _permit = searches.acquire().await;
+            log.locate_offset(offset).await.map_err(|error| error.code())?
+        }
     };
     Ok(Deletion { topic_id, index, log, start })
 }

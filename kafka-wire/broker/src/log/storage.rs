@@ -22,7 +22,7 @@ use crate::limits::Limits;
 use crate::runtime::clock::Clock;
 use crate::runtime::lease::OwnerLease;
 use crate::runtime::locks::{Lock, Rank};
-use crate::runtime::sync::{back_off, catch_panic_async, start, with_timeout};
+use crate::runtime::sync::{MAX_CONCURRENT_JOBS, back_off, catch_panic_async, start, with_timeout};
 use crate::runtime::work::Work;
 use crate::store::erased::{AnyLog, AnyStore, Call};
 use crate::store::{LogName, StoreError};
@@ -81,6 +81,9 @@ pub(crate) struct Storage {
     /// The permits that all [`SearchLimit`](super::SearchLimit)s share. They leave a quarter of
     /// `reads` for fetches.
     pub(super) searches: Semaphore,
+    /// Limits the background trims of all requests, because a store may serve trims and appends
+    /// from one connection pool.
+    pub(super) trims: Semaphore,
     /// The last time that a store `open` call ended with an unknown outcome. Such a call may still
     /// take effect later.
     open_in_doubt: Lock<Option<Instant>>,
@@ -180,6 +183,7 @@ impl Storage {
             reads: Semaphore::new(reads),
             low_priority_reads: Semaphore::new(reads),
             searches: Semaphore::new(reads - reads.div_ceil(4)),
+            trims: Semaphore::new(MAX_CONCURRENT_JOBS),
             open_in_doubt: Lock::default(),
             stopped: OnceLock::new(),
             on_stop: Notify::new(),

@@ -25,6 +25,7 @@ impl PartitionLog {
             {
                 let mut state = log.state();
                 state.start.offset = state.start.offset.min(end);
+                state.trimmed = state.trimmed.min(end);
                 state.generation += 1;
                 state.truncations += 1;
                 state.readers.forget_reads();
