@@ -11,10 +11,11 @@ use kafka_wire::{ApiVersion, ErrorCode, Request};
 
 use super::delegation::check_form;
 use super::fan_out::by_partition;
-use super::share_groups::{self, reject_share_group};
+use super::share_groups::{self, MAX_CONCURRENT_GROUPS, reject_share_group};
 use super::transactions::verify;
 use crate::access::authorizer::{Operation, Target};
 use crate::broker::Broker;
+use crate::runtime::sync::map_concurrently;
 
 /// The first LeaveGroup version that has a list of members.
 const SEVERAL_MEMBERS: ApiVersion = 3;
@@ -170,12 +171,14 @@ async fn delete(
     context: &Context,
 ) -> Result<DeleteGroupsResponse, Refused> {
     let mut response = delete_others(broker, request, context).await?;
-    for result in &mut response.results {
+    let results = response.results.iter_mut().collect();
+    let deletions = map_concurrently(MAX_CONCURRENT_GROUPS, results, |result| async move {
         if result.error_code == ErrorCode::GROUP_ID_NOT_FOUND && broker.0.shares.are_in_use() {
             let deleted = share_groups::delete(broker, context, &result.group_id).await;
             result.error_code = ErrorCode::of(&deleted);
         }
-    }
+    });
+    deletions.await;
     Ok(response)
 }
 

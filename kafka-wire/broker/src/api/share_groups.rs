@@ -15,6 +15,11 @@ use crate::broker::Broker;
 use crate::coordinators::{share_settings, subscribe};
 use crate::metadata::topics::Topic;
 use crate::runtime::distinct::distinct;
+use crate::runtime::sync::map_concurrently;
+
+/// The number of share groups that a request processes concurrently. The groups only wait for their
+/// coordinators' writes, which share group commits, so this limit bounds memory, not store calls.
+pub(super) const MAX_CONCURRENT_GROUPS: usize = 128;
 
 handles!(ShareGroupHeartbeatRequest => heartbeat);
 handles!(ShareGroupDescribeRequest => describe);
@@ -131,10 +136,9 @@ async fn describe(
     request: ShareGroupDescribeRequest,
     context: &Context,
 ) -> Result<ShareGroupDescribeResponse, Refused> {
-    let mut response = ShareGroupDescribeResponse::default();
     let ids: Vec<_> = distinct(&request.group_ids, |id| id).collect();
-    for id in ids {
-        response.groups.push(match describe_one(broker, context, id).await {
+    let groups = map_concurrently(MAX_CONCURRENT_GROUPS, ids, |id| async move {
+        match describe_one(broker, context, id).await {
             Ok(group) => {
                 let is_requested = request.include_authorized_operations;
                 let operations =
@@ -151,9 +155,9 @@ async fn describe(
                     ..Default::default()
                 }
             }
-        });
-    }
-    Ok(response)
+        }
+    });
+    Ok(ShareGroupDescribeResponse { groups: groups.await, ..Default::default() })
 }
 
 async fn describe_one(

@@ -10,7 +10,9 @@ use kafka_wire::server::{Context, Refused};
 use kafka_wire::{ErrorCode, KafkaString};
 use uuid::Uuid;
 
-use super::share_groups::{admit, check_empty, check_group_limit, prepare_group};
+use super::share_groups::{
+    MAX_CONCURRENT_GROUPS, admit, check_empty, check_group_limit, prepare_group,
+};
 use super::{error_of, with_default_message};
 use crate::access::authorizer::Operation::{self, Delete, Describe, Read};
 use crate::access::authorizer::Target;
@@ -19,6 +21,7 @@ use crate::coordinators::forget_deleted;
 use crate::log::load_all;
 use crate::metadata::state::State;
 use crate::runtime::distinct::distinct;
+use crate::runtime::sync::map_concurrently;
 
 handles!(DescribeShareGroupOffsetsRequest => describe);
 handles!(AlterShareGroupOffsetsRequest => alter);
@@ -29,11 +32,26 @@ async fn describe(
     request: DescribeShareGroupOffsetsRequest,
     context: &Context,
 ) -> Result<DescribeShareGroupOffsetsResponse, Refused> {
-    let mut response = DescribeShareGroupOffsetsResponse::default();
     let groups: Vec<_> = distinct(&request.groups, |group| &group.group_id).collect();
-    for group in groups {
-        let (topics, error) = match describe_group(broker, group, context).await {
-            Ok(topics) => (topics, Refused::default()),
+    let progress = map_concurrently(MAX_CONCURRENT_GROUPS, groups.clone(), |group| {
+        progress_of(broker, context, &group.group_id)
+    });
+    let progress = progress.await;
+
+    // Computing the lag requires each log's end offset.
+    let ids: BTreeSet<_> = progress.iter().flatten().flat_map(BTreeMap::keys).collect();
+    let logs: Vec<_> = {
+        let state = broker.state();
+        let partitions =
+            ids.into_iter().filter_map(|id| state.topics.partition_by_id(id.0, id.1).ok());
+        partitions.map(|partition| partition.log(&state.storage).clone()).collect()
+    };
+    load_all(logs).await;
+
+    let mut response = DescribeShareGroupOffsetsResponse::default();
+    for (group, progress) in groups.into_iter().zip(progress) {
+        let (topics, error) = match progress {
+            Ok(progress) => (describe_group(broker, group, &progress, context), Refused::default()),
             Err(code) => (Vec::new(), with_default_message(code)),
         };
         response.groups.push(DescribeShareGroupOffsetsResponseGroup {
@@ -47,23 +65,12 @@ async fn describe(
     Ok(response)
 }
 
-async fn describe_group(
+fn describe_group(
     broker: &Broker,
     group: &DescribeShareGroupOffsetsRequestGroup,
+    progress_by_id: &BTreeMap<PartitionId, Option<Progress>>,
     context: &Context,
-) -> Result<Vec<DescribeShareGroupOffsetsResponseTopic>, ErrorCode> {
-    admit(broker, context, Describe, &group.group_id).await?;
-    let progress_by_id = progress_of(broker, &group.group_id).await?;
-
-    // Computing the lag requires each log's end offset.
-    let logs: Vec<_> = {
-        let state = broker.state();
-        let partitions =
-            progress_by_id.keys().filter_map(|id| state.topics.partition_by_id(id.0, id.1).ok());
-        partitions.map(|partition| partition.log(&state.storage).clone()).collect()
-    };
-    load_all(logs).await;
-
+) -> Vec<DescribeShareGroupOffsetsResponseTopic> {
     // If no topics are requested, return all that the client may describe.
     let state = broker.state();
     let mut requested = BTreeMap::<&KafkaString, BTreeSet<i32>>::new();
@@ -107,15 +114,17 @@ async fn describe_group(
             ..Default::default()
         }
     });
-    Ok(topics.collect())
+    topics.collect()
 }
 
 /// Returns a share group's progress in each partition that it tracks. The progress is `None` if the
 /// partition has no start offset yet.
 async fn progress_of(
     broker: &Broker,
+    context: &Context,
     group: &str,
 ) -> Result<BTreeMap<PartitionId, Option<Progress>>, ErrorCode> {
+    admit(broker, context, Describe, group).await?;
     if !broker.0.shares.are_in_use() {
         return Ok(BTreeMap::new());
     }
