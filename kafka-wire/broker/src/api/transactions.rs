@@ -18,8 +18,10 @@ use super::delegation::check_form;
 use super::fan_out::by_partition;
 use crate::access::authorizer::{Operation, Target};
 use crate::broker::Broker;
+use crate::log::load_all;
 use crate::metadata::state::State;
 use crate::metadata::topics::{TRANSACTIONS_TOPIC, is_internal};
+use crate::runtime::sync::start;
 
 /// The first AddPartitionsToTxn version that only brokers may send. From this version on, a request
 /// can carry several transactions.
@@ -126,7 +128,9 @@ async fn add_partitions(
             return Ok(error_response);
         }
         let index = admit(broker, context, id).await?;
-        return call_coordinator(broker, index, request, context).await;
+        let response = call_coordinator(broker, index, request, context).await?;
+        open_added_logs(broker, &response, context);
+        return Ok(response);
     }
 
     let parts = {
@@ -147,6 +151,24 @@ async fn add_partitions(
         response.results_by_transaction.append(&mut part_response.results_by_transaction);
     }
     Ok(response)
+}
+
+/// Starts opening the logs of the partitions that a client has added to its transaction.
+///
+/// A transactional Produce request blocks its connection until its logs are open. librdkafka sends
+/// one request per partition, so it would otherwise open them one at a time.
+fn open_added_logs(broker: &Broker, response: &AddPartitionsToTxnResponse, context: &Context) {
+    let mut logs = Vec::new();
+    for topic in &response.results_by_topic_v3_and_below {
+        let state = broker.state();
+        for result in &topic.results_by_partition {
+            if !result.partition_error_code.is_error() {
+                let log = state.leader_log(context, &topic.name, result.partition_index, -1);
+                logs.extend(log.cloned());
+            }
+        }
+    }
+    start(load_all(logs));
 }
 
 /// Returns an error response if the request names a topic that the client may not write to. In that
