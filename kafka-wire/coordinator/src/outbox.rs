@@ -13,12 +13,13 @@ pub struct Mark(u64);
 /// The outputs of a coordinator.
 ///
 /// A coordinator updates its state before the records are durable. Even a read-only response could
-/// expose such a change, so every response waits for all earlier writes.
+/// expose such a change, so every response waits for all earlier writes. An output that depends on
+/// one known write can wait for just that write.
 #[derive(Debug)]
 pub(crate) struct Outbox<O> {
     ready: VecDeque<O>,
     /// The outputs that are being held back, each with the mark of the write that must become
-    /// durable first.
+    /// durable first. They are sorted by that mark.
     held: VecDeque<(Mark, O)>,
     written: Mark,
     stored: Mark,
@@ -41,10 +42,17 @@ impl<O> Outbox<O> {
 
     /// Queues an output that can be polled once all earlier writes are durable.
     pub(crate) fn after_stored(&mut self, output: O) {
-        if self.has_stored_all() {
+        self.after(self.written, output);
+    }
+
+    /// Queues an output that can be polled once the writes up to and including `mark` are durable.
+    /// Outputs with the same mark keep their order.
+    pub(crate) fn after(&mut self, mark: Mark, output: O) {
+        if mark <= self.stored {
             self.ready.push_back(output);
         } else {
-            self.held.push_back((self.written, output));
+            let position = self.held.partition_point(|(other, _)| *other <= mark);
+            self.held.insert(position, (mark, output));
         }
     }
 

@@ -43,7 +43,8 @@ pub struct Write<'a> {
 impl<T> Transactions<T> {
     /// Verifies that a write belongs to its producer's open transaction (KIP-890). With
     /// [`Protocol::V2`], this also adds the partition. The result is delivered as
-    /// [`Output::Verified`].
+    /// [`Output::Verified`] once the transactional id's state is durable. It can therefore overtake
+    /// outputs that wait for later writes of other ids.
     ///
     /// The possible errors are `INVALID_PRODUCER_ID_MAPPING`, `INVALID_PRODUCER_EPOCH`,
     /// `CONCURRENT_TRANSACTIONS` while the previous transaction is completing, and
@@ -93,7 +94,17 @@ impl<T> Transactions<T> {
                     state.and_then(|state| state.check_added(write.topic, write.partition));
                 Output::Verified { ticket, result }
             }));
-            verified.into_iter().for_each(|output| self.outbox.after_stored(output));
+
+            // The results expose only this id's state. Waiting for other ids' writes would cost a
+            // client that sends one request per partition a store round trip for each.
+            let mark = self.by_id.get(id).map(|state| state.mark);
+            for output in verified {
+                match mark {
+                    Some(mark) => self.outbox.after(mark, output),
+                    // The id's removal may not be durable yet.
+                    None => self.outbox.after_stored(output),
+                }
+            }
         }
     }
 

@@ -364,8 +364,8 @@ impl<T> Transactions<T> {
         // Encoding fails only if a name is longer than 32,767 bytes.
         let record = record.map_err(|_| ErrorCode::INVALID_REQUEST)?;
 
-        self.put(id, state);
-        self.outbox.store(|mark| Output::Store { transactional_id, record, mark });
+        let mark = self.outbox.store(|mark| Output::Store { transactional_id, record, mark });
+        self.put(id, state.map(|state| Transaction { mark, ..state }));
         Ok(())
     }
 

@@ -7,7 +7,7 @@ use kafka_wire::messages::{TransactionLogKey, TransactionLogValue};
 use kafka_wire::{EncodeError, ErrorCode, KafkaString, TaggedFields};
 
 use super::marker::Protocol;
-use crate::{Producer, Record, Timestamp};
+use crate::{Mark, Producer, Record, Timestamp};
 
 /// Kafka's state names, indexed by their number in a log record. The last two are never stored.
 pub(super) const STATUS_NAMES: [&str; 8] = [
@@ -104,6 +104,8 @@ pub(super) struct Transaction {
     /// from the markers of earlier transactions. It is 0 in a replayed state until markers are
     /// requested.
     pub(super) serial: u64,
+    /// The write that stores this state. A replayed state has the default mark, which is durable.
+    pub(super) mark: Mark,
 }
 
 impl Transaction {
@@ -122,6 +124,7 @@ impl Transaction {
             updated: -1,
             protocol: Protocol::V1,
             serial: 0,
+            mark: Mark::default(),
         }
     }
 

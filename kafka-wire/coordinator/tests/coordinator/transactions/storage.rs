@@ -3,21 +3,98 @@
 use bytes::Bytes;
 use kafka_coordinator::transactions::Protocol::{V1, V2};
 use kafka_coordinator::transactions::{
-    Output, TransactionConfig, TransactionResponse, Transactions,
+    Output, TransactionConfig, TransactionRequest, TransactionResponse, Transactions, Write,
 };
 use kafka_coordinator::{Mark, Producer, Record, Usage};
 use kafka_wire::ErrorCode as E;
 use kafka_wire::messages::TransactionLogValue;
 use kafka_wire::records::{Batches, Decompressor};
 
-use super::support::{Coordinator, ID, TIMEOUT_MS, end};
+use super::support::{Coordinator, ID, TIMEOUT_MS, TOPIC, add, end, init};
 
 /// Commits, and returns the write of the decision without storing it.
 fn commit(c: &mut Coordinator, producer: Producer) -> Mark {
-    c.inner.handle(c.now, (), 5, end(ID, producer, true).into(), |_, _| true);
+    start_write(c, 5, end(ID, producer, true))
+}
+
+/// Handles a request, and returns its write without storing it.
+fn start_write(c: &mut Coordinator, version: i16, request: impl Into<TransactionRequest>) -> Mark {
+    c.inner.handle(c.now, (), version, request.into(), |_, _| true);
     let Some(Output::Store { mark, .. }) = c.inner.poll() else { panic!("no write") };
     assert!(c.inner.poll().is_none());
     mark
+}
+
+fn start_verification(c: &mut Coordinator, producer: Producer, partition: i32) {
+    let write = Write { transactional_id: ID, producer, topic: TOPIC, partition, protocol: V1 };
+    c.inner.verify(c.now, (), &write);
+}
+
+/// Takes the verification results that are ready, and stores no write.
+fn verified(c: &mut Coordinator) -> Vec<Result<(), E>> {
+    let results = std::iter::from_fn(|| c.inner.poll()).filter_map(|output| match output {
+        Output::Verified { result, .. } => Some(result),
+        _ => None,
+    });
+    results.collect()
+}
+
+#[test]
+fn verification_does_not_wait_for_the_writes_of_other_ids() {
+    for restarts in [false, true] {
+        let (mut c, producer) = Coordinator::ongoing();
+        if restarts {
+            c.restart();
+        }
+        start_write(&mut c, 5, init("other", None));
+        start_verification(&mut c, producer, 0);
+        start_verification(&mut c, producer, 1);
+        assert_eq!(verified(&mut c), [Ok(()), Err(E::TRANSACTION_ABORTABLE)]);
+    }
+}
+
+#[test]
+fn verifications_wait_for_the_writes_of_their_id_and_keep_their_order() {
+    let (mut c, producer) = Coordinator::ongoing();
+    let earlier = start_write(&mut c, 5, init("earlier", None));
+    let added = start_write(&mut c, 3, add(ID, producer, &[1]));
+    let later = start_write(&mut c, 5, init("later", None));
+    start_verification(&mut c, producer, 1);
+    start_verification(&mut c, producer, 2);
+    let committed = commit(&mut c, producer);
+    start_verification(&mut c, producer, 1);
+
+    let expected = [
+        (earlier, vec![]),
+        (added, vec![Ok(()), Err(E::TRANSACTION_ABORTABLE)]),
+        (later, vec![]),
+        (committed, vec![Err(E::INVALID_PRODUCER_EPOCH)]),
+    ];
+    for (mark, results) in expected {
+        c.inner.stored(mark);
+        assert_eq!(verified(&mut c), results);
+    }
+}
+
+#[test]
+fn verification_fails_if_the_write_that_adds_its_partition_fails() {
+    let (mut c, producer) = Coordinator::ongoing();
+    start_write(&mut c, 3, add(ID, producer, &[1]));
+    start_verification(&mut c, producer, 1);
+    c.inner.resign();
+    assert_eq!(verified(&mut c), [Err(E::NOT_COORDINATOR)]);
+}
+
+#[test]
+fn verification_waits_until_the_expiry_of_its_id_is_stored() {
+    let mut c = Coordinator::new();
+    let producer = c.init(ID, None).unwrap();
+    c.now = c.inner.deadline().unwrap();
+    start_verification(&mut c, producer, 0);
+    let Some(Output::Store { mark, .. }) = c.inner.poll() else { panic!("no write") };
+    assert_eq!(verified(&mut c), []);
+    c.inner.stored(mark);
+    assert_eq!(verified(&mut c), [Err(E::INVALID_PRODUCER_ID_MAPPING)]);
 }
 
 #[test]
