@@ -30,6 +30,7 @@ mod recompression;
 mod remote;
 mod restores;
 mod retries;
+mod round_trips;
 mod runtimes;
 #[path = "../../../../tests/support/seeded.rs"]
 mod seeded;
