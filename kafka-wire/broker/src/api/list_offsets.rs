@@ -15,7 +15,7 @@ use crate::access::authorizer::{Operation, Target};
 use crate::broker::Broker;
 use crate::error::Error;
 use crate::log::{PartitionLog, SearchLimit};
-use crate::runtime::sync::{AsyncLock, MAX_CONCURRENT_JOBS, map_concurrently};
+use crate::runtime::sync::{MAX_CONCURRENT_JOBS, map_concurrently};
 use crate::runtime::work::is_light;
 
 /// The sentinel timestamp that requests the latest offset.
@@ -38,9 +38,6 @@ struct Lookups<'a> {
     context: &'a Context,
     only_committed: bool,
     searches: SearchLimit<'a>,
-    /// Held while a batch is decoded. Produce validates batches on the same threads, and must not
-    /// queue behind all of the request's searches.
-    decoding: AsyncLock,
 }
 
 impl Handle<ListOffsetsRequest> for Broker {
@@ -92,7 +89,6 @@ impl Handle<ListOffsetsRequest> for Broker {
             context,
             only_committed: request.isolation_level == READ_COMMITTED,
             searches: SearchLimit::new(self.storage()),
-            decoding: AsyncLock::default(),
         };
         let responses = map_concurrently(
             MAX_CONCURRENT_JOBS,
@@ -237,7 +233,7 @@ impl Lookups<'_> {
         let work =
             move || read(RecordBatch::from_bytes(&batch)?.without_crc_check(), &mut decompressor);
         let result = self.broker.0.work.run(self.context.peer().ip(), light, work);
-        self.decoding.run(result).await?.map_err(|_| ErrorCode::CORRUPT_MESSAGE)
+        self.searches.decoding.run(result).await?.map_err(|_| ErrorCode::CORRUPT_MESSAGE)
     }
 }
 

@@ -2,9 +2,12 @@
 
 use std::time::Duration;
 
-use kafka_broker::{Broker, Config};
+use kafka_broker::{Broker, Config, Limits};
 use kafka_wire::ErrorCode as E;
-use kafka_wire::messages::share_fetch::{AcknowledgementBatch, FetchPartition, FetchTopic};
+use kafka_wire::messages::share_acknowledge::{
+    AcknowledgePartition, AcknowledgeTopic, AcknowledgementBatch,
+};
+use kafka_wire::messages::share_fetch::{FetchPartition, FetchTopic};
 use kafka_wire::messages::*;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -32,7 +35,7 @@ struct Member {
 }
 
 #[tokio::test(start_paused = true)]
-async fn wide_fetch_waits_once_for_the_writes_of_another_group() {
+async fn wide_requests_wait_once_for_the_writes_of_another_group() {
     for partitions in [10, 300] {
         let queue = Queue::new(partitions, 1, paused()).await;
         let mut member = queue.member("a").await;
@@ -41,6 +44,10 @@ async fn wide_fetch_waits_once_for_the_writes_of_another_group() {
 
         let began = Instant::now();
         assert_eq!(member.fetch().await, first_deliveries(partitions, 0));
+        assert!(trips(began) <= 2, "{partitions} partitions: {} round trips", trips(began));
+
+        let began = Instant::now();
+        member.release(0).await;
         assert!(trips(began) <= 2, "{partitions} partitions: {} round trips", trips(began));
         neighbors.iter().for_each(|task| task.abort());
     }
@@ -66,26 +73,36 @@ async fn wide_fetch_waits_once_for_its_own_writes() {
 
 #[tokio::test(start_paused = true)]
 async fn start_offsets_by_duration_do_not_delay_a_wide_fetch() {
-    let (remote, trip) = (Remote::default(), SECOND / 4);
-    let first = Broker::open(remote.clone(), config()).await.unwrap();
-    first.create_topic("orders", 300, &[]).await.unwrap();
-    fill(&first, "orders", (300, 1), 10).await;
-    shut_down(first).await;
+    // With few store reads, the searches run one at a time.
+    for (partitions, max_store_reads) in [(300, 64), (40, 1)] {
+        let (remote, trip) = (Remote::default(), SECOND / 4);
+        let first = Broker::open(remote.clone(), config()).await.unwrap();
+        first.create_topic("orders", partitions.try_into().unwrap(), &[]).await.unwrap();
+        fill(&first, "orders", (partitions, 1), 10).await;
+        shut_down(first).await;
 
-    let queue = Queue { broker: Broker::open(remote.clone(), config()).await.unwrap(), remote };
-    let by_duration = set_config((32, GROUP), "share.auto.offset.reset", "by_duration:PT1H");
-    Client::of(&queue.broker.server()).send(&by_duration, 1).await;
-    let mut member = queue.member("a").await;
-    queue.remote.set_delay(move |method, _| if method == "open" { TRIP } else { trip });
+        let mut limits = Limits::default();
+        limits.max_store_reads = max_store_reads;
+        let broker = Broker::open(remote.clone(), config().with_limits(limits)).await.unwrap();
+        for partition in 0..partitions {
+            broker.offsets("orders", partition).await.unwrap();
+        }
+        let queue = Queue { remote, broker };
+        let by_duration = set_config((32, GROUP), "share.auto.offset.reset", "by_duration:PT1H");
+        Client::of(&queue.broker.server()).send(&by_duration, 1).await;
+        let mut member = queue.member("a").await;
+        queue.remote.set_delay(move |_, _| trip);
 
-    let (mut deliveries, limit) = (Vec::new(), Instant::now() + LOCK);
-    while deliveries.len() < 300 && Instant::now() < limit {
-        let began = Instant::now();
-        deliveries.extend(member.fetch().await);
-        assert!(began.elapsed() <= SECOND / 2 + 8 * trip, "{:?}", began.elapsed());
+        let (mut deliveries, limit) = (Vec::new(), Instant::now() + 2 * MINUTE);
+        let expected = first_deliveries(partitions, 0);
+        while deliveries.len() < expected.len() && Instant::now() < limit {
+            let began = Instant::now();
+            deliveries.extend(member.fetch().await);
+            assert!(began.elapsed() <= SECOND / 2 + 8 * trip, "{:?}", began.elapsed());
+        }
+        deliveries.sort_unstable();
+        assert_eq!(deliveries, expected);
     }
-    deliveries.sort_unstable();
-    assert_eq!(deliveries, first_deliveries(300, 0));
 }
 
 #[tokio::test(start_paused = true)]
@@ -305,16 +322,34 @@ impl Member {
         deliveries
     }
 
-    /// Releases a record of the first partition, and acquires nothing.
+    /// Releases the record at `offset` in each partition.
     async fn release(&mut self, offset: i64) {
-        self.request.max_records = 0;
-        self.request.topics[0].partitions[0].acknowledgement_batches = vec![AcknowledgementBatch {
+        let batch = AcknowledgementBatch {
             first_offset: offset,
             last_offset: offset,
             acknowledge_types: vec![RELEASE],
             ..Default::default()
-        }];
-        self.fetch().await;
+        };
+        let topic = &self.request.topics[0];
+        let partitions = topic.partitions.iter().map(|it| AcknowledgePartition {
+            partition_index: it.partition_index,
+            acknowledgement_batches: vec![batch.clone()],
+            ..Default::default()
+        });
+        let request = ShareAcknowledgeRequest {
+            group_id: self.request.group_id.clone(),
+            member_id: self.request.member_id.clone(),
+            share_session_epoch: self.request.share_session_epoch,
+            topics: vec![AcknowledgeTopic {
+                topic_id: topic.topic_id,
+                partitions: partitions.collect(),
+                ..Default::default()
+            }],
+            ..Default::default()
+        };
+        self.request.share_session_epoch += 1;
+        let response = self.client.send(&request, 2).await;
+        assert!(response.responses[0].partitions.iter().all(|it| it.error_code == E::NONE));
     }
 }
 

@@ -12,7 +12,8 @@ use super::member::{LeaderPartition, Member, NOT_STORED};
 use crate::api::fetch_reads::SLOW_READ_THRESHOLD;
 use crate::configs::offset_reset::OffsetReset;
 use crate::coordinators::subscribe;
-use crate::runtime::sync::run_concurrently;
+use crate::log::SearchLimit;
+use crate::runtime::sync::{MAX_CONCURRENT_JOBS, map_concurrently};
 use crate::runtime::work::is_light;
 
 /// Initializes any missing start offsets and waits until they are durable. Failures are reported
@@ -51,20 +52,17 @@ async fn reset_offsets(
     partitions: Vec<&mut (PartitionId, Result<LeaderPartition, ErrorCode>)>,
     deadline: Instant,
 ) -> BTreeMap<PartitionId, i64> {
-    let mut offsets = vec![None; partitions.len()];
-    let jobs = partitions.into_iter().zip(&mut offsets).collect();
+    let searches = &SearchLimit::new(member.broker.storage());
     let deadline = deadline.max(Instant::now() + SLOW_READ_THRESHOLD);
-    let _ = run_concurrently(jobs, |((id, result), offset)| async move {
-        let Ok(partition) = result else { return Ok(()) };
-        match reset_offset(member, partition).await {
-            Ok(found) => *offset = Some((*id, found)),
-            Err(code) => *result = Err(code),
-        }
-        // An error keeps further jobs from starting.
-        if Instant::now() < deadline { Ok(()) } else { Err(()) }
-    })
-    .await;
-    offsets.into_iter().flatten().collect()
+    let offsets = map_concurrently(MAX_CONCURRENT_JOBS, partitions, |(id, result)| async move {
+        let offset = reset_offset(member, result.as_ref().ok()?, searches, deadline).await;
+        let offset = offset.unwrap_or_else(|code| {
+            *result = Err(code);
+            None
+        });
+        Some((*id, offset?))
+    });
+    offsets.await.into_iter().flatten().collect()
 }
 
 /// Stores all start offsets in one write.
@@ -88,37 +86,48 @@ async fn store(member: &Member<'_>, offsets: &BTreeMap<PartitionId, i64>) -> Res
     started.await.map_err(|_| NOT_STORED)
 }
 
-/// Resolves the group's `share.auto.offset.reset` policy to an offset.
-async fn reset_offset(member: &Member<'_>, partition: &LeaderPartition) -> Result<i64, ErrorCode> {
+/// Resolves the group's `share.auto.offset.reset` policy to an offset. Returns `None` if that needs
+/// a search that cannot start before `deadline`.
+async fn reset_offset(
+    member: &Member<'_>,
+    partition: &LeaderPartition,
+    searches: &SearchLimit<'_>,
+    deadline: Instant,
+) -> Result<Option<i64>, ErrorCode> {
     let broker = member.broker;
     let group = member.group();
     let reset =
         OffsetReset::parse(broker.state().configs.of_group(group, "share.auto.offset.reset"));
-    let (first, end) = {
-        let log = partition.log.state();
-        (log.start.offset, log.end.offset)
-    };
-    Ok(match reset {
-        Some(OffsetReset::Earliest) => first,
-        Some(OffsetReset::Latest) | None => end,
+    let offset = match reset {
+        Some(OffsetReset::Earliest) => partition.log.state().start.offset,
+        Some(OffsetReset::Latest) | None => partition.log.state().end.offset,
         Some(OffsetReset::Age(age)) => {
             let since = broker.storage().clock.wall().saturating_sub(age);
-            offset_since(member, partition, since, first..end).await?.unwrap_or(end)
+            let _permit = searches.acquire().await;
+            if Instant::now() >= deadline {
+                return Ok(None);
+            }
+            offset_since(member, partition, since, searches).await?
         }
-    })
+    };
+    Ok(Some(offset))
 }
 
-/// Returns the first offset in `offsets` whose record is at or after `timestamp`.
+/// Returns the offset of the first record at or after `timestamp`, or the end offset if there is
+/// none.
 async fn offset_since(
     member: &Member<'_>,
     partition: &LeaderPartition,
     timestamp: i64,
-    offsets: std::ops::Range<i64>,
-) -> Result<Option<i64>, ErrorCode> {
-    let first = offsets.start;
-    let found = partition.log.batch_since(timestamp, offsets).await;
+    searches: &SearchLimit<'_>,
+) -> Result<i64, ErrorCode> {
+    let (first, end) = {
+        let log = partition.log.state();
+        (log.start.offset, log.end.offset)
+    };
+    let found = partition.log.batch_since(timestamp, first..end).await;
     let Some((batch, next)) = found.map_err(|_| ErrorCode::OFFSET_NOT_AVAILABLE)? else {
-        return Ok(None);
+        return Ok(end);
     };
 
     let light = is_light(&batch);
@@ -127,6 +136,7 @@ async fn offset_since(
         let batch = RecordBatch::from_bytes(&batch)?.without_crc_check();
         batch.offset_since(timestamp, first, &mut decompressor)
     };
-    let found = member.broker.0.work.run(member.context.peer().ip(), light, search).await?;
-    Ok(Some(found.map_err(|_| ErrorCode::CORRUPT_MESSAGE)?.map_or(next, |(offset, _)| offset)))
+    let found = member.broker.0.work.run(member.context.peer().ip(), light, search);
+    let found = searches.decoding.run(found).await?;
+    Ok(found.map_err(|_| ErrorCode::CORRUPT_MESSAGE)?.map_or(next, |(offset, _)| offset))
 }

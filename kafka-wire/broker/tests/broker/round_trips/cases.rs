@@ -135,7 +135,7 @@ pub(super) const ADD_PARTITIONS: &str = "V3AndBelowTransactionalId=copy \
 pub(super) const EXCEPTIONS: &[K] = &[
     // Waits once per partition. Admin clients send one partition, to abort a hanging transaction.
     K::WRITE_TXN_MARKERS,
-    // These need a share session.
+    // These need a share session, so `shares.rs` bounds their round trips.
     K::SHARE_FETCH,
     K::SHARE_ACKNOWLEDGE,
     // A single node has no replicas to elect or move, so these write nothing.
