@@ -115,7 +115,7 @@ async fn check(
         offset if offset <= old.offset => old,
         offset => {
             let _permit = searches.acquire().await;
-            log.locate_offset(offset).await.map_err(|error| error.code())?
+            log.locate_limited(offset, searches).await.map_err(|error| error.code())?
         }
     };
     Ok(Deletion { topic_id, index, log, start })

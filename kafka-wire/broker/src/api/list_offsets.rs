@@ -184,7 +184,7 @@ impl Lookups<'_> {
 
         let mut from = start;
         loop {
-            let found = log.batch_since(timestamp, from..end).await?;
+            let found = log.batch_since(timestamp, from..end, &self.searches).await?;
             let Some((batch, next)) = found else { return Ok(NOTHING) };
             let found = self.decode(batch, move |batch, decompressor| {
                 batch.offset_since(timestamp, start, decompressor)
@@ -204,8 +204,9 @@ impl Lookups<'_> {
         log: &PartitionLog,
         Range { start, end }: Range<i64>,
     ) -> Result<i64, Error> {
-        let newest = log.max_timestamp(start).await?;
-        let Some((first, next)) = log.batch_since(newest, start..end.min(start + 1)).await? else {
+        let newest = log.max_timestamp(start, &self.searches).await?;
+        let first = log.batch_since(newest, start..end.min(start + 1), &self.searches).await?;
+        let Some((first, next)) = first else {
             return Ok(newest);
         };
 
@@ -219,7 +220,10 @@ impl Lookups<'_> {
             })
         });
         let kept = kept.await?;
-        Ok(if kept == newest { kept } else { log.max_timestamp(next).await?.max(kept) })
+        if kept == newest {
+            return Ok(kept);
+        }
+        Ok(log.max_timestamp(next, &self.searches).await?.max(kept))
     }
 
     /// Calls `read` on a stored batch, on another thread if the batch is expensive to decode.

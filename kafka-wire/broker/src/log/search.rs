@@ -6,7 +6,8 @@ use std::ops::Range;
 use bytes::Bytes;
 use kafka_coordinator::Timestamp;
 
-use super::{LogOffset, PartitionLog, bytes};
+use super::span::Span;
+use super::{LogOffset, PartitionLog, SearchLimit, bytes};
 use crate::error::Error;
 
 impl PartitionLog {
@@ -16,6 +17,7 @@ impl PartitionLog {
         &self,
         timestamp: Timestamp,
         offsets: Range<i64>,
+        limit: &SearchLimit<'_>,
     ) -> Result<Option<(Bytes, i64)>, Error> {
         if self.state().spans.open.newest_timestamp < timestamp {
             return Ok(None);
@@ -35,6 +37,7 @@ impl PartitionLog {
         while low < offsets.end {
             let span = self.span_at(low).await?;
             if span.max_timestamp >= timestamp {
+                let _permit = limit.acquire_bytes(self.scan_bytes(Some(&span))).await;
                 let found = self.scan(low..span.end_offset.min(offsets.end), |batch| {
                     match batch.max_timestamp() >= timestamp {
                         true => Break((batch.to_bytes(), batch.last_offset() + 1)),
@@ -51,7 +54,11 @@ impl PartitionLog {
     }
 
     /// Returns the highest batch timestamp from offset `from` onward, or -1 if there is none.
-    pub(crate) async fn max_timestamp(&self, from: i64) -> Result<Timestamp, Error> {
+    pub(crate) async fn max_timestamp(
+        &self,
+        from: i64,
+        limit: &SearchLimit<'_>,
+    ) -> Result<Timestamp, Error> {
         let (start, dirty, end) = {
             let state = self.state();
             let dirty = state.dirty_start().offset.max(from);
@@ -64,7 +71,10 @@ impl PartitionLog {
         // The newest record may have been removed. Index entries up to the first dirty span still
         // reflect removed records, so scan that range.
         let mut newest = -1;
-        let mut next = if dirty < end { self.span_at(dirty).await?.end_offset } else { end };
+        let span = if dirty < end { Some(self.span_at(dirty).await?) } else { None };
+        let mut next = span.as_ref().map_or(end, |span| span.end_offset);
+        let only_span = span.as_ref().filter(|_| start == dirty);
+        let permit = limit.acquire_bytes(self.scan_bytes(only_span)).await;
         let first_spans = self.scan::<()>(start..next, |batch| {
             if batch.records_count() != Some(0) {
                 newest = newest.max(batch.max_timestamp());
@@ -72,6 +82,7 @@ impl PartitionLog {
             Continue(())
         });
         first_spans.await?;
+        drop(permit);
         while next < end {
             let span = self.span_at(next).await?;
             newest = newest.max(span.max_timestamp);
@@ -82,6 +93,15 @@ impl PartitionLog {
 
     /// Returns the byte position of `offset`, which must be within the log.
     pub(crate) async fn locate_offset(&self, offset: i64) -> Result<LogOffset, Error> {
+        self.locate_limited(offset, &SearchLimit::new(&self.storage)).await
+    }
+
+    /// Same as [`locate_offset`](Self::locate_offset), for one of several concurrent searches.
+    pub(crate) async fn locate_limited(
+        &self,
+        offset: i64,
+        limit: &SearchLimit<'_>,
+    ) -> Result<LogOffset, Error> {
         let (start, dirty, end) = {
             let state = self.state();
             (state.start, state.dirty_start(), state.end)
@@ -91,7 +111,9 @@ impl PartitionLog {
         }
 
         // Index positions are stale in the compacted range.
-        let span = self.span_at(offset).await?.start();
+        let span = self.span_at(offset).await?;
+        let _permit = limit.acquire_bytes(self.scan_bytes(Some(&span))).await;
+        let span = span.start();
         let LogOffset { offset: from, mut position } = match offset < dirty.offset {
             true => start,
             false if span.offset > dirty.offset => span,
@@ -121,5 +143,16 @@ impl PartitionLog {
             }
         });
         Ok(found.await?.unwrap_or(end))
+    }
+
+    /// Estimates how many bytes a scan reads at a time. If the scan stays within one `span`, its
+    /// size also reveals large batches, unless compaction has made its positions stale.
+    fn scan_bytes(&self, span: Option<&Span>) -> i64 {
+        let state = self.state();
+        let bytes = match span.filter(|span| span.start_offset >= state.clean.offset) {
+            Some(span) => span.end_position - span.start_position,
+            None => bytes(self.storage.tuning.span_bytes),
+        };
+        bytes.min(state.end.position - state.start.position)
     }
 }

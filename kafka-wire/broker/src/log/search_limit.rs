@@ -5,14 +5,19 @@ use tokio::sync::{Semaphore, SemaphorePermit};
 use super::storage::Storage;
 use crate::runtime::sync::AsyncLock;
 
-/// Limits one request's concurrent searches for timestamps or offsets. Each search takes a store
-/// read and holds its blocks in memory.
+/// The record bytes that the searches of all requests may read at a time. More would fill a slow
+/// link or a store's connection pool, and so delay writes.
+pub(super) const MAX_SEARCH_BYTES: u32 = 8 << 20;
+
+/// Limits one request's concurrent searches for timestamps or offsets, by their number and by the
+/// record bytes that they read.
 ///
 /// A request can always run one search, so it makes progress even if other requests' searches hang.
-/// Each further search needs one of the permits that all requests share.
+/// Each further search needs the permits that all requests share.
 pub(crate) struct SearchLimit<'a> {
-    reserved: Semaphore,
-    shared: &'a Semaphore,
+    storage: &'a Storage,
+    reserved_search: Semaphore,
+    reserved_scan: Semaphore,
     /// Held while a batch is decoded. Produce validates batches on the same threads, and must not
     /// queue behind all of the request's searches.
     pub(crate) decoding: AsyncLock,
@@ -21,8 +26,9 @@ pub(crate) struct SearchLimit<'a> {
 impl<'a> SearchLimit<'a> {
     pub(crate) fn new(storage: &'a Storage) -> Self {
         Self {
-            reserved: Semaphore::new(1),
-            shared: &storage.searches,
+            storage,
+            reserved_search: Semaphore::new(1),
+            reserved_scan: Semaphore::new(1),
             decoding: AsyncLock::default(),
         }
     }
@@ -30,10 +36,26 @@ impl<'a> SearchLimit<'a> {
     /// Waits until another search may start. Hold the permit until the search has dropped its
     /// blocks.
     pub(crate) async fn acquire(&self) -> Option<SemaphorePermit<'_>> {
-        tokio::select! {
-            biased;
-            permit = self.reserved.acquire() => permit.ok(),
-            permit = self.shared.acquire() => permit.ok(),
-        }
+        either(&self.reserved_search, &self.storage.searches, 1).await
+    }
+
+    /// Waits until a running search may read `bytes` of records. Index reads are small, and need no
+    /// such permit.
+    pub(super) async fn acquire_bytes(&self, bytes: i64) -> Option<SemaphorePermit<'_>> {
+        let bytes = u32::try_from(bytes).unwrap_or(u32::MAX).min(MAX_SEARCH_BYTES);
+        either(&self.reserved_scan, &self.storage.search_bytes, bytes).await
+    }
+}
+
+/// Acquires the `reserved` permit or `count` of the `shared` ones, whichever is available first.
+async fn either<'a>(
+    reserved: &'a Semaphore,
+    shared: &'a Semaphore,
+    count: u32,
+) -> Option<SemaphorePermit<'a>> {
+    tokio::select! {
+        biased;
+        permit = reserved.acquire() => permit.ok(),
+        permit = shared.acquire_many(count) => permit.ok(),
     }
 }

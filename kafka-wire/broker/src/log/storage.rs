@@ -17,6 +17,7 @@ use tracing::error;
 
 use super::cache::Cache;
 use super::monitor::Monitor;
+use super::search_limit::MAX_SEARCH_BYTES;
 use crate::error::{Error, ErrorKind};
 use crate::limits::Limits;
 use crate::runtime::clock::Clock;
@@ -78,9 +79,10 @@ pub(crate) struct Storage {
     /// Limits concurrent low-priority reads. They acquire a permit here before queuing for `reads`,
     /// so that they cannot crowd out other reads.
     low_priority_reads: Semaphore,
-    /// The permits that all [`SearchLimit`](super::SearchLimit)s share. They leave a quarter of
-    /// `reads` for fetches.
+    /// The searches and the bytes that all [`SearchLimit`](super::SearchLimit)s share. The searches
+    /// are three quarters of `reads`, so that fetches get the rest.
     pub(super) searches: Semaphore,
+    pub(super) search_bytes: Semaphore,
     /// Limits the background trims of all requests, because a store may serve trims and appends
     /// from one connection pool.
     pub(super) trims: Semaphore,
@@ -183,6 +185,7 @@ impl Storage {
             reads: Semaphore::new(reads),
             low_priority_reads: Semaphore::new(reads),
             searches: Semaphore::new(reads - reads.div_ceil(4)),
+            search_bytes: Semaphore::new(MAX_SEARCH_BYTES as usize),
             trims: Semaphore::new(MAX_CONCURRENT_JOBS),
             open_in_doubt: Lock::default(),
             stopped: OnceLock::new(),

@@ -125,7 +125,7 @@ async fn offset_since(
         let log = partition.log.state();
         (log.start.offset, log.end.offset)
     };
-    let found = partition.log.batch_since(timestamp, first..end).await;
+    let found = partition.log.batch_since(timestamp, first..end, searches).await;
     let Some((batch, next)) = found.map_err(|_| ErrorCode::OFFSET_NOT_AVAILABLE)? else {
         return Ok(end);
     };

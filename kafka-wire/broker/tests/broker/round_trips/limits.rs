@@ -1,5 +1,8 @@
 //! Tests the limits on concurrent searches and trims, and that concurrency leaves responses intact.
 
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex};
+
 use kafka_broker::Broker;
 use kafka_wire::messages::list_offsets::ListOffsetsPartition;
 use kafka_wire::messages::{DeleteRecordsRequest, ListOffsetsRequest};
@@ -7,6 +10,7 @@ use kafka_wire::{ApiKey, ErrorCode as E};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 
+use super::cases::ADD_PARTITIONS;
 use super::template::send;
 use super::{MAX_NEIGHBOR_TRIPS, open, share_connections, until_trimmed};
 use crate::remote::{Remote, TRIP, trips};
@@ -65,6 +69,55 @@ async fn searches_of_all_requests_leave_store_reads_for_fetches() {
     tasks.join_all().await;
     // The requests share three quarters of the 64 reads, and each has one reserved search.
     assert_eq!(remote.counts().most_reading, 48 + 4);
+}
+
+#[tokio::test(start_paused = true)]
+async fn searches_of_large_batches_share_a_byte_limit() {
+    let remote = Remote::default();
+    let broker = open(&remote).await;
+    broker.create_topic("orders", 12, &[]).await.unwrap();
+    let records = [value("a"), value(&"b".repeat(900_000))];
+    for partition in 0..12 {
+        broker.append("orders", partition, &records).await.unwrap();
+    }
+
+    // Counts the record reads that start together. Index reads are small, and not limited by size.
+    let reads = Arc::new(Mutex::new(BTreeMap::<Instant, usize>::new()));
+    let counted = Arc::clone(&reads);
+    remote.set_delay(move |method, log| {
+        if method == "read" && !log.ends_with("-index") {
+            *counted.lock().unwrap().entry(Instant::now()).or_default() += 1;
+        }
+        TRIP
+    });
+    let most_reads = || std::mem::take(&mut *reads.lock().unwrap()).into_values().max();
+
+    // Nine batches fit into the shared 8 MiB, and the request has one reserved search.
+    let mut client = Client::of(&broker.server());
+    client.send(&search(0..12), 7).await;
+    assert_eq!(most_reads(), Some(9 + 1));
+    client.send(&delete_before(1), 2).await;
+    assert_eq!(most_reads(), Some(9 + 1));
+
+    let mut highest = search(0..12);
+    highest.topics[0].partitions.iter_mut().for_each(|it| it.timestamp = -3);
+    client.send(&highest, 7).await;
+    assert_eq!(most_reads(), Some(9 + 1));
+}
+
+#[tokio::test(start_paused = true)]
+async fn wide_transaction_does_not_delay_a_reader_of_another_unopened_log() {
+    let broker = open(&Remote::default()).await;
+    broker.create_topic("orders", 1000, &[]).await.unwrap();
+    broker.create_topic("other", 1, &[]).await.unwrap();
+    let mut client = Client::of(&broker.server());
+    let producer_id = transactional(&mut client, "copy").await.id.to_string();
+    let words = ADD_PARTITIONS.replace("PRODUCER", &producer_id);
+    send(&mut client, (ApiKey::ADD_PARTITIONS_TO_TXN, 3, &words), 1000).await;
+
+    let began = Instant::now();
+    client.send(&list_offsets(("other", 0), -1), 7).await;
+    assert!(trips(began) <= MAX_NEIGHBOR_TRIPS.into(), "{} round trips", trips(began));
 }
 
 #[tokio::test(start_paused = true)]
