@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use kafka_coordinator::shares::{
-    ShareGroups, ShareHost, SharePartitions, ShareService, ShareSettings, ShareState,
+    PartitionId, ShareGroups, ShareHost, SharePartitions, ShareService, ShareSettings, ShareState,
 };
 use kafka_coordinator::transactions::OFFSETS_TOPIC;
 use kafka_coordinator::{Record, Timestamp, Usage, Write};
@@ -23,11 +23,14 @@ use crate::error::{BatchReadError, Error};
 use crate::metadata::state::State;
 use crate::metadata::topics::SHARES_TOPIC;
 use crate::metadata::{Metadata, TopicEvent};
+use crate::runtime::locks::Lock;
 
 /// The coordinators of share groups.
 pub(crate) struct Shares {
     pub(crate) groups: Coordinators<ShareKind<ShareGroups>>,
     pub(crate) partitions: Coordinators<ShareKind<SharePartitions>>,
+    /// The groups and partitions for which a search for a `by_duration` start offset is running.
+    pub(crate) searching: Lock<BTreeSet<(KafkaString, PartitionId)>>,
     metadata: Arc<Metadata>,
 }
 
@@ -51,6 +54,7 @@ impl Shares {
         Self {
             groups: others.sharing_journals(ShareKind(Box::new(no_groups))),
             partitions: Coordinators::new(metadata, ShareKind(Box::new(SharePartitions::default))),
+            searching: Lock::default(),
             metadata: Arc::clone(metadata),
         }
     }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use kafka_broker::{Broker, Config, Limits};
+use kafka_broker::{Broker, Config};
 use kafka_wire::ErrorCode as E;
 use kafka_wire::messages::share_acknowledge::{
     AcknowledgePartition, AcknowledgeTopic, AcknowledgementBatch,
@@ -19,6 +19,8 @@ use crate::support::*;
 const GROUP: &str = "queue";
 const RELEASE: i8 = 2;
 const LOCK: Duration = Duration::from_secs(30);
+/// A round trip to a distant store.
+const FAR: Duration = Duration::from_millis(250);
 
 /// A partition, an offset and a delivery count.
 type Delivery = (i32, i64, i16);
@@ -73,36 +75,39 @@ async fn wide_fetch_waits_once_for_its_own_writes() {
 
 #[tokio::test(start_paused = true)]
 async fn start_offsets_by_duration_do_not_delay_a_wide_fetch() {
-    // With few store reads, the searches run one at a time.
-    for (partitions, max_store_reads) in [(300, 64), (40, 1)] {
-        let (remote, trip) = (Remote::default(), SECOND / 4);
-        let first = Broker::open(remote.clone(), config()).await.unwrap();
-        first.create_topic("orders", partitions.try_into().unwrap(), &[]).await.unwrap();
-        fill(&first, "orders", (partitions, 1), 10).await;
-        shut_down(first).await;
-
-        let mut limits = Limits::default();
-        limits.max_store_reads = max_store_reads;
-        let broker = Broker::open(remote.clone(), config().with_limits(limits)).await.unwrap();
-        for partition in 0..partitions {
-            broker.offsets("orders", partition).await.unwrap();
-        }
-        let queue = Queue { remote, broker };
-        let by_duration = set_config((32, GROUP), "share.auto.offset.reset", "by_duration:PT1H");
-        Client::of(&queue.broker.server()).send(&by_duration, 1).await;
-        let mut member = queue.member("a").await;
-        queue.remote.set_delay(move |_, _| trip);
-
-        let (mut deliveries, limit) = (Vec::new(), Instant::now() + 2 * MINUTE);
-        let expected = first_deliveries(partitions, 0);
-        while deliveries.len() < expected.len() && Instant::now() < limit {
-            let began = Instant::now();
-            deliveries.extend(member.fetch().await);
-            assert!(began.elapsed() <= SECOND / 2 + 8 * trip, "{:?}", began.elapsed());
-        }
-        deliveries.sort_unstable();
-        assert_eq!(deliveries, expected);
+    let queue = Queue::by_duration().await;
+    let mut member = queue.member("a").await;
+    let (mut deliveries, limit) = (Vec::new(), Instant::now() + LOCK);
+    while deliveries.len() < 300 && Instant::now() < limit {
+        let began = Instant::now();
+        deliveries.extend(member.fetch().await);
+        assert!(began.elapsed() <= SECOND / 2 + 4 * FAR, "{:?}", began.elapsed());
     }
+    deliveries.sort_unstable();
+    assert_eq!(deliveries, first_deliveries(300, 0));
+    let reads = queue.remote.counts().of("read");
+    assert!(reads < 350, "{reads} reads; later fetches have repeated the search");
+}
+
+#[tokio::test(start_paused = true)]
+async fn duration_is_measured_from_the_first_fetch_even_if_the_member_leaves() {
+    let queue = Queue::by_duration().await;
+    assert_eq!(queue.member("a").await.fetch().await, []);
+    sleep(2 * HOUR).await;
+    assert_eq!(queue.member("b").await.fetch().await, first_deliveries(300, 0));
+}
+
+#[tokio::test(start_paused = true)]
+async fn failed_search_by_duration_is_repeated() {
+    let queue = Queue::by_duration().await;
+    let mut member = queue.member("a").await;
+    let hangs = |method: &str, log: &str| method == "read" && log.ends_with("-7");
+    queue.remote.set_delay(move |method, log| if hangs(method, log) { HOUR } else { TRIP });
+    assert_eq!(member.fetch().await, []);
+    sleep(5 * MINUTE).await;
+
+    queue.remote.set_delay(|_, _| TRIP);
+    assert_eq!(member.fetch().await, first_deliveries(300, 0));
 }
 
 #[tokio::test(start_paused = true)]
@@ -256,6 +261,27 @@ impl Queue {
         assert_eq!(member.fetch().await, []);
         drop(member);
         fill(&queue.broker, "orders", (partitions, records), 10).await;
+        queue
+    }
+
+    /// A group that starts an hour back, in 300 partitions that each have one uncached record.
+    async fn by_duration() -> Self {
+        let (remote, clock) = (Remote::default(), Clock::new());
+        let first = Broker::open(remote.clone(), clock.config(1, 1 << 20)).await.unwrap();
+        first.create_topic("orders", 300, &[]).await.unwrap();
+        fill(&first, "orders", (300, 1), 10).await;
+        shut_down(first).await;
+
+        let broker = Broker::open(remote.clone(), clock.config(2, 1 << 20)).await.unwrap();
+        for partition in 0..300 {
+            broker.offsets("orders", partition).await.unwrap();
+        }
+        let policy = set_config((32, GROUP), "share.auto.offset.reset", "by_duration:PT1H");
+        Client::of(&broker.server()).send(&policy, 1).await;
+        let queue = Self { remote, broker };
+        queue.member("first").await;
+        queue.remote.take_counts();
+        queue.remote.set_delay(|_, _| FAR);
         queue
     }
 

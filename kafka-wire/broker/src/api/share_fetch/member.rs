@@ -35,6 +35,7 @@ pub(super) struct Member<'a> {
 }
 
 /// A partition and its log. The node that received the request is the partition's leader.
+#[derive(Clone)]
 pub(super) struct LeaderPartition {
     pub(super) id: PartitionId,
     pub(super) log: Arc<PartitionLog>,

@@ -2,141 +2,190 @@
 //! before.
 
 use std::collections::BTreeMap;
+use std::net::IpAddr;
 
-use kafka_coordinator::shares::PartitionId;
-use kafka_wire::ErrorCode;
+use kafka_coordinator::Timestamp;
+use kafka_coordinator::shares::{PartitionId, SharePartitions, ShareService};
 use kafka_wire::records::RecordBatch;
-use tokio::time::Instant;
+use kafka_wire::{ErrorCode, KafkaString};
+use tokio::sync::oneshot;
+use tokio::time::{Instant, timeout_at};
 
 use super::member::{LeaderPartition, Member, NOT_STORED};
 use crate::api::fetch_reads::SLOW_READ_THRESHOLD;
+use crate::broker::Broker;
 use crate::configs::offset_reset::OffsetReset;
 use crate::coordinators::subscribe;
-use crate::log::SearchLimit;
+use crate::log::{PartitionLog, SearchLimit};
 use crate::runtime::sync::{MAX_CONCURRENT_JOBS, map_concurrently};
 use crate::runtime::work::is_light;
 
+/// The start offset of each partition, or the reason why it has none.
+type Offsets = BTreeMap<PartitionId, Result<i64, ErrorCode>>;
+
+/// A background search for a group's `by_duration` start offsets. No other fetch searches these
+/// partitions until it is dropped.
+struct Search {
+    broker: Broker,
+    locks: ShareService<SharePartitions>,
+    group: KafkaString,
+    client: IpAddr,
+    partitions: Vec<LeaderPartition>,
+}
+
 /// Initializes any missing start offsets and waits until they are durable. Failures are reported
-/// per partition in `opened`.
-///
-/// A `by_duration` offset needs a search in the log. If the searches last until `deadline`, the
-/// remaining partitions are left to the next fetch.
+/// per partition in `opened`. A search for `by_duration` offsets can continue after `deadline`.
 pub(super) async fn start(
     member: &Member<'_>,
     opened: &mut [(PartitionId, Result<LeaderPartition, ErrorCode>)],
     deadline: Instant,
 ) {
     let is_new = |id| member.locks.with(|locks, _| locks.progress(member.group(), id).is_none());
-    let new: Vec<_> = opened
-        .iter_mut()
-        .filter(|(id, result)| result.is_ok() && is_new(*id) == Ok(true))
-        .collect();
+    let partitions = opened.iter().filter_map(|(_, result)| result.as_ref().ok());
+    let new: Vec<_> = partitions.filter(|it| is_new(it.id) == Ok(true)).cloned().collect();
     if new.is_empty() {
         return;
     }
 
-    let offsets = Box::pin(reset_offsets(member, new, deadline)).await;
-    if !offsets.is_empty()
-        && let Err(code) = Box::pin(store(member, &offsets)).await
-    {
-        for (_, result) in opened.iter_mut().filter(|(id, _)| offsets.contains_key(id)) {
+    let offsets = Box::pin(reset(member, new, deadline)).await;
+    for (id, result) in opened {
+        if let Some(&Err(code)) = offsets.get(id) {
             *result = Err(code);
         }
     }
 }
 
-/// Resolves the start offsets of `partitions` concurrently. Replaces a partition with its error if
-/// that fails.
-async fn reset_offsets(
+/// Applies the group's `share.auto.offset.reset` policy to `partitions`.
+async fn reset(
     member: &Member<'_>,
-    partitions: Vec<&mut (PartitionId, Result<LeaderPartition, ErrorCode>)>,
+    partitions: Vec<LeaderPartition>,
     deadline: Instant,
-) -> BTreeMap<PartitionId, i64> {
-    let searches = &SearchLimit::new(member.broker.storage());
-    let deadline = deadline.max(Instant::now() + SLOW_READ_THRESHOLD);
-    let offsets = map_concurrently(MAX_CONCURRENT_JOBS, partitions, |(id, result)| async move {
-        let offset = reset_offset(member, result.as_ref().ok()?, searches, deadline).await;
-        let offset = offset.unwrap_or_else(|code| {
-            *result = Err(code);
-            None
-        });
-        Some((*id, offset?))
-    });
-    offsets.await.into_iter().flatten().collect()
-}
-
-/// Stores all start offsets in one write.
-async fn store(member: &Member<'_>, offsets: &BTreeMap<PartitionId, i64>) -> Result<(), ErrorCode> {
-    let broker = member.broker;
-    let group = member.group();
-    // Kafka has no specific error code for a partition that no heartbeat has initialized.
-    let members = broker.0.shares.members(group).await.map_err(|_| NOT_STORED)?;
-    members.ok_or(ErrorCode::UNKNOWN_SERVER_ERROR)?;
-
-    let started = member.locks.call(|locks, _| {
-        subscribe(locks, &broker.state(), group, offsets.keys().map(|id| id.0).collect());
-        for (&id, &offset) in offsets {
-            // The offset may be set already, if the partition was newly added or another member won
-            // the race.
-            if locks.progress(group, id).is_none() {
-                locks.start_at(group, id, offset);
-            }
-        }
-    });
-    started.await.map_err(|_| NOT_STORED)
-}
-
-/// Resolves the group's `share.auto.offset.reset` policy to an offset. Returns `None` if that needs
-/// a search that cannot start before `deadline`.
-async fn reset_offset(
-    member: &Member<'_>,
-    partition: &LeaderPartition,
-    searches: &SearchLimit<'_>,
-    deadline: Instant,
-) -> Result<Option<i64>, ErrorCode> {
-    let broker = member.broker;
-    let group = member.group();
-    let reset =
+) -> Offsets {
+    let (broker, group) = (member.broker, member.group());
+    let policy =
         OffsetReset::parse(broker.state().configs.of_group(group, "share.auto.offset.reset"));
-    let offset = match reset {
-        Some(OffsetReset::Earliest) => partition.log.state().start.offset,
-        Some(OffsetReset::Latest) | None => partition.log.state().end.offset,
-        Some(OffsetReset::Age(age)) => {
-            let since = broker.storage().clock.wall().saturating_sub(age);
-            let _permit = searches.acquire().await;
-            if Instant::now() >= deadline {
-                return Ok(None);
-            }
-            offset_since(member, partition, since, searches).await?
-        }
+    let offset: fn(&PartitionLog) -> i64 = match policy {
+        Some(OffsetReset::Earliest) => |log| log.state().start.offset,
+        Some(OffsetReset::Latest) | None => |log| log.state().end.offset,
+        Some(OffsetReset::Age(age)) => return by_duration(member, partitions, age, deadline).await,
     };
-    Ok(Some(offset))
+    let offsets = partitions.iter().map(|it| (it.id, Ok(offset(&it.log)))).collect();
+    store(broker, &member.locks, group, offsets).await
 }
 
-/// Returns the offset of the first record at or after `timestamp`, or the end offset if there is
-/// none.
-async fn offset_since(
+/// Starts a search, and returns its result if it ends by `deadline`.
+///
+/// The search outlives the fetch. If the next fetch had to continue it, that fetch would measure
+/// `age` from a later time, and the group would skip the records in between.
+async fn by_duration(
     member: &Member<'_>,
-    partition: &LeaderPartition,
-    timestamp: i64,
-    searches: &SearchLimit<'_>,
-) -> Result<i64, ErrorCode> {
-    let (first, end) = {
-        let log = partition.log.state();
-        (log.start.offset, log.end.offset)
-    };
-    let found = partition.log.batch_since(timestamp, first..end, searches).await;
-    let Some((batch, next)) = found.map_err(|_| ErrorCode::OFFSET_NOT_AVAILABLE)? else {
-        return Ok(end);
-    };
+    partitions: Vec<LeaderPartition>,
+    age: Timestamp,
+    deadline: Instant,
+) -> Offsets {
+    let Some(search) = Search::claim(member, partitions) else { return Offsets::new() };
+    let storage = member.broker.storage();
+    let since = storage.clock.wall().saturating_sub(age);
+    let deadline = deadline.max(Instant::now() + SLOW_READ_THRESHOLD);
 
-    let light = is_light(&batch);
-    let mut decompressor = member.broker.storage().limits.decompressor();
-    let search = move || {
-        let batch = RecordBatch::from_bytes(&batch)?.without_crc_check();
-        batch.offset_since(timestamp, first, &mut decompressor)
+    let (sender, offsets) = oneshot::channel();
+    storage
+        .start("a start offset search", async move { drop(sender.send(search.run(since).await)) });
+    timeout_at(deadline, offsets).await.ok().and_then(Result::ok).unwrap_or_default()
+}
+
+/// Stores the start offsets in one write. If that fails, replaces them with the error.
+async fn store(
+    broker: &Broker,
+    locks: &ShareService<SharePartitions>,
+    group: &str,
+    mut offsets: Offsets,
+) -> Offsets {
+    let found: Vec<_> = offsets.iter().filter_map(|(&id, it)| Some((id, it.ok()?))).collect();
+    let write = async {
+        // Kafka has no specific error code for a partition that no heartbeat has initialized.
+        let members = broker.0.shares.members(group).await.map_err(|_| NOT_STORED)?;
+        members.ok_or(ErrorCode::UNKNOWN_SERVER_ERROR)?;
+
+        let started = locks.call(|locks, _| {
+            subscribe(locks, &broker.state(), group, found.iter().map(|(id, _)| id.0).collect());
+            for &(id, offset) in &found {
+                // The offset may be set already, if the partition was newly added or another member
+                // won the race.
+                if locks.progress(group, id).is_none() {
+                    locks.start_at(group, id, offset);
+                }
+            }
+        });
+        started.await.map_err(|_| NOT_STORED)
     };
-    let found = member.broker.0.work.run(member.context.peer().ip(), light, search);
-    let found = searches.decoding.run(found).await?;
-    Ok(found.map_err(|_| ErrorCode::CORRUPT_MESSAGE)?.map_or(next, |(offset, _)| offset))
+    if !found.is_empty()
+        && let Err(code) = write.await
+    {
+        offsets.extend(found.iter().map(|&(id, _)| (id, Err(code))));
+    }
+    offsets
+}
+
+impl Search {
+    /// Claims the `partitions` that no other fetch is searching, if there are any.
+    fn claim(member: &Member<'_>, mut partitions: Vec<LeaderPartition>) -> Option<Self> {
+        let group = KafkaString::from(member.group());
+        let mut searching = member.broker.0.shares.searching.lock();
+        partitions.retain(|partition| searching.insert((group.clone(), partition.id)));
+        (!partitions.is_empty()).then(|| Self {
+            broker: member.broker.clone(),
+            locks: member.locks.clone(),
+            group,
+            client: member.context.peer().ip(),
+            partitions,
+        })
+    }
+
+    async fn run(self, since: Timestamp) -> Offsets {
+        let (search, limit) = (&self, &SearchLimit::new(self.broker.storage()));
+        let partitions = self.partitions.iter().collect();
+        let offsets = map_concurrently(MAX_CONCURRENT_JOBS, partitions, |partition| async move {
+            (partition.id, search.offset_since(&partition.log, since, limit).await)
+        });
+        let offsets = offsets.await.into_iter().collect();
+        store(&self.broker, &self.locks, &self.group, offsets).await
+    }
+
+    /// Returns the offset of the first record at or after `timestamp`, or the end offset if there
+    /// is none.
+    async fn offset_since(
+        &self,
+        log: &PartitionLog,
+        timestamp: Timestamp,
+        limit: &SearchLimit<'_>,
+    ) -> Result<i64, ErrorCode> {
+        let _permit = limit.acquire().await;
+        let (first, end) = {
+            let log = log.state();
+            (log.start.offset, log.end.offset)
+        };
+        let found = log.batch_since(timestamp, first..end, limit).await;
+        let Some((batch, next)) = found.map_err(|_| ErrorCode::OFFSET_NOT_AVAILABLE)? else {
+            return Ok(end);
+        };
+
+        let light = is_light(&batch);
+        let mut decompressor = self.broker.storage().limits.decompressor();
+        let search = move || {
+            let batch = RecordBatch::from_bytes(&batch)?.without_crc_check();
+            batch.offset_since(timestamp, first, &mut decompressor)
+        };
+        let found = limit.decoding.run(self.broker.0.work.run(self.client, light, search)).await?;
+        Ok(found.map_err(|_| ErrorCode::CORRUPT_MESSAGE)?.map_or(next, |(offset, _)| offset))
+    }
+}
+
+impl Drop for Search {
+    fn drop(&mut self) {
+        let mut searching = self.broker.0.shares.searching.lock();
+        for partition in &self.partitions {
+            searching.remove(&(self.group.clone(), partition.id));
+        }
+    }
 }
