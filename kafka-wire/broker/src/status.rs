@@ -35,7 +35,8 @@ pub struct Status {
     /// deleted values stay readable. Ordinary store failures do not count.
     ///
     /// The broker logs `compaction failed` and retries every hour. A partition counts until a retry
-    /// succeeds, or until its topic is deleted or no longer compacted.
+    /// succeeds, or until its topic is deleted or no longer compacted. After a restart, it counts
+    /// again from the first compaction round.
     pub uncleanable_partitions: usize,
     /// The topics whose batches are being rejected because the validator is not responding. A topic
     /// is added when a validator call exceeds
