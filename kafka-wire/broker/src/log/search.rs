@@ -145,14 +145,15 @@ impl PartitionLog {
         Ok(found.await?.unwrap_or(end))
     }
 
-    /// Estimates how many bytes a scan reads at a time. If the scan stays within one `span`, its
-    /// size also reveals large batches, unless compaction has made its positions stale.
+    /// Estimates how many bytes a scan reads at a time. A read can pass the end of a small span. If
+    /// the scan stays within one `span`, its size also reveals large batches, unless compaction has
+    /// made its positions stale.
     fn scan_bytes(&self, span: Option<&Span>) -> i64 {
         let state = self.state();
-        let bytes = match span.filter(|span| span.start_offset >= state.clean.offset) {
-            Some(span) => span.end_position - span.start_position,
-            None => bytes(self.storage.tuning.span_bytes),
+        let (start, size) = match span.filter(|span| span.start_offset >= state.clean.offset) {
+            Some(span) => (span.start_position, span.end_position - span.start_position),
+            None => (state.start.position, 0),
         };
-        bytes.min(state.end.position - state.start.position)
+        size.max(bytes(self.storage.tuning.span_bytes)).min(state.end.position - start)
     }
 }

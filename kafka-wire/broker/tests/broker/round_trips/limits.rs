@@ -58,6 +58,20 @@ fn spawn_request<M: Sendable<Response: Send> + Send + Sync>(
     tasks.spawn(async move { drop(client.send(&request, version).await) });
 }
 
+/// Returns a function that tells how many record reads have started together since its last call.
+/// Index reads are small, and not limited by size.
+fn count_record_reads(remote: &Remote) -> impl Fn() -> Option<usize> {
+    let reads = Arc::new(Mutex::new(BTreeMap::<Instant, usize>::new()));
+    let counted = Arc::clone(&reads);
+    remote.set_delay(move |method, log| {
+        if method == "read" && !log.ends_with("-index") {
+            *counted.lock().unwrap().entry(Instant::now()).or_default() += 1;
+        }
+        TRIP
+    });
+    move || std::mem::take(&mut *reads.lock().unwrap()).into_values().max()
+}
+
 #[tokio::test(start_paused = true)]
 async fn searches_of_all_requests_leave_store_reads_for_fetches() {
     let (remote, broker, _) = filled().await;
@@ -81,16 +95,7 @@ async fn searches_of_large_batches_share_a_byte_limit() {
         broker.append("orders", partition, &records).await.unwrap();
     }
 
-    // Counts the record reads that start together. Index reads are small, and not limited by size.
-    let reads = Arc::new(Mutex::new(BTreeMap::<Instant, usize>::new()));
-    let counted = Arc::clone(&reads);
-    remote.set_delay(move |method, log| {
-        if method == "read" && !log.ends_with("-index") {
-            *counted.lock().unwrap().entry(Instant::now()).or_default() += 1;
-        }
-        TRIP
-    });
-    let most_reads = || std::mem::take(&mut *reads.lock().unwrap()).into_values().max();
+    let most_reads = count_record_reads(&remote);
 
     // Nine batches fit into the shared 8 MiB, and the request has one reserved search.
     let mut client = Client::of(&broker.server());
@@ -103,6 +108,22 @@ async fn searches_of_large_batches_share_a_byte_limit() {
     highest.topics[0].partitions.iter_mut().for_each(|it| it.timestamp = -3);
     client.send(&highest, 7).await;
     assert_eq!(most_reads(), Some(9 + 1));
+}
+
+#[tokio::test(start_paused = true)]
+async fn search_in_a_small_span_counts_the_bytes_after_it() {
+    let remote = Remote::default();
+    let broker = open(&remote).await;
+    broker.create_topic("orders", 12, &[]).await.unwrap();
+    for partition in 0..12 {
+        // A span ends after 256 appends.
+        for size in std::iter::repeat_n(1, 256).chain([1 << 20]) {
+            broker.append("orders", partition, &[value(&"a".repeat(size))]).await.unwrap();
+        }
+    }
+    let most_reads = count_record_reads(&remote);
+    Client::of(&broker.server()).send(&search(0..12), 7).await;
+    assert_eq!(most_reads(), Some(8 + 1));
 }
 
 #[tokio::test(start_paused = true)]
