@@ -29,8 +29,8 @@ use crate::runtime::locks::Lock;
 pub(crate) struct Shares {
     pub(crate) groups: Coordinators<ShareKind<ShareGroups>>,
     pub(crate) partitions: Coordinators<ShareKind<SharePartitions>>,
-    /// The groups and partitions for which a search for a `by_duration` start offset is running.
-    pub(crate) searching: Lock<BTreeSet<(KafkaString, PartitionId)>>,
+    /// The running searches for `by_duration` start offsets, by group, duration and partition.
+    pub(crate) searching: Lock<BTreeSet<(KafkaString, Timestamp, PartitionId)>>,
     metadata: Arc<Metadata>,
 }
 

@@ -98,6 +98,27 @@ async fn duration_is_measured_from_the_first_fetch_even_if_the_member_leaves() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn search_by_duration_does_not_override_a_new_policy() {
+    let queue = Queue::by_duration().await;
+    let mut member = queue.member("a").await;
+    assert_eq!(member.fetch().await, []);
+    queue.set_policy("latest").await;
+    sleep(MINUTE).await;
+    assert_eq!(member.fetch().await, []);
+}
+
+#[tokio::test(start_paused = true)]
+async fn search_for_a_new_duration_does_not_wait_for_the_old_search() {
+    let queue = Queue::by_duration().await;
+    let mut member = queue.member("a").await;
+    assert_eq!(member.fetch().await, []);
+    queue.set_policy("by_duration:PT2H").await;
+    assert_eq!(member.fetch().await, []);
+    sleep(3 * HOUR).await;
+    assert_eq!(queue.member("b").await.fetch().await, first_deliveries(300, 0));
+}
+
+#[tokio::test(start_paused = true)]
 async fn failed_search_by_duration_is_repeated() {
     let queue = Queue::by_duration().await;
     let mut member = queue.member("a").await;
@@ -276,13 +297,17 @@ impl Queue {
         for partition in 0..300 {
             broker.offsets("orders", partition).await.unwrap();
         }
-        let policy = set_config((32, GROUP), "share.auto.offset.reset", "by_duration:PT1H");
-        Client::of(&broker.server()).send(&policy, 1).await;
         let queue = Self { remote, broker };
+        queue.set_policy("by_duration:PT1H").await;
         queue.member("first").await;
         queue.remote.take_counts();
         queue.remote.set_delay(|_, _| FAR);
         queue
+    }
+
+    async fn set_policy(&self, policy: &str) {
+        let request = set_config((32, GROUP), "share.auto.offset.reset", policy);
+        Client::of(&self.broker.server()).send(&request, 1).await;
     }
 
     async fn member(&self, name: &str) -> Member {

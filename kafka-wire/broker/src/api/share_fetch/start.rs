@@ -24,11 +24,12 @@ use crate::runtime::work::is_light;
 type Offsets = BTreeMap<PartitionId, Result<i64, ErrorCode>>;
 
 /// A background search for a group's `by_duration` start offsets. No other fetch searches these
-/// partitions until it is dropped.
+/// partitions for the same `age` until it is dropped.
 struct Search {
     broker: Broker,
     locks: ShareService<SharePartitions>,
     group: KafkaString,
+    age: Timestamp,
     client: IpAddr,
     partitions: Vec<LeaderPartition>,
 }
@@ -62,15 +63,17 @@ async fn reset(
     deadline: Instant,
 ) -> Offsets {
     let (broker, group) = (member.broker, member.group());
-    let policy =
-        OffsetReset::parse(broker.state().configs.of_group(group, "share.auto.offset.reset"));
-    let offset: fn(&PartitionLog) -> i64 = match policy {
+    let offset: fn(&PartitionLog) -> i64 = match policy(broker, group) {
         Some(OffsetReset::Earliest) => |log| log.state().start.offset,
         Some(OffsetReset::Latest) | None => |log| log.state().end.offset,
         Some(OffsetReset::Age(age)) => return by_duration(member, partitions, age, deadline).await,
     };
     let offsets = partitions.iter().map(|it| (it.id, Ok(offset(&it.log)))).collect();
     store(broker, &member.locks, group, offsets).await
+}
+
+fn policy(broker: &Broker, group: &str) -> Option<OffsetReset> {
+    OffsetReset::parse(broker.state().configs.of_group(group, "share.auto.offset.reset"))
 }
 
 /// Starts a search, and returns its result if it ends by `deadline`.
@@ -83,7 +86,7 @@ async fn by_duration(
     age: Timestamp,
     deadline: Instant,
 ) -> Offsets {
-    let Some(search) = Search::claim(member, partitions) else { return Offsets::new() };
+    let Some(search) = Search::claim(member, partitions, age) else { return Offsets::new() };
     let storage = member.broker.storage();
     let since = storage.clock.wall().saturating_sub(age);
     let deadline = deadline.max(Instant::now() + SLOW_READ_THRESHOLD);
@@ -129,14 +132,19 @@ async fn store(
 
 impl Search {
     /// Claims the `partitions` that no other fetch is searching, if there are any.
-    fn claim(member: &Member<'_>, mut partitions: Vec<LeaderPartition>) -> Option<Self> {
+    fn claim(
+        member: &Member<'_>,
+        mut partitions: Vec<LeaderPartition>,
+        age: Timestamp,
+    ) -> Option<Self> {
         let group = KafkaString::from(member.group());
         let mut searching = member.broker.0.shares.searching.lock();
-        partitions.retain(|partition| searching.insert((group.clone(), partition.id)));
+        partitions.retain(|partition| searching.insert((group.clone(), age, partition.id)));
         (!partitions.is_empty()).then(|| Self {
             broker: member.broker.clone(),
             locks: member.locks.clone(),
             group,
+            age,
             client: member.context.peer().ip(),
             partitions,
         })
@@ -149,7 +157,14 @@ impl Search {
             (partition.id, search.offset_since(&partition.log, since, limit).await)
         });
         let offsets = offsets.await.into_iter().collect();
-        store(&self.broker, &self.locks, &self.group, offsets).await
+
+        // The group may have got a new policy, for example after it was deleted to start over.
+        match policy(&self.broker, &self.group) {
+            Some(OffsetReset::Age(age)) if age == self.age => {
+                store(&self.broker, &self.locks, &self.group, offsets).await
+            }
+            _ => Offsets::new(),
+        }
     }
 
     /// Returns the offset of the first record at or after `timestamp`, or the end offset if there
@@ -185,7 +200,7 @@ impl Drop for Search {
     fn drop(&mut self) {
         let mut searching = self.broker.0.shares.searching.lock();
         for partition in &self.partitions {
-            searching.remove(&(self.group.clone(), partition.id));
+            searching.remove(&(self.group.clone(), self.age, partition.id));
         }
     }
 }
