@@ -2,12 +2,8 @@
 
 use tokio::sync::{Semaphore, SemaphorePermit};
 
-use super::storage::Storage;
+use super::storage::{MAX_SEARCH_BYTES, Storage};
 use crate::runtime::sync::AsyncLock;
-
-/// The record bytes that the searches of all requests may read at a time. More would fill a slow
-/// link or a store's connection pool, and so delay writes.
-pub(super) const MAX_SEARCH_BYTES: u32 = 8 << 20;
 
 /// Limits one request's concurrent searches for timestamps or offsets, by their number and by the
 /// record bytes that they read.

@@ -17,7 +17,6 @@ use tracing::error;
 
 use super::cache::Cache;
 use super::monitor::Monitor;
-use super::search_limit::MAX_SEARCH_BYTES;
 use crate::error::{Error, ErrorKind};
 use crate::limits::Limits;
 use crate::runtime::clock::Clock;
@@ -33,6 +32,9 @@ const MAX_CONCURRENT_OPENS: usize = 256;
 /// The maximum number of partitions being opened concurrently for readers. Each partition opens two
 /// store logs, so this value leaves part of `MAX_CONCURRENT_OPENS` for writers.
 const MAX_CONCURRENT_LOADS: usize = 96;
+/// The record bytes that the searches of all requests may read at a time. More would fill a slow
+/// link or a store's connection pool, and so delay writes.
+pub(super) const MAX_SEARCH_BYTES: u32 = 8 << 20;
 /// The maximum number of attempts for each step of a long-running job, such as a log scan. With
 /// backoff, the attempts take about two seconds in total.
 const MAX_ATTEMPTS: u32 = 8;
