@@ -119,7 +119,9 @@ async fn expect_first_batch(broker: &Broker, expected: &[Row]) -> Writer {
 #[tokio::test(start_paused = true)]
 async fn compaction_keeps_any_timestamp_in_every_codec() {
     let pairs = [(-2, 0), (0, -DAY), (i64::MIN, i64::MAX), (i64::MAX, -2), (i64::MIN, i64::MIN)];
-    for (codec, (first, second)) in (0..5).flat_map(|codec| pairs.map(|pair| (codec, pair))) {
+    // The last two codecs are optional.
+    let codecs = 0..if cfg!(all(feature = "lz4", feature = "zstd")) { 5 } else { 3 };
+    for (codec, (first, second)) in codecs.flat_map(|codec| pairs.map(|pair| (codec, pair))) {
         let clock = Clock::new();
         let broker = with_table(MemoryStore::new(), clock).await;
         let rows = [
