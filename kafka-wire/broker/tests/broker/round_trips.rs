@@ -82,7 +82,7 @@ impl Neighbors {
 
     async fn run(server: Server, slowest_write: Arc<AtomicU64>) {
         let mut requests = JoinSet::new();
-        for turn in 0.. {
+        for turn in 0..=u64::MAX {
             for &(api, version, words) in NEIGHBORS {
                 let (mut client, slowest_write) = (Client::of(&server), Arc::clone(&slowest_write));
                 let words = words.replace('#', &turn.to_string());
