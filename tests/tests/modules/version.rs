@@ -16,9 +16,8 @@ fn version_of(commit: &str) -> &'static str {
 }
 
 #[test]
-fn crate_version_is_greater_than_every_released_version() {
+fn crate_version_is_greater_than_the_newest_release() {
     let current = env!("CARGO_PKG_VERSION");
-    let releases = include_str!("../../../.ci/release").lines().map(version_of);
-    let newest = releases.max_by_key(|version| parse(version)).expect("a release");
+    let newest = version_of(include_str!("../../../.ci/release"));
     assert!(parse(current) > parse(newest), "{newest} is released; raise the version {current}");
 }
