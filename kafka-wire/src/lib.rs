@@ -88,6 +88,8 @@ mod header;
 #[cfg(feature = "inspect")]
 pub mod inspect;
 pub mod int_enum;
+#[doc(hidden)]
+pub mod internal;
 #[cfg(feature = "std")]
 mod io_error;
 #[cfg(feature = "json")]

@@ -99,7 +99,7 @@ mod round_trip;
 mod trace;
 #[cfg(feature = "inspect")]
 pub(crate) mod tree;
-mod validate;
+pub(crate) mod validate;
 
 pub use attributes::{Compression, TimestampType};
 pub use batch::RecordBatch;
@@ -125,6 +125,3 @@ pub use validate::{
     InvalidRecord, InvalidRecordKind, ValidatedBatch, ValidationError, ValidationErrorKind,
     ValidationOptions,
 };
-// For the crates of this workspace, which require exactly this version.
-#[doc(hidden)]
-pub use validate::PlainRecords as __PlainRecords;

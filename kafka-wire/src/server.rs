@@ -70,6 +70,7 @@ mod frames;
 mod gate;
 mod handle;
 mod hook;
+pub(crate) mod internal;
 mod lease;
 mod limits;
 mod log_limit;
@@ -94,13 +95,6 @@ pub use mechanisms::AsyncMechanism;
 pub use outcome::Outcome;
 pub use peer::{Peer, network_of};
 pub use routes::ServedBy;
-// For the crates of this workspace, which require exactly this version.
-#[doc(hidden)]
-pub use {
-    drain::Linger as __Linger, lease::Lease as __Lease, log_limit::LogLimit as __LogLimit,
-    log_limit::truncated as __truncated, meter::Meter as __Meter,
-    responses::Reservation as __Reservation, sync::lock as __lock,
-};
 
 /// A Kafka protocol server that dispatches the requests of an enum to a [handler](Handle).
 ///
@@ -242,21 +236,6 @@ impl Server {
             Some(inner) => self.with(|config| config.hook = Some(hook::nest(hook, inner))),
             None => self.with_hook(hook),
         }
-    }
-
-    /// Makes every connection send responses only while `lease` is valid. Internal API for
-    /// `kafka-broker`.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn __with_lease(self, lease: Arc<dyn __Lease>) -> Self {
-        self.with(|config| config.lease = Some(lease))
-    }
-
-    /// Counts the requests of all connections in `meter`. Internal API for `kafka-broker`.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn __with_meter(self, meter: Arc<__Meter>) -> Self {
-        self.with(|config| config.meter = Some(meter))
     }
 
     fn with(mut self, change: impl FnOnce(&mut Config)) -> Self {

@@ -32,10 +32,13 @@ pub use args::Args;
 pub use declared::Settings;
 pub use opened::{Opened, Stop};
 pub use program::Program;
-// Shared with `postgres_broker`. Not public API.
-#[doc(hidden)]
-pub use tls::may_sign as __may_sign;
 pub use topics::Topics;
+
+/// Items for `postgres_broker`, which requires exactly this version. They are not public API.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::tls::may_sign;
+}
 
 /// The version of this library, and of the `kafka-broker` that it uses.
 pub const VERSION: &str = env!("CARGO_PKG_VERSION");

@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock};
 
 use bytes::Bytes;
+use kafka_wire::internal::set_small_buffers;
 use kafka_wire::logs::LogRecords;
 use kafka_wire::records::{Decompressor, RecordBatch};
 use kafka_wire::server::{Context, Gate};
@@ -310,7 +311,7 @@ impl Metadata {
             if matches!(&change, Change::Quota(quota) if quota.key == PRODUCER_BYTE_RATE) {
                 let throttles =
                     state.quotas.values().any(|values| values.contains_key(PRODUCER_BYTE_RATE));
-                self.gate.__set_small_buffers(throttles);
+                set_small_buffers(&self.gate, throttles);
             }
         }
         drop(state);

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use kafka_wire::internal::{with_lease, with_meter};
 use kafka_wire::messages::api_versions::{FinalizedFeatureKey, SupportedFeatureKey};
 use kafka_wire::sasl::{Credentials, ScramCredential, ScramHash};
 use kafka_wire::server::{Context, Server};
@@ -60,12 +61,12 @@ impl Broker {
 
         let server = Server::new::<Api, _>(self.clone())
             .with_features(supported.into(), finalized.collect(), 1)
-            .__with_meter(Arc::clone(&self.0.meter))
             .with_gate(self.0.metadata.gate.clone())
             .with_identity(state.start.cluster_id.clone(), state.nodes.controller());
+        let server = with_meter(server, Arc::clone(&self.0.meter));
 
         let lease = &state.storage.lease;
-        if lease.is_off() { server } else { server.__with_lease(Arc::clone(lease) as _) }
+        if lease.is_off() { server } else { with_lease(server, Arc::clone(lease) as _) }
     }
 
     /// Checks that the sender of a request may perform `operation` on `target`. Call this in the

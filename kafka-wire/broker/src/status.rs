@@ -5,7 +5,7 @@ use std::ops::Range;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
-use kafka_wire::server::{__Lease, __lock};
+use kafka_wire::internal::Lease;
 use kafka_wire::{ApiKey, ErrorCode, KafkaString};
 
 use crate::broker::Broker;
@@ -13,6 +13,7 @@ use crate::error::Error;
 use crate::log::monitor::CallStatus;
 use crate::metadata::partition::Partition;
 use crate::runtime::clock::duration;
+use crate::runtime::locks::lock;
 use crate::store::LogName;
 
 /// A snapshot of a broker's health and metrics. Counters start at 0 when the broker opens.
@@ -180,7 +181,7 @@ impl Broker {
 
     fn apis(&self) -> BTreeMap<ApiKey, ApiStatus> {
         let mut apis = BTreeMap::<_, ApiStatus>::new();
-        for (&(api_key, code), &count) in __lock(&self.0.meter.requests).iter() {
+        for (&(api_key, code), &count) in lock(&self.0.meter.requests).iter() {
             let api = apis.entry(api_key).or_default();
             api.requests += count;
             api.errors.extend(code.is_error().then_some((code, count)));

@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
-use kafka_wire::records::{__PlainRecords as PlainRecords, Record};
+use kafka_wire::internal::PlainRecords;
+use kafka_wire::records::Record;
 use kafka_wire::server::Context;
 use kafka_wire::{ErrorCode, KafkaString};
 

@@ -4,12 +4,11 @@ use std::collections::VecDeque;
 use std::future::{pending, poll_fn};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::pin::Pin;
-use std::sync::{LazyLock, Mutex, TryLockError};
+use std::sync::{LazyLock, Mutex, MutexGuard, PoisonError, TryLockError};
 use std::task::{Context, Poll, Waker};
 use std::time::{Duration, SystemTime};
 use std::{fmt, io};
 
-use kafka_wire::server::__lock as lock;
 use tokio::sync::Notify;
 use tokio::time::{Instant, sleep_until};
 
@@ -390,4 +389,9 @@ impl<M: Machine> State<M> {
         });
         timer.into_iter().chain(self.waiting.front().map(|(deadline, _)| *deadline)).min()
     }
+}
+
+/// Locks `mutex`, ignoring poisoning, so that a panic in one request does not fail all others.
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

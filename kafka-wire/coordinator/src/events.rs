@@ -6,7 +6,7 @@ macro_rules! info {
     ($($event:tt)*) => {{
         #[cfg(feature = "server")]
         {
-            use kafka_wire::server::__truncated as truncated;
+            use kafka_wire::internal::truncated;
             tracing::info!($($event)*);
         }
     }};

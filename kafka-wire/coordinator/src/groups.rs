@@ -90,8 +90,7 @@ pub use choices::Choices;
 pub use client::{Client, Resource};
 pub use config::{GroupConfig, GroupOverrides};
 pub use guard::Guard;
-#[doc(hidden)]
-pub use offsets::__failed_offset_fetch;
+pub use offsets::offset_fetch_error;
 #[cfg(feature = "server")]
 pub use service::{GroupHost, GroupService, Waiter};
 pub use summary::{GroupState, Summary};

@@ -64,9 +64,8 @@ impl Records {
     /// Creates records from several buffers without copying them. The buffers are concatenated only
     /// if the records are read. Internal API for `kafka-broker`.
     #[cfg(feature = "server")]
-    #[doc(hidden)]
     #[must_use]
-    pub fn __from_parts(mut parts: Vec<Bytes>) -> Self {
+    pub fn from_parts(mut parts: Vec<Bytes>) -> Self {
         match parts.len() {
             0 | 1 => parts.pop().unwrap_or_default().into(),
             _ => Self(Held::Parts(parts::Parts::new(parts).into())),

@@ -33,7 +33,7 @@ use rebuild::Rebuild;
 use record::{Fields, Flaw, Mode, Source};
 use repair::repair;
 
-pub use batch::ValidatedBatch;
+pub use batch::{ValidatedBatch, discard_records};
 pub use error::{InvalidRecord, InvalidRecordKind, ValidationError, ValidationErrorKind};
 pub use options::ValidationOptions;
 pub use plain::PlainRecords;

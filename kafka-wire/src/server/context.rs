@@ -180,21 +180,18 @@ impl Context {
     pub fn is_closed(&self) -> bool {
         self.session.closed.is_set()
     }
+}
 
-    /// Waits for response memory and returns how many of the `wanted` bytes were granted. Pass the
-    /// reservation to [`Answer::__holding`](super::Answer::__holding). Internal API for
-    /// `kafka-broker`.
-    #[doc(hidden)]
-    pub async fn __reserve(&self, wanted: usize) -> (usize, Reservation) {
-        self.session.responses.reserve(wanted).await
-    }
+/// Waits for response memory and returns how many of the `wanted` bytes were granted. Pass the
+/// reservation to [`hold_reservation`](crate::internal::hold_reservation).
+pub async fn reserve_response(context: &Context, wanted: usize) -> (usize, Reservation) {
+    context.session.responses.reserve(wanted).await
+}
 
-    /// Makes this connection send responses only while `lease` is valid. Does nothing if a lease is
-    /// already set. Internal API for `kafka-broker`.
-    #[doc(hidden)]
-    pub fn __set_lease(&self, lease: impl FnOnce() -> Arc<dyn Lease>) {
-        self.session.lease.get_or_init(lease);
-    }
+/// Makes the connection of `context` send responses only while `lease` is valid. Does nothing if a
+/// lease is already set.
+pub fn set_lease(context: &Context, lease: impl FnOnce() -> Arc<dyn Lease>) {
+    context.session.lease.get_or_init(lease);
 }
 
 /// Omits the frame, which may contain a secret.

@@ -106,14 +106,6 @@ impl Gate {
         self.0.responses.used()
     }
 
-    /// Sets whether new sockets get a small receive buffer. With a large buffer, a throttled
-    /// producer's requests queue up in the socket until the producer times out and resends them.
-    /// Internal API for `kafka-broker`.
-    #[doc(hidden)]
-    pub fn __set_small_buffers(&self, are_small: bool) {
-        self.0.has_small_buffers.store(are_small, Relaxed);
-    }
-
     /// Runs the accept loop. For each connection, it sets `TCP_NODELAY`, calls `serve`, and spawns
     /// the returned future as a task. If the task fails, its error is logged. Connections over the
     /// limits are closed immediately. If accepting fails, for example because file descriptors have
@@ -264,6 +256,13 @@ impl Gate {
     pub(super) fn responses(&self) -> &Arc<Pool> {
         &self.0.responses
     }
+}
+
+/// Sets whether the new sockets of `gate` get a small receive buffer. With a large buffer, a
+/// throttled producer's requests queue up in the socket until the producer times out and resends
+/// them.
+pub fn set_small_buffers(gate: &Gate, are_small: bool) {
+    gate.0.has_small_buffers.store(are_small, Relaxed);
 }
 
 fn is_hangup(error: &io::Error) -> bool {

@@ -173,18 +173,21 @@ impl<R> Answer<R> {
         };
         Ok(Answer { when, throttle_time_ms, reservation })
     }
+}
 
-    /// Keeps `bytes` of the response memory budget reserved while this response waits for earlier
-    /// responses on the connection. Internal API for `kafka-broker`.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn __holding(self, mut reservation: Reservation, bytes: usize) -> Self {
-        if bytes <= UNCOUNTED {
-            return self;
-        }
-        reservation.resize(bytes);
-        Self { reservation: Some(Box::new(reservation)), ..self }
+/// Keeps `bytes` of the response memory budget reserved while `answer` waits for earlier responses
+/// on the connection.
+#[must_use]
+pub fn hold_reservation<R>(
+    answer: Answer<R>,
+    mut reservation: Reservation,
+    bytes: usize,
+) -> Answer<R> {
+    if bytes <= UNCOUNTED {
+        return answer;
     }
+    reservation.resize(bytes);
+    Answer { reservation: Some(Box::new(reservation)), ..answer }
 }
 
 /// Converts `time` to a `ThrottleTimeMs` value, saturating on overflow.

@@ -37,7 +37,7 @@ impl Signal {
 }
 
 /// Locks `mutex`, ignoring poisoning, so that a panic in one request does not fail all others.
-pub fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+pub(super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 

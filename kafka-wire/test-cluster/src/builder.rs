@@ -37,12 +37,12 @@ type Pairs = Vec<(String, String)>;
 #[must_use]
 pub struct Builder {
     nodes: usize,
-    first_id: i32,
+    pub(crate) first_id: i32,
     racks: Vec<String>,
     listen: String,
     advertise: Option<(String, u16)>,
     /// If not empty, these replace the listener defined by `listen` and `advertise`.
-    listeners: Vec<Listener>,
+    pub(crate) listeners: Vec<Listener>,
     configs: Pairs,
     topics: Vec<Topic>,
     has_late_topics: bool,
@@ -52,7 +52,7 @@ pub struct Builder {
     max_versions: Vec<(ApiKey, ApiVersion)>,
     apis: Vec<Box<dyn FnOnce(Server) -> Server + Send>>,
     limits: Limits,
-    cleaning: Cleaning,
+    pub(crate) cleaning: Cleaning,
     tls: Option<fn(Vec<String>) -> io::Result<Tls>>,
     cluster_id: String,
     log: Option<Sink>,
@@ -113,27 +113,6 @@ impl Builder {
     /// `client.rack` then reads from a replica in its rack (KIP-392).
     pub fn racks(self, racks: &[&str]) -> Self {
         Self { racks: racks.iter().map(|rack| (*rack).into()).collect(), ..self }
-    }
-
-    /// Sets the id of the first node. `Cluster::address` ignores this setting and still numbers the
-    /// nodes from 1. Unstable, for the `broker` binary only.
-    #[doc(hidden)]
-    pub fn __first_node_id(self, first_id: i32) -> Self {
-        Self { first_id, ..self }
-    }
-
-    /// Replaces all listeners. The addresses of the first listener become the bootstrap servers.
-    /// For the `broker` binary only.
-    #[doc(hidden)]
-    pub fn __listeners(self, listeners: Vec<Listener>) -> Self {
-        Self { listeners, ..self }
-    }
-
-    /// Enables automatic retention and compaction, but applies `retention.ms` only if it is set
-    /// explicitly. For the `broker` binary only.
-    #[doc(hidden)]
-    pub fn __cleaning_if_set(self) -> Self {
-        Self { cleaning: Cleaning::IfSet, ..self }
     }
 
     /// Adds a topic.

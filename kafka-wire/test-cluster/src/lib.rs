@@ -10,6 +10,8 @@ mod faults;
 #[cfg(feature = "control")]
 mod frames;
 mod hook;
+#[doc(hidden)]
+pub mod internal;
 mod limits;
 mod listeners;
 mod memory;
@@ -32,6 +34,4 @@ pub use kafka_coordinator::shares::Progress as ShareProgress;
 /// The messages and error codes that faults and recorded requests use.
 pub use kafka_wire;
 pub use limits::Limits;
-#[doc(hidden)]
-pub use listeners::Listener as __Listener;
 pub use wait::{TimedOut, Wait};

@@ -1,13 +1,17 @@
 //! Helpers for locking, and for making blocking calls to the cluster from any thread.
 
 use std::pin::pin;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::task::{Context, Poll, Wake, Waker};
 use std::thread::{self, Thread};
 
-pub(crate) use kafka_wire::server::__lock as lock;
 use tokio::runtime::Handle;
 use tokio::task::unconstrained;
+
+/// Locks `mutex`, ignoring poisoning, so that a panic in one request does not fail all others.
+pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
 
 /// Runs a broker call to completion on the current thread, which may be the cluster's own thread.
 /// This works because the in-memory store never waits. The cluster's runtime is needed only for

@@ -1,11 +1,11 @@
 //! Tests the checks of a broker: Kafka's verdicts on good and broken batches, and the limits.
 
 use bytes::Bytes;
+use kafka_wire::internal::PlainRecords;
 use kafka_wire::records::{
-    __PlainRecords as PlainRecords, BatchOptions, Batches, Compression, Decompressor,
-    InvalidRecord, InvalidRecordKind, RecordBatch, RecordBatchBuilder, RecordBatchMut,
-    RecordsOptions, TimestampType, ValidatedBatch, ValidationError, ValidationErrorKind,
-    ValidationOptions,
+    BatchOptions, Batches, Compression, Decompressor, InvalidRecord, InvalidRecordKind,
+    RecordBatch, RecordBatchBuilder, RecordBatchMut, RecordsOptions, TimestampType, ValidatedBatch,
+    ValidationError, ValidationErrorKind, ValidationOptions,
 };
 use kafka_wire::{ErrorCode, Records};
 use serde_json::Value;

@@ -13,6 +13,7 @@ use clap::Parser;
 use clap::builder::RangedU64ValueParser;
 use examples::program::exit_code;
 use examples::service::{Log, Signals, trace_to_stderr, trace_to_stderr_except};
+use kafka_test_cluster::internal::BuilderExt;
 use kafka_test_cluster::{Builder, Cluster};
 use tokio::runtime;
 use tracing::{Level, info};
@@ -131,7 +132,7 @@ async fn serve(args: Args, log: &Log) -> Result<(), String> {
 }
 
 fn builder(args: &Args, log: &Log) -> Result<Builder, String> {
-    let mut builder = Cluster::builder().nodes(args.nodes).__cleaning_if_set();
+    let mut builder = Cluster::builder().nodes(args.nodes).cleaning_if_set();
     builder = args.limits.apply(args.sasl.apply(builder), args.retention_bytes);
     builder = args.harness.apply(builder);
     #[cfg(feature = "tls")]

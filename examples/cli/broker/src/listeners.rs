@@ -4,7 +4,7 @@ use std::net::IpAddr;
 
 use examples::address::HostPort;
 use examples::settings::Listener;
-use kafka_test_cluster::__Listener as Served;
+use kafka_test_cluster::internal::Listener as Served;
 use tracing::warn;
 
 /// The security features enabled on the command line.

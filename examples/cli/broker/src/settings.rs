@@ -6,6 +6,7 @@ use clap::Args;
 use examples::settings::{self, Errors, Setting, Source, pair};
 use kafka_broker::Config;
 use kafka_test_cluster::Builder;
+use kafka_test_cluster::internal::BuilderExt;
 
 use crate::listeners::{Offered, served};
 
@@ -68,7 +69,7 @@ impl SettingsArgs {
         let builder = flags.into_iter().fold(options(others.into_iter().fold(builder, set)), set);
 
         let racks: Vec<_> = self.racks.iter().map(|rack| rack.trim()).collect();
-        Ok(builder.racks(&racks).__first_node_id(node_id(&merged)?).__listeners(listeners))
+        Ok(builder.racks(&racks).first_node_id(node_id(&merged)?).listeners(listeners))
     }
 }
 

@@ -5,7 +5,8 @@ use std::io;
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex};
 
-use kafka_wire::server::{__Linger as Linger, Gate, Limits, Peer};
+use kafka_wire::internal::Linger;
+use kafka_wire::server::{Gate, Limits, Peer};
 use tokio::io::AsyncWriteExt;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::{Instant, timeout};

@@ -3,7 +3,7 @@
 use std::io;
 use std::sync::Arc;
 
-use kafka_broker::kafka_wire::server::__truncated as truncated;
+use kafka_broker::kafka_wire::internal::truncated;
 use tokio_rustls::rustls::{CertificateError, Error, OtherError};
 use x509_parser::oid_registry::{OID_EC_P256, OID_NIST_EC_P384, OID_SIG_ED25519};
 use x509_parser::parse_x509_certificate;

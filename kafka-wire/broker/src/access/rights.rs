@@ -4,7 +4,8 @@
 use std::sync::Arc;
 
 use kafka_wire::ErrorCode;
-use kafka_wire::server::{__LogLimit, __truncated as truncated, Context};
+use kafka_wire::internal::{LogLimit, truncated};
+use kafka_wire::server::Context;
 use tracing::info;
 
 use crate::access::acls::{Acls, principal};
@@ -15,7 +16,7 @@ pub(crate) struct Permissions {
     pub(crate) acls: Acls,
     /// The custom authorizer. If set, ACLs are stored but not enforced.
     pub(crate) custom: Option<Arc<dyn Authorizer>>,
-    denials: Arc<__LogLimit>,
+    denials: Arc<LogLimit>,
 }
 
 impl Permissions {

@@ -7,10 +7,9 @@ use std::time::Duration;
 
 use kafka_coordinator::Producer;
 use kafka_coordinator::transactions::{Protocol, Verification, Write, produce_error};
+use kafka_wire::internal::PlainRecords;
 use kafka_wire::messages::produce::*;
-use kafka_wire::records::{
-    __PlainRecords as PlainRecords, TimestampType, ValidatedBatch, ValidationError,
-};
+use kafka_wire::records::{TimestampType, ValidatedBatch, ValidationError};
 use kafka_wire::server::{Answer, Context, Handle, Reply};
 use kafka_wire::{ApiVersion, ErrorCode, KafkaString};
 use tokio::time::{Instant, timeout_at};

@@ -8,6 +8,7 @@
 use std::sync::Arc;
 
 use kafka_wire::ErrorCode;
+use kafka_wire::internal::discard_records;
 use kafka_wire::records::ValidatedBatch;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::Instant;
@@ -39,7 +40,7 @@ impl RecordsMemory {
         if let Ok(permit) = Arc::clone(budget).try_acquire_many_owned(bytes) {
             return Self::Reserved { _permit: permit };
         }
-        batch.__discard_records();
+        discard_records(batch);
         Self::Discarded(rebuild())
     }
 

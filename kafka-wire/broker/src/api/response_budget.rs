@@ -1,6 +1,7 @@
 //! The response memory budget, which Fetch and ShareFetch reserve before reading records.
 
-use kafka_wire::server::{__Reservation, Answer, Context};
+use kafka_wire::internal::{Reservation, hold_reservation, reserve_response};
+use kafka_wire::server::{Answer, Context};
 use tokio::select;
 use tokio::time::{Instant, sleep_until};
 
@@ -9,7 +10,7 @@ use tokio::time::{Instant, sleep_until};
 /// for appends.
 #[derive(Default)]
 pub(super) struct ResponseBudget {
-    reservation: Option<__Reservation>,
+    reservation: Option<Reservation>,
     /// The number of bytes granted, or `None` if the full requested amount was granted.
     limit: Option<usize>,
 }
@@ -29,7 +30,7 @@ impl ResponseBudget {
         };
         select! {
             biased;
-            (granted, reservation) = context.__reserve(wanted) => {
+            (granted, reservation) = reserve_response(context, wanted) => {
                 Self { reservation: Some(reservation), limit: (granted < wanted).then_some(granted) }
             }
             () = cancelled => Self { reservation: None, limit: Some(0) },
@@ -50,7 +51,7 @@ impl ResponseBudget {
     /// Keeps `bytes` reserved until the response is written.
     pub(super) fn keep_for<R>(self, answer: Answer<R>, bytes: usize) -> Answer<R> {
         match self.reservation {
-            Some(reservation) => answer.__holding(reservation, bytes),
+            Some(reservation) => hold_reservation(answer, reservation, bytes),
             None => answer,
         }
     }

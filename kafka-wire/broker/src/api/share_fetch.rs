@@ -279,7 +279,7 @@ async fn acquire(
 ) -> Vec<(PartitionId, i64)> {
     let mut delivery = Delivery::new(member);
     let mut wish = Wish::default();
-    wish.__response = Some(delivery.id);
+    wish.response_id = Some(delivery.id);
     let (_, (_, member_id)) = member.session();
     wish.member = member_id.clone();
     wish.max_records = request.max_records;

@@ -133,7 +133,7 @@ impl RecordFilter {
             }
 
             // Keep the header of the last batch in the pass, so that consumers can advance past it.
-            filtered.remove(&batch, batch.__without_records());
+            filtered.remove(&batch, batch.without_records());
             if self.is_last_of_producer(&batch) || batch.last_offset() + 1 == offsets.end {
                 filtered.keep_header();
             }
@@ -189,7 +189,7 @@ impl RecordFilter {
         } else if count == records.len() {
             return Ok(batch.as_bytes().to_vec());
         }
-        Ok(records.__retain(horizon, stays)?)
+        Ok(records.retain(horizon, stays)?)
     }
 
     fn is_expired(&self, batch: &RecordBatch<'_>) -> bool {

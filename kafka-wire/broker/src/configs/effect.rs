@@ -1,7 +1,7 @@
 //! Lists the configs that affect broker behavior. Any other config is only stored and reported by
 //! DescribeConfigs, and setting it logs a warning.
 
-use kafka_wire::server::__truncated as truncated;
+use kafka_wire::internal::truncated;
 use tracing::warn;
 
 use super::Configs;

@@ -1,6 +1,7 @@
 //! Security settings. The application applies them at startup, so clients cannot change them.
 
-use kafka_wire::server::{__truncated as truncated, Refused};
+use kafka_wire::internal::truncated;
+use kafka_wire::server::Refused;
 use tracing::warn;
 
 use super::Configs;

@@ -5,7 +5,7 @@ use std::fmt::Display;
 use std::time::Duration;
 
 use kafka_wire::KafkaString;
-use kafka_wire::server::__truncated as truncated;
+use kafka_wire::internal::truncated;
 use tokio::time::Instant;
 use tracing::{error, info, warn};
 use uuid::Uuid;

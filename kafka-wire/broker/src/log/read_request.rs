@@ -221,7 +221,7 @@ impl ReadBatches {
 
     /// Converts to `Records`. The parts are copied only if a caller needs a contiguous buffer.
     pub(crate) fn into_records(self) -> Records {
-        Records::__from_parts(self.parts)
+        Records::from_parts(self.parts)
     }
 
     /// Adds the batches of `block` that lie between the offsets `self.next` and `end`, as long as

@@ -315,7 +315,7 @@ impl PartitionLog {
                 if let Ok(Checked::Repeated { base_offset, .. }) = checked
                     && batch.is_transactional()
                     && self.storage.tuning.rejects_reused_sequences
-                    && !state.producers.__is_in_open_transaction(batch.producer_id(), base_offset)
+                    && !state.producers.is_in_open_transaction(batch.producer_id(), base_offset)
                 {
                     return (Err(reused_sequence(&batch)), Some(capacity));
                 }

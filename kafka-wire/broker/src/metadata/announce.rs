@@ -7,10 +7,11 @@ use std::net::SocketAddr;
 use bytes::Bytes;
 use kafka_coordinator::Record;
 use kafka_wire::Base64Uuid;
+use kafka_wire::internal::truncated;
 use kafka_wire::logs::LogRecords;
 use kafka_wire::messages::{ClientQuotaRecord, ConfigRecord, TopicRecord};
 use kafka_wire::records::{Decompressor, RecordBatch};
-use kafka_wire::server::{__truncated as truncated, Context};
+use kafka_wire::server::Context;
 use tracing::{Level, enabled, info};
 use uuid::Uuid;
 

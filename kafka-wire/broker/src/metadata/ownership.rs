@@ -12,8 +12,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use kafka_wire::Base64Uuid;
+use kafka_wire::internal::Lease;
 use kafka_wire::messages::ProducerIdsRecord;
-use kafka_wire::server::__Lease;
 use tokio::time::sleep;
 use tracing::{info, warn};
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use kafka_coordinator::Timestamp;
-use kafka_wire::server::__Lease;
+use kafka_wire::internal::Lease;
 use tokio::sync::Notify;
 use tokio::time::Instant;
 
@@ -103,7 +103,7 @@ impl OwnerLease {
     }
 }
 
-impl __Lease for OwnerLease {
+impl Lease for OwnerLease {
     fn is_valid(&self) -> bool {
         if self.is_off() {
             return true;

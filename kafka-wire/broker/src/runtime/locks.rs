@@ -145,3 +145,8 @@ impl Drop for RankGuard {
         }
     }
 }
+
+/// Locks a mutex that has no rank, ignoring poisoning.
+pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}

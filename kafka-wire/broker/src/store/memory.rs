@@ -6,8 +6,8 @@ use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use kafka_wire::records::Batches;
-use kafka_wire::server::__lock as lock;
 
+use crate::runtime::locks::lock;
 use crate::store::{Block, Log, LogName, Store, StoreError};
 
 /// Memory overhead per block: its entry, reference count and allocator metadata.

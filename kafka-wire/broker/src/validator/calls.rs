@@ -5,7 +5,8 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
-use kafka_wire::server::{__LogLimit as LogLimit, __truncated as truncated, Context};
+use kafka_wire::internal::{LogLimit, truncated};
+use kafka_wire::server::Context;
 use kafka_wire::{ErrorCode, KafkaString};
 use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::time::Instant;

@@ -208,24 +208,22 @@ impl SharePartitions {
     /// Counts the delivery of the `count` records that were acquired for `response`, and returns
     /// `true`. If the member no longer holds all of them, withdraws the rest and returns `false`.
     /// Internal API for `kafka-broker`.
-    #[doc(hidden)]
     #[must_use]
-    pub fn __send(&mut self, group: &str, id: PartitionId, response: u64, count: i64) -> bool {
+    pub fn mark_sent(&mut self, group: &str, id: PartitionId, response: u64, count: i64) -> bool {
         let is_unsent =
             |status: &Status| status.lock().is_some_and(|it| it.unsent == Some(response));
         let is_held = self.started(group, id).is_some_and(|it| it.window.count(is_unsent) == count);
         if is_held {
             self.change(group, id, |partition| partition.window.mark_sent(response));
         } else {
-            self.__withdraw(group, id, response);
+            self.withdraw(group, id, response);
         }
         is_held
     }
 
     /// Makes the records that were acquired for `response` available again, with their previous
     /// delivery counts. Internal API for `kafka-broker`.
-    #[doc(hidden)]
-    pub fn __withdraw(&mut self, group: &str, id: PartitionId, response: u64) {
+    pub fn withdraw(&mut self, group: &str, id: PartitionId, response: u64) {
         self.change(group, id, |it| it.window.release(|lock| lock.unsent == Some(response)));
     }
 

@@ -20,9 +20,8 @@ use crate::records::record::Record;
 
 impl RecordBatch<'_> {
     /// Returns the batch header without records, compression codec or delete horizon.
-    #[doc(hidden)]
     #[must_use]
-    pub fn __without_records(&self) -> [u8; 61] {
+    pub fn without_records(&self) -> [u8; 61] {
         let options = BatchOptions {
             compression: Compression::NONE,
             delete_horizon: None,
@@ -49,8 +48,7 @@ impl BatchRecords<'_> {
     ///
     /// # Errors
     /// If the offsets are out of order or outside the batch, or if the batch would reach 2 GiB.
-    #[doc(hidden)]
-    pub fn __retain(
+    pub fn retain(
         &self,
         delete_horizon: Option<i64>,
         keep: impl Fn(&Record<'_>) -> bool,

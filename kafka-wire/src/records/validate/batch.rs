@@ -167,15 +167,14 @@ impl ValidatedBatch {
         self.fields().last_sequence()
     }
 
-    /// Frees the records and keeps the header. The batch must not be stored afterwards.
-    #[doc(hidden)]
-    pub fn __discard_records(&mut self) {
-        self.records = Bytes::new();
-    }
-
     fn fields(&self) -> Header {
         Header::read(&self.header)
     }
+}
+
+/// Frees the records of `batch` and keeps its header. The batch must not be stored afterwards.
+pub fn discard_records(batch: &mut ValidatedBatch) {
+    batch.records = Bytes::new();
 }
 
 /// Prints the header fields, not the records.

@@ -65,7 +65,7 @@ impl<'a> Delivery<'a> {
         self.member.locks.with(|locks, _| {
             for (id, acquired) in self.partitions.drain(..) {
                 let count = acquired.count();
-                if count > 0 && locks.__send(self.member.group(), id, self.id, count) {
+                if count > 0 && locks.mark_sent(self.member.group(), id, self.id, count) {
                     let data = results.entry(id).or_default();
                     data.records = Some(Records::from(acquired.bytes));
                     data.acquired_records = acquired.ranges;
@@ -78,7 +78,7 @@ impl<'a> Delivery<'a> {
         // A coordinator that has resigned has no locks.
         let _ = self.member.locks.with(|locks, _| {
             for (id, _) in &self.partitions {
-                locks.__withdraw(self.member.group(), *id, self.id);
+                locks.withdraw(self.member.group(), *id, self.id);
             }
         });
     }

@@ -23,9 +23,8 @@ pub struct Wish {
     /// full.
     pub is_exact: bool,
     /// A unique id for the response that will carry the records. If it is set, the delivery counts
-    /// only after `SharePartitions::__send`. Internal API for `kafka-broker`.
-    #[doc(hidden)]
-    pub __response: Option<u64>,
+    /// only after `SharePartitions::mark_sent`. Internal API for `kafka-broker`.
+    pub response_id: Option<u64>,
 }
 
 /// The batches read from a partition's log, from which records can be acquired.
@@ -230,7 +229,7 @@ impl Acquisition<'_> {
             run.status = Status::Acquired(Lock {
                 member: self.wish.member.clone(),
                 until: self.until,
-                unsent: self.wish.__response,
+                unsent: self.wish.response_id,
             });
         });
         self.room -= offsets.end - offsets.start;

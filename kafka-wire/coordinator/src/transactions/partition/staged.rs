@@ -108,9 +108,8 @@ impl PartitionProducers {
 
     /// Whether the producer's batch at `offset` belongs to its open transaction, taking in-flight
     /// writes into account. Only for `kafka-broker`.
-    #[doc(hidden)]
     #[must_use]
-    pub fn __is_in_open_transaction(&self, producer_id: i64, offset: i64) -> bool {
+    pub fn is_in_open_transaction(&self, producer_id: i64, offset: i64) -> bool {
         let open_since = self.ahead(producer_id).and_then(|producer| producer.open_since);
         open_since.is_some_and(|first_offset| first_offset <= offset)
     }
