@@ -4,7 +4,6 @@
 #![doc = "[compile errors]: macro@crate::KafkaMessage#compile-errors\n\n"]
 #![doc = include_str!("../README.md")]
 
-use proc_macro2::TokenStream;
 use quote::quote;
 use syn::{DeriveInput, parse_macro_input};
 
@@ -60,25 +59,16 @@ mod validate;
 #[doc = include_str!("../ERRORS.md")]
 #[proc_macro_derive(KafkaMessage, attributes(kafka, default))]
 pub fn kafka_message(input: proc_macro::TokenStream) -> proc_macro::TokenStream {
-    let goal = if cfg!(feature = "speed-in-debug") { Goal::Speed } else { Goal::SpeedInRelease };
-    derive(parse_macro_input!(input as DeriveInput), goal).into()
-}
+    let mut input = parse_macro_input!(input as DeriveInput);
+    // Applies to structs without `optimize_for`.
+    let default_goal =
+        if cfg!(feature = "speed-in-debug") { Goal::Speed } else { Goal::SpeedInRelease };
 
-/// Same as [`KafkaMessage`](macro@KafkaMessage) with `optimize_for = code_size`.
-#[deprecated = "derive `KafkaMessage`, and add `#[kafka(optimize_for = code_size)]` to a struct"]
-#[proc_macro_derive(SmallKafkaMessage, attributes(kafka, default))]
-pub fn small_kafka_message(input: proc_macro::TokenStream) -> proc_macro::TokenStream {
-    derive(parse_macro_input!(input as DeriveInput), Goal::CodeSize).into()
-}
-
-/// Parses, validates and expands the input. `default_goal` applies to structs without
-/// `optimize_for`.
-fn derive(mut input: DeriveInput, default_goal: Goal) -> TokenStream {
     self_type::replace(&mut input);
     let mut errors = Diagnostics::default();
     let item = parse::item(&input, &mut errors);
     let analysis = validate::item(&item, default_goal, &mut errors);
     let impls = expand::item(&input, &analysis);
     let errors = errors.into_compile_errors();
-    quote!(#impls #errors)
+    quote!(#impls #errors).into()
 }

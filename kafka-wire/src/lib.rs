@@ -72,7 +72,6 @@ pub mod client_identity;
 mod codec;
 pub mod coordinator_record;
 mod debug;
-mod deprecated;
 mod error;
 mod error_code;
 #[cfg(feature = "evolution")]
@@ -141,9 +140,6 @@ pub use error::{
 pub use error_code::ErrorCode;
 pub use header::{RequestHeader, ResponseHeader};
 pub use kafka_derive::KafkaMessage;
-#[doc(hidden)]
-#[allow(deprecated, reason = "programs that use it keep compiling")]
-pub use kafka_derive::SmallKafkaMessage;
 pub use message::{KafkaMessage, KafkaMessageOwned, Request, RequestOwned, Response};
 pub use options::DecodeOptions;
 pub use schema::{

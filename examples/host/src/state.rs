@@ -156,11 +156,9 @@ impl State {
 }
 
 impl Report {
-    /// Whether the reporting process is known to have served clients. The cluster id alone cannot
-    /// show this, because release 0.1.3 does not report one.
+    /// Whether the reporting process has served clients.
     pub(crate) fn has_served(&self) -> bool {
         self.cluster_id.is_some()
-            || matches!(self.role, Role::Serving | Role::CutOff | Role::Stopping)
     }
 }
 

@@ -96,9 +96,6 @@ pub use service::{GroupHost, GroupService, Waiter};
 pub use summary::{GroupState, Summary};
 pub use topics::Topic;
 
-#[cfg(feature = "server")]
-pub use crate::driver::Write;
-
 use choices::Seeded;
 use context::{Context, Ticket};
 use coordinator::Coordinator;

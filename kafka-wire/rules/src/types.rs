@@ -243,20 +243,6 @@ impl Type {
             _ => Some(Primitive::Array),
         }
     }
-
-    /// Whether the outermost type is one of `types`. An unknown type always matches.
-    #[inline]
-    pub const fn can_be(self, types: &[Primitive]) -> bool {
-        let Some(outer) = self.outer() else { return true };
-        let mut rest = types;
-        while let [first, others @ ..] = rest {
-            if *first as u8 == outer as u8 {
-                return true;
-            }
-            rest = others;
-        }
-        false
-    }
 }
 
 #[cfg(test)]

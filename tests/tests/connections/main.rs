@@ -9,7 +9,6 @@ mod client_identity;
 mod counting;
 mod custom_error_responses;
 mod custom_schemas;
-mod deprecated;
 mod error_responses;
 mod frames;
 mod halves;

@@ -31,6 +31,5 @@ mod rustc;
 mod self_type;
 mod setters;
 mod skip;
-mod small;
 mod std_traits;
 mod two_paths;

@@ -7,9 +7,9 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use kafka_coordinator::groups::{
-    GroupHost, GroupRequest, GroupService, GroupState, Groups, Resource, Write,
+    GroupHost, GroupRequest, GroupService, GroupState, Groups, Resource,
 };
-use kafka_coordinator::{Producer, Record};
+use kafka_coordinator::{Producer, Record, Write};
 use kafka_wire::messages::{ApiVersionsRequest, OffsetFetchRequest};
 use kafka_wire::server::{Context, Include, Peer, Server};
 use kafka_wire::tokio::Client;
