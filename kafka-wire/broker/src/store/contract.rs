@@ -65,34 +65,16 @@ pub async fn check_store_with<S: Store>(
     second: &S,
     options: &CheckOptions,
 ) -> Vec<BrokenRule> {
-    check(first, second, Some(options)).await
-}
-
-/// Runs the store conformance tests like [`check_store_with`], but with 8 rounds and no timeout, so
-/// the runtime does not need timers. It skips the test that an append at the wrong offset is
-/// rejected.
-///
-/// # Errors
-/// Returns the first violated rule. An unexpected store error counts as a violation of the rule
-/// being tested.
-pub async fn check_store<S: Store>(first: &S, second: &S) -> Result<(), BrokenRule> {
-    check(first, second, None).await.into_iter().next().map_or(Ok(()), Err)
-}
-
-/// Runs the tests. If `options` is `None`, stops at the first violation.
-async fn check<S: Store>(first: &S, second: &S, options: Option<&CheckOptions>) -> Vec<BrokenRule> {
     let processes = Processes::new(first, second);
-    let rounds = options.map_or(8, |options| options.rounds.max(1));
+    let rounds = options.rounds.max(1);
     let mut broken = Vec::new();
 
     macro_rules! rules {
-        ($($test:ident $(if $condition:expr)? => $rule:literal,)*) => {$(
-            if (options.is_some() || broken.is_empty()) $(&& $condition)? {
-                let case = Case::new(&processes, rounds);
-                let result = within(options, Box::pin(case.$test())).await;
-                let deleted = within(options, Box::pin(case.delete())).await;
-                broken.extend(result.and(deleted).err().map(|Violation(found)| BrokenRule { rule: $rule, found }));
-            }
+        ($($test:ident => $rule:literal,)*) => {$(
+            let case = Case::new(&processes, rounds);
+            let result = within(options.timeout, Box::pin(case.$test())).await;
+            let deleted = within(options.timeout, Box::pin(case.delete())).await;
+            broken.extend(result.and(deleted).err().map(|Violation(found)| BrokenRule { rule: $rule, found }));
         )*};
     }
 
@@ -106,7 +88,7 @@ async fn check<S: Store>(first: &S, second: &S, options: Option<&CheckOptions>) 
         superseded => "once a log is opened again in the same epoch, an older handle cannot append",
         trimming => "`trim` preserves all blocks that end after the trim offset, and the log's end",
         fenced_after_trim => "an older handle cannot append after the log was trimmed",
-        misplaced if options.is_some() => "an append is rejected unless it starts at the log's end",
+        misplaced => "an append is rejected unless it starts at the log's end",
         dropped => "a dropped append stores all blocks or none, and cannot land after the next open",
         racing => "an append that races with an open either fails, or is seen by the new handle",
         racing_opens => "if two `open` calls race, the one with the higher epoch wins",
@@ -120,13 +102,22 @@ async fn check<S: Store>(first: &S, second: &S, options: Option<&CheckOptions>) 
     broken
 }
 
+/// Runs [`check_store_with`] with the default options. The tokio runtime must have timers enabled.
+///
+/// # Errors
+/// Returns the first violated rule. An unexpected store error counts as a violation of the rule
+/// being tested.
+pub async fn check_store<S: Store>(first: &S, second: &S) -> Result<(), BrokenRule> {
+    let broken = check_store_with(first, second, &CheckOptions::default()).await;
+    broken.into_iter().next().map_or(Ok(()), Err)
+}
+
 async fn within(
-    options: Option<&CheckOptions>,
+    limit: Duration,
     test: impl Future<Output = Result<(), Violation>>,
 ) -> Result<(), Violation> {
-    let Some(CheckOptions { timeout: limit, .. }) = options else { return test.await };
     let timed_out = |_| Err(Violation(format!("the test timed out after {limit:?}")));
-    timeout(*limit, test).await.unwrap_or_else(timed_out)
+    timeout(limit, test).await.unwrap_or_else(timed_out)
 }
 
 impl BrokenRule {

@@ -136,12 +136,10 @@ async fn memory_store_passes_the_conformance_check_and_is_left_empty() {
     assert_eq!(store.size(), 0);
 }
 
-#[test]
-fn check_store_accepts_global_fencing_and_unchecked_append_offsets() {
-    let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
-    for store in [Quirk::HasOneFence, Quirk::AppendsAnywhere].map(odd) {
-        runtime.block_on(check_store(&store, &store)).unwrap();
-    }
+#[tokio::test]
+async fn check_store_accepts_global_fencing() {
+    let store = odd(Quirk::HasOneFence);
+    check_store(&store, &store).await.unwrap();
 }
 
 #[tokio::test]
@@ -156,6 +154,7 @@ async fn check_store_reports_the_rule_that_a_faulty_store_violates() {
             "from the one that has the offset: the blocks from 2 on: expected [Block(0..3,",
         ),
         (Quirk::LosesItsEndWithItsBlocks, "and the log's end: the end: expected 10, found 0"),
+        (Quirk::AppendsAnywhere, "unless it starts at the log's end"),
         (Quirk::AppendsBlockByBlock, "a dropped append stores all blocks or none"),
         (Quirk::ReplacesInTwoSteps, "sees only the old blocks or only the new ones"),
         (Quirk::OpensInTwoSteps, "the one with the higher epoch wins"),
@@ -167,7 +166,7 @@ async fn check_store_reports_the_rule_that_a_faulty_store_violates() {
 }
 
 #[tokio::test]
-async fn extended_check_detects_an_append_accepted_at_the_wrong_offset() {
+async fn append_at_the_wrong_offset_violates_only_one_rule() {
     let store = odd(Quirk::AppendsAnywhere);
     let violations = check_store_with(&store, &store, &CheckOptions::default()).await;
     assert!(
@@ -177,9 +176,12 @@ async fn extended_check_detects_an_append_accepted_at_the_wrong_offset() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn extended_check_times_out_a_hung_store_call_and_continues() {
+async fn check_times_out_a_hung_store_call_and_continues() {
     let store = odd(Quirk::HangsInATrim);
     let violations = check_store_with(&store, &store, &CheckOptions::default()).await;
     assert!(violations[0].to_string().ends_with("the log's end: the test timed out after 60s"));
     assert!(violations[1].rule().ends_with("after the log was trimmed"));
+
+    let store = odd(Quirk::HangsInATrim);
+    assert_eq!(check_store(&store, &store).await.as_ref(), Err(&violations[0]));
 }
