@@ -135,8 +135,7 @@ impl GroupHost for BrokerGroupHost {
         self.0.store(&records, producer)
     }
 
-    /// Replaces `admit`, because the header of a delegated request has another API's key.
-    fn __admit(
+    fn admit(
         &self,
         api: ApiKey,
         resource: Resource<'_>,

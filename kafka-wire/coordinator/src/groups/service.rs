@@ -27,28 +27,19 @@ pub trait GroupHost: Send + Sync + 'static {
 
     /// Decides whether a request may access a resource on this node. The default allows everything.
     ///
-    /// `context` has the header that the client sent. If a handler of another API delegates to the
-    /// service, **the header's API key is not the group request's**. If you choose permissions by
-    /// that key, deny every key that you do not expect, and let no handler of a group API delegate
-    /// another group API.
+    /// `api` is the group request's API, which determines the permission that the client needs.
+    /// `context` describes the client and its connection.
     ///
     /// # Errors
     /// The error code to return to the client for this resource.
-    fn admit(&self, resource: Resource<'_>, context: &Context) -> Result<(), ErrorCode> {
-        let _ = (resource, context);
-        Ok(())
-    }
-
-    /// Same as [`admit`](Self::admit), but also receives the API key of the group request. Only for
-    /// `kafka-broker`.
-    #[doc(hidden)]
-    fn __admit(
+    fn admit(
         &self,
-        _api: ApiKey,
+        api: ApiKey,
         resource: Resource<'_>,
         context: &Context,
     ) -> Result<(), ErrorCode> {
-        self.admit(resource, context)
+        let _ = (api, resource, context);
+        Ok(())
     }
 
     /// Returns the current time. The default starts from the system time and then advances
@@ -212,7 +203,7 @@ impl GroupService {
         self.0.with(|Hosted { groups, host }, now| {
             let admit = |resource: Resource<'_>| match (resource, verified) {
                 (Resource::Transaction { .. }, Some((_, Err(code)))) => Err(code),
-                _ => host.__admit(api, resource, context),
+                _ => host.admit(api, resource, context),
             };
             let client = Client::new(context.client_id().unwrap_or_default(), &address);
             let client = verified.map_or(client, |(guard, _)| client.with_guard(guard));

@@ -10,15 +10,20 @@ use kafka_coordinator::groups::{
     GroupHost, GroupRequest, GroupService, GroupState, Groups, Resource,
 };
 use kafka_coordinator::{Producer, Record, Write};
-use kafka_wire::messages::{ApiVersionsRequest, OffsetFetchRequest};
-use kafka_wire::server::{Context, Include, Peer, Server};
+use kafka_wire::messages::{
+    ApiVersionsRequest, HeartbeatRequest, HeartbeatResponse, OffsetCommitResponse,
+    OffsetFetchRequest,
+};
+use kafka_wire::server::{Answer, Context, Handle, Include, Peer, Reply, Server};
 use kafka_wire::tokio::Client;
-use kafka_wire::{ErrorCode, KafkaMessage};
+use kafka_wire::{ApiKey, ErrorCode, KafkaMessage};
 use tokio::io::DuplexStream;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::timeout;
 
 use super::support::{START, commit, config, consumer_join, join, topic};
+
+const DENIED: ErrorCode = ErrorCode::GROUP_AUTHORIZATION_FAILED;
 
 #[derive(KafkaMessage)]
 #[kafka(requests)]
@@ -56,8 +61,12 @@ impl GroupHost for Host {
         Write::later(async { stored.await.map_err(|_| io::Error::other("disk full")) })
     }
 
-    fn admit(&self, resource: Resource<'_>, _: &Context) -> Result<(), ErrorCode> {
-        if resource == Resource::Group("moved") { Err(ErrorCode::NOT_COORDINATOR) } else { Ok(()) }
+    fn admit(&self, api: ApiKey, resource: Resource<'_>, _: &Context) -> Result<(), ErrorCode> {
+        match (api, resource) {
+            (_, Resource::Group("moved")) => Err(ErrorCode::NOT_COORDINATOR),
+            (ApiKey::OFFSET_COMMIT, Resource::Group("read-only")) => Err(DENIED),
+            _ => Ok(()),
+        }
     }
 
     fn now(&self) -> i64 {
@@ -74,7 +83,10 @@ fn groups<T>(initial_delay_ms: i32) -> Groups<T> {
 }
 
 async fn connect(service: &GroupService) -> Client<DuplexStream> {
-    let server = Server::new::<Api, _>(Broker { groups: service.clone() });
+    connect_to(Server::new::<Api, _>(Broker { groups: service.clone() })).await
+}
+
+async fn connect_to(server: Server) -> Client<DuplexStream> {
     let (near, far) = tokio::io::duplex(1 << 16);
     let peer = Peer::new(([127, 0, 0, 1], 1).into());
     tokio::spawn(async move { server.serve_connection(far, peer).await });
@@ -242,4 +254,35 @@ async fn run_reports_an_unencodable_record_but_not_an_explicit_resignation() {
     service.with(|groups, _| groups.resign());
     send().await;
     run().await.unwrap_err();
+}
+
+#[tokio::test]
+async fn admit_receives_the_api_of_a_delegated_request() {
+    #[derive(KafkaMessage)]
+    #[kafka(requests)]
+    enum OwnApi {
+        Heartbeat(HeartbeatRequest),
+    }
+
+    /// Commits an offset for each heartbeat.
+    struct Committer(GroupService);
+    impl Handle<HeartbeatRequest> for Committer {
+        async fn handle(
+            &self,
+            request: HeartbeatRequest,
+            context: &Context,
+        ) -> Reply<HeartbeatResponse> {
+            let response = self.0.call(commit(&request.group_id, 0, 5, "").into(), context).await?;
+            let error_code =
+                OffsetCommitResponse::try_from(response)?.topics[0].partitions[0].error_code;
+            Ok(Answer::now(HeartbeatResponse { error_code, ..Default::default() }))
+        }
+    }
+
+    let service = GroupService::new(groups(0), Host::default());
+    let mut client = connect_to(Server::new::<OwnApi, _>(Committer(service))).await;
+    for (group, code) in [("g", ErrorCode::NONE), ("read-only", DENIED)] {
+        let request = HeartbeatRequest { group_id: group.into(), ..Default::default() };
+        assert_eq!(client.send(&request).await.unwrap().error_code, code);
+    }
 }
