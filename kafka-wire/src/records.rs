@@ -48,9 +48,9 @@
 //!
 //! A broker validates a produced batch and corrects its header before storing it.
 //! [`ValidationOptions::validate`] returns either the [`ValidatedBatch`] to store or the error code
-//! that Kafka would return. [`ProducerSequences`] detects duplicate batches from idempotent
-//! producers in an in-memory log; if writes can fail, use `PartitionProducers` from
-//! `kafka-coordinator` instead. A [`BatchIndex`] finds stored batches by offset and by timestamp.
+//! that Kafka would return. `PartitionProducers` from `kafka-coordinator` checks the sequence
+//! numbers of idempotent producers and detects duplicate batches. A [`BatchIndex`] finds stored
+//! batches by offset and by timestamp.
 //!
 //! # Codecs
 //!
@@ -92,7 +92,6 @@ mod in_place;
 mod iter;
 mod legacy;
 mod options;
-mod producers;
 mod read_committed;
 mod record;
 mod round_trip;
@@ -117,7 +116,6 @@ pub use error::RecordsErrorKind;
 pub use in_place::RecordBatchMut;
 pub use iter::RecordIter;
 pub use options::{Decompressor, RecordsOptions};
-pub use producers::{ProducerSequences, Sequence};
 pub use read_committed::ReadCommitted;
 pub use record::{HeaderIter, Record, RecordHeader, RecordHeaders};
 pub use round_trip::RoundTripError;

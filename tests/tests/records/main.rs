@@ -26,7 +26,6 @@ mod inspect_tree;
 #[path = "../catalogue/lines.rs"]
 #[allow(dead_code, reason = "not all of it is used here")]
 mod lines;
-mod producers;
 mod properties;
 mod reading;
 mod repair;

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use kafka_wire::messages::describe_producers::ProducerState;
 use kafka_wire::messages::fetch::AbortedTransaction;
-use kafka_wire::records::{ControlRecord, Decompressor, RecordBatch, Sequence, ValidatedBatch};
+use kafka_wire::records::{ControlRecord, Decompressor, RecordBatch, ValidatedBatch};
 use kafka_wire::{DecodeError, ErrorCode};
 
 use super::marker::{Marker, Protocol};
@@ -179,13 +179,13 @@ impl PartitionProducers {
         batch: &ValidatedBatch,
         base_offset: i64,
         verification: Option<Verification>,
-    ) -> Result<Sequence, ErrorCode> {
-        let checked = self.check(batch, base_offset, verification)?;
+    ) -> Result<Checked, ErrorCode> {
+        let mut checked = self.check(batch, base_offset, verification)?;
         self.commit(i64::MAX);
-        Ok(match checked {
-            Checked::Next => Sequence::Next,
-            Checked::Repeated { base_offset, .. } => Sequence::Repeated { base_offset },
-        })
+        if let Checked::Repeated { is_durable, .. } = &mut checked {
+            *is_durable = true;
+        }
+        Ok(checked)
     }
 
     /// Combines [`check_marker`](Self::check_marker) and [`commit`](Self::commit). Use this only if

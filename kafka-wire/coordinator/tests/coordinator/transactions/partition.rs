@@ -1,19 +1,19 @@
 //! Tests a partition's producer validation, last stable offset and aborted transactions.
 
 use kafka_coordinator::Producer;
+use kafka_coordinator::transactions::Checked::Next;
 use kafka_coordinator::transactions::Protocol::{V1, V2};
 use kafka_coordinator::transactions::{
     Aborted, Checked, Marker, PartitionProducers, Protocol, Verification,
 };
 use kafka_wire::ErrorCode as E;
 use kafka_wire::messages::producer_snapshot::{ProducerEntry, ProducerSnapshot};
-use kafka_wire::records::Sequence::{self, Next, Repeated};
 
 use super::support::{START, batch, bumped};
 
 const A: Producer = Producer { id: 1, epoch: 3 };
 const B: Producer = Producer { id: 2, epoch: 0 };
-const OUT_OF_ORDER: Result<Sequence, E> = Err(E::OUT_OF_ORDER_SEQUENCE_NUMBER);
+const OUT_OF_ORDER: Result<Checked, E> = Err(E::OUT_OF_ORDER_SEQUENCE_NUMBER);
 
 struct Partition {
     producers: PartitionProducers,
@@ -31,7 +31,7 @@ impl Partition {
         by: Producer,
         sequence: i32,
         protocol: Option<Protocol>,
-    ) -> Result<Sequence, E> {
+    ) -> Result<Checked, E> {
         let batch = batch(by, sequence, protocol.is_some());
         let verification = self.producers.verification(&batch, protocol.unwrap_or(V1), START)?;
         let appended = self.producers.append(&batch, self.end, verification)?;
@@ -61,6 +61,10 @@ impl Partition {
     }
 }
 
+fn repeated(base_offset: i64) -> Checked {
+    Checked::Repeated { base_offset, max_timestamp: START, is_durable: true }
+}
+
 fn marker(of: Producer, committed: bool) -> Marker {
     Marker {
         producer_id: of.id,
@@ -78,7 +82,7 @@ fn enforces_sequence_order_and_deduplicates_the_last_five_batches() {
         assert_eq!(p.send(A, sequence, None), Ok(Next));
     }
     p.producers.set_log_start(6);
-    assert_eq!(p.send(A, 0, None), Ok(Repeated { base_offset: 1 }));
+    assert_eq!(p.send(A, 0, None), Ok(repeated(1)));
     assert_eq!(p.send(A, i32::MAX, None), OUT_OF_ORDER);
     assert_eq!(p.send(A, 6, None), OUT_OF_ORDER);
     assert_eq!(p.send(bumped(A, 1), 5, None), OUT_OF_ORDER);
@@ -219,15 +223,15 @@ fn only_producers_without_an_open_transaction_are_evicted() {
 fn rolled_back_batches_can_be_retried_in_order() {
     let mut producers = PartitionProducers::new(10);
     let [first, second] = [0, 1].map(|sequence| batch(A, sequence, false));
-    assert_eq!(producers.check(&first, 0, None), Ok(Checked::Next));
-    assert_eq!(producers.check(&second, 1, None), Ok(Checked::Next));
+    assert_eq!(producers.check(&first, 0, None), Ok(Next));
+    assert_eq!(producers.check(&second, 1, None), Ok(Next));
     producers.roll_back(START);
 
     // The partition does not know the producer, and yet the second batch cannot overtake the first.
     assert_eq!(producers.check(&second, 0, None), Err(E::NOT_LEADER_OR_FOLLOWER));
     assert_eq!(producers.check(&second, 0, None), Err(E::OUT_OF_ORDER_SEQUENCE_NUMBER));
-    assert_eq!(producers.check(&first, 0, None), Ok(Checked::Next));
-    assert_eq!(producers.check(&second, 1, None), Ok(Checked::Next));
+    assert_eq!(producers.check(&first, 0, None), Ok(Next));
+    assert_eq!(producers.check(&second, 1, None), Ok(Next));
 }
 
 #[test]
@@ -277,8 +281,8 @@ fn a_snapshot_keeps_open_transactions_and_all_recent_batches() {
     loaded.producers.restore(&p.producers.snapshot());
     assert_eq!(loaded.producers.describe(), p.producers.describe());
     assert_eq!(loaded.producers.last_stable_offset(5), 0);
-    assert_eq!(loaded.send(A, i32::MAX, Some(V1)), Ok(Repeated { base_offset: 0 }));
-    assert_eq!(loaded.send(B, 0, Some(V1)), Ok(Repeated { base_offset: 3 }));
+    assert_eq!(loaded.send(A, i32::MAX, Some(V1)), Ok(repeated(0)));
+    assert_eq!(loaded.send(B, 0, Some(V1)), Ok(repeated(3)));
     assert_eq!(loaded.send(A, 2, Some(V1)), Ok(Next));
 }
 
@@ -298,7 +302,7 @@ fn restored_producers_without_an_offset_are_evicted_and_expire() {
     p.producers.restore(&snapshot);
     p.send(A, 0, None).unwrap();
     assert_eq!(p.producers.len(), 10);
-    assert_eq!(p.send(A, 0, None), Ok(Repeated { base_offset: 0 }));
+    assert_eq!(p.send(A, 0, None), Ok(repeated(0)));
 
     p.producers.expire(START);
     assert!(p.producers.is_empty());
