@@ -27,5 +27,5 @@ pub use partitions::{PartitionId, Progress, SharePartitions};
 #[cfg(feature = "server")]
 pub use service::{ShareHost, ShareService};
 pub use settings::ShareSettings;
-pub use state::ShareState;
+pub use state::{Exhausted, ShareState};
 pub use window::{Offer, Wish};

@@ -9,7 +9,8 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use kafka_coordinator::shares::{
-    PartitionId, ShareGroups, ShareHost, SharePartitions, ShareService, ShareSettings, ShareState,
+    Exhausted, PartitionId, ShareGroups, ShareHost, SharePartitions, ShareService, ShareSettings,
+    ShareState,
 };
 use kafka_coordinator::transactions::OFFSETS_TOPIC;
 use kafka_coordinator::{Record, Timestamp, Usage, Write};
@@ -42,7 +43,7 @@ pub(crate) trait StoredShareState: ShareState {
     const TOPIC: &'static str;
 
     /// Called when replay is complete.
-    fn loaded(&mut self, state: &State);
+    fn loaded(&mut self, _: &State) {}
 }
 
 struct BrokerShareHost(Arc<StateLog>);
@@ -164,13 +165,6 @@ impl StoredShareState for ShareGroups {
 
 impl StoredShareState for SharePartitions {
     const TOPIC: &'static str = SHARES_TOPIC;
-
-    fn loaded(&mut self, state: &State) {
-        let storage = Arc::clone(&state.storage);
-        self.__on_exhausted(move |group, id, count| {
-            storage.monitor.warn_archived(group, id, count)
-        });
-    }
 }
 
 impl<S: StoredShareState> CoordinatorKind for ShareKind<S> {
@@ -222,5 +216,9 @@ impl ShareHost for BrokerShareHost {
 
     fn write_timeout(&self) -> Duration {
         self.0.metadata.storage.limits.store_timeout
+    }
+
+    fn report_exhausted(&self, Exhausted { group, topic_id, partition, count, .. }: Exhausted) {
+        self.0.metadata.storage.monitor.warn_archived(&group, (topic_id, partition), count);
     }
 }

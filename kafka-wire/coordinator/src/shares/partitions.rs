@@ -1,8 +1,6 @@
 //! Per-group delivery state of share partitions.
 
 use std::collections::BTreeMap;
-use std::fmt;
-use std::panic::AssertUnwindSafe;
 
 use kafka_wire::messages::share_acknowledge::AcknowledgementBatch;
 use kafka_wire::messages::share_fetch::AcquiredRecords;
@@ -12,7 +10,7 @@ use uuid::Uuid;
 
 use super::acknowledge;
 use super::settings::ShareSettings;
-use super::state::ShareState;
+use super::state::{Exhausted, ShareState};
 use super::window::{Offer, Status, Window, Wish};
 use crate::groups::Topic;
 use crate::record::read;
@@ -42,13 +40,9 @@ pub struct SharePartitions {
     locks: Timers<(KafkaString, PartitionId)>,
     now: Timestamp,
     records: Vec<Record>,
-    on_exhausted: Option<OnExhausted>,
+    /// The number of records that have reached the delivery limit since the events were last taken.
+    exhausted: BTreeMap<(KafkaString, PartitionId), i64>,
 }
-
-type Report = dyn Fn(&str, PartitionId, i64) + Send + Sync;
-
-/// Wraps the callback, so that [`SharePartitions`] is `Debug` and unwind safe.
-struct OnExhausted(AssertUnwindSafe<Box<Report>>);
 
 #[derive(Debug, Default)]
 struct Partition {
@@ -227,16 +221,6 @@ impl SharePartitions {
         self.change(group, id, |it| it.window.release(|lock| lock.unsent == Some(response)));
     }
 
-    /// Sets a callback that receives the group, the partition and the number of records whenever
-    /// records are archived because of the delivery limit. Internal API for `kafka-broker`.
-    #[doc(hidden)]
-    pub fn __on_exhausted(
-        &mut self,
-        report: impl Fn(&str, PartitionId, i64) + Send + Sync + 'static,
-    ) {
-        self.on_exhausted = Some(OnExhausted(AssertUnwindSafe(Box::new(report))));
-    }
-
     /// Applies new settings to already acquired records. Without this call, a partition keeps the
     /// `delivery_count_limit` from its last fetch or acknowledgement.
     pub fn reconfigure(&mut self, group: &str, settings: &ShareSettings) {
@@ -282,8 +266,9 @@ impl SharePartitions {
         window.move_start(window.start);
 
         let exhausted = std::mem::take(&mut window.exhausted);
-        if let Some(OnExhausted(report)) = self.on_exhausted.as_ref().filter(|_| exhausted > 0) {
-            report(group, id, exhausted);
+        if exhausted > 0 {
+            let count = self.exhausted.entry((group.into(), id)).or_default();
+            *count = count.saturating_add(exhausted);
         }
 
         match window.deadline() {
@@ -310,7 +295,9 @@ impl SharePartitions {
         if partitions.is_empty() {
             self.groups.remove(group);
         }
-        self.locks.cancel(&(group.into(), id));
+        let key = (group.into(), id);
+        self.locks.cancel(&key);
+        self.exhausted.remove(&key);
     }
 }
 
@@ -350,11 +337,15 @@ impl ShareState for SharePartitions {
     fn take_records(&mut self) -> Vec<Record> {
         std::mem::take(&mut self.records)
     }
-}
 
-impl fmt::Debug for OnExhausted {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("OnExhausted").finish_non_exhaustive()
+    fn take_exhausted(&mut self) -> Vec<Exhausted> {
+        let event = |((group, (topic_id, partition)), count)| Exhausted {
+            group,
+            topic_id,
+            partition,
+            count,
+        };
+        std::mem::take(&mut self.exhausted).into_iter().map(event).collect()
     }
 }
 

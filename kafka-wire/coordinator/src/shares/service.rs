@@ -7,7 +7,7 @@ use std::{fmt, io};
 use kafka_wire::ErrorCode;
 use tokio::sync::oneshot;
 
-use super::state::ShareState;
+use super::state::{Exhausted, ShareState};
 use crate::driver::{Driver, Job, Machine, Write, monotonic_now, size};
 use crate::outbox::Outbox;
 use crate::{Mark, Record, Timestamp};
@@ -32,6 +32,12 @@ pub trait ShareHost: Send + Sync + 'static {
     /// How long a write may take before it counts as failed. By default, five seconds.
     fn write_timeout(&self) -> Duration {
         WRITE_TIMEOUT
+    }
+
+    /// Receives each event from [`ShareState::take_exhausted`], before the change is durable. The
+    /// default discards it.
+    fn report_exhausted(&self, event: Exhausted) {
+        let _ = event;
     }
 }
 
@@ -147,6 +153,9 @@ impl<S: ShareState> Hosted<S> {
         let records = state.take_records();
         if !records.is_empty() {
             self.outbox.store(|mark| Output::Store(mark, records));
+        }
+        for event in state.take_exhausted() {
+            self.host.report_exhausted(event);
         }
         Ok(result)
     }

@@ -1,6 +1,7 @@
-//! Replay, timers and persistence for share state machines.
+//! Replay, timers, persistence and events for share state machines.
 
-use kafka_wire::DecodeError;
+use kafka_wire::{DecodeError, KafkaString};
+use uuid::Uuid;
 
 use crate::{Record, Timestamp};
 
@@ -21,4 +22,29 @@ pub trait ShareState: Default + Send + 'static {
 
     /// Takes the records for all changes since the last call. Store them atomically.
     fn take_records(&mut self) -> Vec<Record>;
+
+    /// Takes an event for each partition in which records have reached the delivery limit since the
+    /// last call. Call this whenever you take the records, and log the events, because no client
+    /// learns of them. Only [`SharePartitions`](super::SharePartitions) has such events.
+    ///
+    /// You may ignore the events. At most one is kept for each group and partition, until that
+    /// partition's state is deleted.
+    fn take_exhausted(&mut self) -> Vec<Exhausted> {
+        Vec::new()
+    }
+}
+
+/// Reports that a share group has archived records because they reached its delivery limit. The
+/// group does not receive these records again.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Exhausted {
+    /// The group's id.
+    pub group: KafkaString,
+    /// The topic's id.
+    pub topic_id: Uuid,
+    /// The partition's index.
+    pub partition: i32,
+    /// The number of archived records.
+    pub count: i64,
 }

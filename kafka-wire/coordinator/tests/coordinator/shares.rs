@@ -1,11 +1,115 @@
-//! Tests uses of share groups that `kafka-broker` does not exercise.
+//! Tests the share state machines and their service, as a custom broker uses them.
 
-use kafka_coordinator::shares::{Offer, SharePartitions, ShareSettings, Wish};
+use kafka_coordinator::shares::{
+    Offer, PartitionId, SharePartitions, ShareSettings, ShareState, Wish,
+};
 use kafka_wire::uuid::Uuid;
+
+const ID: PartitionId = (Uuid::from_u128(1), 0);
+
+/// The group `g` starts at offset 0.
+fn started() -> SharePartitions {
+    let mut partitions = SharePartitions::default();
+    partitions.start_at("g", ID, 0);
+    partitions
+}
+
+/// Acquires the three records from `first` on for the member `m`, with a limit of one delivery.
+/// Returns the delivery count of each acquired range.
+fn acquire(partitions: &mut SharePartitions, first: i64, response_id: Option<u64>) -> Vec<i16> {
+    let mut offer = Offer::default();
+    offer.from = first;
+    offer.batches.push(first..first + 3);
+    let mut wish = Wish::default();
+    wish.member = "m".into();
+    wish.max_records = 3;
+    wish.batch_size = 3;
+    wish.response_id = response_id;
+    let mut settings = ShareSettings::default();
+    settings.delivery_count_limit = 1;
+
+    let ranges = partitions.acquire("g", ID, &wish, &offer, &settings);
+    ranges.iter().map(|range| range.delivery_count).collect()
+}
+
+/// Takes the events, which must all be for the group `g` and `ID`, and returns their counts.
+fn exhausted(partitions: &mut SharePartitions) -> Vec<i64> {
+    let events = partitions.take_exhausted();
+    assert!(events.iter().all(|it| it.group == "g" && (it.topic_id, it.partition) == ID));
+    events.iter().map(|event| event.count).collect()
+}
+
+fn expire_locks(partitions: &mut SharePartitions) {
+    partitions.advance(partitions.deadline().unwrap());
+}
+
+#[test]
+fn records_that_reach_the_delivery_limit_are_reported_once() {
+    let mut partitions = started();
+    acquire(&mut partitions, 0, None);
+    assert_eq!(exhausted(&mut partitions), [0; 0]);
+
+    expire_locks(&mut partitions);
+    partitions.take_records();
+    assert_eq!(exhausted(&mut partitions), [3]);
+    assert_eq!(exhausted(&mut partitions), [0; 0]);
+}
+
+#[test]
+fn untaken_events_are_merged_and_deleted_with_their_partition() {
+    let mut partitions = started();
+    let exhaust = |partitions: &mut SharePartitions, first| {
+        acquire(partitions, first, None);
+        partitions.release(("g", "m"), ID);
+    };
+    (0..100).for_each(|batch| exhaust(&mut partitions, 3 * batch));
+    assert_eq!(exhausted(&mut partitions), [300]);
+
+    exhaust(&mut partitions, 300);
+    partitions.delete("g", |_| true);
+    assert_eq!(exhausted(&mut partitions), [0; 0]);
+}
+
+#[cfg(feature = "server")]
+#[tokio::test(start_paused = true)]
+async fn service_reports_exhausted_records_from_requests_and_timers() {
+    use kafka_coordinator::shares::{Exhausted, ShareHost, ShareService};
+    use kafka_coordinator::{Record, Timestamp, Write};
+    use tokio::sync::mpsc;
+    use tokio::time::Instant;
+
+    struct Host(mpsc::UnboundedSender<i64>, Instant);
+    impl ShareHost for Host {
+        fn store(&self, _: Vec<Record>) -> Write {
+            Write::done()
+        }
+
+        fn now(&self) -> Timestamp {
+            self.1.elapsed().as_millis().try_into().unwrap()
+        }
+
+        fn report_exhausted(&self, event: Exhausted) {
+            self.0.send(event.count).unwrap();
+        }
+    }
+
+    let (sender, mut counts) = mpsc::unbounded_channel();
+    let service = ShareService::new(Host(sender, Instant::now()));
+    service.replace(Some(started()));
+    service.with(|partitions, _| acquire(partitions, 0, None)).unwrap();
+    service.with(|partitions, _| partitions.release(("g", "m"), ID)).unwrap();
+    assert_eq!(counts.try_recv(), Ok(3));
+
+    service.with(|partitions, _| acquire(partitions, 3, None)).unwrap();
+    assert!(counts.is_empty());
+    tokio::select! {
+        error = service.run() => panic!("{error}"),
+        count = counts.recv() => assert_eq!(count, Some(3)),
+    }
+}
 
 #[test]
 fn hidden_ranges_are_not_acquired_in_any_order() {
-    let id = (Uuid::from_u128(1), 0);
     let sorted = vec![0..1, 1..4, 6..7];
     let reversed = vec![6..7, 1..4, 0..1];
     let nested = vec![0..4, 1..2, 1..2, 6..7];
@@ -18,10 +122,8 @@ fn hidden_ranges_are_not_acquired_in_any_order() {
             let mut wish = Wish::default();
             wish.max_records = 100;
             wish.batch_size = batch_size;
-            let mut partitions = SharePartitions::default();
-            partitions.start_at("g", id, 0);
 
-            let ranges = partitions.acquire("g", id, &wish, &offer, &ShareSettings::default());
+            let ranges = started().acquire("g", ID, &wish, &offer, &ShareSettings::default());
             let offsets = ranges.iter().flat_map(|range| range.first_offset..=range.last_offset);
             assert_eq!(Vec::from_iter(offsets), [4, 5, 7], "{:?}, {batch_size}", offer.hidden);
         }
