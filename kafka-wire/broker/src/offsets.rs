@@ -142,7 +142,7 @@ impl Broker {
         }
         let service = self.0.groups.of(group).await.map_err(failure)?;
         let response = service.ask_as_host(TOPIC_ID_VERSION, request).await;
-        response.ok_or(ErrorCode::NOT_COORDINATOR).and_then(R::try_from).map_err(failure)
+        response.and_then(R::try_from).map_err(failure)
     }
 }
 

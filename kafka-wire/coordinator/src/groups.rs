@@ -373,10 +373,9 @@ impl<T> Groups<T> {
         Some(offsets.committed.get(&(topic.into(), partition))?.value.offset)
     }
 
-    /// Iterates over the group, topic, partition and value of every [`committed`](Self::committed)
-    /// offset. Empty after resigning. For `kafka-broker` only, and exempt from the compatibility
-    /// guarantee.
-    #[doc(hidden)]
+    /// Iterates over the group id, topic name, partition index and offset of every
+    /// [`committed`](Self::committed) offset, for example to compute consumer lag. The order is
+    /// unspecified. A coordinator that has resigned yields nothing.
     pub fn all_committed(&self) -> impl Iterator<Item = (&KafkaString, &KafkaString, i32, i64)> {
         self.coordinator.groups.iter().filter(|_| !self.resigned).flat_map(|(id, group)| {
             let offsets = group.offsets.committed.iter();

@@ -9,6 +9,10 @@
 //! fails, discard the state machine and replay the log into a new one. After every replay into
 //! [`ShareGroups`], call [`ShareGroups::resume`], or dead members keep their partitions forever.
 //!
+//! To deliver records, [`acquire`](SharePartitions::acquire) them with a [`Wish::response_id`] and
+//! wait until the response can be sent. Then call [`mark_sent`](SharePartitions::mark_sent) and
+//! respond, or [`withdraw`](SharePartitions::withdraw) the records if you cannot respond.
+//!
 //! With the `server` feature, `ShareService` stores the records, delays the responses and fires the
 //! timers on tokio. It neither replays nor resumes, so do both before you call its `replace`.
 

@@ -6,7 +6,7 @@ use std::{fmt, io};
 
 use kafka_wire::messages::{TxnOffsetCommitRequest, TxnOffsetCommitResponse};
 use kafka_wire::server::{Answer, Context, Handle, Reply};
-use kafka_wire::{ApiKey, ErrorCode, Request};
+use kafka_wire::{ApiKey, ApiVersion, ErrorCode, Request};
 use tokio::sync::oneshot;
 
 use crate::driver::{Driver, Job, Machine, Write, monotonic_now, size};
@@ -176,19 +176,25 @@ impl GroupService {
         async { receiver.await.map_err(|_| ErrorCode::NOT_COORDINATOR) }
     }
 
-    /// Submits an in-process request, bypassing authorization. For the broker and test cluster
-    /// only, and exempt from the compatibility guarantee.
-    #[doc(hidden)]
+    /// Submits a request of the given `version` for the broker itself, which needs no connection.
+    /// The response arrives once the request's writes are durable, so [`run`](Self::run) must be
+    /// running. Dropping the future does not cancel the request.
+    ///
+    /// **This skips authorization.** [`GroupHost::admit`] is not called, so check yourself that this
+    /// node coordinates the group. For a client's request, use [`call`](Self::call).
+    ///
+    /// # Errors
+    /// `NOT_COORDINATOR` if the coordinator drops the request. Other errors are in the response.
     pub fn ask_as_host(
         &self,
-        version: kafka_wire::ApiVersion,
+        version: ApiVersion,
         request: GroupRequest,
-    ) -> impl Future<Output = Option<GroupResponse>> + Send + use<> {
+    ) -> impl Future<Output = Result<GroupResponse, ErrorCode>> + Send + use<> {
         let (sender, receiver) = oneshot::channel();
         let client = Client::new("", "");
         self.with(|groups, now| groups.handle(now, Waiter(sender), &client, version, request));
         self.flush();
-        async { receiver.await.ok() }
+        async { receiver.await.map_err(|_| ErrorCode::NOT_COORDINATOR) }
     }
 
     fn submit(

@@ -158,6 +158,8 @@ impl SharePartitions {
 
     /// Acquires records for the member named in `wish`, by locking available records from the
     /// batches in `offer`. Returns the acquired offset ranges in order.
+    ///
+    /// Set [`Wish::response_id`], so that a response that is never sent does not use up a delivery.
     pub fn acquire(
         &mut self,
         group: &str,
@@ -199,9 +201,16 @@ impl SharePartitions {
         self.change(group, id, |partition| partition.window.release(|lock| lock.member == member));
     }
 
-    /// Counts the delivery of the `count` records that were acquired for `response`, and returns
-    /// `true`. If the member no longer holds all of them, withdraws the rest and returns `false`.
-    /// Internal API for `kafka-broker`.
+    /// Counts a delivery for the records that were acquired with `response` as their
+    /// [`Wish::response_id`]. `count` is the number of records in the ranges that
+    /// [`acquire`](Self::acquire) returned for this partition and response.
+    ///
+    /// Call this once for each partition, after the last wait and before you write the response.
+    /// If it returns `true`, send the records.
+    ///
+    /// It returns `false` if the member does not hold exactly `count` such records, for example
+    /// because a lock has expired. It then [withdraws](Self::withdraw) those that remain. Omit the
+    /// partition's records from the response, because another member may have them by now.
     #[must_use]
     pub fn mark_sent(&mut self, group: &str, id: PartitionId, response: u64, count: i64) -> bool {
         let is_unsent =
@@ -215,8 +224,10 @@ impl SharePartitions {
         is_held
     }
 
-    /// Makes the records that were acquired for `response` available again, with their previous
-    /// delivery counts. Internal API for `kafka-broker`.
+    /// Releases the records that were acquired with `response` as their [`Wish::response_id`], and
+    /// restores their previous delivery counts. Call this instead of
+    /// [`mark_sent`](Self::mark_sent) if the response will not carry them. It does not affect
+    /// records that are already marked as sent.
     pub fn withdraw(&mut self, group: &str, id: PartitionId, response: u64) {
         self.change(group, id, |it| it.window.release(|lock| lock.unsent == Some(response)));
     }

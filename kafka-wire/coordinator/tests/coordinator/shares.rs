@@ -44,6 +44,48 @@ fn expire_locks(partitions: &mut SharePartitions) {
 }
 
 #[test]
+fn unsent_response_does_not_use_up_a_delivery() {
+    let endings: [fn(&mut SharePartitions); 3] = [
+        |partitions| partitions.withdraw("g", ID, 7),
+        |partitions| partitions.release(("g", "m"), ID),
+        expire_locks,
+    ];
+    let mut partitions = started();
+    for end in endings {
+        assert_eq!(acquire(&mut partitions, 0, Some(7)), [1]);
+        end(&mut partitions);
+        assert!(!partitions.mark_sent("g", ID, 7, 3));
+    }
+    assert_eq!(acquire(&mut partitions, 0, Some(8)), [1]);
+    assert_eq!(exhausted(&mut partitions), [0; 0]);
+}
+
+#[test]
+fn sent_response_uses_up_a_delivery_of_only_its_own_records() {
+    let mut partitions = started();
+    acquire(&mut partitions, 0, Some(7));
+    acquire(&mut partitions, 3, Some(8));
+    assert!(partitions.mark_sent("g", ID, 7, 3));
+    partitions.withdraw("g", ID, 7);
+    assert_eq!(partitions.progress("g", ID).unwrap().acquired, 6);
+
+    expire_locks(&mut partitions);
+    assert_eq!(exhausted(&mut partitions), [3]);
+    assert_eq!(acquire(&mut partitions, 3, None), [1]);
+}
+
+#[test]
+fn mark_sent_withdraws_the_records_if_the_count_differs() {
+    let mut partitions = started();
+    for count in [i64::MIN, 0, 2, 4, i64::MAX] {
+        assert_eq!(acquire(&mut partitions, 0, Some(7)), [1]);
+        assert!(!partitions.mark_sent("unknown", ID, 7, count));
+        assert!(!partitions.mark_sent("g", ID, 7, count));
+        assert_eq!(partitions.progress("g", ID).unwrap().acquired, 0);
+    }
+}
+
+#[test]
 fn records_that_reach_the_delivery_limit_are_reported_once() {
     let mut partitions = started();
     acquire(&mut partitions, 0, None);

@@ -158,7 +158,7 @@ impl Cluster {
         request: impl Into<GroupRequest>,
     ) -> Option<R> {
         let service = self.call(self.controls.groups_of(group))?;
-        self.call(service.ask_as_host(version, request.into()))?.try_into().ok()
+        self.call(service.ask_as_host(version, request.into())).ok()?.try_into().ok()
     }
 
     /// Waits until `view` returns `Ok`. An `Err` from `view` describes the current state, and

@@ -55,7 +55,7 @@ pub(super) fn names(state: &State) -> Vec<String> {
     for service in state.cluster.call(state.controls().all_groups()) {
         let listed =
             state.cluster.call(service.ask_as_host(0, ListGroupsRequest::default().into()));
-        let listed = listed.and_then(|response| ListGroupsResponse::try_from(response).ok());
+        let listed = listed.and_then(ListGroupsResponse::try_from);
         names.extend(
             listed
                 .iter()

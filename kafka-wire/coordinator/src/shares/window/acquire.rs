@@ -22,8 +22,16 @@ pub struct Wish {
     /// Whether `max_records` is a strict limit (KIP-1206). If not, the last batch is acquired in
     /// full.
     pub is_exact: bool,
-    /// A unique id for the response that will carry the records. If it is set, the delivery counts
-    /// only after `SharePartitions::mark_sent`. Internal API for `kafka-broker`.
+    /// An id for the response that will carry the records, such as the value of a counter. No other
+    /// unsent response may have the same id.
+    ///
+    /// With an id, the delivery counts only once you call
+    /// [`mark_sent`](crate::shares::SharePartitions::mark_sent). If you
+    /// [`withdraw`](crate::shares::SharePartitions::withdraw) the records or their locks end first,
+    /// they keep their previous delivery counts.
+    ///
+    /// With `None`, the delivery counts immediately. Responses that are never sent can then use up
+    /// the delivery limit, which archives records that no member has seen.
     pub response_id: Option<u64>,
 }
 

@@ -17,7 +17,8 @@ pub enum Checked {
     /// The batch is new. Append it.
     Next,
     /// The batch is a duplicate. Do not append it; respond with the original's offset and
-    /// timestamp.
+    /// timestamp. For a transactional batch, first check
+    /// [`PartitionProducers::is_in_open_transaction`].
     Repeated {
         /// The offset of the first record in the original batch.
         base_offset: i64,
@@ -107,7 +108,16 @@ impl PartitionProducers {
     }
 
     /// Whether the producer's batch at `offset` belongs to its open transaction, taking in-flight
-    /// writes into account. Only for `kafka-broker`.
+    /// writes into account. Returns `false` for an unknown producer.
+    ///
+    /// Call this when [`check`](Self::check) returns [`Checked::Repeated`] for a transactional
+    /// batch, with the `base_offset` from that result. If it returns `false`, the original's
+    /// transaction has ended, so the batch may not be a retry: after an abort, librdkafka and
+    /// KafkaJS can reuse sequence numbers for new records. Acknowledging the batch would lose those
+    /// records.
+    ///
+    /// Reject the batch with `UNKNOWN_PRODUCER_ID`, which makes librdkafka abort and bump its epoch.
+    /// `OUT_OF_ORDER_SEQUENCE_NUMBER` would be fatal to it.
     #[must_use]
     pub fn is_in_open_transaction(&self, producer_id: i64, offset: i64) -> bool {
         let open_since = self.ahead(producer_id).and_then(|producer| producer.open_since);

@@ -247,12 +247,12 @@ async fn run_reports_an_unencodable_record_but_not_an_explicit_resignation() {
 
     // An unreported failure does not outlive its coordinator.
     service.replace(groups(0));
-    send().await;
+    let _ = send().await;
     service.replace(groups(0));
     run().await.unwrap_err();
 
     service.with(|groups, _| groups.resign());
-    send().await;
+    let _ = send().await;
     run().await.unwrap_err();
 }
 
@@ -285,4 +285,29 @@ async fn admit_receives_the_api_of_a_delegated_request() {
         let request = HeartbeatRequest { group_id: group.into(), ..Default::default() };
         assert_eq!(client.send(&request).await.unwrap().error_code, code);
     }
+}
+
+#[tokio::test]
+async fn host_commits_without_authorization_and_lists_all_offsets() {
+    let service = GroupService::new(groups(0), Host::default());
+    let commit_as_host = async |group, offset| {
+        let response = service.ask_as_host(9, commit(group, 0, offset, "").into()).await?;
+        OffsetCommitResponse::try_from(response).map(|it| it.topics[0].partitions[0].error_code)
+    };
+    let all = || {
+        service.with(|groups, _| {
+            let line = |(group, topic, index, offset)| format!("{group} {topic}-{index} {offset}");
+            let mut lines = Vec::from_iter(groups.all_committed().map(line));
+            lines.sort();
+            lines
+        })
+    };
+
+    assert_eq!(commit_as_host("g", 5).await, Ok(ErrorCode::NONE));
+    assert_eq!(commit_as_host("read-only", 6).await, Ok(ErrorCode::NONE));
+    assert_eq!(all(), ["g t0-0 5", "read-only t0-0 6"]);
+
+    service.with(|groups, _| groups.resign());
+    assert_eq!(commit_as_host("g", 7).await, Ok(ErrorCode::NOT_COORDINATOR));
+    assert_eq!(all(), [""; 0]);
 }

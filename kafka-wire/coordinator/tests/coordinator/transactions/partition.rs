@@ -91,6 +91,27 @@ fn enforces_sequence_order_and_deduplicates_the_last_five_batches() {
 }
 
 #[test]
+fn batch_leaves_the_open_transaction_as_soon_as_its_marker_is_in_flight() {
+    let mut p = Partition::new(10);
+    assert!(!p.producers.is_in_open_transaction(A.id, 0));
+    p.send(A, 0, Some(V1)).unwrap();
+    assert!(p.producers.is_in_open_transaction(A.id, 0));
+
+    p.producers.check_marker(&marker(A, false), 1, START).unwrap();
+    assert!(!p.producers.is_in_open_transaction(A.id, 0));
+    p.producers.roll_back(START);
+    assert!(p.producers.is_in_open_transaction(A.id, 0));
+
+    p.mark(marker(A, false)).unwrap();
+    assert_eq!(p.send(A, 1, Some(V1)), Ok(Next));
+    assert_eq!(p.send(A, 0, Some(V1)), Ok(repeated(0)));
+    assert_eq!(
+        [0, 2].map(|offset| p.producers.is_in_open_transaction(A.id, offset)),
+        [false, true]
+    );
+}
+
+#[test]
 fn opening_a_transaction_needs_verification_since_the_last_marker() {
     let mut p = Partition::new(10);
     let late = batch(A, 0, true);

@@ -187,7 +187,9 @@ impl Node {
         let offset = partition.end();
         let checked = partition.producers.check(&batch, offset, verification)?;
         if let Checked::Repeated { base_offset, .. } = checked {
-            return Ok(base_offset);
+            let is_retry = !batch.is_transactional()
+                || partition.producers.is_in_open_transaction(batch.producer_id(), base_offset);
+            return if is_retry { Ok(base_offset) } else { Err(ErrorCode::UNKNOWN_PRODUCER_ID) };
         }
 
         batch.set_base_offset(offset);
@@ -263,6 +265,23 @@ async fn run_until_resigned(service: &GroupService) -> std::io::Error {
         biased;
         error = service.run() => error,
         () = resigned => std::io::Error::other("the group coordinator resigned"),
+    }
+}
+
+use kafka_coordinator::groups::offset_fetch_error;
+use kafka_wire::messages::offset_fetch::*;
+
+/// Serves OffsetFetch while there is no group coordinator.
+struct Loading;
+
+impl Handle<OffsetFetchRequest> for Loading {
+    async fn handle(
+        &self,
+        request: OffsetFetchRequest,
+        context: &Context,
+    ) -> Reply<OffsetFetchResponse> {
+        let code = ErrorCode::COORDINATOR_LOAD_IN_PROGRESS;
+        Ok(Answer::now(offset_fetch_error(request, context.version(), code)))
     }
 }
 

@@ -35,6 +35,19 @@ fn read_committed(broker: &Broker) -> (i64, Vec<i64>) {
     (end, data.aborted_transactions.unwrap().iter().map(|it| it.first_offset).collect())
 }
 
+fn init_request() -> InitProducerIdRequest {
+    InitProducerIdRequest {
+        transactional_id: Some("t".into()),
+        transaction_timeout_ms: 60_000,
+        ..Default::default()
+    }
+}
+
+async fn init_producer(client: &mut Client<DuplexStream>) -> Producer {
+    let response = client.send_at(&init_request(), 4).await.unwrap();
+    Producer { id: response.producer_id, epoch: response.producer_epoch }
+}
+
 async fn produce(
     client: &mut Client<DuplexStream>,
     producer: Producer,
@@ -97,17 +110,11 @@ async fn offset_for_an_auto_created_topic_survives_a_reload() {
 async fn records_and_offsets_become_visible_only_on_commit() {
     let (server, broker, offsets) = start();
     let mut client = Client::new(stream(&server).0, None);
-    let init = InitProducerIdRequest {
-        transactional_id: Some("t".into()),
-        transaction_timeout_ms: 60_000,
-        ..Default::default()
-    };
 
     for (commits, first, before, aborted) in [(true, 0, None, vec![]), (false, 2, Some(7), vec![2])]
     {
-        let response = client.send_at(&init, 4).await.unwrap();
-        let (producer_id, producer_epoch) = (response.producer_id, response.producer_epoch);
-        let producer = Producer { id: producer_id, epoch: producer_epoch };
+        let producer = init_producer(&mut client).await;
+        let Producer { id: producer_id, epoch: producer_epoch } = producer;
 
         // In the first protocol, the producer must add the partition itself.
         assert_eq!(produce(&mut client, producer, 10).await.0, ErrorCode::INVALID_TXN_STATE);
@@ -141,6 +148,42 @@ async fn records_and_offsets_become_visible_only_on_commit() {
 }
 
 #[tokio::test]
+async fn batch_that_reuses_aborted_sequence_numbers_is_rejected() {
+    let mut client = Client::new(stream(&start().0).0, None);
+    let producer = init_producer(&mut client).await;
+    assert_eq!(produce(&mut client, producer, 12).await, (ErrorCode::NONE, 0));
+
+    // An abort below version 5 keeps the producer's epoch.
+    let abort = EndTxnRequest {
+        transactional_id: "t".into(),
+        producer_id: producer.id,
+        producer_epoch: producer.epoch,
+        committed: false,
+        ..Default::default()
+    };
+    assert_eq!(client.send_at(&abort, 3).await.unwrap().error_code, ErrorCode::NONE);
+    assert_eq!(produce(&mut client, producer, 12).await, (ErrorCode::UNKNOWN_PRODUCER_ID, -1));
+}
+
+#[tokio::test]
+async fn offset_fetch_before_the_first_load_lists_each_partition() {
+    #[derive(KafkaMessage)]
+    #[kafka(requests)]
+    enum LoadingApi {
+        OffsetFetch(OffsetFetchRequest),
+    }
+    let mut client = Client::new(stream(&Server::new::<LoadingApi, _>(Loading)).0, None);
+
+    let topic = OffsetFetchRequestTopic { partition_indexes: vec![0], ..Default::default() };
+    let request = OffsetFetchRequest { topics: Some(vec![topic]), ..Default::default() };
+    for version in 1..8 {
+        let response = client.send_at(&request, version).await.unwrap();
+        let code = response.topics[0].partitions[0].error_code;
+        assert_eq!(code, ErrorCode::COORDINATOR_LOAD_IN_PROGRESS);
+    }
+}
+
+#[tokio::test]
 async fn producer_gets_retriable_errors_without_a_coordinator() {
     let (_, broker, offsets) = start();
     let host = Host { broker: broker.clone(), offsets, state: Arc::default() };
@@ -160,13 +203,7 @@ async fn producer_gets_retriable_errors_without_a_coordinator() {
 async fn abort_marker_during_a_group_reload_reaches_the_new_coordinator() {
     let (server, broker, offsets) = start();
     let mut client = Client::new(stream(&server).0, None);
-    let init = InitProducerIdRequest {
-        transactional_id: Some("t".into()),
-        transaction_timeout_ms: 60_000,
-        ..Default::default()
-    };
-    let response = client.send_at(&init, 4).await.unwrap();
-    let producer = Producer { id: response.producer_id, epoch: response.producer_epoch };
+    let producer = init_producer(&mut client).await;
     assert_eq!(commit_offset(&mut client, producer, 50, 5).await, ErrorCode::NONE);
 
     broker.groups.with(|groups, _| groups.resign());
@@ -178,10 +215,10 @@ async fn abort_marker_during_a_group_reload_reaches_the_new_coordinator() {
     }
 
     // InitProducerId aborts the open transaction, and succeeds once its marker is written.
-    client.send_at(&init, 4).await.unwrap();
+    client.send_at(&init_request(), 4).await.unwrap();
     broker.groups.replace(loaded);
     tokio::time::sleep(std::time::Duration::from_secs(10)).await;
-    assert_eq!(client.send_at(&init, 4).await.unwrap().error_code, ErrorCode::NONE);
+    assert_eq!(client.send_at(&init_request(), 4).await.unwrap().error_code, ErrorCode::NONE);
 
     // The producer's next commit finds no pending offset.
     broker.groups.with(|groups, _| groups.end_transaction(producer.id, true));
