@@ -50,7 +50,8 @@
 //! [`ValidationOptions::validate`] returns either the [`ValidatedBatch`] to store or the error code
 //! that Kafka would return. `PartitionProducers` from `kafka-coordinator` checks the sequence
 //! numbers of idempotent producers and detects duplicate batches. A [`BatchIndex`] finds stored
-//! batches by offset and by timestamp.
+//! batches by offset and by timestamp. To compact a stored batch, use [`BatchRecords::retain`] and
+//! [`RecordBatch::without_records`].
 //!
 //! # Codecs
 //!

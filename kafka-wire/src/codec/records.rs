@@ -61,8 +61,9 @@ impl Records {
         self.len() == 0
     }
 
-    /// Creates records from several buffers without copying them. The buffers are concatenated only
-    /// if the records are read. Internal API for `kafka-broker`.
+    /// Creates records whose bytes are the concatenation of `parts`, without copying or checking
+    /// them. Use it to respond to a fetch from several stored blocks. A server sends large parts
+    /// without a copy. The parts are concatenated only if the records are read.
     #[cfg(feature = "server")]
     #[must_use]
     pub fn from_parts(mut parts: Vec<Bytes>) -> Self {

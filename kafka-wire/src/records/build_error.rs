@@ -92,6 +92,9 @@ pub enum BuildErrorKind {
         /// The codec's error message.
         reason: &'static str,
     },
+    /// A record of the batch that is being rebuilt cannot be decoded. Iterating over the batch's
+    /// records returns the reason.
+    MalformedRecord,
 }
 
 impl fmt::Display for BuildErrorKind {
@@ -139,6 +142,7 @@ impl fmt::Display for BuildErrorKind {
                 write!(f, "level {level} is outside the range for {compression}, {least} to {most}")
             }
             Self::Compress { compression, reason } => write!(f, "{compression}: {reason}"),
+            Self::MalformedRecord => f.write_str("the original record cannot be decoded"),
         }
     }
 }

@@ -13,6 +13,7 @@ mod codecs;
 mod committed;
 #[path = "../../support/committed.rs"]
 mod committed_support;
+mod compaction;
 #[path = "../../support/compressed_record.rs"]
 mod compressed_record;
 mod corrupt_output;

@@ -133,7 +133,7 @@ impl RecordFilter {
             }
 
             // Keep the header of the last batch in the pass, so that consumers can advance past it.
-            filtered.remove(&batch, batch.without_records());
+            filtered.remove(&batch, batch.without_records()?);
             if self.is_last_of_producer(&batch) || batch.last_offset() + 1 == offsets.end {
                 filtered.keep_header();
             }

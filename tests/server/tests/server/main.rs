@@ -15,6 +15,7 @@ mod limits;
 mod memory;
 mod nested_enums;
 mod read_ahead;
+mod record_parts;
 mod schedules;
 #[path = "../../../support/seeded.rs"]
 mod seeded;
