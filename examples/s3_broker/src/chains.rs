@@ -44,10 +44,12 @@ use url::Url;
 use self::folder::Folder;
 pub use self::log::S3Log;
 use crate::bucket::{Bucket, Listing};
+use crate::prefix::{CHAINS_PROBE, require_chains};
 
 /// A store that keeps each log as a chain of objects, in its own directory under one prefix.
 ///
-/// For a new prefix, [`SlateStore`](crate::SlateStore) needs far fewer requests.
+/// It opens only a prefix that already has this format. For a new prefix, use
+/// [`SlateStore`](crate::SlateStore), which needs far fewer requests and supports compaction.
 #[derive(Debug, Clone)]
 pub struct S3Store {
     root: Folder,
@@ -64,17 +66,19 @@ impl S3Store {
         Self::new(objects, prefix, listing).await
     }
 
-    /// Creates a store under `prefix` in `objects`.
+    /// Opens the store under `prefix` in `objects`.
     ///
     /// # Errors
-    /// Fails if the object store is not writable or does not support conditional writes.
+    /// Fails if the prefix is new or has the SlateDB format, or if the object store is not writable
+    /// or does not support conditional writes.
     pub async fn new(
         objects: Arc<dyn ObjectStore>,
         prefix: Path,
         listing: Listing,
     ) -> Result<Self, StoreError> {
         let bucket = Bucket { objects, prefix };
-        bucket.check_conditions("conditional-writes.probe").await?;
+        require_chains(&bucket).await?;
+        bucket.check_conditions(CHAINS_PROBE).await?;
         Ok(Self { root: Folder { bucket, listing } })
     }
 }

@@ -1,8 +1,8 @@
 //! `kafka-broker` stores for S3 and any other backend of the `object_store` crate.
 //!
 //! Use [`SlateStore`] for a new prefix: it batches the writes of all logs into shared PUT requests.
-//! [`S3Store`] opens a prefix in the [older format](has_chains), which has one chain of objects per
-//! log.
+//! [`S3Store`] opens an existing prefix in the [older format](has_chains), which has one chain of
+//! objects per log.
 
 mod bucket;
 mod chains;

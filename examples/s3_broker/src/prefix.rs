@@ -18,6 +18,9 @@ use crate::bucket::Bucket;
 /// prefix.
 const MARKER: &str = "metadata/0000000000000000000-0000000000";
 const CHAINS: &str = "kfk1";
+/// The object with which the chain format tests conditional writes. It is never deleted, so it
+/// identifies a prefix in that format that has no metadata log, such as one tier of a larger store.
+pub const CHAINS_PROBE: &str = "conditional-writes.probe";
 /// The format marker's contents for a SlateDB prefix. Upgrading to a SlateDB version that cannot
 /// read 0.18.0's data requires a migration and a new marker text.
 const SLATE: &str = "kfk2: s3_broker's format 2, on SlateDB 0.18.0\n";
@@ -25,6 +28,11 @@ const SLATE: &str = "kfk2: s3_broker's format 2, on SlateDB 0.18.0\n";
 /// The maximum number of objects that startup lists when it searches for broker data in a prefix
 /// that has no format marker. A limit is needed because the prefix could be an entire bucket.
 const MAX_LISTED: usize = 10_000;
+
+enum Format {
+    Chains,
+    Slate,
+}
 
 /// Returns whether `url` contains data in the chain format, which only [`S3Store`](crate::S3Store)
 /// can open.
@@ -34,6 +42,26 @@ const MAX_LISTED: usize = 10_000;
 pub async fn has_chains(url: &Url) -> Result<bool, StoreError> {
     let marker = marker(&Bucket::connect(url)?.0).await?;
     Ok(marker.is_some_and(|marker| marker.starts_with(CHAINS.as_bytes())))
+}
+
+/// Checks that the prefix already uses the chain format. Writes nothing.
+pub async fn require_chains(bucket: &Bucket) -> Result<(), StoreError> {
+    let format = match bucket.get(MARKER).await? {
+        Some(marker) if marker.starts_with(b"kfk2") => Some(Format::Slate),
+        Some(_) => Some(Format::Chains),
+        None if bucket.get(CHAINS_PROBE).await?.is_some() => Some(Format::Chains),
+        None => listed_format(bucket).await?,
+    };
+    match format {
+        Some(Format::Chains) => Ok(()),
+        Some(Format::Slate) => {
+            Err(StoreError::failed("the prefix uses the SlateDB format; open it with SlateStore"))
+        }
+        None => Err(StoreError::failed(
+            "the prefix has no data in the chain format, and S3Store cannot create it; \
+             use SlateStore for a new prefix",
+        )),
+    }
 }
 
 /// Checks that the prefix uses the SlateDB format, and writes the marker if the prefix is new.
@@ -135,19 +163,23 @@ async fn marker(bucket: &Bucket) -> Result<Option<Bytes>, StoreError> {
     if let Some(marker) = bucket.get(MARKER).await? {
         return Ok(Some(marker));
     }
+    if listed_format(bucket).await?.is_none() {
+        return Ok(None);
+    }
+    // Another broker may have started since the first GET.
+    bucket.get(MARKER).await?.map(Some).ok_or_else(|| lost(bucket, MARKER))
+}
 
+/// Searches the prefix for broker data, and returns the format of the first such object.
+async fn listed_format(bucket: &Bucket) -> Result<Option<Format>, StoreError> {
     let mut listed = bucket.objects.list(Some(&bucket.prefix)).take(MAX_LISTED);
     while let Some(object) = listed.try_next().await? {
         let key = object.location;
         let parts: Vec<_> = key.prefix_match(&bucket.prefix).into_iter().flatten().collect();
-        let is_ours = match &parts.iter().map(AsRef::as_ref).collect::<Vec<&str>>()[..] {
-            ["slatedb", _, _] => true,
-            [_log, place] => is_place(place),
-            _ => false,
-        };
-        if is_ours {
-            // Another broker may have started since the first GET.
-            return bucket.get(MARKER).await?.map(Some).ok_or_else(|| lost(bucket, MARKER));
+        match &parts.iter().map(AsRef::as_ref).collect::<Vec<&str>>()[..] {
+            ["slatedb", _, _] => return Ok(Some(Format::Slate)),
+            [_log, place] if is_place(place) => return Ok(Some(Format::Chains)),
+            _ => {}
         }
     }
     Ok(None)

@@ -9,7 +9,7 @@ use object_store::path::Path;
 use s3_broker::{Listing, Options, S3Store, SlateStore};
 use url::Url;
 
-use crate::network::{Network, block, filled, name};
+use crate::network::{Network, block, create_chains, create_chains_at, filled, name};
 
 async fn check<S: Store>(first: S, second: S, rounds: u32) {
     let mut options = CheckOptions::default();
@@ -27,6 +27,7 @@ fn quick() -> Options {
 /// Checks both stores, each under a separate prefix.
 async fn check_url(url: Url) {
     let below = |name| format!("{url}/{name}").parse::<Url>().unwrap();
+    create_chains_at(&below("chains")).await;
     let chains = async || S3Store::connect(&below("chains")).await.unwrap();
     check(chains().await, chains().await, 4).await;
     let slate = async || SlateStore::connect(&below("slate"), quick()).await.unwrap();
@@ -56,6 +57,7 @@ async fn stores_pass_conformance_on_s3() {
 #[tokio::test]
 async fn rejects_object_store_without_conditional_writes() {
     let network = Arc::new(Network { ignores_conditions: true, ..Default::default() });
+    create_chains(&network.memory, Path::default()).await;
     let error = S3Store::new(network, Path::default(), Listing::Sorted).await.unwrap_err();
     assert_eq!(error.to_string(), "the object store has no conditional writes (If-None-Match)");
 }

@@ -12,8 +12,11 @@ use kafka_broker::{Block, Log, LogName, Store};
 use object_store::memory::InMemory;
 use object_store::path::Path;
 use object_store::*;
-use s3_broker::{Listing, Options, S3Store, SlateStore};
+use s3_broker::{Listing, Options, S3Store, SlateStore, has_chains};
 use tokio::sync::oneshot;
+use url::Url;
+
+pub const CHAINS_PROBE: &str = "conditional-writes.probe";
 
 /// What happens to the next conditional put.
 #[derive(Debug)]
@@ -80,6 +83,7 @@ pub struct Network {
 
 impl Network {
     pub async fn store(self: &Arc<Self>) -> S3Store {
+        create_chains(&self.memory, Path::default()).await;
         S3Store::new(self.clone(), Path::default(), Listing::Sorted).await.unwrap()
     }
 
@@ -118,6 +122,19 @@ impl Network {
     pub async fn keys(&self) -> Vec<Path> {
         self.objects(name().as_str()).await.into_iter().map(|entry| entry.location).collect()
     }
+}
+
+/// Creates a prefix in the chain format that has no logs, which the library cannot do.
+pub async fn create_chains(objects: &dyn ObjectStore, prefix: Path) {
+    objects.put(&prefix.join(CHAINS_PROBE), "probe".into()).await.unwrap();
+}
+
+/// Same as [`create_chains`], for a URL.
+pub async fn create_chains_at(url: &Url) {
+    // This call also installs the crypto provider that an S3 client needs.
+    assert!(!has_chains(url).await.unwrap());
+    let (objects, prefix) = parse_url_opts(url, std::env::vars()).unwrap();
+    create_chains(&objects, prefix).await;
 }
 
 /// Small extents, and few ticks in a simulated hour.

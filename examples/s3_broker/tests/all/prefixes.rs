@@ -9,10 +9,12 @@ use std::time::Duration;
 use kafka_broker::{Broker, Config, Log, LogName, Store};
 use object_store::ObjectStoreExt;
 use object_store::path::Path;
-use s3_broker::{Options, S3Store, SlateStore, has_chains};
+use s3_broker::{Listing, Options, S3Store, SlateStore, has_chains};
 use url::Url;
 
-use crate::network::{Network, Rule, block, filled, name, scaled_down};
+use crate::network::{
+    CHAINS_PROBE, Network, Rule, block, create_chains_at, filled, name, scaled_down,
+};
 
 const MARKER: &str = "metadata/0000000000000000000-0000000000";
 
@@ -26,6 +28,7 @@ async fn chain_and_slatedb_stores_reject_each_others_prefix() {
     let directory = tempfile::tempdir().unwrap();
     let url = |name| Url::from_file_path(directory.path().join(name)).unwrap();
 
+    create_chains_at(&url("old")).await;
     let old = S3Store::connect(&url("old")).await.unwrap();
     Broker::open(old, Config::new("127.0.0.1:1")).await.unwrap();
     assert!(has_chains(&url("old")).await.unwrap());
@@ -35,9 +38,32 @@ async fn chain_and_slatedb_stores_reject_each_others_prefix() {
     assert!(!has_chains(&url("new")).await.unwrap());
     SlateStore::connect(&url("new"), Options::default()).await.unwrap();
     assert!(!has_chains(&url("new")).await.unwrap());
-    let chains = S3Store::connect(&url("new")).await.unwrap();
-    let error = chains.open(&LogName::new("metadata").unwrap(), 1).await.unwrap_err();
-    assert!(error.to_string().contains("has a newer format"), "{error}");
+    let error = S3Store::connect(&url("new")).await.unwrap_err();
+    assert_eq!(error.to_string(), "the prefix uses the SlateDB format; open it with SlateStore");
+}
+
+#[tokio::test]
+async fn chain_store_rejects_a_new_prefix_and_writes_nothing() {
+    let network = Arc::<Network>::default();
+    network.memory.put(&"photos/1-2".into(), "not ours".into()).await.unwrap();
+    let error = S3Store::new(network.clone(), Path::default(), Listing::Sorted).await.unwrap_err();
+    assert!(error.to_string().ends_with("use SlateStore for a new prefix"), "{error}");
+    assert_eq!(network.take_cost().puts, 0);
+}
+
+#[tokio::test]
+async fn chain_store_opens_a_prefix_without_its_probe_object() {
+    // Only the metadata log has the format marker.
+    for name in ["metadata", "log"].map(|name| LogName::new(name).unwrap()) {
+        let network = Arc::<Network>::default();
+        let log = network.store().await.open(&name, 1).await.unwrap();
+        log.append(&[block(0..1)]).await.unwrap();
+        network.memory.delete(&CHAINS_PROBE.into()).await.unwrap();
+
+        let store = S3Store::new(network, Path::default(), Listing::Sorted).await.unwrap();
+        let log = store.open(&name, 2).await.unwrap();
+        assert_eq!(log.read(0, 100).await.unwrap(), [block(0..1)]);
+    }
 }
 
 #[tokio::test]
