@@ -1,33 +1,29 @@
 //! Builds an error response for any request.
 
-use alloc::vec::Vec;
-
 use bytes::Bytes;
 
 use crate::api_key::ApiKey;
-use crate::codec::{Codec, Reader, Writer};
+use crate::codec::Codec;
 use crate::error_code::ErrorCode;
-use crate::frame::{RequestFrame, ResponseFrame, SendBuffer, expects_response};
+use crate::frame::{RequestFrame, ResponseFrame, SendBuffer};
 use crate::header::ResponseHeader;
 use crate::message::{KafkaMessage, Request};
 use crate::messages;
 use crate::options::DecodeOptions;
 use crate::requests::ResponseTo;
 use crate::schema::MessageSchema;
-use crate::version::{ApiVersion, VersionRange};
+use crate::version::ApiVersion;
 
 use super::GatewayError;
 use super::counterpart::Counterpart;
-use super::walk::check_version;
 
-mod answer;
 mod asked;
+mod builder;
+mod encode;
 mod error_fields;
 mod rules;
 
-use answer::{Answer, CodePlacement};
-use error_fields::{has_tagged_error, typed_error_code};
-use rules::Rule;
+use encode::Schemas;
 
 /// An error response for a request of any API.
 ///
@@ -103,9 +99,6 @@ pub struct Refusal<'a> {
     /// How long the client must wait before its next request.
     pub throttle_time_ms: i32,
 }
-
-/// The schemas of a request and its response.
-type Schemas = (&'static MessageSchema, &'static MessageSchema);
 
 impl<'a> Refusal<'a> {
     /// Creates an error response with this code and message, and no throttle time.
@@ -216,113 +209,6 @@ impl<'a> Refusal<'a> {
             &body,
             &DecodeOptions::new(),
         )
-    }
-
-    /// Builds the response body with Kafka's schemas if they fit, and otherwise with the given ones.
-    fn body(
-        &self,
-        (request, response): Schemas,
-        counterpart: &Counterpart,
-        version: ApiVersion,
-        body: &[u8],
-        options: &DecodeOptions,
-    ) -> Result<Option<Bytes>, GatewayError> {
-        let key = request.api_key.unwrap_or(-1);
-        let body = Reader::new(body, options);
-        if !expects_response(ApiKey(key), version, &body) {
-            return Ok(None);
-        }
-        check_version(&body, request, version)
-            .and_then(|()| check_version(&body, response, version))
-            .map_err(GatewayError::Decode)?;
-        let body = body.at_version(version, request.is_flexible(version));
-
-        if let Some(kafka_request) = counterpart.request(request, version)
-            && let Some(kafka_response) = counterpart.response(response, version)
-            && !has_tagged_error(&response.root, version)
-        {
-            let kafka = (kafka_request, kafka_response);
-            match self.encode(kafka, true, request.versions, body.clone(), options) {
-                // The custom request may allow a null or a tag that Kafka's schema rejects.
-                Err(GatewayError::Decode(_)) => {}
-                encoded => return encoded.map(Some),
-            }
-        }
-        let is_kafkas = request.is_built_in() && response.is_built_in();
-        self.encode((request, response), is_kafkas, request.versions, body, options).map(Some)
-    }
-
-    /// Encodes the response with the rules for this API and code.
-    fn encode(
-        &self,
-        schemas @ (request, _): Schemas,
-        is_kafkas: bool,
-        versions: VersionRange,
-        body: Reader<'_>,
-        options: &DecodeOptions,
-    ) -> Result<Bytes, GatewayError> {
-        let key = request.api_key.unwrap_or(-1);
-        let mut refusal = *self;
-        if let Some(rules) = rules::denial(key, self.code) {
-            match self.encode_by(rules, schemas, true, versions, body.clone(), options) {
-                Ok((response, CodePlacement::Written)) => return Ok(response),
-                // An idle share consumer lists its partitions only when it opens a session.
-                Ok((_, CodePlacement::NoElements)) if key == ApiKey::SHARE_FETCH.0 => {
-                    refusal.code = ErrorCode::SHARE_SESSION_NOT_FOUND;
-                }
-                // No partition can hold the code, so it goes where any other code does.
-                _ => {}
-            }
-        }
-
-        // Some of Kafka's own error responses have no code, such as DescribeLogDirs 1.
-        let needs_code = self.code.is_error() && !is_kafkas;
-        let rules = rules::rules(key, self.code);
-        Ok(refusal.encode_by(rules, schemas, needs_code, versions, body, options)?.0)
-    }
-
-    fn encode_by(
-        &self,
-        rules: &'static [Rule],
-        (request, response): Schemas,
-        needs_code: bool,
-        versions: VersionRange,
-        body: Reader<'_>,
-        options: &DecodeOptions,
-    ) -> Result<(Bytes, CodePlacement), GatewayError> {
-        let version = body.version();
-        let mut buf = Vec::new();
-        let mut broken = None;
-        let mut placement = CodePlacement::NoField;
-        let written = Writer::append(&mut buf, |writer| {
-            let mut answer = Answer {
-                refusal: *self,
-                rules,
-                writer,
-                version,
-                versions,
-                limit: options.frame_limit(),
-                typed_code: typed_error_code(response, version),
-                needs_code,
-                placement,
-            };
-            let result = answer.message(response, request, body);
-            placement = answer.placement;
-            match result {
-                Ok(()) => Ok(()),
-                Err(GatewayError::Encode(error)) => Err(error.in_message(response, version)),
-                Err(GatewayError::Decode(error)) => {
-                    broken = Some(error.in_message(request, version));
-                    Ok(())
-                }
-                Err(GatewayError::UnknownApi(_)) => Ok(()),
-            }
-        });
-        match (written, broken) {
-            (Err(error), _) => Err(GatewayError::Encode(error)),
-            (Ok(()), Some(error)) => Err(GatewayError::Decode(error)),
-            (Ok(()), None) => Ok((Bytes::from(buf), placement)),
-        }
     }
 }
 

@@ -19,7 +19,8 @@ use crate::gateway::walk::{Encoded, Fields};
 use crate::schema::{DefaultValue, FieldSchema, FieldType, MessageSchema, StructSchema};
 use crate::version::VersionRange;
 
-pub(super) struct Answer<'w> {
+/// Writes the fields of one response body.
+pub(super) struct BodyBuilder<'w> {
     pub(super) refusal: Refusal<'w>,
     pub(super) rules: &'static [Rule],
     pub(super) writer: &'w mut Writer,
@@ -47,7 +48,7 @@ pub(super) enum CodePlacement {
     Written,
 }
 
-impl Answer<'_> {
+impl BodyBuilder<'_> {
     /// Writes the response to a request, given a cursor at its `body`.
     pub(super) fn message(
         &mut self,
@@ -96,57 +97,57 @@ impl Answer<'_> {
         };
         let version = self.version;
         for field in schema.fields.iter().filter(|field| field.is_positional(version)) {
-            self.with_length_encoding_of(field, |answer| {
-                let rule = rule(answer.rules, schema.name, field.schema_name, version);
+            self.with_length_encoding_of(field, |builder| {
+                let rule = rule(builder.rules, schema.name, field.schema_name, version);
                 match (rule, &field.ty) {
-                    (Some(Source::Int(value)), ty) => answer.int(ty, value)?,
-                    (Some(Source::Text(text)), _) => answer.text(text)?,
+                    (Some(Source::Int(value)), ty) => builder.int(ty, value)?,
+                    (Some(Source::Text(text)), _) => builder.text(text)?,
                     (Some(Source::Asked(names)), FieldType::Array(element)) => {
-                        answer.mirror(element, names, NullArray::Empty, request)?;
+                        builder.mirror(element, names, NullArray::Empty, request)?;
                     }
                     (Some(Source::Asked(name)), _) => {
-                        answer.copy_or_default(field, request.field(name)?)?;
+                        builder.copy_or_default(field, request.field(name)?)?;
                     }
                     (Some(Source::CodeIfAny(name)), ty) => {
                         let has_any = request.field(name)?.is_some_and(has_elements);
-                        answer.int(ty, if has_any { answer.refusal.code.0.into() } else { 0 })?;
+                        builder.int(ty, if has_any { builder.refusal.code.0.into() } else { 0 })?;
                     }
-                    (Some(Source::Default | Source::AskedUpTo(..)), _) => answer.default(field)?,
-                    (Some(Source::Empty), _) => answer.writer.put_length(0)?,
-                    (Some(Source::Null), ty) => answer.null_or_default(field, ty)?,
-                    (Some(Source::OwnVersions), _) => answer.own_versions()?,
-                    (None, _) if answer.gets_code(field) => {
-                        answer.placement = CodePlacement::Written;
-                        answer.int(&field.ty, answer.refusal.code.0.into())?;
+                    (Some(Source::Default | Source::AskedUpTo(..)), _) => builder.default(field)?,
+                    (Some(Source::Empty), _) => builder.writer.put_length(0)?,
+                    (Some(Source::Null), ty) => builder.null_or_default(field, ty)?,
+                    (Some(Source::OwnVersions), _) => builder.own_versions()?,
+                    (None, _) if builder.gets_code(field) => {
+                        builder.placement = CodePlacement::Written;
+                        builder.int(&field.ty, builder.refusal.code.0.into())?;
                     }
-                    (None, _) if is_error_message(field) => answer.message_text(field)?,
+                    (None, _) if is_error_message(field) => builder.message_text(field)?,
                     (None, FieldType::Int32)
                         if is_root && field.schema_name == "ThrottleTimeMs" =>
                     {
-                        answer.int(&field.ty, answer.refusal.throttle_time_ms.into())?;
+                        builder.int(&field.ty, builder.refusal.throttle_time_ms.into())?;
                     }
                     (None, FieldType::Array(element))
-                        if !reports_error && needs_error_code(element, answer.version) =>
+                        if !reports_error && needs_error_code(element, builder.version) =>
                     {
-                        let name = request.array_like(field, element, answer.version)?;
+                        let name = request.array_like(field, element, builder.version)?;
                         let name = name.unwrap_or_default();
-                        answer.mirror(element, name, NullArray::Missing, request)?;
+                        builder.mirror(element, name, NullArray::Missing, request)?;
                     }
                     (None, _) if key.is_some_and(|key| core::ptr::eq(key, field)) => {
                         let Asked::Scalar(value) = request else { return Ok(()) };
-                        answer.copy(value.clone())?;
+                        builder.copy(value.clone())?;
                     }
-                    (None, FieldType::Struct(_) | FieldType::Array(_)) => answer.default(field)?,
+                    (None, FieldType::Struct(_) | FieldType::Array(_)) => builder.default(field)?,
                     // Echo only identifiers. A field with an explicit default holds other data.
                     (None, _) if !is_root && !has_default(field) => {
                         let value = request.field(field.schema_name)?;
                         let value = value.filter(|value| value.ty == field.ty);
                         match value.as_ref().is_some_and(Encoded::is_null) {
-                            true => answer.null_or_default(field, &field.ty)?,
-                            false => answer.copy_or_default(field, value)?,
+                            true => builder.null_or_default(field, &field.ty)?,
+                            false => builder.copy_or_default(field, value)?,
                         }
                     }
-                    (None, _) => answer.default(field)?,
+                    (None, _) => builder.default(field)?,
                 }
                 Ok(())
             })?;
@@ -335,7 +336,7 @@ impl Answer<'_> {
                 }
                 let version = self.version;
                 for field in schema.fields.iter().filter(|field| field.is_positional(version)) {
-                    self.with_length_encoding_of(field, |answer| answer.default(field))?;
+                    self.with_length_encoding_of(field, |builder| builder.default(field))?;
                 }
                 if self.writer.is_flexible() {
                     self.writer.put_uvarint(0);
