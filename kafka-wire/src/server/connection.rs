@@ -1,6 +1,5 @@
 //! Drives one connection: starts its requests in order, and writes their responses in order.
 
-use std::collections::VecDeque;
 use std::future::poll_fn;
 use std::io;
 use std::pin::pin;
@@ -9,24 +8,28 @@ use std::task::{Context, Poll, Waker, ready};
 use std::time::Duration;
 
 use ::tokio::io::{AsyncRead, AsyncWrite};
-use ::tokio::time::Instant;
 use bytes::{Buf, Bytes};
 
 use super::authentication::Admitted;
 use super::budget::{Charge, Share};
 use super::config::Config;
 use super::context::Session;
-use super::dispatch::{InFlight, Progress, RequestWaker};
-use super::drain::{Linger, SHORT_LINGER};
-use super::frames::{Frames, api_key_of};
+use super::dispatch::{InFlight, Progress};
+use super::drain::Linger;
+use super::frames::Frames;
 use super::lease::{LeaseLost, LeaseWatch};
 use super::limits::{Limit, Limits};
 use super::output::{Output, Writing};
 use super::peer::Peer;
 use super::sync::wake_after_others;
-use super::timer::{Timer, after};
-use crate::api_key::ApiKey;
+use super::timer::after;
 use crate::sasl::SaslError;
+
+mod deadlines;
+mod pipeline;
+
+use deadlines::{DeadlineKind, Deadlines};
+use pipeline::Pipeline;
 
 /// Responses to pipelined requests are coalesced into one write, up to this many bytes.
 const BATCH: usize = 16 << 10;
@@ -35,8 +38,6 @@ const TURN: usize = 64 << 10;
 /// Bytes added to each request's size when counting towards `TURN`, so that a run of tiny requests
 /// also makes the task yield.
 const REQUEST_COST: usize = TURN / 32;
-/// The memory overhead of an in-flight request in bytes, for the futures of its hook and handler.
-const REQUEST_MEMORY: usize = 2 << 10;
 /// A decoded request up to this size does not count against the memory budget.
 const UNCOUNTED_DECODED: usize = 64 << 10;
 
@@ -72,13 +73,14 @@ where
     })
     .await;
 
-    connection.note_activity();
+    connection.deadlines.note_activity(connection.limits);
     if connection.output.state == Writing::Closed
         && connection.output.has_written
         && let Some(stream) = connection.stream
     {
         // Boxed to keep the connection's future small.
-        Box::pin(connection.linger.drain(&config.gate, stream, connection.active_at)).await;
+        Box::pin(connection.linger.drain(&config.gate, stream, connection.deadlines.active_at()))
+            .await;
     }
     connection.error.take().map_or(Ok(()), Err)
 }
@@ -93,50 +95,19 @@ struct Connection<'a, S> {
     frames: Option<Frames>,
     /// Set when the current poll finds that the next frame has not arrived yet.
     awaits_frame: bool,
-    /// In-flight requests in arrival order. Every request except the newest has either finished or
-    /// deferred its response.
-    in_flight: VecDeque<InFlight<'a>>,
-    /// The current in-flight limit: `max_in_flight` plus the number of Produce requests admitted
-    /// under `max_in_flight_produce_bytes`.
-    most_in_flight: usize,
-    extra_bytes: usize,
+    pipeline: Pipeline<'a>,
     output: Output,
     linger: Linger,
-    /// When to close the stream of a producer with `acks = 0`, even if handlers are still running.
-    linger_deadline: Option<Instant>,
     /// The first error, which is the connection's result.
     error: Option<io::Error>,
     /// Whether the peer's stream has ended or an error has occurred.
     is_ending: bool,
-    /// Whether there has been activity since `active_at`: a request started or ended, or bytes were
-    /// written.
-    is_active: bool,
-    active_at: Instant,
-    idle_deadline: Instant,
-    authentication_deadline: Option<Instant>,
-    /// No request starts before this time.
-    paused_until: Option<Instant>,
-    /// Whether responses are also held back until `paused_until`. This is set after an
-    /// authentication failure.
-    is_muted: bool,
     lease: Option<Box<LeaseWatch<'a>>>,
-    timer: Timer,
-}
-
-/// The deadline that expired.
-#[derive(Clone, Copy)]
-enum DeadlineKind {
-    Idle,
-    Authentication,
-    HalfClose,
-    Linger,
-    Pause,
-    Backlog,
+    deadlines: Deadlines,
 }
 
 impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
     fn new(config: &'a Config, session: &'a Arc<Session>, stream: &'a mut Option<S>) -> Self {
-        let now = Instant::now();
         let limits = config.gate.limits();
         let needs_sasl = session.authentication.is_some();
 
@@ -150,22 +121,13 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
             stream,
             frames: Some(frames),
             awaits_frame: false,
-            in_flight: VecDeque::new(),
-            most_in_flight: limits.max_in_flight,
-            extra_bytes: 0,
+            pipeline: Pipeline::new(limits.max_in_flight),
             output: Output::default(),
             linger: Linger::default(),
-            linger_deadline: None,
             error: None,
             is_ending: false,
-            is_active: false,
-            active_at: now,
-            idle_deadline: after(now, limits.connections_max_idle),
-            authentication_deadline: needs_sasl.then(|| after(now, limits.authentication_timeout)),
-            paused_until: None,
-            is_muted: false,
             lease: session.lease.get().map(LeaseWatch::new),
-            timer: Timer::default(),
+            deadlines: Deadlines::new(limits, needs_sasl),
         }
     }
 
@@ -174,8 +136,8 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
             self.frames = None;
             self.session.closed.set();
         }
-        if !self.in_flight.is_empty() {
-            self.in_flight.iter_mut().for_each(|request| request.poll_again(cx));
+        if !self.pipeline.is_empty() {
+            self.pipeline.poll_again(cx);
             self.queue_responses();
         }
 
@@ -202,7 +164,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
                 wake_after_others(cx);
             }
 
-            if self.frames.is_none() && self.in_flight.is_empty() {
+            if self.frames.is_none() && self.pipeline.is_empty() {
                 match self.output.state {
                     Writing::Open => {
                         self.output.state = Writing::Closing;
@@ -241,11 +203,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
     }
 
     fn may_start(&self) -> bool {
-        self.paused_until.is_none()
-            && self.in_flight.back().is_none_or(|newest| {
-                self.in_flight.len() < self.most_in_flight
-                    && (newest.lets_next_start() || self.session.is_deferred())
-            })
+        !self.deadlines.is_paused() && self.pipeline.lets_next_start(self.session)
     }
 
     /// Starts the next request if it has arrived and is allowed to run. Returns its frame size.
@@ -254,12 +212,12 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         let frames = self.frames.as_mut().filter(|_| may_start)?;
         let stream = self.stream.as_mut()?;
 
-        match frames.poll_next(stream, cx, |start| share_of(start, &self.in_flight)) {
+        match frames.poll_next(stream, cx, |start| self.pipeline.share_of(start)) {
             Poll::Pending => self.awaits_frame = true,
             Poll::Ready(Ok(Some(frame))) => {
                 let size = frame.len();
                 let charge = frames.take_charge();
-                self.is_active = true;
+                self.deadlines.is_active = true;
                 if let Err(error) = self.dispatch(frame, charge, cx) {
                     self.stop_reading(Some(error));
                 }
@@ -290,7 +248,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
                     )?;
                     token.charge = charge;
                     token.poll(cx);
-                    self.in_flight.push_back(token);
+                    self.pipeline.push(token);
                     return Ok(());
                 }
                 Admitted::No => return Ok(()),
@@ -304,12 +262,12 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
             return Ok(());
         }
         request.poll(cx);
-        if self.in_flight.len() + 1 >= self.most_in_flight {
-            self.count_as_extra(&mut request, cx);
+        if self.pipeline.is_nearly_full() {
+            self.pipeline.count_as_extra(&mut request, &self.config.gate, cx);
         }
-        match self.in_flight.is_empty() && request.is_done() {
+        match self.pipeline.is_empty() && request.is_done() {
             true => self.respond(request),
-            false => self.in_flight.push_back(request),
+            false => self.pipeline.push(request),
         }
         Ok(())
     }
@@ -322,9 +280,9 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         let frame = &request.asked.frame;
         let bytes = request.bytes();
         let mut charge = request.charge.take().unwrap_or_else(|| {
-            let share = match self.authentication_deadline {
+            let share = match self.deadlines.authentication {
                 Some(_) => Share::Login,
-                None => share_of(frame, &self.in_flight),
+                None => self.pipeline.share_of(frame),
             };
             Box::new(self.config.gate.charge(share))
         });
@@ -337,31 +295,9 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         request.charge.is_some()
     }
 
-    /// Exempts a Produce request from `max_in_flight`, so that the connection can start another
-    /// request. This happens only if the request fits in `max_in_flight_produce_bytes`, and at
-    /// least half of its share of the request memory budget stays free.
-    #[cold]
-    fn count_as_extra(&mut self, request: &mut InFlight<'a>, cx: &Context<'_>) {
-        let bytes = request.bytes() + REQUEST_MEMORY;
-        if request.asked.api.api_key != ApiKey::PRODUCE
-            || self.extra_bytes + bytes > self.limits.max_in_flight_produce_bytes
-        {
-            return;
-        }
-
-        let new = || Box::new(self.config.gate.charge(Share::Half));
-        if request.charge.get_or_insert_with(new).raise_if_plentiful(bytes) {
-            request.extra = Some(RequestWaker::woken(cx));
-            self.most_in_flight += 1;
-            self.extra_bytes += bytes;
-        }
-    }
-
     /// Moves completed responses into the send buffer, in request order.
     fn queue_responses(&mut self) {
-        while self.in_flight.front().is_some_and(InFlight::is_done)
-            && let Some(request) = self.in_flight.pop_front()
-        {
+        while let Some(request) = self.pipeline.pop_done() {
             self.respond(request);
         }
         self.follow_authentication();
@@ -369,19 +305,16 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
 
     /// Moves the response of the oldest request, which must be done, into the send buffer.
     fn respond(&mut self, request: InFlight<'a>) {
-        if request.extra.is_some() {
-            self.most_in_flight -= 1;
-            self.extra_bytes -= request.bytes() + REQUEST_MEMORY;
-        }
+        self.pipeline.release_extra(&request);
         let InFlight { asked, progress: Progress::Done(mut outcome), .. } = request else { return };
 
-        self.is_active = true;
+        self.deadlines.is_active = true;
         let metered = self.config.meter.as_deref().map(|meter| {
             meter.count(&asked, &mut outcome);
             (meter, self.output.buffer.remaining())
         });
         if let Ok(time @ 1..) = outcome.throttle_time_ms.try_into() {
-            self.pause(Duration::from_millis(time));
+            self.deadlines.throttle(Duration::from_millis(time));
         }
         if self.output.state != Writing::Open {
             // A throttled client that has disconnected will resend its remaining requests.
@@ -401,24 +334,19 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         }
     }
 
-    fn pause(&mut self, time: Duration) {
-        self.paused_until = self.paused_until.max(Some(after(Instant::now(), time)));
-    }
-
     fn follow_authentication(&mut self) {
         let Some(authentication) = &self.session.authentication else { return };
 
         if let Some(error) = authentication.take_failure() {
             // The delay slows down a client that guesses passwords or retries a wrong one.
             if !matches!(error, SaslError::SessionExpired) {
-                self.pause(self.limits.connection_failed_authentication_delay);
-                self.is_muted = true;
+                self.deadlines.mute(self.limits.connection_failed_authentication_delay);
             }
             self.stop_reading(Some(error.into()));
         }
 
-        if self.authentication_deadline.is_some() && authentication.is_authenticated() {
-            self.authentication_deadline = None;
+        if self.deadlines.authentication.is_some() && authentication.is_authenticated() {
+            self.deadlines.authentication = None;
             if let Some(frames) = &mut self.frames {
                 frames.set_authenticated(true);
             }
@@ -450,7 +378,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
 
     fn begin_to_end(&mut self) {
         self.session.closed.set();
-        self.is_active |= !self.is_ending;
+        self.deadlines.is_active |= !self.is_ending;
         self.is_ending = true;
     }
 
@@ -458,7 +386,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         if !self.output.has_work() {
             return Poll::Ready(());
         }
-        if self.is_muted {
+        if self.deadlines.is_muted() {
             return Poll::Pending;
         }
         // Check the lease after building responses, because the process may have been paused
@@ -467,65 +395,38 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
             ready!(lease.poll_valid(cx));
         }
 
+        let is_active = &mut self.deadlines.is_active;
         if let Some(stream) = self.stream
-            && let Err(error) = ready!(self.output.poll_write(stream, cx, &mut self.is_active))
+            && let Err(error) = ready!(self.output.poll_write(stream, cx, is_active))
         {
             self.stop_writing(error);
         }
         Poll::Ready(())
     }
 
-    /// Records activity, reading the clock only once per poll.
-    #[inline]
-    fn note_activity(&mut self) {
-        if self.is_active {
-            self.is_active = false;
-            self.active_at = Instant::now();
-            self.idle_deadline = after(self.active_at, self.limits.connections_max_idle);
-        }
-    }
-
     /// Waits for the nearest deadline.
     fn poll_deadlines(&mut self, is_blocked: bool, cx: &mut Context<'_>) -> Poll<DeadlineKind> {
-        self.note_activity();
+        self.deadlines.note_activity(self.limits);
 
-        let mut nearest = (self.idle_deadline, DeadlineKind::Idle);
-        let mut consider = |deadline, due| {
-            if deadline < nearest.0 {
-                nearest = (deadline, due);
-            }
-        };
-        if let Some(deadline) = self.authentication_deadline {
-            consider(deadline, DeadlineKind::Authentication);
-        }
-        if let Some(deadline) = self.paused_until {
-            consider(deadline, DeadlineKind::Pause);
-        }
-        if is_blocked && self.is_ending && !self.is_muted {
-            consider(
-                after(self.active_at, self.limits.half_close_timeout),
-                DeadlineKind::HalfClose,
-            );
+        let mut nearest = self.deadlines.nearest();
+        if is_blocked && self.is_ending && !self.deadlines.is_muted() {
+            let end = after(self.deadlines.active_at(), self.limits.half_close_timeout);
+            nearest.consider(end, DeadlineKind::HalfClose);
         }
         if self.linger.has_acks_0 && self.is_stream_unused() {
-            let deadline =
-                self.linger_deadline.get_or_insert_with(|| Instant::now() + SHORT_LINGER);
-            consider(*deadline, DeadlineKind::Linger);
+            nearest.consider(self.deadlines.start_linger(), DeadlineKind::Linger);
         }
         if is_blocked && let Some(end) = self.output.count_backlog(self.config.gate.responses()) {
-            consider(end, DeadlineKind::Backlog);
+            nearest.consider(end, DeadlineKind::Backlog);
         }
 
-        self.timer.poll(nearest.0, cx).map(|()| nearest.1)
+        self.deadlines.poll(nearest, cx)
     }
 
     /// Whether the stream is still open, although nothing more will be read or written. The peer's
     /// writes then succeed until the socket buffers are full.
     fn is_stream_unused(&self) -> bool {
-        let owes_response = || {
-            self.output.state == Writing::Open
-                && self.in_flight.iter().any(|request| request.asked.expects_response)
-        };
+        let owes_response = || self.output.state == Writing::Open && self.pipeline.owes_response();
         self.frames.is_none()
             && self.stream.is_some()
             && !self.output.has_work()
@@ -538,7 +439,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         match due {
             // These three timeouts do not cancel running handlers.
             DeadlineKind::Authentication => {
-                self.authentication_deadline = None;
+                self.deadlines.authentication = None;
                 self.stop_reading(Some(Limit::AuthenticationTimeout.into()));
             }
             DeadlineKind::HalfClose => self.stop_writing(Limit::HalfCloseTimeout.into()),
@@ -546,10 +447,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
                 *self.stream = None;
                 self.output.abandon();
             }
-            DeadlineKind::Pause => {
-                self.paused_until = None;
-                self.is_muted = false;
-            }
+            DeadlineKind::Pause => self.deadlines.resume(),
             DeadlineKind::Backlog => {
                 let is_slow = self.output.is_slower_than(self.limits.min_frame_rate);
                 if is_slow && self.config.gate.responses().is_full() {
@@ -565,11 +463,10 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
     /// Ends the connection and drops its handlers, unless a frame is still arriving.
     fn expire_idle(&mut self) -> Poll<()> {
         let frames = self.frames.as_ref();
-        if let Some(time) =
-            frames.and_then(Frames::last_arrival).filter(|arrival| *arrival > self.active_at)
+        if let Some(time) = frames.and_then(Frames::last_arrival)
+            && time > self.deadlines.active_at()
         {
-            self.active_at = time;
-            self.idle_deadline = after(time, self.limits.connections_max_idle);
+            self.deadlines.set_active_at(time, self.limits);
             return Poll::Pending;
         }
 
@@ -587,15 +484,4 @@ impl<S> Drop for Connection<'_, S> {
     fn drop(&mut self) {
         self.session.closed.set();
     }
-}
-
-/// Chooses how much of the memory budget a frame may use, given its first bytes in `start`.
-///
-/// A frame may use the whole budget only if it is a Produce request, and all `earlier` requests are
-/// Produce requests too. A request of any other type could be a long poll, which would keep the
-/// frame in memory for a long time.
-fn share_of(start: &[u8], earlier: &VecDeque<InFlight<'_>>) -> Share {
-    let only_produces = api_key_of(start) == Some(ApiKey::PRODUCE)
-        && earlier.iter().all(|request| request.asked.api.api_key == ApiKey::PRODUCE);
-    if only_produces { Share::Whole } else { Share::Half }
 }
