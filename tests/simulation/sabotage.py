@@ -21,7 +21,7 @@ SWITCH = """bool::clone({
 FAULTS = [
     (
         "a partition remembers a batch whose write has failed",
-        "broker/src/log/write.rs",
+        "broker/src/log/write/driver.rs",
         "self.producers.roll_back(now);",
         "if ON { self.producers.commit(i64::MAX) } else { self.producers.roll_back(now) }",
     ),
@@ -33,7 +33,7 @@ FAULTS = [
     ),
     (
         "a failed write is acknowledged",
-        "broker/src/log/write.rs",
+        "broker/src/log/write/group_commit.rs",
         "stored.clone().and(result)",
         "if ON { result } else { stored.clone().and(result) }",
     ),
@@ -123,7 +123,7 @@ FAULTS = [
     ),
     (
         "only the first block of an append is stored",
-        "broker/src/log/write.rs",
+        "broker/src/log/write/group_commit.rs",
         "true => (handles.records.append(&blocks)",
         "true => (handles.records.append(&blocks[..if ON { blocks.len().min(1) } else { blocks.len() }])",
     ),

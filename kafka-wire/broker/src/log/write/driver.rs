@@ -1,0 +1,177 @@
+//! The driver: the task that works through a log's write queue, one step at a time, and reopens the
+//! log after a failure.
+
+use std::sync::Arc;
+
+use kafka_coordinator::Timestamp;
+use kafka_wire::ErrorCode;
+use tokio::time::sleep;
+
+use super::group_commit::GroupCommit;
+use super::job::{Maintenance, QueueEntry, Sender};
+use crate::error::Error;
+use crate::log::{Handles, Health, LogState, PartitionLog};
+use crate::runtime::sync::{back_off, catch_panic_async, start};
+
+/// Fails the log, as a store timeout does, if a runtime shuts down and drops the log's driver.
+struct DriverGuard<'a> {
+    log: &'a Arc<PartitionLog>,
+    has_finished: bool,
+}
+
+enum Step {
+    Recover,
+    Write(Handles, GroupCommit),
+    Maintenance(Handles, Maintenance, Sender),
+}
+
+impl PartitionLog {
+    /// Starts the driver, the task that processes this log's write queue, unless it is already
+    /// running. The driver runs on the current thread until it first has to wait for the store.
+    pub(crate) fn drive(self: &Arc<Self>) {
+        let mut state = self.state();
+        if !state.is_driven && (!state.queue.is_empty() || state.must_reopen()) {
+            state.is_driven = true;
+            drop(state);
+            start(Arc::clone(self).run());
+        }
+    }
+
+    async fn run(self: Arc<Self>) {
+        let mut guard = DriverGuard { log: &self, has_finished: false };
+        let result = catch_panic_async(self.take_steps()).await;
+        guard.has_finished = true;
+
+        if let Err(message) = result {
+            let task = format!("the driver of the log {}", self.name);
+            let error = self.storage.stop_after_panic(task, &message);
+            let mut state = self.state();
+            state.fail_queued(&error, 0);
+            state.is_driven = false;
+        }
+    }
+
+    async fn take_steps(self: &Arc<Self>) {
+        while let Some(step) = self.next_step() {
+            let result = match step {
+                // Boxed to keep the future small for appends.
+                Step::Recover => Box::pin(self.recover()).await,
+                Step::Write(handles, gathered) => self.write(&handles, gathered).await,
+                Step::Maintenance(handles, work, sender) => {
+                    let result = work(Arc::clone(self), handles).await;
+                    let mut state = self.state();
+                    if result.is_ok() {
+                        state.failures = 0;
+                    }
+                    let _ =
+                        sender.send(result.clone().map(|()| state.appended(state.end.offset, -1)));
+                    result
+                }
+            };
+            if let Err(error) = result {
+                let pause = self.fail(&error);
+                if !pause.is_zero() {
+                    Box::pin(sleep(pause)).await;
+                }
+            }
+        }
+    }
+
+    fn next_step(&self) -> Option<Step> {
+        let mut state = self.state();
+        let ended = match state.health {
+            Health::Closed => Err(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION.into()),
+            _ => self.storage.check_running(),
+        };
+        let has_work = !state.queue.is_empty() || !state.unwritten_entries().is_empty();
+
+        let step = match (ended, state.health, &state.handles) {
+            (Err(error), ..) => {
+                state.fail_queued(&error, 0);
+                None
+            }
+            (_, Health::Writable, Some(handles)) if has_work => {
+                let handles = handles.clone();
+                Some(match state.queue.pop_front() {
+                    Some(QueueEntry::Maintenance(work, sender)) => {
+                        Step::Maintenance(handles, work, sender)
+                    }
+                    first => Step::Write(handles, self.gather(&mut state, first)),
+                })
+            }
+            (_, Health::Unopened, _) if !state.queue.is_empty() || state.must_reopen() => {
+                Some(Step::Recover)
+            }
+            _ => None,
+        };
+        state.is_driven = step.is_some();
+        step
+    }
+
+    /// Handles a failed step. Returns the backoff before the next attempt.
+    fn fail(&self, error: &Error) -> std::time::Duration {
+        self.storage.monitor.failed(&self.name, error);
+        let now = self.storage.clock.wall();
+        let mut state = self.state();
+        state.fail(error, now);
+        state.failures += 1;
+        back_off(state.failures)
+    }
+}
+
+impl Drop for DriverGuard<'_> {
+    fn drop(&mut self) {
+        if self.has_finished {
+            return;
+        }
+        let storage = &self.log.storage;
+        let error = Error::task_dropped();
+        let now = storage.clock.wall();
+
+        let mut state = self.log.state();
+        if state.health != Health::Writable && !self.log.name.is_metadata() {
+            storage.mark_open_in_doubt();
+        }
+        state.fail(&error, now);
+        // The driver may have been replacing blocks.
+        state.readers.forget_reads();
+        state.is_writing = false;
+        state.is_driven = false;
+        drop(state);
+
+        let log = Arc::clone(self.log);
+        storage.restart_task(move || {
+            log.storage.monitor.warn("log operation interrupted", log.name.as_str(), error);
+            log.drive();
+        });
+    }
+}
+
+impl LogState {
+    /// Whether the log has failed and must be reopened, even if no write is queued. Reopening
+    /// immediately reveals whether a failed write was stored, and whether the log has been fenced.
+    fn must_reopen(&self) -> bool {
+        self.health == Health::Unopened && self.handles.is_some()
+    }
+
+    /// Marks the log for reopening and fails all queued jobs.
+    fn fail(&mut self, error: &Error, now: Timestamp) {
+        self.producers.roll_back(now);
+        self.fail_queued(error, now);
+
+        if self.health == Health::Writable {
+            self.health = Health::Unopened;
+        }
+        self.generation += 1;
+    }
+
+    fn fail_queued(&mut self, error: &Error, now: Timestamp) {
+        for entry in std::mem::take(&mut self.queue) {
+            if let QueueEntry::Append(job, _) = &entry {
+                self.postpone(job, now);
+            }
+            let (QueueEntry::Append(_, sender) | QueueEntry::Maintenance(_, sender)) = entry;
+            let _ = sender.send(Err(error.clone()));
+        }
+    }
+}

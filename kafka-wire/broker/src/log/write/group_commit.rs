@@ -1,0 +1,281 @@
+//! Group commit: combines queued jobs into one store append, and reports each job's result.
+
+use kafka_coordinator::transactions::Checked;
+use kafka_wire::ErrorCode;
+use kafka_wire::records::{RecordBatch, RecordBatchMut, ValidatedBatch};
+
+use super::job::{Appended, Job, QueueEntry, QueuePermits, Sender};
+use crate::error::{Error, ErrorKind};
+use crate::log::batches::{encode_error, into_exact_bytes};
+use crate::log::{Handles, LogState, PartitionLog};
+use crate::store::Block;
+
+/// The maximum size of one store append in bytes, unless a single batch is larger.
+const MAX_APPEND: usize = 8 << 20;
+/// The maximum size of a block in bytes, unless a single batch is larger.
+const MAX_BLOCK: usize = 256 << 10;
+/// The error for a batch that looks like a retry, although the original's transaction has ended.
+/// librdkafka and KafkaJS send new records like this after an abort, so acknowledging the batch
+/// would lose them. This code makes librdkafka abort and bump its epoch, whereas
+/// `OUT_OF_ORDER_SEQUENCE_NUMBER` is fatal to it.
+const REUSED_SEQUENCE: ErrorKind = ErrorKind::Refused(ErrorCode::UNKNOWN_PRODUCER_ID);
+
+/// The queued jobs combined into one append.
+#[derive(Default)]
+pub(super) struct GroupCommit {
+    blocks: Vec<Block>,
+    /// The index entries for earlier appends, which are written concurrently with `blocks`.
+    entries: Vec<Block>,
+    /// The transactional offset commit batches in this append. The broker builds these batches
+    /// itself, so they skip the check that updates the producer state. They are applied to the
+    /// producer state after the write instead.
+    unchecked: Vec<Vec<u8>>,
+    answers: Vec<(Sender, Result<Appended, Error>, Option<QueuePermits>)>,
+}
+
+impl PartitionLog {
+    /// Combines queued jobs, starting with `first`, into one append. Each job is validated and
+    /// assigned its offsets.
+    pub(super) fn gather(
+        &self,
+        state: &mut LogState,
+        mut first: Option<QueueEntry>,
+    ) -> GroupCommit {
+        let mut gathered =
+            GroupCommit { entries: state.unwritten_entries().into(), ..GroupCommit::default() };
+        let mut block =
+            OpenBlock { offsets: state.end.offset..state.end.offset, bytes: Vec::new() };
+        let [max_append, max_block] =
+            [MAX_APPEND, MAX_BLOCK].map(|bytes| self.storage.tuning.scale(bytes));
+        let mut total = 0;
+
+        while let Some(entry) = first.take().or_else(|| state.queue.pop_front()) {
+            let (job, sender) = match entry {
+                QueueEntry::Append(job, sender)
+                    if total == 0 || total + job.size() <= max_append =>
+                {
+                    (job, sender)
+                }
+                deferred => {
+                    state.queue.push_front(deferred);
+                    break;
+                }
+            };
+            total += job.size();
+
+            if block.bytes.len() + job.size() > max_block {
+                gathered.blocks.extend(block.finish());
+            }
+            if block.bytes.capacity() == 0 {
+                block.bytes.reserve_exact(state.next_block_size(job.size(), max_block));
+            }
+            let (result, capacity) =
+                self.stage(state, job, &sender, &mut block, &mut gathered.unchecked);
+            gathered.answers.push((sender, result, capacity));
+        }
+        gathered.blocks.extend(block.finish());
+
+        let was_writing = std::mem::replace(&mut state.is_writing, true);
+        assert!(!was_writing, "a log must have at most one write in flight");
+        gathered
+    }
+
+    /// Adds a job's batch to `block`, unless it is rejected or is a duplicate.
+    fn stage(
+        &self,
+        state: &mut LogState,
+        job: Job,
+        sender: &Sender,
+        block: &mut OpenBlock,
+        unchecked: &mut Vec<Vec<u8>>,
+    ) -> (Result<Appended, Error>, Option<QueuePermits>) {
+        if let Err(error) = state.corruption.check_writable() {
+            state.postpone(&job, self.storage.clock.wall());
+            return (Err(error), None);
+        }
+
+        let offset = block.offsets.end;
+        let epoch = state.epochs.current();
+        match job {
+            Job::Produce { mut batch, verification, capacity } => {
+                let checked = state.producers.check(&batch, offset, verification);
+                // `check` holds a batch back only once. If the request has timed out, the producer
+                // never sees that error, so its retry must be held back too.
+                if checked == Err(ErrorCode::NOT_LEADER_OR_FOLLOWER) && sender.is_closed() {
+                    state.producers.postpone(&batch, self.storage.clock.wall());
+                }
+                if let Ok(Checked::Repeated { base_offset, .. }) = checked
+                    && batch.is_transactional()
+                    && self.storage.tuning.rejects_reused_sequences
+                    && !state.producers.is_in_open_transaction(batch.producer_id(), base_offset)
+                {
+                    return (Err(reused_sequence(&batch)), Some(capacity));
+                }
+                let result = checked.map_err(Error::from).map(|checked| match checked {
+                    Checked::Next => {
+                        block.offsets.end = batch.set_base_offset(offset);
+                        batch.set_partition_leader_epoch(epoch);
+                        batch.put(&mut block.bytes);
+                        state.appended(offset, batch.max_timestamp())
+                    }
+                    // Respond only after this append, because it may contain the original batch.
+                    Checked::Repeated { base_offset, max_timestamp, .. } => Appended {
+                        is_duplicate: true,
+                        ..state.appended(base_offset, max_timestamp)
+                    },
+                });
+                (result, Some(capacity))
+            }
+            Job::Marker(marker) => {
+                let now = self.storage.clock.wall();
+                let result =
+                    marker.to_batch(offset, epoch, now).map_err(encode_error).and_then(|batch| {
+                        state.producers.check_marker(&marker, offset, now)?;
+                        block.offsets.end += 1;
+                        block.bytes.extend_from_slice(&batch);
+                        Ok(state.appended(offset, now))
+                    });
+                (result, None)
+            }
+            Job::Append { unless_failed_since: Some(generation), .. }
+            | Job::Barrier { unless_failed_since: Some(generation) }
+                if generation != state.generation =>
+            {
+                (Err(Error::new(ErrorKind::Store, "an earlier write to this log failed")), None)
+            }
+            Job::Append { batch: mut bytes, .. } => {
+                let Ok(mut batch) = RecordBatchMut::from_slice(&mut bytes) else {
+                    return (Err(ErrorCode::CORRUPT_MESSAGE.into()), None);
+                };
+                batch.set_base_offset(offset);
+                batch.set_partition_leader_epoch(epoch);
+                let batch = batch.as_batch();
+                block.offsets.end = batch.last_offset() + 1;
+                block.bytes.extend_from_slice(batch.as_bytes());
+
+                if batch.is_transactional() {
+                    unchecked.push(bytes);
+                }
+                (Ok(state.appended(offset, -1)), None)
+            }
+            Job::Barrier { .. } => (Ok(state.appended(offset, -1)), None),
+        }
+    }
+
+    /// Appends a group commit to the store, and makes its records visible to clients once they are
+    /// durable.
+    pub(super) async fn write(
+        &self,
+        handles: &Handles,
+        gathered: GroupCommit,
+    ) -> Result<(), Error> {
+        let GroupCommit { blocks, entries, unchecked, answers } = gathered;
+        let (stored, indexed) = match entries.is_empty() {
+            true => (handles.records.append(&blocks).await, Ok(())),
+            false => {
+                Box::pin(both(handles.records.append(&blocks), handles.index.append(&entries)))
+                    .await
+            }
+        };
+
+        let mut state = self.state();
+        state.is_writing = false;
+        let stored = stored.and_then(|()| {
+            let start = blocks.first().map_or(state.end.offset, |first| first.offsets.start);
+            assert_eq!(start, state.end.offset, "an append does not start at the log's end");
+
+            for batch in unchecked.iter().flat_map(|bytes| RecordBatch::from_slice(bytes)) {
+                state.producers.commit(batch.base_offset());
+                // This fails only for a marker.
+                let _ = state.producers.replay(&batch);
+            }
+            state.producers.commit(i64::MAX);
+            state.extend(&self.storage, &blocks)
+        });
+        if let (Ok(()), Some(last)) = (&indexed, entries.last()) {
+            state.spans.stored(last.offsets.end);
+        }
+        if stored.is_ok() && indexed.is_ok() {
+            state.failures = 0;
+        }
+        let offsets = [state.start.offset, state.last_stable_offset(), state.end.offset];
+        assert!(
+            offsets.is_sorted(),
+            "log start, last stable and end offsets are out of order: {offsets:?}"
+        );
+        let durable_end = state.end.offset;
+        drop(state);
+
+        for (sender, result, _capacity) in answers {
+            if let Err(error) = &result {
+                self.report_rejection(error);
+            }
+            let result = match result {
+                // The retry of a durable batch succeeds even if this append has failed. It was not
+                // staged, so a failure would not hold back the producer's later batches.
+                Ok(batch) if batch.is_duplicate && batch.offset < durable_end => Ok(batch),
+                result => stored.clone().and(result),
+            };
+            // The receiver may have been dropped.
+            let _ = sender.send(result);
+        }
+        stored.and(indexed)
+    }
+
+    fn report_rejection(&self, error: &Error) {
+        let monitor = &self.storage.monitor;
+        monitor.failed(&self.name, error);
+        if error.kind() == REUSED_SEQUENCE
+            && let Some((topic, partition)) = monitor.owner(&self.name)
+        {
+            let message = "rejected a batch that reuses the sequence numbers of an ended transaction; \
+                           with librdkafka or KafkaJS, create a new producer after aborting \
+                           unacknowledged records";
+            monitor.warn(message, &format!("{topic}-{partition}"), error);
+        }
+    }
+}
+
+fn reused_sequence(batch: &ValidatedBatch) -> Error {
+    let (id, sequence) = (batch.producer_id(), batch.base_sequence());
+    Error::new(REUSED_SEQUENCE, format!("producer {id} reused sequence number {sequence}"))
+}
+
+async fn both<A, B>(first: impl Future<Output = A>, second: impl Future<Output = B>) -> (A, B) {
+    tokio::join!(first, second)
+}
+
+/// A block being built.
+struct OpenBlock {
+    offsets: std::ops::Range<i64>,
+    bytes: Vec<u8>,
+}
+
+impl OpenBlock {
+    /// Takes the block, unless it is empty, and starts the next.
+    fn finish(&mut self) -> Option<Block> {
+        let bytes = std::mem::take(&mut self.bytes);
+        let offsets = self.offsets.clone();
+        self.offsets.start = offsets.end;
+        (!bytes.is_empty()).then(|| Block { offsets, bytes: into_exact_bytes(bytes) })
+    }
+}
+
+impl LogState {
+    /// Returns the index entries to store with the next write. While corruption makes the producer
+    /// state unreliable, no entries are returned.
+    pub(super) fn unwritten_entries(&self) -> &[Block] {
+        if self.corruption.check_writable().is_ok() { &self.spans.unwritten } else { &[] }
+    }
+
+    /// Predicts the size of a block that starts with `size` bytes and is filled from the queue.
+    fn next_block_size(&self, mut size: usize, max_block: usize) -> usize {
+        for entry in &self.queue {
+            match entry {
+                QueueEntry::Append(job, _) if size + job.size() <= max_block => size += job.size(),
+                _ => break,
+            }
+        }
+        size
+    }
+}

@@ -1,0 +1,91 @@
+//! The entries of a log's write queue, and their results.
+
+use std::sync::Arc;
+
+use kafka_coordinator::Timestamp;
+use kafka_coordinator::transactions::{Marker, Verification};
+use kafka_wire::records::ValidatedBatch;
+use tokio::sync::{OwnedSemaphorePermit, oneshot};
+
+use crate::error::Error;
+use crate::log::{Generation, Handles, LogState, PartitionLog};
+use crate::runtime::sync::BoxFuture;
+
+/// The size of a transaction marker batch, in bytes.
+const MARKER_BYTES: usize = 78;
+
+/// A queued write.
+pub(crate) enum Job {
+    /// A batch from a producer. The job holds its reserved queue capacity until the batch is
+    /// durable.
+    Produce { batch: ValidatedBatch, verification: Option<Verification>, capacity: QueuePermits },
+    /// A transaction marker.
+    Marker(Marker),
+    /// A batch built by the broker. Its offset is assigned when it is dequeued.
+    Append { batch: Vec<u8>, unless_failed_since: Option<Generation> },
+    /// Writes nothing, and completes once all earlier jobs are durable.
+    Barrier { unless_failed_since: Option<Generation> },
+}
+
+/// Reserved write queue capacity: a per-log permit and a broker-wide permit.
+pub(super) type QueuePermits = [OwnedSemaphorePermit; 2];
+
+/// A maintenance operation that is serialized with writes through the queue.
+pub(super) type Maintenance =
+    Box<dyn FnOnce(Arc<PartitionLog>, Handles) -> BoxFuture<'static, Result<(), Error>> + Send>;
+
+pub(in crate::log) enum QueueEntry {
+    Append(Job, Sender),
+    Maintenance(Maintenance, Sender),
+}
+
+pub(super) type Sender = oneshot::Sender<Result<Appended, Error>>;
+
+/// The result of an append. If the batch was a duplicate, the offset and timestamp are those of the
+/// original batch.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct Appended {
+    pub(crate) offset: i64,
+    pub(crate) max_timestamp: Timestamp,
+    pub(crate) is_duplicate: bool,
+    pub(crate) log_start: i64,
+    pub(crate) generation: Generation,
+}
+
+impl Job {
+    /// Creates a job from a batch builder's output. Empty output becomes a barrier.
+    pub(crate) fn of_built(batch: Vec<u8>, unless_failed_since: Option<Generation>) -> Self {
+        match batch.is_empty() {
+            true => Self::Barrier { unless_failed_since },
+            false => Self::Append { batch, unless_failed_since },
+        }
+    }
+
+    pub(super) fn size(&self) -> usize {
+        match self {
+            Self::Produce { batch, .. } => batch.size(),
+            Self::Marker(_) => MARKER_BYTES,
+            Self::Append { batch, .. } => batch.len(),
+            Self::Barrier { .. } => 0,
+        }
+    }
+}
+
+impl LogState {
+    /// Prevents a producer's later batches from overtaking a rejected batch.
+    pub(super) fn postpone(&mut self, job: &Job, now: Timestamp) {
+        if let Job::Produce { batch, .. } = job {
+            self.producers.postpone(batch, now);
+        }
+    }
+
+    pub(super) fn appended(&self, offset: i64, max_timestamp: Timestamp) -> Appended {
+        Appended {
+            offset,
+            max_timestamp,
+            is_duplicate: false,
+            log_start: self.start.offset,
+            generation: self.generation,
+        }
+    }
+}
