@@ -297,7 +297,7 @@ FAULTS = [
     ),
     (
         "a batch overtakes one that the validator has put off",
-        "broker/src/api/produce.rs",
+        "broker/src/api/produce/validation.rs",
         "if error.code.is_retriable() {",
         "if error.code.is_retriable() && !ON {",
     ),
