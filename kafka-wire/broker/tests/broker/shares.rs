@@ -9,6 +9,7 @@ use kafka_wire::messages::share_acknowledge::{
 };
 use kafka_wire::messages::share_fetch::{FetchPartition, FetchTopic};
 use kafka_wire::messages::*;
+use kafka_wire::records::{BatchOptions, RecordBatchBuilder};
 use tokio::time::{Instant, sleep, timeout};
 
 use crate::events::{assert_logged, lines};
@@ -129,6 +130,35 @@ async fn failed_search_by_duration_is_repeated() {
 
     queue.remote.set_delay(|_, _| TRIP);
     assert_eq!(member.fetch().await, first_deliveries(300, 0));
+}
+
+#[tokio::test(start_paused = true)]
+async fn timestamp_searches_pass_over_a_deleted_match() {
+    let (remote, clock) = (Remote::default(), Clock::new());
+    let broker = Broker::open(remote.clone(), clock.config(1, 1 << 20)).await.unwrap();
+    broker.create_topic("orders", 1, &[]).await.unwrap();
+    let mut client = Client::of(&broker.server());
+
+    let [new, since, old] = [0, 1, 2].map(|hours| clock.now() - hours * 3_600_000);
+    for timestamps in [&[new, old][..], &[old], &[old, new]] {
+        let mut batch = RecordBatchBuilder::new(BatchOptions::new()).unwrap();
+        for &timestamp in timestamps {
+            batch.append(timestamp, None, Some(b"order"), &[]).unwrap();
+        }
+        let mut request = produce(("orders", 0), NO_PRODUCER_ID, None, new, &[""]);
+        request.topic_data[0].partition_data[0].records = Some(batch.build().unwrap().into());
+        assert_eq!(client.produce(&request).await.error_code, E::NONE);
+    }
+    // The first batch keeps the deleted record's timestamp as its maximum.
+    client.send(&delete_records(("orders", 0), 1), 2).await;
+
+    let listed = client.send(&list_offsets(("orders", 0), since), 7).await;
+    assert_eq!(listed.topics[0].partitions[0].offset, 4);
+
+    let queue = Queue { remote, broker };
+    queue.set_policy("by_duration:PT1H").await;
+    // A share group starts at the next batch instead, whatever its timestamps.
+    assert_eq!(queue.member("a").await.fetch().await, [(0, 2, 1), (0, 3, 1), (0, 4, 1)]);
 }
 
 #[tokio::test(start_paused = true)]
