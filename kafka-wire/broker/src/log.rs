@@ -49,6 +49,7 @@ mod shrink;
 pub(crate) mod single_flight;
 mod span;
 pub(crate) mod storage;
+mod timestamp_search;
 mod trim;
 mod unclean;
 mod write;
@@ -62,6 +63,7 @@ pub(crate) use segment::{RollPolicy, Segment};
 pub(crate) use shrink::BlockSizes;
 use single_flight::Readers;
 use span::Spans;
+pub(crate) use timestamp_search::TimestampSearch;
 pub(crate) use trim::trim_in_background;
 pub(crate) use write::{Appended, Job, Receipt};
 

@@ -4,19 +4,16 @@ use std::collections::HashMap;
 use std::ops::Range;
 use std::sync::Arc;
 
-use bytes::Bytes;
+use kafka_wire::ErrorCode;
 use kafka_wire::messages::list_offsets::*;
-use kafka_wire::records::{Decompressor, RecordBatch};
 use kafka_wire::server::{Context, Handle, Reply};
-use kafka_wire::{DecodeError, ErrorCode};
 
 use super::READ_COMMITTED;
 use crate::access::authorizer::{Operation, Target};
 use crate::broker::Broker;
 use crate::error::Error;
-use crate::log::{PartitionLog, SearchLimit};
+use crate::log::{PartitionLog, TimestampSearch};
 use crate::runtime::sync::{MAX_CONCURRENT_JOBS, map_concurrently};
-use crate::runtime::work::is_light;
 
 /// The sentinel timestamp that requests the latest offset.
 const LATEST: i64 = -1;
@@ -37,7 +34,7 @@ struct Lookups<'a> {
     broker: &'a Broker,
     context: &'a Context,
     only_committed: bool,
-    searches: SearchLimit<'a>,
+    search: TimestampSearch<'a>,
 }
 
 impl Handle<ListOffsetsRequest> for Broker {
@@ -88,7 +85,7 @@ impl Handle<ListOffsetsRequest> for Broker {
             broker: self,
             context,
             only_committed: request.isolation_level == READ_COMMITTED,
-            searches: SearchLimit::new(self.storage()),
+            search: TimestampSearch::new(self.storage(), &self.0.work, context.peer().ip()),
         };
         let responses = map_concurrently(
             MAX_CONCURRENT_JOBS,
@@ -152,10 +149,12 @@ impl Lookups<'_> {
             EARLIEST | EARLIEST_LOCAL => Ok((self.visible(&log)?.start, -1)),
             timestamp => {
                 // Boxed to keep the future small for the other lookups.
-                Box::pin(self.search(&log, timestamp)).await.map_err(|error| match error.code() {
-                    // If records are deleted during the search, return a retriable error.
-                    ErrorCode::OFFSET_OUT_OF_RANGE => ErrorCode::OFFSET_NOT_AVAILABLE,
-                    code => code,
+                Box::pin(self.by_timestamp(&log, timestamp)).await.map_err(|error| {
+                    match error.code() {
+                        // If records are deleted during the search, return a retriable error.
+                        ErrorCode::OFFSET_OUT_OF_RANGE => ErrorCode::OFFSET_NOT_AVAILABLE,
+                        code => code,
+                    }
                 })
             }
         }
@@ -168,76 +167,20 @@ impl Lookups<'_> {
     }
 
     /// Finds the first record at or after `timestamp`, which can be `MAX_TIMESTAMP`.
-    async fn search(
+    async fn by_timestamp(
         &self,
         log: &PartitionLog,
         mut timestamp: i64,
     ) -> Result<OffsetAndTimestamp, Error> {
-        let _permit = self.searches.acquire().await;
+        let _permit = self.search.acquire().await;
         let Range { start, end } = self.visible(log)?;
         if timestamp == MAX_TIMESTAMP {
-            timestamp = self.max_timestamp(log, start..end).await?;
+            timestamp = self.search.max_timestamp(log, start..end).await?;
         }
         if timestamp < 0 {
             return Ok(NOTHING);
         }
-
-        let mut from = start;
-        loop {
-            let found = log.batch_since(timestamp, from..end, &self.searches).await?;
-            let Some((batch, next)) = found else { return Ok(NOTHING) };
-            let found = self.decode(batch, move |batch, decompressor| {
-                batch.offset_since(timestamp, start, decompressor)
-            });
-            match found.await? {
-                Some(found) => return Ok(if found.0 < end { found } else { NOTHING }),
-                // DeleteRecords has removed the matching record, so try the next batch. This can
-                // happen only in the first batch.
-                None => from = next,
-            }
-        }
-    }
-
-    /// The highest timestamp of the records that have not been deleted, or -1 if there are none.
-    async fn max_timestamp(
-        &self,
-        log: &PartitionLog,
-        Range { start, end }: Range<i64>,
-    ) -> Result<i64, Error> {
-        let newest = log.max_timestamp(start, &self.searches).await?;
-        let first = log.batch_since(newest, start..end.min(start + 1), &self.searches).await?;
-        let Some((first, next)) = first else {
-            return Ok(newest);
-        };
-
-        // The first batch's maximum timestamp may belong to a record that DeleteRecords has
-        // removed, so scan the remaining records.
-        let kept = self.decode(first, move |batch, decompressor| {
-            batch.records(decompressor)?.iter().try_fold(-1, |max, record| {
-                record.map(
-                    |record| if record.offset < start { max } else { record.timestamp.max(max) },
-                )
-            })
-        });
-        let kept = kept.await?;
-        if kept == newest {
-            return Ok(kept);
-        }
-        Ok(log.max_timestamp(next, &self.searches).await?.max(kept))
-    }
-
-    /// Calls `read` on a stored batch, on another thread if the batch is expensive to decode.
-    async fn decode<T: Send + 'static>(
-        &self,
-        batch: Bytes,
-        read: impl FnOnce(RecordBatch<'_>, &mut Decompressor) -> Result<T, DecodeError> + Send + 'static,
-    ) -> Result<T, ErrorCode> {
-        let light = is_light(&batch);
-        let mut decompressor = self.broker.storage().limits.decompressor();
-        let work =
-            move || read(RecordBatch::from_bytes(&batch)?.without_crc_check(), &mut decompressor);
-        let result = self.broker.0.work.run(self.context.peer().ip(), light, work);
-        self.searches.decoding.run(result).await?.map_err(|_| ErrorCode::CORRUPT_MESSAGE)
+        Ok(self.search.first_since(log, timestamp, start..end).await?.unwrap_or(NOTHING))
     }
 }
 

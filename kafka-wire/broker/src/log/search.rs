@@ -13,7 +13,7 @@ use crate::error::Error;
 impl PartitionLog {
     /// Returns the first batch in `offsets` with a record at or after `timestamp`, and the offset
     /// after that batch. Does not decompress.
-    pub(crate) async fn batch_since(
+    pub(super) async fn batch_since(
         &self,
         timestamp: Timestamp,
         offsets: Range<i64>,
@@ -54,7 +54,7 @@ impl PartitionLog {
     }
 
     /// Returns the highest batch timestamp from offset `from` onward, or -1 if there is none.
-    pub(crate) async fn max_timestamp(
+    pub(super) async fn max_timestamp(
         &self,
         from: i64,
         limit: &SearchLimit<'_>,

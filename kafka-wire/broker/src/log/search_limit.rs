@@ -16,7 +16,7 @@ pub(crate) struct SearchLimit<'a> {
     reserved_scan: Semaphore,
     /// Held while a batch is decoded. Produce validates batches on the same threads, and must not
     /// queue behind all of the request's searches.
-    pub(crate) decoding: AsyncLock,
+    pub(super) decoding: AsyncLock,
 }
 
 impl<'a> SearchLimit<'a> {

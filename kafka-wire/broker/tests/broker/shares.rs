@@ -157,8 +157,7 @@ async fn timestamp_searches_pass_over_a_deleted_match() {
 
     let queue = Queue { remote, broker };
     queue.set_policy("by_duration:PT1H").await;
-    // A share group starts at the next batch instead, whatever its timestamps.
-    assert_eq!(queue.member("a").await.fetch().await, [(0, 2, 1), (0, 3, 1), (0, 4, 1)]);
+    assert_eq!(queue.member("a").await.fetch().await, first_deliveries(1, 4));
 }
 
 #[tokio::test(start_paused = true)]

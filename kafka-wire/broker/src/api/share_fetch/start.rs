@@ -6,7 +6,6 @@ use std::net::IpAddr;
 
 use kafka_coordinator::Timestamp;
 use kafka_coordinator::shares::{PartitionId, SharePartitions, ShareService};
-use kafka_wire::records::RecordBatch;
 use kafka_wire::{ErrorCode, KafkaString};
 use tokio::sync::oneshot;
 use tokio::time::{Instant, timeout_at};
@@ -16,9 +15,8 @@ use crate::api::fetch_reads::SLOW_READ_THRESHOLD;
 use crate::broker::Broker;
 use crate::configs::offset_reset::OffsetReset;
 use crate::coordinators::subscribe;
-use crate::log::{PartitionLog, SearchLimit};
+use crate::log::{PartitionLog, TimestampSearch};
 use crate::runtime::sync::{MAX_CONCURRENT_JOBS, map_concurrently};
-use crate::runtime::work::is_light;
 
 /// The start offset of each partition, or the reason why it has none.
 type Offsets = BTreeMap<PartitionId, Result<i64, ErrorCode>>;
@@ -151,10 +149,10 @@ impl Search {
     }
 
     async fn run(self, since: Timestamp) -> Offsets {
-        let (search, limit) = (&self, &SearchLimit::new(self.broker.storage()));
+        let search = &TimestampSearch::new(self.broker.storage(), &self.broker.0.work, self.client);
         let partitions = self.partitions.iter().collect();
         let offsets = map_concurrently(MAX_CONCURRENT_JOBS, partitions, |partition| async move {
-            (partition.id, search.offset_since(&partition.log, since, limit).await)
+            (partition.id, offset_since(search, &partition.log, since).await)
         });
         let offsets = offsets.await.into_iter().collect();
 
@@ -166,34 +164,6 @@ impl Search {
             _ => Offsets::new(),
         }
     }
-
-    /// Returns the offset of the first record at or after `timestamp`, or the end offset if there
-    /// is none.
-    async fn offset_since(
-        &self,
-        log: &PartitionLog,
-        timestamp: Timestamp,
-        limit: &SearchLimit<'_>,
-    ) -> Result<i64, ErrorCode> {
-        let _permit = limit.acquire().await;
-        let (first, end) = {
-            let log = log.state();
-            (log.start.offset, log.end.offset)
-        };
-        let found = log.batch_since(timestamp, first..end, limit).await;
-        let Some((batch, next)) = found.map_err(|_| ErrorCode::OFFSET_NOT_AVAILABLE)? else {
-            return Ok(end);
-        };
-
-        let light = is_light(&batch);
-        let mut decompressor = self.broker.storage().limits.decompressor();
-        let search = move || {
-            let batch = RecordBatch::from_bytes(&batch)?.without_crc_check();
-            batch.offset_since(timestamp, first, &mut decompressor)
-        };
-        let found = limit.decoding.run(self.broker.0.work.run(self.client, light, search)).await?;
-        Ok(found.map_err(|_| ErrorCode::CORRUPT_MESSAGE)?.map_or(next, |(offset, _)| offset))
-    }
 }
 
 impl Drop for Search {
@@ -202,5 +172,25 @@ impl Drop for Search {
         for partition in &self.partitions {
             searching.remove(&(self.group.clone(), self.age, partition.id));
         }
+    }
+}
+
+/// Returns the offset of the first record at or after `timestamp`, or the end offset if there is
+/// none.
+async fn offset_since(
+    search: &TimestampSearch<'_>,
+    log: &PartitionLog,
+    timestamp: Timestamp,
+) -> Result<i64, ErrorCode> {
+    let _permit = search.acquire().await;
+    let (start, end) = {
+        let log = log.state();
+        (log.start.offset, log.end.offset)
+    };
+    match search.first_since(log, timestamp, start..end).await.map_err(|error| error.code()) {
+        Ok(found) => Ok(found.map_or(end, |(offset, _)| offset)),
+        // The batch was read, but decoding it failed.
+        Err(code @ (ErrorCode::CORRUPT_MESSAGE | ErrorCode::UNKNOWN_SERVER_ERROR)) => Err(code),
+        Err(_) => Err(ErrorCode::OFFSET_NOT_AVAILABLE),
     }
 }
