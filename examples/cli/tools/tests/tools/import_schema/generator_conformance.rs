@@ -66,7 +66,7 @@ fn long_test_derive_accepts_and_rejects_the_expected_schemas() {
 }
 
 fn generator_results() -> impl Iterator<Item = GeneratorResult> {
-    let lines = include_str!("../../../../../tests/data/schema_verdicts.jsonl").lines();
+    let lines = include_str!("../../../../../../tests/data/schema_verdicts.jsonl").lines();
     lines.map(|line| {
         let line: Value = serde_json::from_str(line).unwrap();
         let files: Vec<(PathBuf, String)> = texts(&line["schema"])
