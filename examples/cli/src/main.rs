@@ -6,10 +6,7 @@ use std::process::ExitCode;
 use clap::{CommandFactory, Parser};
 use clap_complete::Shell;
 use examples::program;
-
-mod tool;
-
-use tool::{Tool, long_about};
+use kafka_wire_tools::{Tool, long_about};
 
 const EXAMPLES: &str = "\
 Examples:

@@ -2,7 +2,7 @@
 //! object, and is printed again with the result added under new keys.
 //!
 //! ```text
-//! $ cargo run -p convert <<'END'
+//! $ kafka-wire convert <<'END'
 //! {"message":"EndQuorumEpochResponse","version":1,"hex":"004a01010902cafe"}
 //! {"message":"EndQuorumEpochResponse","version":1,"json":{"errorCode":74,"topics":[]}}
 //! END
@@ -40,7 +40,7 @@ Exit status: 0 success; 1 reading or writing failed, or with --strict a line can
 
 /// Converts Kafka messages between bytes and Kafka's JSON, line by line
 #[derive(Debug, clap::Parser)]
-#[command(name = "convert", version, after_help = DETAILS)]
+#[command(version, after_help = DETAILS)]
 pub struct Args {
     /// Exit with 1 if any line cannot be converted
     #[arg(long)]
@@ -48,7 +48,7 @@ pub struct Args {
 }
 
 /// Converts the lines of standard input.
-pub fn run(args: Args) -> ExitCode {
+pub(crate) fn run(args: Args) -> ExitCode {
     match convert() {
         Ok(failed) if failed == 0 || !args.strict => return ExitCode::SUCCESS,
         Ok(failed) => complain(&format!("convert: lines that cannot be converted: {failed}")),

@@ -2,8 +2,8 @@
 //! producer snapshots.
 //!
 //! ```text
-//! cargo run -p dump_log -- /var/kafka/__cluster_metadata-0/00000000000000000000.log
-//! cargo run -p dump_log -- --verify /var/kafka
+//! kafka-wire dump-log /var/kafka/__cluster_metadata-0/00000000000000000000.log
+//! kafka-wire dump-log --verify /var/kafka
 //! ```
 //!
 //! `folder.rs` finds the files, and `file_name.rs` infers their topic and kind. `segment.rs`
@@ -54,7 +54,7 @@ Exit status: 0 success; 1 a file is corrupt; 2 usage error, or a file cannot be 
 /// reported with its position, and the rest of that file is skipped. An index is checked against
 /// its segment in the same directory.
 #[derive(Debug, Parser)]
-#[command(name = "dump_log", after_help = MORE_HELP)]
+#[command(after_help = MORE_HELP)]
 pub struct Args {
     /// Files to read, or directories to search. The kind and topic are inferred from each path.
     #[arg(required = true)]
@@ -105,13 +105,13 @@ enum Kind {
 }
 
 /// Prints the files, and returns the exit status.
-pub fn run(args: Args) -> ExitCode {
+pub(crate) fn run(args: Args) -> ExitCode {
     let mut out = Printer::new(&args, BufWriter::new(io::stdout().lock()));
     let result = all_files(&args, &mut out).and_then(|()| out.flush());
     match written(result) {
         Ok(()) => ExitCode::from(out.status()),
         Err(error) => {
-            complain(&format!("dump_log: cannot write: {error}"));
+            complain(&format!("dump-log: cannot write: {error}"));
             ExitCode::from(2)
         }
     }

@@ -1,6 +1,6 @@
 //! Reports breaking changes between two sets of Kafka schemas.
 //!
-//! `cargo run -p evolution -- OLD NEW`; `--help` lists all options.
+//! `kafka-wire evolution OLD NEW`; `--help` lists all options.
 
 mod arguments;
 mod metadata;
@@ -11,7 +11,7 @@ mod sources;
 use std::error::Error;
 use std::process::ExitCode;
 
-pub use arguments::Args;
+pub(crate) use arguments::Args;
 use arguments::Format;
 use examples::nearest::unknown;
 use examples::program::{complain, exit_code, say};
@@ -21,7 +21,7 @@ use kafka_wire::schemas::Schemas;
 use report::{Places, Report};
 
 /// Compares the schemas and prints the report.
-pub fn run(args: Args) -> ExitCode {
+pub(crate) fn run(args: Args) -> ExitCode {
     exit_code("evolution", compare(&args))
 }
 

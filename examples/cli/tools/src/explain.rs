@@ -1,6 +1,6 @@
 //! Decodes and annotates Kafka protocol bytes.
 //!
-//! `cargo run -p explain -- 0000000e 0012 …`; see `--help`.
+//! `kafka-wire explain 0000000e 0012 …`; see `--help`.
 //!
 //! `input.rs` and `text.rs` read the input. `raw_input.rs` shows plain bytes. For a packet capture,
 //! `capture.rs` extracts the frames and `captured.rs` shows them. Each frame or message becomes a
@@ -26,14 +26,14 @@ use std::process::ExitCode;
 
 use examples::program;
 
-pub use arguments::Args;
+pub(crate) use arguments::Args;
 use captured::CaptureOptions;
 use input::{Input, Source};
 use output::Output;
 use view::Scope;
 
 /// Runs the program.
-pub fn run(args: Args) -> ExitCode {
+pub(crate) fn run(args: Args) -> ExitCode {
     let result = match explain(&args) {
         Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(true),
         result => result,

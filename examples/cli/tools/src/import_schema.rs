@@ -1,8 +1,10 @@
 //! Converts Kafka's message schemas (JSON) into annotated Rust.
 //!
 //! [`Schemas::read`] reads and validates a directory, and [`Schemas::files`] generates the Rust
-//! code. [`output`] writes the result or compares it with existing files. [`run`] performs all
-//! steps, as the command does.
+//! code. [`output`] writes the result or compares it with existing files.
+//!
+//! The importer generates `kafka-wire/src/messages`, which the other tools in this package use. If
+//! an import leaves that directory broken, restore it with git before you rebuild the importer.
 
 use std::collections::HashSet;
 use std::io;
@@ -24,12 +26,12 @@ mod tables;
 mod target;
 mod write;
 
-pub use arguments::Args;
-pub use command::run;
-pub use error_codes::ErrorCodes;
+pub(crate) use arguments::Args;
+pub(crate) use command::run;
 pub use output::File;
 
 use base::{Base, Inherited};
+use error_codes::ErrorCodes;
 use group::Group;
 use kafka_wire::schemas::Error;
 use kafka_wire::schemas::file::{default, error, json, written as schema};
@@ -99,7 +101,7 @@ impl Schemas {
     /// Returns the names of the messages that exist in the [base release](Self::over) but not in
     /// these schemas.
     #[must_use]
-    pub fn removed(&self) -> Vec<&str> {
+    pub(crate) fn removed(&self) -> Vec<&str> {
         self.base.as_ref().map(|base| base.missing_in(self)).unwrap_or_default()
     }
 
@@ -120,7 +122,7 @@ impl Schemas {
 
     /// Returns the errors that affect an import of the APIs or messages named in `only`. An empty
     /// `only` selects all schemas. Errors in the [base release](Self::over) are always included.
-    pub fn errors_of<'s>(&'s self, only: &'s [String]) -> impl Iterator<Item = &'s Error> {
+    pub(crate) fn errors_of<'s>(&'s self, only: &'s [String]) -> impl Iterator<Item = &'s Error> {
         let file_of = |message: &'s Message| &*message.place.at.file;
         let read: HashSet<&Path> = self.messages().iter().map(file_of).collect();
         // All messages of a selected file are written, so all of them must be right.
@@ -139,13 +141,13 @@ impl Schemas {
     /// Returns notes about schema content that was ignored, or that was missing and got a default.
     /// None of that content affects the wire format.
     #[must_use]
-    pub fn notes(&self) -> &[Error] {
+    pub(crate) fn notes(&self) -> &[Error] {
         self.own.notes()
     }
 
     /// Whether there are no schemas.
     #[must_use]
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.own.is_empty()
     }
 
@@ -201,7 +203,7 @@ impl Schemas {
     ///
     /// # Errors
     /// If the directory or a file in it cannot be read.
-    pub fn left_over(&self, options: &Options) -> io::Result<Vec<PathBuf>> {
+    pub(crate) fn left_over(&self, options: &Options) -> io::Result<Vec<PathBuf>> {
         let (groups, _) = self.groups(&Target::of(&options.out)?, options);
         let known = groups.iter().map(|group| options.path(group)).collect();
         output::left_over(&options.out, &known)

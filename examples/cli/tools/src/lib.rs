@@ -1,13 +1,20 @@
-//! The subcommands that work on schemas and protocol bytes. They are the only subcommands of the
-//! `kafka-wire-tools` binary.
+//! The subcommands that work on schemas and protocol bytes. The `kafka-wire-tools` binary has only
+//! these, and `kafka-wire` adds the others.
+
+mod convert;
+mod dump_log;
+mod evolution;
+mod explain;
+pub mod import_schema;
 
 use std::process::ExitCode;
 
 use clap::{CommandFactory, Subcommand};
 
-#[derive(Subcommand)]
+/// A subcommand with its arguments.
+#[derive(Debug, Subcommand)]
 #[allow(clippy::large_enum_variant, reason = "there is one value")]
-pub(crate) enum Tool {
+pub enum Tool {
     /// Explain pasted bytes, files and captures, field by field
     #[command(long_about = long_about::<explain::Args>())]
     Explain(explain::Args),
@@ -23,7 +30,8 @@ pub(crate) enum Tool {
 }
 
 impl Tool {
-    pub(crate) fn run(self) -> ExitCode {
+    /// Runs the subcommand.
+    pub fn run(self) -> ExitCode {
         match self {
             Self::Explain(args) => explain::run(args),
             Self::DumpLog(args) => dump_log::run(args),
@@ -36,7 +44,7 @@ impl Tool {
 
 /// Returns the long help text of a tool's `Args`. Pass it as the subcommand's `long_about`, because
 /// clap would otherwise show only the enum variant's doc comment.
-pub(crate) fn long_about<Args: CommandFactory>() -> String {
+pub fn long_about<Args: CommandFactory>() -> String {
     let command = Args::command();
     let about = command.get_long_about().or_else(|| command.get_about());
     about.map(ToString::to_string).unwrap_or_default()

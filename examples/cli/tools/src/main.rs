@@ -4,16 +4,14 @@ use std::process::ExitCode;
 
 use clap::Parser;
 use examples::program;
-
-#[path = "../src/tool.rs"]
-mod tool;
+use kafka_wire_tools::Tool;
 
 /// Tools for the schemas and bytes of Apache Kafka's protocol
 #[derive(Parser)]
 #[command(name = "kafka-wire-tools", version)]
 struct Args {
     #[command(subcommand)]
-    tool: tool::Tool,
+    tool: Tool,
 }
 
 fn main() -> ExitCode {

@@ -9,8 +9,8 @@ use kafka_wire::{ApiVersion, DecodeOptions, inspect};
 use serde::de::DeserializeOwned;
 use serde_json::value::RawValue;
 
-use crate::object::{Object, hex_bytes, strict, without_position};
-use crate::tags;
+use crate::convert::object::{Object, hex_bytes, strict, without_position};
+use crate::convert::tags;
 
 type Result<T> = std::result::Result<T, Box<dyn Error>>;
 type Line = Object<Box<RawValue>>;

@@ -5,7 +5,7 @@ use kafka_wire::json::UnknownTaggedField;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
 
-use crate::object::{hex_bytes, without_position};
+use crate::convert::object::{hex_bytes, without_position};
 
 pub(crate) fn read(raw: &RawValue) -> Result<Vec<UnknownTaggedField>, String> {
     let tags: Vec<Value> = serde_json::from_str(raw.get())

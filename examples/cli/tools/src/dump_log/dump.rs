@@ -7,10 +7,10 @@ use kafka_wire::messages::SnapshotFooterRecord;
 use kafka_wire::records::{BuildErrorKind, Decompressor, RecordBatch, RoundTripError};
 use kafka_wire::{DecodeError, EncodeErrorKind, KafkaMessage, producer_snapshot};
 
-use crate::content::{Content, Decoded, Origin};
-use crate::print::Printer;
-use crate::segment::{RawBatch, Segment};
-use crate::{Args, Kind};
+use crate::dump_log::content::{Content, Decoded, Origin};
+use crate::dump_log::print::Printer;
+use crate::dump_log::segment::{RawBatch, Segment};
+use crate::dump_log::{Args, Kind};
 
 /// Why reading stopped before the end of the file.
 #[derive(Debug)]

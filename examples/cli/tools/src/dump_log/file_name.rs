@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::Kind;
+use crate::dump_log::Kind;
 
 /// Extensions that Kafka appends to a file that it replaces or deletes.
 const LEFT_OVER: [&str; 3] = ["deleted", "swap", "cleaned"];

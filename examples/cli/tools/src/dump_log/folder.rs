@@ -4,7 +4,7 @@ use std::collections::HashSet;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use crate::{Kind, file_name};
+use crate::dump_log::{Kind, file_name};
 
 /// Expands `paths` into a list of files. Directories are searched recursively for Kafka
 /// files, in name order. If `only` is set, the search finds only files of that kind.

@@ -9,10 +9,10 @@ use kafka_wire::KafkaMessage as _;
 use kafka_wire::messages::AbortedTxn;
 use kafka_wire::records::RecordBatch;
 
-use crate::dump::DumpError;
-use crate::print::Printer;
-use crate::segment::{RawBatch, Segment, only_zeros, read_up_to};
-use crate::{Kind, file_name};
+use crate::dump_log::dump::DumpError;
+use crate::dump_log::print::Printer;
+use crate::dump_log::segment::{RawBatch, Segment, only_zeros, read_up_to};
+use crate::dump_log::{Kind, file_name};
 
 /// An entry of an index. Offsets are absolute.
 #[derive(Debug, Clone)]

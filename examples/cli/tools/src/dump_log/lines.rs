@@ -10,7 +10,7 @@ use kafka_wire::json::LogRecordJson;
 use kafka_wire::records::{Record, RecordBatch};
 use serde_json::{Map, Value, json};
 
-use crate::content::{Content, Decoded};
+use crate::dump_log::content::{Content, Decoded};
 
 /// Maximum number of key or value bytes shown in text output.
 const SHOWN: usize = 80;

@@ -11,10 +11,10 @@ use kafka_wire::messages::ProducerSnapshot;
 use kafka_wire::records::{Record, RecordBatch};
 use serde_json::{Value, json};
 
-use crate::Args;
-use crate::content::Content;
-use crate::index::Entry;
-use crate::lines::{batch_json, batch_text, record_json, record_text, time};
+use crate::dump_log::Args;
+use crate::dump_log::content::Content;
+use crate::dump_log::index::Entry;
+use crate::dump_log::lines::{batch_json, batch_text, record_json, record_text, time};
 
 /// Writes output in the requested format, and reports errors.
 #[derive(Debug)]
@@ -91,7 +91,7 @@ impl<W: Write> Printer<W> {
         self.status = self.status.max(status);
         // Flush first, so that a terminal shows the error after the preceding output.
         let flushed = self.out.flush();
-        complain(&format!("dump_log: {}", escape::line(text)));
+        complain(&format!("dump-log: {}", escape::line(text)));
         flushed
     }
 

@@ -4,7 +4,7 @@ use std::io::Read;
 
 use bytes::Bytes;
 
-use crate::dump::DumpError;
+use crate::dump_log::dump::DumpError;
 
 /// Length of the prefix (base offset and batch size) that starts a batch in every format version.
 const HEAD: usize = 12;

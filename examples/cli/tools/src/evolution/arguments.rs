@@ -21,7 +21,7 @@ Exit status: 0 no breaking changes, or all are accepted; 1 breaking changes;
 
 /// Compares two versions of message schemas and reports breaking changes
 #[derive(Debug, clap::Parser)]
-#[command(name = "evolution", version, after_help = DETAILS, args_override_self = true)]
+#[command(version, after_help = DETAILS, args_override_self = true)]
 pub struct Args {
     /// The old schemas; with --against, the new ones
     old: PathBuf,

@@ -6,8 +6,8 @@ use std::process::{Command, Stdio};
 
 use serde_json::Value;
 
-use crate::metadata::{list, runtime, specification, text};
-use crate::sources::succeeded;
+use crate::evolution::metadata::{list, runtime, specification, text};
+use crate::evolution::sources::succeeded;
 
 /// Builds the crate in `directory` and exports its schemas as JSON. `schemas` is the Rust path of
 /// the crate's schema list, such as `my_crate::SCHEMAS`.

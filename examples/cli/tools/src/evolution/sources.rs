@@ -7,8 +7,8 @@ use std::process::{Command, Output};
 use examples::{escape, progress, text};
 use kafka_wire::schemas::{OwnedMessage, Schemas, disk};
 
-use crate::arguments::Source;
-use crate::of_crate;
+use crate::evolution::arguments::Source;
+use crate::evolution::of_crate;
 
 type Texts = Vec<(PathBuf, String)>;
 

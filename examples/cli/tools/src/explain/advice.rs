@@ -4,9 +4,9 @@ use kafka_wire::MessageKind;
 use kafka_wire::explain::{Form, Guess};
 use kafka_wire::records::Batches;
 
-use crate::arguments::form_name;
-use crate::capture::Request;
-use crate::subject::Shape;
+use crate::explain::arguments::form_name;
+use crate::explain::capture::Request;
+use crate::explain::subject::Shape;
 
 /// Picks the most likely interpretation of `bytes` after decoding has failed. `stated` is the
 /// interpretation that the user requested.

@@ -18,7 +18,7 @@ use kafka_wire::{ApiKey, ApiVersion, MessageKind, MessageSchema};
 ///
 /// By default, the input is decoded as a request frame.
 #[derive(Debug, Parser)]
-#[command(name = "explain", after_help = EXAMPLES, verbatim_doc_comment)]
+#[command(after_help = EXAMPLES, verbatim_doc_comment)]
 pub struct Args {
     /// Bytes as text, or a file; `-` is standard input
     #[arg(value_name = "INPUT")]

@@ -12,10 +12,10 @@ use kafka_wire::inspect::{Content, Role, Tree};
 use kafka_wire::messages::response_schema;
 
 use self::shown::Shown;
-use crate::capture::{Capture, Event, EventKind, Frame, Meaning, Protocol};
-use crate::input::Packets;
-use crate::output::Output;
-use crate::view::Scope;
+use crate::explain::capture::{Capture, Event, EventKind, Frame, Meaning, Protocol};
+use crate::explain::input::Packets;
+use crate::explain::output::Output;
+use crate::explain::view::Scope;
 
 /// How often to check queued frames while no packets arrive.
 const TICK: Duration = Duration::from_millis(100);

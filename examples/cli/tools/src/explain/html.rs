@@ -3,8 +3,8 @@
 use examples::escape;
 use maud::{Markup, PreEscaped, html};
 
-use crate::subject::{Content, Subject};
-use crate::view::{Inner, View};
+use crate::explain::subject::{Content, Subject};
+use crate::explain::view::{Inner, View};
 
 /// Maximum number of frames per page.
 const FRAMES: usize = 1_000;

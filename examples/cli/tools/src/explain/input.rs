@@ -10,8 +10,8 @@ use examples::program::about;
 use examples::progress::ProgressBar;
 use flate2::read::MultiGzDecoder;
 
-use crate::capture::{Packet, file};
-use crate::text::{self, Text};
+use crate::explain::capture::{Packet, file};
+use crate::explain::text::{self, Text};
 
 /// Minimum number of bytes for format detection; the shortest request has 14.
 const SNIFFED: usize = 12;

@@ -8,9 +8,9 @@ use kafka_wire::inspect::{self, Role};
 use kafka_wire::{MessageKind, json};
 use serde_json::{Map, Value, json};
 
-use crate::arguments::form_name;
-use crate::subject::{Content, Shape, Subject};
-use crate::view::{Inner, Row, View, error_text};
+use crate::explain::arguments::form_name;
+use crate::explain::subject::{Content, Shape, Subject};
+use crate::explain::view::{Inner, Row, View, error_text};
 
 /// Writes a frame or other decoded input as one JSON line, with its description, header, body,
 /// field tree and error.

@@ -10,12 +10,12 @@ use examples::program::{about, complain};
 use examples::progress::{self, ProgressBar};
 use kafka_wire::explain::Guess;
 
-use crate::arguments::Args;
-use crate::html::Document;
-use crate::input::Source;
-use crate::object;
-use crate::page::Page;
-use crate::subject::Subject;
+use crate::explain::arguments::Args;
+use crate::explain::html::Document;
+use crate::explain::input::Source;
+use crate::explain::object;
+use crate::explain::page::Page;
+use crate::explain::subject::Subject;
 
 /// Writes to standard output, standard error and the HTML file.
 #[derive(Debug)]

@@ -7,8 +7,8 @@ use examples::colors::Colors;
 use examples::escape;
 use kafka_wire::inspect::Part;
 
-use crate::subject::{Content, Subject};
-use crate::view::{Inner, View, error_text};
+use crate::explain::subject::{Content, Subject};
+use crate::explain::view::{Inner, View, error_text};
 
 /// Number of bytes per hex dump row.
 const ROW: usize = 16;

@@ -10,13 +10,13 @@ use kafka_wire::messages::{SCHEMAS, request_schema};
 use kafka_wire::{ApiKey, ApiVersion, MessageKind, MessageSchema};
 
 use self::ahead::{Lookahead, frame_length};
-use crate::advice::{advice, as_batches, likeliest};
-use crate::arguments::InputFormat;
-use crate::capture::{Request, removal};
-use crate::input::Reader;
-use crate::output::Output;
-use crate::subject::{Content, Shape, Subject, first_secret};
-use crate::view::{Scope, View, error_text};
+use crate::explain::advice::{advice, as_batches, likeliest};
+use crate::explain::arguments::InputFormat;
+use crate::explain::capture::{Request, removal};
+use crate::explain::input::Reader;
+use crate::explain::output::Output;
+use crate::explain::subject::{Content, Shape, Subject, first_secret};
+use crate::explain::view::{Scope, View, error_text};
 
 /// Shows the bytes of `reader`. Returns whether all of them decode.
 pub(crate) fn show(

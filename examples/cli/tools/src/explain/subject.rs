@@ -5,7 +5,7 @@ use kafka_wire::inspect::Tree;
 use kafka_wire::{ApiVersion, DecodeOptions, MessageSchema};
 use serde_json::{Map, Value};
 
-use crate::view::View;
+use crate::explain::view::View;
 
 /// One item of output: a frame, a message, record batches or unrecognized bytes, with its heading
 /// and decoded content.

@@ -9,8 +9,8 @@ use bytes::Bytes;
 use examples::hex::{self, Dump, Pasted};
 use examples::text::{Lines, sniff};
 
-use crate::capture::{Link, Packet, Segment, proxy_header};
-use crate::input::Reader;
+use crate::explain::capture::{Link, Packet, Segment, proxy_header};
+use crate::explain::input::Reader;
 
 /// Maximum size of text input, or of one line in a packet dump.
 const LARGEST: usize = 64 << 20;

@@ -8,8 +8,8 @@ use kafka_wire::inspect::{Content, Node, Role, Tree};
 use kafka_wire::records::RecordsOptions;
 use kafka_wire::{ApiKey, ApiVersion, DecodeError, DecodeErrorKind, DecodeOptions};
 
-use crate::arguments::Args;
-use crate::subject::Shape;
+use crate::explain::arguments::Args;
+use crate::explain::subject::Shape;
 
 /// Maximum nesting depth of embedded messages.
 const DEEPEST: usize = 6;

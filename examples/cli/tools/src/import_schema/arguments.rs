@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use crate::Options;
+use crate::import_schema::Options;
 
 const DETAILS: &str = "\
 Writes one file per API, plus mod.rs. If a schema is invalid, it lists the errors and writes
@@ -23,7 +23,7 @@ file cannot be written";
 
 /// Generates Rust structs with derive attributes from Kafka's message schemas
 #[derive(Debug, clap::Parser)]
-#[command(name = "import_schema", version, after_help = DETAILS, args_override_self = true)]
+#[command(version, after_help = DETAILS, args_override_self = true)]
 pub struct Args {
     /// The directory to search recursively for .json schemas
     #[arg(value_name = "DIR")]

@@ -6,10 +6,10 @@ use std::collections::{HashMap, HashSet};
 use kafka_wire::schemas::OwnedMessage;
 use kafka_wire::{MessageKind, evolution};
 
-use crate::group::Group;
-use crate::schema::Message;
-use crate::write::Style;
-use crate::{Schemas, logs};
+use crate::import_schema::group::Group;
+use crate::import_schema::schema::Message;
+use crate::import_schema::write::Style;
+use crate::import_schema::{Schemas, logs};
 
 /// The earlier release given with `--base`. Unchanged messages are re-exported from it.
 #[derive(Debug)]
@@ -43,7 +43,7 @@ impl Base {
             logs::of(before) == logs::of(now)
                 && pair.is_some_and(|(old, new)| evolution::compare(old, new).is_empty())
         };
-        let base = crate::group::all(self.schemas.active());
+        let base = super::group::all(self.schemas.active());
         let base: HashMap<&str, _> =
             base.iter().map(|group| (group.module.as_str(), &group.messages)).collect();
         let is_same = |group: &mut Group<'_>| {

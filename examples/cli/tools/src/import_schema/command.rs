@@ -8,13 +8,13 @@ use examples::escape;
 use examples::files::Changes;
 use examples::program::{complain, exit_code, say};
 
-use crate::{Args, ErrorCodes, File, Schemas, output, owner};
+use crate::import_schema::{Args, ErrorCodes, File, Schemas, output, owner};
 
 type Result<T> = std::result::Result<T, Box<dyn Error>>;
 
 /// Imports the schemas.
-pub fn run(args: Args) -> ExitCode {
-    exit_code("import_schema", import(&args))
+pub(crate) fn run(args: Args) -> ExitCode {
+    exit_code("import-schema", import(&args))
 }
 
 /// Runs the import. Returns `true` if there were no errors and, with `--check`, no differences.
@@ -30,7 +30,7 @@ fn import(args: &Args) -> Result<bool> {
     let errors: Vec<_> = schemas.errors_of(&options.only).chain(code_errors).collect();
     if !errors.is_empty() {
         errors.iter().for_each(|error| complain(&error.to_string()));
-        complain(&format!("import_schema: errors: {}; nothing written", errors.len()));
+        complain(&format!("import-schema: errors: {}; nothing written", errors.len()));
         return Ok(false);
     }
     if let Some(name) = schemas.unknown(&options.only).next() {

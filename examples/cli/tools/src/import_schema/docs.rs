@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::{iter, mem};
 
-use crate::schema::KINDS;
+use crate::import_schema::schema::KINDS;
 
 /// The attribute that newly generated structs get inside kafka-wire itself. Most APIs are rarely
 /// used, so their codecs are compiled only in the crates that use them.

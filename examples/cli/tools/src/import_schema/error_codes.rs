@@ -4,12 +4,12 @@ use std::io;
 use std::path::Path;
 use std::rc::Rc;
 
-use crate::error::{Error, Errors};
-use crate::{disk, json, names};
+use crate::import_schema::error::{Error, Errors};
+use crate::import_schema::{disk, json, names};
 
 /// Kafka's error codes, as read from the `--errors` file.
 #[derive(Debug)]
-pub struct ErrorCodes {
+pub(crate) struct ErrorCodes {
     pub(crate) all: Vec<ErrorCode>,
     errors: Vec<Error>,
 }
@@ -26,7 +26,7 @@ impl ErrorCodes {
     ///
     /// # Errors
     /// If the file cannot be read.
-    pub fn read(path: &Path) -> io::Result<Self> {
+    pub(crate) fn read(path: &Path) -> io::Result<Self> {
         let text = disk::read(path)?;
         let file: Rc<Path> = path.into();
         let errors = Errors::default();
@@ -42,7 +42,7 @@ impl ErrorCodes {
 
     /// Returns the errors found in malformed lines of the file.
     #[must_use]
-    pub fn errors(&self) -> &[Error] {
+    pub(crate) fn errors(&self) -> &[Error] {
         &self.errors
     }
 }

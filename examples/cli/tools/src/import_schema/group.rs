@@ -6,8 +6,8 @@ use std::collections::HashMap;
 use kafka_wire::MessageKind;
 pub(crate) use kafka_wire::schemas::file::pairs::{base, pairs};
 
-use crate::names;
-use crate::schema::Message;
+use crate::import_schema::names;
+use crate::import_schema::schema::Message;
 
 /// Names that a generated module cannot have: the names of the module index files, and some Rust
 /// keywords.

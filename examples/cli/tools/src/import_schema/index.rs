@@ -1,9 +1,9 @@
 //! Generates the module index: the file that declares and re-exports the generated message modules.
 
-use crate::base::Inherited;
-use crate::docs::{self, Docs};
-use crate::group::Group;
-use crate::names;
+use crate::import_schema::base::Inherited;
+use crate::import_schema::docs::{self, Docs};
+use crate::import_schema::group::Group;
+use crate::import_schema::names;
 
 /// The default doc comment of the generated module that declares the message files.
 pub(crate) const MESSAGES_HEAD: &str = "Messages, imported from their schemas.";

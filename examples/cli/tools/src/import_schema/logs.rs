@@ -3,9 +3,9 @@
 
 use kafka_wire::{MessageKind, logs};
 
-use crate::group::{self, Group};
-use crate::names;
-use crate::schema::Message;
+use crate::import_schema::group::{self, Group};
+use crate::import_schema::names;
+use crate::import_schema::schema::Message;
 
 /// One of Kafka's internal topics, and the Kafka module that contains its record schemas.
 struct Log {

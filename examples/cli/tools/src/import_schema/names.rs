@@ -7,7 +7,7 @@ pub(crate) use kafka_rules::names::pascal_case;
 use kafka_rules::names::snake_case as kafkas_snake_case;
 pub(crate) use kafka_wire::schemas::file::names::{first_upper, snake_case};
 
-use crate::schema::{Field, Message};
+use crate::import_schema::schema::{Field, Message};
 
 /// Keywords, which need `r#` to be identifiers.
 const KEYWORDS: &[&str] = &[

@@ -9,9 +9,9 @@ use examples::files::Changes;
 use examples::progress;
 use similar::TextDiff;
 
-use crate::disk;
-use crate::docs::Docs;
-use crate::owner::Index;
+use crate::import_schema::disk;
+use crate::import_schema::docs::Docs;
+use crate::import_schema::owner::Index;
 
 /// A generated Rust file.
 #[derive(Debug)]
@@ -94,18 +94,6 @@ pub(crate) fn prepare(files: &[File], changes: &mut Changes) -> io::Result<usize
         }
     }
     Ok(differing.len())
-}
-
-/// Removes a generated message file.
-///
-/// # Errors
-/// If the file cannot be removed, or if the importer did not generate it. The error includes the
-/// file's path.
-pub fn remove(path: &Path) -> io::Result<()> {
-    let is_ours = Index::of(&path.with_file_name(""))?.has_written(path)?;
-    let mut changes = Changes::new(false);
-    changes.remove(path, |_| is_ours)?;
-    changes.commit()
 }
 
 /// The message files in a folder that are not in `known`.

@@ -8,10 +8,10 @@ use std::collections::HashSet;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use crate::docs::{after, statements};
-use crate::index::{MESSAGES_HEAD, SCHEMAS};
-use crate::write::{DERIVES, VERSIONS_NOTE};
-use crate::{File, disk, names};
+use crate::import_schema::docs::{after, statements};
+use crate::import_schema::index::{MESSAGES_HEAD, SCHEMAS};
+use crate::import_schema::write::{DERIVES, VERSIONS_NOTE};
+use crate::import_schema::{File, disk, names};
 
 /// Line prefixes that identify kafka-wire's generated tables.
 const TABLES: [&str; 4] =

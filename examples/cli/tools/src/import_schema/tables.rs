@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use kafka_rules::header;
 use kafka_wire::{MessageKind, VersionRange};
 
-use crate::docs::{Docs, Item, lines};
-use crate::error_codes::ErrorCodes;
-use crate::group;
-use crate::names;
-use crate::schema::Message;
-use crate::write::TO_DO;
+use crate::import_schema::docs::{Docs, Item, lines};
+use crate::import_schema::error_codes::ErrorCodes;
+use crate::import_schema::group;
+use crate::import_schema::names;
+use crate::import_schema::schema::Message;
+use crate::import_schema::write::TO_DO;
 
 /// Generates kafka-wire's API table, an `apis!` invocation with one row per API.
 pub(crate) fn apis(messages: &[Message], docs: &Docs) -> String {

@@ -5,12 +5,12 @@ use std::path::{Path, PathBuf};
 
 use kafka_wire::MessageKind;
 
-use crate::error_codes::ErrorCodes;
-use crate::group::Group;
-use crate::output::File;
-use crate::schema::Message;
-use crate::write::Style;
-use crate::{Options, disk, index, logs, tables};
+use crate::import_schema::error_codes::ErrorCodes;
+use crate::import_schema::group::Group;
+use crate::import_schema::output::File;
+use crate::import_schema::schema::Message;
+use crate::import_schema::write::Style;
+use crate::import_schema::{Options, disk, index, logs, tables};
 
 /// The crate that the output directory belongs to.
 #[derive(Debug)]
@@ -98,7 +98,7 @@ impl ErrorCodes {
     ///
     /// # Errors
     /// If the existing file cannot be read.
-    pub fn table(&self, out: &Path) -> io::Result<Option<File>> {
+    pub(crate) fn table(&self, out: &Path) -> io::Result<Option<File>> {
         match Target::of(out)? {
             Target::Catalogue(src) => {
                 let path = src.join("error_code").join("table.rs");

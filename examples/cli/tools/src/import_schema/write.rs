@@ -6,10 +6,10 @@ use std::collections::BTreeSet;
 use kafka_rules::tags;
 use kafka_wire::{MessageKind, VersionRange};
 
-use crate::docs::{self, Docs};
-use crate::group::Group;
-use crate::names;
-use crate::schema::{Field, Message, Range};
+use crate::import_schema::docs::{self, Docs};
+use crate::import_schema::group::Group;
+use crate::import_schema::names;
+use crate::import_schema::schema::{Field, Message, Range};
 use structs::{Item, Structs};
 use types::Types;
 

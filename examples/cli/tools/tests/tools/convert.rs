@@ -3,14 +3,14 @@
 
 use std::fs;
 use std::io::Write;
-use std::process::{Command, Output, Stdio};
+use std::process::{Output, Stdio};
 use std::thread;
 
 use serde_json::{Value, json};
 
 fn run(arguments: &[&str], input: impl Into<Vec<u8>>) -> Output {
     let input = input.into();
-    let mut program = Command::new(env!("CARGO_BIN_EXE_convert"))
+    let mut program = crate::subcommand("convert")
         .args(arguments)
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
@@ -267,15 +267,18 @@ fn multiline_json_error_suggests_one_object_per_line() {
 #[test]
 fn stdout_write_failure_is_reported_and_exits_nonzero() {
     let vectors = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../tests/data/vectors.jsonl");
-    for (arguments, code) in [(&[][..], 1), (&["--help"], 2)] {
-        let output = Command::new(env!("CARGO_BIN_EXE_convert"))
+    for (arguments, code, name) in [(&[][..], 1, "convert"), (&["--help"], 2, "kafka-wire-tools")] {
+        let output = crate::subcommand("convert")
             .args(arguments)
             .stdin(fs::File::open(vectors).expect("the data is in the repository"))
             .stdout(fs::File::create("/dev/full").expect("Linux has it"))
             .output()
             .expect("it ends");
         assert_eq!(output.status.code(), Some(code));
-        assert!(output.stderr.starts_with(b"convert: standard output: "), "{output:?}");
+        assert!(
+            output.stderr.starts_with(format!("{name}: standard output: ").as_bytes()),
+            "{output:?}"
+        );
     }
 }
 

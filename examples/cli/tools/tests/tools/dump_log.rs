@@ -29,7 +29,7 @@ fn partition_dir(test: &str, partition: &str) -> PathBuf {
 }
 
 fn dump_log(arguments: &[&str], files: &[&Path]) -> (Option<i32>, String, String) {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_dump_log"));
+    let mut command = crate::subcommand("dump-log");
     let Output { status, stdout, stderr } =
         command.args(arguments).args(files).output().expect("the program runs");
     let text = |bytes| String::from_utf8(bytes).expect("UTF-8");
@@ -197,7 +197,7 @@ fn corrupt_file_is_printed_up_to_the_corruption() {
         let (code, out, error) = dump_log(&["--json"], &[&file]);
         assert_eq!(code, Some(1), "{name}");
         assert_eq!(out.matches("\"offset\"").count(), records, "{name}: {out}");
-        let begin = format!("dump_log: {}: ", file.display());
+        let begin = format!("dump-log: {}: ", file.display());
         assert!(error.starts_with(&begin) && error.ends_with(&(reason + "\n")), "{name}: {error}");
         assert_eq!(error.lines().count(), 1, "{error}");
 
@@ -248,9 +248,9 @@ fn verify_streams_a_segment_larger_than_its_memory_limit() {
 
     const BATCHES: i64 = 80;
     let value = vec![7; 1 << 20];
-    let script = "ulimit -v 65536; exec \"$0\" --verify --kind segment /dev/stdin";
+    let script = "ulimit -v 65536; exec \"$0\" dump-log --verify --kind segment /dev/stdin";
     let mut child = Command::new("sh")
-        .args(["-c", script, env!("CARGO_BIN_EXE_dump_log")])
+        .args(["-c", script, crate::PROGRAM])
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .spawn()
@@ -272,14 +272,14 @@ fn stdout_write_failure_is_reported_once_for_many_files() {
     let file = partition_dir("full", "__cluster_metadata-0").join("00000000000000000000.log");
     fs::write(&file, metadata_log()).expect("written");
     let full = fs::File::options().write(true).open("/dev/full").expect("a device");
-    let output = Command::new(env!("CARGO_BIN_EXE_dump_log"))
+    let output = crate::subcommand("dump-log")
         .args(std::iter::repeat_n(&file, 500))
         .stdout(full)
         .output()
         .expect("the program runs");
     assert_eq!(output.status.code(), Some(2));
     let error = String::from_utf8(output.stderr).expect("text");
-    assert!(error.starts_with("dump_log: cannot write: "), "{error}");
+    assert!(error.starts_with("dump-log: cannot write: "), "{error}");
     assert_eq!(error.lines().count(), 1, "{error}");
 }
 

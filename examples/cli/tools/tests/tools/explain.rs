@@ -18,7 +18,7 @@ mod valid_input;
 
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
 use kafka_wire::frame::{encode_request, encode_response};
 use kafka_wire::{Codec, Request, RequestHeader, Response, ResponseHeader};
@@ -32,7 +32,7 @@ struct RunOutput {
 }
 
 fn explain(arguments: &[&str], input: &[u8]) -> RunOutput {
-    let mut child = Command::new(env!("CARGO_BIN_EXE_explain"))
+    let mut child = crate::subcommand("explain")
         .args(arguments)
         .env_remove("CLICOLOR_FORCE")
         .stdin(Stdio::piped())

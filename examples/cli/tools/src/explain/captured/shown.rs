@@ -9,10 +9,10 @@ use kafka_wire::messages::{SCHEMAS, request_schema, response_schema};
 use kafka_wire::{ApiKey, MessageKind};
 use serde_json::{Map, Value};
 
-use crate::capture::{Frame, Meaning, Request, removal};
-use crate::output::Output;
-use crate::subject::{Content, Shape, Subject, first_secret};
-use crate::view::{Scope, View, error_text};
+use crate::explain::capture::{Frame, Meaning, Request, removal};
+use crate::explain::output::Output;
+use crate::explain::subject::{Content, Shape, Subject, first_secret};
+use crate::explain::view::{Scope, View, error_text};
 
 /// A frame with its source and destination.
 pub(super) struct Shown<'f> {

@@ -2,8 +2,8 @@
 
 use std::io::{self, Read as _};
 
-use crate::capture::proxy_header;
-use crate::input::Reader;
+use crate::explain::capture::proxy_header;
+use crate::explain::input::Reader;
 
 /// Maximum size of a frame, message or batch.
 const LARGEST: usize = 128 << 20;

@@ -9,10 +9,10 @@ use kafka_wire::messages::SCHEMAS;
 
 use super::ahead::Lookahead;
 use super::is_secret_request;
-use crate::advice::options;
-use crate::input::Reader;
-use crate::output::Output;
-use crate::view::Scope;
+use crate::explain::advice::options;
+use crate::explain::input::Reader;
+use crate::explain::output::Output;
+use crate::explain::view::Scope;
 
 /// Maximum number of guesses to list.
 const GUESSES: usize = 20;

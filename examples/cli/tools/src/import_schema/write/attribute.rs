@@ -4,9 +4,9 @@ use kafka_rules::Primitive;
 use kafka_wire::{HeaderVersion, VersionRange};
 
 use super::structs::Item;
-use crate::default::{self, Default, is_nullable};
-use crate::schema::{Element, Field, HeaderVersions, Message, Range};
-use crate::{logs, names};
+use crate::import_schema::default::{self, Default, is_nullable};
+use crate::import_schema::schema::{Element, Field, HeaderVersions, Message, Range};
+use crate::import_schema::{logs, names};
 
 /// Maximum line width of generated code.
 pub(super) const COLUMNS: usize = 100;

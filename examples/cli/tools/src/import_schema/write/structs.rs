@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use kafka_wire::VersionRange;
 
 use super::{all, prefix};
-use crate::schema::{Common, Field, Message, Range, Struct};
-use crate::{docs, names};
+use crate::import_schema::schema::{Common, Field, Message, Range, Struct};
+use crate::import_schema::{docs, names};
 
 /// A struct to write.
 pub(super) struct Item<'m> {

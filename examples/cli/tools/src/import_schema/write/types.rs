@@ -6,9 +6,9 @@ use kafka_rules::Primitive;
 
 use super::Style;
 use super::structs::{Item, Structs};
-use crate::default::is_nullable;
-use crate::names;
-use crate::schema::{Element, Field, Message};
+use crate::import_schema::default::is_nullable;
+use crate::import_schema::names;
+use crate::import_schema::schema::{Element, Field, Message};
 
 /// Chooses the Rust type of each field, and records the type names to import.
 pub(super) struct Types<'s> {

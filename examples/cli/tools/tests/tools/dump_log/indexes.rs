@@ -5,7 +5,7 @@ use std::fs;
 use kafka_wire::messages::EndTxnMarker;
 use kafka_wire::records::{BatchOptions, ControlRecord, RecordBatchBuilder};
 
-use crate::{NOW, batch, dump_log, partition_dir};
+use crate::dump_log::{NOW, batch, dump_log, partition_dir};
 
 /// A batch with a marker of producer 7.
 pub(crate) fn marker(offset: i64, record: &ControlRecord<'_>) -> Vec<u8> {

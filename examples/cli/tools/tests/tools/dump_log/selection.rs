@@ -1,14 +1,13 @@
 //! Tests file discovery, kind detection and record filters.
 
 use std::fs;
-use std::process::Command;
 
 use kafka_wire::messages::{EndTxnMarker, SnapshotFooterRecord};
 use kafka_wire::records::ControlRecord;
 
-use crate::indexes::marker;
-use crate::secret_detection::config_record;
-use crate::{batch, control, dump_log, metadata_log, partition_dir, topic};
+use crate::dump_log::indexes::marker;
+use crate::dump_log::secret_detection::config_record;
+use crate::dump_log::{batch, control, dump_log, metadata_log, partition_dir, topic};
 
 fn offsets(out: &str) -> Vec<&str> {
     out.lines().filter_map(|line| line.strip_prefix("{\"offset\":")?.split(',').next()).collect()
@@ -34,7 +33,7 @@ fn prints_transaction_markers_as_commit_or_abort() {
 fn infers_topic_for_relative_path_and_bootstrap_checkpoint() {
     let inside = partition_dir("inside", "__cluster_metadata-0");
     fs::write(inside.join("0.log"), metadata_log()).expect("written");
-    let mut command = Command::new(env!("CARGO_BIN_EXE_dump_log"));
+    let mut command = crate::subcommand("dump-log");
     let out = command.current_dir(inside).arg("0.log").output().expect("the program runs").stdout;
     assert!(String::from_utf8_lossy(&out).contains("TopicRecord"));
 

@@ -3,7 +3,7 @@
 
 use kafka_wire::evolution::{Difference, Level, compare};
 
-use crate::support::cases;
+use crate::evolution::support::cases;
 
 #[test]
 fn wire_break_reports_field_versions_and_affected_side() {

@@ -89,8 +89,8 @@ impl Project {
     }
 
     fn compare(&self, dir: &str, library: &str) {
-        let arguments = format!("old --crate {dir} --schemas {library}::SCHEMAS");
-        self.run(env!("CARGO_BIN_EXE_evolution"), &arguments);
+        let arguments = format!("evolution old --crate {dir} --schemas {library}::SCHEMAS");
+        self.run(crate::PROGRAM, &arguments);
     }
 
     /// Checks a crate that has these dependencies and re-exports the schemas of `library`.

@@ -7,7 +7,7 @@ use kafka_wire::evolution::{Level, compare};
 use kafka_wire::schemas::{OwnedField, OwnedMessage, OwnedStruct, OwnedType};
 use serde_json::Value;
 
-use crate::support::{cases, kafka_schemas, owned};
+use crate::evolution::support::{cases, kafka_schemas, owned};
 
 /// The layout of the bytes of one version: the untagged values in order, and the tagged ones by
 /// path and tag. Untagged fields have no names in it.

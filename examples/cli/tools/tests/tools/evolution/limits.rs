@@ -4,7 +4,7 @@ use kafka_wire::evolution::{Rule, compare};
 use kafka_wire::schemas::OwnedMessage;
 use serde_json::{Value, json};
 
-use crate::support::owned;
+use crate::evolution::support::owned;
 
 fn field(name: &str, ty: &str) -> Value {
     json!({"name": name, "type": ty, "versions": "0+"})

@@ -3,7 +3,7 @@
 use kafka_wire::evolution::{Level, compare_all};
 use serde_json::{Value, json};
 
-use crate::support::owned;
+use crate::evolution::support::owned;
 
 fn message(kind: &str, name: &str, key: i16, versions: &str, fields: &Value) -> Value {
     json!({

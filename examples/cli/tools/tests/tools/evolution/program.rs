@@ -44,7 +44,7 @@ impl SchemaDirs {
 }
 
 fn program() -> Command {
-    Command::new(env!("CARGO_BIN_EXE_evolution"))
+    crate::subcommand("evolution")
 }
 
 fn split(output: Output) -> (Option<i32>, String, String) {

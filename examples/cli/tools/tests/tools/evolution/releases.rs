@@ -2,7 +2,7 @@
 
 use kafka_wire::evolution::{Difference, Level, compare};
 
-use crate::support::owned;
+use crate::evolution::support::owned;
 use serde_json::{Value, json};
 
 fn message(versions: &str, fields: Value) -> Value {

@@ -9,7 +9,7 @@ use kafka_wire::schemas::OwnedMessage;
 use kafka_wire::{DecodeOptions, MessageSchema};
 use serde_json::Value;
 
-use crate::support::{data, kafka_schemas, owned};
+use crate::evolution::support::{data, kafka_schemas, owned};
 
 #[test]
 fn parsed_schemas_are_unchanged_by_leak_and_json_export() {

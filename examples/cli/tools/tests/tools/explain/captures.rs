@@ -7,8 +7,8 @@ use kafka_wire::messages::{
 };
 use serde_json::Value;
 
-use crate::packets::{Segment, TcpFlow, pcap, pcapng};
-use crate::{explain, file, hex, objects, request, response};
+use crate::explain::packets::{Segment, TcpFlow, pcap, pcapng};
+use crate::explain::{explain, file, hex, objects, request, response};
 
 pub(crate) const ETHERNET: u32 = 1;
 
@@ -114,7 +114,7 @@ fn reassembles_reordered_and_retransmitted_packets() {
 fn reports_a_missing_packet_and_decodes_later_frames() {
     let mut segments = with_sample_traffic(TcpFlow::new()).segments;
     // The second segment of the first response.
-    let server = |segment: &Segment| segment.from == crate::packets::SERVER && !segment.syn;
+    let server = |segment: &Segment| segment.from == super::packets::SERVER && !segment.syn;
     let at = segments.iter().position(server).expect("a response") + 1;
     let lost = segments.remove(at).bytes.len();
     let run = explain(&["--json"], &pcap(&packets(&segments), ETHERNET));

@@ -2,9 +2,11 @@
 
 use std::io::Write as _;
 
-use crate::captures::{ETHERNET, MESSAGES, explain_ok, messages, packets, with_sample_traffic};
-use crate::explain;
-use crate::packets::{Segment, TcpFlow, pcap};
+use crate::explain::captures::{
+    ETHERNET, MESSAGES, explain_ok, messages, packets, with_sample_traffic,
+};
+use crate::explain::explain;
+use crate::explain::packets::{Segment, TcpFlow, pcap};
 
 /// Puts an IPv4 header with this protocol before `payload`.
 fn ip(protocol: u8, payload: &[u8]) -> Vec<u8> {
@@ -71,7 +73,7 @@ fn skips_proxy_protocol_v1_and_v2_headers() {
             messages(&explain_ok(&pcap(&packets(&with_sample_traffic(opened).segments), ETHERNET))),
             MESSAGES
         );
-        let frame = examples::hex::read(crate::REQUEST).expect("hex");
+        let frame = examples::hex::read(super::REQUEST).expect("hex");
         assert_eq!(messages(&explain_ok(&[header, &frame].concat())), ["EndQuorumEpochRequest"]);
     }
 }
@@ -85,7 +87,7 @@ fn reads_timestamps_of_a_big_endian_pcapng() {
         [&kind.to_be_bytes()[..], &length, &body, &length].concat()
     };
     let mut flow = TcpFlow::without_handshake();
-    flow.client(&examples::hex::read(crate::REQUEST).expect("hex"), 100);
+    flow.client(&examples::hex::read(super::REQUEST).expect("hex"), 100);
     let packet = flow.segments[0].ip();
     let length = u32::try_from(packet.len()).expect("small").to_be_bytes();
     for (resolution, offset, units, time) in [

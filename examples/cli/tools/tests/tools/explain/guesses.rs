@@ -3,7 +3,7 @@
 use kafka_wire::messages::{ConsumerProtocolSubscription, ListGroupsResponse, TopicRecord};
 use kafka_wire::{KafkaMessage, version_prefixed};
 
-use crate::{REQUEST, explain, hex, objects};
+use crate::explain::{REQUEST, explain, hex, objects};
 
 #[test]
 fn guess_identifies_a_request_frame_and_prints_its_reasons() {

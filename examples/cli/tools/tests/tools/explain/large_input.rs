@@ -1,15 +1,15 @@
 //! Tests input that is large, has gaps, or does not end.
 
 use std::io::{BufRead as _, BufReader, Write as _};
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
 use kafka_wire::messages::ApiVersionsRequest;
 use kafka_wire::records::Compression;
 
-use crate::captures::{ETHERNET, packets};
-use crate::nested::batch;
-use crate::packets::{TcpFlow, pcap};
-use crate::{explain, file, hex, objects, request};
+use crate::explain::captures::{ETHERNET, packets};
+use crate::explain::nested::batch;
+use crate::explain::packets::{TcpFlow, pcap};
+use crate::explain::{explain, file, hex, objects, request};
 
 fn small(id: i32) -> Vec<u8> {
     request(&ApiVersionsRequest::default(), 0, id)
@@ -87,7 +87,7 @@ fn a_frame_is_printed_before_the_input_ends() {
         [(TcpFlow::without_handshake(), capture as fn(&TcpFlow) -> _), (TcpFlow::new(), dump)]
     {
         flow.client(&small(7), 100);
-        let mut command = Command::new(env!("CARGO_BIN_EXE_explain"));
+        let mut command = crate::subcommand("explain");
         let command = command.arg("--list").stdin(Stdio::piped()).stdout(Stdio::piped());
         let mut child = command.spawn().expect("the program starts");
         let mut input = child.stdin.take().expect("a pipe");

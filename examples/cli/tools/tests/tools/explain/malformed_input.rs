@@ -4,7 +4,7 @@ use kafka_wire::explain::Form;
 use kafka_wire::messages::metadata::MetadataResponseTopic;
 use kafka_wire::messages::{MetadataResponse, schema};
 
-use crate::{REQUEST, explain, hex, objects, response};
+use crate::explain::{REQUEST, explain, hex, objects, response};
 
 fn metadata() -> Vec<u8> {
     let topics = ["orders", "customers", "prices"]
@@ -117,7 +117,7 @@ fn decode_error_in_a_damaged_frame_suggests_no_other_message_type() {
 fn suggests_form_batches_for_batches_parsed_as_a_request() {
     let run = explain(
         &[],
-        &crate::nested::batch(kafka_wire::records::Compression::NONE, &[(None, None)]),
+        &super::nested::batch(kafka_wire::records::Compression::NONE, &[(None, None)]),
     );
     assert!(run.err.ends_with("use `--form batches`\n"), "{}", run.err);
 }

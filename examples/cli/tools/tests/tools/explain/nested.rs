@@ -12,7 +12,7 @@ use kafka_wire::{
 };
 use serde_json::Value;
 
-use crate::{explain, hex, objects, request};
+use crate::explain::{explain, hex, objects, request};
 
 const NOW: i64 = 1_700_000_000_000;
 

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use crate::{REQUEST, explain, file, objects};
+use crate::explain::{REQUEST, explain, file, objects};
 
 #[test]
 fn html_output_needs_force_to_overwrite_an_unrelated_file() {
@@ -21,12 +21,17 @@ fn html_output_needs_force_to_overwrite_an_unrelated_file() {
 #[test]
 #[cfg(target_os = "linux")]
 fn stdout_write_failure_exits_with_2() {
-    for arguments in [&[REQUEST][..], &[REQUEST, "--json"], &[REQUEST, "--guess"], &["--help"]] {
+    for (arguments, name) in [
+        (&[REQUEST][..], "explain"),
+        (&[REQUEST, "--json"], "explain"),
+        (&[REQUEST, "--guess"], "explain"),
+        (&["--help"], "kafka-wire-tools"),
+    ] {
         let full = fs::File::create("/dev/full").expect("a device");
-        let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_explain"));
+        let mut command = crate::subcommand("explain");
         let run = command.args(arguments).stdout(full).output().expect("it runs");
         assert_eq!(run.status.code(), Some(2), "{arguments:?}");
-        assert!(run.stderr.starts_with(b"explain: standard output: "), "{run:?}");
+        assert!(run.stderr.starts_with(format!("{name}: standard output: ").as_bytes()), "{run:?}");
     }
 }
 
@@ -34,7 +39,7 @@ fn stdout_write_failure_exits_with_2() {
 fn control_and_bidi_characters_are_escaped() {
     // The client id has as many bytes as the original.
     let id = "\x1b\u{9b}\u{202e}";
-    let frame = REQUEST.replace("636c69656e74", &crate::hex(id.as_bytes()));
+    let frame = REQUEST.replace("636c69656e74", &super::hex(id.as_bytes()));
     let path = file("escaped.html", b"");
     for format in [&[][..], &["--json"], &["--guess"], &["--html", path.to_str().expect("UTF-8")]] {
         let run = explain(&[&[frame.as_str()], format].concat(), b"");

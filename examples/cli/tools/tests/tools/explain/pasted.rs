@@ -4,9 +4,9 @@ use base64::Engine as _;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
 use examples::hex::read;
 
-use crate::packets::{TcpFlow, pcap};
-use crate::text_formats::{DUMPS, LISTS, Print, STRINGS};
-use crate::{REQUEST, explain};
+use crate::explain::packets::{TcpFlow, pcap};
+use crate::explain::text_formats::{DUMPS, LISTS, Print, STRINGS};
+use crate::explain::{REQUEST, explain};
 
 /// Random bytes, among them runs and what looks like hex, quotes and bars in a text column.
 fn random(seed: u64) -> Vec<u8> {

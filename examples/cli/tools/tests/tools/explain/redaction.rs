@@ -10,10 +10,10 @@ use kafka_wire::messages::{
 use kafka_wire::metadata_record;
 use kafka_wire::records::Compression;
 
-use crate::captures::{ETHERNET, packets};
-use crate::nested::batch;
-use crate::packets::{TcpFlow, pcap};
-use crate::{explain, file, hex, request, response};
+use crate::explain::captures::{ETHERNET, packets};
+use crate::explain::nested::batch;
+use crate::explain::packets::{TcpFlow, pcap};
+use crate::explain::{explain, file, hex, request, response};
 
 const SECRET: &str = "swordfish";
 const TOKEN: &[u8] = b"\0alice\0swordfish and more";

@@ -1,6 +1,6 @@
 //! Formats bytes the way various tools and languages print them.
 
-use crate::hex;
+use crate::explain::hex;
 
 /// Prints bytes in one form.
 pub(crate) type Print = fn(&[u8]) -> String;

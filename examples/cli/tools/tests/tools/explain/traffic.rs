@@ -9,7 +9,7 @@ use kafka_wire::explain::{Form, guess};
 use kafka_wire::messages::SCHEMAS;
 use serde_json::Value;
 
-use crate::{explain, objects};
+use crate::explain::{explain, objects};
 
 fn frames() -> Vec<(Value, Vec<u8>)> {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../tests/data/traffic.jsonl");

@@ -3,7 +3,7 @@
 use kafka_wire::KafkaMessage;
 use kafka_wire::messages::{SaslAuthenticateRequest, TopicRecord};
 
-use crate::{REQUEST, explain, file, hex, objects, request};
+use crate::explain::{REQUEST, explain, file, hex, objects, request};
 
 const TREE: &str = "\
 EndQuorumEpochRequest v1, frame

@@ -3,10 +3,10 @@
 
 use std::fs;
 
-use import_schema::{Options, Schemas, output};
+use kafka_wire_tools::import_schema::{Options, Schemas, output};
 use serde_json::Value;
 
-use crate::support::project::{Project, root};
+use crate::import_schema::support::project::{Project, root};
 
 #[test]
 #[ignore = "`.ci/run long-tests` runs it"]

@@ -1,7 +1,7 @@
 //! An import keeps doc comments that a user wrote.
 #![allow(clippy::unwrap_used, reason = "what is missing fails the test")]
 
-use crate::support::test_dir::{DISK, DISK_IN_RUST, TestDir, VOTE, stdout};
+use crate::import_schema::support::test_dir::{DISK, DISK_IN_RUST, TestDir, VOTE, stdout};
 
 #[test]
 fn reimport_keeps_doc_comments_and_check_prints_a_diff() {

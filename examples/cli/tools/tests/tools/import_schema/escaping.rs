@@ -4,13 +4,13 @@
 use std::path::Path;
 
 use examples::escape;
-use import_schema::{Options, Schemas, output};
+use kafka_wire_tools::import_schema::{Options, Schemas, output};
 use pulldown_cmark::{Event, Parser, Tag, TagEnd};
 use serde_json::{Value, json};
 
-use crate::support::project::Project;
-use crate::support::schema::message;
-use crate::support::test_dir::{DISK, DISK_IN_RUST, TestDir};
+use crate::import_schema::support::project::Project;
+use crate::import_schema::support::schema::message;
+use crate::import_schema::support::test_dir::{DISK, DISK_IN_RUST, TestDir};
 
 #[rustfmt::skip]
 const PIECES: &[&str] = &[

@@ -3,7 +3,7 @@
 
 use std::fs;
 
-use crate::support::test_dir::{DISK, DISK_IN_RUST, TestDir, stdout};
+use crate::import_schema::support::test_dir::{DISK, DISK_IN_RUST, TestDir, stdout};
 
 fn imported(name: &str) -> TestDir {
     let dir = TestDir::new(name);
@@ -88,7 +88,7 @@ fn a_failed_write_changes_no_file_and_is_reported() {
     // The first file fits the limit on the size of files, and the second does not.
     dir.write(
         "schemas/A.json",
-        &crate::support::schema::message("A", serde_json::json!([])).to_string(),
+        &super::support::schema::message("A", serde_json::json!([])).to_string(),
     );
     dir.write(
         "schemas/DiskReport.json",
@@ -96,17 +96,17 @@ fn a_failed_write_changes_no_file_and_is_reported() {
     );
     let shell = |script: &str| {
         let mut shell = std::process::Command::new("sh");
-        shell.args(["-c", script, env!("CARGO_BIN_EXE_import_schema")]).current_dir(&dir.path);
+        shell.args(["-c", script, crate::PROGRAM]).current_dir(&dir.path);
         let output = shell.output().unwrap();
         assert_eq!(output.status.code(), Some(2), "{output:?}");
         String::from_utf8(output.stderr).unwrap()
     };
-    let stderr = shell("trap '' XFSZ; ulimit -f 1; \"$0\" schemas --out rust");
-    assert!(stderr.starts_with("import_schema: rust/disk_report.rs: "), "{stderr}");
+    let stderr = shell("trap '' XFSZ; ulimit -f 1; \"$0\" import-schema schemas --out rust");
+    assert!(stderr.starts_with("import-schema: rust/disk_report.rs: "), "{stderr}");
     assert_eq!(names(&dir), ["disk_report.rs", "mod.rs"]);
     assert_eq!(dir.read("rust/disk_report.rs"), DISK_IN_RUST);
-    let stderr = shell("\"$0\" schemas --out rust --check >/dev/full");
-    assert!(stderr.starts_with("import_schema: standard output: "), "{stderr}");
+    let stderr = shell("\"$0\" import-schema schemas --out rust --check >/dev/full");
+    assert!(stderr.starts_with("import-schema: standard output: "), "{stderr}");
 }
 
 #[test]

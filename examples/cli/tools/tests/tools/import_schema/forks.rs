@@ -1,12 +1,12 @@
 //! Tests schemas from Kafka before 4.0 and from forks, and directories with files that `--only`
 //! excludes.
 
-use import_schema::{Options, Schemas, output};
+use kafka_wire_tools::import_schema::{Options, Schemas, output};
 use serde_json::json;
 
-use crate::support::project::Project;
-use crate::support::schema::message;
-use crate::support::test_dir::{DISK, TestDir, VOTE, run, stdout};
+use crate::import_schema::support::project::Project;
+use crate::import_schema::support::schema::message;
+use crate::import_schema::support::test_dir::{DISK, TestDir, VOTE, run, stdout};
 
 const REQUEST: &str = include_str!("data/OldRequest.json");
 const RESPONSE: &str = include_str!("data/OldResponse.json");
@@ -45,7 +45,7 @@ fn unknown_listener_or_entity_type_only_warns_unless_strict() {
     assert_eq!(stdout(&output), "0 of 2 files written; the others are unchanged\n");
     let output = dir.import(&["--strict"]);
     assert_eq!(output.status.code(), Some(1));
-    assert!(stderr(&output).ends_with("import_schema: errors: 2; nothing written\n"), "{output:?}");
+    assert!(stderr(&output).ends_with("import-schema: errors: 2; nothing written\n"), "{output:?}");
 }
 
 #[test]
@@ -66,7 +66,7 @@ fn warns_about_missing_flexible_versions_and_trailing_text() {
     );
     assert!(dir.read("rust/disk_report.rs").contains("flexible = \"none\")]\n"));
     let output = dir.import(&["--strict"]);
-    assert!(stderr(&output).ends_with("import_schema: errors: 1; nothing written\n"), "{output:?}");
+    assert!(stderr(&output).ends_with("import-schema: errors: 1; nothing written\n"), "{output:?}");
 }
 
 #[test]
@@ -100,7 +100,7 @@ fn only_flag_ignores_errors_in_unselected_schemas() {
         let output = dir.import(&["--only", name]);
         assert_eq!(output.status.code(), Some(1), "{name}");
         assert!(
-            stderr(&output).ends_with("import_schema: errors: 1; nothing written\n"),
+            stderr(&output).ends_with("import-schema: errors: 1; nothing written\n"),
             "{output:?}"
         );
     }
@@ -120,7 +120,7 @@ fn invalid_request_schema_causes_no_error_for_its_response() {
         dir.write("schemas/VoteResponse.json", &response);
         let output = dir.import(&[]);
         assert!(
-            stderr(&output).ends_with("import_schema: errors: 1; nothing written\n"),
+            stderr(&output).ends_with("import-schema: errors: 1; nothing written\n"),
             "{output:?}"
         );
         assert!(!stderr(&output).contains("VoteResponse"), "{output:?}");

@@ -5,10 +5,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
-use import_schema::{Options, Schemas, output};
+use kafka_wire_tools::import_schema::{Options, Schemas, output};
 use serde_json::{Value, json};
 
-use crate::support::project::Project;
+use crate::import_schema::support::project::Project;
 
 /// Mistakes that are impossible in Rust, or not a mistake in Rust.
 const NOT_IN_RUST: &[(&str, &[&str])] = &[

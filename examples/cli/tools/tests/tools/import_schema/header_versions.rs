@@ -5,12 +5,12 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use import_schema::{Options, Schemas};
 use kafka_wire::MessageKind;
 use kafka_wire::schemas::OwnedMessage;
 use kafka_wire::schemas::file::written::Message;
+use kafka_wire_tools::import_schema::{Options, Schemas};
 
-use crate::support::project::root;
+use crate::import_schema::support::project::root;
 
 /// Parses a schema with these header versions; returns the error if it is invalid.
 fn parse(head: &str, valid: &str, flexible: &str, headers: &str) -> Result<OwnedMessage, String> {

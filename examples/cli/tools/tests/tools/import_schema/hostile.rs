@@ -4,11 +4,11 @@
 
 use std::path::Path;
 
-use import_schema::{Options, Schemas, output};
+use kafka_wire_tools::import_schema::{Options, Schemas, output};
 use serde_json::{Value, json};
 
-use crate::support::project::Project;
-use crate::support::schema::{dry_run_options, errors, message};
+use crate::import_schema::support::project::Project;
+use crate::import_schema::support::schema::{dry_run_options, errors, message};
 
 /// Names that Rust, or a generated file, already uses.
 const TAKEN: &[&str] = &[

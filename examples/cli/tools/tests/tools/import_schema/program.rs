@@ -3,8 +3,8 @@
 
 use std::fs;
 
-use crate::support::project::root;
-use crate::support::test_dir::{DISK, DISK_IN_RUST, TestDir, VOTE, run, stdout};
+use crate::import_schema::support::project::root;
+use crate::import_schema::support::test_dir::{DISK, DISK_IN_RUST, TestDir, VOTE, run, stdout};
 
 #[test]
 fn checked_in_messages_match_an_import_of_kafkas_schemas() {
@@ -139,7 +139,7 @@ fn schema_errors_are_reported_and_nothing_is_written() {
             "{}:11: OtherReport.Type.ISR: unknown type \"[]int128\"; struct names start with a capital letter",
             b.join("OtherReport.json").display()
         ),
-        String::from("import_schema: errors: 3; nothing written\n"),
+        String::from("import-schema: errors: 3; nothing written\n"),
     ];
     assert_eq!(String::from_utf8(output.stderr).unwrap(), expected.join("\n"));
     assert!(!dir.path.join("rust").exists());
@@ -174,13 +174,13 @@ fn invalid_arguments_or_input_paths_exit_with_2() {
         let output = run(arguments);
         assert_eq!(output.status.code(), Some(2), "{arguments:?}: {output:?}");
         let stderr = String::from_utf8(output.stderr).unwrap();
-        assert!(stderr.starts_with("import_schema: ") || stderr.starts_with("error: "), "{stderr}");
+        assert!(stderr.starts_with("import-schema: ") || stderr.starts_with("error: "), "{stderr}");
     }
     let output = run(&[&dir.path.join("latin1"), "--out".as_ref(), &rust]);
     let file = dir.path.join("latin1").join("Report.json");
     assert_eq!(
         String::from_utf8(output.stderr).unwrap(),
-        format!("import_schema: {}: line 1 is not valid UTF-8; save it as UTF-8\n", file.display())
+        format!("import-schema: {}: line 1 is not valid UTF-8; save it as UTF-8\n", file.display())
     );
     assert!(!rust.exists());
     assert!(stdout(&run(&["--help".as_ref()])).contains("\nExamples:\n"));

@@ -4,11 +4,11 @@
 
 use std::fs;
 
-use import_schema::{Options, Schemas};
+use kafka_wire_tools::import_schema::{Options, Schemas};
 use serde_json::{Value, json};
 
-use crate::support::project::{Project, root};
-use crate::support::test_dir::{DISK, TestDir, run, stdout};
+use crate::import_schema::support::project::{Project, root};
+use crate::import_schema::support::test_dir::{DISK, TestDir, run, stdout};
 
 /// Kafka 4.4's schemas with the invented changes, in the subfolder `schemas`.
 fn fictional_release(name: &str) -> TestDir {

@@ -3,11 +3,11 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use import_schema::{Options, Schemas};
 use kafka_wire::inspect::schema_json;
 use kafka_wire::messages::SCHEMAS;
+use kafka_wire_tools::import_schema::{Options, Schemas};
 
-use crate::support::project::root;
+use crate::import_schema::support::project::root;
 
 /// The path of each schema. Kafka's module is part of it, because API keys are unique only within a
 /// module.

@@ -4,10 +4,10 @@
 
 use std::path::Path;
 
-use import_schema::Schemas;
+use kafka_wire_tools::import_schema::Schemas;
 use serde_json::{Value, json};
 
-use crate::support::schema::{dry_run_options, errors, message};
+use crate::import_schema::support::schema::{dry_run_options, errors, message};
 
 #[test]
 fn rejects_invalid_about_default_and_version_values() {

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use import_schema::{Options, Schemas};
+use kafka_wire_tools::import_schema::{Options, Schemas};
 use serde_json::{Value, json};
 
 /// A message of two versions, of which the second is flexible.

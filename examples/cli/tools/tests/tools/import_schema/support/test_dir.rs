@@ -2,7 +2,7 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output};
+use std::process::Output;
 
 pub(crate) const DISK: &str = r#"// A message of our own.
 {
@@ -92,7 +92,7 @@ impl TestDir {
 }
 
 pub(crate) fn run(arguments: &[&Path]) -> Output {
-    Command::new(env!("CARGO_BIN_EXE_import_schema")).args(arguments).output().unwrap()
+    crate::subcommand("import-schema").args(arguments).output().unwrap()
 }
 
 pub(crate) fn stdout(output: &Output) -> String {
