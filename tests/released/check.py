@@ -31,7 +31,7 @@ NO_AWS = {"AWS_ACCESS_KEY_ID": "none", "AWS_SECRET_ACCESS_KEY": "none", "AWS_END
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("bin", type=Path, help="the folder of the programs")
-    parser.add_argument("programs", nargs="*", help="check only these")
+    parser.add_argument("programs", nargs="*", help="check only these, such as s3_broker or 'kafka-wire explain'")
     parser.add_argument("--record", action="store_true", help="BIN has the released programs: record the new cases")
     args = parser.parse_args()
     cases = lines_of("cases.txt")
@@ -41,7 +41,7 @@ def main():
         EXPECTED.write_text("".join(json.dumps(line) + "\n" for line in recorded), encoding="utf-8")
         return 0
     programs = args.programs or {case.split()[0] for case in cases} - OUTSIDE
-    cases = [case for case in cases if case.split()[0] in programs]
+    cases = [case for case in cases if any(f"{case} ".startswith(f"{program} ") for program in programs)]
     failed = 0
     for case in cases:
         faults = list(differences(expected[case], observe(args.bin.resolve(), case)))
@@ -69,10 +69,10 @@ def observe(folder, case):
         places["scratch"] = scratch
         os.environ.update({name: value.format(**places) for name, value in NO_AWS.items()})
         if "{quorum}" in command:
-            places["quorum"] = stack.enter_context(nodes.Quorum(sibling(folder, "convert"))).port
+            places["quorum"] = stack.enter_context(nodes.Quorum([folder / "kafka-wire", "convert"])).port
         if "{broker}" in command:
             broker = stack.enter_context(
-                started([sibling(folder, "broker"), "--listen", f"127.0.0.1:{places['broker']}"], work)
+                started([folder / "kafka-wire", "broker", "--listen", f"127.0.0.1:{places['broker']}"], work)
             )
             wait_until_served(broker, places["broker"])
         name, *arguments = shlex.split(command.format(**places))
@@ -125,11 +125,6 @@ def answers_of_host(port):
 def lines_of(name):
     lines = (HERE / name).read_text(encoding="utf-8").splitlines()
     return [line for line in lines if line and not line.startswith("#")]
-
-
-def sibling(folder, name):
-    """A program that a case needs beside the one that it checks: from BIN, or else from the PATH."""
-    return folder / name if (folder / name).exists() else name
 
 
 @contextlib.contextmanager

@@ -99,7 +99,7 @@ class Quorum(socketserver.ThreadingTCPServer):
             return struct.pack(">hi", 35 if version else 0, len(ranges)) + entries
         name = APIS[key][0]
         line = {"message": f"{name}Response", "version": version, "json": self.response(name)}
-        done = subprocess.run([self.convert], input=json.dumps(line), text=True, capture_output=True, check=True)
+        done = subprocess.run(self.convert, input=json.dumps(line), text=True, capture_output=True, check=True)
         return b"\0" + bytes.fromhex(json.loads(done.stdout)["hex"])
 
     def response(self, name):
