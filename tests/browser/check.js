@@ -1,5 +1,5 @@
 // Opens pages of the site and of the test cluster in Chromium, light and dark, wide and narrow, and uses them.
-// usage: check.js SITE PICTURES BROKER     saves a screenshot of each page in PICTURES
+// usage: check.js SITE PICTURES KAFKA-WIRE     saves a screenshot of each page in PICTURES
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -9,7 +9,7 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { chromium } from 'playwright-core';
 
-const [site, pictures, broker] = process.argv.slice(2).map(path => resolve(path));
+const [site, pictures, command] = process.argv.slice(2).map(path => resolve(path));
 
 const PAGES = [
   'index', 'EndQuorumEpoch', 'Fetch', 'Produce', 'Metadata', 'ApiVersions', 'StreamsGroupHeartbeat',
@@ -59,7 +59,7 @@ async function commit(address, name) {
 const checks = {
   async 'the test cluster shows topics, lag and both frames of a request, and keeps text as text'() {
     const options = ['--listen', '127.0.0.1:0', '--topic', 'orders:2', '--control', '127.0.0.1:0', '--exit-with-stdin'];
-    const cluster = spawn(broker, options, { stdio: ['pipe', 'pipe', 'ignore'] });
+    const cluster = spawn(command, ['broker', ...options], { stdio: ['pipe', 'pipe', 'ignore'] });
     try {
       const { bootstrap_servers: address, control } = JSON.parse((await once(cluster.stdout, 'data'))[0]);
       const name = '<img src=x onerror=alert(1)>';

@@ -98,18 +98,19 @@ class Kafka(Broker):
 
 
 class Example(Broker):
-    """Our example broker, or another program with its options."""
+    """`kafka-wire broker`, or another program with its options."""
 
     stopped_by = signal.SIGINT
     good_end = 0
 
-    def __init__(self, program=None, options=()):
+    def __init__(self, program=None, options=(), subcommand=("broker",)):
         super().__init__()
-        self.program = program or cargo("broker")
+        self.program = program or cargo("kafka-wire")
+        self.subcommand = subcommand
         self.options = options
 
     def command(self):
-        return [self.program, "--listen", self.address, *self.options]
+        return [self.program, *self.subcommand, "--listen", self.address, *self.options]
 
 
 HELD = []

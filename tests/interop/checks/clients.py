@@ -115,7 +115,7 @@ def main():
     )
     arguments.add_argument("--seed", type=int, default=random.SystemRandom().randrange(10**9))
     arguments.add_argument("--jobs", type=int, default=os.cpu_count(), help="clients at a time")
-    arguments.add_argument("--program", help="instead of our `broker`")
+    arguments.add_argument("--program", help="instead of our `kafka-wire`")
     given = arguments.parse_args()
     names = [name for name in given.only or CLIENTS if not (given.classic and CLIENTS[name].new_group)]
     print(f"clients: {given.broker}, seed {given.seed}", flush=True)

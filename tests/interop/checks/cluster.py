@@ -94,11 +94,11 @@ class Proxy(Broker):
     def __init__(self, upstream, program=None, options=("--verify",)):
         super().__init__()
         self.upstream = upstream
-        self.program = program or cargo("proxy")
+        self.program = program or cargo("kafka-wire")
         self.options = options
 
     def command(self):
-        return [self.program, "--listen", self.address, "--upstream", self.upstream, *self.options]
+        return [self.program, "proxy", "--listen", self.address, "--upstream", self.upstream, *self.options]
 
     def report(self):
         """Stops the proxy. Returns its counts by API and version: requests, responses, batches, brokers' addresses."""

@@ -1,4 +1,4 @@
-"""`dump_log` beside Kafka's own dump tool, on all files of a broker's log directory."""
+"""`dump-log` beside Kafka's own dump tool, on all files of a broker's log directory."""
 
 import json
 import re
@@ -42,21 +42,21 @@ def same_as_kafkas(folders, program):
         for path in files:
             same_file(path, tools, program)
     files += all_of(folders, "*.snapshot")
-    lines = run([program, "--verify", *map(str, files)]).decode().splitlines()
+    lines = run([program, "dump-log", "--verify", *map(str, files)]).decode().splitlines()
     check(not any("unknown" in line for line in lines), f"records of unknown types: {lines}")
     check(len(lines) == len(files), f"a line a file was expected: {lines}")
     batches = sum(int(count) for line in lines for count in re.findall(r" (\d+) batches", line))
-    print(f"dump_log: {len(files)} files as Kafka's tool prints them, {batches} batches built again", flush=True)
+    print(f"dump-log: {len(files)} files as Kafka's tool prints them, {batches} batches built again", flush=True)
 
 
 def same_indexes(folder, program):
-    """Compares the entries of all indexes, which `dump_log` also checks against their segments. The broker must have
+    """Compares the entries of all indexes, which `dump-log` also checks against their segments. The broker must have
     stopped cleanly, or its indexes may keep entries of a truncated log."""
     indexes = all_of([folder], "*.index", "*.timeindex", "*.txnindex")
     with Tools() as tools:
         kinds = {path.suffix for path in indexes if same_index(path, tools, program)}
     check(len(kinds) == 3, f"only {kinds} have entries")
-    print(f"dump_log: {len(indexes)} indexes as Kafka's tool prints them", flush=True)
+    print(f"dump-log: {len(indexes)} indexes as Kafka's tool prints them", flush=True)
 
 
 def all_of(folders, *kinds):
@@ -70,7 +70,8 @@ def same_file(path, tools, program):
         topic = path.parent.name.rsplit(".", 1)[0].rsplit("-", 1)[0]
     options = [DECODERS[topic]] if topic in DECODERS else ["--deep-iteration"]
     theirs = tools(TOOL, *options, "--files", str(path)).splitlines()
-    ours = [json.loads(line) for line in run([program, "--json", "--show-secrets", str(path)]).splitlines()][1:]
+    printed = run([program, "dump-log", "--json", "--show-secrets", str(path)])
+    ours = [json.loads(line) for line in printed.splitlines()][1:]
     theirs = [line for line in theirs if line.startswith(("baseOffset:", "| offset:"))]
     check(len(ours) == len(theirs), f"{path}: {len(ours)} lines, {len(theirs)} of Kafka's")
     for line, entry in zip(theirs, ours, strict=True):
@@ -86,7 +87,7 @@ def same_index(path, tools, program):
     theirs = [line for line in theirs if line.startswith(("offset: ", "timestamp: ", "version: "))]
     # Kafka's tool prints the first zeros of a preallocated index as an entry.
     theirs = [line for line in theirs if not line.startswith("timestamp: 0 ") and not line.endswith(" position: 0")]
-    ours = run([program, str(path)]).decode().splitlines()[1:]
+    ours = run([program, "dump-log", str(path)]).decode().splitlines()[1:]
     check(ours == theirs, f"{path}: {ours[:5]} in ours, {theirs[:5]} in Kafka's")
     return len(ours)
 

@@ -150,11 +150,11 @@ FIELDS = {
 
 def main():
     arguments = argparse.ArgumentParser(description=__doc__)
-    arguments.add_argument("--program", help="instead of our `explain`")
+    arguments.add_argument("--program", help="instead of our `kafka-wire`")
     arguments.add_argument("--capture", help="packets to compare, instead of new ones; with --ports")
     arguments.add_argument("--ports", type=int, nargs="*", default=[])
     arguments = arguments.parse_args()
-    program = arguments.program or cargo("explain")
+    program = arguments.program or cargo("kafka-wire")
     if arguments.capture:
         compare(program, arguments.capture, arguments.ports)
         return
@@ -214,7 +214,7 @@ def talk(address):
 
 
 def compare(program, capture, ports):
-    done = subprocess.run([program, "--json", "--show-secrets", capture], capture_output=True, timeout=300)
+    done = subprocess.run([program, "explain", "--json", "--show-secrets", capture], capture_output=True, timeout=300)
     check(done.returncode == 0, f"exit code {done.returncode}: {done.stderr.decode()[-2000:]}")
     frames = [json.loads(line) for line in done.stdout.splitlines()]
     ours = collections.defaultdict(list)

@@ -49,7 +49,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--only", default=QUICK, help="a regular expression for the tests; `.` runs all")
     parser.add_argument("--jobs", type=int, default=8)
-    parser.add_argument("--program", help="the example broker's program, instead of building it")
+    parser.add_argument("--program", help="the `kafka-wire` binary, instead of building it")
     parser.add_argument("--inside", nargs=3, help=argparse.SUPPRESS)
     given = parser.parse_args()
     if given.inside:
@@ -59,7 +59,7 @@ def main() -> None:
     except (Failed, FileNotFoundError):
         print("skipped: this system does not let us make a network namespace")
         return
-    program = os.path.abspath(given.program or cargo("broker"))
+    program = os.path.abspath(given.program or cargo("kafka-wire"))
     os.environ.update(PATH=f"{CACHE}/go/bin:{os.environ['PATH']}", GOTOOLCHAIN="local")
     go = ["go", "-C", str(HERE / "clients/franz-go")]
     run([*go, "test", "-c", "-vet=off", "-o", str(SUITE), PACKAGE], seconds=900)

@@ -78,7 +78,7 @@ def main():
     arguments.add_argument(
         "--kafka", action="store_true", help="load a real Kafka; without hostile peers, and its memory is not checked"
     )
-    arguments.add_argument("--program", help="instead of our `broker`")
+    arguments.add_argument("--program", help="instead of our `kafka-wire`")
     given = arguments.parse_args()
     if given.kafka:
         with Kafka() as kafka:

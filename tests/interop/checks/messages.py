@@ -87,10 +87,10 @@ def main():
     arguments = argparse.ArgumentParser(description=__doc__)
     arguments.add_argument("--seed", default=random.SystemRandom().randrange(10**9))
     arguments.add_argument("--per-version", type=int, default=10)
-    arguments.add_argument("--program", help="instead of our `convert`")
+    arguments.add_argument("--program", help="instead of our `kafka-wire`")
     given = arguments.parse_args()
     print(f"messages: seed {given.seed}", flush=True)
-    ours = [given.program or cargo("convert")]
+    ours = [given.program or cargo("kafka-wire"), "convert"]
     kafka_to_us(ours, given.seed, given.per_version)
     us_to_kafka(ours, given.seed, given.per_version)
 

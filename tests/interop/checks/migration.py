@@ -178,7 +178,7 @@ def migrate(members: Members) -> None:
 def main() -> None:
     arguments = argparse.ArgumentParser(description=__doc__)
     arguments.add_argument("--kafka", action="store_true", help="on a real broker, instead of the test cluster")
-    arguments.add_argument("--program", help="instead of our `broker`")
+    arguments.add_argument("--program", help="instead of our `kafka-wire`")
     given = arguments.parse_args()
 
     if given.kafka:

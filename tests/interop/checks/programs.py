@@ -59,9 +59,9 @@ def cargo(program):
     return built("debug", program)
 
 
-def optimized(program):
+def optimized(program, package=None):
     """Builds a program with the release profile and returns its path."""
-    run(["cargo", "build", "--locked", "--quiet", "--release", "-p", program], seconds=1200, folder=ROOT)
+    run(["cargo", "build", "--locked", "--quiet", "--release", "-p", package or program], seconds=1200, folder=ROOT)
     return built("release", program)
 
 

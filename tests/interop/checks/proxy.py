@@ -1,5 +1,5 @@
 """`proxy --verify` in front of three Kafka nodes while leaders move: we encode every byte that every family of clients,
-Kafka's tools, transactions, share groups and Streams exchange with them. Contents are compared. Then `dump_log` reads
+Kafka's tools, transactions, share groups and Streams exchange with them. Contents are compared. Then `dump-log` reads
 the nodes' folders, and the frames are counted by API and version.
 """
 
@@ -54,7 +54,7 @@ def main():
     arguments.add_argument("--only", action="append", choices=CLIENTS, help="this client; may be given again")
     arguments.add_argument("--seed", type=int, default=random.SystemRandom().randrange(10**9))
     arguments.add_argument("--jobs", type=int, default=os.cpu_count(), help="clients at a time")
-    arguments.add_argument("--program", help="instead of our `proxy`")
+    arguments.add_argument("--program", help="instead of our `kafka-wire`")
     given = arguments.parse_args()
     for seed in range(given.seed, given.seed + ATTEMPTS):
         print(f"proxy: seed {seed}", flush=True)
@@ -77,9 +77,9 @@ def play(given, seed):
                 write(passed)
         cluster.stop()
         try:
-            dump.same_as_kafkas([node.log for node in cluster.nodes], cargo("dump_log"))
+            dump.same_as_kafkas([node.log for node in cluster.nodes], cargo("kafka-wire"))
         except GaveUp as failed:
-            # Files do not move, and `dump_log` reports a damaged batch with exit code 1.
+            # Files do not move, and `dump-log` reports a damaged batch with exit code 1.
             raise Failed(failed) from None
         enough(passed, whole=not given.only)
 
@@ -140,7 +140,7 @@ class Moving:
 
     def __init__(self, address, seed):
         self.command = [*JAVA, "Mover", address, str(seed)]
-        self.quorum = Quorum(cargo("quorum"), address)
+        self.quorum = Quorum(cargo("kafka-wire"), address)
         self.stopped = threading.Event()
         self.elections = 0
 

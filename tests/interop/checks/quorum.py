@@ -21,8 +21,8 @@ TOPICS = 30
 
 def main():
     arguments = argparse.ArgumentParser(description=__doc__)
-    arguments.add_argument("--program", help="instead of our `quorum`")
-    program = arguments.parse_args().program or cargo("quorum")
+    arguments.add_argument("--program", help="instead of our `kafka-wire`")
+    program = arguments.parse_args().program or cargo("kafka-wire")
     with Cluster(SETTINGS) as cluster:
         quorum = Quorum(program, cluster.addresses)
         cluster_id = quorum.json("describe")["clusterId"]
@@ -46,7 +46,7 @@ class Quorum:
     """Runs the program for one cluster."""
 
     def __init__(self, program, addresses):
-        self.start = [program, "--bootstrap", addresses, "--timeout", "30"]
+        self.start = [program, "quorum", "--bootstrap", addresses, "--timeout", "30"]
 
     def command(self, *arguments):
         return [*self.start, *arguments]
@@ -184,7 +184,8 @@ def known_by_name(entries):
 
 
 def unreachable(program):
-    done = subprocess.run([program, "--bootstrap", f"127.0.0.1:{free_ports(1)[0]}", "describe"], capture_output=True)
+    command = [program, "quorum", "--bootstrap", f"127.0.0.1:{free_ports(1)[0]}", "describe"]
+    done = subprocess.run(command, capture_output=True)
     check(done.returncode == 2 and done.stderr.count(b"\n") == 1, f"nobody listens there: {done}")
 
 

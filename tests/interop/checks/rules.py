@@ -67,19 +67,19 @@ def expect_passes(title: str, command: list[str], skips: tuple[str, ...] = ()) -
 
 
 def cluster_and_kafka(program: str, full: bool, times: int) -> None:
-    with Example(built("debug", "broker")) as example:
-        expect_passes("the test cluster", [program, example.address, "--known", str(KNOWN)])
+    with Example(program) as example:
+        expect_passes("the test cluster", [program, "check", example.address, "--known", str(KNOWN)])
     print(run([str(built("debug", "mutate"))], seconds=900).decode().splitlines()[-1], flush=True)
 
     # A Kafka that has just started is slow on a busy machine.
     options = ["--timeout", "60", "--versions", "all" if full else "ends"]
     with Kafka() as kafka:
         for _ in range(times):
-            expect_passes("Kafka", [program, kafka.address, *options])
+            expect_passes("Kafka", [program, "check", kafka.address, *options])
     if full:
         with Cluster("default.replication.factor=3\nmin.insync.replicas=2\n") as cluster:
             for _ in range(times):
-                expect_passes("three nodes of Kafka", [program, cluster.nodes[0].address, *options])
+                expect_passes("three nodes of Kafka", [program, "check", cluster.nodes[0].address, *options])
 
 
 def other_kafka(program: str, title: str, broker: Kafka, release: str, times: int) -> None:
@@ -88,7 +88,7 @@ def other_kafka(program: str, title: str, broker: Kafka, release: str, times: in
     with broker:
         for versions in ["all", *["ends"] * (times - 1)]:
             options = ["--timeout", "60", "--kafka", release, "--versions", versions]
-            expect_passes(f"{title}, versions: {versions}", [program, broker.address, *options], skips)
+            expect_passes(f"{title}, versions: {versions}", [program, "check", broker.address, *options], skips)
 
 
 def main() -> None:
@@ -97,7 +97,7 @@ def main() -> None:
     parser.add_argument("--others", metavar="TEXT", help="only the other Kafkas whose title contains this")
     parser.add_argument("--times", type=int, default=1, help="the number of runs against each Kafka")
     given = parser.parse_args()
-    program = str(cargo("check"))
+    program = str(cargo("kafka-wire"))
 
     if given.others is None:
         cluster_and_kafka(program, given.full, given.times)

@@ -116,7 +116,7 @@ def main():
     arguments.add_argument("--seed", type=int, default=random.SystemRandom().randrange(10**9))
     arguments.add_argument("--count", type=int, default=500, help="exchanges with a changed byte")
     arguments.add_argument("--program", help="instead of our `sasl`")
-    arguments.add_argument("--broker", help="instead of our `broker`")
+    arguments.add_argument("--broker", help="instead of our `kafka-wire`")
     given = arguments.parse_args()
     print(f"sasl: seed {given.seed}", flush=True)
     ours = given.program.split() if given.program else [cargo("sasl")]

@@ -10,16 +10,16 @@ from programs import CACHE, JAVA, ROOT, SCHEMAS, cargo, check, ending, run
 
 def main():
     arguments = argparse.ArgumentParser(description=__doc__)
-    arguments.add_argument("--program", help="instead of our `import_schema`")
+    arguments.add_argument("--program", help="instead of our `kafka-wire`")
     given = arguments.parse_args()
     for name in ("apis", "errors"):
         table = run([*JAVA, "Facts", name])
         (CACHE / f"{name}.jsonl").write_bytes(table)
         ours = (ROOT / f"tests/data/{name}.jsonl").read_bytes()
         check(rows(table) == rows(ours), f"tests/data/{name}.jsonl is not Kafka's: see {CACHE}/{name}.jsonl")
-    program = given.program or cargo("import_schema")
+    program = given.program or cargo("kafka-wire")
     messages = str(ROOT / "kafka-wire/src/messages")
-    run([program, str(SCHEMAS), "--out", messages, "--errors", str(CACHE / "errors.jsonl"), "--check"])
+    run([program, "import-schema", str(SCHEMAS), "--out", messages, "--errors", str(CACHE / "errors.jsonl"), "--check"])
     print(f"schemas: {len(list(SCHEMAS.rglob('*.json')))} files, and the tables, without a difference")
 
 

@@ -162,12 +162,11 @@ def main():
     arguments = argparse.ArgumentParser(description=__doc__)
     arguments.add_argument("--seed", type=int, default=random.SystemRandom().randrange(10**9))
     arguments.add_argument("--batches", help="instead of our `batches`")
-    arguments.add_argument("--convert", help="instead of our `convert`")
-    arguments.add_argument("--dump-log", help="instead of our `dump_log`")
+    arguments.add_argument("--program", help="instead of our `kafka-wire`")
     given = arguments.parse_args()
     print(f"segments: seed {given.seed}", flush=True)
     read_batches = given.batches.split() if given.batches else [cargo("batches")]
-    convert = [given.convert or cargo("convert")]
+    program = given.program or cargo("kafka-wire")
     with broker.Kafka() as kafka:
         produced = collections.defaultdict(list)
         for line in run([*JAVA, "Workload", kafka.address, str(given.seed)]).splitlines():
@@ -175,10 +174,9 @@ def main():
             produced[record["topic"]].append(record)
         wait_for_cleaner(kafka.log)
         kafka.stop()
-        check_segments(kafka.log, produced, read_batches, convert)
-        dump_log = given.dump_log or cargo("dump_log")
-        dump.same_as_kafkas([kafka.log], dump_log)
-        dump.same_indexes(kafka.log, dump_log)
+        check_segments(kafka.log, produced, read_batches, [program, "convert"])
+        dump.same_as_kafkas([kafka.log], program)
+        dump.same_indexes(kafka.log, program)
 
 
 if __name__ == "__main__":

@@ -84,7 +84,7 @@ def differences(kafka: Broker, ours: Broker, seeds: list[str]) -> list[str]:
 
 
 def scripts(seeds: list[str]) -> None:
-    ours = Example(cargo("sqlite_broker"))
+    ours = Example(cargo("sqlite_broker"), subcommand=())
     ours.options = [f"--data={ours.folder}/data", "--lease-ms=0", *(f"--set={setting}" for setting in SETTINGS)]
     with ours, Kafka("\n".join(SETTINGS)) as kafka:
         rounds = [seeds[first : first + ROUND] for first in range(0, len(seeds), ROUND)]
@@ -120,9 +120,9 @@ def main() -> None:
     parser.add_argument("--scripts", type=int, default=16, help="with 0, Kafka does not start")
     parser.add_argument("--seed", type=int, default=random.randrange(1 << 32))
     parser.add_argument("--replay", nargs="+", metavar="SEED.NUMBER", help="play only these scripts, such as 1.296")
-    parser.add_argument("--program", help="the example broker's program, instead of building it")
+    parser.add_argument("--program", help="the `kafka-wire` binary, instead of building it")
     arguments = parser.parse_args()
-    program = arguments.program or cargo("broker")
+    program = arguments.program or cargo("kafka-wire")
     if seeds := arguments.replay or [f"{arguments.seed}.{number}" for number in range(arguments.scripts)]:
         scripts(seeds)
     clients(program)

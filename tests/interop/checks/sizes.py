@@ -13,7 +13,7 @@ OTHER = "70000"
 def main():
     arguments = argparse.ArgumentParser(description=__doc__)
     arguments.add_argument("--program", help="instead of our `batches`")
-    arguments.add_argument("--broker", help="instead of our `broker`")
+    arguments.add_argument("--broker", help="instead of our `kafka-wire`")
     given = arguments.parse_args()
     ours = given.program.split() if given.program else [cargo("batches")]
 

@@ -63,7 +63,7 @@ def main() -> None:
     if given.confluent:
         confluent(given.confluent)
         return
-    with Example(given.program or cargo("small_broker")) as broker:
+    with Example(given.program or cargo("small_broker"), subcommand=()) as broker:
         kcat(broker.address)
         run([PYTHON, sys.argv[0], "--confluent", broker.address])
         java(broker.address)

@@ -118,10 +118,10 @@ def compare(title: str, work: Callable[[Server], None], servers: dict[str, Serve
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--times", type=int, default=5, help="each figure is the median of this many")
-    parser.add_argument("--program", help="the example broker's program, instead of building it")
+    parser.add_argument("--program", help="the `kafka-wire` binary, instead of building it")
     parser.add_argument("--kfake", help="a program that serves one node of kfake on the port in its argument")
     given = parser.parse_args()
-    ours = (given.program or optimized("broker"), "--listen", "127.0.0.1:{}")
+    ours = (given.program or optimized("kafka-wire", "kafka-wire-cli"), "broker", "--listen", "127.0.0.1:{}")
     commands = {"ours": ours, "the mock": (PYTHON, "-c", MOCK)} | (
         {"kfake": (given.kfake, "{}")} if given.kfake else {}
     )

@@ -82,9 +82,10 @@ def under_faults(program: str, name: str, rounds: int) -> str:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--rounds", type=int, default=8, help="of faults; there are eight kinds")
-    parser.add_argument("--programs", help="the folder with `broker` and `faults`, instead of building them")
+    parser.add_argument("--programs", help="the folder with `kafka-wire` and `faults`, instead of building them")
     given = parser.parse_args()
-    broker, faults = (f"{given.programs}/{name}" if given.programs else cargo(name) for name in ("broker", "faults"))
+    names = ("kafka-wire", "faults")
+    broker, faults = (f"{given.programs}/{name}" if given.programs else cargo(name) for name in names)
     with concurrent.futures.ThreadPoolExecutor() as pool:
         parts = [pool.submit(under_faults, faults, name, given.rounds) for name in COPIES]
         for part in [*parts, pool.submit(tools_and_apps, broker)]:

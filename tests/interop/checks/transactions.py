@@ -281,7 +281,7 @@ def main() -> None:
     parser.add_argument("--scripts", type=int, default=50)
     parser.add_argument("--seed", type=int, default=random.randrange(1 << 32))
     parser.add_argument("--replay", nargs="+", metavar="SEED.NUMBER", help="play only these scripts, such as 1.296")
-    parser.add_argument("--program", help="the example broker's program, instead of building it")
+    parser.add_argument("--program", help="the `kafka-wire` binary, instead of building it")
     arguments = parser.parse_args()
     seeds = arguments.replay or [f"{arguments.seed}.{number}" for number in range(arguments.scripts)]
     example = Example(arguments.program, ["--config", "offsets.topic.num.partitions=1"])

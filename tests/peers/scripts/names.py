@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """The newest samples with every string replaced by a different one of LENGTH ASCII bytes; base64 bytes
-change too, and ids do not. CONVERT is the program of examples/cli/convert.
+change too, and ids do not. TOOLS is the path of kafka-wire-tools.
 
-usage: names.py CONVERT LENGTH > SAMPLES
+usage: names.py TOOLS LENGTH > SAMPLES
 """
 import json
 import os
@@ -15,7 +15,7 @@ CATALOGUE = os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file_
 
 def convert(program, lines):
     text = "".join(json.dumps(line) + "\n" for line in lines)
-    done = subprocess.run([program], input=text, capture_output=True, text=True, check=True)
+    done = subprocess.run([program, "convert"], input=text, capture_output=True, text=True, check=True)
     return [json.loads(line) for line in done.stdout.splitlines()]
 
 
