@@ -3,7 +3,7 @@
 //! each message embedded in other records.
 //!
 //! The modules contain only definitions, imported from Kafka's schemas with
-//! `examples/cli/import_schema`. Each field has the schema's name in snake case. In every flexible
+//! `kafka-wire import-schema`. Each field has the schema's name in snake case. In every flexible
 //! struct, `unknown_tagged_fields` holds tagged fields that this version of Kafka does not define,
 //! so that they can be forwarded.
 //!

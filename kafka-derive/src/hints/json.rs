@@ -15,7 +15,7 @@ pub(crate) fn pasted_json(entries: &[(String, String)]) -> [Fix; 2] {
         true => "remove this".to_owned(),
         false => format!("write `{}`", ours.join(", ")),
     };
-    [Fix::manual(rewritten), Fix::manual("convert the schema file with `import_schema`")]
+    [Fix::manual(rewritten), Fix::manual("convert the schema file with `kafka-wire import-schema`")]
 }
 
 /// Translates one JSON property into an attribute. Returns `None` if the property needs no

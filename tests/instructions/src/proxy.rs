@@ -1,4 +1,4 @@
-//! What `examples/cli/proxy` does with a request and a response, without sockets.
+//! What `kafka-wire proxy` does with a request and a response, without sockets.
 //!
 //! `passed-on` splits off the header, pairs the response with its request, and writes the frame
 //! again. `decoded` also decodes and encodes the body, as `--verify` does. `rewritten` instead
