@@ -81,7 +81,7 @@ async fn rewrites_metadata_broker_hosts_to_the_advertise_or_listen_host() -> io:
 /// The program itself must have all codecs. The batches are Kafka's.
 #[tokio::test(flavor = "multi_thread")]
 async fn verify_flag_finds_no_reencoding_difference_in_compressed_batches() -> io::Result<()> {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../tests/data/batches.jsonl");
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/data/batches.jsonl");
     let lines = fs::read_to_string(path)?;
     let brokers = Brokers::start().await?;
     let proxy = brokers.proxy(&["--verify"]);

@@ -29,7 +29,7 @@ omitted. Other files in OUT are kept, and nothing changes unless all files can b
 Exit status: 0 success; 1 a file cannot be written; 2 usage error";
 
 /// Build-time location of the interactive decoder's sources.
-const BOX_SOURCES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../pages/explainer");
+const BOX_SOURCES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../pages/explainer");
 
 /// Generates a static reference site for Kafka's messages
 #[derive(Debug, clap::Parser)]
