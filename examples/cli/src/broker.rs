@@ -1,12 +1,11 @@
 //! An in-memory Kafka cluster: a thin command-line wrapper around `kafka-test-cluster`.
 //!
-//! `cargo run -p broker -- --listen 127.0.0.1:9092 --nodes 3`
+//! `kafka-wire broker --listen 127.0.0.1:9092 --nodes 3`
 //!
 //! All data is lost on exit. Replication and Streams groups are not supported.
 //! `docs/broker-reference.md` lists its APIs and how it differs from Kafka; `broker --help` lists
 //! its limits.
 
-use std::fmt;
 use std::process::ExitCode;
 
 use clap::Parser;
@@ -40,8 +39,8 @@ Exit status: 0 after a signal or end of input; 2 usage error or startup failure.
 ///
 /// Supports consumer groups and transactions. All data is lost on exit.
 #[derive(Parser)]
-#[command(name = "broker", after_help = EXAMPLES)]
-pub struct Args {
+#[command(after_help = EXAMPLES)]
+pub(crate) struct Args {
     #[command(flatten)]
     settings: settings::SettingsArgs,
     /// Number of nodes. They listen on consecutive ports, starting with the given one.
@@ -88,16 +87,9 @@ pub struct Args {
     limits: limits::Limits,
 }
 
-/// Prints only the listen address, because other arguments can contain passwords.
-impl fmt::Debug for Args {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Args").field("listen", &self.settings.listen).finish_non_exhaustive()
-    }
-}
-
 /// Runs the broker until it receives a signal or, with `--exit-with-stdin`, until standard input
 /// closes. The exit code is 2 if startup fails.
-pub fn run(args: Args) -> ExitCode {
+pub(crate) fn run(args: Args) -> ExitCode {
     let log = match args.verbose {
         true => trace_to_stderr(Level::DEBUG),
         // Silence the libraries' logs, because scripts parse the address from the first log line.

@@ -38,9 +38,8 @@ static INTERRUPTED: AtomicBool = AtomicBool::new(false);
 /// Each check tests one rule, in every advertised version that the rule applies to. A check is
 /// skipped if a required API or permission is missing.
 #[derive(Parser)]
-#[command(name = "check", after_help = AFTER_HELP)]
-#[allow(missing_debug_implementations, reason = "it contains passwords")]
-pub struct Args {
+#[command(after_help = AFTER_HELP)]
+pub(crate) struct Args {
     /// Any broker of the cluster
     #[arg(value_name = "HOST:PORT", required_unless_present = "list")]
     broker: Option<HostPort>,
@@ -96,7 +95,7 @@ enum Which {
 }
 
 /// Runs the program.
-pub fn run(args: Args) -> ExitCode {
+pub(crate) fn run(args: Args) -> ExitCode {
     let result = options(&args)
         .and_then(|options| if args.list { list(&args, &options) } else { check(&args, &options) });
     program::exit_code("check", result)

@@ -1,6 +1,12 @@
 //! The `kafka-wire` command, with each tool as a subcommand. Help and shell completions are derived
 //! from the enum.
 
+mod broker;
+mod check;
+mod proxy;
+pub mod quorum;
+mod site;
+
 use std::process::ExitCode;
 
 use clap::{CommandFactory, Parser};
@@ -46,7 +52,8 @@ enum Command {
     },
 }
 
-fn main() -> ExitCode {
+/// Runs the subcommand that the command line names.
+pub fn run() -> ExitCode {
     match program::parse() {
         Command::Tool(tool) => tool.run(),
         Command::Site(args) => site::run(args),

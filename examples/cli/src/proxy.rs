@@ -2,7 +2,7 @@
 //! the proxy.
 //!
 //! ```text
-//! cargo run -p proxy -- --listen 127.0.0.1:9000 --upstream 127.0.0.1:9092 --log
+//! kafka-wire proxy --listen 127.0.0.1:9000 --upstream 127.0.0.1:9092 --log
 //! ```
 //!
 //! `cluster.rs` runs one listener per broker. `connection.rs` forwards frames in both directions,
@@ -79,8 +79,8 @@ listen, or its output cannot be written.";
 /// After Ctrl-C or SIGTERM, the proxy waits up to ten seconds for in-flight requests to complete. A
 /// second signal stops it immediately.
 #[derive(Debug, Parser)]
-#[command(name = "proxy", after_help = MORE_HELP)]
-pub struct Args {
+#[command(after_help = MORE_HELP)]
+pub(crate) struct Args {
     /// The address to listen on. Clients bootstrap from it.
     #[arg(long, value_name = "HOST:PORT")]
     listen: HostPort,
@@ -174,7 +174,7 @@ fn refused_api(text: &str) -> Result<(ApiKey, ErrorCode), String> {
 }
 
 /// Serves until a signal, and returns the exit status.
-pub fn run(args: Args) -> ExitCode {
+pub(crate) fn run(args: Args) -> ExitCode {
     let result = tokio::runtime::Runtime::new().map_err(Into::into).and_then(|runtime| {
         let result = runtime.block_on(serve(args));
         // Do not wait for DNS lookups, which cannot be cancelled.

@@ -1,9 +1,9 @@
 //! Inspects a KRaft quorum, follows its metadata log, and triggers leader elections.
 //!
 //! ```text
-//! cargo run -p quorum -- --bootstrap 127.0.0.1:9092 describe
-//! cargo run -p quorum -- --bootstrap 127.0.0.1:9092 watch
-//! cargo run -p quorum -- --bootstrap 127.0.0.1:9092 end-epoch
+//! kafka-wire quorum --bootstrap 127.0.0.1:9092 describe
+//! kafka-wire quorum --bootstrap 127.0.0.1:9092 watch
+//! kafka-wire quorum --bootstrap 127.0.0.1:9092 end-epoch
 //! ```
 //!
 //! `describe.rs`, `watch.rs` and `end_epoch.rs` implement the commands. `node.rs` connects to a
@@ -49,7 +49,7 @@ node is reachable.";
 
 /// Inspects a KRaft quorum, follows its metadata log, and triggers leader elections.
 #[derive(Debug, Parser)]
-#[command(name = "quorum", after_help = MORE_HELP)]
+#[command(after_help = MORE_HELP)]
 pub struct Args {
     #[command(flatten)]
     common: Common,

@@ -1,6 +1,6 @@
 //! Generates a static reference site for Kafka's messages.
 //!
-//! `cargo run -p site -- OUT`; see `--help`.
+//! `kafka-wire site OUT`; see `--help`.
 
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -33,8 +33,8 @@ const BOX_SOURCES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../pages/explain
 
 /// Generates a static reference site for Kafka's messages
 #[derive(Debug, clap::Parser)]
-#[command(name = "site", version, after_help = DETAILS, args_override_self = true)]
-pub struct Args {
+#[command(version, after_help = DETAILS, args_override_self = true)]
+pub(crate) struct Args {
     /// Output directory; created if it does not exist
     out: PathBuf,
     /// Include only these messages, such as FetchRequest FetchResponse
@@ -57,7 +57,7 @@ pub struct Args {
 }
 
 /// Writes the site.
-pub fn run(args: Args) -> ExitCode {
+pub(crate) fn run(args: Args) -> ExitCode {
     let (error, code) = match messages(&args.names).map(|messages| write(&args, messages)) {
         Ok(Ok(())) => return ExitCode::SUCCESS,
         Ok(Err(error)) => (error.to_string(), 1),
@@ -132,7 +132,7 @@ fn build_decoder(sources: &Path) -> Result<Vec<u8>, String> {
     if !sources.is_dir() {
         return Err(format!(
             "{NO_BOX}, because it is built from the source directory; run {TARGET} and \
-             `cargo run -p site -- OUT` in a checkout of kafka-wire"
+             `cargo run -p kafka-wire-cli -- site OUT` in a checkout of kafka-wire"
         ));
     }
     pages::build_explainer().map_err(|error| format!("{NO_BOX}: {error}; run {TARGET}"))
@@ -197,6 +197,6 @@ mod tests {
     fn missing_decoder_sources_give_a_one_line_build_hint() {
         assert!(Path::new(BOX_SOURCES).is_dir());
         let hint = build_decoder("no/such/folder".as_ref()).unwrap_err();
-        assert!(hint.contains("cargo run -p site") && !hint.contains('\n'), "{hint}");
+        assert!(hint.contains("-p kafka-wire-cli -- site") && !hint.contains('\n'), "{hint}");
     }
 }

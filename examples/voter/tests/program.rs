@@ -14,6 +14,7 @@ use kafka_wire::messages::{DescribeQuorumRequest, DescribeQuorumResponse, EndQuo
 use kafka_wire::server::{Context, Handle, Reply, Server};
 use kafka_wire::tokio::Client;
 use kafka_wire::{ErrorCode, KafkaMessage};
+use kafka_wire_cli::quorum;
 use tokio::net::{TcpListener, TcpStream};
 
 const TOPIC: &str = "__cluster_metadata";

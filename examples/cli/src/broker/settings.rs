@@ -8,7 +8,7 @@ use kafka_broker::Config;
 use kafka_test_cluster::Builder;
 use kafka_test_cluster::internal::BuilderExt;
 
-use crate::listeners::{Offered, served};
+use crate::broker::listeners::{Offered, served};
 
 /// Maximum `node.id`. It is the first node's id, and must be low enough that the ids of the
 /// following nodes do not overflow.

@@ -13,8 +13,8 @@ use tokio::time::{Instant, timeout};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
-use crate::rewrite::{Rewriter, Rules};
-use crate::{Result, connection, lock, say};
+use crate::proxy::rewrite::{Rewriter, Rules};
+use crate::proxy::{Result, connection, lock, say};
 
 /// The proxy's shared state: the upstream brokers, and the proxy addresses at which clients reach
 /// them.

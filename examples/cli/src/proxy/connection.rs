@@ -18,10 +18,10 @@ use tokio::sync::Notify;
 use tokio::time::{Instant, sleep};
 use tokio_util::io::{InspectReader, InspectWriter};
 
-use crate::raw_tokens::RawTokens;
-use crate::request_log::Logged;
-use crate::rewrite::{Passed, Rewriter};
-use crate::{Result, lock};
+use crate::proxy::raw_tokens::RawTokens;
+use crate::proxy::request_log::Logged;
+use crate::proxy::rewrite::{Passed, Rewriter};
+use crate::proxy::{Result, lock};
 
 /// A proxied connection. The request and response directions share this state.
 #[derive(Debug)]

@@ -7,7 +7,7 @@ use kafka_wire::ApiKey;
 use kafka_wire::frame::{RequestFrame, ResponseFrame};
 use kafka_wire::pairing::RequestInfo;
 
-use crate::rewrite::{Rules, is_known};
+use crate::proxy::rewrite::{Rules, is_known};
 
 /// A connection's state in the raw token exchange.
 #[derive(Debug, Default)]

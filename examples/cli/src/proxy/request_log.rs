@@ -15,7 +15,7 @@ use kafka_wire::pairing::{Exchange, Handling, Paired, error_codes};
 use kafka_wire::{ApiKey, ApiVersion, DecodeOptions, ErrorCode, MessageSchema, json};
 use serde_json::{Map, Value, json};
 
-use crate::LogForm;
+use crate::proxy::LogForm;
 
 /// Prints requests with their responses.
 #[derive(Debug)]

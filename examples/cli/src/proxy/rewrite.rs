@@ -14,11 +14,11 @@ use kafka_wire::messages::{
 use kafka_wire::pairing::Paired;
 use kafka_wire::{ApiKey, ApiVersion, DecodeOptions, EntityType, ErrorCode, KafkaMessage, Reader};
 
-use crate::Result;
-use crate::cluster::{Cluster, Name};
-use crate::request_log::{Logged, RequestLog};
-use crate::topics::Topics;
-use crate::verify::Verified;
+use crate::proxy::Result;
+use crate::proxy::cluster::{Cluster, Name};
+use crate::proxy::request_log::{Logged, RequestLog};
+use crate::proxy::topics::Topics;
+use crate::proxy::verify::Verified;
 
 /// The `endpoint_type` of controllers in DescribeCluster (KIP-919).
 const CONTROLLERS: i8 = 2;

@@ -14,7 +14,7 @@ use kafka_wire::inspect::{self, StructValue, Value};
 use kafka_wire::messages::response_schema;
 use kafka_wire::{ApiKey, DecodeOptions, EntityType, ErrorCode, FieldSchema};
 
-use crate::Result;
+use crate::proxy::Result;
 
 /// The suffix that marks a topic name as hidden. Its `#` sorts before every legal character in a
 /// topic name, so a pagination cursor at a hidden topic resumes right after that topic.

@@ -14,7 +14,7 @@ use kafka_wire::messages::{FetchResponse, ProduceRequest, ShareFetchResponse};
 use kafka_wire::records::Decompressor;
 use kafka_wire::{ApiKey, ApiVersion, DecodeOptions, MessageKind, MessageSchema, Reader, Records};
 
-use crate::{lock, say};
+use crate::proxy::{lock, say};
 
 /// Statistics for `--verify`: how many messages were forwarded, and how many changed when they were
 /// decoded and re-encoded.

@@ -6,8 +6,8 @@ use kafka_wire::messages::describe_quorum::ReplicaState;
 use kafka_wire::{Base64Uuid, KafkaString};
 use serde_json::json;
 
-use crate::node::{Quorum, find_quorum};
-use crate::{Common, Failure, print, print_json};
+use crate::quorum::node::{Quorum, find_quorum};
+use crate::quorum::{Common, Failure, print, print_json};
 
 /// Queries and prints the quorum state.
 pub(crate) async fn run(common: &Common) -> Result<(), Failure> {

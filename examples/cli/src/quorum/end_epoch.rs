@@ -14,8 +14,8 @@ use serde_json::json;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 
-use crate::node::{Node, Quorum, find_quorum};
-use crate::{Common, Failure, Result, print, print_json};
+use crate::quorum::node::{Node, Quorum, find_quorum};
+use crate::quorum::{Common, Failure, Result, print, print_json};
 
 /// Options of `quorum end-epoch`.
 #[derive(Debug, Args)]
@@ -41,7 +41,7 @@ pub(crate) struct EndEpoch {
     #[arg(long, value_name = "NAME", default_value = CLUSTER_METADATA)]
     topic: String,
     /// How long to wait for the new epoch.
-    #[arg(long, value_name = "SECONDS", default_value = "5", value_parser = crate::seconds)]
+    #[arg(long, value_name = "SECONDS", default_value = "5", value_parser = super::seconds)]
     wait: Duration,
 }
 

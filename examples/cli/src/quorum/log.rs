@@ -15,9 +15,9 @@ use kafka_wire::messages::{FetchRequest, FetchSnapshotRequest};
 use kafka_wire::records::{Batches, Decompressor, RecordBatch};
 use kafka_wire::{DecodeError, ErrorCode};
 
-use crate::node::Node;
-use crate::record::Entry;
-use crate::{Failure, Result};
+use crate::quorum::node::Node;
+use crate::quorum::record::Entry;
+use crate::quorum::{Failure, Result};
 
 /// Maximum record bytes per response. The first batch is always returned in full.
 const MAX_BYTES: i32 = 1 << 20;

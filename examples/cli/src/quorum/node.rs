@@ -14,8 +14,8 @@ use kafka_wire::{Codec, ErrorCode, KafkaString, Request};
 use tokio::net::TcpStream;
 use tokio::time::timeout as within;
 
-use crate::listener::{wants_sasl, wants_tls};
-use crate::{Failure, Result};
+use crate::quorum::listener::{wants_sasl, wants_tls};
+use crate::quorum::{Failure, Result};
 
 /// The values of `endpoint_type` in DescribeCluster (KIP-919).
 const BROKERS: i8 = 1;

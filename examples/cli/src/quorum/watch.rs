@@ -5,10 +5,10 @@ use std::time::Duration;
 use clap::Args;
 use tokio::time::Instant;
 
-use crate::log::{Fetched, Log, Position};
-use crate::node::{Node, Quorum, find_quorum};
-use crate::record::Entry;
-use crate::{Common, Failure, Result, print, print_json, say};
+use crate::quorum::log::{Fetched, Log, Position};
+use crate::quorum::node::{Node, Quorum, find_quorum};
+use crate::quorum::record::Entry;
+use crate::quorum::{Common, Failure, Result, print, print_json, say};
 
 /// Backoff between leader discovery attempts.
 const RETRY: Duration = Duration::from_millis(200);

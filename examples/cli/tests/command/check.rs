@@ -2,7 +2,6 @@
 
 use std::io::{Read, Write};
 use std::net::TcpListener;
-use std::process::Command;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
@@ -19,8 +18,7 @@ use kafka_test_cluster::kafka_wire::{ApiKey, ErrorCode};
 const FIRST_OFFSET: &str = "produce/first_offset_is_zero";
 
 fn check(arguments: &[&str]) -> (Option<i32>, String) {
-    let output =
-        Command::new(env!("CARGO_BIN_EXE_check")).args(arguments).output().expect("it runs");
+    let output = crate::subcommand("check").args(arguments).output().expect("it runs");
     let text = [output.stdout, output.stderr].concat();
     (output.status.code(), String::from_utf8(text).expect("UTF-8"))
 }

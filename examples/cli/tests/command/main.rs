@@ -1,9 +1,17 @@
-//! Tests the top-level command. `.ci/command` installs it and runs each subcommand.
+//! Tests the top-level command and, in modules, the subcommands that `kafka-wire-tools` does not have.
+//! `.ci/command` tests the installed binary.
+
+mod broker;
+mod check;
+mod proxy;
+mod quorum;
 
 use std::env::consts::EXE_SUFFIX;
 use std::process::Command;
 
-const PROGRAMS: [&str; 10] = [
+const PROGRAM: &str = env!("CARGO_BIN_EXE_kafka-wire");
+
+const SUBCOMMANDS: [&str; 10] = [
     "explain",
     "dump-log",
     "convert",
@@ -16,8 +24,14 @@ const PROGRAMS: [&str; 10] = [
     "check",
 ];
 
+fn subcommand(name: &str) -> Command {
+    let mut command = Command::new(PROGRAM);
+    command.arg(name);
+    command
+}
+
 fn kafka_wire(arguments: &[&str], environment: &[(&str, &str)]) -> (Option<i32>, String) {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_kafka-wire"));
+    let mut command = Command::new(PROGRAM);
     command.env_remove("NO_COLOR").envs(environment.iter().copied());
     let output = command.args(arguments).output().expect("the command runs");
     (output.status.code(), String::from_utf8(output.stdout).expect("UTF-8"))
@@ -31,7 +45,7 @@ fn prints_its_version() {
 
 #[test]
 fn each_subcommand_has_its_name_and_an_example_in_its_help() {
-    for name in PROGRAMS {
+    for name in SUBCOMMANDS {
         let (status, help) = kafka_wire(&[name, "--help"], &[]);
         assert_eq!(status, Some(0), "{name}");
         assert!(help.contains(&format!("Usage: kafka-wire{EXE_SUFFIX} {name}")), "{help}");

@@ -256,7 +256,7 @@ impl Quorum {
 }
 
 fn program() -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_quorum"));
+    let mut command = crate::subcommand("quorum");
     command.stdin(Stdio::null());
     command
 }

@@ -3,7 +3,7 @@
 
 use std::io::{self, BufRead, BufReader, Write};
 use std::net::TcpStream;
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Stdio};
 
 use kafka_test_cluster::kafka_wire::blocking::Client;
 use kafka_test_cluster::kafka_wire::messages::*;
@@ -26,7 +26,7 @@ impl Broker {
         let (variables, options): (Vec<_>, Vec<_>) =
             words.split_whitespace().partition(|word| word.starts_with("KAFKA_"));
 
-        let mut command = Command::new(env!("CARGO_BIN_EXE_broker"));
+        let mut command = crate::subcommand("broker");
         command.arg(properties.path()).args(["--exit-with-stdin", "--control", "127.0.0.1:0"]);
         command
             .args(options)

@@ -242,7 +242,7 @@ impl Drop for Proxy {
 }
 
 pub(crate) fn program() -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_proxy"));
+    let mut command = crate::subcommand("proxy");
     command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
     command
 }

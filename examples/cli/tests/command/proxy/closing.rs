@@ -6,8 +6,8 @@ use kafka_wire::messages::{MetadataRequest, MetadataResponse, ProduceRequest};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 
-use crate::brokers::Proxy;
-use crate::enforcement::{connect, request, response};
+use crate::proxy::brokers::Proxy;
+use crate::proxy::enforcement::{connect, request, response};
 
 fn produce() -> Vec<u8> {
     request(&ProduceRequest { acks: 0, ..Default::default() }, 9)

@@ -20,7 +20,7 @@ use kafka_wire::{
 };
 use tokio::net::{TcpListener, TcpStream};
 
-use crate::brokers::{Brokers, Proxy};
+use crate::proxy::brokers::{Brokers, Proxy};
 
 /// One end of a connection through the proxy, whose frames the test writes.
 pub(crate) struct End(Connection<TcpStream>);

@@ -8,7 +8,7 @@ use std::io;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 
-use crate::brokers::Proxy;
+use crate::proxy::brokers::Proxy;
 
 /// SaslHandshake 0 for PLAIN: raw tokens of any size follow.
 const HANDSHAKE: &[u8] = b"\0\0\0\x11\0\x11\0\0\0\0\0\x07\xff\xff\0\x05PLAIN";

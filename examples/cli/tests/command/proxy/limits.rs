@@ -6,8 +6,8 @@ use kafka_wire::messages::{HeartbeatRequest, HeartbeatResponse};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
-use crate::brokers::Brokers;
-use crate::enforcement::{connect, request, response};
+use crate::proxy::brokers::Brokers;
+use crate::proxy::enforcement::{connect, request, response};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn idle_timeout_closes_both_sockets_when_the_broker_stalls() -> io::Result<()> {

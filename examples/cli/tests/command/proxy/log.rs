@@ -8,7 +8,7 @@ use kafka_wire::messages::{
     SaslAuthenticateRequest, SaslHandshakeRequest,
 };
 
-use crate::brokers::Brokers;
+use crate::proxy::brokers::Brokers;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn json_log_hides_sasl_auth_bytes_but_shows_the_mechanism() -> io::Result<()> {

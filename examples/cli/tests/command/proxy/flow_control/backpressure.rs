@@ -10,7 +10,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 
 use super::{Pair, pair};
-use crate::brokers::Proxy;
+use crate::proxy::brokers::Proxy;
 
 const MIB: usize = 1 << 20;
 /// The number of 1 MiB frames in each direction: far more than the proxy and the sockets may hold.

@@ -1,0 +1,4 @@
+//! Tests `kafka-wire broker`.
+
+mod program;
+mod settings;
