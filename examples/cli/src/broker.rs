@@ -10,8 +10,8 @@ use std::process::ExitCode;
 
 use clap::Parser;
 use clap::builder::RangedU64ValueParser;
-use examples::program::exit_code;
-use examples::service::{Log, Signals, trace_to_stderr, trace_to_stderr_except};
+use examples_support::program::exit_code;
+use examples_support::service::{Log, Signals, trace_to_stderr, trace_to_stderr_except};
 use kafka_test_cluster::internal::BuilderExt;
 use kafka_test_cluster::{Builder, Cluster};
 use tokio::runtime;

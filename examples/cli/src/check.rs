@@ -10,9 +10,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use clap::{Parser, ValueEnum};
-use examples::address::HostPort;
-use examples::service::Signals;
-use examples::{escape, program, progress, text};
+use examples_support::address::HostPort;
+use examples_support::service::Signals;
+use examples_support::{escape, program, progress, text};
 use kafka_check::{Options, Outcome, PasswordMechanism, Rule, Verdict, Versions};
 use serde_json::{Value, json};
 

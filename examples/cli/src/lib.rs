@@ -11,7 +11,7 @@ use std::process::ExitCode;
 
 use clap::{CommandFactory, Parser};
 use clap_complete::Shell;
-use examples::program;
+use examples_support::program;
 use kafka_wire_tools::{Tool, long_about};
 
 const EXAMPLES: &str = "\

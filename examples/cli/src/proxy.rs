@@ -18,9 +18,9 @@ use std::sync::{Arc, LazyLock, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use clap::{Parser, ValueEnum};
-use examples::address::HostPort;
-use examples::escape;
-use examples::service::{Log, Signals, trace_to_stderr};
+use examples_support::address::HostPort;
+use examples_support::escape;
+use examples_support::service::{Log, Signals, trace_to_stderr};
 use kafka_wire::server::Limits;
 use kafka_wire::{ApiKey, ErrorCode};
 use tokio::net::TcpListener;

@@ -16,9 +16,9 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use clap::{Parser, Subcommand};
-use examples::address::HostPort;
-use examples::escape;
-use examples::program::{complain, written};
+use examples_support::address::HostPort;
+use examples_support::escape;
+use examples_support::program::{complain, written};
 
 use end_epoch::EndEpoch;
 use watch::Watch;

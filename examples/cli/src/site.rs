@@ -6,10 +6,10 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::{fs, io};
 
-use examples::files::{self, Changes};
-use examples::nearest::unknown;
-use examples::program::{complain, say};
-use examples::{escape, progress};
+use examples_support::files::{self, Changes};
+use examples_support::nearest::unknown;
+use examples_support::program::{complain, say};
+use examples_support::{escape, progress};
 use kafka_wire::MessageSchema;
 use kafka_wire::messages::SCHEMAS;
 use pages::{Progress, Site};

@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use examples::address::HostPort;
-use examples::settings::{Errors, Settings, pair};
+use examples_support::address::HostPort;
+use examples_support::settings::{Errors, Settings, pair};
 
 // A doc comment here would replace the binary's description in `--help`.
 #[expect(missing_docs, missing_debug_implementations, reason = "a setting may be secret")]

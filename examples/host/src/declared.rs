@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::{self, Display};
 use std::str::FromStr;
 
-use examples::settings::Errors;
+use examples_support::settings::Errors;
 use kafka_broker::kafka_wire::server::AsyncMechanism;
 
 use crate::Failure;
@@ -79,7 +79,7 @@ impl Declared {
     /// valid, also builds the custom SASL mechanisms. Failures are added to `errors`.
     pub(crate) fn resolve(
         &self,
-        sources: &examples::settings::Settings,
+        sources: &examples_support::settings::Settings,
         errors: &mut Errors,
     ) -> (Settings, CustomMechanisms) {
         let mut settings = Settings(BTreeMap::new());

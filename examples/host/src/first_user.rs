@@ -1,6 +1,6 @@
 //! Creates the bootstrap user from `--first-user`, who can then create other users.
 
-use examples::settings::{Listener, read_password};
+use examples_support::settings::{Listener, read_password};
 use kafka_broker::kafka_wire::sasl::{Credentials, ScramHash};
 use kafka_broker::{Broker, Error};
 use tracing::warn;

@@ -54,7 +54,7 @@ pub type Failure = Box<dyn Error>;
 /// the text and exits with status 0.
 #[must_use]
 pub fn parse_args<A: clap::Parser>() -> A {
-    examples::program::parse()
+    examples_support::program::parse()
 }
 
 /// Runs the application `name` until a shutdown signal or a fatal error.

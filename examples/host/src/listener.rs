@@ -4,8 +4,8 @@
 use std::io;
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
 
-use examples::address::HostPort;
-use examples::settings;
+use examples_support::address::HostPort;
+use examples_support::settings;
 use kafka_broker::kafka_wire::server::Server;
 use kafka_broker::{Broker, Config};
 use socket2::SockRef;

@@ -3,8 +3,8 @@
 use std::io;
 use std::sync::Arc;
 
-use examples::secrets::check_no_pem;
-use examples::settings::Errors;
+use examples_support::secrets::check_no_pem;
+use examples_support::settings::Errors;
 use futures_util::future::join_all;
 use kafka_broker::kafka_wire::server::Server;
 use kafka_broker::{Config, ErrorKind};

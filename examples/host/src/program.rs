@@ -3,8 +3,8 @@
 use std::fmt::{self, Display};
 use std::process::ExitCode;
 
-use examples::program::exit_code;
-use examples::service::{Signals, trace_as_asked};
+use examples_support::program::exit_code;
+use examples_support::service::{Signals, trace_as_asked};
 use kafka_broker::Config;
 use kafka_broker::kafka_wire::server::AsyncMechanism;
 use tokio_util::sync::CancellationToken;

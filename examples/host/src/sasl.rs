@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use examples::settings::Errors;
+use examples_support::settings::Errors;
 use kafka_broker::Broker;
 use kafka_broker::kafka_wire::SecretBytes;
 use kafka_broker::kafka_wire::sasl::{

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use examples::settings::{Errors, Listener, Settings};
+use examples_support::settings::{Errors, Listener, Settings};
 use kafka_broker::Config;
 use tracing::warn;
 

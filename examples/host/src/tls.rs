@@ -5,7 +5,7 @@ use std::io;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use examples::settings::Errors;
+use examples_support::settings::Errors;
 use kafka_broker::kafka_wire::server::Peer;
 use tokio::net::TcpStream;
 use tokio::sync::watch;

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use bytes::Bytes;
-use examples::hex;
+use examples_support::hex;
 use kafka_wire::coordinator_record::CoordinatorKey;
 use kafka_wire::inspect::Tree;
 use kafka_wire::metadata_record::MetadataRecord;

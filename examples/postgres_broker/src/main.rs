@@ -5,7 +5,7 @@
 
 use std::process::ExitCode;
 
-use examples::program;
+use examples_support::program;
 use host::Opened;
 use kafka_broker::{Broker, Error, ErrorKind};
 use postgres_broker::{Database, PostgresStore, copy_json_topics, with_json_topics};

@@ -6,7 +6,7 @@
 use std::process::ExitCode;
 use std::time::Duration;
 
-use examples::program;
+use examples_support::program;
 use host::Failure;
 use kafka_broker::{Broker, Config};
 use s3_broker::{Options, S3Store, SlateStore, has_chains};

@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicI64, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, UNIX_EPOCH};
 
-use examples::service::{Signals, trace_to_stderr};
+use examples_support::service::{Signals, trace_to_stderr};
 use kafka_coordinator::transactions::{Checked, PartitionProducers};
 use kafka_wire::messages::{
     fetch::*, init_producer_id::*, list_offsets::*, metadata::*, produce::*,
@@ -305,7 +305,7 @@ struct Args {
 
 #[tokio::main]
 async fn main() -> std::io::Result<()> {
-    let args: Args = examples::program::parse();
+    let args: Args = examples_support::program::parse();
     let log = trace_to_stderr(tracing::Level::INFO);
     let mut signals = Signals::new()?;
 

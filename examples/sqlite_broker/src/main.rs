@@ -5,7 +5,7 @@
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use examples::program;
+use examples_support::program;
 use kafka_broker::{Broker, Config};
 use sqlite_broker::SqliteStore;
 

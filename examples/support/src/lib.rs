@@ -1,5 +1,5 @@
-//! Utilities shared by the command-line tools and examples. Modules with dependencies are
-//! feature-gated, so each binary builds only what it uses.
+//! Internal utilities shared by the commands, the broker binaries and the examples. Modules with
+//! dependencies are feature-gated, so each binary builds only what it uses.
 
 pub mod address;
 #[cfg(feature = "colors")]

@@ -5,7 +5,7 @@
 
 use std::sync::{Mutex, PoisonError};
 
-use examples::service::{Signals, trace_to_stderr};
+use examples_support::service::{Signals, trace_to_stderr};
 use kafka_wire::messages::end_quorum_epoch::{ResponsePartitionData, ResponseTopicData};
 use kafka_wire::messages::{EndQuorumEpochRequest, EndQuorumEpochResponse};
 use kafka_wire::server::{Answer, Context, Handle, Reply, Server};
@@ -93,7 +93,7 @@ impl Handle<EndQuorumEpochRequest> for Voter {
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> std::io::Result<()> {
-    let args: Args = examples::program::parse();
+    let args: Args = examples_support::program::parse();
     let log = trace_to_stderr(Level::INFO);
     let mut signals = Signals::new()?;
     let listener = TcpListener::bind(&args.listen).await?;

@@ -2,8 +2,8 @@
 
 use std::net::IpAddr;
 
-use examples::address::HostPort;
-use examples::settings::Listener;
+use examples_support::address::HostPort;
+use examples_support::settings::Listener;
 use kafka_test_cluster::internal::Listener as Served;
 use tracing::warn;
 

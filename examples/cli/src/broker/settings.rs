@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use examples::settings::{self, Errors, Setting, Source, pair};
+use examples_support::settings::{self, Errors, Setting, Source, pair};
 use kafka_broker::Config;
 use kafka_test_cluster::Builder;
 use kafka_test_cluster::internal::BuilderExt;

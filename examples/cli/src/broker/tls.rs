@@ -4,7 +4,7 @@ use std::fs;
 use std::path::PathBuf;
 
 use clap::Args;
-use examples::secrets::check_no_pem;
+use examples_support::secrets::check_no_pem;
 use kafka_test_cluster::{Builder, Cluster};
 
 #[derive(Debug, Args)]

@@ -5,8 +5,8 @@ use std::net::SocketAddr;
 use std::time::Instant;
 
 use bytes::Bytes;
-use examples::escape;
-use examples::service::Log;
+use examples_support::escape;
+use examples_support::service::Log;
 use kafka_wire::explain::{Secrets, carries_secrets};
 use kafka_wire::frame::{RequestFrame, ResponseFrame};
 use kafka_wire::inspect::Tree;

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::io;
 use std::sync::Arc;
 
-use examples::address::HostPort;
+use examples_support::address::HostPort;
 use kafka_wire::frame::{RequestFrame, ResponseFrame, SIZE_LENGTH};
 use kafka_wire::gateway::{NameValue, Named};
 use kafka_wire::messages::{

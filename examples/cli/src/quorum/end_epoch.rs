@@ -4,7 +4,7 @@ use std::io::{BufRead, IsTerminal, Write, stderr, stdin};
 use std::time::Duration;
 
 use clap::Args;
-use examples::escape;
+use examples_support::escape;
 use kafka_wire::logs::CLUSTER_METADATA;
 use kafka_wire::messages::describe_quorum::ReplicaState;
 use kafka_wire::messages::end_quorum_epoch::{ReplicaInfo, RequestPartitionData, RequestTopicData};

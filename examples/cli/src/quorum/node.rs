@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use examples::address::HostPort;
+use examples_support::address::HostPort;
 use kafka_wire::client::ClientError;
 use kafka_wire::logs::CLUSTER_METADATA;
 use kafka_wire::messages::describe_quorum::{

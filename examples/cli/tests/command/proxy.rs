@@ -94,7 +94,7 @@ async fn verify_flag_finds_no_reencoding_difference_in_compressed_batches() -> i
         });
         let (_, rest) = line.and_then(|line| line.split_once("\"hex\":\"")).expect(codec);
         let hex = rest.split('"').next().expect("a text");
-        let records = Bytes::from(examples::hex::read(hex).expect("hex")).into();
+        let records = Bytes::from(examples_support::hex::read(hex).expect("hex")).into();
         let partition = PartitionProduceData { records: Some(records), ..Default::default() };
         let topic = TopicProduceData { partition_data: vec![partition], ..Default::default() };
         let request = ProduceRequest { acks: 1, topic_data: vec![topic], ..Default::default() };

@@ -5,7 +5,7 @@ use std::io;
 use std::process::{Command, Output, Stdio};
 use std::sync::{Arc, Mutex};
 
-use examples::nodes::{Nodes, answer_frames};
+use examples_support::nodes::{Nodes, answer_frames};
 use kafka_wire::frame::SendBuffer;
 use kafka_wire::messages::describe_cluster::DescribeClusterBroker;
 use kafka_wire::messages::describe_quorum::{

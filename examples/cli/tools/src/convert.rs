@@ -17,9 +17,9 @@ mod tags;
 use std::io::{self, BufReader, ErrorKind, IsTerminal as _, Write as _};
 use std::process::ExitCode;
 
-use examples::program::{about, complain, written};
-use examples::progress::{self, ProgressBar};
-use examples::{escape, text};
+use examples_support::program::{about, complain, written};
+use examples_support::progress::{self, ProgressBar};
+use examples_support::{escape, text};
 
 const DETAILS: &str = r#"Each line of standard input is an object with "message" and "version", and "hex" or "json".
   A line with "hex" gets "json" (the message as Kafka's JSON) and "again" (the re-encoded bytes).

@@ -17,8 +17,8 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use clap::{Parser, ValueEnum};
-use examples::program::{complain, written};
-use examples::progress::{self, ProgressBar};
+use examples_support::program::{complain, written};
+use examples_support::progress::{self, ProgressBar};
 use kafka_wire::logs::CLUSTER_METADATA;
 
 use dump::DumpError;

@@ -13,9 +13,9 @@ use std::process::ExitCode;
 
 pub(crate) use arguments::Args;
 use arguments::Format;
-use examples::nearest::unknown;
-use examples::program::{complain, exit_code, say};
-use examples::{escape, text};
+use examples_support::nearest::unknown;
+use examples_support::program::{complain, exit_code, say};
+use examples_support::{escape, text};
 use kafka_wire::evolution::{Accepted, compare_all};
 use kafka_wire::schemas::Schemas;
 use report::{Places, Report};

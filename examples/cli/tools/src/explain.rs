@@ -24,7 +24,7 @@ mod view;
 use std::io::{self, ErrorKind};
 use std::process::ExitCode;
 
-use examples::program;
+use examples_support::program;
 
 pub(crate) use arguments::Args;
 use captured::CaptureOptions;

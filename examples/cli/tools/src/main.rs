@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use clap::Parser;
-use examples::program;
+use examples_support::program;
 use kafka_wire_tools::Tool;
 
 /// Tools for the schemas and bytes of Apache Kafka's protocol

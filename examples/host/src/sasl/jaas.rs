@@ -11,8 +11,8 @@ use std::iter::Peekable;
 use std::path::Path;
 use std::vec::IntoIter;
 
-use examples::settings::{has_placeholder, read_file};
-use examples::text;
+use examples_support::settings::{has_placeholder, read_file};
+use examples_support::text;
 
 use super::PlainUsers;
 

@@ -1,6 +1,6 @@
 //! Decides whether to accept or reject each setting that no listener has used.
 
-use examples::settings::{Setting, Settings};
+use examples_support::settings::{Setting, Settings};
 
 pub(super) const AUTHORIZER: &str = "authorizer.class.name";
 

@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use examples::settings::{has_placeholder, read_file};
-use examples::text;
+use examples_support::settings::{has_placeholder, read_file};
+use examples_support::text;
 use p12_keystore::error::Error;
 use p12_keystore::{Certificate, CertificateBag, Pkcs12Archive};
 use tokio_rustls::rustls::pki_types::pem::PemObject;

@@ -251,8 +251,13 @@ fn accepts_a_large_batch_within_the_topics_max_message_bytes() {
 fn settings_reject_unknown_keys_and_missing_or_unused_listener_protocols() {
     let listeners = |name: &str, value: &str| {
         let unknown = |name: &str| (name != "listeners").then(|| format!("unknown {name}"));
-        examples::settings::Settings::read(None, false, &[(name.into(), value.into())], unknown)?
-            .strict_listeners(None, None)
+        examples_support::settings::Settings::read(
+            None,
+            false,
+            &[(name.into(), value.into())],
+            unknown,
+        )?
+        .strict_listeners(None, None)
     };
 
     assert!(listeners("listeners", "SSL://127.0.0.1:0").unwrap()[0].security.tls);

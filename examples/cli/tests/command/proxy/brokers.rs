@@ -5,7 +5,7 @@ use std::process::{Child, Command, Stdio};
 use std::sync::{Arc, Mutex};
 
 use bytes::Bytes;
-use examples::nodes::{Nodes, answer_frames};
+use examples_support::nodes::{Nodes, answer_frames};
 use kafka_wire::frame::SendBuffer;
 use kafka_wire::messages::describe_quorum::{Listener, Node};
 use kafka_wire::messages::end_quorum_epoch::NodeEndpoint;

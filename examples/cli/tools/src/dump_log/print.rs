@@ -4,8 +4,8 @@ use std::fmt;
 use std::io::{self, Write};
 use std::path::Path;
 
-use examples::escape;
-use examples::program::complain;
+use examples_support::escape;
+use examples_support::program::complain;
 use kafka_wire::json;
 use kafka_wire::messages::ProducerSnapshot;
 use kafka_wire::records::{Record, RecordBatch};

@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::path::PathBuf;
 
-use examples::escape;
+use examples_support::escape;
 use kafka_wire::evolution::{Accepted, Difference, Level};
 use kafka_wire::schemas::Schemas;
 use kafka_wire::schemas::file::written::{Common, Field, Message};

@@ -4,7 +4,7 @@ use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
-use examples::{escape, progress, text};
+use examples_support::{escape, progress, text};
 use kafka_wire::schemas::{OwnedMessage, Schemas, disk};
 
 use crate::evolution::arguments::Source;

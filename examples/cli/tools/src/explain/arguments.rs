@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::{Parser, ValueEnum};
-use examples::nearest::unknown;
+use examples_support::nearest::unknown;
 use kafka_wire::explain::Form;
 use kafka_wire::messages::{SCHEMAS, request_schema, response_schema, schema};
 use kafka_wire::{ApiKey, ApiVersion, MessageKind, MessageSchema};

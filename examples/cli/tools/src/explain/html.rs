@@ -1,6 +1,6 @@
 //! Renders decoded input as an HTML page.
 
-use examples::escape;
+use examples_support::escape;
 use maud::{Markup, PreEscaped, html};
 
 use crate::explain::subject::{Content, Subject};

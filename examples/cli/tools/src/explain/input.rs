@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use std::sync::mpsc::{Receiver, sync_channel};
 use std::thread::{self, JoinHandle};
 
-use examples::program::about;
-use examples::progress::ProgressBar;
+use examples_support::program::about;
+use examples_support::progress::ProgressBar;
 use flate2::read::MultiGzDecoder;
 
 use crate::explain::capture::{Packet, file};

@@ -2,7 +2,7 @@
 
 use std::io::{self, Write};
 
-use examples::escape;
+use examples_support::escape;
 use kafka_wire::explain::Guess;
 use kafka_wire::inspect::{self, Role};
 use kafka_wire::{MessageKind, json};

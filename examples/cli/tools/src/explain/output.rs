@@ -3,11 +3,11 @@
 use std::io::{self, BufWriter, StdoutLock, Write as _};
 use std::path::{Path, PathBuf};
 
-use examples::colors::Colors;
-use examples::escape;
-use examples::files::{Changes, is_page};
-use examples::program::{about, complain};
-use examples::progress::{self, ProgressBar};
+use examples_support::colors::Colors;
+use examples_support::escape;
+use examples_support::files::{Changes, is_page};
+use examples_support::program::{about, complain};
+use examples_support::progress::{self, ProgressBar};
 use kafka_wire::explain::Guess;
 
 use crate::explain::arguments::Args;

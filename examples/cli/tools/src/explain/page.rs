@@ -3,8 +3,8 @@
 use std::borrow::Cow;
 use std::io::{self, Write};
 
-use examples::colors::Colors;
-use examples::escape;
+use examples_support::colors::Colors;
+use examples_support::escape;
 use kafka_wire::inspect::Part;
 
 use crate::explain::subject::{Content, Subject};

@@ -1,4 +1,4 @@
-//! Parses text input: any format of `examples::hex`, base64, or a packet dump.
+//! Parses text input: any format of `examples_support::hex`, base64, or a packet dump.
 
 use std::io::{self, BufReader, Read};
 use std::mem;
@@ -6,8 +6,8 @@ use std::mem;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD_NO_PAD;
 use bytes::Bytes;
-use examples::hex::{self, Dump, Pasted};
-use examples::text::{Lines, sniff};
+use examples_support::hex::{self, Dump, Pasted};
+use examples_support::text::{Lines, sniff};
 
 use crate::explain::capture::{Link, Packet, Segment, proxy_header};
 use crate::explain::input::Reader;

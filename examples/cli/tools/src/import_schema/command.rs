@@ -4,9 +4,9 @@ use std::error::Error;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use examples::escape;
-use examples::files::Changes;
-use examples::program::{complain, exit_code, say};
+use examples_support::escape;
+use examples_support::files::Changes;
+use examples_support::program::{complain, exit_code, say};
 
 use crate::import_schema::{Args, ErrorCodes, File, Schemas, output, owner};
 

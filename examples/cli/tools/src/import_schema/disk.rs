@@ -3,7 +3,7 @@
 use std::io;
 use std::path::Path;
 
-pub(crate) use examples::text::read;
+pub(crate) use examples_support::text::read;
 pub(crate) use kafka_wire::schemas::disk::{entries, texts};
 
 /// Reads a file, if it exists.

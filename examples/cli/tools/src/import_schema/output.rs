@@ -5,8 +5,8 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use examples::files::Changes;
-use examples::progress;
+use examples_support::files::Changes;
+use examples_support::progress;
 use similar::TextDiff;
 
 use crate::import_schema::disk;

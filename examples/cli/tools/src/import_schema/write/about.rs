@@ -1,7 +1,7 @@
 //! Converts a schema's `about` text into a plain-text doc comment. The text is escaped so that
 //! rustdoc does not interpret any of it as code, HTML, a link or other markup.
 
-use examples::escape;
+use examples_support::escape;
 
 use super::attribute::COLUMNS;
 

@@ -73,7 +73,7 @@ fn skips_proxy_protocol_v1_and_v2_headers() {
             messages(&explain_ok(&pcap(&packets(&with_sample_traffic(opened).segments), ETHERNET))),
             MESSAGES
         );
-        let frame = examples::hex::read(super::REQUEST).expect("hex");
+        let frame = examples_support::hex::read(super::REQUEST).expect("hex");
         assert_eq!(messages(&explain_ok(&[header, &frame].concat())), ["EndQuorumEpochRequest"]);
     }
 }
@@ -87,7 +87,7 @@ fn reads_timestamps_of_a_big_endian_pcapng() {
         [&kind.to_be_bytes()[..], &length, &body, &length].concat()
     };
     let mut flow = TcpFlow::without_handshake();
-    flow.client(&examples::hex::read(super::REQUEST).expect("hex"), 100);
+    flow.client(&examples_support::hex::read(super::REQUEST).expect("hex"), 100);
     let packet = flow.segments[0].ip();
     let length = u32::try_from(packet.len()).expect("small").to_be_bytes();
     for (resolution, offset, units, time) in [

@@ -2,7 +2,7 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
-use examples::hex::read;
+use examples_support::hex::read;
 
 use crate::explain::packets::{TcpFlow, pcap};
 use crate::explain::text_formats::{DUMPS, LISTS, Print, STRINGS};

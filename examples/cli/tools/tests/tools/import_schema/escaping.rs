@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use examples::escape;
+use examples_support::escape;
 use kafka_wire_tools::import_schema::{Options, Schemas, output};
 use pulldown_cmark::{Event, Parser, Tag, TagEnd};
 use serde_json::{Value, json};
