@@ -71,7 +71,7 @@ impl Args {
         // Parsed here because clap's error would quote the argument, which may be a password.
         let flags = self.set.iter().map(|text| pair(text).map_err(|_| "--set takes KEY=VALUE"));
         let flags = Vec::from_iter(flags.filter_map(|flag| errors.check(flag)));
-        Settings::read_sources(self.properties.as_deref(), self.from_env, &flags, errors)
+        Settings::read(self.properties.as_deref(), self.from_env, &flags, errors)
     }
 }
 

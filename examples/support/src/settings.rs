@@ -87,34 +87,13 @@ struct LocatedSetting {
 }
 
 impl Settings {
-    /// Combines [`read_sources`](Self::read_sources) and [`remove_unknown`](Self::remove_unknown).
-    ///
-    /// # Errors
-    /// Returns the errors of both steps.
-    pub fn read(
-        file: Option<&Path>,
-        from_env: bool,
-        flags: &[(String, String)],
-        unknown: impl Fn(&str) -> Option<String>,
-    ) -> Result<Self, String> {
-        let mut errors = Errors::default();
-        let mut settings = Self::read_sources(file, from_env, flags, &mut errors)?;
-        // Only `security.protocol` is checked against the listeners.
-        let listeners = match settings.get("security.protocol") {
-            Some(_) => settings.listeners(None, None)?,
-            None => Vec::new(),
-        };
-        settings.remove_unknown(unknown, &listeners, &mut errors);
-        errors.report().map(|()| settings)
-    }
-
     /// Reads the properties file, the environment variables if `from_env` is set, and the flags.
     /// Invalid environment variables are recorded in `errors`.
     ///
     /// # Errors
     /// Fails immediately if the properties file cannot be read, because validating the remaining
     /// settings without it would report misleading errors.
-    pub fn read_sources(
+    pub fn read(
         file: Option<&Path>,
         from_env: bool,
         flags: &[(String, String)],
@@ -295,4 +274,29 @@ fn explain_foreign(Setting { name, source, .. }: &Setting) -> Option<String> {
     Some(format!(
         "variable KAFKA_CFG_{unprefixed} (belongs to Bitnami's image); write KAFKA_{unprefixed}"
     ))
+}
+
+#[cfg(test)]
+#[allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
+mod tests {
+    use super::{Errors, Listener, Settings};
+
+    /// Validates a single flag as a broker does at startup. Only `listeners` is a known setting.
+    fn listeners(name: &str, value: &str) -> Result<Vec<Listener>, String> {
+        let mut errors = Errors::default();
+        let mut settings =
+            Settings::read(None, false, &[(name.into(), value.into())], &mut errors)?;
+        let listeners = settings.validate_listeners(None, None, &mut errors).unwrap_or_default();
+        let unknown = |name: &str| (name != "listeners").then(|| format!("unknown {name}"));
+        settings.remove_unknown(unknown, &listeners, &mut errors);
+        errors.report().map(|()| listeners)
+    }
+
+    #[test]
+    fn settings_reject_unknown_keys_and_missing_or_unused_listener_protocols() {
+        assert!(listeners("listeners", "SSL://127.0.0.1:0").unwrap()[0].security.tls);
+        assert!(listeners("listeners", "OTHER://127.0.0.1:0").unwrap_err().contains("no protocol"));
+        assert_eq!(listeners("colour", "blue").unwrap_err(), "unknown colour");
+        assert!(listeners("security.protocol", "SSL").unwrap_err().contains("no listener uses"));
+    }
 }

@@ -51,8 +51,7 @@ impl SettingsArgs {
     ) -> Result<Builder, String> {
         let file = self.properties.as_deref();
         let mut errors = Errors::default();
-        let mut merged =
-            settings::Settings::read_sources(file, self.from_env, &self.config, &mut errors)?;
+        let mut merged = settings::Settings::read(file, self.from_env, &self.config, &mut errors)?;
         let listeners = merged.listeners(self.listen.as_deref(), self.advertise.as_deref());
         let listeners = errors.check(listeners).unwrap_or_default();
         merged.remove_unknown(Config::explain_unknown, &listeners, &mut errors);

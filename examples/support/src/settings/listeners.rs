@@ -117,20 +117,6 @@ impl Settings {
         Ok(listeners)
     }
 
-    /// Like [`validate_listeners`](Self::validate_listeners), but returns a `Result`.
-    ///
-    /// # Errors
-    /// Returns all validation errors.
-    pub fn strict_listeners(
-        &mut self,
-        listen: Option<&str>,
-        advertise: Option<&str>,
-    ) -> Result<Vec<Listener>, String> {
-        let mut errors = Errors::default();
-        let listeners = self.validate_listeners(listen, advertise, &mut errors);
-        errors.report().map(|()| listeners.unwrap_or_default())
-    }
-
     /// Like [`listeners`](Self::listeners), but as strict as Kafka. It also records an error if a
     /// listener setting is empty, a listener has no security protocol, or an advertised listener
     /// does not exist.

@@ -248,25 +248,6 @@ fn accepts_a_large_batch_within_the_topics_max_message_bytes() {
 }
 
 #[test]
-fn settings_reject_unknown_keys_and_missing_or_unused_listener_protocols() {
-    let listeners = |name: &str, value: &str| {
-        let unknown = |name: &str| (name != "listeners").then(|| format!("unknown {name}"));
-        examples_support::settings::Settings::read(
-            None,
-            false,
-            &[(name.into(), value.into())],
-            unknown,
-        )?
-        .strict_listeners(None, None)
-    };
-
-    assert!(listeners("listeners", "SSL://127.0.0.1:0").unwrap()[0].security.tls);
-    assert!(listeners("listeners", "OTHER://127.0.0.1:0").unwrap_err().contains("no protocol"));
-    assert_eq!(listeners("colour", "blue").unwrap_err(), "unknown colour");
-    assert!(listeners("security.protocol", "SSL").unwrap_err().contains("no listener uses"));
-}
-
-#[test]
 fn unknown_config_warning_names_a_typo_but_only_the_line_of_a_secret() {
     let file = "# comment\nlistners=a,\\\n  b\nMIIEvQsecret+/0\nsecretsecretsecre\nSecret==\n\
                 Num.Partition=1\nNUM_PARTITIONS=1\nnumPartitions=1";
