@@ -16,7 +16,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3 # for SeaweedFS, PostgreSQL and cargo-deny
         with: { init-shell: none }
       # `.ci/instructions` is skipped with any other compiler than the one that its counts name.
-      - run: rustup default "$(sed -n '1s/^# rustc \([^ ]*\).*/\1/p' tests/instructions/expected.tsv)"
+      - run: rustup default "$(sed -n '1s/^# rustc \([^ ]*\).*/\1/p' tests/performance/instructions/expected.tsv)"
       - run: .ci/run
       - if: failure()
         uses: actions/upload-artifact@v7

@@ -35,7 +35,7 @@ fn readme_blocks_that_are_not_doctests_are_quoted_from_tests() {
         include_str!("front_page.rs"),
         include_str!("../../compile-fail/example/tag_taken.rs"),
         include_str!("../../compile-fail/example/tag_taken.stderr"),
-        include_str!("../../rust_clients/tests/clients.rs"),
+        include_str!("../../interop/rust_clients/tests/clients.rs"),
     ];
     let lines = |text: &str| text.lines().map(str::trim).collect::<Vec<_>>().join("\n");
     let sources = lines(&sources.concat());
