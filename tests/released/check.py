@@ -15,6 +15,7 @@ import tempfile
 import time
 from pathlib import Path
 
+import breaks
 import nodes
 
 HERE = Path(__file__).resolve().parent
@@ -42,12 +43,14 @@ def main():
         return 0
     programs = args.programs or {case.split()[0] for case in cases} - OUTSIDE
     cases = [case for case in cases if any(f"{case} ".startswith(f"{program} ") for program in programs)]
+    deliberate = breaks.listed("programs")
     failed = 0
     for case in cases:
-        faults = list(differences(expected[case], observe(args.bin.resolve(), case)))
-        failed += bool(faults)
-        for fault in faults:
-            print(f"{case}: {fault}")
+        findings = [f"{case}: {it}" for it in differences(expected[case], observe(args.bin.resolve(), case))]
+        errors = breaks.mismatches(findings, [it for it in deliberate if it.startswith(f"{case}: ")])
+        failed += bool(errors)
+        for error in errors:
+            print(error)
     print(f"released: {len(cases) - failed} passed, {failed} failed")
     return 1 if failed or not cases else 0
 
