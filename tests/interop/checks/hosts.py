@@ -21,7 +21,8 @@ def block(language: str, page: str = MANUAL, number: int = 0) -> str:
 
 def client_settings(client: str) -> list[str]:
     """The failover settings that the manual recommends for `Java` or `librdkafka`."""
-    return re.findall("`(.*?)`", re.findall(rf"(?m)^\| {client} \|.*", MANUAL)[0])
+    page = (ROOT / "docs/clients.md").read_text()
+    return re.findall("`(.*?)`", re.findall(rf"(?m)^\| {client} \|.*", page)[0])
 
 
 def recipe(start: str, page: str = MANUAL) -> str:
