@@ -69,7 +69,7 @@ impl Schemas {
     ///
     /// With `strict`, anything that Kafka's newest generator rejects is an error. Otherwise,
     /// constructs from older generators and forks, such as private tags, are accepted with a
-    /// [note](Self::notes).
+    /// note.
     ///
     /// # Errors
     /// If a file or directory cannot be read.
