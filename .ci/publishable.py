@@ -55,7 +55,7 @@ def copy_tracked_files(paths: list[str], directory: Path) -> None:
 
 def rename_mentions(directory: Path, paths: dict[str, str], names: dict[str, str]) -> None:
     """Renames the packages in docs, comments, descriptions and error messages."""
-    subcommands = "|".join(it.parent.name.replace("_", "-") for it in ROOT.glob("examples/cli/*/Cargo.toml"))
+    subcommands = "broker|check|convert|dump-log|evolution|explain|import-schema|proxy|quorum|site"
     command = rf"kafka-wire(?: (?:{subcommands})\b| --|`? command)"
     # Excludes the command, paths, longer names, and quoted values such as the client software name.
     mention = rf'(?<![\w/-])(?!{command})({"|".join(names)})(?![\w/-]|"`)'
