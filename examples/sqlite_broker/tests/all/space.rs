@@ -33,10 +33,7 @@ fn size(path: &Path) -> u64 {
 
 /// The SQL of the manual's command that starts with these words.
 fn recipe(command: &str) -> &'static str {
-    let manual = concat!(
-        include_str!("../../../../docs/running.md"),
-        include_str!("../../../../docs/compatibility.md")
-    );
+    let manual = include_str!("../../../../docs/running.md");
     manual.lines().find_map(|line| line.strip_prefix(command)).unwrap().trim_matches([' ', '"'])
 }
 
