@@ -74,7 +74,8 @@ fn testing_guide_code_blocks_match_the_client_tests() {
     let read = |path| {
         std::fs::read_to_string(format!("{}/../../{path}", env!("CARGO_MANIFEST_DIR"))).unwrap()
     };
-    let (guide, tests) = (read("docs/testing.md"), read("tests/interop/rust_clients/tests/clients.rs"));
+    let (guide, tests) =
+        (read("docs/testing.md"), read("tests/interop/rust_clients/tests/clients.rs"));
     let blocks: Vec<_> =
         guide.split("```rust\n").skip(1).filter_map(|rest| rest.split("```").next()).collect();
     assert!(!blocks.is_empty() && blocks.iter().all(|block| tests.contains(block)));
