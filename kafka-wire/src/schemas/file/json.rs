@@ -53,19 +53,26 @@ pub fn parse_line<T>(
     // Skip the byte order mark that some editors write.
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     match jsonc_parser::parse_to_ast(text, &CollectOptions::default(), &OPTIONS) {
-        // Before 3.0, Kafka's generator ignored what follows the object.
+        // Before 3.0, Kafka's generator ignored what follows the object, and some schemas had extra
+        // brackets there. A quote indicates content that would be lost.
         Err(error)
             if matches!(error.kind(), ParseErrorKind::MultipleRootJsonValues)
                 && !errors.is_strict()
                 && error.range().start > 0 =>
         {
+            let (schema, rest) = text.split_at_checked(error.range().start)?;
+            if rest.contains('"') {
+                let reason =
+                    "the schema ends here, but more JSON follows; remove the extra `]` or `}`";
+                return fail(schema.trim_end().lines().count(), reason.into());
+            }
             let at = At {
                 file: Rc::clone(file),
                 line: lines + error.line_display(),
                 place: String::new(),
             };
             errors.note(&at, "text after the schema is ignored");
-            parse_line(file, lines, text.get(..error.range().start)?, errors, read)
+            parse_line(file, lines, schema, errors, read)
         }
         Err(error) => fail(error.line_display(), format!("invalid JSON: {}", error.kind())),
         Ok(result) => match result.value {

@@ -220,3 +220,15 @@ fn structs_named_like_library_types_compile() {
     }
     project.compiles("pub mod borrowed; pub mod owned;");
 }
+
+#[test]
+fn fields_after_a_stray_bracket_are_an_error() {
+    let dir = TestDir::new("stray");
+    dir.write(
+        "schemas/DiskReport.json",
+        &DISK.replace("\"default\": null },", "\"default\": null }]},"),
+    );
+    let output = dir.import(&[]);
+    assert_eq!(output.status.code(), Some(1));
+    assert!(stderr(&output).contains("DiskReport.json:7: the schema ends here"), "{output:?}");
+}
