@@ -28,6 +28,21 @@ pub struct LogRecordJson {
     pub value: Option<Json>,
 }
 
+impl LogRecordJson {
+    /// Decodes a record of a log with these record types.
+    pub(crate) fn read(
+        types: &[RecordType],
+        framing: Framing,
+        key: Option<&[u8]>,
+        value: Option<&[u8]>,
+    ) -> Result<Option<Self>, Error> {
+        match framing {
+            Framing::Metadata => of_metadata(types, value),
+            Framing::Coordinator => of_coordinator(types, key, value),
+        }
+    }
+}
+
 /// Decodes a record of the topic `log` by its schema.
 ///
 /// Returns `None` if `log` is not one of [Kafka's logs](crate::logs), or if the record's type or
@@ -55,11 +70,8 @@ pub fn log_record(
     key: Option<&[u8]>,
     value: Option<&[u8]>,
 ) -> Result<Option<LogRecordJson>, Error> {
-    match logs::types(log) {
-        Some((types, Framing::Metadata)) => of_metadata(types, value),
-        Some((types, Framing::Coordinator)) => of_coordinator(types, key, value),
-        None => Ok(None),
-    }
+    let Some((types, framing)) = logs::types(log) else { return Ok(None) };
+    LogRecordJson::read(types, framing, key, value)
 }
 
 /// Decodes a record of a control batch in any log. Returns `None` if its type is unknown.
