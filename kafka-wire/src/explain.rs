@@ -25,6 +25,7 @@
 //! # Ok::<(), kafka_wire::EncodeError>(())
 //! ```
 
+mod catalogue;
 mod decompressed;
 mod embedded;
 mod evidence;
@@ -32,8 +33,12 @@ mod form;
 mod guess;
 mod inside;
 mod log_record;
+#[cfg(feature = "json")]
+mod record_json;
 mod secret;
 
+#[doc(hidden)]
+pub use catalogue::Catalogue;
 pub use embedded::Embedded;
 pub use form::Form;
 pub use guess::{Guess, guess};

@@ -2,14 +2,14 @@
 
 use core::fmt;
 
+use super::catalogue::Catalogue;
 use super::form::Form;
 use crate::api_key::ApiKey;
 use crate::debug::Length;
 use crate::inspect::Tree;
 use crate::message::KafkaMessage;
 use crate::messages::{
-    ConsumerProtocolAssignment, ConsumerProtocolSubscription, DefaultPrincipalData, request_schema,
-    response_schema,
+    ConsumerProtocolAssignment, ConsumerProtocolSubscription, DefaultPrincipalData,
 };
 use crate::options::DecodeOptions;
 use crate::schema::MessageSchema;
@@ -74,11 +74,11 @@ impl<'a> Embedded<'a> {
 
     /// Identifies an Envelope's inner request from its header. Returns `None` for a nested
     /// Envelope, which Kafka forbids.
-    fn request(bytes: &'a [u8]) -> Option<Self> {
+    fn request(catalogue: Catalogue, bytes: &'a [u8]) -> Option<Self> {
         let int16 = |at| bytes.get(at..)?.first_chunk().copied().map(i16::from_be_bytes);
         let key = ApiKey(int16(0)?);
         let version = int16(2)?;
-        let schema = request_schema(key).filter(|_| key != ApiKey::ENVELOPE)?;
+        let schema = catalogue.request(key).filter(|_| key != ApiKey::ENVELOPE)?;
         Some(Self::new(schema, version, Form::WithoutSize, bytes))
     }
 }
@@ -100,6 +100,7 @@ impl ProtocolType {
 
 /// Identifies the message embedded in `bytes`, given the names of the enclosing message and field.
 pub(super) fn embedded<'a>(
+    catalogue: Catalogue,
     message: &str,
     field: &str,
     bytes: &'a [u8],
@@ -108,14 +109,14 @@ pub(super) fn embedded<'a>(
     options: &DecodeOptions,
 ) -> Option<Embedded<'a>> {
     let schema = match (message, field) {
-        ("EnvelopeRequest", "RequestData") => return Embedded::request(bytes),
+        ("EnvelopeRequest", "RequestData") => return Embedded::request(catalogue, bytes),
         ("EnvelopeResponse", "ResponseData") => {
             let (key, version) = enveloped?;
-            let schema = response_schema(key).filter(|_| key != ApiKey::ENVELOPE)?;
+            let schema = catalogue.response(key).filter(|_| key != ApiKey::ENVELOPE)?;
             return Some(Embedded::new(schema, version, Form::WithoutSize, bytes));
         }
         ("EnvelopeRequest", "RequestPrincipal") => {
-            return Embedded::versioned(DefaultPrincipalData::SCHEMA, bytes);
+            return Embedded::versioned(catalogue.current(DefaultPrincipalData::SCHEMA), bytes);
         }
         ("JoinGroupRequest" | "JoinGroupResponse", "Metadata")
         | ("DescribeGroupsResponse", "MemberMetadata")
@@ -125,7 +126,7 @@ pub(super) fn embedded<'a>(
         | ("GroupMetadataValue", "assignment") => ConsumerProtocolAssignment::SCHEMA,
         _ => return None,
     };
-    let embedded = Embedded::versioned(schema, bytes)?;
+    let embedded = Embedded::versioned(catalogue.current(schema), bytes)?;
     match protocol_type {
         ProtocolType::Consumer => Some(embedded),
         ProtocolType::Other => None,

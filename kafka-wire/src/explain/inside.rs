@@ -8,9 +8,10 @@ use alloc::vec::Vec;
 
 use uuid::Uuid;
 
+use super::catalogue::Catalogue;
 use super::decompressed::decompressed;
 use super::embedded::{Embedded, ProtocolType, embedded};
-use super::log_record::{Log, control_key, control_value};
+use super::log_record::{control_key, control_value};
 use super::secret::is_secret;
 use crate::api_key::ApiKey;
 use crate::error::DecodeError;
@@ -53,6 +54,7 @@ pub enum What<'a> {
 /// Out-of-band information needed to interpret a message.
 #[derive(Debug, Clone, Default)]
 pub struct Context {
+    catalogue: Catalogue,
     log: Option<String>,
     /// Topic names by id. In an `Arc` because the context is cloned for each compressed batch.
     topics: Arc<BTreeMap<Uuid, String>>,
@@ -66,6 +68,14 @@ impl Context {
     #[must_use]
     pub fn new() -> Self {
         Self::default()
+    }
+
+    /// Identifies messages with `catalogue` instead of Kafka's schemas.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_catalogue(mut self, catalogue: Catalogue) -> Self {
+        self.catalogue = catalogue;
+        self
     }
 
     /// Treats all records as belonging to `topic`, regardless of the topics in the message.
@@ -192,9 +202,9 @@ impl<'t, 'a> Search<'t, 'a> {
                     return Some(What::Secret);
                 }
                 let message = self.tree.schema().name();
-                let options = &self.context.options;
-                let enveloped = self.context.enveloped;
-                embedded(message, field.schema_name, bytes, self.protocol_type, enveloped, options)
+                let Context { catalogue, enveloped, ref options, .. } = *self.context;
+                let field = field.schema_name;
+                embedded(catalogue, message, field, bytes, self.protocol_type, enveloped, options)
                     .map(What::Message)
             }
             (Role::RecordBatch(_), _) => {
@@ -240,16 +250,22 @@ impl<'t, 'a> Search<'t, 'a> {
     }
 
     fn part_of_record(&mut self, name: &str, bytes: &'a [u8]) -> Option<Embedded<'a>> {
-        let log = self.log().and_then(Log::of);
-        match (name, self.control) {
-            ("Key", control) => {
-                self.key = Some(bytes);
-                if control { control_key(bytes) } else { log?.key(bytes) }
-            }
-            ("Value", true) => control_value(self.key?, bytes),
-            ("Value", false) => log?.value(self.key, bytes),
-            _ => None,
+        let catalogue = self.context.catalogue;
+        if name == "Key" {
+            self.key = Some(bytes);
         }
+        let log = catalogue.log(self.log(), self.key);
+        let message = match (name, self.control) {
+            ("Key", true) => return control_key(catalogue, bytes),
+            ("Value", true) => return control_value(catalogue, self.key?, bytes),
+            ("Key", false) => log?.key(bytes)?,
+            ("Value", false) => log?.value(self.key, bytes)?,
+            _ => return None,
+        };
+        // Outside Kafka's internal topics, unrelated data can start like a record by chance.
+        let is_record =
+            log?.topic.is_some() || message.tree(&self.context.options).error().is_none();
+        is_record.then_some(message)
     }
 
     fn decompressed(&mut self) -> Option<What<'a>> {

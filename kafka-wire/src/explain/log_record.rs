@@ -1,14 +1,11 @@
 //! Finds the messages in the keys and values of records.
 
+use super::catalogue::{Catalogue, Log};
 use super::embedded::Embedded;
 use super::form::Form;
 use crate::codec::Reader;
 use crate::coordinator_record::KEY_VERSION;
-use crate::logs::{
-    CLUSTER_METADATA, CONSUMER_OFFSETS, ClusterMetadataRecord, ConsumerOffsetsRecord, LogRecords,
-    REMOTE_LOG_METADATA, RecordType, RemoteLogMetadataRecord, SHARE_GROUP_STATE,
-    ShareGroupStateRecord, TRANSACTION_STATE, TransactionStateRecord,
-};
+use crate::logs::Framing;
 use crate::message::KafkaMessage;
 use crate::messages::{
     ControlRecordTypeSchema, EndTxnMarker, KRaftVersionRecord, LeaderChangeMessage,
@@ -19,46 +16,24 @@ use crate::options::DecodeOptions;
 use crate::records::ControlRecordType;
 use crate::schema::MessageSchema;
 
-/// The record format of an internal log, with its known record types.
-#[derive(Debug, Clone, Copy)]
-pub(super) enum Log {
-    /// Metadata format: the record type is stored in the value.
-    Metadata(&'static [RecordType]),
-    /// Coordinator format: the record type is stored in the key.
-    Coordinator(&'static [RecordType]),
-}
-
 impl Log {
-    /// The log format of the topic `name`, if it is one of Kafka's internal topics.
-    pub(super) fn of(name: &str) -> Option<Self> {
-        Some(match name {
-            CLUSTER_METADATA => Self::Metadata(ClusterMetadataRecord::TYPES),
-            REMOTE_LOG_METADATA => Self::Metadata(RemoteLogMetadataRecord::TYPES),
-            CONSUMER_OFFSETS => Self::Coordinator(ConsumerOffsetsRecord::TYPES),
-            TRANSACTION_STATE => Self::Coordinator(TransactionStateRecord::TYPES),
-            SHARE_GROUP_STATE => Self::Coordinator(ShareGroupStateRecord::TYPES),
-            _ => return None,
-        })
-    }
-
     /// The message in the key of a record.
     pub(super) fn key<'a>(self, key: &'a [u8]) -> Option<Embedded<'a>> {
-        let Self::Coordinator(types) = self else { return None };
-        let schema = find(types, int16(key)?)?.key?;
+        let schema = self.find(int16(key)?)?.key?;
         Some(Embedded::new(schema, KEY_VERSION, Form::Prefixed, key))
     }
 
     /// The message in the value of a record.
     pub(super) fn value<'a>(self, key: Option<&[u8]>, value: &'a [u8]) -> Option<Embedded<'a>> {
-        match self {
-            Self::Metadata(types) => {
+        match self.framing {
+            Framing::Metadata => {
                 let mut reader = Reader::new(value, &DecodeOptions::new());
                 let (record_type, version) = read_frame(&mut reader).ok()?;
-                let schema = find(types, record_type)?.value;
+                let schema = self.find(record_type)?.value;
                 Some(Embedded::new(schema, version, Form::MetadataRecord, value))
             }
-            Self::Coordinator(types) => {
-                let schema = find(types, int16(key?)?)?.value;
+            Framing::Coordinator => {
+                let schema = self.find(int16(key?)?)?.value;
                 Some(Embedded::new(schema, int16(value)?, Form::Prefixed, value))
             }
         }
@@ -66,15 +41,19 @@ impl Log {
 }
 
 /// The message in the key of a control record.
-pub(super) fn control_key(key: &[u8]) -> Option<Embedded<'_>> {
-    let schema = ControlRecordTypeSchema::SCHEMA;
+pub(super) fn control_key(catalogue: Catalogue, key: &[u8]) -> Option<Embedded<'_>> {
+    let schema = catalogue.current(ControlRecordTypeSchema::SCHEMA);
     let version = int16(key)?.min(schema.versions.max());
     (version >= 0).then(|| Embedded::new(schema, version, Form::Prefixed, key))
 }
 
 /// Identifies the message in a control record's value. An unknown newer version is read as the
 /// newest known one, because new versions only append fields.
-pub(super) fn control_value<'a>(key: &[u8], value: &'a [u8]) -> Option<Embedded<'a>> {
+pub(super) fn control_value<'a>(
+    catalogue: Catalogue,
+    key: &[u8],
+    value: &'a [u8],
+) -> Option<Embedded<'a>> {
     let (schema, form): (&'static MessageSchema, _) = match ControlRecordType(int16(key.get(2..)?)?)
     {
         ControlRecordType::ABORT | ControlRecordType::COMMIT => {
@@ -87,12 +66,9 @@ pub(super) fn control_value<'a>(key: &[u8], value: &'a [u8]) -> Option<Embedded<
         ControlRecordType::KRAFT_VOTERS => (VotersRecord::SCHEMA, Form::Body),
         _ => return None,
     };
+    let schema = catalogue.current(schema);
     let version = int16(value)?.min(schema.versions.max());
     schema.versions.contains(version).then(|| Embedded::new(schema, version, form, value))
-}
-
-fn find(types: &'static [RecordType], record_type: i16) -> Option<&'static RecordType> {
-    types.iter().find(|row| row.record_type == record_type)
 }
 
 fn int16(bytes: &[u8]) -> Option<i16> {

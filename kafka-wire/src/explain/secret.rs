@@ -3,6 +3,7 @@
 use alloc::vec::Vec;
 use core::ops::Range;
 
+use super::catalogue::Catalogue;
 use crate::api_key::ApiKey;
 use crate::frame::SIZE_LENGTH;
 use crate::inspect::{Content, Node, Tree};
@@ -129,9 +130,7 @@ impl Secrets {
         log: Option<&str>,
         enveloped: Option<(ApiKey, ApiVersion)>,
     ) -> Self {
-        let mut search = Search::default();
-        search.tree(tree, 0, log, enveloped);
-        Self::new(search.ranges)
+        Catalogue::KAFKA.secrets_in_tree(tree, log, enveloped)
     }
 
     /// Finds the secrets in a record's value. `log` is the record's topic, if known.
@@ -140,9 +139,7 @@ impl Secrets {
     /// been copied elsewhere. In the metadata log, records of unknown type are treated as secret.
     #[must_use]
     pub fn in_record(log: Option<&str>, key: Option<&[u8]>, value: &[u8]) -> Self {
-        let mut search = Search::default();
-        search.record(log, key, value, 0);
-        Self::new(search.ranges)
+        Catalogue::KAFKA.secrets_in_record(log, key, value)
     }
 
     /// Same as [`in_record`](Self::in_record), for a batch with a checksum mismatch. The corruption
@@ -150,10 +147,7 @@ impl Secrets {
     /// secret.
     #[must_use]
     pub fn in_damaged_record(log: Option<&str>, key: Option<&[u8]>, value: &[u8]) -> Self {
-        match search::may_hold_records(log, value) {
-            true => Self::new(core::iter::once(0..value.len()).collect()),
-            false => Self::in_record(log, key, value),
-        }
+        Catalogue::KAFKA.secrets_in_damaged_record(log, key, value)
     }
 
     /// Finds possible secrets in an undecoded frame. `frame` includes the size prefix.
@@ -167,7 +161,8 @@ impl Secrets {
             Some(key) => {
                 let schemas = [request_schema(key), response_schema(key)];
                 let carries = schemas.into_iter().any(|schema| schema.is_none_or(carries_secrets));
-                let has_records = key == ApiKey::FETCH && search::may_hold_records(None, frame);
+                let has_records =
+                    key == ApiKey::FETCH && search::may_hold_records(Catalogue::KAFKA, None, frame);
                 if !carries && !has_records {
                     return Self::default();
                 }
@@ -255,6 +250,43 @@ impl Secrets {
                 Content::Struct => Content::Struct,
             }
         })
+    }
+}
+
+impl Catalogue {
+    /// Same as [`Secrets::in_tree`], with this catalogue's schemas.
+    #[must_use]
+    pub fn secrets_in_tree(
+        self,
+        tree: &Tree<'_>,
+        log: Option<&str>,
+        enveloped: Option<(ApiKey, ApiVersion)>,
+    ) -> Secrets {
+        let mut search = Search::new(self);
+        search.tree(tree, 0, log, enveloped);
+        Secrets::new(search.ranges)
+    }
+
+    /// Same as [`Secrets::in_record`], with this catalogue's schemas.
+    #[must_use]
+    pub fn secrets_in_record(self, log: Option<&str>, key: Option<&[u8]>, value: &[u8]) -> Secrets {
+        let mut search = Search::new(self);
+        search.record(log, key, value, 0);
+        Secrets::new(search.ranges)
+    }
+
+    /// Same as [`Secrets::in_damaged_record`], with this catalogue's schemas.
+    #[must_use]
+    pub fn secrets_in_damaged_record(
+        self,
+        log: Option<&str>,
+        key: Option<&[u8]>,
+        value: &[u8],
+    ) -> Secrets {
+        match search::may_hold_records(self, log, value) {
+            true => Secrets::new(core::iter::once(0..value.len()).collect()),
+            false => self.secrets_in_record(log, key, value),
+        }
     }
 }
 

@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 use serde_json::Value;
 
 use super::{Secrets, search};
+use crate::explain::catalogue::Catalogue;
 use crate::inspect::{Role, Tree};
 use crate::json::LogRecordJson;
 use crate::options::DecodeOptions;
@@ -48,12 +49,31 @@ impl Secrets {
         value: &[u8],
         record: &mut LogRecordJson,
     ) {
-        if !Self::in_record(log, key, value).is_empty()
-            && let (Some((message, _)), Some(json)) =
-                (search::message(log, key, value), &mut record.value)
+        Catalogue::KAFKA.hide_log_record(log, key, value, record);
+    }
+}
+
+impl Catalogue {
+    /// Same as [`Secrets::hide_log_record`], with this catalogue's schemas.
+    pub fn hide_log_record(
+        self,
+        log: Option<&str>,
+        key: Option<&[u8]>,
+        value: &[u8],
+        record: &mut LogRecordJson,
+    ) {
+        let secrets = self.secrets_in_record(log, key, value);
+        let message = self.log(log, key).and_then(|log| log.value(key, value));
+        let message = message.or_else(|| search::message(self, log, key, value));
+        if !secrets.is_empty()
+            && let (Some(message), Some(json)) = (message, &mut record.value)
         {
+            // The tree's offsets start after the prefix.
+            let in_tree = |offset: usize| offset.saturating_sub(message.prefix());
+            let ranges =
+                secrets.ranges.iter().map(|range| in_tree(range.start)..in_tree(range.end));
             let tree = message.tree(&DecodeOptions::new());
-            Self::in_tree(&tree, None, None).hide_json(&tree, &mut json.value);
+            Secrets::new(ranges.collect()).hide_json(&tree, &mut json.value);
             json.unknown_tagged_fields.clear();
         }
     }

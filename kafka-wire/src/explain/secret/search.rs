@@ -5,14 +5,12 @@ use core::ops::Range;
 
 use super::{carries_secrets, is_config, is_named, is_secret, is_secret_config, value_range};
 use crate::api_key::ApiKey;
+use crate::explain::catalogue::Catalogue;
 use crate::explain::embedded::Embedded;
-use crate::explain::log_record::Log;
 use crate::inspect::{Content, Node, Role, Tree};
 use crate::logs::{CLUSTER_METADATA, CLUSTER_METADATA_ID, CONSUMER_OFFSETS};
 use crate::message::KafkaMessage;
-use crate::messages::{
-    ConfigRecord, FetchResponse, UserScramCredentialRecord, request_schema, response_schema,
-};
+use crate::messages::{ConfigRecord, FetchResponse, UserScramCredentialRecord};
 use crate::options::DecodeOptions;
 use crate::records::{Decompressor, RecordBatch};
 use crate::schema::MessageSchema;
@@ -24,13 +22,17 @@ const PASSWORD_TYPE: i64 = 9;
 const CONTROL: i64 = 0x20;
 
 /// The secrets found so far, in any order.
-#[derive(Default)]
 pub(super) struct Search {
+    catalogue: Catalogue,
     pub(super) ranges: Vec<Range<usize>>,
     decompressor: Option<Decompressor>,
 }
 
 impl Search {
+    pub(super) fn new(catalogue: Catalogue) -> Self {
+        Self { catalogue, ranges: Vec::new(), decompressor: None }
+    }
+
     fn add(&mut self, range: Range<usize>, start: usize) {
         self.ranges.push(start + range.start..start + range.end);
     }
@@ -43,10 +45,15 @@ impl Search {
         log: Option<&str>,
         enveloped: Option<(ApiKey, ApiVersion)>,
     ) {
-        if !carries_secrets(tree.schema()) {
+        let schema = tree.schema();
+        let is_api = self.catalogue.is_added(schema) && !schema.kind.is_record();
+        let key = schema.api_key.filter(|_| is_api);
+        let kafka = key.and_then(|key| Catalogue::KAFKA.of_api(schema.kind, ApiKey(key)));
+        let is_opaque = loses_secrets(kafka, schema);
+        if !carries_secrets(schema) && !is_opaque {
             return self.records(tree, start, log);
         }
-        if tree.error().is_some() {
+        if tree.error().is_some() || is_opaque {
             let first = tree.nodes().iter().find(|node| may_be_shifted(node));
             let first = first.map_or_else(|| tree.read(), |node| value_range(node).start);
             return self.add(first..tree.bytes().len(), start);
@@ -61,7 +68,8 @@ impl Search {
                     if is_named(field, &["request_data", "response_data"]) =>
                 {
                     let start = start + value_range(node).start;
-                    match in_envelope(is_named(field, &["request_data"]), bytes, enveloped) {
+                    let is_request = is_named(field, &["request_data"]);
+                    match in_envelope(self.catalogue, is_request, bytes, enveloped) {
                         Some(tree) => self.tree(&tree, start, None, None),
                         None => self.add(0..bytes.len(), start),
                     }
@@ -134,7 +142,7 @@ impl Search {
                     if let (Some(key), Content::Bytes(value), true) =
                         (key.take(), content, has_data)
                     {
-                        match is_corrupt && may_hold_records(log, value) {
+                        match is_corrupt && may_hold_records(self.catalogue, log, value) {
                             true => self.add(value_range(node), start),
                             false => self.record(log, key, value, start + value_range(node).start),
                         }
@@ -146,20 +154,26 @@ impl Search {
                         self.add(value_range(node), start);
                     }
                 }
-                (Role::UnreadRecords(_), Content::Bytes(bytes)) if may_hold_records(log, bytes) => {
+                (Role::UnreadRecords(_), Content::Bytes(bytes))
+                    if may_hold_records(self.catalogue, log, bytes) =>
+                {
                     self.add(value_range(node), start);
                 }
                 _ => {}
             }
         }
         let unread = tree.bytes().get(tree.read()..).unwrap_or_default();
-        if tree.schema().name() == FetchResponse::SCHEMA.name() && may_hold_records(log, unread) {
+        if tree.schema().name() == FetchResponse::SCHEMA.name()
+            && may_hold_records(self.catalogue, log, unread)
+        {
             self.add(tree.read()..tree.bytes().len(), start);
         }
     }
 
     fn is_compressed_secret(&mut self, log: Option<&str>, batch: &[u8]) -> bool {
-        if !matches!(log, None | Some(CLUSTER_METADATA | CONSUMER_OFFSETS)) {
+        if !matches!(log, None | Some(CLUSTER_METADATA | CONSUMER_OFFSETS))
+            && !has_added_secrets(self.catalogue, log)
+        {
             return false;
         }
         let Ok(batch) = RecordBatch::from_slice(batch) else { return true };
@@ -167,9 +181,10 @@ impl Search {
         let Ok(mut records) = batch.records(self.decompressor.get_or_insert_default()) else {
             return true;
         };
+        let catalogue = self.catalogue;
         records.any(|record| {
             let Ok(record) = record else { return true };
-            let mut search = Self::default();
+            let mut search = Self::new(catalogue);
             search.record(log, record.key, record.value.unwrap_or_default(), 0);
             search.ranges.iter().any(|range| !range.is_empty())
         })
@@ -183,40 +198,77 @@ impl Search {
         value: &[u8],
         start: usize,
     ) {
-        let Some((message, own_log)) = message(log, key, value) else {
-            if log == Some(CLUSTER_METADATA) {
-                self.add(0..value.len(), start);
+        let catalogue = self.catalogue;
+        let added = catalogue.log(log, key).and_then(|log| log.value(key, value));
+        if let Some(added) = added.filter(|message| catalogue.is_added(message.schema)) {
+            self.tree(&added.tree(&DecodeOptions::new()), start + added.prefix(), None, None);
+        }
+
+        let is_in_own_log = log.is_none_or(|log| log == own_log(Some(log), key));
+        let current = message(catalogue, log, key, value);
+        let kafka = message(Catalogue::KAFKA, log, key, value);
+        let is_opaque = match current {
+            Some(current) if is_in_own_log && catalogue.is_added(current.schema) => {
+                loses_secrets(kafka.map(|kafka| kafka.schema), current.schema)
             }
+            Some(_) => false,
+            None => log == Some(CLUSTER_METADATA),
+        };
+        if is_opaque {
+            return self.add(0..value.len(), start);
+        }
+
+        // Kafka's schema still applies to a file that was copied out of its log directory.
+        let message = current.filter(|_| is_in_own_log).or(kafka);
+        let Some(message) = message.filter(|message| carries_secrets(message.schema)) else {
             return;
         };
-        if !carries_secrets(message.schema) {
-            return;
-        }
         let tree = message.tree(&DecodeOptions::new());
         // A value from another topic can start like one of Kafka's internal records by chance, so
         // ignore it if it fails to decode.
-        if tree.error().is_none() || log.is_none_or(|log| log == own_log) {
+        if tree.error().is_none() || is_in_own_log {
             self.tree(&tree, start + message.prefix(), None, None);
         }
     }
 }
 
-/// Tries to identify a record value as a message from the metadata log or `__consumer_offsets`, the
-/// two logs that can contain secrets. Returns the message and the log's name.
+/// Whether `added` replaces a Kafka message that has secrets, but has no field that is recognizable
+/// as one. The secrets could then be in any field.
+fn loses_secrets(kafka: Option<&MessageSchema>, added: &MessageSchema) -> bool {
+    kafka.is_some_and(carries_secrets) && !carries_secrets(added)
+}
+
+/// Whether an added record type of `log` can contain secrets.
+fn has_added_secrets(catalogue: Catalogue, log: Option<&str>) -> bool {
+    catalogue.added().iter().any(|schema| {
+        let is_of_log = schema.log.is_none() || schema.log == log;
+        schema.kind.is_record() && is_of_log && carries_secrets(schema)
+    })
+}
+
+/// Chooses between the two internal logs that can contain secrets.
+fn own_log(log: Option<&str>, key: Option<&[u8]>) -> &'static str {
+    match (log, key) {
+        (Some(CLUSTER_METADATA), _) | (_, None) => CLUSTER_METADATA,
+        _ => CONSUMER_OFFSETS,
+    }
+}
+
+/// Tries to identify a record value as a message from the metadata log or `__consumer_offsets`.
 pub(super) fn message<'a>(
+    catalogue: Catalogue,
     log: Option<&str>,
     key: Option<&[u8]>,
     value: &'a [u8],
-) -> Option<(Embedded<'a>, &'static str)> {
-    let own_log = match (log, key) {
-        (Some(CLUSTER_METADATA), _) | (_, None) => CLUSTER_METADATA,
-        _ => CONSUMER_OFFSETS,
-    };
-    Some((Log::of(own_log)?.value(key, value)?, own_log))
+) -> Option<Embedded<'a>> {
+    catalogue.log(Some(own_log(log, key)), key)?.value(key, value)
 }
 
 /// Whether undecodable log data may contain records with secrets.
-pub(super) fn may_hold_records(log: Option<&str>, bytes: &[u8]) -> bool {
+pub(super) fn may_hold_records(catalogue: Catalogue, log: Option<&str>, bytes: &[u8]) -> bool {
+    if has_added_secrets(catalogue, log) {
+        return true;
+    }
     let schemas: [&MessageSchema; 2] = [ConfigRecord::SCHEMA, UserScramCredentialRecord::SCHEMA];
     // A metadata record begins with the frame version 1, its type and its version.
     let begins_record = |head: &[u8]| match *head {
@@ -238,6 +290,7 @@ fn may_be_shifted(node: &Node<'_>) -> bool {
 
 /// The tree of the request or response in an Envelope, if its API is known.
 fn in_envelope(
+    catalogue: Catalogue,
     is_request: bool,
     bytes: &[u8],
     enveloped: Option<(ApiKey, ApiVersion)>,
@@ -246,9 +299,9 @@ fn in_envelope(
     let tree = match is_request {
         true => {
             let key = ApiKey(i16::from_be_bytes(*bytes.first_chunk()?));
-            Tree::request(request_schema(key)?, bytes, &options)
+            Tree::request(catalogue.request(key)?, bytes, &options)
         }
-        false => Tree::response(response_schema(enveloped?.0)?, bytes, enveloped?.1, &options),
+        false => Tree::response(catalogue.response(enveloped?.0)?, bytes, enveloped?.1, &options),
     };
     // Kafka rejects nested Envelopes. Doing the same here also bounds the recursion.
     Some(tree).filter(|tree| tree.schema().api_key != Some(ApiKey::ENVELOPE.0))
