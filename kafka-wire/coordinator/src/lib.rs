@@ -21,3 +21,10 @@ pub use outbox::Mark;
 pub use record::{Producer, Record};
 pub use timers::Timestamp;
 pub use usage::Usage;
+
+/// Items for this project's other crates, which require exactly this version. They are not public
+/// API.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::pattern::select;
+}

@@ -8,11 +8,11 @@ mod engine;
 mod syntax;
 
 #[cfg(feature = "regex")]
-pub(crate) use engine::select;
+pub use engine::select;
 
 /// Rejects all patterns, because the `regex` feature is disabled.
 #[cfg(not(feature = "regex"))]
-pub(crate) fn select<'a>(
+pub fn select<'a>(
     _: &str,
     _: impl Iterator<Item = &'a kafka_wire::KafkaString> + Clone,
     _: &mut usize,

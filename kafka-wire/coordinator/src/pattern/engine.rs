@@ -26,7 +26,7 @@ const STATE_STEPS: usize = 32;
 /// Returns the names that match the pattern `text`, and adds the number of steps used to `work`.
 ///
 /// Fails with `INVALID_REGULAR_EXPRESSION` if the pattern is malformed, or too costly for the names.
-pub(crate) fn select<'a>(
+pub fn select<'a>(
     text: &str,
     names: impl Iterator<Item = &'a KafkaString> + Clone,
     work: &mut usize,
