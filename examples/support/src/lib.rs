@@ -20,4 +20,5 @@ pub mod secrets;
 pub mod service;
 #[cfg(feature = "settings")]
 pub mod settings;
+#[cfg(feature = "text")]
 pub mod text;

@@ -212,12 +212,20 @@ pub fn read_file(path: &Path) -> Result<Vec<u8>, String> {
     }
 }
 
+/// Reads a small text file.
+///
+/// # Errors
+/// Same as [`read_file`]. Also fails if the text cannot be decoded.
+pub fn read_text(path: &Path) -> Result<String, String> {
+    text::decode(&read_file(path)?).map_err(|error| cannot_read(path, error))
+}
+
 /// Reads a file whose only line is a password. Blank lines may follow it.
 ///
 /// # Errors
 /// Fails if the file cannot be read, or does not contain exactly one line.
 pub fn read_password(path: &Path) -> Result<String, String> {
-    let text = text::decode(&read_file(path)?).map_err(|error| cannot_read(path, error))?;
+    let text = read_text(path)?;
     let (password, rest) = text.split_once('\n').unwrap_or((&text, ""));
     if password.is_empty() || !rest.trim().is_empty() {
         return Err(format!("{}: expected a password as the only line", path.display()));
@@ -233,7 +241,7 @@ pub fn read_password(path: &Path) -> Result<String, String> {
 }
 
 fn read_properties(path: &Path) -> Result<Vec<properties::Property>, String> {
-    let text = text::decode_or_latin1(&read_file(path)?);
+    let text = read_text(path)?;
     properties::read(&text).map_err(|error| cannot_read(path, error))
 }
 

@@ -11,8 +11,7 @@ use std::iter::Peekable;
 use std::path::Path;
 use std::vec::IntoIter;
 
-use examples_support::settings::{has_placeholder, read_file};
-use examples_support::text;
+use examples_support::settings::{has_placeholder, read_text};
 
 use super::PlainUsers;
 
@@ -64,8 +63,8 @@ pub(super) fn users_from_kafka_opts(listener: &str) -> Result<Option<PlainUsers>
     let name = rest.split_whitespace().next().unwrap_or_default();
     let name = name.trim_start_matches('=').trim_matches(['"', '\'']);
     let path = Path::new(name.strip_prefix("file:").unwrap_or(name));
-    let bytes = read_file(path).map_err(|error| format!("KAFKA_OPTS: {error}"))?;
-    let users = users_of_file(&text::decode_or_latin1(&bytes), listener);
+    let text = read_text(path).map_err(|error| format!("KAFKA_OPTS: {error}"))?;
+    let users = users_of_file(&text, listener);
     users.map(Some).map_err(|error| format!("{}: {error}", path.display()))
 }
 

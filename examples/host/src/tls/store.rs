@@ -124,9 +124,12 @@ fn is_der(bytes: &[u8]) -> bool {
 }
 
 fn parse_pem(bytes: &[u8]) -> Result<Contents, String> {
+    let text = text::decode(bytes)
+        .map_err(|error| format!("expected a certificate in PEM or PKCS#12 format, but {error}"))?;
+
     // The PEM parser silently skips a block unless its BEGIN line is exact. Normalize indented
     // blocks, and files that were concatenated without a trailing newline.
-    let text = text::decode_or_latin1(bytes).replace('\u{feff}', "");
+    let text = text.replace('\u{feff}', "");
     let text = text.replace("----------BEGIN", "-----\n-----BEGIN");
     let text = Vec::from_iter(text.lines().map(str::trim)).join("\n");
 

@@ -45,6 +45,7 @@ fn pair(line: &str) -> Result<(String, String), String> {
 /// Decodes escape sequences and line continuations. A newline without a backslash is kept.
 pub(super) fn unescape(text: &str) -> Result<String, String> {
     const MALFORMED: &str = "\\u must be followed by four hexadecimal digits";
+    const HALF_A_PAIR: &str = "a \\u escape is half of a surrogate pair; add the other half";
     let text = text.replace("\r\n", "\n");
     let mut chars = text.chars();
     let mut units = Vec::new();
@@ -68,7 +69,7 @@ pub(super) fn unescape(text: &str) -> Result<String, String> {
         };
         units.extend_from_slice(char.encode_utf16(&mut [0; 2]));
     }
-    Ok(String::from_utf16_lossy(&units))
+    String::from_utf16(&units).map_err(|_| HALF_A_PAIR.into())
 }
 
 #[cfg(test)]
@@ -80,5 +81,7 @@ mod tests {
         let text = "a \\\n  b\\\r\n\tc\nd=\\\"\\u00e9\\\" \\\\\ne\\";
         assert_eq!(unescape(text).as_deref(), Ok("a bc\nd=\"é\" \\\ne"));
         assert!(unescape("\\user_a").is_err());
+        assert_eq!(unescape("\\ud83d\\ude00").as_deref(), Ok("😀"));
+        assert!(unescape("\\ud83d").is_err());
     }
 }

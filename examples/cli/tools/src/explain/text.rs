@@ -7,7 +7,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD_NO_PAD;
 use bytes::Bytes;
 use examples_support::hex::{self, Dump, Pasted};
-use examples_support::text::{Lines, sniff};
+use examples_support::text::{Lines, decode};
 
 use crate::explain::capture::{Link, Packet, Segment, proxy_header};
 use crate::explain::input::Reader;
@@ -31,8 +31,8 @@ pub(crate) struct PacketDump {
     rest: Lines<BufReader<ShortLines>>,
 }
 
-/// Whether the input looks like text rather than binary data, based on its first bytes. The text
-/// can be in any encoding.
+/// Whether the input looks like text rather than binary data, based on its first bytes. Text in an
+/// unsupported encoding counts, so that the user gets an error about the encoding.
 pub(crate) fn is_text(head: &[u8]) -> bool {
     // `head` may end in the middle of a character.
     let mut cuts =
@@ -44,7 +44,17 @@ pub(crate) fn is_text(head: &[u8]) -> bool {
         && (controls == 0 || controls * 50 <= head.len() && head.contains(&b'\n'))
         && head.iter().take(4).all(|byte| *byte != 0)
         && proxy_header(head).is_none();
-    is_almost_text || cuts.any(|head| sniff(head).is_some())
+    // No frame alternates letters and zeros. Reading this as text fails with advice on the encoding.
+    let is_half_plain =
+        |pair: &[u8; 2]| pair.contains(&0) && pair.iter().any(|byte| is_plain(&byte));
+    let is_wide = head.len() >= 16 && head.as_chunks::<2>().0.iter().all(is_half_plain);
+    is_almost_text || is_wide || cuts.any(is_printable)
+}
+
+fn is_printable(bytes: &[u8]) -> bool {
+    // Pasted terminal output can contain ESC.
+    let is_binary = |c: char| c.is_control() && !matches!(c, '\n' | '\t' | '\x0c' | '\x1b');
+    decode(bytes).is_ok_and(|text| !text.contains(is_binary))
 }
 
 /// Strips ANSI color codes.

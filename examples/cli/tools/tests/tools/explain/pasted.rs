@@ -176,7 +176,7 @@ fn rejects_malformed_text_instead_of_reading_it_as_binary() {
         (b"0000000 0100 0302\n0000004\n", "can be bytes in order or words with swapped bytes"),
         (b"00000000: 64636261 68676665      abcdefgh\n", "the words are swapped"),
         (b"00000000  00 01\n    00000000  02 03\n", "line 2, column 5: the indentation changes"),
-        (b"00 00 00 0e 00 12 00 00 00 00 00 07\n00 04 74 65 73 \0 74\n", "line 2, column 16"),
+        (b"00 00 00 0e 00 12 00 00 00 00 00 07\n00 04 74 65 73 \x01 74\n", "line 2, column 16"),
         (b"[0, 0, 10, 12]", "can be decimal numbers or hex numbers"),
         (b"[0, 0, 300, 12]", "line 1, column 8: this number is not a byte"),
         (b"<Buffer 00 00 00 21 ... 12 more bytes>", "column 21: the list was truncated"),
@@ -191,4 +191,16 @@ fn rejects_malformed_text_instead_of_reading_it_as_binary() {
     }
     let run = explain(&[], b"Verbindung geschlo\xdfen\n");
     assert_eq!((run.code, run.out.as_str()), (Some(2), ""), "{}", run.err);
+}
+
+#[test]
+fn latin1_and_utf16_without_a_bom_get_advice() {
+    let unmarked: Vec<u8> = REQUEST.encode_utf16().flat_map(u16::to_be_bytes).collect();
+    for saved in [unmarked, [b"# M\xfcller\n", REQUEST.as_bytes()].concat()] {
+        let run = explain(&[], &saved);
+        assert_eq!(
+            run.err,
+            "explain: standard input: line 1 is not valid UTF-8; save it as UTF-8\n"
+        );
+    }
 }
