@@ -57,8 +57,9 @@ Controllers:
 
 Renaming:
   The cluster's own topic A is omitted from responses, and requests for B fail as an unknown topic.
-  Renaming does not apply to broker-side regular expressions, prefixed ACLs, records, config values
-  or error messages. A client that knows the id of a hidden topic can still use it.
+  A subscription pattern that the broker evaluates is rejected if it matches A or B. Renaming does
+  not apply to prefixed ACLs, records, config values or error messages. A client that knows the id
+  of a hidden topic can still use it.
 
 Limits:
   No TLS; SASL passes through. A frame is limited to 100 MiB and must arrive at 16 KiB/s or faster,

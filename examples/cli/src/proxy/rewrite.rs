@@ -102,6 +102,9 @@ impl Rewriter {
             frame.body = verified.reencode(key, schema, version, &frame.body);
         }
         if !rules.topics.is_empty() {
+            if let Some(response) = rules.topics.reject_pattern(frame)? {
+                return Ok(Passed::Refused(Some(response)));
+            }
             frame.rename(&mut |named| rules.topics.to_cluster(named))?;
         }
         Ok(Passed::On)

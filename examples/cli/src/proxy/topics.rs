@@ -8,17 +8,23 @@
 
 use std::borrow::Cow;
 
-use kafka_wire::frame::ResponseFrame;
+use kafka_coordinator::internal::select;
+use kafka_wire::frame::{RequestFrame, ResponseFrame};
 use kafka_wire::gateway::{NameValue, Named};
 use kafka_wire::inspect::{self, StructValue, Value};
-use kafka_wire::messages::response_schema;
-use kafka_wire::{ApiKey, DecodeOptions, EntityType, ErrorCode, FieldSchema};
+use kafka_wire::messages::{
+    ConsumerGroupHeartbeatRequest, StreamsGroupHeartbeatRequest, response_schema,
+};
+use kafka_wire::{ApiKey, DecodeOptions, EntityType, ErrorCode, FieldSchema, KafkaString};
 
 use crate::proxy::Result;
 
 /// The suffix that marks a topic name as hidden. Its `#` sorts before every legal character in a
 /// topic name, so a pagination cursor at a hidden topic resumes right after that topic.
 const HIDDEN: &str = "#hidden";
+
+/// Limits the work for all patterns of one request, in matching steps of a few nanoseconds each.
+const MAX_PATTERN_WORK: usize = 64 << 20;
 
 /// Topic mappings, as pairs of client-facing name and upstream name.
 #[derive(Debug)]
@@ -62,6 +68,46 @@ impl Topics {
     /// under that name.
     fn is_shadowed(&self, name: &str) -> bool {
         self.in_cluster(name).is_some() && self.for_clients(name).is_none()
+    }
+
+    /// Builds the error response for a subscription whose pattern matches a renamed topic. The
+    /// broker evaluates the pattern with its own names, so it would assign the wrong topics.
+    pub(crate) fn reject_pattern(&self, request: &RequestFrame) -> Result<Option<ResponseFrame>> {
+        let (patterns, error) = match request.header.request_api_key {
+            ApiKey::CONSUMER_GROUP_HEARTBEAT => {
+                let heartbeat: ConsumerGroupHeartbeatRequest = request.message()?;
+                (
+                    Vec::from_iter(heartbeat.subscribed_topic_regex),
+                    ErrorCode::INVALID_REGULAR_EXPRESSION,
+                )
+            }
+            ApiKey::STREAMS_GROUP_HEARTBEAT => {
+                let heartbeat: StreamsGroupHeartbeatRequest = request.message()?;
+                let parts =
+                    heartbeat.topology.into_iter().flat_map(|topology| topology.subtopologies);
+                (
+                    parts.flat_map(|part| part.source_topic_regex).collect(),
+                    ErrorCode::STREAMS_INVALID_TOPOLOGY,
+                )
+            }
+            _ => return Ok(None),
+        };
+
+        let names = self.0.iter().flat_map(|(alias, upstream)| [alias, upstream]);
+        let names: Vec<KafkaString> = names.map(|name| name.as_str().into()).collect();
+        let mut work = 0;
+        for pattern in patterns.iter().filter(|pattern| !pattern.is_empty()) {
+            let reason = match select(pattern, names.iter(), &mut work).as_deref() {
+                Ok([]) if work < MAX_PATTERN_WORK => continue,
+                Ok([name, ..]) => format!(
+                    "the pattern matches the topic {name}, which a proxy renames; subscribe by \
+                     name, or use a pattern that the client evaluates (group.protocol=classic)"
+                ),
+                _ => "a proxy that renames topics cannot evaluate the pattern".to_owned(),
+            };
+            return Ok(request.refuse(error, Some(&reason))?);
+        }
+        Ok(None)
     }
 
     /// Renames a topic in a request.

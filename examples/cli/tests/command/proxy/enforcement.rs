@@ -7,11 +7,13 @@ use kafka_wire::frame::{RequestFrame, ResponseFrame, encode_request, encode_resp
 use kafka_wire::messages::metadata::{
     MetadataRequestTopic, MetadataResponseBroker, MetadataResponseTopic,
 };
+use kafka_wire::messages::streams_group_heartbeat::{Subtopology, Topology};
 use kafka_wire::messages::{
-    ApiVersionsResponse, CreateTopicsRequest, CreateTopicsResponse, DeleteTopicsRequest,
-    DeleteTopicsResponse, DescribeQuorumRequest, EnvelopeRequest, EnvelopeResponse,
-    MetadataRequest, MetadataResponse, SaslHandshakeRequest, SaslHandshakeResponse, api_versions,
-    create_topics,
+    ApiVersionsResponse, ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse,
+    CreateTopicsRequest, CreateTopicsResponse, DeleteTopicsRequest, DeleteTopicsResponse,
+    DescribeQuorumRequest, EnvelopeRequest, EnvelopeResponse, MetadataRequest, MetadataResponse,
+    SaslHandshakeRequest, SaslHandshakeResponse, StreamsGroupHeartbeatRequest,
+    StreamsGroupHeartbeatResponse, api_versions, create_topics,
 };
 use kafka_wire::tokio::Connection;
 use kafka_wire::{
@@ -186,6 +188,34 @@ async fn rename_topic_hides_the_upstream_name_and_the_shadowed_topic() -> io::Re
     let topics: Vec<_> =
         topics.iter().map(|topic| (topic.name.as_deref(), topic.error_code.0)).collect();
     assert_eq!(topics, [(Some("a"), 0), (Some("b"), 3), (Some("c d"), 17)]);
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn rename_topic_rejects_only_patterns_that_match_a_renamed_topic() -> io::Result<()> {
+    let (_proxy, mut client, mut broker) = connect(&["--rename-topic=orders=eu.orders"]).await?;
+    let subscribe = |pattern: &str| {
+        let subscribed_topic_regex = Some(pattern.into());
+        request(&ConsumerGroupHeartbeatRequest { subscribed_topic_regex, ..Default::default() }, 1)
+    };
+    for pattern in ["orders.*", "(^eu\\..*)", "("] {
+        client.send(&subscribe(pattern)).await;
+        let rejection: ConsumerGroupHeartbeatResponse = client.response(1).await;
+        assert_eq!(rejection.error_code, ErrorCode::INVALID_REGULAR_EXPRESSION, "{pattern}");
+    }
+
+    let part = Subtopology { source_topic_regex: vec![".*".into()], ..Default::default() };
+    let topology = Some(Topology { subtopologies: vec![part], ..Default::default() });
+    client
+        .send(&request(&StreamsGroupHeartbeatRequest { topology, ..Default::default() }, 0))
+        .await;
+    let rejection: StreamsGroupHeartbeatResponse = client.response(0).await;
+    assert_eq!(rejection.error_code, ErrorCode::STREAMS_INVALID_TOPOLOGY);
+
+    for pattern in ["payments.*", "order", ""] {
+        client.send(&subscribe(pattern)).await;
+        assert_eq!(broker.next().await.expect("a request"), subscribe(pattern));
+    }
     Ok(())
 }
 
