@@ -1,7 +1,9 @@
 //! Reads index files and validates them against their segment.
 
+use std::collections::VecDeque;
 use std::fs::File;
 use std::io::{self, BufReader, Read, Write};
+use std::mem;
 use std::path::Path;
 
 use bytes::Buf as _;
@@ -18,10 +20,12 @@ use crate::dump_log::{Kind, file_name};
 #[derive(Debug, Clone)]
 pub(crate) enum Entry {
     /// An offset index entry: the batch whose last offset is `offset` begins at byte `position` of
-    /// the segment.
+    /// the segment. Up to Kafka 4.0, followers and the cleaner index several batches together, so
+    /// `position` can also be the start of an earlier batch (KAFKA-806).
     Position { offset: i64, position: u64 },
-    /// A time index entry: `offset` is the last offset of the first batch whose maximum timestamp
-    /// reaches `timestamp`.
+    /// A time index entry: `offset` is in the first batch whose maximum timestamp reaches
+    /// `timestamp`. Kafka 2.8 to 3.6 can write the offset of the record with that timestamp,
+    /// instead of the batch's last offset.
     Time { offset: i64, timestamp: i64 },
     /// A transaction index entry, which describes an aborted transaction.
     Aborted(AbortedTxn),
@@ -116,13 +120,16 @@ pub(crate) fn entries(
     let mut log = Log::for_index(path).map_err(DumpError::Read)?;
     let mut count = 0;
     let mut before = None;
+    let mut next = read_up_to(&mut input, size)?;
     while !out.is_full() {
         let at = count * size;
         let located = |text| format!("{text} (the entry begins at byte {at})");
-        let bytes = read_up_to(&mut input, size)?;
-        // The index of an active segment is preallocated with zeros.
-        if bytes.iter().all(|byte| *byte == 0) {
-            match only_zeros(&mut input)? {
+        let bytes = mem::replace(&mut next, read_up_to(&mut input, size)?);
+        // The index of an active segment is preallocated with zeros. Timestamp 0 at the base offset
+        // looks the same, but entries follow it.
+        let is_time_zero = kind == Kind::TimeIndex && count == 0 && !is_zero(&next);
+        if is_zero(&bytes) && !is_time_zero {
+            match is_zero(&next) && only_zeros(&mut input)? {
                 true => break,
                 false => {
                     return Err(DumpError::Broken(located(
@@ -157,16 +164,24 @@ pub(crate) fn entries(
     out.summary(format_args!("{count} entries{note}")).map_err(DumpError::Write)
 }
 
+fn is_zero(bytes: &[u8]) -> bool {
+    bytes.iter().all(|byte| *byte == 0)
+}
+
 /// A reader for the segment that an index refers to. The segment and the index are both sorted by
 /// offset, so they can be compared in one pass.
 struct Log {
     segment: Segment<BufReader<File>>,
     batch: Option<Batch>,
+    /// The positions of the batches that the next offset index entry may point to, in order.
+    starts: VecDeque<u64>,
 }
 
 #[derive(Clone, Copy)]
 struct Batch {
     position: u64,
+    /// `None` in the old message formats, where only decompression reveals it.
+    first_offset: Option<i64>,
     last_offset: i64,
     max_timestamp: i64,
     producer_id: i64,
@@ -176,27 +191,42 @@ struct Batch {
 impl Log {
     fn for_index(index: &Path) -> io::Result<Option<Self>> {
         let Some(path) = file_name::segment_of(index) else { return Ok(None) };
-        Ok(Some(Self { segment: Segment::new(BufReader::new(File::open(path)?)), batch: None }))
+        let segment = Segment::new(BufReader::new(File::open(path)?));
+        Ok(Some(Self { segment, batch: None, starts: VecDeque::new() }))
     }
 
     /// Compares an entry with the batch that it points to, and describes any mismatch.
     fn mismatch(&mut self, entry: &Entry) -> Result<Option<String>, DumpError> {
         let offset = entry.offset();
-        let batch = self.advance_to(offset).map_err(|stopped| match stopped {
+        let batch = self.advance_to(entry).map_err(|stopped| match stopped {
             DumpError::Broken(text) => {
                 DumpError::Broken(format!("the indexed segment is corrupt: {text}"))
             }
             other => other,
         })?;
-        Ok(match (entry, batch.filter(|batch| batch.last_offset == offset)) {
+        let has_offset = |batch: &Batch| match entry {
+            Entry::Time { .. } => batch.first_offset.is_none_or(|first| first <= offset),
+            _ => batch.last_offset == offset,
+        };
+        Ok(match (entry, batch.filter(has_offset)) {
             // A missing abort marker is not an error, because compaction may have removed it.
             // Kafka's dump tool does not look for the marker either.
             (Entry::Aborted(_), None) => None,
+            (Entry::Time { .. }, None) => {
+                Some(format!("no batch of the segment contains offset {offset}"))
+            }
             (_, None) => Some(format!("no batch of the segment ends with offset {offset}")),
             (Entry::Position { position, .. }, Some(batch)) => {
-                (*position != batch.position).then(|| {
-                    format!("offset {offset} is at position {}, not {position}", batch.position)
-                })
+                match self.starts.binary_search(position) {
+                    Ok(index) => {
+                        self.starts.drain(..=index);
+                        None
+                    }
+                    Err(_) => Some(format!(
+                        "offset {offset} is at position {}, not {position}",
+                        batch.position
+                    )),
+                }
             }
             (Entry::Time { timestamp, .. }, Some(batch)) => (*timestamp != batch.max_timestamp)
                 .then(|| {
@@ -211,14 +241,18 @@ impl Log {
         })
     }
 
-    /// Advances to the first batch that ends at or after `offset`.
-    fn advance_to(&mut self, offset: i64) -> Result<Option<Batch>, DumpError> {
-        while self.batch.is_none_or(|batch| batch.last_offset < offset) {
+    /// Advances to the first batch that ends at or after the offset of `entry`.
+    fn advance_to(&mut self, entry: &Entry) -> Result<Option<Batch>, DumpError> {
+        while self.batch.is_none_or(|batch| batch.last_offset < entry.offset()) {
             let Some(RawBatch { position, bytes }) = self.segment.next()? else { return Ok(None) };
             let batch = RecordBatch::from_bytes(&bytes)
                 .map_err(|error| DumpError::Broken(format!("{error} (byte {position})")))?;
+            if let Entry::Position { .. } = entry {
+                self.starts.push_back(position);
+            }
             self.batch = Some(Batch {
                 position,
+                first_offset: (batch.magic() >= 2).then(|| batch.base_offset()),
                 last_offset: batch.last_offset(),
                 max_timestamp: batch.max_timestamp(),
                 producer_id: batch.producer_id(),

@@ -1,6 +1,7 @@
 //! Tests the indexes of a segment.
 
 use std::fs;
+use std::path::Path;
 
 use kafka_wire::messages::EndTxnMarker;
 use kafka_wire::records::{BatchOptions, ControlRecord, RecordBatchBuilder};
@@ -63,10 +64,18 @@ fn indexes_are_printed_and_compared_with_their_segment() {
     assert!(out.ends_with(&format!("{{\"offset\":102,\"position\":{at}}}\n")), "{out}");
     for (extension, bytes, reason) in [
         ("index", position(2, 5), "not 5"),
+        ("index", position(1, at), "offset 101 is at position 0"),
         ("index", position(3, at), "no batch of the segment ends with offset 103"),
         ("index", position(2, at).repeat(2), "out of order: offset 102 follows offset 102"),
         ("index", [position(2, at), vec![1]].concat(), "an entry is truncated"),
         ("index", [vec![0; 8], position(2, at)].concat(), "unexpected entries after zero padding"),
+        ("timeindex", time(NOW + 1, 0), "offset 100 has timestamp 1700000000000, not"),
+        ("timeindex", time(NOW + 1, 3), "no batch of the segment contains offset 103"),
+        (
+            "timeindex",
+            [vec![0; 24], time(NOW, 1)].concat(),
+            "unexpected entries after zero padding",
+        ),
         ("timeindex", time(5, 1), "has timestamp 1700000000000, not 5"),
         ("timeindex", [time(NOW, 1), time(NOW, 2)].concat(), "follows timestamp"),
         ("txnindex", aborted(8), "not a marker of producer 8"),
@@ -74,5 +83,23 @@ fn indexes_are_printed_and_compared_with_their_segment() {
         let (code, out, error) = run(extension, &bytes, &["--verify"]);
         assert_eq!((code, out.as_str()), (Some(1), ""), "{reason}");
         assert!(error.contains(reason), "{reason}: {error}");
+    }
+}
+
+#[test]
+fn accepts_the_indexes_that_kafka_3_6_writes() {
+    let data = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../tests/data/kafka-3.6");
+    let (code, _, error) = dump_log(&["--verify"], &[&data]);
+    assert_eq!((code, error.as_str()), (Some(0), ""));
+
+    let (_, out, _) = dump_log(&[], &[&data]);
+    for entries in [
+        // Offset 5 is at position 345, two batches later.
+        "offset: 5 position: 207\n",
+        // The batch has the offsets 6 to 8.
+        "timestamp: 1700000000025 offset: 7\n",
+        "timestamp: 0 offset: 0\ntimestamp: 1000 offset: 3\n",
+    ] {
+        assert!(out.contains(entries), "{entries}{out}");
     }
 }
