@@ -129,7 +129,7 @@ fn files() -> Vec<(String, String)> {
         let name = path.file_name().expect("a name").to_string_lossy().into_owned();
         (name, fs::read_to_string(&path).expect("text"))
     });
-    files.collect()
+    files.filter(|(name, _)| name.ends_with(".rs")).collect()
 }
 
 fn sources() -> PathBuf {

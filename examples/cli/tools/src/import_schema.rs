@@ -12,13 +12,15 @@ use std::path::{Path, PathBuf};
 
 mod arguments;
 mod base;
+mod checksums;
+mod code;
 mod command;
 mod disk;
 mod docs;
 mod error_codes;
 mod group;
 mod index;
-mod logs;
+pub(crate) mod logs;
 mod names;
 pub mod output;
 mod owner;

@@ -7,7 +7,8 @@ use crate::import_schema::Options;
 const DETAILS: &str = "\
 Writes one file per API, plus mod.rs. If a schema is invalid, it lists the errors and writes
 nothing. When it regenerates a file, it keeps the doc comments (/// and //!). It does not touch
-other files, or generated files to which you have added code.
+other files, or generated files whose code you have edited. It detects edits by the checksums in
+import-schema.sum, so commit that file too.
 
 Examples:
   kafka-wire import-schema schemas --out src/messages
@@ -15,8 +16,8 @@ Examples:
   kafka-wire import-schema fork/ --base kafka-4.4/ --out src/fork
 
 Limits: each subdirectory holds one Kafka module (jar), within which API keys must be unique.
-Files over 16 MiB and messages nested more than 63 structs deep are rejected. --base
-assumes that its directory contains the schemas for --base-module.
+Files over 16 MiB and messages nested more than 63 structs deep are rejected. With --base-module,
+--base must contain the schemas of that module.
 
 Exit status: 0 success; 1 something was rejected or differs; 2 usage error, unreadable input, or a
 file cannot be written";
@@ -38,7 +39,7 @@ pub struct Args {
     /// Remove the files of messages that no longer have a schema
     #[arg(long)]
     pub(crate) prune: bool,
-    /// Also overwrite and prune message files that the importer did not generate
+    /// Also overwrite and prune message files that are hand-written or edited
     #[arg(long)]
     pub(crate) force: bool,
     /// Reject the listener zkBroker, unknown entity types, gaps between tags,

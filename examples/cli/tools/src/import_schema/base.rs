@@ -4,7 +4,7 @@
 use std::collections::{HashMap, HashSet};
 
 use kafka_wire::schemas::OwnedMessage;
-use kafka_wire::{MessageKind, evolution};
+use kafka_wire::{MessageKind, evolution, messages};
 
 use crate::import_schema::group::Group;
 use crate::import_schema::schema::Message;
@@ -38,10 +38,23 @@ impl Base {
     ) -> Inherited<'m> {
         let old = resolved(&self.schemas);
         let new = resolved(newer);
+        let of_runtime = format!("{}::messages", style.runtime);
+        let from = self.module.clone().unwrap_or_else(|| of_runtime.clone());
+        // The base directory may be any release, but the built-in messages are always the same.
+        // Headers are never re-exported from them.
+        let is_exported = |message: &OwnedMessage| {
+            let built_in = messages::schema(message.name()).map(OwnedMessage::from);
+            from != of_runtime
+                || message.kind == MessageKind::Header
+                || built_in
+                    .is_some_and(|built_in| evolution::compare(&built_in, message).is_empty())
+        };
         let is_unchanged = |(before, now): (&&Message, &&Message)| {
             let pair = old.get(&before.name).zip(new.get(&now.name));
             logs::of(before) == logs::of(now)
-                && pair.is_some_and(|(old, new)| evolution::compare(old, new).is_empty())
+                && pair.is_some_and(|(old, new)| {
+                    evolution::compare(old, new).is_empty() && is_exported(new)
+                })
         };
         let base = super::group::all(self.schemas.active());
         let base: HashMap<&str, _> =
@@ -54,8 +67,6 @@ impl Base {
         };
 
         let mut same: Vec<_> = groups.extract_if(.., is_same).collect();
-        let of_runtime = format!("{}::messages", style.runtime);
-        let from = self.module.clone().unwrap_or_else(|| of_runtime.clone());
         if from.starts_with(&of_runtime) {
             // kafka-wire has the headers at its root.
             same.retain(|group| {

@@ -146,7 +146,7 @@ pub(crate) fn statements(text: &str) -> impl Iterator<Item = String> {
     })
 }
 
-fn is_codegen_attribute(line: &str) -> bool {
+pub(crate) fn is_codegen_attribute(line: &str) -> bool {
     let keys = line.strip_prefix("#[kafka(").and_then(|rest| rest.strip_suffix(")]"));
     keys.is_some_and(|keys| keys.split(", ").all(|key| HOW_COMPILED.contains(&key)))
 }

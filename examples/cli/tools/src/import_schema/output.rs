@@ -1,17 +1,18 @@
 //! Writes files that differ from the existing ones, or shows the differences.
 
 use std::collections::HashSet;
-use std::io;
+use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use examples_support::files::Changes;
+use examples_support::program::about;
 use examples_support::progress;
 use similar::TextDiff;
 
 use crate::import_schema::disk;
 use crate::import_schema::docs::Docs;
-use crate::import_schema::owner::Index;
+use crate::import_schema::owner::{self, Index};
 
 /// A generated Rust file.
 #[derive(Debug)]
@@ -71,29 +72,43 @@ impl File {
 /// are written or none is.
 ///
 /// # Errors
-/// If a file cannot be written, or would replace a file that the importer did not generate.
+/// If a file cannot be written, or would replace hand-written code.
 pub fn write(files: &[File]) -> io::Result<usize> {
     let mut changes = Changes::new(false);
     let count = prepare(files, &mut changes)?;
     changes.commit().map(|()| count)
 }
 
-/// Adds the files that differ to `changes`, and returns how many there are.
+/// Adds the files that differ, and the checksums of all files, to `changes`. Returns how many files
+/// differ.
 pub(crate) fn prepare(files: &[File], changes: &mut Changes) -> io::Result<usize> {
-    let differing: Vec<&File> = files.iter().filter(|file| file.differs()).collect();
-    let bar = progress::steps(differing.len() as u64);
-    for siblings in differing.chunk_by(|one, other| one.path.parent() == other.path.parent()) {
+    let count = files.iter().filter(|file| file.differs()).count();
+    let bar = progress::steps(count as u64);
+    for siblings in files.chunk_by(|one, other| one.path.parent() == other.path.parent()) {
         let Some(directory) = siblings.first().and_then(|file| file.path.parent()) else {
             continue;
         };
-        let index = Index::of(directory)?;
-        for file in siblings {
-            let is_ours = index.may_write(file)?;
-            changes.write(&file.path, &file.text, |_| is_ours)?;
+        let mut index = Index::of(directory)?;
+        for file in siblings.iter().filter(|file| file.differs()) {
+            let edit = index.edit(file)?;
+            let written = changes.write(&file.path, &file.text, |_| edit.is_none());
+            if let (Err(error), Some(edit)) = (&written, edit)
+                && error.kind() == ErrorKind::AlreadyExists
+            {
+                let hint = "--check shows the differences; move your code to another file, or pass \
+                            --force to overwrite it";
+                return Err(about(&file.path)(io::Error::other(format!("{edit}; {hint}"))));
+            }
+            written?;
             bar.inc(1);
         }
+
+        for file in siblings.iter().filter(|file| owner::table(file).is_none()) {
+            index.checksums.set(&file.path, &file.text);
+        }
+        index.checksums.write(changes)?;
     }
-    Ok(differing.len())
+    Ok(count)
 }
 
 /// The message files in a folder that are not in `known`.

@@ -1,13 +1,15 @@
 //! Distinguishes generated files from hand-written ones.
 //!
-//! Generated files have no marker. A file counts as generated if it contains nothing but doc
-//! comments and the kinds of statement that the importer writes. Doc comments are allowed because
-//! an import preserves them.
+//! A file is unedited if its code has the recorded checksum. A file without a checksum must contain
+//! only the kinds of statement that the importer writes. Its old schema is unknown, so a field that
+//! the import would remove or change counts as an edit.
 
 use std::collections::HashSet;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use crate::import_schema::checksums::Checksums;
+use crate::import_schema::code::Code;
 use crate::import_schema::docs::{after, statements};
 use crate::import_schema::index::{MESSAGES_HEAD, SCHEMAS};
 use crate::import_schema::write::{DERIVES, VERSIONS_NOTE};
@@ -17,12 +19,13 @@ use crate::import_schema::{File, disk, names};
 const TABLES: [&str; 4] =
     ["\napis! {", "\nerror_codes! {", "\nmacro_rules! __for_each_message", "\n#[kafka(records)]"];
 
-/// The message modules that are listed in an output directory's existing module index (`mod.rs` or
-/// `catalogue.rs`).
+/// What an output directory records about its generated files.
 #[derive(Debug)]
 pub(crate) struct Index {
     folder: PathBuf,
+    /// The message modules in the existing module index (`mod.rs` or `catalogue.rs`).
     modules: HashSet<String>,
+    pub(crate) checksums: Checksums,
 }
 
 impl Index {
@@ -32,36 +35,55 @@ impl Index {
             let text = disk::read_if_exists(&directory.join(name))?.unwrap_or_default();
             modules.extend(names_after(&text, keyword));
         }
-        Ok(Self { folder: directory.into(), modules })
+        Ok(Self { folder: directory.into(), modules, checksums: Checksums::read(directory)? })
     }
 
-    /// Whether `file` can be written safely: either it does not exist yet, or the importer
-    /// generated the existing file.
-    pub(crate) fn may_write(&self, file: &File) -> io::Result<bool> {
-        let Some(before) = &file.before else { return Ok(true) };
-        if let Some(table) = TABLES.iter().find(|table| file.text.contains(*table)) {
-            return Ok(before.contains(table));
+    /// Describes what writing `file` could destroy. Returns `None` if the file does not exist yet,
+    /// or if it is generated and unedited.
+    pub(crate) fn edit(&self, file: &File) -> io::Result<Option<String>> {
+        let Some(before) = &file.before else { return Ok(None) };
+        let unless = |is_unedited: bool| {
+            (!is_unedited).then(|| "this file is hand-written, or its code was edited".to_owned())
+        };
+        if let Some(table) = table(file) {
+            return Ok(unless(before.contains(table)));
         }
-        match file.path.ends_with("mod.rs") {
-            true => self.is_index(before, &file.text),
-            false => self.has_written(&file.path),
-        }
+
+        let is_index = file.path.ends_with("mod.rs");
+        let (old, new) = (Code::of(before), Code::of(&file.text));
+        let lost = match self.checksums.matches(&file.path, before) {
+            Some(false) => return Ok(unless(old.checksum() == new.checksum())),
+            _ if is_index && !self.is_index(before, &file.text)? => return Ok(unless(false)),
+            Some(true) => None,
+            None if is_index => old.export_lost_in(&new),
+            None if !self.looks_generated(&file.path, before) => return Ok(unless(false)),
+            None => old.lost_in(&new),
+        };
+        Ok(lost.map(|name| {
+            format!("the import would remove or change `{name}`, which may be an edit")
+        }))
     }
 
-    /// Whether the importer generated this message file.
-    ///
+    /// Whether this message file is generated and unedited, as far as one can tell without its
+    /// schema.
+    pub(crate) fn has_written(&self, path: &Path) -> io::Result<bool> {
+        let text = disk::read(path)?;
+        Ok(self.checksums.matches(path, &text).unwrap_or_else(|| {
+            self.looks_generated(path, &text) && Code::of(&text).hand_written_field().is_none()
+        }))
+    }
+
     /// The code alone is no proof, because hand-written structs look the same. The file must also
     /// be named after its first struct, and must either be exported by the module index or start
     /// with the importer's doc comment.
-    pub(crate) fn has_written(&self, path: &Path) -> io::Result<bool> {
-        let text = disk::read(path)?;
+    fn looks_generated(&self, path: &Path, text: &str) -> bool {
         let module = path.file_stem().unwrap_or_default().to_string_lossy();
         let Some(first) = text.lines().find_map(|line| after(line, "pub struct ")) else {
-            return Ok(false);
+            return false;
         };
-        Ok(has_only_messages(&text)
+        has_only_messages(text)
             && is_named_after(&module, first)
-            && (self.modules.contains(&names::ident(&module)) || has_first_line(&text, first)))
+            && (self.modules.contains(&names::ident(&module)) || has_first_line(text, first))
     }
 
     /// Whether the module index `before` can safely be replaced with `text`: it must be a generated
@@ -95,6 +117,11 @@ impl Index {
         }
         Ok(!self.modules.is_empty() || before.contains(MESSAGES_HEAD))
     }
+}
+
+/// If `file` is one of kafka-wire's own tables, returns the text that identifies it.
+pub(crate) fn table(file: &File) -> Option<&'static str> {
+    TABLES.into_iter().find(|table| file.text.contains(table))
 }
 
 fn names_after(text: &str, keyword: &str) -> HashSet<String> {

@@ -2,6 +2,7 @@
 
 mod borrowed;
 mod docs;
+mod edits;
 mod escaping;
 mod files;
 mod forks;

@@ -16,6 +16,7 @@ fn names(dir: &TestDir) -> Vec<String> {
     let entries = fs::read_dir(dir.path.join("rust")).unwrap();
     let mut names: Vec<_> =
         entries.map(|it| it.unwrap().file_name().into_string().unwrap()).collect();
+    names.retain(|name| name != "import-schema.sum");
     names.sort();
     names
 }

@@ -128,3 +128,13 @@ fn import_with_base_skips_schemas_that_only_add_default_header_versions() {
     assert!(stdout(&output).starts_with("2 of 2 files written"), "{output:?}");
     assert!(dir.read("rust/heartbeat.rs").contains("header_versions = \"0-2: 1, 3+: 2\""));
 }
+
+#[test]
+fn messages_of_another_base_are_generated_unless_they_equal_the_built_in_ones() {
+    let dir = fictional_release("other_base");
+    let output = dir.import(&["--base", dir.path.join("schemas").to_str().unwrap()]);
+    assert!(stdout(&output).starts_with("3 of 3 files written"), "{output:?}");
+    assert!(dir.read("rust/heartbeat.rs").contains("pub pulse: i16"));
+    assert!(dir.read("rust/mod.rs").contains("pub mod wave;\n"));
+    assert!(dir.read("rust/mod.rs").contains("pub use kafka_wire::messages::fetch;\n"));
+}
