@@ -93,6 +93,10 @@ impl Subject {
         self.first().is_some_and(|schema| is(schema.kind))
     }
 
+    fn is_record(&self) -> bool {
+        self.first().is_some_and(|schema| schema.kind.is_record())
+    }
+
     pub(super) fn api_key(&self) -> Option<i16> {
         self.first().and_then(|schema| schema.api_key)
     }
@@ -122,6 +126,7 @@ impl Subject {
         match (self.is_api(), self.log()) {
             (true, _) => "APIs".into(),
             (false, Some(log)) => format!("Records of {log}"),
+            (false, None) if self.is_record() => "Other records".into(),
             (false, None) => "Headers and embedded messages".into(),
         }
     }
@@ -131,6 +136,7 @@ impl Subject {
         let what = match (self.is_api(), self.log()) {
             (true, _) => "API".into(),
             (false, Some(log)) => format!("Record of {log}"),
+            (false, None) if self.is_record() => "Record".into(),
             (false, None) => match self.first().map(|schema| schema.kind) {
                 Some(MessageKind::Header) => "Header".into(),
                 _ => "Embedded message".into(),
