@@ -7,11 +7,10 @@ use std::process::ExitCode;
 use std::{fs, io};
 
 use examples_support::files::{self, Changes};
-use examples_support::nearest::unknown;
 use examples_support::program::{complain, say};
 use examples_support::{escape, progress};
 use kafka_wire::MessageSchema;
-use kafka_wire::messages::SCHEMAS;
+use kafka_wire_tools::schemas::{SchemaDirs, unknown_message};
 use pages::{Progress, Site};
 
 const DETAILS: &str = "\
@@ -22,11 +21,12 @@ Examples:
   kafka-wire site pages
   kafka-wire site pages FetchRequest FetchResponse --title Fetch --no-box
 
-Limits: covers the messages of Kafka 4.4. The interactive decoder is built with cargo, and requires
-this program's source directory and `rustup target add wasm32-unknown-unknown`; otherwise it is
-omitted. Other files in OUT are kept, and nothing changes unless all files can be written.
+Limits: covers the messages of Kafka 4.4 and of --schemas. The interactive decoder is built with
+cargo, and requires this program's source directory and `rustup target add wasm32-unknown-unknown`;
+otherwise it is omitted. Other files in OUT are kept, and nothing changes unless all files can be
+written.
 
-Exit status: 0 success; 1 a file cannot be written; 2 usage error";
+Exit status: 0 success; 1 a file cannot be written; 2 usage error or invalid --schemas";
 
 /// Build-time location of the interactive decoder's sources.
 const BOX_SOURCES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../pages/explainer");
@@ -54,11 +54,13 @@ pub(crate) struct Args {
     /// Replace files that this program did not write
     #[arg(long)]
     force: bool,
+    #[command(flatten)]
+    schemas: SchemaDirs,
 }
 
 /// Writes the site.
 pub(crate) fn run(args: Args) -> ExitCode {
-    let (error, code) = match messages(&args.names).map(|messages| write(&args, messages)) {
+    let (error, code) = match messages(&args).map(|messages| write(&args, messages)) {
         Ok(Ok(())) => return ExitCode::SUCCESS,
         Ok(Err(error)) => (error.to_string(), 1),
         Err(error) => (error, 2),
@@ -67,17 +69,15 @@ pub(crate) fn run(args: Args) -> ExitCode {
     ExitCode::from(code)
 }
 
-/// Looks up messages by name. Returns all messages if `names` is empty.
-fn messages(names: &[String]) -> Result<Vec<&'static MessageSchema>, String> {
-    if names.is_empty() {
-        return Ok(SCHEMAS.to_vec());
+/// Looks up messages by name. Returns all messages if no name is given.
+fn messages(args: &Args) -> Result<Vec<&'static MessageSchema>, String> {
+    let catalogue = args.schemas.load()?;
+    if args.names.is_empty() {
+        return Ok(catalogue.schemas().to_vec());
     }
-    let find = |name: &String| {
-        let found = SCHEMAS.iter().copied().find(|schema| schema.name() == name);
-        let known = || SCHEMAS.iter().map(|schema| schema.name());
-        found.ok_or_else(|| unknown("message", name, known()))
-    };
-    names.iter().map(find).collect()
+    let find =
+        |name: &String| catalogue.named(name).ok_or_else(|| unknown_message(catalogue, name));
+    args.names.iter().map(find).collect()
 }
 
 fn write(args: &Args, messages: Vec<&'static MessageSchema>) -> io::Result<()> {
@@ -191,6 +191,19 @@ mod tests {
             assert_eq!(site(out.path(), &["--force"]), ExitCode::SUCCESS);
             assert_ne!(fs::read_to_string(&path).unwrap(), mine);
         }
+    }
+
+    #[test]
+    fn exported_schemas_get_pages() {
+        let out = tempfile::tempdir().unwrap();
+        let schemas = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/released/files/exported");
+        assert_eq!(site(out.path(), &["TopicSizesRequest"]), ExitCode::from(2));
+        assert_eq!(
+            site(out.path(), &["TopicSizesRequest", "--schemas", schemas]),
+            ExitCode::SUCCESS
+        );
+        let page = fs::read_to_string(out.path().join("TopicSizes.html")).unwrap();
+        assert!(page.contains("TopicSizesRequest"));
     }
 
     #[test]

@@ -1,5 +1,5 @@
-//! Converts Kafka messages between wire bytes and Kafka's JSON format. Each input line is a JSON
-//! object, and is printed again with the result added under new keys.
+//! Converts Kafka messages between wire bytes and Kafka's JSON format. Each input object is
+//! printed again as one line, with the result added under new keys.
 //!
 //! ```text
 //! $ kafka-wire convert <<'END'
@@ -10,6 +10,7 @@
 //! {"message":"EndQuorumEpochResponse","version":1,"json":{"errorCode":74,"topics":[]},"hex":"004a0100"}
 //! ```
 
+mod input;
 mod line;
 mod object;
 mod tags;
@@ -17,64 +18,82 @@ mod tags;
 use std::io::{self, BufReader, ErrorKind, IsTerminal as _, Write as _};
 use std::process::ExitCode;
 
+use examples_support::escape;
 use examples_support::program::{about, complain, written};
 use examples_support::progress::{self, ProgressBar};
-use examples_support::{escape, text};
+use kafka_wire::explain::Catalogue;
 
-const DETAILS: &str = r#"Each line of standard input is an object with "message" and "version", and "hex" or "json".
-  A line with "hex" gets "json" (the message as Kafka's JSON) and "again" (the re-encoded bytes).
-  A line with "json", and "tags" if there are any, gets "hex" (the bytes).
+use crate::schemas::SchemaDirs;
+use input::Objects;
+
+const DETAILS: &str = r#"Standard input has JSON objects with "message" and "version", and "hex" or "json". Write one object
+per line, or indent it, with its opening brace alone on a line. Each object is printed as one line.
+  An object with "hex" gets "json" (the message as Kafka's JSON) and "again" (the re-encoded bytes).
+  An object with "json", and "tags" if there are any, gets "hex" (the bytes).
   "tags" lists unknown tagged fields: [tag, "hex"], or [tag, "hex", "topics[0]"] in a nested struct.
-  A line that cannot be converted gets "error", and processing continues.
+  An object that cannot be converted gets "error" instead, and loses the results of an earlier run.
 These keys replace existing ones; all other keys are preserved. Hex may contain spaces.
 
 Examples:
   echo '{"message":"HeartbeatResponse","version":0,"hex":"00 1b"}' | kafka-wire convert
-  jq -c . indented.json | kafka-wire convert --strict
+  kafka-wire convert --strict --schemas schemas < indented.json
 
 Limits: the bytes are a message's body, without size and header. The messages are those of
-Kafka 4.4. One line at a time is in memory, and its JSON can nest 128 deep. Secrets are not hidden.
+Kafka 4.4 and of --schemas. One object at a time is in memory, and its JSON can nest 128 deep.
+Secrets are not hidden.
 
-Exit status: 0 success; 1 reading or writing failed, or with --strict a line cannot be converted;
-2 usage error"#;
+Exit status: 0 success; 1 an object cannot be converted, or reading or writing failed; 2 usage error
+or invalid --schemas"#;
 
-/// Converts Kafka messages between bytes and Kafka's JSON, line by line
+/// Converts Kafka messages between bytes and Kafka's JSON
 #[derive(Debug, clap::Parser)]
 #[command(version, after_help = DETAILS)]
 pub struct Args {
-    /// Exit with 1 if any line cannot be converted
+    /// Stop at the first object that cannot be converted
     #[arg(long)]
     strict: bool,
+    #[command(flatten)]
+    schemas: SchemaDirs,
 }
 
-/// Converts the lines of standard input.
+/// Converts the objects of standard input.
 pub(crate) fn run(args: Args) -> ExitCode {
-    match convert() {
-        Ok(failed) if failed == 0 || !args.strict => return ExitCode::SUCCESS,
-        Ok(failed) => complain(&format!("convert: lines that cannot be converted: {failed}")),
-        Err(error) => complain(&format!("convert: {error}")),
-    }
-    ExitCode::FAILURE
+    let (error, code) = match args.schemas.load().map(|known| convert(known, args.strict)) {
+        Ok(Ok(None)) => return ExitCode::SUCCESS,
+        Ok(Ok(Some(summary))) => (summary, 1),
+        Ok(Err(error)) => (error.to_string(), 1),
+        Err(error) => (error, 2),
+    };
+    complain(&format!("convert: {error}"));
+    ExitCode::from(code)
 }
 
-/// Converts standard input, and returns the number of lines that failed.
-fn convert() -> io::Result<usize> {
+/// Converts standard input, and returns a summary of the failures, if there are any.
+fn convert(catalogue: Catalogue, strict: bool) -> io::Result<Option<String>> {
     let input = io::stdin().lock();
     let bar = if input.is_terminal() { ProgressBar::hidden() } else { progress::bytes(None) };
     let mut out = io::stdout().lock();
     let mut failed = 0;
-    for line in text::Lines::new(BufReader::new(bar.wrap_read(input))) {
-        let output = match line {
-            Ok(line) if line.trim_ascii().is_empty() => continue,
-            Ok(line) => line::convert_line(line.trim_ascii_end()),
-            Err(error) if error.kind() == ErrorKind::InvalidData => Err(line::only_error(&error)),
+    let mut first = None;
+    for (text, number) in Objects::new(BufReader::new(bar.wrap_read(input))).zip(1_u64..) {
+        let output = match text {
+            Ok(text) => line::convert_object(catalogue, &text),
+            Err(error) if error.kind() == ErrorKind::InvalidData => {
+                line::only_error(error.to_string())
+            }
             Err(error) => return Err(about("standard input".as_ref())(error)),
         };
-        failed += usize::from(output.is_err());
-        let (Ok(output) | Err(output)) = output;
-        if let Err(error) = writeln!(out, "{}", escape::json(&output)) {
-            return written(Err(error)).map(|()| failed);
+        if let Some(error) = output.error {
+            failed += 1_u64;
+            first.get_or_insert_with(|| format!("object {number}: {error}"));
+        }
+        if let Err(error) = writeln!(out, "{}", escape::json(&output.line)) {
+            written(Err(error))?;
+            break;
+        }
+        if strict && failed > 0 {
+            break;
         }
     }
-    Ok(failed)
+    Ok(first.map(|first| format!("{first}\nconvert: objects that cannot be converted: {failed}")))
 }

@@ -19,8 +19,10 @@ use std::process::ExitCode;
 use clap::{Parser, ValueEnum};
 use examples_support::program::{complain, written};
 use examples_support::progress::{self, ProgressBar};
+use kafka_wire::explain::Catalogue;
 use kafka_wire::logs::CLUSTER_METADATA;
 
+use crate::schemas::SchemaDirs;
 use dump::DumpError;
 use print::Printer;
 
@@ -85,6 +87,8 @@ pub struct Args {
     /// File kind, if it cannot be inferred from the extension.
     #[arg(long, value_name = "KIND")]
     kind: Option<Kind>,
+    #[command(flatten)]
+    schemas: SchemaDirs,
 }
 
 /// The kind of a file.
@@ -106,8 +110,16 @@ enum Kind {
 
 /// Prints the files, and returns the exit status.
 pub(crate) fn run(args: Args) -> ExitCode {
+    let catalogue = match args.schemas.load() {
+        Ok(catalogue) => catalogue,
+        Err(error) => {
+            complain(&format!("dump-log: {error}"));
+            return ExitCode::from(2);
+        }
+    };
+
     let mut out = Printer::new(&args, BufWriter::new(io::stdout().lock()));
-    let result = all_files(&args, &mut out).and_then(|()| out.flush());
+    let result = all_files(&args, catalogue, &mut out).and_then(|()| out.flush());
     match written(result) {
         Ok(()) => ExitCode::from(out.status()),
         Err(error) => {
@@ -117,7 +129,7 @@ pub(crate) fn run(args: Args) -> ExitCode {
     }
 }
 
-fn all_files(args: &Args, out: &mut Printer<impl Write>) -> io::Result<()> {
+fn all_files(args: &Args, catalogue: Catalogue, out: &mut Printer<impl Write>) -> io::Result<()> {
     let only = (args.from_offset.is_some() || args.count.is_some()).then_some(Kind::Segment);
     let (files, errors) = folder::files(&args.files, args.kind.or(only));
     for (path, error) in errors {
@@ -129,7 +141,7 @@ fn all_files(args: &Args, out: &mut Printer<impl Write>) -> io::Result<()> {
         if out.is_full() {
             break;
         }
-        match file(path, args, &progress, out) {
+        match file(path, args, catalogue, &progress, out) {
             Ok(()) => {}
             Err(DumpError::Write(error)) => return Err(error),
             Err(DumpError::Read(error)) => out.unreadable(path, &error)?,
@@ -142,6 +154,7 @@ fn all_files(args: &Args, out: &mut Printer<impl Write>) -> io::Result<()> {
 fn file(
     path: &Path,
     args: &Args,
+    catalogue: Catalogue,
     progress: &ProgressBar,
     out: &mut Printer<impl Write>,
 ) -> Result<(), DumpError> {
@@ -162,7 +175,9 @@ fn file(
     });
     out.file(path, topic.as_deref()).map_err(DumpError::Write)?;
     match kind {
-        Kind::Segment | Kind::Checkpoint => dump::batches(input, kind, topic.as_deref(), args, out),
+        Kind::Segment | Kind::Checkpoint => {
+            dump::batches(input, kind, topic.as_deref(), args, catalogue, out)
+        }
         Kind::ProducerSnapshot => dump::producers(input, out),
         Kind::Index | Kind::TimeIndex | Kind::TxnIndex => index::entries(input, kind, path, out),
     }

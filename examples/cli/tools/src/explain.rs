@@ -43,12 +43,14 @@ pub(crate) fn run(args: Args) -> ExitCode {
 
 /// Reads, decodes and prints the input. Returns whether all of it decoded successfully.
 fn explain(args: &Args) -> io::Result<bool> {
+    let catalogue = args.schemas.load().map_err(io::Error::other)?;
     let capture_options =
-        CaptureOptions { only: args.apis().map_err(io::Error::other)?, list: args.list };
-    let stated = (!args.guess).then(|| args.stated()).transpose().map_err(io::Error::other)?;
+        CaptureOptions { only: args.apis(catalogue).map_err(io::Error::other)?, list: args.list };
+    let stated =
+        (!args.guess).then(|| args.stated(catalogue)).transpose().map_err(io::Error::other)?;
     let source = Source::open(&args.input)?;
     let mut out = Output::new(args, &source)?;
-    let scope = Scope::new(args);
+    let scope = Scope::new(args, catalogue);
     let (input, note) = source.recognize(out.progress())?;
     if let Some(note) = note {
         out.error("", &note)?;

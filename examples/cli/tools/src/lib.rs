@@ -6,6 +6,7 @@ mod dump_log;
 mod evolution;
 mod explain;
 pub mod import_schema;
+pub mod schemas;
 
 use std::process::ExitCode;
 

@@ -1,54 +1,88 @@
-//! Converts one JSON input line to its output line.
+//! Converts one input object to its output line.
 
 use std::error::Error;
 
 use bytes::Bytes;
 use kafka_wire::any_message::{MessageCodec, codec};
+use kafka_wire::explain::Catalogue;
 use kafka_wire::json::{self, Json};
-use kafka_wire::{ApiVersion, DecodeOptions, inspect};
+use kafka_wire::{ApiVersion, DecodeOptions, MessageSchema, inspect};
 use serde::de::DeserializeOwned;
 use serde_json::value::RawValue;
 
+use crate::convert::input::Text;
 use crate::convert::object::{Object, hex_bytes, strict, without_position};
 use crate::convert::tags;
+use crate::schemas::unknown_message;
 
 type Result<T> = std::result::Result<T, Box<dyn Error>>;
 type Line = Object<Box<RawValue>>;
 
-/// Returns the output line for an input line. If conversion fails, the line gets an "error" key and
-/// is returned as `Err`.
-pub(crate) fn convert_line(text: &str) -> std::result::Result<String, String> {
-    let mut line: Line =
-        serde_json::from_str(text).map_err(|error| not_an_object_error(text, &error))?;
-    let result = convert(&mut line);
-    match &result {
-        Ok(()) => line.remove("error"),
-        Err(error) => set(&mut line, "error", error.to_string()),
+/// The codecs of a message.
+#[derive(Clone, Copy)]
+struct Message {
+    schema: &'static MessageSchema,
+    /// The derived codec, as a cross-check. Only Kafka's own messages have one.
+    derived: Option<&'static MessageCodec>,
+}
+
+/// The result for one input object.
+pub(crate) struct Output {
+    pub(crate) line: String,
+    /// The line's "error" value, if the conversion failed.
+    pub(crate) error: Option<String>,
+}
+
+/// Converts an input object.
+pub(crate) fn convert_object(catalogue: Catalogue, text: &Text) -> Output {
+    let mut line: Line = match serde_json::from_str(text.json.trim_ascii_end()) {
+        Ok(line) => line,
+        Err(error) => return only_error(not_an_object_error(text, &error)),
+    };
+    let error = convert(catalogue, &mut line).err().map(|error| error.to_string());
+    match &error {
+        None => line.remove("error"),
+        Some(error) => {
+            // The results of an earlier run no longer match the input.
+            if line.get("json").is_some() {
+                line.remove("hex");
+            } else if line.get("hex").is_some() {
+                line.remove("tags");
+            }
+            line.remove("again");
+            set(&mut line, "error", error.as_str());
+        }
     }
+
+    // Values that pass through still have their line breaks. A JSON string cannot contain one.
     let line = serde_json::to_string(&line).unwrap_or_default();
-    if result.is_ok() { Ok(line) } else { Err(line) }
+    Output { line: line.lines().map(str::trim_ascii).collect(), error }
 }
 
 /// Builds an output line with only an "error" key, for input that is not a JSON object.
-pub(crate) fn only_error(error: &impl ToString) -> String {
-    serde_json::json!({ "error": error.to_string() }).to_string()
+pub(crate) fn only_error(error: String) -> Output {
+    Output { line: serde_json::json!({ "error": error }).to_string(), error: Some(error) }
 }
 
-fn not_an_object_error(text: &str, error: &serde_json::Error) -> String {
-    // Detects a fragment of pretty-printed JSON, an array of objects, or several objects on one
-    // line.
-    let is_pretty_printed = error.is_eof()
-        || text.trim_start().starts_with(['"', '[', ']', '}'])
+fn not_an_object_error(text: &Text, error: &serde_json::Error) -> String {
+    // Detects a fragment of an object, an array of objects, or several objects on one line.
+    let is_fragment = error.is_eof()
+        || text.json.trim_start().starts_with(['"', '[', ']', '}'])
         || without_position(error) == "trailing characters";
-    let hint = if is_pretty_printed { "; write one object per line, as `jq -c` does" } else { "" };
-    only_error(&format!("{}, in column {}{hint}", without_position(error), error.column()))
+    let hint = match is_fragment {
+        true => "; write one object per line, or indent it with its opening brace alone on a line",
+        false => "",
+    };
+    let line = text.line + error.line().saturating_sub(1);
+    format!("{}, in line {line}, column {}{hint}", without_position(error), error.column())
 }
 
-fn convert(line: &mut Line) -> Result<()> {
+fn convert(catalogue: Catalogue, line: &mut Line) -> Result<()> {
     line.check_unique_keys()?;
     let name: String = value(line, "message")?;
     let version: ApiVersion = value(line, "version")?;
-    let message = codec(&name).ok_or_else(|| format!("unknown message {name:?}"))?;
+    let schema = catalogue.named(&name).ok_or_else(|| unknown_message(catalogue, &name))?;
+    let message = Message { schema, derived: codec(&name).filter(|_| !catalogue.is_added(schema)) };
     if let Some(json) = line.get("json") {
         let json = Json {
             value: strict(json).map_err(|error| format!("json{error}"))?,
@@ -78,15 +112,20 @@ fn convert(line: &mut Line) -> Result<()> {
 }
 
 /// Decodes bytes into JSON with the schema-driven codec, and re-encodes them with the derived
-/// codec.
-fn decode(message: &MessageCodec, version: ApiVersion, bytes: &Bytes) -> Result<(Json, Bytes)> {
+/// codec if there is one.
+fn decode(message: Message, version: ApiVersion, bytes: &Bytes) -> Result<(Json, Bytes)> {
     let options = unlimited();
-    let by_schema = inspect::read(message.schema(), bytes, version, &options);
-    let derived = reencode(message, version, bytes);
+    let by_schema = inspect::read(message.schema, bytes, version, &options);
+    let Some(derived) = message.derived else {
+        let value = by_schema?;
+        let reencoded = inspect::write(message.schema, &value, version)?;
+        return Ok((json::write(message.schema, &value, version)?, reencoded.into()));
+    };
+    let derived = reencode(derived, version, bytes);
     match (by_schema, derived) {
         (Ok(value), Ok(reencoded)) => {
-            check_codecs_agree(&inspect::write(message.schema(), &value, version)?, &reencoded)?;
-            Ok((json::write(message.schema(), &value, version)?, reencoded))
+            check_codecs_agree(&inspect::write(message.schema, &value, version)?, &reencoded)?;
+            Ok((json::write(message.schema, &value, version)?, reencoded))
         }
         (Err(by_schema), Err(derived)) if by_schema.to_string() == derived.to_string() => {
             Err(derived)
@@ -104,9 +143,11 @@ fn decode(message: &MessageCodec, version: ApiVersion, bytes: &Bytes) -> Result<
 }
 
 /// Encodes JSON with the schema-driven codec, and checks that the derived codec agrees.
-fn encode(message: &MessageCodec, version: ApiVersion, json: &Json) -> Result<Bytes> {
-    let bytes = Bytes::from(json::encode(message.schema(), json, version)?);
-    check_codecs_agree(&bytes, &reencode(message, version, &bytes)?)?;
+fn encode(message: Message, version: ApiVersion, json: &Json) -> Result<Bytes> {
+    let bytes = Bytes::from(json::encode(message.schema, json, version)?);
+    if let Some(derived) = message.derived {
+        check_codecs_agree(&bytes, &reencode(derived, version, &bytes)?)?;
+    }
     Ok(bytes)
 }
 

@@ -115,8 +115,7 @@ pub(crate) fn hex_bytes(hex: &str) -> Result<Vec<u8>, hex::FromHexError> {
 }
 
 /// Returns the message of a `serde_json` error without its "at line … column …" suffix. That
-/// position would mislead: the line is always 1, and the column is relative to a fragment of the
-/// input line.
+/// position would mislead: it is relative to a fragment of the input.
 pub(crate) fn without_position(error: &serde_json::Error) -> String {
     let text = error.to_string();
     let place = format!(" at line {} column {}", error.line(), error.column());

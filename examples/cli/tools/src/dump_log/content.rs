@@ -2,7 +2,7 @@
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
-use kafka_wire::explain::Secrets;
+use kafka_wire::explain::Catalogue;
 use kafka_wire::json::{self, LogRecordJson};
 use kafka_wire::logs::ALL;
 use kafka_wire::messages::{
@@ -27,7 +27,7 @@ pub(crate) struct Content {
 /// The result of decoding a record.
 #[derive(Debug)]
 pub(crate) enum Decoded {
-    /// A control record, or a record of one of Kafka's internal topics.
+    /// A control record, or a record of a known type.
     Message(Box<LogRecordJson>),
     /// A record of an unknown type or version.
     Unknown,
@@ -40,6 +40,7 @@ pub(crate) enum Decoded {
 /// The context for decoding a batch's records.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Origin<'a> {
+    pub(crate) catalogue: Catalogue,
     pub(crate) topic: Option<&'a str>,
     pub(crate) is_control: bool,
     /// Whether the batch's checksum is wrong.
@@ -48,27 +49,29 @@ pub(crate) struct Origin<'a> {
 }
 
 impl Content {
-    /// Decodes `record` if it is a control record or belongs to one of Kafka's internal topics.
-    /// Other records stay raw.
+    /// Decodes `record` if it is a control record, belongs to one of Kafka's internal topics, or
+    /// has a type from `--schemas`. Other records stay raw.
     pub(crate) fn read(record: &Record<'_>, origin: Origin<'_>) -> Self {
-        let Origin { topic, is_control, is_damaged, show_secrets } = origin;
+        let Origin { catalogue, topic, is_control, is_damaged, show_secrets } = origin;
         let key = record.key;
         let value = record.value.unwrap_or_default();
         let is_secret = !show_secrets
             && match is_damaged {
-                true => !Secrets::in_damaged_record(topic, key, value).is_empty(),
-                false => !is_control && !Secrets::in_record(topic, key, value).is_empty(),
+                true => !catalogue.secrets_in_damaged_record(topic, key, value).is_empty(),
+                false => !is_control && !catalogue.secrets_in_record(topic, key, value).is_empty(),
             };
         let mut decoded = match topic {
             _ if is_secret && is_damaged => Decoded::Plain,
-            _ if is_control => Decoded::from(json::control_record(record)),
-            Some(topic) if ALL.contains(&topic) => {
-                json::log_record(topic, key, record.value).into()
-            }
-            _ => Decoded::Plain,
+            _ if is_control => Decoded::from(catalogue.control_record(record)),
+            Some(topic) if ALL.contains(&topic) => catalogue.log_record(Some(topic), record).into(),
+            // Any other topic can hold unrelated data, so a record that does not decode is no error.
+            _ => match catalogue.log_record(topic, record) {
+                Ok(Some(message)) => Decoded::Message(Box::new(message)),
+                Ok(None) | Err(_) => Decoded::Plain,
+            },
         };
         if is_secret && let Decoded::Message(message) = &mut decoded {
-            Secrets::hide_log_record(topic, key, value, message);
+            catalogue.hide_log_record(topic, key, value, message);
         }
         let marker = match is_control.then(|| ControlRecord::read(record)) {
             Some(Ok(ControlRecord::Commit(_))) => Some("COMMIT"),

@@ -3,6 +3,7 @@
 use std::fmt::Display;
 use std::io::{self, Read, Write};
 
+use kafka_wire::explain::Catalogue;
 use kafka_wire::messages::SnapshotFooterRecord;
 use kafka_wire::records::{BuildErrorKind, Decompressor, RecordBatch, RoundTripError};
 use kafka_wire::{DecodeError, EncodeErrorKind, KafkaMessage, producer_snapshot};
@@ -11,6 +12,7 @@ use crate::dump_log::content::{Content, Decoded, Origin};
 use crate::dump_log::print::Printer;
 use crate::dump_log::segment::{RawBatch, Segment};
 use crate::dump_log::{Args, Kind};
+use crate::schemas::HINT;
 
 /// Why reading stopped before the end of the file.
 #[derive(Debug)]
@@ -49,6 +51,7 @@ pub(crate) fn batches(
     kind: Kind,
     topic: Option<&str>,
     args: &Args,
+    catalogue: Catalogue,
     out: &mut Printer<impl Write>,
 ) -> Result<(), DumpError> {
     let mut segment = Segment::new(input);
@@ -76,7 +79,8 @@ pub(crate) fn batches(
         }
         let is_control = batch.is_control();
         let is_damaged = checked.is_err();
-        let origin = Origin { topic, is_control, is_damaged, show_secrets: args.show_secrets };
+        let origin =
+            Origin { catalogue, topic, is_control, is_damaged, show_secrets: args.show_secrets };
         out.batch(position, &batch, is_damaged).map_err(DumpError::Write)?;
         let read = records(&batch, origin, &mut decompressor, &mut counts, out);
         match (checked, read.map_err(DumpError::Write)?) {
@@ -102,7 +106,7 @@ pub(crate) fn batches(
     }
     let unknown = match unknown {
         0 => String::new(),
-        count => format!(", {count} of an unknown type or version"),
+        count => format!(", {count} of an unknown type or version; {HINT}"),
     };
     out.summary(format_args!("{batches} batches, {records} records{unknown}"))
         .map_err(DumpError::Write)?;

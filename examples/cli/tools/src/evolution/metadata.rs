@@ -4,6 +4,7 @@
 
 use std::path::Path;
 
+use percent_encoding::percent_decode_str;
 use serde_json::Value;
 
 const CRATES_IO: &str = "https://github.com/rust-lang/crates.io-index";
@@ -35,7 +36,10 @@ pub(crate) fn specification(package: &Value) -> Result<String, String> {
         Some(git) if git.starts_with("git+") => {
             keys.push(("git", url(git).to_owned()));
             let reference = git.split_once('?').and_then(|(_, query)| query.split_once('='));
-            keys.extend(reference.map(|(kind, name)| (kind, percent_decode(name))));
+            if let Some((kind, name)) = reference {
+                let name = percent_decode_str(name).decode_utf8();
+                keys.push((kind, name.map_err(|_| "a Git reference is not UTF-8")?.into_owned()));
+            }
         }
         Some(index) if url(index) == CRATES_IO => keys.push(("version", version)),
         Some(index) => keys.extend([("version", version), ("registry-index", url(index).into())]),
@@ -65,15 +69,4 @@ fn source(value: &Value) -> Option<&str> {
 fn url(source: &str) -> &str {
     let url = source.split('?').next().unwrap_or(source);
     ["git+", "registry+"].iter().find_map(|kind| url.strip_prefix(kind)).unwrap_or(url)
-}
-
-fn percent_decode(text: &str) -> String {
-    let mut parts = text.split('%');
-    let mut bytes = Vec::from(parts.next().unwrap_or_default());
-    for part in parts {
-        let byte = part.get(..2).and_then(|hex| u8::from_str_radix(hex, 16).ok());
-        bytes.push(byte.unwrap_or(b'%'));
-        bytes.extend(part.bytes().skip(if byte.is_some() { 2 } else { 0 }));
-    }
-    String::from_utf8_lossy(&bytes).into_owned()
 }

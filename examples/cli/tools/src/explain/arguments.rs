@@ -1,12 +1,14 @@
 //! Command-line arguments.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use clap::{Parser, ValueEnum};
 use examples_support::nearest::unknown;
-use kafka_wire::explain::Form;
-use kafka_wire::messages::{SCHEMAS, request_schema, response_schema, schema};
+use kafka_wire::explain::{Catalogue, Form};
 use kafka_wire::{ApiKey, ApiVersion, MessageKind, MessageSchema};
+
+use crate::schemas::{HINT, SchemaDirs, unknown_message};
 
 /// Decodes Kafka protocol bytes, and shows the message type and every field with its offset.
 ///
@@ -53,6 +55,8 @@ pub struct Args {
     /// Topic of the records; needed to decode records of Kafka's internal topics
     #[arg(long, value_name = "TOPIC", help_heading = "Input format")]
     pub(crate) log: Option<String>,
+    #[command(flatten)]
+    pub(crate) schemas: SchemaDirs,
 
     /// Show only these APIs, for example Produce,Fetch
     #[arg(long, value_name = "APIS", value_delimiter = ',', help_heading = "Captures")]
@@ -136,7 +140,7 @@ pub(crate) enum InputFormat {
 
 impl Args {
     /// Validates the options and returns the input format that they specify.
-    pub(crate) fn stated(&self) -> Result<InputFormat, String> {
+    pub(crate) fn stated(&self, catalogue: Catalogue) -> Result<InputFormat, String> {
         if self.form == Some(FormName::Batches) {
             return match (&self.message, self.version, self.response) {
                 (None, None, false) => Ok(InputFormat::Batches),
@@ -162,7 +166,7 @@ impl Args {
                 _ => Ok(InputFormat::Request),
             };
         };
-        let schema = message(name, self.response)?;
+        let schema = message(catalogue, name, self.response)?;
         let is_framed = matches!(schema.kind, MessageKind::Request | MessageKind::Response);
         let form = match (self.form, is_framed) {
             (Some(form), _) => form.form(),
@@ -194,8 +198,8 @@ impl Args {
     }
 
     /// Returns the API keys that `--only` selects, or an error for an unknown API name.
-    pub(crate) fn apis(&self) -> Result<Vec<ApiKey>, String> {
-        self.only.iter().map(|name| api(name.trim())).collect()
+    pub(crate) fn apis(&self, catalogue: Catalogue) -> Result<Vec<ApiKey>, String> {
+        self.only.iter().map(|name| api(catalogue, name.trim())).collect()
     }
 }
 
@@ -224,8 +228,12 @@ pub(crate) fn form_name(form: Form) -> &'static str {
 
 /// Finds a message schema by message name, API name or API key. If `name` identifies an API,
 /// `response` selects its response instead of its request.
-fn message(name: &str, response: bool) -> Result<&'static MessageSchema, String> {
-    if let Some(schema) = schema(name) {
+fn message(
+    catalogue: Catalogue,
+    name: &str,
+    response: bool,
+) -> Result<&'static MessageSchema, String> {
+    if let Some(schema) = catalogue.named(name) {
         return match (response, schema.kind) {
             (true, MessageKind::Request) => Err(format!(
                 "{name} is a request; remove --response, or use --message {}",
@@ -234,28 +242,29 @@ fn message(name: &str, response: bool) -> Result<&'static MessageSchema, String>
             _ => Ok(schema),
         };
     }
-    if let Ok(key) = api(name) {
-        let schema = if response { response_schema(key) } else { request_schema(key) };
-        return schema.ok_or_else(|| format!("no message is known for API key {}", key.0));
+    if let Ok(key) = api(catalogue, name) {
+        let schema = if response { catalogue.response(key) } else { catalogue.request(key) };
+        return schema.ok_or_else(|| format!("no message is known for API key {}; {HINT}", key.0));
     }
-    let names = SCHEMAS.iter().map(|schema| schema.name());
-    Err(unknown("message", name, names))
+    Err(unknown_message(catalogue, name))
 }
 
 /// Finds an API by name or number.
-fn api(name: &str) -> Result<ApiKey, String> {
-    let names = || SCHEMAS.iter().filter(|schema| schema.kind == MessageKind::Request);
-    let keys = names().filter_map(|schema| schema.api_key.map(ApiKey));
-    let matches_name = |key: &ApiKey| {
-        key.0.to_string() == name
-            || key.name().is_some_and(|known| known.eq_ignore_ascii_case(name))
-    };
-    let mut keys: Vec<ApiKey> = keys.filter(matches_name).collect();
-    match keys.pop() {
-        Some(key) => Ok(key),
-        None => {
-            let names = names().filter_map(|schema| schema.name().strip_suffix("Request"));
-            Err(unknown("API", name, names))
-        }
-    }
+fn api(catalogue: Catalogue, name: &str) -> Result<ApiKey, String> {
+    let apis = catalogue.schemas().iter().filter_map(|schema| {
+        let suffix = match schema.kind {
+            MessageKind::Request => "Request",
+            MessageKind::Response => "Response",
+            _ => return None,
+        };
+        Some((ApiKey(schema.api_key?), schema.name().trim_end_matches(suffix)))
+    });
+    let apis: Vec<(ApiKey, &str)> = apis.collect();
+    let found = apis
+        .iter()
+        .find(|(key, known)| key.0.to_string() == name || known.eq_ignore_ascii_case(name));
+    let names: BTreeSet<&str> = apis.iter().map(|(_, name)| *name).collect();
+    found
+        .map(|(key, _)| *key)
+        .ok_or_else(|| format!("{}; {HINT}", unknown("API", name, names.into_iter())))
 }

@@ -13,7 +13,6 @@ pub(crate) mod file;
 mod frames;
 mod matching;
 mod packet;
-mod recent;
 mod request;
 mod stream;
 
@@ -22,6 +21,8 @@ use std::net::SocketAddr;
 use std::time::Duration;
 
 use bytes::Bytes;
+use hashlink::LinkedHashMap;
+use kafka_wire::explain::Catalogue;
 
 use connection::Connection;
 pub(crate) use connection::proxy_header;
@@ -29,7 +30,6 @@ use frames::Cut;
 use matching::Matching;
 pub(crate) use matching::Meaning;
 pub(crate) use packet::{Link, Segment};
-use recent::Recent;
 pub(crate) use request::{Request, removal};
 use stream::{SegmentEnd, Stamp};
 
@@ -43,7 +43,7 @@ const CONNECTION_COST: usize = 2_000;
 /// How long to wait for missing TCP bytes before they count as lost. Applies only when packets
 /// arrive from a pipe.
 const GAP_TIMEOUT: Duration = Duration::from_secs(1);
-/// Minimum number of recently active connections to track. Older connections may be evicted.
+/// Maximum number of connections to track. The least recently active one is evicted first.
 const CONNECTIONS: usize = 10_000;
 
 /// A packet of a capture.
@@ -95,8 +95,8 @@ pub(crate) enum Protocol {
 pub(crate) struct Capture {
     pub(crate) packets: usize,
     /// The id of the latest connection between each pair of addresses. The lower address comes
-    /// first in the key.
-    latest: Recent<[SocketAddr; 2], usize, CONNECTIONS>,
+    /// first in the key, and the least recently active connection first in the map.
+    latest: LinkedHashMap<[SocketAddr; 2], usize>,
     /// Connections, keyed by the number of their first packet.
     connections: HashMap<usize, Connection>,
     queue: VecDeque<Queued>,
@@ -126,6 +126,12 @@ struct Queued {
 }
 
 impl Capture {
+    pub(crate) fn new(catalogue: Catalogue) -> Self {
+        let mut capture = Self::default();
+        capture.sink.matching.catalogue = catalogue;
+        capture
+    }
+
     pub(crate) fn push(&mut self, packet: &Packet) {
         self.packets += 1;
         let Some(segment) = Segment::read(packet.link, &packet.bytes) else { return };
@@ -136,8 +142,12 @@ impl Capture {
             self.enqueue(id, None, CONNECTION_COST);
             id = self.packets;
         }
-        let idle = self.latest.insert(ends, id);
-        self.close(idle);
+        self.latest.insert(ends, id);
+        if self.latest.len() > CONNECTIONS
+            && let Some((_, idle)) = self.latest.pop_front()
+        {
+            self.enqueue(idle, None, CONNECTION_COST);
+        }
         let connection = self.connections.entry(id).or_insert_with(|| Connection::new(id, ends));
         let stamp = Stamp { packet: self.packets, time: packet.time };
         if let Some(segment_end) = connection.push(side, &segment, &packet.bytes, stamp) {
@@ -153,8 +163,11 @@ impl Capture {
     /// Signals the end of the input.
     pub(crate) fn end(&mut self) {
         self.is_over = true;
-        let open = self.latest.take_all();
-        self.close(open);
+        let mut open: Vec<usize> = self.latest.drain().map(|(_, id)| id).collect();
+        open.sort_unstable();
+        for id in open {
+            self.enqueue(id, None, CONNECTION_COST);
+        }
     }
 
     /// Returns the next event, or `None` if no event is ready yet.
@@ -175,14 +188,6 @@ impl Capture {
             self.queue.pop_front();
         }
         self.sink.events.pop_front()
-    }
-
-    /// Queues a close event for each connection in `ids`, oldest connection first.
-    fn close(&mut self, mut ids: Vec<usize>) {
-        ids.sort_unstable();
-        for id in ids {
-            self.enqueue(id, None, CONNECTION_COST);
-        }
     }
 
     fn enqueue(&mut self, connection: usize, segment: Option<(usize, SegmentEnd)>, cost: usize) {

@@ -9,13 +9,13 @@ use std::time::{Duration, Instant};
 
 use kafka_wire::ApiKey;
 use kafka_wire::inspect::{Content, Role, Tree};
-use kafka_wire::messages::response_schema;
 
 use self::shown::Shown;
 use crate::explain::capture::{Capture, Event, EventKind, Frame, Meaning, Protocol};
 use crate::explain::input::Packets;
 use crate::explain::output::Output;
 use crate::explain::view::Scope;
+use crate::schemas::HINT;
 
 /// How often to check queued frames while no packets arrive.
 const TICK: Duration = Duration::from_millis(100);
@@ -49,9 +49,9 @@ pub(crate) fn show(
     out: &mut Output,
 ) -> io::Result<bool> {
     let connections = BTreeMap::new();
+    let mut capture = Capture::new(scope.catalogue);
     let mut report =
         Report { capture_options, scope, out, connections, has_frames: false, is_whole: true };
-    let mut capture = Capture::default();
     let mut unread_links = BTreeSet::new();
     loop {
         let packet = match packets.receiver.try_recv() {
@@ -83,7 +83,7 @@ pub(crate) fn show(
     }
     out.line(&summary(capture.packets, &connections))?;
     if !has_frames && unread_links.is_empty() {
-        out.error("", "the packets contain no Kafka frames")?;
+        out.error("", &format!("the packets contain no Kafka frames; {HINT}"))?;
     }
     let error = packets.finish()?;
     error.iter().try_for_each(|error| out.error("", error))?;
@@ -136,7 +136,7 @@ fn learn_topics(frame: &Frame, scope: &mut Scope) {
     if !topic_apis.contains(&request.api_key) {
         return;
     }
-    let Some(schema) = response_schema(request.api_key) else { return };
+    let Some(schema) = scope.catalogue.response(request.api_key) else { return };
     let tree = Tree::response_frame(schema, &frame.cut.bytes, request.version, &scope.options);
     let mut name = None;
     for node in tree.nodes() {

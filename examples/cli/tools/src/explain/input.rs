@@ -81,7 +81,8 @@ impl Source {
         if head.is_empty() {
             return Err(io::Error::other(format!("{} is empty", name.display())));
         }
-        if text::is_text(&head) {
+        // A capture can start with a packet or a comment that is mostly text.
+        if !file::is_capture(&head) && text::is_text(&head) {
             match text::read(reader).map_err(&named)? {
                 Text::Packets(dump) => {
                     let name = name.clone();

@@ -155,12 +155,9 @@ fn value(row: Row<'_>) -> Option<Value> {
     })
 }
 
-/// Appends `"key":"text"` to the JSON object being written, unless `text` is `None`. Pass only
-/// trusted text from the message schemas.
-fn text(out: &mut impl Write, key: &str, text: Option<&str>) -> io::Result<()> {
-    let Some(text) = text else { return Ok(()) };
-    write!(out, ",\"{key}\":")?;
-    Ok(serde_json::to_writer(out, text)?)
+/// Appends `"key":"text"` to the JSON object being written, unless `text` is `None`.
+fn text(out: &mut impl Write, name: &str, text: Option<&str>) -> io::Result<()> {
+    text.map_or(Ok(()), |text| key(out, name, &text.into()))
 }
 
 /// Appends a key and its value to the JSON object being written.

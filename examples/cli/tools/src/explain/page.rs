@@ -179,6 +179,9 @@ impl<W: Write> Page<W> {
         if let Cow::Owned(escaped) = escape::line(&line.text) {
             line.text = escaped;
         }
+        if let Cow::Owned(escaped) = escape::line(&line.note) {
+            line.note = escaped.into();
+        }
         self.lines.push(line);
         if self.lines.len() < ALIGNED { Ok(()) } else { self.write_lines() }
     }

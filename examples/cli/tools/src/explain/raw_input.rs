@@ -5,8 +5,7 @@ pub(crate) mod guesses;
 
 use std::io;
 
-use kafka_wire::explain::{Form, Secrets, carries_secrets, guess};
-use kafka_wire::messages::{SCHEMAS, request_schema};
+use kafka_wire::explain::{Catalogue, Form, Secrets, carries_secrets, guess};
 use kafka_wire::{ApiKey, ApiVersion, MessageKind, MessageSchema};
 
 use self::ahead::{Lookahead, frame_length};
@@ -17,6 +16,7 @@ use crate::explain::input::Reader;
 use crate::explain::output::Output;
 use crate::explain::subject::{Content, Shape, Subject, first_secret};
 use crate::explain::view::{Scope, View, error_text};
+use crate::schemas::HINT;
 
 /// Shows the bytes of `reader`. Returns whether all of them decode.
 pub(crate) fn show(
@@ -36,12 +36,13 @@ pub(crate) fn show(
     while ahead.fill(1)? {
         let end = match stated {
             InputFormat::Batches => ahead.batches()?,
-            _ if is_framed(stated) => ahead
-                .frame(|next| matches!(stated, InputFormat::Request) && request(next).is_some())?,
+            _ if is_framed(stated) => ahead.frame(|next| {
+                matches!(stated, InputFormat::Request) && request(scope.catalogue, next).is_some()
+            })?,
             _ => ahead.all()?,
         };
         let bytes = ahead.bytes.get(..end).unwrap_or_default();
-        is_whole &= match shape(stated, bytes) {
+        is_whole &= match shape(scope.catalogue, stated, bytes) {
             Some(Shape::Batches) => batches(bytes, start, scope, out)?,
             Some(shape) => message(bytes, shape, scope, out)?,
             None => show_non_request(bytes, scope, out)?,
@@ -54,8 +55,9 @@ pub(crate) fn show(
 }
 
 /// Whether `bytes` starts with the request header of an API that can carry secrets.
-fn is_secret_request(bytes: &[u8]) -> bool {
-    Request::begins(bytes) && request(bytes).is_some_and(|(schema, _)| carries_secrets(schema))
+fn is_secret_request(catalogue: Catalogue, bytes: &[u8]) -> bool {
+    Request::begins(catalogue, bytes)
+        && request(catalogue, bytes).is_some_and(|(schema, _)| carries_secrets(schema))
 }
 
 fn is_framed(stated: InputFormat) -> bool {
@@ -64,18 +66,18 @@ fn is_framed(stated: InputFormat) -> bool {
 
 /// Returns the schema and version that a request frame's header specifies, or `None` if the header
 /// is not plausible.
-fn request(frame: &[u8]) -> Option<(&'static MessageSchema, ApiVersion)> {
+fn request(catalogue: Catalogue, frame: &[u8]) -> Option<(&'static MessageSchema, ApiVersion)> {
     let int16 = |at| frame.get(at..)?.first_chunk().copied().map(i16::from_be_bytes);
     let key = int16(4)?;
     let version = int16(6)?;
-    let schema = request_schema(ApiKey(key))?;
+    let schema = catalogue.request(ApiKey(key))?;
     let is_known = schema.versions.contains(version) || (0..100).contains(&version);
     is_known.then_some((schema, version))
 }
 
 /// Determines how to decode `bytes`, given the format that the user specified. Returns `None` if
 /// that format is a request but `bytes` has no plausible request header.
-fn shape(stated: InputFormat, bytes: &[u8]) -> Option<Shape> {
+fn shape(catalogue: Catalogue, stated: InputFormat, bytes: &[u8]) -> Option<Shape> {
     Some(match stated {
         InputFormat::Batches => Shape::Batches,
         InputFormat::Message { schema, version, form } => {
@@ -83,7 +85,7 @@ fn shape(stated: InputFormat, bytes: &[u8]) -> Option<Shape> {
             Shape::Message { schema, version, form }
         }
         InputFormat::Request => {
-            let (schema, version) = request(bytes)?;
+            let (schema, version) = request(catalogue, bytes)?;
             Shape::Message { schema, version, form: Form::Frame }
         }
     })
@@ -106,11 +108,15 @@ fn message(bytes: &[u8], shape: Shape, scope: &Scope, out: &mut Output) -> io::R
     let Shape::Message { schema, version, form } = shape else { return Ok(true) };
     let mut view = View::new(shape, bytes, 0, scope.clone());
     let error = view.tree.error().map(error_text);
-    let guesses = if error.is_some() { guess(SCHEMAS, bytes, &scope.options) } else { Vec::new() };
+    let guesses = if error.is_some() {
+        guess(scope.catalogue.schemas(), bytes, &scope.options)
+    } else {
+        Vec::new()
+    };
     let best = likeliest(&guesses, bytes, Some(&shape));
     // Decoding with the wrong schema can put the actual message's secrets in any row.
     let is_mistaken = best.is_some_and(|best| carries_secrets(best.schema))
-        || !carries_secrets(schema) && is_secret_request(bytes);
+        || !carries_secrets(schema) && is_secret_request(scope.catalogue, bytes);
     if !scope.shows_secrets && error.is_some() && is_mistaken {
         view.secrets = Secrets::in_undecoded(view.tree.bytes(), None);
     }
@@ -125,8 +131,9 @@ fn message(bytes: &[u8], shape: Shape, scope: &Scope, out: &mut Output) -> io::R
     out.subject(&subject)?;
     let Some(error) = error else { return Ok(true) };
     out.error("", &error)?;
-    let removed = schema.api_key.and_then(|key| removal(ApiKey(key), version));
-    let removed = removed.filter(|_| schema.kind == MessageKind::Request && Request::begins(bytes));
+    let removed = schema.api_key.and_then(|key| removal(scope.catalogue, ApiKey(key), version));
+    let removed = removed
+        .filter(|_| schema.kind == MessageKind::Request && Request::begins(scope.catalogue, bytes));
     let resized = || {
         let size = corrected_size(bytes, &shape, scope)?;
         Some(format!("wrong size prefix; the frame decodes with size {size} (hex {size:08x})"))
@@ -200,17 +207,20 @@ fn size(frame: &[u8]) -> Option<String> {
 fn show_non_request(bytes: &[u8], scope: &Scope, out: &mut Output) -> io::Result<bool> {
     let int16 = |at| bytes.get(at..)?.first_chunk().copied().map(i16::from_be_bytes);
     let header = int16(4).map(ApiKey).zip(int16(6));
-    let removed =
-        header.filter(|_| Request::begins(bytes)).and_then(|header| removal(header.0, header.1));
+    let removed = header
+        .filter(|_| Request::begins(scope.catalogue, bytes))
+        .and_then(|header| removal(scope.catalogue, header.0, header.1));
     let error = match (&removed, header) {
         (Some(removed), _) => removed.clone(),
-        (_, Some((key, version))) => match key.name() {
-            Some(name) => format!(
-                "not a request frame: api key {} is {name}, which has no version {version}",
-                key.0
-            ),
-            None => format!("not a request frame: there is no API with key {}", key.0),
-        },
+        (_, Some((key, version))) => {
+            match key.name().or_else(|| Some(scope.catalogue.request(key)?.name())) {
+                Some(name) => format!(
+                    "not a request frame: api key {} is {name}, which has no version {version}",
+                    key.0
+                ),
+                None => format!("not a request frame: there is no API with key {}; {HINT}", key.0),
+            }
+        }
         (_, None) => "not a request frame: expected at least 8 bytes".into(),
     };
     let content = Content::Opaque { size: bytes.len(), error: Some(error.clone()) };
@@ -222,7 +232,7 @@ fn show_non_request(bytes: &[u8], scope: &Scope, out: &mut Output) -> io::Result
     out.subject(&subject)?;
     out.error("", &error)?;
     if removed.is_none() {
-        let guesses = guess(SCHEMAS, bytes, &scope.options);
+        let guesses = guess(scope.catalogue.schemas(), bytes, &scope.options);
         let text = match likeliest(&guesses, bytes, None) {
             Some(best) => advice(best, guesses.len()),
             None if guesses.is_empty() => "no known message matches the whole input".into(),

@@ -3,7 +3,7 @@
 
 use std::borrow::Cow;
 
-use kafka_wire::explain::{Context, Embedded, Inside, Secrets, What, inside};
+use kafka_wire::explain::{Catalogue, Context, Embedded, Inside, Secrets, What, inside};
 use kafka_wire::inspect::{Content, Node, Role, Tree};
 use kafka_wire::records::RecordsOptions;
 use kafka_wire::{ApiKey, ApiVersion, DecodeError, DecodeErrorKind, DecodeOptions};
@@ -18,6 +18,7 @@ const DEEPEST: usize = 6;
 /// the records belong to.
 #[derive(Debug, Clone)]
 pub(crate) struct Scope {
+    pub(crate) catalogue: Catalogue,
     pub(crate) context: Context,
     pub(crate) options: DecodeOptions,
     pub(crate) shows_secrets: bool,
@@ -26,13 +27,14 @@ pub(crate) struct Scope {
 }
 
 impl Scope {
-    pub(crate) fn new(args: &Args) -> Self {
+    pub(crate) fn new(args: &Args, catalogue: Catalogue) -> Self {
         let records = RecordsOptions::default()
             .with_batch_limit(args.decompress)
             .with_total_limit(args.decompress);
         let memory = args.rows.saturating_mul(size_of::<Node<'_>>());
         let scope = Self {
-            context: Context::new().with_records_options(records),
+            catalogue,
+            context: Context::new().with_catalogue(catalogue).with_records_options(records),
             options: DecodeOptions::new().with_memory_limit(memory),
             shows_secrets: args.show_secrets,
             log: None,
@@ -105,7 +107,7 @@ impl<'a> View<'a> {
     fn of(tree: Tree<'a>, start: usize, scope: Scope, level: usize) -> Self {
         let secrets = match scope.shows_secrets {
             true => Secrets::default(),
-            false => Secrets::in_tree(&tree, scope.log.as_deref(), scope.enveloped),
+            false => scope.catalogue.secrets_in_tree(&tree, scope.log.as_deref(), scope.enveloped),
         };
         let inside = if level < DEEPEST { inside(&tree, &scope.context) } else { Vec::new() };
         Self { tree, secrets, start, is_in_input: true, inside, scope, top: 0, level }

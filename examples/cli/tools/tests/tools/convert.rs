@@ -2,13 +2,13 @@
 #![allow(clippy::indexing_slicing, reason = "a key that is missing fails the test")]
 
 use std::fs;
-use std::io::Write;
+use std::io::{BufRead, BufReader, Write};
 use std::process::{Output, Stdio};
 use std::thread;
 
 use serde_json::{Value, json};
 
-fn run(arguments: &[&str], input: impl Into<Vec<u8>>) -> Output {
+pub(crate) fn run(arguments: &[&str], input: impl Into<Vec<u8>>) -> Output {
     let input = input.into();
     let mut program = crate::subcommand("convert")
         .args(arguments)
@@ -27,8 +27,8 @@ fn run(arguments: &[&str], input: impl Into<Vec<u8>>) -> Output {
 
 fn convert(lines: &str) -> Vec<String> {
     let output = run(&[], lines);
-    assert!(output.status.success());
     let text = String::from_utf8(output.stdout).expect("text");
+    assert_eq!(output.status.code(), Some(text.contains("\"error\":").into()), "{text}");
     text.lines().map(String::from).collect()
 }
 
@@ -135,8 +135,8 @@ fn preserves_unrelated_json_keys() {
 #[test]
 fn invalid_lines_get_a_specific_error_message() {
     assert_fails(
-        r#"{"message":"FooRequest","version":0,"hex":""}"#,
-        "unknown message \"FooRequest\"",
+        r#"{"message":"Foo","version":0,"hex":""}"#,
+        "there is no message \"Foo\"; for custom messages, pass --schemas DIR",
     );
     assert_fails(r#"{"version":0,"hex":""}"#, "missing key \"message\"");
     assert_fails(
@@ -193,7 +193,7 @@ fn a_line_that_fails_does_not_stop_the_run() {
     let good = r#"{"message":"ApiVersionsRequest","version":0,"hex":""}"#;
     let lines = convert(&format!("{good}\nno JSON\n\n[1]\n{{\"a\":1,\"a\":2}}\n{good}"));
     assert_eq!(lines.len(), 5);
-    assert_eq!(lines[1], r#"{"error":"expected ident, in column 2"}"#);
+    assert_eq!(lines[1], r#"{"error":"expected ident, in line 2, column 2"}"#);
     assert!(lines[2].starts_with(r#"{"error":"invalid type: sequence, expected an object"#));
     assert_eq!(lines[3], r#"{"a":1,"a":2,"error":"duplicate key \"a\""}"#);
     assert_eq!(lines[0], lines[4]);
@@ -236,12 +236,23 @@ fn prints_help_and_rejects_positional_arguments() {
 const HEARTBEAT: &str = r#"{"message":"HeartbeatResponse","version":0,"hex":" 00 1b"}"#;
 
 #[test]
-fn strict_flag_exits_with_1_if_any_line_fails_to_convert() {
+fn strict_flag_stops_at_the_first_failure() {
     assert_eq!(run(&["--strict"], HEARTBEAT).status.code(), Some(0));
-    let output = run(&["--strict"], format!("{{}}\n{HEARTBEAT}\n"));
+    let input = format!("{HEARTBEAT}\n{{}}\n{HEARTBEAT}\n");
+    let output = run(&["--strict"], input.clone());
     assert_eq!(output.status.code(), Some(1));
-    assert_eq!(output.stdout, run(&[], format!("{{}}\n{HEARTBEAT}\n")).stdout);
-    assert_eq!(output.stderr, b"convert: lines that cannot be converted: 1\n");
+    assert_eq!(output.stdout, (convert(&input)[..2].join("\n") + "\n").into_bytes());
+    let summary = "convert: object 2: missing key \"message\"\n\
+                   convert: objects that cannot be converted: 1\n";
+    assert_eq!(output.stderr, summary.as_bytes());
+}
+
+#[test]
+fn a_failed_edit_loses_the_stale_bytes() {
+    let line = r#"{"message":"HeartbeatResponse","version":0,"hex":"001b","json":{"errorCod":0},"again":"001b"}"#;
+    let line: Value = serde_json::from_str(&convert(line)[0]).expect("JSON");
+    let keys: Vec<_> = line.as_object().expect("an object").keys().collect();
+    assert_eq!(keys, ["message", "version", "json", "error"]);
 }
 
 #[test]
@@ -256,11 +267,55 @@ fn accepts_bom_crlf_and_utf16_input() {
 }
 
 #[test]
-fn multiline_json_error_suggests_one_object_per_line() {
-    let line: Value = serde_json::from_str(HEARTBEAT).expect("JSON");
-    let lines = convert(&format!("{line:#}\n[{line}]\n{line}{line}"));
-    assert_eq!(lines.len(), 7);
-    assert!(lines.iter().all(|line| line.contains("one object per line")), "{lines:?}");
+fn reads_indented_objects_and_keeps_large_integers() {
+    let record = json!({"brokerId": 1, "brokerEpoch": i64::MAX - 1, "nextProducerId": 0});
+    let note = json!([{"text": " a } { "}]);
+    let line = json!({"message": "ProducerIdsRecord", "version": 0, "json": record, "note": note});
+    let parse = |line: &String| serde_json::from_str::<Value>(line).expect("JSON");
+    let expected = parse(&convert(&line.to_string())[0]);
+    assert_eq!(expected["hex"], "000000017ffffffffffffffe000000000000000000");
+
+    let shifted = format!("{line:#}").replace("  ", "\t").replace('\n', "\r\n  ");
+    let lines = convert(&format!("{line:#}\n\n  {shifted}\n{line}"));
+    assert_eq!(lines.iter().map(parse).collect::<Vec<_>>(), [0; 3].map(|_| expected.clone()));
+}
+
+#[test]
+fn a_malformed_object_does_not_affect_the_next() {
+    let good: Value = serde_json::from_str(HEARTBEAT).expect("JSON");
+    let expected = convert(HEARTBEAT).remove(0);
+    for bad in [
+        &b"{"[..],
+        b"{\"a\": [",
+        b"{\n  \"a\": [",
+        b"{\n  \"a\": \"open,\n  \"b\": 1\n}",
+        b"{\n  \"a\": \"\xfc\"\n}",
+        b"{} {}",
+    ] {
+        for next in [format!("\n{good}"), format!("\n{good:#}")] {
+            let output = String::from_utf8(run(&[], [bad, next.as_bytes()].concat()).stdout);
+            let output = output.expect("text");
+            let (first, rest) = output.split_once('\n').expect("two lines");
+            assert!(first.starts_with("{\"error\":"), "{output}");
+            assert_eq!(rest.trim_end(), expected);
+        }
+    }
+}
+
+#[test]
+fn responds_to_each_object_before_the_input_ends() {
+    let mut command = crate::subcommand("convert");
+    let mut program = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("built");
+    let mut stdin = program.stdin.take().expect("a pipe");
+    let mut lines = BufReader::new(program.stdout.take().expect("a pipe")).lines();
+    for (input, key) in
+        [(HEARTBEAT, "again"), ("{\"cut\":", "error"), ("{\n  \"a\": 1\n}", "error")]
+    {
+        writeln!(stdin, "{input}").expect("written");
+        assert!(lines.next().expect("a line").expect("text").contains(key));
+    }
+    drop(stdin);
+    assert_eq!(program.wait().expect("it ends").code(), Some(1));
 }
 
 #[cfg(target_os = "linux")]

@@ -22,13 +22,13 @@ use kafka_wire::{metadata_record, producer_snapshot, version_prefixed};
 const NOW: i64 = 1_700_000_000_000;
 
 /// Creates a separate folder for each test.
-fn partition_dir(test: &str, partition: &str) -> PathBuf {
+pub(crate) fn partition_dir(test: &str, partition: &str) -> PathBuf {
     let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(test).join(partition);
     fs::create_dir_all(&path).expect("a folder");
     path
 }
 
-fn dump_log(arguments: &[&str], files: &[&Path]) -> (Option<i32>, String, String) {
+pub(crate) fn dump_log(arguments: &[&str], files: &[&Path]) -> (Option<i32>, String, String) {
     let mut command = crate::subcommand("dump-log");
     let Output { status, stdout, stderr } =
         command.args(arguments).args(files).output().expect("the program runs");
@@ -49,7 +49,7 @@ fn control(base_offset: i64, records: &[ControlRecord<'_>]) -> Vec<u8> {
 }
 
 /// A batch with one record without a key for each value.
-fn batch(base_offset: i64, values: &[Vec<u8>]) -> Vec<u8> {
+pub(crate) fn batch(base_offset: i64, values: &[Vec<u8>]) -> Vec<u8> {
     let options = BatchOptions::new().with_base_offset(base_offset).with_partition_leader_epoch(4);
     let mut batch = RecordBatchBuilder::new(options).expect("options");
     for value in values {
@@ -133,7 +133,7 @@ fn prints_consumer_offsets_keys_values_and_tombstones() {
     );
     assert_eq!(code, Some(0));
     let (_, out, _) = dump_log(&["--verify"], &[&file]);
-    let end = ": 1 batches, 3 records, 1 of an unknown type or version\n";
+    let end = ": 1 batches, 3 records, 1 of an unknown type or version; for custom messages, pass --schemas DIR\n";
     assert!(out.ends_with(end), "{out}");
 }
 

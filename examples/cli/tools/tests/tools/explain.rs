@@ -1,14 +1,14 @@
 //! Runs the program as a user would.
 #![allow(clippy::indexing_slicing, reason = "what is missing fails the test")]
 
-mod captures;
+pub(crate) mod captures;
 mod encapsulation;
 mod guesses;
 mod large_input;
 mod malformed_input;
 mod nested;
 mod outputs;
-mod packets;
+pub(crate) mod packets;
 mod pasted;
 mod redaction;
 mod secrets;
@@ -25,13 +25,13 @@ use kafka_wire::{Codec, Request, RequestHeader, Response, ResponseHeader};
 
 /// The outcome of a run of the program.
 #[derive(Debug)]
-struct RunOutput {
-    code: Option<i32>,
-    out: String,
-    err: String,
+pub(crate) struct RunOutput {
+    pub(crate) code: Option<i32>,
+    pub(crate) out: String,
+    pub(crate) err: String,
 }
 
-fn explain(arguments: &[&str], input: &[u8]) -> RunOutput {
+pub(crate) fn explain(arguments: &[&str], input: &[u8]) -> RunOutput {
     let mut child = crate::subcommand("explain")
         .args(arguments)
         .env_remove("CLICOLOR_FORCE")
@@ -59,18 +59,22 @@ fn file(name: &str, content: &[u8]) -> PathBuf {
     path
 }
 
-fn hex(bytes: &[u8]) -> String {
+pub(crate) fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
 /// The JSON objects that a run printed.
-fn objects(run: &RunOutput) -> Vec<serde_json::Value> {
+pub(crate) fn objects(run: &RunOutput) -> Vec<serde_json::Value> {
     let lines = run.out.lines();
     lines.map(|line| serde_json::from_str(line).expect("a JSON object a line")).collect()
 }
 
 /// A request as a frame, from the client `c`.
-fn request<M: Request + for<'de> Codec<'de>>(message: &M, version: i16, id: i32) -> Vec<u8> {
+pub(crate) fn request<M: Request + for<'de> Codec<'de>>(
+    message: &M,
+    version: i16,
+    id: i32,
+) -> Vec<u8> {
     let header = RequestHeader {
         request_api_key: M::API_KEY,
         request_api_version: version,
@@ -84,7 +88,11 @@ fn request<M: Request + for<'de> Codec<'de>>(message: &M, version: i16, id: i32)
 }
 
 /// A response as a frame.
-fn response<M: Response + for<'de> Codec<'de>>(message: &M, version: i16, id: i32) -> Vec<u8> {
+pub(crate) fn response<M: Response + for<'de> Codec<'de>>(
+    message: &M,
+    version: i16,
+    id: i32,
+) -> Vec<u8> {
     let header = ResponseHeader { correlation_id: id, ..Default::default() };
     let mut bytes = Vec::new();
     encode_response(&header, message, version, &mut bytes).expect("a response");

@@ -5,6 +5,7 @@ mod dump_log;
 mod evolution;
 mod explain;
 mod import_schema;
+mod schemas;
 
 use std::process::Command;
 

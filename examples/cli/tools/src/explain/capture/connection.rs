@@ -5,6 +5,7 @@ use std::mem;
 use std::net::SocketAddr;
 
 use bytes::Bytes;
+use kafka_wire::explain::Catalogue;
 
 use super::frames::{FrameSplitter, head};
 use super::matching::Meaning;
@@ -171,7 +172,9 @@ impl Connection {
     fn decide(&mut self, is_over: bool, sink: &mut Sink) {
         let State::Unknown(buffered) = &mut self.state else { return };
         let mut buffered = mem::take(buffered);
-        if let Some(client) = client(&buffered, self.opener, is_over || is_full(&buffered)) {
+        if let Some(client) =
+            client(sink.matching.catalogue, &buffered, self.opener, is_over || is_full(&buffered))
+        {
             self.state = State::Kafka { client };
             if self.opener.is_none() {
                 let text = "the connection was already open when the capture began";
@@ -200,7 +203,7 @@ impl Connection {
         let id = self.id;
         loop {
             let begins = |head: &[u8], length| match side == client {
-                true => Request::begins(head),
+                true => Request::begins(sink.matching.catalogue, head),
                 false => sink.matching.begins_response(id, head, length),
             };
             let Some(cut) = self.side_mut(side).splitter.next(is_over, begins) else { return };
@@ -242,6 +245,7 @@ fn is_full(buffered: &VecDeque<(usize, Piece)>) -> bool {
 /// an API key and version. It is enough only if the sender opened the connection, or if `is_due`
 /// says that the decision cannot wait.
 fn client(
+    catalogue: Catalogue,
     buffered: &VecDeque<(usize, Piece)>,
     opener: Option<usize>,
     is_due: bool,
@@ -254,10 +258,12 @@ fn client(
         let pieces =
             buffered.range(index..).filter(|(sender, _)| sender == side).map(|(_, piece)| piece);
         let (bytes, _) = head(pieces, TRIED);
-        if !Request::begins(&bytes) {
+        if !Request::begins(catalogue, &bytes) {
             continue;
         }
-        if opener.is_some() || Request::has_printable_client_id(&bytes) || Request::decodes(&bytes)
+        if opener.is_some()
+            || Request::has_printable_client_id(&bytes)
+            || Request::decodes(catalogue, &bytes)
         {
             return Some(*side);
         }

@@ -42,6 +42,8 @@ pub(super) struct SegmentEnd {
 pub(super) struct Stream {
     /// The TCP sequence number that corresponds to stream position 0.
     origin: Option<u32>,
+    /// The origin that a second SYN-ACK proposed, until the first payload shows which one is in use.
+    other_origin: Option<u32>,
     /// The position of the latest segment.
     latest: i64,
     /// The stream positions of the first byte that was passed to the caller, and of the next byte
@@ -72,7 +74,20 @@ impl Stream {
         if segment.rst || is_empty && !segment.syn && (!segment.fin || self.origin.is_none()) {
             return None;
         }
-        let start = self.position(segment.sequence.wrapping_add(segment.syn.into()));
+
+        let sequence = segment.sequence.wrapping_add(segment.syn.into());
+        // A server can respond to a repeated SYN with a new initial sequence number.
+        if self.has_start && self.passed == Some((0, 0)) && self.waiting.is_empty() {
+            if segment.syn && is_empty {
+                self.other_origin =
+                    Some(sequence).filter(|it| self.origin != Some(*it)).or(self.other_origin);
+                return None;
+            }
+            let origins = self.origin.into_iter().chain(self.other_origin.take());
+            self.origin = origins.min_by_key(|origin| sequence.wrapping_sub(*origin));
+        }
+
+        let start = self.position(sequence);
         if segment.syn && self.passed.is_none() {
             (self.has_start, self.passed) = (true, Some((start, start)));
         }

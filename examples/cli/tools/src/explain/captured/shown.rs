@@ -5,14 +5,14 @@ use std::net::SocketAddr;
 use std::time::{Duration, UNIX_EPOCH};
 
 use kafka_wire::explain::{Form, carries_secrets, guess};
-use kafka_wire::messages::{SCHEMAS, request_schema, response_schema};
-use kafka_wire::{ApiKey, MessageKind};
+use kafka_wire::{ApiKey, MessageKind, MessageSchema};
 use serde_json::{Map, Value};
 
 use crate::explain::capture::{Frame, Meaning, Request, removal};
 use crate::explain::output::Output;
 use crate::explain::subject::{Content, Shape, Subject, first_secret};
 use crate::explain::view::{Scope, View, error_text};
+use crate::schemas::HINT;
 
 /// A frame with its source and destination.
 pub(super) struct Shown<'f> {
@@ -57,9 +57,13 @@ impl Shown<'_> {
         if error.is_none() && is_expected && cut.missing == 0 {
             return Ok(true);
         }
-        let removed = self.request().and_then(|request| removal(request.api_key, request.version));
+        let removed = self
+            .request()
+            .and_then(|request| removal(self.scope.catalogue, request.api_key, request.version));
+        let is_unknown = self.request().is_some() && shape.is_none();
+        let cause = removed.or_else(|| is_unknown.then(|| HINT.to_owned()));
         let error = error.unwrap_or_else(|| self.text());
-        let error = removed.into_iter().fold(error, |error, removed| format!("{error}; {removed}"));
+        let error = cause.into_iter().fold(error, |error, cause| format!("{error}; {cause}"));
         out.error(&format!("packet {}", cut.stamp.packet), &error)?;
         Ok(false)
     }
@@ -93,7 +97,12 @@ impl Shown<'_> {
             subject.notes.push(format!("only the first {} bytes are shown", cut.bytes.len()));
         }
         if let Meaning::Unmatched = meaning {
-            let responses = SCHEMAS.iter().filter(|schema| schema.kind == MessageKind::Response);
+            let responses = self
+                .scope
+                .catalogue
+                .schemas()
+                .iter()
+                .filter(|schema| schema.kind == MessageKind::Response);
             let responses: Vec<_> = responses.copied().collect();
             let guesses = guess(&responses, &cut.bytes, &self.scope.options);
             let best = guesses.iter().find(|guess| guess.form == Form::Frame);
@@ -105,14 +114,27 @@ impl Shown<'_> {
         subject
     }
 
+    fn schema(&self, request: &Request) -> Option<&'static MessageSchema> {
+        match self.frame.meaning {
+            Meaning::Response { .. } => self.scope.catalogue.response(request.api_key),
+            _ => self.scope.catalogue.request(request.api_key),
+        }
+    }
+
+    /// Returns the message name, such as `FetchRequest`. An unknown API is described by its API key.
+    fn name(&self, request: &Request, suffix: &str) -> String {
+        match (self.schema(request), request.api_key.name()) {
+            (Some(schema), _) => schema.name().into(),
+            (None, Some(name)) => format!("{name}{suffix}"),
+            (None, None) => format!("{} with api key {}", suffix.to_lowercase(), request.api_key.0),
+        }
+    }
+
     /// The message and version of the frame, if they are known.
     fn shape(&self) -> Option<Shape> {
         let request = self.request()?;
         let is_response = matches!(self.frame.meaning, Meaning::Response { .. });
-        let schema = match is_response {
-            true => response_schema(request.api_key),
-            false => request_schema(request.api_key),
-        }?;
+        let schema = self.schema(request)?;
         let shape = |version| Shape::Message { schema, version, form: Form::Frame };
         // A broker that does not support the requested ApiVersions version responds with version 0.
         let oldest = is_response
@@ -130,7 +152,11 @@ impl Shown<'_> {
     fn client_id(&self, request: &Request) -> Option<&str> {
         let bytes = &self.frame.cut.bytes;
         let is_safe = self.scope.shows_secrets
-            || request_schema(request.api_key).is_some_and(|schema| !carries_secrets(schema));
+            || self
+                .scope
+                .catalogue
+                .request(request.api_key)
+                .is_some_and(|schema| !carries_secrets(schema));
         Request::client_id(bytes).filter(|id| is_safe || !id.contains(char::is_control))
     }
 
@@ -149,7 +175,7 @@ impl Shown<'_> {
         match &self.frame.meaning {
             Meaning::Request(request) => format!(
                 "{} v{}, correlation id {}{}, {size} bytes",
-                name(request, "Request"),
+                self.name(request, "Request"),
                 request.version,
                 request.correlation_id,
                 match self.client_id(request) {
@@ -159,7 +185,7 @@ impl Shown<'_> {
             ),
             Meaning::Response { request, packet, after, .. } => format!(
                 "{} v{}, answers packet {packet}{}, {size} bytes",
-                name(request, "Response"),
+                self.name(request, "Response"),
                 request.version,
                 match after {
                     Some(after) => format!(" after {:.3} ms", after.as_secs_f64() * 1000.0),
@@ -206,14 +232,6 @@ impl Shown<'_> {
             keys.insert("missing".into(), frame.cut.missing.into());
         }
         keys
-    }
-}
-
-/// Returns the message name, such as `FetchRequest`. An unknown API is described by its API key.
-fn name(request: &Request, suffix: &str) -> String {
-    match request.api_key.name() {
-        Some(name) => format!("{name}{suffix}"),
-        None => format!("{} with api key {}", suffix.to_lowercase(), request.api_key.0),
     }
 }
 

@@ -5,7 +5,6 @@ use std::io;
 use kafka_wire::MessageKind;
 use kafka_wire::explain::{Guess, Secrets, guess};
 use kafka_wire::inspect::Content::Text;
-use kafka_wire::messages::SCHEMAS;
 
 use super::ahead::Lookahead;
 use super::is_secret_request;
@@ -26,7 +25,7 @@ pub(crate) fn list(
 ) -> io::Result<bool> {
     let mut ahead = Lookahead::new(reader);
     ahead.all()?;
-    let mut guesses = guess(SCHEMAS, &ahead.bytes, &scope.options);
+    let mut guesses = guess(scope.catalogue.schemas(), &ahead.bytes, &scope.options);
     if !scope.shows_secrets && may_quote_secrets(&guesses, &ahead.bytes, scope) {
         for guess in &mut guesses {
             let sentences = guess.reasons.iter_mut().chain(&mut guess.doubts);
@@ -56,9 +55,9 @@ pub(crate) fn list(
 fn may_quote_secrets(guesses: &[Guess], bytes: &[u8], scope: &Scope) -> bool {
     let has_secrets = |(index, guess): (usize, &Guess)| {
         let tree = guess.form.tree(guess.schema, guess.versions.max(), bytes, &scope.options);
-        let secrets = Secrets::in_tree(&tree, None, None);
+        let secrets = scope.catalogue.secrets_in_tree(&tree, None, None);
         let mut hidden = tree.nodes().iter().filter(|node| secrets.hides(node));
         hidden.any(|node| index == 0 || matches!(node.content(), Text(_)))
     };
-    is_secret_request(bytes) || guesses.iter().enumerate().any(has_secrets)
+    is_secret_request(scope.catalogue, bytes) || guesses.iter().enumerate().any(has_secrets)
 }

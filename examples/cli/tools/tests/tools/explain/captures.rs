@@ -274,3 +274,26 @@ fn truncated_capture_fails_after_showing_earlier_frames() {
     assert!(run.err.contains("the capture is truncated"), "{}", run.err);
     assert!(run.out.contains("ApiVersionsResponse v3"), "{}", run.out);
 }
+
+#[test]
+fn a_capture_that_starts_with_a_packet_of_text_is_not_read_as_text() {
+    let mut flow = TcpFlow::without_handshake();
+    flow.client(&b"{\"item\": \"tea\", \"count\": 2},\n".repeat(250), 10_000);
+    flow.client(&api_versions(1), 100);
+    flow.server(&versions(1), 100);
+    let packets: Vec<_> = flow.segments.iter().map(Segment::ethernet).collect();
+    let run = explain(&["--list"], &pcap(&packets, ETHERNET));
+    assert!(run.out.contains("ApiVersionsResponse v3"), "{run:?}");
+}
+
+#[test]
+fn follows_whichever_of_two_syn_acks_the_data_continues() {
+    for (position, sequence) in [(1, 1_000_000), (1, 500), (2, 1_000_000), (2, 500)] {
+        let mut flow = with_sample_traffic(TcpFlow::new());
+        let unused = Segment { sequence, ..flow.segments[1].clone() };
+        flow.segments.insert(position, unused);
+        let packets: Vec<_> = flow.segments.iter().map(Segment::ethernet).collect();
+        let run = explain(&["--list"], &pcap(&packets, ETHERNET));
+        assert!(run.code == Some(0) && run.out.contains("MetadataResponse v12"), "{run:?}");
+    }
+}

@@ -1,0 +1,93 @@
+//! The `--schemas` flag, which adds a user's messages to Kafka's.
+
+use std::collections::HashMap;
+use std::path::{Path, PathBuf};
+
+use examples_support::program::complain;
+use examples_support::{nearest, text};
+use kafka_wire::explain::Catalogue;
+use kafka_wire::schemas::{Schemas, disk};
+use kafka_wire::{MessageKind, MessageSchema, messages};
+
+use crate::import_schema::logs;
+
+/// Ends every error about an unknown message or API.
+pub(crate) const HINT: &str = "for custom messages, pass --schemas DIR";
+
+/// The directories with additional schemas.
+#[derive(Debug, clap::Args)]
+pub struct SchemaDirs {
+    /// Also use the JSON schemas in DIR, such as your crate's or a fork's.
+    /// Each replaces the message with the same name, or the same kind and
+    /// API key. Can be repeated; the last directory wins
+    #[arg(long = "schemas", value_name = "DIR", verbatim_doc_comment)]
+    directories: Vec<PathBuf>,
+}
+
+impl SchemaDirs {
+    /// Returns Kafka's messages, extended by those in the directories.
+    ///
+    /// # Errors
+    /// If a directory cannot be read or has no schemas, or if a schema is invalid. The error names
+    /// the file and line of each mistake.
+    pub fn load(&self) -> Result<Catalogue, String> {
+        let mut directories = self.directories.iter();
+        directories.try_fold(Catalogue::KAFKA, |known, directory| Ok(known.with(&read(directory)?)))
+    }
+}
+
+/// Formats the error for a message name that `catalogue` does not have.
+pub fn unknown_message(catalogue: Catalogue, name: &str) -> String {
+    let names = catalogue.schemas().iter().map(|schema| schema.name());
+    format!("{}; {HINT}", nearest::unknown("message", name, names))
+}
+
+fn read(directory: &Path) -> Result<Vec<&'static MessageSchema>, String> {
+    let texts = disk::texts(directory, text::read).map_err(|error| error.to_string())?;
+    let schemas =
+        Schemas::parse_each(texts.iter().map(|(path, text)| (path.as_path(), text.as_str())));
+    if schemas.is_empty() {
+        return Err(format!("{} contains no .json schema files", directory.display()));
+    }
+    schemas.notes().iter().for_each(|note| complain(&format!("note: {note}")));
+    let errors = schemas.errors().iter().map(ToString::to_string);
+    let errors: Vec<String> = errors.chain(duplicates(&schemas)).collect();
+    if !errors.is_empty() {
+        return Err(format!("{} has invalid schemas:\n{}", directory.display(), errors.join("\n")));
+    }
+
+    let mut resolved = schemas.messages();
+    resolved.retain(|message| !message.versions.is_empty());
+    let files = schemas.files().iter().filter(|file| !file.is_gone());
+    let leaked = files.map(|file| {
+        let message = resolved.iter().find(|message| message.name() == file.name);
+        let unresolved = || format!("{}: cannot resolve the schema", file.place.at.file.display());
+        let mut schema = *message.ok_or_else(unresolved)?.leak();
+        // Each log numbers its record types separately, but a schema does not name its log.
+        let kafka = messages::schema(&file.name).filter(|kafka| kafka.kind == schema.kind);
+        schema.log = kafka.and_then(|kafka| kafka.log).or_else(|| logs::of(file));
+        Ok(&*Box::leak(Box::new(schema)))
+    });
+    leaked.collect()
+}
+
+/// Reports the schemas that repeat a name, or the API key of a request or response. Record types
+/// may repeat, because the records can belong to different logs.
+fn duplicates(schemas: &Schemas) -> Vec<String> {
+    let mut first_files = HashMap::new();
+    let mut errors = Vec::new();
+    for message in schemas.files().iter().filter(|message| !message.is_gone()) {
+        let is_api =
+            matches!(message.kind.value, Some(MessageKind::Request | MessageKind::Response));
+        let api_key = message.api_key.filter(|_| is_api);
+        let api = api_key.map(|key| format!("a {} with API key {key}", message.kind.text));
+        let at = &message.place.at;
+        for claim in [format!("a message called {}", message.name)].into_iter().chain(api) {
+            if let Some(first) = first_files.insert(claim.clone(), &at.file) {
+                let (file, first) = (at.file.display(), first.display());
+                errors.push(format!("{file}:{}: {first} also has {claim}; remove one", at.line));
+            }
+        }
+    }
+    errors
+}
