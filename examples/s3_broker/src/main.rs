@@ -3,6 +3,8 @@
 //!
 //! A second broker on the same store takes over, and the first one exits or becomes the standby.
 
+mod logging;
+
 use std::process::ExitCode;
 use std::time::Duration;
 
@@ -10,7 +12,7 @@ use examples_support::program;
 use host::Failure;
 use kafka_broker::{Broker, Config};
 use s3_broker::{Options, S3Store, SlateStore, has_chains};
-use url::Url;
+use url::{Position, Url};
 
 /// A Kafka broker that keeps everything in an object store.
 #[derive(clap::Parser)]
@@ -38,6 +40,7 @@ async fn main() -> ExitCode {
         Ok(url) => url,
         Err(error) => return program::exit_code("s3_broker", Err(error)),
     };
+    logging::forward_slatedb();
     host::run("s3_broker", &args.host, async |config| open(&args, &url, config).await).await
 }
 
@@ -65,7 +68,8 @@ fn parse_store(text: &str) -> Result<Url, String> {
 }
 
 async fn open(args: &Args, url: &Url, config: Config) -> Result<Broker, Failure> {
-    let with_url = |error| format!("{url}: {error}");
+    // The store rejects a query or fragment, which may contain credentials.
+    let with_url = |error| format!("{}: {error}", &url[..Position::AfterPath]);
     let broker = if has_chains(url).await.map_err(with_url)? {
         tracing::info!(
             "the prefix uses the older chain format, which sends one PUT request per append; \

@@ -6,6 +6,6 @@ mod cost;
 mod network;
 mod owners;
 mod prefixes;
+mod program;
 mod races;
-mod secrets;
 mod space;
