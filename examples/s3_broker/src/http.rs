@@ -1,15 +1,18 @@
-//! The HTTP client for S3. It inspects the status codes and headers that `object_store` hides.
+//! The HTTP client for S3. It limits concurrent requests, and inspects the status codes and headers
+//! that `object_store` hides.
 
 use std::sync::{Mutex, Once, PoisonError};
 use std::time::{Duration, Instant};
 
-use object_store::ClientOptions;
 use object_store::client::{
     HttpClient, HttpConnector, HttpError, HttpRequest, HttpResponse, HttpService, ReqwestConnector,
 };
+use object_store::{ClientConfigKey, ClientOptions};
 use reqwest::header::RANGE;
 use reqwest::{Method, StatusCode};
 use tokio::sync::Semaphore;
+
+use crate::uploads::{PART_BYTES, Uploads};
 
 /// The maximum number of concurrent range and HEAD requests, since each needs a connection. PUT
 /// requests and the lease check are exempt.
@@ -23,15 +26,19 @@ pub struct Connector;
 struct Client {
     inner: HttpClient,
     range_reads: Semaphore,
+    uploads: Uploads,
     last_complaint: Mutex<Option<Instant>>,
     expiry_named: Once,
 }
 
 impl HttpConnector for Connector {
     fn connect(&self, options: &ClientOptions) -> object_store::Result<HttpClient> {
+        let timeout = options.get_config_value(&ClientConfigKey::Timeout);
+        let timeout = timeout.and_then(|text| humantime::parse_duration(&text).ok());
         Ok(HttpClient::new(Client {
             inner: ReqwestConnector::default().connect(options)?,
             range_reads: Semaphore::new(RANGE_READS),
+            uploads: Uploads::new(timeout.unwrap_or(Duration::MAX)),
             last_complaint: Mutex::new(None),
             expiry_named: Once::new(),
         }))
@@ -47,6 +54,8 @@ impl HttpService for Client {
             let _permit = self.range_reads.acquire().await;
             let (head, body) = self.inner.execute(request).await?.into_parts();
             HttpResponse::from_parts(head, body.bytes().await?.into())
+        } else if is_large_table_upload(&request) {
+            self.uploads.run(request.body().content_length(), self.inner.execute(request)).await?
         } else {
             self.inner.execute(request).await?
         };
@@ -57,7 +66,7 @@ impl HttpService for Client {
             StatusCode::CONFLICT if method == Method::PUT => {
                 *response.status_mut() = StatusCode::SERVICE_UNAVAILABLE;
             }
-            // SlateDB's background tasks do not report their errors to us.
+            // SlateDB logs a rejected request only after its retries, if at all.
             status @ (StatusCode::BAD_REQUEST
             | StatusCode::UNAUTHORIZED
             | StatusCode::FORBIDDEN)
@@ -89,4 +98,11 @@ impl Client {
         }
         is_due
     }
+}
+
+/// Whether the request may wait for other uploads. Producers wait for the write-ahead log, so it is
+/// exempt, as are the small tables that hold metadata.
+fn is_large_table_upload(request: &HttpRequest) -> bool {
+    let directory = request.uri().path().rsplit('/').nth(1);
+    directory == Some("compacted") && request.body().content_length() >= PART_BYTES / 10
 }

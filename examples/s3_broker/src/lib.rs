@@ -9,6 +9,7 @@ mod chains;
 mod http;
 mod prefix;
 mod slate;
+mod uploads;
 
 pub use crate::bucket::Listing;
 pub use crate::chains::{S3Log, S3Store};

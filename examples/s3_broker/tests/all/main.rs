@@ -3,6 +3,7 @@
 mod aged;
 mod contract;
 mod cost;
+mod links;
 mod network;
 mod owners;
 mod prefixes;

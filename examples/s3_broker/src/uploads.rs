@@ -1,0 +1,56 @@
+//! Limits the number of concurrent table uploads to what the link can complete in time.
+//!
+//! SlateDB uploads up to eight parts of each table at once. On a slow link, they would share the
+//! bandwidth until all of them time out. A fixed limit would slow down a fast link instead, so the
+//! limit adapts, like TCP's congestion window.
+
+use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
+use std::time::Duration;
+
+use tokio::sync::Semaphore;
+use tokio::time::Instant;
+
+/// The size of SlateDB's largest table upload, which is one part of a multipart upload.
+pub const PART_BYTES: usize = 10 << 20;
+
+#[derive(Debug)]
+pub struct Uploads {
+    request_timeout: Duration,
+    permits: Semaphore,
+    /// The number of permits, including those in use. At least 1.
+    limit: AtomicUsize,
+}
+
+impl Uploads {
+    pub fn new(request_timeout: Duration) -> Self {
+        Self { request_timeout, permits: Semaphore::new(1), limit: AtomicUsize::new(1) }
+    }
+
+    /// Waits for a permit, and then runs `upload`, whose timeout must start when it is first polled.
+    pub async fn run<T, E>(
+        &self,
+        bytes: usize,
+        upload: impl Future<Output = Result<T, E>>,
+    ) -> Result<T, E> {
+        let permit = self.permits.acquire().await.expect("the semaphore is never closed");
+        let began = Instant::now();
+        let result = upload.await;
+        let used = began.elapsed().div_duration_f64(self.request_timeout);
+
+        // If every upload raises the limit, it doubles, and so does the time of an upload. A limit
+        // that has not been reached is untested, so it does not grow.
+        let is_fast = used < 0.25 * bytes as f64 / PART_BYTES as f64;
+        if is_fast && result.is_ok() && self.permits.available_permits() == 0 {
+            self.limit.fetch_add(1, SeqCst);
+            self.permits.add_permits(1);
+        } else if used > 0.5 && self.lower_limit() {
+            permit.forget();
+        }
+        result
+    }
+
+    #[allow(deprecated, reason = "`try_update` needs Rust 1.95")]
+    fn lower_limit(&self) -> bool {
+        self.limit.fetch_update(SeqCst, SeqCst, |limit| (limit > 1).then(|| limit - 1)).is_ok()
+    }
+}
