@@ -7,7 +7,10 @@
 
 mod claim;
 mod clock;
+mod compactor;
 mod database;
+mod error;
+mod failures;
 mod log;
 mod rows;
 mod scheduler;
@@ -58,7 +61,8 @@ impl SlateStore {
     /// `file:///directory`.
     ///
     /// # Errors
-    /// Fails for any other URL, and in the same cases as [`new`](Self::new).
+    /// Fails for any other URL, for a malformed endpoint or key, and in the same cases as
+    /// [`new`](Self::new).
     pub async fn connect(url: &Url, options: Options) -> Result<Self, StoreError> {
         let (Bucket { objects, prefix }, _) = Bucket::connect(url)?;
         Self::new(objects, prefix, options).await
@@ -135,7 +139,7 @@ impl Store for SlateStore {
     async fn close(&self) {
         let close = async {
             if let Some(session) = self.slot.lock().await.session.take() {
-                let _ = session.db.close().await;
+                let _ = tokio::join!(session.db.close(), session.compactor.close());
             }
         };
         if tokio::time::timeout(CLOSE_TIMEOUT, close).await.is_err() {

@@ -14,6 +14,7 @@ use crate::bucket::Bucket;
 
 const FOLDER: &str = "slatedb/claims";
 
+#[derive(Clone)]
 pub struct Claim {
     bucket: Bucket,
     number: u64,

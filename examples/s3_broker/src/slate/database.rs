@@ -1,5 +1,6 @@
 //! Configures and opens SlateDB.
 
+use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -9,12 +10,14 @@ use slatedb::admin::Admin;
 use slatedb::config::{CompactionWorkerOptions, CompactorOptions, GarbageCollectorOptions};
 use slatedb::db_cache::moka::{MokaCache, MokaCacheOptions};
 use slatedb::{
-    BlockCachePolicy, CacheTarget, CloseReason, CompactorBuilder, Db, ErrorKind, Settings,
-    SstBlockSize, VersionedCompactions, VersionedManifest,
+    BlockCachePolicy, CacheTarget, CompactorBuilder, Db, Settings, SstBlockSize,
+    VersionedCompactions, VersionedManifest,
 };
 
 use super::claim::{Claim, numbers};
 use super::clock::Clock;
+use super::compactor::Compactor;
+use super::error::store_error;
 use super::rows::Segments;
 use super::scheduler::{MERGES, Scheduler};
 use crate::bucket::Bucket;
@@ -26,6 +29,13 @@ const WAL_FOLDER: &str = "slatedb/wal";
 /// loses its lease. Within each attempt, `object_store` also retries for several seconds, unless
 /// the server rejects the request.
 const RETRIES: Option<u32> = Some(2);
+const BLOCK_SIZE: SstBlockSize = SstBlockSize::Block32Kib;
+/// Writes stall if a segment has this many unmerged tables, so keep it well above the merge
+/// threshold. A store from 0.1.15 can have 96 in an extent that cannot be merged, and needs room
+/// for a few more to replay its write-ahead log.
+const MAX_UNMERGED_TABLES: usize = 128;
+/// How long opening the database may take before the compactor starts anyway.
+const COMPACTOR_DELAY: Duration = Duration::from_secs(10);
 
 /// Settings for a [`SlateStore`](crate::SlateStore). They can change between restarts.
 #[derive(Debug, Clone, Copy)]
@@ -58,7 +68,7 @@ impl Database {
         epoch: u64,
         clock: &Arc<Clock>,
         scheduler: &Scheduler,
-    ) -> Result<(Db, Claim), StoreError> {
+    ) -> Result<(Db, Claim, Compactor), StoreError> {
         let admin = Admin::builder(self.bucket.key(FOLDER), Arc::clone(&self.bucket.objects));
         let admin = admin.build();
         loop {
@@ -71,9 +81,19 @@ impl Database {
             // therefore fails instead of fencing it.
             let seen = manifest.map_or(0, |manifest| manifest.writer_epoch());
             let claim = Claim::make(&self.bucket, epoch).await?;
-            match self.build(seen, clock, scheduler).await.map_err(store_error) {
+
+            // The compactor needs the manifest that the first open creates. But it cannot always
+            // wait for the open, because replaying the write-ahead log may need a merge.
+            let mut build = pin!(self.build(seen, clock));
+            let early = tokio::time::timeout(COMPACTOR_DELAY, &mut build).await;
+            let compactor = self.start_compactor(&claim, clock, scheduler);
+            let built = match early {
+                Ok(built) => built,
+                Err(_) => build.await,
+            };
+            match built.map_err(store_error) {
                 Err(StoreError::Fenced) => {}
-                built => return Ok((built?, claim)),
+                built => return Ok((built?, claim, compactor)),
             }
         }
     }
@@ -101,26 +121,15 @@ impl Database {
         Ok(())
     }
 
-    async fn build(
-        &self,
-        writer_epoch: u64,
-        clock: &Arc<Clock>,
-        scheduler: &Scheduler,
-    ) -> Result<Db, slatedb::Error> {
-        let path = self.bucket.key(FOLDER);
-        let objects = &self.bucket.objects;
-        let compactor = CompactorBuilder::new(path.clone(), Arc::clone(objects))
-            .with_options(compactor_options())
-            .with_scheduler_supplier(Arc::new(scheduler.clone()));
+    async fn build(&self, writer_epoch: u64, clock: &Arc<Clock>) -> Result<Db, slatedb::Error> {
         let cache = MokaCacheOptions { max_capacity: 64 << 20, ..MokaCacheOptions::default() };
 
-        Db::builder(path, Arc::clone(objects))
+        Db::builder(self.bucket.key(FOLDER), Arc::clone(&self.bucket.objects))
             .with_settings(self.settings())
             .with_expected_epoch(writer_epoch)
             .with_system_clock(Arc::clone(clock) as _)
             .with_segment_extractor(Arc::new(Segments))
-            .with_compactor_builder(compactor)
-            .with_sst_block_size(SstBlockSize::Block32Kib)
+            .with_sst_block_size(BLOCK_SIZE)
             // All reads are scans, which a Bloom filter does not help.
             .with_filter_policies(Vec::new())
             .with_db_cache(Arc::new(MokaCache::new_with_opts(cache)), 0)
@@ -130,6 +139,26 @@ impl Database {
             )
             .build()
             .await
+    }
+
+    fn start_compactor(
+        &self,
+        claim: &Claim,
+        clock: &Arc<Clock>,
+        scheduler: &Scheduler,
+    ) -> Compactor {
+        let bucket = self.bucket.clone();
+        let clock = Arc::clone(clock);
+        let supplier = Arc::new(scheduler.clone());
+        Compactor::start(claim.clone(), scheduler.clone(), move || {
+            CompactorBuilder::new(bucket.key(FOLDER), Arc::clone(&bucket.objects))
+                .with_options(compactor_options())
+                .with_scheduler_supplier(Arc::clone(&supplier) as _)
+                .with_system_clock(Arc::clone(&clock) as _)
+                .with_sst_block_size(BLOCK_SIZE)
+                .with_filter_policies(Vec::new())
+                .build()
+        })
     }
 
     fn settings(&self) -> Settings {
@@ -147,20 +176,13 @@ impl Database {
             l0_sst_size_bytes: 32 << 20,
             max_unflushed_bytes: 128 << 20,
             l0_flush_parallelism: 2,
-            // Writes stall at this limit, so keep it well above the merge threshold.
-            l0_max_ssts: 96,
-            l0_max_ssts_per_key: 96,
+            l0_max_ssts: MAX_UNMERGED_TABLES,
+            l0_max_ssts_per_key: MAX_UNMERGED_TABLES,
+            compactor_options: None,
             garbage_collector_options: Some(collector),
             object_store_max_retries: RETRIES,
             ..Settings::default()
         }
-    }
-}
-
-pub fn store_error(error: slatedb::Error) -> StoreError {
-    match error.kind() {
-        ErrorKind::Closed(CloseReason::Fenced) => StoreError::Fenced,
-        _ => error.into(),
     }
 }
 
@@ -173,9 +195,13 @@ fn compactor_options() -> CompactorOptions {
         bytes_to_fetch: 1 << 20,
         ..CompactionWorkerOptions::default()
     };
-    // This limit also counts jobs that drop extents, which cost almost nothing.
-    let max_concurrent_compactions = 256;
-    CompactorOptions { max_concurrent_compactions, worker: Some(worker), ..Default::default() }
+    CompactorOptions {
+        // This limit also counts jobs that drop extents, which cost almost nothing.
+        max_concurrent_compactions: 256,
+        worker: Some(worker),
+        object_store_max_retries: RETRIES,
+        ..CompactorOptions::default()
+    }
 }
 
 /// Returns the latest timestamp that SlateDB has stored outside its write-ahead log, in Unix

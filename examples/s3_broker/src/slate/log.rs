@@ -1,7 +1,6 @@
 //! A log in SlateDB, stored as a sequence of parts. A part is a run of consecutive blocks within
 //! one extent, and an extent holds the blocks that all logs wrote during some period.
 
-use std::error::Error;
 use std::fmt;
 use std::ops::Range;
 use std::sync::Arc;
@@ -11,6 +10,7 @@ use futures_util::future::try_join_all;
 use kafka_broker::{Block, Log, LogName, StoreError};
 use slatedb::WriteBatch;
 
+use super::error::is_checksum_error;
 use super::rows::{self, Head, Part, stored_size};
 use super::session::{Entry, Session, Turn, Writer};
 
@@ -259,12 +259,6 @@ impl Parts {
         }
         Ok(blocks)
     }
-}
-
-/// Whether the error is a checksum mismatch. This checks the message, because SlateDB uses the same
-/// error kind for a missing object.
-fn is_checksum_error(error: &(dyn Error + Send + Sync + 'static)) -> bool {
-    error.is::<slatedb::Error>() && error.to_string().contains("checksum mismatch")
 }
 
 fn span(blocks: &[Block]) -> Option<Range<i64>> {

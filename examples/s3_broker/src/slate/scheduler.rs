@@ -1,15 +1,16 @@
 //! Tells SlateDB's compactor which tables to merge, and which extents to drop.
 
 use std::collections::HashSet;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use slatedb::compactor::{
     CompactionScheduler, CompactionSchedulerSupplier, CompactionSpec, CompactorStateView, SourceId,
 };
 use slatedb::config::CompactorOptions;
 use slatedb::manifest::Segment;
-use tokio::sync::watch;
+use tokio::sync::{Notify, watch};
 
+use super::failures::Failures;
 use super::rows::extent_of;
 
 /// The maximum number of concurrent merges.
@@ -20,6 +21,24 @@ pub struct Scheduler {
     /// The extents that garbage collection has found to contain no live blocks. The scheduler drops
     /// only these extents.
     pub dead: Arc<watch::Sender<HashSet<u64>>>,
+    failures: Arc<Mutex<Failures>>,
+    merge_failed: Arc<Notify>,
+}
+
+impl Scheduler {
+    /// Resolves when a merge has failed. The compactor must then restart, so that `validate` can
+    /// reject the job.
+    pub async fn merge_failed(&self) {
+        self.merge_failed.notified().await;
+    }
+
+    pub fn has_failed_to_merge(&self, extent: u64) -> bool {
+        self.failures().includes(extent)
+    }
+
+    fn failures(&self) -> MutexGuard<'_, Failures> {
+        self.failures.lock().unwrap_or_else(PoisonError::into_inner)
+    }
 }
 
 impl CompactionSchedulerSupplier for Scheduler {
@@ -27,6 +46,7 @@ impl CompactionSchedulerSupplier for Scheduler {
         &self,
         _: &CompactorOptions,
     ) -> Box<dyn CompactionScheduler + Send + Sync> {
+        self.failures().restart();
         Box::new(self.clone())
     }
 }
@@ -34,7 +54,18 @@ impl CompactionSchedulerSupplier for Scheduler {
 impl CompactionScheduler for Scheduler {
     fn propose(&self, state: &CompactorStateView) -> Vec<CompactionSpec> {
         let jobs = state.compactions().into_iter().flat_map(|all| all.recent_compactions());
-        let active: Vec<_> = jobs.filter(|job| job.active()).map(|job| job.spec()).collect();
+        let active: Vec<_> = jobs.filter(|job| job.active()).collect();
+        let mut failures = self.failures();
+        failures.retain(|prefix, source| {
+            let segment = state.manifest().segment(prefix);
+            segment.is_some_and(|segment| all_sources(segment).contains(source))
+        });
+        if failures.detect(&active) {
+            self.merge_failed.notify_one();
+            return Vec::new();
+        }
+
+        let active: Vec<_> = active.iter().map(|job| job.spec()).collect();
         let segments = state.manifest().segments();
         let newest = segments.iter().filter_map(|segment| extent_of(segment.prefix())).max();
 
@@ -56,13 +87,24 @@ impl CompactionScheduler for Scheduler {
                 Some(_) if extent == newest => 32,
                 Some(_) => 2,
             };
+            let postponed = failures.postponed(segment.prefix());
+            let may_merge = !matches!(postponed, Some(SourceId::SstView(_)));
             if extent.is_some_and(|extent| self.dead.borrow().contains(&extent)) {
                 drops.extend(drop_all(segment));
-            } else if segment.l0().len() >= due_at {
-                merges.extend(free_runs.next().map(|run| merge(segment, run)));
+            } else if segment.l0().len() >= due_at && may_merge {
+                merges.extend(free_runs.next().map(|run| merge(segment, run, postponed)));
             }
         }
+        merges.iter().for_each(|merge| failures.note_queued(merge));
         merges.into_iter().chain(drops).collect()
+    }
+
+    fn validate(&self, _: &CompactorStateView, job: &CompactionSpec) -> Result<(), slatedb::Error> {
+        let postponed = self.failures().postponed(job.segment());
+        if !job.is_drain() && postponed.is_some_and(|source| job.sources().contains(&source)) {
+            return Err(slatedb::Error::invalid("the merge is postponed".into()));
+        }
+        Ok(())
     }
 }
 
@@ -74,12 +116,12 @@ pub fn size(segment: &Segment) -> u64 {
 
 /// Plans a compaction that merges a segment's new tables with its sorted runs, to keep the number
 /// of runs low. The merge stops at the first run that is more than twice as large as the inputs
-/// chosen so far.
-fn merge(segment: &Segment, mut destination: u32) -> CompactionSpec {
+/// chosen so far, or that is `postponed`.
+fn merge(segment: &Segment, mut destination: u32, postponed: Option<SourceId>) -> CompactionSpec {
     let mut sources = new_tables(segment);
     let mut bytes: u64 = segment.l0().iter().map(|table| table.estimate_size()).sum();
     for run in segment.compacted() {
-        if run.estimate_size() > 2 * bytes {
+        if run.estimate_size() > 2 * bytes || postponed == Some(SourceId::SortedRun(run.id)) {
             break;
         }
         bytes += run.estimate_size();
@@ -90,9 +132,14 @@ fn merge(segment: &Segment, mut destination: u32) -> CompactionSpec {
 }
 
 fn drop_all(segment: &Segment) -> Option<CompactionSpec> {
+    let sources = all_sources(segment);
+    (!sources.is_empty()).then(|| CompactionSpec::drain_segment(segment.prefix().clone(), sources))
+}
+
+fn all_sources(segment: &Segment) -> Vec<SourceId> {
     let mut sources = new_tables(segment);
     sources.extend(segment.compacted().iter().map(|run| SourceId::SortedRun(run.id)));
-    (!sources.is_empty()).then(|| CompactionSpec::drain_segment(segment.prefix().clone(), sources))
+    sources
 }
 
 fn new_tables(segment: &Segment) -> Vec<SourceId> {

@@ -15,7 +15,9 @@ use tokio::sync::{OwnedMutexGuard, Semaphore};
 
 use super::claim::Claim;
 use super::clock::Clock;
-use super::database::{Database, store_error};
+use super::compactor::Compactor;
+use super::database::Database;
+use super::error::store_error;
 use super::rows::{self, Head, MARK, Part};
 use super::scheduler::Scheduler;
 
@@ -27,6 +29,7 @@ pub struct Session {
     pub db: Db,
     pub epoch: u64,
     pub scheduler: Scheduler,
+    pub compactor: Compactor,
     /// Whether the database may contain unreferenced blocks. Garbage collection runs only if this
     /// is set.
     pub has_garbage: AtomicBool,
@@ -80,13 +83,14 @@ impl Session {
     pub async fn start(database: &Database, epoch: u64) -> Result<Arc<Self>, StoreError> {
         let clock = Arc::<Clock>::default();
         let scheduler = Scheduler::default();
-        let (db, claim) = database.open(epoch, &clock, &scheduler).await?;
+        let (db, claim, compactor) = database.open(epoch, &clock, &scheduler).await?;
         let first = db.manifest().writer_epoch() << 32;
         let table = Table { logs: HashMap::new(), last_number: first, extent: first, filled: 0 };
         let session = Self {
             db,
             epoch,
             scheduler,
+            compactor,
             has_garbage: AtomicBool::new(true),
             reads: Semaphore::new(READS),
             claim,
@@ -135,6 +139,7 @@ impl Session {
             StoreError::Fenced => Ended::Fenced,
             other => Ended::Failed(other.to_string()),
         };
+        self.compactor.stop();
         if self.ended.set(why).is_ok()
             && let Ok(runtime) = Handle::try_current()
         {
@@ -234,7 +239,8 @@ impl Session {
     /// Allocates a part for new blocks. The caller must hold the log's write lock.
     pub fn new_part(&self, offsets: Range<i64>, bytes: u64) -> Part {
         let mut table = lock(&self.table);
-        if table.filled >= self.extent_bytes {
+        // Writes would stall if an extent that cannot be merged kept receiving tables.
+        if table.filled >= self.extent_bytes || self.scheduler.has_failed_to_merge(table.extent) {
             table.begin_extent();
         }
         let number = table.filled;

@@ -172,15 +172,10 @@ impl<'a> Logs<'a> {
             self.session.begin_extent();
         }
 
-        // Move adjacent parts together, which merges the many small parts of a low-traffic log.
         let mut ranges = HashMap::<u64, Vec<Range<i64>>>::new();
         let gather = |log, part: Part| {
             if extents.contains(&part.extent) {
-                let ranges = ranges.entry(log).or_default();
-                match ranges.last_mut().filter(|last| last.end == part.offsets.start) {
-                    Some(last) => last.end = part.offsets.end,
-                    None => ranges.push(part.offsets),
-                }
+                ranges.entry(log).or_default().push(part.offsets);
             }
         };
         self.visit(gather).await?;
@@ -189,7 +184,7 @@ impl<'a> Logs<'a> {
             let entry = Arc::clone(&self.by_number[&log].0);
             let parts = Parts { session: Arc::clone(self.session), entry };
             async move {
-                if let Err(error) = move_blocks(&parts, ranges).await
+                if let Err(error) = move_parts(&parts, &ranges).await
                     && parts.session.check().is_ok()
                 {
                     tracing::warn!(
@@ -204,21 +199,38 @@ impl<'a> Logs<'a> {
     }
 }
 
-/// Rewrites blocks unchanged, which moves them to the newest extent.
-async fn move_blocks(parts: &Parts, ranges: Vec<Range<i64>>) -> Result<(), StoreError> {
-    for mut offsets in ranges {
-        loop {
-            let turn = parts.entry.turn().await;
-            if *turn == Writer::Deleted {
-                return Ok(());
-            }
-            let blocks = parts.read(offsets.clone(), STEP_BYTES).await?;
-            let Some(last) = blocks.last() else { break };
-            offsets.start = last.offsets.end;
-            parts.replace(turn, &blocks).await?;
+/// Moves the parts with these offsets. An unreadable part stays in its extent and causes an error,
+/// but the other parts are still moved, so that their extents can be dropped.
+async fn move_parts(parts: &Parts, ranges: &[Range<i64>]) -> Result<(), StoreError> {
+    let mut result = Ok(());
+    for adjacent in ranges.chunk_by(|left, right| left.end == right.start) {
+        // Move adjacent parts together, which merges the many small parts of a low-traffic log.
+        let mut left = adjacent[0].start..adjacent[adjacent.len() - 1].end;
+        if move_blocks(parts, &mut left).await.is_ok() {
+            continue;
+        }
+        for part in adjacent.iter().filter(|part| part.end > left.start) {
+            parts.session.check()?;
+            let mut offsets = part.start.max(left.start)..part.end;
+            result = result.and(move_blocks(parts, &mut offsets).await);
         }
     }
-    Ok(())
+    result
+}
+
+/// Rewrites blocks unchanged, which moves them to the newest extent. After an error, `offsets` are
+/// those that have not been moved.
+async fn move_blocks(parts: &Parts, offsets: &mut Range<i64>) -> Result<(), StoreError> {
+    loop {
+        let turn = parts.entry.turn().await;
+        if *turn == Writer::Deleted {
+            return Ok(());
+        }
+        let blocks = parts.read(offsets.clone(), STEP_BYTES).await?;
+        let Some(last) = blocks.last() else { return Ok(()) };
+        parts.replace(turn, &blocks).await?;
+        offsets.start = last.offsets.end;
+    }
 }
 
 fn marked() -> WriteBatch {

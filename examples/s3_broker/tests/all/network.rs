@@ -6,6 +6,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use async_trait::async_trait;
+use bytes::Bytes;
 use futures_util::stream::BoxStream;
 use futures_util::{StreamExt, TryStreamExt};
 use kafka_broker::{Block, Log, LogName, Store};
@@ -39,6 +40,7 @@ pub enum Rule {
     HoldPuts,
     /// A get of one of SlateDB's tables takes a minute.
     SlowTables,
+    FailTableReads,
 }
 
 #[derive(Debug)]
@@ -107,6 +109,28 @@ impl Network {
     /// The objects in a folder.
     pub async fn objects(&self, directory: &str) -> Vec<ObjectMeta> {
         self.memory.list(Some(&directory.into())).try_collect().await.unwrap()
+    }
+
+    /// Flips a bit of `text` in each of SlateDB's tables that contains it, and returns the originals.
+    pub async fn corrupt(&self, text: &str) -> Vec<(Path, Bytes)> {
+        let mut originals = Vec::new();
+        for ObjectMeta { location, .. } in self.objects("slatedb/compacted").await {
+            let original = self.memory.get(&location).await.unwrap().bytes().await.unwrap();
+            if let Some(index) = memchr::memmem::find(&original, text.as_bytes()) {
+                let mut bytes = original.to_vec();
+                bytes[index] ^= 1;
+                self.memory.put(&location, bytes.into()).await.unwrap();
+                originals.push((location, original));
+            }
+        }
+        assert!(!originals.is_empty(), "no table contains {text:?}");
+        originals
+    }
+
+    pub async fn restore(&self, originals: Vec<(Path, Bytes)>) {
+        for (location, bytes) in originals {
+            self.memory.put(&location, bytes.into()).await.unwrap();
+        }
     }
 
     pub fn fail_next_put(&self, fault: Fault) {
@@ -220,7 +244,11 @@ impl ObjectStore for Network {
 
     async fn get_opts(&self, key: &Path, options: GetOptions) -> Result<GetResult> {
         self.cost.lock().unwrap().gets += 1;
-        if self.has_rule(Rule::SlowTables) && key.as_ref().contains("/compacted/") {
+        let is_table = key.as_ref().contains("/compacted/");
+        if self.has_rule(Rule::FailTableReads) && is_table {
+            return Err(Error::Generic { store: "network", source: "503".into() });
+        }
+        if self.has_rule(Rule::SlowTables) && is_table {
             tokio::time::sleep(Duration::from_secs(60)).await;
         } else if !self.get_time.is_zero() {
             tokio::time::sleep(self.get_time).await;
