@@ -5,6 +5,7 @@ use std::sync::atomic::{AtomicI64, AtomicU64, Ordering::Relaxed};
 use std::time::{Duration, Instant, SystemTime};
 
 use kafka_coordinator::Timestamp;
+use kafka_wire::Base64Uuid;
 use uuid::Uuid;
 
 /// A simulated time source and a seed for ids.
@@ -43,13 +44,24 @@ impl Clock {
     pub(crate) fn new_id(&self) -> Uuid {
         match &self.simulated {
             Some((_, seed)) => Uuid::from_u64_pair(*seed | 1 << 63, self.ids.fetch_add(1, Relaxed)),
-            None => Uuid::new_v4(),
+            None => random_id(),
         }
     }
 
     fn read(&self, real: impl FnOnce() -> Timestamp) -> Timestamp {
         let now = self.simulated.as_ref().map_or_else(real, |(time, _)| time());
         now.saturating_add(self.ahead.load(Relaxed))
+    }
+}
+
+/// Like Kafka's `Uuid.randomUuid`, returns an id whose text has no `-`. A command would mistake an
+/// id that starts with one for a flag.
+fn random_id() -> Uuid {
+    loop {
+        let id = Uuid::new_v4();
+        if !Base64Uuid(id).to_string().contains('-') {
+            return id;
+        }
     }
 }
 

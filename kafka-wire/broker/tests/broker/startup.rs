@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 
 use kafka_broker::{Broker, ErrorKind};
+use kafka_wire::Base64Uuid;
 use kafka_wire::messages::write_txn_markers::{WritableTxnMarker, WritableTxnMarkerTopic};
 use kafka_wire::messages::{FetchRequest, ListTransactionsRequest, WriteTxnMarkersRequest};
 use tokio::time::{Instant, sleep};
@@ -199,6 +200,18 @@ async fn configured_cluster_id_must_equal_the_stored_one_unless_that_was_generat
         assert_eq!(open(&unnamed, name).await.unwrap().cluster_id(), random);
     }
     assert_eq!(open(&unnamed, "").await.unwrap_err().kind(), ErrorKind::Config);
+}
+
+/// More than a quarter of all random ids contain one.
+#[tokio::test(start_paused = true)]
+async fn generated_cluster_and_topic_ids_contain_no_hyphen() {
+    for _ in 0..30 {
+        let broker = Broker::open(Probe::default(), config()).await.unwrap();
+        broker.create_topic("t", 1, &[]).await.unwrap();
+        let topic_id = Base64Uuid(broker.topic("t").await.unwrap().id);
+        let ids = format!("{} {topic_id}", broker.cluster_id());
+        assert!(!ids.contains('-'), "{ids}");
+    }
 }
 
 #[tokio::test(start_paused = true)]
