@@ -71,7 +71,12 @@ async fn sweep(session: &Arc<Session>) -> Result<Duration, StoreError> {
     let is_dead = |extent: &u64| *extent < logs.open && !live.contains_key(extent);
     let dead: HashSet<u64> = sizes.keys().copied().filter(is_dead).collect();
     sizes.retain(|extent, _| !dead.contains(extent));
-    let sparse = emptiest(&sizes, &live);
+    let mut sparse = emptiest(&sizes, &live);
+    // A corrupt table keeps failing merges until its extent is dropped, even if it is all garbage.
+    sparse.extend(sizes.keys().filter(|extent| {
+        let live = live.get(extent).copied().unwrap_or(0);
+        is_sparse(sizes[extent], live) && session.scheduler.has_failed_to_merge(**extent)
+    }));
     session.has_garbage.fetch_or(!dead.is_empty() || !sparse.is_empty(), SeqCst);
     session.scheduler.dead.send_replace(dead);
 
@@ -84,7 +89,6 @@ async fn sweep(session: &Arc<Session>) -> Result<Duration, StoreError> {
 /// Chooses the extents whose live blocks should be moved elsewhere, so that the extents can be
 /// dropped. Returns an empty set unless the total garbage exceeds half the size of the live data.
 fn emptiest(sizes: &HashMap<u64, u64>, live: &HashMap<u64, u64>) -> HashSet<u64> {
-    let is_sparse = |size: u64, live: u64| size > live + live / 2;
     let live_in = |extent: &u64| live.get(extent).copied().unwrap_or(0);
     let all_live: u64 = sizes.keys().map(live_in).sum();
     if !is_sparse(sizes.values().sum::<u64>().saturating_sub(SLACK), all_live) {
@@ -104,6 +108,10 @@ fn emptiest(sizes: &HashMap<u64, u64>, live: &HashMap<u64, u64>) -> HashSet<u64>
         within_budget
     };
     sparse.into_iter().take_while(fits).collect()
+}
+
+fn is_sparse(size: u64, live: u64) -> bool {
+    size > live + live / 2
 }
 
 /// A snapshot of all logs. `open` is the extent that was receiving new blocks; all writes to older

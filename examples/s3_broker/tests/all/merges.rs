@@ -97,6 +97,30 @@ async fn two_corrupt_extents_affect_no_other_log_and_lose_no_readable_block() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn deleting_a_corrupt_log_frees_its_extent_in_a_store_with_little_garbage() {
+    let network = Arc::<Network>::default();
+    let store = network.slate(scaled_down()).await;
+    let mut corrupt = Tracked::open(&store, "corrupt", 1).await;
+    let mut healthy = Tracked::open(&store, "healthy", 1).await;
+    corrupt.append(1, 900_000).await;
+    sleep(2 * MINUTE).await;
+    network.corrupt("corrupt 0..1").await;
+    // The first block shares the corrupt extent.
+    for _ in 0..20 {
+        healthy.append(1, 200_000).await;
+    }
+    store.close().await;
+
+    let store = network.slate(scaled_down()).await;
+    healthy.reopen(&store, 1).await;
+    let extent = segments(&network).await[0].prefix().clone();
+    store.delete(&corrupt.name).await.unwrap();
+    sleep(4 * MINUTE).await;
+    assert_ne!(*segments(&network).await[0].prefix(), extent);
+    healthy.assert_intact().await;
+}
+
+#[tokio::test(start_paused = true)]
 async fn merge_that_failed_during_an_outage_is_retried() {
     let network = Arc::<Network>::default();
     let mut log = fill_extent(&network, "log").await;
