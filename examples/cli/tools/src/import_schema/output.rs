@@ -3,12 +3,12 @@
 use std::collections::HashSet;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 
 use examples_support::files::Changes;
 use examples_support::program::about;
 use examples_support::progress;
-use similar::TextDiff;
+use similar::Algorithm;
+use similar::udiff::unified_diff;
 
 use crate::import_schema::disk;
 use crate::import_schema::docs::Docs;
@@ -61,10 +61,9 @@ impl File {
     pub fn diff(&self) -> String {
         let path = self.path.display().to_string();
         let before = self.before.as_deref().unwrap_or_default();
-        // The shortest diff takes quadratic time; after the timeout, a longer one is shown.
-        let diff =
-            TextDiff::configure().timeout(Duration::from_secs(1)).diff_lines(before, &self.text);
-        diff.unified_diff().header(&path, &path).to_string()
+        // Unlike `TextDiff`, this function is not generic, so a release build does not optimize it.
+        // The algorithm bounds its search, so a very different file does not take quadratic time.
+        unified_diff(Algorithm::Myers, before, &self.text, 3, Some((&path, &path)))
     }
 }
 
