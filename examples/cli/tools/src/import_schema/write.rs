@@ -101,10 +101,16 @@ fn write_struct(
     if let Some(path) = types.path_attribute() {
         out.push_str(&format!("#[kafka(crate = {path})]\n"));
     }
+    let mut newest = None;
     match item.message {
         Some(message) => {
-            let response = group.response_to(message).map(|response| types.response(response));
-            for keys in attribute::of_message(message, &item.rust_name, response.as_deref()) {
+            let response = group.response_to(message);
+            let valid = attribute::valid_versions(message, response);
+            newest = valid.and_then(|valid| valid.value).map(|valid| valid.max());
+            let name = response.map(|response| types.response(response));
+            for keys in
+                attribute::of_message(message, &item.rust_name, response.zip(name.as_deref()))
+            {
                 attribute::lines(out, "", &keys);
             }
         }
@@ -125,7 +131,7 @@ fn write_struct(
     out.push_str(" {\n");
     let names = names::of_fields(item.fields);
     for (field, name) in item.fields.iter().zip(&names) {
-        write_field(out, field, name, item, types, docs);
+        write_field(out, field, name, item, newest, types, docs);
     }
     if item.flexible {
         let name = names::of_unknown_tagged_fields(&names);
@@ -143,6 +149,7 @@ fn write_field(
     field: &Field,
     name: &str,
     item: &Item<'_>,
+    newest: Option<i16>,
     types: &mut Types<'_>,
     docs: &Docs,
 ) {
@@ -161,7 +168,7 @@ fn write_field(
     }
 
     let versions = item.versions.versions();
-    let keys = attribute::of_field(field, name, versions);
+    let keys = attribute::of_field(field, name, versions, newest);
     attribute::lines(out, "    ", &keys);
     let name = names::ident(name);
     let ty = types.of(field, item);

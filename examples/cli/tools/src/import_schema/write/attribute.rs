@@ -39,12 +39,13 @@ pub(super) fn lines(out: &mut String, indent: &str, keys: &[String]) {
 pub(super) fn of_message(
     message: &Message,
     rust_name: &str,
-    response: Option<&str>,
+    response: Option<(&Message, &str)>,
 ) -> [Vec<String>; 2] {
     let mut first = vec![message.kind.text.replace('-', "_")];
     first.extend(message.api_key.map(|key| format!("api_key = {key}")));
     first.retain(|kind| !kind.is_empty());
-    first.extend(message.versions.as_ref().map(|versions| range("versions", versions)));
+    let versions = valid_versions(message, response.map(|(response, _)| response));
+    first.extend(versions.map(|versions| range("versions", &versions)));
     first.extend(message.flexible.as_ref().map(|versions| range("flexible", versions)));
     first.extend(logs::of(message).map(|topic| format!("log = {topic:?}")));
     if rust_name != message.name {
@@ -58,9 +59,19 @@ pub(super) fn of_message(
         second.push(String::from("latest_version_unstable"));
     }
     second.extend(message.header_versions.as_ref().map(header_versions));
-    second.extend(response.map(|response| format!("response = {response}")));
+    second.extend(response.map(|(_, response)| format!("response = {response}")));
     second.extend(message.place.unknown.iter().cloned());
     [first, second]
+}
+
+/// The message's versions. The derive rejects a request version that the `response` lacks, and no
+/// peer can use one.
+pub(super) fn valid_versions(message: &Message, response: Option<&Message>) -> Option<Range> {
+    let shared = message.valid().zip(response.and_then(Message::valid));
+    match shared.map(|(own, response)| own.intersect(response)) {
+        Some(shared) if !shared.is_empty() => Some(Range::of(shared)),
+        _ => message.versions.clone(),
+    }
 }
 
 pub(super) fn of_struct(item: &Item<'_>) -> Vec<String> {
@@ -75,8 +86,14 @@ pub(super) fn of_struct(item: &Item<'_>) -> Vec<String> {
     keys
 }
 
-/// Returns the `#[kafka(…)]` arguments for a field. `within` is its struct's version range.
-pub(super) fn of_field(field: &Field, rust_name: &str, within: VersionRange) -> Vec<String> {
+/// Returns the `#[kafka(…)]` arguments for a field. `within` is its struct's version range, and
+/// `newest` is that struct's newest version if it is a message.
+pub(super) fn of_field(
+    field: &Field,
+    rust_name: &str,
+    within: VersionRange,
+    newest: Option<i16>,
+) -> Vec<String> {
     let mut keys = Vec::new();
     if names::pascal_case(rust_name) != field.name {
         keys.push(format!("name = \"{}\"", field.name));
@@ -95,7 +112,8 @@ pub(super) fn of_field(field: &Field, rust_name: &str, within: VersionRange) -> 
         keys.push(range("nullable", &field.nullable_versions));
     }
     keys.extend(of_default(field, within).map(|default| format!("default = {default}")));
-    if field.ignorable {
+    // The derive rejects an ignorable field that is newer than its message, because it is never sent.
+    if field.ignorable && newest.is_none_or(|newest| field.versions.versions().min() <= newest) {
         keys.push(String::from("ignorable"));
     }
     if field.map_key {

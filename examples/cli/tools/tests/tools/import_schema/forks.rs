@@ -16,6 +16,26 @@ fn stderr(output: &std::process::Output) -> String {
 }
 
 #[test]
+fn imports_a_request_with_a_version_and_an_ignorable_field_that_no_peer_can_use() {
+    let dir = TestDir::new("unusable");
+    let schema = |kind: &str, name: &str, versions: &str| {
+        let late = json!({"name": "Late", "type": "int8", "versions": "1+", "ignorable": true});
+        let schema = json!({
+            "apiKey": 900, "type": kind, "name": name, "validVersions": versions,
+            "flexibleVersions": "none", "fields": [late],
+        });
+        dir.write(&format!("schemas/{name}.json"), &schema.to_string());
+    };
+    schema("request", "PingRequest", "0-1");
+    schema("response", "PingResponse", "0");
+    let output = dir.import(&[]);
+    assert!(output.status.success(), "{output:?}");
+    let rust = dir.read("rust/ping.rs");
+    assert!(rust.contains("request, api_key = 900, versions = \"0\","), "{rust}");
+    assert!(!rust.contains("ignorable"), "{rust}");
+}
+
+#[test]
 fn unknown_listener_or_entity_type_only_warns_unless_strict() {
     let dir = TestDir::new("old");
     dir.write("schemas/OldRequest.json", REQUEST);
