@@ -22,8 +22,8 @@ fn range(tokens: &impl Spanned) -> Range<usize> {
     tokens.span().byte_range()
 }
 
-/// Returns the attributes of the innermost item, variant or field at byte offset `at`. For a field,
-/// also returns its type.
+/// Returns the attributes of the innermost item, variant or field at byte offset `at`. For a field
+/// or a newtype, also returns its type.
 fn owner(input: &mut DeriveInput, at: usize) -> (&mut Vec<Attribute>, Option<&mut Type>) {
     let (fields, attrs) = match &mut input.data {
         Data::Struct(data) => (Some(&mut data.fields), &mut input.attrs),
@@ -35,9 +35,15 @@ fn owner(input: &mut DeriveInput, at: usize) -> (&mut Vec<Attribute>, Option<&mu
         }
         Data::Union(_) => (None, &mut input.attrs),
     };
-    match fields.into_iter().flatten().find(|field| range(field).contains(&at)) {
-        Some(field) => (&mut field.attrs, Some(&mut field.ty)),
-        None => (attrs, None),
+    let mut fields: Vec<_> = fields.into_iter().flatten().collect();
+    match fields.iter().position(|field| range(field).contains(&at)) {
+        Some(index) => {
+            let field = fields.swap_remove(index);
+            (&mut field.attrs, Some(&mut field.ty))
+        }
+        None => {
+            (attrs, fields.pop().filter(|field| field.ident.is_none()).map(|field| &mut field.ty))
+        }
     }
 }
 

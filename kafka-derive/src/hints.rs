@@ -15,7 +15,7 @@ pub(crate) use keys::{
     is_conversion, is_first_version, is_last_version, misplaced_key, missing_kind, since_and_until,
     unknown_key,
 };
-pub(crate) use types::unsupported_type;
+pub(crate) use types::{string_adapter, unsupported_element, unsupported_type};
 pub(crate) use values::{
     default_word, entity, flag_with_value, form, listeners, missing_value, none_form,
     null_as_empty, octal, range_as_tag, switched, unquoted_default, version_range,

@@ -16,7 +16,8 @@ pub(crate) enum Place {
     TagSection,
     /// A field with `skip`.
     Skipped,
-    /// The field of a tuple struct or of a variant.
+    NewtypeField,
+    /// The field of a variant.
     InnerField,
     NumberVariant,
     RequestVariant,
@@ -24,8 +25,8 @@ pub(crate) enum Place {
 }
 
 use Place::{
-    Enum, Field, InnerField, Newtype, NumberVariant, RecordVariant, RequestVariant, Skipped,
-    Struct, TagSection,
+    Enum, Field, InnerField, Newtype, NewtypeField, NumberVariant, RecordVariant, RequestVariant,
+    Skipped, Struct, TagSection,
 };
 
 impl fmt::Display for Place {
@@ -37,7 +38,8 @@ impl fmt::Display for Place {
             Field => "a field",
             TagSection => "the field for unknown tagged fields",
             Skipped => "a field that is not on the wire",
-            InnerField => "the field of a tuple struct or variant",
+            NewtypeField => "the field of a tuple struct",
+            InnerField => "the field of a variant",
             NumberVariant => "a variant of an integer enum",
             RequestVariant => "a variant that holds a request",
             RecordVariant => "a variant that holds a record",
@@ -168,9 +170,12 @@ keys! {
     }
     With "with" {
         [Field], "Millis", "field", "the adapter that converts a foreign type to and from a wire type";
+        [NewtypeField], "Millis", "field of a newtype", "the adapter for the type inside the newtype";
+        [Newtype], "Parsed", "newtype", "the adapter for the newtype itself, which can validate it";
     }
     Default "default" {
         [Field], "-1", "field", "the value if the bytes do not contain the field";
+        [Newtype], "-1", "newtype", "the default of each field of this type";
     }
     Skip "skip" {
         [Field, Skipped], "", "field", "the field is not on the wire, and decodes to its type's `Default`";
@@ -182,8 +187,12 @@ keys! {
         [Field], "", "nested field",
             "the field is the key, or part of the key, of the array that holds the struct";
     }
+    MapEntry "map_entry" {
+        [Struct], "", "struct", "the two fields are a key and a value, for the adapter `AsMap`";
+    }
     Entity "entity" {
         [Field], "\"brokerId\"", "field", "what the value identifies";
+        [Newtype], "\"brokerId\"", "newtype", "the entity of each field of this type";
     }
     UnknownTaggedFields "unknown_tagged_fields" {
         [Field, TagSection], "", "field", "keeps unknown tagged fields; implied by the type `TaggedFields`";

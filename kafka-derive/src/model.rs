@@ -132,6 +132,25 @@ pub(crate) struct Struct {
     pub(crate) private_tags: bool,
     /// The field that keeps unknown tagged fields.
     pub(crate) unknown_tagged_fields: Option<(Ident, Type)>,
+    /// The key and the value, if the struct has `map_entry`.
+    pub(crate) map_entry: Option<[(Ident, Type); 2]>,
+}
+
+impl Struct {
+    /// A nested struct with only this field.
+    pub(crate) fn of(field: Field) -> Self {
+        Self {
+            name: field.name.clone(),
+            versions: Versions::ALL,
+            has_versions: true,
+            message: None,
+            fields: vec![field],
+            skipped: Vec::new(),
+            private_tags: false,
+            unknown_tagged_fields: None,
+            map_entry: None,
+        }
+    }
 }
 
 pub(crate) struct Message {
@@ -236,6 +255,10 @@ impl DefaultLiteral {
 /// A newtype, such as `struct BrokerId(i32);`.
 pub(crate) struct Newtype {
     pub(crate) ty: Type,
+    /// The newtype's `default`, `entity` and `with`, if any, as the only field of a struct.
+    pub(crate) declared: Option<Struct>,
+    /// Whether the adapter converts the newtype itself instead of its field.
+    pub(crate) adapts_itself: bool,
 }
 
 /// An integer enum, such as `#[repr(i8)] enum State { Empty = 0, #[kafka(fallback)] Other(i8) }`.

@@ -7,7 +7,7 @@
 use kafka_rules::facts::Fact;
 use syn::{Attribute, Data, DeriveInput, Fields, Ident, Lit, Type, Visibility};
 
-use crate::diagnostic::Diagnostics;
+use crate::diagnostic::{Diagnostics, Fix};
 use crate::keys::{Key, Place};
 
 mod attrs;
@@ -88,7 +88,13 @@ fn fields<'a>(fields: &'a Fields, errors: &mut Diagnostics) -> Vec<Field<'a>> {
         ty: &field.ty,
         attrs: attrs::parse(&field.attrs, Place::Field, errors),
     };
-    fields.iter().map(field).collect()
+    let parsed = fields.iter().map(field).collect();
+    for (_, value) in fields.iter().filter_map(|field| field.default.as_ref()) {
+        errors
+            .report(value, "this derive does not read Rust's default field values")
+            .fix(Fix::manual("move the value to `#[kafka(default = …)]`"));
+    }
+    parsed
 }
 
 fn variant<'a>(syntax: &'a syn::Variant, place: Place, errors: &mut Diagnostics) -> Variant<'a> {

@@ -58,6 +58,16 @@ pub(crate) fn is_known(ty: &Type) -> bool {
     }
 }
 
+/// Whether the type, or its element type, has the unqualified name of a library type, such as
+/// `Bytes`. A user-defined type can have the same name.
+pub(crate) fn may_be_shadowed(ty: &Type) -> bool {
+    let names = ["Bytes", "KafkaBytes", "Records", "SecretBytes", "String", "Uuid", "f64"];
+    match classify(ty) {
+        Kind::Array(element) => may_be_shadowed(element),
+        _ => names.iter().any(|name| is_named(ty, name)),
+    }
+}
+
 /// Whether the type has a qualified path that does not start with a known crate such as `std` or
 /// `bytes`.
 pub(crate) fn has_custom_path(ty: &Type) -> bool {

@@ -1,8 +1,11 @@
-//! Adapters that convert foreign field types to and from Kafka's wire types.
+//! The trait that converts foreign field types to and from Kafka's wire types.
 
-use alloc::vec::Vec;
-use core::marker::PhantomData;
-use core::time::Duration;
+use core::ops::RangeInclusive;
+
+pub(crate) mod collections;
+pub(crate) mod numbers;
+pub(crate) mod text;
+pub(crate) mod time;
 
 /// Converts a field of type `T` to and from a Kafka wire type: `#[kafka(with = MyAdapter)]`.
 ///
@@ -46,11 +49,15 @@ use core::time::Duration;
 #[diagnostic::on_unimplemented(
     message = "`{Self}` is not an adapter for `{T}`; implement `kafka_wire::Adapter<{T}>` for it, or name another adapter in `with` (for a `Vec`, `kafka_wire::Each<{Self}>` converts each element)",
     label = "no matching adapter",
-    note = "an adapter converts the type inside the field's `Option`s; for the elements of a `Vec`, write `with = kafka_wire::Each<…>`"
+    note = "an adapter converts the type inside the field's `Option`s; for the elements of a `Vec`, write `with = kafka_wire::Each<…>`; on a newtype, `with` on the struct converts the struct, and `with` on its field converts the field"
 )]
 pub trait Adapter<T> {
     /// The type on the wire: any type that a field can have, except an `Option`.
     type Wire;
+
+    /// If `Wire` is an integer, a range that includes every number that
+    /// [`from_wire`](Self::from_wire) accepts. A `default` outside it is a compile error.
+    const RANGE: RangeInclusive<i64> = i64::MIN..=i64::MAX;
 
     /// Converts a value for encoding.
     ///
@@ -64,94 +71,16 @@ pub trait Adapter<T> {
     /// If `T` cannot hold the value. Decoding then fails with this text and the field's path.
     fn from_wire(wire: Self::Wire) -> Result<T, &'static str>;
 
-    /// Returns a fallback value, used when [`from_wire`](Self::from_wire) cannot convert the
-    /// field's default. The encoder does not treat this fallback as the default value, so if the
-    /// field can be absent on the wire, give the field a `none` attribute. The same applies if an
-    /// enclosing struct can be absent, because it is tagged or missing from some versions.
+    /// Returns the value of an absent field that has no `default`, if [`from_wire`](Self::from_wire)
+    /// rejects zero or empty. This value then counts as the field's default: it needs no tag, a
+    /// version without the field drops it, and a server sends it in error responses.
     fn placeholder() -> T;
-}
 
-/// The [`Adapter`] for a [`Duration`] in milliseconds. `with = Millis` is an int32, like most of Kafka's
-/// timeouts, and `with = Millis<i64>` is an int64.
-///
-/// Encoding truncates to whole milliseconds and fails if the integer overflows. Decoding rejects
-/// negative numbers. If the protocol uses -1 for "no value", write `none = -1` on an
-/// `Option<Duration>`.
-///
-/// ```
-/// use std::time::Duration;
-/// use kafka_wire::{KafkaMessage, Millis};
-///
-/// #[derive(Debug, PartialEq, KafkaMessage)]
-/// #[kafka(data, versions = "0", flexible = "none")]
-/// struct Timeouts {
-///     #[kafka(with = Millis, default = 30_000)]
-///     session: Duration,
-///     #[kafka(with = Millis, none = -1)]
-///     rebalance: Option<Duration>,
-/// }
-///
-/// let timeouts = Timeouts { session: Duration::from_secs(30), rebalance: None };
-/// assert_eq!(Timeouts::default(), timeouts);
-/// assert_eq!(Timeouts::from_slice(b"\0\0\x75\x30\xff\xff\xff\xff", 0)?, timeouts);
-/// # Ok::<(), kafka_wire::DecodeError>(())
-/// ```
-#[derive(Debug)]
-pub struct Millis<Integer = i32>(PhantomData<Integer>);
-
-impl<Integer: TryFrom<u128> + TryInto<u64>> Adapter<Duration> for Millis<Integer> {
-    type Wire = Integer;
-
-    #[inline]
-    fn to_wire(duration: &Duration) -> Result<Integer, &'static str> {
-        Integer::try_from(duration.as_millis()).map_err(|_| "duration is too long for the field")
-    }
-
-    #[inline]
-    fn from_wire(millis: Integer) -> Result<Duration, &'static str> {
-        millis.try_into().map(Duration::from_millis).map_err(|_| "duration is negative")
-    }
-
-    #[inline]
-    fn placeholder() -> Duration {
-        Duration::ZERO
-    }
-}
-
-/// The [`Adapter`] for a `Vec` that converts each element with the adapter `A`.
-///
-/// If an element fails to convert, the error names the field but not the element's index.
-///
-/// ```
-/// use std::time::Duration;
-/// use kafka_wire::{Each, KafkaMessage, Millis};
-///
-/// #[derive(KafkaMessage)]
-/// #[kafka(data, versions = "0", flexible = "none")]
-/// struct Retries {
-///     #[kafka(with = Each<Millis>)]
-///     pauses: Vec<Duration>,
-/// }
-///
-/// let retries = Retries::from_slice(b"\0\0\0\x01\0\0\x03\xe8", 0)?;
-/// assert_eq!(retries.pauses, [Duration::from_secs(1)]);
-/// # Ok::<(), kafka_wire::DecodeError>(())
-/// ```
-#[derive(Debug)]
-pub struct Each<A>(PhantomData<A>);
-
-impl<A: Adapter<T>, T> Adapter<Vec<T>> for Each<A> {
-    type Wire = Vec<A::Wire>;
-
-    fn to_wire(values: &Vec<T>) -> Result<Self::Wire, &'static str> {
-        values.iter().map(A::to_wire).collect()
-    }
-
-    fn from_wire(wire: Self::Wire) -> Result<Vec<T>, &'static str> {
-        wire.into_iter().map(A::from_wire).collect()
-    }
-
-    fn placeholder() -> Vec<T> {
-        Vec::new()
+    /// The bytes that [`from_wire`](Self::from_wire) allocates for `wire`. Decoding charges them
+    /// against the [memory limit](crate::DecodeOptions::memory_limit) first.
+    #[inline(always)]
+    fn memory(wire: &Self::Wire) -> usize {
+        let _ = wire;
+        0
     }
 }

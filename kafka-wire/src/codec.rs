@@ -34,7 +34,9 @@ mod runs;
 mod string;
 mod structs;
 mod tag_section;
+mod unusable_default;
 pub(crate) mod varint;
+pub(crate) mod wire_default;
 mod writer;
 
 pub use block::{Block, BlockMut};
@@ -58,8 +60,9 @@ pub(crate) use made_default::bytes_of_default;
 pub use methods::Methods;
 pub(crate) use methods::MethodsOf;
 pub use misplaced::{
-    ArrayOfStructs, Disguised, DisguisedInOption, Milliseconds, Misplaced, NumberInOption,
-    OnTheWire, OptionInField, OptionInOption, OptionOfNumber, StructOfFields, UnknownTaggedFields,
+    ArrayOfStructs, Disguised, DisguisedInOption, Milliseconds, Misplaced, NeedsAdapter,
+    NumberInOption, OnTheWire, OptionInField, OptionInOption, OptionOfNumber, StructOfFields,
+    UnknownTaggedFields,
 };
 pub use nullable::Nullable;
 use nullable::null_is_a_length;
@@ -156,7 +159,7 @@ pub trait Codec<'de>: Default {
 
     /// Builds the value for a field's schema default. The provided method ignores `default` and
     /// returns the type's own default, so override it if fields of this type declare other
-    /// defaults. The round-trip assertions of the `values` feature detect a missing override.
+    /// defaults. Without the override, a struct with such a field fails to encode and decode.
     #[inline(always)]
     fn from_default(default: DefaultValue) -> Self {
         let _ = default;

@@ -3,8 +3,8 @@
 
 pub use crate::codec::{
     ArrayOfStructs, DebugElement, Disguised, DisguisedInOption, LazyElement, Milliseconds,
-    Misplaced, NumberInOption, OnTheWire, OptionInField, OptionInOption, OptionOfNumber,
-    StructOfFields, UnknownTaggedFields,
+    Misplaced, NeedsAdapter, NumberInOption, OnTheWire, OptionInField, OptionInOption,
+    OptionOfNumber, StructOfFields, UnknownTaggedFields,
 };
 
 pub use crate::__private::{

@@ -12,8 +12,8 @@
 //! | [`Level::Source`] | also code that uses the structs | a new field; `String` to `Option<String>` |
 //!
 //! The rules are those that Kafka's `MetadataSchemaCheckerTool` is meant to enforce, based on their
-//! effect on the wire format. Fields are matched by name, and a tag must keep its number. A field
-//! may become nullable but not the reverse, and new tagged fields are compatible. If the old
+//! effect on the wire format. Fields are matched by name, and a tag must keep its number. So must
+//! an enum's variant. New tagged fields are compatible, but null in an existing version is not. If the old
 //! request schema marks its newest version as unstable, that version may change.
 //!
 //! [`assert_matches_kafka`] checks your struct against Kafka's definition of the message.
@@ -37,6 +37,7 @@
 mod accepted;
 mod committed;
 mod difference;
+mod enums;
 mod field;
 mod kafka;
 mod message;

@@ -20,9 +20,7 @@
 //! from another version. If that field has a non-default value, encoding then fails, or drops the
 //! value if the field is `ignorable`.
 //!
-//! JSON therefore cannot represent a tagged field that is present with its default value: `Some(0)`
-//! in a tagged `optional` field round-trips to `None`. To distinguish `Some(0)` from `None`, set
-//! the field's `default` or `none` to an unused value, such as -1.
+//! A tagged `optional` field has a key unless it is `None`, so `Some(0)` survives a round trip.
 //!
 //! `serde_json` parses and prints the text. It rejects an escaped unpaired surrogate such as
 //! `"\ud800"`, which UTF-8 cannot represent. Java's converters accept such an escape and write `?`

@@ -127,7 +127,13 @@ pub use bytes;
 /// The version of `uuid` that this crate uses.
 pub use uuid;
 
-pub use adapter::{Adapter, Each, Millis};
+pub use adapter::Adapter;
+pub use adapter::collections::{AsMap, AsSet, Each};
+pub use adapter::numbers::{AsInt, Converted};
+pub use adapter::text::{AsString, Parsed};
+#[cfg(feature = "std")]
+pub use adapter::time::EpochMillis;
+pub use adapter::time::Millis;
 pub use api_key::ApiKey;
 pub use base64_uuid::{Base64Uuid, ParseBase64UuidError};
 pub use codec::{

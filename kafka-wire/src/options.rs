@@ -47,8 +47,8 @@ impl DecodeOptions {
 
     /// Maximum memory, in bytes, that may be allocated to decode `length` bytes. The default is 16
     /// times the length, and at least 1 MiB. Values that share or borrow the input do not count.
-    /// Neither do the defaults of absent fields: an absent `Box<T>` field still allocates, so
-    /// prefer `Option<Box<T>>` with a null default in array elements.
+    /// An array element is charged for each `Box` field that can be absent, because an absent field
+    /// still allocates its default.
     ///
     /// `inspect::read` and `json::decode` need more memory than derived code, so their default
     /// limit is six times higher. An explicit limit is not scaled, so these functions may reach it

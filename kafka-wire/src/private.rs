@@ -48,6 +48,7 @@ pub struct Known<T>(PhantomData<T>);
 
 impl<T: Codec<'static>> Known<T> {
     pub const TYPE: FieldType = <T as Codec<'static>>::TYPE;
+    pub const LAYOUT: WireLayout = <T as Field<'static>>::LAYOUT;
 }
 
 impl<T: Variant<'static>> Known<T> {
@@ -95,6 +96,8 @@ impl<T> Known<(Box<T>, T)> {
 pub trait Unknown {
     /// The wire type. Falls back to an unnamed struct if the type has no codec.
     const TYPE: FieldType = FieldType::Struct(&StructSchema::new("", &[]));
+    /// The wire layout. Falls back to one that declares nothing.
+    const LAYOUT: WireLayout = WireLayout::VALUE;
     /// Whether the type is `Option` or `TaggedFields`. Misuse of these two types is already
     /// reported on the field, so other checks skip them.
     const IS_PLACED: bool = false;

@@ -11,9 +11,12 @@ use kafka_rules::{Primitive, header, kafka_types};
 
 use crate::version::{ApiVersion, VersionRange};
 
+#[cfg(any(feature = "inspect", feature = "schemas"))]
+pub(crate) mod about;
 mod build;
 mod check;
 mod constant;
+mod declared;
 mod display;
 mod lookup;
 mod origin;
@@ -24,6 +27,7 @@ pub use check::{
     check_api_key, check_default, check_field, check_option, check_pair, check_record, check_served,
 };
 pub(crate) use constant::{FloatConstant, IntegerConstant};
+pub(crate) use declared::{Declared, EncodePlaceholder, Placeholder, Variants};
 pub(crate) use lookup::struct_of;
 pub(crate) use origin::Origin;
 pub(crate) use size::{largest_min_size, min_size};
@@ -98,6 +102,8 @@ pub struct FieldSchema {
     /// them.
     #[cfg(feature = "inspect")]
     pub(crate) rust: rust_field::RustField,
+    #[cfg(feature = "gateway")]
+    pub(crate) placeholder: Placeholder,
     /// The versions in which the field can be null. They may extend beyond `versions`.
     pub nullable_versions: VersionRange,
     /// Overrides the versions in which this string or bytes field has a compact length. `None` uses

@@ -24,30 +24,36 @@ impl FieldPlan<'_> {
             None => quote!(#function(#place, #tag #arguments)),
             Some(or_null) => {
                 let read = or_null.item("read");
+                let or_empty = self.or_empty();
                 quote!({
                     let mut __value = __kafka::None;
                     #read(&mut __value, __cursor, #index, __kafka::Null::Here);
-                    *#place = __value.unwrap_or_default();
+                    *#place = __value.#or_empty;
                 })
             }
         };
-        let call = |place| {
-            let plain = plain(place);
-            match self.own_lengths.map(Presence::test) {
-                None => plain,
-                Some(own_lengths) => {
-                    quote!(__cursor.in_own_lengths(#own_lengths, |__cursor| #plain))
-                }
+        let call = match conversion(self) {
+            None => plain(place),
+            Some(conversion) => {
+                let method = if method == "read" { quote!(read) } else { quote!(write) };
+                let plain = plain(quote!(__wire));
+                quote!(#conversion.#method(#place, __cursor, #index, |__wire, __cursor| #plain))
             }
         };
+        match self.own_lengths.map(Presence::test) {
+            None => quote!(#call;),
+            Some(own_lengths) => quote!(__cursor.in_own_lengths(#own_lengths, |__cursor| #call);),
+        }
+    }
 
-        let Some(conversion) = conversion(self) else {
-            let call = call(place);
-            return quote!(#call;);
-        };
-        let method = if method == "read" { quote!(read) } else { quote!(write) };
-        let call = call(quote!(__wire));
-        quote!(#conversion.#method(#place, __cursor, #index, |__wire, __cursor| #call);)
+    /// Generates the call that replaces null with an empty value. That is not the `Default` of a
+    /// newtype that declares another default.
+    fn or_empty(&self) -> TokenStream {
+        let from_default = self.item("from_default");
+        match self.has_tested_default() {
+            true => quote!(unwrap_or_else(|| #from_default(__kafka::DefaultValue::Empty))),
+            false => quote!(unwrap_or_default()),
+        }
     }
 
     /// Generates the expression that decodes the field in the straight-line code. It evaluates to a
@@ -62,7 +68,8 @@ impl FieldPlan<'_> {
             }
             Some(or_null) => {
                 let decode = or_null.item("decode");
-                quote!(#decode(#arguments __kafka::Null::Here).map(|__value| __value.unwrap_or_default()))
+                let or_empty = self.or_empty();
+                quote!(#decode(#arguments __kafka::Null::Here).map(|__value| __value.#or_empty))
             }
         };
         match conversion(self) {

@@ -1,7 +1,7 @@
 //! Compile-time checks on message and field schemas that need const evaluation.
 
 use proc_macro2::TokenStream;
-use quote::{ToTokens, quote};
+use quote::{ToTokens, quote, quote_spanned};
 use syn::Type;
 use syn::spanned::Spanned;
 
@@ -50,14 +50,9 @@ fn may_be_wrong(planned: &FieldPlan<'_>) -> bool {
     let field = planned.field;
     !matches!(planned.width, Width::Bytes(_))
         && (!types::is_known(&field.inner)
+            || planned.may_be_custom()
             || field.tag.is_some()
-            || field.flexible_versions.is_some()
-            || field.entity.is_some() && may_be_shadowed(innermost(&field.inner)))
-}
-
-/// Whether `ty` has a built-in name, such as `Bytes`, that a user-defined type might shadow.
-fn may_be_shadowed(ty: &Type) -> bool {
-    ["Bytes", "Records", "String", "Uuid", "f64"].iter().any(|name| types::is_named(ty, name))
+            || field.flexible_versions.is_some())
 }
 
 /// Generates const checks for fields whose types the macro cannot resolve. They check that each
@@ -117,7 +112,10 @@ pub(super) fn defaults_of(context: &Context<'_>, schema: &TokenStream) -> Vec<To
         let field = planned.field;
         let is_unknown = matches!(classify(&field.inner), types::Kind::Other)
             || types::has_custom_path(&field.inner);
-        if !is_unknown && !may_be_shadowed(&field.inner) {
+        if !is_unknown
+            && (!types::may_be_shadowed(&field.inner)
+                || matches!(classify(&field.inner), types::Kind::Array(_)))
+        {
             return None;
         }
         let written = types::spelled(&field.inner);
@@ -139,7 +137,24 @@ pub(super) fn defaults_of(context: &Context<'_>, schema: &TokenStream) -> Vec<To
         let check = quote!(__kafka::check_default(#schema, #index, #also));
         Some(at(check, default.span))
     };
-    context.fields.iter().filter_map(check).collect()
+    let accepted = |planned: &FieldPlan<'_>| {
+        let (by, of) = planned.adapter.as_ref().filter(|_| planned.field.absence.is_none())?;
+        let span = planned.field.default.as_ref()?.span;
+        let index = planned.index;
+        let mut range = types::adapter_item(by, of, "RANGE");
+        if context.impls.is_one_type() {
+            range = context.impls.with_static_lifetimes(range);
+        }
+        let check = at(quote!(__kafka::FieldSchema::check_range), span);
+        let field = at(quote!(&(#schema).fields[#index]), span);
+        Some(quote_spanned!(span=> #check(#field, &#range)))
+    };
+    context
+        .fields
+        .iter()
+        .flat_map(|planned| [check(planned), accepted(planned)])
+        .flatten()
+        .collect()
 }
 
 /// Unwraps all boxes and arrays around a type.

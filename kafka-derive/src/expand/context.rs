@@ -45,6 +45,8 @@ pub(super) struct FieldPlan<'m> {
     /// The field's `with` adapter, and the Rust type that it converts. In both types, the struct's
     /// lifetimes are replaced with the lifetime of the input buffer.
     pub(super) adapter: Option<(TokenStream, TokenStream)>,
+    /// A closure that replaces the adapter's `placeholder`.
+    pub(super) own_placeholder: Option<TokenStream>,
     /// The field's wire type, without an `Option`. The struct's lifetimes are replaced with the
     /// lifetime of the input buffer.
     pub(super) inner: TokenStream,
@@ -87,6 +89,7 @@ impl<'m> Context<'m> {
                 .adapter
                 .as_ref()
                 .map(|adapter| (impls.ty(&adapter.by), impls.ty(&adapter.of))),
+            own_placeholder: None,
             inner: impls.ty(&field.inner),
             width: if field.is_nullable || field.flexible_versions.is_some() || field.is_converted()
             {
@@ -244,7 +247,9 @@ impl<'m> Context<'m> {
             && self.model.generics.params.is_empty()
             && self.fields.iter().any(|planned| planned.positional != Presence::Never)
             && self.fields.iter().all(|planned| match planned.positional {
-                Presence::Never => planned.tagged != Presence::Never,
+                Presence::Never => {
+                    planned.tagged != Presence::Never && !planned.needs_accepted_default()
+                }
                 positional => planned.width != Width::Variable && positional.is_open(),
             })
     }
@@ -298,12 +303,42 @@ impl FieldPlan<'_> {
         self.adapter.as_ref().map(|(by, of)| quote!(#by: __kafka::Adapter<#of>))
     }
 
-    /// Generates the adapter's `from_wire`, `to_wire` and `placeholder` paths as an argument list.
+    /// Whether the wire type may be, or contain, a user's type. The runtime's own newtypes declare
+    /// nothing, and shadow nothing.
+    pub(super) fn may_be_custom(&self) -> bool {
+        let ty = &self.field.inner;
+        (!types::is_known(ty) || types::may_be_shadowed(ty)) && !is_runtime()
+    }
+
+    /// Whether a `default` or `none` other than null must be tested at run time, because an adapter
+    /// or a hand-written codec may be unable to build it.
+    pub(super) fn has_tested_default(&self) -> bool {
+        let default = self.field.default.as_ref().map(|default| &default.value);
+        let is_array = matches!(classify(&self.field.inner), types::Kind::Array(_));
+        !matches!(default, None | Some(DefaultLiteral::Null)) && self.may_be_custom() && !is_array
+    }
+
+    /// Whether the field's adapter must accept an explicit default, which no `None` stands for.
+    pub(super) fn needs_accepted_default(&self) -> bool {
+        self.adapter.is_some() && self.field.absence.is_none() && self.has_tested_default()
+    }
+
+    /// Whether the adapter's placeholder stands in for an implicit default that it rejects.
+    pub(super) fn has_placeholder(&self) -> bool {
+        let field = self.field;
+        self.adapter.is_some()
+            && field.default.is_none()
+            && field.absence.is_none()
+            && !field.is_nullable
+    }
+
+    /// Generates the paths of the adapter's functions as an argument list.
     pub(super) fn adapter_functions(&self) -> Option<TokenStream> {
         let (by, of) = self.adapter.as_ref()?;
-        let functions =
-            ["from_wire", "to_wire", "placeholder"].map(|name| types::adapter_item(by, of, name));
-        Some(quote!(#(#functions),*))
+        let [from, to, placeholder, memory] = ["from_wire", "to_wire", "placeholder", "memory"]
+            .map(|name| types::adapter_item(by, of, name));
+        let placeholder = self.own_placeholder.as_ref().unwrap_or(&placeholder);
+        Some(quote!(#from, #to, #placeholder, #memory))
     }
 
     /// Whether the field is a number or a bool. For these, the generated code uses literals instead

@@ -23,10 +23,11 @@ pub(super) fn walk(context: &Context<'_>) -> TokenStream {
         true => quote!(__cursor.tagged_fields(self);),
         false => quote!(#read(&mut #kept, __cursor);),
     };
+    let required = default::requirements(context, Form::Walk);
     quote! {
         #inline
         fn read(&mut self, __cursor: &mut __kafka::FieldReader<#de>) {
-            #locals #(#runs)* #tags
+            #locals #required #(#runs)* #tags
         }
     }
 }
@@ -40,6 +41,7 @@ pub(super) fn straight(context: &Context<'_>) -> TokenStream {
     let tagged = context.fields.iter().filter(|planned| planned.positional == Presence::Never);
     let tagged = tagged.map(absent);
     let runs = Run::all(context, Form::Straight).into_iter().map(|run| run_of(&run));
+    let required = default::requirements(context, Form::Straight);
     let end = end(context);
     // An out-of-line call returns the message through memory in small stores, which stalls the
     // caller's next move. LLVM counts only instructions, so it would not inline this by itself.
@@ -48,7 +50,7 @@ pub(super) fn straight(context: &Context<'_>) -> TokenStream {
     quote! {
         #cfg #inline
         fn decode(__cursor: &mut __kafka::Reader<#de>) -> __kafka::Result<Self, __kafka::DecodeError> {
-            #locals
+            #locals #required
             let (#(#fields,)*);
             #(#tagged)* #(#runs)* #end
         }

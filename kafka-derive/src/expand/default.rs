@@ -7,7 +7,7 @@ use syn::spanned::Spanned;
 use syn::{Path, Type};
 
 use super::codec;
-use super::context::{Context, FieldPlan};
+use super::context::{Context, FieldPlan, Form};
 use super::spans::at;
 use crate::model::{Absence, DefaultLiteral, Field};
 use crate::runtime_crate::is_runtime;
@@ -42,7 +42,7 @@ fn bounds(context: &Context<'_>) -> Vec<TokenStream> {
 }
 
 /// Whether the field is nullable and has a non-null default.
-fn is_some(planned: &FieldPlan<'_>) -> bool {
+pub(super) fn is_some(planned: &FieldPlan<'_>) -> bool {
     let default = planned.field.default.as_ref().map(|default| &default.value);
     planned.field.is_nullable && !matches!(default, None | Some(DefaultLiteral::Null))
 }
@@ -82,8 +82,40 @@ pub(super) fn conversion(planned: &FieldPlan<'_>) -> Option<TokenStream> {
             Absence::Optional => quote!(.optional()),
             Absence::Sentinel => quote!(.sentinel()),
         });
-        quote!(__kafka::Conversion::<#wire>::new(|| #make, |__wire| #test) #adapter #absence)
+        let bypass = (field.absence.is_some() && planned.has_tested_default()).then(|| {
+            let [layout, ty] = ["LAYOUT", "TYPE"].map(|name| planned.item(name));
+            let default = in_schema(planned);
+            quote!(.bypassing(#layout, #ty, #default))
+        });
+        let placeholder = planned.has_placeholder().then(|| {
+            let encode = planned.item("encode_value");
+            quote!(.or_placeholder(#encode))
+        });
+        quote!(__kafka::Conversion::<#wire>::new(|| #make, |__wire| #test) #bypass #adapter #placeholder #absence)
     })
+}
+
+/// Generates the builder call that gives error responses the adapter's placeholder.
+pub(super) fn placeholder(planned: &FieldPlan<'_>) -> Option<TokenStream> {
+    let conversion = conversion(planned).filter(|_| planned.has_placeholder())?;
+    Some(
+        quote!(.placeholder(|__version, __flexible| #conversion.encoded_placeholder(__version, __flexible))),
+    )
+}
+
+/// Generates the statements that fail if a field's type cannot hold the field's explicit default.
+pub(super) fn requirements(context: &Context<'_>, form: Form) -> TokenStream {
+    let require = |planned: &FieldPlan<'_>| {
+        let (index, layout, default) =
+            (planned.number(), planned.item("LAYOUT"), in_schema(planned));
+        let stands_for_none = planned.field.absence.is_some();
+        let accepted = conversion(planned).filter(|_| planned.needs_accepted_default()).into_iter();
+        let is_usable =
+            quote!(#layout.allows(#default, #stands_for_none) #(&& #accepted.accepts_default())*);
+        let propagate = (form == Form::Straight).then(|| quote!(?));
+        quote!(__kafka::struct_of::<Self>().require_default(#index, #is_usable, __cursor) #propagate;)
+    };
+    context.fields.iter().filter(|planned| planned.has_tested_default()).map(require).collect()
 }
 
 /// Generates a closure that checks whether the field's Rust type can represent a given schema
@@ -120,7 +152,9 @@ fn wire_value(planned: &FieldPlan<'_>) -> TokenStream {
     }
     // The impl of `Default` has only the bounds that each of these calls needs.
     let is_generic = planned.is_generic;
-    let value = if !planned.has_default_value() && (is_generic || is_std_or_known(ty)) {
+    let value = if !planned.has_default_value()
+        && (is_generic || is_std_or_known(ty) && !planned.has_tested_default())
+    {
         quote!(::core::default::Default::default())
     } else {
         let from_default = match is_generic {

@@ -43,7 +43,8 @@ fn body(context: &Context<'_>, form: Form, method: &str) -> TokenStream {
         true => quote!(__cursor.tagged_fields(self)),
         false => quote!(#method(&#kept, __cursor)),
     };
-    quote!(#locals #(#tagged)* #(#runs)* #tags)
+    let required = default::requirements(context, form);
+    quote!(#locals #required #(#tagged)* #(#runs)* #tags)
 }
 
 fn run_of(run: &Run<'_, '_>, form: Form) -> TokenStream {

@@ -2,10 +2,12 @@
 
 use proc_macro2::{Literal, TokenStream};
 use quote::quote;
+use syn::ext::IdentExt;
 use syn::{Ident, parse_quote};
 
+use super::codec;
 use super::generics::Impl;
-use super::{codec, wrapper};
+use super::wrapper::{self, Declared};
 use crate::model::{Enum, Model};
 
 pub(super) fn expand(model: &Model, shape: &Enum) -> TokenStream {
@@ -18,7 +20,13 @@ pub(super) fn expand(model: &Model, shape: &Enum) -> TokenStream {
         conversions(&impls, repr, &quote!(from_number(__number)), &quote!(number_of(self)));
     let repr = parse_quote!(::core::primitive::#repr);
     let unwrap = |value| quote!(&number_of(#value));
-    let codec = wrapper::expand(&impls, &repr, &quote!(from_number), unwrap, |_| quote!());
+    let numbers = variants.iter().map(|(variant, number)| {
+        let (name, number) = (variant.unraw().to_string(), Literal::i128_unsuffixed(*number));
+        quote!((#name, #number))
+    });
+    let declared = Declared { default: None, calls: quote!(.variants(&[#(#numbers),*])) };
+    let codec =
+        wrapper::expand(&impls, &repr, declared, &quote!(from_number), unwrap, |_| quote!());
     let (from, to): (Vec<_>, Vec<_>) = variants
         .iter()
         .map(|(variant, value)| {

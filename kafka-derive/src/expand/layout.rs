@@ -31,8 +31,10 @@ pub(super) fn expand(context: &Context<'_>) -> TokenStream {
         _ => block::from_block(planned),
     };
     let built = context.construct(value, None);
+    let tested = context.fields.iter().filter(|planned| planned.has_tested_default());
+    let tested = tested.map(|planned| planned.item("LAYOUT"));
     quote! {
-        #layout.block(&[#(#widths),*], #from);
+        #layout.block(&[#(#widths),*], #from) #(.unless_tested(#tested))*;
         #cfg #[inline(always)]
         fn from_block(__block: &mut __kafka::Block<'_>) -> Self { #built }
         #cfg #[inline(always)]

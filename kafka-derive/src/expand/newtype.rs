@@ -2,18 +2,114 @@
 //! type.
 
 use proc_macro2::TokenStream;
-use quote::{format_ident, quote};
+use quote::{format_ident, quote, quote_spanned};
+use syn::spanned::Spanned;
 use syn::{Lifetime, Type};
 
+use super::codec::{self, Codec};
+use super::context::{Context, FieldPlan};
 use super::generics::Impl;
-use super::{acyclic, codec, const_checks, wrapper};
+use super::wrapper::{self, Declared};
+use super::{acyclic, const_checks, default, schema};
 use crate::model::{Model, Newtype};
 use crate::types::{self, classify};
 
-pub(super) fn expand(model: &Model, Newtype { ty }: &Newtype) -> TokenStream {
+pub(super) fn expand(model: &Model, newtype: &Newtype) -> TokenStream {
+    let Some(shape) = &newtype.declared else {
+        return plain(model, &newtype.ty, Declared::default());
+    };
+    let mut context = Context::new(model, shape);
+    for planned in context.fields.iter_mut().filter(|_| newtype.adapts_itself) {
+        // The adapter's placeholder may call `Default`, which would call the placeholder again.
+        planned.own_placeholder = Some(quote!(|| Self(::core::default::Default::default())));
+    }
+    let impls = context.fields.iter().map(|planned| {
+        let default = planned.field.default.is_some().then(|| default::in_schema(planned));
+        let calls = [
+            default.as_ref().map(|value| quote!(.default(#value))),
+            schema::entity(planned),
+            default::placeholder(planned),
+        ];
+        let calls = quote!(#(#calls)*);
+        match default::conversion(planned) {
+            None => plain(model, &newtype.ty, Declared { default, calls }),
+            Some(conversion) => adapted(&context.impls, planned, newtype, &conversion, &calls),
+        }
+    });
+    let checks = default_checks(&context);
+    quote!(#(#impls)* #checks)
+}
+
+/// Generates the const checks that the newtype's default fits its wire type and its adapter.
+fn default_checks(context: &Context<'_>) -> TokenStream {
+    let checks = context.fields.iter().flat_map(|planned| {
+        let ty = planned.item("TYPE");
+        let default = default::in_schema(planned);
+        let schema = quote!(const { &__kafka::StructSchema::new("", &[const { __kafka::FieldSchema::new("", "", #ty).default(#default) }]) });
+        const_checks::defaults_of(context, &context.impls.with_static_lifetimes(schema))
+    });
+    const_checks::evaluated(checks)
+}
+
+/// Generates the impls of a newtype with an adapter. `calls` are builder calls on its `Methods`.
+fn adapted(
+    impls: &Impl,
+    planned: &FieldPlan<'_>,
+    newtype: &Newtype,
+    conversion: &TokenStream,
+    calls: &TokenStream,
+) -> TokenStream {
+    let (wrap, value) = match newtype.adapts_itself {
+        true => (quote!(::core::convert::identity), quote!(self)),
+        false => (quote!(Self), quote!(&self.0)),
+    };
+    let [ty, layout, decode, encode, from_default, is_default] =
+        ["TYPE", "LAYOUT", "decode_value", "encode_value", "from_default", "is_default"]
+            .map(|name| planned.item(name));
+    let codec = Codec {
+        ty,
+        inline: quote!(#[inline]),
+        decode: quote!(#conversion.decode_newtype(reader, #decode).map(#wrap)),
+        encode: quote!(#conversion.encode_newtype(#value, writer, #encode)),
+        is_default: (
+            quote!(default),
+            quote! {
+                match default {
+                    __kafka::DefaultValue::Unset => #conversion.is_default(#value),
+                    _ => #conversion.matches(#value, |__wire| #is_default(__wire, default)),
+                }
+            },
+        ),
+    };
+    let de = &impls.de;
+    let more = quote! {
+        const METHODS: __kafka::Methods<#de, Self> = __kafka::Methods::adapted(
+            #layout,
+            |default| #layout.allows(default, false) && #conversion.accepts(#from_default(default)),
+        ) #calls;
+        #[inline]
+        fn from_default(default: __kafka::DefaultValue) -> Self {
+            match default {
+                __kafka::DefaultValue::Unset => ::core::default::Default::default(),
+                _ => #wrap(#conversion.build(#from_default(default))),
+            }
+        }
+    };
+    let codec = codec.expand(impls, &[], more);
+    let default = codec::default(impls, &[], &quote!(#wrap(#conversion.absent())));
+    let wire = impls.with_lifetime(&planned.inner, "'__any");
+    // With the adapter's span, rustc reports a wrong adapter only once.
+    let bound = quote_spanned!(wire.span()=> for<'__any> #wire: __kafka::Nullable<'__any>);
+    let nullable = impls.with_de(quote!(__kafka::Nullable), &[bound], quote!());
+    quote!(#default #codec #nullable)
+}
+
+/// Generates the impls of a newtype without an adapter, which wraps `ty`.
+fn plain(model: &Model, ty: &Type, declared: Declared) -> TokenStream {
     let impls = &Impl::new(&model.ident, &model.generics, [ty]);
     let min_size = |own: &_| size_of_inner(own, &quote!(min_size));
-    let codec = wrapper::expand(impls, ty, &quote!(Self), |value| quote!(&#value.0), min_size);
+    let codec =
+        wrapper::expand(impls, ty, declared, &quote!(Self), |value| quote!(&#value.0), min_size);
     let nullable = match is_number(ty) {
         true => codec::never_null(impls, model.ident.span()),
         false => nullable(impls, ty),

@@ -59,9 +59,14 @@ fn field(context: &Context<'_>, planned: &FieldPlan<'_>) -> TokenStream {
         (context.shape.private_tags && field.tag.is_some()).then(|| quote!(.private_tag()));
     let ignorable = field.ignorable.then(|| quote!(.ignorable()));
     let map_key = field.map_key.then(|| quote!(.map_key()));
-    let entity = field.entity.map(|entity| {
-        let entity = format_ident!("{}", entity.variant());
-        quote!(.entity(__kafka::EntityType::#entity))
+    let entity = entity(planned);
+    let placeholder = default::placeholder(planned);
+    let inherits = planned.may_be_custom().then(|| {
+        let layout = layout(&context.impls, planned);
+        let is_generic_empty =
+            planned.is_generic && planned.has_tested_default() && !planned.has_default_value();
+        let check = is_generic_empty.then(|| quote!(.built_by_default(#layout.declared)));
+        quote!(.inherits(#layout.declared) #check)
     });
     let docs = docs(&field.docs);
     let ty = match planned.is_primitive() {
@@ -71,17 +76,36 @@ fn field(context: &Context<'_>, planned: &FieldPlan<'_>) -> TokenStream {
     quote! {
         __kafka::FieldSchema::new(#name, #schema_name, #ty)
             #versions #tagged #repeats_versions #nullable #flexible #default #make_default #holds #absence
-            #null_as_empty #private #ignorable #map_key #entity #docs
+            #null_as_empty #private #ignorable #map_key #entity #inherits #placeholder #docs
     }
+}
+
+/// Generates the builder call for the field's `entity`.
+pub(super) fn entity(planned: &FieldPlan<'_>) -> Option<TokenStream> {
+    let entity = format_ident!("{}", planned.field.entity?.variant());
+    Some(quote!(.entity(__kafka::EntityType::#entity)))
+}
+
+/// Generates the `WireLayout` of the field's type. Where possible, the expression compiles even if
+/// the type has no codec.
+pub(super) fn layout(impls: &Impl, planned: &FieldPlan<'_>) -> TokenStream {
+    let ty = &planned.field.inner;
+    match is_concrete(impls, ty) {
+        true => quote!(__kafka::Known::<#ty>::LAYOUT),
+        false => planned.item("LAYOUT"),
+    }
+}
+
+/// Whether the type uses no lifetime or generic parameter.
+fn is_concrete(impls: &Impl, ty: &Type) -> bool {
+    !impls.has_params(ty) && types::lifetimes(ty).is_some_and(|names| names.is_empty())
 }
 
 /// Generates the `FieldType` expression for a user-defined type. The expression compiles even if
 /// the type has no codec. Returns `None` for a built-in type, and for a type that uses a lifetime
 /// or generic parameter.
 pub(super) fn if_known(impls: &Impl, ty: &Type) -> Option<TokenStream> {
-    let is_plain = || types::lifetimes(ty).is_some_and(|names| names.is_empty());
-    (!types::is_known(ty) && !impls.has_params(ty) && is_plain())
-        .then(|| quote!(__kafka::Known::<#ty>::TYPE))
+    (!types::is_known(ty) && is_concrete(impls, ty)).then(|| quote!(__kafka::Known::<#ty>::TYPE))
 }
 
 /// The `FieldType` of a number or a bool.

@@ -4,9 +4,11 @@ use proc_macro2::TokenStream;
 use quote::quote;
 
 use super::codec::Codec;
-use super::context::Context;
+use super::context::{Context, FieldPlan};
+use super::presence::Presence;
 use super::{acyclic, decode, default, docs, encode, layout, message, schema, std_traits, tags};
 use crate::model::{Model, Struct};
+use crate::types::{Kind, classify};
 
 pub(super) fn expand(model: &Model, shape: &Struct) -> TokenStream {
     let context = &Context::new(model, shape);
@@ -32,7 +34,8 @@ pub(super) fn expand(model: &Model, shape: &Struct) -> TokenStream {
     let types = shape.fields.iter().map(|field| &field.inner);
     let acyclic = acyclic::expand(impls, shape.message.is_some(), types);
     let schema = schema::item(context);
-    quote!(#schema #default #codec #nullable #fields #std_traits #message #docs #acyclic)
+    let map_entry = map_entry(context);
+    quote!(#schema #default #codec #nullable #fields #std_traits #message #docs #acyclic #map_entry)
 }
 
 fn codec(context: &Context<'_>, bounds: &[TokenStream]) -> TokenStream {
@@ -45,6 +48,43 @@ fn codec(context: &Context<'_>, bounds: &[TokenStream]) -> TokenStream {
         encode: quote!(__kafka::encode_struct(self, writer)),
         is_default: (quote!(_), default::is_default(context)),
     };
-    let methods = quote!(const METHODS: __kafka::Methods<#de, Self> = __kafka::Methods::STRUCT;);
+    let boxes = context.fields.iter().filter_map(|planned| boxes(context, planned));
+    let methods =
+        quote!(const METHODS: __kafka::Methods<#de, Self> = __kafka::Methods::STRUCT #(#boxes)*;);
     codec.expand(&context.impls, bounds, methods)
+}
+
+/// Generates the builder call that counts the boxes that a field allocates even if it is absent.
+fn boxes(context: &Context<'_>, planned: &FieldPlan<'_>) -> Option<TokenStream> {
+    let field = planned.field;
+    (planned.may_be_custom() && matches!(classify(&field.inner), Kind::Box(_) | Kind::Other)).then(
+        || {
+            let layout = schema::layout(&context.impls, planned);
+            let is_built =
+                field.absence.is_none() && (!field.is_nullable || default::is_some(planned));
+            let is_inline = planned.positional == Presence::Always && !field.is_nullable;
+            quote!(.holding(#layout, #is_built, #is_inline))
+        },
+    )
+}
+
+/// Generates the conversions between a struct with `map_entry` and `(key, value)`.
+fn map_entry(context: &Context<'_>) -> Option<TokenStream> {
+    let [(key, key_type), (value, value_type)] = context.shape.map_entry.as_ref()?;
+    let impls = &context.impls;
+    let (entry, key_type, value_type) = (&impls.ty, impls.ty(key_type), impls.ty(value_type));
+    let pair = quote!((#key_type, #value_type));
+    let (params, predicates) = (&impls.params, &impls.predicates);
+    let de = impls.has_lifetimes().then_some(&impls.de).into_iter();
+    let params = quote!(<#(#de,)* #params>);
+    Some(quote! {
+        #[automatically_derived]
+        impl #params ::core::convert::From<#pair> for #entry where #predicates {
+            fn from(__pair: #pair) -> Self { Self { #key: __pair.0, #value: __pair.1 } }
+        }
+        #[automatically_derived]
+        impl #params ::core::convert::From<#entry> for #pair where #predicates {
+            fn from(__entry: #entry) -> Self { (__entry.#key, __entry.#value) }
+        }
+    })
 }

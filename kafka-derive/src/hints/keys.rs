@@ -183,13 +183,10 @@ pub(crate) fn misplaced_key(key: Key, place: Place) -> Vec<Fix> {
         Place::Enum if key == Key::Kind(Kind::Request) => return vec![Fix::Rename(Key::Requests)],
         Place::Field if key.belongs_on(Place::Struct) => "move it to the struct",
         Place::Struct if key.belongs_on(Place::Field) => "move it to a field",
-        // Do not suggest moving `with`: an adapter for the inner type cannot convert the wrapper.
-        Place::Newtype | Place::InnerField if key == Key::With => {
-            return vec![Fix::manual(
-                "make this type wrap the wire type directly, or replace its derive with an `Adapter` and add `with = …` to each field of this type",
-            )];
-        }
-        Place::Newtype | Place::InnerField | Place::Enum if key.belongs_on(Place::Field) => {
+        Place::NewtypeField if key.belongs_on(Place::Newtype) => "move it to the struct",
+        Place::Newtype | Place::NewtypeField | Place::InnerField | Place::Enum
+            if key.belongs_on(Place::Field) =>
+        {
             "move it to each field that holds this type"
         }
         Place::Skipped if key.belongs_on(Place::Field) => {

@@ -17,31 +17,41 @@ enum Instead {
     /// Replacement types to suggest. `T` stands for the original type's first argument.
     Types(&'static [&'static str]),
     Advice(&'static str),
+    /// How to write the type's ready adapter, and the replacement types as for `Types`.
+    Adapter(&'static str, &'static [&'static str]),
 }
 
-use Instead::{Advice, Types};
+use Instead::{Adapter, Advice, Types};
 
 const NOT_ON_THE_WIRE: &str = "is not a Kafka type";
 const IS_AN_ARRAY: &str = "is not supported, because Kafka's only collection type is the array";
 const FROM_SCHEMA: Instead = Advice(
     "use the type from the schema, or convert to it with `with = <adapter>`, or add `skip` if the field is not on the wire",
 );
+const AS_INT: &str = "`with = kafka_wire::AsInt<…>` with the schema's integer type";
+const AS_STRING: &str = "`with = kafka_wire::AsString`";
 const STRING: &str = "kafka_wire::KafkaString";
 const BYTES: &str = "kafka_wire::bytes::Bytes";
 const UUID: &str = "kafka_wire::uuid::Uuid";
 
 #[rustfmt::skip]
 const TYPES: &[Row] = &[
-    (&["usize", "isize"], 0..=0, "has a platform-dependent size", Types(&["i32", "i64"])),
-    (&["u8"], 0..=0, "is only supported in `Vec<u8>` and `&[u8]`", Types(&["i8", "bool"])),
-    (&["u64"], 0..=0, NOT_ON_THE_WIRE, Types(&["i64"])),
-    (&["u128", "i128", "f32", "char", "SystemTime", "Instant"], 0..=0, NOT_ON_THE_WIRE, FROM_SCHEMA),
+    (&["usize", "isize"], 0..=0, "has a platform-dependent size", Adapter(AS_INT, &["i32", "i64"])),
+    (&["u8"], 0..=0, "is only supported in `Vec<u8>` and `&[u8]`", Adapter(AS_INT, &["i8", "bool"])),
+    (&["u64"], 0..=0, NOT_ON_THE_WIRE, Adapter(AS_INT, &["i64"])),
+    (&["u128", "i128"], 0..=0, NOT_ON_THE_WIRE, Adapter(AS_INT, &[])),
+    (&["SystemTime"], 0..=0, NOT_ON_THE_WIRE, Adapter("`with = kafka_wire::EpochMillis` for int64 milliseconds", &[])),
+    (&["f32", "char", "Instant"], 0..=0, NOT_ON_THE_WIRE, FROM_SCHEMA),
     (&["str", "PathBuf", "OsString", "CString"], 0..=0, NOT_ON_THE_WIRE, Types(&[STRING])),
-    (&["IpAddr", "Ipv4Addr", "Ipv6Addr", "SocketAddr"], 0..=0, NOT_ON_THE_WIRE, FROM_SCHEMA),
+    (&["IpAddr", "Ipv4Addr", "Ipv6Addr", "SocketAddr", "SocketAddrV4", "SocketAddrV6"], 0..=0, NOT_ON_THE_WIRE,
+        Adapter(AS_STRING, &[])),
     (&["RequestFrame"], 0..=0, "is only valid in the fallback variant of a request enum", Types(&[BYTES])),
-    (&["HashMap", "BTreeMap", "IndexMap"], 2..=3, IS_AN_ARRAY,
+    (&["HashMap", "BTreeMap"], 2..=3, IS_AN_ARRAY,
+        Adapter("`with = kafka_wire::AsMap<…>` with a struct that has `map_entry`", &[])),
+    (&["HashSet", "BTreeSet"], 1..=2, IS_AN_ARRAY, Adapter("`with = kafka_wire::AsSet`", &["Vec<T>"])),
+    (&["IndexMap"], 2..=3, IS_AN_ARRAY,
         Advice("write a `Vec` of structs, and mark the key field with `map_key`")),
-    (&["HashSet", "BTreeSet", "IndexSet", "VecDeque", "LinkedList", "BinaryHeap"], 1..=2, IS_AN_ARRAY,
+    (&["IndexSet", "VecDeque", "LinkedList", "BinaryHeap"], 1..=2, IS_AN_ARRAY,
         Types(&["Vec<T>"])),
     (&["Arc", "Rc", "Cow", "Cell", "RefCell", "Mutex", "RwLock", "OnceCell", "OnceLock"], 1..=1, NOT_ON_THE_WIRE,
         Types(&["T"])),
@@ -65,7 +75,7 @@ pub(crate) fn unsupported_type(ty: &Type) -> Option<(&'static str, Vec<Fix>)> {
         false => format!("Vec<{}>", spelled(element)),
     };
     let fix = match bare(ty) {
-        Type::Path(path) if path.qself.is_none() => return by_name(library_type(&path.path)?),
+        Type::Path(path) if path.qself.is_none() => return by_name(library_type(&path.path)?, ""),
         Type::Path(_) | Type::Macro(_) | Type::Verbatim(_) => return None,
         Type::Slice(slice) => Fix::change_type(vec_or_bytes(&slice.elem)),
         Type::Array(array) => {
@@ -85,6 +95,17 @@ pub(crate) fn unsupported_type(ty: &Type) -> Option<(&'static str, Vec<Fix>)> {
     Some((NOT_ON_THE_WIRE, vec![fix]))
 }
 
+/// Same as [`unsupported_type`], for an array element.
+pub(crate) fn unsupported_element(ty: &Type) -> Option<(&'static str, Vec<Fix>)> {
+    match bare(ty) {
+        Type::Path(path) if path.qself.is_none() => by_name(
+            library_type(&path.path)?,
+            " (on a `Vec`, wrap the adapter in `kafka_wire::Each<…>`)",
+        ),
+        _ => unsupported_type(ty),
+    }
+}
+
 /// Returns the last segment of `path` if it may name a library type, which means that the path is
 /// unqualified or starts with `std`, `core`, `alloc` or `hashbrown`.
 fn library_type(path: &Path) -> Option<&PathSegment> {
@@ -93,7 +114,13 @@ fn library_type(path: &Path) -> Option<&PathSegment> {
     path.segments.last().filter(|_| path.segments.len() == 1 || is_library)
 }
 
-fn by_name(segment: &PathSegment) -> Option<(&'static str, Vec<Fix>)> {
+/// Suggests the adapter for a pointer to `pointee`, if that is `str`. `note` follows the suggestion.
+pub(crate) fn string_adapter(pointee: &Type, note: &str) -> Option<Fix> {
+    is_primitive(pointee, "str").then(|| Fix::manual(format!("add {AS_STRING}{note}")))
+}
+
+/// `note` follows the suggestion of an adapter.
+fn by_name(segment: &PathSegment, note: &str) -> Option<(&'static str, Vec<Fix>)> {
     let name = segment.ident.to_string();
     let (_, types) = arguments(segment);
     let change = |ty: &str| Fix::change_type(ty.to_owned());
@@ -101,15 +128,22 @@ fn by_name(segment: &PathSegment) -> Option<(&'static str, Vec<Fix>)> {
         |(names, count, ..): &&Row| names.contains(&&*name) && count.contains(&types.len());
     if let Some((.., problem, instead)) = TYPES.iter().find(is_row) {
         let argument = types.first().map(|ty| spelled(ty)).unwrap_or_default();
+        let replace = |ty: &&str| change(&ty.replace('T', &argument));
         let fixes = match instead {
             // `Arc<str>` and `Arc<[u8]>`
             Types(_) if !types.iter().all(|ty| is_sized(ty)) => {
-                unsupported_type(types.first()?).map(|(_, fixes)| fixes).unwrap_or_default()
+                let adapter =
+                    string_adapter(types.first()?, note).filter(|_| matches!(&*name, "Arc" | "Rc"));
+                let others =
+                    unsupported_type(types.first()?).into_iter().flat_map(|(_, fixes)| fixes);
+                adapter.into_iter().chain(others).collect()
             }
-            Types(replacements) => {
-                replacements.iter().map(|ty| change(&ty.replace('T', &argument))).collect()
-            }
+            Types(replacements) => replacements.iter().map(replace).collect(),
             Advice(suggestion) => vec![Fix::manual(*suggestion)],
+            Adapter(adapter, replacements) => [Fix::manual(format!("add {adapter}{note}"))]
+                .into_iter()
+                .chain(replacements.iter().map(replace))
+                .collect(),
         };
         return Some((problem, fixes));
     }

@@ -52,6 +52,13 @@ pub(super) fn check(
         check_tag_has_number(attrs, parent.next_tag, errors);
         check_rules(ident, attrs, &mut facts, parent, errors);
     })?;
+    // An invalid type hides whether `optional` is right at all.
+    if has_layers && attrs.is_well_formed {
+        errors.if_none(|errors| {
+            check_optional(attrs, &facts, parent, errors);
+            check_ignorable(attrs, &facts, parent, errors);
+        })?;
+    }
     if !attrs.is_well_formed || !has_layers {
         return None;
     }
@@ -148,6 +155,55 @@ fn check_default_spelling(attrs: &Attrs, facts: &mut facts::Field<'_>, errors: &
                 "a named constant can be the default only for an integer, an integer newtype or an enum",
             )
             .fix(Fix::manual("write the constant's value as a literal"));
+    }
+}
+
+/// Requires a `default` on an `optional` field that is inline in some version. `None` is sent as that
+/// value, and arrives as `Some`.
+fn check_optional(
+    attrs: &Attrs,
+    facts: &facts::Field<'_>,
+    parent: &Parent<'_>,
+    errors: &mut Diagnostics,
+) {
+    let Some(entry) = attrs.entry(Key::Optional).filter(|_| !attrs.has(Key::Default)) else {
+        return;
+    };
+    let Some(((versions, valid), tagged)) =
+        facts.versions.zip(parent.versions).zip(facts.tagged_in())
+    else {
+        return;
+    };
+    if !tagged.contains_range(versions.intersect(valid)) && !versions.intersect(valid).is_empty() {
+        errors
+            .report(
+                &entry.ident,
+                "an untagged `optional` field sends its default for `None`, but has no `default`",
+            )
+            .fix(hints::form(Key::NoneValue).when("in place of `optional`"))
+            .fix(Fix::manual(
+                "add `default = <value>` with the value to send, which decodes as `Some`",
+            ));
+    }
+}
+
+/// Rejects an `ignorable` field that is newer than its message, because it would always be dropped.
+/// A nested struct may be shared with a newer message.
+fn check_ignorable(
+    attrs: &Attrs,
+    facts: &facts::Field<'_>,
+    parent: &Parent<'_>,
+    errors: &mut Diagnostics,
+) {
+    let Some(entry) = attrs.entry(Key::Ignorable).filter(|_| parent.is_message) else { return };
+    let Some((versions, valid)) = facts.versions.zip(parent.versions) else { return };
+    if !versions.is_empty() && !valid.is_empty() && versions.min() > valid.max() {
+        let first = versions.min();
+        let widened = Versions::new(valid.min(), first);
+        errors
+            .report(&entry.ident, format!("this field starts in version {first}, but the message has versions {valid}, so its value is never sent"))
+            .fix(Fix::manual(format!("write `versions = \"{widened}\"` on the message if it has version {first}")))
+            .fix(Fix::Remove(Key::Ignorable).when("to make encoding such a value an error"));
     }
 }
 

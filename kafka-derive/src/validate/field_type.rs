@@ -39,7 +39,7 @@ pub(super) fn check_field_type(
     let is_plain = attrs.absence().is_none();
     let optional = is_plain.then(|| {
         Fix::Set(Key::Optional, String::new())
-            .when("if `None` means absent (an untagged field then encodes its default)")
+            .when("if `None` means absent (an untagged field also needs the `default` to send for `None`)")
     });
 
     match (kafka_type(inner).outer().filter(|ty| !ty.can_be_null()), classify(inner)) {
@@ -104,7 +104,10 @@ fn check_box(outer: &Type, inner: &Type, errors: &mut Diagnostics) {
         Kind::Other => hints::unsupported_type(inner).map(|(_, fixes)| fixes).unwrap_or_default(),
         _ => vec![Fix::change_type(spelled(inner))],
     };
-    errors.report(outer, "only a struct can be boxed").fixes(fixes);
+    errors
+        .report(outer, "only a struct can be boxed")
+        .fixes(hints::string_adapter(inner, ""))
+        .fixes(fixes);
 }
 
 fn check_array(array: &Type, element: &Type, errors: &mut Diagnostics) {
@@ -118,6 +121,10 @@ fn check_array(array: &Type, element: &Type, errors: &mut Diagnostics) {
                 format!("an `IntArray` holds {}, not `{}`", Int::list(), spelled(element)),
             )
             .fix(Fix::change_type(spelled(array).replacen("IntArray", "LazyArray", 1)));
+    } else if let (Kind::Other, Some((problem, fixes))) =
+        (classify(element), hints::unsupported_element(element))
+    {
+        errors.report(element, format!("`{}` {problem}", spelled(element))).fixes(fixes);
     } else {
         check_part(element, errors);
     }

@@ -30,6 +30,7 @@ fn describe_places(key: Key) -> String {
         Key::Fallback => "a variant".to_owned(),
         Key::Versions => "a struct, a field or a variant that holds a request".to_owned(),
         Key::Name => "a struct or a field".to_owned(),
+        Key::Default | Key::Entity | Key::With => "a named field or a tuple struct".to_owned(),
         Key::Crate => "a type".to_owned(),
         _ => key.places().take(1).map(|place| place.to_string()).collect(),
     }

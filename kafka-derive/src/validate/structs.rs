@@ -62,6 +62,8 @@ pub(super) fn check(
     let valid_fields = fields.iter().zip(names).filter_map(check_field).collect();
     check_tag_numbers(&fields, item, free, errors);
 
+    let map_entry = check_map_entry(item, fields.len(), errors);
+
     let shape = Struct {
         name: name.unwrap_or_else(|| item.syntax.ident.to_string()),
         versions: head.versions.unwrap_or(Versions::ALL),
@@ -74,8 +76,33 @@ pub(super) fn check(
             .collect(),
         private_tags: item.attrs.has(Key::PrivateTags),
         unknown_tagged_fields,
+        map_entry,
     };
     Body { role: head.role, shape: (head.role != Role::AnyMessage).then_some(Shape::Struct(shape)) }
+}
+
+/// Returns the key and the value of a struct with `map_entry`. A map could not keep any other field.
+fn check_map_entry(
+    item: &Item<'_>,
+    on_the_wire: usize,
+    errors: &mut Diagnostics,
+) -> Option<[(Ident, Type); 2]> {
+    let entry = item.attrs.entry(Key::MapEntry)?;
+    if let ([key, value], 2) = (item.fields.as_slice(), on_the_wire) {
+        return Some([
+            (key.ident?.clone(), key.ty.clone()),
+            (value.ident?.clone(), value.ty.clone()),
+        ]);
+    }
+    errors
+        .report(
+            &entry.ident,
+            "a map entry must have exactly two fields, the key and then the value",
+        )
+        .fix(Fix::Remove(Key::MapEntry).when(
+            "and implement `From` in both directions between this struct and `(key, value)`",
+        ));
+    None
 }
 
 /// Whether the field stores unknown tagged fields, as indicated by its attribute, type or name.

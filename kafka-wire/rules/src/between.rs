@@ -226,3 +226,28 @@ pub const fn no_common_version(
     let text = text.setting(Syntax::Attribute, Key::Versions, request.1);
     Some(text.push(" on `").push(response.0).push("`").mark(Part::Elsewhere))
 }
+
+/// Checks that the response has every version of the request. This is stricter than
+/// [`no_common_version`], which is all that Kafka's JSON schemas must satisfy.
+#[must_use]
+#[inline]
+pub const fn unanswered_versions(
+    request: (&str, VersionRange),
+    response: (&str, VersionRange),
+) -> Option<Text> {
+    let common = request.1.intersect(response.1);
+    if common.is_empty() {
+        return no_common_version(request, response);
+    }
+    if response.1.contains_range(request.1) {
+        return None;
+    }
+    let min = if request.1.min() < response.1.min() { request.1.min() } else { response.1.min() };
+    let max = if request.1.max() > response.1.max() { request.1.max() } else { response.1.max() };
+    let text = Text::new(request.0).push(" has versions ").range(request.1).push(", but ");
+    let text = text.push(response.0).push(" has ").range(response.1);
+    let text = text.push(", so some requests could not get a response").fix("write ");
+    let text = text.setting(Syntax::Attribute, Key::Versions, VersionRange::new(min, max));
+    let text = text.push(" on `").push(response.0).push("`").mark(Part::Elsewhere).or("write ");
+    Some(text.setting(Syntax::Attribute, Key::Versions, common).push(" if the response is right"))
+}

@@ -25,7 +25,7 @@ use encode::encoder;
 impl<'de, T: Codec<'de>> Codec<'de> for Vec<T> {
     const TYPE: FieldType = FieldType::Array(&T::TYPE);
     const METHODS: Methods<'de, Self> = Methods {
-        layout: WireLayout::array(T::FIXED == 0),
+        layout: WireLayout::array(T::FIXED == 0).of_elements(T::METHODS.layout),
         read_field: if T::IS_STRUCT { field_reader::read_array } else { field_reader::read_value },
         write_field: match (T::IS_STRUCT, T::FIXED) {
             (true, _) => field_writer::write_array,

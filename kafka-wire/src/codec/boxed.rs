@@ -4,16 +4,14 @@
 
 use alloc::boxed::Box;
 
-use super::{
-    Codec, FieldReader, FieldWriter, Methods, MethodsOf, Null, Nullable, Reader, WireLayout, Writer,
-};
+use super::{Codec, FieldReader, FieldWriter, Methods, MethodsOf, Null, Nullable, Reader, Writer};
 use crate::error::{DecodeError, EncodeError};
 use crate::schema::{DefaultValue, FieldType};
 
 impl<'de, T: Codec<'de>> Codec<'de> for Box<T> {
     const TYPE: FieldType = T::TYPE;
     const METHODS: Methods<'de, Self> = Methods {
-        layout: WireLayout { by_hand: T::BY_HAND, ..WireLayout::array(T::NESTED) },
+        layout: T::METHODS.layout.boxed(size_of::<T>()),
         read_field,
         write_field,
         decode_flexible,
@@ -28,7 +26,7 @@ impl<'de, T: Codec<'de>> Codec<'de> for Box<T> {
 
     #[inline(always)]
     fn decode(reader: &mut Reader<'de>) -> Result<Self, DecodeError> {
-        reader.reserve(size_of::<T>())?;
+        reader.reserve(T::MEMORY)?;
         T::decode(reader).map(Self::new)
     }
 
@@ -82,7 +80,7 @@ impl<'de, T: Nullable<'de>> Nullable<'de> for Box<T> {
         let mut value = None;
         T::read_nullable_field(&mut value, fields, index, null);
         if value.is_some() {
-            fields.boxed(size_of::<T>(), index);
+            fields.boxed(T::MEMORY, index);
         }
         *place = value.map(Self::new);
     }
@@ -108,10 +106,13 @@ impl<'de, T: Nullable<'de>> Nullable<'de> for Box<T> {
 
 /// Boxes a non-null value and charges the allocation against the memory limit.
 #[inline(always)]
-fn boxed<T>(value: Option<T>, reader: &mut Reader<'_>) -> Result<Option<Box<T>>, DecodeError> {
+fn boxed<'de, T: Codec<'de>>(
+    value: Option<T>,
+    reader: &mut Reader<'de>,
+) -> Result<Option<Box<T>>, DecodeError> {
     match value {
         Some(value) => {
-            reader.reserve(size_of::<T>())?;
+            reader.reserve(T::MEMORY)?;
             Ok(Some(Box::new(value)))
         }
         None => Ok(None),
@@ -120,7 +121,7 @@ fn boxed<T>(value: Option<T>, reader: &mut Reader<'_>) -> Result<Option<Box<T>>,
 
 #[inline(always)]
 fn read_field<'de, T: Codec<'de>>(value: &mut Box<T>, fields: &mut FieldReader<'de>, index: u16) {
-    fields.boxed(size_of::<T>(), index);
+    fields.boxed(T::MEMORY, index);
     T::READ_FIELD(value, fields, index);
 }
 
@@ -131,7 +132,7 @@ fn write_field<'de, T: Codec<'de>>(value: &Box<T>, fields: &mut FieldWriter, ind
 
 #[inline(always)]
 fn decode_flexible<'de, T: Codec<'de>>(reader: &mut Reader<'de>) -> Result<Box<T>, DecodeError> {
-    reader.reserve(size_of::<T>())?;
+    reader.reserve(T::MEMORY)?;
     T::DECODE_FLEXIBLE(reader).map(Box::new)
 }
 

@@ -3,12 +3,14 @@
 //! These fields have different Rust and wire types. Generated code passes closures that read or
 //! write the wire type, and this module converts between the two.
 
-use super::{FieldReader, FieldWriter, Reader, Writer};
+use super::{FieldReader, FieldWriter, Reader, WireLayout, Writer, wire_default};
 use crate::error::{DecodeError, DecodeErrorKind, EncodeError, EncodeErrorKind};
-use crate::schema::StructSchema;
+use crate::schema::{DefaultValue, FieldType, StructSchema};
 
-/// Why an adapter rejected a value.
-type Refusal = &'static str;
+mod adapted;
+mod steps;
+
+use steps::{Optional, Refusal, Same, Sentinel, Step, WireDefault, With, WithNullable};
 
 /// Converts a field between its wire type `W` and its Rust type, using the steps in `S`.
 #[derive(Debug)]
@@ -17,18 +19,22 @@ pub struct Conversion<W, S = Same> {
     step: S,
 }
 
-/// Functions that build and recognize a field's default wire value.
-#[derive(Debug)]
-pub struct WireDefault<W> {
-    make: fn() -> W,
-    test: fn(&W) -> bool,
-}
-
 impl<W> Conversion<W> {
     /// Creates the identity conversion.
     #[inline(always)]
     pub fn new(make: fn() -> W, test: fn(&W) -> bool) -> Self {
-        Self { default: WireDefault { make, test }, step: Same }
+        Self { default: WireDefault { make, test, rejected: None }, step: Same }
+    }
+
+    /// Prepares for a default that stands for `None`, on a type with this `layout`. A newtype with an
+    /// adapter may reject that value, which is then read and written without the type.
+    #[inline(always)]
+    #[must_use]
+    pub fn bypassing(mut self, layout: WireLayout, ty: FieldType, default: DefaultValue) -> Self {
+        if layout.is_adapted && !layout.allows(default, false) {
+            self.default.rejected = Some((ty, default));
+        }
+        self
     }
 
     /// Adds a step that converts with an adapter's functions. The functions are passed as values
@@ -40,8 +46,10 @@ impl<W> Conversion<W> {
         from_wire: fn(W) -> Result<T, Refusal>,
         to_wire: fn(&T) -> Result<W, Refusal>,
         placeholder: fn() -> T,
+        memory: fn(&W) -> usize,
     ) -> Conversion<W, With<W, T>> {
-        Conversion { default: self.default, step: With { from_wire, to_wire, placeholder } }
+        let step = With { from_wire, to_wire, placeholder, memory, encode: None };
+        Conversion { default: self.default, step }
     }
 }
 
@@ -53,8 +61,9 @@ impl<W> Conversion<Option<W>> {
         from_wire: fn(W) -> Result<T, Refusal>,
         to_wire: fn(&T) -> Result<W, Refusal>,
         placeholder: fn() -> T,
+        memory: fn(&W) -> usize,
     ) -> Conversion<Option<W>, WithNullable<W, T>> {
-        let step = WithNullable(With { from_wire, to_wire, placeholder });
+        let step = WithNullable(With { from_wire, to_wire, placeholder, memory, encode: None });
         Conversion { default: self.default, step }
     }
 }
@@ -86,10 +95,48 @@ impl<W, S: Step<W>> Conversion<W, S> {
         self.step.absent(&self.default)
     }
 
-    /// Whether `value` converts to the field's default wire value.
+    /// Whether the field's default converts to the Rust type.
+    #[inline(always)]
+    pub fn accepts_default(&self) -> bool {
+        self.step.take((self.default.make)(), &self.default).is_ok()
+    }
+
+    /// Whether `value` converts to the field's default wire value, or is what an absent field
+    /// decodes to.
     #[inline(always)]
     pub fn is_default(self, value: &S::Value) -> bool {
         self.step.lend(value, &self.default, self.default.test).unwrap_or(false)
+            || self.step.is_placeholder(value, &self.default)
+    }
+
+    /// Converts a decoded value, which started at `offset`, within the memory limit.
+    #[inline(always)]
+    fn convert(
+        &self,
+        wire: W,
+        reader: &mut Reader<'_>,
+        offset: usize,
+    ) -> Result<S::Value, DecodeError> {
+        reader.reserve(self.step.memory(&wire))?;
+        let value = self.step.take(wire, &self.default);
+        value.map_err(|reason| DecodeError::new(DecodeErrorKind::Conversion(reason), offset))
+    }
+
+    /// Consumes the next value if it is a default that `W` rejects. Returns whether it was.
+    #[inline(always)]
+    fn takes_rejected(&self, reader: &mut Reader<'_>) -> bool {
+        self.default.rejected.is_some_and(|(ty, default)| wire_default::take(ty, default, reader))
+    }
+
+    /// Writes `value` if it is a `None` whose encoding `W` rejects.
+    #[inline(always)]
+    fn put_rejected(
+        &self,
+        value: &S::Value,
+        writer: &mut Writer,
+    ) -> Option<Result<(), EncodeError>> {
+        let (ty, default) = self.default.rejected.filter(|_| S::is_none(value))?;
+        Some(wire_default::put(ty, default, writer))
     }
 
     /// Reads the wire value of field `index` with `read`, and stores the converted value in
@@ -102,17 +149,19 @@ impl<W, S: Step<W>> Conversion<W, S> {
         index: u16,
         read: impl FnOnce(&mut W, &mut FieldReader<'de>),
     ) {
+        if self.takes_rejected(&mut fields.reader) {
+            *place = self.absent();
+            return;
+        }
         let offset = fields.reader.offset();
         let mut wire = (self.default.make)();
         read(&mut wire, fields);
         if fields.has_failed() {
             return;
         }
-        match self.step.take(wire, &self.default) {
+        match self.convert(wire, &mut fields.reader, offset) {
             Ok(value) => *place = value,
-            Err(reason) => {
-                fields.fail(DecodeError::new(DecodeErrorKind::Conversion(reason), offset), index)
-            }
+            Err(error) => fields.fail(error, index),
         }
     }
 
@@ -125,6 +174,9 @@ impl<W, S: Step<W>> Conversion<W, S> {
         index: u16,
         write: impl FnOnce(&W, &mut FieldWriter),
     ) {
+        if let Some(written) = self.put_rejected(value, &mut fields.writer) {
+            return written.unwrap_or_else(|error| fields.fail(error, index));
+        }
         if let Err(reason) = self.step.lend(value, &self.default, |wire| write(wire, fields)) {
             fields.fail(EncodeError::new(EncodeErrorKind::Conversion(reason)), index);
         }
@@ -140,10 +192,12 @@ impl<W, S: Step<W>> Conversion<W, S> {
         index: u16,
         decode: impl FnOnce(&mut Reader<'de>) -> Result<W, DecodeError>,
     ) -> Result<S::Value, DecodeError> {
+        if self.takes_rejected(reader) {
+            return Ok(self.absent());
+        }
         let offset = reader.offset();
-        self.step.take(decode(reader)?, &self.default).map_err(|reason| {
-            DecodeError::new(DecodeErrorKind::Conversion(reason), offset).in_field(schema, index)
-        })
+        let wire = decode(reader)?;
+        self.convert(wire, reader, offset).map_err(|error| error.in_field(schema, index))
     }
 
     /// Converts and encodes field `index` of `schema` in the straight-line code for flexible
@@ -157,196 +211,11 @@ impl<W, S: Step<W>> Conversion<W, S> {
         index: u16,
         encode: impl FnOnce(&W, &mut Writer) -> Result<(), EncodeError>,
     ) -> Result<(), EncodeError> {
+        if let Some(written) = self.put_rejected(value, writer) {
+            return written.map_err(|error| error.in_field(schema, index));
+        }
         self.step.lend(value, &self.default, |wire| encode(wire, writer)).unwrap_or_else(|reason| {
             Err(EncodeError::new(EncodeErrorKind::Conversion(reason)).in_field(schema, index))
         })
-    }
-}
-
-/// A composable two-way conversion between the wire type `W` and a Rust type.
-pub trait Step<W> {
-    /// The Rust type that this step produces.
-    type Value;
-
-    /// Returns the Rust value for a field that is absent from the encoded message.
-    fn absent(&self, default: &WireDefault<W>) -> Self::Value;
-
-    /// Converts a decoded value.
-    fn take(&self, wire: W, default: &WireDefault<W>) -> Result<Self::Value, Refusal>;
-
-    /// Converts `value` to its wire value and passes that to the callback `to`.
-    fn lend<R>(
-        &self,
-        value: &Self::Value,
-        default: &WireDefault<W>,
-        to: impl FnOnce(&W) -> R,
-    ) -> Result<R, Refusal>;
-}
-
-/// The identity step: the Rust type is the wire type.
-#[derive(Debug)]
-pub struct Same;
-
-impl<W> Step<W> for Same {
-    type Value = W;
-
-    #[inline(always)]
-    fn absent(&self, default: &WireDefault<W>) -> W {
-        (default.make)()
-    }
-
-    #[inline(always)]
-    fn take(&self, wire: W, _: &WireDefault<W>) -> Result<W, Refusal> {
-        Ok(wire)
-    }
-
-    #[inline(always)]
-    fn lend<R>(
-        &self,
-        value: &W,
-        _: &WireDefault<W>,
-        to: impl FnOnce(&W) -> R,
-    ) -> Result<R, Refusal> {
-        Ok(to(value))
-    }
-}
-
-/// The step for the `with` attribute: converts between `W` and `T` using an adapter's functions.
-#[derive(Debug)]
-pub struct With<W, T> {
-    from_wire: fn(W) -> Result<T, Refusal>,
-    to_wire: fn(&T) -> Result<W, Refusal>,
-    placeholder: fn() -> T,
-}
-
-impl<W, T> With<W, T> {
-    #[inline(always)]
-    fn or_placeholder(&self, default: W) -> T {
-        (self.from_wire)(default).unwrap_or_else(|_| (self.placeholder)())
-    }
-}
-
-impl<W, T> Step<W> for With<W, T> {
-    type Value = T;
-
-    #[inline(always)]
-    fn absent(&self, default: &WireDefault<W>) -> T {
-        self.or_placeholder((default.make)())
-    }
-
-    #[inline(always)]
-    fn take(&self, wire: W, _: &WireDefault<W>) -> Result<T, Refusal> {
-        (self.from_wire)(wire)
-    }
-
-    #[inline(always)]
-    fn lend<R>(
-        &self,
-        value: &T,
-        _: &WireDefault<W>,
-        to: impl FnOnce(&W) -> R,
-    ) -> Result<R, Refusal> {
-        Ok(to(&(self.to_wire)(value)?))
-    }
-}
-
-/// The step for the `with` attribute on a nullable field. Null maps to `None`.
-#[derive(Debug)]
-pub struct WithNullable<W, T>(With<W, T>);
-
-impl<W, T> Step<Option<W>> for WithNullable<W, T> {
-    type Value = Option<T>;
-
-    #[inline(always)]
-    fn absent(&self, default: &WireDefault<Option<W>>) -> Option<T> {
-        (default.make)().map(|wire| self.0.or_placeholder(wire))
-    }
-
-    #[inline(always)]
-    fn take(&self, wire: Option<W>, _: &WireDefault<Option<W>>) -> Result<Option<T>, Refusal> {
-        wire.map(self.0.from_wire).transpose()
-    }
-
-    #[inline(always)]
-    fn lend<R>(
-        &self,
-        value: &Option<T>,
-        _: &WireDefault<Option<W>>,
-        to: impl FnOnce(&Option<W>) -> R,
-    ) -> Result<R, Refusal> {
-        Ok(to(&value.as_ref().map(self.0.to_wire).transpose()?))
-    }
-}
-
-/// The step for the `optional` attribute: wraps `S` and maps an absent field to `None`.
-#[derive(Debug)]
-pub struct Optional<S>(S);
-
-impl<W, S: Step<W>> Step<W> for Optional<S> {
-    type Value = Option<S::Value>;
-
-    #[inline(always)]
-    fn absent(&self, _: &WireDefault<W>) -> Self::Value {
-        None
-    }
-
-    #[inline(always)]
-    fn take(&self, wire: W, default: &WireDefault<W>) -> Result<Self::Value, Refusal> {
-        let is_default = (default.test)(&wire);
-        match self.0.take(wire, default) {
-            // `None` is written as the default, so the default must decode even if the adapter
-            // rejects it.
-            Err(_) if is_default => Ok(None),
-            result => result.map(Some),
-        }
-    }
-
-    #[inline(always)]
-    fn lend<R>(
-        &self,
-        value: &Self::Value,
-        default: &WireDefault<W>,
-        to: impl FnOnce(&W) -> R,
-    ) -> Result<R, Refusal> {
-        match value {
-            Some(value) => self.0.lend(value, default, to),
-            None => Ok(to(&(default.make)())),
-        }
-    }
-}
-
-/// The step for the `none` attribute: maps the sentinel value to `None`, and passes all other
-/// values to `S`.
-#[derive(Debug)]
-pub struct Sentinel<S>(S);
-
-impl<W, S: Step<W>> Step<W> for Sentinel<S> {
-    type Value = Option<S::Value>;
-
-    #[inline(always)]
-    fn absent(&self, _: &WireDefault<W>) -> Self::Value {
-        None
-    }
-
-    #[inline(always)]
-    fn take(&self, wire: W, default: &WireDefault<W>) -> Result<Self::Value, Refusal> {
-        match (default.test)(&wire) {
-            true => Ok(None),
-            false => self.0.take(wire, default).map(Some),
-        }
-    }
-
-    #[inline(always)]
-    fn lend<R>(
-        &self,
-        value: &Self::Value,
-        default: &WireDefault<W>,
-        to: impl FnOnce(&W) -> R,
-    ) -> Result<R, Refusal> {
-        let Some(value) = value else { return Ok(to(&(default.make)())) };
-        self.0.lend(value, default, |wire| match (default.test)(wire) {
-            true => Err("`Some` contains the value reserved for `None`"),
-            false => Ok(to(wire)),
-        })?
     }
 }

@@ -1,5 +1,7 @@
 //! Compile-time information about a type's wire layout.
 
+use crate::schema::{Declared, DefaultValue};
+
 /// Maximum element size for the fixed-size array fast path, in bytes, excluding the tag count.
 /// `runs.rs` has a function for each size.
 const MOST: usize = 64;
@@ -29,11 +31,22 @@ pub struct WireLayout {
     /// codec may change the reader's or writer's version, so the caller must restore the version
     /// afterwards.
     pub(super) by_hand: bool,
+    /// Whether this is a newtype with an adapter, which rejects some wire values.
+    pub(super) is_adapted: bool,
+    /// Tests whether the type can build and recognize a default. `None` if it always can.
+    pub(super) builds: Option<fn(DefaultValue) -> bool>,
+    /// The bytes that the type's default value allocates for boxes.
+    pub(super) default_memory: usize,
+    /// The bytes that a decoded value may have allocated for absent boxes. The array or box that
+    /// holds the value charges them against the memory limit.
+    pub(super) absent_memory: usize,
+    /// What the type adds to the schema of each field that holds it.
+    pub declared: Declared,
 }
 
 impl WireLayout {
     /// The layout of a type with no fast path.
-    pub(super) const VALUE: Self = Self {
+    pub(crate) const VALUE: Self = Self {
         width: 0,
         fixed: 0,
         fixed_from: i16::MIN,
@@ -42,6 +55,11 @@ impl WireLayout {
         leaves_tags: false,
         nested: false,
         by_hand: false,
+        is_adapted: false,
+        builds: None,
+        default_memory: 0,
+        absent_memory: 0,
+        declared: Declared::NOTHING,
     };
 
     /// The layout of a struct that is always read and written field by field.
@@ -55,6 +73,18 @@ impl WireLayout {
     /// The layout of an array. `nested` says whether it needs a dedicated loop.
     pub(super) const fn array(nested: bool) -> Self {
         Self { nested, ..Self::VALUE }
+    }
+
+    /// Takes over what the array's `element` type declares about its values.
+    pub(super) const fn of_elements(mut self, element: Self) -> Self {
+        self.declared = element.declared.for_array();
+        self
+    }
+
+    /// The layout of a `Box` that holds `size` bytes with this layout.
+    pub(super) const fn boxed(self, size: usize) -> Self {
+        let default_memory = size + self.default_memory;
+        Self { width: 0, fixed: 0, default_memory, absent_memory: 0, ..self.wrapped() }
     }
 
     /// The layout of a struct with straight-line code. `nested` says whether it contains an array
@@ -80,8 +110,25 @@ impl WireLayout {
         Self { fixed, fixed_from: from, ..self }
     }
 
+    /// Undoes [`block`](Self::block) if a tagged `field` has a default that must be tested at run
+    /// time, because reading a block cannot fail.
+    #[must_use]
+    pub const fn unless_tested(self, field: Self) -> Self {
+        if field.builds.is_some() { Self { fixed: 0, ..self } } else { self }
+    }
+
     /// The layout of a newtype or enum that wraps a type with this layout.
-    pub(super) const fn wrapped(self) -> Self {
-        Self { nested: self.nested, by_hand: self.by_hand, ..Self::number(self.width) }
+    pub(super) const fn wrapped(mut self) -> Self {
+        (self.fixed, self.fixed_from) = (self.width, i16::MIN);
+        (self.is_struct, self.straight, self.leaves_tags) = (false, false, false);
+        self
+    }
+
+    /// Whether a field of this type can have `default`. If the default `stands_for_none`, an adapter
+    /// does not have to accept it.
+    #[must_use]
+    #[inline(always)]
+    pub fn allows(self, default: DefaultValue, stands_for_none: bool) -> bool {
+        self.is_adapted && stands_for_none || self.builds.is_none_or(|builds| builds(default))
     }
 }

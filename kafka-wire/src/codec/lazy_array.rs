@@ -200,8 +200,10 @@ impl<'a, T: LazyElement<'a> + Clone + fmt::Debug> fmt::Debug for LazyArray<'a, T
 
 impl<'de, T: Codec<'de>> Codec<'de> for LazyArray<'de, T> {
     const TYPE: FieldType = FieldType::Array(&T::TYPE);
-    const METHODS: Methods<'de, Self> =
-        Methods { layout: WireLayout::array(true), ..Methods::VALUE };
+    const METHODS: Methods<'de, Self> = Methods {
+        layout: WireLayout::array(true).of_elements(T::METHODS.layout),
+        ..Methods::VALUE
+    };
 
     fn min_size(_: i16, flexible: bool) -> usize {
         if flexible { 1 } else { 4 }

@@ -3,7 +3,7 @@
 
 use alloc::vec::Vec;
 
-use super::{Codec, Writer};
+use super::{Codec, wire_default};
 use crate::schema::{DefaultValue, FieldSchema};
 
 #[doc(hidden)]
@@ -13,7 +13,8 @@ impl FieldSchema {
     #[must_use]
     #[inline]
     pub const fn made_by<'de, T: Codec<'de>>(self) -> Self {
-        self.made_as(bytes_of_default::<T>)
+        // A newtype's adapter may reject a `none` value, which then bypasses the newtype.
+        if T::METHODS.layout.is_adapted { self } else { self.made_as(bytes_of_default::<T>) }
     }
 }
 
@@ -22,10 +23,5 @@ pub(crate) fn bytes_of_default<'de, T: Codec<'de>>(
     default: DefaultValue,
     version: i16,
 ) -> Option<Vec<u8>> {
-    let mut bytes = Vec::new();
-    let written = Writer::append(&mut bytes, |writer| {
-        writer.set_version(version, false);
-        T::from_default(default).encode(writer)
-    });
-    written.ok().map(|()| bytes)
+    wire_default::encoded(version, false, |writer| T::from_default(default).encode(writer))
 }

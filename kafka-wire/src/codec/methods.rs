@@ -6,10 +6,11 @@
 
 use super::{
     Block, BlockMut, Codec, FieldReader, FieldWriter, Reader, Struct, WireLayout, Writer,
-    field_reader, field_writer,
+    field_reader, field_writer, wire_default,
 };
 use crate::codec::field_reader::NO_FIELD;
 use crate::error::{DecodeError, EncodeError};
+use crate::schema::{DefaultValue, EncodePlaceholder, EntityType, Placeholder, Variants};
 
 type Decode<'de, T> = fn(&mut Reader<'de>) -> Result<T, DecodeError>;
 type Encode<T> = fn(&T, &mut Writer) -> Result<(), EncodeError>;
@@ -68,8 +69,19 @@ impl<'de, T: Codec<'de>> Methods<'de, T> {
     };
 
     /// The method table for a hand-written codec.
-    pub(super) const BY_HAND: Self =
-        Self { layout: WireLayout { by_hand: true, ..WireLayout::VALUE }, ..Self::VALUE };
+    pub(super) const BY_HAND: Self = {
+        let builds: fn(DefaultValue) -> bool = wire_default::is_built_by_hand::<T>;
+        let layout = WireLayout { by_hand: true, builds: Some(builds), ..WireLayout::VALUE };
+        Self { layout, ..Self::VALUE }
+    };
+
+    /// Creates the method table for a newtype with an adapter, given the layout of its `wire` type.
+    /// `builds` tests whether the adapter accepts a default.
+    #[must_use]
+    pub const fn adapted(wire: WireLayout, builds: fn(DefaultValue) -> bool) -> Self {
+        let layout = WireLayout { width: 0, is_adapted: true, builds: Some(builds), ..wire };
+        Self { layout: layout.wrapped(), ..Self::VALUE }
+    }
 
     /// Creates the method table for a number, or for a wrapper around a type with `layout`.
     /// `from_block` and `to_block` are used only for fixed-width types.
@@ -80,6 +92,49 @@ impl<'de, T: Codec<'de>> Methods<'de, T> {
         to_block: fn(&T, &mut BlockMut<'_>),
     ) -> Self {
         Self { layout: layout.wrapped(), from_block, to_block, ..Self::VALUE }
+    }
+}
+
+/// Builder methods that record what the derive knows about a type.
+impl<T> Methods<'_, T> {
+    /// Sets a newtype's `default`.
+    #[must_use]
+    pub const fn default(mut self, default: DefaultValue) -> Self {
+        self.layout.declared.default = default;
+        self.layout.declared.placeholder = Placeholder(None);
+        self
+    }
+
+    /// Sets a newtype's `entity`.
+    #[must_use]
+    pub const fn entity(mut self, entity: EntityType) -> Self {
+        self.layout.declared.entity = Some(entity);
+        self
+    }
+
+    /// Sets the placeholder of a newtype's adapter.
+    #[must_use]
+    pub const fn placeholder(mut self, encode: EncodePlaceholder) -> Self {
+        self.layout.declared.placeholder = Placeholder(Some(encode));
+        self
+    }
+
+    /// Sets the variants of an integer enum.
+    #[must_use]
+    pub const fn variants(mut self, variants: Variants) -> Self {
+        self.layout.declared.variants = variants;
+        self
+    }
+
+    /// Counts the boxes of a struct's `field`. The field `is_built` unless its default is `None`,
+    /// and `is_inline` if every version decodes it.
+    #[must_use]
+    pub const fn holding(mut self, field: WireLayout, is_built: bool, is_inline: bool) -> Self {
+        let default = if is_built { field.default_memory } else { 0 };
+        let keeps_default = !is_inline && default > field.absent_memory;
+        self.layout.default_memory += default;
+        self.layout.absent_memory += if keeps_default { default } else { field.absent_memory };
+        self
     }
 }
 
@@ -131,6 +186,8 @@ pub(crate) trait MethodsOf<'de>: Codec<'de> {
     const LEAVES_TAGS: bool = Self::METHODS.layout.leaves_tags;
     const NESTED: bool = Self::METHODS.layout.nested;
     const BY_HAND: bool = Self::METHODS.layout.by_hand;
+    /// The bytes to charge against the memory limit for a value in an array or box.
+    const MEMORY: usize = size_of::<Self>() + Self::METHODS.layout.absent_memory;
     const READ_FIELD: fn(&mut Self, &mut FieldReader<'de>, u16) = Self::METHODS.read_field;
     const WRITE_FIELD: fn(&Self, &mut FieldWriter, u16) = Self::METHODS.write_field;
     const READ_FIELDS: fn(&mut Self, &mut FieldReader<'de>) = Self::METHODS.read_fields;

@@ -104,7 +104,7 @@ macro_rules! misplaced {
 
 mod libraries;
 
-pub use libraries::{ArrayOfStructs, Milliseconds, OnTheWire, StructOfFields};
+pub use libraries::{ArrayOfStructs, Milliseconds, NeedsAdapter, OnTheWire, StructOfFields};
 
 const MISPLACED: &str = "type is not valid in this position";
 
@@ -116,7 +116,7 @@ misplaced! {
 /// Never implemented. Reports that a number cannot be null.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
-    message = "`{T}` is never null in Kafka's protocol; add `#[kafka(none = <value>)]` with the wire value that peers send for `None`, or `#[kafka(optional)]` if `None` means absent (an untagged field then encodes its default), or remove the `Option`",
+    message = "`{T}` is never null in Kafka's protocol; add `#[kafka(none = <value>)]` with the wire value that peers send for `None`, or `#[kafka(optional)]` if `None` means absent (an untagged field also needs the `default` to send for `None`), or remove the `Option`",
     label = "never null",
     note = "also remove `nullable` and `default = null`; if this is a type parameter, use a different type argument"
 )]

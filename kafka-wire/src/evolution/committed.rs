@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 
 use super::accepted::Accepted;
 use super::difference::{Difference, Level};
+use super::enums::add_variants;
 use super::set::compare_all;
 use crate::inspect::{exported_names, schema_json};
 use crate::schema::MessageSchema;
@@ -24,9 +25,13 @@ const ACCEPTED: &str = "accepted.txt";
 /// line with a reason to `accepted.txt` in that directory; the panic message shows the line to add.
 /// The schema files are rewritten only if every breaking change has been accepted.
 ///
+/// Between releases, `KAFKA_SCHEMAS=add cargo test` saves only what the directory lacks: new
+/// messages, and the numbers of enums that a saved schema does not list. Unreleased versions of the
+/// other messages can then still change.
+///
 /// # Panics
-/// If a change breaks wire compatibility, or if a schema is not committed. The message explains how
-/// to proceed.
+/// If a change breaks wire compatibility, or if a schema or an enum's numbers are not committed.
+/// The message explains how to proceed.
 #[track_caller]
 pub fn assert_compatible(directory: impl AsRef<Path>, schemas: &[&'static MessageSchema]) {
     if let Err(text) = check_committed(directory, schemas, Level::Wire) {
@@ -44,14 +49,24 @@ pub fn check_committed(
     schemas: &[&'static MessageSchema],
     level: Level,
 ) -> Result<(), String> {
-    let write = match env::var(VARIABLE) {
-        Ok(value) if value == "write" => true,
-        Ok(value) => {
-            return Err(format!("{VARIABLE} is {value:?}; the only valid value is `write`"));
-        }
-        Err(_) => false,
+    let mode = match env::var(VARIABLE).as_deref() {
+        Ok("write") => Mode::Write,
+        Ok("add") => Mode::Add,
+        Ok(value) => return Err(format!("{VARIABLE} is {value:?}; expected `write` or `add`")),
+        Err(_) => Mode::Check,
     };
-    Committed { folder: directory.as_ref(), schemas, level }.run(write)
+    Committed { folder: directory.as_ref(), schemas, level }.run(mode)
+}
+
+/// What to save if no change breaks compatibility.
+#[derive(Clone, Copy, PartialEq)]
+enum Mode {
+    /// Nothing.
+    Check,
+    /// Only what the directory lacks.
+    Add,
+    /// All current schemas.
+    Write,
 }
 
 struct Committed<'c> {
@@ -61,14 +76,12 @@ struct Committed<'c> {
 }
 
 impl Committed<'_> {
-    fn run(&self, write: bool) -> Result<(), String> {
+    fn run(&self, mode: Mode) -> Result<(), String> {
         self.distinct()?;
         let old = self.committed()?;
         // The committed files number structs that have the same name.
         let as_exported = |schema| OwnedMessage::with_struct_names(schema, &exported_names(schema));
         let new: Vec<OwnedMessage> = self.schemas.iter().copied().map(as_exported).collect();
-        let missing =
-            new.iter().find(|message| !old.iter().any(|old| old.name() == message.name()));
         let accepted = self.accepted()?;
         let mut differences = compare_all(&old, &new);
         differences.retain(|difference| difference.is_violation(self.level));
@@ -77,15 +90,18 @@ impl Committed<'_> {
         if !open.is_empty() {
             return Err(self.violations(&open));
         }
-        if write {
+        if mode == Mode::Write {
             return self.write(&old).map_err(|error| error.to_string());
         }
-        if let Some(missing) = missing {
-            let path = self.path(missing.name());
-            let path = path.display();
-            return Err(format!(
-                "{path} is missing; to create it, run: {VARIABLE}=write cargo test"
-            ));
+        for (schema, new) in self.schemas.iter().zip(&new) {
+            let Some((problem, json)) = unsaved(schema, new, &old) else { continue };
+            let path = self.path(schema.name());
+            if mode == Mode::Check {
+                let path = path.display();
+                return Err(format!("{path} {problem}, run: {VARIABLE}=add cargo test"));
+            }
+            let saved = fs::create_dir_all(self.folder).and_then(|()| fs::write(&path, json));
+            saved.map_err(|error| format!("{}: {error}", path.display()))?;
         }
         if let Some(line) = accepted.unused(&differences).next() {
             let path = self.folder.join(ACCEPTED);
@@ -168,6 +184,22 @@ impl Committed<'_> {
     }
 }
 
+/// If the `saved` schemas lack all or part of a message, says what, and returns its completed file.
+fn unsaved(
+    schema: &MessageSchema,
+    new: &OwnedMessage,
+    saved: &[OwnedMessage],
+) -> Option<(&'static str, String)> {
+    let Some(old) = saved.iter().find(|old| old.name() == new.name()) else {
+        return Some(("is missing; to create it", schema_json(schema)));
+    };
+    let mut completed = old.clone();
+    let has_added =
+        add_variants(&mut completed.root, &new.root, old.versions.intersect(new.versions));
+    let problem = "does not list the numbers of its enums, so they are unchecked; if they are still the released numbers";
+    has_added.then(|| (problem, schema_json(completed.leak())))
+}
+
 fn lines(indent: &str, lines: impl Iterator<Item = String>) -> String {
     let lines: Vec<String> = lines.map(|line| format!("{indent}{line}")).collect();
     lines.join("\n")
@@ -224,7 +256,11 @@ mod tests {
     }
 
     fn run(directory: &Path, schema: &'static MessageSchema, write: bool) -> Result<(), String> {
-        Committed { folder: directory, schemas: &[schema], level: Level::Wire }.run(write)
+        Committed { folder: directory, schemas: &[schema], level: Level::Wire }.run(if write {
+            Mode::Write
+        } else {
+            Mode::Check
+        })
     }
 
     fn accept(directory: &Path, line: &str) {
@@ -236,7 +272,7 @@ mod tests {
         let directory = temp_directory("held");
         let path = directory.join("Point.json");
         let missing = format!(
-            "{} is missing; to create it, run: KAFKA_SCHEMAS=write cargo test",
+            "{} is missing; to create it, run: KAFKA_SCHEMAS=add cargo test",
             path.display()
         );
         assert_eq!(run(&directory, released::Point::SCHEMA, false), Err(missing));
@@ -279,13 +315,57 @@ mod tests {
         let directory = temp_directory("gone");
         assert_eq!(run(&directory, released::Point::SCHEMA, true), Ok(()));
         let none = Committed { folder: &directory, schemas: &[], level: Level::Wire };
-        let text = none.run(false).expect_err("peers still send it");
+        let text = none.run(Mode::Check).expect_err("peers still send it");
         assert!(
             text.contains("Point, versions 0-1: was removed; breaks programs with the new schema")
         );
         accept(&directory, "Point message-gone 0-1: never released\n");
-        assert_eq!(none.run(true), Ok(()));
+        assert_eq!(none.run(Mode::Write), Ok(()));
         assert!(!directory.join("Point.json").exists());
+        fs::remove_dir_all(directory).expect("the folder is there");
+    }
+
+    #[test]
+    fn add_mode_saves_a_new_message_without_freezing_the_others() {
+        #[derive(KafkaMessage)]
+        #[kafka(data, versions = "0", flexible = "none")]
+        struct Line;
+
+        let directory = temp_directory("add");
+        assert_eq!(run(&directory, released::Point::SCHEMA, true), Ok(()));
+        let schemas = [next::Point::SCHEMA, Line::SCHEMA];
+        let both = Committed { folder: &directory, schemas: &schemas, level: Level::Wire };
+        assert!(both.run(Mode::Check).is_err_and(|text| text.ends_with("=add cargo test")));
+        assert_eq!(both.run(Mode::Add), Ok(()));
+        assert_eq!(both.run(Mode::Check), Ok(()));
+        let point = fs::read_to_string(directory.join("Point.json")).ok();
+        assert_eq!(point, Some(schema_json(released::Point::SCHEMA)));
+        fs::remove_dir_all(directory).expect("the folder is there");
+    }
+
+    #[test]
+    fn saved_schema_without_enum_numbers_fails_until_they_are_added() {
+        let point = |versions: &str, about: &str| {
+            let json = format!(
+                r#"{{"type": "data", "name": "Point", "validVersions": "{versions}", "flexibleVersions": "none",
+                "fields": [{{"name": "Kind", "type": "int8", "versions": "0+", "about": "The kind. {about}"}}]}}"#
+            );
+            OwnedMessage::parse(&json).expect("a schema").leak()
+        };
+        let numbers = "Enum values: Keep = 0, Delete = 1.";
+        let directory = temp_directory("enums");
+        assert_eq!(run(&directory, point("0", ""), true), Ok(()));
+
+        let next =
+            Committed { folder: &directory, schemas: &[point("0-1", numbers)], level: Level::Wire };
+        assert!(next.run(Mode::Check).is_err_and(|text| text.contains("numbers of its enums")));
+        assert_eq!(next.run(Mode::Add), Ok(()));
+        assert_eq!(next.run(Mode::Check), Ok(()));
+        let saved = fs::read_to_string(directory.join("Point.json")).ok();
+        assert_eq!(saved, Some(schema_json(point("0", numbers))));
+
+        let swapped = point("0", "Enum values: Delete = 0, Keep = 1.");
+        assert!(run(&directory, swapped, false).is_err_and(|text| text.contains("[enum-number]")));
         fs::remove_dir_all(directory).expect("the folder is there");
     }
 
@@ -294,6 +374,6 @@ mod tests {
         let schemas = [released::Point::SCHEMA, next::Point::SCHEMA];
         let both = Committed { folder: Path::new("none"), schemas: &schemas, level: Level::Wire };
         let text = String::from("two schemas are called Point; put them in separate directories");
-        assert_eq!(both.run(false), Err(text));
+        assert_eq!(both.run(Mode::Check), Err(text));
     }
 }

@@ -148,6 +148,12 @@ rules! {
     MapKey = "map-key",
     /// A field's entity type changed.
     EntityType = "entity-type",
+    /// A variant of an integer enum was removed, or its number changed.
+    EnumNumber = "enum-number",
+    /// A variant was added to an integer enum.
+    VariantNew = "variant-new",
+    /// Only one of the schemas lists the variants of a field's enum.
+    EnumUnchecked = "enum-unchecked",
 }
 
 impl Rule {

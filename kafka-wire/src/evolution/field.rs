@@ -36,6 +36,7 @@ impl Comparison<'_> {
         self.nullability(old, new, both, place);
         self.length(old, new, both, place);
         self.default(old, new, versions, place);
+        self.variants(old, new, both, place);
         self.notes(old, new, both, place);
         if let (Some(old_struct), Some(new_struct)) = (old.ty.nested(), new.ty.nested()) {
             if old_struct.name != new_struct.name {
@@ -138,9 +139,8 @@ impl Comparison<'_> {
                 let text = "can be null now, so it gains a byte that marks presence";
                 self.wire(Rule::Nullability, place, run, Affected::Both, text.into());
             } else {
-                let text =
-                    "can be null now; do not send null until all readers have the new schema";
-                self.nullable_now(old_nullable, run, text, place);
+                let text = "can be null now, which readers with the old schema reject";
+                self.wire(Rule::NullableNow, place, run, Affected::Old, text.into());
             }
         }
         if !is_found && old_nullable.is_empty() != new_nullable.is_empty() {
@@ -148,22 +148,9 @@ impl Comparison<'_> {
                 true => "is no longer nullable in any version",
                 false => "can be null in newer versions",
             };
-            self.nullable_now(old_nullable, new_nullable, text, place);
+            // The field gains or loses its `Option`.
+            self.push(Some(Level::Source), Rule::NullableNow, place, new_nullable, text.into());
         }
-    }
-
-    /// Records a wire-compatible nullability change. It breaks source code only if the field gains
-    /// or loses its `Option`.
-    fn nullable_now(
-        &mut self,
-        old_nullable: VersionRange,
-        run: VersionRange,
-        text: &str,
-        place: &str,
-    ) {
-        let is_option_now = old_nullable.is_empty() || run.is_empty();
-        let breaks = is_option_now.then_some(Level::Source);
-        self.push(breaks, Rule::NullableNow, place, run, text.into());
     }
 
     fn length(&mut self, old: &OwnedField, new: &OwnedField, both: VersionRange, place: &str) {

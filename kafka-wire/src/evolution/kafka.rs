@@ -46,7 +46,7 @@ impl fmt::Display for Mismatch {
 /// | flexible versions and header versions | versions that only one side has |
 /// | the order, types and versions of inline fields | how you group fields into structs, in versions without tag sections |
 /// | the number, type and versions of each of your tags | tagged fields that you omit; with `private_tags`, tags that Kafka does not have |
-/// | nullability, in both directions; only a response may use `nullable = empty` | `ignorable`, `map_key`, `entity` and `listeners` |
+/// | nullability, in both directions; `nullable = empty` passes only for a response's records, aborted transactions and error messages | `ignorable`, `map_key`, `entity` and `listeners` |
 /// | the default, if the field or its tag can be absent | the default of a plain field that is always inline |
 /// | the value that an inline `None` encodes to, if Kafka's schema states a non-zero default or the field is an error code (an int16 whose name in Kafka ends in `ErrorCode`) | an untagged `none` on any other field |
 /// | whether your adapter can decode a default that Kafka's schema states | other values that an adapter rejects |
@@ -55,12 +55,9 @@ impl fmt::Display for Mismatch {
 /// As an exception, the ReplicaId of OffsetForLeaderEpoch may encode `None` as -1. Kafka's schema
 /// gives that field the default -2, but consumers send -1.
 ///
-/// Some conventions are not in the schema, so the assertion cannot check them:
-///
-/// - Peers send -1 for "none" in fields such as the InitProducerId timeout, and [`Millis`](crate::Millis)
-///   rejects that value at run time. Make such a field an `Option` with `none = -1`.
-/// - Null and empty can have different meanings, even in a response. In StreamsGroupHeartbeat, null
-///   means "unchanged", and `nullable = empty` loses that information.
+/// Some conventions are not in the schema, so the assertion cannot check them. Peers send -1 for
+/// "none" in fields such as the InitProducerId timeout, and [`Millis`](crate::Millis) rejects that
+/// value at run time. Make such a field an `Option` with `none = -1`.
 ///
 /// The assertion trusts the `TYPE` of a hand-written [`Codec`](crate::Codec). To accept a difference, use
 /// [`assert_matches_kafka_except`]. To check versions that Kafka 4.0 removed, use [`assert_matches_schema`].

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use super::difference::{Affected, Difference, Level, Rule};
 use super::range::{symmetric_difference, without};
-use crate::schema::Listener;
+use crate::schema::{Listener, MessageKind};
 use crate::schemas::{OwnedMessage, OwnedStruct};
 use crate::version::{ApiVersion, VersionRange};
 
@@ -155,9 +155,18 @@ impl Comparison<'_> {
             } else if removed.max() > new.max() {
                 let text = format!("was removed: versions changed from {old} to {new}");
                 self.wire(Rule::VersionsGone, "", removed, Affected::New, text);
+            } else if !matches!(
+                self.old.kind,
+                MessageKind::Request | MessageKind::Response | MessageKind::Header
+            ) {
+                // Peers negotiate a version, but stored data keeps the one that it was written in.
+                let text = format!(
+                    "was removed: versions changed from {old} to {new}; data stored in those versions cannot be read"
+                );
+                self.wire(Rule::OldVersionsGone, "", removed, Affected::New, text);
             } else {
                 let text = format!(
-                    "was removed: versions changed from {old} to {new}; peers that support only the removed versions cannot connect, and data stored in those versions cannot be read"
+                    "was removed: versions changed from {old} to {new}; peers that support only the removed versions cannot connect"
                 );
                 self.record_compatible(Rule::OldVersionsGone, "", removed, text);
             }

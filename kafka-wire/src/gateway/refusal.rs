@@ -21,6 +21,7 @@ mod asked;
 mod builder;
 mod encode;
 mod error_fields;
+mod placeholders;
 mod rules;
 
 use encode::Schemas;
@@ -62,6 +63,9 @@ use encode::Schemas;
 /// Kafka's error response, whatever their names and defaults. This needs the `messages` feature.
 /// The response must allow null wherever Kafka's does. Kafka's error responses often contain -1, so
 /// a client needs `none = -1` on a field whose adapter rejects that value.
+///
+/// In any layout, a field whose adapter rejects zero or empty gets the adapter's
+/// [placeholder](crate::Adapter::placeholder), so that a client with the same struct can decode the code.
 ///
 /// A private API, a different layout, a version that Kafka 4.4 does not have, and a response with a
 /// tagged `ErrorCode` or `ErrorMessage` are filled in by their schema names instead:

@@ -74,7 +74,7 @@ impl Tree<'_> {
 impl StructValue {
     /// Fills the fields from the children of the row at `depth`.
     fn fill(&mut self, depth: u16, nodes: &mut &[Node<'_>]) {
-        let mut section_tag = 0;
+        let mut section_tag = None;
         while let Some(row) = nodes.first().filter(|row| row.depth > depth) {
             match (row.role, row.content) {
                 (Role::Field(field), _) => {
@@ -82,11 +82,15 @@ impl StructValue {
                     if let Some(place) = self.get_mut(field.schema_name) {
                         *place = value;
                     }
+                    if field.optional && section_tag.is_some() {
+                        self.keep_present(field.schema_name);
+                    }
                     continue;
                 }
-                (Role::TaggedField(tag), _) => section_tag = tag,
+                (Role::TaggedField(tag), _) => section_tag = Some(tag),
                 (Role::UnknownValue, Content::Bytes(bytes)) => {
-                    self.unknown_tagged_fields.insert(section_tag, bytes.to_vec());
+                    self.unknown_tagged_fields
+                        .insert(section_tag.unwrap_or_default(), bytes.to_vec());
                 }
                 _ => {}
             }

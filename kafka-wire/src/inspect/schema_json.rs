@@ -19,7 +19,8 @@ const COLUMNS: usize = 100;
 /// Redundant information is omitted: a default that equals the type's default, and a nested field's
 /// versions outside its parent's range. A struct that several fields share goes in `commonStructs`.
 /// If different structs have the same name, for example in different modules or with different type
-/// parameters, the later ones are numbered: `Row`, `Row2`. Field docs become `about`.
+/// parameters, the later ones are numbered: `Row`, `Row2`. Field docs become `about`, which also
+/// lists the variants of an integer enum.
 ///
 /// Importing the exported schema produces the same Rust code as importing the original schema. The
 /// export loses three details that Kafka's files can express:
@@ -121,8 +122,9 @@ fn field(field: &FieldSchema, within: VersionRange, structs: &Structs, indent: u
     let entity = field.entity_type.filter(|entity| entity.is_kafkas());
     keys.extend(entity.map(|entity| key("entityType", entity.as_str())));
     let mut line = format!("{{{}", keys.join(", "));
-    if !field.docs.is_empty() {
-        let words: Vec<&str> = field.docs.split_whitespace().collect();
+    let about = field.about();
+    if !about.is_empty() {
+        let words: Vec<&str> = about.split_whitespace().collect();
         let about = key("about", escape_for_java(&words.join(" ").replace('"', "'")));
         let fields = if nested.is_some() { ", \"fields\": [".len() } else { 0 };
         match indent + line.len() + about.len() + fields < COLUMNS {

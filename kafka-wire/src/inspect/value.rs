@@ -40,7 +40,9 @@ pub enum Value {
 #[derive(Clone)]
 pub struct StructValue {
     schema: &'static StructSchema,
-    /// One value for each field of the schema.
+    /// One value for each field of the schema. After them come the indexes of the fields that are
+    /// [present with their default](Self::keep_present), in ascending order. A separate list would
+    /// enlarge every [`Value`].
     pub(super) fields: Vec<Value>,
     /// The unknown tagged fields.
     pub unknown_tagged_fields: TaggedFields,
@@ -85,11 +87,40 @@ impl StructValue {
         self.fields.get_mut(place)
     }
 
+    /// Records that the field `name` was found in a tag section. An `optional` field then keeps its
+    /// tag even if it holds its default, because it is not `None`.
+    pub(crate) fn keep_present(&mut self, name: &str) {
+        let Some(index) = self.place(name) else { return };
+        let is_marked =
+            |(field, value): (&FieldSchema, &Value)| field.optional && value.is_default_of(field);
+        if self.fields().nth(index).is_some_and(is_marked) && !self.is_kept(index) {
+            let earlier = (0..index).filter(|other| self.is_kept(*other)).count();
+            self.fields.reserve_exact(1);
+            self.fields.insert(self.schema.fields.len() + earlier, mark(index));
+        }
+    }
+
+    /// Whether field `index` needs its tag in `version`, whatever its value.
+    pub(crate) fn keeps_tag(&self, index: usize, version: i16) -> bool {
+        self.is_kept(index)
+            && self.schema.fields.get(index).is_some_and(|field| field.is_tagged(version))
+    }
+
+    fn is_kept(&self, index: usize) -> bool {
+        self.fields
+            .get(self.schema.fields.len()..)
+            .is_some_and(|marks| marks.contains(&mark(index)))
+    }
+
     fn place(&self, name: &str) -> Option<usize> {
         let fields = self.schema.fields;
         let by_schema = fields.iter().position(|field| field.schema_name == name);
         by_schema.or_else(|| fields.iter().position(|field| field.name == name))
     }
+}
+
+fn mark(index: usize) -> Value {
+    Value::Int(index.try_into().unwrap_or(i64::MAX))
 }
 
 impl fmt::Debug for StructValue {

@@ -10,8 +10,8 @@ use crate::version::ApiVersion;
 
 /// Encodes a message, using only its schema. See [`read`](super::read).
 ///
-/// A tagged field that holds its default is omitted, even if it is `optional`. Reading and writing
-/// such a field therefore turns `Some(default)` into `None`.
+/// A tagged field that holds its default is omitted, unless it is `optional` and was present in the
+/// bytes or JSON that the value was read from.
 ///
 /// # Errors
 /// Same as [`to_bytes`](crate::KafkaMessage::to_bytes). Also fails if the value does not match the
@@ -40,10 +40,11 @@ impl WriteFields<'_> for Struct<'_> {
         }
         let version = fields.version();
         let mut tagged = Vec::new();
+        let keeps_tag = |index: u16| value.keeps_tag(index.into(), version);
         for (index, (field, (_, value))) in (0..).zip(schema.fields.iter().zip(value.fields())) {
             if field.is_positional(version) {
                 write_field(fields, field, value, index, Null::Here);
-            } else if !value.is_default_of(field) {
+            } else if !value.is_default_of(field) || keeps_tag(index) {
                 match field.tag {
                     Some(tag) if field.is_tagged(version) => {
                         tagged.push((tag, index, field, value));

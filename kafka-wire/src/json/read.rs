@@ -48,6 +48,9 @@ fn structure(
         };
         *place = self::field(field, json, version)
             .map_err(|error| error.inside(PathSegment::Field(field)))?;
+        if field.optional && field.is_tagged(version) {
+            value.keep_present(field.schema_name);
+        }
     }
     let is_present = |field: &FieldSchema| object.keys().any(|name| is_key(field, name));
     match schema.fields.iter().find(|field| field.is_positional(version) && !is_present(field)) {

@@ -52,9 +52,10 @@ fn structure(
         return Err(mismatch());
     }
     let mut object = Map::new();
-    for (field, value) in value.fields() {
+    let keeps_tag = |index| value.keeps_tag(index, version);
+    for (index, (field, value)) in value.fields().enumerate() {
         let inside = |error: Error| error.inside(PathSegment::Field(field));
-        if is_written(field, value, version).map_err(inside)? {
+        if keeps_tag(index) || is_written(field, value, version).map_err(inside)? {
             let json = match value {
                 Value::Null if !field.nullable_versions.is_empty() => Json::Null,
                 value => self::value(&field.ty, value, version).map_err(inside)?,

@@ -110,6 +110,8 @@ impl FieldSchema {
             null_as_empty: false,
             #[cfg(feature = "inspect")]
             rust: super::rust_field::RustField::PLAIN,
+            #[cfg(feature = "gateway")]
+            placeholder: super::Placeholder(None),
             nullable_versions: VersionRange::NONE,
             flexible_versions: None,
             default: DefaultValue::Unset,

@@ -4,7 +4,7 @@
 //! The functions are `#[inline]` and called only from constants, so they add no object code to the
 //! library.
 
-use kafka_rules::between::{Use, no_common_version};
+use kafka_rules::between::{Use, unanswered_versions};
 use kafka_rules::facts::{Fact, Field, Parent, Place};
 use kafka_rules::{Key, Syntax, Text, Type, Verdict, field, tags};
 
@@ -257,8 +257,9 @@ const fn kafka_type(ty: FieldType) -> Type {
     }
 }
 
-/// Checks that a request and its response have the same API key and a version in common. If
-/// `R::Response` is not a response, rustc already reports it at the attribute.
+/// Checks that a request and its response have the same API key, and that the response has every
+/// version of the request. If `R::Response` is not a response, rustc already reports it at the
+/// attribute.
 #[track_caller]
 pub const fn check_pair<R: Request>() {
     let request = R::SCHEMA;
@@ -295,7 +296,7 @@ pub const fn check_pair<R: Request>() {
     }
     let request_versions = request.versions;
     let response_versions = response.versions;
-    if let Some(text) = no_common_version(
+    if let Some(text) = unanswered_versions(
         (request.root.name, request_versions),
         (response.root.name, response_versions),
     ) {

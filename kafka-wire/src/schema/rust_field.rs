@@ -29,6 +29,8 @@ pub(crate) struct RustField {
     pub(crate) has_sentinel: bool,
     /// Whether the field is tagged in a struct with `private_tags`.
     pub(crate) has_private_tag: bool,
+    /// The variants, if the field holds an integer enum or an array of them.
+    pub(crate) variants: &'static [(&'static str, i64)],
 }
 
 impl RustField {
@@ -39,6 +41,7 @@ impl RustField {
         holds: None,
         has_sentinel: false,
         has_private_tag: false,
+        variants: &[],
     };
 
     /// Whether the field's Rust type can represent `default`.
@@ -48,10 +51,10 @@ impl RustField {
     }
 }
 
-/// Always equal, because these details are not part of the wire schema.
+/// Compares only the variants, because the other details are not part of the exported schema.
 impl PartialEq for RustField {
-    fn eq(&self, _: &Self) -> bool {
-        true
+    fn eq(&self, other: &Self) -> bool {
+        self.variants == other.variants
     }
 }
 

@@ -82,7 +82,7 @@ impl Structs<'_> {
             ignorable: field.ignorable,
             map_key: field.map_key,
             entity_type: field.entity_type,
-            docs: field.docs.into(),
+            docs: field.about(),
         }
     }
 }

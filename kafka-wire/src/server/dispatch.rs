@@ -1,10 +1,10 @@
 //! Decodes a frame and starts its handler.
 
-use std::io;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::task::{self, Poll, Wake, Waker};
+use std::{future, io};
 
 use ::tokio::time::timeout;
 use bytes::Bytes;
@@ -13,20 +13,23 @@ use super::authentication::Authentication;
 use super::budget::Charge;
 use super::config::{Config, advertised};
 use super::context::{Context, Session};
-use super::handle::BoxFuture;
+use super::handle::{BoxFuture, Refused};
 use super::hook::Call;
 use super::limits::Limit;
 use super::outcome::{Outcome, RequestMeta};
 use super::routes::Route;
 use crate::api_key::ApiKey;
-use crate::codec::KafkaString;
+use crate::codec::{KafkaString, Reader};
+use crate::error::{DecodeError, DecodeErrorKind};
 use crate::error_code::ErrorCode;
 use crate::frame::{self, RequestFrame, expects_response};
 use crate::gateway::counterpart::Counterpart;
+use crate::gateway::walk::Fields;
 use crate::messages::ApiVersionsResponse;
 use crate::options::DecodeOptions;
 use crate::requests::RequestError;
 use crate::sasl::RAW_TOKENS;
+use crate::schema::MessageSchema;
 use crate::version::ApiVersion;
 
 /// The version of ApiVersions that every client can read.
@@ -102,12 +105,18 @@ impl<'a> InFlight<'a> {
         session.begin_request();
         // Trailing bytes are ignored, as in Kafka.
         let memory = reader.memory();
-        let mut future = match &config.hook {
-            Some(hook) => {
-                let decoded = endpoint.decode(&mut reader, version)?;
-                hook.around(Call { api, decoded, context, body_offset })
+        let started = match &config.hook {
+            Some(hook) => endpoint
+                .decode(&mut reader, version)
+                .map(|decoded| hook.around(Call { api, decoded, context, body_offset })),
+            None => endpoint.start(&mut reader, version, context),
+        };
+        let mut future = match started {
+            Ok(future) => future,
+            Err(error) => {
+                let body = frame.get(body_offset..).unwrap_or_default();
+                invalid_request(error, Reader::new(body, options), api.schema, version)?
             }
-            None => endpoint.start(&mut reader, version, context)?,
         };
         let decoded_bytes = memory.saturating_sub(reader.memory());
         let meta =
@@ -223,6 +232,28 @@ impl<'a> InFlight<'a> {
         };
         self.progress = Progress::Done(outcome);
     }
+}
+
+/// Responds with `INVALID_REQUEST` if an adapter rejected a value in a well-formed `body`. Returns
+/// any other error, which closes the connection.
+#[cold]
+fn invalid_request<'a>(
+    error: DecodeError,
+    body: Reader<'_>,
+    schema: &'static MessageSchema,
+    version: ApiVersion,
+) -> Result<BoxFuture<'a, Outcome>, DecodeError> {
+    if !matches!(error.kind(), DecodeErrorKind::Conversion(_)) {
+        return Err(error);
+    }
+    // Decoding stopped at the rejected value, so the rest of the body is still unchecked.
+    if Fields::read(&mut body.at_version(version, schema.is_flexible(version)), &schema.root)
+        .is_err()
+    {
+        return Err(error);
+    }
+    let refused = Refused::new(ErrorCode::INVALID_REQUEST, error.to_string());
+    Ok(Box::pin(future::ready(Outcome::refuse(refused))))
 }
 
 /// Applies `authentication_timeout` to a SASL step. On timeout, the connection is closed without a

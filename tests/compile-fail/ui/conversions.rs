@@ -158,9 +158,84 @@ mod optional_with_versions {
     }
 }
 
-mod adapter_in_a_tuple_struct {
+mod inline_optional_without_a_default {
     #[derive(kafka_wire::KafkaMessage)]
-    pub struct Wait(#[kafka(with = kafka_wire::Millis)] i32);
+    struct Partition {
+        #[kafka(optional)]
+        leader: Option<i32>,
+        #[kafka(versions = "0+", optional, tagged = 0, tagged_versions = "2+")]
+        epoch: Option<i32>,
+    }
+}
+
+mod default_that_is_not_an_address {
+    #[derive(kafka_wire::KafkaMessage)]
+    struct Node {
+        #[kafka(with = kafka_wire::AsString, default = "localhost")]
+        host: std::net::IpAddr,
+    }
+}
+
+mod types_that_have_an_adapter {
+    #[derive(kafka_wire::KafkaMessage)]
+    struct Node {
+        offset: u64,
+        offsets: Vec<u64>,
+        listener: std::net::SocketAddr,
+        rack: std::sync::Arc<str>,
+        started: std::time::SystemTime,
+        voters: std::collections::BTreeSet<i32>,
+        epochs: std::collections::HashMap<i32, i32>,
+    }
+}
+
+mod map_entry_with_three_fields {
+    #[derive(kafka_wire::KafkaMessage)]
+    #[kafka(map_entry)]
+    struct Setting {
+        name: String,
+        value: String,
+        source: i8,
+    }
+}
+
+mod newtype_converted_as_a_whole_without_a_default {
+    #[derive(kafka_wire::KafkaMessage)]
+    #[kafka(with = kafka_wire::Parsed)]
+    struct TopicName(String);
+}
+
+mod newtype_with_two_adapters {
+    #[derive(kafka_wire::KafkaMessage)]
+    #[kafka(with = kafka_wire::Parsed, default = "0")]
+    struct Offset(#[kafka(with = kafka_wire::AsInt<i64>)] u64);
+}
+
+mod newtype_with_a_null_default {
+    #[derive(kafka_wire::KafkaMessage)]
+    #[kafka(default = null)]
+    struct Rack(String);
+}
+
+mod newtype_with_a_default_or_entity_of_another_type {
+    #[derive(kafka_wire::KafkaMessage)]
+    #[kafka(default = 300, entity = "topicName")]
+    struct Level(i8);
+}
+
+mod generic_newtype_with_a_default {
+    #[derive(kafka_wire::KafkaMessage)]
+    #[kafka(default = -1)]
+    struct Id<T>(T);
+}
+
+mod ignorable_field_that_is_newer_than_its_message {
+    #[derive(kafka_wire::KafkaMessage)]
+    #[kafka(data, versions = "0-1", flexible = "none")]
+    struct Quota {
+        #[kafka(versions = "2+", ignorable)]
+        burst: i32,
+    }
 }
 
 fn main() {}

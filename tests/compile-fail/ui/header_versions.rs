@@ -38,7 +38,7 @@ mod ranges_out_of_order {
 
 mod suggestions_do_not_change_header_versions {
     use kafka_wire::KafkaMessage;
-    use kafka_wire::messages::EndQuorumEpochResponse;
+    use kafka_wire::messages::MetadataResponse;
 
     #[derive(KafkaMessage)]
     #[kafka(response, api_key = 900, versions = "0-1", flexible = "1+", header_versions = "0: 1, 1: 1")]
@@ -76,32 +76,32 @@ mod suggestions_do_not_change_header_versions {
     }
 
     #[derive(KafkaMessage)]
-    #[kafka(request, api_key = 54, versions = "0-2", flexible = "2+", response = EndQuorumEpochResponse)]
+    #[kafka(request, api_key = 3, versions = "0-2", flexible = "2+", response = MetadataResponse)]
     #[kafka(header_versions = "0: 1, 1-2: 2")]
     pub struct KeptRequest {}
 
     #[derive(KafkaMessage)]
-    #[kafka(request, api_key = 54, versions = "0-4", flexible = "2+", response = EndQuorumEpochResponse)]
+    #[kafka(request, api_key = 3, versions = "0-4", flexible = "2+", response = MetadataResponse)]
     #[kafka(header_versions = "0-1: 1, 1-3: 2, 4+: 3")]
     pub struct OverlapRequest {}
 
     #[derive(KafkaMessage)]
-    #[kafka(request, api_key = 54, versions = "0-4", flexible = "2+", response = EndQuorumEpochResponse)]
+    #[kafka(request, api_key = 3, versions = "0-4", flexible = "2+", response = MetadataResponse)]
     #[kafka(header_versions = "0-1: 1, 3+: 2")]
     pub struct GapRequest {}
 
     #[derive(KafkaMessage)]
-    #[kafka(request, api_key = 54, versions = "0-4", flexible = "2+", response = EndQuorumEpochResponse)]
+    #[kafka(request, api_key = 3, versions = "0-4", flexible = "2+", response = MetadataResponse)]
     #[kafka(header_versions = "1+: 3")]
     pub struct WithoutVersion0Request {}
 
     #[derive(KafkaMessage)]
-    #[kafka(request, api_key = 54, versions = "0-4", flexible = "2+", response = EndQuorumEpochResponse)]
+    #[kafka(request, api_key = 3, versions = "0-4", flexible = "2+", response = MetadataResponse)]
     #[kafka(header_versions = "0+: 1")]
     pub struct TooLowRequest {}
 
     #[derive(KafkaMessage)]
-    #[kafka(request, api_key = 54, versions = "0-4", flexible = "2+", response = EndQuorumEpochResponse)]
+    #[kafka(request, api_key = 3, versions = "0-4", flexible = "2+", response = MetadataResponse)]
     #[kafka(header_versions = "0-1: 2, 2+: 1")]
     pub struct FallingRequest {}
 }
@@ -194,11 +194,11 @@ mod decreasing_header_versions {
 
 mod header_versions_with_a_gap {
     use kafka_wire::KafkaMessage;
-    use kafka_wire::messages::EndQuorumEpochResponse;
+    use kafka_wire::messages::MetadataResponse;
 
     #[derive(KafkaMessage)]
-    #[kafka(request, api_key = 54, versions = "0-3", flexible = "3+", header_versions = "0-1: 1, 3+: 2")]
-    #[kafka(response = EndQuorumEpochResponse)]
+    #[kafka(request, api_key = 3, versions = "0-3", flexible = "3+", header_versions = "0-1: 1, 3+: 2")]
+    #[kafka(response = MetadataResponse)]
     pub struct MyRequest {
         pub id: i32,
     }

@@ -22,7 +22,6 @@ mod field_attribute_on_struct {
     }
 
     #[derive(KafkaMessage)]
-    #[kafka(entity = "brokerId")]
     struct BrokerId(#[kafka(default = -1)] i32);
 }
 

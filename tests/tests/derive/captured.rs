@@ -115,9 +115,9 @@ struct Fetched {
 
 #[derive(KafkaMessage)]
 struct FetchedTopic {
-    #[kafka(versions = "0-12", optional)]
+    #[kafka(versions = "0-12", optional, default = empty)]
     name: Option<String>,
-    #[kafka(versions = "13+", optional)]
+    #[kafka(versions = "13+", optional, default = "AAAAAAAAAAAAAAAAAAAAAA")]
     id: Option<Uuid>,
     partitions: Vec<FetchedPartition>,
 }

@@ -4,9 +4,11 @@
 use std::marker::PhantomData;
 use std::time::Duration;
 
-use kafka_wire::inspect::schema_json;
+use kafka_wire::inspect::{self, schema_json};
 use kafka_wire::values::{assert_round_trip, assert_round_trip_keeps};
-use kafka_wire::{Adapter, DecodeErrorKind, Each, KafkaMessage, KafkaString, Millis, json};
+use kafka_wire::{
+    Adapter, DecodeErrorKind, DecodeOptions, Each, KafkaMessage, KafkaString, Millis, Parsed, json,
+};
 
 use crate::encoding_checks::{assert_wire_bytes, encode_checked};
 
@@ -20,7 +22,7 @@ struct State {
 struct Position {
     #[kafka(versions = "1+", optional, default = -1)]
     epoch: Option<i8>,
-    #[kafka(versions = "1+", optional, ignorable)]
+    #[kafka(versions = "1+", optional, default = null, ignorable)]
     rack: Option<Option<KafkaString>>,
     #[kafka(versions = "1+", optional, tagged = 0)]
     state: Option<State>,
@@ -54,10 +56,17 @@ fn encoding_non_default_some_outside_its_versions_fails_unless_ignorable() {
 }
 
 #[test]
-fn json_round_trip_drops_a_tagged_some_equal_to_the_default() {
+fn json_round_trip_keeps_a_tagged_some_equal_to_the_default() {
     let position = Position { epoch: Some(1), rack: Some(None), state: Some(State { id: 0 }) };
     let again: Position = json::from_json(&json::to_json(&position, 1).unwrap(), 1).unwrap();
-    assert_eq!(again, Position { state: None, ..position });
+    assert_eq!(again, position);
+
+    let absent = Position { state: None, ..again };
+    assert!(json::to_json(&absent, 1).unwrap().value.get("state").is_none());
+    for bytes in [position.to_bytes(1).unwrap(), absent.to_bytes(1).unwrap()] {
+        let value = inspect::read(Position::SCHEMA, &bytes, 1, &DecodeOptions::new()).unwrap();
+        assert_eq!(inspect::write(Position::SCHEMA, &value, 1).unwrap(), bytes);
+    }
 }
 
 #[test]
@@ -172,13 +181,13 @@ fn round_trip_assertion_reports_a_lossy_adapter() {
 }
 
 #[test]
-#[should_panic(expected = "the type of Join.rebalance cannot build its default, Int(-1)")]
+#[should_panic(expected = "the type of Join.rebalance cannot build its default, Text(\"never\")")]
 fn round_trip_assertion_reports_a_default_the_adapter_rejects() {
     #[derive(KafkaMessage)]
     #[kafka(data, versions = "0", flexible = "none")]
     struct Join {
-        #[kafka(with = Millis, default = -1)]
-        rebalance: Duration,
+        #[kafka(with = Parsed, default = "never")]
+        rebalance: u32,
     }
 
     assert_round_trip::<Join>();

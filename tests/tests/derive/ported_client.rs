@@ -22,7 +22,7 @@ struct BeatRequest {
     group: String,
     generation: i32,
     member: String,
-    #[kafka(versions = "3+", optional)]
+    #[kafka(versions = "3+", optional, default = null)]
     instance: Option<Option<String>>,
     rest: TaggedFields,
 }
@@ -30,7 +30,7 @@ struct BeatRequest {
 #[derive(KafkaMessage)]
 #[kafka(response, api_key = 12, versions = "0-4", flexible = "4+")]
 struct Beaten {
-    #[kafka(versions = "1+", optional, with = Millis)]
+    #[kafka(versions = "1+", optional, default = 0, with = Millis)]
     throttle: Option<Duration>,
     error: ErrorCode,
     rest: TaggedFields,
@@ -46,14 +46,14 @@ struct ReadRequest {
     least: i32,
     most: i32,
     isolation: i8,
-    #[kafka(versions = "7+", optional)]
+    #[kafka(versions = "7+", optional, default = 0)]
     session: Option<i32>,
     #[kafka(versions = "7+", optional, default = -1)]
     sequence: Option<i32>,
     wanted: Vec<Topic<Wanted>>,
-    #[kafka(versions = "7+", optional)]
+    #[kafka(versions = "7+", optional, default = empty)]
     forgotten: Option<Vec<Topic<i32>>>,
-    #[kafka(versions = "11+", optional)]
+    #[kafka(versions = "11+", optional, default = empty)]
     rack: Option<String>,
     #[kafka(versions = "15+", optional, tagged = 1)]
     follower: Option<Follower>,
@@ -71,9 +71,9 @@ struct Follower {
 
 #[derive(KafkaMessage)]
 struct Topic<P> {
-    #[kafka(versions = "0-12", optional)]
+    #[kafka(versions = "0-12", optional, default = empty)]
     name: Option<String>,
-    #[kafka(versions = "13+", optional)]
+    #[kafka(versions = "13+", optional, default = "AAAAAAAAAAAAAAAAAAAAAA")]
     id: Option<Uuid>,
     partitions: Vec<P>,
     rest: TaggedFields,
@@ -99,9 +99,9 @@ struct Wanted {
 struct Read {
     #[kafka(with = Millis)]
     throttle: Duration,
-    #[kafka(versions = "7+", optional)]
+    #[kafka(versions = "7+", optional, default = 0)]
     error: Option<ErrorCode>,
-    #[kafka(versions = "7+", optional)]
+    #[kafka(versions = "7+", optional, default = 0)]
     session: Option<i32>,
     topics: Vec<Topic<Got>>,
     rest: TaggedFields,
@@ -155,12 +155,12 @@ struct Share<A> {
 #[derive(KafkaMessage)]
 #[kafka(response, api_key = 14, versions = "0-5", flexible = "4+")]
 struct Synced {
-    #[kafka(versions = "1+", optional, with = Millis)]
+    #[kafka(versions = "1+", optional, default = 0, with = Millis)]
     throttle: Option<Duration>,
     error: ErrorCode,
-    #[kafka(versions = "5+", optional)]
+    #[kafka(versions = "5+", optional, default = null)]
     kind: Option<Option<String>>,
-    #[kafka(versions = "5+", optional)]
+    #[kafka(versions = "5+", optional, default = null)]
     strategy: Option<Option<String>>,
     assignment: Vec<u8>,
     rest: TaggedFields,

@@ -123,6 +123,14 @@ impl Source {
         if self.random.below(3) == 0 {
             ty = format!("Option<{ty}>");
             keys.push("optional".to_owned());
+            let default = match choice {
+                0 => "default = 0",
+                _ if ty.starts_with("Option<Option<") => "default = null",
+                _ => "default = empty",
+            };
+            if keys.iter().all(|key| !key.contains("default = ")) {
+                keys.push(default.to_owned());
+            }
         }
         keys.extend((self.random.below(2) == 0).then(|| "ignorable".to_owned()));
 

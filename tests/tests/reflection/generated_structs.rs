@@ -277,12 +277,12 @@ impl Generator {
         if default < 0
             && self.makes_mistake("refused default", &[field], &format!("`none = {default}`"))
         {
-            Some((format!("with = Millis<{plain}>, default = {default}"), "Duration".to_owned()))
+            Some((format!("with = Millis<{plain}>"), "Duration".to_owned()))
         } else if default != 0
             && !is_tagged
             && self.makes_mistake("zero for none", &[field], &format!("`default = {default}`"))
         {
-            Some(("optional".to_owned(), format!("Option<{plain}>")))
+            Some(("optional, default = 0".to_owned(), format!("Option<{plain}>")))
         } else if default != 0
             && self.makes_mistake("other none", &[field], &format!("`none = {default}`"))
         {
@@ -335,7 +335,11 @@ impl Generator {
         let is_array = matches!(upstream.ty, FieldType::Array(_));
         let can_be_null = !upstream.nullable_versions.intersect(versions).is_empty();
         let is_plain = match self.message.kind {
-            MessageKind::Response => is_array && self.uses_variation("null as empty", 2),
+            MessageKind::Response => {
+                is_array
+                    && (!can_be_null || upstream.schema_name == "AbortedTransactions")
+                    && self.uses_variation("null as empty", 2)
+            }
             _ => {
                 is_array
                     && can_be_null

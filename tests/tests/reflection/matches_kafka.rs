@@ -170,7 +170,7 @@ fn each_difference_names_the_field_and_suggests_a_fix() {
     #[derive(KafkaMessage)]
     #[kafka(request, api_key = 1, versions = "11-15", flexible = "12+", response = kafka_wire::messages::FetchResponse)]
     struct ReadRequest {
-        #[kafka(versions = "0-14", optional)]
+        #[kafka(versions = "0-14", optional, default = 0)]
         replica: Option<i32>,
         max_wait: i64,
         min_bytes: i32,
@@ -276,7 +276,7 @@ fn reports_an_adapter_that_cannot_represent_kafkas_default() {
          put the type into an `Option`, and write `none = -1` in place of any `default`"];
     assert_eq!(join!("1", session: i32, #[kafka(with = Millis)] rebalance: Duration,), expected);
     assert_eq!(
-        join!("0-1", session: i32, #[kafka(versions = "1+", with = Millis, default = -1)] rebalance: Duration,),
+        join!("0-1", session: i32, #[kafka(versions = "1+", with = Millis)] rebalance: Duration,),
         expected
     );
     assert_eq!(
@@ -356,6 +356,26 @@ fn reports_a_request_field_that_decodes_null_as_empty() {
 }
 
 #[test]
+fn reports_a_response_field_whose_null_may_differ_from_empty() {
+    #[derive(KafkaMessage)]
+    #[kafka(response, api_key = 25, versions = "0", flexible = "none")]
+    struct Assigned<T> {
+        #[kafka(nullable = empty)]
+        active_tasks: Vec<T>,
+    }
+
+    #[derive(KafkaMessage)]
+    #[kafka(response, api_key = 25, versions = "0", flexible = "none")]
+    struct Upstream {
+        active_tasks: Option<Vec<i32>>,
+    }
+
+    let found =
+        kafka_wire::evolution::differences_from_schema(Assigned::<i32>::SCHEMA, Upstream::SCHEMA);
+    assert!(found[0].to_string().contains("may distinguish null from empty"), "{found:?}");
+}
+
+#[test]
 fn accepts_extra_private_tags() {
     #[derive(KafkaMessage)]
     #[kafka(response, api_key = 12, versions = "4", flexible = "4+", private_tags)]
@@ -413,10 +433,10 @@ fn untagged_none_must_encode_as_kafkas_explicit_default() {
     }
 
     for (differences, encoded) in [
-        (join!("1", session: i32, #[kafka(optional)] rebalance: Option<i32>,), 0),
+        (join!("1", session: i32, #[kafka(optional, default = 0)] rebalance: Option<i32>,), 0),
         (join!("1", session: i32, #[kafka(none = 0)] rebalance: Option<i32>,), 0),
         (join!("1", session: i32, #[kafka(none = -2)] rebalance: Option<i32>,), -2),
-        (join!("1", #[kafka(optional)] timeouts: Option<Timeouts>,), 0),
+        (join!("1", #[kafka(optional, default = empty)] timeouts: Option<Timeouts>,), 0),
     ] {
         let expected = format!(
             "rebalance: encodes `None` as {encoded}, but Kafka's RebalanceTimeoutMs has the default -1;"
@@ -449,7 +469,7 @@ fn an_error_code_must_encode_none_as_success() {
         assert!(report.contains(fix) && report.contains("if -1 is intended"), "{report}");
     }
     assert_eq!(lines(heartbeat!(none = ErrorCode::NONE)), [""; 0]);
-    assert_eq!(lines(heartbeat!(optional)), [""; 0]);
+    assert_eq!(lines(heartbeat!(optional, default = 0)), [""; 0]);
 }
 
 #[test]

@@ -146,8 +146,8 @@ fn one_by_one<'de, T: Codec<'de>>(
 /// Charges the memory for `count` elements against the memory limit. Each decoder calls this
 /// separately, so that [`nested`] can do so in its out-of-line loop instead of in inlined code.
 #[inline(always)]
-fn charge<T>(reader: &mut Reader<'_>, count: usize) -> Result<(), DecodeError> {
-    reader.reserve(count.saturating_mul(size_of::<T>()))
+fn charge<'de, T: Codec<'de>>(reader: &mut Reader<'de>, count: usize) -> Result<(), DecodeError> {
+    reader.reserve(count.saturating_mul(T::MEMORY))
 }
 
 /// Decodes `count` elements one at a time. The caller has charged them against the memory limit.

@@ -23,7 +23,7 @@ impl Element {
     const fn of<'de, T: Codec<'de>>() -> Self {
         let schema = struct_of::<T>();
         let sizes = [largest_min_size(schema, false).0, largest_min_size(schema, true).0];
-        Self { schema, sizes, memory: size_of::<T>() }
+        Self { schema, sizes, memory: T::MEMORY }
     }
 
     /// Returns the bytes per element to assume when validating `count`. Tries the precomputed size

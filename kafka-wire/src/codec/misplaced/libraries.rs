@@ -35,10 +35,19 @@ use super::{
 )]
 pub trait OnTheWire<T> {}
 
+/// Never implemented. Reports that the type `T` has a ready adapter.
+#[doc(hidden)]
+#[diagnostic::on_unimplemented(
+    message = "`{T}` is not a Kafka type; use the type from the schema, or add `#[kafka(with = <adapter>)]` with an adapter from the note",
+    label = "needs an adapter",
+    note = "`kafka_wire::AsInt<…>` converts an integer to the schema's integer type, `kafka_wire::AsSet` a set to an array, and `kafka_wire::AsString` an `Arc<str>` or `Rc<str>` to a string"
+)]
+pub trait NeedsAdapter<T> {}
+
 /// Never implemented. Reports that a `Duration` needs an adapter to select its integer width.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
-    message = "a `Duration` needs an adapter; on a named field, add `#[kafka(with = kafka_wire::Millis)]` if the schema has int32 milliseconds, or `with = kafka_wire::Millis<i64>` for int64; for a `Vec<Duration>`, wrap the adapter in `kafka_wire::Each<…>`; a tuple struct's field takes no attribute, so use the integer there",
+    message = "a `Duration` needs an adapter; add `#[kafka(with = kafka_wire::Millis)]` if the schema has int32 milliseconds, or `with = kafka_wire::Millis<i64>` for int64; for a `Vec<Duration>`, wrap the adapter in `kafka_wire::Each<…>`",
     label = "needs an adapter",
     note = "for `Option<Duration>`, also add `none = <value>` (the value that peers send for `None`), or `optional` if `None` means absent"
 )]
@@ -47,7 +56,7 @@ pub trait Milliseconds {}
 /// Never implemented. Reports that a map must be written as an array of structs.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
-    message = "`{T}` is not supported, because Kafka's only collection type is the array; use a `Vec` of structs, and mark the key field with `map_key`",
+    message = "`{T}` is not supported, because Kafka's only collection type is the array; add `#[kafka(with = kafka_wire::AsMap<Entry>)]`, where `Entry` is a struct with `map_entry`, or use a `Vec` of structs",
     label = "not a Kafka type"
 )]
 pub trait ArrayOfStructs<T> {}
@@ -62,16 +71,16 @@ pub trait StructOfFields<T> {}
 
 misplaced! {
     impl<'de> u8 where OnTheWire<u8>, OnTheWire<u8>;
-    impl<'de> u64 where OnTheWire<u64>, OnTheWire<u64>;
-    impl<'de> u128 where OnTheWire<u128>, OnTheWire<u128>;
-    impl<'de> i128 where OnTheWire<i128>, OnTheWire<i128>;
+    impl<'de> u64 where NeedsAdapter<u64>, NeedsAdapter<u64>;
+    impl<'de> u128 where NeedsAdapter<u128>, NeedsAdapter<u128>;
+    impl<'de> i128 where NeedsAdapter<i128>, NeedsAdapter<i128>;
     impl<'de> f32 where OnTheWire<f32>, OnTheWire<f32>;
-    impl<'de> usize where OnTheWire<usize>, OnTheWire<usize>;
-    impl<'de> isize where OnTheWire<isize>, OnTheWire<isize>;
+    impl<'de> usize where NeedsAdapter<usize>, NeedsAdapter<usize>;
+    impl<'de> isize where NeedsAdapter<isize>, NeedsAdapter<isize>;
     impl<'de> Duration where Milliseconds, Milliseconds;
     impl<'de> char where OnTheWire<char>, OnTheWire<char>;
     impl<'de> BytesMut where OnTheWire<Self>, OnTheWire<Self>;
-    impl<'de, T> BTreeSet<T> where OnTheWire<Self>, OnTheWire<Self>;
+    impl<'de, T> BTreeSet<T> where NeedsAdapter<Self>, NeedsAdapter<Self>;
     impl<'de, T> VecDeque<T> where OnTheWire<Self>, OnTheWire<Self>;
     impl<'de, T> LinkedList<T> where OnTheWire<Self>, OnTheWire<Self>;
     impl<'de, T> BinaryHeap<T> where OnTheWire<Self>, OnTheWire<Self>, Self: Default;
@@ -79,6 +88,8 @@ misplaced! {
     impl<'de, K, V> BTreeMap<K, V> where ArrayOfStructs<Self>, ArrayOfStructs<Self>;
     impl<'de, T> Rc<T> where OnTheWire<Self>, OnTheWire<Self>, Self: Default;
     impl<'de, T> Arc<T> where OnTheWire<Self>, OnTheWire<Self>, Self: Default;
+    impl<'de> Rc<str> where NeedsAdapter<Self>, NeedsAdapter<Self>;
+    impl<'de> Arc<str> where NeedsAdapter<Self>, NeedsAdapter<Self>;
     impl<'de, T> Cell<T> where OnTheWire<Self>, OnTheWire<Self>, Self: Default;
     impl<'de, T> RefCell<T> where OnTheWire<Self>, OnTheWire<Self>, Self: Default;
     impl<'de, T> Range<T> where StructOfFields<Self>, StructOfFields<Self>, Self: Default;
@@ -86,7 +97,7 @@ misplaced! {
 
 #[cfg(feature = "std")]
 misplaced! {
-    impl<'de, T> HashSet<T> where OnTheWire<Self>, OnTheWire<Self>;
+    impl<'de, T> HashSet<T> where NeedsAdapter<Self>, NeedsAdapter<Self>;
     impl<'de, K, V> HashMap<K, V> where ArrayOfStructs<Self>, ArrayOfStructs<Self>;
     impl<'de, T> Mutex<T> where OnTheWire<Self>, OnTheWire<Self>, Self: Default;
     impl<'de, T> RwLock<T> where OnTheWire<Self>, OnTheWire<Self>, Self: Default;

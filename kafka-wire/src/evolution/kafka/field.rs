@@ -74,12 +74,15 @@ pub(super) fn null(
         words::default(kafka)
     );
 
+    let null_is_empty = is_response && null_means_empty(kafka);
+
     // A field with `nullable = empty` never encodes null, so it is compatible even in versions
     // where Kafka's field is not nullable.
     if own.null_as_empty {
-        let wrong = versions([theirs].into_iter()).filter(|_| !is_response)?;
+        let wrong = versions([theirs].into_iter()).filter(|_| !null_is_empty)?;
+        let distinguishes = if is_response { "may distinguish" } else { "distinguishes" };
         return Some(format!(
-            "decodes null as empty, but Kafka's {name} distinguishes null from empty in {wrong}; \
+            "decodes null as empty, but Kafka's {name} {distinguishes} null from empty in {wrong}; \
              write an `Option` with {keys}"
         ));
     }
@@ -98,11 +101,8 @@ pub(super) fn null(
             "add `optional` if `None` means absent, or remove the `Option`".to_owned()
         }
         (_, true) if theirs.is_empty() => "remove the inner `Option`".to_owned(),
-        (true, false) if is_response && matches!(own.ty, FieldType::Array(_)) => {
-            format!(
-                "write an `Option` with {keys}, or add `nullable = empty` only if null and empty mean the same \
-                 (null can mean \"unchanged\")"
-            )
+        (true, false) if null_is_empty && matches!(own.ty, FieldType::Array(_)) => {
+            format!("write an `Option` with {keys}, or add `nullable = empty`")
         }
         (true, false) => format!("write an `Option` with {keys}"),
         (true, true) if own.rust.has_sentinel => format!("write {keys} in place of `none`"),
@@ -110,6 +110,14 @@ pub(super) fn null(
         (false, _) => format!("write {keys}"),
     };
     Some(format!("{problem}; {suggestion}"))
+}
+
+/// Whether null and empty mean the same in this response field. Elsewhere, null can mean "unchanged"
+/// or "unknown".
+fn null_means_empty(kafka: &FieldSchema) -> bool {
+    kafka.ty == FieldType::Records
+        || kafka.schema_name == "AbortedTransactions"
+        || kafka.schema_name.ends_with("ErrorMessage")
 }
 
 /// Reports versions in which only one of the two fields has a compact length prefix. Uses Kafka's

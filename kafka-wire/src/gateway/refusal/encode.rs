@@ -5,6 +5,7 @@ use bytes::Bytes;
 use super::Refusal;
 use super::builder::{BodyBuilder, CodePlacement};
 use super::error_fields::{has_tagged_error, typed_error_code};
+use super::placeholders;
 use super::rules::{self, Rule};
 use crate::api_key::ApiKey;
 use crate::codec::{Reader, Writer};
@@ -71,14 +72,15 @@ impl Refusal<'_> {
             versions: request.versions,
             limit: options.frame_limit(),
         };
+        let finish = |body| Ok(Some(placeholders::insert(body, response, version)?));
         if let Some(kafka) = Layout::standing_in_for(schemas, counterpart, version) {
             match encoder.encode(kafka) {
                 // The custom request may allow a null or a tag that Kafka's schema rejects.
                 Err(GatewayError::Decode(_)) => {}
-                encoded => return encoded.map(Some),
+                encoded => return encoded.and_then(finish),
             }
         }
-        encoder.encode(Layout::of(schemas)).map(Some)
+        encoder.encode(Layout::of(schemas)).and_then(finish)
     }
 }
 

@@ -1,12 +1,13 @@
 //! Checks that a default is a value of its field's type.
 
 use core::num::ParseIntError;
+use core::ops::RangeInclusive;
 
 use kafka_rules::facts::Value;
 use kafka_rules::{Primitive, Syntax, Text, defaults};
 
 use super::{kafka_type, panic};
-use crate::schema::{DefaultValue, StructSchema};
+use crate::schema::{DefaultValue, FieldSchema, StructSchema};
 
 /// Checks that the default of field `index` fits its type. If the check fails, `also` is appended
 /// to the suggested fix in the error message.
@@ -48,6 +49,23 @@ pub const fn check_default(schema: &StructSchema, index: usize, also: &str) {
         }
         skip -= 1;
         fields = rest;
+    }
+}
+
+#[doc(hidden)]
+impl FieldSchema {
+    /// Checks that an integer default is among the numbers that the field's adapter accepts.
+    #[track_caller]
+    #[inline]
+    pub const fn check_range(&self, accepted: &RangeInclusive<i64>) {
+        let DefaultValue::Int(default) = self.default else { return };
+        if default < *accepted.start() || default > *accepted.end() {
+            let text = Text::new("the adapter rejects the default ").number(default as i128);
+            let text = text.push("; write `none = ").number(default as i128);
+            panic(&text.push(
+                "` on an `Option` field in place of `default` if that value means `None`, or write a default that the adapter accepts",
+            ));
+        }
     }
 }
 

@@ -8,6 +8,7 @@ mod built_in;
 mod closing;
 mod custom_names;
 mod delegation;
+mod domain_types;
 mod guide;
 mod handlers;
 mod hook;

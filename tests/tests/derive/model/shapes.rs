@@ -155,6 +155,9 @@ impl Field {
             Wire::Text => random.pick(&[Literal::Empty, Literal::Text("ab"), Literal::Text("no")]),
             _ => Literal::Empty,
         };
+        // An adapter may reject a default only if that value stands for `None`.
+        let is_rejected = matches!(field.default, Literal::Int(-1) | Literal::Text("no"));
+        field.has_adapter &= !is_rejected || field.outer != Outer::Neither;
         field
     }
 

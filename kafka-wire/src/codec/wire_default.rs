@@ -1,0 +1,78 @@
+//! The encoding of a field's default, for types that may be unable to build that value.
+
+use alloc::vec::Vec;
+
+use uuid::Uuid;
+
+use super::{Codec, Reader, Writer};
+use crate::error::{EncodeError, EncodeErrorKind};
+use crate::schema::{DefaultValue, FieldType};
+
+/// Writes `default` as a value of `ty`.
+pub(super) fn put(
+    ty: FieldType,
+    default: DefaultValue,
+    writer: &mut Writer,
+) -> Result<(), EncodeError> {
+    match ty {
+        FieldType::Bool => bool::from_default(default).encode(writer),
+        FieldType::Float64 => f64::from_default(default).encode(writer),
+        FieldType::Uuid => Uuid::from_default(default).encode(writer),
+        FieldType::String => <&str>::from_default(default).encode(writer),
+        FieldType::Bytes | FieldType::Records | FieldType::Array(_) => writer.put_length(0),
+        FieldType::Struct(_) => {
+            Err(EncodeError::new(EncodeErrorKind::Other("the adapter rejects the default struct")))
+        }
+        integer => {
+            writer.put_slice(low_bytes(&i64::from_default(default).to_be_bytes(), integer));
+            Ok(())
+        }
+    }
+}
+
+/// Consumes the next value if it is `default`, as a value of `ty`. Returns whether it was.
+pub(crate) fn take(ty: FieldType, default: DefaultValue, reader: &mut Reader<'_>) -> bool {
+    let (version, flexible) = (reader.version(), reader.is_flexible());
+    let mut take =
+        |bytes: &[u8]| reader.peek().starts_with(bytes) && reader.take(bytes.len()).is_ok();
+    match ty.range() {
+        Some(_) => take(low_bytes(&i64::from_default(default).to_be_bytes(), ty)),
+        None => encoded(version, flexible, |writer| put(ty, default, writer))
+            .is_some_and(|bytes| take(&bytes)),
+    }
+}
+
+/// In big-endian, the low bytes come last.
+fn low_bytes(number: &[u8; 8], integer: FieldType) -> &[u8] {
+    number.get(number.len().saturating_sub(integer.width())..).unwrap_or_default()
+}
+
+/// Returns what `encode` writes in `version`, or `None` if it fails.
+pub(super) fn encoded(
+    version: i16,
+    flexible: bool,
+    encode: impl FnOnce(&mut Writer) -> Result<(), EncodeError>,
+) -> Option<Vec<u8>> {
+    let mut bytes = Vec::new();
+    let written = Writer::append(&mut bytes, |writer| {
+        writer.set_version(version, flexible);
+        encode(writer)
+    });
+    written.ok().map(|()| bytes)
+}
+
+/// Whether a hand-written codec builds and recognizes `default`, which both of its methods may ignore.
+pub(super) fn is_built_by_hand<'de, T: Codec<'de>>(default: DefaultValue) -> bool {
+    // NaN never equals a default.
+    let is_nan = matches!(default, DefaultValue::Float(number) if number.is_nan());
+    if default == DefaultValue::Empty || is_nan {
+        return true;
+    }
+    // Only the bytes show whether the type's own default is the field's, or merely passes for it.
+    let is_same_on_the_wire = || {
+        let built = encoded(0, false, |writer| T::from_default(default).encode(writer));
+        built.is_none() || built == encoded(0, false, |writer| put(T::TYPE, default, writer))
+    };
+    T::from_default(default).is_default(default)
+        && (!T::default().is_default(default) || is_same_on_the_wire())
+}

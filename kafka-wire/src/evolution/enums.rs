@@ -1,0 +1,105 @@
+//! Compares the variants of integer enums, which a schema lists in a field's `about` text.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+
+use super::difference::{Affected, Level, Rule};
+use super::message::Comparison;
+use super::pairs::pairs;
+use crate::schema::about::{variants, with_variants};
+use crate::schemas::{OwnedField, OwnedStruct, OwnedType};
+use crate::version::VersionRange;
+
+impl Comparison<'_> {
+    /// Compares the variants of a field that exists in the versions `both`.
+    pub(super) fn variants(
+        &mut self,
+        old: &OwnedField,
+        new: &OwnedField,
+        both: VersionRange,
+        place: &str,
+    ) {
+        let (old, new) = (variants(&old.docs), variants(&new.docs));
+        if both.is_empty() || old == new {
+            return;
+        }
+        if old.is_empty() || new.is_empty() {
+            let side = if old.is_empty() { "old" } else { "new" };
+            let text = format!(
+                "the {side} schema lists no enum values, so their numbers are not compared"
+            );
+            return self.record_compatible(Rule::EnumUnchecked, place, both, text);
+        }
+
+        let numbers: HashMap<&str, i64> = new.iter().copied().collect();
+        let names: HashMap<i64, &str> = new.iter().map(|(name, number)| (*number, *name)).collect();
+        // Each variant has a separate place, so that accepting one change accepts no other.
+        for (name, number) in &old {
+            let (affected, text) = match (numbers.get(name), names.get(number)) {
+                (Some(now), _) if now == number => continue,
+                (Some(now), _) => {
+                    (Affected::Both, format!("number changed from {number} to {now}"))
+                }
+                (None, Some(other)) => (
+                    Affected::Both,
+                    format!(
+                        "number {number} now means {other}; if the variant was only renamed, accept this change"
+                    ),
+                ),
+                (None, None) => {
+                    (Affected::New, format!("was removed, so {number} now decodes to the fallback"))
+                }
+            };
+            self.wire(Rule::EnumNumber, &format!("{place}.{name}"), both, affected, text);
+        }
+
+        let known: HashMap<&str, i64> = old.into_iter().collect();
+        for (name, number) in new.iter().filter(|(name, _)| !known.contains_key(name)) {
+            let text =
+                format!("is new; readers that do not know {number} decode it to the fallback");
+            self.push(
+                Some(Level::Source),
+                Rule::VariantNew,
+                &format!("{place}.{name}"),
+                both,
+                text,
+            );
+        }
+    }
+}
+
+/// Copies the variants of `new` to each field of `old` that lists none and shares one of `versions`.
+/// Returns whether there was such a field.
+pub(super) fn add_variants(
+    old: &mut Arc<OwnedStruct>,
+    new: &OwnedStruct,
+    versions: VersionRange,
+) -> bool {
+    let mut has_added = false;
+    let paired: Vec<_> = pairs(old, new, versions).iter().map(|pair| pair.numbers).collect();
+    for (in_old, in_new) in paired {
+        let Some((old, new)) =
+            Arc::make_mut(old).fields.get_mut(in_old).zip(new.fields.get(in_new))
+        else {
+            continue;
+        };
+        let both = versions.intersect(old.versions).intersect(new.versions);
+        let listed = variants(&new.docs);
+        if !both.is_empty() && !listed.is_empty() && variants(&old.docs).is_empty() {
+            old.docs = with_variants(&old.docs, &listed);
+            has_added = true;
+        }
+        if let Some((old, new)) = nested_mut(&mut old.ty).zip(new.ty.nested()) {
+            has_added |= add_variants(old, new, both);
+        }
+    }
+    has_added
+}
+
+fn nested_mut(ty: &mut OwnedType) -> Option<&mut Arc<OwnedStruct>> {
+    match ty {
+        OwnedType::Struct(schema) => Some(schema),
+        OwnedType::Array(element) => nested_mut(element),
+        _ => None,
+    }
+}

@@ -1,0 +1,83 @@
+//! Makes an error response decodable by a client that has the same struct.
+//!
+//! An error response fills most fields with their defaults. If a field's adapter rejects its
+//! default, as that of an IP address rejects the empty string, the placeholder is sent instead.
+
+use alloc::vec::Vec;
+use core::ops::Range;
+
+use bytes::Bytes;
+
+use crate::codec::{Reader, wire_default};
+use crate::error::DecodeError;
+use crate::gateway::walk::{Encoded, Fields};
+use crate::options::DecodeOptions;
+use crate::schema::{FieldType, MessageSchema, StructSchema};
+use crate::version::ApiVersion;
+
+/// The position of a rejected default in the body, and the bytes that replace it.
+type Replacement = (Range<usize>, Vec<u8>);
+
+/// Replaces each rejected default among the untagged fields of `body`.
+pub(super) fn insert(
+    body: Bytes,
+    response: &'static MessageSchema,
+    version: ApiVersion,
+) -> Result<Bytes, DecodeError> {
+    if !may_need_any(&response.root) {
+        return Ok(body);
+    }
+    let reader = Reader::new(&body, &DecodeOptions::new());
+    let mut found = Vec::new();
+    in_struct(
+        reader.at_version(version, response.is_flexible(version)),
+        &response.root,
+        &mut found,
+    )?;
+
+    let mut replaced = Vec::with_capacity(body.len());
+    let mut copied = 0;
+    for (default, placeholder) in found {
+        replaced.extend_from_slice(body.get(copied..default.start).unwrap_or_default());
+        replaced.extend(placeholder);
+        copied = default.end;
+    }
+    replaced.extend_from_slice(body.get(copied..).unwrap_or_default());
+    Ok(replaced.into())
+}
+
+fn may_need_any(schema: &StructSchema) -> bool {
+    let mut fields = schema.fields.iter();
+    fields.any(|field| field.placeholder.0.is_some() || field.ty.nested().is_some_and(may_need_any))
+}
+
+fn in_struct(
+    mut reader: Reader<'_>,
+    schema: &'static StructSchema,
+    found: &mut Vec<Replacement>,
+) -> Result<(), DecodeError> {
+    let version = reader.version();
+    let fields = Fields::read(&mut reader, schema)?;
+    for (field, mut value) in fields.iter().filter(|(field, _)| field.is_positional(version)) {
+        let start = value.reader.offset();
+        if let Some(encode) = field.placeholder.0
+            && let Some(placeholder) = encode(version, value.reader.is_flexible())
+            && wire_default::take(field.ty, field.default, &mut value.reader)
+        {
+            found.push((start..value.reader.offset(), placeholder));
+        } else if field.ty.nested().is_some() {
+            in_value(value, found)?;
+        }
+    }
+    Ok(())
+}
+
+fn in_value(mut value: Encoded<'_>, found: &mut Vec<Replacement>) -> Result<(), DecodeError> {
+    match value.ty {
+        FieldType::Struct(schema) => match value.reader.is_present(value.null)? {
+            true => in_struct(value.reader, schema, found),
+            false => Ok(()),
+        },
+        _ => value.elements(|element| in_value(element, found)),
+    }
+}

@@ -1,0 +1,41 @@
+//! The `about` text of a field in Kafka's JSON. It ends with the numbers of an enum, because Kafka's
+//! generator rejects unknown keys.
+
+use alloc::string::String;
+#[cfg(feature = "inspect")]
+use alloc::{format, vec::Vec};
+
+use super::FieldSchema;
+
+/// The words before the list of variants, as in `Enum values: Keep = 1, Delete = 2.`
+#[cfg(feature = "inspect")]
+const ENUM_VALUES: &str = "Enum values: ";
+
+impl FieldSchema {
+    /// The field's docs, followed by its enum's variants.
+    pub(crate) fn about(&self) -> String {
+        #[cfg(feature = "inspect")]
+        if !self.rust.variants.is_empty() {
+            return with_variants(self.docs, self.rust.variants);
+        }
+        self.docs.into()
+    }
+}
+
+#[cfg(feature = "inspect")]
+pub(crate) fn with_variants(docs: &str, variants: &[(&str, i64)]) -> String {
+    let variants: Vec<_> =
+        variants.iter().map(|(name, number)| format!("{name} = {number}")).collect();
+    format!("{docs} {ENUM_VALUES}{}.", variants.join(", ")).trim_start().into()
+}
+
+/// The variants at the end of `about`; empty if it lists none.
+#[cfg(feature = "evolution")]
+pub(crate) fn variants(about: &str) -> Vec<(&str, i64)> {
+    let list = about.rsplit_once(ENUM_VALUES).and_then(|(_, list)| list.strip_suffix('.'));
+    let variants = list.into_iter().flat_map(|list| list.split(", ")).map(|variant| {
+        let (name, number) = variant.split_once(" = ")?;
+        Some((name, number.parse().ok()?))
+    });
+    variants.collect::<Option<_>>().unwrap_or_default()
+}

@@ -1,0 +1,103 @@
+//! What a newtype or enum adds to the schema of each field that holds it.
+#![cfg_attr(
+    not(all(feature = "gateway", feature = "inspect")),
+    allow(dead_code, unused_mut, unused_variables, reason = "each feature reads a part")
+)]
+
+use alloc::vec::Vec;
+use core::fmt;
+
+use super::{DefaultValue, EntityType, FieldSchema};
+use crate::version::ApiVersion;
+
+/// The name and number of each variant of an integer enum.
+pub(crate) type Variants = &'static [(&'static str, i64)];
+
+/// Encodes an adapter's placeholder in a version, which may be flexible. Returns `None` if the
+/// adapter accepts the field's default.
+pub(crate) type EncodePlaceholder = fn(ApiVersion, bool) -> Option<Vec<u8>>;
+
+/// The attributes of a type.
+#[derive(Debug, Clone, Copy)]
+pub struct Declared {
+    pub(crate) default: DefaultValue,
+    pub(crate) entity: Option<EntityType>,
+    pub(crate) variants: Variants,
+    pub(crate) placeholder: Placeholder,
+}
+
+impl Declared {
+    pub(crate) const NOTHING: Self = Self {
+        default: DefaultValue::Unset,
+        entity: None,
+        variants: &[],
+        placeholder: Placeholder(None),
+    };
+
+    /// The part that also applies to an array of the type.
+    pub(crate) const fn for_array(self) -> Self {
+        Self { entity: self.entity, variants: self.variants, ..Self::NOTHING }
+    }
+}
+
+/// What an error response sends instead of a default that the field's adapter rejects.
+#[derive(Clone, Copy)]
+pub(crate) struct Placeholder(pub(crate) Option<EncodePlaceholder>);
+
+/// Always equal, because a placeholder is not part of the wire schema.
+impl PartialEq for Placeholder {
+    fn eq(&self, _: &Self) -> bool {
+        true
+    }
+}
+
+impl fmt::Debug for Placeholder {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("..")
+    }
+}
+
+#[doc(hidden)]
+impl FieldSchema {
+    /// Fills in what the field's own attributes, which are already set, leave open.
+    #[must_use]
+    #[inline]
+    pub const fn inherits(mut self, declared: Declared) -> Self {
+        if matches!(self.default, DefaultValue::Unset) && self.nullable_versions.is_empty() {
+            self.default = declared.default;
+            if let Some(encode) = declared.placeholder.0 {
+                self = self.placeholder(encode);
+            }
+        }
+        if self.entity_type.is_none() {
+            self.entity_type = declared.entity;
+        }
+        #[cfg(feature = "inspect")]
+        {
+            self.rust.variants = declared.variants;
+        }
+        self
+    }
+
+    /// Checks a generic field with `default = empty`, whose default is built with `Default`.
+    #[must_use]
+    #[track_caller]
+    #[inline]
+    pub const fn built_by_default(self, declared: Declared) -> Self {
+        assert!(
+            matches!(declared.default, DefaultValue::Unset | DefaultValue::Empty),
+            "`default = empty` on a generic field cannot override the default of its type argument; remove the `default` from the field or from that type"
+        );
+        self
+    }
+
+    #[must_use]
+    #[inline]
+    pub const fn placeholder(mut self, encode: EncodePlaceholder) -> Self {
+        #[cfg(feature = "gateway")]
+        {
+            self.placeholder = Placeholder(Some(encode));
+        }
+        self
+    }
+}

@@ -1,0 +1,6 @@
+#[derive(kafka_wire::KafkaMessage)]
+struct Leader {
+    epoch: i32 = -1,
+}
+
+fn main() {}
