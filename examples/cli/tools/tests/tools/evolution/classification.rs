@@ -20,7 +20,7 @@ fn wire_break_reports_field_versions_and_affected_side() {
         };
         assert!(found.iter().any(|it| is_expected(&it)), "{}: {found:#?}", case.text("id"));
     }
-    assert_eq!(seen, 40);
+    assert_eq!(seen, 43);
 }
 
 #[test]
@@ -34,7 +34,7 @@ fn wire_compatible_changes_are_classified_as_json_source_or_no_break() {
         let level = level.map_or("nothing", Level::as_str);
         assert_eq!(level, case.text("breaks"), "{}: {found:#?}", case.text("id"));
     }
-    assert_eq!(seen, 40);
+    assert_eq!(seen, 37);
 }
 
 /// Most cases change one field, which must be reported once. The exceptions swap two tags, or

@@ -130,11 +130,12 @@ fn compare_reports_a_wire_break_if_a_field_edit_changes_the_encoding() {
                 let same = has_same_bytes(&old, &new);
                 counts[usize::from(same)] += 1;
                 assert!(same || is_broken, "{} {path} {key} {value}: {found:#?}", old.name());
-                // A change can be a violation although the bytes are equal: fewer versions allow
+                // A change can be a violation although the bytes are equal: other versions allow
                 // null, a default changed, or a field of the same type moved.
                 if same && is_broken {
                     let rules = [
                         "nullability",
+                        "nullable-now",
                         "default",
                         "field-moved",
                         "type",

@@ -117,7 +117,7 @@ fn level_flag_decides_whether_a_rename_or_nullability_change_fails() {
     let code = |level: &str| dirs.run(&["--level", level]).0;
     assert_eq!([code("wire"), code("json"), code("source")], [Some(0), Some(1), Some(1)]);
     dirs.replace("\"0-1\"", "\"0-1\", \"commonStructs\": []");
-    dirs.replace("\"versions\": \"0+\"", "\"versions\": \"0+\", \"nullableVersions\": \"0+\"");
+    dirs.replace("\"versions\": \"0+\"", "\"versions\": \"0+\", \"nullableVersions\": \"2+\"");
     assert_eq!([code("wire"), code("json"), code("source")], [Some(0), Some(0), Some(1)]);
 }
 
