@@ -36,19 +36,24 @@ pub(super) fn expand(model: &Model, newtype: &Newtype) -> TokenStream {
             Some(conversion) => adapted(&context.impls, planned, newtype, &conversion, &calls),
         }
     });
-    let checks = default_checks(&context);
+    let has_checks = !const_checks::defaults_of(&context, &quote!()).is_empty();
+    let checks = has_checks.then(|| default_checks(&context));
     quote!(#(#impls)* #checks)
 }
 
 /// Generates the const checks that the newtype's default fits its wire type and its adapter.
 fn default_checks(context: &Context<'_>) -> TokenStream {
-    let checks = context.fields.iter().flat_map(|planned| {
-        let ty = planned.item("TYPE");
-        let default = default::in_schema(planned);
-        let schema = quote!(const { &__kafka::StructSchema::new("", &[const { __kafka::FieldSchema::new("", "", #ty).default(#default) }]) });
-        const_checks::defaults_of(context, &context.impls.with_static_lifetimes(schema))
+    let fields = context.fields.iter().map(|planned| {
+        let (ty, default) = (planned.item("TYPE"), default::in_schema(planned));
+        context
+            .impls
+            .with_static_lifetimes(quote!(__kafka::FieldSchema::new("", "", #ty).default(#default)))
     });
-    const_checks::evaluated(checks)
+    let checks = const_checks::evaluated(const_checks::defaults_of(context, &quote!(&__DECLARED)));
+    quote! {
+        const __DECLARED: __kafka::StructSchema = __kafka::StructSchema::new("", &[#(#fields),*]);
+        #checks
+    }
 }
 
 /// Generates the impls of a newtype with an adapter. `calls` are builder calls on its `Methods`.
