@@ -56,11 +56,12 @@ fn read(directory: &Path) -> Result<Vec<&'static MessageSchema>, String> {
         return Err(format!("{} has invalid schemas:\n{}", directory.display(), errors.join("\n")));
     }
 
-    let mut resolved = schemas.messages();
-    resolved.retain(|message| !message.versions.is_empty());
+    let messages = schemas.messages();
+    let current = messages.iter().filter(|message| !message.versions.is_empty());
+    let resolved: HashMap<_, _> = current.map(|message| (message.name(), message)).collect();
     let files = schemas.files().iter().filter(|file| !file.is_gone());
     let leaked = files.map(|file| {
-        let message = resolved.iter().find(|message| message.name() == file.name);
+        let message = resolved.get(file.name.as_str());
         let unresolved = || format!("{}: cannot resolve the schema", file.place.at.file.display());
         let mut schema = *message.ok_or_else(unresolved)?.leak();
         // Each log numbers its record types separately, but a schema does not name its log.
