@@ -2,6 +2,7 @@
 
 pub(crate) mod clock;
 pub(crate) mod distinct;
+pub(crate) mod home;
 pub(crate) mod lease;
 pub(crate) mod locks;
 pub(crate) mod sync;

@@ -62,14 +62,13 @@ impl Broker {
     /// `tokio::runtime::Handle`. Then call `handle.block_on(broker.append(..))` from your
     /// own threads or from `spawn_blocking`.
     ///
-    /// Avoid other runtimes unless they keep running too. A call can start a task on the caller's
-    /// runtime, and that task can outlive the call and serve other clients:
+    /// A call from another runtime can start a task on that runtime. The task can outlive the call
+    /// and serve other clients:
     /// - **An idle runtime stalls its tasks**, and every client that needs the same partition or
     ///   coordinator. A current-thread runtime is idle outside `Runtime::block_on`.
-    /// - A runtime that shuts down drops its tasks. The broker recovers as it does after a store
-    ///   timeout, so concurrent calls can fail with [`Store`](ErrorKind::Store). Other clients
-    ///   are affected even if your calls succeed: **their retries can duplicate and reorder records**
-    ///   unless they are idempotent, and their offset commits can stall.
+    /// - If a runtime shuts down, its writes continue on the broker's runtime, provided that the
+    ///   broker's runtime is multi-threaded. Otherwise they fail as after a store timeout, so
+    ///   **other clients' retries can duplicate and reorder records** unless they are idempotent.
     ///
     /// # Errors
     /// Fails if:

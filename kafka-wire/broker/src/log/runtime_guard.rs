@@ -12,6 +12,7 @@ pub(crate) struct RuntimeGuard(pub(crate) Arc<Storage>);
 
 impl Drop for RuntimeGuard {
     fn drop(&mut self) {
+        self.0.home.stop_adopting();
         if self.0.lease.is_off() || self.0.check_running().is_err() {
             return;
         }

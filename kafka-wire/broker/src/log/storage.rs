@@ -10,7 +10,6 @@ use std::sync::{Arc, OnceLock};
 use std::task::Poll;
 use std::time::Duration;
 
-use tokio::runtime::Handle;
 use tokio::sync::{Notify, Semaphore, SemaphorePermit};
 use tokio::time::{Instant, sleep};
 use tracing::error;
@@ -20,6 +19,7 @@ use super::monitor::Monitor;
 use crate::error::{Error, ErrorKind};
 use crate::limits::Limits;
 use crate::runtime::clock::Clock;
+use crate::runtime::home::HomeRuntime;
 use crate::runtime::lease::OwnerLease;
 use crate::runtime::locks::{Lock, Rank};
 use crate::runtime::sync::{MAX_CONCURRENT_JOBS, back_off, catch_panic_async, start, with_timeout};
@@ -53,7 +53,7 @@ pub(crate) type Progress = Arc<dyn Fn() + Send + Sync>;
 pub(crate) struct Storage {
     store: Arc<dyn AnyStore>,
     /// The runtime that opened the broker.
-    runtime: Handle,
+    pub(super) home: Arc<HomeRuntime>,
     pub(crate) epoch: u64,
     pub(crate) clock: Arc<Clock>,
     pub(crate) limits: Limits,
@@ -166,7 +166,7 @@ impl Storage {
         let reads = limits.max_store_reads.clamp(1, Semaphore::MAX_PERMITS);
         Self {
             store,
-            runtime: Handle::current(),
+            home: HomeRuntime::current(),
             epoch,
             lease: Arc::new(OwnerLease::new(lease, Arc::clone(&clock))),
             clock,
@@ -396,7 +396,8 @@ impl Storage {
     /// their caller's runtime, and the next caller must also be able to restart them.
     pub(crate) fn restart_task(self: &Arc<Self>, restart: impl FnOnce() + Send + 'static) {
         if self.check_running().is_ok() {
-            self.runtime.spawn(Arc::clone(self).supervise("a task restart", async { restart() }));
+            let task = Arc::clone(self).supervise("a task restart", async { restart() });
+            self.home.handle.spawn(task);
         }
     }
 

@@ -7,12 +7,13 @@ use std::time::Duration;
 
 use kafka_broker::{Broker, ErrorKind, TopicInfo};
 use kafka_wire::ErrorCode;
-use tokio::runtime::Runtime;
+use tokio::runtime::{Builder, Runtime};
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
 
 use crate::events::{assert_logged, lines};
 use crate::lease::paused_runtime;
+use crate::probe::Probe;
 use crate::remote::{Remote, TRIP};
 use crate::support::*;
 
@@ -113,6 +114,39 @@ fn a_producer_retries_after_a_dropped_driver() {
     assert_eq!(run(&home, producer).unwrap(), [ErrorCode::KAFKA_STORAGE_ERROR, ErrorCode::NONE]);
     assert_logged(&["WARN log operation interrupted …its tokio runtime shut down…"]);
     assert_eq!(texts(&run(&home, broker.read("orders", 0, 0, 1000)).unwrap()), ["a", "b"]);
+}
+
+/// A broker whose runtime has one worker thread. Each append takes a round trip.
+fn on_one_worker() -> (Runtime, Broker) {
+    let home = Builder::new_multi_thread().worker_threads(1).enable_time().build().unwrap();
+    let probe = Probe::default();
+    let broker = run(&home, with_orders(probe.clone(), config().with_lease(Duration::ZERO)));
+    probe.dials().delay = TRIP;
+    (home, broker)
+}
+
+#[test]
+fn a_multi_threaded_runtime_adopts_a_dropped_driver() {
+    let (home, broker) = on_one_worker();
+    let (first, second) = ([value("a")], [value("b")]);
+    let mut calls = [&first, &second].map(|records| Box::pin(broker.append("orders", 0, records)));
+    let mut cx = Context::from_waker(Waker::noop());
+
+    // This runtime gets the driver, and shuts down without having run it.
+    let other = paused_runtime();
+    for call in &mut calls {
+        let _context = other.enter();
+        assert!(call.as_mut().poll(&mut cx).is_pending());
+    }
+    drop(other);
+    assert_eq!(calls.map(|call| run(&home, call).unwrap()), [0, 1]);
+}
+
+#[test]
+fn a_broker_without_a_lease_outlives_its_multi_threaded_runtime() {
+    let (home, broker) = on_one_worker();
+    drop(home);
+    assert_eq!(run_on_temporary(broker.append("orders", 0, &[value("a")])).unwrap(), 0);
 }
 
 #[test]

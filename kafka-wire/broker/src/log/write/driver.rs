@@ -11,9 +11,10 @@ use super::group_commit::GroupCommit;
 use super::job::{Maintenance, QueueEntry, Sender};
 use crate::error::Error;
 use crate::log::{Handles, Health, LogState, PartitionLog};
-use crate::runtime::sync::{back_off, catch_panic_async, start};
+use crate::runtime::sync::{back_off, catch_panic_async};
 
-/// Fails the log, as a store timeout does, if a runtime shuts down and drops the log's driver.
+/// Fails the log, as a store timeout does, if a runtime shuts down and the home runtime cannot adopt
+/// the log's driver.
 struct DriverGuard<'a> {
     log: &'a Arc<PartitionLog>,
     has_finished: bool,
@@ -33,7 +34,7 @@ impl PartitionLog {
         if !state.is_driven && (!state.queue.is_empty() || state.must_reopen()) {
             state.is_driven = true;
             drop(state);
-            start(Arc::clone(self).run());
+            self.storage.home.start(Arc::clone(self).run());
         }
     }
 
