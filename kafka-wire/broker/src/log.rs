@@ -17,6 +17,7 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Weak};
 
 use kafka_coordinator::Timestamp;
+use kafka_coordinator::internal::trust_sequences;
 use kafka_coordinator::transactions::PartitionProducers;
 use kafka_wire::ErrorCode;
 use kafka_wire::records::Batches;
@@ -169,7 +170,7 @@ impl PartitionLog {
             covered: LogOffset::default(),
             uncovered_blocks: 0,
             end: LogOffset::default(),
-            producers: PartitionProducers::new(storage.limits.max_producers),
+            producers: new_producers(storage),
             epochs: LeaderEpochCache::new(epoch, storage.tuning.epochs),
             readers: Readers::default(),
             generation: 0,
@@ -394,6 +395,14 @@ impl Drop for PartitionLog {
     fn drop(&mut self) {
         self.storage.producers.fetch_sub(self.state.get_mut().counted_producers, Relaxed);
     }
+}
+
+fn new_producers(storage: &Storage) -> PartitionProducers {
+    let mut producers = PartitionProducers::new(storage.limits.max_producers);
+    if storage.tuning.emulates_kafka {
+        trust_sequences(&mut producers);
+    }
+    producers
 }
 
 /// Converts a size to a byte position delta.

@@ -156,7 +156,7 @@ impl Controls {
             config.testing.tuning.store_lends_slices = false;
             config.testing.tuning.compacts_inline = true;
             // An application's tests must reveal the records that it would lose on Kafka.
-            config.testing.tuning.rejects_reused_sequences = false;
+            config.testing.tuning.emulates_kafka = true;
             // Do not write index entries or snapshots based on the block count: store calls are
             // free here, and tests read the internal topics.
             config.testing.tuning.span_blocks = usize::MAX;

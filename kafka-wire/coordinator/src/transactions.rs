@@ -46,7 +46,7 @@ mod describe;
 mod end;
 mod init;
 mod marker;
-mod partition;
+pub(crate) mod partition;
 mod producer;
 mod requests;
 mod restore;

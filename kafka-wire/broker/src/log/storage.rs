@@ -123,9 +123,8 @@ pub(crate) struct Tuning {
     /// Whether compaction, and reads of compacted batches, run on the calling thread instead of a
     /// background thread. This is needed if the caller blocks the async runtime.
     pub(crate) compacts_inline: bool,
-    /// Whether to reject a batch that has the sequence numbers of a batch in an ended transaction.
-    /// Kafka acknowledges it as a duplicate.
-    pub(crate) rejects_reused_sequences: bool,
+    /// Whether to keep Kafka's behavior where it makes clients lose or repeat records.
+    pub(crate) emulates_kafka: bool,
 }
 
 impl Default for Tuning {
@@ -137,7 +136,7 @@ impl Default for Tuning {
             store_lends_slices: true,
             verifies_checksums: true,
             compacts_inline: false,
-            rejects_reused_sequences: true,
+            emulates_kafka: false,
         }
     }
 }

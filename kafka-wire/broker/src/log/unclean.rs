@@ -3,10 +3,8 @@
 
 use std::sync::Arc;
 
-use kafka_coordinator::transactions::PartitionProducers;
-
 use super::span::Spans;
-use super::{LogOffset, PartitionLog};
+use super::{LogOffset, PartitionLog, new_producers};
 use crate::error::Error;
 use crate::store::memory::MemoryStore;
 
@@ -33,7 +31,7 @@ impl PartitionLog {
                 state.clean.offset = state.clean.offset.min(end);
                 state.rewritten = LogOffset::default();
                 state.end = LogOffset::default();
-                state.producers = PartitionProducers::new(log.storage.limits.max_producers);
+                state.producers = new_producers(&log.storage);
                 state.spans = Spans::default();
             }
             log.reload().await?;

@@ -14,7 +14,7 @@ use super::verification::{Openings, Verification};
 
 mod retries;
 mod snapshot;
-mod staged;
+pub(crate) mod staged;
 
 use retries::Retries;
 pub use snapshot::Aborted;
@@ -23,8 +23,9 @@ use staged::Staged;
 
 /// The state that a partition leader keeps for idempotent and transactional producers.
 ///
-/// It rejects the same batches and markers as Kafka, detects duplicate batches, and determines what
-/// a `read_committed` fetch may see. [`check`](Self::check) each batch, write it, and then call
+/// It rejects the batches and markers that Kafka rejects, and batches that reuse the sequence numbers
+/// of an ended transaction. It detects duplicate batches, and determines what a `read_committed`
+/// fetch may see. [`check`](Self::check) each batch, write it, and then call
 /// [`commit`](Self::commit), or [`roll_back`](Self::roll_back) if the write failed. Several writes
 /// can be in flight.
 ///
@@ -82,6 +83,8 @@ pub struct PartitionProducers {
     ended: VecDeque<Ended>,
     log_start: i64,
     limit: usize,
+    /// Whether sequence numbers alone identify a duplicate, as in Kafka.
+    trusts_sequences: bool,
 }
 
 /// A completed transaction whose records and marker are in this partition's log.
@@ -116,6 +119,7 @@ impl PartitionProducers {
             ended: VecDeque::new(),
             log_start: 0,
             limit,
+            trusts_sequences: false,
         }
     }
 

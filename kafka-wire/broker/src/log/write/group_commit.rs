@@ -1,5 +1,6 @@
 //! Group commit: combines queued jobs into one store append, and reports each job's result.
 
+use kafka_coordinator::internal::REUSED_SEQUENCE;
 use kafka_coordinator::transactions::Checked;
 use kafka_wire::ErrorCode;
 use kafka_wire::records::{RecordBatch, RecordBatchMut, ValidatedBatch};
@@ -14,11 +15,6 @@ use crate::store::Block;
 const MAX_APPEND: usize = 8 << 20;
 /// The maximum size of a block in bytes, unless a single batch is larger.
 const MAX_BLOCK: usize = 256 << 10;
-/// The error for a batch that looks like a retry, although the original's transaction has ended.
-/// librdkafka and KafkaJS send new records like this after an abort, so acknowledging the batch
-/// would lose them. This code makes librdkafka abort and bump its epoch, whereas
-/// `OUT_OF_ORDER_SEQUENCE_NUMBER` is fatal to it.
-const REUSED_SEQUENCE: ErrorKind = ErrorKind::Refused(ErrorCode::UNKNOWN_PRODUCER_ID);
 
 /// The queued jobs combined into one append.
 #[derive(Default)]
@@ -104,11 +100,7 @@ impl PartitionLog {
                 if checked == Err(ErrorCode::NOT_LEADER_OR_FOLLOWER) && sender.is_closed() {
                     state.producers.postpone(&batch, self.storage.clock.wall());
                 }
-                if let Ok(Checked::Repeated { base_offset, .. }) = checked
-                    && batch.is_transactional()
-                    && self.storage.tuning.rejects_reused_sequences
-                    && !state.producers.is_in_open_transaction(batch.producer_id(), base_offset)
-                {
+                if checked == Err(REUSED_SEQUENCE) {
                     return (Err(reused_sequence(&batch)), Some(capacity));
                 }
                 let result = checked.map_err(Error::from).map(|checked| match checked {
@@ -225,7 +217,7 @@ impl PartitionLog {
     fn report_rejection(&self, error: &Error) {
         let monitor = &self.storage.monitor;
         monitor.failed(&self.name, error);
-        if error.kind() == REUSED_SEQUENCE
+        if error.code() == REUSED_SEQUENCE
             && let Some((topic, partition)) = monitor.owner(&self.name)
         {
             let message = "rejected a batch that reuses the sequence numbers of an ended transaction; \
@@ -238,7 +230,8 @@ impl PartitionLog {
 
 fn reused_sequence(batch: &ValidatedBatch) -> Error {
     let (id, sequence) = (batch.producer_id(), batch.base_sequence());
-    Error::new(REUSED_SEQUENCE, format!("producer {id} reused sequence number {sequence}"))
+    let text = format!("producer {id} reused sequence number {sequence}");
+    Error::new(ErrorKind::Refused(REUSED_SEQUENCE), text)
 }
 
 async fn both<A, B>(first: impl Future<Output = A>, second: impl Future<Output = B>) -> (A, B) {

@@ -11,14 +11,17 @@ use crate::transactions::marker::{Marker, Protocol};
 use crate::transactions::producer::{Batch, Producer};
 use crate::transactions::verification::Verification;
 
+/// The error for new records under used sequence numbers. It makes librdkafka abort and bump its
+/// epoch, whereas `OUT_OF_ORDER_SEQUENCE_NUMBER` is fatal to it.
+pub const REUSED_SEQUENCE: ErrorCode = ErrorCode::UNKNOWN_PRODUCER_ID;
+
 /// What to do with a batch that has passed [`PartitionProducers::check`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Checked {
     /// The batch is new. Append it.
     Next,
     /// The batch is a duplicate. Do not append it; respond with the original's offset and
-    /// timestamp. For a transactional batch, first check
-    /// [`PartitionProducers::is_in_open_transaction`].
+    /// timestamp.
     Repeated {
         /// The offset of the first record in the original batch.
         base_offset: i64,
@@ -66,6 +69,9 @@ impl PartitionProducers {
     ///   back or [postponed](Self::postpone). Return it to the producer, which retries both.
     /// - `OUT_OF_ORDER_SEQUENCE_NUMBER` if there is a sequence gap, a new epoch does not start at
     ///   sequence 0, or the producer must first retry an earlier batch.
+    /// - `UNKNOWN_PRODUCER_ID` if a transactional batch has the sequence numbers of a batch whose
+    ///   transaction has ended. After an abort, librdkafka and KafkaJS can send new records like
+    ///   this. Kafka acknowledges them as a duplicate, which loses them.
     pub fn check(
         &mut self,
         batch: &ValidatedBatch,
@@ -80,6 +86,10 @@ impl PartitionProducers {
         let mut producer = self.ahead(producer_id).cloned().unwrap_or_default();
         if let Some(original) = producer.repeated(&batch) {
             self.retries.check(producer_id, &batch, Ok(()))?;
+            let is_open = producer.open_since.is_some_and(|first| first <= original.base_offset);
+            if batch.is_transactional && !is_open && !self.trusts_sequences {
+                return Err(REUSED_SEQUENCE);
+            }
             let first_in_flight = self.staged.writes.front().map_or(i64::MAX, Write::offset);
             return Ok(Checked::Repeated {
                 base_offset: original.base_offset,
@@ -105,23 +115,6 @@ impl PartitionProducers {
         self.staged.ahead.insert(producer_id, Ahead { producer, used: opening.or(used) });
         self.staged.writes.push_back(Write::Batch { producer_id, batch, opening });
         Ok(Checked::Next)
-    }
-
-    /// Whether the producer's batch at `offset` belongs to its open transaction, taking in-flight
-    /// writes into account. Returns `false` for an unknown producer.
-    ///
-    /// Call this when [`check`](Self::check) returns [`Checked::Repeated`] for a transactional
-    /// batch, with the `base_offset` from that result. If it returns `false`, the original's
-    /// transaction has ended, so the batch may not be a retry: after an abort, librdkafka and
-    /// KafkaJS can reuse sequence numbers for new records. Acknowledging the batch would lose those
-    /// records.
-    ///
-    /// Reject the batch with `UNKNOWN_PRODUCER_ID`, which makes librdkafka abort and bump its epoch.
-    /// `OUT_OF_ORDER_SEQUENCE_NUMBER` would be fatal to it.
-    #[must_use]
-    pub fn is_in_open_transaction(&self, producer_id: i64, offset: i64) -> bool {
-        let open_since = self.ahead(producer_id).and_then(|producer| producer.open_since);
-        open_since.is_some_and(|first_offset| first_offset <= offset)
     }
 
     /// Same as [`check`](Self::check), for a marker. [`Marker::to_batch`] encodes it.
@@ -206,6 +199,12 @@ impl PartitionProducers {
     pub(super) fn ahead(&self, id: i64) -> Option<&Producer> {
         self.staged.ahead.get(&id).map(|ahead| &ahead.producer).or_else(|| self.by_id.get(&id))
     }
+}
+
+/// Makes `producers` treat every batch with the sequence numbers of a recent one as a duplicate, as
+/// Kafka does.
+pub fn trust_sequences(producers: &mut PartitionProducers) {
+    producers.trusts_sequences = true;
 }
 
 impl Write {

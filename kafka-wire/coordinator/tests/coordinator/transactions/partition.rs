@@ -91,24 +91,20 @@ fn enforces_sequence_order_and_deduplicates_the_last_five_batches() {
 }
 
 #[test]
-fn batch_leaves_the_open_transaction_as_soon_as_its_marker_is_in_flight() {
+fn rejects_the_sequence_numbers_of_a_transaction_as_soon_as_its_marker_is_in_flight() {
     let mut p = Partition::new(10);
-    assert!(!p.producers.is_in_open_transaction(A.id, 0));
     p.send(A, 0, Some(V1)).unwrap();
-    assert!(p.producers.is_in_open_transaction(A.id, 0));
+    assert_eq!(p.send(A, 0, Some(V1)), Ok(repeated(0)));
 
     p.producers.check_marker(&marker(A, false), 1, START).unwrap();
-    assert!(!p.producers.is_in_open_transaction(A.id, 0));
+    assert_eq!(p.send(A, 0, Some(V1)), Err(E::UNKNOWN_PRODUCER_ID));
     p.producers.roll_back(START);
-    assert!(p.producers.is_in_open_transaction(A.id, 0));
+    assert_eq!(p.send(A, 0, Some(V1)), Ok(repeated(0)));
 
     p.mark(marker(A, false)).unwrap();
     assert_eq!(p.send(A, 1, Some(V1)), Ok(Next));
-    assert_eq!(p.send(A, 0, Some(V1)), Ok(repeated(0)));
-    assert_eq!(
-        [0, 2].map(|offset| p.producers.is_in_open_transaction(A.id, offset)),
-        [false, true]
-    );
+    assert_eq!(p.send(A, 0, Some(V1)), Err(E::UNKNOWN_PRODUCER_ID));
+    assert_eq!(p.send(A, 1, Some(V1)), Ok(repeated(2)));
 }
 
 #[test]
@@ -303,7 +299,7 @@ fn a_snapshot_keeps_open_transactions_and_all_recent_batches() {
     assert_eq!(loaded.producers.describe(), p.producers.describe());
     assert_eq!(loaded.producers.last_stable_offset(5), 0);
     assert_eq!(loaded.send(A, i32::MAX, Some(V1)), Ok(repeated(0)));
-    assert_eq!(loaded.send(B, 0, Some(V1)), Ok(repeated(3)));
+    assert_eq!(loaded.send(B, 0, Some(V1)), Err(E::UNKNOWN_PRODUCER_ID));
     assert_eq!(loaded.send(A, 2, Some(V1)), Ok(Next));
 }
 

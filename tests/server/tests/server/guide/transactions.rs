@@ -187,9 +187,7 @@ impl Node {
         let offset = partition.end();
         let checked = partition.producers.check(&batch, offset, verification)?;
         if let Checked::Repeated { base_offset, .. } = checked {
-            let is_retry = !batch.is_transactional()
-                || partition.producers.is_in_open_transaction(batch.producer_id(), base_offset);
-            return if is_retry { Ok(base_offset) } else { Err(ErrorCode::UNKNOWN_PRODUCER_ID) };
+            return Ok(base_offset);
         }
 
         batch.set_base_offset(offset);
