@@ -17,7 +17,7 @@ use super::delegation::quota_size;
 use crate::access::authorizer::{Operation, Target};
 use crate::access::quotas::PRODUCER_BYTE_RATE;
 use crate::broker::Broker;
-use crate::log::{Job, Receipt};
+use crate::log::{Job, Origin, Produced, Receipt};
 use crate::runtime::clock::duration;
 use crate::runtime::distinct::keep_last;
 use crate::runtime::sync::with_timeout;
@@ -75,11 +75,12 @@ impl Handle<ProduceRequest> for Broker {
         }
 
         let version = context.version();
+        let origin = Origin { expects_response: request.acks != 0 };
         let mut waiting = Vec::new();
         let mut deadline = None;
         for accepted in batches {
             let position = accepted.position;
-            match enqueue(accepted, request_timeout, &mut deadline).await {
+            match enqueue(accepted, origin, request_timeout, &mut deadline).await {
                 Ok(mut queued) => match queued.receipt.take() {
                     Some(result) => {
                         report(&mut response, position, result, queued.has_append_time, version)
@@ -94,15 +95,14 @@ impl Handle<ProduceRequest> for Broker {
         }
 
         let deadline = deadline.unwrap_or_else(|| Instant::now() + request_timeout);
-        let acks = request.acks;
         let answer = Answer::later(async move {
             for QueuedBatch { position, receipt, has_append_time } in waiting {
-                // After a timeout, the batch stays queued and may still be written, as in Kafka.
+                // After a timeout, the batch may still be written, as in Kafka.
                 let result = match timeout_at(deadline, receipt.wait()).await {
                     Ok(result) => result,
                     // An error would close the connection and lose its later requests. Waiting
                     // longer would hold their request memory, which other topics need.
-                    Err(_) if acks == 0 => continue,
+                    Err(_) if !origin.expects_response => continue,
                     Err(_) => Err(ErrorCode::REQUEST_TIMED_OUT.into()),
                 };
                 report(&mut response, position, result, has_append_time, version);
@@ -138,6 +138,7 @@ fn authorize_transaction(
 /// time the request has to wait.
 async fn enqueue(
     accepted: AcceptedBatch,
+    origin: Origin,
     request_timeout: Duration,
     deadline: &mut Option<Instant>,
 ) -> Result<QueuedBatch, ErrorCode> {
@@ -154,7 +155,7 @@ async fn enqueue(
     let batch = memory.restore(batch, deadline).await?;
 
     let has_append_time = batch.timestamp_type() == TimestampType::LogAppendTime;
-    let receipt = log.push(Job::Produce { batch, verification, capacity });
+    let receipt = log.push(Job::Produce(Produced { batch, verification, capacity, origin }));
     log.drive();
     Ok(QueuedBatch { position, receipt, has_append_time })
 }

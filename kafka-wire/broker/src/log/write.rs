@@ -13,7 +13,7 @@ mod group_commit;
 mod job;
 
 pub(super) use job::QueueEntry;
-pub(crate) use job::{Appended, Job};
+pub(crate) use job::{Appended, Job, Origin, Produced};
 use job::{Maintenance, QueuePermits, Sender};
 
 /// A handle for awaiting the result of a queued operation.

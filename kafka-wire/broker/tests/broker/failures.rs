@@ -84,17 +84,49 @@ async fn produce_to_a_slow_store_times_out_and_queues_only_up_to_the_byte_limit(
     probe.dials().delay = Duration::from_secs(12);
 
     let mut producers = tokio::task::JoinSet::new();
-    for _ in 0..10 {
+    for id in 0..10 {
         let mut client = Client::of(&broker.server());
-        producers.spawn(async move {
-            client.produce(&produce(FIRST, NO_PRODUCER_ID, None, 1, &[[0; 1000]])).await.error_code
-        });
+        let request = produce(FIRST, Writer { id, epoch: 0, sequence: 0 }, None, 1, &[[0; 1000]]);
+        producers.spawn(async move { client.produce(&request).await.error_code });
     }
     assert_eq!(producers.join_all().await, [E::REQUEST_TIMED_OUT; 10]);
 
     // Only two had room, and they land as in Kafka.
     sleep(Duration::from_secs(60)).await;
     assert_eq!(broker.offsets("orders", 0).await.unwrap(), 0..2);
+}
+
+#[tokio::test(start_paused = true)]
+async fn timed_out_batch_without_a_producer_id_is_discarded_unless_its_write_has_begun() {
+    let probe = Probe::default();
+    let broker = with_orders(probe.clone(), config()).await;
+    let mut client = Client::of(&broker.server());
+    let request = |text: &str| produce(FIRST, NO_PRODUCER_ID, None, 1, &[text]);
+
+    probe.dials().delay = 25 * SECOND;
+    for text in ["begun", "retried"] {
+        assert_eq!(client.produce(&request(text)).await.error_code, E::REQUEST_TIMED_OUT);
+    }
+    probe.dials().delay = Duration::ZERO;
+    assert_eq!(client.produce(&request("retried")).await.error_code, E::NONE);
+    assert_eq!(texts(&broker.read("orders", 0, 0, 1000).await.unwrap()), ["begun", "retried"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn queued_batch_is_stored_although_its_client_has_disconnected() {
+    let probe = Probe::default();
+    let broker = with_orders(probe.clone(), config()).await;
+    probe.dials().delay = 2 * SECOND;
+
+    let mut client = Client::of(&broker.server());
+    client.queue(&metadata("orders"), 12);
+    for text in ["a", "b"] {
+        client.queue(&produce(FIRST, NO_PRODUCER_ID, None, 1, &[text]), 12);
+    }
+    client.receive::<MetadataRequest>(12).await.unwrap();
+    drop(client);
+    sleep(MINUTE).await;
+    assert_eq!(texts(&broker.read("orders", 0, 0, 1000).await.unwrap()), ["a", "b"]);
 }
 
 fn unacknowledged(text: &str) -> ProduceRequest {

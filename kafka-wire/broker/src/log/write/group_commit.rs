@@ -5,7 +5,7 @@ use kafka_coordinator::transactions::Checked;
 use kafka_wire::ErrorCode;
 use kafka_wire::records::{RecordBatch, RecordBatchMut, ValidatedBatch};
 
-use super::job::{Appended, Job, QueueEntry, QueuePermits, Sender};
+use super::job::{Appended, Job, Produced, QueueEntry, QueuePermits, Sender};
 use crate::error::{Error, ErrorKind};
 use crate::log::batches::{encode_error, into_exact_bytes};
 use crate::log::{Handles, LogState, PartitionLog};
@@ -93,7 +93,12 @@ impl PartitionLog {
         let offset = block.offsets.end;
         let epoch = state.epochs.current();
         match job {
-            Job::Produce { mut batch, verification, capacity } => {
+            Job::Produce(Produced { mut batch, verification, capacity, origin }) => {
+                // The request has timed out, so the producer sends the batch again. Without a
+                // producer id, the broker would store both copies.
+                if sender.is_closed() && origin.expects_response && batch.producer_id() < 0 {
+                    return (Err(ErrorCode::REQUEST_TIMED_OUT.into()), None);
+                }
                 let checked = state.producers.check(&batch, offset, verification);
                 // `check` holds a batch back only once. If the request has timed out, the producer
                 // never sees that error, so its retry must be held back too.

@@ -16,15 +16,34 @@ const MARKER_BYTES: usize = 78;
 
 /// A queued write.
 pub(crate) enum Job {
-    /// A batch from a producer. The job holds its reserved queue capacity until the batch is
-    /// durable.
-    Produce { batch: ValidatedBatch, verification: Option<Verification>, capacity: QueuePermits },
+    Produce(Produced),
     /// A transaction marker.
     Marker(Marker),
     /// A batch built by the broker. Its offset is assigned when it is dequeued.
-    Append { batch: Vec<u8>, unless_failed_since: Option<Generation> },
+    Append {
+        batch: Vec<u8>,
+        unless_failed_since: Option<Generation>,
+    },
     /// Writes nothing, and completes once all earlier jobs are durable.
-    Barrier { unless_failed_since: Option<Generation> },
+    Barrier {
+        unless_failed_since: Option<Generation>,
+    },
+}
+
+/// A batch from a producer.
+pub(crate) struct Produced {
+    pub(crate) batch: ValidatedBatch,
+    pub(crate) verification: Option<Verification>,
+    /// The queue capacity that the batch holds until it is durable.
+    pub(crate) capacity: QueuePermits,
+    pub(crate) origin: Origin,
+}
+
+/// What the write path needs to know about a batch's request.
+#[derive(Clone, Copy)]
+pub(crate) struct Origin {
+    /// `false` with `acks=0`.
+    pub(crate) expects_response: bool,
 }
 
 /// Reserved write queue capacity: a per-log permit and a broker-wide permit.
@@ -63,7 +82,7 @@ impl Job {
 
     pub(super) fn size(&self) -> usize {
         match self {
-            Self::Produce { batch, .. } => batch.size(),
+            Self::Produce(produced) => produced.batch.size(),
             Self::Marker(_) => MARKER_BYTES,
             Self::Append { batch, .. } => batch.len(),
             Self::Barrier { .. } => 0,
@@ -74,8 +93,8 @@ impl Job {
 impl LogState {
     /// Prevents a producer's later batches from overtaking a rejected batch.
     pub(super) fn postpone(&mut self, job: &Job, now: Timestamp) {
-        if let Job::Produce { batch, .. } = job {
-            self.producers.postpone(batch, now);
+        if let Job::Produce(produced) = job {
+            self.producers.postpone(&produced.batch, now);
         }
     }
 
