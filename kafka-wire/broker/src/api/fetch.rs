@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use kafka_wire::ErrorCode;
 use kafka_wire::messages::fetch::{FetchRequest, FetchResponse};
 use kafka_wire::server::{Answer, Context, Handle, Reply};
+use kafka_wire::{ApiVersion, ErrorCode};
 use tokio::select;
 use tokio::task::consume_budget;
 use tokio::time::Instant;
@@ -25,6 +25,11 @@ mod read_replica;
 /// How long a fetch of one partition waits for records that exist, unless `max_wait_ms` allows
 /// longer. The limit is short because the client's other requests on the connection wait too.
 const MAX_CATCH_UP: Duration = Duration::from_secs(4);
+/// The same limit for clients that may be KafkaJS. The error makes KafkaJS rejoin its group and
+/// forget its position, which can skip records. Its request timeout is 30 seconds.
+const MAX_KAFKAJS_CATCH_UP: Duration = Duration::from_secs(25);
+/// The newest Fetch version that KafkaJS supports. Java has used later ones since 2.7.
+const KAFKAJS_VERSION: ApiVersion = 11;
 
 /// A Fetch request that reads in rounds until it can respond.
 struct LongPoll<'a> {
@@ -113,7 +118,9 @@ impl<'a> LongPoll<'a> {
         // Count from the start of a pending read, so that each retry of a hung read does not block
         // the connection again.
         let since = self.reads.pending_since().unwrap_or_else(Instant::now);
-        let end = self.reads.end(0).max(since + MAX_CATCH_UP);
+        let may_be_kafkajs = self.context.version() <= KAFKAJS_VERSION;
+        let limit = if may_be_kafkajs { MAX_KAFKAJS_CATCH_UP } else { MAX_CATCH_UP };
+        let end = self.reads.end(0).max(since + limit);
         while !self.is_over(end) {
             let round = self.read(end).await;
             if !round.attempt.is_behind {

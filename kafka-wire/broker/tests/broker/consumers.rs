@@ -217,6 +217,22 @@ async fn fetch_in_a_skipped_range_returns_the_next_record() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn fetch_in_the_version_of_kafkajs_waits_25_seconds_for_a_slow_store() {
+    for method in ["open", "read"] {
+        for (delay, code, seconds) in [(20, E::NONE, 20), (28, E::NOT_LEADER_OR_FOLLOWER, 25)] {
+            let (remote, broker) = compacted(&[vec![(0..1, &[0])]], Compression::NONE).await;
+            remote.set_delay(move |it, _| if it == method { delay * SECOND } else { TRIP });
+
+            let began = Instant::now();
+            let data =
+                fetched(Client::of(&broker.server()).send(&fetch(FIRST, 0, false), 11).await);
+            assert_eq!((data.error_code, began.elapsed().as_secs()), (code, seconds));
+            assert_eq!(record_offsets(&data).is_empty(), code.is_error());
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn fetch_of_one_partition_waits_for_a_slow_store_and_then_fails_retriably() {
     for method in ["open", "read"] {
         // The store's delay, `max_wait_ms`, and the error with the time after which it is sent.
