@@ -27,5 +27,5 @@ pub use usage::Usage;
 #[doc(hidden)]
 pub mod internal {
     pub use crate::pattern::select;
-    pub use crate::transactions::partition::staged::{REUSED_SEQUENCE, trust_sequences};
+    pub use crate::transactions::partition::internal::*;
 }

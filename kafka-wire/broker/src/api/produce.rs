@@ -75,7 +75,9 @@ impl Handle<ProduceRequest> for Broker {
         }
 
         let version = context.version();
-        let origin = Origin { expects_response: request.acks != 0 };
+        let connection =
+            if self.storage().tuning.emulates_kafka { 0 } else { context.peer().port() };
+        let origin = Origin { expects_response: request.acks != 0, connection };
         let mut waiting = Vec::new();
         let mut deadline = None;
         for accepted in batches {

@@ -5,6 +5,7 @@ use std::ops::Range;
 use kafka_broker::{Broker, Limits};
 use kafka_wire::ErrorCode as E;
 use kafka_wire::messages::ProduceRequest;
+use kafka_wire::server::Peer;
 use tokio::time::sleep;
 
 use crate::probe::{Broken, Probe};
@@ -59,6 +60,45 @@ async fn batches_behind_a_failed_write_are_held_in_every_round() {
     }
     assert_eq!(send(&mut client, 1..6).await, [E::NONE; 5]);
     assert_eq!(stored(&broker).await, "012345");
+}
+
+fn connect_from(broker: &Broker, port: u16) -> Client {
+    let ((client, stream), server) = (Client::pair(), broker.server());
+    let peer = Peer::new(([127, 0, 0, 1], port).into());
+    tokio::spawn(async move { server.serve_connection(stream, peer).await });
+    client
+}
+
+/// Fails batch 1, and returns the broker and the connection.
+async fn after_a_failed_write() -> (Broker, Client) {
+    let (probe, broker, mut client) = start(Limits::default()).await;
+    probe.dials().broken = Some(("-0", Broken::Fails));
+    assert_eq!(send(&mut client, 1..2).await, [E::KAFKA_STORAGE_ERROR]);
+    probe.dials().broken = None;
+    (broker, client)
+}
+
+#[tokio::test(start_paused = true)]
+async fn copies_of_a_batch_are_held_on_each_connection() {
+    let (broker, mut old) = after_a_failed_write().await;
+    let mut new = connect_from(&broker, 2);
+    assert_eq!(send(&mut old, 2..6).await, [HELD; 4]);
+    assert_eq!(send(&mut new, 2..6).await, [HELD; 4]);
+    assert_eq!(send(&mut new, 1..6).await, [E::NONE; 5]);
+    assert_eq!(stored(&broker).await, "012345");
+}
+
+#[tokio::test(start_paused = true)]
+async fn producer_that_has_given_up_gets_the_gap_even_if_it_reconnects_for_every_retry() {
+    for ports in [&[2, 2][..], &[2, 3, 3], &[2, 3, 4, 5]] {
+        let (broker, _) = after_a_failed_write().await;
+        let mut codes = Vec::new();
+        for &port in ports {
+            codes.extend(send(&mut connect_from(&broker, port), 2..3).await);
+        }
+        assert_eq!(codes.pop(), Some(E::OUT_OF_ORDER_SEQUENCE_NUMBER));
+        assert!(codes.iter().all(|code| *code == HELD), "{codes:?}");
+    }
 }
 
 #[tokio::test(start_paused = true)]

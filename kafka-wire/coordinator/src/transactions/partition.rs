@@ -12,9 +12,10 @@ use super::marker::{Marker, Protocol};
 use super::producer::{Batch, Producer};
 use super::verification::{Openings, Verification};
 
+pub(crate) mod internal;
 mod retries;
 mod snapshot;
-pub(crate) mod staged;
+mod staged;
 
 use retries::Retries;
 pub use snapshot::Aborted;

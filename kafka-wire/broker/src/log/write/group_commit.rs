@@ -1,6 +1,6 @@
 //! Group commit: combines queued jobs into one store append, and reports each job's result.
 
-use kafka_coordinator::internal::REUSED_SEQUENCE;
+use kafka_coordinator::internal::{REUSED_SEQUENCE, check_from};
 use kafka_coordinator::transactions::Checked;
 use kafka_wire::ErrorCode;
 use kafka_wire::records::{RecordBatch, RecordBatchMut, ValidatedBatch};
@@ -99,9 +99,15 @@ impl PartitionLog {
                 if sender.is_closed() && origin.expects_response && batch.producer_id() < 0 {
                     return (Err(ErrorCode::REQUEST_TIMED_OUT.into()), None);
                 }
-                let checked = state.producers.check(&batch, offset, verification);
-                // `check` holds a batch back only once. If the request has timed out, the producer
-                // never sees that error, so its retry must be held back too.
+                let checked = check_from(
+                    &mut state.producers,
+                    origin.connection,
+                    &batch,
+                    offset,
+                    verification,
+                );
+                // `check` holds a batch back only once per connection. If the request has timed out,
+                // the producer never sees that error, so its retry must be held back too.
                 if checked == Err(ErrorCode::NOT_LEADER_OR_FOLLOWER) && sender.is_closed() {
                     state.producers.postpone(&batch, self.storage.clock.wall());
                 }

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use kafka_coordinator::Timestamp;
+use kafka_coordinator::internal::ConnectionId;
 use kafka_coordinator::transactions::{Marker, Verification};
 use kafka_wire::records::ValidatedBatch;
 use tokio::sync::{OwnedSemaphorePermit, oneshot};
@@ -44,6 +45,7 @@ pub(crate) struct Produced {
 pub(crate) struct Origin {
     /// `false` with `acks=0`.
     pub(crate) expects_response: bool,
+    pub(crate) connection: ConnectionId,
 }
 
 /// Reserved write queue capacity: a per-log permit and a broker-wide permit.

@@ -17,13 +17,13 @@ pub(super) const UNANSWERED: ErrorCode = ErrorCode::NETWORK_EXCEPTION;
 pub(super) struct Link {
     pub(super) world: Arc<World>,
     client: Option<Client>,
-    /// Whether a request has been left without an answer.
-    pub(super) has_given_up: bool,
+    /// The number of connections that were closed while a request had no response.
+    pub(super) abandoned: usize,
 }
 
 impl Link {
     pub(super) fn new(world: &Arc<World>) -> Self {
-        Self { world: Arc::clone(world), client: None, has_given_up: false }
+        Self { world: Arc::clone(world), client: None, abandoned: 0 }
     }
 
     /// Sends requests without waiting in between, and returns the responses that arrive.
@@ -51,8 +51,8 @@ impl Link {
                 responses.push(response);
             }
             self.client = (responses.len() == requests.len()).then_some(client);
+            self.abandoned += usize::from(self.client.is_none());
         }
-        self.has_given_up |= self.client.is_none();
         responses
     }
 

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use kafka_broker::{Broker, Config, Error, ErrorKind};
+use kafka_wire::server::Peer;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::{JoinHandle, JoinSet};
 use tokio::time::timeout;
@@ -11,7 +12,7 @@ use super::consumers::follow;
 use super::history::ORDERS;
 use super::store::{Faulty, Lag, Outage};
 use super::world::World;
-use crate::support::{Client, metadata, peer};
+use crate::support::{Client, metadata};
 
 /// The processes that have not crashed, the newest last.
 pub(super) struct Processes {
@@ -176,13 +177,14 @@ impl Processes {
         let (server, running) = (broker.server(), broker.clone());
         let accept = async move {
             let mut all = JoinSet::new();
-            loop {
+            for port in 1.. {
                 let (server, stream) = tokio::select! {
                     biased;
                     _ = &mut is_shut_down => return,
                     Some(stream) = incoming.recv() => (server.clone(), stream),
                 };
-                all.spawn(async move { server.serve_connection(stream, peer()).await });
+                let peer = Peer::new(([127, 0, 0, 1], port).into());
+                all.spawn(async move { server.serve_connection(stream, peer).await });
             }
         };
         let cursor = follow(Arc::clone(&self.world), broker.clone());

@@ -17,7 +17,7 @@ pub(super) async fn run(world: Arc<World>, number: usize) {
         // A partition accepts any first sequence number from a new producer, so those are the hard case.
         if world.once_in(4) {
             writer = new_writer(&mut link).await;
-            link.has_given_up = false;
+            link.abandoned = 0;
         }
 
         let mut batches = Vec::new();
@@ -34,7 +34,7 @@ pub(super) async fn run(world: Arc<World>, number: usize) {
         let (last, last_values) = batches.last().unwrap().clone();
         while !batches.is_empty() {
             let requests: Vec<_> = batches.iter().map(|(request, _)| request.clone()).collect();
-            let has_old_copies = link.has_given_up;
+            let has_old_copies = link.abandoned >= 3;
             let mut responses = link.send_all(&requests, 12).await.into_iter().map(produced);
             let mut has_failed = false;
             batches.retain(|(_, values)| {
@@ -48,8 +48,8 @@ pub(super) async fn run(world: Arc<World>, number: usize) {
                     }
                     Some(Err(code)) => {
                         // A gap makes librdkafka renumber stored batches, so a producer that retries
-                        // in order must get none. The exception is a batch whose copy on an
-                        // abandoned connection has been held back instead, which happens only once.
+                        // in order must get none. The exception is a batch whose copies on
+                        // three abandoned connections have been held back instead.
                         let is_gap = code == ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER;
                         let is_excused = is_gap && has_failed && has_old_copies;
                         assert!(is_retried(code) || is_excused, "{values:?} got {code}");

@@ -38,7 +38,7 @@ pub(super) async fn run(world: Arc<World>, number: usize) {
 
         // In the first protocol, a late request would join the next transaction, as in Kafka. And
         // after a failure, the producer does not know its sequence numbers.
-        let is_unsure = !producer.is_new && (producer.link.has_given_up || written.is_err());
+        let is_unsure = !producer.is_new && (producer.link.abandoned > 0 || written.is_err());
         if ended.is_err() || is_unsure {
             producer.init().await;
         }
@@ -81,7 +81,7 @@ impl Producer {
         (self.writer.id, self.writer.epoch) = ids.await.unwrap();
         self.link.world.history().remembered.note_epoch(self.writer.id, self.writer.epoch);
         self.sequences = [0; 2];
-        self.link.has_given_up = false;
+        self.link.abandoned = 0;
     }
 
     /// Writes a record to each partition, and an offset to the group `name`.

@@ -16,6 +16,13 @@ use crate::transactions::producer::{Batch, IN_FLIGHT};
 /// `retries`.
 const HELD: ErrorCode = ErrorCode::NOT_LEADER_OR_FOLLOWER;
 
+/// The number of connections on which one batch is held. A producer that reconnects for every retry
+/// gets the real result after that many attempts.
+const MAX_COPIES: usize = 3;
+
+/// A number that distinguishes the connections of one producer, such as the client's port.
+pub type ConnectionId = u16;
+
 /// The latest failed batch of each producer, until the producer retries it.
 #[derive(Debug)]
 pub(super) struct Retries {
@@ -28,8 +35,9 @@ struct Failure {
     epoch: i16,
     /// The base sequence of the failed batch.
     sequence: i32,
-    /// The base sequences of the batches that have been held since the failure.
-    held: Vec<i32>,
+    /// The base sequence of each batch that has been held since the failure, and the connections
+    /// on which it arrived.
+    held: BTreeMap<i32, Vec<ConnectionId>>,
     since: Timestamp,
 }
 
@@ -46,7 +54,7 @@ impl Retries {
     /// Records that `batch` failed with a retriable error.
     pub(super) fn record(&mut self, id: i64, batch: &Batch, now: Timestamp) {
         let sequence = batch.sequences.0;
-        let failure = Failure { epoch: batch.epoch, sequence, held: Vec::new(), since: now };
+        let failure = Failure { epoch: batch.epoch, sequence, held: BTreeMap::new(), since: now };
         self.by_id.insert(id, failure);
         if self.by_id.len() > self.limit {
             self.by_id.pop_first();
@@ -57,11 +65,12 @@ impl Retries {
     /// `checked`, the result of the other checks.
     ///
     /// A producer that has discarded the failed batch needs the real result to recover. So no
-    /// batch is held twice, and only as many are held as can be in flight. A timer cannot replace
-    /// these rules: it would expire during a slow recovery, or delay such a producer.
+    /// batch is held twice on one connection, and only as many are held as can be in flight. A timer
+    /// cannot replace these rules: it would expire during a slow recovery, or delay such a producer.
     pub(super) fn check(
         &mut self,
         id: i64,
+        connection: ConnectionId,
         batch: &Batch,
         checked: Result<(), ErrorCode>,
     ) -> Result<(), ErrorCode> {
@@ -77,8 +86,8 @@ impl Retries {
             // The failed batch is still due, because this one precedes it or is invalid.
             _ => return checked,
         };
-        if is_early && !failure.held.contains(&sequence) && failure.held.len() < IN_FLIGHT - 1 {
-            failure.held.push(sequence);
+        if is_early && failure.may_hold(sequence, connection) {
+            failure.held.entry(sequence).or_default().push(connection);
             return Err(HELD);
         }
         self.by_id.remove(&id);
@@ -88,5 +97,15 @@ impl Retries {
     /// Removes the failures that happened at or before `timestamp`.
     pub(super) fn expire(&mut self, timestamp: Timestamp) {
         self.by_id.retain(|_, failure| failure.since > timestamp);
+    }
+}
+
+impl Failure {
+    fn may_hold(&self, sequence: i32, connection: ConnectionId) -> bool {
+        match self.held.get(&sequence) {
+            // The producer has not seen the error if it went to an abandoned connection.
+            Some(copies) => !copies.contains(&connection) && copies.len() < MAX_COPIES,
+            None => self.held.len() < IN_FLIGHT - 1,
+        }
     }
 }

@@ -6,6 +6,7 @@ use kafka_wire::ErrorCode;
 use kafka_wire::records::ValidatedBatch;
 
 use super::PartitionProducers;
+use super::retries::ConnectionId;
 use crate::Timestamp;
 use crate::transactions::marker::{Marker, Protocol};
 use crate::transactions::producer::{Batch, Producer};
@@ -78,6 +79,16 @@ impl PartitionProducers {
         base_offset: i64,
         verification: Option<Verification>,
     ) -> Result<Checked, ErrorCode> {
+        self.check_from(0, batch, base_offset, verification)
+    }
+
+    pub(super) fn check_from(
+        &mut self,
+        connection: ConnectionId,
+        batch: &ValidatedBatch,
+        base_offset: i64,
+        verification: Option<Verification>,
+    ) -> Result<Checked, ErrorCode> {
         let producer_id = batch.producer_id();
         if producer_id < 0 {
             return Ok(Checked::Next);
@@ -85,7 +96,7 @@ impl PartitionProducers {
         let batch = Batch::of(batch, base_offset);
         let mut producer = self.ahead(producer_id).cloned().unwrap_or_default();
         if let Some(original) = producer.repeated(&batch) {
-            self.retries.check(producer_id, &batch, Ok(()))?;
+            self.retries.check(producer_id, connection, &batch, Ok(()))?;
             let is_open = producer.open_since.is_some_and(|first| first <= original.base_offset);
             if batch.is_transactional && !is_open && !self.trusts_sequences {
                 return Err(REUSED_SEQUENCE);
@@ -107,7 +118,7 @@ impl PartitionProducers {
         if postponed.is_some_and(|postponed| batch.sequences.0 > postponed.lowest_sequence) {
             checked = checked.and(Err(ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER));
         }
-        self.retries.check(producer_id, &batch, checked)?;
+        self.retries.check(producer_id, connection, &batch, checked)?;
 
         let opening =
             opening.filter(|_| batch.is_transactional).map(|opening| opening.verification);
@@ -199,12 +210,6 @@ impl PartitionProducers {
     pub(super) fn ahead(&self, id: i64) -> Option<&Producer> {
         self.staged.ahead.get(&id).map(|ahead| &ahead.producer).or_else(|| self.by_id.get(&id))
     }
-}
-
-/// Makes `producers` treat every batch with the sequence numbers of a recent one as a duplicate, as
-/// Kafka does.
-pub fn trust_sequences(producers: &mut PartitionProducers) {
-    producers.trusts_sequences = true;
 }
 
 impl Write {
