@@ -1,6 +1,7 @@
 //! Tests what consumers rely on: a Fetch makes progress on a compacted log, a Fetch of one
 //! partition is empty only at its end, and a group member survives a store outage.
 
+use std::cell::Cell;
 use std::ops::Range;
 use std::time::Duration;
 
@@ -221,7 +222,10 @@ async fn fetch_in_the_version_of_kafkajs_waits_25_seconds_for_a_slow_store() {
     for method in ["open", "read"] {
         for (delay, code, seconds) in [(20, E::NONE, 20), (28, E::NOT_LEADER_OR_FOLLOWER, 25)] {
             let (remote, broker) = compacted(&[vec![(0..1, &[0])]], Compression::NONE).await;
-            remote.set_delay(move |it, _| if it == method { delay * SECOND } else { TRIP });
+            let stall = Cell::new(Some(delay * SECOND));
+            remote.set_delay(move |it, _| {
+                (it == method).then(|| stall.take()).flatten().unwrap_or(TRIP)
+            });
 
             let began = Instant::now();
             let data =
