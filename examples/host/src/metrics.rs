@@ -140,7 +140,7 @@ fn write_delays(text: &mut Text, status: &Status) {
         text.add(&[("task", task)], late.as_secs());
     }
 
-    let help = "Partitions whose compaction is stuck at a corrupt or malformed batch.";
+    let help = "Partitions whose compaction is stuck at a bad batch, or unsupported by the store.";
     text.gauge("kafka_broker_uncleanable_partitions", help).add(&[], status.uncleanable_partitions);
 
     let help = "1 while the validator's circuit breaker rejects batches for the topic. It opens \

@@ -72,6 +72,8 @@ struct Progress {
     /// When to retry compaction after it found corruption. This stays set until a retry succeeds,
     /// so that the partition counts as uncleanable during the retry too.
     paused_until: Option<i64>,
+    /// Set if the partition cannot be compacted, because the store cannot replace blocks.
+    is_unsupported: bool,
     /// Set if retention skipped the partition because it was being compacted. The compaction task
     /// then runs the retention check.
     awaits_retention: bool,
@@ -131,14 +133,14 @@ impl Cleaner {
             .into()
     }
 
-    /// Counts the partitions whose compaction is paused, unless their topic has since been deleted
-    /// or is no longer compacted.
+    /// Counts the partitions whose compaction is paused or unsupported, unless their topic has since
+    /// been deleted or is no longer compacted.
     pub(crate) fn uncleanable_partitions(&self) -> usize {
         let state = self.metadata.state();
         let progress = self.progress.lock();
         progress
             .iter()
-            .filter(|(_, progress)| progress.paused_until.is_some())
+            .filter(|(_, progress)| progress.paused_until.is_some() || progress.is_unsupported)
             .filter_map(|((topic_id, _), _)| state.topics.name_of(*topic_id))
             .filter(|topic| is_internal(topic) || Compaction::of(&state.configs, topic).is_some())
             .count()
@@ -259,6 +261,7 @@ impl Cleaner {
     /// Returns the offset to compact a user partition up to, or `None` if compaction is not due.
     async fn due_end(&self, task: &Task<Compaction>) -> Result<Option<LogOffset>, Error> {
         if !task.log.can_replace().await? {
+            self.update_progress(task.key, |progress| progress.is_unsupported = true);
             return Ok(None);
         }
         // Finish an interrupted pass first. Until then, byte positions before the end of that pass

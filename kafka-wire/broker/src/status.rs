@@ -38,6 +38,9 @@ pub struct Status {
     /// The broker logs `compaction failed` and retries every hour. A partition counts until a retry
     /// succeeds, or until its topic is deleted or no longer compacted. After a restart, it counts
     /// again from the first compaction round.
+    ///
+    /// If [`Log::replace`](crate::Log::replace) returns `Unsupported`, every partition of a compacted
+    /// topic counts. Internal topics do not, because the broker deletes their old records instead.
     pub uncleanable_partitions: usize,
     /// The topics whose batches are being rejected because the validator is not responding. A topic
     /// is added when a validator call exceeds

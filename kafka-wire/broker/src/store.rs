@@ -147,11 +147,11 @@ pub trait Log: Send + Sync + 'static {
     /// The blocks are consecutive and have the same size limit as in `append`. Their range starts
     /// and ends on stored block boundaries. An empty slice is a no-op.
     ///
-    /// This method is optional. Without it, compacted topics keep all their records.
-    fn replace(&self, blocks: &[Block]) -> impl Future<Output = Result<(), StoreError>> + Send {
-        let _ = blocks;
-        async { Err(StoreError::Unsupported) }
-    }
+    /// Compaction uses this method to erase overwritten and deleted values. If your storage cannot
+    /// replace blocks, return [`Unsupported`](StoreError::Unsupported) from every call, even for an
+    /// empty slice. Compacted topics then keep all their records, and their partitions count as
+    /// [uncleanable](crate::Status::uncleanable_partitions).
+    fn replace(&self, blocks: &[Block]) -> impl Future<Output = Result<(), StoreError>> + Send;
 }
 
 /// Opaque bytes, and the offsets that they cover in their log.
@@ -287,7 +287,7 @@ pub enum StoreError {
     Failed(Box<dyn Error + Send + Sync>),
     /// The log has a newer owner. The broker stops.
     Fenced,
-    /// The store does not implement this optional method.
+    /// The store cannot [`replace`](Log::replace) blocks.
     Unsupported,
     /// A [`read`](Log::read) found permanently corrupt data, such as a persistent checksum
     /// mismatch.
@@ -367,7 +367,7 @@ impl fmt::Display for StoreError {
                 cause.fmt(f)
             }
             Self::Fenced => f.write_str("the log has a newer owner"),
-            Self::Unsupported => f.write_str("the store does not implement this method"),
+            Self::Unsupported => f.write_str("the store does not support this method"),
         }
     }
 }

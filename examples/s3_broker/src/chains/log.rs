@@ -189,6 +189,11 @@ impl Log for S3Log {
             self.folder.delete(&all_but_fences).await?;
         }
     }
+
+    /// Objects are immutable, because only the conditional PUT of a new name can fence a writer.
+    async fn replace(&self, _: &[Block]) -> Result<(), StoreError> {
+        Err(StoreError::Unsupported)
+    }
 }
 
 impl Tail {

@@ -43,7 +43,7 @@ impl PartitionLog {
         self.state().rewritten = end;
     }
 
-    /// Whether the store implements the optional `Log::replace` method.
+    /// Whether the store supports `Log::replace`.
     pub(crate) async fn can_replace(self: &Arc<Self>) -> Result<bool, Error> {
         if let Some(cached) = self.storage.can_replace.get() {
             return Ok(*cached);
@@ -52,7 +52,7 @@ impl PartitionLog {
             self.run_queued(|_, handles| async move { handles.records.replace(&[]).await }).await?;
         if self.storage.can_replace.set(is_supported).is_ok() && !is_supported {
             warn!(
-                "the store does not implement Log::replace, so compacted topics keep all records \
+                "the store does not support Log::replace, so compacted topics keep all records \
                  and internal topics keep only their newest records"
             );
         }

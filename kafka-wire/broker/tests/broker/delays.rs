@@ -78,6 +78,10 @@ impl Log for SlowLog {
     async fn trim(&self, offset: i64) -> Result<(), StoreError> {
         self.log.trim(offset).await
     }
+
+    async fn replace(&self, blocks: &[Block]) -> Result<(), StoreError> {
+        self.way.call(&self.name, self.log.replace(blocks)).await
+    }
 }
 
 /// A broker with a topic, and its way to a new storage.

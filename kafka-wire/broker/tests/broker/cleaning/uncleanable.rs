@@ -73,3 +73,15 @@ async fn store_failure_does_not_make_a_partition_uncleanable() {
     assert!(broker.status().store["replace"].failures > 0);
     assert_eq!(broker.status().uncleanable_partitions, 0);
 }
+
+#[tokio::test(start_paused = true)]
+async fn compacted_partitions_count_if_the_store_cannot_replace_blocks() {
+    let broker = with_table(Probe::default(), Clock::new()).await;
+    broker.create_topic("orders", 2, &[]).await.unwrap();
+    Client::of(&broker.server()).send(&commit("group", ("orders", 0), 1), 9).await;
+    sleep(MINUTE).await;
+    assert_eq!(broker.status().uncleanable_partitions, 1);
+
+    configure(&broker, "cleanup.policy", "delete").await;
+    assert_eq!(broker.status().uncleanable_partitions, 0);
+}

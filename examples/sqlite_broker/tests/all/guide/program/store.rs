@@ -166,6 +166,22 @@ impl Log for MyLog {
         self.store.db.run(move |db| Ok(db.execute(sql, [id, offset])?)).await?;
         Ok(())
     }
+
+    async fn replace(&self, blocks: &[Block]) -> Result<(), StoreError> {
+        let handle = self.handle;
+        let blocks = blocks.to_vec();
+        let replaced = self.store.db.run(move |db| {
+            handle.end(db)?;
+            for Block { offsets, bytes } in blocks {
+                let sql = "DELETE FROM blocks WHERE log = ? AND end_offset > ? AND end_offset <= ?";
+                db.execute(sql, [handle.id, offsets.start, offsets.end])?;
+                let row = params![handle.id, offsets.start, offsets.end, bytes.as_ref()];
+                db.execute("INSERT INTO blocks VALUES (?, ?, ?, ?)", row)?;
+            }
+            Ok(())
+        });
+        replaced.await
+    }
 }
 
 #[tokio::test]
