@@ -29,6 +29,7 @@ mod filter;
 pub(crate) mod housekeeping;
 mod merge;
 mod policy;
+mod renumber;
 pub(crate) mod repair;
 mod retention;
 mod schedule;

@@ -59,7 +59,7 @@ impl<'a> Pass<'a> {
         };
         let now = log.storage.clock.wall();
         let decompressor = log.storage.limits.decompressor();
-        let mut filter = RecordFilter::new(settings, now, &producers, decompressor);
+        let mut filter = RecordFilter::new(settings, next, now, &producers, decompressor);
 
         let mut prefetched = read(log, next..end.offset).await;
         while !filter.is_full()
@@ -82,17 +82,14 @@ impl<'a> Pass<'a> {
     /// Rewrites the log. Returns the log start offset with its new byte position.
     pub(super) async fn rewrite(self) -> Result<LogOffset, Error> {
         let Self { log, original, mut filter, end } = self;
-        let mut writer =
-            Writer { log, original, end: end.offset, merger: Merger::new(log.storage.tuning) };
-
-        let mut prefetched = read(log, original.start.offset..end.offset).await;
-        while let Some(chunk) = prefetched? {
-            let rest = chunk.offsets.end..end.offset;
-            let written;
-            (prefetched, written) = join!(read(log, rest), writer.write(chunk, filter));
-            filter = written?;
-        }
-        writer.finish().await?;
+        let writer = loop {
+            let merger = Merger::new(log.storage.tuning);
+            let mut writer = Writer { log, original, end: end.offset, merger };
+            filter = writer.write_all(filter).await?;
+            if !filter.begin_second_rewrite() {
+                break writer;
+            }
+        };
         drop(filter);
 
         let sizes = writer.merger.sizes();
@@ -111,6 +108,19 @@ struct Writer<'a> {
 }
 
 impl Writer<'_> {
+    async fn write_all(&mut self, mut filter: RecordFilter) -> Result<RecordFilter, Error> {
+        let log = self.log;
+        let mut prefetched = read(log, self.original.start.offset..self.end).await;
+        while let Some(chunk) = prefetched? {
+            let rest = chunk.offsets.end..self.end;
+            let written;
+            (prefetched, written) = join!(read(log, rest), self.write(chunk, filter));
+            filter = written?;
+        }
+        self.finish().await?;
+        Ok(filter)
+    }
+
     async fn write(&mut self, chunk: Chunk, filter: RecordFilter) -> Result<RecordFilter, Error> {
         // Skipped offsets have no block to replace.
         if chunk.blocks.is_empty() {

@@ -5,20 +5,31 @@ use std::hash::{BuildHasher, RandomState};
 use std::ops::Range;
 
 use kafka_coordinator::Timestamp;
+use kafka_wire::DecodeError;
 use kafka_wire::messages::ProducerSnapshot;
 use kafka_wire::records::{
-    BatchOptions, Batches, ControlRecordType, Decompressor, ReadCommitted, Record, RecordBatch,
-    RecordBatchBuilder,
+    BatchOptions, BatchRecords, Batches, ControlRecordType, Decompressor, ReadCommitted, Record,
+    RecordBatch, RecordBatchBuilder,
 };
 
 use super::merge::FilteredBlock;
 use super::policy::Compaction;
+use super::renumber::renumber;
 use crate::error::BatchReadError;
 use crate::store::Block;
 
 pub(super) struct RecordFilter {
     keys: OffsetMap,
     max_keys: usize,
+    /// The offset from which `keys` is complete. Earlier records were compacted by earlier passes.
+    dirty_start: i64,
+    /// Set once the rewrite finds a batch with irregular offsets before `dirty_start`. Releases up
+    /// to 0.1.15 trusted those offsets, so the batch can contain values that later records have
+    /// replaced or deleted.
+    ///
+    /// This rewrite then keeps the batch, tracks its keys, and expires no more tombstones. A second
+    /// rewrite removes the old values. A crash in between leaves the batch for the next pass to find.
+    needs_second_rewrite: bool,
     now: Timestamp,
     /// The delete horizon for tombstones and markers that first become removable in this pass
     /// (KIP-534).
@@ -48,6 +59,7 @@ enum LastBatch {
 impl RecordFilter {
     pub(super) fn new(
         settings: &Compaction,
+        dirty_start: i64,
         now: Timestamp,
         producers: &ProducerSnapshot,
         decompressor: Decompressor,
@@ -63,6 +75,8 @@ impl RecordFilter {
         Self {
             keys: OffsetMap::default(),
             max_keys: settings.max_keys(),
+            dirty_start,
+            needs_second_rewrite: false,
             now,
             horizon: now.saturating_add(settings.delete_retention),
             last_batches,
@@ -88,9 +102,7 @@ impl RecordFilter {
                 continue;
             }
             if committed.reads(&batch, &mut self.decompressor)? {
-                for record in &batch.records(&mut self.decompressor)? {
-                    self.keys.note(&record?);
-                }
+                self.keys.note_all(&batch.records(&mut self.decompressor)?)?;
             }
             if self.is_full() {
                 return Ok(batch.last_offset() + 1);
@@ -141,6 +153,13 @@ impl RecordFilter {
         Ok(filtered)
     }
 
+    /// Prepares the filter for a second rewrite of the log. Returns `false` if none is needed.
+    pub(super) fn begin_second_rewrite(&mut self) -> bool {
+        self.dirty_start = i64::MIN;
+        self.in_transaction.clear();
+        std::mem::take(&mut self.needs_second_rewrite)
+    }
+
     /// Returns the bytes to keep for a transaction marker, or no bytes if the marker is removed.
     /// The marker gets a delete horizon once all batches of its transaction have been removed.
     fn filter_marker(&mut self, batch: &RecordBatch<'_>) -> Result<Vec<u8>, BatchReadError> {
@@ -165,12 +184,24 @@ impl RecordFilter {
     /// Rebuilds a batch with only the records that are the latest for their key. Returns no bytes
     /// if no record remains.
     fn filter_records(&mut self, batch: &RecordBatch<'_>) -> Result<Vec<u8>, BatchReadError> {
-        let is_expired = self.is_expired(batch);
+        let is_expired = self.is_expired(batch) && !self.needs_second_rewrite;
+        let records = batch.records(&mut self.decompressor)?;
+        if records.verify_offsets().is_err() {
+            if batch.last_offset() < self.dirty_start {
+                self.needs_second_rewrite = true;
+                self.keys.note_all(&records)?;
+                return Ok(batch.as_bytes().to_vec());
+            }
+            let renumbered = renumber(batch, &mut self.decompressor)?;
+            return self.filter_records(&RecordBatch::from_slice(&renumbered)?);
+        }
+        if self.needs_second_rewrite {
+            self.keys.update_known(&records)?;
+        }
+
         let stays = |record: &Record<'_>| {
             self.keys.is_latest(record) && (record.value.is_some() || !is_expired)
         };
-        let records = batch.records(&mut self.decompressor)?;
-
         let mut count = 0;
         let mut has_tombstone = false;
         for record in &records {
@@ -206,10 +237,25 @@ impl RecordFilter {
 }
 
 impl OffsetMap {
-    fn note(&mut self, record: &Record<'_>) {
-        if let Some(key) = record.key {
-            self.latest.insert(self.hash(key), record.offset);
+    /// Adds the keys of a batch. Irregular offsets count as they will be after renumbering.
+    fn note_all(&mut self, records: &BatchRecords<'_>) -> Result<(), DecodeError> {
+        let is_regular = records.verify_offsets().is_ok();
+        for (renumbered, record) in (records.base_offset()..).zip(records) {
+            let Record { key: Some(key), offset, .. } = record? else { continue };
+            let offset = if is_regular { offset } else { renumbered };
+            let latest = self.latest.entry(self.hash(key)).or_insert(offset);
+            *latest = offset.max(*latest);
         }
+        Ok(())
+    }
+
+    /// Updates the offsets of the keys that are already in the map.
+    fn update_known(&mut self, records: &BatchRecords<'_>) -> Result<(), DecodeError> {
+        for record in records {
+            let Record { key: Some(key), offset, .. } = record? else { continue };
+            self.latest.entry(self.hash(key)).and_modify(|latest| *latest = offset.max(*latest));
+        }
+        Ok(())
     }
 
     /// Whether a record is the latest for its key. Always `false` for a record without a key.

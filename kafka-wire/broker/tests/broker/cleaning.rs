@@ -14,6 +14,7 @@ use crate::probe::{Broken, Probe};
 use crate::remote::{Remote, TRIP};
 use crate::support::*;
 
+mod irregular_offsets;
 mod uncleanable;
 mod unusual_batches;
 

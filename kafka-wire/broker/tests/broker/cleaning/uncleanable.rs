@@ -3,18 +3,23 @@
 use kafka_broker::Broker;
 use tokio::time::sleep;
 
+use super::irregular_offsets::with_first_batch;
 use super::unusual_batches::{encode, overwrite, send, with_table};
 use super::{configure, offsets};
 use crate::probe::Probe;
 use crate::support::*;
 
-/// A broker whose compaction is stuck, because the records of the first batch share one offset.
+/// A broker whose compaction is stuck, because the first batch claims a codec that it does not use.
 async fn stuck() -> (Broker, Probe) {
     let (probe, clock) = (Probe::default(), Clock::new());
     probe.dials().can_replace = true;
     let broker = with_table(probe.clone(), clock).await;
     let rows = ["a", "b", "c"].map(|key| (0, clock.now(), key, Some("old")));
-    send(&broker, None, encode(&rows, 0, NO_PRODUCER_ID)).await;
+    let mut batch = encode(&rows, 0, NO_PRODUCER_ID);
+    send(&broker, None, batch.clone()).await;
+    // This byte of the attributes has the codec, and 1 is gzip.
+    batch[22] = 1;
+    let (broker, probe) = with_first_batch(broker, &probe, clock, batch).await;
     assert_eq!(broker.status().uncleanable_partitions, 0);
 
     overwrite(&broker, "a").await;

@@ -13,7 +13,7 @@ const DAY: i64 = 86_400_000;
 const TABLE: (&str, i32) = ("table", 0);
 
 /// An offset, a timestamp, a key and a value.
-type Row = (i64, i64, &'static str, Option<&'static str>);
+pub(super) type Row = (i64, i64, &'static str, Option<&'static str>);
 
 /// Encodes a batch without any checks. Timestamp deltas wrap around, as they do in Java.
 pub(super) fn encode(rows: &[Row], attributes: i16, writer: Writer) -> Vec<u8> {
@@ -65,11 +65,15 @@ fn put_nullable(bytes: Option<&[u8]>, out: &mut Vec<u8>) {
     out.put_slice(bytes.unwrap_or_default());
 }
 
-/// A broker with a topic that is compacted after every write, and that accepts any timestamp.
-pub(super) async fn with_table(store: impl Store, clock: Clock) -> Broker {
+pub(super) async fn open_uncached(store: impl Store, clock: Clock, seed: u64) -> Broker {
     let mut limits = Limits::default();
     limits.max_cached_bytes = 0;
-    let broker = Broker::open(store, clock.config(1, 1 << 20).with_limits(limits)).await.unwrap();
+    Broker::open(store, clock.config(seed, 1 << 20).with_limits(limits)).await.unwrap()
+}
+
+/// A broker with a topic that is compacted after every write, and that accepts any timestamp.
+pub(super) async fn with_table(store: impl Store, clock: Clock) -> Broker {
+    let broker = open_uncached(store, clock, 1).await;
     let configs = [
         ("cleanup.policy", "compact"),
         ("segment.ms", "1"),
@@ -100,7 +104,7 @@ pub(super) async fn overwrite(broker: &Broker, key: &'static str) {
 }
 
 /// Checks that the first batch has exactly these records, and returns its producer fields.
-async fn expect_first_batch(broker: &Broker, expected: &[Row]) -> Writer {
+pub(super) async fn expect_first_batch(broker: &Broker, expected: &[Row]) -> Writer {
     let data = Client::of(&broker.server()).fetch(&fetch(TABLE, 0, true)).await;
     let batch = data.records.as_ref().unwrap().batches().next().unwrap().unwrap();
     let mut decompressor = Decompressor::default();
