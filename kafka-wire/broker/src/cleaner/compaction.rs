@@ -17,7 +17,7 @@ use tokio::task::{spawn_blocking, yield_now};
 use super::filter::RecordFilter;
 use super::merge::{FilteredBlock, Merger};
 use super::policy::Compaction;
-use crate::error::{BatchReadError, Error};
+use crate::error::{BatchReadError, Error, ErrorKind};
 use crate::log::{LogOffset, PartitionLog, Replacement, RewriteBase};
 use crate::runtime::work::is_light;
 use crate::store::Block;
@@ -219,5 +219,16 @@ async fn visit<T: Send + 'static>(
     } else {
         spawn_blocking(work).await.map_err(|_| ErrorCode::UNKNOWN_SERVER_ERROR)?
     };
-    done.map_err(|error| Error::damaged(&log.name, start, error))
+    done.map_err(|error| malformed(log, start, &error))
+}
+
+/// Creates the error for a batch that has a valid checksum, but that compaction cannot process.
+fn malformed(log: &PartitionLog, offset: i64, cause: &BatchReadError) -> Error {
+    let text = format!(
+        "the log {} has a malformed batch at or after offset {offset}: {cause}; its checksum is \
+         valid, so --skip-damaged does not remove it; see \"Batches that cannot be decoded\" in the \
+         manual",
+        log.name
+    );
+    Error::new(ErrorKind::Damaged, text)
 }

@@ -6,6 +6,7 @@ use tokio::time::sleep;
 use super::irregular_offsets::with_first_batch;
 use super::unusual_batches::{encode, overwrite, send, with_table};
 use super::{configure, offsets};
+use crate::events::lines;
 use crate::probe::Probe;
 use crate::support::*;
 
@@ -50,6 +51,15 @@ async fn stuck_partition_counts_through_its_retries_until_one_succeeds() {
     assert_eq!(broker.status().uncleanable_partitions, 0);
     overwrite(&broker, "a").await;
     assert_eq!(offsets(&broker).await, [5, 6]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn warning_calls_the_batch_malformed_and_not_corrupt() {
+    lines();
+    stuck().await;
+    let warning = lines().into_iter().find(|line| line.contains("compaction failed")).unwrap();
+    assert!(warning.contains("has a malformed batch at or after offset 0"), "{warning}");
+    assert!(!warning.contains("is corrupt"), "{warning}");
 }
 
 #[tokio::test(start_paused = true)]
