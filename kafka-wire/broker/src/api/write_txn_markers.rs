@@ -65,7 +65,7 @@ async fn write(
 ) -> Result<(), ErrorCode> {
     let log = broker.state().leader_log(context, topic, index, -1)?.clone();
     let written = match topic {
-        OFFSETS_TOPIC => broker.0.groups.write_marker(&log, index, marker).await,
+        OFFSETS_TOPIC => broker.0.groups.write_client_marker(&log, index, marker).await,
         _ => log.push(Job::Marker(marker)).wait().await.map(drop),
     };
     written.map_err(|error| match error.code() {

@@ -56,8 +56,23 @@ impl GroupCoordinators {
         }
     }
 
-    /// Commits or aborts a transaction's offsets by writing a transaction marker. `log` must be the
-    /// log of partition `index` of `__consumer_offsets`.
+    /// Writes a transaction marker that a client has sent. `log` must be the log of partition `index`
+    /// of `__consumer_offsets`.
+    ///
+    /// The transaction may still be open, and the log may reject the marker. Unlike in
+    /// [`write_marker`](Self::write_marker), it must therefore not take effect before it is stored.
+    pub(crate) async fn write_client_marker(
+        &self,
+        log: &Arc<PartitionLog>,
+        index: i32,
+        marker: Marker,
+    ) -> Result<(), Error> {
+        let receipt = self.reload_after(index, || log.push(Job::Marker(marker))).await?;
+        receipt.wait().await.map(drop)
+    }
+
+    /// Commits or aborts the offsets of a transaction whose outcome is already durable, by writing
+    /// its marker. `log` must be the log of partition `index` of `__consumer_offsets`.
     pub(crate) async fn write_marker(
         &self,
         log: &Arc<PartitionLog>,

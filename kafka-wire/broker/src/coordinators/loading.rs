@@ -184,6 +184,24 @@ impl<K: CoordinatorKind> Coordinators<K> {
         }
     }
 
+    /// Resigns a partition's coordinator, calls `push` to queue a write to its log, and loads a new
+    /// coordinator, which sees the write only if the log has accepted it.
+    pub(crate) async fn reload_after<T>(
+        &self,
+        index: i32,
+        push: impl FnOnce() -> T,
+    ) -> Result<T, ErrorCode> {
+        let slot = self.slot(index)?;
+        let pushed = slot.loading.run(async {
+            slot.resign();
+            push()
+        });
+        let pushed = pushed.await;
+        // If this load fails, the next request repeats it.
+        let _ = self.get(index).await;
+        Ok(pushed)
+    }
+
     /// Stops all coordinators. Called when their topic is deleted.
     pub(crate) fn clear(&self) {
         let slots = std::mem::take(&mut *self.slots.lock());
@@ -231,6 +249,11 @@ impl<K: CoordinatorKind> Slot<K> {
             && log.generation == self.state_log.generation.load(SeqCst)
     }
 
+    fn resign(&self) {
+        *self.epoch.lock() = None;
+        K::resign(&self.service);
+    }
+
     async fn load(self: Arc<Self>) -> Result<(), Error> {
         let load = async {
             if self.is_loaded() {
@@ -238,8 +261,7 @@ impl<K: CoordinatorKind> Slot<K> {
             }
             // Resign first, so that the old coordinator cannot write after the new one has read the
             // log.
-            *self.epoch.lock() = None;
-            K::resign(&self.service);
+            self.resign();
 
             let epoch = self.state_log.journal.log.state().epochs.current();
             self.kind.load(&self.state_log, &self.service).await?;
