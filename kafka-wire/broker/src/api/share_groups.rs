@@ -111,6 +111,10 @@ async fn heartbeat(
     let host = format!("/{}", context.peer().ip().to_canonical());
     let client = (context.client_id().unwrap_or_default(), host.as_str());
     let response = groups.call(|groups, now| {
+        // The client retries, and then creates a new group.
+        if request.member_epoch == 0 && broker.0.shares.is_deleting(&request.group_id) {
+            return Err(ErrorCode::COORDINATOR_LOAD_IN_PROGRESS);
+        }
         let state = broker.state();
         let settings = share_settings(&state, &request.group_id);
         let topic_named = |name: &str| state.topics.get(name).ok().map(Topic::for_groups);
@@ -224,18 +228,26 @@ pub(super) async fn list(
 }
 
 /// Deletes an empty share group. Its partition state is deleted first, so that a recreated group
-/// cannot inherit it.
+/// cannot inherit it. No member can join in between, because the deletion would then be rejected
+/// with the offsets already gone.
 pub(super) async fn delete(broker: &Broker, context: &Context, id: &str) -> Result<(), ErrorCode> {
     let groups = admit(broker, context, Delete, id).await?;
-    check_empty(broker, id).await?;
+    let shares = &broker.0.shares;
+    let deletion = groups
+        .call(|groups, _| require_empty(groups.members(id)).map(|()| shares.begin_deletion(id)));
+    let _deletion = deletion.await??;
 
-    let partitions = broker.0.shares.partitions.of(id).await?;
+    let partitions = shares.partitions.of(id).await?;
     partitions.call(|partitions, _| partitions.delete(id, |_| true)).await?;
     groups.call(|groups, _| groups.delete(id)).await?
 }
 
 pub(super) async fn check_empty(broker: &Broker, id: &str) -> Result<(), ErrorCode> {
-    match broker.0.shares.members(id).await? {
+    require_empty(broker.0.shares.members(id).await?)
+}
+
+fn require_empty(members: Option<usize>) -> Result<(), ErrorCode> {
+    match members {
         None => Err(ErrorCode::GROUP_ID_NOT_FOUND),
         Some(0) => Ok(()),
         Some(_) => Err(ErrorCode::NON_EMPTY_GROUP),

@@ -32,7 +32,15 @@ pub(crate) struct Shares {
     pub(crate) partitions: Coordinators<ShareKind<SharePartitions>>,
     /// The running searches for `by_duration` start offsets, by group, duration and partition.
     pub(crate) searching: Lock<BTreeSet<(KafkaString, Timestamp, PartitionId)>>,
+    /// The group of each [`Deletion`] in progress.
+    deleting: Lock<Vec<KafkaString>>,
     metadata: Arc<Metadata>,
+}
+
+/// Keeps members from joining a group until it is dropped.
+pub(crate) struct Deletion<'a> {
+    shares: &'a Shares,
+    group: &'a str,
 }
 
 /// Creates the empty state of a share coordinator, which is then filled by replaying the log.
@@ -56,6 +64,7 @@ impl Shares {
             groups: others.sharing_journals(ShareKind(Box::new(no_groups))),
             partitions: Coordinators::new(metadata, ShareKind(Box::new(SharePartitions::default))),
             searching: Lock::default(),
+            deleting: Lock::default(),
             metadata: Arc::clone(metadata),
         }
     }
@@ -79,6 +88,17 @@ impl Shares {
             return Ok(None);
         }
         self.groups.of(id).await?.call(|groups, _| groups.members(id)).await
+    }
+
+    /// Marks a group as being deleted. Call this and [`is_deleting`](Self::is_deleting) under the lock
+    /// of the group's coordinator, together with the check or the change of its members.
+    pub(crate) fn begin_deletion<'a>(&'a self, group: &'a str) -> Deletion<'a> {
+        self.deleting.lock().push(group.into());
+        Deletion { shares: self, group }
+    }
+
+    pub(crate) fn is_deleting(&self, group: &KafkaString) -> bool {
+        self.deleting.lock().contains(group)
     }
 
     /// Applies a share group's changed configs to the records that its members have acquired.
@@ -106,6 +126,15 @@ impl Shares {
     pub(crate) async fn fire_timers(&self) {
         self.groups.fire_timers().await;
         self.partitions.fire_timers().await;
+    }
+}
+
+impl Drop for Deletion<'_> {
+    fn drop(&mut self) {
+        let mut deleting = self.shares.deleting.lock();
+        if let Some(index) = deleting.iter().position(|group| group.as_str() == self.group) {
+            deleting.swap_remove(index);
+        }
     }
 }
 

@@ -281,6 +281,38 @@ async fn archiving_warnings_count_the_records_and_are_rate_limited() {
     }
 }
 
+#[tokio::test(start_paused = true)]
+async fn deletion_that_races_with_a_join_succeeds_or_keeps_the_offsets() {
+    let mut outcomes = Vec::new();
+    for delay in 0..5 {
+        let remote = Remote::default();
+        let queue = Queue { broker: with_orders(remote.clone(), paused()).await, remote };
+        fill(&queue.broker, "orders", (2, 1), 10).await;
+        let [mut admin, mut member] = [(); 2].map(|()| Client::of(&queue.broker.server()));
+        admin.send(&reset_offset(GROUP), 0).await;
+
+        let request =
+            DeleteGroupsRequest { groups_names: vec![GROUP.into()], ..Default::default() };
+        let delete = async {
+            sleep(TRIP / 2).await;
+            admin.send(&request, 2).await.results[0].error_code
+        };
+        let join = async {
+            sleep(TRIP * delay).await;
+            member.send(&share_join(GROUP, "a", "orders"), 1).await.error_code
+        };
+        let (deleted, joined) = tokio::join!(delete, join);
+        outcomes.push((deleted, joined, queue.member("a").await.fetch().await.len()));
+    }
+    outcomes.dedup();
+    let expected = [
+        (E::NON_EMPTY_GROUP, E::NONE, 1),
+        (E::NONE, E::COORDINATOR_LOAD_IN_PROGRESS, 0),
+        (E::NONE, E::NONE, 0),
+    ];
+    assert_eq!(outcomes, expected);
+}
+
 /// Locks expire on the broker's clock, so it must follow the paused one.
 fn paused() -> Config {
     Clock::new().config(1, 1 << 20)
