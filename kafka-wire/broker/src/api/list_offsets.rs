@@ -85,7 +85,8 @@ impl Handle<ListOffsetsRequest> for Broker {
             broker: self,
             context,
             only_committed: request.isolation_level == READ_COMMITTED,
-            search: TimestampSearch::new(self.storage(), &self.0.work, context.peer().ip()),
+            search: TimestampSearch::new(self.storage(), &self.0.work, context.peer().ip())
+                .until_closed(context),
         };
         let responses = map_concurrently(
             MAX_CONCURRENT_JOBS,

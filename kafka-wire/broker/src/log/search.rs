@@ -26,6 +26,7 @@ impl PartitionLog {
         // No record before `low` is new enough.
         let Range { start: mut low, end: mut high } = offsets;
         while low < high {
+            limit.check_client()?;
             let span = self.span_at(low.midpoint(high)).await?;
             match span.newest_timestamp >= timestamp {
                 true => high = span.start_offset,
@@ -35,9 +36,11 @@ impl PartitionLog {
 
         // The match is in the first span, unless the running maximum came from a deleted record.
         while low < offsets.end {
+            limit.check_client()?;
             let span = self.span_at(low).await?;
             if span.max_timestamp >= timestamp {
                 let _permit = limit.acquire_bytes(self.scan_bytes(Some(&span))).await;
+                limit.check_client()?;
                 let found = self.scan(low..span.end_offset.min(offsets.end), |batch| {
                     match batch.max_timestamp() >= timestamp {
                         true => Break((batch.to_bytes(), batch.last_offset() + 1)),
@@ -70,20 +73,23 @@ impl PartitionLog {
 
         // The newest record may have been removed. Index entries up to the first dirty span still
         // reflect removed records, so scan that range.
+        limit.check_client()?;
         let mut newest = -1;
         let span = if dirty < end { Some(self.span_at(dirty).await?) } else { None };
         let mut next = span.as_ref().map_or(end, |span| span.end_offset);
         let only_span = span.as_ref().filter(|_| start == dirty);
         let permit = limit.acquire_bytes(self.scan_bytes(only_span)).await;
-        let first_spans = self.scan::<()>(start..next, |batch| {
+        limit.check_client()?;
+        let first_spans = self.scan(start..next, |batch| {
             if batch.records_count() != Some(0) {
                 newest = newest.max(batch.max_timestamp());
             }
-            Continue(())
+            limit.check_client().map_or_else(Break, Continue)
         });
-        first_spans.await?;
+        first_spans.await?.map_or(Ok(()), Err)?;
         drop(permit);
         while next < end {
+            limit.check_client()?;
             let span = self.span_at(next).await?;
             newest = newest.max(span.max_timestamp);
             next = span.end_offset.max(next + 1);

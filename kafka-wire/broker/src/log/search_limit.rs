@@ -1,9 +1,18 @@
 //! Limits the searches that requests run concurrently.
 
+use std::time::Duration;
+
+use kafka_wire::ErrorCode;
+use kafka_wire::server::Context;
 use tokio::sync::{Semaphore, SemaphorePermit};
+use tokio::time::Instant;
 
 use super::storage::{MAX_SEARCH_BYTES, Storage};
 use crate::runtime::sync::AsyncLock;
+
+/// How long a request may search even if its connection is closing. A client that has only
+/// half-closed the connection still reads the response.
+const MIN_SEARCH_TIME: Duration = Duration::from_millis(500);
 
 /// Limits one request's concurrent searches for timestamps or offsets, by their number and by the
 /// record bytes that they read.
@@ -17,6 +26,8 @@ pub(crate) struct SearchLimit<'a> {
     /// Held while a batch is decoded. Produce validates batches on the same threads, and must not
     /// queue behind all of the request's searches.
     pub(super) decoding: AsyncLock,
+    /// The request and its start time, if the searches are needed only for its response.
+    pub(super) request: Option<(&'a Context, Instant)>,
 }
 
 impl<'a> SearchLimit<'a> {
@@ -26,6 +37,18 @@ impl<'a> SearchLimit<'a> {
             reserved_search: Semaphore::new(1),
             reserved_scan: Semaphore::new(1),
             decoding: AsyncLock::default(),
+            request: None,
+        }
+    }
+
+    /// Fails if the client has left. Searches call this between reads instead of being cancelled,
+    /// because a cancelled read can cost the store a connection.
+    pub(super) fn check_client(&self) -> Result<(), ErrorCode> {
+        match self.request {
+            Some((context, began)) if context.is_closed() && began.elapsed() >= MIN_SEARCH_TIME => {
+                Err(ErrorCode::OFFSET_NOT_AVAILABLE)
+            }
+            _ => Ok(()),
         }
     }
 

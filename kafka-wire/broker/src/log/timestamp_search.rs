@@ -6,8 +6,10 @@ use std::ops::Range;
 use bytes::Bytes;
 use kafka_coordinator::Timestamp;
 use kafka_wire::records::{Decompressor, RecordBatch};
+use kafka_wire::server::Context;
 use kafka_wire::{DecodeError, ErrorCode};
 use tokio::sync::SemaphorePermit;
+use tokio::time::Instant;
 
 use super::storage::Storage;
 use super::{PartitionLog, SearchLimit};
@@ -24,6 +26,12 @@ pub(crate) struct TimestampSearch<'a> {
 impl<'a> TimestampSearch<'a> {
     pub(crate) fn new(storage: &'a Storage, work: &'a Work, client: IpAddr) -> Self {
         Self { limit: SearchLimit::new(storage), work, client }
+    }
+
+    /// Makes the searches fail with a retriable error once the client of `context` has left.
+    pub(crate) fn until_closed(mut self, context: &'a Context) -> Self {
+        self.limit.request = Some((context, Instant::now()));
+        self
     }
 
     /// Waits until another log may be searched. Read the log's offsets only afterwards, because the

@@ -22,6 +22,7 @@ mod guide;
 mod index_shrinking;
 mod invariants;
 mod lease;
+mod lookups;
 mod markers;
 mod memory;
 mod probe;
