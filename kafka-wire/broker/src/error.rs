@@ -50,8 +50,8 @@ pub enum ErrorKind {
     Fenced,
     /// The broker, or the tokio runtime that opened it, has been shut down.
     Closed,
-    /// The store lost acknowledged writes while the broker was running, for example because a
-    /// backup was restored. Restart the broker.
+    /// The store was restored, replaced by a replica or lost acknowledged writes while the broker
+    /// was running. Open it again with [`Config::with_restored`](crate::Config::with_restored).
     WentBack,
     /// A broker task panicked, which is a bug. The message identifies the task.
     Panicked,
@@ -114,6 +114,12 @@ impl Error {
             let text = format!("another broker has taken over: the log {log} has a newer owner");
             return Self::new(ErrorKind::Fenced, text);
         }
+        if matches!(error, StoreError::Restored) {
+            return Self::new(
+                ErrorKind::WentBack,
+                format!("{error}, while the broker was running"),
+            );
+        }
         let text = format!(
             "a store call failed for the log {log}: {}",
             escape_control_chars(error.with_causes())
@@ -146,7 +152,7 @@ impl Error {
     pub(crate) fn lost_writes(log: &LogName, known_end: i64, found: i64) -> Self {
         let text = format!(
             "the store has lost writes: the log {log} ended at offset {known_end}, and now ends at \
-             {found}; restart the broker to serve the remaining data"
+             {found}; reopen it with --restored (Config::with_restored) to serve the remaining data"
         );
         Self::new(ErrorKind::WentBack, text)
     }

@@ -243,8 +243,9 @@ impl Config {
         Self { skips_damage, ..self }
     }
 
-    /// Tells the broker that the store was restored from a backup, which it cannot detect itself.
-    /// Without this, a transaction that lost records in the restore can still commit.
+    /// Tells the broker that the store was restored in a way that did not change its
+    /// [identity](crate::Store::identity). Without this, a transaction that lost records in such a
+    /// restore can still commit.
     ///
     /// Before serving clients, the broker completes decided transactions, aborts the others, and
     /// assigns a new producer id to every transactional id. This fences all running transactional

@@ -35,6 +35,8 @@ use crate::store::erased::AnyStore;
 use crate::store::{LogName, METADATA, Store};
 use crate::validator::calls::Calls;
 
+mod restore;
+
 /// The maximum epoch increase between two attempts to claim the store: about five centuries, in
 /// milliseconds.
 ///
@@ -119,12 +121,14 @@ impl Broker {
         let mut epoch = clock.wall().max(1).unsigned_abs();
         let mut step = 1;
         let started_at = Instant::now();
+        let identity = identify(&in_epoch(epoch).0).await?;
         loop {
             let running = in_epoch(epoch);
             let storage = Arc::clone(&running.0);
             let fenced = fence(&storage).await;
             let had_fenced = fenced.is_ok();
-            let started = async { Self::start(running, fenced?, checked.clone(), &config).await };
+            let started =
+                async { Self::start(running, fenced?, &identity, checked.clone(), &config).await };
             let error = match started.await {
                 Ok(broker) => {
                     broker.announce_start(started_at);
@@ -151,6 +155,7 @@ impl Broker {
     async fn start(
         running: Running,
         fenced: Instant,
+        identity: &str,
         checked: ResolvedConfig,
         config: &Config,
     ) -> Result<Self, Error> {
@@ -178,6 +183,7 @@ impl Broker {
             let _guard = guard;
             renewals.await;
         });
+        restore::detect(&metadata, identity, config.is_restored).await?;
 
         // From here on, the previous broker can acknowledge only produced records, and only in logs
         // that this broker has not opened yet. This broker finds those records when it opens the
@@ -200,10 +206,7 @@ impl Broker {
             let repair = start(Arc::clone(storage).supervise("the corruption scan", repair));
             with_timeout(storage.limits.start_timeout, repair.finish()).await;
         }
-        if config.is_restored {
-            parts.transactions.fence_all(storage.limits.start_timeout).await?;
-            info!("fenced the transactional producers from before the restore");
-        }
+        restore::fence_producers(parts).await?;
         retry_startup_step(storage, || storage.confirm_lease()).await?;
         storage.check_running()?;
 
@@ -292,6 +295,15 @@ impl Broker {
         };
         self.0.metadata.listener.get_or_init(|| Box::new(listener));
     }
+}
+
+/// Reads the store's identity. Closes the store if that fails.
+async fn identify(storage: &Storage) -> Result<String, Error> {
+    let identity = retry_startup_step(storage, || storage.identity()).await;
+    if identity.is_err() {
+        storage.close().await;
+    }
+    identity
 }
 
 /// Fences the previous owner by opening the metadata log. Returns the time just after fencing took

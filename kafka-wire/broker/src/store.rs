@@ -68,6 +68,21 @@ pub trait Store: Send + Sync + 'static {
     /// Returns an error if any part of the log may remain.
     fn delete(&self, name: &LogName) -> impl Future<Output = Result<(), StoreError>> + Send;
 
+    /// Returns a text that changes whenever the storage is restored from a backup or replaced by a
+    /// replica, but not at a restart or a broker failover. It is logged, so it must not be secret.
+    ///
+    /// The broker calls this at startup, before it opens any log. If the text has changed since
+    /// the previous startup, the broker fences all transactional producers, as with
+    /// [`with_restored`](crate::Config::with_restored). If the identity changes afterwards, `open`,
+    /// `offsets` and `append` should return [`Restored`](StoreError::Restored) until this method
+    /// is called again.
+    ///
+    /// This method is optional. The default is an empty text, which detects nothing. A store that
+    /// wraps another must forward the call.
+    fn identity(&self) -> impl Future<Output = Result<String, StoreError>> + Send {
+        async { Ok(String::new()) }
+    }
+
     /// Shuts down the store's background tasks and connections.
     ///
     /// [`Broker::run`](crate::Broker::run) calls this last, and waits for up to the shutdown grace
@@ -287,6 +302,9 @@ pub enum StoreError {
     Failed(Box<dyn Error + Send + Sync>),
     /// The log has a newer owner. The broker stops.
     Fenced,
+    /// The store's [identity](Store::identity) has changed since startup. The broker stops with
+    /// [`WentBack`](crate::ErrorKind::WentBack).
+    Restored,
     /// The store cannot [`replace`](Log::replace) blocks.
     Unsupported,
     /// A [`read`](Log::read) found permanently corrupt data, such as a persistent checksum
@@ -367,6 +385,7 @@ impl fmt::Display for StoreError {
                 cause.fmt(f)
             }
             Self::Fenced => f.write_str("the log has a newer owner"),
+            Self::Restored => f.write_str("the store was restored, or replaced by a replica"),
             Self::Unsupported => f.write_str("the store does not support this method"),
         }
     }

@@ -237,9 +237,9 @@ FAULTS = [
     ),
     (
         "a start ignores that the store is restored",
-        "broker/src/start.rs",
-        "if config.is_restored {",
-        "if config.is_restored && !ON {",
+        "broker/src/start/restore.rs",
+        "if is_restored {",
+        "if is_restored && !ON {",
     ),
     (
         "a skip gives up offsets that it has not read",

@@ -25,7 +25,7 @@ use crate::runtime::locks::{Lock, Rank};
 use crate::runtime::sync::{MAX_CONCURRENT_JOBS, back_off, catch_panic_async, start, with_timeout};
 use crate::runtime::work::Work;
 use crate::store::erased::{AnyLog, AnyStore, Call};
-use crate::store::{LogName, StoreError};
+use crate::store::{LogName, METADATA, StoreError};
 
 /// The maximum number of store logs being opened concurrently. One request can name thousands.
 const MAX_CONCURRENT_OPENS: usize = 256;
@@ -241,6 +241,10 @@ impl Storage {
         [first, self.reads.acquire().await.ok()]
     }
 
+    pub(crate) async fn identity(&self) -> Result<String, Error> {
+        self.call("identity", &LogName::new_unchecked(METADATA), self.store.identity()).await
+    }
+
     pub(crate) async fn delete(&self, name: &LogName) -> Result<(), Error> {
         self.call("delete", name, self.store.delete(name)).await
     }
@@ -427,11 +431,20 @@ impl Storage {
             Some(Err(_)) => Err(StoreError::failed("the store call panicked")),
             None => Err(StoreError::failed(format!("timed out after {limit:?}"))),
         };
-        let result = result.map_err(|error| Error::of_store(name, self.monitor.owner(name), error));
+        let result = result.map_err(|error| self.failure(name, error));
         self.monitor.record_call(method, name, started_at.elapsed(), result.as_ref().err());
         if let Some(note) = &self.progress {
             note();
         }
         result
+    }
+
+    /// Converts the error of a store call, and stops the broker if the store was restored.
+    fn failure(&self, name: &LogName, error: StoreError) -> Error {
+        let error = Error::of_store(name, self.monitor.owner(name), error);
+        if error.kind() == ErrorKind::WentBack {
+            self.stop(error.clone());
+        }
+        error
     }
 }

@@ -114,6 +114,7 @@ impl Metadata {
                 // If this process exits while waiting out the previous lease, the next one must
                 // wait just as long.
                 lease_ms: last.lease_ms.max(milliseconds(self.storage.lease.length)),
+                ..last
             }));
 
             let by_time = if has_small_producer_ids {

@@ -57,6 +57,13 @@ pub(crate) struct StartRecord {
     /// not preserve it.
     #[kafka(versions = "1+", tagged = 0)]
     pub(crate) is_named: bool,
+    /// The [identity](crate::Store::identity) of the store at this startup; empty if unknown.
+    /// Release 0.1.15 ignores this field and the next, and does not preserve them.
+    #[kafka(versions = "1+", tagged = 1)]
+    pub(crate) store_identity: KafkaString,
+    /// Whether the store was restored, and its transactional producers are not all fenced yet.
+    #[kafka(versions = "1+", tagged = 2)]
+    pub(crate) is_restored: bool,
 }
 
 /// Sets a partition's log start offset.

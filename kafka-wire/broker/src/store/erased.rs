@@ -20,6 +20,7 @@ pub(crate) struct Corruption {
 pub(crate) trait AnyStore: Send + Sync {
     fn open<'a>(&'a self, name: &'a LogName, epoch: u64) -> Call<'a, Arc<dyn AnyLog>>;
     fn delete<'a>(&'a self, name: &'a LogName) -> Call<'a, ()>;
+    fn identity(&self) -> Call<'_, String>;
     fn close(&self) -> BoxFuture<'_, ()>;
 }
 
@@ -39,6 +40,10 @@ impl<S: Store> AnyStore for S {
 
     fn delete<'a>(&'a self, name: &'a LogName) -> Call<'a, ()> {
         Box::pin(async move { Store::delete(self, name).await })
+    }
+
+    fn identity(&self) -> Call<'_, String> {
+        Box::pin(async move { Store::identity(self).await })
     }
 
     fn close(&self) -> BoxFuture<'_, ()> {

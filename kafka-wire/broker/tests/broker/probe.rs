@@ -39,6 +39,9 @@ pub(crate) struct Dials {
     /// Each append that has landed.
     pub(crate) appended: Vec<(LogName, Vec<Block>)>,
     pub(crate) is_closed: bool,
+    pub(crate) identity: &'static str,
+    /// Whether calls fail as restored until the identity is read.
+    pub(crate) is_restored: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -86,6 +89,9 @@ impl Probe {
     }
 
     fn reach(&self, method: &str, name: &LogName) -> Result<(), StoreError> {
+        if self.dials().is_restored {
+            return Err(StoreError::Restored);
+        }
         let fails = self.dials().fails.as_mut().is_some_and(|fails| fails(method, name.as_str()));
         if fails { Err(StoreError::failed("unreachable")) } else { Ok(()) }
     }
@@ -108,6 +114,12 @@ impl Store for Probe {
         self.reach("delete", name)?;
         self.dials().names.remove(name);
         self.store.delete(name).await
+    }
+
+    async fn identity(&self) -> Result<String, StoreError> {
+        let mut dials = self.dials();
+        dials.is_restored = false;
+        Ok(dials.identity.into())
     }
 
     async fn close(&self) {

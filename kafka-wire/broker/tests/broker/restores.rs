@@ -191,3 +191,49 @@ async fn restored_flag_ends_all_transactions_and_fences_all_producers() {
         assert_eq!(site.bump(id, writer).await, Err(E::PRODUCER_FENCED));
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn only_a_change_between_two_known_identities_fences_producers() {
+    let mut site = Site::new().await;
+    for (identity, expected) in [
+        ("first", Ok(())),
+        ("first", Ok(())),
+        ("second", Err(E::PRODUCER_FENCED)),
+        ("second", Ok(())),
+        ("", Ok(())),
+    ] {
+        let writer = site.init("app").await;
+        assert_eq!(site.write("app", writer, "text").await, E::NONE);
+        site.probe.dials().identity = identity;
+        site.start(false).await;
+        assert_eq!(site.end("app", writer, true).await.map(drop), expected, "{identity}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn restore_is_remembered_if_startup_fails_before_fencing() {
+    for (identity, is_flagged) in [("copy", false), ("original", true)] {
+        let mut site = Site::new().await;
+        site.probe.dials().identity = "original";
+        site.start(false).await;
+        let writer = site.init("app").await;
+
+        site.probe.dials().identity = identity;
+        site.probe.fail(|method, name| method == "append" && !name.starts_with("metadata"));
+        let config = site.clock.config(100, 1 << 20).with_restored(is_flagged);
+        Broker::open(site.probe.clone(), config).await.unwrap_err();
+
+        site.probe.dials().fails = None;
+        site.start(false).await;
+        assert_eq!(site.bump("app", writer).await, Err(E::PRODUCER_FENCED), "{identity}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn broker_stops_at_the_first_call_that_reports_a_restore() {
+    let site = Site::new().await;
+    site.probe.dials().is_restored = true;
+    site.broker.append("orders", 0, &[value("a")]).await.unwrap_err();
+    let error = site.broker.run(async {}).await.unwrap_err();
+    assert_eq!(error.kind(), ErrorKind::WentBack, "{error}");
+}
