@@ -50,9 +50,9 @@ pub struct Args {
     /// Skip corrupt and missing blocks, and log each one. Needed for one startup only.
     #[arg(long)]
     pub(crate) skip_damaged: bool,
-    /// Use after restoring the store from a backup. Before it first serves clients, the broker
-    /// aborts open transactions and fences all transactional producers. If the store is empty, the
-    /// process exits with an error.
+    /// Use after a restore that the broker cannot detect, such as a disk snapshot. Before it first
+    /// serves clients, the broker aborts open transactions and fences all transactional producers.
+    /// If the store is empty, the process exits with an error.
     #[arg(long)]
     pub(crate) restored: bool,
 }

@@ -32,6 +32,9 @@ pub(crate) struct Election<A> {
     failover_timeout: Duration,
     /// Whether the peer is known to have served clients.
     pub(crate) has_other_served: bool,
+    /// Whether to take over without waiting, because only this process may know that the store has
+    /// lost writes. It is cleared if the peer has already taken over.
+    pub(crate) is_urgent: bool,
     others_cluster: Option<String>,
     /// The last pair of mismatched cluster ids that was logged.
     logged: Option<[String; 2]>,
@@ -45,6 +48,7 @@ impl<A: AsyncFn() -> io::Result<Report>> Election<A> {
             base_timeout: failover_timeout,
             failover_timeout,
             has_other_served: false,
+            is_urgent: false,
             others_cluster: None,
             logged: None,
         }
@@ -69,11 +73,12 @@ impl<A: AsyncFn() -> io::Result<Report>> Election<A> {
                 }
                 Ok(Report { role: Role::Starting | Role::Serving | Role::Stopping, .. }) => {
                     waited = Duration::ZERO;
+                    self.is_urgent = false;
                     false
                 }
                 Ok(Report { role: Role::Stopped, .. }) => true,
                 Ok(Report { role: Role::Standby, id: other, .. }) if id < *other => true,
-                _ => waited >= self.failover_timeout,
+                _ => self.is_urgent || waited >= self.failover_timeout,
             };
             if is_turn {
                 match response {

@@ -61,8 +61,8 @@ pub fn parse_args<A: clap::Parser>() -> A {
 ///
 /// The `open` callback creates the store and opens a [`Broker`](kafka_broker::Broker) on it. It may
 /// modify the given `Config` first. It returns the broker, or an [`Opened`] with extensions. `open`
-/// is called each time this process takes over the store, and never while the process is on
-/// standby.
+/// is called each time this process takes over the store or finds that it was restored, and never
+/// while the process is on standby.
 pub async fn run<O: Into<Opened>>(
     name: &str,
     args: &Args,

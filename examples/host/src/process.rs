@@ -35,6 +35,8 @@ pub(crate) struct Process {
     has_metrics: bool,
     /// Whether `--restored` was given and no startup has succeeded yet.
     is_restored: bool,
+    /// Whether the store went back under the last broker, and no process has reopened it since.
+    has_gone_back: bool,
     stop: CancellationToken,
 }
 
@@ -94,8 +96,22 @@ impl Process {
             first_user,
             has_metrics: args.http.is_some(),
             is_restored: args.restored,
+            has_gone_back: false,
             stop,
         })
+    }
+
+    /// Runs without a standby, and reopens the store if it goes back.
+    pub(crate) async fn run_alone(
+        &mut self,
+        open: &impl AsyncFn(Config) -> Result<Opened, Failure>,
+    ) -> Result<(), Failure> {
+        loop {
+            match self.own(open).await {
+                Err(error) if kind_of(&error) == Some(ErrorKind::WentBack) => self.note_restore(),
+                result => return result,
+            }
+        }
     }
 
     /// Runs the active/standby loop: waits on standby, takes over the store, and returns to standby
@@ -107,10 +123,12 @@ impl Process {
     ) -> Result<(), Failure> {
         let result = loop {
             info!("entering standby");
+            election.is_urgent = self.has_gone_back;
             match self.stop.run_until_cancelled(election.until_turn(&self.state)).await {
                 Some(turn) => turn?,
                 None => break Ok(()),
             }
+            self.has_gone_back = election.is_urgent;
 
             // Once either process has served, an empty store means a misconfiguration, so do not
             // create a new cluster in it.
@@ -127,11 +145,12 @@ impl Process {
             let Err(error) = owned else { break Ok(()) };
             self.state.set(Role::Standby, None);
             self.listeners.iter_mut().try_for_each(Listener::hold)?;
-            match error.downcast_ref().map(kafka_broker::Error::kind) {
+            match kind_of(&error) {
                 Some(ErrorKind::Fenced) => {
                     warn!("{error}");
                     election.note_fence();
                 }
+                Some(ErrorKind::WentBack) => self.note_restore(),
                 // The store is empty despite `--restored`. Do not retry, because a retry could open
                 // the store while the operator is restoring it again.
                 Some(ErrorKind::NoCluster) if self.is_restored => break Err(error),
@@ -149,6 +168,11 @@ impl Process {
         result
     }
 
+    fn note_restore(&mut self) {
+        warn!("the store may have lost writes; reopening it as restored");
+        self.has_gone_back = true;
+    }
+
     /// Opens the store, and serves clients until a shutdown signal or an error.
     pub(crate) async fn own(
         &mut self,
@@ -163,6 +187,7 @@ impl Process {
         let Some(opened) = opened.transpose()? else { return Ok(()) };
         // `--restored` applies only to the first startup, not to later failovers.
         self.is_restored = false;
+        self.has_gone_back = false;
 
         let broker = opened.broker.clone();
         let mut spawned = JoinSet::new();
@@ -239,7 +264,8 @@ impl Process {
         // store calls take no lock.
         let state = Arc::new(self.state.clone());
         let starting = Arc::downgrade(&state);
-        let config = self.config.clone().with_restored(self.is_restored).with_progress(move || {
+        let is_restored = self.is_restored || self.has_gone_back;
+        let config = self.config.clone().with_restored(is_restored).with_progress(move || {
             if let Some(state) = starting.upgrade() {
                 state.note_progress();
             }
@@ -258,4 +284,8 @@ impl Process {
             }
         }
     }
+}
+
+fn kind_of(error: &Failure) -> Option<ErrorKind> {
+    error.downcast_ref().map(kafka_broker::Error::kind)
 }

@@ -103,7 +103,7 @@ impl Program {
         let settings = process.settings.clone();
         let open = async |config| open(config, &settings).await.map(Into::into);
         match &args.standby {
-            None => process.own(&open).await,
+            None => process.run_alone(&open).await,
             Some(other) => {
                 let election =
                     Election::new(args.lease(), async || http::fetch_report(other).await);

@@ -6,7 +6,7 @@ use std::io;
 use std::rc::Rc;
 use std::time::Duration;
 
-use kafka_broker::{Broker, Config, LogName, MemoryLog, MemoryStore, Store, StoreError};
+use kafka_broker::{Broker, Config, Log, LogName, MemoryLog, MemoryStore, Store, StoreError};
 use tokio::time::{Instant, sleep};
 
 use super::logs::{capture_logs, logged};
@@ -300,6 +300,52 @@ async fn restored_flag_applies_only_to_first_successful_startup() {
         assert_eq!((first.role(), first.opens(), restores()), (Serving, opens + 1, 1));
     })
     .await;
+}
+
+/// Removes the newest change from the metadata log, as restoring a disk snapshot would.
+async fn lose_a_write(broker: &Broker, store: &MemoryStore) {
+    let name = LogName::new("metadata").unwrap();
+    let open = async || store.open(&name, broker.epoch()).await.unwrap();
+    let backup = open().await.read(0, usize::MAX).await.unwrap();
+    while broker.create_topic("lost", 1, &[]).await.is_err() {}
+
+    store.delete(&name).await.unwrap();
+    open().await.append(&backup).await.unwrap();
+}
+
+#[tokio::test(start_paused = true)]
+async fn owner_that_finds_lost_writes_reopens_the_store_as_restored_once() {
+    pair(async |first, second, store| {
+        // The owner is the process that would lose a tie.
+        first.cannot_open.set(true);
+        sleep(60 * SECOND).await;
+        first.cannot_open.set(false);
+        lose_a_write(&second.state.served().unwrap().broker, store).await;
+        sleep(60 * SECOND).await;
+        assert_eq!((first.role(), second.role(), second.opens()), (Standby, Serving, 2));
+
+        let _third = Broker::open(store.clone(), Config::new("third:1")).await;
+        sleep(60 * SECOND).await;
+        assert_eq!(logged("INFO fenced the transactional producers").len(), 1);
+    })
+    .await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn process_without_a_standby_reopens_a_store_that_lost_writes() {
+    capture_logs();
+    let (side, mut process) = Side::new("").await;
+    let store = MemoryStore::new();
+    let open = async |config| Ok(Opened::from(Broker::open(store.clone(), config).await?));
+    let test = async {
+        sleep(SECOND).await;
+        lose_a_write(&side.state.served().unwrap().broker, &store).await;
+        sleep(60 * SECOND).await;
+        assert_eq!(side.role(), Serving);
+        side.stop.cancel();
+    };
+    tokio::join!(process.run_alone(&open), test).0.unwrap();
+    assert_eq!(logged("INFO fenced the transactional producers").len(), 1);
 }
 
 #[tokio::test(start_paused = true)]
