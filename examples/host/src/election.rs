@@ -30,12 +30,13 @@ pub(crate) struct Election<A> {
     /// The current failover timeout. It grows each time the peer fences this process, and returns
     /// to `base_timeout` when the peer responds to a poll.
     failover_timeout: Duration,
-    /// Whether the peer is known to have served clients.
-    pub(crate) has_other_served: bool,
+    /// The pause after the last startup that found a different cluster.
+    wrong_store_pause: Duration,
     /// Whether to take over without waiting, because only this process may know that the store has
     /// lost writes. It is cleared if the peer has already taken over.
     pub(crate) is_urgent: bool,
-    others_cluster: Option<String>,
+    /// The cluster that the peer is known to have served.
+    pub(crate) others_cluster: Option<String>,
     /// The last pair of mismatched cluster ids that was logged.
     logged: Option<[String; 2]>,
 }
@@ -47,7 +48,7 @@ impl<A: AsyncFn() -> io::Result<Report>> Election<A> {
             ask,
             base_timeout: failover_timeout,
             failover_timeout,
-            has_other_served: false,
+            wrong_store_pause: failover_timeout,
             is_urgent: false,
             others_cluster: None,
             logged: None,
@@ -108,7 +109,6 @@ impl<A: AsyncFn() -> io::Result<Report>> Election<A> {
         let response = timeout(POLL_TIMEOUT, (self.ask)()).await;
         let response = response.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()));
         if let Some(other) = response.as_ref().ok().filter(|other| other.has_served()) {
-            self.has_other_served = true;
             self.others_cluster.clone_from(&other.cluster_id);
         }
 
@@ -132,6 +132,13 @@ impl<A: AsyncFn() -> io::Result<Report>> Election<A> {
     pub(crate) fn note_fence(&mut self) {
         self.failover_timeout =
             (self.failover_timeout * 4).min(LONGEST_BACKOFF).max(self.base_timeout);
+    }
+
+    /// Waits after a startup that found a different cluster. The pause grows, because each attempt
+    /// fences any broker that serves that cluster.
+    pub(crate) async fn avoid_wrong_store(&mut self) {
+        self.wrong_store_pause = (self.wrong_store_pause * 4).min(LONGEST_BACKOFF);
+        sleep(self.wrong_store_pause).await;
     }
 
     /// Waits after a failed startup, to give the peer a chance to take over the store.

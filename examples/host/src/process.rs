@@ -22,7 +22,7 @@ use crate::first_user::FirstUser;
 use crate::listener::{self, Listener};
 use crate::opened::Opened;
 use crate::security::SecuritySettings;
-use crate::state::{Report, Role, Served, State};
+use crate::state::{Report, Role, Served, State, as_reported};
 use crate::tls::check_reload_thread;
 use crate::traffic::Traffic;
 
@@ -37,6 +37,8 @@ pub(crate) struct Process {
     is_restored: bool,
     /// Whether the store went back under the last broker, and no process has reopened it since.
     has_gone_back: bool,
+    /// The first cluster that this process served or saw its peer serve.
+    cluster_id: Option<String>,
     stop: CancellationToken,
 }
 
@@ -97,6 +99,7 @@ impl Process {
             has_metrics: args.http.is_some(),
             is_restored: args.restored,
             has_gone_back: false,
+            cluster_id: None,
             stop,
         })
     }
@@ -130,10 +133,8 @@ impl Process {
             }
             self.has_gone_back = election.is_urgent;
 
-            // Once either process has served, an empty store means a misconfiguration, so do not
-            // create a new cluster in it.
-            if election.has_other_served || self.state.report().has_served() {
-                self.config = self.config.clone().with_create_cluster(false);
+            if let Some(id) = &election.others_cluster {
+                self.expect_cluster(id);
             }
             let state = self.state.clone();
             let owned = tokio::select! {
@@ -158,6 +159,10 @@ impl Process {
                     error!("startup failed and will be retried: {error}");
                     self.stop.run_until_cancelled(election.yield_to_peer()).await;
                 }
+                Some(ErrorKind::WrongCluster) => {
+                    error!(expected = self.cluster_id, "staying on standby: {error}");
+                    self.stop.run_until_cancelled(election.avoid_wrong_store()).await;
+                }
                 Some(_) => break Err(error),
             }
         };
@@ -166,6 +171,13 @@ impl Process {
         self.state.set(Role::Stopped, None);
         sleep(3 * POLL_INTERVAL).await;
         result
+    }
+
+    /// Once a cluster is known, an empty store or a different cluster means a misconfiguration.
+    fn expect_cluster(&mut self, id: &str) {
+        let expected = self.cluster_id.get_or_insert_with(|| as_reported(id)).clone();
+        let config = self.config.clone().with_create_cluster(false);
+        self.config = config.with_cluster_check(move |id| as_reported(id) == expected);
     }
 
     fn note_restore(&mut self) {
@@ -190,6 +202,7 @@ impl Process {
         self.has_gone_back = false;
 
         let broker = opened.broker.clone();
+        self.expect_cluster(&broker.cluster_id());
         let mut spawned = JoinSet::new();
         let result = broker.run(self.serve(opened, sockets, &mut spawned)).await;
         // Wait until the sockets are closed, so that a fenced process can bind its ports again.

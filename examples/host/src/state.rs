@@ -112,8 +112,7 @@ impl State {
     }
 
     pub(crate) fn set(&self, role: Role, served: Option<&Arc<Served>>) {
-        let cluster_id =
-            served.map(|served| served.broker.cluster_id().replace(char::is_whitespace, "_"));
+        let cluster_id = served.map(|served| as_reported(&served.broker.cluster_id()));
         let cluster_id = cluster_id.or_else(|| self.now.borrow().cluster_id.clone());
         self.now.send_replace(Now {
             role,
@@ -153,6 +152,11 @@ impl State {
         };
         Report { role, id: self.id, cluster_id }
     }
+}
+
+/// Converts a cluster id to the single word that a [`Report`] contains.
+pub(crate) fn as_reported(cluster_id: &str) -> String {
+    cluster_id.replace(char::is_whitespace, "_")
 }
 
 impl Report {

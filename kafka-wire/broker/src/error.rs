@@ -59,6 +59,9 @@ pub enum ErrorKind {
     /// [`Config::with_create_cluster`](crate::Config::with_create_cluster) is off or
     /// [`Config::with_restored`](crate::Config::with_restored) is on.
     NoCluster,
+    /// The store contains a cluster that
+    /// [`Config::with_cluster_check`](crate::Config::with_cluster_check) rejects.
+    WrongCluster,
 }
 
 impl Error {

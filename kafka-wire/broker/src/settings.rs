@@ -42,6 +42,7 @@ const LEASE_RANGE: RangeInclusive<Duration> = Duration::from_millis(10)..=Durati
 pub(crate) const RACK_SELECTOR: &str = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
 
 pub(crate) type Pairs = Vec<(String, String)>;
+type ClusterCheck = Arc<dyn Fn(&str) -> bool + Send + Sync>;
 
 /// The configuration of a [`Broker`](crate::Broker). It is validated when the broker opens.
 #[derive(Clone)]
@@ -61,6 +62,7 @@ pub struct Config {
     pub(crate) is_restored: bool,
     pub(crate) cluster_id: Option<String>,
     pub(crate) creates_cluster: bool,
+    pub(crate) cluster_check: Option<ClusterCheck>,
     progress: Option<Progress>,
     pub(crate) testing: TestSettings,
 }
@@ -134,6 +136,7 @@ impl Config {
             is_restored: false,
             cluster_id: None,
             creates_cluster: true,
+            cluster_check: None,
             progress: None,
             testing: TestSettings::default(),
         }
@@ -270,6 +273,16 @@ impl Config {
     /// once the cluster exists, so that a wrong path or URL fails with [`ErrorKind::NoCluster`].
     pub fn with_create_cluster(self, creates_cluster: bool) -> Self {
         Self { creates_cluster, ..self }
+    }
+
+    /// Makes startup fail with [`ErrorKind::WrongCluster`] unless `is_expected` accepts the id of
+    /// the cluster in the store. Such a startup changes no data, but reading the id fences a broker
+    /// that is running on that store.
+    pub fn with_cluster_check(
+        self,
+        is_expected: impl Fn(&str) -> bool + Send + Sync + 'static,
+    ) -> Self {
+        Self { cluster_check: Some(Arc::new(is_expected)), ..self }
     }
 
     /// Calls `note` whenever a store call completes or times out, so that your application can

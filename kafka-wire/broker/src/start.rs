@@ -166,6 +166,7 @@ impl Broker {
             State::new(Arc::clone(storage), nodes, configs, permissions, testing.users.clone());
         let metadata = Metadata::new(empty.clone());
         retry_startup_step(storage, || metadata.load(empty.clone())).await?;
+        check_expected_cluster(&metadata, config)?;
         metadata.check_restore(config.is_restored)?;
         metadata.check_cluster(config.cluster_id.as_deref(), config.creates_cluster)?;
         metadata.state().configs.warn_undeclared();
@@ -311,6 +312,19 @@ async fn identify(storage: &Storage) -> Result<String, Error> {
 async fn fence(storage: &Arc<Storage>) -> Result<Instant, Error> {
     retry_startup_step(storage, || Handle::open(storage, LogName::new_unchecked(METADATA))).await?;
     Ok(Instant::now())
+}
+
+fn check_expected_cluster(metadata: &Metadata, config: &Config) -> Result<(), Error> {
+    let start = metadata.state().start.clone();
+    let id = start.cluster_id.as_str();
+    match &config.cluster_check {
+        Some(is_expected) if start.starts > 0 && !is_expected(id) => {
+            let text =
+                format!("the store has a different cluster, {id:?}; check the store location");
+            Err(Error::new(ErrorKind::WrongCluster, text))
+        }
+        _ => Ok(()),
+    }
 }
 
 /// Retries a startup step until the startup timeout expires. Giving up early would leave the store

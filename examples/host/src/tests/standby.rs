@@ -254,15 +254,34 @@ async fn takeover_with_an_empty_store_retries_without_creating_a_cluster() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn two_processes_with_different_clusters_each_log_one_error() {
-    pair(async |first, second, _| {
+async fn standby_does_not_serve_a_different_cluster() {
+    pair(async |first, second, store| {
+        // The peer reports this id with an underscore.
+        Broker::open(store.clone(), Config::new("ours:1").with_cluster_id("our id")).await.unwrap();
         let other = MemoryStore::default();
-        Broker::open(other.clone(), Config::new("other:1")).await.unwrap();
+        Broker::open(other.clone(), Config::new("other:1").with_cluster_id("other")).await.unwrap();
         second.own_store.replace(Some(other));
         sleep(60 * SECOND).await;
-        assert_eq!(logged("ERROR"), [""; 0]);
 
-        // The standby opens a different store, so it fences nobody.
+        first.stop.cancel();
+        sleep(300 * SECOND).await;
+        assert_eq!((second.role(), second.opens()), (Standby, 3));
+        assert_eq!(second.state.report().cluster_id, None);
+        let errors = logged("ERROR staying on standby");
+        assert!(errors[0].contains("\"other\"") && errors[0].contains("our_id"), "{errors:?}");
+
+        second.own_store.replace(None);
+        sleep(300 * SECOND).await;
+        assert_eq!(second.role(), Serving);
+    })
+    .await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn two_processes_with_different_clusters_each_log_one_error() {
+    pair(async |first, second, _| {
+        // The standby never sees its peer, and opens a different store, so it fences nobody.
+        second.own_store.replace(Some(MemoryStore::default()));
         second.is_blind.set(true);
         sleep(60 * SECOND).await;
         second.is_blind.set(false);
