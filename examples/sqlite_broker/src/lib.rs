@@ -16,10 +16,12 @@ use tokio::task::spawn_blocking;
 
 mod orphan;
 mod paths;
+mod restore;
 mod space;
 mod writer;
 
 use orphan::keep_orphaned_wal;
+use restore::{Database, count_restores, record_restore};
 use space::{Space, WAL_BYTES};
 use writer::Writer;
 
@@ -59,7 +61,7 @@ pub struct SqliteStore {
 
 /// A connection used only for reads.
 #[derive(Debug, Clone)]
-struct Reader(Arc<Mutex<Connection>>);
+struct Reader(Arc<Mutex<Database>>);
 
 /// A handle to an open log. It can write until any process reopens the log.
 #[derive(Debug)]
@@ -114,7 +116,13 @@ impl Reader {
         work: impl FnOnce(&Connection) -> Result<T, StoreError> + Send + 'static,
     ) -> Result<T, StoreError> {
         let mut db = Arc::clone(&self.0).lock_owned().await;
-        spawn_blocking(move || work(&*db.transaction()?)).await?
+        let read = move || {
+            if db.has_lost_wal() {
+                return Err(StoreError::Fenced);
+            }
+            work(&*db.transaction()?)
+        };
+        spawn_blocking(read).await?
     }
 }
 
@@ -149,6 +157,11 @@ impl Store for SqliteStore {
             Ok(())
         });
         removed.await
+    }
+
+    async fn identity(&self) -> Result<String, StoreError> {
+        let restores = self.reader.read(|db| Ok(count_restores(db)?)).await?;
+        Ok(format!("{restores} restores"))
     }
 }
 
@@ -280,7 +293,7 @@ impl Handle {
     }
 }
 
-fn connect(path: &Path) -> Result<Connection, StoreError> {
+fn connect(path: &Path) -> Result<Database, StoreError> {
     let mut db = Connection::open(path)?;
     keep_orphaned_wal(path)?;
     // Closing a connection can checkpoint. Disable that until we know that the file is ours.
@@ -299,6 +312,8 @@ fn connect(path: &Path) -> Result<Connection, StoreError> {
             "the database has format {format}, but this broker supports only format {FORMAT}"
         );
         return Err(StoreError::failed(text));
+    } else {
+        record_restore(&db)?;
     }
 
     // WAL mode lets reads run concurrently with a write. `FULL` syncs the WAL on every commit, and
@@ -308,7 +323,7 @@ fn connect(path: &Path) -> Result<Connection, StoreError> {
         "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON",
     )?;
     db.pragma_update(None, "journal_size_limit", WAL_BYTES)?;
-    Ok(db)
+    Ok(Database::new(db, path)?)
 }
 
 /// Whether a crash has interrupted [`create_tables`]. Setting `auto_vacuum` commits the first page,

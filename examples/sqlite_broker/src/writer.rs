@@ -8,7 +8,9 @@ use rusqlite::{Connection, TransactionBehavior};
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::{JoinError, spawn_blocking};
 use tokio::time::{Instant, timeout_at};
+use tracing::error;
 
+use crate::restore::Database;
 use crate::space::Space;
 
 /// The maximum number of writes per commit.
@@ -27,7 +29,7 @@ type CommitSender = oneshot::Sender<Result<(), StoreError>>;
 
 impl Writer {
     /// Starts the task that owns `db`. The task ends when the last clone of the writer is dropped.
-    pub(crate) fn spawn(db: Connection, space: Arc<Space>) -> Self {
+    pub(crate) fn spawn(db: Database, space: Arc<Space>) -> Self {
         let (writes, queue) = mpsc::unbounded_channel();
         tokio::spawn(run(db, space, queue));
         Self(writes)
@@ -54,7 +56,7 @@ impl Writer {
 
 /// Commits the queued writes. Between commits, this shrinks the files incrementally.
 async fn run(
-    mut db: Connection,
+    mut db: Database,
     space: Arc<Space>,
     mut queue: mpsc::UnboundedReceiver<(Write, CommitSender)>,
 ) -> Result<(), JoinError> {
@@ -67,6 +69,12 @@ async fn run(
             None => Some(received.await),
         };
         if count == Some(0) {
+            return Ok(());
+        }
+
+        if db.has_lost_wal() {
+            drop(db);
+            reject_all(waiting, queue).await;
             return Ok(());
         }
 
@@ -85,12 +93,26 @@ async fn run(
     }
 }
 
+/// Fails all writes as fenced. This stops the broker without making its process reopen a file that
+/// may still be being copied.
+async fn reject_all(
+    waiting: Vec<(Write, CommitSender)>,
+    mut queue: mpsc::UnboundedReceiver<(Write, CommitSender)>,
+) {
+    error!("the write-ahead log was deleted; restart the broker once the restore has finished");
+    let reject = |(_, caller): (Write, CommitSender)| drop(caller.send(Err(StoreError::Fenced)));
+    waiting.into_iter().for_each(reject);
+    while let Some(write) = queue.recv().await {
+        reject(write);
+    }
+}
+
 /// Commits on a blocking thread, and reports the result to each caller.
 async fn group_commit(
-    mut db: Connection,
+    mut db: Database,
     space: Arc<Space>,
     waiting: Vec<(Write, CommitSender)>,
-) -> Result<Connection, JoinError> {
+) -> Result<Database, JoinError> {
     let (writes, callers): (Vec<Write>, Vec<CommitSender>) = waiting.into_iter().unzip();
     let (committed, db) = spawn_blocking(move || (commit(&mut db, &space, writes), db)).await?;
 

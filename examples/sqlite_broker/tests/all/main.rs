@@ -7,6 +7,7 @@ mod guide {
     #[allow(unreachable_pub)]
     mod program;
 }
+mod restores;
 mod secrets;
 mod space;
 mod store;
