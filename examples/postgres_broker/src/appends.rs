@@ -6,6 +6,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use kafka_broker::{Block, StoreError};
 use tokio::sync::{Semaphore, oneshot};
+use tokio_postgres::types::ToSql;
 
 use crate::Database;
 
@@ -17,13 +18,14 @@ const MOST_BYTES: usize = 8 << 20;
 const MOST_LOGS: usize = 1000;
 
 /// Appends blocks to several logs, and returns the ids of the logs that it wrote to. It skips any
-/// log that was reopened or has an unexpected end offset. Logs are locked in id order to prevent
-/// deadlocks.
+/// log that was reopened or has an unexpected end offset, and all logs if the table was restored.
+/// Logs are locked in id order to prevent deadlocks.
 const SQL: &str = "
     WITH locked AS (
         SELECT id, new_end FROM kafka.logs
         JOIN unnest($1::int8[], $2::int8[], $3::int8[], $4::int8[])
             AS given (id, opening, end_offset, new_end) USING (id, opening, end_offset)
+        WHERE logs.tableoid = coalesce($9::oid, logs.tableoid)
         ORDER BY id FOR NO KEY UPDATE OF logs
     ), owned AS (
         UPDATE kafka.logs SET end_offset = new_end FROM locked WHERE logs.id = locked.id
@@ -147,10 +149,10 @@ impl Appends {
         let ends = Vec::from_iter(blocks().map(|block| block.offsets.end));
         let bytes: Vec<&[u8]> = blocks().map(|block| block.bytes.as_ref()).collect();
 
-        let rows = self
-            .database
-            .query(SQL, &[&ids, &openings, &old_ends, &new_ends, &logs, &starts, &ends, &bytes])
-            .await?;
+        let table = self.database.expected().table();
+        let values: [&(dyn ToSql + Sync); 9] =
+            [&ids, &openings, &old_ends, &new_ends, &logs, &starts, &ends, &bytes, &table];
+        let rows = self.database.query(SQL, &values).await?;
         Ok(rows.iter().map(|row| row.get(0)).collect())
     }
 

@@ -15,6 +15,7 @@ use tokio_postgres::types::ToSql;
 use tokio_postgres::{Row, SimpleQueryMessage};
 
 use crate::Failure;
+use crate::identity::{Expected, Origin};
 use crate::servers::Servers;
 
 /// How long to wait for a connection to respond after its statements are cancelled.
@@ -34,6 +35,8 @@ pub(crate) struct Source {
     /// If a firewall or a server switchover has broken one connection, it has probably broken them
     /// all. Trying each connection would cost one timeout per connection.
     pub(crate) era: Arc<AtomicU64>,
+    /// The identity that all pools require of their connections.
+    pub(crate) expected: Arc<Expected>,
     /// Additional session settings for this pool.
     pub(crate) options: &'static str,
 }
@@ -41,6 +44,7 @@ pub(crate) struct Source {
 #[derive(Debug)]
 pub(crate) struct Connection {
     client: ClientWrapper,
+    origin: Origin,
     era: u64,
 }
 
@@ -77,7 +81,7 @@ impl Checkout {
         sql: &str,
         values: &[&(dyn ToSql + Sync)],
     ) -> Result<Vec<Row>, StoreError> {
-        let client = &self.connection().client;
+        let client = self.client()?;
         self.track(async { client.query(&client.prepare_cached(sql).await?, values).await }).await
     }
 
@@ -86,7 +90,21 @@ impl Checkout {
         &self,
         sql: &str,
     ) -> Result<Vec<SimpleQueryMessage>, StoreError> {
-        self.track(self.connection().client.simple_query(sql)).await
+        self.track(self.client()?.simple_query(sql)).await
+    }
+
+    /// Returns the identity of this connection's database, and requires it of all connections.
+    pub(crate) async fn identify(&self) -> Result<String, StoreError> {
+        let Connection { client, origin, .. } = self.connection();
+        let row = self.track(client.query_typed_one("SELECT 'kafka.logs'::regclass::oid", &[]));
+        Ok(self.source.expected.set(origin, row.await?.get(0)))
+    }
+
+    /// Returns the client, unless it is connected to a different database than at startup.
+    fn client(&self) -> Result<&ClientWrapper, StoreError> {
+        let Connection { client, origin, era } = self.connection();
+        self.source.expected.check_origin(origin).inspect_err(|_| self.source.end_era(*era))?;
+        Ok(client)
     }
 
     /// Awaits a statement, and records whether the connection can be reused afterwards.
@@ -142,7 +160,7 @@ impl Source {
     /// because the server does not notice that while it waits for a lock. The connection keeps its
     /// pool slot during the cancellation, so that server sessions do not pile up.
     async fn cancel(self, connection: Object<Self>, limit: Duration) {
-        let Connection { client, era } = &*connection;
+        let Connection { client, era, .. } = &*connection;
         let ended = async {
             // The server responds to this empty query after all earlier statements have ended.
             let mut drained = pin!(client.batch_execute(""));
@@ -170,7 +188,8 @@ impl Manager for Source {
         // Spawn a task, because finding a server can take longer than the lease check's timeout.
         let Self { servers, options, .. } = self.clone();
         let connected = tokio::spawn(async move { servers.connect(options).await }).await;
-        Ok(Connection { client: connected.map_err(|error| error.to_string())??, era })
+        let (client, origin) = connected.map_err(|error| error.to_string())??;
+        Ok(Connection { client, origin, era })
     }
 
     async fn recycle(&self, connection: &mut Connection, _: &Metrics) -> RecycleResult<String> {

@@ -10,6 +10,7 @@ use tokio_postgres::types::ToSql;
 use tokio_postgres::{Row, SimpleQueryMessage};
 
 use crate::connection::{Checkout, Source};
+use crate::identity::Expected;
 use crate::servers::Servers;
 use crate::{Failure, with_causes};
 
@@ -36,7 +37,8 @@ impl Database {
     /// Fails if [`check_url`](Self::check_url) fails, no writable server is reachable, or the
     /// database belongs to another application. The database is left unchanged.
     pub async fn connect(url: &str) -> Result<Self, StoreError> {
-        let source = Source { servers: Arc::new(servers(url)?), era: Arc::default(), options: "" };
+        let servers = Arc::new(servers(url)?);
+        let source = Source { servers, era: Arc::default(), expected: Arc::default(), options: "" };
         let database = Self::new(source, 15);
 
         let created = database.query(include_str!("tables.sql"), &[]).await;
@@ -130,6 +132,15 @@ impl Database {
             SimpleQueryMessage::Row(row) => row.get(0).map(str::to_owned),
             _ => None,
         }))
+    }
+
+    /// Returns the database's identity. From now on, statements fail on any other database.
+    pub(crate) async fn identify(&self) -> Result<String, StoreError> {
+        Checkout::new(&self.pool).await?.identify().await
+    }
+
+    pub(crate) fn expected(&self) -> &Expected {
+        &self.pool.manager().expected
     }
 
     /// Invalidates the connections of all pools, which forces them to reconnect.

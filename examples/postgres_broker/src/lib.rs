@@ -8,6 +8,7 @@ mod connection;
 mod copier;
 mod damage;
 mod database;
+mod identity;
 mod json;
 mod parameters;
 mod servers;

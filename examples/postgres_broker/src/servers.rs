@@ -11,6 +11,7 @@ use tokio::time::timeout;
 use tokio_postgres::Config;
 use tokio_postgres::config::{Host, SslMode, TargetSessionAttrs};
 
+use crate::identity::Origin;
 use crate::parameters::Parameters;
 use crate::tls::Tls;
 use crate::{Failure, with_causes};
@@ -51,7 +52,8 @@ impl Servers {
 
         let mut common = parameters.common()?;
         let timeout = common.get_connect_timeout().copied().unwrap_or(CONNECT_TIMEOUT);
-        common.target_session_attrs(TargetSessionAttrs::ReadWrite);
+        // `Origin::of` rejects a read-only server, which saves the driver's round trip.
+        common.target_session_attrs(TargetSessionAttrs::Any);
         // The driver's timeout covers only the TCP connect. Halving it leaves time to try a host's
         // second address.
         common.connect_timeout(timeout / 2);
@@ -62,14 +64,18 @@ impl Servers {
 
     /// Connects with the additional session settings in `options`. The error lists each server's
     /// failure.
-    pub(crate) async fn connect(&self, options: &str) -> Result<ClientWrapper, String> {
+    pub(crate) async fn connect(&self, options: &str) -> Result<(ClientWrapper, Origin), String> {
         let in_turn = self.servers.iter().enumerate().cycle().skip(self.current.load(Relaxed));
         let mut errors = Vec::new();
         for (index, server) in in_turn.take(self.servers.len()) {
-            let error = match timeout(self.timeout, server.connect(&self.tls, options)).await {
-                Ok(Ok(client)) => {
+            let connect = async {
+                let client = server.connect(&self.tls, options).await?;
+                Origin::of(&client).await.map(|origin| (client, origin))
+            };
+            let error = match timeout(self.timeout, connect).await {
+                Ok(Ok(connected)) => {
                     self.current.store(index, Relaxed);
-                    return Ok(client);
+                    return Ok(connected);
                 }
                 Ok(Err(error)) => error,
                 Err(_) => format!("no response within {:?}", self.timeout),

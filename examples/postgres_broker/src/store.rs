@@ -86,11 +86,12 @@ impl Store for PostgresStore {
         // If the log has seen a higher epoch, this changes nothing and returns no row.
         let sql = "INSERT INTO kafka.logs (name, epoch) VALUES ($1, $2)
             ON CONFLICT (name) DO UPDATE SET epoch = $2, opening = logs.opening + 1
-            WHERE logs.epoch <= $2 RETURNING id, opening";
+            WHERE logs.epoch <= $2 RETURNING id, opening, tableoid";
         let epoch = i64::try_from(epoch)?;
         let rows = self.database.query_pipelined(sql, &[&name.as_str(), &epoch]).await?;
 
         let row = rows.first().ok_or(StoreError::Fenced)?;
+        self.database.expected().check_table(row.get(2))?;
         Ok(PostgresLog {
             store: self.clone(),
             kind: name.kind(),
@@ -118,13 +119,17 @@ impl Store for PostgresStore {
         }
         Ok(())
     }
+
+    async fn identity(&self) -> Result<String, StoreError> {
+        self.database.identify().await
+    }
 }
 
 impl Log for PostgresLog {
     async fn offsets(&self) -> Result<Range<i64>, StoreError> {
         let sql = "SELECT epoch, end_offset, (
                 SELECT start_offset FROM kafka.blocks WHERE log = $1 ORDER BY end_offset LIMIT 1
-            ), current_setting('transaction_read_only')::bool FROM kafka.logs WHERE id = $1";
+            ), current_setting('transaction_read_only')::bool, tableoid FROM kafka.logs WHERE id = $1";
         let database = match self.kind {
             LogKind::Metadata => &self.store.checks,
             _ => &self.store.database,
@@ -133,13 +138,14 @@ impl Log for PostgresLog {
             // The first block is unreadable, so its offset is unknown. Starting at 0 hides no block.
             Err(error) if corruption(&error).is_some() => {
                 let sql = "SELECT epoch, end_offset, 0::int8,
-                    current_setting('transaction_read_only')::bool FROM kafka.logs WHERE id = $1";
+                    current_setting('transaction_read_only')::bool, tableoid FROM kafka.logs WHERE id = $1";
                 database.query(sql, &[&self.id]).await?
             }
             rows => rows?,
         };
 
         let row = rows.first().ok_or_else(|| StoreError::failed("the log has been deleted"))?;
+        database.expected().check_table(row.get(4))?;
         if row.get::<_, i64>(0) > self.epoch {
             return Err(StoreError::Fenced);
         }

@@ -153,6 +153,42 @@ async fn role_with_documented_grants_can_create_a_store_only_in_an_empty_schema(
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL"]
+async fn replacing_the_tables_stops_writes_until_the_new_identity_is_read() {
+    let (url, client) = create("replaced", "").await;
+    let store = store(&url).await;
+    let original = store.identity().await.unwrap();
+    let log = open(&store, "log").await;
+    log.append(&[block(0, 1)]).await.unwrap();
+    client.batch_execute("VACUUM FULL").await.unwrap();
+    assert_eq!(store.identity().await.unwrap(), original);
+
+    // As after `pg_restore --clean`, the connections stay open and the rows are the same.
+    let sql = "CREATE TABLE kafka.copy (LIKE kafka.logs INCLUDING ALL);
+        INSERT INTO kafka.copy OVERRIDING SYSTEM VALUE TABLE kafka.logs;
+        DROP TABLE kafka.logs CASCADE; ALTER TABLE kafka.copy RENAME TO logs";
+    client.batch_execute(sql).await.unwrap();
+    assert!(matches!(log.append(&[block(1, 1)]).await, Err(StoreError::Restored)));
+    assert!(matches!(log.offsets().await, Err(StoreError::Restored)));
+    let reopened = store.open(&LogName::new("log").unwrap(), 1).await;
+    assert!(matches!(reopened, Err(StoreError::Restored)));
+
+    assert_ne!(store.identity().await.unwrap(), original);
+    assert_eq!(open(&store, "log").await.offsets().await.unwrap(), 0..1);
+}
+
+#[tokio::test]
+#[ignore = "needs PostgreSQL"]
+async fn store_opens_on_a_server_that_hides_its_timeline() {
+    let (url, client) = create("managed", "").await;
+    let sql = "CREATE ROLE tenant LOGIN; GRANT CREATE ON DATABASE managed TO tenant;
+        REVOKE EXECUTE ON FUNCTION pg_current_wal_lsn FROM PUBLIC";
+    client.batch_execute(sql).await.unwrap();
+    let store = store(&url.replacen("kafka@", "tenant@", 1)).await;
+    assert!(store.identity().await.unwrap().starts_with("unknown system, database "));
+}
+
+#[tokio::test]
+#[ignore = "needs PostgreSQL"]
 async fn documented_query_skips_json_containing_nul() {
     let (url, client) = create("nul", "").await;
     store(&url).await;

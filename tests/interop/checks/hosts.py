@@ -86,6 +86,10 @@ class Host:
         found = settled(self.role, lambda found: found == role, 120)
         check(found == role, f"{self.address} is {found!r}, not {role}")
 
+    def fences(self) -> int:
+        """How often the broker has fenced the transactional producers after a restore."""
+        return self.output.read_text().count("fenced the transactional producers")
+
     def stop(self) -> None:
         self.process.send_signal(signal.SIGTERM)
         check(self.process.wait(60) == 0, f"the broker ended with {self.process.returncode}")

@@ -222,4 +222,6 @@ def only_the_primary(programs: pathlib.Path) -> str:
             replica.query("postgres", "SELECT pg_promote()")
             becomes_ready(200)
             stores_a_record(replica)
-    return "the broker skips a silent server and a replica, and follows a switchover"
+            fences = settled(host.fences, bool)
+            check(fences == 1, f"the promotion fenced the producers {fences} times")
+    return "the broker skips a silent server and a replica, and detects a switchover"
