@@ -63,9 +63,9 @@ pub(crate) struct Configs {
     /// The id of the cluster's only node, whose per-node configs take effect. Empty if the cluster
     /// has several nodes.
     only_node: KafkaString,
-    /// Whether dynamic changes to security settings are rejected. This is `false` in the test
-    /// cluster, which accepts them as Kafka does.
-    pub(crate) locks_security: bool,
+    /// Whether the broker serves a test cluster, which emulates Kafka where a real broker is
+    /// stricter.
+    pub(crate) is_test_cluster: bool,
     /// Custom topic configs declared by the application.
     declared: Vec<CustomTopicConfig>,
     /// The effective default of each topic config.

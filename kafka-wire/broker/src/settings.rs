@@ -320,7 +320,7 @@ impl Config {
         }
 
         let mut configs = Configs::default();
-        configs.locks_security = self.testing.nodes.is_empty();
+        configs.is_test_cluster = !self.testing.nodes.is_empty();
         let mut groups = GroupConfig::default();
         let mut transactions = TransactionConfig::default();
         transactions.renews_producer_ids = !self.testing.has_small_producer_ids;

@@ -50,6 +50,10 @@ impl Authentication {
         lock(&self.state).server.session().is_some()
     }
 
+    pub(super) fn principal(&self) -> Option<KafkaString> {
+        lock(&self.state).server.session().map(|session| session.principal.clone())
+    }
+
     pub(super) fn take_failure(&self) -> Option<SaslError> {
         lock(&self.state).failure.take()
     }

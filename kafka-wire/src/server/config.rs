@@ -9,6 +9,7 @@ use super::hook::AnyHook;
 use super::lease::Lease;
 use super::mechanisms::AnyMechanisms;
 use super::meter::Meter;
+use super::revocations::Revocations;
 use super::routes::{OwnedRequest, Route};
 use crate::api_key::ApiKey;
 use crate::messages::api_versions::ApiVersion;
@@ -22,6 +23,7 @@ pub(super) struct Config {
     pub(super) hook: Option<Arc<dyn AnyHook>>,
     pub(super) lease: Option<Arc<dyn Lease>>,
     pub(super) meter: Option<Arc<Meter>>,
+    pub(super) revocations: Option<Arc<Revocations>>,
     pub(super) gate: Gate,
     pub(super) mechanisms: Option<AnyMechanisms>,
     pub(super) node: Arc<Node>,

@@ -21,6 +21,7 @@ use super::lease::{LeaseLost, LeaseWatch};
 use super::limits::{Limit, Limits};
 use super::output::{Output, Writing};
 use super::peer::Peer;
+use super::revocations::RevocationWatch;
 use super::sync::wake_after_others;
 use super::timer::after;
 use crate::sasl::SaslError;
@@ -103,6 +104,7 @@ struct Connection<'a, S> {
     /// Whether the peer's stream has ended or an error has occurred.
     is_ending: bool,
     lease: Option<Box<LeaseWatch<'a>>>,
+    revocations: Option<Box<RevocationWatch>>,
     deadlines: Deadlines,
 }
 
@@ -127,6 +129,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
             error: None,
             is_ending: false,
             lease: session.lease.get().map(LeaseWatch::new),
+            revocations: config.revocations.as_ref().filter(|_| needs_sasl).map(|all| all.watch()),
             deadlines: Deadlines::new(limits, needs_sasl),
         }
     }
@@ -135,6 +138,9 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         if self.session.peer.stop.is_set() {
             self.frames = None;
             self.session.closed.set();
+        }
+        if self.revocations.as_mut().is_some_and(|watch| watch.receive(cx)) {
+            self.follow_authentication();
         }
         if !self.pipeline.is_empty() {
             self.pipeline.poll_again(cx);
@@ -343,6 +349,10 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
                 self.deadlines.mute(self.limits.connection_failed_authentication_delay);
             }
             self.stop_reading(Some(error.into()));
+        }
+
+        if let Some(error) = self.revocations.as_mut().and_then(|it| it.check(authentication)) {
+            self.stop_reading(Some(error));
         }
 
         if self.deadlines.authentication.is_some() && authentication.is_authenticated() {

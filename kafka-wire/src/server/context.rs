@@ -40,6 +40,8 @@ pub(super) struct Node {
     pub(super) listener: KafkaString,
     pub(super) identity: Option<NodeIdentity>,
     pub(super) api_versions: ApiVersionsResponse,
+    /// Whether requests come from the application itself instead of a listener.
+    pub(super) is_local: bool,
 }
 
 /// The state that the requests of one connection share.

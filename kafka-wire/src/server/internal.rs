@@ -9,9 +9,11 @@ pub use super::drain::Linger;
 pub use super::gate::set_small_buffers;
 pub use super::handle::hold_reservation;
 pub use super::lease::Lease;
+pub use super::local::{context_for, into_response, is_local, local_context};
 pub use super::log_limit::{LogLimit, truncated};
 pub use super::meter::Meter;
 pub use super::responses::Reservation;
+pub use super::revocations::Revocations;
 
 /// Makes every connection of `server` send responses only while `lease` is valid.
 #[must_use]
@@ -23,4 +25,10 @@ pub fn with_lease(server: Server, lease: Arc<dyn Lease>) -> Server {
 #[must_use]
 pub fn with_meter(server: Server, meter: Arc<Meter>) -> Server {
     server.with(|config| config.meter = Some(meter))
+}
+
+/// Makes `revocations` apply to the SASL connections of `server`.
+#[must_use]
+pub fn with_revocations(server: Server, revocations: Arc<Revocations>) -> Server {
+    server.with(|config| config.revocations = Some(revocations))
 }

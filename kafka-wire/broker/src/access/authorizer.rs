@@ -16,8 +16,9 @@ pub(crate) const CLUSTER: &str = "kafka-cluster";
 /// **Deny by default, especially for [`Target::Cluster`].** Some cluster permissions skip the topic
 /// check: `Create` and `Delete` let a client create and delete any topic.
 ///
-/// With a custom authorizer, `super.users` and the ACLs have no effect, and `Read` or `Write` does
-/// not imply `Describe`. Allow `Describe` too, because clients need it for Metadata.
+/// With a custom authorizer, `super.users` and stored ACLs have no effect, and CreateAcls fails with
+/// `SECURITY_DISABLED`. `Read` or `Write` does not imply `Describe`, so allow `Describe` too, because
+/// clients need it for Metadata.
 ///
 /// The broker holds a lock while calling these methods. Decide from in-memory state, and do not
 /// call back into the broker.

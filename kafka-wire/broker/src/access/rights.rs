@@ -6,7 +6,7 @@ use std::sync::Arc;
 use kafka_wire::ErrorCode;
 use kafka_wire::internal::{LogLimit, truncated};
 use kafka_wire::server::Context;
-use tracing::info;
+use tracing::{info, warn};
 
 use crate::access::acls::{Acls, principal};
 use crate::access::authorizer::{Authorizer, Operation, Target};
@@ -14,7 +14,7 @@ use crate::access::authorizer::{Authorizer, Operation, Target};
 #[derive(Clone, Default)]
 pub(crate) struct Permissions {
     pub(crate) acls: Acls,
-    /// The custom authorizer. If set, ACLs are stored but not enforced.
+    /// The custom authorizer. If set, ACLs are not enforced.
     pub(crate) custom: Option<Arc<dyn Authorizer>>,
     denials: Arc<LogLimit>,
 }
@@ -22,6 +22,21 @@ pub(crate) struct Permissions {
 impl Permissions {
     pub(crate) fn new(acls: Acls, custom: Option<Arc<dyn Authorizer>>) -> Self {
         Self { acls, custom, denials: Arc::default() }
+    }
+
+    /// Returns why ACLs are not enforced, or `None` if they are.
+    pub(crate) fn acls_disabled(&self) -> Option<&'static str> {
+        match (&self.custom, self.acls.is_enforced) {
+            (Some(_), _) => Some("the broker has a custom authorizer, which replaces ACLs"),
+            (None, false) => Some("no authorizer is configured; set authorizer.class.name"),
+            (None, true) => None,
+        }
+    }
+
+    pub(crate) fn warn_unenforced(&self) {
+        if let Some(reason) = self.acls_disabled().filter(|_| !self.acls.all.is_empty()) {
+            warn!(acls = self.acls.all.len(), "the stored ACLs are not enforced, because {reason}");
+        }
     }
 
     /// Checks that the client may perform `operation` on `target`. Denials are logged.

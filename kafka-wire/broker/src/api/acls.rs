@@ -59,6 +59,11 @@ fn create(
     context: &Context,
 ) -> Result<CreateAclsResponse, Refused> {
     state.permissions.check(context, Operation::Alter, Target::Cluster)?;
+    if let Some(reason) = state.permissions.acls_disabled()
+        && !state.configs.is_test_cluster
+    {
+        return Err(Refused::new(ErrorCode::SECURITY_DISABLED, reason));
+    }
     let results = request.creations.iter().map(|creation| {
         let Refused { code: error_code, message: error_message } =
             error_of(create_one(state, creation));

@@ -274,7 +274,8 @@ async fn waiting_cursor_and_topic_watch_fail_as_fenced_after_failover() {
 
 #[tokio::test(start_paused = true)]
 async fn topics_changed_wakes_on_topic_partition_and_config_changes() {
-    let broker = with_orders(MemoryStore::new(), config().set("log.retention.hours", 1)).await;
+    let broker =
+        with_orders(MemoryStore::new(), with_acls(config()).set("log.retention.hours", 1)).await;
     let mut client = Client::of(&broker.server());
     let known = broker.topics_changed(&[]).await.unwrap();
     let [orders] = &known[..] else { panic!("{known:?}") };

@@ -30,7 +30,7 @@ async fn with_offset(store: impl Store, config: Config) -> Broker {
 #[tokio::test(start_paused = true)]
 async fn acls_deny_a_delegated_group_request_and_the_audit_log_has_the_clients_api() {
     let store = MemoryStore::new();
-    let setup = with_offset(store.clone(), config()).await;
+    let setup = with_offset(store.clone(), with_acls(config())).await;
     let mut grant = create_acl("billing");
     grant.creations[0].resource_type = 3;
     grant.creations[0].principal = "User:ANONYMOUS".into();

@@ -55,7 +55,7 @@ fn fixed_config(seed: u64) -> Config {
 #[ignore = "writes the fixture, which must stay as it is once it is released"]
 async fn regenerate_the_v1_store_fixture() {
     let probe = Probe::default();
-    let broker = with_orders(probe.clone(), fixed_config(1)).await;
+    let broker = with_orders(probe.clone(), with_acls(fixed_config(1))).await;
     broker.create_topic("compacted", 1, &[("cleanup.policy", "compact")]).await.unwrap();
     broker.set_user("alice", "secret").await.unwrap();
     let mut client = Client::of(&broker.server());

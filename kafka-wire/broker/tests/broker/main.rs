@@ -1,6 +1,7 @@
 //! Tests the broker through its public API and through clients, as one binary.
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
 
+mod acls;
 mod age;
 mod cleaning;
 mod consumers;

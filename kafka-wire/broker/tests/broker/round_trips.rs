@@ -29,7 +29,8 @@ const CONNECTIONS: usize = 15;
 async fn open(remote: &Remote) -> Broker {
     let mut limits = Limits::default();
     limits.max_cached_bytes = 0;
-    Broker::open(remote.clone(), Clock::new().config(1, 1 << 20).with_limits(limits)).await.unwrap()
+    let config = with_acls(Clock::new().config(1, 1 << 20));
+    Broker::open(remote.clone(), config.with_limits(limits)).await.unwrap()
 }
 
 /// Creates the neighbors' topic, and `count` transactional ids and groups of each type.

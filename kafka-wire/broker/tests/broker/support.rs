@@ -304,6 +304,11 @@ pub(crate) fn share_join(group: &str, member: &str, topic: &str) -> ShareGroupHe
     }
 }
 
+/// Enables ACLs, with anonymous clients as super users.
+pub(crate) fn with_acls(config: Config) -> Config {
+    config.set("authorizer.class.name", "acls").set("super.users", "User:ANONYMOUS")
+}
+
 /// Lets alice read a topic.
 pub(crate) fn create_acl(topic: &str) -> CreateAclsRequest {
     let acl = create_acls::AclCreation {

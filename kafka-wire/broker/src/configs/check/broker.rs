@@ -67,7 +67,8 @@ impl Configs {
         dynamic.insert(owner.into(), overrides.clone());
 
         let dynamic = [(Resource::Broker, dynamic)].into();
-        Self { fixed: self.fixed.clone(), dynamic, only_node: node.into(), ..Self::default() }
+        let (fixed, is_test_cluster) = (self.fixed.clone(), self.is_test_cluster);
+        Self { fixed, dynamic, only_node: node.into(), is_test_cluster, ..Self::default() }
     }
 
     /// Checks that the numeric config `name` may change from its value in `before` to its value in

@@ -16,7 +16,7 @@ use tokio::time::{Instant, sleep};
 use super::disk::Disk;
 use super::history::History;
 use crate::seeded::Random;
-use crate::support::{Client, config};
+use crate::support::{Client, config, with_acls};
 
 /// How many milliseconds the clock of a process may be behind.
 pub(super) const SKEW: u64 = 3000;
@@ -174,7 +174,7 @@ impl World {
     /// The settings of a new process.
     pub(super) fn config(self: &Arc<Self>) -> Config {
         let lease = self.one_of(&[1500, 1500, 5000, 9000]);
-        let mut config = config()
+        let mut config = with_acls(config())
             .set("offsets.topic.num.partitions", 2)
             .set("transaction.state.log.num.partitions", 2)
             .set("share.coordinator.state.topic.num.partitions", 2)
