@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use examples_support::settings::{Errors, Listener, Settings};
+use examples_support::settings::{Errors, Listener, Setting, Settings};
 use kafka_broker::Config;
 use tracing::warn;
 
@@ -116,7 +116,9 @@ impl<'a> SecuritySettings<'a> {
         for (name, value) in defaults {
             config = config.with_described(name, value);
         }
-        let base = config.clone();
+        // `super.users` is valid only together with the authorizer.
+        let authorizer = settings.get(AUTHORIZER).map_or("", Setting::redacted_value);
+        let base = config.clone().set(AUTHORIZER, authorizer);
         let mut accepted = Vec::new();
         for setting in settings.of_broker() {
             let name = setting.name.as_str();
@@ -126,10 +128,14 @@ impl<'a> SecuritySettings<'a> {
             }
 
             // A later source may have overridden the value.
-            match Classification::of(settings.get(name).unwrap_or(setting), settings, &served) {
+            let last = settings.get(name).unwrap_or(setting);
+            match Classification::of(last, settings, &served) {
                 Classification::Accepted => {
                     config = config.set(name, setting.redacted_value());
-                    accepted.push(setting);
+                    accepted.push((name, setting.redacted_value(), last.redacted_value()));
+                }
+                Classification::OfController => {
+                    warn!("ignoring {name:?}, which belongs to a controller listener");
                 }
                 // The listeners are invalid, so it is unknown whether one would use the setting.
                 Classification::Unused(_) if served.is_empty() => {}
@@ -144,8 +150,8 @@ impl<'a> SecuritySettings<'a> {
 
         // `Config::check` stops at the first error, so find the others one setting at a time.
         if errors.check(config.check()).is_none() {
-            for setting in accepted {
-                errors.check(base.clone().set(&setting.name, setting.redacted_value()).check());
+            for (name, value, last_value) in accepted {
+                errors.check(base.clone().set(name, value).set(name, last_value).check());
             }
         }
         config

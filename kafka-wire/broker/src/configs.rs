@@ -20,6 +20,7 @@ mod limits;
 pub(crate) mod offset_reset;
 mod overrides;
 mod row;
+pub(crate) mod safeguards;
 mod security;
 mod table;
 mod values;

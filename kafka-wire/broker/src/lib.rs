@@ -29,6 +29,12 @@ mod validator;
 #[path = "testing.rs"]
 pub mod __testing;
 
+/// Items for `host`, which requires exactly this version. They are not public API.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::configs::safeguards::is_harmless;
+}
+
 pub use access::authorizer::{Authorizer, Operation, Target};
 pub use broker::Broker;
 pub use cursor::{Chunk, Cursor};

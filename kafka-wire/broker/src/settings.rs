@@ -1,6 +1,6 @@
 //! Broker startup configuration.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::fmt;
 use std::net::SocketAddr;
 use std::ops::RangeInclusive;
@@ -15,6 +15,7 @@ use crate::access::acls::Acls;
 use crate::access::authorizer::Authorizer;
 use crate::access::rights::Permissions;
 use crate::access::users::Users;
+use crate::configs::safeguards::check_ignorable;
 use crate::configs::{self, Configs, CustomTopicConfig, has_effect, set_limit};
 use crate::error::{Error, ErrorKind};
 use crate::limits::Limits;
@@ -145,11 +146,15 @@ impl Config {
     /// Sets a config by its name in Kafka's `server.properties`. Setting `authorizer.class.name` to
     /// any non-empty value makes the broker enforce its ACLs.
     ///
-    /// An unknown name is an error. Kafka configs that have no effect in this broker are listed in
-    /// a single warning.
+    /// An unknown name is an error. So is a setting that the broker does not apply, if ignoring it
+    /// could expose or lose data:
+    /// - TLS and SASL settings, such as `ssl.client.auth` or a `SASL_SSL` listener. Configure both on
+    ///   the [server](crate::Broker::server), and use [`with_described`](Self::with_described).
+    /// - `super.users` and `allow.everyone.if.no.acl.found=false` without an authorizer.
+    /// - Kafka's policy classes and `client.quota.callback.class`.
+    /// - `log.cleaner.enable=false` and `log.cleaner.threads=0`.
     ///
-    /// **Settings such as `listeners` and `ssl.client.auth` do not enable TLS or SASL here.**
-    /// Configure both on the [server](crate::Broker::server).
+    /// Other Kafka configs that have no effect, such as `num.io.threads`, are listed in one warning.
     pub fn set(mut self, name: &str, value: impl fmt::Display) -> Self {
         self.settings.push((name.into(), value.to_string()));
         self
@@ -158,12 +163,13 @@ impl Config {
     /// Makes DescribeConfigs report a setting that your application applies itself, such as
     /// `listeners`, `ssl.client.auth` or `log.dirs`.
     ///
-    /// The value is not validated, and the broker does not warn that it has no effect. It overrides
-    /// a value given to [`set`](Self::set) for the same name. DescribeConfigs hides the values of
+    /// The value is not validated, and the broker does not warn that it has no effect. It replaces
+    /// an earlier call to [`set`](Self::set) for the same name. DescribeConfigs hides the values of
     /// passwords and unknown configs.
     ///
     /// Passing a config that the broker itself applies, such as `super.users`, is an error.
     pub fn with_described(mut self, name: &str, value: impl fmt::Display) -> Self {
+        self.settings.retain(|(other, _)| other.trim() != name);
         self.described.push((name.into(), value.to_string()));
         self
     }
@@ -331,7 +337,7 @@ impl Config {
         let defaults = DEFAULTS.into_iter().filter(|_| self.testing.nodes.is_empty());
         let settings = self.settings.iter().map(|(name, value)| (name.as_str(), value.as_str()));
         let mut limits = self.limits.clone();
-        let mut ineffective = BTreeSet::new();
+        let mut ineffective = BTreeMap::new();
         for (name, value) in defaults.chain(settings) {
             let name = name.trim();
             let value = value.trim();
@@ -343,7 +349,7 @@ impl Config {
             let is_limit = set_limit(&mut limits.server, name, value);
             if !(is_group_config || is_transaction_config || is_id || is_limit || has_effect(name))
             {
-                ineffective.insert(name);
+                ineffective.insert(name, value);
             }
         }
         for (name, value) in &self.described {
@@ -355,6 +361,7 @@ impl Config {
             }
             configs.set_static_unchecked("", name, value);
         }
+        self.check_safeguards(&configs, &ineffective).map_err(invalid)?;
         configs.sync_limits(&mut limits).map_err(config_error)?;
         configs.check_times().map_err(config_error)?;
         self.topic_configs
@@ -396,7 +403,7 @@ impl Config {
         let skips_damage = self.skips_damage;
         let progress = self.progress.clone();
         let storage = StorageSettings { limits, tuning, lease, skips_damage, progress };
-        let ineffective = ineffective.into_iter().map(String::from).collect();
+        let ineffective = ineffective.into_keys().map(String::from).collect();
         Ok(ResolvedConfig {
             nodes,
             configs,
@@ -406,6 +413,26 @@ impl Config {
             transactions,
             ineffective,
         })
+    }
+
+    /// Checks that the `ineffective` settings are safe to ignore. A test cluster ignores all of them,
+    /// so that it can start from a production config.
+    fn check_safeguards(
+        &self,
+        configs: &Configs,
+        ineffective: &BTreeMap<&str, &str>,
+    ) -> Result<(), String> {
+        if configs.is_test_cluster {
+            return Ok(());
+        }
+        if self.authorizer.is_none() && configs.text("authorizer.class.name").is_empty() {
+            configs.check_without_authorizer()?;
+        }
+        let is_described = |name: &str, value: &str| {
+            self.described.iter().any(|described| described.0 == name && described.1 == value)
+        };
+        let mut ignored = ineffective.iter().filter(|(name, value)| !is_described(name, value));
+        ignored.try_for_each(|(name, value)| check_ignorable(name, value))
     }
 
     fn only_node(&self, id: i32) -> Result<(Node, Pairs), Error> {

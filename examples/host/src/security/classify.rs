@@ -1,6 +1,7 @@
 //! Decides whether to accept or reject each setting that no listener has used.
 
 use examples_support::settings::{Setting, Settings};
+use kafka_broker::internal::is_harmless;
 
 pub(super) const AUTHORIZER: &str = "authorizer.class.name";
 
@@ -9,49 +10,14 @@ const BROKER_SETTINGS: [&str; 3] =
     [AUTHORIZER, "connection.failed.authentication.delay.ms", "sasl.server.max.receive.size"];
 const AUTHORIZER_SETTINGS: [&str; 2] = ["allow.everyone.if.no.acl.found", "super.users"];
 
-/// Name prefixes of the settings that can be ignored without weakening security.
-const HARMLESS: [&str; 15] = [
-    // These configure outgoing connections to other nodes, which a single broker never makes.
-    "early.start.listeners",
-    "sasl.kerberos.service.name",
-    "sasl.mechanism.controller.protocol",
-    "sasl.mechanism.inter.broker.protocol",
-    "security.inter.broker.protocol",
-    "ssl.endpoint.identification.algorithm",
-    "zookeeper.",
-    // These select Java implementations and file formats.
-    "ssl.keymanager.algorithm",
-    "ssl.keystore.type",
-    "ssl.secure.random.implementation",
-    "ssl.trustmanager.algorithm",
-    "ssl.truststore.type",
-    // These relax Kafka's checks on dynamic keystore updates.
-    "ssl.allow.dn.changes",
-    "ssl.allow.san.changes",
-    // This selects Java's `SSLContext`; the versions come from `ssl.enabled.protocols`.
-    "ssl.protocol",
-];
-
-/// Truststore settings. They are accepted even if no listener uses mTLS, because Kafka
-/// configurations also use them for inter-broker connections.
 const TRUST_STORE: [&str; 2] = ["ssl.truststore.location", "ssl.truststore.password"];
-
-/// Setting-value pairs that are safe to ignore, because the broker already behaves that way.
-const NO_OP_VALUES: [(&str, &str); 5] = [
-    ("allow.everyone.if.no.acl.found", "true"),
-    ("connections.max.reauth.ms", "0"),
-    (
-        "principal.builder.class",
-        "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder",
-    ),
-    ("ssl.client.auth", "none"),
-    ("ssl.principal.mapping.rules", "DEFAULT"),
-];
 
 #[derive(Debug)]
 pub(super) enum Classification {
     /// The broker applies the setting, or can safely ignore it.
     Accepted,
+    /// The setting secures a controller listener, which the broker does not serve.
+    OfController,
     /// The setting has no effect unless another setting enables it. Contains a suggested fix.
     Unused(&'static str),
     /// Kafka supports the setting, but this broker does not. Contains a suggested fix.
@@ -67,26 +33,23 @@ impl Classification {
             settings.get(AUTHORIZER).is_some_and(|authorizer| !authorizer.value.is_empty());
         let is_applied = BROKER_SETTINGS.contains(&&**name)
             || has_authorizer && AUTHORIZER_SETTINGS.contains(&&**name);
-        // Kafka rejects an empty class name rather than running without the class.
-        let is_unset = value.is_empty() && !name.ends_with(".class");
-        if is_applied || is_unset || !setting.is_about_security() {
+        if is_applied || !setting.is_about_security() {
             return Self::Accepted;
         }
 
         let prefixed = name.strip_prefix("listener.name.").and_then(|rest| rest.split_once('.'));
-        let unprefixed = prefixed.map_or(name.as_str(), |(_, unprefixed)| unprefixed);
-        let listener = prefixed.map(|(listener, _)| listener);
         // Reject truststore settings for an unknown listener. If the name is misspelled, the
         // intended listener would silently use the global truststore.
-        let is_served = listener
-            .is_none_or(|listener| served.iter().any(|served_name| served_name == listener));
-        let is_harmless = listener.is_some_and(|listener| settings.is_controller(listener))
-            || is_served && TRUST_STORE.contains(&unprefixed)
-            || HARMLESS.iter().any(|start| unprefixed.starts_with(start))
-            || NO_OP_VALUES.iter().any(|(known, no_op)| {
-                unprefixed.ends_with(known) && value.eq_ignore_ascii_case(no_op)
-            });
-        if is_harmless { Self::Accepted } else { Self::rejected(name, listener.is_some()) }
+        let is_misplaced = prefixed.is_some_and(|(listener, name)| {
+            TRUST_STORE.contains(&name)
+                && !value.is_empty()
+                && !served.iter().any(|it| it == listener)
+        });
+        match prefixed {
+            _ if is_harmless(name, value) && !is_misplaced => Self::Accepted,
+            Some((listener, _)) if settings.is_controller(listener) => Self::OfController,
+            _ => Self::rejected(name, prefixed.is_some()),
+        }
     }
 
     fn rejected(name: &str, has_listener_prefix: bool) -> Self {

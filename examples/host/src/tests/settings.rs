@@ -20,6 +20,8 @@ async fn startup_fails_on_unused_or_unsupported_security_setting() {
         (PLAIN, "super.users=User:admin"),
         (PLAIN, "allow.everyone.if.no.acl.found=false"),
         (PLAIN, "principal.builder.class=Mine"),
+        (PLAIN, "create.topic.policy.class.name=Mine"),
+        (PLAIN, "log.cleaner.enable=false"),
         (PLAIN, "ssl.principal.mapping.rules=RULE:^CN=(.*)$/$1/"),
         (SASL, "sasl.enabled.mechanisms=SCRAM-SHA-512,GSSAPI"),
         (SASL, "sasl.server.callback.handler.class=Mine"),
@@ -88,6 +90,8 @@ async fn accepts_enforced_or_harmless_security_settings() {
         (SASL, "sasl.enabled.mechanisms=PLAIN --set=sasl.server.max.receive.size=1000"),
         (PLAIN, "ssl.truststore.location=ca.crt --set=ssl.truststore.password=secret"),
         (PLAIN, "listener.name.controller.ssl.client.auth=required"),
+        (PLAIN, "controller.listener.names=RAFT --set=listener.name.raft.ssl.keystore.location=a"),
+        (PLAIN, "ssl.client.auth=required --set=ssl.client.auth=none"),
         (PLAIN, "max.connections.per.ip=0 --set=max.connections.per.ip.overrides=::1:5"),
     ];
     for (listener, settings) in cases {
@@ -101,8 +105,9 @@ async fn accepts_enforced_or_harmless_security_settings() {
 
 #[tokio::test]
 async fn startup_fails_on_non_numeric_num_partitions() {
-    let error = startup_error(&format!("{PLAIN} --set=num.partitions=many")).await.unwrap();
-    assert!(error.contains("num.partitions"), "{error}");
+    let valid = "--set=authorizer.class.name=any --set=super.users=User:admin";
+    let error = startup_error(&format!("{PLAIN} {valid} --set=num.partitions=many")).await.unwrap();
+    assert!(error.contains("num.partitions") && !error.contains("super.users"), "{error}");
 }
 
 #[tokio::test]

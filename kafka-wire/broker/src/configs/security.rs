@@ -6,7 +6,7 @@ use tracing::warn;
 
 use super::Configs;
 use super::overrides::{ConfigOverrides, invalid};
-use super::table::{LISTENER, Resource};
+use super::table::{Resource, without_listener};
 
 /// The security settings that cannot be recognized by `ssl` or `sasl` in their name.
 const NAMES: [&str; 6] = [
@@ -54,8 +54,7 @@ impl Configs {
 }
 
 fn is_startup_only(name: &str) -> bool {
-    let listener_and_name = name.strip_prefix(LISTENER).and_then(|rest| rest.split_once('.'));
-    let name = listener_and_name.map_or(name, |(_, name)| name);
+    let name = without_listener(name);
     // A listener's setting may start with a mechanism, as `plain.sasl.jaas.config` does.
     NAMES.iter().any(|known| name.ends_with(known))
         || name.split('.').any(|word| matches!(word, "ssl" | "sasl"))

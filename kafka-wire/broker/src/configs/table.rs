@@ -124,6 +124,12 @@ pub(super) fn is_foreign(name: &str) -> bool {
     UNCHECKED_PREFIXES.iter().any(|start| name.starts_with(start))
 }
 
+/// Removes the prefix from a name of the form `listener.name.LISTENER.CONFIG`.
+pub(super) fn without_listener(name: &str) -> &str {
+    let listener_and_name = name.strip_prefix(LISTENER).and_then(|rest| rest.split_once('.'));
+    listener_and_name.map_or(name, |(_, name)| name)
+}
+
 /// For a name of the form `listener.name.LISTENER.CONFIG`, returns the definition of `CONFIG`.
 pub(super) fn of_listener(name: &str) -> Option<&'static Definition> {
     let (_, config) = name.strip_prefix(LISTENER)?.split_once('.')?;

@@ -35,6 +35,7 @@ mod restores;
 mod retries;
 mod round_trips;
 mod runtimes;
+mod safeguards;
 #[path = "../../../../tests/support/seeded.rs"]
 mod seeded;
 mod sequences;

@@ -68,6 +68,7 @@ async fn documented_broker_configs_match_those_that_take_effect() {
     let mut configs = described(&mut Client::of(&broker.server()), NODE).await;
     // Kafka does not describe the configs of its authorizer.
     configs.insert("super.users".into(), "User:admin".into());
+    configs.insert("authorizer.class.name".into(), "any".into());
     configs.insert("allow.everyone.if.no.acl.found".into(), "true".into());
     // These are described without a value, and take only certain ones.
     let selector = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
@@ -77,7 +78,7 @@ async fn documented_broker_configs_match_those_that_take_effect() {
     let mut in_effect = BTreeSet::new();
     for (name, value) in configs {
         lines();
-        let opened = Broker::open(MemoryStore::new(), config().set(&name, value)).await;
+        let opened = Broker::open(MemoryStore::new(), with_acls(config()).set(&name, value)).await;
         if opened.is_ok() && !has_warned() {
             in_effect.insert(name);
         }
