@@ -11,7 +11,7 @@ use kafka_wire::sasl::{ScramCredential, ScramHash};
 use kafka_wire::server::Refused;
 
 use crate::broker::Broker;
-use crate::configs::ConfigOverrides;
+use crate::configs::{ConfigOverrides, Resource};
 use crate::error::Error;
 use crate::limits::check_capacity;
 use crate::log::batches::encode_error;
@@ -130,11 +130,10 @@ impl Broker {
     /// Appends records as one batch, and returns its base offset once it is durable.
     ///
     /// The records are stored as given, so an import keeps its timestamps. This method ignores the
-    /// topic's `compression.type`, `message.timestamp.type=LogAppendTime`, and its size, key and
+    /// topic's `compression.type`, `message.timestamp.type=LogAppendTime`, and its size and
     /// timestamp restrictions. As a result:
     /// - Time-based retention can delete a record with an old timestamp at its next check. A future
     ///   timestamp keeps it from deleting that record and all later ones.
-    /// - On a compacted topic, compaction removes records without a key.
     /// - By default, librdkafka cannot read past a batch of over 100 MB
     ///   (`receive.message.max.bytes`), so split a large import into several calls.
     ///
@@ -143,6 +142,9 @@ impl Broker {
     /// # Errors
     /// Fails if the partition does not exist, the topic is internal, or the store fails. After a
     /// store failure, the records may still have been appended.
+    ///
+    /// Returns `Refused(INVALID_RECORD)` and stores nothing if the topic is compacted and a record
+    /// has no key.
     pub async fn append(
         &self,
         topic: &str,
@@ -162,6 +164,7 @@ impl Broker {
         if is_internal(topic) && !self.0.may_append_to_internal_topics {
             return Err(ErrorCode::INVALID_TOPIC_EXCEPTION.into());
         }
+        self.check_keys(topic, records)?;
 
         let now = self.storage().clock.wall();
         let mut builder = RecordBatchBuilder::default();
@@ -178,6 +181,20 @@ impl Broker {
         }
         let batch = builder.build().map_err(encode_error)?;
         Ok(log.push(Job::of_built(batch, None)).wait().await?.offset)
+    }
+
+    /// Rejects a record that compaction would drop. A test can still seed one.
+    fn check_keys(&self, topic: &str, records: &[Record]) -> Result<(), Refused> {
+        let configs = &self.state().configs;
+        let overrides = configs.overrides(Resource::Topic, topic);
+        let policy = configs.effective(Resource::Topic, overrides, "cleanup.policy");
+        if !policy.contains("compact") || configs.is_test_cluster {
+            return Ok(());
+        }
+        records.iter().position(|record| record.key.is_none()).map_or(Ok(()), |index| {
+            let text = format!("record {index} has no key, but the topic {topic} is compacted");
+            Err(Refused::new(ErrorCode::INVALID_RECORD, text))
+        })
     }
 
     /// Returns the range from a partition's log start offset to its log end offset.

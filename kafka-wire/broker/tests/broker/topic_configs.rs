@@ -137,3 +137,21 @@ async fn invalid_custom_config_declaration_fails_startup() {
         assert!(error.kind() == ErrorKind::Config && error.to_string().contains(text), "{error}");
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn append_rejects_a_whole_batch_if_a_compacted_topic_would_drop_a_record() {
+    let config = config().set("log.cleanup.policy", "compact");
+    let broker = Broker::open(MemoryStore::new(), config).await.unwrap();
+    broker.create_topic("inherited", 1, &[]).await.unwrap();
+    broker.create_topic("both", 1, &[("cleanup.policy", "delete,compact")]).await.unwrap();
+    broker.create_topic("plain", 1, &[("cleanup.policy", "delete")]).await.unwrap();
+
+    let records = [kafka_broker::Record::new(Some("".into()), None), value("no key")];
+    for topic in ["inherited", "both"] {
+        let error = broker.append(topic, 0, &records).await.unwrap_err();
+        assert_eq!(error.kind(), ErrorKind::Refused(E::INVALID_RECORD));
+        assert!(error.to_string().starts_with("record 1 has no key"), "{error}");
+        assert_eq!(broker.append(topic, 0, &records[..1]).await.unwrap(), 0);
+    }
+    broker.append("plain", 0, &records).await.unwrap();
+}
