@@ -100,19 +100,13 @@ impl Broker {
     /// password. Only salted hashes are stored. Deriving them blocks the calling thread for several
     /// milliseconds.
     ///
-    /// **An empty password is accepted**, and lets anyone authenticate as this user with SCRAM.
-    /// Reject it yourself, especially if it comes from an environment variable that may be unset.
-    ///
     /// # Errors
-    /// Fails if the name is empty or longer than 1,000 bytes, the limit of 10,000 users is reached,
-    /// or the store fails.
+    /// Fails if the name or the password is empty, the name is longer than 1,000 bytes, the limit
+    /// of 10,000 users is reached, or the store fails.
     pub async fn set_user(&self, name: &str, password: &str) -> Result<(), Error> {
-        if name.is_empty() {
-            return Err(Refused::new(
-                ErrorCode::UNACCEPTABLE_CREDENTIAL,
-                "the username must not be empty",
-            )
-            .into());
+        if name.is_empty() || password.is_empty() {
+            let text = "the username and the password must not be empty";
+            return Err(Refused::new(ErrorCode::UNACCEPTABLE_CREDENTIAL, text).into());
         }
         let credentials = [ScramHash::Sha256, ScramHash::Sha512]
             .map(|hash| (hash, ScramCredential::new(hash, password)));

@@ -46,6 +46,7 @@ mod status;
 mod support;
 mod threads;
 mod topic_configs;
+mod users;
 mod validator;
 
 #[global_allocator]
