@@ -16,6 +16,7 @@ mod random;
 mod reference_page;
 #[path = "../../support/rustc.rs"]
 mod rustc;
+mod stray_brackets;
 mod terminal;
 mod truncated_input;
 mod values;

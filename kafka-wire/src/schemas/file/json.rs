@@ -61,7 +61,7 @@ pub fn parse_line<T>(
                 && error.range().start > 0 =>
         {
             let (schema, rest) = text.split_at_checked(error.range().start)?;
-            if rest.contains('"') {
+            if has_quote_outside_comments(rest) {
                 let reason =
                     "the schema ends here, but more JSON follows; remove the extra `]` or `}`";
                 return fail(schema.trim_end().lines().count(), reason.into());
@@ -84,6 +84,21 @@ pub fn parse_line<T>(
             _ => fail(1, String::from("no schema found; expected a JSON object")),
         },
     }
+}
+
+/// Whether `text`, which need not be valid JSON, has a quote outside `//` and `/* */` comments.
+fn has_quote_outside_comments(text: &str) -> bool {
+    let mut rest = text;
+    while let Some((_, from)) = rest.find(['"', '/']).map(|at| rest.split_at(at)) {
+        let (content, end) = match (from.strip_prefix("//"), from.strip_prefix("/*")) {
+            (Some(comment), _) => (comment, "\n"),
+            (_, Some(comment)) => (comment, "*/"),
+            _ if from.starts_with('"') => return true,
+            _ => (from, "/"),
+        };
+        rest = content.split_once(end).map_or("", |(_, after)| after);
+    }
+    false
 }
 
 #[derive(Debug, Clone, Copy)]
