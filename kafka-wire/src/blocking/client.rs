@@ -3,7 +3,7 @@
 use std::io::{self, Read, Write};
 use std::time::Duration;
 
-use bytes::Bytes;
+use bytes::{Buf, Bytes};
 
 use super::Connection;
 use crate::client::{Call, Client as Inner, ClientError};
@@ -28,7 +28,7 @@ use crate::version::ApiVersion;
 /// ```
 ///
 /// The connection remains usable after the stream times out: the next call first waits for the late
-/// response and discards it.
+/// response and discards it. A request that timed out before its first byte is never sent.
 #[derive(Debug)]
 pub struct Client<S> {
     connection: Connection<S>,
@@ -84,7 +84,7 @@ impl<S: Read + Write> Client<S> {
     ) -> Result<(), ClientError> {
         let mut version = None;
         loop {
-            self.skip_responses()?;
+            self.prepare()?;
             let call =
                 self.inner.enqueue_api_versions(request, version, &mut self.connection.out)?;
             let request_version = call.version();
@@ -111,7 +111,7 @@ impl<S: Read + Write> Client<S> {
         if self.inner.supported().iter().len() == 0 {
             self.negotiate(&Default::default())?;
         }
-        self.skip_responses()?;
+        self.prepare()?;
         let mut sasl = sasl::Client::new(mechanism);
         sasl.start(&mut self.inner, &mut self.connection.out)?;
         loop {
@@ -158,7 +158,7 @@ impl<S: Read + Write> Client<S> {
         M: Request + for<'de> Codec<'de>,
         M::Response: for<'de> Codec<'de>,
     {
-        self.skip_responses()?;
+        self.prepare()?;
         let call = self.inner.enqueue_from(request, least, &mut self.connection.out)?;
         self.receive_response(call)
     }
@@ -176,7 +176,7 @@ impl<S: Read + Write> Client<S> {
         M: Request + for<'de> Codec<'de>,
         M::Response: for<'de> Codec<'de>,
     {
-        self.skip_responses()?;
+        self.prepare()?;
         let call = self.inner.enqueue_at(request, version, &mut self.connection.out)?;
         self.receive_response(call)
     }
@@ -189,7 +189,7 @@ impl<S: Read + Write> Client<S> {
     where
         M: Request + for<'de> Codec<'de>,
     {
-        self.skip_responses()?;
+        self.prepare()?;
         self.inner.put_one_way(request, &mut self.connection.out)?;
         Ok(self.connection.flush()?)
     }
@@ -205,12 +205,16 @@ impl<S: Read + Write> Client<S> {
         call.decode_with(&frame, self.inner.options())
     }
 
-    /// Reads and discards the late responses to calls that timed out. The server may not accept a
-    /// new request until those responses are read.
-    fn skip_responses(&mut self) -> Result<(), ClientError> {
+    /// Drops or completes a call that timed out. The server may not accept a new request until the
+    /// late response is read.
+    fn prepare(&mut self) -> Result<(), ClientError> {
+        self.inner.drop_unsent(&mut self.connection.out);
         while self.inner.in_flight() > 0 {
             let frame = self.exchange()?;
             self.inner.handle_frame(&frame)?;
+        }
+        if self.connection.out.has_remaining() {
+            self.connection.flush()?;
         }
         Ok(())
     }

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use ::tokio::io::{AsyncRead, AsyncWrite};
 use ::tokio::time::{Instant, sleep_until};
+use bytes::Buf;
 
 use super::Connection;
 use crate::client::{Call, Client as Inner, ClientError};
@@ -33,13 +34,12 @@ use crate::version::ApiVersion;
 /// ```
 ///
 /// # Cancellation
-/// If a call is cancelled, for example by a timeout, the connection remains usable: the response is
-/// discarded when it arrives. However, **a cancelled request is still sent** during later calls,
-/// even if none of it had been written. Retries against a stalled server therefore pile up in
-/// memory, and the server processes all of them when it recovers.
+/// If a call is cancelled, for example by a timeout, the connection remains usable. A request that
+/// was cancelled before its first byte was written is never sent. Otherwise, the next call first
+/// writes the rest of it, and waits for its response and discards it.
 ///
-/// After a timeout, drop the client and reconnect before you retry. The server may already have
-/// received the request, so a retried Produce can duplicate records unless it is idempotent.
+/// The server may therefore process a cancelled request, so a retried Produce can duplicate records
+/// unless it is idempotent.
 #[derive(Debug)]
 pub struct Client<S> {
     connection: Connection<S>,
@@ -104,7 +104,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
     ) -> Result<(), ClientError> {
         let mut version = None;
         loop {
-            self.pause().await;
+            self.prepare().await?;
             let call =
                 self.inner.enqueue_api_versions(request, version, &mut self.connection.out)?;
             let request_version = call.version();
@@ -131,8 +131,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
         if self.inner.supported().iter().len() == 0 {
             self.negotiate(&Default::default()).await?;
         }
-        self.skip_responses().await?;
-        self.pause().await;
+        self.prepare().await?;
         let mut sasl = sasl::Client::new(mechanism);
         sasl.start(&mut self.inner, &mut self.connection.out)?;
         loop {
@@ -165,7 +164,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
         M: Request + for<'de> Codec<'de>,
         M::Response: for<'de> Codec<'de>,
     {
-        self.pause().await;
+        self.prepare().await?;
         let call = self.inner.enqueue(request, &mut self.connection.out)?;
         self.receive_response(call).await
     }
@@ -184,7 +183,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
         M: Request + for<'de> Codec<'de>,
         M::Response: for<'de> Codec<'de>,
     {
-        self.pause().await;
+        self.prepare().await?;
         let call = self.inner.enqueue_from(request, least, &mut self.connection.out)?;
         self.receive_response(call).await
     }
@@ -202,7 +201,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
         M: Request + for<'de> Codec<'de>,
         M::Response: for<'de> Codec<'de>,
     {
-        self.pause().await;
+        self.prepare().await?;
         let call = self.inner.enqueue_at(request, version, &mut self.connection.out)?;
         self.receive_response(call).await
     }
@@ -215,24 +214,23 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
     where
         M: Request + for<'de> Codec<'de>,
     {
-        self.pause().await;
+        self.prepare().await?;
         self.inner.put_one_way(request, &mut self.connection.out)?;
-        // The server may not accept more requests until its pending responses are read.
-        self.skip_responses().await?;
         Ok(self.connection.flush().await?)
     }
 
-    async fn pause(&mut self) {
+    /// Drops or completes a cancelled call, and waits for the throttle period to end.
+    async fn prepare(&mut self) -> Result<(), ClientError> {
+        self.inner.drop_unsent(&mut self.connection.out);
+        while self.inner.in_flight() > 0 {
+            self.next_response().await?;
+        }
+        if self.connection.out.has_remaining() {
+            self.connection.flush().await?;
+        }
         if let Some(end) = self.resume_at {
             sleep_until(end).await;
             self.resume_at = None;
-        }
-    }
-
-    /// Reads and discards the responses to cancelled calls.
-    async fn skip_responses(&mut self) -> Result<(), ClientError> {
-        while self.inner.in_flight() > 0 {
-            self.next_response().await?;
         }
         Ok(())
     }
@@ -242,16 +240,11 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
         M: Request,
         M::Response: for<'de> Codec<'de>,
     {
-        loop {
-            let frame = self.next_response().await?;
-            // Any other response belongs to a cancelled call.
-            if call.is_answered_by(&frame) {
-                self.throttle_time = call.throttle_time(&frame);
-                let waits = self.waits_when_throttled && !self.throttle_time.is_zero();
-                self.resume_at = waits.then(|| Instant::now() + self.throttle_time);
-                return call.decode_with(&frame, self.inner.options());
-            }
-        }
+        let frame = self.next_response().await?;
+        self.throttle_time = call.throttle_time(&frame);
+        let waits = self.waits_when_throttled && !self.throttle_time.is_zero();
+        self.resume_at = waits.then(|| Instant::now() + self.throttle_time);
+        call.decode_with(&frame, self.inner.options())
     }
 
     async fn next_response(&mut self) -> Result<ResponseFrame, ClientError> {

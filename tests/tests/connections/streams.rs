@@ -152,13 +152,13 @@ async fn cancelled_send_does_not_affect_the_next_request() {
         let mut client = connected(ours).await;
         let request = MetadataRequest::default();
         for _ in 0..3 {
-            // Polling once writes a part of the request.
+            // The first call writes a part of its request, and the others wait for its response.
             let mut call = pin!(client.send(&request));
             assert!(futures_util::poll!(&mut call).is_pending());
         }
-        assert_eq!(client.inner().in_flight(), 3);
+        assert_eq!(client.inner().in_flight(), 1);
         let response = client.send(&request).await.unwrap();
-        assert_eq!(response.controller_id, 6);
+        assert_eq!(response.controller_id, 4);
         assert_eq!(client.inner().in_flight(), 0);
         // Nor is a request lost that expects no response.
         let mut fetch = FetchRequest::default();
@@ -169,7 +169,7 @@ async fn cancelled_send_does_not_affect_the_next_request() {
         assert_eq!(client.inner().in_flight(), 0);
     };
     let ((), served) = tokio::join!(client, serve(theirs, Bytes::from(vec![7; 5000])));
-    assert_eq!(served.unwrap(), 8);
+    assert_eq!(served.unwrap(), 6);
 }
 
 #[tokio::test]
