@@ -10,7 +10,7 @@ use crate::api_key::ApiKey;
 #[cfg(feature = "unstable-kip-1313")]
 use crate::client_identity::{ClientIdentity, IdentitySender};
 use crate::codec::{Codec, KafkaString};
-use crate::error::EncodeError;
+use crate::error::{EncodeError, EncodeErrorKind};
 use crate::frame::{ResponseFrame, SendBuffer};
 use crate::header::RequestHeader;
 use crate::message::{KafkaMessage, Request};
@@ -24,6 +24,7 @@ mod api_versions;
 mod call;
 mod error;
 mod scan;
+mod timestamps;
 mod topics;
 
 pub use call::Call;
@@ -133,6 +134,10 @@ impl Client {
     /// name (KIP-516). If the request has only names, it is sent in the newest version that uses
     /// names. In a private API, this requires `entity = "topicName"` on the name.
     ///
+    /// The special timestamps of ListOffsets require version 7 for -3 (highest timestamp), 8 for -4
+    /// (earliest local offset), 9 for -5 (last offset in remote storage) and 11 for -6 (first
+    /// offset not yet in remote storage). Older versions do not count as common versions.
+    ///
     /// # Errors
     /// Fails and leaves the buffer unchanged if there is no common version, or if a value cannot be
     /// encoded in the chosen version. Also fails for a Produce request with `acks = 0`, which has
@@ -146,13 +151,8 @@ impl Client {
     }
 
     /// Same as [`enqueue`](Self::enqueue), but requires version `least` or newer. Use it when the
-    /// request contains a value that older versions do not understand.
-    ///
-    /// Encoding does not catch this case: the value can be encoded in any version that has the
-    /// field, but an old server would misinterpret it. For example, the special timestamps of
-    /// ListOffsets require version 7 for -3 (highest timestamp), 8 for -4 (earliest local offset),
-    /// 9 for -5 (last offset in remote storage) and 11 for -6 (first offset not yet in remote
-    /// storage):
+    /// request relies on behavior that older versions lack, or has a custom value that they would
+    /// misinterpret.
     ///
     /// ```
     /// # use kafka_wire::client::Client;
@@ -163,7 +163,7 @@ impl Client {
     /// # let mut out = SendBuffer::new();
     /// # let mut client = Client::new(None);
     /// client.set_supported([(ApiKey::LIST_OFFSETS, VersionRange::new(1, 7))].into_iter().collect());
-    /// let request = ListOffsetsRequest::default(); // with a timestamp of -4
+    /// let request = ListOffsetsRequest::default();
     /// assert_eq!(
     ///     client.enqueue_from(&request, 8, &mut out).unwrap_err().to_string(),
     ///     "the server supports ListOffsets versions 1-7, but this client supports 8-11"
@@ -189,6 +189,7 @@ impl Client {
     /// Fails and leaves the buffer unchanged if:
     /// - `M` does not support `version`, or a value cannot be encoded in that version;
     /// - a topic has only a name but `version` identifies topics by id, or vice versa;
+    /// - `version` does not know a special timestamp of ListOffsets;
     /// - the request has no response; or
     /// - the request is an Envelope whose inner header is malformed.
     pub fn enqueue_at<'de, M: Request + Codec<'de>>(
@@ -199,6 +200,11 @@ impl Client {
     ) -> Result<Call<M>, ClientError> {
         if topics::are_lost(request, version) {
             return Err(ClientError::TopicsLost { api_key: M::API_KEY, version });
+        }
+        if version < timestamps::min_version(request, version) {
+            let text = "a special timestamp needs a newer version of ListOffsets; \
+                        let the client choose the version";
+            return Err(EncodeError::new(EncodeErrorKind::Other(text)).into());
         }
         self.put_call(request, version, out)
     }
@@ -261,9 +267,12 @@ impl Client {
     ) -> Result<ApiVersion, ClientError> {
         let api_key = M::API_KEY;
         let server = self.supported.get(M::API_KEY);
-        let client = M::SCHEMA.versions.intersect(VersionRange::new(least, ApiVersion::MAX));
         let newest = self.supported.newest_from::<M>(least);
-        let version = newest.ok_or(ClientError::NotSupported { api_key, server, client })?;
+        let least = least.max(newest.map_or(0, |newest| timestamps::min_version(request, newest)));
+        let client = M::SCHEMA.versions.intersect(VersionRange::new(least, ApiVersion::MAX));
+        let version = newest
+            .filter(|newest| *newest >= least)
+            .ok_or(ClientError::NotSupported { api_key, server, client })?;
         if !topics::are_lost(request, version) {
             return Ok(version);
         }

@@ -4,6 +4,9 @@
 
 use bytes::Buf;
 
+use crate::codec::Codec;
+use crate::frame::{SIZE_LENGTH, SendBuffer};
+use crate::message::Request;
 use crate::schema::{FieldSchema, FieldType, MessageSchema, StructSchema};
 use crate::version::ApiVersion;
 
@@ -27,6 +30,18 @@ pub(super) fn scan(
 ) -> Option<()> {
     let flexible = schema.flexible.contains(version);
     Scan { bytes, version, flexible, found }.fields(&schema.root)
+}
+
+/// Encodes `request` and [scans](scan) it. Returns `None` if it cannot be encoded in `version`.
+pub(super) fn scan_request<'de, M: Request + Codec<'de>>(
+    request: &M,
+    version: ApiVersion,
+    found: &mut dyn FnMut(&'static StructSchema, Found),
+) -> Option<()> {
+    let mut bytes = SendBuffer::new();
+    bytes.put_frame(|writer| request.write(writer, version)).ok()?;
+    bytes.advance(SIZE_LENGTH);
+    scan(M::SCHEMA, version, &mut bytes, found)
 }
 
 struct Scan<'a> {

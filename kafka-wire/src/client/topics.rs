@@ -5,14 +5,11 @@
 
 use alloc::vec::Vec;
 
-use bytes::Buf;
-
-use super::scan::{Found, scan};
+use super::scan::{Found, scan_request};
 use crate::api_key::ApiKey;
 use crate::codec::Codec;
-use crate::frame::{SIZE_LENGTH, SendBuffer};
 use crate::message::Request;
-use crate::schema::{EntityType, FieldSchema, FieldType, MessageSchema, StructSchema};
+use crate::schema::{EntityType, FieldSchema, FieldType, StructSchema};
 use crate::version::{ApiVersion, VersionRange};
 
 /// The last version of `M` that identifies topics by name. Returns `None` if the API never switched
@@ -30,12 +27,7 @@ pub(super) const fn last_without_ids<M: Request>() -> Option<ApiVersion> {
 /// that uses ids, or its id in a version that uses names.
 pub(super) fn are_lost<'de, M: Request + Codec<'de>>(request: &M, version: ApiVersion) -> bool {
     let Some(last) = last_without_ids::<M>() else { return false };
-    let topics = |version| {
-        let mut bytes = SendBuffer::new();
-        bytes.put_frame(|writer| request.write(writer, version)).ok()?;
-        bytes.advance(SIZE_LENGTH);
-        identified(M::SCHEMA, Names::of::<M>(), version, &mut bytes)
-    };
+    let topics = |version| identified(request, version);
     // If the request cannot be encoded, the caller reports that.
     let Some(here) = topics(version) else { return false };
     if !here.is_empty() && !here.contains(&false) {
@@ -49,25 +41,13 @@ pub(super) fn are_lost<'de, M: Request + Codec<'de>>(request: &M, version: ApiVe
     }
 }
 
-/// Returns one flag per topic in an encoded request, set if the topic has a non-empty name or a
-/// nonzero id. Returns `None` if the bytes are malformed.
-fn identified(
-    schema: &'static MessageSchema,
-    names: Names,
-    version: ApiVersion,
-    bytes: &mut dyn Buf,
-) -> Option<Vec<bool>> {
+/// Returns one flag per topic, set if the topic has a non-empty name or a nonzero id in `version`.
+/// Returns `None` if the request cannot be encoded.
+fn identified<'de, M: Request + Codec<'de>>(request: &M, version: ApiVersion) -> Option<Vec<bool>> {
+    let names = Names::of::<M>();
     let mut topics = Vec::new();
-    scan(schema, version, bytes, &mut |owner, found| {
-        let is_set = match found {
-            Found::Element(field) if names.holds_topics(field, owner) => return topics.push(false),
-            Found::Length(field, length) if names.is_name(field, owner) => length != Some(0),
-            Found::Fixed(field, id) if names.is_id(field, owner) => id != 0,
-            _ => return,
-        };
-        if let Some(topic) = topics.last_mut() {
-            *topic |= is_set;
-        }
+    scan_request(request, version, &mut |owner, found| {
+        names.note(owner, &found, &mut topics);
     })?;
     Some(topics)
 }
@@ -118,6 +98,19 @@ impl Names {
             | ApiKey::ALTER_PARTITION => Self::BeforeId,
             ApiKey::DELETE_TOPICS => Self::AllStrings,
             _ => Self::Marked,
+        }
+    }
+
+    /// Adds a scanned value to `topics`, which has a flag for each topic so far.
+    fn note(self, owner: &StructSchema, found: &Found, topics: &mut Vec<bool>) {
+        let is_set = match *found {
+            Found::Element(field) if self.holds_topics(field, owner) => return topics.push(false),
+            Found::Length(field, length) if self.is_name(field, owner) => length != Some(0),
+            Found::Fixed(field, id) if self.is_id(field, owner) => id != 0,
+            _ => return,
+        };
+        if let Some(topic) = topics.last_mut() {
+            *topic |= is_set;
         }
     }
 

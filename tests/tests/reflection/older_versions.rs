@@ -76,8 +76,8 @@ fn list_offsets(timestamp: i64) -> ListOffsetsRequest {
 
 #[test]
 fn enqueue_from_enforces_a_minimum_api_version() {
-    for (timestamp, min_version) in SPECIAL {
-        let request = list_offsets(timestamp);
+    for min_version in [7, 8, 11] {
+        let request = list_offsets(-1);
         for newest in 1..=12 {
             let mut client = Client::new(None);
             let versions = VersionRange::new(1, newest);
@@ -103,4 +103,22 @@ fn enqueue_from_enforces_a_minimum_api_version() {
     assert_eq!(supported.newest_from::<ListOffsetsRequest>(8), None);
     assert_eq!(supported.newest_from::<ListOffsetsRequest>(-1), Some(7));
     assert_eq!(supported.newest_from::<ProduceRequest>(0), None);
+}
+
+#[test]
+fn special_timestamp_is_sent_only_in_versions_that_know_it() {
+    for (timestamp, min_version) in SPECIAL.into_iter().chain([(-2, 1), (-1, 1), (3, 1)]) {
+        let mut request = list_offsets(-1);
+        request.topics.extend(list_offsets(timestamp).topics);
+        for newest in 1..=11 {
+            let mut client = Client::new(None);
+            let versions = VersionRange::new(1, newest);
+            client.set_supported([(ApiKey::LIST_OFFSETS, versions)].into_iter().collect());
+            let mut out = SendBuffer::new();
+            let is_known = newest >= min_version;
+            assert_eq!(client.enqueue(&request, &mut out).is_ok(), is_known, "{timestamp}");
+            assert_eq!(client.enqueue_at(&request, newest, &mut out).is_ok(), is_known);
+            assert_eq!(out.has_remaining(), is_known);
+        }
+    }
 }
