@@ -239,8 +239,8 @@ impl<'a> BatchRecords<'a> {
 
     /// Checks that the record offsets ascend and lie between [`base_offset`](Self::base_offset) and
     /// the batch's last offset. Iterating over the records does not check offsets, and Kafka's
-    /// consumers do not check them either. [Validation](super::ValidationOptions::validate) does
-    /// not check the record offsets of an uncompressed batch.
+    /// consumers do not check them either. A batch from Kafka can have irregular offsets, because
+    /// Kafka stores an uncompressed batch without checking them.
     ///
     /// # Errors
     /// If an offset is wrong, or if reading the records fails.

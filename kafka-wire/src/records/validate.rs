@@ -67,6 +67,9 @@ impl ValidationOptions {
     /// codec, so that the stored batch is readable. The maximum batch size applies to both the
     /// original and the result, so such a batch can be too large here although Kafka accepts it.
     ///
+    /// Kafka also stores an uncompressed batch whose offset deltas are not 0, 1, 2, …, which old
+    /// clients may send. Such a batch is re-encoded too, and its records are renumbered in order.
+    ///
     /// The records are decompressed at most once, within the limits of the [`Decompressor`].
     /// Re-encoding can make them up to three times as large, so read stored batches with a higher
     /// limit. A partial batch after the first batch is dropped.
@@ -135,7 +138,6 @@ impl ValidationOptions {
             header: &header,
             now,
             max_timestamp: -1,
-            gap: None,
             invalid: Vec::new(),
             invalid_count: 0,
             invalid_timestamp: false,
@@ -148,6 +150,9 @@ impl ValidationOptions {
         let built = match scan.finish()? {
             (Some(rebuild), _) => rebuild.build()?,
             (None, max_timestamp) => {
+                if source != Compression::NONE && (needs_repair || header.base_offset != 0) {
+                    check_offsets(&header, source_records.clone())?;
+                }
                 let mut header = batch.first_chunk().copied().unwrap_or([0; at::RECORDS]);
                 let max_timestamp = match self.timestamp_type {
                     TimestampType::CreateTime => max_timestamp,
@@ -269,6 +274,20 @@ fn check_header(header: &Header) -> Result<(), ValidationErrorKind> {
     Ok(())
 }
 
+/// Checks that the offsets are 0, 1, 2, …, as Kafka requires of a compressed batch that keeps its
+/// codec.
+#[cold]
+fn check_offsets(header: &Header, mut source: Source<'_>) -> Result<(), ValidationErrorKind> {
+    for index in 0..header.records_count {
+        let Ok(fields) = source.next_lax() else { break };
+        let offset = header.base_offset.wrapping_add(fields.offset_delta.into());
+        if offset != i64::from(index) {
+            return Err(ValidationErrorKind::OffsetGap { index, offset });
+        }
+    }
+    Ok(())
+}
+
 /// Decompresses the records as Kafka would. Returns the readable bytes, and whether decompression
 /// completed or stopped at corrupt data.
 fn decompress<'d>(
@@ -290,13 +309,12 @@ struct Scan<'a> {
     header: &'a Header,
     now: i64,
     max_timestamp: i64,
-    /// The index and offset of the first record that breaks the offset sequence 0, 1, 2, …
-    gap: Option<(i32, i64)>,
     invalid: Vec<InvalidRecord>,
     invalid_count: i32,
     /// Whether any record was rejected because of its timestamp.
     invalid_timestamp: bool,
-    /// Whether this crate's readers would reject the records as they were produced.
+    /// Whether the records as they were produced have irregular offset deltas, or would be rejected
+    /// by this crate's readers.
     needs_repair: bool,
     rebuild: Option<Rebuild>,
 }
@@ -353,9 +371,8 @@ impl Scan<'_> {
             return;
         }
         self.max_timestamp = self.max_timestamp.max(timestamp);
-        let offset = self.header.base_offset.wrapping_add(fields.offset_delta.into());
-        if offset != i64::from(index) && self.gap.is_none() {
-            self.gap = Some((index, offset));
+        if fields.offset_delta != index {
+            self.needs_repair = true;
         }
         if let Some(rebuild) = &mut self.rebuild
             && self.invalid_count == 0
@@ -431,12 +448,6 @@ impl Scan<'_> {
             let Self { invalid, invalid_count, invalid_timestamp, .. } = self;
             return Err(ValidationError::of_records(invalid, invalid_count, invalid_timestamp));
         }
-        let compressed = self.header.attributes.compression() != Compression::NONE;
-        match self.gap {
-            Some((index, offset)) if compressed && self.rebuild.is_none() => {
-                Err(ValidationErrorKind::OffsetGap { index, offset }.into())
-            }
-            _ => Ok((self.rebuild, self.max_timestamp)),
-        }
+        Ok((self.rebuild, self.max_timestamp))
     }
 }

@@ -1,10 +1,13 @@
-"""Random Produce requests, good and broken: our verdict on each batch, and the stored records, are Kafka's."""
+"""Random Produce requests, good and broken: our verdict on each batch, and the stored records, are Kafka's.
+The one difference is that we renumber irregular offset deltas, which Kafka stores.
+"""
 
 import argparse
 import collections
 import json
 import random
 import re
+from typing import Any
 
 from batches import KAFKA as KAFKA_BATCHES
 from batches import same
@@ -44,7 +47,7 @@ def compare(ours, theirs, program):
     for (index, repair, stored), (found, wanted) in zip(rebuilt, pairs, strict=True):
         check(is_readable(found), f"{index}: written anew, but unreadable: {shown(found)}")
         if is_readable(wanted):
-            same(f"{index}: written anew", wanted, found)
+            same(f"{index}: written anew", renumbered(wanted), found)
         else:
             repaired.append((index, found, stored, repair))
 
@@ -58,9 +61,17 @@ def compare(ours, theirs, program):
             # Repairing a timestamp overflow resets the base timestamp, which doubles as the delete horizon.
             if repair[BASE_TIMESTAMP] != stored[BASE_TIMESTAMP] and "delete_horizon" in wanted[0]:
                 wanted[0]["delete_horizon"] = 0
-            same(f"{index}: repaired, read by Kafka", wanted, kept)
+            same(f"{index}: repaired, read by Kafka", renumbered(wanted), kept)
             same(f"{index}: repaired, read by us", merge_replacements(wanted), merge_replacements(found))
     return counts
+
+
+def renumbered(batches: list[dict[str, Any]]) -> list[dict[str, Any]]:
+    """Gives the records of each batch consecutive offsets."""
+    for batch in batches:
+        for offset, record in enumerate(batch["records"], batch["base_offset"]):
+            record["offset"] = offset
+    return batches
 
 
 def merge_replacements(batches: list[dict[str, object]]) -> list[dict[str, object]]:

@@ -106,6 +106,39 @@ fn malformed_record_is_stored_as_kafka_reads_it() {
 }
 
 #[test]
+fn irregular_offset_deltas_are_renumbered() {
+    let with_deltas = |codec: Compression, base_offset: i64, deltas: [i8; 3]| {
+        let record = |(value, delta): (u8, i8)| {
+            [14, 0, 0, ((delta << 1) ^ (delta >> 7)).cast_unsigned(), 1, 2, value, 0]
+        };
+        let plain: Vec<u8> = (0..).zip(deltas).flat_map(record).collect();
+        let mut bytes = produced(codec, 3, &codec.compress(&plain, None).unwrap());
+        bytes[..8].copy_from_slice(&base_offset.to_be_bytes());
+        validate(ValidationOptions::new(), &bytes)
+    };
+    // Kafka accepts a compressed batch only if base offset plus delta counts from 0.
+    for (codec, base_offset, deltas) in [
+        (Compression::NONE, 0, [0, 0, 0]),
+        (Compression::NONE, 0, [0, 1, 50]),
+        (Compression::NONE, 0, [2, 1, 0]),
+        (Compression::NONE, 1, [-1, 1, 2]),
+        (Compression::NONE, 5, [-5, -4, -3]),
+        (Compression::GZIP, 5, [-5, -4, -3]),
+    ] {
+        let mut batch = with_deltas(codec, base_offset, deltas).unwrap();
+        assert_eq!(batch.set_base_offset(10), 13);
+        let mut regular = with_deltas(codec, 0, [0, 1, 2]).unwrap();
+        regular.set_base_offset(10);
+        assert_eq!(read(&batch.to_bytes()).unwrap(), read(&regular.to_bytes()).unwrap());
+        assert!(batch.is_rebuilt() && !regular.is_rebuilt(), "{deltas:?}");
+    }
+
+    assert!(!with_deltas(Compression::NONE, 5, [0, 1, 2]).unwrap().is_rebuilt());
+    let error = with_deltas(Compression::GZIP, 0, [0, 1, 1]).unwrap_err();
+    assert_eq!(error.kind(), ValidationErrorKind::OffsetGap { index: 2, offset: 1 });
+}
+
+#[test]
 fn overflowing_timestamp_is_stored_as_kafka_reads_it() {
     // The second record's timestamp delta is 1.
     let mut bytes = produced(Compression::NONE, 2, &plain_records(2, b""));

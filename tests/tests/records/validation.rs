@@ -93,6 +93,7 @@ fn options(line: &Value) -> ValidationOptions {
 
 /// Checks that the bytes are the same, or the records if the bytes depend on the compressor. If
 /// Kafka stores a batch that our readers reject, ours must be readable and have the same header.
+/// Kafka keeps irregular offsets, whereas ours must be consecutive.
 fn assert_matches_stored(validated: &ValidatedBatch, stored: &str, line: &Value) {
     let bytes = validated.to_bytes();
     let kafkas = hex::decode(stored).expect("hex");
@@ -104,12 +105,17 @@ fn assert_matches_stored(validated: &ValidatedBatch, stored: &str, line: &Value)
         }
         return;
     }
-    if !validated.is_rebuilt() || validated.compression() == Compression::NONE {
+    let json = |bytes: &[u8]| batches_json(bytes).expect("a batch that can be read");
+    let is_regular = |bytes: &[u8]| json(bytes) == renumbered(json(bytes));
+    assert!(is_regular(&bytes), "{line}");
+    if !validated.is_rebuilt()
+        || validated.compression() == Compression::NONE && is_regular(&kafkas)
+    {
         assert_eq!(hex::encode(&bytes), stored, "{line}");
         return;
     }
     let records = |bytes: &[u8]| {
-        let mut batches = batches_json(bytes).expect("a batch that can be read");
+        let mut batches = renumbered(json(bytes));
         for batch in batches.as_array_mut().expect("batches") {
             let batch = batch.as_object_mut().expect("a batch");
             assert!(batch.remove("crc").is_some() && batch.remove("size").is_some());
@@ -117,6 +123,16 @@ fn assert_matches_stored(validated: &ValidatedBatch, stored: &str, line: &Value)
         batches
     };
     assert_eq!(records(&bytes), records(&kafkas), "{line}");
+}
+
+/// Gives the records of each batch consecutive offsets.
+fn renumbered(mut batches: Value) -> Value {
+    for batch in batches.as_array_mut().expect("batches") {
+        let base_offset = batch["base_offset"].as_i64().expect("an offset");
+        let records = batch["records"].as_array_mut().expect("records");
+        (base_offset..).zip(records).for_each(|(offset, record)| record["offset"] = offset.into());
+    }
+    batches
 }
 
 #[test]

@@ -45,10 +45,7 @@ pub struct ValidatedBatch {
 impl ValidatedBatch {
     /// Sets the batch's base offset, and returns the next free offset.
     ///
-    /// Each record's offset is the base offset plus the record's offset delta. As in Kafka,
-    /// validation does not check the deltas of an uncompressed batch, so a faulty producer can
-    /// cause duplicate or out-of-range offsets. If you store records by offset, check them with
-    /// [`verify_offsets`](crate::records::BatchRecords::verify_offsets).
+    /// The records get consecutive offsets, starting at `offset`.
     pub fn set_base_offset(&mut self, offset: i64) -> i64 {
         put(&mut self.header, 0, offset.to_be_bytes());
         self.last_offset().wrapping_add(1)
@@ -92,7 +89,7 @@ impl ValidatedBatch {
     }
 
     /// Whether the records were re-encoded, either with the topic's codec or to repair malformed
-    /// data that Kafka accepts.
+    /// data or irregular offsets that Kafka accepts.
     #[must_use]
     pub fn is_rebuilt(&self) -> bool {
         self.rebuilt

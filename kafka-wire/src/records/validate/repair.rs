@@ -1,7 +1,9 @@
-//! Re-encodes an accepted batch that this crate's strict readers would reject.
+//! Re-encodes an accepted batch that has irregular offset deltas, or that this crate's strict
+//! readers would reject.
 //!
 //! Unlike [`Rebuild`](super::rebuild::Rebuild), a repair has no counterpart in Kafka. It therefore
-//! checks nothing, and keeps the header and the records as Kafka reads them.
+//! checks nothing, and keeps the header and the records as Kafka reads them, except that it
+//! renumbers the records.
 
 use alloc::vec::Vec;
 
@@ -29,12 +31,12 @@ pub(super) fn repair(batch: &ValidatedBatch, mut source: Source<'_>) -> Option<V
     let shift = if wraps { base_timestamp } else { 0 };
 
     let mut plain = Vec::new();
-    for _ in 0..records_count {
+    for offset_delta in 0..records_count {
         let fields = source.next_lax().ok()?;
         // The first byte holds the record's attributes, which are unused.
         let mut record = Vec::from([0]);
         put_uvarint(zigzag64(fields.timestamp_delta.wrapping_add(shift)), &mut record);
-        put_uvarint(zigzag64(fields.offset_delta.into()), &mut record);
+        put_uvarint(zigzag64(offset_delta.into()), &mut record);
         put_nullable(fields.key, &mut record);
         put_nullable(fields.value, &mut record);
         put_length(fields.headers_count, &mut record);
