@@ -125,17 +125,6 @@ impl<'a> RecordBatch<'a> {
         self.header.magic
     }
 
-    /// The offset of the batch's original first record, which compaction may have removed.
-    ///
-    /// For a compressed message of magic 0 or 1, this returns the offset of the last record,
-    /// because that is the only offset in its header.
-    /// [`BatchRecords::base_offset`](super::BatchRecords::base_offset) returns the first record's
-    /// offset in every format.
-    #[must_use]
-    pub fn base_offset(&self) -> i64 {
-        self.header.base_offset
-    }
-
     /// The offset of the batch's original last record, which compaction may have removed. The next
     /// batch starts after this offset.
     #[must_use]

@@ -95,6 +95,20 @@ impl<'a> RecordBatch<'a> {
         BatchRecords::new(*self, decompressed, shared, true)
     }
 
+    /// The offset of the batch's original first record, which compaction may have removed.
+    ///
+    /// A compressed message of magic 0 or 1 has only its last offset in its header, so each call
+    /// decompresses it, within the default limits. If that fails, the result is the last offset. To
+    /// set the limits or to see the error, use [`BatchRecords::base_offset`].
+    #[must_use]
+    #[inline]
+    pub fn base_offset(&self) -> i64 {
+        match self.header.magic {
+            0 | 1 => legacy_base_offset(self.bytes),
+            _ => self.header.base_offset,
+        }
+    }
+
     /// Returns the compressed payload of a legacy wrapper message.
     fn wrapped(&self) -> Result<&'a [u8], DecodeError> {
         wrapped(self.bytes, &mut ()).map_err(|_| {
@@ -124,6 +138,16 @@ impl<'a> RecordBatch<'a> {
         }
         Ok(None)
     }
+}
+
+/// Takes the bytes instead of the batch, so that the caller's batch can stay in registers.
+#[cold]
+#[inline(never)]
+fn legacy_base_offset(bytes: &[u8]) -> i64 {
+    let batch = RecordBatch::at(bytes, None, 0, 0).without_crc_check();
+    let mut decompressor = Decompressor::default();
+    let records = batch.records(&mut decompressor);
+    records.map_or(batch.header.base_offset, |records| records.base_offset())
 }
 
 impl<'a> BatchRecords<'a> {
@@ -224,8 +248,8 @@ impl<'a> BatchRecords<'a> {
         self.bytes
     }
 
-    /// The offset of the batch's original first record, which compaction may have removed. This is
-    /// correct in every format, including compressed legacy messages.
+    /// The offset of the batch's original first record, which compaction may have removed. Unlike
+    /// [`RecordBatch::base_offset`], this does not decompress a legacy message again.
     #[must_use]
     pub fn base_offset(&self) -> i64 {
         match self.layout {
@@ -233,7 +257,7 @@ impl<'a> BatchRecords<'a> {
                 let first = self.bytes.first_chunk().copied().map_or(0, i64::from_be_bytes);
                 inner.base.wrapping_add(first)
             }
-            _ => self.batch.base_offset(),
+            _ => self.batch.header.base_offset,
         }
     }
 

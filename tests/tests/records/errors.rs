@@ -254,7 +254,7 @@ fn reports_malformed_magic_1_wrapper_messages() {
     for (offset, base) in [(3, 0), (13, 10), (0, 0)] {
         let bytes = wrapper(1, offset, &inner);
         let batch = RecordBatch::from_slice(&bytes).expect("a message").without_crc_check();
-        assert_eq!((batch.base_offset(), batch.records_count()), (offset, None));
+        assert_eq!((batch.base_offset(), batch.records_count()), (base + 3, None));
         let mut decompressor = Decompressor::default();
         let records = batch.records(&mut decompressor).expect("messages");
         assert_eq!((records.base_offset(), records.len()), (base + 3, 1));
