@@ -57,6 +57,39 @@ pub(crate) fn crc32c_of_two(first: &[u8], second: &[u8]) -> u32 {
     digest.finalize()
 }
 
+/// The bits that flip in a CRC-32C if its input's prefix changes from `old` to `new`. Both have the
+/// same length, and `following` bytes come after them, which must be less than 4 GiB.
+///
+/// A CRC is linear, so the following bytes only multiply the change by x^8 each.
+pub(crate) fn crc32c_change(old: &[u8], new: &[u8], following: usize) -> u32 {
+    /// The factors for 1, 2, 4, … following bytes.
+    const FACTORS: [u32; 32] = {
+        let mut factors = [0; 32];
+        let mut rest = factors.as_mut_slice();
+        let mut factor = 1 << (31 - 8);
+        while let [first, others @ ..] = rest {
+            *first = factor;
+            factor = multiply(factor, factor);
+            rest = others;
+        }
+        factors
+    };
+    let factors = FACTORS.iter().enumerate().filter(|(bit, _)| following >> bit & 1 == 1);
+    factors.fold(crc32c(old) ^ crc32c(new), |change, (_, factor)| multiply(*factor, change))
+}
+
+/// Multiplies modulo CRC-32C's polynomial. The highest bit is the coefficient of x^0.
+const fn multiply(mut left: u32, mut right: u32) -> u32 {
+    const POLYNOMIAL: u32 = 0x82f6_3b78;
+    let mut product = 0;
+    while left != 0 {
+        product ^= right * (left >> 31);
+        right = (right >> 1) ^ (POLYNOMIAL * (right & 1));
+        left <<= 1;
+    }
+    product
+}
+
 /// CRC-32 (IEEE 802.3).
 pub(crate) fn crc32(bytes: &[u8]) -> u32 {
     crc32fast::hash(bytes)

@@ -4,7 +4,7 @@ use super::attributes::TimestampType;
 use super::batch::RecordBatch;
 use super::error::RecordsErrorKind;
 use super::header::{Header, Split, at, in_batch, part, split};
-use crate::checksum::crc32c_of_two;
+use crate::checksum::{crc32c_change, crc32c_of_two};
 use crate::error::DecodeError;
 
 /// A mutable view of a magic 2 batch, for updating its header in place.
@@ -76,8 +76,8 @@ impl<'a> RecordBatchMut<'a> {
         put(self.bytes, at::PARTITION_LEADER_EPOCH, epoch.to_be_bytes());
     }
 
-    /// Sets the log append time, for topics whose `message.timestamp.type` is `LogAppendTime`. This
-    /// recomputes the checksum, so verify the old checksum first.
+    /// Sets the log append time, for topics whose `message.timestamp.type` is `LogAppendTime`. A corrupt
+    /// batch stays corrupt, as with [`set_max_timestamp`](Self::set_max_timestamp).
     pub fn set_log_append_time(&mut self, timestamp: i64) {
         self.set_max_timestamp(TimestampType::LogAppendTime, timestamp);
     }
@@ -86,8 +86,8 @@ impl<'a> RecordBatchMut<'a> {
     /// `CreateTime`, or the broker's time for `LogAppendTime`.
     ///
     /// If either value changes, this clears the undefined attribute bits, as Kafka does, and
-    /// recomputes the checksum. Verify the old checksum first, because the new checksum would hide
-    /// any corruption.
+    /// updates the checksum without reading the records. The new checksum is valid only if the old
+    /// one was.
     ///
     /// ```
     /// use kafka_wire::records::{RecordBatchBuilder, RecordBatchMut, TimestampType};
@@ -104,30 +104,51 @@ impl<'a> RecordBatchMut<'a> {
     /// # Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
     pub fn set_max_timestamp(&mut self, timestamp_type: TimestampType, timestamp: i64) {
-        if let Some((header, records)) = self.bytes.split_first_chunk_mut() {
-            set_max_timestamp(header, records, timestamp_type, timestamp);
+        let Some((header, records)) = self.bytes.split_first_chunk_mut() else { return };
+        let old = *header;
+        if put_max_timestamp(header, timestamp_type, timestamp) {
+            let change = crc32c_change(checksummed(&old), checksummed(header), records.len());
+            put(header, at::CRC, (Header::read(&old).crc ^ change).to_be_bytes());
         }
     }
 }
 
 /// Updates the timestamp type, maximum timestamp and checksum in `header`, like Kafka's
-/// `DefaultRecordBatch.setMaxTimestamp`. `records` is needed to compute the checksum.
+/// `DefaultRecordBatch.setMaxTimestamp`. The checksum is computed anew from `records`, so the
+/// caller must have verified it.
 pub(super) fn set_max_timestamp(
     header: &mut [u8; at::RECORDS],
     records: &[u8],
     timestamp_type: TimestampType,
     max_timestamp: i64,
 ) {
+    if put_max_timestamp(header, timestamp_type, max_timestamp) {
+        let crc = crc32c_of_two(checksummed(header), records);
+        put(header, at::CRC, crc.to_be_bytes());
+    }
+}
+
+/// Writes the timestamp type and maximum timestamp. Returns whether either has changed.
+#[inline(always)]
+fn put_max_timestamp(
+    header: &mut [u8; at::RECORDS],
+    timestamp_type: TimestampType,
+    max_timestamp: i64,
+) -> bool {
     let fields = Header::read(header);
     let attributes = fields.attributes;
     if (attributes.timestamp_type(), fields.max_timestamp) == (timestamp_type, max_timestamp) {
-        return;
+        return false;
     }
     let attributes = attributes.known().with_timestamp_type(timestamp_type);
     put(header, at::ATTRIBUTES, attributes.0.to_be_bytes());
     put(header, at::MAX_TIMESTAMP, max_timestamp.to_be_bytes());
-    let crc = crc32c_of_two(header.get(at::ATTRIBUTES..).unwrap_or_default(), records);
-    put(header, at::CRC, crc.to_be_bytes());
+    true
+}
+
+/// The part of a header that the checksum covers.
+fn checksummed(header: &[u8; at::RECORDS]) -> &[u8] {
+    header.get(at::ATTRIBUTES..).unwrap_or_default()
 }
 
 pub(super) fn put<const N: usize>(bytes: &mut [u8], at: usize, field: [u8; N]) {

@@ -22,6 +22,7 @@ mod counting;
 mod custom_compression;
 mod errors;
 mod gzip;
+mod header_fields;
 mod hostile;
 mod inspect_tree;
 #[path = "../catalogue/lines.rs"]
