@@ -92,7 +92,8 @@ impl Context {
         self
     }
 
-    /// Sets the limits on decompressed data. They default to those of [`RecordsOptions`].
+    /// Sets the limits on decompressed data. They default to those of [`RecordsOptions`]. If the
+    /// total limit is not set, the batch limit also applies to all batches together.
     #[must_use]
     pub fn with_records_options(mut self, records: RecordsOptions) -> Self {
         self.records = records;
@@ -104,6 +105,13 @@ impl Context {
     /// added.
     pub fn add_topic(&mut self, id: Uuid, name: impl Into<String>) {
         Arc::make_mut(&mut self.topics).insert(id, name.into());
+    }
+
+    fn limits(&self) -> RecordsOptions {
+        match self.records.total_limit() {
+            usize::MAX => self.records.with_total_limit(self.records.batch_limit()),
+            _ => self.records,
+        }
     }
 
     fn topic(&self, id: Uuid) -> Option<&str> {
@@ -120,9 +128,9 @@ impl Context {
 /// are omitted, such as the metadata of protocols other than `consumer`, and records of unknown
 /// types.
 ///
-/// The result holds all decompressed batches, and **their total size is unlimited by default**. For
-/// untrusted input, pass a [total limit](RecordsOptions::with_total_limit) to
-/// [`Context::with_records_options`].
+/// The result holds all decompressed batches, so their total size is limited, by default to 64 MiB.
+/// Batches beyond the limit are reported as [`What::Undecompressed`]. To raise it, pass a
+/// [total limit](RecordsOptions::with_total_limit) to [`Context::with_records_options`].
 ///
 /// Only `bytes` fields are reported as secrets. [`Secrets`](super::Secrets) also finds passwords in
 /// config values.
@@ -159,7 +167,7 @@ pub fn inside<'a>(tree: &Tree<'a>, context: &Context) -> Vec<Inside<'a>> {
     let mut search = Search {
         tree,
         context,
-        decompressor: Decompressor::new(context.records),
+        decompressor: Decompressor::new(context.limits()),
         protocol_type: ProtocolType::Absent,
         topic: None,
         batch: None,

@@ -2,6 +2,7 @@
 #![allow(clippy::indexing_slicing, reason = "what is missing fails the test")]
 
 pub(crate) mod captures;
+mod decompression;
 mod encapsulation;
 mod guesses;
 mod large_input;
