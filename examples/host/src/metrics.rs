@@ -121,6 +121,10 @@ fn write_store(text: &mut Text, status: &Status) {
         text.add(&[("method", method)], call.time.as_secs_f64());
     }
 
+    let help = "Batches with acks=0 that were rejected or discarded.";
+    text.counter("kafka_broker_dropped_batches_total", help);
+    text.add(&[], status.dropped_batches);
+
     let levels = [
         ("failing_logs", "Logs that have failed in the last minute.", status.failing_logs.len()),
         ("waiting_bytes", "Produced bytes queued for writing to the store.", status.waiting_bytes),

@@ -36,6 +36,9 @@ pub struct Limits {
     ///
     /// A third budget of the same size limits the re-encoded batches that are not queued yet. A
     /// batch that does not fit is re-encoded again when it is queued.
+    ///
+    /// A fourth limits the `acks=0` batches that the broker keeps after a failed write. Each log
+    /// keeps at most `max_waiting_bytes_per_log` of them.
     pub max_waiting_bytes: usize,
     /// The size of the block cache shared by all logs. Defaults to 64 MiB. If a store read finishes
     /// after its fetch request has ended, its blocks go into this cache for the next fetch. With a

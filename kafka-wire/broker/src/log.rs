@@ -130,6 +130,7 @@ pub(crate) struct LogState {
     /// The number of consecutive failures.
     failures: u32,
     queue: VecDeque<write::QueueEntry>,
+    backlog: write::Backlog,
     is_driven: bool,
     is_writing: bool,
     spans: Spans,
@@ -180,6 +181,7 @@ impl PartitionLog {
             health: Health::Unopened,
             failures: 0,
             queue: VecDeque::new(),
+            backlog: write::Backlog::default(),
             is_driven: false,
             is_writing: false,
             spans: Spans::default(),

@@ -62,6 +62,10 @@ pub struct Status {
     /// The number of produced bytes queued for writing; see
     /// [`max_waiting_bytes`](crate::Limits::max_waiting_bytes).
     pub waiting_bytes: usize,
+    /// The number of batches with `acks=0` that the broker has rejected or discarded. Their
+    /// producers see no error. A batch whose write failed counts only once the broker stops retrying
+    /// it, and may still have been stored.
+    pub dropped_batches: u64,
     /// The number of bytes in the block cache; see
     /// [`max_cached_bytes`](crate::Limits::max_cached_bytes).
     pub cached_bytes: usize,
@@ -150,6 +154,7 @@ impl Broker {
             bytes_out: meter.bytes_out.load(Relaxed),
             store: storage.monitor.calls(),
             waiting_bytes: storage.waiting_bytes(),
+            dropped_batches: storage.dropped_batches.load(Relaxed) as u64,
             cached_bytes,
             request_bytes: self.0.metadata.gate.queued_request_bytes(),
             response_bytes: self.0.metadata.gate.queued_response_bytes(),

@@ -38,6 +38,18 @@ FAULTS = [
         "if ON { result } else { stored.clone().and(result) }",
     ),
     (
+        "an acks=0 batch is written again although its failed append was stored",
+        "broker/src/log/write/group_commit.rs",
+        "to_vec(), Some(offset));",
+        "to_vec(), (!ON).then_some(offset));",
+    ),
+    (
+        "a failed write discards the queued acks=0 batches",
+        "broker/src/log/write/driver.rs",
+        "self.backlog.keep(storage, produced.batch.to_bytes().into(), None);",
+        "if !ON { self.backlog.keep(storage, produced.batch.to_bytes().into(), None); }",
+    ),
+    (
         "a restart does not complete a decided transaction",
         "coordinator/src/transactions/service.rs",
         "transactions.resume(hosted.host.now());",

@@ -80,6 +80,10 @@ impl Handle<ProduceRequest> for Broker {
         let origin = Origin { expects_response: request.acks != 0, connection };
         let mut waiting = Vec::new();
         let mut deadline = None;
+        if !origin.expects_response {
+            let sent: usize = request.topic_data.iter().map(|it| it.partition_data.len()).sum();
+            self.storage().count_dropped(sent - batches.len());
+        }
         for accepted in batches {
             let position = accepted.position;
             match enqueue(accepted, origin, request_timeout, &mut deadline).await {
@@ -89,7 +93,10 @@ impl Handle<ProduceRequest> for Broker {
                     }
                     None => waiting.push(queued),
                 },
-                Err(code) => report(&mut response, position, Err(code.into()), false, version),
+                Err(code) => {
+                    self.storage().count_dropped((!origin.expects_response).into());
+                    report(&mut response, position, Err(code.into()), false, version);
+                }
             }
         }
         if waiting.is_empty() {

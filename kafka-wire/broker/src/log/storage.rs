@@ -66,6 +66,10 @@ pub(crate) struct Storage {
     pub(crate) queue_capacity: Arc<Semaphore>,
     /// The budget for re-encoded batches that are not queued yet, with one permit per byte.
     pub(crate) rebuilt_capacity: Arc<Semaphore>,
+    /// The budget for `acks=0` batches that are kept after a failure, with one permit per byte.
+    pub(super) backlog_capacity: Arc<Semaphore>,
+    /// The number of `acks=0` batches that were rejected or discarded.
+    pub(crate) dropped_batches: AtomicUsize,
     pub(crate) cache: Lock<Cache>,
     /// Decompresses batches for reads, which must not wait behind the validation of writes.
     pub(super) read_work: Work,
@@ -175,6 +179,8 @@ impl Storage {
             skips_damage,
             queue_capacity: Arc::new(Semaphore::new(waiting_bytes)),
             rebuilt_capacity: Arc::new(Semaphore::new(waiting_bytes)),
+            backlog_capacity: Arc::new(Semaphore::new(waiting_bytes)),
+            dropped_batches: AtomicUsize::new(0),
             cache: Lock::new(Rank::Cache, Cache::new(limits.max_cached_bytes)),
             read_work: Work::new(),
             limits,
@@ -249,10 +255,16 @@ impl Storage {
         self.call("delete", name, self.store.delete(name)).await
     }
 
-    /// The number of produced bytes admitted to the write queues of all logs.
+    /// The number of produced bytes admitted to the write queues and backlogs of all logs.
     pub(crate) fn waiting_bytes(&self) -> usize {
-        self.limits.max_waiting_bytes.min(Semaphore::MAX_PERMITS)
-            - self.queue_capacity.available_permits()
+        let limit = self.limits.max_waiting_bytes.min(Semaphore::MAX_PERMITS);
+        let used = |capacity: &Semaphore| limit - capacity.available_permits();
+        used(&self.queue_capacity) + used(&self.backlog_capacity)
+    }
+
+    /// Counts `acks=0` batches that will not be written.
+    pub(crate) fn count_dropped(&self, batches: usize) {
+        self.dropped_batches.fetch_add(batches, Relaxed);
     }
 
     /// Records that an `open` call with an unknown outcome may be in flight.

@@ -8,10 +8,12 @@ use tokio::sync::{Semaphore, oneshot};
 use super::PartitionLog;
 use crate::error::Error;
 
+mod backlog;
 mod driver;
 mod group_commit;
 mod job;
 
+pub(super) use backlog::Backlog;
 pub(super) use job::QueueEntry;
 pub(crate) use job::{Appended, Job, Origin, Produced};
 use job::{Maintenance, QueuePermits, Sender};

@@ -164,6 +164,7 @@ async fn full_queue_blocks_an_acks_0_connection_only_for_the_request_timeout() {
 
     sleep(MINUTE).await;
     assert_eq!(texts(&broker.read("orders", 0, 0, 1000).await.unwrap()), ["queued"]);
+    assert_eq!(broker.status().dropped_batches, 1);
 }
 
 #[tokio::test(start_paused = true)]

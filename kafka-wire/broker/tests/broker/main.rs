@@ -46,6 +46,7 @@ mod status;
 mod support;
 mod threads;
 mod topic_configs;
+mod unacknowledged;
 mod users;
 mod validator;
 

@@ -35,6 +35,7 @@ mod state;
 mod store;
 mod tables;
 mod transactions;
+mod unacknowledged;
 mod world;
 
 use history::History;
@@ -152,6 +153,7 @@ fn start_clients(world: &Arc<World>) -> JoinSet<()> {
         clients.spawn(members::run(shared_world(), number));
     }
     clients.spawn(consumers::run_wide(shared_world()));
+    clients.spawn(unacknowledged::run(shared_world()));
     clients.spawn(tables::read(shared_world()));
     clients.spawn(admin::topics(shared_world()));
     clients.spawn(admin::records(shared_world()));

@@ -8,8 +8,9 @@ use kafka_wire::ErrorCode;
 use tokio::time::sleep;
 
 use super::group_commit::GroupCommit;
-use super::job::{Maintenance, QueueEntry, Sender};
+use super::job::{Job, Maintenance, QueueEntry, Sender};
 use crate::error::Error;
+use crate::log::storage::Storage;
 use crate::log::{Handles, Health, LogState, PartitionLog};
 use crate::runtime::sync::{back_off, catch_panic_async};
 
@@ -23,6 +24,7 @@ struct DriverGuard<'a> {
 enum Step {
     Recover,
     Write(Handles, GroupCommit),
+    WriteBacklog(Handles),
     Maintenance(Handles, Maintenance, Sender),
 }
 
@@ -31,7 +33,7 @@ impl PartitionLog {
     /// running. The driver runs on the current thread until it first has to wait for the store.
     pub(crate) fn drive(self: &Arc<Self>) {
         let mut state = self.state();
-        if !state.is_driven && (!state.queue.is_empty() || state.must_reopen()) {
+        if !state.is_driven && state.needs_driver() {
             state.is_driven = true;
             drop(state);
             self.storage.home.start(Arc::clone(self).run());
@@ -47,7 +49,7 @@ impl PartitionLog {
             let task = format!("the driver of the log {}", self.name);
             let error = self.storage.stop_after_panic(task, &message);
             let mut state = self.state();
-            state.fail_queued(&error, 0);
+            state.fail_permanently(&self.storage, &error);
             state.is_driven = false;
         }
     }
@@ -58,6 +60,7 @@ impl PartitionLog {
                 // Boxed to keep the future small for appends.
                 Step::Recover => Box::pin(self.recover()).await,
                 Step::Write(handles, gathered) => self.write(&handles, gathered).await,
+                Step::WriteBacklog(handles) => Box::pin(self.write_backlog(&handles)).await,
                 Step::Maintenance(handles, work, sender) => {
                     let result = work(Arc::clone(self), handles).await;
                     let mut state = self.state();
@@ -84,12 +87,17 @@ impl PartitionLog {
             Health::Closed => Err(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION.into()),
             _ => self.storage.check_running(),
         };
+        let end = state.end.offset;
+        state.backlog.remove_stored(end);
         let has_work = !state.queue.is_empty() || !state.unwritten_entries().is_empty();
 
         let step = match (ended, state.health, &state.handles) {
             (Err(error), ..) => {
-                state.fail_queued(&error, 0);
+                state.fail_permanently(&self.storage, &error);
                 None
+            }
+            (_, Health::Writable, Some(handles)) if state.is_backlog_next() => {
+                Some(Step::WriteBacklog(handles.clone()))
             }
             (_, Health::Writable, Some(handles)) if has_work => {
                 let handles = handles.clone();
@@ -100,9 +108,7 @@ impl PartitionLog {
                     first => Step::Write(handles, self.gather(&mut state, first)),
                 })
             }
-            (_, Health::Unopened, _) if !state.queue.is_empty() || state.must_reopen() => {
-                Some(Step::Recover)
-            }
+            (_, Health::Unopened, _) if state.needs_driver() => Some(Step::Recover),
             _ => None,
         };
         state.is_driven = step.is_some();
@@ -114,7 +120,7 @@ impl PartitionLog {
         self.storage.monitor.failed(&self.name, error);
         let now = self.storage.clock.wall();
         let mut state = self.state();
-        state.fail(error, now);
+        state.fail(&self.storage, error, now);
         state.failures += 1;
         back_off(state.failures)
     }
@@ -133,7 +139,7 @@ impl Drop for DriverGuard<'_> {
         if state.health != Health::Writable && !self.log.name.is_metadata() {
             storage.mark_open_in_doubt();
         }
-        state.fail(&error, now);
+        state.fail(storage, &error, now);
         // The driver may have been replacing blocks.
         state.readers.forget_reads();
         state.is_writing = false;
@@ -149,16 +155,35 @@ impl Drop for DriverGuard<'_> {
 }
 
 impl LogState {
+    fn needs_driver(&self) -> bool {
+        !self.queue.is_empty() || !self.backlog.is_empty() || self.must_reopen()
+    }
+
+    /// Maintenance precedes the backlog, because a trim may free the space that the backlog needs.
+    fn is_backlog_next(&self) -> bool {
+        !self.backlog.is_empty() && !matches!(self.queue.front(), Some(QueueEntry::Maintenance(..)))
+    }
+
     /// Whether the log has failed and must be reopened, even if no write is queued. Reopening
     /// immediately reveals whether a failed write was stored, and whether the log has been fenced.
     fn must_reopen(&self) -> bool {
         self.health == Health::Unopened && self.handles.is_some()
     }
 
-    /// Marks the log for reopening and fails all queued jobs.
-    fn fail(&mut self, error: &Error, now: Timestamp) {
+    /// Marks the log for reopening and empties the queue. The `acks=0` batches move to the backlog,
+    /// and the other jobs fail.
+    fn fail(&mut self, storage: &Storage, error: &Error, now: Timestamp) {
         self.producers.roll_back(now);
-        self.fail_queued(error, now);
+        self.backlog.drop_expired(storage);
+        for entry in std::mem::take(&mut self.queue) {
+            match entry {
+                QueueEntry::Append(Job::Produce(produced), sender) if produced.needs_backlog() => {
+                    self.backlog.keep(storage, produced.batch.to_bytes().into(), None);
+                    let _ = sender.send(Ok(self.appended(-1, -1)));
+                }
+                entry => self.fail_entry(storage, entry, error, now),
+            }
+        }
 
         if self.health == Health::Writable {
             self.health = Health::Unopened;
@@ -166,13 +191,20 @@ impl LogState {
         self.generation += 1;
     }
 
-    fn fail_queued(&mut self, error: &Error, now: Timestamp) {
+    /// Discards all pending work, after the broker has stopped or the topic was deleted.
+    fn fail_permanently(&mut self, storage: &Storage, error: &Error) {
+        self.backlog.drop_all(storage);
         for entry in std::mem::take(&mut self.queue) {
-            if let QueueEntry::Append(job, _) = &entry {
-                self.postpone(job, now);
-            }
-            let (QueueEntry::Append(_, sender) | QueueEntry::Maintenance(_, sender)) = entry;
-            let _ = sender.send(Err(error.clone()));
+            self.fail_entry(storage, entry, error, 0);
         }
+    }
+
+    fn fail_entry(&mut self, storage: &Storage, entry: QueueEntry, error: &Error, now: Timestamp) {
+        if let QueueEntry::Append(job, _) = &entry {
+            self.postpone(job, now);
+            storage.count_dropped(job.is_unacknowledged().into());
+        }
+        let (QueueEntry::Append(_, sender) | QueueEntry::Maintenance(_, sender)) = entry;
+        let _ = sender.send(Err(error.clone()));
     }
 }

@@ -3,7 +3,7 @@
 use kafka_coordinator::internal::{REUSED_SEQUENCE, check_from};
 use kafka_coordinator::transactions::Checked;
 use kafka_wire::ErrorCode;
-use kafka_wire::records::{RecordBatch, RecordBatchMut, ValidatedBatch};
+use kafka_wire::records::{Batches, RecordBatch, RecordBatchMut, ValidatedBatch};
 
 use super::job::{Appended, Job, Produced, QueueEntry, QueuePermits, Sender};
 use crate::error::{Error, ErrorKind};
@@ -15,6 +15,9 @@ use crate::store::Block;
 const MAX_APPEND: usize = 8 << 20;
 /// The maximum size of a block in bytes, unless a single batch is larger.
 const MAX_BLOCK: usize = 256 << 10;
+/// The maximum size of one append from the backlog. On a slow link, a full-size append could time
+/// out in every attempt.
+const MAX_BACKLOG_APPEND: usize = 1 << 20;
 
 /// The queued jobs combined into one append.
 #[derive(Default)]
@@ -26,7 +29,16 @@ pub(super) struct GroupCommit {
     /// itself, so they skip the check that updates the producer state. They are applied to the
     /// producer state after the write instead.
     unchecked: Vec<Vec<u8>>,
-    answers: Vec<(Sender, Result<Appended, Error>, Option<QueuePermits>)>,
+    answers: Vec<Answer>,
+}
+
+/// A job's result, which is sent when the append completes.
+struct Answer {
+    sender: Sender,
+    result: Result<Appended, Error>,
+    _capacity: Option<QueuePermits>,
+    is_unacknowledged: bool,
+    needs_backlog: bool,
 }
 
 impl PartitionLog {
@@ -39,8 +51,7 @@ impl PartitionLog {
     ) -> GroupCommit {
         let mut gathered =
             GroupCommit { entries: state.unwritten_entries().into(), ..GroupCommit::default() };
-        let mut block =
-            OpenBlock { offsets: state.end.offset..state.end.offset, bytes: Vec::new() };
+        let mut block = OpenBlock::at(state.end.offset);
         let [max_append, max_block] =
             [MAX_APPEND, MAX_BLOCK].map(|bytes| self.storage.tuning.scale(bytes));
         let mut total = 0;
@@ -65,15 +76,54 @@ impl PartitionLog {
             if block.bytes.capacity() == 0 {
                 block.bytes.reserve_exact(state.next_block_size(job.size(), max_block));
             }
-            let (result, capacity) =
+            let is_unacknowledged = job.is_unacknowledged();
+            let needs_backlog = matches!(&job, Job::Produce(produced) if produced.needs_backlog());
+            let (result, _capacity) =
                 self.stage(state, job, &sender, &mut block, &mut gathered.unchecked);
-            gathered.answers.push((sender, result, capacity));
+            gathered.answers.push(Answer {
+                sender,
+                result,
+                _capacity,
+                is_unacknowledged,
+                needs_backlog,
+            });
         }
         gathered.blocks.extend(block.finish());
 
-        let was_writing = std::mem::replace(&mut state.is_writing, true);
-        assert!(!was_writing, "a log must have at most one write in flight");
+        state.begin_write();
         gathered
+    }
+
+    /// Appends the oldest batches of the backlog.
+    pub(super) async fn write_backlog(&self, handles: &Handles) -> Result<(), Error> {
+        // These batches may be minutes old, and the store may have a new owner by now.
+        self.storage.confirm_lease().await?;
+        let blocks = {
+            let state = &mut *self.state();
+            if state.is_closed() || state.corruption.check_writable().is_err() {
+                state.backlog.drop_all(&self.storage);
+                return Ok(());
+            }
+            state.begin_write();
+            self.gather_backlog(state)
+        };
+        self.write(handles, GroupCommit { blocks, ..GroupCommit::default() }).await
+    }
+
+    fn gather_backlog(&self, state: &mut LogState) -> Vec<Block> {
+        let [max_append, max_block] =
+            [MAX_BACKLOG_APPEND, MAX_BLOCK].map(|bytes| self.storage.tuning.scale(bytes));
+        let mut blocks = Vec::new();
+        let mut block = OpenBlock::at(state.end.offset);
+        for batch in state.backlog.assign(state.end.offset, state.epochs.current(), max_append) {
+            if block.bytes.len() + batch.size() > max_block {
+                blocks.extend(block.finish());
+            }
+            block.offsets.end = batch.last_offset() + 1;
+            block.bytes.extend_from_slice(batch.as_bytes());
+        }
+        blocks.extend(block.finish());
+        blocks
     }
 
     /// Adds a job's batch to `block`, unless it is rejected or is a duplicate.
@@ -209,7 +259,10 @@ impl PartitionLog {
         let durable_end = state.end.offset;
         drop(state);
 
-        for (sender, result, _capacity) in answers {
+        if stored.is_err() {
+            self.keep_unacknowledged(&blocks, &answers);
+        }
+        for Answer { sender, result, is_unacknowledged, needs_backlog, _capacity } in answers {
             if let Err(error) = &result {
                 self.report_rejection(error);
             }
@@ -217,12 +270,31 @@ impl PartitionLog {
                 // The retry of a durable batch succeeds even if this append has failed. It was not
                 // staged, so a failure would not hold back the producer's later batches.
                 Ok(batch) if batch.is_duplicate && batch.offset < durable_end => Ok(batch),
+                // An error would close the connection, which loses its later requests.
+                Ok(batch) if needs_backlog => Ok(batch),
                 result => stored.clone().and(result),
             };
+            if is_unacknowledged && result.is_err() {
+                self.storage.count_dropped(1);
+            }
             // The receiver may have been dropped.
             let _ = sender.send(result);
         }
         stored.and(indexed)
+    }
+
+    /// Copies the `acks=0` batches of a failed append to the backlog.
+    #[cold]
+    fn keep_unacknowledged(&self, blocks: &[Block], answers: &[Answer]) {
+        let mut state = self.state();
+        let mut batches = blocks.iter().flat_map(|block| Batches::new(&block.bytes).flatten());
+        for answer in answers.iter().filter(|answer| answer.needs_backlog) {
+            if let Ok(Appended { offset, .. }) = answer.result
+                && let Some(batch) = batches.find(|batch| batch.base_offset() == offset)
+            {
+                state.backlog.keep(&self.storage, batch.as_bytes().to_vec(), Some(offset));
+            }
+        }
     }
 
     fn report_rejection(&self, error: &Error) {
@@ -256,6 +328,10 @@ struct OpenBlock {
 }
 
 impl OpenBlock {
+    fn at(offset: i64) -> Self {
+        Self { offsets: offset..offset, bytes: Vec::new() }
+    }
+
     /// Takes the block, unless it is empty, and starts the next.
     fn finish(&mut self) -> Option<Block> {
         let bytes = std::mem::take(&mut self.bytes);
@@ -270,6 +346,11 @@ impl LogState {
     /// state unreliable, no entries are returned.
     pub(super) fn unwritten_entries(&self) -> &[Block] {
         if self.corruption.check_writable().is_ok() { &self.spans.unwritten } else { &[] }
+    }
+
+    fn begin_write(&mut self) {
+        let was_writing = std::mem::replace(&mut self.is_writing, true);
+        assert!(!was_writing, "a log must have at most one write in flight");
     }
 
     /// Predicts the size of a block that starts with `size` bytes and is filled from the queue.

@@ -82,6 +82,11 @@ impl Job {
         }
     }
 
+    /// Whether this is a batch with `acks=0`.
+    pub(super) fn is_unacknowledged(&self) -> bool {
+        matches!(self, Self::Produce(produced) if !produced.origin.expects_response)
+    }
+
     pub(super) fn size(&self) -> usize {
         match self {
             Self::Produce(produced) => produced.batch.size(),
@@ -89,6 +94,14 @@ impl Job {
             Self::Append { batch, .. } => batch.len(),
             Self::Barrier { .. } => 0,
         }
+    }
+}
+
+impl Produced {
+    /// Whether the log must retry this batch after a failure. Clients do not combine idempotence
+    /// with `acks=0`, so the backlog does not check sequence numbers.
+    pub(super) fn needs_backlog(&self) -> bool {
+        !self.origin.expects_response && self.batch.producer_id() < 0
     }
 }
 

@@ -12,9 +12,9 @@ use kafka_wire::messages::offset_for_leader_epoch::{
 use kafka_wire::messages::{DescribeConfigsRequest, OffsetForLeaderEpochRequest};
 
 use super::consumers::records_of;
-use super::fetch_rules;
 use super::history::{Fate, History, ORDERS, Place, TRIMMED};
 use super::world::World;
+use super::{fetch_rules, unacknowledged};
 use crate::support::{Client, fetch, fetched, fetched_offset, list_offsets, offset_fetch};
 
 /// A partition's records by offset, and the timestamp of each batch, markers included.
@@ -36,6 +36,7 @@ pub(super) async fn check(world: &Arc<World>) {
 
     let history = std::mem::take(&mut *world.history());
     check_records(&history, &logs);
+    unacknowledged::check(&history, &logs[&unacknowledged::PLACE].all);
     check_reads(&history, &logs);
     check_positions(&history, &logs, &mut client).await;
     check_transactions(&history, &logs, &mut client).await;

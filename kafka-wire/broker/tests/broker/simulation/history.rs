@@ -14,6 +14,7 @@ pub(super) const TRIMMED: Place = ("trimmed", 0);
 pub(super) struct History {
     /// Each acknowledged record. No two records have the same value.
     pub(super) acknowledged: Vec<(Place, i64, String)>,
+    pub(super) unacknowledged: Vec<Unacknowledged>,
     pub(super) remembered: Remembered,
     /// The transactions by name. Their values are the name, a slash and a number, and their offset is
     /// in the group of that name.
@@ -40,6 +41,14 @@ pub(super) struct History {
     pub(super) faults: usize,
     pub(super) crashes: usize,
     pub(super) takeovers: usize,
+}
+
+/// The records that one connection has sent with `acks=0`, each in a separate batch.
+#[derive(Debug, Clone)]
+pub(super) struct Unacknowledged {
+    pub(super) values: Vec<String>,
+    /// The number of batches that the broker has reported as dropped; `None` if it may have crashed.
+    pub(super) dropped: Option<u64>,
 }
 
 /// What clients still know after the store has gone back.
