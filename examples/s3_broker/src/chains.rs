@@ -44,6 +44,7 @@ use url::Url;
 use self::folder::Folder;
 pub use self::log::S3Log;
 use crate::bucket::{Bucket, Listing};
+use crate::identity::{identity, location};
 use crate::prefix::{CHAINS_PROBE, require_chains};
 
 /// A store that keeps each log as a chain of objects, in its own directory under one prefix.
@@ -53,6 +54,7 @@ use crate::prefix::{CHAINS_PROBE, require_chains};
 #[derive(Debug, Clone)]
 pub struct S3Store {
     root: Folder,
+    location: String,
 }
 
 impl S3Store {
@@ -63,7 +65,7 @@ impl S3Store {
     /// Fails for any other URL, and in the same cases as [`new`](Self::new).
     pub async fn connect(url: &Url) -> Result<Self, StoreError> {
         let (Bucket { objects, prefix }, listing) = Bucket::connect(url)?;
-        Self::new(objects, prefix, listing).await
+        Ok(Self { location: location(url), ..Self::new(objects, prefix, listing).await? })
     }
 
     /// Opens the store under `prefix` in `objects`.
@@ -79,7 +81,7 @@ impl S3Store {
         let bucket = Bucket { objects, prefix };
         require_chains(&bucket).await?;
         bucket.check_conditions(CHAINS_PROBE).await?;
-        Ok(Self { root: Folder { bucket, listing } })
+        Ok(Self { location: bucket.prefix.to_string(), root: Folder { bucket, listing } })
     }
 }
 
@@ -92,5 +94,9 @@ impl Store for S3Store {
 
     async fn delete(&self, name: &LogName) -> Result<(), StoreError> {
         self.root.child(name).delete_all().await
+    }
+
+    async fn identity(&self) -> Result<String, StoreError> {
+        identity(&self.root.bucket, &self.location, CHAINS_PROBE).await
     }
 }

@@ -7,6 +7,7 @@
 mod bucket;
 mod chains;
 mod http;
+mod identity;
 mod prefix;
 mod slate;
 mod uploads;

@@ -16,7 +16,7 @@ use crate::bucket::Bucket;
 /// In the older chain format, this key holds the first object of the metadata log. If a broker that
 /// supports only that format opens a SlateDB prefix, it finds [`SLATE`] at this key and rejects the
 /// prefix.
-const MARKER: &str = "metadata/0000000000000000000-0000000000";
+pub const MARKER: &str = "metadata/0000000000000000000-0000000000";
 const CHAINS: &str = "kfk1";
 /// The object with which the chain format tests conditional writes. It is never deleted, so it
 /// identifies a prefix in that format that has no metadata log, such as one tier of a larger store.

@@ -32,6 +32,7 @@ pub use self::database::Options;
 pub use self::log::SlateLog;
 use self::session::Session;
 use crate::bucket::Bucket;
+use crate::identity::{identity, location};
 use crate::prefix;
 
 /// How long shutdown waits for the bucket. Acknowledged writes are durable even if this times out.
@@ -44,6 +45,7 @@ const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
 #[derive(Clone)]
 pub struct SlateStore {
     database: Database,
+    location: String,
     /// The current database session. The lock is held while starting a session or checking its
     /// ownership.
     slot: Arc<Mutex<Slot>>,
@@ -65,7 +67,7 @@ impl SlateStore {
     /// [`new`](Self::new).
     pub async fn connect(url: &Url, options: Options) -> Result<Self, StoreError> {
         let (Bucket { objects, prefix }, _) = Bucket::connect(url)?;
-        Self::new(objects, prefix, options).await
+        Ok(Self { location: location(url), ..Self::new(objects, prefix, options).await? })
     }
 
     /// Creates a store under `prefix` in `objects`.
@@ -83,7 +85,12 @@ impl SlateStore {
         let bucket = Bucket { objects, prefix };
         let has_if_match = prefix::probe(&bucket).await?;
         prefix::mark_for_slate(&bucket).await?;
-        Ok(Self { database: Database { bucket, options, has_if_match }, slot: Arc::default() })
+        let location = bucket.prefix.to_string();
+        Ok(Self {
+            database: Database { bucket, options, has_if_match },
+            location,
+            slot: Arc::default(),
+        })
     }
 
     /// Returns the current database session if it belongs to `epoch` and is still valid. Otherwise
@@ -133,6 +140,10 @@ impl Store for SlateStore {
             StoreError::failed("cannot delete a log without owning the store; open a log first")
         })?;
         self.session(epoch).await?.delete(name).await
+    }
+
+    async fn identity(&self) -> Result<String, StoreError> {
+        identity(&self.database.bucket, &self.location, prefix::MARKER).await
     }
 
     /// Flushes the memtable, so that the next startup has nothing to replay.

@@ -10,5 +10,6 @@ mod owners;
 mod prefixes;
 mod program;
 mod races;
+mod restores;
 mod space;
 mod tracked;
