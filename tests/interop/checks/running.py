@@ -141,7 +141,12 @@ def restores(
         check(write(host.address, "after"), "cannot write after the restore")
         found = values(host.address, "t", 0)
     check(found == ["before", "after"], f"the restored broker has {found}")
-    return "the backup opens, and takes writes"
+    check(host.fences() == 1, "the restore was not detected")
+
+    with serving(folder, *second) as host:
+        pass
+    check(host.fences() == 0, "a restart has fenced the producers again")
+    return "the backup is detected once, and takes writes"
 
 
 def failover(command: standby.Command, port: int, faults: list[str], is_full: bool) -> Part:
