@@ -50,6 +50,18 @@ FAULTS = [
         "if !ON { self.backlog.keep(storage, produced.batch.to_bytes().into(), None); }",
     ),
     (
+        "new records under used sequence numbers are acknowledged as a duplicate",
+        "broker/src/log/write/repeats.rs",
+        "Some(has_same_contents || has_same_times)",
+        "Some(ON || has_same_contents || has_same_times)",
+    ),
+    (
+        "a retry with new timestamps is stored again",
+        "broker/src/log/write/repeats.rs",
+        "let mut has_same_contents = true;",
+        "let mut has_same_contents = !ON;",
+    ),
+    (
         "a restart does not complete a decided transaction",
         "coordinator/src/transactions/service.rs",
         "transactions.resume(hosted.host.now());",

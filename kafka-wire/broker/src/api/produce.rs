@@ -164,7 +164,8 @@ async fn enqueue(
     let batch = memory.restore(batch, deadline).await?;
 
     let has_append_time = batch.timestamp_type() == TimestampType::LogAppendTime;
-    let receipt = log.push(Job::Produce(Produced { batch, verification, capacity, origin }));
+    let produced = Produced { batch, verification, capacity, origin, differs_from: None };
+    let receipt = log.push(Job::Produce(produced));
     log.drive();
     Ok(QueuedBatch { position, receipt, has_append_time })
 }

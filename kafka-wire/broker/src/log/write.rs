@@ -12,6 +12,7 @@ mod backlog;
 mod driver;
 mod group_commit;
 mod job;
+mod repeats;
 
 pub(super) use backlog::Backlog;
 pub(super) use job::QueueEntry;

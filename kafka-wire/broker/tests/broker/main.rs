@@ -31,6 +31,7 @@ mod quotas;
 mod reading;
 mod recompression;
 mod remote;
+mod repeats;
 mod restores;
 mod retries;
 mod round_trips;

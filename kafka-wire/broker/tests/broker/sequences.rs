@@ -133,6 +133,18 @@ async fn rejects_sequence_numbers_of_an_ended_transaction() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn rejects_a_batch_whose_sequence_numbers_a_delayed_aborted_batch_has_taken() {
+    for restarts in RESTARTS {
+        let mut producer = Producer::in_second_transaction(false).await;
+        assert_eq!(producer.send(2, "old").await, Ok(3));
+        sleep(SECOND).await;
+        producer.restart_broker(restarts).await;
+        assert_eq!(producer.send(2, "new").await, Err((E::UNKNOWN_PRODUCER_ID, -1)));
+        assert_eq!(producer.send(2, "old").await, Ok(3));
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn abort_and_epoch_bump_recover_from_a_rejected_sequence_number() {
     let mut producer = Producer::in_second_transaction(false).await;
     producer.send(1, "c").await.unwrap_err();

@@ -1,6 +1,7 @@
 //! Per-partition transaction state: producers, aborted transactions and the last stable offset.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::num::NonZeroU32;
 use std::ops::Range;
 
 use kafka_wire::messages::describe_producers::ProducerState;
@@ -229,6 +230,7 @@ impl PartitionProducers {
                 sequences: (batch.base_sequence(), batch.last_sequence()),
                 base_offset,
                 timestamp,
+                crc: NonZeroU32::new(batch.crc()),
             };
             if batch.is_transactional {
                 self.openings.remove(producer_id);

@@ -1,6 +1,7 @@
 //! The state of one producer in one partition.
 
 use std::collections::VecDeque;
+use std::num::NonZeroU32;
 
 use kafka_wire::ErrorCode;
 use kafka_wire::messages::describe_producers::ProducerState;
@@ -12,6 +13,8 @@ use super::verification::{Opening, Verification};
 
 /// The maximum number of in-flight batches per producer. Any of them may be retried.
 pub(super) const IN_FLIGHT: usize = 5;
+/// The position of the checksum in a batch header.
+const CRC_POSITION: usize = 17;
 
 /// The batch header fields needed for validation.
 #[derive(Debug, Clone, Copy)]
@@ -22,17 +25,26 @@ pub(super) struct Batch {
     pub(super) sequences: (i32, i32),
     pub(super) base_offset: i64,
     pub(super) timestamp: i64,
+    /// The batch's checksum. Snapshots do not have it.
+    pub(super) crc: Option<NonZeroU32>,
 }
 
 impl Batch {
     pub(super) fn of(batch: &ValidatedBatch, base_offset: i64) -> Self {
+        let crc = batch.header().get(CRC_POSITION..).and_then(<[u8]>::first_chunk);
         Self {
             epoch: batch.producer_epoch(),
             is_transactional: batch.is_transactional(),
             sequences: (batch.base_sequence(), batch.last_sequence()),
             base_offset,
             timestamp: batch.max_timestamp(),
+            crc: crc.and_then(|crc| NonZeroU32::new(u32::from_be_bytes(*crc))),
         }
+    }
+
+    /// Whether both batches are known to have the same bytes.
+    pub(super) fn is_identical(&self, other: &Self) -> bool {
+        self.crc.is_some() && self.crc == other.crc
     }
 }
 
@@ -68,10 +80,17 @@ impl Producer {
         self.open_since.is_some() && self.epoch == epoch
     }
 
-    /// If `batch` duplicates one of the producer's recent batches, returns that earlier batch.
+    /// The recent batches that have the sequence numbers of `batch`, oldest first. There are several
+    /// if the producer has reused those numbers.
+    pub(super) fn originals(&self, batch: &Batch) -> impl Iterator<Item = &Batch> {
+        self.recent
+            .iter()
+            .filter(|old| (old.epoch, old.sequences) == (batch.epoch, batch.sequences))
+    }
+
+    /// Returns the original that is identical to `batch`, or else the newest one.
     pub(super) fn repeated(&self, batch: &Batch) -> Option<&Batch> {
-        let is_same = |old: &&Batch| (old.epoch, old.sequences) == (batch.epoch, batch.sequences);
-        self.recent.iter().find(is_same)
+        self.originals(batch).max_by_key(|original| original.is_identical(batch))
     }
 
     /// Validates the epoch, sequence number and transaction state of a batch that is not a
@@ -194,6 +213,7 @@ impl Producer {
                 sequences: (first, entry.last_sequence),
                 base_offset,
                 timestamp: entry.timestamp,
+                crc: None,
             });
         }
         self.coordinator_epoch = entry.coordinator_epoch;

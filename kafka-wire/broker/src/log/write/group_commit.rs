@@ -1,11 +1,14 @@
 //! Group commit: combines queued jobs into one store append, and reports each job's result.
 
-use kafka_coordinator::internal::{REUSED_SEQUENCE, check_from};
+use std::sync::Arc;
+
+use kafka_coordinator::internal::{REUSED_SEQUENCE, check_from, check_reuse, originals_to_compare};
 use kafka_coordinator::transactions::Checked;
 use kafka_wire::ErrorCode;
 use kafka_wire::records::{Batches, RecordBatch, RecordBatchMut, ValidatedBatch};
 
 use super::job::{Appended, Job, Produced, QueueEntry, QueuePermits, Sender};
+use super::repeats::Repeat;
 use crate::error::{Error, ErrorKind};
 use crate::log::batches::{encode_error, into_exact_bytes};
 use crate::log::{Handles, LogState, PartitionLog};
@@ -36,9 +39,16 @@ pub(super) struct GroupCommit {
 struct Answer {
     sender: Sender,
     result: Result<Appended, Error>,
-    _capacity: Option<QueuePermits>,
+    held: Held,
     is_unacknowledged: bool,
     needs_backlog: bool,
+}
+
+/// What a job holds until the append completes.
+enum Held {
+    Nothing,
+    Capacity { _permits: QueuePermits },
+    Repeat(Box<Repeat>),
 }
 
 impl PartitionLog {
@@ -78,12 +88,12 @@ impl PartitionLog {
             }
             let is_unacknowledged = job.is_unacknowledged();
             let needs_backlog = matches!(&job, Job::Produce(produced) if produced.needs_backlog());
-            let (result, _capacity) =
+            let (result, held) =
                 self.stage(state, job, &sender, &mut block, &mut gathered.unchecked);
             gathered.answers.push(Answer {
                 sender,
                 result,
-                _capacity,
+                held,
                 is_unacknowledged,
                 needs_backlog,
             });
@@ -95,7 +105,7 @@ impl PartitionLog {
     }
 
     /// Appends the oldest batches of the backlog.
-    pub(super) async fn write_backlog(&self, handles: &Handles) -> Result<(), Error> {
+    pub(super) async fn write_backlog(self: &Arc<Self>, handles: &Handles) -> Result<(), Error> {
         // These batches may be minutes old, and the store may have a new owner by now.
         self.storage.confirm_lease().await?;
         let blocks = {
@@ -134,51 +144,16 @@ impl PartitionLog {
         sender: &Sender,
         block: &mut OpenBlock,
         unchecked: &mut Vec<Vec<u8>>,
-    ) -> (Result<Appended, Error>, Option<QueuePermits>) {
+    ) -> (Result<Appended, Error>, Held) {
         if let Err(error) = state.corruption.check_writable() {
             state.postpone(&job, self.storage.clock.wall());
-            return (Err(error), None);
+            return (Err(error), Held::Nothing);
         }
 
         let offset = block.offsets.end;
         let epoch = state.epochs.current();
         match job {
-            Job::Produce(Produced { mut batch, verification, capacity, origin }) => {
-                // The request has timed out, so the producer sends the batch again. Without a
-                // producer id, the broker would store both copies.
-                if sender.is_closed() && origin.expects_response && batch.producer_id() < 0 {
-                    return (Err(ErrorCode::REQUEST_TIMED_OUT.into()), None);
-                }
-                let checked = check_from(
-                    &mut state.producers,
-                    origin.connection,
-                    &batch,
-                    offset,
-                    verification,
-                );
-                // `check` holds a batch back only once per connection. If the request has timed out,
-                // the producer never sees that error, so its retry must be held back too.
-                if checked == Err(ErrorCode::NOT_LEADER_OR_FOLLOWER) && sender.is_closed() {
-                    state.producers.postpone(&batch, self.storage.clock.wall());
-                }
-                if checked == Err(REUSED_SEQUENCE) {
-                    return (Err(reused_sequence(&batch)), Some(capacity));
-                }
-                let result = checked.map_err(Error::from).map(|checked| match checked {
-                    Checked::Next => {
-                        block.offsets.end = batch.set_base_offset(offset);
-                        batch.set_partition_leader_epoch(epoch);
-                        batch.put(&mut block.bytes);
-                        state.appended(offset, batch.max_timestamp())
-                    }
-                    // Respond only after this append, because it may contain the original batch.
-                    Checked::Repeated { base_offset, max_timestamp, .. } => Appended {
-                        is_duplicate: true,
-                        ..state.appended(base_offset, max_timestamp)
-                    },
-                });
-                (result, Some(capacity))
-            }
+            Job::Produce(produced) => self.stage_produced(state, produced, sender, block),
             Job::Marker(marker) => {
                 let now = self.storage.clock.wall();
                 let result =
@@ -188,17 +163,20 @@ impl PartitionLog {
                         block.bytes.extend_from_slice(&batch);
                         Ok(state.appended(offset, now))
                     });
-                (result, None)
+                (result, Held::Nothing)
             }
             Job::Append { unless_failed_since: Some(generation), .. }
             | Job::Barrier { unless_failed_since: Some(generation) }
                 if generation != state.generation =>
             {
-                (Err(Error::new(ErrorKind::Store, "an earlier write to this log failed")), None)
+                (
+                    Err(Error::new(ErrorKind::Store, "an earlier write to this log failed")),
+                    Held::Nothing,
+                )
             }
             Job::Append { batch: mut bytes, .. } => {
                 let Ok(mut batch) = RecordBatchMut::from_slice(&mut bytes) else {
-                    return (Err(ErrorCode::CORRUPT_MESSAGE.into()), None);
+                    return (Err(ErrorCode::CORRUPT_MESSAGE.into()), Held::Nothing);
                 };
                 batch.set_base_offset(offset);
                 batch.set_partition_leader_epoch(epoch);
@@ -209,16 +187,68 @@ impl PartitionLog {
                 if batch.is_transactional() {
                     unchecked.push(bytes);
                 }
-                (Ok(state.appended(offset, -1)), None)
+                (Ok(state.appended(offset, -1)), Held::Nothing)
             }
-            Job::Barrier { .. } => (Ok(state.appended(offset, -1)), None),
+            Job::Barrier { .. } => (Ok(state.appended(offset, -1)), Held::Nothing),
         }
+    }
+
+    fn stage_produced(
+        &self,
+        state: &mut LogState,
+        mut produced: Produced,
+        sender: &Sender,
+        block: &mut OpenBlock,
+    ) -> (Result<Appended, Error>, Held) {
+        let Produced { ref mut batch, verification, origin, differs_from, .. } = produced;
+        // The request has timed out, so the producer sends the batch again. Without a producer id,
+        // the broker would store both copies.
+        if sender.is_closed() && origin.expects_response && batch.producer_id() < 0 {
+            return (Err(ErrorCode::REQUEST_TIMED_OUT.into()), Held::Nothing);
+        }
+
+        let offset = block.offsets.end;
+        let producers = &mut state.producers;
+        let checked = match check_from(producers, origin.connection, batch, offset, verification) {
+            Ok(Checked::Repeated { base_offset, .. }) if differs_from == Some(base_offset) => {
+                check_reuse(producers, batch, offset, base_offset).map(|()| Checked::Next)
+            }
+            checked => checked,
+        };
+        let result = match checked {
+            Ok(Checked::Next) => {
+                block.offsets.end = batch.set_base_offset(offset);
+                batch.set_partition_leader_epoch(state.epochs.current());
+                batch.put(&mut block.bytes);
+                Ok(state.appended(offset, batch.max_timestamp()))
+            }
+            // Respond only after this append, because it may contain the original batch.
+            Ok(Checked::Repeated { base_offset, max_timestamp, .. }) => {
+                let originals = originals_to_compare(producers, batch);
+                let appended =
+                    Appended { is_duplicate: true, ..state.appended(base_offset, max_timestamp) };
+                if !originals.is_empty() {
+                    return (Ok(appended), Held::Repeat(Box::new(Repeat { produced, originals })));
+                }
+                Ok(appended)
+            }
+            Err(REUSED_SEQUENCE) => Err(reused_sequence(batch)),
+            Err(code) => {
+                // `check` holds a batch back only once per connection. If the request has timed
+                // out, the producer never sees that error, so its retry must be held back too.
+                if code == ErrorCode::NOT_LEADER_OR_FOLLOWER && sender.is_closed() {
+                    producers.postpone(batch, self.storage.clock.wall());
+                }
+                Err(code.into())
+            }
+        };
+        (result, Held::Capacity { _permits: produced.capacity })
     }
 
     /// Appends a group commit to the store, and makes its records visible to clients once they are
     /// durable.
     pub(super) async fn write(
-        &self,
+        self: &Arc<Self>,
         handles: &Handles,
         gathered: GroupCommit,
     ) -> Result<(), Error> {
@@ -262,7 +292,7 @@ impl PartitionLog {
         if stored.is_err() {
             self.keep_unacknowledged(&blocks, &answers);
         }
-        for Answer { sender, result, is_unacknowledged, needs_backlog, _capacity } in answers {
+        for Answer { sender, result, held, is_unacknowledged, needs_backlog } in answers {
             if let Err(error) = &result {
                 self.report_rejection(error);
             }
@@ -277,8 +307,11 @@ impl PartitionLog {
             if is_unacknowledged && result.is_err() {
                 self.storage.count_dropped(1);
             }
-            // The receiver may have been dropped.
-            let _ = sender.send(result);
+            match held {
+                Held::Repeat(repeat) if result.is_ok() => self.resolve(*repeat, sender),
+                // The receiver may have been dropped.
+                _ => drop(sender.send(result)),
+            }
         }
         stored.and(indexed)
     }
@@ -303,9 +336,8 @@ impl PartitionLog {
         if error.code() == REUSED_SEQUENCE
             && let Some((topic, partition)) = monitor.owner(&self.name)
         {
-            let message = "rejected a batch that reuses the sequence numbers of an ended transaction; \
-                           with librdkafka or KafkaJS, create a new producer after aborting \
-                           unacknowledged records";
+            let message = "rejected a batch that reuses sequence numbers; create a new producer \
+                           after a failed send, or after aborting unacknowledged records";
             monitor.warn(message, &format!("{topic}-{partition}"), error);
         }
     }

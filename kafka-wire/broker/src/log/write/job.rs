@@ -38,6 +38,9 @@ pub(crate) struct Produced {
     /// The queue capacity that the batch holds until it is durable.
     pub(crate) capacity: QueuePermits,
     pub(crate) origin: Origin,
+    /// If the batch has used sequence numbers but is not a retry, the offset of the newest batch
+    /// that it was compared with.
+    pub(crate) differs_from: Option<i64>,
 }
 
 /// What the write path needs to know about a batch's request.

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use kafka_wire::ErrorCode;
 
-use super::history::{ORDERS, TRIMMED};
+use super::history::{ORDERS, Place, TRIMMED};
 use super::link::{Link, is_retried};
 use super::world::World;
 use crate::support::{Writer, init, produce, produced, result};
@@ -21,17 +21,19 @@ pub(super) async fn run(world: Arc<World>, number: usize) {
         }
 
         let mut batches = Vec::new();
+        let mut last_batch = (writer, 0);
         for _ in 0..world.pick(1..4) {
             let values: Vec<_> =
                 (count..count + world.pick(1..4)).map(|n| format!("p{number}.{era}-{n}")).collect();
             // Timestamps are not in order.
             let timestamp = world.now() - world.pick(0..3000).cast_signed();
             count += values.len() as u64;
+            last_batch = (writer, timestamp);
             batches.push((produce(place, writer, None, timestamp, &values), values));
             writer.sequence += i32::try_from(batches.last().unwrap().1.len()).unwrap();
         }
 
-        let (last, last_values) = batches.last().unwrap().clone();
+        let last_values = batches.last().unwrap().1.clone();
         while !batches.is_empty() {
             let requests: Vec<_> = batches.iter().map(|(request, _)| request.clone()).collect();
             let has_old_copies = link.abandoned >= 3;
@@ -65,19 +67,38 @@ pub(super) async fn run(world: Arc<World>, number: usize) {
         }
         world.pause(0..600).await;
 
-        // A batch is still recognized some time after it was acknowledged.
+        // Like KafkaJS after a failed send, reuse the sequence numbers for other records. A deleted
+        // original would count as a match.
+        let (last_writer, timestamp) = last_batch;
+        if place != TRIMMED && world.once_in(3) {
+            let values = Vec::from_iter(last_values.iter().map(|it| it.replacen('p', "r", 1)));
+            let offset = send(&mut link, place, last_writer, timestamp + 2, &values).await;
+            let records = (offset..).zip(values).map(|(offset, value)| (place, offset, value));
+            world.history().acknowledged.extend(records);
+        }
+
+        // A batch is still recognized some time after it was acknowledged, even with a new timestamp.
         if world.once_in(3) {
             world.pause(0..3000).await;
-            let read =
-                |it| Some(produced(it)).map(|it| result(it.error_code, it.base_offset)).unwrap();
-            let again = (
-                place,
-                link.send_with_retries(&last, 12, read).await.unwrap(),
-                last_values[0].clone(),
-            );
+            let timestamp = timestamp + world.one_of(&[0, 1]);
+            let offset = send(&mut link, place, last_writer, timestamp, &last_values).await;
+            let again = (place, offset, last_values[0].clone());
             assert!(world.history().acknowledged.contains(&again), "{again:?} is stored twice");
         }
     }
+}
+
+/// Sends a batch until it is acknowledged, and returns its offset.
+async fn send(
+    link: &mut Link,
+    place: Place,
+    writer: Writer,
+    timestamp: i64,
+    values: &[String],
+) -> i64 {
+    let request = produce(place, writer, None, timestamp, values);
+    let read = |it| Some(produced(it)).map(|it| result(it.error_code, it.base_offset)).unwrap();
+    link.send_with_retries(&request, 12, read).await.unwrap()
 }
 
 pub(super) async fn new_writer(link: &mut Link) -> Writer {

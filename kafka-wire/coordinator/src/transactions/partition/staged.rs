@@ -128,6 +128,28 @@ impl PartitionProducers {
         Ok(Checked::Next)
     }
 
+    pub(super) fn check_reuse(
+        &mut self,
+        batch: &ValidatedBatch,
+        base_offset: i64,
+        original_offset: i64,
+    ) -> Result<(), ErrorCode> {
+        let producer_id = batch.producer_id();
+        let mut producer = self.ahead(producer_id).cloned().unwrap_or_default();
+        // Inside a transaction, the original may be a delayed batch of an aborted transaction, which
+        // must not be committed. After a later batch, this one would be out of order.
+        let is_in_transaction = batch.is_transactional() || producer.open_since.is_some();
+        if is_in_transaction || producer.last_offset != original_offset {
+            return Err(REUSED_SEQUENCE);
+        }
+
+        let batch = Batch::of(batch, base_offset);
+        producer.append(batch);
+        self.staged.ahead.insert(producer_id, Ahead { producer, used: None });
+        self.staged.writes.push_back(Write::Batch { producer_id, batch, opening: None });
+        Ok(())
+    }
+
     /// Same as [`check`](Self::check), for a marker. [`Marker::to_batch`] encodes it.
     ///
     /// # Errors
