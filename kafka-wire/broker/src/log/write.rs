@@ -13,6 +13,7 @@ mod driver;
 mod group_commit;
 mod job;
 mod repeats;
+mod staging;
 
 pub(super) use backlog::Backlog;
 pub(super) use job::QueueEntry;

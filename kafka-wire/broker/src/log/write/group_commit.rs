@@ -2,15 +2,12 @@
 
 use std::sync::Arc;
 
-use kafka_coordinator::internal::{REUSED_SEQUENCE, check_from, check_reuse, originals_to_compare};
-use kafka_coordinator::transactions::Checked;
-use kafka_wire::ErrorCode;
-use kafka_wire::records::{Batches, RecordBatch, RecordBatchMut, ValidatedBatch};
+use kafka_coordinator::internal::REUSED_SEQUENCE;
+use kafka_wire::records::{Batches, RecordBatch};
 
-use super::job::{Appended, Job, Produced, QueueEntry, QueuePermits, Sender};
-use super::repeats::Repeat;
-use crate::error::{Error, ErrorKind};
-use crate::log::batches::{encode_error, into_exact_bytes};
+use super::job::{Appended, Job, QueueEntry, Sender};
+use super::staging::{Held, OpenBlock};
+use crate::error::Error;
 use crate::log::{Handles, LogState, PartitionLog};
 use crate::store::Block;
 
@@ -42,13 +39,6 @@ struct Answer {
     held: Held,
     is_unacknowledged: bool,
     needs_backlog: bool,
-}
-
-/// What a job holds until the append completes.
-enum Held {
-    Nothing,
-    Capacity { _permits: QueuePermits },
-    Repeat(Box<Repeat>),
 }
 
 impl PartitionLog {
@@ -134,115 +124,6 @@ impl PartitionLog {
         }
         blocks.extend(block.finish());
         blocks
-    }
-
-    /// Adds a job's batch to `block`, unless it is rejected or is a duplicate.
-    fn stage(
-        &self,
-        state: &mut LogState,
-        job: Job,
-        sender: &Sender,
-        block: &mut OpenBlock,
-        unchecked: &mut Vec<Vec<u8>>,
-    ) -> (Result<Appended, Error>, Held) {
-        if let Err(error) = state.corruption.check_writable() {
-            state.postpone(&job, self.storage.clock.wall());
-            return (Err(error), Held::Nothing);
-        }
-
-        let offset = block.offsets.end;
-        let epoch = state.epochs.current();
-        match job {
-            Job::Produce(produced) => self.stage_produced(state, produced, sender, block),
-            Job::Marker(marker) => {
-                let now = self.storage.clock.wall();
-                let result =
-                    marker.to_batch(offset, epoch, now).map_err(encode_error).and_then(|batch| {
-                        state.producers.check_marker(&marker, offset, now)?;
-                        block.offsets.end += 1;
-                        block.bytes.extend_from_slice(&batch);
-                        Ok(state.appended(offset, now))
-                    });
-                (result, Held::Nothing)
-            }
-            Job::Append { unless_failed_since: Some(generation), .. }
-            | Job::Barrier { unless_failed_since: Some(generation) }
-                if generation != state.generation =>
-            {
-                (
-                    Err(Error::new(ErrorKind::Store, "an earlier write to this log failed")),
-                    Held::Nothing,
-                )
-            }
-            Job::Append { batch: mut bytes, .. } => {
-                let Ok(mut batch) = RecordBatchMut::from_slice(&mut bytes) else {
-                    return (Err(ErrorCode::CORRUPT_MESSAGE.into()), Held::Nothing);
-                };
-                batch.set_base_offset(offset);
-                batch.set_partition_leader_epoch(epoch);
-                let batch = batch.as_batch();
-                block.offsets.end = batch.last_offset() + 1;
-                block.bytes.extend_from_slice(batch.as_bytes());
-
-                if batch.is_transactional() {
-                    unchecked.push(bytes);
-                }
-                (Ok(state.appended(offset, -1)), Held::Nothing)
-            }
-            Job::Barrier { .. } => (Ok(state.appended(offset, -1)), Held::Nothing),
-        }
-    }
-
-    fn stage_produced(
-        &self,
-        state: &mut LogState,
-        mut produced: Produced,
-        sender: &Sender,
-        block: &mut OpenBlock,
-    ) -> (Result<Appended, Error>, Held) {
-        let Produced { ref mut batch, verification, origin, differs_from, .. } = produced;
-        // The request has timed out, so the producer sends the batch again. Without a producer id,
-        // the broker would store both copies.
-        if sender.is_closed() && origin.expects_response && batch.producer_id() < 0 {
-            return (Err(ErrorCode::REQUEST_TIMED_OUT.into()), Held::Nothing);
-        }
-
-        let offset = block.offsets.end;
-        let producers = &mut state.producers;
-        let checked = match check_from(producers, origin.connection, batch, offset, verification) {
-            Ok(Checked::Repeated { base_offset, .. }) if differs_from == Some(base_offset) => {
-                check_reuse(producers, batch, offset, base_offset).map(|()| Checked::Next)
-            }
-            checked => checked,
-        };
-        let result = match checked {
-            Ok(Checked::Next) => {
-                block.offsets.end = batch.set_base_offset(offset);
-                batch.set_partition_leader_epoch(state.epochs.current());
-                batch.put(&mut block.bytes);
-                Ok(state.appended(offset, batch.max_timestamp()))
-            }
-            // Respond only after this append, because it may contain the original batch.
-            Ok(Checked::Repeated { base_offset, max_timestamp, .. }) => {
-                let originals = originals_to_compare(producers, batch);
-                let appended =
-                    Appended { is_duplicate: true, ..state.appended(base_offset, max_timestamp) };
-                if !originals.is_empty() {
-                    return (Ok(appended), Held::Repeat(Box::new(Repeat { produced, originals })));
-                }
-                Ok(appended)
-            }
-            Err(REUSED_SEQUENCE) => Err(reused_sequence(batch)),
-            Err(code) => {
-                // `check` holds a batch back only once per connection. If the request has timed
-                // out, the producer never sees that error, so its retry must be held back too.
-                if code == ErrorCode::NOT_LEADER_OR_FOLLOWER && sender.is_closed() {
-                    producers.postpone(batch, self.storage.clock.wall());
-                }
-                Err(code.into())
-            }
-        };
-        (result, Held::Capacity { _permits: produced.capacity })
     }
 
     /// Appends a group commit to the store, and makes its records visible to clients once they are
@@ -343,34 +224,8 @@ impl PartitionLog {
     }
 }
 
-fn reused_sequence(batch: &ValidatedBatch) -> Error {
-    let (id, sequence) = (batch.producer_id(), batch.base_sequence());
-    let text = format!("producer {id} reused sequence number {sequence}");
-    Error::new(ErrorKind::Refused(REUSED_SEQUENCE), text)
-}
-
 async fn both<A, B>(first: impl Future<Output = A>, second: impl Future<Output = B>) -> (A, B) {
     tokio::join!(first, second)
-}
-
-/// A block being built.
-struct OpenBlock {
-    offsets: std::ops::Range<i64>,
-    bytes: Vec<u8>,
-}
-
-impl OpenBlock {
-    fn at(offset: i64) -> Self {
-        Self { offsets: offset..offset, bytes: Vec::new() }
-    }
-
-    /// Takes the block, unless it is empty, and starts the next.
-    fn finish(&mut self) -> Option<Block> {
-        let bytes = std::mem::take(&mut self.bytes);
-        let offsets = self.offsets.clone();
-        self.offsets.start = offsets.end;
-        (!bytes.is_empty()).then(|| Block { offsets, bytes: into_exact_bytes(bytes) })
-    }
 }
 
 impl LogState {
