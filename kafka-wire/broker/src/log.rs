@@ -358,7 +358,7 @@ impl LogState {
         let mut size = 0;
         for block in blocks {
             for batch in Batches::new(&block.bytes).flatten() {
-                self.spans.open.note(&batch);
+                self.spans.note(&batch, &storage.clock);
                 self.epochs.note(self.end.offset, &batch);
                 self.end.offset = batch.last_offset() + 1;
                 has_marker |= batch.is_control();

@@ -56,7 +56,7 @@ impl PartitionLog {
             self.replay_producers(&mut producers, &blocks, skipped, offsets.clone())?;
             let batches = blocks.iter().flat_map(|block| Batches::new(&block.bytes)).flatten();
             for batch in batches.filter(|batch| offsets.contains(&batch.last_offset())) {
-                span.note(&batch);
+                span.note(&batch, &self.storage.clock);
                 epochs.note(end.offset, &batch);
                 end.offset = batch.last_offset() + 1;
                 end.position += bytes(batch.size());

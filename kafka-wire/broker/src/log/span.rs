@@ -9,6 +9,7 @@ use std::collections::VecDeque;
 use std::ops::Range;
 
 use bytes::Bytes;
+use kafka_coordinator::Timestamp;
 use kafka_coordinator::transactions::PartitionProducers;
 use kafka_wire::messages::ProducerSnapshot;
 use kafka_wire::records::RecordBatch;
@@ -20,6 +21,7 @@ use super::storage::Tuning;
 use super::{LogOffset, LogState, PartitionLog, bytes};
 use crate::error::Error;
 use crate::log::batches::{block_of, encode_error, message_of};
+use crate::runtime::clock::Clock;
 use crate::store::{Block, LogName};
 
 /// The minimum number of record bytes that an index entry covers per tracked producer. Each
@@ -59,6 +61,10 @@ pub(crate) struct Span {
     /// The log's leader epochs.
     #[kafka(tagged = 0)]
     pub(crate) epochs: Vec<EpochStart>,
+    /// When the span's last batch without a timestamp was appended or replayed; -1 if there is none.
+    /// Release 0.1.15 neither writes nor preserves this field.
+    #[kafka(tagged = 1, default = -1)]
+    pub(crate) append_time: i64,
 }
 
 #[derive(Debug, Clone, KafkaMessage)]
@@ -73,6 +79,8 @@ pub(super) struct Spans {
     /// The span being appended to. Only its start and timestamps are set.
     pub(super) open: Span,
     pub(super) open_blocks: usize,
+    /// When the open span got its first batch without a timestamp.
+    pub(super) untimed_since: Option<Timestamp>,
     /// Closed spans whose entries are not stored yet.
     recent: VecDeque<Span>,
     /// The encoded index entries that have not been written to the store yet.
@@ -115,6 +123,7 @@ impl Span {
             start_offset: self.start_offset,
             start_position: self.start_position,
             max_timestamp: self.max_timestamp.max(next.max_timestamp),
+            append_time: self.append_time.max(next.append_time),
             aborted: self.aborted,
             ..next
         }
@@ -141,8 +150,11 @@ impl Span {
     }
 
     /// Updates the span's timestamps with its next batch.
-    pub(super) fn note(&mut self, batch: &RecordBatch<'_>) {
+    pub(super) fn note(&mut self, batch: &RecordBatch<'_>, clock: &Clock) {
         let timestamp = batch.max_timestamp();
+        if timestamp < 0 {
+            self.append_time = self.append_time.max(clock.wall());
+        }
         self.max_timestamp = self.max_timestamp.max(timestamp);
         if timestamp > self.newest_timestamp {
             self.newest_timestamp = timestamp;
@@ -211,6 +223,14 @@ pub(super) fn span_bytes(tuning: &Tuning, producers: usize) -> usize {
 }
 
 impl Spans {
+    /// Adds the next batch to the open span.
+    pub(super) fn note(&mut self, batch: &RecordBatch<'_>, clock: &Clock) {
+        self.open.note(batch, clock);
+        if batch.max_timestamp() < 0 {
+            self.untimed_since.get_or_insert(self.open.append_time);
+        }
+    }
+
     pub(super) fn is_due(&self, end: LogOffset, tuning: &Tuning, producers: usize) -> bool {
         let blocks = tuning.span_blocks.saturating_mul(1 + producers / PRODUCERS_PER_SPAN);
         end.position - self.open.start_position >= bytes(span_bytes(tuning, producers))
@@ -246,6 +266,7 @@ impl LogState {
         let spans = &mut self.spans;
         spans.unwritten.push(block_of(span.start_offset..span.end_offset, &span)?);
         (spans.open, spans.open_blocks) = (span.successor(), 0);
+        spans.untimed_since = None;
         spans.recent.push_back(Span { producers: Bytes::new(), ..span });
         Ok(())
     }

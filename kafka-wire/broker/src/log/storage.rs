@@ -5,7 +5,7 @@ use std::fmt::Display;
 use std::future::poll_fn;
 use std::ops::Range;
 use std::pin::{Pin, pin};
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
+use std::sync::atomic::{AtomicBool, AtomicI64, AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};
 use std::task::Poll;
 use std::time::Duration;
@@ -75,6 +75,8 @@ pub(crate) struct Storage {
     pub(super) read_work: Work,
     /// The total number of producers tracked by all logs.
     pub(crate) producers: AtomicUsize,
+    /// An upper bound on the append times that older releases left out of the index.
+    pub(crate) append_times_since: AtomicI64,
     /// Whether the store can replace blocks, once that is known.
     pub(super) can_replace: OnceLock<bool>,
     /// Wakes the cleaner when a snapshot makes more journal records eligible for compaction.
@@ -185,6 +187,7 @@ impl Storage {
             read_work: Work::new(),
             limits,
             producers: AtomicUsize::new(0),
+            append_times_since: AtomicI64::new(0),
             can_replace: OnceLock::new(),
             snapshot_taken: Notify::new(),
             openings: Semaphore::new(MAX_CONCURRENT_OPENS),

@@ -9,6 +9,7 @@
 
 use std::ops::Range;
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
 use kafka_wire::Base64Uuid;
@@ -99,6 +100,14 @@ impl Metadata {
                 self.storage.stop(error.clone());
                 return Err(error);
             }
+            // The previous broker can append until its lease expires.
+            let owned_at = self.storage.clock.wall().saturating_add(last.lease_ms);
+            let append_times_since = match last.append_times_since {
+                0 => owned_at,
+                since => since.min(owned_at),
+            };
+            self.storage.append_times_since.store(append_times_since, Relaxed);
+
             let new_id = || Base64Uuid(self.storage.clock.new_id()).to_string();
             let (is_named, cluster_id) = match last.starts {
                 0 => (cluster_id.is_some(), cluster_id.unwrap_or_else(new_id).into()),
@@ -108,6 +117,7 @@ impl Metadata {
             draft.write(Change::Start(StartRecord {
                 epoch,
                 starts: last.starts.saturating_add(1),
+                append_times_since,
                 cluster_id,
                 is_named,
                 leader_epoch: if is_new { 0 } else { next_leader_epoch(draft, time) },

@@ -40,6 +40,7 @@ pub(crate) enum Change {
 /// store.
 #[derive(Debug, Clone, KafkaMessage)]
 #[kafka(metadata, api_key = 10_000, versions = "0-1", flexible = "0+", log = "__cluster_metadata")]
+#[kafka(private_tags)]
 pub(crate) struct StartRecord {
     /// The epoch in which the broker opens its logs.
     pub(crate) epoch: i64,
@@ -53,6 +54,10 @@ pub(crate) struct StartRecord {
     /// milliseconds. A clean shutdown sets the value to 0.
     #[kafka(versions = "1+")]
     pub(crate) lease_ms: i64,
+    /// Since when every broker has stored append times in the index, in Unix milliseconds. Release
+    /// 0.1.15 stores none, and resets this field to 0.
+    #[kafka(versions = "1+", tagged = 3)]
+    pub(crate) append_times_since: i64,
     /// Whether the cluster id was explicitly configured. Release 0.1.3 ignores this field and does
     /// not preserve it.
     #[kafka(versions = "1+", tagged = 0)]

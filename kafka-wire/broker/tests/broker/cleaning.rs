@@ -16,6 +16,7 @@ use crate::support::*;
 
 mod irregular_offsets;
 mod uncleanable;
+mod untimed;
 mod unusual_batches;
 
 const COMPACTED: [(&str, &str); 2] = [("cleanup.policy", "compact"), ("segment.bytes", "1048576")];

@@ -25,6 +25,9 @@ use crate::support::*;
 const FIXTURE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/broker/store-1.bin");
 const QUEUE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/broker/store-1-queue.bin");
 const TABLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/broker/store-1-table.bin");
+const UNTIMED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/broker/store-1-untimed.bin");
+const APPEND_TIMES: &str =
+    concat!(env!("CARGO_MANIFEST_DIR"), "/tests/broker/store-1-append-times.bin");
 const FIRST: (&str, i32) = ("orders", 0);
 const IDEMPOTENT: Writer = Writer { id: 5, epoch: 0, sequence: 0 };
 
@@ -130,6 +133,43 @@ async fn regenerate_the_compacted_topic_fixture() {
     let mut table = Table::with_history().await;
     table.compact().await;
     dump(&table.probe, TABLE).await;
+}
+
+/// `UNTIMED` has the same records in the format of release 0.1.15, without append times.
+#[tokio::test(start_paused = true)]
+#[ignore = "writes the fixture, which must stay as it is once it is released"]
+async fn regenerate_the_append_time_fixture() {
+    let probe = Probe::default();
+    let broker = Broker::open(probe.clone(), Clock::new().config(1, 400)).await.unwrap();
+    let configs = [("retention.ms", "14400000"), ("segment.ms", "60000")];
+    broker.create_topic("orders", 1, &configs).await.unwrap();
+
+    // Each hour, a record without a timestamp fills a span.
+    for _ in 0..3 {
+        sleep(HOUR).await;
+        let request = produce(FIRST, NO_PRODUCER_ID, None, -1, &[[0; 400]]);
+        Client::of(&broker.server()).produce(&request).await;
+    }
+    shut_down(broker).await;
+    dump(&probe, APPEND_TIMES).await;
+}
+
+/// Without append times, the records count as appended at the first startup after the upgrade.
+#[tokio::test(start_paused = true)]
+async fn records_without_a_timestamp_expire_by_append_time_or_after_the_upgrade() {
+    for (path, expected) in [(APPEND_TIMES, [0, 0, 1, 2, 3]), (UNTIMED, [0, 0, 0, 0, 3])] {
+        let store = fixture(path).await;
+        let clock = Clock::new().set_to(Clock::new().now() + 200 * 60_000);
+        let mut starts = Vec::new();
+        for seed in 10..15 {
+            let broker = Broker::open(store.clone(), clock.config(seed, 400)).await.unwrap();
+            sleep(MINUTE).await;
+            starts.push(broker.offsets("orders", 0).await.unwrap().start);
+            sleep(HOUR).await;
+            shut_down(broker).await;
+        }
+        assert_eq!(starts, expected);
+    }
 }
 
 #[tokio::test(start_paused = true)]

@@ -51,7 +51,7 @@ async fn empty_table() -> (Broker, Probe, Clock) {
 }
 
 /// Three records with the keys `first`, `b` and `c`. The last is from before 1970.
-fn rows(first: &'static str, [a, b, c]: [i64; 3], now: i64) -> [Row; 3] {
+fn rows(first: &'static str, [a, b, c]: [i64; 3], now: i64) -> [Row<'static>; 3] {
     [(a, now, first, Some("old")), (b, now, "b", Some("1")), (c, -2, "c", Some("2"))]
 }
 

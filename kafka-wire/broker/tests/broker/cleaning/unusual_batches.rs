@@ -13,10 +13,10 @@ const DAY: i64 = 86_400_000;
 const TABLE: (&str, i32) = ("table", 0);
 
 /// An offset, a timestamp, a key and a value.
-pub(super) type Row = (i64, i64, &'static str, Option<&'static str>);
+pub(super) type Row<'a> = (i64, i64, &'a str, Option<&'a str>);
 
 /// Encodes a batch without any checks. Timestamp deltas wrap around, as they do in Java.
-pub(super) fn encode(rows: &[Row], attributes: i16, writer: Writer) -> Vec<u8> {
+pub(super) fn encode(rows: &[Row<'_>], attributes: i16, writer: Writer) -> Vec<u8> {
     let base_timestamp = rows[0].1;
     let mut records = Vec::new();
     for (offset, timestamp, key, value) in rows {
@@ -104,7 +104,7 @@ pub(super) async fn overwrite(broker: &Broker, key: &'static str) {
 }
 
 /// Checks that the first batch has exactly these records, and returns its producer fields.
-pub(super) async fn expect_first_batch(broker: &Broker, expected: &[Row]) -> Writer {
+pub(super) async fn expect_first_batch(broker: &Broker, expected: &[Row<'_>]) -> Writer {
     let data = Client::of(&broker.server()).fetch(&fetch(TABLE, 0, true)).await;
     let batch = data.records.as_ref().unwrap().batches().next().unwrap().unwrap();
     let mut decompressor = Decompressor::default();
