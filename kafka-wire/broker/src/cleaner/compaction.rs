@@ -60,6 +60,10 @@ impl<'a> Pass<'a> {
         let now = log.storage.clock.wall();
         let decompressor = log.storage.limits.decompressor();
         let mut filter = RecordFilter::new(settings, next, now, &producers, decompressor);
+        // A test that compacts the active segment expects the result of a rolled segment.
+        if !log.storage.tuning.emulates_kafka {
+            filter.keep_last_batch(log.end_offset());
+        }
 
         let mut prefetched = read(log, next..end.offset).await;
         while !filter.is_full()

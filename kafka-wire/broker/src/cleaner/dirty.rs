@@ -64,10 +64,29 @@ impl DirtyRange {
     pub(super) fn is_due(&self, log: &PartitionLog) -> bool {
         let dirty = self.end().position - self.start.position;
         let total = self.end().position - log.state().start.position;
-        let deadline = log.storage.clock.wall().saturating_sub(self.settings.max_lag);
 
         dirty as f64 > total as f64 * self.settings.min_dirty_ratio && dirty > 0
-            || self.since.is_some_and(|since| since < deadline)
+            || self.since.is_some_and(|since| self.exceeds_max_lag(log, since))
+    }
+
+    /// Whether the segment after this range, which is usually the active segment, has waited longer
+    /// than `max.compaction.lag.ms`.
+    pub(super) fn is_next_overdue(&self, log: &PartitionLog) -> bool {
+        self.next.first_timestamp.is_some_and(|since| self.exceeds_max_lag(log, since))
+    }
+
+    pub(super) fn exceeds_max_lag(&self, log: &PartitionLog, since: Timestamp) -> bool {
+        since < log.storage.clock.wall().saturating_sub(self.settings.max_lag)
+    }
+
+    /// Returns the offset at which a forced compaction stops. The active segment is included, as if it
+    /// had rolled at the last stable offset.
+    pub(super) async fn forced_end(&self, log: &PartitionLog) -> Result<LogOffset, Error> {
+        let stable = log.state().last_stable_offset().min(self.next.end.offset);
+        if self.is_within_min_lag(log) || stable <= self.end().offset {
+            return Ok(self.end());
+        }
+        log.locate_offset(stable).await
     }
 
     /// Whether the next segment has records newer than `min.compaction.lag.ms`.
@@ -75,20 +94,6 @@ impl DirtyRange {
         let lag = self.settings.min_lag;
         lag > 0 && self.next.timestamp() > log.storage.clock.wall().saturating_sub(lag)
     }
-}
-
-/// Returns the offset at which a forced compaction stops. The active segment is included, as if it
-/// had rolled at the last stable offset.
-pub(super) async fn forced_compaction_end(
-    log: &Arc<PartitionLog>,
-    settings: &Compaction,
-) -> Result<LogOffset, Error> {
-    let dirty = DirtyRange::find(log, settings, None).await?;
-    let stable = log.state().last_stable_offset().min(dirty.next.end.offset);
-    if dirty.is_within_min_lag(log) || stable <= dirty.end().offset {
-        return Ok(dirty.end());
-    }
-    log.locate_offset(stable).await
 }
 
 /// Returns the offset to compact a journal (a coordinator's log) up to, or `None` if compaction is

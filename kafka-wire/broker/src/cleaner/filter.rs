@@ -30,6 +30,8 @@ pub(super) struct RecordFilter {
     /// This rewrite then keeps the batch, tracks its keys, and expires no more tombstones. A second
     /// rewrite removes the old values. A crash in between leaves the batch for the next pass to find.
     needs_second_rewrite: bool,
+    /// The end offset of a batch that must not become empty.
+    log_end: Option<i64>,
     now: Timestamp,
     /// The delete horizon for tombstones and markers that first become removable in this pass
     /// (KIP-534).
@@ -77,12 +79,19 @@ impl RecordFilter {
             max_keys: settings.max_keys(),
             dirty_start,
             needs_second_rewrite: false,
+            log_end: None,
             now,
             horizon: now.saturating_add(settings.delete_retention),
             last_batches,
             in_transaction: HashSet::new(),
             decompressor,
         }
+    }
+
+    /// Prevents the log's last batch from becoming empty. kafka-go repeats records if a partition ends
+    /// with an empty batch.
+    pub(super) fn keep_last_batch(&mut self, log_end: i64) {
+        self.log_end = Some(log_end);
     }
 
     pub(super) fn is_full(&self) -> bool {
@@ -130,6 +139,7 @@ impl RecordFilter {
                 continue;
             }
 
+            let is_log_end = self.log_end == Some(batch.last_offset() + 1);
             let is_committed = committed.reads(&batch, &mut self.decompressor)?;
             if batch.is_transactional() && !batch.is_control() {
                 self.in_transaction.insert(batch.producer_id());
@@ -141,6 +151,9 @@ impl RecordFilter {
             };
             if !kept.is_empty() {
                 filtered.keep(&kept);
+                continue;
+            } else if is_log_end {
+                filtered.keep(batch.as_bytes());
                 continue;
             }
 

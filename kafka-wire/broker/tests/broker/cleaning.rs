@@ -15,6 +15,7 @@ use crate::remote::{Remote, TRIP};
 use crate::support::*;
 
 mod irregular_offsets;
+mod max_lag;
 mod uncleanable;
 mod untimed;
 mod unusual_batches;
