@@ -7,5 +7,5 @@ mod shares;
 mod transactions;
 
 pub(crate) use groups::{GroupCoordinators, groups_of};
-pub(crate) use shares::{Shares, forget_deleted, share_settings, subscribe};
+pub(crate) use shares::{Shares, share_settings, subscribe};
 pub(crate) use transactions::{TransactionCoordinators, transactions_of};

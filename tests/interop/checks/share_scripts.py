@@ -96,7 +96,10 @@ class Play:
             partition.is_kept = reset == "earliest"
 
         if is_altered := self.random.random() < 0.3:
-            offsets = [{"TopicName": self.name, "Partitions": [{"PartitionIndex": 0, "StartOffset": 1}]}]
+            # Kafka would start an omitted partition at offset 0, whereas we apply the reset policy.
+            indexes = [it.index for it in self.partitions if not it.is_compacted]
+            starts = [{"PartitionIndex": index, "StartOffset": int(index == 0)} for index in indexes]
+            offsets = [{"TopicName": self.name, "Partitions": starts}]
             settled(lambda: self.ask("AlterShareGroupOffsets", 0, GroupId=self.name, Topics=offsets))
         self.join()
         self.lines.append(f"{len(self.partitions)} partitions, {reset}, altered: {is_altered}")

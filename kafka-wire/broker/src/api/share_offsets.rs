@@ -17,7 +17,7 @@ use super::{error_of, with_default_message};
 use crate::access::authorizer::Operation::{self, Delete, Describe, Read};
 use crate::access::authorizer::Target;
 use crate::broker::Broker;
-use crate::coordinators::forget_deleted;
+use crate::coordinators::subscribe;
 use crate::log::load_all;
 use crate::metadata::state::State;
 use crate::runtime::distinct::distinct;
@@ -182,7 +182,11 @@ async fn alter(
     groups.call(|groups, _| groups.create(group)).await??;
     let service = broker.0.shares.partitions.of(group).await?;
     let altered = service.call(|partitions, _| {
-        forget_deleted(partitions, &broker.state(), group);
+        // Register all partitions of these topics. Otherwise the others would count as added later,
+        // and start at offset 0, as they do in Kafka.
+        let topics = starts.keys().map(|&(topic, _)| topic);
+        let topics = topics.filter(|_| !broker.storage().tuning.emulates_kafka).collect();
+        subscribe(partitions, &broker.state(), group, topics);
         for (id, offset) in starts {
             match offset {
                 // A negative offset falls back to `share.auto.offset.reset`.

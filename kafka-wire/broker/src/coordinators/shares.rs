@@ -163,7 +163,7 @@ pub(crate) fn share_settings(state: &State, group: &str) -> ShareSettings {
     settings
 }
 
-/// Registers all current partitions of these topics with a group.
+/// Registers all current partitions of these topics with a group, and forgets its deleted topics.
 pub(crate) fn subscribe(
     partitions: &mut SharePartitions,
     state: &State,
@@ -179,8 +179,8 @@ pub(crate) fn subscribe(
     }
 }
 
-/// Removes a group's state for deleted topics. Call this whenever topics may be added to the group.
-pub(crate) fn forget_deleted(partitions: &mut SharePartitions, state: &State, group: &str) {
+/// Removes a group's state for deleted topics.
+fn forget_deleted(partitions: &mut SharePartitions, state: &State, group: &str) {
     partitions.delete(group, |(topic, index)| state.topics.partition_by_id(topic, index).is_err());
 }
 

@@ -313,6 +313,22 @@ async fn deletion_that_races_with_a_join_succeeds_or_keeps_the_offsets() {
     assert_eq!(outcomes, expected);
 }
 
+#[tokio::test(start_paused = true)]
+async fn setting_one_offset_leaves_the_other_partitions_to_the_reset_policy() {
+    for (policy, expected) in [("latest", 1), ("earliest", 2)] {
+        let remote = Remote::default();
+        let queue = Queue { broker: with_orders(remote.clone(), paused()).await, remote };
+        fill(&queue.broker, "orders", (2, 1), 10).await;
+        queue.set_policy(policy).await;
+        Client::of(&queue.broker.server()).send(&reset_offset(GROUP), 0).await;
+
+        let mut member = queue.member("a").await;
+        let mut deliveries = [member.fetch().await, member.fetch().await].concat();
+        deliveries.sort_unstable();
+        assert_eq!(deliveries, first_deliveries(expected, 0), "{policy}");
+    }
+}
+
 /// Locks expire on the broker's clock, so it must follow the paused one.
 fn paused() -> Config {
     Clock::new().config(1, 1 << 20)
