@@ -2,9 +2,8 @@
 
 use std::error::Error as _;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
-use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
-use std::{fmt, io, mem};
+use std::{fmt, io};
 
 use deadpool_postgres::ClientWrapper;
 use tokio::time::timeout;
@@ -39,9 +38,6 @@ struct Server {
     name: String,
     config: Config,
     attempts: &'static [SslMode],
-    /// The warning for the latest connection, if it fell back to plaintext. This is tracked so that
-    /// the warning is logged once instead of for every pooled connection.
-    last_warning: Mutex<Option<&'static str>>,
 }
 
 impl Servers {
@@ -129,7 +125,7 @@ impl Server {
                     (directory.display().to_string(), attempts)
                 }
             };
-            Self { name, config, attempts, last_warning: Mutex::default() }
+            Self { name, config, attempts }
         };
         Ok(hosts.into_iter().zip(ports).enumerate().map(server).collect())
     }
@@ -143,7 +139,6 @@ impl Server {
         for mode in self.attempts {
             match config.ssl_mode(*mode).connect(connector.clone()).await {
                 Ok((client, connection)) => {
-                    self.log_fallback(errors.first().filter(|_| *mode == SslMode::Disable));
                     let task = tokio::spawn(async {
                         if let Err(error) = connection.await {
                             tracing::warn!("PostgreSQL connection lost: {}", with_causes(&error));
@@ -156,35 +151,24 @@ impl Server {
         }
         let mut causes = Vec::from_iter(errors.iter().map(|error| with_causes(error)));
         causes.dedup();
-        Err(causes.join(", and then "))
-    }
-
-    /// Warns if a new connection is unencrypted because the first attempt failed with `error`.
-    fn log_fallback(&self, error: Option<&tokio_postgres::Error>) {
-        let warning = error.map(fallback_warning);
-        let mut last_warning = self.last_warning.lock().unwrap_or_else(PoisonError::into_inner);
-        let is_new = mem::replace(&mut *last_warning, warning) != warning;
-        if is_new && let Some((error, warning)) = error.zip(warning) {
-            tracing::warn!(
-                server = self.name,
-                cause = with_causes(error),
-                "{warning}. Set sslmode=require to forbid the fallback, or sslmode=disable to accept \
-                 plaintext"
-            );
-        }
+        let hint = errors.last().filter(|_| self.attempts == [SslMode::Prefer]).and_then(tls_hint);
+        Err(causes.join(", and then ") + hint.unwrap_or_default())
     }
 }
 
-/// Blames TLS only if rustls reported the error. Any server can drop a connection, with or without
-/// TLS.
-fn fallback_warning(error: &tokio_postgres::Error) -> &'static str {
+/// Explains the errors with `sslmode=prefer` after which `psql` would still connect.
+fn tls_hint(error: &tokio_postgres::Error) -> Option<&'static str> {
     let io_error = error.source().and_then(|source| source.downcast_ref::<io::Error>());
     if io_error.and_then(io::Error::get_ref).is_some_and(|inner| inner.is::<rustls::Error>()) {
-        "TLS connection to PostgreSQL failed; falling back to plaintext. For TLS, the server needs an \
-         X.509 version 3 certificate with CA:FALSE and an RSA, P-256, P-384 or Ed25519 key, signed by \
-         a CA in sslrootcert if that is set"
+        Some(
+            "; give the server an X.509 version 3 certificate with CA:FALSE and an RSA, P-256, P-384 \
+             or Ed25519 key, signed by a CA in sslrootcert if that is set, or set sslmode=disable to \
+             accept plaintext",
+        )
+    } else if error.as_db_error().is_some_and(|error| error.message().contains("pg_hba.conf")) {
+        Some("; if pg_hba.conf allows only hostnossl connections, set sslmode=disable")
     } else {
-        "first attempt to connect to PostgreSQL failed; falling back to plaintext"
+        None
     }
 }
 

@@ -52,7 +52,8 @@ impl Tls {
         let attempts: &[SslMode] = match mode {
             "disable" => &[Disable],
             "allow" => &[Disable, Require],
-            "prefer" => &[Prefer, Disable],
+            // Unlike libpq, never retry in plaintext: one dropped handshake would disable TLS.
+            "prefer" => &[Prefer],
             "require" | "verify-ca" | "verify-full" => &[Require],
             _ => {
                 let modes = "disable, allow, prefer, require, verify-ca or verify-full";

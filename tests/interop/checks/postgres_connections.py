@@ -85,11 +85,12 @@ def like_libpq(programs: pathlib.Path) -> str:
         verifies_certificates(clients)
         rejects_invalid_signer(clients)
         follows_ca_rotation(clients)
-        blames_tls_only_for_a_handshake_error(clients)
         for kind in ("hostssl", "hostnossl"):
             clients.serve("signed", kind)
-            for mode in MODES[:4]:
+            for mode in ("disable", "allow", "require"):
                 clients.compare(clients.url(f"sslmode={mode}"))
+            # With `hostnossl`, psql would fall back to plaintext.
+            clients.expect("tls" if kind == "hostssl" else "only hostnossl", clients.url("sslmode=prefer"))
     return f"{clients.compared} connections end as those of psql"
 
 
@@ -115,7 +116,9 @@ def verifies_certificates(clients: Clients) -> None:
     for mode in MODES:
         clients.compare(clients.url(f"sslmode={mode}"))
         clients.compare(clients.url(f"sslmode={mode}&sslrootcert=ca.crt", "127.0.0.1"))
-        clients.compare(clients.url(f"sslmode={mode}"), PGSSLROOTCERT="other.crt")
+        if mode != "prefer":
+            clients.compare(clients.url(f"sslmode={mode}"), PGSSLROOTCERT="other.crt")
+    clients.expect("set sslmode=disable to accept plaintext", clients.url(""), PGSSLROOTCERT="other.crt")
     pairs = f"host=localhost port = {clients.postgres.port} user=app sslmode='verify-full' sslrootcert=c\\a.crt"
     clients.expect("tls", f"{pairs} password='green tea'", PGPASSWORD="wrong", PGCHANNELBINDING="require")
     clients.expect("cannot read sslrootcert", clients.url("sslmode=require&sslrootcert=missing.crt"))
@@ -149,45 +152,31 @@ def rejects_invalid_signer(clients: Clients) -> None:
 
 
 def follows_ca_rotation(clients: Clients) -> None:
-    """The broker warns about plaintext while `sslrootcert` is outdated, and uses TLS once the file is updated."""
+    """The broker cannot connect while `sslrootcert` is missing, and reconnects once the file has the new certificate."""
     postgres, host = clients.postgres, Host(clients.postgres.folder)
     clients.serve("signed")
-    shell("mkdir .postgresql; cp other.crt .postgresql/root.crt", postgres.folder)
+    shell("mkdir .postgresql; cp ca.crt .postgresql/root.crt", postgres.folder)
     url = clients.url("application_name=rotation")
     command = [clients.program, f"--url={url}", f"--listen={host.address}", "--lease-ms=1000"]
 
-    # Both waits disconnect repeatedly. A disconnect misses a connection that has read the file but is in its handshake.
-    def reconnects_with_tls() -> bool:
-        postgres.query("postgres", f"{DISCONNECT} AND NOT ssl")
-        return "t" in postgres.query("postgres", HAS_TLS.format("rotation"))
-
+    # The wait disconnects repeatedly. A disconnect misses a connection that has read the file but is in its handshake.
     def disconnect_and_read_log() -> str:
         postgres.query("postgres", DISCONNECT)
         return host.output.read_text()
 
     with host.running(command, clients.variables({})):
         host.becomes("serving")
-        shell("cp ca.crt next.crt; mv next.crt .postgresql/root.crt", postgres.folder)
-        check(settled(reconnects_with_tls, bool), "new connections do not use the updated sslrootcert")
-        warning = settled(host.output.read_text, lambda log: "falling back to plaintext" in log)
-        check("falling back to plaintext" in warning and "no valid chain" in warning, "the fallback was not logged")
-        check("TLS connection to PostgreSQL failed" in warning, "a handshake error is not reported as one")
-
-        shell("rm -r .postgresql", postgres.folder)
+        shell("rm .postgresql/root.crt", postgres.folder)
         # The broker logs one store error per minute, and the first can be a statement that the disconnect interrupted.
         log = settled(disconnect_and_read_log, lambda log: "cannot read sslrootcert" in log, 120)
         check("cannot read sslrootcert" in log, "losing the root certificate disabled verification")
+        host.becomes("cut-off")
 
-
-def blames_tls_only_for_a_handshake_error(clients: Clients) -> None:
-    """The server completes the handshake, and then rejects the role unless it connects in plaintext."""
-    clients.serve("signed", "hostnossl")
-    host = Host(clients.postgres.folder)
-    command = [clients.program, f"--url={clients.url('')}", f"--listen={host.address}", "--lease-ms=0"]
-    with host.running(command, clients.variables({})):
-        log = settled(host.output.read_text, lambda log: "falling back to plaintext" in log)
-    check("falling back to plaintext" in log and "pg_hba.conf" in log, f"no fallback with its cause: {log}")
-    check("TLS connection" not in log and "certificate" not in log, f"TLS is blamed: {log}")
+        clients.serve("own")
+        shell("cp own.crt next.crt; mv next.crt .postgresql/root.crt", postgres.folder)
+        host.becomes("serving")
+        check(postgres.query("postgres", HAS_TLS.format("rotation")) == ["t"], "the new connections do not use TLS")
+    shell("rm -r .postgresql", postgres.folder)
 
 
 def only_the_primary(programs: pathlib.Path) -> str:
