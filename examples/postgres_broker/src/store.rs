@@ -12,6 +12,13 @@ use crate::Database;
 use crate::appends::{Append, Appends};
 use crate::damage::{corruption, read_alone, remove_healthy_blocks};
 
+/// The number of blocks that a trim deletes per statement. The log's writes wait for the trim, so
+/// one statement should suffice. The broker trims up to about 4,096 blocks or 16 MiB at a time.
+const TRIM_BATCH: i64 = 8192;
+/// The number of blocks per statement when a log is deleted. It is small, because nothing else limits
+/// the bytes that the statement must free before it times out.
+const DELETE_BATCH: i64 = 256;
+
 /// A store that keeps all of a broker's logs in one PostgreSQL database.
 #[derive(Debug, Clone)]
 pub struct PostgresStore {
@@ -45,16 +52,24 @@ impl PostgresStore {
         }
     }
 
-    /// Deletes the blocks that end at or before `offset`. Each batch commits separately, so a
-    /// cancelled call keeps its progress.
-    async fn remove_blocks(&self, id: i64, offset: i64) -> Result<(), StoreError> {
-        let sql = "DELETE FROM kafka.blocks WHERE log = $1 AND end_offset IN (
-            SELECT end_offset FROM kafka.blocks WHERE log = $1 AND end_offset <= $2
-            ORDER BY end_offset LIMIT 256
-        ) RETURNING 1";
+    /// Deletes the blocks that end at or before `offset`, `batch` at a time. Each batch commits
+    /// separately, so a cancelled call keeps its progress.
+    async fn remove_blocks(&self, id: i64, offset: i64, batch: i64) -> Result<(), StoreError> {
+        // Return at most one row, because a long response could block on a frozen broker with locks held.
+        let sql = format!(
+            "WITH removed AS (
+                DELETE FROM kafka.blocks WHERE log = $1 AND end_offset <= (
+                    SELECT max(end_offset) FROM (
+                        SELECT end_offset FROM kafka.blocks WHERE log = $1 AND end_offset <= $2
+                        ORDER BY end_offset LIMIT {batch}
+                    ) AS batch
+                ) RETURNING 1
+            )
+            SELECT FROM removed HAVING count(*) = {batch}"
+        );
         loop {
-            match self.database.query(sql, &[&id, &offset]).await {
-                Ok(removed) if !removed.is_empty() => {}
+            match self.database.query(&sql, &[&id, &offset]).await {
+                Ok(full) if !full.is_empty() => {}
                 Err(error) if corruption(&error).is_some() => {
                     return remove_healthy_blocks(&self.without_scans, id, offset).await;
                 }
@@ -105,7 +120,7 @@ impl Store for PostgresStore {
         let sql = "SELECT id FROM kafka.logs WHERE name = $1";
         for row in self.database.query(sql, &[&name.as_str()]).await? {
             let id: i64 = row.get(0);
-            self.remove_blocks(id, i64::MAX).await?;
+            self.remove_blocks(id, i64::MAX, DELETE_BATCH).await?;
             let sql = "DELETE FROM kafka.logs WHERE id = $1";
             match self.query_around_corruption(sql, &[&id]).await {
                 // Corrupt blocks still reference the row, so give it a name that no log can have.
@@ -195,7 +210,7 @@ impl Log for PostgresLog {
     }
 
     async fn trim(&self, offset: i64) -> Result<(), StoreError> {
-        self.store.remove_blocks(self.id, offset).await
+        self.store.remove_blocks(self.id, offset, TRIM_BATCH).await
     }
 
     async fn replace(&self, blocks: &[Block]) -> Result<(), StoreError> {

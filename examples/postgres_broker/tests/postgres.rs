@@ -189,6 +189,25 @@ async fn store_opens_on_a_server_that_hides_its_timeline() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL"]
+async fn trim_takes_one_statement_per_8192_blocks() {
+    let (url, client) = create("trimmed", "").await;
+    let log = open(&store(&url).await, "log").await;
+    log.append(&Vec::from_iter((0..13_000).map(|offset| block(offset, 1)))).await.unwrap();
+    let sql = "CREATE SEQUENCE statements;
+        CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql
+            AS 'BEGIN PERFORM nextval(''statements''); RETURN NULL; END';
+        CREATE TRIGGER note AFTER DELETE ON kafka.blocks EXECUTE FUNCTION note()";
+    client.batch_execute(sql).await.unwrap();
+
+    for (offset, statements) in [(4096, 1), (12_999, 3)] {
+        log.trim(offset).await.unwrap();
+        assert_eq!(log.offsets().await.unwrap(), offset..13_000);
+        assert_eq!(number(&client, "SELECT last_value FROM statements").await, statements);
+    }
+}
+
+#[tokio::test]
+#[ignore = "needs PostgreSQL"]
 async fn documented_query_skips_json_containing_nul() {
     let (url, client) = create("nul", "").await;
     store(&url).await;
