@@ -26,16 +26,17 @@ pub struct Args {
     /// The address to advertise to clients, if it differs from the listen address.
     #[arg(long, value_name = "HOST:PORT")]
     pub(crate) advertise: Option<String>,
-    /// Create this user if it does not exist, with both SCRAM-SHA-256 and SCRAM-SHA-512
-    /// credentials. The password stays valid until you change both: run
-    /// `kafka-configs.sh ... --alter --user NAME --add-config 'SCRAM-SHA-256=[password=NEW]'`, then
-    /// the same for SCRAM-SHA-512. A deleted user is recreated at the next startup or failover, so
-    /// restart without this flag and --first-password-file before you delete the user.
+    /// Create this user, with SCRAM-SHA-256 and SCRAM-SHA-512 credentials, if the store has never
+    /// had a user.
     #[arg(long, value_name = "NAME", requires = "first_password_file")]
     pub(crate) first_user: Option<String>,
     /// The file that contains the password for --first-user.
     #[arg(long, value_name = "FILE", requires = "first_user")]
     pub(crate) first_password_file: Option<PathBuf>,
+    /// Recover from a lockout: set the password of --first-user from its file, and create the user
+    /// if it does not exist. Use this for one startup only.
+    #[arg(long, requires = "first_user")]
+    pub(crate) reset_first_user: bool,
     /// Serve /metrics, /health and /ready on this address.
     #[arg(long, value_name = "HOST:PORT")]
     pub(crate) http: Option<String>,

@@ -1,5 +1,7 @@
 //! Creates the bootstrap user from `--first-user`, who can then create other users.
 
+use std::cell::Cell;
+
 use examples_support::settings::{Listener, read_password};
 use kafka_broker::kafka_wire::sasl::{Credentials, ScramHash};
 use kafka_broker::{Broker, Error};
@@ -10,6 +12,8 @@ use crate::args::Args;
 pub(crate) struct FirstUser {
     name: String,
     password: String,
+    /// Whether `--reset-first-user` was given and has not been applied yet.
+    resets: Cell<bool>,
 }
 
 impl FirstUser {
@@ -28,24 +32,31 @@ impl FirstUser {
         }
         let password =
             read_password(file).map_err(|error| format!("--first-password-file: {error}"))?;
-        Ok(Some(Self { name: name.clone(), password }))
+        Ok(Some(Self { name: name.clone(), password, resets: args.reset_first_user.into() }))
     }
 
-    /// Creates the user if needed. An existing user keeps its password, which an operator may have
-    /// changed. A deleted user is recreated, so that an operator who is locked out can regain access.
+    /// Creates the user in a store that has never had users. With `--reset-first-user`, sets its
+    /// password in any store, but not again after a failover.
     pub(crate) async fn create(&self, broker: &Broker) -> Result<(), Error> {
-        let hashes = [ScramHash::Sha256, ScramHash::Sha512];
-        if hashes.into_iter().any(|hash| broker.scram(&self.name, hash).is_some()) {
+        let user = &self.name;
+        if self.resets.get() {
+            broker.set_user(user, &self.password).await?;
+            self.resets.set(false);
+            warn!(
+                user,
+                "--reset-first-user has set the user's password; remove the flag, or the next \
+                 startup will set it again"
+            );
             return Ok(());
         }
-        let had_users = broker.has_users();
-        broker.set_user(&self.name, &self.password).await?;
-        if had_users {
+
+        broker.create_first_user(user, &self.password).await?;
+        let hashes = [ScramHash::Sha256, ScramHash::Sha512];
+        if hashes.into_iter().all(|hash| broker.scram(user, hash).is_none()) {
             warn!(
-                user = self.name,
-                "--first-user created a user in a store that already has users; if you deleted \
-                 this user on purpose, restart without --first-user and --first-password-file, \
-                 then delete it again"
+                user,
+                "--first-user did not create the user, because the store has had users before; \
+                 remove the flag, or add --reset-first-user for one startup"
             );
         }
         Ok(())
@@ -60,16 +71,27 @@ mod tests {
     use crate::tests::logs::{capture_logs, logged};
 
     #[tokio::test(start_paused = true)]
-    async fn warns_only_when_it_adds_a_user_to_existing_users() -> Result<(), Error> {
-        let broker = Broker::open(MemoryStore::new(), Config::new("localhost:9092")).await?;
-        for (name, expected) in [("ada", 0), ("ada", 0), ("bob", 1), ("bob", 0)] {
+    async fn adds_a_user_to_existing_users_only_with_the_reset_flag() -> Result<(), Error> {
+        let store = MemoryStore::new();
+        for (name, resets, exists, warning) in [
+            ("ada", false, true, None),
+            ("bob", false, false, Some("--first-user did not create")),
+            ("bob", true, true, Some("--reset-first-user has set")),
+        ] {
+            let broker = Broker::open(store.clone(), Config::new("localhost:9092")).await?;
+            let user =
+                FirstUser { name: name.into(), password: "secret".into(), resets: resets.into() };
             capture_logs();
-            FirstUser { name: name.into(), password: "secret".into() }.create(&broker).await?;
-            assert!(broker.scram(name, ScramHash::Sha256).is_some());
+            user.create(&broker).await?;
+            let warnings = logged("WARN").concat();
+            assert!(warning.map_or(warnings.is_empty(), |it| warnings.contains(it)), "{warnings}");
+            assert!(!warnings.contains("secret"));
 
-            let warnings = logged("WARN --first-user");
-            assert_eq!(warnings.len(), expected, "{name}");
-            assert!(warnings.iter().all(|it| it.contains(name) && !it.contains("secret")));
+            let salt = || broker.scram(name, ScramHash::Sha256).map(|it| it.salt.expose().to_vec());
+            let created = salt();
+            assert_eq!(created.is_some(), exists, "{name}");
+            user.create(&broker).await?;
+            assert_eq!(salt(), created, "a failover must not set the password again");
         }
         Ok(())
     }

@@ -7,18 +7,19 @@ use std::sync::Arc;
 
 use kafka_wire::ErrorCode;
 use kafka_wire::records::{RecordBatchBuilder, RecordHeader};
-use kafka_wire::sasl::{ScramCredential, ScramHash};
+use kafka_wire::sasl::ScramCredential;
 use kafka_wire::server::Refused;
 
+use crate::access::users::HASHES;
 use crate::broker::Broker;
 use crate::configs::{ConfigOverrides, Resource};
 use crate::error::Error;
-use crate::limits::check_capacity;
 use crate::log::batches::encode_error;
 use crate::log::{Job, PartitionLog, ReadRequest};
 use crate::metadata::draft::ReplicaPlacement;
 use crate::metadata::info::TopicInfo;
 use crate::metadata::topics::is_internal;
+use crate::metadata::users::Pair;
 use crate::record::Record;
 
 /// The maximum size of one log read, in bytes.
@@ -100,25 +101,34 @@ impl Broker {
     /// password. Only salted hashes are stored. Deriving them blocks the calling thread for several
     /// milliseconds.
     ///
+    /// If a client later sets one of the two credentials, the broker deletes the other, so that the
+    /// old password stops working.
+    ///
     /// # Errors
     /// Fails if the name or the password is empty, the name is longer than 1,000 bytes, the limit
     /// of 10,000 users is reached, or the store fails.
     pub async fn set_user(&self, name: &str, password: &str) -> Result<(), Error> {
-        if name.is_empty() || password.is_empty() {
-            let text = "the username and the password must not be empty";
-            return Err(Refused::new(ErrorCode::UNACCEPTABLE_CREDENTIAL, text).into());
-        }
-        let credentials = [ScramHash::Sha256, ScramHash::Sha512]
-            .map(|hash| (hash, ScramCredential::new(hash, password)));
+        let pair = derive_credentials(name, password)?;
+        let stored = self.0.metadata.change(|draft| draft.set_password(name, pair));
+        Ok(self.under_lease(stored).await??)
+    }
+
+    /// Creates a user as [`set_user`](Self::set_user) does, but only in a store that had never had
+    /// a user when this broker opened it. Call this at every startup: it neither undoes a password
+    /// change nor recreates a deleted user. To recover from a lockout, call `set_user`.
+    ///
+    /// # Errors
+    /// Same as `set_user`.
+    pub async fn create_first_user(&self, name: &str, password: &str) -> Result<(), Error> {
+        let pair = derive_credentials(name, password)?;
         let stored = self.0.metadata.change(|draft| {
-            let users = &draft.users.scram;
-            check_capacity(users.len() - usize::from(users.contains_key(name)), [name])?;
-            credentials
-                .into_iter()
-                .for_each(|(hash, credential)| draft.set_scram(name, hash, credential));
-            Ok(())
+            if draft.users.is_bootstrapped || draft.users.scram.contains_key(name) {
+                draft.migrate_first_user(name, password);
+                return Ok(());
+            }
+            draft.set_password(name, pair)
         });
-        self.under_lease(stored).await?
+        Ok(self.under_lease(stored).await??)
     }
 
     /// Appends records as one batch, and returns its base offset once it is durable.
@@ -261,6 +271,14 @@ impl Broker {
     fn log(&self, topic: &str, partition: i32) -> Result<Arc<PartitionLog>, ErrorCode> {
         self.state().log(topic, partition).cloned()
     }
+}
+
+fn derive_credentials(name: &str, password: &str) -> Result<Pair, Refused> {
+    if name.is_empty() || password.is_empty() {
+        let text = "the username and the password must not be empty";
+        return Err(Refused::new(ErrorCode::UNACCEPTABLE_CREDENTIAL, text));
+    }
+    Ok(HASHES.map(|hash| (hash, ScramCredential::new(hash, password))))
 }
 
 async fn read(

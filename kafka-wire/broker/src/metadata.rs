@@ -40,6 +40,7 @@ pub(crate) mod producer_ids;
 pub(crate) mod records;
 pub(crate) mod state;
 pub(crate) mod topics;
+pub(crate) mod users;
 
 /// The maximum number of deleted topics cleaned up together. Their logs are removed concurrently,
 /// and a single metadata change then records the removal.
@@ -103,8 +104,16 @@ impl Metadata {
     /// `empty`. After a failure, this can be called again.
     pub(crate) async fn load(&self, empty: State) -> Result<(), Error> {
         *self.visible.write() = empty;
-        let end = self.journal.load(|batch| self.publish(batch)).await?;
+        let replay = |batch: &RecordBatch<'_>| {
+            self.publish(batch)?;
+            users::infer_origins(&mut self.visible.write().users, batch);
+            Ok(())
+        };
+        let end = self.journal.load(replay).await?;
         *self.published.lock() = end.offset;
+
+        let users = &mut self.visible.write().users;
+        users.is_bootstrapped |= !users.scram.is_empty();
         Ok(())
     }
 

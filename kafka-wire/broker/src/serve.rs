@@ -154,6 +154,6 @@ impl Credentials for Broker {
     }
 
     fn scram(&self, user: &str, hash: ScramHash) -> Option<ScramCredential> {
-        self.state().users.scram.get(user)?.get(&hash.number()).cloned()
+        self.state().users.credential(user, hash).cloned()
     }
 }

@@ -1,6 +1,5 @@
 //! DescribeUserScramCredentials and AlterUserScramCredentials.
 
-use kafka_wire::messages::RemoveUserScramCredentialRecord;
 use kafka_wire::messages::{alter_user_scram_credentials::*, describe_user_scram_credentials::*};
 use kafka_wire::sasl::{ScramCredential, ScramHash};
 use kafka_wire::server::{Context, Refused};
@@ -8,9 +7,7 @@ use kafka_wire::{ErrorCode, KafkaString};
 
 use super::error_of;
 use crate::access::authorizer::{Operation, Target};
-use crate::limits::check_capacity;
 use crate::metadata::draft::Draft;
-use crate::metadata::records::Change;
 use crate::metadata::state::State;
 use crate::runtime::distinct::{distinct, repeated};
 
@@ -97,15 +94,9 @@ fn change(
         return Err(unacceptable("the username must not be empty"));
     }
     let hash = ScramHash::from_number(mechanism).ok_or(ErrorCode::UNSUPPORTED_SASL_MECHANISM)?;
-    let users = &state.users.scram;
     let Some(new) = upsertion else {
-        users
-            .get(name)
-            .and_then(|credentials| credentials.get(&mechanism))
-            .ok_or_else(not_found)?;
-        let removed =
-            RemoveUserScramCredentialRecord { name: name.into(), mechanism, ..Default::default() };
-        state.write(Change::RemoveScram(removed));
+        state.users.credential(name, hash).ok_or_else(not_found)?;
+        state.remove_scram(name, hash);
         return Ok(());
     };
 
@@ -114,15 +105,13 @@ fn change(
             "expected 4096 to 16384 iterations, and a salt of at most 1000 bytes",
         ));
     }
-    check_capacity(users.len() - usize::from(users.contains_key(name)), [name])?;
     let credential = ScramCredential::from_salted_password(
         hash,
         new.salted_password.expose(),
         new.salt.expose(),
         new.iterations.cast_unsigned(),
     );
-    state.set_scram(name, hash, credential);
-    Ok(())
+    state.set_scram(name, hash, credential)
 }
 
 fn duplicate_user() -> Refused {

@@ -15,7 +15,7 @@ use kafka_wire::server::Context;
 use tracing::{Level, enabled, info};
 use uuid::Uuid;
 
-use super::records::Change;
+use super::records::{Change, NO_USER};
 use super::state::State;
 use crate::access::acls::{ALLOW, Acl, PREFIXED, principal};
 use crate::configs::Resource;
@@ -146,7 +146,7 @@ fn announce_one(
             let mechanism = scram(record.mechanism);
             changed!(author, "set a password", user = truncated(&record.name), mechanism);
         }
-        Change::RemoveScram(record) => {
+        Change::RemoveScram(record) if record.name != NO_USER => {
             let mechanism = scram(record.mechanism);
             changed!(author, "deleted a password", user = truncated(&record.name), mechanism);
         }

@@ -4,12 +4,9 @@ use std::ops::{Deref, Range};
 
 use kafka_coordinator::Record;
 use kafka_coordinator::transactions::OFFSETS_TOPIC;
-use kafka_wire::messages::{
-    ConfigRecord, PartitionRecord, RemoveTopicRecord, TopicRecord, UserScramCredentialRecord,
-};
-use kafka_wire::sasl::{ScramCredential, ScramHash};
+use kafka_wire::ErrorCode;
+use kafka_wire::messages::{ConfigRecord, PartitionRecord, RemoveTopicRecord, TopicRecord};
 use kafka_wire::server::Refused;
-use kafka_wire::{ErrorCode, KafkaString};
 use uuid::Uuid;
 
 use crate::configs::{ConfigOverrides, Resource};
@@ -336,17 +333,5 @@ impl<'a> Draft<'a> {
                 ..Default::default()
             }));
         }
-    }
-
-    pub(crate) fn set_scram(&mut self, name: &str, hash: ScramHash, credential: ScramCredential) {
-        self.write(Change::Scram(UserScramCredentialRecord {
-            name: KafkaString::from(name),
-            mechanism: hash.number(),
-            salt: credential.salt,
-            stored_key: credential.stored_key,
-            server_key: credential.server_key,
-            iterations: credential.iterations.cast_signed(),
-            ..Default::default()
-        }));
     }
 }

@@ -133,6 +133,7 @@ impl Metadata {
                 FIRST_PRODUCER_ID + time * IDS_PER_RESERVATION
             };
             let producer_ids = reserve_producer_ids(draft, by_time);
+            draft.migrate_users();
             Ok(Claim { producer_ids, earlier_lease: duration(last.lease_ms) })
         });
         claim.await?

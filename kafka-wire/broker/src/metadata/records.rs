@@ -148,6 +148,10 @@ pub(crate) enum Key<'a> {
 const FORMAT: i16 = 1;
 const REMOVED: u8 = 6;
 
+/// An invalid username. The removal of its credential gets no tombstone, so that record stays in
+/// snapshots and shows that the store has had users. Older releases replay it as a no-op.
+pub(crate) const NO_USER: &str = "";
+
 impl Change {
     /// Encodes the record, followed by a tombstone if it permanently removes something.
     pub(crate) fn encode(&self, records: &mut Vec<Record>) -> Result<(), Error> {
@@ -173,7 +177,9 @@ impl Change {
             Self::Acl(acl) => (Key::Acl(acl.id), false),
             Self::RemoveAcl(acl) => (Key::Acl(acl.id), true),
             Self::Scram(user) => (Key::Scram(&user.name, user.mechanism), false),
-            Self::RemoveScram(user) => (Key::Scram(&user.name, user.mechanism), true),
+            Self::RemoveScram(user) => {
+                (Key::Scram(&user.name, user.mechanism), user.name != NO_USER)
+            }
             Self::Quota(quota) => (Key::Quota(quota), quota.remove),
         };
 

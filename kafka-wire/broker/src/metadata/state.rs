@@ -159,10 +159,7 @@ impl State {
 
             Change::Acl(acl) => self.permissions.acls.insert(acl),
             Change::RemoveAcl(acl) => self.permissions.acls.remove(acl.id),
-            Change::Scram(user) => {
-                let credentials = self.users.scram.entry(user.name.as_str().into()).or_default();
-                credentials.insert(user.mechanism, user.into());
-            }
+            Change::Scram(user) => self.users.put_scram(user),
             Change::RemoveScram(user) => self.users.remove_scram(&user.name, user.mechanism),
             Change::Quota(quota) => self.apply_quota(quota),
         }

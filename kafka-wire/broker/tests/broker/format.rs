@@ -229,7 +229,7 @@ async fn share_fetch(
     offsets.collect()
 }
 
-async fn dump(probe: &Probe, path: &str) {
+pub(crate) async fn dump(probe: &Probe, path: &str) {
     let (mut blocks, names) = (Vec::new(), probe.dials().names.clone());
     for name in names {
         let log = probe.store.open(&name, 1 << 62).await.unwrap();
@@ -249,7 +249,7 @@ async fn dump(probe: &Probe, path: &str) {
     std::fs::write(path, Dump { blocks }.to_bytes(0).unwrap()).unwrap();
 }
 
-async fn fixture(path: &str) -> MemoryStore {
+pub(crate) async fn fixture(path: &str) -> MemoryStore {
     let store = MemoryStore::new();
     for Dumped { log, start, end, bytes } in
         Dump::from_slice(&std::fs::read(path).unwrap(), 0).unwrap().blocks

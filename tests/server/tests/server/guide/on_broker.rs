@@ -89,8 +89,13 @@ async fn stored_user_authenticates_with_scram() {
 #[tokio::test]
 async fn sasl_recipe_restores_neither_an_old_password_nor_a_deleted_admin() {
     for stored_user in ["admin", "operator"] {
-        let (broker, listener, stream) = start().await;
-        broker.set_user(stored_user, "changed").await.unwrap();
+        let store = MemoryStore::new();
+        let config = Config::new("localhost:9092").with_lease(std::time::Duration::ZERO);
+        let earlier = Broker::open(store.clone(), config.clone()).await.unwrap();
+        earlier.set_user(stored_user, "changed").await.unwrap();
+
+        let broker = Broker::open(store, config).await.unwrap();
+        let (_, listener, stream) = start().await;
         let second = TcpStream::connect(listener.local_addr().unwrap()).await.unwrap();
         tokio::spawn(sasl::serve(broker, listener, pending(), "secret"));
 

@@ -8,10 +8,7 @@ pub async fn serve(
     shutdown: impl Future<Output = ()>,
     admin_password: &str,
 ) -> Result<(), Error> {
-    // Without this check, a restart would undo a password change.
-    if !broker.has_users() {
-        broker.set_user("admin", admin_password).await?;
-    }
+    broker.create_first_user("admin", admin_password).await?;
     let server = broker.server().with_sasl(Passwords::new(broker.clone()));
     broker.run(server.serve(listener, shutdown)).await
 }
