@@ -138,6 +138,10 @@ impl Credentials for Users {
     fn scram(&self, user: &str, hash: ScramHash) -> Option<ScramCredential> {
         self.broker.scram(user, hash)
     }
+
+    fn decoy_secret(&self) -> SecretBytes {
+        self.broker.decoy_secret()
+    }
 }
 
 fn unsupported(name: &str, declared: &CustomMechanisms) -> String {

@@ -156,4 +156,8 @@ impl Credentials for Broker {
     fn scram(&self, user: &str, hash: ScramHash) -> Option<ScramCredential> {
         self.state().users.credential(user, hash).cloned()
     }
+
+    fn decoy_secret(&self) -> SecretBytes {
+        self.state().start.decoy_secret.clone()
+    }
 }

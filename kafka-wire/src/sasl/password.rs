@@ -4,6 +4,7 @@
 //! binding.
 
 mod credentials;
+mod empty;
 mod hash;
 mod login;
 mod passwords;

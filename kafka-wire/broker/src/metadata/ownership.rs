@@ -113,6 +113,10 @@ impl Metadata {
                 0 => (cluster_id.is_some(), cluster_id.unwrap_or_else(new_id).into()),
                 _ => (last.is_named, last.cluster_id),
             };
+            let decoy_secret = match last.decoy_secret.is_empty() {
+                true => self.storage.clock.new_id().as_bytes().to_vec().into(),
+                false => last.decoy_secret,
+            };
 
             draft.write(Change::Start(StartRecord {
                 epoch,
@@ -120,6 +124,7 @@ impl Metadata {
                 append_times_since,
                 cluster_id,
                 is_named,
+                decoy_secret,
                 leader_epoch: if is_new { 0 } else { next_leader_epoch(draft, time) },
                 // If this process exits while waiting out the previous lease, the next one must
                 // wait just as long.

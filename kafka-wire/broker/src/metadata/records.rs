@@ -7,7 +7,7 @@ use bytes::{BufMut, Bytes};
 use kafka_coordinator::Record;
 use kafka_wire::logs::LogRecords;
 use kafka_wire::messages::*;
-use kafka_wire::{KafkaMessage, KafkaString};
+use kafka_wire::{KafkaMessage, KafkaString, SecretBytes};
 use uuid::Uuid;
 
 use crate::error::Error;
@@ -63,12 +63,15 @@ pub(crate) struct StartRecord {
     #[kafka(versions = "1+", tagged = 0)]
     pub(crate) is_named: bool,
     /// The [identity](crate::Store::identity) of the store at this startup; empty if unknown.
-    /// Release 0.1.15 ignores this field and the next, and does not preserve them.
+    /// Release 0.1.15 ignores this field and the later ones, and does not preserve them.
     #[kafka(versions = "1+", tagged = 1)]
     pub(crate) store_identity: KafkaString,
     /// Whether the store was restored, and its transactional producers are not all fenced yet.
     #[kafka(versions = "1+", tagged = 2)]
     pub(crate) is_restored: bool,
+    /// The secret for the SCRAM salts of unknown users.
+    #[kafka(versions = "1+", tagged = 4)]
+    pub(crate) decoy_secret: SecretBytes,
 }
 
 /// Sets a partition's log start offset.

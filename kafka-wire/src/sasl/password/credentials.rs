@@ -18,6 +18,14 @@ pub trait Credentials: Send + Sync + 'static {
 
     /// The user's SCRAM credential for `hash`; `None` if the user cannot authenticate with it.
     fn scram(&self, user: &str, hash: ScramHash) -> Option<ScramCredential>;
+
+    /// The secret from which the SCRAM salts of unknown users are derived, so that a client cannot
+    /// tell which users exist. [`Passwords::new`](super::Passwords::new) calls this once.
+    ///
+    /// Generate at least 16 random bytes, and store them with the SCRAM credentials. The secret must
+    /// be the same wherever the users' salts are: after a restart, and on every node. Without SCRAM
+    /// users, it can be empty, which rejects every SCRAM authentication.
+    fn decoy_secret(&self) -> SecretBytes;
 }
 
 impl<C: Credentials + ?Sized> Credentials for Arc<C> {
@@ -27,6 +35,10 @@ impl<C: Credentials + ?Sized> Credentials for Arc<C> {
 
     fn scram(&self, user: &str, hash: ScramHash) -> Option<ScramCredential> {
         (**self).scram(user, hash)
+    }
+
+    fn decoy_secret(&self) -> SecretBytes {
+        (**self).decoy_secret()
     }
 }
 
@@ -49,7 +61,7 @@ impl ScramCredential {
     pub const DEFAULT_ITERATIONS: u32 = 4096;
 
     /// Derives the credential of a password, with a random salt and the default iterations.
-    /// An empty password is accepted, and a client can authenticate with it.
+    /// [`Passwords`](super::Passwords) never authenticates a client with an empty password.
     ///
     /// # Panics
     /// If the operating system's random number generator fails.
@@ -90,8 +102,12 @@ impl From<&UserScramCredentialRecord> for ScramCredential {
 }
 
 /// A fixed, in-memory set of users. Each can authenticate with every mechanism.
-#[derive(Debug, Clone, Default)]
-pub struct Users(BTreeMap<String, User>);
+#[derive(Debug, Clone)]
+pub struct Users {
+    by_name: BTreeMap<String, User>,
+    /// As random as the users' salts, and shared by the same clones.
+    decoy_secret: SecretBytes,
+}
 
 #[derive(Debug, Clone)]
 struct User {
@@ -102,16 +118,16 @@ struct User {
 
 impl Users {
     /// Creates an empty set of users.
+    ///
+    /// # Panics
+    /// If the operating system's random number generator fails.
     #[must_use]
     pub fn new() -> Self {
-        Self::default()
+        Self { by_name: BTreeMap::new(), decoy_secret: random_text().into_bytes().into() }
     }
 
     /// Adds a user, or replaces a user's password. This derives the keys for SCRAM, which is slow
-    /// on purpose.
-    ///
-    /// An empty password does not disable the user: PLAIN rejects it, but SCRAM accepts it. Check
-    /// for an empty password first, for example if it comes from an environment variable.
+    /// on purpose. A user with an empty password cannot authenticate.
     ///
     /// # Panics
     /// If the operating system's random number generator fails.
@@ -122,20 +138,30 @@ impl Users {
             sha256: ScramCredential::new(ScramHash::Sha256, password),
             sha512: ScramCredential::new(ScramHash::Sha512, password),
         };
-        self.0.insert(user.into(), credentials);
+        self.by_name.insert(user.into(), credentials);
         self
+    }
+}
+
+impl Default for Users {
+    fn default() -> Self {
+        Self::new()
     }
 }
 
 impl Credentials for Users {
     fn password(&self, user: &str) -> Option<SecretBytes> {
-        self.0.get(user).map(|user| user.password.clone())
+        self.by_name.get(user).map(|user| user.password.clone())
     }
 
     fn scram(&self, user: &str, hash: ScramHash) -> Option<ScramCredential> {
-        self.0.get(user).map(|user| match hash {
+        self.by_name.get(user).map(|user| match hash {
             ScramHash::Sha256 => user.sha256.clone(),
             ScramHash::Sha512 => user.sha512.clone(),
         })
+    }
+
+    fn decoy_secret(&self) -> SecretBytes {
+        self.decoy_secret.clone()
     }
 }

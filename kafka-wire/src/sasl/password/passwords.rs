@@ -4,7 +4,8 @@ use std::sync::Arc;
 use std::time::Duration;
 use std::{fmt, mem};
 
-use super::hash::{random_text, text_of};
+use super::empty::EmptyPasswords;
+use super::hash::text_of;
 use super::scram::{Challenged, ClientFirst};
 use super::{Credentials, PasswordMechanism, ScramCredential, ScramHash, plain};
 use crate::codec::KafkaString;
@@ -25,8 +26,11 @@ use crate::sasl::{Mechanisms, Rejected, ServerMechanism, ServerStep};
 ///
 /// Passwords and proofs are compared in constant time. A client gets the same responses for an
 /// unknown user as for a wrong password, because SCRAM sends unknown users a
-/// [decoy](Self::with_decoys) challenge. Delegation tokens are rejected, and so are SCRAM messages
-/// over 4096 bytes.
+/// [decoy](Credentials::decoy_secret) challenge. Delegation tokens are rejected, and so are SCRAM
+/// messages over 4096 bytes.
+///
+/// An empty password is always wrong. To recognize one in a SCRAM credential, the first successful
+/// authentication with each credential repeats its key derivation, which takes milliseconds.
 #[derive(Clone)]
 pub struct Passwords {
     credentials: Arc<dyn Credentials>,
@@ -34,21 +38,20 @@ pub struct Passwords {
     lifetime_ms: Option<u64>,
     decoy_secret: Arc<[u8]>,
     decoy_iterations: u32,
+    empty: Arc<EmptyPasswords>,
 }
 
 impl Passwords {
     /// Creates a configuration that offers all three mechanisms, with no session expiry.
-    ///
-    /// # Panics
-    /// If the operating system's random number generator fails.
     #[must_use]
     pub fn new(credentials: impl Credentials) -> Self {
         Self {
+            decoy_secret: Arc::from(&credentials.decoy_secret().expose()[..]),
             credentials: Arc::new(credentials),
             mechanisms: PasswordMechanism::ALL.into(),
             lifetime_ms: None,
-            decoy_secret: random_text().as_bytes().into(),
             decoy_iterations: ScramCredential::DEFAULT_ITERATIONS,
+            empty: Arc::default(),
         }
     }
 
@@ -68,11 +71,8 @@ impl Passwords {
 
     /// Configures the decoy SCRAM challenge that is sent to unknown users, so that they look like
     /// real users. The decoy salt for each username is derived from `secret`, and `iterations` is
-    /// the advertised iteration count. The defaults are a random secret and 4096 iterations.
-    ///
-    /// If credentials persist across restarts or are shared between nodes, use the same secret
-    /// everywhere. Otherwise a client can enumerate users, because the salt of an unknown user
-    /// varies between restarts or nodes, while a real user's salt does not.
+    /// the advertised iteration count. The defaults are [`Credentials::decoy_secret`] and 4096
+    /// iterations. Call this method if your users have another iteration count.
     #[must_use]
     pub fn with_decoys(self, secret: &[u8], iterations: u32) -> Self {
         Self { decoy_secret: secret.into(), decoy_iterations: iterations, ..self }
@@ -139,6 +139,12 @@ impl ServerMechanism for Exchange {
             State::First(PasswordMechanism::Plain) => {
                 Ok(passwords.admit(plain::verify(token, &*passwords.credentials)?))
             }
+            // Anyone could compute the decoys of an empty secret.
+            State::First(PasswordMechanism::Scram(_)) if passwords.decoy_secret.is_empty() => {
+                Err(Rejected::new(
+                    "SCRAM is disabled, because the server's `Credentials::decoy_secret` is empty",
+                ))
+            }
             // The first SCRAM message names the user. Send a challenge even if the user does not
             // exist.
             State::First(PasswordMechanism::Scram(hash)) => {
@@ -154,7 +160,7 @@ impl ServerMechanism for Exchange {
             }
             // The client proves that it knows the password, and the server does the same.
             State::Proof(challenged) => {
-                let (user, message) = challenged.verify(token)?;
+                let (user, message) = challenged.verify(token, &passwords.empty)?;
                 Ok(passwords.admit(&user).with_token(message))
             }
             State::Ended => Err(Rejected::new("the SASL exchange has already ended")),

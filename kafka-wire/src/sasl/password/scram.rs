@@ -13,6 +13,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use subtle::{Choice, ConstantTimeEq};
 
+use super::empty::EmptyPasswords;
 use super::hash::{ScramHash, random_text};
 use super::{ScramCredential, check_identity, wrong_credentials};
 use crate::sasl::Rejected;
@@ -113,7 +114,11 @@ pub(super) struct Challenged {
 
 impl Challenged {
     /// Checks the client's final message, and returns the user and the server's final message.
-    pub(super) fn verify(self, token: &[u8]) -> Result<(String, String), Rejected> {
+    pub(super) fn verify(
+        self,
+        token: &[u8],
+        empty: &EmptyPasswords,
+    ) -> Result<(String, String), Rejected> {
         let (signed, proof) = text(token)?.rsplit_once(',').unwrap_or_default();
         let proof = decode(value(Some(proof), "p=")?)?;
         let mut attributes = signed.split(',');
@@ -133,7 +138,10 @@ impl Challenged {
         let signature = hash.hmac(stored_key, transcript.as_bytes());
         let client_key = xor(&proof, &signature);
         let is_right = hash.digest(&client_key).ct_eq(stored_key) & self.is_known;
-        if proof.len() != signature.len() || !bool::from(is_right) {
+        if proof.len() != signature.len()
+            || !bool::from(is_right)
+            || empty.matches(hash, &self.credential)
+        {
             return Err(wrong_credentials(&self.user));
         }
 

@@ -36,6 +36,10 @@ impl Credentials for Everybody {
         (user != "nobody")
             .then(|| ScramCredential::from_salted_password(hash, &salted, b"pepper", 4096))
     }
+
+    fn decoy_secret(&self) -> SecretBytes {
+        "stored with the users".into()
+    }
 }
 
 /// A connection to a server, after the handshake.
@@ -173,12 +177,33 @@ fn unknown_user_gets_a_stable_decoy_scram_salt() {
         peer.send("n,,n=nobody,r=abc").unwrap().split_once(",s=").unwrap().1.to_owned()
     };
     let (one, other) = (Passwords::new(Everybody), Passwords::new(Everybody));
-    assert_eq!(salt(&one), salt(&one));
-    assert_ne!(salt(&one), salt(&other));
+    assert_eq!(salt(&one), salt(&other));
+
+    let users = Users::new();
+    assert_eq!(salt(&Passwords::new(users.clone())), salt(&Passwords::new(users)));
+    assert_ne!(salt(&Passwords::new(Users::new())), salt(&Passwords::new(Users::new())));
+
     let shared = salt(&one.with_decoys(b"shared", 8192));
     assert_eq!(shared, salt(&other.with_decoys(b"shared", 8192)));
     let real = ScramCredential::new(ScramHash::Sha256, "secret").salt;
     assert_eq!(BASE64.decode(shared.strip_suffix(",i=8192").unwrap()).unwrap().len(), real.len());
+}
+
+#[test]
+fn empty_decoy_secret_disables_only_scram() {
+    let passwords = Passwords::new(Everybody).with_decoys(b"", 4096);
+    let login = |mechanism| Peer::authenticate(&passwords, Login::new(mechanism, "a", "secret"));
+    assert!(login(PasswordMechanism::SCRAM_SHA_256).unwrap_err().contains("decoy_secret"));
+    assert_eq!(login(PasswordMechanism::Plain).unwrap(), "a");
+}
+
+#[test]
+fn empty_password_never_authenticates() {
+    let passwords = Passwords::new(Users::new().with("admin", ""));
+    for hash in [ScramHash::Sha256, ScramHash::Sha256, ScramHash::Sha512] {
+        let login = Login::new(PasswordMechanism::Scram(hash), "admin", "");
+        assert_eq!(Peer::authenticate(&passwords, login).unwrap_err(), WRONG);
+    }
 }
 
 #[test]

@@ -7,7 +7,7 @@ use kafka_broker::{Broker, Config, MemoryStore, Record};
 use kafka_wire::ErrorCode;
 use kafka_wire::messages::*;
 use kafka_wire::records::{RecordBatchBuilder, RecordHeader};
-use kafka_wire::sasl::{Login, PasswordMechanism};
+use kafka_wire::sasl::{Credentials, Login, PasswordMechanism};
 use kafka_wire::server::Server;
 use kafka_wire::tokio::Client;
 use tokio::io::{AsyncRead, AsyncWrite, DuplexStream};
@@ -283,4 +283,17 @@ async fn mtls_client_certificate_determines_the_principal() {
             .await
             .unwrap();
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn each_store_keeps_its_own_decoy_secret() {
+    let secret = async |store| {
+        let broker = Broker::open(store, Config::new("localhost:9092")).await.unwrap();
+        broker.decoy_secret().into_exposed()
+    };
+    let store = MemoryStore::new();
+    let first = secret(store.clone()).await;
+    assert_eq!(first.len(), 16);
+    assert_eq!(secret(store).await, first);
+    assert_ne!(secret(MemoryStore::new()).await, first);
 }
