@@ -17,10 +17,12 @@ use crate::version::ApiVersion;
 use super::GatewayError;
 use super::counterpart::Counterpart;
 
+mod all_topics;
 mod asked;
 mod builder;
 mod encode;
-mod error_fields;
+pub(crate) mod error_fields;
+mod identifiers;
 mod placeholders;
 mod rules;
 
@@ -30,12 +32,13 @@ use encode::Schemas;
 ///
 /// Depending on the API, the response either has a top-level error, or lists each requested topic,
 /// partition, group or resource with the error. The layout is derived from the schemas, so no
-/// per-API code is needed. The bytes match Kafka's own error responses (`getErrorResponse`).
+/// per-API code is needed. The bytes match Kafka's own error responses (`getErrorResponse`), except
+/// where a client would miss the error. The guide to gateways lists each difference:
 ///
-/// The exception is `TOPIC_AUTHORIZATION_FAILED` for Fetch and ShareFetch. It is set on each
-/// partition, as in a denial by Kafka's broker, because consumers hide a top-level code from the
-/// application. If the request lists no partitions, a Fetch gets the code at the top level, and a
-/// ShareFetch gets `SHARE_SESSION_NOT_FOUND`. The consumer then lists them in its next request.
+/// - `TOPIC_AUTHORIZATION_FAILED` for Fetch and ShareFetch is set on each partition.
+/// - A retriable code for OffsetFetch 2 to 7 is also set on each partition.
+/// - A request for all topics fails if its client would see only an empty list, unless Kafka's
+///   broker denies the request that way. Close the connection instead.
 ///
 /// ```
 /// use kafka_wire::ErrorCode;
@@ -79,16 +82,19 @@ use encode::Schemas;
 ///   first request array with similar elements, preferring one that is not empty. It gets one
 ///   element per request element. A tagged array that is absent from the request is tried last.
 /// - An element's field is copied from the request field with the same name and type, unless it has
-///   a `default`. Give a partition index the same name in both messages and no `default`, or the
-///   error is reported for the wrong partition.
-/// - A nested struct outside an array keeps its defaults.
+///   a `default`.
+/// - A request element is identified by its first field, and by its `Partition`, `PartitionIndex`,
+///   `PartitionId` or `Index`. These are copied even to a field with a `default`. If the names
+///   differ, they go to the only field of their type that can be an identifier: one that precedes
+///   the error code, or is named like a partition, or ends in `Id`, `Index`, `Key` or `Name`.
+/// - Any other nested struct outside an array keeps its defaults.
 ///
 /// If these rules leave no place for the code, the methods return an error, because the response
-/// would look like a success. Add `#[kafka(name = "ErrorCode")]` to the field for the code.
+/// would look like a success. Add `#[kafka(name = "ErrorCode")]` to the field for the code. They
+/// also fail if an identifier is ambiguous. Give it the same name in both messages.
 ///
 /// An empty request array gets an empty response array. A null one leaves no place for the code,
-/// except that it counts as empty with `nullable = empty`, and in Metadata and ElectLeaders
-/// messages with Kafka's names.
+/// except that it counts as empty with `nullable = empty`.
 ///
 /// The methods that take schemas link all built-in schemas into your binary.
 /// [`answer_message`](Self::answer_message) and the server link only the schemas of your APIs.
@@ -126,7 +132,8 @@ impl<'a> Refusal<'a> {
     ///
     /// # Errors
     /// If the API or version has no built-in schema, if the response must echo parts of a malformed
-    /// request, or if the response exceeds the frame limit.
+    /// request, if the response exceeds the frame limit, or if a request for all topics leaves no
+    /// place for the code. Close the connection after an error.
     pub fn answer_frame(
         &self,
         request: &RequestFrame,
@@ -179,8 +186,8 @@ impl<'a> Refusal<'a> {
     ///
     /// # Errors
     /// If a schema does not have `version`, if the response must echo parts of a malformed request,
-    /// if the response exceeds the frame limit in `options`, or if a custom response has no place
-    /// for the code.
+    /// if the response exceeds the frame limit in `options`, or if the response has no place for
+    /// the code.
     pub fn answer(
         &self,
         request: &'static MessageSchema,
@@ -198,7 +205,7 @@ impl<'a> Refusal<'a> {
     ///
     /// # Errors
     /// If the request cannot be encoded in `version`, if the response exceeds the frame limit, or
-    /// if a custom response has no place for the code.
+    /// if the response has no place for the code.
     pub fn answer_message<'de, M: Request + Codec<'de>>(
         &self,
         request: &M,

@@ -1,6 +1,7 @@
 """Error responses of every API: our answers to random requests equal those of Kafka's request classes.
 
-A denied Fetch or ShareFetch is compared with a denial by Kafka's broker instead.
+A denied Fetch or ShareFetch is compared with a denial by Kafka's broker instead. `guarded.py` checks the other
+differences that the manual lists.
 """
 
 import argparse
@@ -9,6 +10,7 @@ import json
 import random
 
 import denials
+import guarded
 import values
 from messages import ask, shortened
 from programs import JAVA, SCHEMAS, Failed, cargo, check, ending, run
@@ -129,9 +131,13 @@ def main():
         told = [line | {"text": text} for line, text in zip(kafka, texts, strict=True)]
         for line in told:
             versions.add((line["api"], line["version"]))
-        counts += compare(kafka, answers(program, told), {0, 27, 34, 50, 51})
+        pairs = list(zip(kafka, answers(program, told), strict=True))
+        same = [pair for pair in pairs if not guarded.differs_as_listed(*pair)]
+        counts["with a difference that the manual lists"] += len(pairs) - len(same)
+        counts += compare([pair[0] for pair in same], [pair[1] for pair in same], {0, 27, 34, 50, 51})
     with denials.denier(str(given.seed)) as denier:
         kafka = [denier.deny(api, version) for api, version in sorted(denied) for _ in range(5)]
+        guarded.check_empty_denials(denier.connection)
     counts["denials with the bytes of Kafka's broker"] = compare(kafka, answers(program, kafka), set()).total()
     print(f"{len(versions)} versions of {len({api for api, _ in versions})} APIs")
     for what, count in sorted(counts.items()):

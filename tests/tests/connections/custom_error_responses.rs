@@ -289,3 +289,82 @@ fn denied_fetch_with_another_layout_keeps_its_top_level_code() {
     assert_eq!(Reply::from_bytes(&reply, 12).unwrap().error_code, DENIED);
     assert_eq!(refuse(request).unwrap().error_code, DENIED);
 }
+
+#[test]
+fn identifiers_are_echoed_despite_another_name_or_a_default() {
+    #[derive(KafkaMessage)]
+    struct Asked {
+        topic: String,
+        limit: i32,
+        partition: i32,
+    }
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    struct Told {
+        name: String,
+        error_code: ErrorCode,
+        count: i32,
+        #[kafka(default = -1)]
+        partition_index: i32,
+    }
+    declare!(900, "0", "0+", { items: Vec<Asked> } => { items: Vec<Told> });
+
+    let items = vec![Asked { topic: "t".into(), limit: 9, partition: 3 }];
+    let told = Told { name: "t".into(), error_code: DENIED, count: 0, partition_index: 3 };
+    assert_eq!(refuse(Ask { items }), Ok(Reply { items: vec![told] }));
+}
+
+#[test]
+fn nested_identifier_and_scalar_partition_are_echoed() {
+    #[derive(KafkaMessage)]
+    struct Asked {
+        item: Item,
+        partitions: Vec<i32>,
+    }
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    struct Told {
+        item: Item,
+        partitions: Vec<Partition>,
+    }
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    struct Partition {
+        error_code: ErrorCode,
+        epoch: i32,
+        index: i32,
+    }
+    declare!(900, "0", "0+", { items: Vec<Asked> } => { items: Vec<Told> });
+
+    let item = || Item { key: Some("k".into()) };
+    let partitions = vec![Partition { error_code: DENIED, epoch: 0, index: 3 }];
+    let reply = refuse(Ask { items: vec![Asked { item: item(), partitions: vec![3] }] });
+    assert_eq!(reply, Ok(Reply { items: vec![Told { item: item(), partitions }] }));
+}
+
+#[derive(KafkaMessage)]
+struct Move {
+    from: i32,
+    to: i32,
+}
+
+#[test]
+fn fails_if_the_identifier_is_ambiguous() {
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    struct Moved {
+        shard: i32,
+        error_code: ErrorCode,
+    }
+    declare!(900, "0", "0+", { moves: Vec<Move> } => { moves: Vec<Moved> });
+    let error = refuse(Ask { moves: vec![Move { from: 3, to: 4 }] }).unwrap_err();
+    assert!(error.contains("cannot tell which field identifies"), "{error}");
+}
+
+#[test]
+fn results_that_are_matched_by_position_keep_their_defaults() {
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    struct Moved {
+        error_code: ErrorCode,
+        records: i32,
+    }
+    declare!(900, "0", "0+", { moves: Vec<Move> } => { moves: Vec<Moved> });
+    let reply = refuse(Ask { moves: vec![Move { from: 3, to: 4 }] });
+    assert_eq!(reply, Ok(Reply { moves: vec![Moved { error_code: DENIED, records: 0 }] }));
+}

@@ -7,9 +7,12 @@ use bytes::{Buf, Bytes};
 use kafka_wire::frame::{RequestFrame, ResponseFrame, SendBuffer};
 use kafka_wire::gateway::{GatewayError, Refusal};
 use kafka_wire::inspect::{StructValue, Value, read, sample};
+use kafka_wire::messages::offset_fetch::OffsetFetchRequestTopic;
 use kafka_wire::messages::{
-    DescribeGroupsRequest, DescribeGroupsResponse, FetchRequest, FetchResponse, ProduceRequest,
-    ShareFetchRequest, ShareFetchResponse, request_schema, response_schema,
+    DescribeGroupsRequest, DescribeGroupsResponse, DescribeTopicPartitionsRequest,
+    ElectLeadersRequest, FetchRequest, FetchResponse, MetadataRequest, OffsetFetchRequest,
+    OffsetFetchResponse, ProduceRequest, ShareFetchRequest, ShareFetchResponse, request_schema,
+    response_schema,
 };
 use kafka_wire::requests::{Received, Requests};
 use kafka_wire::{
@@ -45,8 +48,14 @@ fn error_responses_match_kafka_byte_for_byte() {
         let refusal = Refusal::new(ErrorCode(int("code")), case["text"].as_str())
             .with_throttle_time_ms(int("throttle").into());
         let (request, response) = (request_schema(key).unwrap(), response_schema(key).unwrap());
-        let error_response =
+        let mut error_response =
             refusal.answer(request, response, version, &body, &OPTIONS).unwrap().unwrap();
+        // `retriable_offset_fetch_error_lists_the_partitions` checks this addition.
+        if key == ApiKey::OFFSET_FETCH && version >= 2 && refusal.code.is_retriable() {
+            let mut response = OffsetFetchResponse::from_bytes(&error_response, version).unwrap();
+            response.topics.clear();
+            error_response = response.to_bytes(version).unwrap();
+        }
         assert_eq!(
             hex::encode(error_response),
             case["refusal"].as_str().unwrap(),
@@ -55,6 +64,61 @@ fn error_responses_match_kafka_byte_for_byte() {
         versions += 1;
     }
     assert!(versions >= 300, "{versions}");
+}
+
+#[test]
+fn retriable_offset_fetch_error_lists_the_partitions() {
+    let partition_indexes = vec![3, 4];
+    let topic =
+        OffsetFetchRequestTopic { name: "t".into(), partition_indexes, ..Default::default() };
+    let request = OffsetFetchRequest { topics: Some(vec![topic]), ..Default::default() };
+    let refuse = |code, version| {
+        let body = Refusal::new(code, None).answer_message(&request, version).unwrap().unwrap();
+        OffsetFetchResponse::from_bytes(&body, version).unwrap()
+    };
+
+    let code = ErrorCode::COORDINATOR_LOAD_IN_PROGRESS;
+    let topics = refuse(code, 1).topics;
+    let listed = topics[0].partitions.iter();
+    let listed = listed.map(|it| (it.partition_index, it.committed_offset, it.error_code));
+    assert_eq!(Vec::from_iter(listed), [(3, -1, code), (4, -1, code)]);
+    for version in 2..=7 {
+        let response = refuse(code, version);
+        assert_eq!((response.error_code, &response.topics), (code, &topics));
+        assert_eq!(refuse(ErrorCode::GROUP_AUTHORIZATION_FAILED, version).topics, []);
+    }
+}
+
+#[test]
+fn request_for_all_topics_gets_an_empty_response_only_as_kafkas_denial() {
+    let (cluster, timeout) =
+        (ErrorCode::CLUSTER_AUTHORIZATION_FAILED, ErrorCode::REQUEST_TIMED_OUT);
+    let failing = |key, version, body: Bytes| {
+        let (request, response) = (request_schema(key).unwrap(), response_schema(key).unwrap());
+        let fails = |code: &ErrorCode| {
+            let result =
+                Refusal::new(*code, None).answer(request, response, version, &body, &OPTIONS);
+            result.is_err_and(|error| error.to_string().contains("asks for all topics"))
+        };
+        Vec::from_iter([ErrorCode::NONE, DENIED, cluster, timeout].into_iter().filter(fails))
+    };
+    let metadata = |topics, version| {
+        let request = MetadataRequest { topics, ..Default::default() };
+        failing(ApiKey::METADATA, version, request.to_bytes(version).unwrap())
+    };
+    assert_eq!(metadata(Some(vec![]), 0), [cluster, timeout]);
+    for version in 1..=12 {
+        assert_eq!(metadata(None, version), [cluster, timeout]);
+        assert_eq!(metadata(Some(vec![]), version), []);
+    }
+    assert_eq!(metadata(None, 13), [timeout]);
+
+    let body = DescribeTopicPartitionsRequest::default().to_bytes(0).unwrap();
+    assert_eq!(failing(ApiKey::DESCRIBE_TOPIC_PARTITIONS, 0, body), [cluster, timeout]);
+
+    let request = ElectLeadersRequest { topic_partitions: None, ..Default::default() };
+    assert_eq!(failing(ApiKey::ELECT_LEADERS, 0, request.to_bytes(0).unwrap()), [DENIED, timeout]);
+    assert_eq!(failing(ApiKey::ELECT_LEADERS, 1, request.to_bytes(1).unwrap()), []);
 }
 
 #[test]

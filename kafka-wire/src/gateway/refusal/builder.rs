@@ -4,12 +4,13 @@ use alloc::vec::Vec;
 
 use uuid::Uuid;
 
-use super::Refusal;
 use super::asked::{Asked, NullArray, has_elements};
 use super::error_fields::{
     has_default, has_null_default, is_error, is_error_code, is_error_message, needs_error_code,
 };
+use super::identifiers::{self, Echo, is_partition};
 use super::rules::{Rule, Source, rule};
+use super::{Refusal, all_topics};
 use crate::api_key::ApiKey;
 use crate::codec::by_schema::Scalar;
 use crate::codec::{Codec, Null, Reader, Writer};
@@ -57,7 +58,11 @@ impl BodyBuilder<'_> {
         body: Reader<'_>,
     ) -> Result<(), GatewayError> {
         self.writer.set_version(self.version, response.is_flexible(self.version));
-        self.structure(&response.root, &mut Asked::Request { schema: &request.root, body })?;
+        let key = ApiKey(request.api_key.unwrap_or(-1));
+        let mut request = Asked::Request { schema: &request.root, body };
+        self.structure(&response.root, &mut request)?;
+
+        let is_written = self.placement == CodePlacement::Written;
         let problem = match self.placement {
             CodePlacement::NoField if self.needs_code => {
                 "no field can hold the error code; add `name = \"ErrorCode\"` to an int16 field \
@@ -69,6 +74,17 @@ impl BodyBuilder<'_> {
                  add a top-level `ErrorCode` field, or give both arrays the same name. For a \
                  Kafka API, use Kafka's names, or Kafka's layout with an `Option` wherever its \
                  response allows null"
+            }
+            _ if all_topics::hides_error(
+                key,
+                self.version,
+                &mut request,
+                self.refusal.code,
+                is_written,
+            )? =>
+            {
+                "the request asks for all topics, so the client would take this error for an \
+                 empty list; close the connection instead"
             }
             _ => return Ok(()),
         };
@@ -88,17 +104,22 @@ impl BodyBuilder<'_> {
         // A tagged code does not count, because a client that does not know the tag skips it.
         let mut inline = schema.fields.iter().filter(|field| field.is_positional(self.version));
         let reports_error = inline.any(is_error_code);
-        // A number or string from the request goes into the first field that can hold it.
+        let version = self.version;
+        // A number or string from the request goes into a partition index, or else into the first
+        // field that can hold it.
         let key = match request {
-            Asked::Scalar(value) => schema.fields.iter().find(|field| {
-                field.is_positional(self.version) && field.ty == value.ty && !is_error(field)
-            }),
+            Asked::Scalar(value) => (schema.fields.iter())
+                .filter(|field| field.is_positional(version) && field.ty == value.ty)
+                .filter(|field| !is_error(field))
+                .min_by_key(|field| !is_partition(field)),
             _ => None,
         };
-        let version = self.version;
+        let echoes = self.echoes(schema, request)?;
         for field in schema.fields.iter().filter(|field| field.is_positional(version)) {
             self.with_length_encoding_of(field, |builder| {
                 let rule = rule(builder.rules, schema.name, field.schema_name, version);
+                let echo = echoes.iter().find(|echo| core::ptr::eq(echo.to, field));
+                let echoed = echo.map(|echo| echo.from.schema_name);
                 match (rule, &field.ty) {
                     (Some(Source::Int(value)), ty) => builder.int(ty, value)?,
                     (Some(Source::Text(text)), _) => builder.text(text)?,
@@ -137,15 +158,14 @@ impl BodyBuilder<'_> {
                         let Asked::Scalar(value) = request else { return Ok(()) };
                         builder.copy(value.clone())?;
                     }
+                    (None, _) if echoed.is_some() => {
+                        builder.echo(field, request.field(echoed.unwrap_or_default())?)?;
+                    }
                     (None, FieldType::Struct(_) | FieldType::Array(_)) => builder.default(field)?,
                     // Echo only identifiers. A field with an explicit default holds other data.
                     (None, _) if !is_root && !has_default(field) => {
                         let value = request.field(field.schema_name)?;
-                        let value = value.filter(|value| value.ty == field.ty);
-                        match value.as_ref().is_some_and(Encoded::is_null) {
-                            true => builder.null_or_default(field, &field.ty)?,
-                            false => builder.copy_or_default(field, value)?,
-                        }
+                        builder.echo(field, value.filter(|value| value.ty == field.ty))?;
                     }
                     (None, _) => builder.default(field)?,
                 }
@@ -156,6 +176,45 @@ impl BodyBuilder<'_> {
             self.tagged_errors(schema)?;
         }
         Ok(())
+    }
+
+    /// The request fields that a custom element echoes. Kafka's own elements need only their names
+    /// and rules.
+    fn echoes(
+        &self,
+        schema: &StructSchema,
+        request: &Asked<'_>,
+    ) -> Result<Vec<Echo>, GatewayError> {
+        let Asked::Struct(fields) = request else { return Ok(Vec::new()) };
+        if !self.needs_code || self.rules.iter().any(|rule| rule.1 == schema.name) {
+            return Ok(Vec::new());
+        }
+        match identifiers::echoes(schema, fields.schema, self.version) {
+            Some(echoes) => Ok(echoes),
+            // The top-level code tells the client that every element failed.
+            None if self.typed_code.is_some() => Ok(Vec::new()),
+            None => Err(EncodeError::new(EncodeErrorKind::Other(
+                "cannot tell which field identifies an element of the array with the error codes; \
+                 give that field the same name as in the request, or add a top-level `ErrorCode`",
+            ))
+            .into()),
+        }
+    }
+
+    /// Writes a field with its value from the request, or else with its default.
+    fn echo(
+        &mut self,
+        field: &FieldSchema,
+        value: Option<Encoded<'_>>,
+    ) -> Result<(), GatewayError> {
+        match (field.ty, value) {
+            (
+                FieldType::Struct(schema),
+                Some(Encoded { ty: FieldType::Struct(asked), mut reader, .. }),
+            ) => self.structure(schema, &mut Asked::Struct(Fields::read(&mut reader, asked)?)),
+            (_, Some(value)) if value.is_null() => self.null_or_default(field, &field.ty),
+            (_, value) => self.copy_or_default(field, value),
+        }
     }
 
     /// Writes the tag section, which can contain only an error code or message.

@@ -25,7 +25,7 @@ pub(super) fn can_echo(request_field: &FieldSchema, element: &FieldType, version
     }
 }
 
-pub(super) fn is_error_code(field: &FieldSchema) -> bool {
+pub(crate) fn is_error_code(field: &FieldSchema) -> bool {
     field.ty == FieldType::Int16 && matches!(field.schema_name, "ErrorCode" | "PartitionErrorCode")
 }
 
@@ -74,7 +74,7 @@ pub(super) fn has_tagged_error(schema: &StructSchema, version: i16) -> bool {
 }
 
 /// The only top-level field of the Rust type `ErrorCode`, unless a top-level field has that name.
-pub(super) fn typed_error_code(
+pub(crate) fn typed_error_code(
     response: &MessageSchema,
     version: i16,
 ) -> Option<&'static FieldSchema> {

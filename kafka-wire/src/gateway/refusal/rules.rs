@@ -102,6 +102,13 @@ const DENIED_SHARE_FETCH: &[Rule] = &[
     (78, "PartitionData", "Records", Empty),
 ];
 
+/// An OffsetFetch response that also lists the partitions in versions 2 to 7. aiokafka ignores the
+/// top-level code, and resets its position in every partition that is not listed.
+const RETRIED_OFFSET_FETCH: &[Rule] = &[
+    (9, "OffsetFetchResponse", "Topics", Asked("Topics")),
+    (9, "OffsetFetchResponsePartition", "CommittedOffset", Int(-1)),
+];
+
 /// Returns the overrides that move `code` to the partitions, if consumers report it only there.
 ///
 /// Other codes stay at the top level. KRaft needs them there, and Java's consumer throws on most
@@ -118,6 +125,9 @@ pub(super) fn denial(api_key: i16, code: ErrorCode) -> Option<&'static [Rule]> {
 pub(super) fn rules(api_key: i16, code: ErrorCode) -> &'static [Rule] {
     if code == ErrorCode::UNSUPPORTED_VERSION && api_key == ApiKey::API_VERSIONS.0 {
         return &[(18, "ApiVersionsResponse", "ApiKeys", Source::OwnVersions)];
+    }
+    if api_key == ApiKey::OFFSET_FETCH.0 && code.is_retriable() {
+        return RETRIED_OFFSET_FETCH;
     }
     let start = RULES.partition_point(|rule| rule.0 < api_key);
     let end = RULES.partition_point(|rule| rule.0 <= api_key);
