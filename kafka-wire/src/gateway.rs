@@ -21,7 +21,7 @@ mod error;
 mod named_versions;
 #[cfg(feature = "messages")]
 mod narrow_versions;
-mod refusal;
+pub(crate) mod refusal;
 mod rename;
 mod topics;
 pub(crate) mod walk;

@@ -77,6 +77,7 @@ mod local;
 mod log_limit;
 mod mechanisms;
 mod meter;
+mod omitted_error;
 mod outcome;
 mod output;
 mod peer;
@@ -169,8 +170,8 @@ impl Server {
     /// If SASL is not configured but the enum lists these two APIs, the server responds to them
     /// with `ILLEGAL_SASL_STATE`, like a Kafka listener without SASL.
     ///
-    /// Reject a client in the mechanism, or in a [`Hook`] before [`Call::run`]. If a hook replaces
-    /// a successful SaslAuthenticate response with an error, **the client stays authenticated**.
+    /// If a [`Hook`] responds to either API with an error, before or after [`Call::run`], the
+    /// authentication fails. The server sends the error, and closes the connection.
     #[must_use]
     pub fn with_sasl<M>(self, mechanisms: M) -> Self
     where
@@ -217,17 +218,16 @@ impl Server {
         })
     }
 
-    /// Sets the hook that runs around every request. If the server already has hooks, this removes
-    /// them and logs a warning; use [`with_outer_hook`](Self::with_outer_hook) to keep them.
+    /// Adds a hook inside the existing hooks, so hooks see each request in the order in which they
+    /// were added. The new hook runs when the previous one calls [`Call::run`].
     #[must_use]
     pub fn with_hook(self, hook: impl Hook) -> Self {
-        if self.config.hook.is_some() {
-            tracing::warn!(
-                new_hook = std::any::type_name_of_val(&hook),
-                "with_hook removed the server's earlier hooks; use with_outer_hook to keep them"
-            );
-        }
-        self.with(|config| config.hook = Some(Arc::new(hook)))
+        self.with(|config| {
+            config.hook = Some(match config.hook.take() {
+                Some(outer) => hook::nest(outer, Arc::new(hook)),
+                None => Arc::new(hook),
+            });
+        })
     }
 
     /// Adds a hook that wraps the existing hooks. The new hook sees each request first and each
@@ -235,7 +235,9 @@ impl Server {
     #[must_use]
     pub fn with_outer_hook(self, hook: impl Hook) -> Self {
         match self.config.hook.clone() {
-            Some(inner) => self.with(|config| config.hook = Some(hook::nest(hook, inner))),
+            Some(inner) => {
+                self.with(|config| config.hook = Some(hook::nest(Arc::new(hook), inner)))
+            }
             None => self.with_hook(hook),
         }
     }

@@ -44,9 +44,6 @@ impl Opened {
     /// [`Context::listener`](kafka_broker::kafka_wire::server::Context::listener) to distinguish
     /// the listeners.
     ///
-    /// Add hooks with [`Server::with_outer_hook`]. [`Server::with_hook`] removes all earlier hooks,
-    /// including those from other calls of this method, and logs a warning.
-    ///
     /// Each listener adds its configured TLS and SASL afterwards. For a custom SASL mechanism, use
     /// [`Program::with_sasl_mechanism`](crate::Program::with_sasl_mechanism).
     #[must_use]

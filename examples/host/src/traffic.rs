@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use kafka_broker::kafka_wire::internal::served_request;
 use kafka_broker::kafka_wire::messages::{
     FetchResponse, ProduceRequest, ProduceResponse, ShareFetchResponse,
 };
@@ -100,7 +101,7 @@ impl Traffic {
 impl Hook for Traffic {
     async fn around(&self, call: Call<'_>, _: &Context) -> Outcome {
         let api_key = call.api().api_key;
-        let batches = call.request().map(batches_of);
+        let batches = served_request(&call).map(batches_of);
         let began = Instant::now();
         let outcome = call.run().await;
         let seconds = began.elapsed().as_secs_f64();

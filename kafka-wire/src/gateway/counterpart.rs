@@ -55,7 +55,11 @@ impl Counterpart {
 }
 
 /// Whether both messages have the same inline values in `version`, whatever their names.
-fn has_layout_of(custom: &MessageSchema, kafka: &MessageSchema, version: ApiVersion) -> bool {
+pub(crate) fn has_layout_of(
+    custom: &MessageSchema,
+    kafka: &MessageSchema,
+    version: ApiVersion,
+) -> bool {
     if !kafka.versions.contains(version)
         || kafka.is_flexible(version) != custom.is_flexible(version)
     {

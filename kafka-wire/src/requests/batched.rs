@@ -105,8 +105,8 @@ impl OffsetFetchResponse {
     /// entry of `groups` is moved into the top-level fields.
     ///
     /// Version 1 has no top-level error code, so a group error is set on each partition, as in
-    /// Kafka. For that version, list the requested partitions even if the group has an error.
-    /// Otherwise, the client sees no error, and assumes that no offsets are committed.
+    /// Kafka. If the group lists no partitions, `server::Server` lists the requested ones. Without
+    /// the server, list them yourself, or reject the request with `gateway::Refusal`.
     #[must_use]
     #[inline]
     pub fn for_version(mut self, version: ApiVersion) -> Self {

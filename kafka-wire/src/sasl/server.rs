@@ -143,6 +143,13 @@ impl<M: Mechanisms> Server<M> {
         Some(&mut exchange.mechanism)
     }
 
+    /// Makes every further frame an error, and returns the session that this ends.
+    #[cfg(feature = "server")]
+    pub(crate) fn fail(&mut self) -> Option<Session> {
+        self.state = State::Failed;
+        self.session.take()
+    }
+
     fn unauthenticated(
         &mut self,
         frame: &Bytes,

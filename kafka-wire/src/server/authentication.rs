@@ -10,10 +10,11 @@ use super::mechanisms::AnyMechanisms;
 use super::sync::lock;
 use crate::api_key::ApiKey;
 use crate::codec::{Codec, KafkaString};
+use crate::error_code::ErrorCode;
 use crate::frame::{SendBuffer, decode_response};
 use crate::message::Response;
 use crate::options::DecodeOptions;
-use crate::sasl::{self, RAW_TOKENS, SaslError, ServerEvent};
+use crate::sasl::{self, RAW_TOKENS, Rejected, SaslError, ServerEvent};
 use crate::version::ApiVersion;
 
 /// The SASL state of one connection.
@@ -52,6 +53,22 @@ impl Authentication {
 
     pub(super) fn principal(&self) -> Option<KafkaString> {
         lock(&self.state).server.session().map(|session| session.principal.clone())
+    }
+
+    /// Whether a handshake has started an exchange that has not ended yet.
+    pub(super) fn is_exchanging(&self) -> bool {
+        lock(&self.state).server.mechanism().is_some()
+    }
+
+    /// Ends the exchange and the session, because a hook has responded with the error `code`.
+    pub(super) fn reject(&self, code: ErrorCode) {
+        let mut state = lock(&self.state);
+        let mut rejected = Rejected::new(format!("a hook rejected the client with {code}"));
+        if let Some(session) = state.server.fail() {
+            rejected = rejected.with_user(session.principal.as_str());
+        }
+        state.is_raw = false;
+        state.failure.get_or_insert(SaslError::Rejected(rejected));
     }
 
     pub(super) fn take_failure(&self) -> Option<SaslError> {

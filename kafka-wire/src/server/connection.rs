@@ -24,6 +24,7 @@ use super::peer::Peer;
 use super::revocations::RevocationWatch;
 use super::sync::wake_after_others;
 use super::timer::after;
+use crate::error_code::ErrorCode;
 use crate::sasl::SaslError;
 
 mod deadlines;
@@ -315,6 +316,14 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         let InFlight { asked, progress: Progress::Done(mut outcome), .. } = request else { return };
 
         self.deadlines.is_active = true;
+        outcome.restore_omitted_error(&asked);
+        // If later requests have started, closing would only make the producer send them twice.
+        if let Some(code) = outcome.produce_retry(&asked)
+            && self.pipeline.is_empty()
+        {
+            self.end_for_retry(code);
+        }
+
         let metered = self.config.meter.as_deref().map(|meter| {
             meter.count(&asked, &mut outcome);
             (meter, self.output.buffer.remaining())
@@ -338,6 +347,15 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         if let Some((meter, before)) = metered {
             meter.count_response(self.output.buffer.remaining().saturating_sub(before));
         }
+    }
+
+    /// Stops reading, so that the producer's later batches cannot overtake a rejected one. A broker
+    /// accepts any first sequence number, and would then take the retry for a duplicate or a gap.
+    #[cold]
+    fn end_for_retry(&mut self, code: ErrorCode) {
+        let text =
+            format!("a hook rejected Produce with {code}; the producer must resend in order");
+        self.stop_reading(Some(io::Error::other(text)));
     }
 
     fn follow_authentication(&mut self) {

@@ -29,6 +29,8 @@ pub struct Context {
     pub(super) header: RequestHeader,
     pub(super) frame: Bytes,
     pub(super) expects_response: bool,
+    /// Whether a hook may have changed the request, so that `frame` is out of date.
+    pub(super) is_edited: bool,
     /// The SASL principal at the time the request started.
     pub(super) principal: Option<KafkaString>,
     pub(super) session: Arc<Session>,

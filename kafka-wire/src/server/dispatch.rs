@@ -98,6 +98,7 @@ impl<'a> InFlight<'a> {
             header,
             frame: frame.clone(),
             expects_response,
+            is_edited: false,
             principal,
             session: Arc::clone(session),
         };
@@ -106,9 +107,15 @@ impl<'a> InFlight<'a> {
         // Trailing bytes are ignored, as in Kafka.
         let memory = reader.memory();
         let started = match &config.hook {
-            Some(hook) => endpoint
-                .decode(&mut reader, version)
-                .map(|decoded| hook.around(Call { api, decoded, context, body_offset })),
+            Some(hook) => endpoint.decode(&mut reader, version).map(|decoded| {
+                let future = hook.around(Call::new(api, decoded, context, body_offset));
+                match api_key {
+                    ApiKey::SASL_HANDSHAKE | ApiKey::SASL_AUTHENTICATE => {
+                        with_authentication_failure(Arc::clone(session), version, future)
+                    }
+                    _ => future,
+                }
+            }),
             None => endpoint.start(&mut reader, version, context),
         };
         let mut future = match started {
@@ -196,7 +203,9 @@ impl<'a> InFlight<'a> {
     /// Whether the request has finished without closing or throttling the connection.
     pub(super) fn lets_next_start(&self) -> bool {
         let Progress::Done(outcome) = &self.progress else { return false };
-        !outcome.closes() && outcome.throttle_time_ms == 0
+        !outcome.closes()
+            && outcome.throttle_time_ms == 0
+            && outcome.produce_retry(&self.asked).is_none()
     }
 
     /// Memory used by the frame and the decoded request, in bytes.
@@ -254,6 +263,31 @@ fn invalid_request<'a>(
     }
     let refused = Refused::new(ErrorCode::INVALID_REQUEST, error.to_string());
     Ok(Box::pin(future::ready(Outcome::refuse(refused))))
+}
+
+/// Fails the authentication if the hooks end a SASL step with an error, whatever the handler did.
+#[cold]
+fn with_authentication_failure(
+    session: Arc<Session>,
+    version: ApiVersion,
+    step: BoxFuture<'_, Outcome>,
+) -> BoxFuture<'_, Outcome> {
+    Box::pin(async move {
+        let Some(authentication) = &session.authentication else { return step.await };
+        let was_exchanging = authentication.is_exchanging();
+        let outcome = step.await;
+
+        // The responses of both SASL APIs start with their error code.
+        let responded = || Some(i16::from_be_bytes(*outcome.body(version)?.first_chunk()?).into());
+        match outcome.refused().map(|refused| refused.code).or_else(responded) {
+            None | Some(ErrorCode::NONE) => {}
+            // As in Kafka, a session survives a SASL request that is not part of an exchange.
+            Some(ErrorCode::ILLEGAL_SASL_STATE)
+                if !was_exchanging && !authentication.is_exchanging() => {}
+            Some(code) => authentication.reject(code),
+        }
+        outcome
+    })
 }
 
 /// Applies `authentication_timeout` to a SASL step. On timeout, the connection is closed without a

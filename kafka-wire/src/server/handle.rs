@@ -20,6 +20,9 @@ pub(super) type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 /// A Produce request with `acks = 0` gets no response. If the handler rejects it, or reports an
 /// error for a partition, the server closes the connection.
 ///
+/// If a response has a top-level error, and the request's version has no field for it, the server
+/// sends the API's error response instead, as if the handler had returned the code.
+///
 /// The library implements this trait for ApiVersions, SaslHandshake and SaslAuthenticate.
 ///
 /// # Cancellation

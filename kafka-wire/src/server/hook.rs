@@ -1,6 +1,7 @@
 //! Middleware that wraps every request.
 
 use std::any::Any;
+use std::cell::{Cell, OnceCell};
 use std::fmt;
 use std::sync::Arc;
 
@@ -10,6 +11,9 @@ use super::context::Context;
 use super::handle::BoxFuture;
 use super::outcome::Outcome;
 use super::routes::Decoded;
+use crate::codec::{Codec, Reader};
+use crate::gateway::counterpart::has_layout_of;
+use crate::message::Request;
 use crate::requests::RequestApi;
 
 /// Middleware that wraps every request, for authorization, metrics, quotas or fault injection.
@@ -32,21 +36,15 @@ use crate::requests::RequestApi;
 /// }
 /// ```
 ///
-/// **Select requests by their API key.** [`Call::request`] returns `None` if the server decodes the
-/// API into another struct. If a decision needs the request's fields, deny the request in that case.
-///
 /// The hook also sees ApiVersions and the SASL requests, which arrive before there is a principal.
 /// It does not see a frame that the server cannot decode, or the raw tokens after SaslHandshake
 /// version 0.
 ///
 /// # Rejecting Produce
-/// Do not reject Produce with a retriable error, except for fault injection, because it can lose
-/// records. The handler never sees the rejected batch, so it may store later batches from the same
-/// idempotent producer. librdkafka then reports the rejected records as delivered, although they
-/// were never stored.
-///
-/// To make a producer retry, return [`Outcome::close`], which keeps later requests on the
-/// connection from running. Delaying a request is also safe, because it preserves the order.
+/// After a hook [rejects](Outcome::refuse) Produce with a retriable error, the server sends
+/// the error and closes the connection. The producer then resends its batches in order, so that no
+/// later batch overtakes the rejected one. To inject an error and keep the connection, as a test
+/// does, build the response and return it with [`Outcome::respond`].
 ///
 /// With `kafka-broker`, check records in a `Validator` instead. A validator receives the topic name
 /// even if the Produce request has only the topic id.
@@ -58,34 +56,73 @@ pub trait Hook: Send + Sync + 'static {
 
 /// A decoded request whose handler has not run yet.
 pub struct Call<'a> {
-    pub(super) api: &'a RequestApi,
-    pub(super) decoded: Box<dyn Decoded<'a> + 'a>,
-    pub(super) context: Context,
+    api: &'a RequestApi,
+    decoded: Box<dyn Decoded<'a> + 'a>,
+    context: Context,
     /// Byte offset of the request body within the frame.
-    pub(super) body_offset: usize,
+    body_offset: usize,
+    /// The request as the struct that the hook asked for, if the handler takes another one.
+    copy: OnceCell<Box<dyn Any + Send>>,
+    /// Whether the hook asked for this request and got `None`, so that it may have skipped a check.
+    is_missed: Cell<bool>,
 }
 
-impl Call<'_> {
+impl<'a> Call<'a> {
+    #[inline]
+    pub(super) fn new(
+        api: &'a RequestApi,
+        decoded: Box<dyn Decoded<'a> + 'a>,
+        context: Context,
+        body_offset: usize,
+    ) -> Self {
+        let (copy, is_missed) = Default::default();
+        Self { api, decoded, context, body_offset, copy, is_missed }
+    }
+
     /// The request's API, with the schemas of the request and its response.
     #[must_use]
     pub fn api(&self) -> &RequestApi {
         self.api
     }
 
-    /// The request, if it is an `M`.
+    /// The request, if it belongs to the API of `M`.
     ///
-    /// **Never allow a request because this returns `None`.** It also does so for the API of `M`, if
-    /// the server decodes that API into another struct. Check the key in [`api`](Self::api) instead.
+    /// If the handler takes another struct for that API, this decodes the request again as an `M`.
+    /// That needs the same layout in the request's version, and a request that no hook has
+    /// [changed](Self::request_mut). Otherwise the call fails closed: this returns `None`, and
+    /// [`run`](Self::run) logs an error and closes the connection, unless the hook next asks for
+    /// the handler's struct.
     #[must_use]
-    pub fn request<M: 'static>(&self) -> Option<&M> {
-        self.decoded.request().downcast_ref()
+    pub fn request<M>(&self) -> Option<&M>
+    where
+        M: Request + for<'de> Codec<'de> + Send + 'static,
+    {
+        if M::API_KEY != self.api.api_key {
+            return None;
+        }
+        if let Some(request) = served_request(self) {
+            self.is_missed.set(false);
+            return Some(request);
+        }
+        let copy = self.decode_copy();
+        self.is_missed.set(self.is_missed.get() || copy.is_none());
+        copy
     }
 
-    /// Mutable access to the request, if it is an `M`. The handler sees your changes, but the raw
-    /// frame and body are not updated. Error responses and SASL authentication use the original
-    /// bytes, so your changes do not affect them.
-    pub fn request_mut<M: 'static>(&mut self) -> Option<&mut M> {
-        self.decoded.request_mut().downcast_mut()
+    /// Mutable access to the request, if it belongs to the API of `M`. The handler sees your
+    /// changes, but the raw frame and body are not updated. Error responses and SASL authentication
+    /// use the original bytes, so your changes do not affect them.
+    ///
+    /// If the handler takes another struct for that API, the call fails closed, as described for
+    /// [`request`](Self::request).
+    pub fn request_mut<M: Request + 'static>(&mut self) -> Option<&mut M> {
+        if M::API_KEY != self.api.api_key {
+            return None;
+        }
+        let request = self.decoded.request_mut().downcast_mut();
+        self.is_missed.set(request.is_none());
+        self.context.is_edited |= request.is_some();
+        request
     }
 
     /// The frame as it arrived, with its size and header.
@@ -104,11 +141,38 @@ impl Call<'_> {
     /// response, this method waits for that response, and the connection's next request can start
     /// in the meantime.
     ///
-    /// Replacing the outcome does not undo the request. For example, the client stays authenticated
-    /// after a successful SaslAuthenticate.
+    /// Replacing the outcome does not undo the request, except that an error fails a SASL
+    /// authentication.
     pub async fn run(self) -> Outcome {
+        if self.is_missed.get() {
+            return Outcome::wrong_struct(self.api.schema);
+        }
         self.decoded.run(self.context).await
     }
+
+    /// Decodes the body as an `M`, if that shows the values that the handler will get.
+    fn decode_copy<M>(&self) -> Option<&M>
+    where
+        M: Request + for<'de> Codec<'de> + Send + 'static,
+    {
+        let version = self.context.version();
+        if self.context.is_edited || !has_layout_of(self.api.schema, M::SCHEMA, version) {
+            return None;
+        }
+        if self.copy.get().is_none() {
+            let body = self.body();
+            let mut reader = Reader::shared(&body, &self.context.session.options);
+            self.copy.set(Box::new(M::read(&mut reader, version).ok()?)).ok()?;
+        }
+        self.copy.get()?.downcast_ref()
+    }
+}
+
+/// The request, if the server decodes it into an `M`. Unlike [`Call::request`], this never fails the
+/// call, so it is only for hooks that enforce nothing.
+#[must_use]
+pub fn served_request<'c, M: 'static>(call: &'c Call<'_>) -> Option<&'c M> {
+    call.decoded.request().downcast_ref()
 }
 
 /// Omits the request, which may contain a secret.
@@ -131,20 +195,20 @@ impl<H: Hook> AnyHook for H {
 }
 
 /// Combines two hooks so that `outer` wraps `inner`.
-pub(super) fn nest(outer: impl Hook, inner: Arc<dyn AnyHook>) -> Arc<dyn AnyHook> {
-    Arc::new(Nested { outer: Box::new(outer), inner })
+pub(super) fn nest(outer: Arc<dyn AnyHook>, inner: Arc<dyn AnyHook>) -> Arc<dyn AnyHook> {
+    Arc::new(Nested { outer, inner })
 }
 
 struct Nested {
-    outer: Box<dyn AnyHook>,
+    outer: Arc<dyn AnyHook>,
     inner: Arc<dyn AnyHook>,
 }
 
 impl AnyHook for Nested {
     fn around<'a>(&'a self, call: Call<'a>) -> BoxFuture<'a, Outcome> {
-        let Call { api, decoded, context, body_offset } = call;
+        let Call { api, decoded, context, body_offset, .. } = call;
         let decoded = Box::new(Hooked { hook: &*self.inner, api, decoded, body_offset });
-        self.outer.around(Call { api, decoded, context, body_offset })
+        self.outer.around(Call::new(api, decoded, context, body_offset))
     }
 }
 
@@ -167,6 +231,6 @@ impl<'a> Decoded<'a> for Hooked<'a> {
 
     fn run(self: Box<Self>, context: Context) -> BoxFuture<'a, Outcome> {
         let Self { hook, api, decoded, body_offset } = *self;
-        hook.around(Call { api, decoded, context, body_offset })
+        hook.around(Call::new(api, decoded, context, body_offset))
     }
 }

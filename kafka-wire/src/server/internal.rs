@@ -8,6 +8,7 @@ pub use super::context::{reserve_response, set_lease};
 pub use super::drain::Linger;
 pub use super::gate::set_small_buffers;
 pub use super::handle::hold_reservation;
+pub use super::hook::served_request;
 pub use super::lease::Lease;
 pub use super::local::{context_for, into_response, is_local, local_context};
 pub use super::log_limit::{LogLimit, truncated};

@@ -8,10 +8,12 @@ use bytes::Bytes;
 use tracing::error;
 
 use super::handle::{Refused, throttle_millis};
+use super::omitted_error;
 use super::responses::Reservation;
 use crate::api_key::ApiKey;
 use crate::codec::{Codec, Reader};
 use crate::error::EncodeError;
+use crate::error_code::ErrorCode;
 use crate::frame::{RequestFrame, ResponseFrame, SendBuffer};
 use crate::gateway::Refusal;
 use crate::gateway::counterpart::Counterpart;
@@ -30,6 +32,8 @@ use crate::version::ApiVersion;
 pub struct Outcome {
     kind: Kind,
     pub(super) throttle_time_ms: i32,
+    /// Whether a hook rejected the request, as opposed to the handler.
+    is_refused_by_hook: bool,
     /// Keeps the response's memory reserved until the response moves to the send buffer.
     reservation: Option<Box<Reservation>>,
 }
@@ -50,6 +54,8 @@ enum Kind {
 /// The compiler allocates an all-zero value with `calloc`, which bypasses the allocator's cache.
 struct Keyed<R: ?Sized> {
     api_key: ApiKey,
+    /// Whether the response's type has an error code that some versions omit.
+    may_omit_error: bool,
     response: R,
 }
 
@@ -66,13 +72,19 @@ pub(super) struct RequestMeta<'a> {
 impl Outcome {
     /// Responds with `response`. If it belongs to a different API, the connection is closed.
     pub fn respond<R: Response + Codec<'static> + Send + 'static>(response: R) -> Self {
-        let keyed = Box::new(Keyed { api_key: R::API_KEY, response });
+        let may_omit_error = const { omitted_error::is_possible(R::SCHEMA) };
+        let keyed = Box::new(Keyed { api_key: R::API_KEY, may_omit_error, response });
         Self::new(Kind::Response(keyed))
     }
 
-    /// Rejects the request with an [`ErrorCode`](crate::ErrorCode) or a [`Refused`].
+    /// Rejects the request with an [`ErrorCode`] or a [`Refused`]. A retriable error for Produce
+    /// [also closes the connection](super::Hook#rejecting-produce).
     pub fn refuse(refused: impl Into<Refused>) -> Self {
-        Self::new(Kind::Refused(refused.into()))
+        Self { is_refused_by_hook: true, ..Self::of_handler_error(refused.into()) }
+    }
+
+    pub(super) fn of_handler_error(refused: Refused) -> Self {
+        Self::new(Kind::Refused(refused))
     }
 
     /// Closes the connection without responding to this request. Responses to earlier requests are
@@ -87,6 +99,17 @@ impl Outcome {
         Self::new(Kind::Close(error))
     }
 
+    /// Closes the connection, because a hook could not check or change a message of type `served`.
+    #[cold]
+    pub(super) fn wrong_struct(served: &MessageSchema) -> Self {
+        let text = format!(
+            "a hook asked for another struct than the handler's {}; use the handler's struct",
+            served.name()
+        );
+        error!("{text}");
+        Self::fail(io::Error::other(text))
+    }
+
     pub(super) fn token(frame: Bytes) -> Self {
         Self::new(Kind::Token(frame))
     }
@@ -99,9 +122,29 @@ impl Outcome {
         matches!(self.kind, Kind::Close(_))
     }
 
+    /// The error code, if a hook rejected a Produce request and the producer will retry it.
+    #[inline]
+    pub(super) fn produce_retry(&self, meta: &RequestMeta<'_>) -> Option<ErrorCode> {
+        let code = self.refused().filter(|_| self.is_refused_by_hook)?.code;
+        let is_produce = meta.api.api_key == ApiKey::PRODUCE && meta.expects_response;
+        (is_produce && code.is_retriable()).then_some(code)
+    }
+
+    /// Replaces the response with an error response, if the request's version omits its error.
+    #[inline]
+    pub(super) fn restore_omitted_error(&mut self, meta: &RequestMeta<'_>) {
+        if let Kind::Response(keyed) = &self.kind
+            && keyed.may_omit_error
+            && keyed.api_key == meta.api.api_key
+            && let Some(code) = keyed.response.omitted_error(meta.version)
+        {
+            self.kind = Kind::Refused(code.into());
+        }
+    }
+
     #[inline]
     fn new(kind: Kind) -> Self {
-        Self { kind, throttle_time_ms: 0, reservation: None }
+        Self { kind, throttle_time_ms: 0, is_refused_by_hook: false, reservation: None }
     }
 
     #[inline]
@@ -134,7 +177,17 @@ impl Outcome {
     }
 
     /// Mutable version of [`response`](Self::response).
-    pub fn response_mut<R: 'static>(&mut self) -> Option<&mut R> {
+    ///
+    /// If the response is another struct for the API of `R`, the call fails closed, because the
+    /// client would otherwise get the unchanged response. This logs an error, and the outcome
+    /// becomes [`close`](Self::close). To support several structs, test each with `response` first.
+    pub fn response_mut<R: Response + 'static>(&mut self) -> Option<&mut R> {
+        if let Kind::Response(keyed) = &self.kind
+            && keyed.api_key == R::API_KEY
+            && self.response::<R>().is_none()
+        {
+            *self = Self::wrong_struct(keyed.response.schema());
+        }
         let Kind::Response(keyed) = &mut self.kind else { return None };
         <dyn Any>::downcast_mut(&mut keyed.response)
     }
@@ -286,6 +339,8 @@ fn throttle_time_offset(
 
 /// A type-erased response.
 trait AnyResponse: Any + Send {
+    fn schema(&self) -> &'static MessageSchema;
+    fn omitted_error(&self, version: ApiVersion) -> Option<ErrorCode>;
     fn body(&self, version: ApiVersion) -> Result<Bytes, EncodeError>;
     fn put(
         &self,
@@ -296,6 +351,14 @@ trait AnyResponse: Any + Send {
 }
 
 impl<R: Response + Codec<'static> + Send + 'static> AnyResponse for R {
+    fn schema(&self) -> &'static MessageSchema {
+        R::SCHEMA
+    }
+
+    fn omitted_error(&self, version: ApiVersion) -> Option<ErrorCode> {
+        omitted_error::find(self, version)
+    }
+
     fn body(&self, version: ApiVersion) -> Result<Bytes, EncodeError> {
         self.to_bytes(version)
     }

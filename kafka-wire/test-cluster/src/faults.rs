@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
+use kafka_wire::internal::served_request;
 use kafka_wire::requests::RequestApi;
 use kafka_wire::server::{Call, Outcome};
 use kafka_wire::{ApiKey, Codec, ErrorCode, KafkaMessage, MessageSchema, Request};
@@ -226,7 +227,7 @@ where
 {
     /// Matches only requests for which `condition` returns true.
     pub fn when(mut self, condition: impl Fn(&M) -> bool + Send + 'static) -> Self {
-        self.conditions.push(Box::new(move |call, _| call.request().is_some_and(&condition)));
+        self.conditions.push(Box::new(move |call, _| served_request(call).is_some_and(&condition)));
         self.require_served::<M>(|api| api.schema)
     }
 
@@ -234,7 +235,7 @@ where
     pub fn respond(self, respond: impl Fn(&M) -> M::Response + Send + 'static) -> Fault {
         self.when(|_| true).set("respond", false, move |call| {
             Action::Replace(
-                call.request().map(&respond).map_or_else(Outcome::close, Outcome::respond),
+                served_request(call).map(&respond).map_or_else(Outcome::close, Outcome::respond),
             )
         })
     }

@@ -5,6 +5,7 @@
 
 use kafka_broker::__testing::Controls;
 use kafka_wire::inspect::{Content, Tree};
+use kafka_wire::internal::served_request;
 use kafka_wire::messages::{
     FetchRequest, FetchResponse, MetadataResponse, ProduceRequest, ProduceResponse,
 };
@@ -31,11 +32,11 @@ pub(crate) fn subjects(
         true => (Subject::Topic, kept(name)),
         false => (Subject::Topic, controls.topic_name(id).unwrap_or_else(|| id.to_string().into())),
     };
-    if let Some(request) = call.request::<ProduceRequest>() {
+    if let Some(request) = served_request::<ProduceRequest>(call) {
         let topics = request.topic_data.iter().take(SUBJECTS);
         return topics.map(|entry| topic(&entry.name, entry.topic_id)).collect();
     }
-    if let Some(request) = call.request::<FetchRequest>() {
+    if let Some(request) = served_request::<FetchRequest>(call) {
         let topics = request.topics.iter().take(SUBJECTS);
         return topics.map(|entry| topic(&entry.topic, entry.topic_id)).collect();
     }

@@ -4,9 +4,10 @@
 //! per-item codes, and clients look for each error in only one of those places.
 
 use kafka_wire::gateway::Refusal;
+use kafka_wire::internal::served_request;
 use kafka_wire::messages::*;
 use kafka_wire::server::{Call, Outcome};
-use kafka_wire::{ApiVersion, Codec, DecodeOptions, ErrorCode as E, KafkaMessage};
+use kafka_wire::{ApiKey, ApiVersion, Codec, DecodeOptions, ErrorCode as E, KafkaMessage};
 
 use super::shares;
 
@@ -40,7 +41,7 @@ const OF_USER: [E; 2] = [E::DUPLICATE_RESOURCE, E::RESOURCE_NOT_FOUND];
 /// Whether the response to `call` has somewhere to report `code`. For example, a topic error cannot
 /// be reported if a Metadata request lists no topics.
 pub(super) fn can_report(call: &Call<'_>, version: ApiVersion, code: E) -> bool {
-    if let Some(request) = call.request::<MetadataRequest>() {
+    if let Some(request) = served_request::<MetadataRequest>(call) {
         // In version 0, an empty list asks for all topics.
         let has_topics =
             version == 0 || request.topics.as_ref().is_none_or(|topics| !topics.is_empty());
@@ -49,7 +50,7 @@ pub(super) fn can_report(call: &Call<'_>, version: ApiVersion, code: E) -> bool 
     if let Some(has_partition) = shares::has_partition(call, code) {
         return has_partition;
     }
-    let fetch = call.request::<FetchRequest>();
+    let fetch = served_request::<FetchRequest>(call);
     fetch.is_none_or(|request| !request.topics.is_empty() || OF_SESSION.contains(&code))
 }
 
@@ -62,12 +63,13 @@ pub(super) async fn respond(
 ) -> Outcome {
     // These two APIs are read-only, and their responses need real cluster state.
     if code != E::REBOOTSTRAP_REQUIRED
+        && served_request::<MetadataRequest>(&call).is_some()
         && let Some(request) = call.request_mut::<MetadataRequest>()
     {
         request.allow_auto_topic_creation &= is_after;
         return edited(call.run().await, code, in_metadata);
     }
-    if OF_PARTITION.contains(&code) && call.request::<OffsetFetchRequest>().is_some() {
+    if OF_PARTITION.contains(&code) && served_request::<OffsetFetchRequest>(&call).is_some() {
         return edited(call.run().await, code, in_offsets);
     }
 
@@ -75,14 +77,20 @@ pub(super) async fn respond(
         return shares::respond(call, code, is_after).await;
     }
 
-    let outcome = per_entry_error(&call, version, code).unwrap_or_else(|| Outcome::refuse(code));
+    let outcome = per_entry_error(&call, version, code)
+        .or_else(|| unguarded_error(&call, version, code))
+        .unwrap_or_else(|| Outcome::refuse(code));
     if is_after {
         drop(call.run().await);
     }
     outcome
 }
 
-fn edited<R: 'static>(mut outcome: Outcome, code: E, edit: fn(&mut R, E)) -> Outcome {
+fn edited<R: kafka_wire::Response + 'static>(
+    mut outcome: Outcome,
+    code: E,
+    edit: fn(&mut R, E),
+) -> Outcome {
     let Some(response) = outcome.response_mut() else { return Outcome::refuse(code) };
     edit(response, code);
     outcome
@@ -114,10 +122,10 @@ fn in_offsets(response: &mut OffsetFetchResponse, code: E) {
 /// Builds a response that reports `code` on each partition, member or user instead of at the top
 /// level. Returns `None` if this API and code need no such handling.
 fn per_entry_error(call: &Call<'_>, version: ApiVersion, code: E) -> Option<Outcome> {
-    if let Some(request) = call.request::<FetchRequest>() {
+    if let Some(request) = served_request::<FetchRequest>(call) {
         return (!OF_SESSION.contains(&code)).then(|| fetched(request, code));
     }
-    if let Some(request) = call.request::<LeaveGroupRequest>() {
+    if let Some(request) = served_request::<LeaveGroupRequest>(call) {
         return (OF_MEMBER.contains(&code) && !request.members.is_empty())
             .then(|| left(request, code));
     }
@@ -138,10 +146,30 @@ fn per_entry_error(call: &Call<'_>, version: ApiVersion, code: E) -> Option<Outc
     let elections = |response: &mut ElectLeadersResponse| response.error_code = E::NONE;
     let reassignments =
         |response: &mut AlterPartitionReassignmentsResponse| response.error_code = E::NONE;
-    call.request()
+    served_request(call)
         .map(|request| deleted(request, code))
         .or_else(|| error_response(call, version, code, elections))
         .or_else(|| error_response(call, version, code, reassignments))
+}
+
+/// Builds Kafka's own error response where [`Outcome::refuse`] would protect the client from it,
+/// by listing more partitions or by closing the connection.
+fn unguarded_error(call: &Call<'_>, version: ApiVersion, code: E) -> Option<Outcome> {
+    match call.api().api_key {
+        ApiKey::PRODUCE => error_response(call, version, code, |_: &mut ProduceResponse| {}),
+        ApiKey::OFFSET_FETCH if version >= 2 => {
+            error_response(call, version, code, |response: &mut OffsetFetchResponse| {
+                response.topics.clear();
+            })
+        }
+        ApiKey::ELECT_LEADERS if version == 0 => served_request::<ElectLeadersRequest>(call)
+            .filter(|request| request.topic_partitions.is_none())
+            .map(|_| Outcome::respond(ElectLeadersResponse::default())),
+        ApiKey::DESCRIBE_TOPIC_PARTITIONS => served_request::<DescribeTopicPartitionsRequest>(call)
+            .filter(|request| request.topics.is_empty())
+            .map(|_| Outcome::respond(DescribeTopicPartitionsResponse::default())),
+        _ => None,
+    }
 }
 
 /// Builds the error response for `code` and applies `edit` to it. Returns `None` if `R` is not the

@@ -2,6 +2,7 @@
 
 use kafka_broker::__testing::Controls;
 use kafka_wire::inspect::{Content, Role, Tree};
+use kafka_wire::internal::served_request;
 use kafka_wire::messages::FindCoordinatorRequest;
 use kafka_wire::server::Call;
 use kafka_wire::{ApiVersion, DecodeOptions, EntityType, FieldSchema, KafkaString, StructSchema};
@@ -57,7 +58,7 @@ impl Kind {
 
 impl Names {
     pub(crate) fn of(call: &Call<'_>, version: ApiVersion, broker: &Controls) -> Self {
-        let key = match call.request::<FindCoordinatorRequest>() {
+        let key = match served_request::<FindCoordinatorRequest>(call) {
             Some(request) if request.key_type == TRANSACTION => Kind::TransactionalId,
             Some(_) => Kind::Group,
             None => Kind::Key,

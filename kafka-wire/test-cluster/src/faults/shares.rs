@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 
 use kafka_coordinator::shares::PartitionId;
 use kafka_wire::ErrorCode as E;
+use kafka_wire::internal::served_request;
 use kafka_wire::messages::*;
 use kafka_wire::server::{Call, Outcome};
 
@@ -24,16 +25,16 @@ pub(super) fn has_partition(call: &Call<'_>, code: E) -> Option<bool> {
     if OF_SESSION.contains(&code) {
         return None;
     }
-    let fetch = call.request::<ShareFetchRequest>().map(|request| match code {
+    let fetch = served_request::<ShareFetchRequest>(call).map(|request| match code {
         E::INVALID_RECORD_STATE => !acknowledged(request).is_empty(),
         _ => !request.topics.is_empty(),
     });
-    fetch.or_else(|| Some(!call.request::<ShareAcknowledgeRequest>()?.topics.is_empty()))
+    fetch.or_else(|| Some(!served_request::<ShareAcknowledgeRequest>(call)?.topics.is_empty()))
 }
 
 /// Responds with the error. Unless `is_after` is set, nothing is acquired or acknowledged.
 pub(super) async fn respond(mut call: Call<'_>, code: E, is_after: bool) -> Outcome {
-    let acknowledged = call.request().map(acknowledged).unwrap_or_default();
+    let acknowledged = served_request(&call).map(acknowledged).unwrap_or_default();
     if !is_after {
         disarm(&mut call);
     }

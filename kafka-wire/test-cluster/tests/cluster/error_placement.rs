@@ -82,3 +82,24 @@ async fn permanent_delay_fault_does_not_mask_a_later_error_fault() {
     }
     assert_eq!((delay.fired(), error.fired()), (2, 1));
 }
+
+#[tokio::test]
+async fn injected_retriable_errors_are_kafkas_and_keep_the_connection() {
+    let (cluster, mut client) = orders().await;
+    cluster.fault::<ProduceRequest>().error(E::NOT_ENOUGH_REPLICAS);
+    let partition_data = vec![Default::default()];
+    let topic_data = vec![produce::TopicProduceData { partition_data, ..Default::default() }];
+    let request = ProduceRequest { acks: -1, topic_data, ..Default::default() };
+    let response = client.send_at(&request, 9).await.unwrap();
+    assert_eq!(response.responses[0].partition_responses[0].error_code, E::NOT_ENOUGH_REPLICAS);
+
+    cluster.fault::<OffsetFetchRequest>().error(E::NOT_COORDINATOR);
+    let partition_indexes = vec![0];
+    let topic = offset_fetch::OffsetFetchRequestTopic { partition_indexes, ..Default::default() };
+    let request = OffsetFetchRequest { topics: Some(vec![topic]), ..Default::default() };
+    let response = client.send_at(&request, 7).await.unwrap();
+    assert_eq!((response.error_code, response.topics), (E::NOT_COORDINATOR, vec![]));
+
+    cluster.fault::<DescribeTopicPartitionsRequest>().error(E::REQUEST_TIMED_OUT);
+    assert_eq!(client.send(&DescribeTopicPartitionsRequest::default()).await.unwrap().topics, []);
+}

@@ -135,7 +135,6 @@ async fn authentication_fails_after_a_hook_cancels_a_sasl_step() {
     let (mut client, _) = connect(&secured().with_hook(Impatient));
     authenticate(&mut client, "REMOTE", &["hang", "."]).await;
     assert_eq!(read_auth_result(&mut client).await, ErrorCode::REQUEST_TIMED_OUT);
-    assert_eq!(read_auth_result(&mut client).await, ErrorCode::SASL_AUTHENTICATION_FAILED);
     assert!(client.ids().await.is_empty());
 }
 

@@ -13,9 +13,12 @@ mod formats;
 #[allow(unreachable_pub)]
 mod listeners;
 mod on_broker;
+mod on_private_topics;
 mod on_server;
 #[allow(unreachable_pub)]
 mod private_api;
+#[allow(unreachable_pub)]
+mod private_topics;
 #[allow(unreachable_pub)]
 mod sasl;
 #[allow(unreachable_pub)]
@@ -54,6 +57,12 @@ fn broker_recipe_code_blocks_match_their_source_files() {
         "kafka-wire/broker/tests/broker/guide/status.rs",
     ];
     assert_eq!(blocks("docs/broker-recipes.md"), files.map(read));
+}
+
+#[test]
+fn server_reference_code_block_matches_its_source_file() {
+    let source = read("tests/server/tests/server/guide/private_topics.rs");
+    assert_eq!(blocks("docs/server-reference.md"), [source]);
 }
 
 #[test]

@@ -133,10 +133,11 @@ impl Hook for Sign {
 }
 
 #[tokio::test(start_paused = true)]
-async fn with_outer_hook_wraps_existing_hooks_and_with_hook_replaces_them() {
+async fn with_outer_hook_wraps_existing_hooks_and_with_hook_runs_inside_them() {
     let signed = server().0.with_outer_hook(Sign("a")).with_outer_hook(Sign("b"));
     let signed = signed.with_outer_hook(Sign("c"));
-    for (server, padding) in [(signed.clone(), "cbaabc"), (signed.with_hook(Sign("d")), "dd")] {
+    let longer = signed.clone().with_hook(Sign("d")).with_hook(Sign("e"));
+    for (server, padding) in [(signed, "cbaabc"), (longer, "cbadeedabc")] {
         let (mut client, _) = connect(&server);
         let start = Instant::now();
         client.send(&vec![work("later", 300); 2]).await;
@@ -147,7 +148,7 @@ async fn with_outer_hook_wraps_existing_hooks_and_with_hook_replaces_them() {
     }
 
     let (server, worker) = server();
-    let server = server.with_hook(ScriptedHook).with_outer_hook(Sign("a"));
+    let server = server.with_hook(ScriptedHook).with_outer_hook(Sign("a")).with_hook(Sign("b"));
     let response = connect(&server).0.call(work("before", 0)).await.unwrap();
     assert_eq!((response.error_code, worker.started()), (ErrorCode::NOT_COORDINATOR, 0));
 }

@@ -1,10 +1,10 @@
-//! Authorization in custom handlers, and the warning about a replaced hook.
+//! Authorization in custom handlers.
 
 use kafka_broker::{Authorizer, Broker, MemoryStore, Operation, Target};
 use kafka_wire::ErrorCode as E;
 use kafka_wire::server::{Call, Context, Hook, Outcome};
 
-use super::{FIRST, assert_logged, lines};
+use super::{FIRST, lines};
 use crate::support::*;
 
 /// Responds to every request with the result of [`Broker::authorize`].
@@ -63,17 +63,4 @@ async fn authorize_in_a_hook_gives_the_same_result_and_log_lines_as_fetch() {
         assert_eq!(logs[0], logs[1]);
         assert_eq!(logs[0].is_empty(), is_allowed);
     }
-}
-
-#[tokio::test(start_paused = true)]
-async fn replacing_a_hook_logs_a_warning_and_adding_one_does_not() {
-    let broker = Broker::open(MemoryStore::new(), config()).await.unwrap();
-    let hook = || Authorize(broker.clone());
-    lines();
-    let server = broker.server().with_hook(hook()).with_outer_hook(hook());
-    assert_logged(&[]);
-    drop(server.with_hook(hook()));
-    assert_logged(&[
-        "WARN with_hook removed the server's earlier hooks; use with_outer_hook…Authorize…",
-    ]);
 }

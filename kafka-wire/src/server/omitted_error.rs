@@ -1,0 +1,95 @@
+//! Finds a top-level error code that a response's version has no field for.
+//!
+//! Such a field is `ignorable`, so the encoder omits it, as Kafka's does. The client would then take
+//! the rest of the response for a success.
+
+use std::any::Any;
+
+use bytes::Bytes;
+
+use crate::codec::{Codec, Reader};
+use crate::error_code::ErrorCode;
+use crate::gateway::refusal::error_fields::{is_error_code, typed_error_code};
+use crate::gateway::walk::{Fields, first_error};
+use crate::message::Response;
+use crate::messages::{
+    AddPartitionsToTxnResponse, DescribeLogDirsResponse, FetchResponse, MetadataResponse,
+    OffsetFetchResponse,
+};
+use crate::options::DecodeOptions;
+use crate::schema::{FieldType, MessageSchema};
+use crate::version::ApiVersion;
+
+/// Whether [`find`] can succeed for a response with this schema.
+pub(super) const fn is_possible(schema: &MessageSchema) -> bool {
+    let mut fields = schema.root.fields;
+    while let [field, rest @ ..] = fields {
+        if field.ignorable && matches!(field.ty, FieldType::Int16) {
+            return true;
+        }
+        fields = rest;
+    }
+    false
+}
+
+/// The error of `response` that a client of `version` would not see.
+pub(super) fn find<R>(response: &R, version: ApiVersion) -> Option<ErrorCode>
+where
+    R: Response + Codec<'static> + 'static,
+{
+    match built_in_code(response) {
+        Some(ErrorCode::NONE) => None,
+        code => by_schema(R::SCHEMA, code, version, &|version| response.to_bytes(version).ok()),
+    }
+}
+
+/// Reads the code directly from Kafka's responses that can omit it, so that they are encoded only
+/// once. Inlined, so that the type tests become constants.
+#[inline(always)]
+fn built_in_code(response: &dyn Any) -> Option<ErrorCode> {
+    if let Some(response) = response.downcast_ref::<FetchResponse>() {
+        Some(response.error_code)
+    } else if let Some(response) = response.downcast_ref::<MetadataResponse>() {
+        // A client that cannot be told to rebootstrap (KIP-1102) can still use the brokers.
+        let is_usable =
+            response.error_code == ErrorCode::REBOOTSTRAP_REQUIRED && !response.brokers.is_empty();
+        Some(if is_usable { ErrorCode::NONE } else { response.error_code })
+    } else if let Some(response) = response.downcast_ref::<OffsetFetchResponse>() {
+        Some(response.error_code)
+    } else if let Some(response) = response.downcast_ref::<AddPartitionsToTxnResponse>() {
+        Some(response.error_code)
+    } else {
+        response.downcast_ref::<DescribeLogDirsResponse>().map(|response| response.error_code)
+    }
+}
+
+/// Same as [`find`]. If `code` is unknown, it is read from the nearest version that has the field.
+fn by_schema(
+    schema: &'static MessageSchema,
+    code: Option<ErrorCode>,
+    version: ApiVersion,
+    encode: &dyn Fn(ApiVersion) -> Option<Bytes>,
+) -> Option<ErrorCode> {
+    let fields = schema.root.fields.iter();
+    let mut omitted = fields.filter(|field| field.ignorable && !field.versions.contains(version));
+    let field = omitted
+        .find(|field| is_error_code(field) || typed_error_code(schema, version) == Some(field))?;
+
+    let encoded_code = || {
+        let versions = field.versions.intersect(schema.versions);
+        let nearest = version.max(versions.min()).min(versions.max());
+        let body = encode(nearest)?;
+        let fields = Fields::read(&mut reader(&body, schema, nearest), &schema.root).ok()?;
+        let bytes = fields.get(field.schema_name)?.reader.take(2).ok()?;
+        Some(ErrorCode(i16::from_be_bytes(*bytes.first_chunk()?)))
+    };
+    let code = code.or_else(encoded_code).filter(|code| code.is_error())?;
+
+    // The handler may have set the code on the response's entries too.
+    let body = encode(version)?;
+    (first_error(reader(&body, schema, version), &schema.root) != Some(code)).then_some(code)
+}
+
+fn reader<'a>(body: &'a [u8], schema: &MessageSchema, version: ApiVersion) -> Reader<'a> {
+    Reader::new(body, &DecodeOptions::new()).at_version(version, schema.is_flexible(version))
+}
