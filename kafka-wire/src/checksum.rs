@@ -65,7 +65,7 @@ pub(crate) fn crc32c_change(old: &[u8], new: &[u8], following: usize) -> u32 {
     /// The factors for 1, 2, 4, … following bytes.
     const FACTORS: [u32; 32] = {
         let mut factors = [0; 32];
-        let mut rest = factors.as_mut_slice();
+        let mut rest: &mut [u32] = &mut factors;
         let mut factor = 1 << (31 - 8);
         while let [first, others @ ..] = rest {
             *first = factor;
