@@ -5,9 +5,7 @@ use bytes::Bytes;
 use kafka_broker::{Broker, Limits, MemoryStore, Record, Store};
 use kafka_wire::ErrorCode;
 use kafka_wire::messages::DeleteGroupsRequest;
-use kafka_wire::records::{
-    BatchOptions, Compression, RecordBatchBuilder, RecordBatchMut, TimestampType,
-};
+use kafka_wire::records::{BatchOptions, Compression, RecordBatchBuilder};
 use tokio::time::{Instant, sleep};
 
 use crate::probe::{Broken, Probe};
@@ -416,13 +414,13 @@ async fn accepted_batch_with_corrupt_compression_is_readable_and_compacted() {
     let broker = open(&MemoryStore::new(), clock, 1).await;
     broker.create_topic("table", 1, &COMPACTED).await.unwrap();
 
-    // Set a reserved flag in the gzip header. Changing the maximum timestamp updates the checksum.
+    // Set a reserved flag in the gzip header.
     let options = BatchOptions::new().with_compression(Compression::GZIP);
     let mut builder = RecordBatchBuilder::new(options).unwrap();
     builder.append(clock.now(), Some(&[0]), Some(b"old"), &[]).unwrap();
     let mut bytes = builder.build().unwrap();
     bytes[61 + 3] |= 0x80;
-    RecordBatchMut::from_slice(&mut bytes).unwrap().set_max_timestamp(TimestampType::CreateTime, 0);
+    crate::batch_checksum::set_checksum(&mut bytes);
 
     let mut request = produce(("table", 0), NO_PRODUCER_ID, None, 0, &[""]);
     request.topic_data[0].partition_data[0].records = Some(bytes.into());

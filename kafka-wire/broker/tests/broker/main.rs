@@ -3,6 +3,9 @@
 
 mod acls;
 mod age;
+#[allow(unreachable_pub, reason = "other tests share this file")]
+#[path = "../../../../tests/support/batch_checksum.rs"]
+mod batch_checksum;
 mod cleaning;
 mod consumers;
 mod contract;

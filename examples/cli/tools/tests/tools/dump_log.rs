@@ -13,9 +13,7 @@ use kafka_wire::messages::{
     FeatureLevelRecord, LeaderChangeMessage, OffsetCommitKey, OffsetCommitValue, ProducerSnapshot,
     SnapshotFooterRecord, SnapshotHeaderRecord, TopicRecord,
 };
-use kafka_wire::records::{
-    BatchOptions, ControlRecord, RecordBatchBuilder, RecordBatchMut, RecordHeader, TimestampType,
-};
+use kafka_wire::records::{BatchOptions, ControlRecord, RecordBatchBuilder, RecordHeader};
 use kafka_wire::{metadata_record, producer_snapshot, version_prefixed};
 
 /// 2023-11-14T22:13:20Z
@@ -304,10 +302,10 @@ fn usage_errors_exit_with_2() {
 #[test]
 fn verify_accepts_negative_timestamps() {
     let mut bytes = batch(0, &[b"value".to_vec()]);
-    // The builder refuses such a time, so this overwrites the first timestamp.
-    bytes.splice(27..35, (-5000_i64).to_be_bytes());
-    let mut patched = RecordBatchMut::from_slice(&mut bytes).expect("a batch");
-    patched.set_max_timestamp(TimestampType::CreateTime, -5000);
+    // The builder refuses such a time, so this overwrites the first and the maximum timestamp.
+    bytes.splice(27..43, (-5000_i64).to_be_bytes().repeat(2));
+    let crc = crc32c::crc32c(bytes.get(21..).expect("a batch"));
+    bytes.splice(17..21, crc.to_be_bytes());
 
     let file = partition_dir("before-1970", "orders-0").join("00000000000000000000.log");
     fs::write(&file, bytes).expect("written");

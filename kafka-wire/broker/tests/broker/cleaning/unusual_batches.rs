@@ -3,7 +3,7 @@
 use bytes::BufMut;
 use kafka_broker::{Broker, Limits, MemoryStore, Record, Store};
 use kafka_wire::ErrorCode;
-use kafka_wire::records::{Compression, Decompressor, RecordBatchMut, TimestampType};
+use kafka_wire::records::{Compression, Decompressor};
 use tokio::time::sleep;
 
 use super::{configure, offsets};
@@ -46,8 +46,8 @@ pub(super) fn encode(rows: &[Row<'_>], attributes: i16, writer: Writer) -> Vec<u
     batch.put_i32(writer.sequence);
     batch.put_i32(count);
     batch.put_slice(&records);
-    // Changing the maximum timestamp sets the checksum. The broker corrects the timestamp.
-    RecordBatchMut::from_slice(&mut batch).unwrap().set_max_timestamp(TimestampType::CreateTime, 0);
+    // The broker corrects the maximum timestamp.
+    crate::batch_checksum::set_checksum(&mut batch);
     batch
 }
 
