@@ -68,6 +68,14 @@ pub(crate) fn may_be_shadowed(ty: &Type) -> bool {
     }
 }
 
+/// Whether the type, or its element type, is named `SecretBytes`, with any path.
+pub(crate) fn is_secret(ty: &Type) -> bool {
+    match classify(ty) {
+        Kind::Array(element) => is_secret(element),
+        _ => ends_in(ty, "SecretBytes"),
+    }
+}
+
 /// Whether the type has a qualified path that does not start with a known crate such as `std` or
 /// `bytes`.
 pub(crate) fn has_custom_path(ty: &Type) -> bool {

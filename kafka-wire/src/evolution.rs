@@ -36,6 +36,7 @@
 
 mod accepted;
 mod committed;
+mod complete;
 mod difference;
 mod enums;
 mod field;

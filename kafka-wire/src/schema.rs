@@ -19,6 +19,7 @@ mod constant;
 mod declared;
 mod display;
 mod lookup;
+mod marks;
 mod origin;
 mod rust_field;
 mod size;
@@ -29,6 +30,7 @@ pub use check::{
 pub(crate) use constant::{FloatConstant, IntegerConstant};
 pub(crate) use declared::{Declared, EncodePlaceholder, Placeholder, Variants};
 pub(crate) use lookup::struct_of;
+pub(crate) use marks::Marks;
 pub(crate) use origin::Origin;
 pub(crate) use size::{largest_min_size, min_size};
 
@@ -72,6 +74,7 @@ pub struct StructSchema {
     pub fields: &'static [FieldSchema],
     /// The struct's doc comment; empty without the `inspect` feature.
     pub docs: &'static str,
+    pub(crate) marks: Marks,
 }
 
 /// A field's schema.
@@ -90,9 +93,7 @@ pub struct FieldSchema {
     pub tag: Option<u32>,
     /// The versions in which the field is tagged; empty if it has no tag.
     pub tagged_versions: VersionRange,
-    /// Whether `tagged_versions` was explicitly set to the same range as `versions`. This affects
-    /// only error messages.
-    pub(crate) repeats_versions: bool,
+    pub(crate) marks: Marks,
     /// Whether the field has the `optional` attribute, which encodes `None` as the default value.
     pub(crate) optional: bool,
     /// Whether the field has `nullable = empty`: null is decoded as an empty value, and the encoder

@@ -304,10 +304,15 @@ impl FieldPlan<'_> {
     }
 
     /// Whether the wire type may be, or contain, a user's type. The runtime's own newtypes declare
-    /// nothing, and shadow nothing.
+    /// no default, and shadow nothing.
     pub(super) fn may_be_custom(&self) -> bool {
         let ty = &self.field.inner;
         (!types::is_known(ty) || types::may_be_shadowed(ty)) && !is_runtime()
+    }
+
+    /// Whether the wire type may add something to the field's schema.
+    pub(super) fn may_inherit(&self) -> bool {
+        self.may_be_custom() || types::is_secret(&self.field.inner) && !is_runtime()
     }
 
     /// Whether a `default` or `none` other than null must be tested at run time, because an adapter

@@ -12,11 +12,14 @@ use super::generics::Impl;
 use super::wrapper::{self, Declared};
 use super::{acyclic, const_checks, default, schema};
 use crate::model::{Model, Newtype};
+use crate::runtime_crate::is_this_runtime;
 use crate::types::{self, classify};
 
 pub(super) fn expand(model: &Model, newtype: &Newtype) -> TokenStream {
     let Some(shape) = &newtype.declared else {
-        return plain(model, &newtype.ty, Declared::default());
+        let is_error_code = model.ident == "ErrorCode" && is_this_runtime();
+        let calls = if is_error_code { quote!(.error_code()) } else { quote!() };
+        return plain(model, &newtype.ty, Declared { default: None, calls });
     };
     let mut context = Context::new(model, shape);
     for planned in context.fields.iter_mut().filter(|_| newtype.adapts_itself) {

@@ -61,7 +61,7 @@ fn field(context: &Context<'_>, planned: &FieldPlan<'_>) -> TokenStream {
     let map_key = field.map_key.then(|| quote!(.map_key()));
     let entity = entity(planned);
     let placeholder = default::placeholder(planned);
-    let inherits = planned.may_be_custom().then(|| {
+    let inherits = planned.may_inherit().then(|| {
         let layout = layout(&context.impls, planned);
         let is_generic_empty =
             planned.is_generic && planned.has_tested_default() && !planned.has_default_value();
@@ -121,7 +121,8 @@ fn root(context: &Context<'_>) -> TokenStream {
         .then(|| with_range(quote!(versions), context.shape.versions));
     let docs = docs(&context.model.docs);
     let fields = fields(context);
-    quote!(__kafka::StructSchema::new(#name, #fields) #versions #docs)
+    let skips = (!context.shape.skipped.is_empty()).then(|| quote!(.skips()));
+    quote!(__kafka::StructSchema::new(#name, #fields) #versions #skips #docs)
 }
 
 /// Generates a `static` for the struct's schema where possible, so that the schema is not
@@ -169,27 +170,11 @@ pub(super) fn of_message(context: &Context<'_>, message: &Message) -> TokenStrea
     });
     let log = message.log.as_ref().map(|log| quote!(.log(#log)));
     let unstable = message.latest_version_unstable.then(|| quote!(.latest_version_unstable()));
-    let origin = origin(context, message.kind);
+    let is_api = matches!(message.kind, Kind::Request | Kind::Response);
+    let origin = (is_api && is_this_runtime()).then(|| quote!(.built_in()));
     quote! {
         __kafka::MessageSchema::new(__kafka::MessageKind::#kind, #versions, *__kafka::struct_of::<Self>())
             #api_key #flexible #listeners #unstable #log #headers #origin
-    }
-}
-
-/// Generates the call that marks a built-in request or response, or the only `ErrorCode` field of a
-/// custom response.
-fn origin(context: &Context<'_>, kind: Kind) -> Option<TokenStream> {
-    match kind {
-        Kind::Request | Kind::Response if is_this_runtime() => Some(quote!(.built_in())),
-        Kind::Response => {
-            let fields = context.fields.iter();
-            let mut codes =
-                fields.filter(|planned| types::ends_in(&planned.field.inner, "ErrorCode"));
-            let only = codes.next().filter(|_| codes.next().is_none())?;
-            let index = u8::try_from(only.index).ok()?;
-            Some(quote!(.error_code_at(#index)))
-        }
-        _ => None,
     }
 }
 

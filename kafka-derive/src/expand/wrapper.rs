@@ -9,7 +9,6 @@ use super::generics::Impl;
 use super::schema;
 
 /// What a wrapper adds to the inner type.
-#[derive(Default)]
 pub(super) struct Declared {
     /// The `DefaultValue` for fields that have no `default`.
     pub(super) default: Option<TokenStream>,

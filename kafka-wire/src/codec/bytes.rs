@@ -13,7 +13,7 @@ use crate::schema::{DefaultValue, FieldType};
 /// borrowed slice and the reader. `raw` returns a value's bytes, and `put` writes them.
 macro_rules! bytes {
     ($(
-        impl $rust:ty as $type:ident = |$bytes:ident, $reader:ident| $make:expr,
+        impl $rust:ty as $type:ident $(marked $marks:path)? = |$bytes:ident, $reader:ident| $make:expr,
             |$value:ident, $writer:ident| ($raw:expr, $put:expr);
     )*) => {$(
         impl<'de> Codec<'de> for $rust {
@@ -49,6 +49,7 @@ macro_rules! bytes {
                 }
 
                 Methods { decode_flexible, encode_flexible, encode_in_room, ..Methods::VALUE }
+                    $(.marked($marks))?
             };
 
             #[inline]

@@ -11,7 +11,7 @@ use super::bytes::bytes;
 use super::{Codec, Methods, Nullable, Reader, Writer, null_is_a_length};
 use crate::debug::{Brief, Length};
 use crate::error::{DecodeError, EncodeError};
-use crate::schema::{DefaultValue, FieldType};
+use crate::schema::{DefaultValue, FieldType, Marks};
 
 /// A zero-copy bytes field that shares the message's buffer.
 ///
@@ -38,12 +38,13 @@ pub struct KafkaBytes(Bytes);
 /// message inside an `Envelope` uses it too, because it may contain any of these secrets. The
 /// encoding is the same as for [`KafkaBytes`].
 ///
+/// A field of this type is also hidden by `explain::Secrets`, whatever its name, and by the commands
+/// that read your exported schemas.
+///
 /// The protection has limits:
 ///
 /// - [`inspect`](crate#features) and `json` show secrets, because they decode without Rust types in
 ///   order to debug or re-encode messages.
-/// - Config values can be passwords, but are plain strings, because Kafka's schemas do not mark
-///   them.
 /// - The memory is not zeroized on drop.
 /// - `==` is not constant-time. Use a constant-time comparison for attacker-controlled values.
 ///
@@ -169,6 +170,6 @@ from! {
 bytes! {
     impl KafkaBytes as Bytes = |bytes, reader| reader.share(bytes).map(KafkaBytes),
         |value, writer| (&value.0[..], writer.put_shared(&value.0));
-    impl SecretBytes as Bytes = |bytes, reader| reader.share(bytes).map(SecretBytes),
+    impl SecretBytes as Bytes marked Marks::SECRET = |bytes, reader| reader.share(bytes).map(SecretBytes),
         |value, writer| (&value.0[..], writer.put_shared(&value.0));
 }

@@ -10,7 +10,7 @@ use super::{
 };
 use crate::codec::field_reader::NO_FIELD;
 use crate::error::{DecodeError, EncodeError};
-use crate::schema::{DefaultValue, EncodePlaceholder, EntityType, Placeholder, Variants};
+use crate::schema::{DefaultValue, EncodePlaceholder, EntityType, Marks, Placeholder, Variants};
 
 type Decode<'de, T> = fn(&mut Reader<'de>) -> Result<T, DecodeError>;
 type Encode<T> = fn(&T, &mut Writer) -> Result<(), EncodeError>;
@@ -123,6 +123,17 @@ impl<T> Methods<'_, T> {
     #[must_use]
     pub const fn variants(mut self, variants: Variants) -> Self {
         self.layout.declared.variants = variants;
+        self
+    }
+
+    /// Marks the type as [`ErrorCode`](crate::ErrorCode).
+    #[must_use]
+    pub const fn error_code(self) -> Self {
+        self.marked(Marks::ERROR_CODE)
+    }
+
+    pub(super) const fn marked(mut self, marks: Marks) -> Self {
+        self.layout.declared.marks = marks;
         self
     }
 

@@ -5,8 +5,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use super::accepted::Accepted;
+use super::complete::{Added, complete};
 use super::difference::{Difference, Level};
-use super::enums::add_variants;
 use super::set::compare_all;
 use crate::inspect::{exported_names, schema_json};
 use crate::schema::MessageSchema;
@@ -26,8 +26,8 @@ const ACCEPTED: &str = "accepted.txt";
 /// The schema files are rewritten only if every breaking change has been accepted.
 ///
 /// Between releases, `KAFKA_SCHEMAS=add cargo test` saves only what the directory lacks: new
-/// messages, and the numbers of enums that a saved schema does not list. Unreleased versions of the
-/// other messages can then still change.
+/// messages, the numbers of enums, and the markers of `SecretBytes` fields. Unreleased versions of
+/// the other messages can then still change.
 ///
 /// # Panics
 /// If a change breaks wire compatibility, or if a schema or an enum's numbers are not committed.
@@ -94,7 +94,7 @@ impl Committed<'_> {
             return self.write(&old).map_err(|error| error.to_string());
         }
         for (schema, new) in self.schemas.iter().zip(&new) {
-            let Some((problem, json)) = unsaved(schema, new, &old) else { continue };
+            let Some((problem, json)) = unsaved(schema, new, &old, mode) else { continue };
             let path = self.path(schema.name());
             if mode == Mode::Check {
                 let path = path.display();
@@ -189,13 +189,16 @@ fn unsaved(
     schema: &MessageSchema,
     new: &OwnedMessage,
     saved: &[OwnedMessage],
+    mode: Mode,
 ) -> Option<(&'static str, String)> {
     let Some(old) = saved.iter().find(|old| old.name() == new.name()) else {
         return Some(("is missing; to create it", schema_json(schema)));
     };
     let mut completed = old.clone();
-    let has_added =
-        add_variants(&mut completed.root, &new.root, old.versions.intersect(new.versions));
+    let mut added = Added::default();
+    complete(&mut completed.root, &new.root, old.versions.intersect(new.versions), &mut added);
+    // A missing secret marker hides no incompatibility, so it does not fail the check.
+    let has_added = added.variants || added.secrets && mode == Mode::Add;
     let problem = "does not list the numbers of its enums, so they are unchecked; if they are still the released numbers";
     has_added.then(|| (problem, schema_json(completed.leak())))
 }
@@ -366,6 +369,27 @@ mod tests {
 
         let swapped = point("0", "Enum values: Delete = 0, Keep = 1.");
         assert!(run(&directory, swapped, false).is_err_and(|text| text.contains("[enum-number]")));
+        fs::remove_dir_all(directory).expect("the folder is there");
+    }
+
+    #[test]
+    fn add_marks_the_secrets_of_a_saved_schema() {
+        let grant = |versions: &str, about: &str| {
+            let json = format!(
+                r#"{{"type": "data", "name": "Grant", "validVersions": "{versions}", "flexibleVersions": "none",
+                "fields": [{{"name": "Token", "type": "bytes", "versions": "0+", "about": "{about}"}}]}}"#
+            );
+            OwnedMessage::parse(&json).expect("a schema").leak()
+        };
+        let directory = temp_directory("secrets");
+        assert_eq!(run(&directory, grant("0", ""), true), Ok(()));
+
+        let schemas = [grant("0-1", "Holds a secret.")];
+        let next = Committed { folder: &directory, schemas: &schemas, level: Level::Wire };
+        assert_eq!(next.run(Mode::Check), Ok(()));
+        assert_eq!(next.run(Mode::Add), Ok(()));
+        let saved = fs::read_to_string(directory.join("Grant.json")).ok();
+        assert_eq!(saved, Some(schema_json(grant("0", "Holds a secret."))));
         fs::remove_dir_all(directory).expect("the folder is there");
     }
 

@@ -1,13 +1,11 @@
 //! Compares the variants of integer enums, which a schema lists in a field's `about` text.
 
 use std::collections::HashMap;
-use std::sync::Arc;
 
 use super::difference::{Affected, Level, Rule};
 use super::message::Comparison;
-use super::pairs::pairs;
-use crate::schema::about::{variants, with_variants};
-use crate::schemas::{OwnedField, OwnedStruct, OwnedType};
+use crate::schema::about::variants;
+use crate::schemas::OwnedField;
 use crate::version::VersionRange;
 
 impl Comparison<'_> {
@@ -65,41 +63,5 @@ impl Comparison<'_> {
                 text,
             );
         }
-    }
-}
-
-/// Copies the variants of `new` to each field of `old` that lists none and shares one of `versions`.
-/// Returns whether there was such a field.
-pub(super) fn add_variants(
-    old: &mut Arc<OwnedStruct>,
-    new: &OwnedStruct,
-    versions: VersionRange,
-) -> bool {
-    let mut has_added = false;
-    let paired: Vec<_> = pairs(old, new, versions).iter().map(|pair| pair.numbers).collect();
-    for (in_old, in_new) in paired {
-        let Some((old, new)) =
-            Arc::make_mut(old).fields.get_mut(in_old).zip(new.fields.get(in_new))
-        else {
-            continue;
-        };
-        let both = versions.intersect(old.versions).intersect(new.versions);
-        let listed = variants(&new.docs);
-        if !both.is_empty() && !listed.is_empty() && variants(&old.docs).is_empty() {
-            old.docs = with_variants(&old.docs, &listed);
-            has_added = true;
-        }
-        if let Some((old, new)) = nested_mut(&mut old.ty).zip(new.ty.nested()) {
-            has_added |= add_variants(old, new, both);
-        }
-    }
-    has_added
-}
-
-fn nested_mut(ty: &mut OwnedType) -> Option<&mut Arc<OwnedStruct>> {
-    match ty {
-        OwnedType::Struct(schema) => Some(schema),
-        OwnedType::Array(element) => nested_mut(element),
-        _ => None,
     }
 }

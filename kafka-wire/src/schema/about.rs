@@ -1,24 +1,45 @@
-//! The `about` text of a field in Kafka's JSON. It ends with the numbers of an enum, because Kafka's
-//! generator rejects unknown keys.
+//! The `about` text of a field in Kafka's JSON. It ends with the numbers of an enum, or with the
+//! marker of a secret, because Kafka's generator rejects unknown keys.
 
+use alloc::format;
 use alloc::string::String;
 #[cfg(feature = "inspect")]
-use alloc::{format, vec::Vec};
+use alloc::vec::Vec;
 
-use super::FieldSchema;
+use super::{FieldSchema, Marks};
+
+/// The last sentence of a `SecretBytes` field.
+const SECRET: &str = "Holds a secret.";
 
 /// The words before the list of variants, as in `Enum values: Keep = 1, Delete = 2.`
 #[cfg(feature = "inspect")]
 const ENUM_VALUES: &str = "Enum values: ";
 
 impl FieldSchema {
-    /// The field's docs, followed by its enum's variants.
+    /// The field's docs, followed by its enum's variants or the marker of a secret.
     pub(crate) fn about(&self) -> String {
         #[cfg(feature = "inspect")]
         if !self.rust.variants.is_empty() {
             return with_variants(self.docs, self.rust.variants);
         }
-        self.docs.into()
+        match self.marks.has(Marks::SECRET) {
+            true => with_secret_marker(self.docs),
+            false => self.docs.into(),
+        }
+    }
+}
+
+/// Whether a field's `about` text marks it as a secret.
+#[must_use]
+#[cfg_attr(not(feature = "schemas"), allow(unreachable_pub, reason = "exported with `schemas`"))]
+pub fn marks_secret(about: &str) -> bool {
+    about.trim_end().ends_with(SECRET)
+}
+
+pub(crate) fn with_secret_marker(docs: &str) -> String {
+    match marks_secret(docs) {
+        true => docs.into(),
+        false => format!("{docs} {SECRET}").trim_start().into(),
     }
 }
 

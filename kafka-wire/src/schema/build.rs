@@ -3,7 +3,7 @@
 //! They mutate `self` instead of using `..self`, which const evaluation would copy field by field.
 
 use super::{
-    DefaultValue, EntityType, FieldSchema, FieldType, HeaderVersion, Listener, MessageKind,
+    DefaultValue, EntityType, FieldSchema, FieldType, HeaderVersion, Listener, Marks, MessageKind,
     MessageSchema, Origin, StructSchema,
 };
 use crate::version::VersionRange;
@@ -75,7 +75,14 @@ impl StructSchema {
     #[must_use]
     #[inline]
     pub const fn new(name: &'static str, fields: &'static [FieldSchema]) -> Self {
-        Self { name, versions: VersionRange::ALL, fields, docs: "" }
+        Self { name, versions: VersionRange::ALL, fields, docs: "", marks: Marks::NONE }
+    }
+
+    #[must_use]
+    #[inline]
+    pub const fn skips(mut self) -> Self {
+        self.marks = Marks::SKIPS;
+        self
     }
 
     #[must_use]
@@ -105,7 +112,7 @@ impl FieldSchema {
             versions: VersionRange::ALL,
             tag: None,
             tagged_versions: VersionRange::NONE,
-            repeats_versions: false,
+            marks: Marks::NONE,
             optional: false,
             null_as_empty: false,
             #[cfg(feature = "inspect")]
@@ -140,7 +147,7 @@ impl FieldSchema {
     #[must_use]
     #[inline]
     pub const fn repeats_versions(mut self) -> Self {
-        self.repeats_versions = true;
+        self.marks = self.marks.with(Marks::REPEATS_VERSIONS);
         self
     }
 

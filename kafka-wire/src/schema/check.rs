@@ -222,7 +222,8 @@ const fn facts(
         },
         tagged_versions: match schema.tag {
             Some(_)
-                if schema.repeats_versions || !is_same(schema.tagged_versions, schema.versions) =>
+                if schema.marks.has(super::Marks::REPEATS_VERSIONS)
+                    || !is_same(schema.tagged_versions, schema.versions) =>
             {
                 Fact::Is(schema.tagged_versions.intersect(versions))
             }

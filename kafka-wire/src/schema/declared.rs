@@ -1,4 +1,4 @@
-//! What a newtype or enum adds to the schema of each field that holds it.
+//! What a type adds to the schema of each field that holds it.
 #![cfg_attr(
     not(all(feature = "gateway", feature = "inspect")),
     allow(dead_code, unused_mut, unused_variables, reason = "each feature reads a part")
@@ -7,7 +7,7 @@
 use alloc::vec::Vec;
 use core::fmt;
 
-use super::{DefaultValue, EntityType, FieldSchema};
+use super::{DefaultValue, EntityType, FieldSchema, Marks};
 use crate::version::ApiVersion;
 
 /// The name and number of each variant of an integer enum.
@@ -23,6 +23,7 @@ pub struct Declared {
     pub(crate) default: DefaultValue,
     pub(crate) entity: Option<EntityType>,
     pub(crate) variants: Variants,
+    pub(crate) marks: Marks,
     pub(crate) placeholder: Placeholder,
 }
 
@@ -31,12 +32,13 @@ impl Declared {
         default: DefaultValue::Unset,
         entity: None,
         variants: &[],
+        marks: Marks::NONE,
         placeholder: Placeholder(None),
     };
 
     /// The part that also applies to an array of the type.
     pub(crate) const fn for_array(self) -> Self {
-        Self { entity: self.entity, variants: self.variants, ..Self::NOTHING }
+        Self { entity: self.entity, variants: self.variants, marks: self.marks, ..Self::NOTHING }
     }
 }
 
@@ -72,6 +74,7 @@ impl FieldSchema {
         if self.entity_type.is_none() {
             self.entity_type = declared.entity;
         }
+        self.marks = self.marks.with(declared.marks);
         #[cfg(feature = "inspect")]
         {
             self.rust.variants = declared.variants;

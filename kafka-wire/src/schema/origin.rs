@@ -1,16 +1,12 @@
-//! What error responses need to know about the Rust type of a request or response.
-#![cfg_attr(not(feature = "gateway"), allow(dead_code, reason = "only `gateway` reads it"))]
+//! Whether a request or response is built in.
 
 use super::MessageSchema;
 
-/// Where a schema comes from. It fits into the padding of [`MessageSchema`], whereas a flag on each
-/// field would enlarge every schema.
+/// Where a schema comes from.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Origin {
     /// One of this crate's requests and responses.
     BuiltIn,
-    /// A custom response whose only top-level field of type `ErrorCode` has this index.
-    CustomWithErrorCode(u8),
     /// Any other message.
     Other,
 }
@@ -28,13 +24,6 @@ impl MessageSchema {
     #[inline]
     pub const fn built_in(mut self) -> Self {
         self.origin = Origin::BuiltIn;
-        self
-    }
-
-    #[must_use]
-    #[inline]
-    pub const fn error_code_at(mut self, index: u8) -> Self {
-        self.origin = Origin::CustomWithErrorCode(index);
         self
     }
 

@@ -7,7 +7,8 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::owned::{OwnedDefault, OwnedField, OwnedMessage, OwnedStruct};
-use crate::schema::{DefaultValue, FieldSchema, MessageSchema, StructSchema};
+use crate::schema::about::marks_secret;
+use crate::schema::{DefaultValue, FieldSchema, Marks, MessageSchema, StructSchema};
 
 impl OwnedMessage {
     /// Leaks the schema to get the `'static` form that byte trees, samples, values and JSON need.
@@ -69,6 +70,7 @@ impl Structs {
                 OwnedDefault::Null => DefaultValue::Null,
                 OwnedDefault::Empty => DefaultValue::Empty,
             },
+            marks: if marks_secret(&field.docs) { Marks::SECRET } else { Marks::NONE },
             ignorable: field.ignorable,
             map_key: field.map_key,
             entity_type: field.entity_type,

@@ -1,6 +1,6 @@
 //! Recognizes error code and error message fields in response schemas.
 
-use crate::schema::{DefaultValue, FieldSchema, FieldType, MessageSchema, Origin, StructSchema};
+use crate::schema::{DefaultValue, FieldSchema, FieldType, Marks, MessageSchema, StructSchema};
 
 /// Whether response elements of type `element` can echo the entries of the request array
 /// `request_field`.
@@ -78,7 +78,8 @@ pub(crate) fn typed_error_code(
     response: &MessageSchema,
     version: i16,
 ) -> Option<&'static FieldSchema> {
-    let Origin::CustomWithErrorCode(index) = response.origin else { return None };
-    let field = response.root.fields.get(usize::from(index))?;
-    (field.ty == FieldType::Int16 && !has_error_code(&response.root, version)).then_some(field)
+    let is_typed =
+        |field: &&FieldSchema| field.ty == FieldType::Int16 && field.marks.has(Marks::ERROR_CODE);
+    let mut typed = response.root.fields.iter().filter(is_typed);
+    typed.next().filter(|_| typed.next().is_none() && !has_error_code(&response.root, version))
 }

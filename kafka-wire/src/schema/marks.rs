@@ -1,0 +1,61 @@
+//! Facts about a Rust field or struct that do not affect its encoding. They share one byte, so that
+//! they do not enlarge the schemas.
+#![cfg_attr(
+    not(all(feature = "gateway", feature = "inspect")),
+    allow(dead_code, reason = "each feature reads a part")
+)]
+
+use super::{FieldSchema, FieldType, StructSchema};
+
+/// A set of marks.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Marks(u8);
+
+impl Marks {
+    pub(crate) const NONE: Self = Self(0);
+    /// The field's `tagged_versions` was explicitly set to the same range as its `versions`.
+    pub(crate) const REPEATS_VERSIONS: Self = Self(1);
+    /// The field holds an [`ErrorCode`](crate::ErrorCode) or an array of them. Built-in messages
+    /// are not marked.
+    pub(crate) const ERROR_CODE: Self = Self(1 << 1);
+    /// The field holds [`SecretBytes`](crate::SecretBytes) or an array of them. Built-in messages
+    /// are not marked.
+    pub(crate) const SECRET: Self = Self(1 << 2);
+    /// The struct has a `skip` field.
+    pub(crate) const SKIPS: Self = Self(1 << 3);
+
+    pub(crate) const fn with(self, other: Self) -> Self {
+        Self(self.0 | other.0)
+    }
+
+    pub(crate) const fn has(self, mark: Self) -> bool {
+        self.0 & mark.0 != 0
+    }
+}
+
+/// Compares only the mark that an exported schema has.
+impl PartialEq for Marks {
+    fn eq(&self, other: &Self) -> bool {
+        self.has(Self::SECRET) == other.has(Self::SECRET)
+    }
+}
+
+impl FieldSchema {
+    /// Whether the field holds one or more error codes, judging by its Rust type or its name.
+    pub(crate) fn holds_error_codes(&self) -> bool {
+        self.marks.has(Marks::ERROR_CODE)
+            || self.ty == FieldType::Int16 && self.schema_name.ends_with("ErrorCode")
+    }
+}
+
+impl StructSchema {
+    /// Whether this struct or one inside it has a `skip` field.
+    pub(crate) fn has_skipped(&self) -> bool {
+        self.marks.has(Marks::SKIPS) || self.has_nested_skipped()
+    }
+
+    /// Whether a struct inside this one has a `skip` field.
+    pub(crate) fn has_nested_skipped(&self) -> bool {
+        self.fields.iter().filter_map(|field| field.ty.nested()).any(Self::has_skipped)
+    }
+}
