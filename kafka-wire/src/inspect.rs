@@ -29,6 +29,7 @@
 
 mod cost;
 mod drop_absent;
+pub(crate) mod error_codes;
 mod frame;
 mod hex_rows;
 mod min_rows;

@@ -6,7 +6,6 @@ use alloc::vec::Vec;
 
 use crate::error_code::ErrorCode;
 use crate::inspect::{Content, Node, Role, Tree};
-use crate::schema::FieldType;
 
 /// The maximum number of decoded strings to quote when explaining a guess.
 const QUOTED: usize = 3;
@@ -194,8 +193,7 @@ impl Evidence {
 }
 
 fn is_error_code(node: &Node<'_>) -> bool {
-    let is_error = |name: &str| name.ends_with("ErrorCode");
-    node.field().is_some_and(|field| field.ty == FieldType::Int16 && is_error(field.schema_name))
+    node.field().is_some_and(|field| field.holds_error_codes())
 }
 
 fn counted(count: usize, one: &str, many: &str) -> String {

@@ -80,28 +80,38 @@ impl<'a> Encoded<'a> {
     }
 }
 
-/// Returns the first nonzero error code in an encoded struct, searching nested arrays of structs to
-/// any depth.
+/// Returns the first nonzero error code in an encoded struct, at any depth.
 #[cfg(feature = "server")]
 pub(crate) fn first_error(
     mut reader: Reader<'_>,
     schema: &'static StructSchema,
 ) -> Option<crate::ErrorCode> {
-    Fields::read(&mut reader, schema).ok()?.iter().find_map(|(field, mut value)| match field.ty {
-        FieldType::Int16 if field.schema_name.ends_with("ErrorCode") => {
-            let code = i16::from_be_bytes(*value.reader.take(2).ok()?.first_chunk()?);
-            Some(crate::ErrorCode(code)).filter(|code| code.is_error())
+    let fields = Fields::read(&mut reader, schema).ok()?;
+    let may_have_code =
+        |(field, _): &(&FieldSchema, _)| field.holds_error_codes() || field.ty.nested().is_some();
+    fields.iter().filter(may_have_code).find_map(|(_, value)| first_error_in(value))
+}
+
+/// Same as [`first_error`], for an error code, a struct, or an array of either.
+#[cfg(feature = "server")]
+fn first_error_in(mut value: Encoded<'_>) -> Option<crate::ErrorCode> {
+    match value.ty {
+        FieldType::Struct(schema) => {
+            value.reader.is_present(value.null).ok()?.then(|| first_error(value.reader, schema))?
         }
-        FieldType::Array(&FieldType::Struct(element)) => {
+        FieldType::Array(_) => {
             let mut found = None;
             let search = value.elements::<DecodeError>(|value| {
-                found = found.or_else(|| first_error(value.reader, element));
+                found = found.or_else(|| first_error_in(value));
                 Ok(())
             });
             search.ok().and(found)
         }
-        _ => None,
-    })
+        _ => {
+            let code = i16::from_be_bytes(value.reader.take_array().ok()?);
+            Some(crate::ErrorCode(code)).filter(|code| code.is_error())
+        }
+    }
 }
 
 /// Skips a value.

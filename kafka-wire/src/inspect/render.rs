@@ -163,7 +163,7 @@ impl Node<'_> {
             return None;
         };
         let code = ErrorCode(code.try_into().ok()?);
-        match field.schema_name.ends_with("ErrorCode") && code.is_error() {
+        match field.holds_error_codes() && code.is_error() {
             true => code.name(),
             false => None,
         }

@@ -11,9 +11,9 @@ use crate::{
     codec::Reader,
     error::DecodeError,
     frame::ResponseFrame,
-    inspect::{Content, Role, Tree},
+    inspect::{Tree, error_codes::error_codes_in},
     options::DecodeOptions,
-    schema::{FieldType, MessageSchema},
+    schema::MessageSchema,
 };
 
 /// Sizes, timestamps and outcome of a request and its response, for metrics and logs.
@@ -101,8 +101,8 @@ impl<I> Exchange<I> {
 
 /// Returns all nonzero error codes in a response, in wire order.
 ///
-/// An error code is any int16 field whose schema name ends in `ErrorCode`. This function builds a
-/// byte tree, so it is slower than decoding the response.
+/// An error code is any value of type [`ErrorCode`], or an int16 field whose schema name ends in
+/// `ErrorCode`. This function builds a byte tree, so it is slower than decoding the response.
 ///
 /// ```
 /// use kafka_wire::bytes::Bytes;
@@ -137,15 +137,5 @@ pub fn error_codes(
     if let Some(error) = tree.error() {
         return Err(error.clone());
     }
-    let codes = tree.nodes().iter().filter_map(|node| match (node.role(), node.content()) {
-        (Role::Field(field), Content::Int(code))
-            if code != 0
-                && field.ty == FieldType::Int16
-                && field.schema_name.ends_with("ErrorCode") =>
-        {
-            i16::try_from(code).ok().map(ErrorCode)
-        }
-        _ => None,
-    });
-    Ok(codes.collect())
+    Ok(error_codes_in(&tree).collect())
 }

@@ -29,6 +29,7 @@ mod throttling;
 mod topic_ids;
 mod topic_name_cache;
 mod transport;
+mod typed_error_codes;
 
 use counting::Counting;
 
