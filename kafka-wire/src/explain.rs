@@ -43,4 +43,7 @@ pub use embedded::Embedded;
 pub use form::Form;
 pub use guess::{Guess, guess};
 pub use inside::{Context, Inside, What, inside};
-pub use secret::{Secrets, carries_secrets, is_secret, is_secret_config};
+pub use secret::{Secrets, carries_secrets};
+
+pub use crate::secret::fields::is_secret;
+pub use crate::secret::is_secret_config;

@@ -6,8 +6,8 @@
 //! type, and the two implementations can be tested against each other. Schema-driven decoding is as
 //! strict as derived decoding and returns the same errors, but it is slower.
 //!
-//! Trees and values do not hide secrets, even in `Debug` output. Use `explain::Secrets` to mask
-//! them.
+//! The `Debug` output of a [`Tree`] or [`StructValue`] hides secrets. A tree's rows show every byte, so
+//! mask the tree with `explain::Secrets` before you print them.
 //!
 //! ```
 //! use kafka_wire::inspect::{sample_frame, schema_json, Tree};

@@ -109,6 +109,8 @@ pub mod sasl;
 mod schema;
 #[cfg(feature = "schemas")]
 pub mod schemas;
+#[cfg(any(feature = "messages", feature = "inspect"))]
+mod secret;
 #[cfg(feature = "serde")]
 mod serde;
 #[cfg(feature = "server")]

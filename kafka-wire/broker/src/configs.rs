@@ -26,7 +26,7 @@ mod table;
 mod values;
 
 pub(crate) use declared::CustomTopicConfig;
-pub(crate) use describe::{ConfigDescription, is_sensitive};
+pub(crate) use describe::ConfigDescription;
 pub(crate) use effect::has_effect;
 pub(crate) use limits::set_limit;
 use overrides::Entry;

@@ -16,7 +16,7 @@ use kafka_wire::{ErrorCode, KafkaString};
 use uuid::Uuid;
 
 use crate::broker::Broker;
-use crate::configs::{self, DELETE, Resource, SET};
+use crate::configs::{DELETE, Resource, SET};
 use crate::error::Error;
 use crate::log::PartitionLog;
 use crate::metadata::nodes::{Endpoint, Node};
@@ -51,12 +51,6 @@ pub fn add_listener(config: &mut Config, name: &str, host: &str, port: u16) {
     if let Some((node, _)) = config.testing.nodes.last_mut() {
         node.named.push(Endpoint { listener: name.into(), host: host.into(), port });
     }
-}
-
-/// Whether DescribeConfigs hides the value of a broker's config.
-#[must_use]
-pub fn is_sensitive(name: &str) -> bool {
-    configs::is_sensitive(name)
 }
 
 /// Sets the id of the first node. Call this before adding nodes.

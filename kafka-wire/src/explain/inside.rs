@@ -12,13 +12,13 @@ use super::catalogue::Catalogue;
 use super::decompressed::decompressed;
 use super::embedded::{Embedded, ProtocolType, embedded};
 use super::log_record::{control_key, control_value};
-use super::secret::is_secret;
 use crate::api_key::ApiKey;
 use crate::error::DecodeError;
 use crate::inspect::{Content, Node, Role, Tree};
 use crate::logs::{CLUSTER_METADATA, CLUSTER_METADATA_ID};
 use crate::options::DecodeOptions;
 use crate::records::{Decompressor, RecordsOptions};
+use crate::secret::fields::is_secret;
 use crate::version::ApiVersion;
 
 /// Content found in an opaque field, such as an embedded message, and the field's position.

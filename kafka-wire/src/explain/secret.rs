@@ -8,7 +8,9 @@ use crate::api_key::ApiKey;
 use crate::frame::SIZE_LENGTH;
 use crate::inspect::{Content, Node, Tree};
 use crate::messages::{request_schema, response_schema};
-use crate::schema::{FieldSchema, FieldType, MessageSchema, StructSchema};
+use crate::schema::{MessageSchema, StructSchema};
+use crate::secret::HIDDEN;
+use crate::secret::fields::{is_config, is_named, is_secret};
 use crate::version::ApiVersion;
 
 #[cfg(feature = "json")]
@@ -16,50 +18,6 @@ mod json;
 mod search;
 
 use search::Search;
-
-/// A config is secret if its name contains one of these words.
-const SECRET_WORDS: [&str; 3] = ["password", "secret", "jaas"];
-/// Kafka's password-typed configs that `SECRET_WORDS` does not match. They are matched as suffixes,
-/// because a name may have a listener or provider prefix.
-const PASSWORD_CONFIGS: [&str; 5] = [
-    "delegation.token.master.key",
-    "sasl.oauthbearer.assertion.private.key.passphrase",
-    "ssl.keystore.certificate.chain",
-    "ssl.keystore.key",
-    "ssl.truststore.certificates",
-];
-
-/// Whether a field always holds a secret: a SASL token, the HMAC of a delegation token, or a SCRAM
-/// credential. It recognizes Kafka's name for the field, as the Rust name or the schema name. In a
-/// custom message, write for example `name = "AuthBytes"`; the type `SecretBytes` is not enough.
-///
-/// This function does not cover config values, because whether they are secret depends on other
-/// fields. [`Secrets`] finds secret config values too.
-#[must_use]
-pub fn is_secret(field: &FieldSchema) -> bool {
-    matches!(field.ty, FieldType::Bytes)
-        && is_named(
-            field,
-            &["auth_bytes", "hmac", "salt", "salted_password", "stored_key", "server_key"],
-        )
-}
-
-/// Whether the field's Rust name or its schema name is one of the snake case `names`.
-fn is_named(field: &FieldSchema, names: &[&str]) -> bool {
-    fn letters(name: &str) -> impl Iterator<Item = u8> {
-        name.bytes().filter(|byte| *byte != b'_').map(|byte| byte.to_ascii_lowercase())
-    }
-    names.iter().any(|name| field.name == *name || letters(field.schema_name).eq(letters(name)))
-}
-
-/// Whether the value of the config `name` is secret. This is true for Kafka's password-typed
-/// configs, and for names that contain `password`, `secret` or `jaas` (case-insensitive).
-#[must_use]
-pub fn is_secret_config(name: &str) -> bool {
-    let name = name.to_ascii_lowercase();
-    SECRET_WORDS.iter().any(|word| name.contains(word))
-        || PASSWORD_CONFIGS.iter().any(|config| name.trim_end().ends_with(config))
-}
 
 /// Whether a message of this type can contain a secret, either directly in a field or inside a
 /// config entry, an Envelope's inner message or a metadata log snapshot.
@@ -76,21 +34,14 @@ pub fn carries_secrets(schema: &MessageSchema) -> bool {
     carries(&schema.root)
 }
 
-/// Whether a struct looks like a config entry: it has string fields `value` and `name` or `key`.
-fn is_config(schema: &StructSchema) -> bool {
-    let has_string_field = |names: &[&str]| {
-        schema.fields.iter().any(|field| field.ty == FieldType::String && is_named(field, names))
-    };
-    has_string_field(&["value"]) && has_string_field(&["name", "key"])
-}
-
 /// The byte ranges of an encoded message or record that contain secrets. `Secrets::default()` has
 /// no ranges.
 ///
-/// Secrets are SASL tokens, delegation token HMACs, SCRAM salts and keys, and sensitive config
-/// values. A config is sensitive if it is marked as sensitive, has the password type, or has a
-/// [sensitive name](is_secret_config). Undecodable bytes count as secret if their message [can
-/// contain secrets](carries_secrets).
+/// Secrets are SASL tokens, delegation token HMACs, SCRAM salts and keys, other `SecretBytes` fields,
+/// and sensitive config values. A config entry is a struct with the strings `value` and `name` or
+/// `key`. It is sensitive if it is marked as sensitive, has the password type, or has a name that is
+/// [unknown or a password](crate::explain::is_secret_config). Undecodable bytes count as secret if their
+/// message [can contain secrets](carries_secrets).
 ///
 /// ```
 /// use kafka_wire::explain::Secrets;
@@ -113,7 +64,7 @@ pub struct Secrets {
 
 impl Secrets {
     /// The placeholder for a redacted secret in JSON.
-    pub const HIDDEN: &'static str = "(hidden)";
+    pub const HIDDEN: &'static str = HIDDEN;
 
     /// Finds the secrets in the bytes of a tree, including those in Envelopes and in records.
     ///

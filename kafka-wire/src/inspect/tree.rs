@@ -8,7 +8,7 @@ use super::node::{Content, Node, Part, Role};
 use super::row_builder::{Purpose, Walker};
 use crate::KafkaMessage;
 use crate::codec::Reader;
-use crate::debug::Brief;
+use crate::debug::Length;
 use crate::error::{DecodeError, DecodeErrorKind};
 use crate::frame::{SIZE_LENGTH, Split, in_size, split};
 use crate::options::DecodeOptions;
@@ -36,13 +36,14 @@ pub struct Tree<'a> {
     error: Option<(DecodeError, usize)>,
 }
 
+/// Omits the bytes and rows, which may contain secrets.
 impl fmt::Debug for Tree<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Tree")
             .field("message", &self.schema.name())
             .field("version", &self.version)
-            .field("bytes", &Brief(self.bytes))
-            .field("nodes", &self.nodes)
+            .field("bytes", &Length(self.bytes.len()))
+            .field("nodes", &self.nodes.len())
             .field("error", &self.error())
             .finish_non_exhaustive()
     }

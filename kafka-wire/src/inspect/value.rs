@@ -9,6 +9,8 @@ use uuid::Uuid;
 use crate::codec::Codec;
 use crate::debug::Brief;
 use crate::schema::{DefaultValue, FieldSchema, FieldType, StructSchema};
+use crate::secret::fields::{CONFIG_NAME, CONFIG_VALUE, is_config, is_named, is_secret};
+use crate::secret::{HIDDEN, is_secret_config};
 use crate::tagged::TaggedFields;
 
 /// A value of any [`FieldType`].
@@ -126,8 +128,17 @@ fn mark(index: usize) -> Value {
 impl fmt::Debug for StructValue {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut debug = f.debug_struct(self.schema.name);
+        let has_secret_name = is_config(self.schema)
+            && self.fields().any(|(field, value)| {
+                is_named(field, CONFIG_NAME)
+                    && matches!(value, Value::Text(name) if is_secret_config(name))
+            });
         for (field, value) in self.fields() {
-            debug.field(field.schema_name, value);
+            let is_hidden = is_secret(field) || has_secret_name && is_named(field, CONFIG_VALUE);
+            match is_hidden && *value != Value::Null {
+                true => debug.field(field.schema_name, &format_args!("{HIDDEN}")),
+                false => debug.field(field.schema_name, value),
+            };
         }
         if !self.unknown_tagged_fields.is_empty() {
             debug.field("unknown_tagged_fields", &self.unknown_tagged_fields);

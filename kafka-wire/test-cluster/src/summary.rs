@@ -4,8 +4,8 @@
 //! other APIs are inspected through their schemas.
 
 use kafka_broker::__testing::Controls;
-use kafka_wire::inspect::{Content, Tree};
-use kafka_wire::internal::served_request;
+use kafka_wire::inspect::Tree;
+use kafka_wire::internal::{error_codes_in, served_request};
 use kafka_wire::messages::{
     FetchRequest, FetchResponse, MetadataResponse, ProduceRequest, ProduceResponse,
 };
@@ -87,14 +87,7 @@ pub(crate) fn errors(
     } else {
         let body = outcome.body(version)?;
         let start = body.slice(..body.len().min(MOST_BYTES));
-        for node in Tree::body(schema, &start, version, &DecodeOptions::new()).nodes() {
-            if let (Some(field), Content::Int(code)) = (node.field(), node.content())
-                && field.schema_name.ends_with("ErrorCode")
-                && let Ok(code) = code.try_into()
-            {
-                add(ErrorCode(code));
-            }
-        }
+        error_codes_in(&Tree::body(schema, &start, version, &DecodeOptions::new())).for_each(add);
     }
     Some(codes)
 }

@@ -4,6 +4,7 @@ mod attributes;
 mod blocks;
 mod boundaries;
 mod bytes;
+mod config_secrets;
 #[path = "../../support/counting.rs"]
 mod counting;
 #[path = "../../support/encoding_checks.rs"]

@@ -31,7 +31,7 @@ pub(crate) struct ConfigDescription {
 
 /// Whether a broker config's value must be hidden. Unknown configs are hidden because they may be
 /// plugin passwords.
-pub(crate) fn is_sensitive(name: &str) -> bool {
+fn is_sensitive(name: &str) -> bool {
     let config = Resource::Broker.find(name).or_else(|| of_listener(name));
     config.is_none_or(|config| config.kind == Kind::Password)
 }

@@ -4,7 +4,7 @@ use kafka_wire::ErrorCode;
 use kafka_wire::server::Refused;
 
 use super::kafka;
-use super::kind::Kind::{Boolean, Int, List, Long, Password, Text};
+use super::kind::Kind::{Boolean, Int, List, Long, Text};
 use super::kind::MAX;
 use super::kind::Rule::{self, Any, In, OneOf, SetOf};
 use super::row::Mode::{Dynamic, ReadOnly};
@@ -79,11 +79,6 @@ impl Resource {
     pub(super) fn find(self, name: &str) -> Option<&'static Definition> {
         let (custom_configs, kafka_configs) = self.tables();
         search(custom_configs, name).or_else(|| search(kafka_configs, name))
-    }
-
-    /// Whether a config's value is safe to log. Plugin and custom configs may contain secrets.
-    pub(crate) fn may_log(self, name: &str) -> bool {
-        self.find(name).is_some_and(|config| config.kind != Password)
     }
 
     /// Builds the error message for an unknown config, suggesting the closest known name.

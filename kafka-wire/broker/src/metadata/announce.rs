@@ -7,6 +7,7 @@ use std::net::SocketAddr;
 use bytes::Bytes;
 use kafka_coordinator::Record;
 use kafka_wire::Base64Uuid;
+use kafka_wire::internal::is_secret_config;
 use kafka_wire::internal::truncated;
 use kafka_wire::logs::LogRecords;
 use kafka_wire::messages::{ClientQuotaRecord, ConfigRecord, TopicRecord};
@@ -160,7 +161,9 @@ fn announce_config(record: &ConfigRecord, author: Option<&Author>) {
     let config = truncated(&record.name);
     match record.value.as_deref() {
         Some(value) => {
-            let value = resource.may_log(&record.name).then(|| truncated(value));
+            // A logger's value is a validated log level.
+            let is_shown = resource == Resource::Logger || !is_secret_config(&record.name);
+            let value = is_shown.then(|| truncated(value));
             changed!(author, "set a config", ?resource, name, config, value);
         }
         None => changed!(author, "deleted a config", ?resource, name, config),

@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 use core::ops::Range;
 
-use super::{carries_secrets, is_config, is_named, is_secret, is_secret_config, value_range};
+use super::{carries_secrets, value_range};
 use crate::api_key::ApiKey;
 use crate::explain::catalogue::Catalogue;
 use crate::explain::embedded::Embedded;
@@ -14,6 +14,8 @@ use crate::messages::{ConfigRecord, FetchResponse, UserScramCredentialRecord};
 use crate::options::DecodeOptions;
 use crate::records::{Decompressor, RecordBatch};
 use crate::schema::MessageSchema;
+use crate::secret::fields::{CONFIG_NAME, CONFIG_VALUE, is_config, is_named, is_secret};
+use crate::secret::is_secret_config;
 use crate::version::ApiVersion;
 
 /// `ConfigType` of a password in DescribeConfigs (KIP-569).
@@ -63,7 +65,12 @@ impl Search {
             rest = after;
             match (node.role(), node.content()) {
                 (Role::UnknownValue, _) => self.add(value_range(node), start),
-                (Role::Field(field), _) if is_secret(field) => self.add(value_range(node), start),
+                (Role::Field(field), _) if is_secret(field) => {
+                    self.add(value_range(node), start);
+                    let below = after.iter().take_while(|below| below.depth() > node.depth());
+                    let elements = below.filter(|below| matches!(below.role(), Role::Element(..)));
+                    elements.for_each(|element| self.add(value_range(element), start));
+                }
                 (Role::Field(field), Content::Bytes(bytes))
                     if is_named(field, &["request_data", "response_data"]) =>
                 {
@@ -96,13 +103,13 @@ impl Search {
         let below = after.iter().take_while(|node| node.depth() > config.depth());
         let fields = below.filter_map(|node| Some((node.field()?, node)));
         let is_sensitive = fields.clone().any(|(field, node)| match node.content() {
-            Content::Text(name) => is_named(field, &["name", "key"]) && is_secret_config(name),
+            Content::Text(name) => is_named(field, CONFIG_NAME) && is_secret_config(name),
             Content::Bool(true) => is_named(field, &["is_sensitive"]),
             Content::Int(PASSWORD_TYPE) => is_named(field, &["config_type"]),
             _ => false,
         });
         if is_sensitive {
-            for (_, value) in fields.filter(|(field, _)| is_named(field, &["value"])) {
+            for (_, value) in fields.filter(|(field, _)| is_named(field, CONFIG_VALUE)) {
                 self.add(value_range(value), start);
             }
         }

@@ -1,10 +1,9 @@
 //! Handlers for the `/requests` and `/transcript` routes.
 
 use hyper::StatusCode;
-use kafka_broker::__testing::is_sensitive;
 use kafka_wire::explain::Secrets;
-use kafka_wire::inspect::{Content, Role, Tree};
-use kafka_wire::{ApiKey, DecodeOptions, json};
+use kafka_wire::inspect::{Role, Tree};
+use kafka_wire::{DecodeOptions, json};
 use serde_json::{Value, json};
 
 use super::input::{Input, api};
@@ -12,9 +11,6 @@ use super::reply::{Answer, Problem, Reply};
 use super::state::State;
 use crate::frames::Pair;
 use crate::transcript::{ENTRIES, Entry, Event, Exchange, Subject, api_name};
-
-/// Kafka's resource type id for brokers.
-const BROKER: i64 = 4;
 
 pub(super) fn transcript(state: &State, _: &str, _: &Input) -> Answer {
     Ok(Reply::Text(state.cluster.transcript()))
@@ -44,7 +40,6 @@ pub(super) fn show(state: &State, id: &str, _: &Input) -> Answer {
         let tree = Tree::body(tree.schema(), bytes, pair.version, &options);
         let mut message = json::decode(tree.schema(), bytes, pair.version, &options).ok()?.value;
         Secrets::in_tree(&tree, None, None).hide_json(&tree, &mut message);
-        mark_hidden_configs(&mut message);
         Some(message)
     });
     Ok(Reply::Json(json!({ "request": request, "response": response })))
@@ -53,46 +48,7 @@ pub(super) fn show(state: &State, id: &str, _: &Input) -> Answer {
 pub(super) fn find(state: &State, id: &str) -> Result<Pair, Problem> {
     let pair = id.parse().ok().and_then(|id| state.cluster.frames()?.get(id));
     let text = "the frames of this request are not kept";
-    pair.map(without_hidden_configs).ok_or_else(|| Problem::new(StatusCode::NOT_FOUND, text))
-}
-
-/// Zeroes sensitive config values in a request, using the same rules as DescribeConfigs. `Secrets`
-/// alone cannot identify all of them.
-fn without_hidden_configs(mut pair: Pair) -> Pair {
-    if !matches!(pair.api.api_key, ApiKey::ALTER_CONFIGS | ApiKey::INCREMENTAL_ALTER_CONFIGS) {
-        return pair;
-    }
-    let mut request = pair.request.to_vec();
-    let mut is_broker_resource = false;
-    let mut is_hidden = false;
-    for node in Tree::request_frame(pair.api.schema, &pair.request, &DecodeOptions::new()).nodes() {
-        match (node.field().map(|field| field.name), node.content()) {
-            (Some("resource_type"), Content::Int(number)) => is_broker_resource = number == BROKER,
-            (Some("name"), Content::Text(name)) => {
-                is_hidden = is_broker_resource && is_sensitive(name)
-            }
-            (Some("value"), Content::Text(value)) if is_hidden => {
-                let end = node.offset() + node.size();
-                request.get_mut(end - value.len()..end).unwrap_or_default().fill(0);
-            }
-            _ => {}
-        }
-    }
-    pair.request = request.into();
-    pair
-}
-
-/// Marks the zeroed config values as redacted, like other secrets in the JSON output.
-fn mark_hidden_configs(message: &mut Value) {
-    let resources =
-        message.get_mut("resources").and_then(Value::as_array_mut).into_iter().flatten();
-    let configs =
-        resources.filter_map(|resource| resource.get_mut("configs")?.as_array_mut()).flatten();
-    for value in configs.filter_map(|config| config.get_mut("value")) {
-        if value.as_str().is_some_and(|text| text.starts_with('\0')) {
-            *value = Secrets::HIDDEN.into();
-        }
-    }
+    pair.ok_or_else(|| Problem::new(StatusCode::NOT_FOUND, text))
 }
 
 /// Decodes the request and response frames into field trees. Secrets are not redacted.

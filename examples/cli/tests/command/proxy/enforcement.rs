@@ -235,7 +235,8 @@ async fn hides_secret_configs_in_log_and_verify_output() -> io::Result<()> {
         value: Some(value.into()),
         ..Default::default()
     };
-    let configs = vec![config("a", "shown\u{202e}"), config("sasl.jaas.config", "QQQQ")];
+    let configs =
+        vec![config("cleanup.policy", "shown\u{202e}"), config("sasl.jaas.config", "QQQQ")];
     let topic = create_topics::CreatableTopic { configs, ..Default::default() };
     let whole = request(&CreateTopicsRequest { topics: vec![topic], ..Default::default() }, 2);
     let (_, message) = whole.split_at(4);

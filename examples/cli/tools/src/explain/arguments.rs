@@ -74,7 +74,7 @@ pub struct Args {
     /// Allow --html to overwrite a file that this program did not generate
     #[arg(long, requires = "html", help_heading = "Output")]
     pub(crate) force: bool,
-    /// Show SASL tokens, SCRAM and delegation keys, config passwords, and possibly secret bytes
+    /// Show tokens, keys, config passwords, unknown configs' values, and possibly secret bytes
     #[arg(long, help_heading = "Output")]
     pub(crate) show_secrets: bool,
     /// Show all bytes in hex instead of the first 1024

@@ -6,6 +6,7 @@ mod evolution;
 mod explain;
 mod import_schema;
 mod schemas;
+mod secret_fields;
 
 use std::process::Command;
 

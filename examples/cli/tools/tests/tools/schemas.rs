@@ -51,11 +51,11 @@ struct StockValue {
     count: i32,
 }
 
-/// Has the API key of SaslAuthenticate, but not its field name.
+/// Has the API key of SaslAuthenticate, but neither its field name nor `SecretBytes`.
 #[derive(KafkaMessage)]
 #[kafka(request, api_key = 36, versions = "0", flexible = "none", response = SaslAuthenticateResponse)]
 struct LoginRequest {
-    token: SecretBytes,
+    token: Vec<u8>,
 }
 
 /// Has the type and layout of ConfigRecord, but not its field names.
@@ -70,7 +70,7 @@ struct SettingRecord {
 
 const SECRET: &str = "hunter2";
 
-fn secret() -> SecretBytes {
+pub(crate) fn secret() -> SecretBytes {
     bytes::Bytes::from_static(SECRET.as_bytes()).into()
 }
 
@@ -78,14 +78,14 @@ fn trim() -> TrimRequest {
     TrimRequest { shelf: "top".into(), auth_bytes: secret() }
 }
 
-fn directory(test: &str) -> PathBuf {
+pub(crate) fn directory(test: &str) -> PathBuf {
     let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join("schemas_flag").join(test);
     fs::create_dir_all(&path).unwrap();
     path
 }
 
 /// Exports the schemas, and returns the flag that loads them.
-fn export(test: &str, schemas: &[&'static MessageSchema]) -> String {
+pub(crate) fn export(test: &str, schemas: &[&'static MessageSchema]) -> String {
     let path = directory(test);
     for schema in schemas {
         fs::write(path.join(format!("{}.json", schema.name())), schema_json(schema)).unwrap();
@@ -94,7 +94,7 @@ fn export(test: &str, schemas: &[&'static MessageSchema]) -> String {
 }
 
 #[track_caller]
-fn assert_no_secret(output: &str) {
+pub(crate) fn assert_no_secret(output: &str) {
     let spaced = "68 75 6e 74";
     for form in [SECRET, &hex(SECRET.as_bytes()), spaced, "aHVudGVyMg"] {
         assert!(!output.contains(form), "{output}");

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use kafka_rules::Primitive;
+use kafka_wire::internal::marks_secret;
 
 use super::Style;
 use super::structs::{Item, Structs};
@@ -168,7 +169,7 @@ fn is_error_code(field: &Field) -> bool {
     !field.ty.is_array() && (field.name.ends_with("ErrorCode") || field.name == "errorCode")
 }
 
-/// Whether a bytes field holds a secret, based on its name in Kafka's schema. Secrets are SASL
+/// Whether a bytes field holds a secret, based on an export's marker or Kafka's name for SASL
 /// tokens, SCRAM password data, delegation token HMACs, and the messages in an Envelope, which may
 /// contain any of these.
 fn is_secret(field: &Field) -> bool {
@@ -183,6 +184,7 @@ fn is_secret(field: &Field) -> bool {
         "StoredKey",
     ];
     NAMES.iter().any(|name| field.name.eq_ignore_ascii_case(name))
+        || field.about.as_deref().is_some_and(marks_secret)
 }
 
 /// Translates a type that Kafka does not have into the closest Rust type.

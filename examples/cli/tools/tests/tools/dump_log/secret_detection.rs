@@ -1,7 +1,7 @@
 //! Tests the library's secret detection, which all tools share.
 
 use bytes::Bytes;
-use kafka_wire::explain::{Secrets, carries_secrets, is_secret_config};
+use kafka_wire::explain::{Secrets, carries_secrets};
 use kafka_wire::frame::encode_request;
 use kafka_wire::inspect::{Content, Role, Tree};
 use kafka_wire::logs::{CLUSTER_METADATA, CLUSTER_METADATA_ID};
@@ -68,7 +68,7 @@ fn create_topics() -> CreateTopicsRequest {
     };
     let topic = create_topics::CreatableTopic {
         name: "secret-plans".into(),
-        configs: vec![config("cleanup.policy", "compact"), config("sasl.jaas.config", SECRET)],
+        configs: vec![config("cleanup.policy", "compact"), config("plugin.token", SECRET)],
         ..Default::default()
     };
     CreateTopicsRequest { topics: vec![topic], ..Default::default() }
@@ -91,16 +91,6 @@ pub(crate) fn config_record(name: &str, value: &str) -> Vec<u8> {
 }
 
 #[test]
-fn detects_secret_config_names() {
-    for name in ["ssl.key.password", "X.SECRET.y", "listener.name.in.ssl.keystore.key", "jaas"] {
-        assert!(is_secret_config(name), "{name}");
-    }
-    for name in ["ssl.keystore.location", "ssl.keymanager.algorithm", "cleanup.policy", ""] {
-        assert!(!is_secret_config(name), "{name}");
-    }
-}
-
-#[test]
 fn hides_only_the_secret_config_value_in_a_create_topics_request() {
     for version in [2, 7] {
         let bytes = frame(&create_topics(), version);
@@ -120,9 +110,13 @@ fn sensitive_config_and_its_synonyms_are_hidden() {
     for (is_sensitive, config_type, is_hidden) in
         [(true, 2, true), (false, 9, true), (false, 2, false)]
     {
-        let synonym = DescribeConfigsSynonym { value: Some(SECRET.into()), ..Default::default() };
+        let synonym = DescribeConfigsSynonym {
+            name: "log.retention.ms".into(),
+            value: Some(SECRET.into()),
+            ..Default::default()
+        };
         let config = DescribeConfigsResourceResult {
-            name: "custom".into(),
+            name: "retention.ms".into(),
             value: Some(SECRET.into()),
             synonyms: vec![synonym],
             is_sensitive,

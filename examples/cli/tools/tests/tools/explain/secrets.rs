@@ -1,4 +1,4 @@
-//! Tests that exactly the fields of type `SecretBytes` are treated as secret.
+//! Tests that exactly the built-in fields of type `SecretBytes` are treated as secret.
 
 use std::collections::BTreeSet;
 use std::fs;

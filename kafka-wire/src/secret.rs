@@ -1,0 +1,33 @@
+//! The rules that say which values are secret. `Debug`, `explain` and the commands all use them.
+
+#[cfg(feature = "inspect")]
+pub(crate) mod fields;
+mod known_configs;
+
+/// The placeholder for a hidden value.
+pub(crate) const HIDDEN: &str = "(hidden)";
+
+/// Whether the value of the config `name` must be hidden.
+///
+/// As in Kafka, a value is shown only if the name is known and is not a password, because a plugin's
+/// credentials can have any name. The known names are Kafka 4.4's topic, broker, group and client
+/// metrics configs, also with the prefix of a listener.
+#[must_use]
+pub fn is_secret_config(name: &str) -> bool {
+    let is_known = |name: &str| known_configs::NAMES.binary_search(&name).is_ok();
+    let Some(listener) = name.strip_prefix("listener.name.") else { return !is_known(name) };
+    let Some((_, config)) = listener.split_once('.') else { return true };
+    // A SASL config can also have the prefix of a mechanism.
+    let is_known_for_mechanism = config.split_once('.').is_some_and(|(_, config)| {
+        (config.starts_with("sasl.") || config == "connections.max.reauth.ms") && is_known(config)
+    });
+    !is_known(config) && !is_known_for_mechanism
+}
+
+/// Replaces the `value` of the config `name` with a placeholder, if it is secret and not null.
+#[cfg(feature = "messages")]
+pub fn hide_config<'v>(name: &str, value: impl Into<Option<&'v mut crate::codec::KafkaString>>) {
+    if let Some(value) = value.into().filter(|_| is_secret_config(name)) {
+        *value = HIDDEN.into();
+    }
+}
