@@ -18,6 +18,7 @@ mod any_request;
 mod any_response;
 pub(crate) mod counterpart;
 mod error;
+mod layout;
 mod named_versions;
 #[cfg(feature = "messages")]
 mod narrow_versions;

@@ -1,13 +1,10 @@
 //! Finds the built-in schemas that can stand in for custom ones, because they have the same layout.
 
-use alloc::vec::Vec;
-
-use kafka_rules::Primitive;
-
+use super::layout::{Format, Part, pairs};
 use crate::api_key::ApiKey;
 use crate::message::{KafkaMessage, Request};
 use crate::messages::of_api;
-use crate::schema::{FieldType, MessageKind, MessageSchema, StructSchema};
+use crate::schema::{MessageKind, MessageSchema};
 use crate::version::ApiVersion;
 
 /// Kafka's request and response for the API key of custom messages.
@@ -66,69 +63,12 @@ pub(crate) fn has_layout_of(
         return false;
     }
 
+    // The custom response must be able to decode a null in Kafka's error response.
     let is_request = kafka.kind == MessageKind::Request;
-    let is_same = |(custom, kafka): (&Part, &Part)| {
-        let has_same_null = match kafka.primitive {
-            // A nullable struct has an additional marker byte.
-            Primitive::Struct => custom.is_nullable == kafka.is_nullable,
-            // The custom response must be able to decode a null in Kafka's error response.
-            _ => is_request || custom.is_nullable || !kafka.is_nullable,
-        };
-        custom.depth == kafka.depth
-            && custom.primitive == kafka.primitive
-            && custom.is_compact == kafka.is_compact
-            && has_same_null
+    let allows_null = |(custom, kafka): &(Part<'_>, Part<'_>)| {
+        is_request || custom.is_nullable || !kafka.is_nullable
     };
-    let custom = Layout::of(custom, version);
-    let kafka = Layout::of(kafka, version);
-    custom.parts.len() == kafka.parts.len() && custom.parts.iter().zip(&kafka.parts).all(is_same)
-}
-
-/// The inline values of one message version, in wire order.
-struct Layout {
-    version: ApiVersion,
-    is_flexible: bool,
-    parts: Vec<Part>,
-}
-
-/// A value. The content of an array or struct follows it, one level deeper.
-struct Part {
-    depth: usize,
-    primitive: Primitive,
-    is_compact: bool,
-    is_nullable: bool,
-}
-
-impl Layout {
-    fn of(message: &MessageSchema, version: ApiVersion) -> Self {
-        let mut layout =
-            Self { version, is_flexible: message.is_flexible(version), parts: Vec::new() };
-        layout.add_fields(&message.root, 0);
-        layout
-    }
-
-    fn add_fields(&mut self, schema: &StructSchema, depth: usize) {
-        let version = self.version;
-        for field in schema.fields.iter().filter(|field| field.is_positional(version)) {
-            let is_compact = field.is_compact(version, self.is_flexible);
-            self.add(&field.ty, depth, is_compact, field.is_nullable(version));
-        }
-    }
-
-    fn add(&mut self, ty: &FieldType, depth: usize, is_compact: bool, is_nullable: bool) {
-        let primitive = match ty {
-            // Without a tag section or a null marker, a struct is encoded as just its fields.
-            FieldType::Struct(schema) if !self.is_flexible && !is_nullable => {
-                return self.add_fields(schema, depth);
-            }
-            FieldType::Records => Primitive::Bytes,
-            _ => ty.primitive(),
-        };
-        self.parts.push(Part { depth, primitive, is_compact, is_nullable });
-        match ty {
-            FieldType::Struct(schema) => self.add_fields(schema, depth + 1),
-            FieldType::Array(element) => self.add(element, depth + 1, is_compact, false),
-            _ => {}
-        }
-    }
+    let format = Format::of(kafka, version);
+    let pairs = pairs(format.inline(&custom.root), format.inline(&kafka.root));
+    pairs.is_some_and(|pairs| pairs.iter().all(allows_null))
 }

@@ -1,6 +1,6 @@
 //! Finds the API versions that identify topics by name.
 
-use super::rename::{entity, has_table};
+use super::rename::{Twin, entity, has_table};
 use crate::api_key::ApiKey;
 use crate::messages;
 use crate::schema::{EntityType, MessageSchema, StructSchema};
@@ -37,7 +37,10 @@ pub fn versions_with_topic_names_by(
 ) -> VersionRange {
     let versions = request.versions.intersect(response.versions);
     let named = |version: &i16| {
-        has_names(request, &request.root, *version) && has_names(response, &response.root, *version)
+        [request, response].into_iter().all(|message| {
+            let message = Twin::of(message, *version).map_or(message, |twin| twin.kafka);
+            has_names(message, &message.root, *version)
+        })
     };
     match (versions.min()..=versions.max()).take_while(named).last() {
         Some(last) if !versions.is_empty() => VersionRange::new(versions.min(), last),

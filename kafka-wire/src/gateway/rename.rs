@@ -8,6 +8,7 @@ use uuid::Uuid;
 use super::GatewayError;
 use super::walk::check_version;
 use crate::codec::{Codec, Reader};
+use crate::error::{EncodeError, EncodeErrorKind};
 use crate::frame::{RequestFrame, ResponseFrame};
 use crate::message::KafkaMessage;
 use crate::options::DecodeOptions;
@@ -21,6 +22,7 @@ mod embedded;
 mod keys;
 mod log_record;
 mod lookup;
+mod twin;
 mod visit;
 
 use catalogue::Class;
@@ -30,6 +32,8 @@ use copy::Copy;
 pub use log_record::rename_log_record;
 pub use log_record::rename_record;
 use lookup::Lookup;
+pub(super) use twin::Twin;
+use twin::built_in_for;
 use visit::Visit;
 
 /// A name, id or address that identifies a topic, group, node or host in a message.
@@ -73,9 +77,10 @@ pub enum NameValue<'a> {
 /// Values that identify nothing are skipped: null, an empty string, a negative id and the zero
 /// UUID. All other bytes stay the same. Returns `None` if nothing was changed.
 ///
-/// For Kafka's own messages, a built-in table says what each field identifies. In custom messages,
-/// mark the fields with the `entity` attribute. This includes a renamed copy of Kafka's message,
-/// because Kafka's schemas do not mark hosts, ports or topic ids.
+/// For Kafka's own messages, a built-in table says what each field identifies. The table also covers
+/// a custom message with Kafka's API key and layout, whatever its names; a record also needs Kafka's
+/// name or `log`. In any other message or version, mark the fields with the `entity` attribute,
+/// including hosts, ports and topic ids.
 ///
 /// ```
 /// use kafka_wire::gateway::{NameValue, rename};
@@ -124,9 +129,12 @@ fn rename_body(
     check_version(&reader, schema, version)?;
     reader.set_version(version, schema.is_flexible(version));
     let mut copy = Copy::new(body, 0);
-    let has_table = has_table(schema);
+    let twin = Twin::of(schema, version);
+    let message = twin.as_ref().map_or(schema, |twin| twin.kafka);
+    let has_table = has_table(message);
     let mut visit = Visit {
-        message: schema,
+        message,
+        twin,
         has_table,
         options,
         lookup,
@@ -134,7 +142,7 @@ fn rename_body(
         last_type: None,
         visitor,
     };
-    visit.structure(&mut reader, &schema.root, &mut copy).map_err(|error| match error {
+    visit.structure(&mut reader, &message.root, &mut copy).map_err(|error| match error {
         GatewayError::Decode(error) => GatewayError::Decode(error.in_message(schema, version)),
         GatewayError::Encode(error) => GatewayError::Encode(error.in_message(schema, version)),
         error => error,
@@ -147,7 +155,18 @@ fn rename_body(
 #[must_use]
 pub fn is_renamed(message: &MessageSchema, structure: &StructSchema, field: &FieldSchema) -> bool {
     let has_table = has_table(message);
+    let is_renamed_by_twin = |version| {
+        Twin::of(message, version).is_some_and(|twin| {
+            twin.in_place_of(structure.name, field).any(|kafka| {
+                catalogue::class(twin.kafka, true, kafka.owner, kafka.field) != Class::Nothing
+            })
+        })
+    };
     catalogue::class(message, has_table, structure, field) != Class::Nothing
+        || built_in_for(message).is_some_and(|kafka| {
+            let versions = kafka.versions.intersect(message.versions);
+            (versions.min()..=versions.max()).any(is_renamed_by_twin)
+        })
 }
 
 /// Returns a field's entity type, or `None` if it has none or the type depends on another field.
@@ -166,11 +185,12 @@ pub(super) fn entity(
 /// Same as [`rename`] for a decoded message: encodes it in `version`, renames, and decodes again.
 /// Returns whether something was changed.
 ///
-/// If anything is renamed, the decoded copy replaces the message, which resets fields with
-/// `#[kafka(skip)]` to their defaults.
+/// If anything is renamed, the decoded copy replaces the message, and takes over its `skip` fields.
 ///
 /// # Errors
-/// If the message cannot be encoded in `version`, or if a changed value cannot be encoded.
+/// If the message cannot be encoded in `version`, or if a changed value cannot be encoded. Also fails
+/// if a value changes and a nested struct has a `skip` field, which the copy would lose; use
+/// [`rename`] on the encoded message instead. After an error, the message is unchanged.
 pub fn rename_message<M>(
     message: &mut M,
     version: ApiVersion,
@@ -184,8 +204,19 @@ where
     let Some(renamed) = rename(M::SCHEMA, version, &body, &options, visitor)? else {
         return Ok(false);
     };
-    *message = M::from_bytes(&renamed, version)?;
+    if M::SCHEMA.root.has_nested_skipped() {
+        return Err(loses_skipped(M::SCHEMA, version));
+    }
+    let mut renamed = M::from_bytes(&renamed, version)?;
+    M::swap_skipped(&mut renamed, message);
+    *message = renamed;
     Ok(true)
+}
+
+#[cold]
+fn loses_skipped(schema: &'static MessageSchema, version: ApiVersion) -> GatewayError {
+    let text = "renaming would reset a `skip` field; use `rename` on the encoded message instead";
+    EncodeError::new(EncodeErrorKind::Other(text)).in_message(schema, version).into()
 }
 
 impl RequestFrame {

@@ -6,13 +6,15 @@ use uuid::Uuid;
 
 use super::GatewayError;
 use super::NameValue;
-use super::rename::{entity, has_table, rename};
+use super::rename::{Twin, entity, has_table, rename};
 use super::walk::{Encoded, Fields, check_version};
 use crate::codec::{KafkaString, Null, Reader};
 use crate::error::DecodeError;
 use crate::error_code::ErrorCode;
 use crate::options::DecodeOptions;
-use crate::schema::{EntityType, FieldType, MessageKind, MessageSchema, StructSchema};
+use crate::schema::{
+    EntityType, FieldSchema, FieldType, Marks, MessageKind, MessageSchema, StructSchema,
+};
 use crate::version::ApiVersion;
 
 /// A table of topic names and ids.
@@ -206,6 +208,7 @@ impl TopicNames {
         let mut reader = Reader::new(body, &DecodeOptions::new());
         check_version(&reader, schema, version)?;
         reader.set_version(version, schema.is_flexible(version));
+        let schema = Twin::of(schema, version).map_or(schema, |twin| twin.kafka);
         // In these two messages, a topic without an error has been deleted.
         let deletes = matches!(schema.name(), "DeleteTopicsResponse" | "RemoveTopicRecord");
         let has_table = has_table(schema);
@@ -262,6 +265,11 @@ impl Observed<'_> {
         let mut id = None;
         let mut name = None;
         let mut code = ErrorCode::NONE;
+        let is_named = |field: &FieldSchema| field.schema_name == "ErrorCode";
+        let has_named = structure.fields.iter().any(is_named);
+        let is_code = |field: &FieldSchema| {
+            is_named(field) || !has_named && field.marks.has(Marks::ERROR_CODE)
+        };
         for (field, mut value) in fields.iter() {
             let reader = &mut value.reader;
             match (entity(self.schema, self.has_table, structure, field), value.ty) {
@@ -274,7 +282,7 @@ impl Observed<'_> {
                         Null::Here | Null::Tagged => reader.nullable_str()?,
                     };
                 }
-                (_, FieldType::Int16) if field.schema_name == "ErrorCode" => {
+                (_, FieldType::Int16) if is_code(field) => {
                     code = ErrorCode(i16::from_be_bytes(reader.take_array()?));
                 }
                 _ => {}

@@ -18,6 +18,7 @@ mod io_errors;
 mod members;
 mod pairing;
 mod rename;
+mod rename_custom;
 mod requests;
 mod sasl;
 #[path = "../../support/seeded.rs"]

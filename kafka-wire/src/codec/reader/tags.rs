@@ -28,7 +28,7 @@ pub(crate) struct Tag<'de> {
 }
 
 /// The result of looking up a tag in a struct's schema for the current version.
-#[derive(Debug)]
+#[derive(Debug, Clone, Copy)]
 pub(crate) enum Known {
     /// The field that has the tag, and its index.
     #[cfg_attr(

@@ -176,8 +176,9 @@ const fn names(element: &FieldType) -> Names {
 /// Whether the built-in tables apply to `message`. They do if its name, kind and API key match one
 /// of the built-in messages.
 pub(in crate::gateway) fn has_table(message: &MessageSchema) -> bool {
-    messages::schema(message.name())
-        .is_some_and(|known| known.kind == message.kind && known.api_key == message.api_key)
+    message.is_built_in()
+        || messages::schema(message.name())
+            .is_some_and(|known| known.kind == message.kind && known.api_key == message.api_key)
 }
 
 /// Classifies a field of `structure`. Messages that the table does not cover rely on the `entity`

@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use bytes::Bytes;
 
-use super::{Named, rename};
+use super::{Named, loses_skipped, rename};
 use crate::codec::Reader;
 use crate::coordinator_record::{self, KEY_VERSION};
 use crate::error::{DecodeError, DecodeErrorKind, PathSegment};
@@ -54,10 +54,9 @@ pub fn rename_log_record(
     options: &DecodeOptions,
     visitor: &mut dyn FnMut(&mut Named<'_>),
 ) -> Result<Option<RecordBytes>, GatewayError> {
-    match crate::logs::types(log) {
-        Some((types, framing)) => rename_parts(types, framing, (key, value), options, visitor),
-        None => Ok(None),
-    }
+    let Some((types, framing)) = crate::logs::types(log) else { return Ok(None) };
+    let renamed = rename_parts(types, framing, (key, value), options, visitor)?;
+    Ok(renamed.map(|(_, bytes)| bytes))
 }
 
 /// Same as [`rename_message`](super::rename_message), for a decoded record from a Kafka or custom
@@ -66,7 +65,8 @@ pub fn rename_log_record(
 ///
 /// # Errors
 /// If the record cannot be encoded in its version, if it is an undecoded record in the enum's
-/// fallback variant, or if a value set by `visitor` cannot be encoded.
+/// fallback variant, or if a value set by `visitor` cannot be encoded. Also fails if a value changes
+/// and the record has a `skip` field, which decoding would reset.
 pub fn rename_record<R>(
     record: &mut LogRecord<R>,
     visitor: &mut dyn FnMut(&mut Named<'_>),
@@ -78,18 +78,24 @@ where
     let parts = (key.as_deref(), value.as_deref());
     let options = DecodeOptions::new();
     let renamed = rename_parts(R::TYPES, R::FRAMING, parts, &options, visitor)?;
-    let Some(RecordBytes { key, value }) = renamed else { return Ok(false) };
+    let Some((row, RecordBytes { key, value })) = renamed else { return Ok(false) };
+    if let Some(schema) =
+        row.key.into_iter().chain([row.value]).find(|part| part.root.has_skipped())
+    {
+        return Err(loses_skipped(schema, record.version));
+    }
     *record = R::from_bytes(key.as_ref(), value.as_ref())?;
     Ok(true)
 }
 
-fn rename_parts(
-    types: &[RecordType],
+/// Returns the record's type and its new bytes, or `None` if nothing changed.
+fn rename_parts<'t>(
+    types: &'t [RecordType],
     framing: Framing,
     (key, value): (Option<&[u8]>, Option<&[u8]>),
     options: &DecodeOptions,
     visitor: &mut dyn FnMut(&mut Named<'_>),
-) -> Result<Option<RecordBytes>, GatewayError> {
+) -> Result<Option<(&'t RecordType, RecordBytes)>, GatewayError> {
     let owned = |part: Option<&[u8]>| part.map(Bytes::copy_from_slice);
     let row = |record_type| types.iter().find(|row| row.record_type == record_type);
     if framing == Framing::Metadata {
@@ -98,7 +104,7 @@ fn rename_parts(
         let (record_type, version) = metadata_record::read_frame(&mut reader)?;
         let row = row(record_type).ok_or_else(|| metadata_record::unknown_type(record_type))?;
         let renamed = rename_rest(row.value, version, value, reader.offset(), options, visitor)?;
-        return Ok(renamed.map(|value| RecordBytes { key: owned(key), value: Some(value) }));
+        return Ok(renamed.map(|value| (row, RecordBytes { key: owned(key), value: Some(value) })));
     }
     let key = key.ok_or_else(|| missing("key"))?;
     let mut reader = Reader::new(key, options);
@@ -120,7 +126,7 @@ fn rename_parts(
         return Ok(None);
     }
     let key = new_key.or_else(|| owned(Some(key)));
-    Ok(Some(RecordBytes { key, value: new_value.or_else(|| owned(value)) }))
+    Ok(Some((row, RecordBytes { key, value: new_value.or_else(|| owned(value)) })))
 }
 
 /// Applies renaming to the message that begins at offset `start` of `bytes`. The preceding bytes

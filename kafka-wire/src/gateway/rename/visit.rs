@@ -5,6 +5,7 @@ use alloc::borrow::Cow;
 use super::catalogue::{Class, class};
 use super::copy::Copy;
 use super::lookup::Lookup;
+use super::twin::Twin;
 use super::{NameValue, Named};
 use crate::codec::by_schema::Scalar;
 use crate::codec::{Known, Null, Reader, Tags, Writer};
@@ -15,7 +16,9 @@ use crate::options::DecodeOptions;
 use crate::schema::{EntityType, FieldSchema, FieldType, MessageSchema, StructSchema};
 
 pub(super) struct Visit<'v> {
+    /// The schema to walk, which is Kafka's if the message has a `twin`.
     pub(super) message: &'static MessageSchema,
+    pub(super) twin: Option<Twin<'static>>,
     /// Whether the built-in tables of name, id and address fields apply to this message.
     pub(super) has_table: bool,
     pub(super) options: &'v DecodeOptions,
@@ -30,6 +33,7 @@ pub(super) struct Visit<'v> {
 /// The field being visited, with its class and enclosing struct.
 #[derive(Clone, Copy)]
 pub(super) struct Site<'s, 'a> {
+    /// The field to show to the visitor.
     pub(super) field: &'static FieldSchema,
     pub(super) class: Class,
     /// The start of the enclosing struct.
@@ -72,7 +76,12 @@ impl Visit<'_> {
     ) -> Result<bool, GatewayError> {
         let mut size = reader.clone();
         let Some(tag) = reader.next_tag(tags, schema)? else { return Ok(false) };
-        match tag.known {
+        let private = self.twin.as_ref().and_then(|twin| twin.private_tag(schema, tag.tag));
+        let (schema, known) = match private {
+            Some(private) => (private.owner, Known::Field(private.index, private.field)),
+            None => (schema, tag.known),
+        };
+        match known {
             Known::Field(index, field) => {
                 let mut value = reader.part(tag.value);
                 let mut part = copy.part(value.offset());
@@ -104,9 +113,14 @@ impl Visit<'_> {
         copy: &mut Copy<'a>,
     ) -> Result<(), GatewayError> {
         let class = class(self.message, self.has_table, structure, field);
-        let site = Site { field, class, start, structure };
+        let null = field.null(reader.version());
+        let (shown, class, null) = match &self.twin {
+            Some(twin) => twin.apply(field, class, null),
+            None => (field, class, null),
+        };
+        let site = Site { field: shown, class, start, structure };
         reader.with_length_encoding_of(field, |reader| {
-            self.value(reader, &field.ty, field.null(reader.version()), site, copy)
+            self.value(reader, &field.ty, null, site, copy)
         })
     }
 
@@ -152,18 +166,18 @@ impl Visit<'_> {
     ) -> Result<(), GatewayError> {
         let place = (value.reader.offset(), end);
         let layout = (value.reader.version(), value.reader.is_flexible());
+        let ty = value.ty;
         let Some(read) = read(value)? else { return Ok(()) };
-        let ty = element(&site.field.ty);
         let Some(changed) = self.changed(read, site)? else { return Ok(()) };
         Ok(copy.replace(place, layout, |writer| match changed {
-            NameValue::Text(text) if *ty == FieldType::String => writer.put_str(&text),
+            NameValue::Text(text) if ty == FieldType::String => writer.put_str(&text),
             NameValue::Text(text) => put_bytes(writer, text.as_bytes()),
             NameValue::Address(bytes) => put_bytes(writer, &bytes),
             NameValue::Uuid(id) => {
                 writer.put_array(id.into_bytes());
                 Ok(())
             }
-            NameValue::Int(number) if writer.put_int(ty, number) => Ok(()),
+            NameValue::Int(number) if writer.put_int(&ty, number) => Ok(()),
             NameValue::Int(_) => {
                 let text = "the visitor wrote a number that is out of the field's range";
                 Err(EncodeError::new(EncodeErrorKind::Other(text)))
@@ -235,13 +249,6 @@ fn put_bytes(writer: &mut Writer, bytes: &[u8]) -> Result<(), EncodeError> {
     writer.put_length(bytes.len())?;
     writer.put_slice(bytes);
     Ok(())
-}
-
-fn element(ty: &FieldType) -> &FieldType {
-    match ty {
-        FieldType::Array(element) => element,
-        ty => ty,
-    }
 }
 
 /// Reads a value, returning `None` for sentinels: null, empty, a negative number or the nil UUID.
