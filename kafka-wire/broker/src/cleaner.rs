@@ -9,7 +9,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use kafka_coordinator::Timestamp;
 use kafka_wire::server::Refused;
 use kafka_wire::{ErrorCode, KafkaString};
 use tokio::sync::Semaphore;
@@ -36,7 +35,7 @@ mod retention;
 mod schedule;
 
 use compaction::Pass;
-use dirty::DirtyRange;
+use dirty::{DirtyRange, ForcedPass};
 use policy::{Compaction, Retention};
 use retention::OldestRetained;
 use schedule::Schedule;
@@ -69,6 +68,7 @@ pub(crate) struct Cleaner {
 struct Progress {
     oldest: Option<OldestRetained>,
     dirty: Option<DirtyRange>,
+    /// The last pass that included the active segment.
     forced: Option<ForcedPass>,
     /// The log start offset of the last successful trim.
     trimmed: i64,
@@ -80,13 +80,6 @@ struct Progress {
     /// Set if retention skipped the partition because it was being compacted. The compaction task
     /// then runs the retention check.
     awaits_retention: bool,
-}
-
-/// The last compaction pass that included a partition's active segment.
-#[derive(Debug, Clone, Copy)]
-struct ForcedPass {
-    began: Timestamp,
-    end: i64,
 }
 
 /// A partition, with the settings of its topic.
@@ -286,37 +279,11 @@ impl Cleaner {
         let dirty =
             DirtyRange::find(&task.log, &task.settings, self.progress(task.key).dirty).await?;
         self.update_progress(task.key, |progress| progress.dirty = Some(dirty));
-        let forced_end = self.force_if_overdue(task, &dirty).await?;
-        Ok(forced_end.or_else(|| dirty.is_due(&task.log).then(|| dirty.end())))
-    }
-
-    /// Returns the end of a pass that includes the active segment, if that segment has exceeded
-    /// `max.compaction.lag.ms`. Kafka waits for the next append to roll it, however long that takes.
-    async fn force_if_overdue(
-        &self,
-        task: &Task<Compaction>,
-        dirty: &DirtyRange,
-    ) -> Result<Option<LogOffset>, Error> {
-        let log = &task.log;
-        // Records with old timestamps are overdue on arrival. Complete only one forced pass per lag,
-        // or they would cause a pass over the whole log in every round.
-        let is_recent = |last: ForcedPass| {
-            last.end <= log.state().dirty_start().offset && !dirty.exceeds_max_lag(log, last.began)
-        };
-        if log.storage.tuning.emulates_kafka
-            || !dirty.is_next_overdue(log)
-            || self.progress(task.key).forced.is_some_and(is_recent)
-        {
-            return Ok(None);
+        if let Some(forced) = dirty.overdue_pass(&task.log, self.progress(task.key).forced).await? {
+            self.update_progress(task.key, |progress| progress.forced = Some(forced));
+            return Ok(Some(forced.end));
         }
-
-        let end = dirty.forced_end(log).await?;
-        if end == dirty.end() {
-            return Ok(None);
-        }
-        let forced = ForcedPass { began: log.storage.clock.wall(), end: end.offset };
-        self.update_progress(task.key, |progress| progress.forced = Some(forced));
-        Ok(Some(end))
+        Ok(dirty.is_due(&task.log).then(|| dirty.end()))
     }
 
     /// Returns the offset to compact a journal (a coordinator's log) up to, or `None` if compaction

@@ -24,6 +24,13 @@ pub(super) struct DirtyRange {
     truncations: u64,
 }
 
+/// A compaction pass that includes the active segment.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct ForcedPass {
+    began: Timestamp,
+    pub(super) end: LogOffset,
+}
+
 impl DirtyRange {
     /// Finds the dirty range, resuming from the previous round's result if it is still valid.
     pub(super) async fn find(
@@ -69,14 +76,27 @@ impl DirtyRange {
             || self.since.is_some_and(|since| self.exceeds_max_lag(log, since))
     }
 
-    /// Whether the segment after this range, which is usually the active segment, has waited longer
-    /// than `max.compaction.lag.ms`.
-    pub(super) fn is_next_overdue(&self, log: &PartitionLog) -> bool {
-        self.next.first_timestamp.is_some_and(|since| self.exceeds_max_lag(log, since))
-    }
+    /// Returns a pass that includes the active segment, if that segment has exceeded
+    /// `max.compaction.lag.ms`. Kafka waits for the next append to roll it, however long that takes.
+    pub(super) async fn overdue_pass(
+        &self,
+        log: &PartitionLog,
+        last: Option<ForcedPass>,
+    ) -> Result<Option<ForcedPass>, Error> {
+        let is_overdue = |since| self.exceeds_max_lag(log, since);
+        // Records with old timestamps are overdue on arrival. Complete only one forced pass per lag,
+        // or they would cause a pass over the whole log in every round.
+        let is_recent =
+            |last: ForcedPass| last.end.offset <= self.start.offset && !is_overdue(last.began);
+        if log.storage.tuning.emulates_kafka
+            || !self.next.first_timestamp.is_some_and(is_overdue)
+            || last.is_some_and(is_recent)
+        {
+            return Ok(None);
+        }
 
-    pub(super) fn exceeds_max_lag(&self, log: &PartitionLog, since: Timestamp) -> bool {
-        since < log.storage.clock.wall().saturating_sub(self.settings.max_lag)
+        let end = self.forced_end(log).await?;
+        Ok((end != self.end()).then(|| ForcedPass { began: log.storage.clock.wall(), end }))
     }
 
     /// Returns the offset at which a forced compaction stops. The active segment is included, as if it
@@ -87,6 +107,10 @@ impl DirtyRange {
             return Ok(self.end());
         }
         log.locate_offset(stable).await
+    }
+
+    fn exceeds_max_lag(&self, log: &PartitionLog, since: Timestamp) -> bool {
+        since < log.storage.clock.wall().saturating_sub(self.settings.max_lag)
     }
 
     /// Whether the next segment has records newer than `min.compaction.lag.ms`.
