@@ -1,19 +1,20 @@
 //! Copies the committed records of JSON topics to the table `kafka.records`.
 //!
-//! Progress is committed to a consumer group, so Kafka's tools show the lag. After a crash between
-//! an insert and its offset commit, the table's primary key deduplicates the replayed records.
+//! The statement that inserts a chunk also advances the partition's row in `kafka.positions`, so
+//! no record is copied twice, and deleted rows stay deleted. The position is then committed to a
+//! consumer group, so that Kafka's tools show the lag.
 //!
-//! A backup is a consistent snapshot of the table, the group and the log. However, if the database
-//! is rolled back under a running broker, rows and committed offsets can get ahead of the log
-//! before the broker notices. The copier then uses the leader epoch in its committed position to
-//! find where the log was truncated. It resumes from there, so new records overwrite the stale rows
-//! at the same offsets.
+//! A backup is a consistent snapshot of the tables and the log. However, if the database is rolled
+//! back under a running broker, rows and positions can get ahead of the log before the broker
+//! notices. The copier then uses the leader epoch in its position to find where the log was
+//! truncated. It resumes from there, so new records overwrite the stale rows at the same offsets.
 
 use std::collections::HashMap;
 use std::time::Duration;
 
-use kafka_broker::{Broker, Gap, Record, StoreError, TopicInfo};
+use kafka_broker::{Broker, Gap, Position, Record, StoreError, TopicInfo};
 use tokio::time::sleep;
+use tokio_postgres::types::ToSql;
 use tokio_util::task::AbortOnDropHandle;
 use tracing::warn;
 
@@ -74,14 +75,14 @@ impl Copier {
     /// Copies records until the topic is deleted or an error occurs.
     async fn copy(&self) -> Result<(), Failure> {
         let Self { broker, topic, partition, .. } = self;
-        let committed = broker.committed_position(GROUP, topic, *partition).await?;
-        let mut cursor = broker.cursor_at(topic, *partition, committed);
+        let mut position = self.stored_position().await?;
+        let mut cursor = broker.cursor_at(topic, *partition, position);
         loop {
-            match cursor.next(CHUNK_BYTES).await {
-                Ok(Some(chunk)) => {
-                    self.insert(&chunk.records).await?;
-                    broker.commit_position(GROUP, topic, *partition, chunk.next_position).await?;
-                }
+            if let Some(position) = position {
+                broker.commit_position(GROUP, topic, *partition, position).await?;
+            }
+            let (records, next) = match cursor.next(CHUNK_BYTES).await {
+                Ok(Some(chunk)) => (chunk.records, chunk.next_position),
                 Ok(None) => return Ok(()),
                 Err(error) => {
                     let (next, text) = match error.gap() {
@@ -95,20 +96,62 @@ impl Copier {
                     };
                     warn!(topic = %topic.name, partition, %error, "{text}");
                     cursor = broker.cursor_at(topic, *partition, Some(next));
+                    (Vec::new(), next)
                 }
-            }
+            };
+            self.insert(&records, position, next).await?;
+            position = Some(next);
         }
     }
 
-    async fn insert(&self, records: &[Record]) -> Result<(), StoreError> {
-        let sql = "INSERT INTO kafka.records AS stored
-            SELECT $1, $2::text::uuid, $3, record_offset, timestamp_ms, key, value::json, other_value
-            FROM unnest($4::int8[], $5::int8[], $6::bytea[], $7::text[], $8::bytea[])
-                AS given (record_offset, timestamp_ms, key, value, other_value)
-            ON CONFLICT (topic_id, partition, record_offset) DO UPDATE
-                SET (timestamp_ms, key, value, other_value)
-                    = (excluded.timestamp_ms, excluded.key, excluded.value, excluded.other_value)
-                WHERE stored::text <> excluded::text";
+    /// Returns the position in `kafka.positions`, or `None` if nothing has been copied.
+    ///
+    /// Release 0.1.15 advances only the group's position, so that is adopted if it is newer. If it
+    /// has expired, copying resumes after the last row.
+    async fn stored_position(&self) -> Result<Option<Position>, Failure> {
+        let Self { broker, database, topic, partition } = self;
+        let committed = broker.committed_position(GROUP, topic, *partition).await?;
+        let offset = committed.map(|position| position.offset);
+        let epoch = committed.map_or(-1, |position| position.leader_epoch);
+        let id = topic.id.to_string();
+
+        let sql = "INSERT INTO kafka.positions AS stored
+            SELECT $1::text::uuid, $2, coalesce($3::int8, max(record_offset) + 1), $4
+            FROM kafka.records WHERE topic_id = $1::text::uuid AND partition = $2
+            ON CONFLICT (topic_id, partition) DO UPDATE SET (next_offset, leader_epoch) = ($3, $4)
+                WHERE ($4, $3) > (stored.leader_epoch, stored.next_offset)";
+        database.query(sql, &[&id, partition, &offset, &epoch]).await?;
+
+        let sql = "SELECT next_offset, leader_epoch FROM kafka.positions
+            WHERE topic_id = $1::text::uuid AND partition = $2 AND next_offset IS NOT NULL";
+        let rows = database.query(sql, &[&id, partition]).await?;
+        Ok(rows.first().map(|row| Position { offset: row.get(0), leader_epoch: row.get(1) }))
+    }
+
+    /// Inserts `records` and moves the position to `next`, atomically. Fails unless the stored
+    /// position is `from`, so that a late statement of a previous owner has no effect.
+    async fn insert(
+        &self,
+        records: &[Record],
+        from: Option<Position>,
+        next: Position,
+    ) -> Result<(), StoreError> {
+        let sql = "WITH advanced AS (
+                UPDATE kafka.positions SET next_offset = $10, leader_epoch = $11
+                WHERE topic_id = $2::text::uuid AND partition = $3
+                    AND next_offset IS NOT DISTINCT FROM $9
+                RETURNING topic_id, partition
+            ), inserted AS (
+                INSERT INTO kafka.records AS stored
+                SELECT $1, topic_id, partition, record_offset, timestamp_ms, key, value::json, other_value
+                FROM advanced, unnest($4::int8[], $5::int8[], $6::bytea[], $7::text[], $8::bytea[])
+                    AS given (record_offset, timestamp_ms, key, value, other_value)
+                ON CONFLICT (topic_id, partition, record_offset) DO UPDATE
+                    SET (timestamp_ms, key, value, other_value)
+                        = (excluded.timestamp_ms, excluded.key, excluded.value, excluded.other_value)
+                    WHERE stored::text <> excluded::text
+            )
+            SELECT FROM advanced";
 
         let offsets = Vec::from_iter(records.iter().map(|record| record.offset));
         let timestamps = Vec::from_iter(records.iter().map(|record| record.timestamp));
@@ -121,10 +164,23 @@ impl Copier {
 
         let name = self.topic.name.as_str();
         let id = self.topic.id.to_string();
-        let partition = self.partition;
-        self.database
-            .query(sql, &[&name, &id, &partition, &offsets, &timestamps, &keys, &objects, &others])
-            .await?;
+        let from = from.map(|position| position.offset);
+        let values: [&(dyn ToSql + Sync); 11] = [
+            &name,
+            &id,
+            &self.partition,
+            &offsets,
+            &timestamps,
+            &keys,
+            &objects,
+            &others,
+            &from,
+            &next.offset,
+            &next.leader_epoch,
+        ];
+        if self.database.query(sql, &values).await?.is_empty() {
+            return Err(StoreError::failed("another process has changed kafka.positions"));
+        }
         Ok(())
     }
 }

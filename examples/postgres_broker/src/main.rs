@@ -49,7 +49,8 @@ fn explain_cleanup(error: &Error) {
     if error.kind() == ErrorKind::NoCluster {
         tracing::error!(
             "the database has the broker's tables but no cluster; before restoring a backup into it, \
-             stop the broker and run: DROP TABLE kafka.format, kafka.blocks, kafka.logs, kafka.records"
+             stop the broker and run: DROP TABLE kafka.format, kafka.blocks, kafka.logs, kafka.positions, \
+             kafka.records"
         );
     }
 }

@@ -174,6 +174,26 @@ def copy_after_a_cut(postgres: Postgres) -> str:
     return "new records replace the rows of lost ones"
 
 
+def deleted_rows_stay_deleted(postgres: Postgres) -> str:
+    """The group's offset is gone, as after a week without records. In the first round, the database is from 0.1.15."""
+    with started(postgres, "deleted", "--lease-ms=0") as brokers:
+        address = brokers.newest.address
+        create(address, "t", 1, sql_json="true")
+        rounds = ("DELETE FROM kafka.records WHERE record_offset = 0; DROP TABLE kafka.positions", "TRUNCATE kafka.records")
+        produce("librdkafka", address, "t", ["{}", "{}"])
+        for end, (sql, kept) in enumerate(zip(rounds, (["{}"], []), strict=True), 2):
+            settled(partial(committed, address, "sql-copier", "t", [0]), [end].__eq__)
+            deleted = ask(address, "DeleteGroups", 2, GroupsNames=["sql-copier"])["Results"][0]
+            check(deleted["ErrorCode"] == 0, f"DeleteGroups: {deleted}")
+            postgres.query("deleted", sql)
+            kill(brokers)
+
+            value = f'{{"new": {end}}}'
+            produce("librdkafka", address, "t", [value])
+            expect_rows(postgres, "deleted", "true", [*kept, value])
+    return "a restart copies no record again"
+
+
 def copy_through_kills(programs: pathlib.Path, client: str, kills: int, seed: int) -> str:
     def kill_database(_: Brokers) -> None:
         postgres.kill()
@@ -214,6 +234,7 @@ def main() -> None:
         parts["fixtures"] = partial(fixtures, postgres, given)
         parts["json"] = partial(json_topics, postgres)
         parts["json, cut"] = partial(copy_after_a_cut, postgres)
+        parts["json, deleted rows"] = partial(deleted_rows_stay_deleted, postgres)
         parts["retries"] = partial(postgres_retries.stores_each_record_once, postgres, cargo("postgres_broker"))
         parts["connections, tls"] = partial(postgres_connections.like_libpq, programs)
         parts["connections, replica"] = partial(postgres_connections.only_the_primary, programs)
