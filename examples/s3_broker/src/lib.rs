@@ -9,6 +9,7 @@ mod chains;
 mod http;
 mod identity;
 mod prefix;
+mod private;
 mod slate;
 mod uploads;
 

@@ -33,7 +33,7 @@ pub use self::log::SlateLog;
 use self::session::Session;
 use crate::bucket::Bucket;
 use crate::identity::{identity, location};
-use crate::prefix;
+use crate::{prefix, private};
 
 /// How long shutdown waits for the bucket. Acknowledged writes are durable even if this times out.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
@@ -60,14 +60,18 @@ struct Slot {
 
 impl SlateStore {
     /// Connects to `s3://bucket/prefix` using the `AWS_*` environment variables, or opens
-    /// `file:///directory`.
+    /// `file:///directory`. On Unix, only its owner can read a new local store.
     ///
     /// # Errors
     /// Fails for any other URL, for a malformed endpoint or key, and in the same cases as
     /// [`new`](Self::new).
     pub async fn connect(url: &Url, options: Options) -> Result<Self, StoreError> {
         let (Bucket { objects, prefix }, _) = Bucket::connect(url)?;
-        Ok(Self { location: location(url), ..Self::new(objects, prefix, options).await? })
+        private::create_directory(url, "").await?;
+        let store = Self::new(objects, prefix, options).await?;
+        // This directory gets all the data, and protects it if the store's directory existed.
+        private::create_directory(url, database::FOLDER).await?;
+        Ok(Self { location: location(url), ..store })
     }
 
     /// Creates a store under `prefix` in `objects`.

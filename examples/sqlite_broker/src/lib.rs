@@ -16,6 +16,7 @@ use tokio::task::spawn_blocking;
 
 mod orphan;
 mod paths;
+mod private;
 mod restore;
 mod space;
 mod writer;
@@ -80,7 +81,8 @@ struct Handle {
 
 impl SqliteStore {
     /// Opens the database, or creates it if the file is missing or empty. In that case, a leftover
-    /// write-ahead log is renamed from `FILE-wal` to `FILE-wal.orphan-N`, with a warning.
+    /// write-ahead log is renamed from `FILE-wal` to `FILE-wal.orphan-N`, with a warning. On
+    /// Unix, only its owner can access a new database.
     ///
     /// # Errors
     /// Fails if the file is not a database created by this store. The file is left unchanged.
@@ -294,7 +296,7 @@ impl Handle {
 }
 
 fn connect(path: &Path) -> Result<Database, StoreError> {
-    let mut db = Connection::open(path)?;
+    let mut db = private::open_or_create(path)?;
     keep_orphaned_wal(path)?;
     // Closing a connection can checkpoint. Disable that until we know that the file is ours.
     db.set_db_config(SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, true)?;
@@ -304,6 +306,7 @@ fn connect(path: &Path) -> Result<Database, StoreError> {
 
     let bytes = path.metadata()?.len();
     if bytes == 0 || (bytes == 16384 && is_unfinished(&db)?) {
+        private::restrict(path);
         create_tables(&mut db)?;
     } else if application != APPLICATION_ID {
         return Err(StoreError::failed("the file is not a database created by this broker"));

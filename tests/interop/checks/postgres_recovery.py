@@ -50,7 +50,7 @@ def second_restore(programs: pathlib.Path) -> str:
         with Brokers(program, f"--url={old}") as brokers:
             create(brokers.start().address, "t", 1)
             append(brokers, "t", "before")
-            shell(recipe("pg_dump"), postgres.folder, *variables)
+            shell(recipe("(umask 077 && pg_dump"), postgres.folder, *variables)
 
         command = [program, f"--url={new}", "--restored"]
         failed = subprocess.run(

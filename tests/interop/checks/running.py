@@ -134,6 +134,8 @@ def restores(
         check(write(host.address, "before"), "cannot write")
         if restore:
             shell(back_up, folder, *variables)
+            (backup,) = folder.glob("backup.*")
+            check(backup.stat().st_mode & 0o077 == 0, "other users can read the backup")
             check(write(host.address, "lost"), "cannot write after the backup")
     shell(restore or back_up, folder, *variables)
 
@@ -163,7 +165,7 @@ def sqlite_parts(program: str, is_full: bool) -> dict[str, Part]:
         "sqlite, hangup": partial(hangup, command),
         **{f"sqlite, security, {part.__name__}": partial(part, command) for part in security_parts},
         "sqlite, metrics": partial(metrics, command),
-        "sqlite, backup": partial(restores, command, command, recipe("sqlite3 -readonly"), recipe("rm -f"), []),
+        "sqlite, backup": partial(restores, command, command, recipe("(umask 077 && sqlite3"), recipe("rm -f"), []),
     }
 
 
@@ -179,7 +181,7 @@ def postgres_parts(program: str, server: Postgres, is_full: bool) -> dict[str, P
     return {
         "postgres, standby": failover(command, server.port, [*standby.FAULTS] if is_full else ["freeze"], is_full),
         "postgres, compose": partial(compose, [program, f"--url={for_compose}"]),
-        "postgres, backup": partial(restores, *brokers, recipe("pg_dump"), recipe("pg_restore"), variables),
+        "postgres, backup": partial(restores, *brokers, recipe("(umask 077 && pg_dump"), recipe("pg_restore"), variables),
     }
 
 

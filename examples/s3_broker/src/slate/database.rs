@@ -23,7 +23,7 @@ use super::scheduler::{MERGES, Scheduler};
 use crate::bucket::Bucket;
 use crate::prefix::lost;
 
-const FOLDER: &str = "slatedb";
+pub const FOLDER: &str = "slatedb";
 const WAL_FOLDER: &str = "slatedb/wal";
 /// How many times SlateDB retries a failed request before it closes the database and the broker
 /// loses its lease. Within each attempt, `object_store` also retries for several seconds, unless

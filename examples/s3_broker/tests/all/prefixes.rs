@@ -42,6 +42,24 @@ async fn chain_and_slatedb_stores_reject_each_others_prefix() {
     assert_eq!(error.to_string(), "the prefix uses the SlateDB format; open it with SlateStore");
 }
 
+#[cfg(unix)]
+#[tokio::test]
+async fn new_local_store_is_private_and_existing_directories_keep_their_modes() {
+    use std::os::unix::fs::PermissionsExt;
+
+    let directory = tempfile::tempdir().unwrap();
+    let path = |name| directory.path().join(name);
+    std::fs::create_dir(path("existing")).unwrap();
+    std::fs::set_permissions(path("existing"), PermissionsExt::from_mode(0o755)).unwrap();
+    for name in ["missing/store", "existing"] {
+        let url = Url::from_file_path(path(name)).unwrap();
+        SlateStore::connect(&url, Options::default()).await.unwrap();
+    }
+
+    let mode = |name| path(name).metadata().unwrap().permissions().mode() & 0o777;
+    assert_eq!(["missing/store", "existing/slatedb", "existing"].map(mode), [0o700, 0o700, 0o755]);
+}
+
 #[tokio::test]
 async fn chain_store_rejects_a_new_prefix_and_writes_nothing() {
     let network = Arc::<Network>::default();

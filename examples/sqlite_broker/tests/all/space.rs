@@ -34,7 +34,11 @@ fn size(path: &Path) -> u64 {
 /// The SQL of the manual's command that starts with these words.
 fn recipe(command: &str) -> &'static str {
     let manual = include_str!("../../../../docs/running.md");
-    manual.lines().find_map(|line| line.strip_prefix(command)).unwrap().trim_matches([' ', '"'])
+    manual
+        .lines()
+        .find_map(|line| line.strip_prefix(command))
+        .unwrap()
+        .trim_matches([' ', '"', ')'])
 }
 
 fn block(offset: i64) -> Block {
@@ -89,7 +93,8 @@ async fn backup_during_writes_contains_all_acknowledged_blocks() {
         }
     });
 
-    let sql = recipe("sqlite3 -readonly broker.db").replace("backup.db", backup.to_str().unwrap());
+    let sql = recipe("(umask 077 && sqlite3 -readonly broker.db")
+        .replace("backup.db", backup.to_str().unwrap());
     let reader = Connection::open_with_flags(&path, OpenFlags::SQLITE_OPEN_READ_ONLY).unwrap();
     reader.execute_batch(&sql).unwrap();
     writes.await.unwrap();

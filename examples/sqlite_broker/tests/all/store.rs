@@ -112,6 +112,28 @@ async fn new_or_half_created_database_gets_large_pages_and_incremental_vacuum() 
     }
 }
 
+#[cfg(unix)]
+#[tokio::test]
+async fn new_database_is_private_and_an_existing_one_keeps_its_mode() {
+    use std::os::unix::fs::{PermissionsExt, symlink};
+
+    let directory = tempdir().unwrap();
+    let path = |name: &str| directory.path().join(name);
+    let mode = |name: &str| fs::metadata(path(name)).unwrap().permissions().mode() & 0o777;
+    fs::write(path("empty"), "").unwrap();
+    fs::set_permissions(path("empty"), PermissionsExt::from_mode(0o644)).unwrap();
+    symlink(path("target"), path("link")).unwrap();
+
+    for (name, file) in [("missing", "missing"), ("empty", "empty"), ("link", "target")] {
+        let _store = SqliteStore::new(path(name)).await.unwrap();
+        assert_eq!(["", "-wal", "-shm"].map(|end| mode(&format!("{file}{end}"))), [0o600; 3]);
+    }
+
+    fs::set_permissions(path("empty"), PermissionsExt::from_mode(0o640)).unwrap();
+    SqliteStore::new(path("empty")).await.unwrap();
+    assert_eq!(mode("empty"), 0o640);
+}
+
 #[tokio::test]
 async fn wal_of_a_missing_or_empty_database_is_kept_under_a_new_name() {
     let directory = tempdir().unwrap();
