@@ -5,6 +5,7 @@
 mod access;
 mod api;
 mod broker;
+mod call;
 mod cleaner;
 mod configs;
 mod coordinators;
@@ -37,6 +38,7 @@ pub mod internal {
 
 pub use access::authorizer::{Authorizer, Operation, Target};
 pub use broker::Broker;
+pub use call::Caller;
 pub use cursor::{Chunk, Cursor};
 pub use error::{Error, ErrorKind};
 /// Re-export of `kafka_wire`, which provides the server, message and `bytes` types used in this

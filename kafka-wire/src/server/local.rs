@@ -27,6 +27,7 @@ pub fn local_context(server: &Server) -> Context {
         header: RequestHeader::default(),
         frame: Bytes::new(),
         expects_response: true,
+        is_edited: false,
         principal: None,
         session: Arc::new(Session::new(node, None, peer, options, responses)),
     }

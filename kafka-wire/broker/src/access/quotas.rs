@@ -11,6 +11,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use kafka_coordinator::Timestamp;
+use kafka_wire::internal::is_local;
 use kafka_wire::server::Context;
 
 use crate::metadata::state::{QuotaEntity, State};
@@ -87,7 +88,7 @@ pub(crate) struct Quota<'a> {
 impl QuotaBuckets {
     /// Looks up the client's quota for `key` on the node that received the request.
     pub(crate) fn quota(&self, state: &State, context: &Context, key: &str) -> Option<Quota<'_>> {
-        if state.quotas.is_empty() {
+        if state.quotas.is_empty() || is_local(context) {
             return None;
         }
         let user = context.principal().unwrap_or("ANONYMOUS");

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use kafka_wire::ErrorCode;
-use kafka_wire::internal::{LogLimit, truncated};
+use kafka_wire::internal::{LogLimit, is_local, truncated};
 use kafka_wire::server::Context;
 use tracing::{info, warn};
 
@@ -62,7 +62,11 @@ impl Permissions {
         operation: Operation,
         target: Target<'_>,
     ) -> bool {
-        self.authorizer().allows(context, operation, target)
+        match &self.custom {
+            Some(custom) => is_local(context) || custom.allows(context, operation, target),
+            // In this order, an allowed client skips the check for `Caller::Host`.
+            None => self.acls.allows(context, operation, target) || is_local(context),
+        }
     }
 
     /// Checks that the client may produce idempotently, which requires `IdempotentWrite` or write

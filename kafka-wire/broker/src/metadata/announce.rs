@@ -7,8 +7,7 @@ use std::net::SocketAddr;
 use bytes::Bytes;
 use kafka_coordinator::Record;
 use kafka_wire::Base64Uuid;
-use kafka_wire::internal::is_secret_config;
-use kafka_wire::internal::truncated;
+use kafka_wire::internal::{is_local, is_secret_config, truncated};
 use kafka_wire::logs::LogRecords;
 use kafka_wire::messages::{ClientQuotaRecord, ConfigRecord, TopicRecord};
 use kafka_wire::records::{Decompressor, RecordBatch};
@@ -52,7 +51,9 @@ macro_rules! changed {
 
 impl Authors {
     pub(super) fn note(&self, records: &[Record], context: &Context) {
-        if let Some(first) = records.first().and_then(|record| record.value.clone()) {
+        if let Some(first) = records.first().and_then(|record| record.value.clone())
+            && !is_local(context)
+        {
             let author = Author { principal: principal(context), peer: context.peer() };
             self.0.lock().push_back((first, author));
         }

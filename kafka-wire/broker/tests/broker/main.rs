@@ -6,6 +6,7 @@ mod age;
 #[allow(unreachable_pub, reason = "other tests share this file")]
 #[path = "../../../../tests/support/batch_checksum.rs"]
 mod batch_checksum;
+mod calls;
 mod cleaning;
 mod consumers;
 mod contract;

@@ -5,6 +5,8 @@ use std::fs;
 use std::path::Path;
 
 #[allow(unreachable_pub)]
+mod admin;
+#[allow(unreachable_pub)]
 mod audit;
 #[allow(unreachable_pub)]
 mod bearer;
@@ -48,6 +50,7 @@ fn broker_recipe_code_blocks_match_their_source_files() {
         "examples/hosted_broker/src/main.rs",
         "tests/server/tests/server/guide/formats.rs",
         "tests/server/tests/server/guide/private_api.rs",
+        "tests/server/tests/server/guide/admin.rs",
         "tests/server/tests/server/guide/audit.rs",
         "tests/server/tests/server/guide/sasl.rs",
         "tests/server/tests/server/guide/bearer.rs",

@@ -3,7 +3,7 @@
 use std::future::pending;
 use std::io;
 
-use kafka_broker::{Broker, Config, MemoryStore, Record};
+use kafka_broker::{Broker, Caller, Config, MemoryStore, Record};
 use kafka_wire::ErrorCode;
 use kafka_wire::messages::*;
 use kafka_wire::records::{RecordBatchBuilder, RecordHeader};
@@ -15,7 +15,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
 
 use super::private_api::{self, LengthRequest};
-use super::{audit, bearer, formats, listeners, sasl};
+use super::{admin, audit, bearer, formats, listeners, sasl};
 use crate::support::stream;
 
 /// A broker with two records in the topic `a`, its listener, and a connection that waits there.
@@ -69,6 +69,17 @@ async fn private_api_denies_unauthorized_users_even_for_a_missing_topic() {
             (ErrorCode::TOPIC_AUTHORIZATION_FAILED, 0)
         );
     }
+}
+
+#[tokio::test]
+async fn admin_recipe_adds_partitions_and_reports_a_rejection() {
+    let config = Config::new("localhost:9092").set("authorizer.class.name", "acls");
+    let (broker, ..) = start_with(config).await;
+    admin::grow(&broker, Caller::Host, "a", 6).await.unwrap();
+    assert_eq!(broker.topic("a").await.unwrap().partitions, 6);
+
+    let error = admin::grow(&broker, Caller::Host, "a", 2).await.unwrap_err();
+    assert!(error.to_string().contains("INVALID_PARTITIONS"), "{error}");
 }
 
 #[tokio::test]
