@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock};
 
 use bytes::Bytes;
-use kafka_wire::internal::set_small_buffers;
+use kafka_wire::internal::{Revocations, set_small_buffers};
 use kafka_wire::logs::LogRecords;
 use kafka_wire::records::{Decompressor, RecordBatch};
 use kafka_wire::server::{Context, Gate};
@@ -60,6 +60,8 @@ pub(crate) struct Metadata {
     /// Connection and memory accounting for all servers. It lives here because quota changes
     /// reconfigure it.
     pub(crate) gate: Gate,
+    /// Closes the connections of deleted users on all servers.
+    pub(crate) revocations: Arc<Revocations>,
     visible: RankedRwLock<State>,
     /// The metadata log offset up to which changes have been applied to `visible`. This lock is
     /// held while changes are applied.
@@ -86,6 +88,7 @@ impl Metadata {
             PartitionLog::new(&storage, LogName::new_unchecked(METADATA), LogOffset::default(), 0);
         Arc::new(Self {
             gate: Gate::new(storage.limits.server.clone()),
+            revocations: Arc::default(),
             storage,
             journal: Arc::new(Journal::new(log)),
             visible: RankedRwLock::new(Rank::Visible, empty),
@@ -303,6 +306,7 @@ impl Metadata {
         }
 
         let mut events = Vec::new();
+        let mut deleted_users = BTreeSet::new();
         let mut state = self.visible.write();
         for record in batch.records(&mut Decompressor::default())? {
             let record = record?;
@@ -317,14 +321,21 @@ impl Metadata {
             let change = Change::from_bytes(None, Some(&value))?.record;
             state.apply(&change)?;
             take_effect(&state, &change, &mut events);
+            if let Change::RemoveScram(removed) = &change {
+                deleted_users.insert(removed.name.clone());
+            }
             if matches!(&change, Change::Quota(quota) if quota.key == PRODUCER_BYTE_RATE) {
                 let throttles =
                     state.quotas.values().any(|values| values.contains_key(PRODUCER_BYTE_RATE));
                 set_small_buffers(&self.gate, throttles);
             }
         }
+        deleted_users.retain(|name| !state.users.scram.contains_key(name));
         drop(state);
 
+        if !deleted_users.is_empty() {
+            self.revocations.revoke(deleted_users);
+        }
         if let Some(listener) = self.listener.get().filter(|_| !events.is_empty()) {
             listener(&events);
         }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use kafka_wire::internal::{with_lease, with_meter};
+use kafka_wire::internal::{with_lease, with_meter, with_revocations};
 use kafka_wire::messages::api_versions::{FinalizedFeatureKey, SupportedFeatureKey};
 use kafka_wire::sasl::{Credentials, ScramCredential, ScramHash};
 use kafka_wire::server::{Context, Server};
@@ -39,6 +39,9 @@ impl Broker {
     ///
     /// All servers of a broker share its limits. To advertise a separate address for a listener,
     /// see [`Config::with_listener`](crate::Config::with_listener).
+    ///
+    /// When a user's last SCRAM credential is deleted, the server closes that user's SASL
+    /// connections.
     #[must_use]
     pub fn server(&self) -> Server {
         let state = self.state();
@@ -63,7 +66,11 @@ impl Broker {
             .with_features(supported.into(), finalized.collect(), 1)
             .with_gate(self.0.metadata.gate.clone())
             .with_identity(state.start.cluster_id.clone(), state.nodes.controller());
-        let server = with_meter(server, Arc::clone(&self.0.meter));
+        let mut server = with_meter(server, Arc::clone(&self.0.meter));
+        // In Kafka, a deleted user's connections stay open.
+        if !state.configs.is_test_cluster {
+            server = with_revocations(server, Arc::clone(&self.0.metadata.revocations));
+        }
 
         let lease = &state.storage.lease;
         if lease.is_off() { server } else { with_lease(server, Arc::clone(lease) as _) }

@@ -12,6 +12,7 @@ use tokio::time::sleep;
 
 use crate::support::*;
 
+mod connections;
 mod stored;
 
 const BOTH: [ScramHash; 2] = [Sha256, Sha512];
