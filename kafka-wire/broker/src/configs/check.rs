@@ -4,6 +4,7 @@ use kafka_wire::ErrorCode;
 use kafka_wire::server::Refused;
 
 use super::overrides::{ConfigOverrides, Entry, invalid};
+use super::row::Definition;
 use super::table::Resource;
 use super::{Configs, NO_OVERRIDES};
 
@@ -28,6 +29,11 @@ const SELECTORS: [&str; 6] = [
 /// for it.
 pub(super) fn value(resource: Resource, name: &str, written: &str) -> Result<(), Refused> {
     let config = resource.find(name).ok_or_else(|| invalid(resource.unknown(name)))?;
+    value_of(config, written)
+}
+
+fn value_of(config: &Definition, written: &str) -> Result<(), Refused> {
+    let name = config.name;
     let expected =
         || invalid(format!("invalid {name}; write {}", config.kind.expected(config.rule)));
     config.parse(written).map(drop).ok_or_else(expected)

@@ -125,10 +125,11 @@ pub(super) fn without_listener(name: &str) -> &str {
     listener_and_name.map_or(name, |(_, name)| name)
 }
 
-/// For a name of the form `listener.name.LISTENER.CONFIG`, returns the definition of `CONFIG`.
+/// For a name of the form `listener.name.LISTENER.CONFIG`, returns Kafka's definition of `CONFIG`.
+/// The stricter ranges in `BROKER_OVERRIDES` apply only to the name without a prefix.
 pub(super) fn of_listener(name: &str) -> Option<&'static Definition> {
     let (_, config) = name.strip_prefix(LISTENER)?.split_once('.')?;
-    Resource::Broker.find(config)
+    search(kafka::BROKER, config)
 }
 
 fn search(table: &'static [Definition], name: &str) -> Option<&'static Definition> {

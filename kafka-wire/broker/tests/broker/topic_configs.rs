@@ -1,4 +1,4 @@
-//! Tests custom topic configs.
+//! Tests custom topic configs, and the effect and validation of some built-in configs.
 
 use kafka_broker::{Broker, Config, ErrorKind, MemoryStore};
 use kafka_wire::ErrorCode as E;
@@ -154,4 +154,19 @@ async fn append_rejects_a_whole_batch_if_a_compacted_topic_would_drop_a_record()
         assert_eq!(broker.append(topic, 0, &records[..1]).await.unwrap(), 0);
     }
     broker.append("plain", 0, &records).await.unwrap();
+}
+
+#[tokio::test(start_paused = true)]
+async fn listener_prefixed_value_has_kafkas_range() {
+    let broker = Broker::open(MemoryStore::new(), config()).await.unwrap();
+    let mut client = Client::of(&broker.server());
+    for (prefix, value, expected) in [
+        ("listener.name.plaintext.", "-1", E::NONE),
+        ("listener.name.plaintext.", "x", E::INVALID_REQUEST),
+        ("", "-1", E::INVALID_REQUEST),
+    ] {
+        let name = format!("{prefix}log.cleaner.dedupe.buffer.size");
+        let response = client.send(&set_config((4, "1"), &name, value), 1).await;
+        assert_eq!(response.responses[0].error_code, expected, "{name}={value}");
+    }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use kafka_wire::server::Refused;
 
-use super::{require, value};
+use super::{require, value_of};
 use crate::configs::kind::{Rule, trim};
 use crate::configs::overrides::ConfigOverrides;
 use crate::configs::row::Mode;
@@ -170,7 +170,7 @@ fn check_written(owner: &str, name: &str, written: &str) -> Result<(), Refused> 
     // Kafka accepts unknown names because plugins may use them. It does not validate
     // `config.providers` either.
     let Some(config) = config.filter(|_| name != "config.providers") else { return Ok(()) };
-    value(Resource::Broker, config.name, written)?;
+    value_of(config, written)?;
     let is_set = matches!(config.rule, Rule::SetOf(_)) && definition.is_some();
     require(!is_set || repeated(written.split(',').map(trim)).is_empty(), || {
         format!("{name} contains a duplicate item")
