@@ -179,7 +179,10 @@ def deleted_rows_stay_deleted(postgres: Postgres) -> str:
     with started(postgres, "deleted", "--lease-ms=0") as brokers:
         address = brokers.newest.address
         create(address, "t", 1, sql_json="true")
-        rounds = ("DELETE FROM kafka.records WHERE record_offset = 0; DROP TABLE kafka.positions", "TRUNCATE kafka.records")
+        rounds = (
+            "DELETE FROM kafka.records WHERE record_offset = 0; DROP TABLE kafka.positions",
+            "TRUNCATE kafka.records",
+        )
         produce("librdkafka", address, "t", ["{}", "{}"])
         for end, (sql, kept) in enumerate(zip(rounds, (["{}"], []), strict=True), 2):
             settled(partial(committed, address, "sql-copier", "t", [0]), [end].__eq__)

@@ -181,7 +181,9 @@ def postgres_parts(program: str, server: Postgres, is_full: bool) -> dict[str, P
     return {
         "postgres, standby": failover(command, server.port, [*standby.FAULTS] if is_full else ["freeze"], is_full),
         "postgres, compose": partial(compose, [program, f"--url={for_compose}"]),
-        "postgres, backup": partial(restores, *brokers, recipe("(umask 077 && pg_dump"), recipe("pg_restore"), variables),
+        "postgres, backup": partial(
+            restores, *brokers, recipe("(umask 077 && pg_dump"), recipe("pg_restore"), variables
+        ),
     }
 
 

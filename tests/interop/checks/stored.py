@@ -1,7 +1,9 @@
 """What the durable brokers have stored in each format. Every later commit must open it whole."""
 
+import contextlib
 import pathlib
 import shutil
+import sqlite3
 from collections.abc import Callable
 
 from crashes import ask, committed, create, values
@@ -48,6 +50,14 @@ def filler(number: int) -> str:
     return str(number) * 300_000
 
 
+def restore_sqlite(database: pathlib.Path) -> None:
+    """Replaces the database with its backup, so that the fixture has a recorded restore."""
+    backup = database.with_name("backup")
+    with contextlib.closing(sqlite3.connect(database)) as connection:
+        connection.execute("VACUUM INTO ?", [str(backup)])
+    backup.replace(database)
+
+
 def write(brokers: Brokers, fixture: pathlib.Path, dump: Transfer = in_place) -> None:
     address = brokers.start().address
     create(address, "deleted", 1)
@@ -61,6 +71,8 @@ def write(brokers: Brokers, fixture: pathlib.Path, dump: Transfer = in_place) ->
     ask(address, "DeleteRecords", 2, Topics=trimmed, TimeoutMs=30_000)
     run([PYTHON, "-c", TRANSACTIONS, address])
     brokers.newest.stop()
+    if fixture.name.startswith("sqlite"):
+        restore_sqlite(brokers.folder / "data")
 
     address = brokers.start().address
     create(address, "large", 1, retention_ms="-1")
@@ -115,6 +127,9 @@ def opens_whole(brokers: Brokers, fixture: pathlib.Path, load: Transfer = in_pla
         feature.compare(address)
 
     brokers.newest.stop()
+    # Unpacking changes the identity of every store but SQLite. Earlier fixtures have no stored identity.
+    is_restored = fixture_number >= 8 and not fixture.name.startswith("sqlite")
+    same("fenced", "fenced the transactional producers" in brokers.newest.output.read_text(), is_restored)
     return f"{fixture.name} opens whole, and {after_a_rollback(brokers, ['first', 'second', 'third'])}"
 
 
