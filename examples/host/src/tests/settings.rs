@@ -164,3 +164,13 @@ async fn invalid_listeners_cause_no_follow_up_errors() {
     let error = startup_error(flags).await.unwrap();
     assert!(error.starts_with("2 ") && error.matches("has no protocol").count() == 2, "{error}");
 }
+
+#[tokio::test]
+async fn logs_each_controller_listener_that_it_does_not_serve() {
+    let flags = "--set=listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://:9093,RAFT://:9094 \
+                 --set=controller.listener.names=RAFT";
+    logs::capture_logs();
+    assert_eq!(process(flags, &CancellationToken::new()).await.unwrap().listeners.len(), 1);
+    let lines = logs::logged("WARN not serving the controller listener");
+    assert!(matches!(&lines[..], [a, b] if a.contains("CONTROLLER") && b.contains("RAFT")));
+}

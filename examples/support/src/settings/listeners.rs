@@ -166,6 +166,16 @@ impl Settings {
             }
         }
 
+        for (name, _) in items(self.get("listeners")).filter_map(|item| item.split_once("://")) {
+            let is_served = listeners.iter().any(|other| other.name.eq_ignore_ascii_case(name));
+            if self.is_controller(name) && !is_served {
+                warn!(
+                    "not serving the controller listener {name}; this broker has no controller \
+                     quorum, and serves only client listeners"
+                );
+            }
+        }
+
         let names = written
             .iter()
             .map(|entry| &entry.name)
