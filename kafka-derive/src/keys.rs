@@ -129,7 +129,7 @@ keys! {
         [Struct], "FooResponse", "request", "the response struct";
     }
     Listeners "listeners" {
-        [Struct], "broker, controller", "request", "which servers handle the request";
+        [Struct], "broker, controller", "request", "which of Kafka's servers handle the request; informational only";
     }
     LatestVersionUnstable "latest_version_unstable" {
         [Struct], "", "request", "the highest version may still change";

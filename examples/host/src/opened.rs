@@ -82,7 +82,7 @@ impl Opened {
     /// # Blocking
     /// All tasks share the thread that called [`run`](crate::run), so they need not be `Send`. Move
     /// blocking calls, such as rusqlite queries, to
-    /// [`spawn_blocking`](tokio::task::spawn_blocking).
+    /// `tokio::task::spawn_blocking`.
     ///
     /// On a multi-threaded runtime, the listeners keep serving while a task blocks, but the other
     /// tasks stall. A blocked task also cannot be dropped, so `limit` does not apply to it. At
