@@ -130,6 +130,8 @@ pub(crate) struct LogState {
     /// The number of consecutive failures.
     failures: u32,
     queue: VecDeque<write::QueueEntry>,
+    /// The number of entries that have been added to the back of the queue.
+    enqueued: u64,
     backlog: write::Backlog,
     is_driven: bool,
     is_writing: bool,
@@ -181,6 +183,7 @@ impl PartitionLog {
             health: Health::Unopened,
             failures: 0,
             queue: VecDeque::new(),
+            enqueued: 0,
             backlog: write::Backlog::default(),
             is_driven: false,
             is_writing: false,

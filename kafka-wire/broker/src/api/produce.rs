@@ -11,7 +11,7 @@ use kafka_wire::ErrorCode;
 use kafka_wire::messages::produce::{ProduceRequest, ProduceResponse};
 use kafka_wire::records::TimestampType;
 use kafka_wire::server::{Answer, Context, Handle, Reply};
-use tokio::time::{Instant, timeout_at};
+use tokio::time::Instant;
 
 use super::delegation::quota_size;
 use crate::access::authorizer::{Operation, Target};
@@ -36,12 +36,16 @@ use verification::verify_all;
 const MIN_TIMEOUT: Duration = Duration::from_secs(1);
 /// Longer Produce timeouts are lowered to this value.
 const MAX_TIMEOUT: Duration = Duration::from_secs(120);
+/// How long a request outlasts its timeout while a batch without a producer id is being written.
+/// An error would make the producer store that batch twice.
+const WRITE_GRACE: Duration = Duration::from_secs(5);
 
 /// A batch that is in its log's write queue, waiting to become durable.
 struct QueuedBatch {
     position: Position,
     receipt: Receipt,
     has_append_time: bool,
+    is_idempotent: bool,
 }
 
 impl Handle<ProduceRequest> for Broker {
@@ -105,15 +109,17 @@ impl Handle<ProduceRequest> for Broker {
 
         let deadline = deadline.unwrap_or_else(|| Instant::now() + request_timeout);
         let answer = Answer::later(async move {
-            for QueuedBatch { position, receipt, has_append_time } in waiting {
-                // After a timeout, the batch may still be written, as in Kafka.
-                let result = match timeout_at(deadline, receipt.wait()).await {
-                    Ok(result) => result,
+            for QueuedBatch { position, mut receipt, has_append_time, is_idempotent } in waiting {
+                let mut result = receipt.wait_until(deadline).await;
+                if result.is_none() && !origin.expects_response {
                     // An error would close the connection and lose its later requests. Waiting
                     // longer would hold their request memory, which other topics need.
-                    Err(_) if !origin.expects_response => continue,
-                    Err(_) => Err(ErrorCode::REQUEST_TIMED_OUT.into()),
-                };
+                    continue;
+                } else if result.is_none() && !is_idempotent && !receipt.abandon_if_queued() {
+                    result = receipt.wait_until(deadline + WRITE_GRACE).await;
+                }
+                // After a timeout, the batch may still be written, as in Kafka.
+                let result = result.unwrap_or_else(|| Err(ErrorCode::REQUEST_TIMED_OUT.into()));
                 report(&mut response, position, result, has_append_time, version);
             }
             Ok(response)
@@ -164,8 +170,9 @@ async fn enqueue(
     let batch = memory.restore(batch, deadline).await?;
 
     let has_append_time = batch.timestamp_type() == TimestampType::LogAppendTime;
+    let is_idempotent = batch.producer_id() >= 0;
     let produced = Produced { batch, verification, capacity, origin, differs_from: None };
     let receipt = log.push(Job::Produce(produced));
     log.drive();
-    Ok(QueuedBatch { position, receipt, has_append_time })
+    Ok(QueuedBatch { position, receipt, has_append_time, is_idempotent })
 }

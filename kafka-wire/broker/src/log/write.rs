@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use tokio::sync::oneshot::error::TryRecvError;
 use tokio::sync::{Semaphore, oneshot};
+use tokio::time::{Instant, timeout_at};
 
 use super::PartitionLog;
 use crate::error::Error;
@@ -24,6 +25,8 @@ use job::{Maintenance, QueuePermits, Sender};
 pub(crate) struct Receipt {
     pub(crate) log: Arc<PartitionLog>,
     result: oneshot::Receiver<Result<Appended, Error>>,
+    /// The log's `enqueued` count just after the operation was queued.
+    number: u64,
 }
 
 impl PartitionLog {
@@ -84,13 +87,13 @@ impl PartitionLog {
     ) -> Result<Appended, Error> {
         let (sender, result) = oneshot::channel();
         self.state().queue.push_front(QueueEntry::Maintenance(work, sender));
-        Receipt { log: Arc::clone(self), result }.wait().await
+        Receipt { log: Arc::clone(self), result, number: 0 }.wait().await
     }
 
     fn enqueue(self: &Arc<Self>, entry: impl FnOnce(Sender) -> QueueEntry) -> Receipt {
         let (sender, result) = oneshot::channel();
-        self.state().queue.push_back(entry(sender));
-        Receipt { log: Arc::clone(self), result }
+        let number = self.state().enqueue(entry(sender));
+        Receipt { log: Arc::clone(self), result, number }
     }
 }
 
@@ -107,6 +110,27 @@ impl Receipt {
     pub(crate) async fn wait(mut self) -> Result<Appended, Error> {
         self.log.drive();
         (&mut self.result).await.unwrap_or_else(|_| Err(self.driver_error()))
+    }
+
+    /// Like `wait`, but returns `None` at `deadline`.
+    pub(crate) async fn wait_until(
+        &mut self,
+        deadline: Instant,
+    ) -> Option<Result<Appended, Error>> {
+        self.log.drive();
+        let result = timeout_at(deadline, &mut self.result).await.ok()?;
+        Some(result.unwrap_or_else(|_| Err(self.driver_error())))
+    }
+
+    /// If the job is still queued, stops waiting for it and returns `true`. The driver then
+    /// discards a batch that a retry would duplicate.
+    pub(crate) fn abandon_if_queued(&mut self) -> bool {
+        let state = self.log.state();
+        let is_queued = state.enqueued - self.number < state.queue.len() as u64;
+        if is_queued {
+            self.result.close();
+        }
+        is_queued
     }
 
     /// The error for an operation whose driver panicked or was dropped.

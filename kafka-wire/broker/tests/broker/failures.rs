@@ -103,13 +103,27 @@ async fn timed_out_batch_without_a_producer_id_is_discarded_unless_its_write_has
     let mut client = Client::of(&broker.server());
     let request = |text: &str| produce(FIRST, NO_PRODUCER_ID, None, 1, &[text]);
 
-    probe.dials().delay = 25 * SECOND;
-    for text in ["begun", "retried"] {
-        assert_eq!(client.produce(&request(text)).await.error_code, E::REQUEST_TIMED_OUT);
+    probe.dials().delay = 28 * SECOND;
+    for (text, seconds) in [("begun", 15), ("retried", 10)] {
+        let began = Instant::now();
+        let code = client.produce(&request(text)).await.error_code;
+        assert_eq!((code, began.elapsed().as_secs()), (E::REQUEST_TIMED_OUT, seconds));
     }
     probe.dials().delay = Duration::ZERO;
     assert_eq!(client.produce(&request("retried")).await.error_code, E::NONE);
     assert_eq!(texts(&broker.read("orders", 0, 0, 1000).await.unwrap()), ["begun", "retried"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn write_that_ends_just_after_the_timeout_is_acknowledged_if_a_retry_would_duplicate_it() {
+    let idempotent = Writer { id: 7, epoch: 0, sequence: 0 };
+    for (writer, code) in [(NO_PRODUCER_ID, E::NONE), (idempotent, E::REQUEST_TIMED_OUT)] {
+        let probe = Probe::default();
+        let broker = with_orders(probe.clone(), config()).await;
+        probe.dials().delay = 12 * SECOND;
+        let request = produce(FIRST, writer, None, 1, &["a"]);
+        assert_eq!(Client::of(&broker.server()).produce(&request).await.error_code, code);
+    }
 }
 
 #[tokio::test(start_paused = true)]

@@ -109,6 +109,13 @@ impl Produced {
 }
 
 impl LogState {
+    /// Adds an entry to the back of the queue, and returns its number.
+    pub(super) fn enqueue(&mut self, entry: QueueEntry) -> u64 {
+        self.queue.push_back(entry);
+        self.enqueued += 1;
+        self.enqueued
+    }
+
     /// Prevents a producer's later batches from overtaking a rejected batch.
     pub(super) fn postpone(&mut self, job: &Job, now: Timestamp) {
         if let Job::Produce(produced) = job {

@@ -41,7 +41,7 @@ impl PartitionLog {
                 }
                 Ok(None) => {
                     produced.differs_from = originals.last().map(|newest| newest.base_offset);
-                    state.queue.push_back(QueueEntry::Append(Job::Produce(produced), sender));
+                    state.enqueue(QueueEntry::Append(Job::Produce(produced), sender));
                     drop(state);
                     log.drive();
                 }
