@@ -224,3 +224,13 @@ async fn acknowledges_and_drops_a_batch_that_reuses_an_aborted_sequence_like_kaf
     }
     assert_eq!((cluster.records("orders", 0).len(), committed(&cluster)), (1, vec![]));
 }
+
+#[tokio::test]
+async fn acknowledges_and_drops_other_records_under_a_used_sequence_like_kafka() {
+    let cluster = orders(1);
+    let mut producer = Producer::new(&cluster).await;
+    for value in ["first", "second"] {
+        assert_eq!(producer.write(12, value).await, E::NONE);
+    }
+    assert_eq!(cluster.records("orders", 0).len(), 1);
+}
