@@ -25,6 +25,7 @@ use super::revocations::RevocationWatch;
 use super::sync::wake_after_others;
 use super::timer::after;
 use crate::error_code::ErrorCode;
+use crate::gateway::GatewayError;
 use crate::sasl::SaslError;
 
 mod deadlines;
@@ -42,6 +43,9 @@ const TURN: usize = 64 << 10;
 const REQUEST_COST: usize = TURN / 32;
 /// A decoded request up to this size does not count against the memory budget.
 const UNCOUNTED_DECODED: usize = 64 << 10;
+/// The delay before closing, if a rejected request can get no error response. kafka-python would
+/// otherwise reconnect ten times per second.
+const REJECTION_DELAY: Duration = Duration::from_secs(1);
 
 /// Serves a connection until it ends.
 pub(super) async fn serve<S>(config: Arc<Config>, stream: S, peer: Peer) -> io::Result<()>
@@ -341,6 +345,9 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         }
 
         if let Err(error) = outcome.write(&asked, &mut self.output.buffer) {
+            if error.get_ref().is_some_and(|cause| cause.is::<GatewayError>()) {
+                self.deadlines.mute(REJECTION_DELAY);
+            }
             self.output.state = Writing::Closing;
             self.stop_reading(Some(error));
         }

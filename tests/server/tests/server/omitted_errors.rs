@@ -1,11 +1,13 @@
 //! Tests a handler's top-level error in the versions that have no field for it.
 
 use std::fmt::Debug;
+use std::time::Duration;
 
 use kafka_wire::gateway::Refusal;
 use kafka_wire::messages::*;
 use kafka_wire::server::{Call, Context, Handle, Hook, Outcome, Reply, Server};
 use kafka_wire::{ApiKey, ErrorCode, KafkaMessage, KafkaString, RequestOwned};
+use tokio::time::Instant;
 
 use crate::support::{connect, frame};
 
@@ -137,6 +139,17 @@ async fn hook_error_is_restored_unless_an_old_client_can_use_the_response() {
         let response = ask(&server(ErrorCode::NONE).with_hook(hook), &metadata(), 12).await;
         assert_eq!((response.brokers.len(), response.topics.len()), expected);
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn error_for_all_topics_closes_the_connection_after_a_delay() {
+    let (mut client, served) = connect(&server(CODE));
+    let start = Instant::now();
+    let all = MetadataRequest { topics: None, ..Default::default() };
+    client.write(&[frame(0, &metadata(), 12), frame(1, &all, 12)].concat()).await;
+    assert_eq!(client.ids().await, [0]);
+    assert_eq!(start.elapsed(), Duration::from_secs(1));
+    assert!(served.result().await.unwrap_err().contains("asks for all topics"));
 }
 
 /// The server reads these codes directly. It would encode any other response twice.
