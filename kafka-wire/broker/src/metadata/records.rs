@@ -40,7 +40,6 @@ pub(crate) enum Change {
 /// store.
 #[derive(Debug, Clone, KafkaMessage)]
 #[kafka(metadata, api_key = 10_000, versions = "0-1", flexible = "0+", log = "__cluster_metadata")]
-#[kafka(private_tags)]
 pub(crate) struct StartRecord {
     /// The epoch in which the broker opens its logs.
     pub(crate) epoch: i64,
