@@ -25,6 +25,9 @@ struct Database(Arc<Mutex<Connection>>);
 impl Database {
     fn connect(path: &Path, behavior: TransactionBehavior) -> Result<Self, StoreError> {
         let mut db = Connection::open(path)?;
+        // The file holds all records and SCRAM keys, so only its owner may read it.
+        #[cfg(unix)]
+        std::fs::set_permissions(path, std::os::unix::fs::PermissionsExt::from_mode(0o600))?;
         db.execute_batch(SETUP)?;
         db.set_transaction_behavior(behavior);
         Ok(Self(Arc::new(Mutex::new(db))))
