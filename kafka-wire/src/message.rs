@@ -172,10 +172,6 @@ pub trait KafkaMessage: Sized {
     {
         Writer::count(|writer| self.write(writer, version))
     }
-
-    /// Swaps the top-level `skip` fields of two messages.
-    #[doc(hidden)]
-    fn swap_skipped(_: &mut Self, _: &mut Self) {}
 }
 
 /// Decodes the rest of `reader` as exactly one message.

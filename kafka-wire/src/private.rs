@@ -15,8 +15,6 @@ pub use crate::requests::{Included, RequestCodec};
 pub use crate::schema::{
     check_api_key, check_default, check_field, check_option, check_pair, check_record, check_served,
 };
-#[cfg(feature = "messages")]
-pub use crate::secret::hide_config;
 
 // Public items, so that the expansion needs only one import.
 pub use core::option::{Option, Option::None, Option::Some};

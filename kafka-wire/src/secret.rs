@@ -23,11 +23,3 @@ pub fn is_secret_config(name: &str) -> bool {
     });
     !is_known(config) && !is_known_for_mechanism
 }
-
-/// Replaces the `value` of the config `name` with a placeholder, if it is secret and not null.
-#[cfg(feature = "messages")]
-pub fn hide_config<'v>(name: &str, value: impl Into<Option<&'v mut crate::codec::KafkaString>>) {
-    if let Some(value) = value.into().filter(|_| is_secret_config(name)) {
-        *value = HIDDEN.into();
-    }
-}

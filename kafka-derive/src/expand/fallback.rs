@@ -86,7 +86,7 @@ fn message<'m>(
     };
     let api_key =
         message.and_then(|message| message.api_key).unwrap_or_default().into_token_stream();
-    Some(Traits { swap: None, kinds, schema, api_key, response: stubs.response.as_ref() })
+    Some(Traits { kinds, schema, api_key, response: stubs.response.as_ref() })
 }
 
 /// Generates a no-op statement for each user-defined field type, which fails to compile if the type

@@ -26,24 +26,10 @@ pub(super) fn expand(context: &Context<'_>) -> TokenStream {
         api_key = quote!({ #pair; #api_key });
     }
     let kinds = &[message.kind];
-    let swap = swap_skipped(context);
-    let traits = Traits { kinds, schema, swap, api_key, response: message.response.as_ref() };
+    let traits = Traits { kinds, schema, api_key, response: message.response.as_ref() };
     let traits = traits.expand(impls, &context.bounds(&impls.plain_de()));
     let checks = impls.is_one_type().then(|| checks(context));
     quote!(#traits #defaults #checks)
-}
-
-/// Generates `swap_skipped`, if the message has `skip` fields.
-fn swap_skipped(context: &Context<'_>) -> Option<TokenStream> {
-    let fields = context.shape.skipped.iter().map(|(ident, _)| ident);
-    (!context.shape.skipped.is_empty()).then(|| {
-        quote! {
-            #[inline]
-            fn swap_skipped(__value: &mut Self, __other: &mut Self) {
-                #(::core::mem::swap(&mut __value.#fields, &mut __other.#fields);)*
-            }
-        }
-    })
 }
 
 /// The input for generating `KafkaMessage` and kind-specific impls such as `Request`.
@@ -52,8 +38,6 @@ pub(super) struct Traits<'m> {
     /// kind unknown, the stub impls cover several kinds.
     pub(super) kinds: &'m [Kind],
     pub(super) schema: TokenStream,
-    /// The method `swap_skipped`, if it is needed.
-    pub(super) swap: Option<TokenStream>,
     pub(super) api_key: TokenStream,
     /// The response type. For a request, `None` means that an error was already reported.
     pub(super) response: Option<&'m Type>,
@@ -61,9 +45,9 @@ pub(super) struct Traits<'m> {
 
 impl Traits<'_> {
     pub(super) fn expand(self, impls: &Impl, bounds: &[TokenStream]) -> TokenStream {
-        let Self { kinds, schema, swap, api_key, response } = self;
+        let Self { kinds, schema, api_key, response } = self;
         let de = &impls.de;
-        let schema = quote!(const SCHEMA: &'static __kafka::MessageSchema = &#schema; #swap);
+        let schema = quote!(const SCHEMA: &'static __kafka::MessageSchema = &#schema;);
         let api_key = quote!(const API_KEY: __kafka::ApiKey = __kafka::ApiKey(#api_key););
         let in_variants = |codec, message, items| {
             let bound =

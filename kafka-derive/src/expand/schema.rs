@@ -122,7 +122,14 @@ fn root(context: &Context<'_>) -> TokenStream {
     let docs = docs(&context.model.docs);
     let fields = fields(context);
     let skips = (!context.shape.skipped.is_empty()).then(|| quote!(.skips()));
-    quote!(__kafka::StructSchema::new(#name, #fields) #versions #skips #docs)
+    let config = is_config_entry(context).then(|| quote!(.config_entry()));
+    quote!(__kafka::StructSchema::new(#name, #fields) #versions #skips #config #docs)
+}
+
+/// Whether this is a built-in struct with a string `value`, which is always a config's value.
+fn is_config_entry(context: &Context<'_>) -> bool {
+    let mut values = context.shape.fields.iter().filter(|field| field.ident == "value");
+    values.any(|field| matches!(classify(&field.inner), types::Kind::Str)) && is_this_runtime()
 }
 
 /// Generates a `static` for the struct's schema where possible, so that the schema is not

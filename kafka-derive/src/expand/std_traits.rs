@@ -11,8 +11,6 @@ use syn::ext::IdentExt;
 
 use super::context::Context;
 use super::generics::Impl;
-use crate::runtime_crate::is_this_runtime;
-use crate::types::{Kind, classify};
 
 /// Generates the `Debug` and `PartialEq` impls.
 pub(super) fn expand(context: &Context<'_>) -> TokenStream {
@@ -22,25 +20,8 @@ pub(super) fn expand(context: &Context<'_>) -> TokenStream {
     let others: Vec<_> =
         outside_the_schema(context).map(|ident| ident.unraw().to_string()).collect();
     let others = others.join(" ");
-    let fmt = match config_name(context) {
-        Some(config) => quote! {
-            let mut __shown = ::core::clone::Clone::clone(self);
-            __kafka::hide_config(&self.#config, &mut __shown.value);
-            __kafka::Struct::fmt(&__shown, #name, #others, f)
-        },
-        None => quote!(__kafka::Struct::fmt(self, #name, #others, f)),
-    };
+    let fmt = quote!(__kafka::Struct::fmt(self, #name, #others, f));
     self::impls(impls, bounds, &fmt, &quote!(__kafka::Struct::eq(self, other)))
-}
-
-/// The field with the config's name, if the struct is one of Kafka's config entries.
-fn config_name<'c>(context: &'c Context<'_>) -> Option<&'c Ident> {
-    let string = |name: &str| {
-        let mut fields = context.shape.fields.iter();
-        fields.find(|field| field.ident == name && matches!(classify(&field.inner), Kind::Str))
-    };
-    let name = string("value").and_then(|_| string("name").or_else(|| string("key")))?;
-    is_this_runtime().then_some(&name.ident)
 }
 
 /// Wraps the method bodies `fmt` and `eq` in `Debug` and `PartialEq` impls.

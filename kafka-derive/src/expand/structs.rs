@@ -49,8 +49,10 @@ fn codec(context: &Context<'_>, bounds: &[TokenStream]) -> TokenStream {
         is_default: (quote!(_), default::is_default(context)),
     };
     let boxes = context.fields.iter().filter_map(|planned| boxes(context, planned));
-    let methods =
-        quote!(const METHODS: __kafka::Methods<#de, Self> = __kafka::Methods::STRUCT #(#boxes)*;);
+    let skipped = skipped(context);
+    let methods = quote! {
+        const METHODS: __kafka::Methods<#de, Self> = __kafka::Methods::STRUCT #(#boxes)* #skipped;
+    };
     codec.expand(&context.impls, bounds, methods)
 }
 
@@ -66,6 +68,18 @@ fn boxes(context: &Context<'_>, planned: &FieldPlan<'_>) -> Option<TokenStream> 
             quote!(.holding(#layout, #is_built, #is_inline))
         },
     )
+}
+
+/// Generates the builder call that swaps the `skip` fields of two messages.
+fn skipped(context: &Context<'_>) -> Option<TokenStream> {
+    let fields = context.shape.skipped.iter().map(|(ident, _)| ident);
+    (context.shape.message.is_some() && !context.shape.skipped.is_empty()).then(|| {
+        quote! {
+            .skipping(|__value: &mut Self, __other: &mut Self| {
+                #(::core::mem::swap(&mut __value.#fields, &mut __other.#fields);)*
+            })
+        }
+    })
 }
 
 /// Generates the conversions between a struct with `map_entry` and `(key, value)`.

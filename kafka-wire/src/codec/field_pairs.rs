@@ -46,6 +46,33 @@ impl FieldPairs<'_> {
         to.finish()
     }
 
+    /// Prints the fields of a config entry that `list` visits, with a placeholder for a secret value.
+    /// The config's name comes before its value. The fields are available only as `Debug` text, in
+    /// which a name that needs escaping counts as unknown.
+    #[cfg(feature = "messages")]
+    pub(super) fn hide_config(
+        &mut self,
+        schema: &StructSchema,
+        list: &dyn Fn(&mut FieldPairs<'_>),
+    ) {
+        use crate::secret::{HIDDEN, is_secret_config};
+
+        let Task::Print(print) = &mut self.0 else { return };
+        let mut names = schema.fields.iter().map(|field| field.name);
+        let mut is_secret = true;
+        list(&mut FieldPairs(Task::Print(&mut |value| {
+            let text = || alloc::format!("{value:?}");
+            match names.next() {
+                Some("name" | "key") => is_secret = is_secret_config(text().trim_matches('"')),
+                Some("value") if is_secret && text() != "None" => {
+                    return print(&format_args!("{HIDDEN}"));
+                }
+                _ => {}
+            }
+            print(value);
+        })));
+    }
+
     /// Compares or prints the next field, given its value in each of the two structs.
     #[inline(never)]
     pub fn pair<F: fmt::Debug + PartialEq>(&mut self, one: &F, other: &F) {

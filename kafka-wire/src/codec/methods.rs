@@ -48,6 +48,9 @@ pub struct Methods<'de, T> {
     pub(super) to_block: fn(&T, &mut BlockMut<'_>),
     /// Whether the value's tag section has fields. Called only if the layout has a fixed size.
     pub(super) has_tagged_fields: fn(&T) -> bool,
+    /// Swaps the top-level `skip` fields of two messages; `None` if there are none.
+    #[cfg_attr(not(feature = "gateway"), allow(dead_code, reason = "only renaming reads it"))]
+    pub(crate) swap_skipped: Option<fn(&mut T, &mut T)>,
 }
 
 impl<'de, T: Codec<'de>> Methods<'de, T> {
@@ -66,6 +69,7 @@ impl<'de, T: Codec<'de>> Methods<'de, T> {
         from_block: |_| T::default(),
         to_block: |_, _| {},
         has_tagged_fields: |_| false,
+        swap_skipped: None,
     };
 
     /// The method table for a hand-written codec.
@@ -137,6 +141,13 @@ impl<T> Methods<'_, T> {
         self
     }
 
+    /// Sets the function that swaps the `skip` fields of two messages.
+    #[must_use]
+    pub const fn skipping(mut self, swap: fn(&mut T, &mut T)) -> Self {
+        self.swap_skipped = Some(swap);
+        self
+    }
+
     /// Counts the boxes of a struct's `field`. The field `is_built` unless its default is `None`,
     /// and `is_inline` if every version decodes it.
     #[must_use]
@@ -168,6 +179,7 @@ impl<'de, T: Struct<'de>> Methods<'de, T> {
         from_block: T::from_block,
         to_block: T::to_block,
         has_tagged_fields: T::has_tagged_fields,
+        swap_skipped: None,
     };
 }
 

@@ -75,9 +75,16 @@ pub trait Struct<'de>: Codec<'de> {
     /// names of fields that are not in the schema.
     #[inline(never)]
     fn fmt(&self, name: &str, others: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        FieldPairs::print(f.debug_struct(name), struct_of::<Self>(), others, &|pairs| {
-            self.pair(self, pairs)
-        })
+        let (schema, list) =
+            (struct_of::<Self>(), &|pairs: &mut FieldPairs<'_>| self.pair(self, pairs));
+        // The condition is a constant, so that only a config entry links the list of config names.
+        #[cfg(feature = "messages")]
+        if const { struct_of::<Self>().marks.has(schema::Marks::CONFIG_ENTRY) } {
+            return FieldPairs::print(f.debug_struct(name), schema, others, &|pairs| {
+                pairs.hide_config(schema, list);
+            });
+        }
+        FieldPairs::print(f.debug_struct(name), schema, others, list)
     }
 }
 

@@ -208,7 +208,9 @@ where
         return Err(loses_skipped(M::SCHEMA, version));
     }
     let mut renamed = M::from_bytes(&renamed, version)?;
-    M::swap_skipped(&mut renamed, message);
+    if let Some(swap) = const { <M as Codec<'_>>::METHODS.swap_skipped } {
+        swap(&mut renamed, message);
+    }
     *message = renamed;
     Ok(true)
 }

@@ -81,7 +81,14 @@ impl StructSchema {
     #[must_use]
     #[inline]
     pub const fn skips(mut self) -> Self {
-        self.marks = Marks::SKIPS;
+        self.marks = self.marks.with(Marks::SKIPS);
+        self
+    }
+
+    #[must_use]
+    #[inline]
+    pub const fn config_entry(mut self) -> Self {
+        self.marks = self.marks.with(Marks::CONFIG_ENTRY);
         self
     }
 

@@ -23,6 +23,8 @@ impl Marks {
     pub(crate) const SECRET: Self = Self(1 << 2);
     /// The struct has a `skip` field.
     pub(crate) const SKIPS: Self = Self(1 << 3);
+    /// The struct is a built-in config entry, whose `Debug` output hides a secret value.
+    pub(crate) const CONFIG_ENTRY: Self = Self(1 << 4);
 
     pub(crate) const fn with(self, other: Self) -> Self {
         Self(self.0 | other.0)
