@@ -8,6 +8,7 @@ use super::offsets;
 use super::unusual_batches::{
     Row, encode, expect_first_batch, open_uncached, overwrite, send, with_table,
 };
+use crate::batch_checksum::set_checksum;
 use crate::probe::Probe;
 use crate::support::*;
 
@@ -19,6 +20,7 @@ pub(super) async fn with_first_batch(
     clock: Clock,
     mut batch: Vec<u8>,
 ) -> (Broker, Probe) {
+    set_checksum(&mut batch);
     let table = format!("{}-0", broker.topic("table").await.unwrap().id.simple());
     shut_down(broker).await;
 
