@@ -64,8 +64,8 @@ impl Broker {
     /// `tokio::runtime::Handle`. Then call `handle.block_on(broker.append(..))` from your
     /// own threads or from `spawn_blocking`.
     ///
-    /// A call from another runtime can start a task on that runtime. The task can outlive the call
-    /// and serve other clients:
+    /// Avoid other runtimes unless they keep running too. A call can start a task on the caller's
+    /// runtime, and that task can outlive the call and serve other clients:
     /// - **An idle runtime stalls its tasks**, and every client that needs the same partition or
     ///   coordinator. A current-thread runtime is idle outside `Runtime::block_on`.
     /// - If a runtime shuts down, its writes continue on the broker's runtime, provided that the
