@@ -77,6 +77,10 @@ impl Header {
                 records_count: -1,
             };
         }
+
+        // With a constant length, the compiler drops the bounds check of each field.
+        let rest = batch.get(at::CRC..at::RECORDS).unwrap_or(&[0; at::RECORDS - at::CRC]);
+        let block = &mut Block::new(rest);
         Self {
             base_offset,
             partition_leader_epoch: epoch_or_crc,
