@@ -81,6 +81,7 @@ mod omitted_error;
 mod outcome;
 mod output;
 mod peer;
+mod raw_token;
 mod responses;
 mod revocations;
 mod routes;

@@ -17,6 +17,7 @@ use super::handle::{BoxFuture, Refused};
 use super::hook::Call;
 use super::limits::Limit;
 use super::outcome::{Outcome, RequestMeta};
+use super::raw_token;
 use super::routes::Route;
 use crate::api_key::ApiKey;
 use crate::codec::{KafkaString, Reader};
@@ -140,7 +141,7 @@ impl<'a> InFlight<'a> {
     #[cold]
     pub(super) fn start_raw_token(
         config: &'a Config,
-        session: &Session,
+        session: &Arc<Session>,
         authentication: &'a Authentication,
         frame: Bytes,
     ) -> io::Result<Self> {
@@ -156,8 +157,8 @@ impl<'a> InFlight<'a> {
         };
 
         session.begin_request();
-        let future = async move { Outcome::token(authentication.exchange_raw(&token).await) };
-        let progress = Progress::Running(with_authentication_timeout(config, Box::pin(future)));
+        let future = raw_token::exchange(config, session, authentication, token)?;
+        let progress = Progress::Running(with_authentication_timeout(config, future));
         Ok(Self::new(meta, progress, 0))
     }
 

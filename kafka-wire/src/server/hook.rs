@@ -37,8 +37,8 @@ use crate::requests::RequestApi;
 /// ```
 ///
 /// The hook also sees ApiVersions and the SASL requests, which arrive before there is a principal.
-/// It does not see a frame that the server cannot decode, or the raw tokens after SaslHandshake
-/// version 0.
+/// A raw token after SaslHandshake version 0 appears as a SaslAuthenticate request of version 0,
+/// without a client id. The hook does not see a frame that the server cannot decode.
 ///
 /// # Rejecting Produce
 /// After a hook [rejects](Outcome::refuse) Produce with a retriable error, the server sends

@@ -60,6 +60,25 @@ async fn login_that_a_hook_rejects_after_it_ran_closes_the_connection() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn hook_decides_a_login_with_raw_tokens() {
+    let handshake = frame(0, &SaslHandshakeRequest { mechanism: "PLAIN".into() }, 0);
+    let allow: fn(Outcome) -> Outcome = |outcome| outcome;
+    let reject: fn(Outcome) -> Outcome = |_| Outcome::refuse(FAILED);
+    for (replace, token, is_admitted) in
+        [(allow, LOGIN, true), (allow, "\0alice\0public", false), (reject, LOGIN, false)]
+    {
+        let server = secured().with_hook(Replace(ApiKey::SASL_AUTHENTICATE, replace));
+        let (mut client, _) = connect(&server);
+        let work = frame(2, &work("", 0), 1);
+        client.write(&[&handshake[..], b"\0\0\0\x0d", token.as_bytes(), &work].concat()).await;
+
+        client.frame().await.unwrap();
+        assert_eq!(client.frame().await.as_deref(), is_admitted.then_some(&[0; 4][..]));
+        assert_eq!(client.frame().await.is_some(), is_admitted);
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn rejected_handshake_admits_no_token() {
     let server = secured().with_hook(Replace(ApiKey::SASL_HANDSHAKE, |_| Outcome::refuse(FAILED)));
     let handshake = frame(0, &SaslHandshakeRequest { mechanism: "PLAIN".into() }, 0);
