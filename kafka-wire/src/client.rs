@@ -4,7 +4,7 @@
 //! both sides support, and you pass it the response frames. `kafka_wire::blocking::Client` adds the
 //! I/O, as does `kafka_wire::tokio::Client` with the `tokio` feature.
 
-use bytes::{Buf, Bytes};
+use bytes::Bytes;
 
 use crate::api_key::ApiKey;
 #[cfg(feature = "unstable-kip-1313")]
@@ -63,9 +63,6 @@ pub struct Client {
     supported: SupportedVersions,
     next_correlation_id: i32,
     pairing: Pairing,
-    /// The size of the newest request's frame.
-    #[cfg_attr(not(feature = "std"), allow(dead_code, reason = "only the I/O clients read it"))]
-    last_size: usize,
     #[cfg(feature = "unstable-kip-1313")]
     identity: Option<IdentitySender>,
 }
@@ -79,7 +76,6 @@ impl Client {
             supported: SupportedVersions::default(),
             next_correlation_id: 0,
             pairing: Pairing::new(),
-            last_size: 0,
             #[cfg(feature = "unstable-kip-1313")]
             identity: None,
         }
@@ -243,21 +239,6 @@ impl Client {
         Ok(self.pairing.response(frame)?)
     }
 
-    /// Drops the newest request if none of it has left `out`. Only for clients that enqueue a
-    /// request when `out` is empty and nothing is in flight.
-    #[cfg(feature = "std")]
-    pub(crate) fn drop_unsent(&mut self, out: &mut SendBuffer) {
-        if !out.has_remaining() || out.remaining() != self.last_size {
-            return;
-        }
-        out.advance(self.last_size);
-        self.pairing = Pairing::with_options(*self.options());
-        #[cfg(feature = "unstable-kip-1313")]
-        if let Some(identity) = &mut self.identity {
-            identity.start_again();
-        }
-    }
-
     /// Picks the newest common version that can identify every topic in `request`, and that knows
     /// its special timestamps. Versions below `least` are excluded.
     fn version_for<'de, M: Request + Codec<'de>>(
@@ -330,9 +311,7 @@ impl Client {
         };
         #[cfg(feature = "unstable-kip-1313")]
         let (header, sent) = self.with_identity::<M>(header);
-        let before = out.remaining();
         out.put_request_if(&header, request, expected)?;
-        self.last_size = out.remaining() - before;
         #[cfg(feature = "unstable-kip-1313")]
         {
             self.identity = sent;

@@ -27,8 +27,8 @@ use crate::version::ApiVersion;
 /// # Ok::<(), std::io::Error>(())
 /// ```
 ///
-/// The connection remains usable after the stream times out: the next call first waits for the late
-/// response and discards it. A request that timed out before its first byte is never sent.
+/// The connection remains usable after the stream times out: the next call first completes the
+/// earlier request, and discards its response. If that times out too, the new request is not sent.
 #[derive(Debug)]
 pub struct Client<S> {
     connection: Connection<S>,
@@ -205,10 +205,9 @@ impl<S: Read + Write> Client<S> {
         call.decode_with(&frame, self.inner.options())
     }
 
-    /// Drops or completes a call that timed out. The server may not accept a new request until the
+    /// Completes a call that timed out. The server may not accept a new request until the
     /// late response is read.
     fn prepare(&mut self) -> Result<(), ClientError> {
-        self.inner.drop_unsent(&mut self.connection.out);
         while self.inner.in_flight() > 0 {
             let frame = self.exchange()?;
             self.inner.handle_frame(&frame)?;

@@ -34,11 +34,12 @@ use crate::version::ApiVersion;
 /// ```
 ///
 /// # Cancellation
-/// If a call is cancelled, for example by a timeout, the connection remains usable. A request that
-/// was cancelled before its first byte was written is never sent. Otherwise, the next call first
-/// writes the rest of it, and waits for its response and discards it.
+/// If a call is cancelled, for example by a timeout, the connection remains usable. Once the client
+/// has tried to write a request, it must complete it, because a TLS stream may have buffered it. The
+/// next call therefore first writes the rest, and discards the response. A call that is cancelled
+/// before that has finished is never sent, so retries against a stalled server do not pile up.
 ///
-/// The server may therefore process a cancelled request, so a retried Produce can duplicate records
+/// The server may process the first cancelled request, so a retried Produce can duplicate records
 /// unless it is idempotent.
 #[derive(Debug)]
 pub struct Client<S> {
@@ -219,9 +220,8 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
         Ok(self.connection.flush().await?)
     }
 
-    /// Drops or completes a cancelled call, and waits for the throttle period to end.
+    /// Completes a cancelled call, and waits for the throttle period to end.
     async fn prepare(&mut self) -> Result<(), ClientError> {
-        self.inner.drop_unsent(&mut self.connection.out);
         while self.inner.in_flight() > 0 {
             self.next_response().await?;
         }

@@ -1,4 +1,4 @@
-//! Tests that the clients never send a request that was cancelled before its first byte.
+//! Tests that the clients never send a request that was cancelled before they tried to write it.
 
 use std::cell::RefCell;
 use std::io::{self, Read, Write};
@@ -95,11 +95,11 @@ fn supported() -> SupportedVersions {
 
 /// For each call in turn: the bytes that the server accepts, and whether it is a one-way Produce.
 const CALLS: [(usize, bool); 6] =
-    [(0, false), (0, true), (5, true), (0, false), (1000, false), (1000, false)];
+    [(0, true), (0, false), (5, true), (0, false), (1000, false), (1000, false)];
 
-/// The Produce request that had begun, and the first Heartbeat after the stall. The second one waits
-/// for the response to the first.
-const SENT: [(ApiKey, i32); 2] = [(ApiKey::PRODUCE, 2), (ApiKey::HEARTBEAT, 3)];
+/// The first Produce request, because OpenSSL requires a failed write to be repeated with the same
+/// bytes, and the first Heartbeat after the stall. The second one waits for the response to the first.
+const SENT: [(ApiKey, i32); 2] = [(ApiKey::PRODUCE, 0), (ApiKey::HEARTBEAT, 1)];
 
 #[tokio::test]
 async fn tokio_client_sends_only_the_cancelled_requests_that_had_begun() {
