@@ -12,6 +12,7 @@ use tokio::time::Instant;
 use self::attempt::{FetchAttempt, size};
 use super::delegation::quota_size;
 use super::fetch_reads::FetchReads;
+use super::groups::carries_heartbeats;
 use super::response_budget::ResponseBudget;
 use crate::access::quotas::CONSUMER_BYTE_RATE;
 use crate::broker::Broker;
@@ -118,7 +119,9 @@ impl<'a> LongPoll<'a> {
         // Count from the start of a pending read, so that each retry of a hung read does not block
         // the connection again.
         let since = self.reads.pending_since().unwrap_or_else(Instant::now);
-        let may_be_kafkajs = self.context.version() <= KAFKAJS_VERSION;
+        // KafkaJS fetches on a separate connection. sarama does not, so its session would expire.
+        let may_be_kafkajs =
+            self.context.version() <= KAFKAJS_VERSION && !carries_heartbeats(self.context);
         let limit = if may_be_kafkajs { MAX_KAFKAJS_CATCH_UP } else { MAX_CATCH_UP };
         let end = self.reads.end(0).max(since + limit);
         while !self.is_over(end) {

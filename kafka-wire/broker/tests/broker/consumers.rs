@@ -237,6 +237,18 @@ async fn fetch_in_the_version_of_kafkajs_waits_25_seconds_for_a_slow_store() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn slow_fetch_delays_the_heartbeats_on_its_connection_by_only_four_seconds() {
+    let (remote, broker) = compacted(&[vec![(0..1, &[0])]], Compression::NONE).await;
+    let mut client = Client::of(&broker.server());
+    client.send(&HeartbeatRequest::default(), 0).await;
+    remote.set_delay(|method, _| if method == "read" { 20 * SECOND } else { TRIP });
+
+    let began = Instant::now();
+    let data = fetched(client.send(&fetch(FIRST, 0, false), 11).await);
+    assert_eq!((data.error_code, began.elapsed().as_secs()), (E::NOT_LEADER_OR_FOLLOWER, 4));
+}
+
+#[tokio::test(start_paused = true)]
 async fn fetch_of_one_partition_waits_for_a_slow_store_and_then_fails_retriably() {
     for method in ["open", "read"] {
         // The store's delay, `max_wait_ms`, and the error with the time after which it is sent.
