@@ -126,7 +126,10 @@ impl Receipt {
     /// discards a batch that a retry would duplicate.
     pub(crate) fn abandon_if_queued(&mut self) -> bool {
         let state = self.log.state();
-        let is_queued = state.enqueued - self.number < state.queue.len() as u64;
+        // Maintenance at the front may have skipped the queue, and then has no number.
+        let is_maintenance = |entry: &&QueueEntry| matches!(entry, QueueEntry::Maintenance(..));
+        let numbered = state.queue.len() - state.queue.iter().take_while(is_maintenance).count();
+        let is_queued = state.enqueued - self.number < numbered as u64;
         if is_queued {
             self.result.close();
         }

@@ -127,6 +127,25 @@ async fn write_that_ends_just_after_the_timeout_is_acknowledged_if_a_retry_would
 }
 
 #[tokio::test(start_paused = true)]
+async fn waiting_trim_does_not_make_a_begun_write_time_out() {
+    let probe = Probe::default();
+    let broker = with_orders(probe.clone(), config()).await;
+    let [mut producer, mut admin] = [(); 2].map(|()| Client::of(&broker.server()));
+    let request = produce(FIRST, NO_PRODUCER_ID, None, 1, &["a"]);
+    producer.produce(&request).await;
+
+    // The trim is queued after 12 seconds, during the write and before its timeout.
+    probe.dials().delay = 12 * SECOND;
+    admin.queue(&delete_records(FIRST, 1), 2);
+    let write = async {
+        sleep(6 * SECOND).await;
+        producer.produce(&request).await.error_code
+    };
+    let (_, code) = tokio::join!(admin.receive::<DeleteRecordsRequest>(2), write);
+    assert_eq!(code, E::NONE);
+}
+
+#[tokio::test(start_paused = true)]
 async fn queued_batch_is_stored_although_its_client_has_disconnected() {
     let probe = Probe::default();
     let broker = with_orders(probe.clone(), config()).await;
