@@ -37,7 +37,7 @@ pub(crate) struct Process {
     is_restored: bool,
     /// Whether the store went back under the last broker, and no process has reopened it since.
     has_gone_back: bool,
-    /// The first cluster that this process served or saw its peer serve.
+    /// The cluster that this process has served, or else the last one that it saw its peer serve.
     cluster_id: Option<String>,
     stop: CancellationToken,
 }
@@ -133,7 +133,10 @@ impl Process {
             }
             self.has_gone_back = election.is_urgent;
 
-            if let Some(id) = &election.others_cluster {
+            // Follow the peer, because an operator may have corrected the peer's store.
+            if let Some(id) = &election.others_cluster
+                && !self.state.report().has_served()
+            {
                 self.expect_cluster(id);
             }
             let state = self.state.clone();
@@ -175,7 +178,7 @@ impl Process {
 
     /// Once a cluster is known, an empty store or a different cluster means a misconfiguration.
     fn expect_cluster(&mut self, id: &str) {
-        let expected = self.cluster_id.get_or_insert_with(|| as_reported(id)).clone();
+        let expected = self.cluster_id.insert(as_reported(id)).clone();
         let config = self.config.clone().with_create_cluster(false);
         self.config = config.with_cluster_check(move |id| as_reported(id) == expected);
     }

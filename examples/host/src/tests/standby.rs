@@ -278,6 +278,31 @@ async fn standby_does_not_serve_a_different_cluster() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn standby_follows_a_peer_whose_store_was_corrected() {
+    pair(async |first, second, store| {
+        Broker::open(store.clone(), Config::new("ours:1")).await.unwrap();
+        first.own_store.replace(Some(MemoryStore::default()));
+        sleep(60 * SECOND).await;
+        first.stop.cancel();
+        sleep(10 * SECOND).await;
+        assert_eq!((second.role(), second.opens()), (Standby, 1));
+
+        // The first process restarts on the shared store, and stops again.
+        let (corrected, mut process) = Side::new("").await;
+        process.state = first.state.clone();
+        let stop = async {
+            sleep(60 * SECOND).await;
+            assert_eq!(first.role(), Serving);
+            corrected.stop.cancel();
+        };
+        tokio::join!(corrected.run(process, second, store), stop);
+        sleep(60 * SECOND).await;
+        assert_eq!(second.role(), Serving);
+    })
+    .await;
+}
+
+#[tokio::test(start_paused = true)]
 async fn two_processes_with_different_clusters_each_log_one_error() {
     pair(async |first, second, _| {
         // The standby never sees its peer, and opens a different store, so it fences nobody.
