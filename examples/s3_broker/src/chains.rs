@@ -44,7 +44,7 @@ use url::Url;
 use self::folder::Folder;
 pub use self::log::S3Log;
 use crate::bucket::{Bucket, Listing};
-use crate::identity::{identity, location};
+use crate::identity::Location;
 use crate::prefix::{CHAINS_PROBE, require_chains};
 
 /// A store that keeps each log as a chain of objects, in its own directory under one prefix.
@@ -54,7 +54,7 @@ use crate::prefix::{CHAINS_PROBE, require_chains};
 #[derive(Debug, Clone)]
 pub struct S3Store {
     root: Folder,
-    location: String,
+    location: Location,
 }
 
 impl S3Store {
@@ -65,7 +65,7 @@ impl S3Store {
     /// Fails for any other URL, and in the same cases as [`new`](Self::new).
     pub async fn connect(url: &Url) -> Result<Self, StoreError> {
         let (Bucket { objects, prefix }, listing) = Bucket::connect(url)?;
-        Ok(Self { location: location(url), ..Self::new(objects, prefix, listing).await? })
+        Ok(Self { location: Location::of(url), ..Self::new(objects, prefix, listing).await? })
     }
 
     /// Opens the store under `prefix` in `objects`.
@@ -81,7 +81,8 @@ impl S3Store {
         let bucket = Bucket { objects, prefix };
         require_chains(&bucket).await?;
         bucket.check_conditions(CHAINS_PROBE).await?;
-        Ok(Self { location: bucket.prefix.to_string(), root: Folder { bucket, listing } })
+        let location = Location::Objects(bucket.prefix.to_string());
+        Ok(Self { location, root: Folder { bucket, listing } })
     }
 }
 
@@ -97,6 +98,6 @@ impl Store for S3Store {
     }
 
     async fn identity(&self) -> Result<String, StoreError> {
-        identity(&self.root.bucket, &self.location, CHAINS_PROBE).await
+        self.location.identity(&self.root.bucket, CHAINS_PROBE).await
     }
 }

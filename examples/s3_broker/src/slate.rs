@@ -32,7 +32,7 @@ pub use self::database::Options;
 pub use self::log::SlateLog;
 use self::session::Session;
 use crate::bucket::Bucket;
-use crate::identity::{identity, location};
+use crate::identity::Location;
 use crate::{prefix, private};
 
 /// How long shutdown waits for the bucket. Acknowledged writes are durable even if this times out.
@@ -45,7 +45,7 @@ const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
 #[derive(Clone)]
 pub struct SlateStore {
     database: Database,
-    location: String,
+    location: Location,
     /// The current database session. The lock is held while starting a session or checking its
     /// ownership.
     slot: Arc<Mutex<Slot>>,
@@ -71,7 +71,7 @@ impl SlateStore {
         let store = Self::new(objects, prefix, options).await?;
         // This directory gets all the data, and protects it if the store's directory existed.
         private::create_directory(url, database::FOLDER).await?;
-        Ok(Self { location: location(url), ..store })
+        Ok(Self { location: Location::of(url), ..store })
     }
 
     /// Creates a store under `prefix` in `objects`.
@@ -89,7 +89,7 @@ impl SlateStore {
         let bucket = Bucket { objects, prefix };
         let has_if_match = prefix::probe(&bucket).await?;
         prefix::mark_for_slate(&bucket).await?;
-        let location = bucket.prefix.to_string();
+        let location = Location::Objects(bucket.prefix.to_string());
         Ok(Self {
             database: Database { bucket, options, has_if_match },
             location,
@@ -147,7 +147,7 @@ impl Store for SlateStore {
     }
 
     async fn identity(&self) -> Result<String, StoreError> {
-        identity(&self.database.bucket, &self.location, prefix::MARKER).await
+        self.location.identity(&self.database.bucket, prefix::MARKER).await
     }
 
     /// Flushes the memtable, so that the next startup has nothing to replay.
