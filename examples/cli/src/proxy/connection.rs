@@ -229,7 +229,8 @@ impl Connection<'_> {
                     log.rejected(logged, response.as_ref().zip(bytes.as_ref().map(Bytes::len)));
                 }
                 // Without a response, only closing the connection can tell the client.
-                let bytes = bytes.ok_or("--refuse rejected a Produce request with acks = 0")?;
+                let bytes =
+                    bytes.ok_or("--refuse rejected a request that cannot get an error response")?;
                 state.awaited.push_back(Awaited::Local(bytes));
                 self.news.notify_one();
             }

@@ -76,7 +76,7 @@ impl Rewriter {
         let key = frame.header.request_api_key;
         let version = frame.header.request_api_version;
         if let Some(error) = rules.rejection_code(key) {
-            return Ok(Passed::Refused(frame.refuse(error, None)?));
+            return Ok(Passed::Refused(frame.refuse(error, None).unwrap_or_default()));
         }
         if key == ApiKey::ENVELOPE
             && rules.guards(key)

@@ -48,6 +48,9 @@ async fn refused_acks_0_produce_closes_the_connection_after_earlier_responses() 
     assert_eq!(client.next().await, None);
 
     let (_, _, errors) = proxy.stop();
-    assert!(errors.ends_with("--refuse rejected a Produce request with acks = 0\n"), "{errors}");
+    assert!(
+        errors.ends_with("--refuse rejected a request that cannot get an error response\n"),
+        "{errors}"
+    );
     Ok(())
 }
