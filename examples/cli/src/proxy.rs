@@ -105,8 +105,8 @@ pub(crate) struct Args {
     /// Secrets and records are left out.
     #[arg(long, value_name = "FORM", num_args = 0..=1, default_missing_value = "text")]
     log: Option<LogForm>,
-    /// Show SASL tokens, delegation token HMACs, SCRAM salts and keys, and the values of sensitive
-    /// configs in --log json and in the bytes that --verify prints. They are hidden by default.
+    /// Show SASL tokens, delegation token HMACs, SCRAM salts and keys, and the values of password
+    /// and unknown configs, in --log json and in the bytes that --verify prints.
     #[arg(long)]
     show_secrets: bool,
     /// Expose the cluster's topic B to clients as A, in requests and responses. Can be repeated.

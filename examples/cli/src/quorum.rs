@@ -68,8 +68,8 @@ struct Common {
     /// Print JSON instead of text.
     #[arg(long, global = true)]
     json: bool,
-    /// Show SCRAM salts and keys, sensitive config values, and undecodable records that may contain
-    /// them. They are hidden by default.
+    /// Show SCRAM salts and keys, the values of password and unknown configs, and undecodable
+    /// records that may contain them. They are hidden by default.
     #[arg(long, global = true)]
     show_secrets: bool,
 }

@@ -43,8 +43,8 @@ pub struct KafkaBytes(Bytes);
 ///
 /// The protection has limits:
 ///
-/// - [`inspect`](crate#features) and `json` show secrets, because they decode without Rust types in
-///   order to debug or re-encode messages.
+/// - The rows and values of [`inspect`](crate#features), and `json`, show secrets, because they are
+///   meant for debugging or re-encoding messages.
 /// - The memory is not zeroized on drop.
 /// - `==` is not constant-time. Use a constant-time comparison for attacker-controlled values.
 ///

@@ -93,7 +93,7 @@ impl Context {
     }
 
     /// Sets the limits on decompressed data. They default to those of [`RecordsOptions`]. If the
-    /// total limit is not set, the batch limit also applies to all batches together.
+    /// total limit is `usize::MAX`, its default, the batch limit also applies to all batches together.
     #[must_use]
     pub fn with_records_options(mut self, records: RecordsOptions) -> Self {
         self.records = records;

@@ -77,8 +77,8 @@ pub struct Args {
     /// For a directory, only segments are printed.
     #[arg(long, value_name = "NUMBER")]
     count: Option<u64>,
-    /// Show SCRAM salts and keys, sensitive config values, and undecodable records that may contain
-    /// them. They are hidden by default.
+    /// Show SCRAM salts and keys, the values of password and unknown configs, and undecodable
+    /// records that may contain them. They are hidden by default.
     #[arg(long)]
     show_secrets: bool,
     /// Topic of the files, if their directories are not named TOPIC-PARTITION.
