@@ -11,7 +11,7 @@ use crate::codec::by_schema::Scalar;
 use crate::codec::{Known, Null, Reader, Tags, Writer};
 use crate::error::{DecodeError, EncodeError, EncodeErrorKind};
 use crate::gateway::GatewayError;
-use crate::gateway::walk::{Encoded, Fields, skip};
+use crate::gateway::walk::{Fields, skip};
 use crate::options::DecodeOptions;
 use crate::schema::{EntityType, FieldSchema, FieldType, MessageSchema, StructSchema};
 
@@ -118,8 +118,12 @@ impl Visit<'_> {
             Some(twin) => twin.apply(field, class, null),
             None => (field, class, null),
         };
-        let site = Site { field: shown, class, start, structure };
         reader.with_length_encoding_of(field, |reader| {
+            // Most fields hold no name, so they skip the call.
+            if class == Class::Nothing && field.ty.nested().is_none() {
+                return Ok(skip(reader, &field.ty, null)?);
+            }
+            let site = Site { field: shown, class, start, structure };
             self.value(reader, &field.ty, null, site, copy)
         })
     }
@@ -137,9 +141,7 @@ impl Visit<'_> {
                 true => self.structure(reader, schema, copy),
                 false => Ok(()),
             },
-            FieldType::Array(element)
-                if site.class != Class::Nothing || element.nested().is_some() =>
-            {
+            FieldType::Array(element) => {
                 let count = reader.count_of(element, null)?.unwrap_or_default();
                 for index in 0..count {
                     self.value(reader, element, Null::Never, site, copy)
@@ -147,37 +149,35 @@ impl Visit<'_> {
                 }
                 Ok(())
             }
-            ty if site.class == Class::Nothing => Ok(skip(reader, ty, null)?),
-            ty => {
-                let value = Encoded { ty: *ty, null, reader: reader.clone() };
-                skip(reader, ty, null)?;
-                self.named(value, reader.offset(), site, copy)
-            }
+            ty => self.named(reader, ty, null, site, copy),
         }
     }
 
-    /// Visits the encoded value that ends at offset `end`, and replaces it in `copy` if it changed.
+    /// Visits a scalar value, and replaces it in `copy` if it changed.
     fn named<'a>(
         &mut self,
-        value: Encoded<'a>,
-        end: usize,
+        reader: &mut Reader<'a>,
+        ty: &FieldType,
+        null: Null,
         site: Site<'_, 'a>,
         copy: &mut Copy<'a>,
     ) -> Result<(), GatewayError> {
-        let place = (value.reader.offset(), end);
-        let layout = (value.reader.version(), value.reader.is_flexible());
-        let ty = value.ty;
-        let Some(read) = read(value)? else { return Ok(()) };
-        let Some(changed) = self.changed(read, site)? else { return Ok(()) };
+        let start = reader.offset();
+        let value = name_value(reader.scalar(ty, null)?);
+        let Some(value) = value.filter(|value| !is_sentinel(value)) else { return Ok(()) };
+        let Some(changed) = self.changed(value, site)? else { return Ok(()) };
+
+        let place = (start, reader.offset());
+        let layout = (reader.version(), reader.is_flexible());
         Ok(copy.replace(place, layout, |writer| match changed {
-            NameValue::Text(text) if ty == FieldType::String => writer.put_str(&text),
+            NameValue::Text(text) if *ty == FieldType::String => writer.put_str(&text),
             NameValue::Text(text) => put_bytes(writer, text.as_bytes()),
             NameValue::Address(bytes) => put_bytes(writer, &bytes),
             NameValue::Uuid(id) => {
                 writer.put_array(id.into_bytes());
                 Ok(())
             }
-            NameValue::Int(number) if writer.put_int(&ty, number) => Ok(()),
+            NameValue::Int(number) if writer.put_int(ty, number) => Ok(()),
             NameValue::Int(_) => {
                 let text = "the visitor wrote a number that is out of the field's range";
                 Err(EncodeError::new(EncodeErrorKind::Other(text)))
@@ -241,7 +241,8 @@ impl Visit<'_> {
         name: &str,
     ) -> Result<Option<NameValue<'a>>, DecodeError> {
         let fields = Fields::read(&mut site.start.clone(), site.structure)?;
-        fields.get(name).map_or(Ok(None), read_any)
+        let Some(mut value) = fields.get(name) else { return Ok(None) };
+        Ok(name_value(value.reader.scalar(&value.ty, value.null)?))
     }
 }
 
@@ -251,25 +252,25 @@ fn put_bytes(writer: &mut Writer, bytes: &[u8]) -> Result<(), EncodeError> {
     Ok(())
 }
 
-/// Reads a value, returning `None` for sentinels: null, empty, a negative number or the nil UUID.
-fn read(value: Encoded<'_>) -> Result<Option<NameValue<'_>>, DecodeError> {
-    Ok(read_any(value)?.filter(|value| match value {
-        NameValue::Text(text) => !text.is_empty(),
-        NameValue::Int(number) => *number >= 0,
-        NameValue::Uuid(id) => !id.is_nil(),
-        NameValue::Address(bytes) => !bytes.is_empty(),
-    }))
+/// Whether a value names nothing: it is empty, a negative number or the nil UUID.
+fn is_sentinel(value: &NameValue<'_>) -> bool {
+    match value {
+        NameValue::Text(text) => text.is_empty(),
+        NameValue::Int(number) => *number < 0,
+        NameValue::Uuid(id) => id.is_nil(),
+        NameValue::Address(bytes) => bytes.is_empty(),
+    }
 }
 
-/// Reads a scalar value. Returns `None` for null, booleans and floats.
-fn read_any(mut value: Encoded<'_>) -> Result<Option<NameValue<'_>>, DecodeError> {
-    Ok(match value.reader.scalar(&value.ty, value.null)? {
+/// Returns `None` for null, booleans and floats.
+fn name_value(scalar: Scalar<'_>) -> Option<NameValue<'_>> {
+    match scalar {
         Scalar::Text(text) => Some(NameValue::Text(Cow::Borrowed(text))),
         Scalar::Bytes(bytes) => Some(NameValue::Address(Cow::Borrowed(bytes))),
         Scalar::Uuid(id) => Some(NameValue::Uuid(id)),
         Scalar::Int(number) => Some(NameValue::Int(number)),
         Scalar::Null | Scalar::Bool(_) | Scalar::Float(_) => None,
-    })
+    }
 }
 
 fn in_field(error: GatewayError, schema: &'static StructSchema, index: u16) -> GatewayError {
