@@ -11,7 +11,7 @@ use std::process::ExitCode;
 
 use peers::frames::canonical;
 use peers::harness::{Case, Op, Registry};
-use peers::rounds::{Slot, run};
+use peers::rounds::run;
 use peers::workload::Workload;
 
 const ROUNDS: usize = 31;
@@ -43,10 +43,8 @@ impl Row<'_> {
                 (entry.prepare)(entry.peer, self.workload, frame.clone()).expect("readable")
             })
             .collect();
-        let mut slots: Vec<Slot> =
-            (0..2).map(|case| Slot::new(&mut cases, case, self.op, BATCH_NS)).collect();
-        run(&mut cases, &mut slots, rounds);
-        slots[0].ratio_to(&slots[1])
+        let times = run(cases.len(), rounds, BATCH_NS, |at, iters| cases[at].run(self.op, iters));
+        times[0].ratio_to(&times[1])
     }
 }
 

@@ -6,7 +6,7 @@
 
 use peers::frames::canonical;
 use peers::harness::{Case, Op, Registry};
-use peers::rounds::{Slot, median, run};
+use peers::rounds::{median, run};
 use peers::workload::Workload;
 
 fn main() {
@@ -32,25 +32,27 @@ fn main() {
         for at in 0..cases.len() {
             for op in Op::ALL {
                 if cases[at].supports(op) && case_can(cases[at].as_mut(), op) {
-                    slots.push(Slot::new(&mut cases, at, op, batch_ns));
+                    slots.push((at, op));
                 }
             }
         }
-        run(&mut cases, &mut slots, rounds);
-        for slot in &slots {
-            let base =
-                slots.iter().find(|s| s.op == slot.op && cases[s.case].peer() == "hand/borrowed");
-            let mut samples = slot.samples.clone();
+        let all = run(slots.len(), rounds, batch_ns, |slot, iters| {
+            let (case, op) = slots[slot];
+            cases[case].run(op, iters);
+        });
+        for (&(case, op), times) in slots.iter().zip(&all) {
+            let base = slots.iter().position(|s| s.1 == op && cases[s.0].peer() == "hand/borrowed");
+            let mut samples = times.samples.clone();
             let median = median(&mut samples);
             println!(
                 "{}\t{}\t{}\t{:.1}\t{:.1}\t{:.3}\t{}",
                 workload.name(),
-                cases[slot.case].peer(),
-                slot.op.name(),
+                cases[case].peer(),
+                op.name(),
                 median,
                 samples[0],
-                base.map_or(f64::NAN, |base| slot.ratio_to(base)),
-                slot.iters
+                base.map_or(f64::NAN, |base| times.ratio_to(&all[base])),
+                times.iters
             );
         }
     }

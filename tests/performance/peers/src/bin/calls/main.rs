@@ -1,0 +1,21 @@
+//! Times the library calls that the manual teaches, each against other libraries or against its
+//! parts. Prints one row for each call, input and yardstick.
+//!
+//! usage: calls [SUBSTRING]     only the rows whose "CALL INPUT" contains SUBSTRING
+
+mod adapters;
+mod batches;
+mod clients;
+mod frames;
+mod inputs;
+mod messages;
+mod row;
+
+fn main() {
+    println!("call\tinput\tscale\tbytes\tns\tyardstick\tratio");
+    messages::time();
+    frames::time();
+    adapters::time();
+    batches::time();
+    clients::time();
+}
