@@ -2,14 +2,18 @@
 
 use core::fmt;
 use core::marker::PhantomData;
+use core::ops::ControlFlow;
 use core::time::Duration;
 
+use bytes::Buf;
+
 use super::ClientError;
-use super::scan::{Found, scan};
+use super::scan::{Found, Input, scan};
 use crate::codec::Codec;
 use crate::frame::ResponseFrame;
 use crate::message::{KafkaMessage, Request};
 use crate::options::DecodeOptions;
+use crate::schema::MessageSchema;
 use crate::version::ApiVersion;
 
 /// A handle to an in-flight request of type `M`, used to decode its response.
@@ -50,21 +54,8 @@ impl<M: Request> Call<M> {
     #[must_use]
     pub fn throttle_time(&self, frame: &ResponseFrame) -> Duration {
         let schema = <M::Response>::SCHEMA;
-        let mut ms = 0;
-        if self.is_answered_by(frame)
-            && let Some(mut message) = frame.message_bytes(schema)
-        {
-            // If the message is malformed, decoding reports that.
-            let _ = scan(schema, frame.version, &mut message, &mut |_, found| {
-                if let Found::Fixed(field, value) = found
-                    && field.schema_name == "ThrottleTimeMs"
-                {
-                    // The value is unsigned here, so a negative time fails the conversion to `i32`.
-                    ms = i32::try_from(value).map_or(0, i32::unsigned_abs);
-                }
-            });
-        }
-        Duration::from_millis(ms.into())
+        let message = frame.message_bytes(schema).filter(|_| self.is_answered_by(frame));
+        message.map_or(Duration::ZERO, |message| throttle_time(schema, frame.version, message))
     }
 
     /// Decodes the response.
@@ -96,6 +87,20 @@ impl<M: Request> Call<M> {
         }
         Ok(frame.message_with(options)?)
     }
+}
+
+fn throttle_time(schema: &'static MessageSchema, version: ApiVersion, message: &[u8]) -> Duration {
+    let mut ms = 0;
+    // If the message is malformed, decoding reports that.
+    let _ = scan(schema, version, Input::whole(message), |_, found| match found {
+        Found::Fixed(field, mut bytes) if field.schema_name == "ThrottleTimeMs" => {
+            ms = bytes.try_get_int(bytes.len().min(size_of::<i64>())).unwrap_or(0);
+            ControlFlow::Break(())
+        }
+        _ => ControlFlow::Continue(()),
+    });
+    // A negative time counts as none.
+    Duration::from_millis(ms.try_into().unwrap_or(0))
 }
 
 impl<M> fmt::Debug for Call<M> {

@@ -3,11 +3,15 @@
 //! Every version can encode these timestamps, but an older server may take them for a time and
 //! return the first offset of the log.
 
-use super::scan::{Found, scan_request};
+use core::ops::ControlFlow;
+
+use bytes::Bytes;
+
+use super::scan::{Found, Input, scan};
 use crate::api_key::ApiKey;
 use crate::codec::Codec;
 use crate::message::Request;
-use crate::schema::FieldType;
+use crate::schema::{FieldType, MessageSchema};
 use crate::version::ApiVersion;
 
 /// The oldest version that knows all special timestamps in `request`, as encoded in `version`.
@@ -19,15 +23,20 @@ pub(super) fn min_version<'de, M: Request + Codec<'de>>(
     if const { M::API_KEY.0 != ApiKey::LIST_OFFSETS.0 } {
         return 0;
     }
-    let mut needed = 0;
     // If the request cannot be encoded, the caller reports that.
-    let _ = scan_request(request, version, &mut |_, found| {
+    request.to_segments(version).map_or(0, |segments| needed_by(M::SCHEMA, version, &segments))
+}
+
+fn needed_by(schema: &'static MessageSchema, version: ApiVersion, request: &[Bytes]) -> ApiVersion {
+    let mut needed = 0;
+    let _ = scan(schema, version, Input::segments(request), |_, found| {
         // The timestamp is the only int64 in ListOffsets, so a custom struct can use any name.
-        if let Found::Fixed(field, bits) = found
-            && let (FieldType::Int64, Ok(bits)) = (field.ty, u64::try_from(bits))
+        if let Found::Fixed(field, bytes) = found
+            && let (FieldType::Int64, Ok(bytes)) = (field.ty, bytes.try_into())
         {
-            needed = needed.max(first_version(bits.cast_signed()));
+            needed = needed.max(first_version(i64::from_be_bytes(bytes)));
         }
+        ControlFlow::Continue(())
     });
     needed
 }

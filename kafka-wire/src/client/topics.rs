@@ -4,12 +4,15 @@
 //! therefore silently drops the field that the version does not have.
 
 use alloc::vec::Vec;
+use core::ops::ControlFlow;
 
-use super::scan::{Found, scan_request};
+use bytes::Bytes;
+
+use super::scan::{Found, Input, scan};
 use crate::api_key::ApiKey;
 use crate::codec::Codec;
 use crate::message::Request;
-use crate::schema::{EntityType, FieldSchema, FieldType, StructSchema};
+use crate::schema::{EntityType, FieldSchema, FieldType, MessageSchema, StructSchema};
 use crate::version::{ApiVersion, VersionRange};
 
 /// The last version of `M` that identifies topics by name. Returns `None` if the API never switched
@@ -27,7 +30,9 @@ pub(super) const fn last_without_ids<M: Request>() -> Option<ApiVersion> {
 /// that uses ids, or its id in a version that uses names.
 pub(super) fn are_lost<'de, M: Request + Codec<'de>>(request: &M, version: ApiVersion) -> bool {
     let Some(last) = last_without_ids::<M>() else { return false };
-    let topics = |version| identified(request, version);
+    let topics = |version| {
+        identified(M::SCHEMA, Names::of::<M>(), version, &request.to_segments(version).ok()?)
+    };
     // If the request cannot be encoded, the caller reports that.
     let Some(here) = topics(version) else { return false };
     if !here.is_empty() && !here.contains(&false) {
@@ -42,12 +47,17 @@ pub(super) fn are_lost<'de, M: Request + Codec<'de>>(request: &M, version: ApiVe
 }
 
 /// Returns one flag per topic, set if the topic has a non-empty name or a nonzero id in `version`.
-/// Returns `None` if the request cannot be encoded.
-fn identified<'de, M: Request + Codec<'de>>(request: &M, version: ApiVersion) -> Option<Vec<bool>> {
-    let names = Names::of::<M>();
+/// Returns `None` if `request` is malformed.
+fn identified(
+    schema: &'static MessageSchema,
+    names: Names,
+    version: ApiVersion,
+    request: &[Bytes],
+) -> Option<Vec<bool>> {
     let mut topics = Vec::new();
-    scan_request(request, version, &mut |owner, found| {
+    scan(schema, version, Input::segments(request), |owner, found| {
         names.note(owner, &found, &mut topics);
+        ControlFlow::Continue(())
     })?;
     Some(topics)
 }
@@ -102,11 +112,12 @@ impl Names {
     }
 
     /// Adds a scanned value to `topics`, which has a flag for each topic so far.
-    fn note(self, owner: &StructSchema, found: &Found, topics: &mut Vec<bool>) {
+    #[inline(always)]
+    fn note(self, owner: &StructSchema, found: &Found<'_>, topics: &mut Vec<bool>) {
         let is_set = match *found {
             Found::Element(field) if self.holds_topics(field, owner) => return topics.push(false),
             Found::Length(field, length) if self.is_name(field, owner) => length != Some(0),
-            Found::Fixed(field, id) if self.is_id(field, owner) => id != 0,
+            Found::Fixed(field, id) if self.is_id(field, owner) => id != [0; 16],
             _ => return,
         };
         if let Some(topic) = topics.last_mut() {
