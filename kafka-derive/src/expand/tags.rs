@@ -13,10 +13,15 @@ pub(super) fn expand(context: &Context<'_>) -> TokenStream {
 }
 
 fn has_tagged_fields(context: &Context<'_>) -> TokenStream {
+    // Recognizing a placeholder takes two conversions, so only `write_tags` does it.
+    let adapted = context.tagged().into_iter().filter(|planned| planned.has_placeholder());
+    let conversions = adapted.filter_map(default::conversion);
     let defaults = default::test_all(context, context.tagged());
     quote! {
         #[inline(always)]
-        fn has_tagged_fields(&self) -> ::core::primitive::bool { !(#defaults) }
+        fn has_tagged_fields(&self) -> ::core::primitive::bool {
+            #(!#conversions.accepts_default() ||)* !(#defaults)
+        }
     }
 }
 

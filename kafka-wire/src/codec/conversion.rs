@@ -48,7 +48,7 @@ impl<W> Conversion<W> {
         placeholder: fn() -> T,
         memory: fn(&W) -> usize,
     ) -> Conversion<W, With<W, T>> {
-        let step = With { from_wire, to_wire, placeholder, memory, encode: None };
+        let step = With { from_wire, to_wire, placeholder, memory, codec: None };
         Conversion { default: self.default, step }
     }
 }
@@ -63,7 +63,7 @@ impl<W> Conversion<Option<W>> {
         placeholder: fn() -> T,
         memory: fn(&W) -> usize,
     ) -> Conversion<Option<W>, WithNullable<W, T>> {
-        let step = WithNullable(With { from_wire, to_wire, placeholder, memory, encode: None });
+        let step = WithNullable(With { from_wire, to_wire, placeholder, memory, codec: None });
         Conversion { default: self.default, step }
     }
 }
@@ -105,8 +105,9 @@ impl<W, S: Step<W>> Conversion<W, S> {
     /// decodes to.
     #[inline(always)]
     pub fn is_default(self, value: &S::Value) -> bool {
-        self.step.lend(value, &self.default, self.default.test).unwrap_or(false)
-            || self.step.is_placeholder(value, &self.default)
+        let test =
+            |wire: &W| (self.default.test)(wire) || self.step.is_placeholder(wire, &self.default);
+        self.step.lend(value, &self.default, test).unwrap_or(false)
     }
 
     /// Converts a decoded value, which started at `offset`, within the memory limit.

@@ -61,6 +61,32 @@ pub(super) fn encoded(
     written.ok().map(|()| bytes)
 }
 
+/// Whether two values of `ty` have the same bytes in every version. They must be encodable in the
+/// newest one.
+pub(super) fn have_same_bytes<W>(
+    ty: FieldType,
+    encode: fn(&W, &mut Writer) -> Result<(), EncodeError>,
+    [first, second]: [&W; 2],
+) -> bool {
+    let bytes = |value, version| encoded(version, true, |writer| encode(value, writer));
+    let are_same = |version| bytes(first, version) == bytes(second, version);
+    bytes(first, i16::MAX).is_some_and(|newest| Some(newest) == bytes(second, i16::MAX))
+        && holds_where_fields_start(ty, 0, &are_same)
+}
+
+/// Whether `test` holds in the first version of each field in `ty`, which exists from version
+/// `first` on.
+fn holds_where_fields_start(ty: FieldType, first: i16, test: &dyn Fn(i16) -> bool) -> bool {
+    match ty {
+        FieldType::Array(element) => holds_where_fields_start(*element, first, test),
+        FieldType::Struct(schema) => schema.fields.iter().all(|field| {
+            let first = first.max(field.versions.min());
+            test(first) && holds_where_fields_start(field.ty, first, test)
+        }),
+        _ => true,
+    }
+}
+
 /// Whether a hand-written codec builds and recognizes `default`, which both of its methods may ignore.
 pub(super) fn is_built_by_hand<'de, T: Codec<'de>>(default: DefaultValue) -> bool {
     // NaN never equals a default.
@@ -73,6 +99,19 @@ pub(super) fn is_built_by_hand<'de, T: Codec<'de>>(default: DefaultValue) -> boo
         let built = encoded(0, false, |writer| T::from_default(default).encode(writer));
         built.is_none() || built == encoded(0, false, |writer| put(T::TYPE, default, writer))
     };
+    // A custom encoding has other bytes, but its `is_default` can still tell defaults apart.
+    let reads_its_argument = || !T::default().is_default(another(default));
     T::from_default(default).is_default(default)
-        && (!T::default().is_default(default) || is_same_on_the_wire())
+        && (!T::default().is_default(default) || is_same_on_the_wire() || reads_its_argument())
+}
+
+/// A different default of the same kind, if there is one.
+fn another(default: DefaultValue) -> DefaultValue {
+    match default {
+        DefaultValue::Bool(value) => DefaultValue::Bool(!value),
+        DefaultValue::Int(number) => DefaultValue::Int(number ^ 1),
+        DefaultValue::Float(number) => DefaultValue::Float(f64::from(u8::from(number == 0.0))),
+        DefaultValue::Text(text) => DefaultValue::Text(if text.is_empty() { "0" } else { "" }),
+        DefaultValue::Unset | DefaultValue::Null | DefaultValue::Empty => default,
+    }
 }

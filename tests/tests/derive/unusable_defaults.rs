@@ -1,9 +1,11 @@
 //! Tests that a default that the field's type cannot hold is an error, never another value.
 #![allow(clippy::unwrap_used, reason = "tests fail by panicking")]
 
+use std::net::SocketAddr;
+
 use kafka_wire::{
-    Codec, DecodeError, DefaultValue, EncodeError, FieldType, KafkaMessage, KafkaMessageOwned,
-    Parsed, Reader, Writer,
+    Adapter, Codec, DecodeError, DefaultValue, EncodeError, FieldType, KafkaMessage,
+    KafkaMessageOwned, Parsed, Reader, Writer,
 };
 
 use crate::encoding_checks::assert_wire_bytes;
@@ -56,6 +58,80 @@ fn assert_unusable<M: KafkaMessageOwned>(bytes: [&[u8]; 2], path: &str) {
 fn none_on_a_codec_that_cannot_build_it_is_an_error() {
     assert_unusable::<Partition<0>>([b"\xff", b"\xff\0"], "Partition.leader");
     assert_wire_bytes(&Partition::<-1> { leader: None }, 0, "ff");
+}
+
+#[test]
+fn codec_with_a_custom_encoding_can_build_its_own_default() {
+    /// A 24-bit integer.
+    #[derive(Debug, Default, PartialEq)]
+    struct Epoch(u32);
+
+    impl<'de> Codec<'de> for Epoch {
+        const TYPE: FieldType = FieldType::Int16;
+
+        fn decode(reader: &mut Reader<'de>) -> Result<Self, DecodeError> {
+            let [high, middle, low] = reader.take_array()?;
+            Ok(Self(u32::from_be_bytes([0, high, middle, low])))
+        }
+        fn encode(&self, writer: &mut Writer) -> Result<(), EncodeError> {
+            let [_, bytes @ ..] = self.0.to_be_bytes();
+            writer.put_array(bytes);
+            Ok(())
+        }
+        fn from_default(default: DefaultValue) -> Self {
+            Self(u32::from_default(default))
+        }
+        fn is_default(&self, default: DefaultValue) -> bool {
+            *self == Self::from_default(default)
+        }
+    }
+
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "none")]
+    struct Leader {
+        #[kafka(none = 0)]
+        epoch: Option<Epoch>,
+    }
+
+    assert_wire_bytes(&Leader { epoch: None }, 0, "000000");
+    assert_wire_bytes(&Leader { epoch: Some(Epoch(7)) }, 0, "000007");
+}
+
+#[test]
+fn value_that_differs_from_the_placeholder_only_in_an_old_version_is_sent() {
+    #[derive(KafkaMessage)]
+    struct Endpoint {
+        host: String,
+        #[kafka(versions = "0-1", ignorable)]
+        port: u16,
+    }
+
+    struct AsEndpoint;
+
+    impl Adapter<SocketAddr> for AsEndpoint {
+        type Wire = Endpoint;
+
+        fn to_wire(address: &SocketAddr) -> Result<Endpoint, &'static str> {
+            Ok(Endpoint { host: address.ip().to_string(), port: address.port() })
+        }
+        fn from_wire(Endpoint { host, port }: Endpoint) -> Result<SocketAddr, &'static str> {
+            Ok(SocketAddr::new(host.parse().map_err(|_| "not an address")?, port))
+        }
+        fn placeholder() -> SocketAddr {
+            ([0; 4], 0).into()
+        }
+    }
+
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    #[kafka(data, versions = "0-1", flexible = "0+")]
+    struct Listener {
+        #[kafka(tagged = 0, with = AsEndpoint)]
+        bind: SocketAddr,
+    }
+
+    assert_wire_bytes(&Listener::default(), 0, "00");
+    let listener = Listener { bind: ([0; 4], 9092).into() };
+    assert_wire_bytes(&listener, 0, "01 00 0b 08302e302e302e30 2384 00");
 }
 
 #[test]

@@ -5,23 +5,28 @@ use alloc::vec::Vec;
 use super::Conversion;
 use super::steps::{Encode, With};
 use crate::codec::unusable_default::UNUSABLE;
-use crate::codec::{Reader, Writer};
+use crate::codec::{Reader, Writer, wire_default};
 use crate::error::{DecodeError, DecodeErrorKind, EncodeError, EncodeErrorKind};
+use crate::schema::FieldType;
 
 impl<W, T> Conversion<W, With<W, T>> {
     /// Lets the placeholder stand in for an implicit default that the adapter rejects.
     #[inline(always)]
     #[must_use]
-    pub fn or_placeholder(mut self, encode: Encode<W>) -> Self {
-        self.step.encode = Some(encode);
+    pub fn or_placeholder(mut self, encode: Encode<W>, ty: FieldType) -> Self {
+        self.step.codec = Some((encode, ty));
         self
     }
 
     /// Encodes the placeholder, if it stands in for the default.
     #[must_use]
     pub fn encoded_placeholder(self, version: i16, flexible: bool) -> Option<Vec<u8>> {
-        let placeholder = self.step.needs_placeholder(&self.default).then(self.step.placeholder)?;
-        self.step.encoded(&placeholder, version, flexible)
+        if !self.step.needs_placeholder(&self.default) {
+            return None;
+        }
+        let (encode, _) = self.step.codec?;
+        let placeholder = self.step.placeholder_on_the_wire()?;
+        wire_default::encoded(version, flexible, |writer| encode(&placeholder, writer))
     }
 
     /// Whether the adapter accepts `wire`.
@@ -76,6 +81,6 @@ impl<W, T> Conversion<W, With<W, T>> {
 
     #[inline(always)]
     fn has_usable_default(&self) -> bool {
-        self.step.encode.is_some() || self.accepts_default()
+        self.step.codec.is_some() || self.accepts_default()
     }
 }

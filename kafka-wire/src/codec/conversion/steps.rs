@@ -1,7 +1,5 @@
 //! The steps of a conversion, one for each attribute.
 
-use alloc::vec::Vec;
-
 use crate::codec::{Writer, wire_default};
 use crate::error::EncodeError;
 use crate::schema::{DefaultValue, FieldType};
@@ -45,9 +43,9 @@ pub trait Step<W> {
         0
     }
 
-    /// Whether `value` stands in for a default that the adapter rejects.
+    /// Whether `wire` stands in for a default that the adapter rejects.
     #[inline(always)]
-    fn is_placeholder(&self, _: &Self::Value, _: &WireDefault<W>) -> bool {
+    fn is_placeholder(&self, _: &W, _: &WireDefault<W>) -> bool {
         false
     }
 
@@ -93,9 +91,9 @@ pub struct With<W, T> {
     pub(super) to_wire: fn(&T) -> Result<W, Refusal>,
     pub(super) placeholder: fn() -> T,
     pub(super) memory: fn(&W) -> usize,
-    /// The codec of `W`. Set only if the field has no explicit default, so that the placeholder
+    /// The encoder and schema of `W`. Set only if the field has no explicit default, so that the placeholder
     /// may stand in for the implicit one.
-    pub(super) encode: Option<Encode<W>>,
+    pub(super) codec: Option<(Encode<W>, FieldType)>,
 }
 
 impl<W, T> With<W, T> {
@@ -107,12 +105,11 @@ impl<W, T> With<W, T> {
     /// Whether the placeholder stands in for the default.
     #[inline(always)]
     pub(super) fn needs_placeholder(&self, default: &WireDefault<W>) -> bool {
-        self.encode.is_some() && (self.from_wire)((default.make)()).is_err()
+        self.codec.is_some() && (self.from_wire)((default.make)()).is_err()
     }
 
-    pub(super) fn encoded(&self, value: &T, version: i16, flexible: bool) -> Option<Vec<u8>> {
-        let (encode, wire) = (self.encode?, (self.to_wire)(value).ok()?);
-        wire_default::encoded(version, flexible, |writer| encode(&wire, writer))
+    pub(super) fn placeholder_on_the_wire(&self) -> Option<W> {
+        (self.to_wire)(&(self.placeholder)()).ok()
     }
 }
 
@@ -146,10 +143,13 @@ impl<W, T> Step<W> for With<W, T> {
 
     /// Compares encodings, because neither type has to implement `PartialEq`.
     #[inline(always)]
-    fn is_placeholder(&self, value: &T, default: &WireDefault<W>) -> bool {
-        let encoded = |value: &T| self.encoded(value, i16::MAX, true);
+    fn is_placeholder(&self, wire: &W, default: &WireDefault<W>) -> bool {
         self.needs_placeholder(default)
-            && encoded(value).is_some_and(|bytes| Some(bytes) == encoded(&(self.placeholder)()))
+            && self.codec.zip(self.placeholder_on_the_wire()).is_some_and(
+                |((encode, ty), placeholder)| {
+                    wire_default::have_same_bytes(ty, encode, [wire, &placeholder])
+                },
+            )
     }
 }
 
