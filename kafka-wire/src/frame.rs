@@ -222,7 +222,7 @@ macro_rules! whole_frame {
         /// If the header cannot be encoded in the version that the API key and version require, or
         /// if the frame has 2^31 bytes or more.
         pub fn to_bytes(&self) -> Result<Bytes, EncodeError> {
-            let mut buf = Vec::with_capacity(self.body.len() + 64);
+            let mut buf = Vec::new();
             self.encode_into(&mut buf)?;
             Ok(Bytes::from(buf))
         }

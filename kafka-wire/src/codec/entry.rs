@@ -141,9 +141,7 @@ pub(crate) fn straight_to_bytes<'de, M: KafkaMessage + Codec<'de>>(
     message: &M,
     version: i16,
 ) -> Result<Bytes, EncodeError> {
-    let mut buf = Vec::new();
-    message.encode_into(version, &mut buf)?;
-    Ok(Bytes::from(buf))
+    Writer::bytes(|writer| message.write(writer, version))
 }
 
 /// Implements [`KafkaMessage::encode_into`] for a message with straight-line code.
@@ -229,6 +227,7 @@ fn write_message<'de>(
 }
 
 /// Appends a message to `buf`, which stays unchanged if there is an error.
+#[cfg(feature = "inspect")]
 #[inline(never)]
 pub(crate) fn append<'de>(
     schema: &'static MessageSchema,
@@ -293,9 +292,7 @@ fn bytes_of<'de>(
     message: &dyn WriteFields<'de>,
     version: i16,
 ) -> Result<Bytes, EncodeError> {
-    let mut buf = Vec::new();
-    append(schema, message, version, &mut buf)?;
-    Ok(Bytes::from(buf))
+    Writer::bytes(|writer| write_message(schema, message, writer, version))
 }
 
 #[cold]

@@ -11,6 +11,8 @@ mod cold;
 mod entry;
 mod lengths;
 mod macro_support;
+mod output;
+mod scratch;
 mod segments;
 
 pub(crate) use segments::Segments;
@@ -21,12 +23,13 @@ pub(in crate::codec) use cold::put_any_length;
 use super::BlockMut;
 use crate::debug::Length;
 
-/// Byte strings of at least this size are not copied when that can be avoided. A counting writer
-/// only adds their length to its count, and a segment writer keeps a reference to a `Bytes` value.
+/// A segment writer keeps a reference to a `Bytes` value of at least this size, instead of copying
+/// it.
 const LONG: usize = 1024;
 
-/// Minimum allocation in bytes.
-const FIRST_ROOM: usize = 128;
+/// The minimum spare capacity after the buffer grows, in bytes. It keeps the few fields after a
+/// large value from doubling the buffer.
+const SPARE_ROOM: usize = 128;
 
 /// The size of a counting writer's scratch buffer. When the buffer is full, its length is added to
 /// the count, and the buffer is cleared and reused.
@@ -220,18 +223,18 @@ impl Writer {
     #[inline(always)]
     pub fn put_shared(&mut self, bytes: &Bytes) {
         match &mut self.target {
-            Target::Segments(segments) if bytes.len() >= LONG => {
+            Target::Segments(segments) if bytes.len() >= segments.min_length => {
                 segments.push(self.buf.len(), bytes);
             }
             _ => self.put_bytes(bytes),
         }
     }
 
-    /// Writes `bytes`. A counting writer counts a long slice without copying it.
+    /// Writes `bytes`. A counting writer counts them without copying it.
     #[inline(always)]
     pub(crate) fn put_bytes(&mut self, bytes: &[u8]) {
         match &mut self.target {
-            Target::Counter(counted) if bytes.len() >= LONG => *counted += bytes.len(),
+            Target::Counter(counted) => *counted += bytes.len(),
             _ => self.put_slice(bytes),
         }
     }

@@ -303,7 +303,7 @@ impl Default for SendBuffer {
 /// Frees the writer's buffers. `Writer` itself has no destructor, so that it can live in registers.
 impl Drop for SendBuffer {
     fn drop(&mut self) {
-        drop(self.writer.take_parts());
+        self.writer.free();
     }
 }
 

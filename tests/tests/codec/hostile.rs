@@ -155,6 +155,8 @@ fn successful_and_failed_encoding_leak_no_memory() {
     message.leader_endpoints.resize_with(3, Default::default);
     let good = message.clone();
     message.unknown_tagged_fields.insert(1 << 31, vec![7; 5000]);
+    // The first call allocates the thread's scratch space.
+    drop(message.to_segments(1));
     for version in [0, 1, 2] {
         let (_, used) = usage(|| {
             drop(good.encoded_len(version));

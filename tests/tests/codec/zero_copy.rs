@@ -18,6 +18,7 @@ use crate::encoding_checks::{assert_wire_bytes, encode_checked};
 
 mod decoding;
 mod encoding;
+mod scratch;
 
 const NO_ALLOCATIONS: Usage = Usage { peak: 0, held: 0, calls: 0 };
 

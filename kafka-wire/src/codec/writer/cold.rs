@@ -1,6 +1,6 @@
 //! Slow paths, which inlined code calls through [`Writer::with_moved`].
 
-use super::{COUNTED_ROOM, FIRST_ROOM, Target, Writer};
+use super::{SPARE_ROOM, Target, Writer};
 use crate::codec::varint::uvarint_bytes;
 use crate::error::{EncodeError, EncodeErrorKind};
 
@@ -9,15 +9,19 @@ use crate::error::{EncodeError, EncodeErrorKind};
 #[cold]
 #[inline(never)]
 pub(super) fn grow(writer: &mut Writer, length: usize) {
-    let min_capacity = match &mut writer.target {
+    let needed = match &mut writer.target {
         Target::Counter(counted) => {
             *counted += writer.buf.len();
             writer.buf.truncate(0);
-            COUNTED_ROOM
+            length
         }
-        Target::Buffer | Target::Segments(_) => FIRST_ROOM,
+        Target::Buffer => length.saturating_add(SPARE_ROOM),
+        Target::Segments(segments) => {
+            let rest = segments.expected.saturating_sub(writer.buf.len());
+            length.max(rest).saturating_add(SPARE_ROOM)
+        }
     };
-    writer.buf.with_vec(|buf| buf.reserve(length.max(min_capacity)));
+    writer.buf.with_vec(|buf| buf.reserve(needed));
 }
 
 #[cold]

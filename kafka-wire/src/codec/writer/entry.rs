@@ -1,13 +1,12 @@
 //! Creates and finishes writers.
 
-use alloc::boxed::Box;
 use alloc::vec::Vec;
 use core::mem::{self, ManuallyDrop};
 
-use bytes::{Bytes, BytesMut};
+use bytes::Bytes;
 use kafka_text::{Buffer, lend};
 
-use super::{Segments, Target, Writer};
+use super::{COUNTED_ROOM, Segments, Target, Writer};
 use crate::error::EncodeError;
 
 impl Writer {
@@ -28,35 +27,6 @@ impl Writer {
         })
     }
 
-    /// Same as [`append`](Self::append), for a `BytesMut`. It first encodes into
-    /// [segments](Self::segments) and then copies them to `buf`, so large byte strings are copied
-    /// only once.
-    ///
-    /// ```
-    /// use kafka_wire::bytes::BytesMut;
-    /// use kafka_wire::messages::EndQuorumEpochResponse;
-    /// use kafka_wire::{KafkaMessage, Writer};
-    ///
-    /// let mut buf = BytesMut::from("so far");
-    /// Writer::append_to(&mut buf, |writer| EndQuorumEpochResponse::default().write(writer, 1))?;
-    /// assert_eq!(buf, &b"so far\0\0\x01\0"[..]);
-    /// # Ok::<(), kafka_wire::EncodeError>(())
-    /// ```
-    ///
-    /// # Errors
-    /// Returns any error from `write`, leaving `buf` unchanged.
-    pub fn append_to(
-        buf: &mut BytesMut,
-        write: impl FnOnce(&mut Self) -> Result<(), EncodeError>,
-    ) -> Result<(), EncodeError> {
-        let segments = Self::segments(write)?;
-        buf.reserve(segments.iter().map(Bytes::len).sum());
-        for segment in &segments {
-            buf.extend_from_slice(segment);
-        }
-        Ok(())
-    }
-
     /// Returns the number of bytes that `write` writes, without keeping them. Uses a 1 KiB scratch
     /// buffer.
     ///
@@ -65,27 +35,11 @@ impl Writer {
     pub fn count(
         write: impl FnOnce(&mut Self) -> Result<(), EncodeError>,
     ) -> Result<usize, EncodeError> {
-        let mut writer = Self::counter();
+        let mut writer = Self::over(Vec::with_capacity(COUNTED_ROOM).into(), Target::Counter(0));
         let result = write(&mut writer);
         let written = writer.written();
         drop(writer.buf.into_vec());
         result.map(|()| written)
-    }
-
-    /// Writes segments for a vectored write. `Bytes`, `Records` and unknown tagged fields of at
-    /// least 1024 bytes become separate, zero-copy segments.
-    ///
-    /// # Errors
-    /// Returns any error from `write`.
-    pub fn segments(
-        write: impl FnOnce(&mut Self) -> Result<(), EncodeError>,
-    ) -> Result<Vec<Bytes>, EncodeError> {
-        let mut writer = Self::empty();
-        writer.keep_segments();
-        let result = write(&mut writer);
-        let (buf, segments) = writer.take_parts();
-        result?;
-        Ok(segments.unwrap_or_default().interleave(buf))
     }
 
     /// Creates an empty writer without allocating.
@@ -101,19 +55,13 @@ impl Writer {
         }
     }
 
-    /// Takes the buffer and the segments, leaving an empty writer.
-    pub(crate) fn take_parts(&mut self) -> (Vec<u8>, Option<Box<Segments>>) {
+    /// Frees the buffer and the segments, leaving an empty writer.
+    pub(crate) fn free(&mut self) {
         let Self { buf, target, .. } = mem::replace(self, Self::empty());
-        let segments = match target {
-            Target::Segments(segments) => Some(ManuallyDrop::into_inner(segments)),
-            Target::Buffer | Target::Counter(_) => None,
-        };
-        (buf.into_vec(), segments)
-    }
-
-    /// A writer that only counts.
-    pub(crate) fn counter() -> Self {
-        Self::over(Buffer::new(), Target::Counter(0))
+        drop(buf.into_vec());
+        if let Target::Segments(segments) = target {
+            drop(ManuallyDrop::into_inner(segments));
+        }
     }
 
     /// A writer that appends to `buf`.

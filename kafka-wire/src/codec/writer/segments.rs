@@ -4,13 +4,24 @@ use alloc::vec::Vec;
 
 use bytes::Bytes;
 
+use super::LONG;
+
 /// Large byte strings and their positions in the buffer.
-#[derive(Default)]
 pub(crate) struct Segments {
     /// Each zero-copy segment, with the buffer position at which it is inserted.
     pub(crate) shared: Vec<(usize, Bytes)>,
     /// The total size of `shared` in bytes.
     pub(crate) length: usize,
+    /// The minimum size of a zero-copy segment. Shorter values are copied.
+    pub(super) min_length: usize,
+    /// The likely final length of the buffer. When it grows, it grows to at least this size.
+    pub(super) expected: usize,
+}
+
+impl Default for Segments {
+    fn default() -> Self {
+        Self { shared: Vec::new(), length: 0, min_length: LONG, expected: 0 }
+    }
 }
 
 impl Segments {
@@ -22,12 +33,13 @@ impl Segments {
         self.shared.push((position, bytes.clone()));
     }
 
-    /// Splits `buf` at the segment positions, and returns all pieces in output order.
-    pub(super) fn interleave(self, buf: Vec<u8>) -> Vec<Bytes> {
-        let mut rest = Bytes::from(buf);
+    /// Splits `buf` at the segment positions, and moves all pieces out in output order.
+    pub(super) fn interleave(&mut self, buf: Bytes) -> Vec<Bytes> {
+        self.length = 0;
+        let mut rest = buf;
         let mut segments = Vec::with_capacity(2 * self.shared.len() + 1);
         let mut split = 0;
-        for (at, shared) in self.shared {
+        for (at, shared) in self.shared.drain(..) {
             if at > split {
                 segments.push(rest.split_to(at - split));
                 split = at;

@@ -81,6 +81,8 @@ fn to_segments_does_not_copy_large_payloads() {
     for length in [1024, 1025, 20_000] {
         for (version, message, count) in [(0, untagged(shared(length)), 7), (1, shared(length), 12)]
         {
+            // The first call allocates the thread's scratch space.
+            drop(message.to_segments(version));
             let (segments, used) = usage(|| message.to_segments(version));
             let segments = segments.expect("it can be written");
             assert_eq!(segments.concat(), encode_checked(&message, version));
