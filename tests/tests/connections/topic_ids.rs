@@ -77,6 +77,7 @@ fn produce(acks: i16, topics: &[(&str, Uuid)], records: &Bytes) -> ProduceReques
 #[test]
 fn client_picks_a_version_that_keeps_the_topic_name_or_id() {
     check(12, |name, id| produce(1, &[("first", ID), (&name, id)], &"records".into()));
+    check(12, |name, id| produce(1, &[("first", ID), (&name, id)], &vec![0; 5000].into()));
     check(12, |topic, topic_id| FetchRequest {
         topics: vec![FetchTopic { topic, topic_id, ..Default::default() }],
         ..Default::default()
