@@ -25,13 +25,15 @@ use messages::{
 
 type Workload = (&'static str, fn());
 
-const WORKLOADS: [Workload; 68] = [
+const WORKLOADS: [Workload; 75] = [
     ("request-header/decode", || decode::<RequestHeader>(&header(), 2)),
     ("request-header/encode", || encode(&header(), 2)),
     ("end-quorum-epoch-request-1x1x1/decode", || decode(&request(1, 1, 1), 1)),
     ("end-quorum-epoch-request-1x1x1/encode", || encode(&request(1, 1, 1), 1)),
+    ("end-quorum-epoch-request-1x1x1/to-bytes", || to_bytes(&request(1, 1, 1), 1)),
     ("end-quorum-epoch-request-100x10x3/decode", || decode(&request(100, 10, 3), 1)),
     ("end-quorum-epoch-request-100x10x3/encode", || encode(&request(100, 10, 3), 1)),
+    ("end-quorum-epoch-request-100x10x3/to-bytes", || to_bytes(&request(100, 10, 3), 1)),
     ("end-quorum-epoch-request-1x1x1/decode-borrowed", || {
         decode_borrowed::<EndQuorumEpochRef>(&request(1, 1, 1), 1);
     }),
@@ -67,18 +69,23 @@ const WORKLOADS: [Workload; 68] = [
         encode_borrowed::<MetadataRef>(&metadata(), 12);
     }),
     ("metadata-response-1000x12x3/count", || count(&metadata(), 12)),
+    ("produce-request-1x1x100/to-bytes", || to_bytes(&produce(1, 1, 100), 11)),
     ("produce-request-10x10x1KiB/decode", || decode(&produce(10, 10, 1 << 10), 11)),
     ("produce-request-10x10x1KiB/encode", || encode(&produce(10, 10, 1 << 10), 11)),
+    ("produce-request-10x10x1KiB/to-bytes", || to_bytes(&produce(10, 10, 1 << 10), 11)),
     ("produce-request-1x1x1MiB/decode", || decode(&produce(1, 1, 1 << 20), 11)),
     ("produce-request-1x1x1MiB/encode", || encode(&produce(1, 1, 1 << 20), 11)),
+    ("produce-request-1x1x1MiB/to-bytes", || to_bytes(&produce(1, 1, 1 << 20), 11)),
     ("fetch-request-50x20/decode", || decode(&fetch_request(), 17)),
     ("fetch-request-50x20/encode", || encode(&fetch_request(), 17)),
     ("fetch-response-50x20x4KiB/decode", || decode(&fetch_response(), 17)),
     ("fetch-response-50x20x4KiB/encode", || encode(&fetch_response(), 17)),
+    ("fetch-response-50x20x4KiB/to-bytes", || to_bytes(&fetch_response(), 17)),
     ("offset-commit-request-100x10/decode", || decode(&offset_commit(), 9)),
     ("offset-commit-request-100x10/encode", || encode(&offset_commit(), 9)),
     ("consumer-group-heartbeat-request/decode", || decode(&consumer_group_heartbeat(), 1)),
     ("consumer-group-heartbeat-request/encode", || encode(&consumer_group_heartbeat(), 1)),
+    ("consumer-group-heartbeat-request/to-bytes", || to_bytes(&consumer_group_heartbeat(), 1)),
     ("list-offsets-response-100x10/decode", || decode(&list_offsets(), 8)),
     ("list-offsets-response-100x10/encode", || encode(&list_offsets(), 8)),
     ("record-batch-1000x100-none/read", || records::read(Compression::NONE)),
@@ -190,6 +197,10 @@ fn encode<M: KafkaMessage + for<'de> Codec<'de>>(message: &M, version: i16) {
         black_box(message).encode_into(version, &mut buf).expect("a workload");
         black_box(&buf);
     });
+}
+
+fn to_bytes<M: KafkaMessage + for<'de> Codec<'de>>(message: &M, version: i16) {
+    measure(|| drop(black_box(bytes_of(black_box(message), version))));
 }
 
 fn count<M: KafkaMessage + for<'de> Codec<'de>>(message: &M, version: i16) {

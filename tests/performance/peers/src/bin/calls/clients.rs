@@ -31,7 +31,9 @@ const CLIENT_ID: &str = "billing-1";
 pub fn time() {
     let time = round_trips::<_, codec::ProduceRequest, codec::ProduceResponse>;
     time("Produce v13, one batch", 13, &|scale| (produce(1, 1000 * scale), produce_response(1)));
-    time("Produce v13, batches of 70 B", 13, &|scale| (produce(scale, 70), produce_response(scale)));
+    time("Produce v13, batches of 70 B", 13, &|scale| {
+        (produce(scale, 70), produce_response(scale))
+    });
 
     let time = round_trips::<_, codec::FetchRequest, codec::FetchResponse>;
     time("Fetch v17, one batch", 17, &|scale| (fetch(1), fetch_response(1, 1000 * scale)));
