@@ -3,7 +3,8 @@
 //! Generated code accesses a field's type through only one trait, so that rustc reports a missing
 //! codec only once. The traits have blanket impls, so other crates cannot implement them.
 //!
-//! `read` and `write` handle any version and are never inlined, so they are compiled once per type.
+//! `read` and `write` handle any version. `read` is never inlined, so it is compiled once per type.
+//! The fast path of `write` is hardly larger than a call, so it may be inlined.
 //! `decode` and `encode` are called by the straight-line code for flexible versions.
 
 use super::nullable::has_presence_byte;
@@ -98,7 +99,7 @@ impl<'de, T: Codec<'de>> Field<'de> for T {
         T::READ_FIELD(self, fields, index);
     }
 
-    #[inline(never)]
+    #[inline]
     fn write(&self, fields: &mut FieldWriter, index: u16) {
         T::WRITE_FIELD(self, fields, index);
     }
@@ -264,7 +265,7 @@ impl<'de, T: Nullable<'de>> OptionalField<'de> for T {
         T::read_nullable_field(place, fields, index, null);
     }
 
-    #[inline(never)]
+    #[inline]
     fn write(value: &Option<Self>, fields: &mut FieldWriter, index: u16, null: Null) {
         T::write_nullable_field(value, fields, index, null);
     }

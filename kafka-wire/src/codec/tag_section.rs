@@ -104,7 +104,7 @@ impl TagSection for TaggedFields {
         writer.unknown_tagged_fields(self)
     }
 
-    #[inline(never)]
+    #[inline]
     fn write(&self, fields: &mut FieldWriter) {
         match self.is_empty() {
             true => fields.no_tagged_fields(),

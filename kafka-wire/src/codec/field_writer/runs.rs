@@ -8,7 +8,7 @@ use crate::codec::{Codec, Field, MethodsOf};
 macro_rules! runs {
     ($($name:ident: $first:ident $($type:ident)*, $first_value:ident $($value:ident)*;)*) => {$(
         /// Writes adjacent fields, starting at field `index`.
-        #[inline(never)]
+        #[inline]
         pub fn $name<'de, $first: Codec<'de>, $($type: Codec<'de>),*>(
             &mut self,
             $first_value: &$first,
