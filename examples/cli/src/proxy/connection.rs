@@ -234,6 +234,12 @@ impl Connection<'_> {
                 state.awaited.push_back(Awaited::Local(bytes));
                 self.news.notify_one();
             }
+            Passed::Unanswerable(error) => {
+                if let Some(log) = &rules.log {
+                    log.rejected(logged, None);
+                }
+                return Err(error.into());
+            }
         }
         Ok(())
     }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use examples_support::address::HostPort;
 use kafka_wire::frame::{RequestFrame, ResponseFrame, SIZE_LENGTH};
-use kafka_wire::gateway::{NameValue, Named};
+use kafka_wire::gateway::{GatewayError, NameValue, Named};
 use kafka_wire::messages::{
     DescribeClusterResponse, DescribeQuorumResponse, EnvelopeRequest, EnvelopeResponse,
     request_schema, response_schema,
@@ -63,6 +63,8 @@ pub(crate) enum Passed {
     /// The proxy rejects the request. Holds the error response, or `None` if the request expects no
     /// response.
     Refused(Option<ResponseFrame>),
+    /// The proxy rejects the request, but cannot build the error response.
+    Unanswerable(GatewayError),
 }
 
 /// Whether the proxy can decode this version of the API.
@@ -76,7 +78,9 @@ impl Rewriter {
         let key = frame.header.request_api_key;
         let version = frame.header.request_api_version;
         if let Some(error) = rules.rejection_code(key) {
-            return Ok(Passed::Refused(frame.refuse(error, None).unwrap_or_default()));
+            return Ok(frame
+                .refuse(error, None)
+                .map_or_else(Passed::Unanswerable, Passed::Refused));
         }
         if key == ApiKey::ENVELOPE
             && rules.guards(key)

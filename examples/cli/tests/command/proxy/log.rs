@@ -9,6 +9,7 @@ use kafka_wire::messages::{
 };
 
 use crate::proxy::brokers::Brokers;
+use crate::proxy::enforcement::connect;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn json_log_hides_sasl_auth_bytes_but_shows_the_mechanism() -> io::Result<()> {
@@ -66,6 +67,22 @@ async fn rejected_request_is_logged_with_its_response() -> io::Result<()> {
             assert!(out.contains(line), "{line}: {out}");
         }
     }
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn malformed_rejected_request_is_logged_with_the_cause() -> io::Result<()> {
+    let (proxy, mut client, mut broker) = connect(&["--log", "--refuse=DeleteTopics=44"]).await?;
+    // The header of DeleteTopics version 1, without a body.
+    client.send(b"\0\0\0\x0a\0\x14\0\x01\0\0\0\x01\xff\xff").await;
+    assert_eq!(broker.next().await, None);
+    drop(broker);
+    assert_eq!(client.next().await, None);
+    drop(client);
+
+    let (_, out, errors) = proxy.stop();
+    assert!(out.contains("DeleteTopics") && out.contains(" refused"), "{out}");
+    assert!(errors.contains("DeleteTopicsRequest.topic_names"), "{errors}");
     Ok(())
 }
 
