@@ -71,3 +71,16 @@ fn accepts_a_setting_that_the_application_applies_itself() {
     let plaintext = config().with_described("listeners", "PLAINTEXT://:9092");
     plaintext.set("listeners", secure).check().unwrap_err();
 }
+
+#[test]
+fn described_value_cannot_replace_a_setting_that_takes_effect() {
+    for (name, value) in [
+        ("authorizer.class.name", "any"),
+        ("log.retention.ms", "60000"),
+        ("max.connections", "10"),
+        ("offsets.retention.minutes", "10"),
+    ] {
+        let error = config().set(name, value).with_described(name, value).check().unwrap_err();
+        assert!(error.to_string().contains("the broker applies"), "{name}: {error}");
+    }
+}
