@@ -64,9 +64,8 @@ pub(crate) struct Configs {
     /// The id of the cluster's only node, whose per-node configs take effect. Empty if the cluster
     /// has several nodes.
     only_node: KafkaString,
-    /// Whether the broker serves a test cluster, which emulates Kafka where a real broker is
-    /// stricter.
-    pub(crate) is_test_cluster: bool,
+    /// A copy of `Tuning::emulates_kafka`, because config lookups have no access to the storage.
+    pub(crate) emulates_kafka: bool,
     /// Custom topic configs declared by the application.
     declared: Vec<CustomTopicConfig>,
     /// The effective default of each topic config.

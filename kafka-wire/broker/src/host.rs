@@ -192,7 +192,7 @@ impl Broker {
         let configs = &self.state().configs;
         let overrides = configs.overrides(Resource::Topic, topic);
         let policy = configs.effective(Resource::Topic, overrides, "cleanup.policy");
-        if !policy.contains("compact") || configs.is_test_cluster {
+        if !policy.contains("compact") || configs.emulates_kafka {
             return Ok(());
         }
         records.iter().position(|record| record.key.is_none()).map_or(Ok(()), |index| {

@@ -68,7 +68,7 @@ impl Broker {
             .with_identity(state.start.cluster_id.clone(), state.nodes.controller());
         let mut server = with_meter(server, Arc::clone(&self.0.meter));
         // In Kafka, a deleted user's connections stay open.
-        if !state.configs.is_test_cluster {
+        if !state.configs.emulates_kafka {
             server = with_revocations(server, Arc::clone(&self.0.metadata.revocations));
         }
 

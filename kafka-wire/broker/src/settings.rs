@@ -326,7 +326,7 @@ impl Config {
         }
 
         let mut configs = Configs::default();
-        configs.is_test_cluster = !self.testing.nodes.is_empty();
+        configs.emulates_kafka = self.testing.tuning.emulates_kafka;
         let mut groups = GroupConfig::default();
         let mut transactions = TransactionConfig::default();
         transactions.renews_producer_ids = !self.testing.has_small_producer_ids;
@@ -422,7 +422,7 @@ impl Config {
         configs: &Configs,
         ineffective: &BTreeMap<&str, &str>,
     ) -> Result<(), String> {
-        if configs.is_test_cluster {
+        if configs.emulates_kafka {
             return Ok(());
         }
         if self.authorizer.is_none() && configs.text("authorizer.class.name").is_empty() {

@@ -38,11 +38,12 @@ pub const TRANSACTIONS_TOPIC: &str = crate::metadata::topics::TRANSACTIONS_TOPIC
 const PRODUCER_BYTES: usize = 512;
 
 /// Adds a node with per-node settings. Ids are sequential and start at 1. The node's listener must
-/// be named after its id.
+/// be named after its id. A broker with such nodes is a test cluster, and emulates Kafka.
 pub fn add_node(config: &mut Config, host: &str, port: u16, settings: Vec<(String, String)>) {
     let first = config.testing.first_node_id.unwrap_or(1);
     let id = config.testing.nodes.last().map_or(first, |(node, _)| node.id + 1);
     config.testing.nodes.push((Node::new(id, host, port), settings));
+    config.testing.tuning.emulates_kafka = true;
 }
 
 /// Adds a listener to the most recently added node. The listener's server must be named `ID/NAME`,
@@ -149,8 +150,6 @@ impl Controls {
             config.testing.tuning.verifies_checksums = false;
             config.testing.tuning.store_lends_slices = false;
             config.testing.tuning.compacts_inline = true;
-            // An application's tests must reveal the records that it would lose on Kafka.
-            config.testing.tuning.emulates_kafka = true;
             // Do not write index entries or snapshots based on the block count: store calls are
             // free here, and tests read the internal topics.
             config.testing.tuning.span_blocks = usize::MAX;

@@ -60,7 +60,7 @@ fn create(
 ) -> Result<CreateAclsResponse, Refused> {
     state.permissions.check(context, Operation::Alter, Target::Cluster)?;
     if let Some(reason) = state.permissions.acls_disabled()
-        && !state.configs.is_test_cluster
+        && !state.configs.emulates_kafka
     {
         return Err(Refused::new(ErrorCode::SECURITY_DISABLED, reason));
     }

@@ -21,7 +21,7 @@ const NAMES: [&str; 6] = [
 impl Configs {
     /// Whether this broker config is locked to its startup value.
     pub(super) fn is_locked(&self, name: &str) -> bool {
-        !self.is_test_cluster && is_startup_only(name)
+        !self.emulates_kafka && is_startup_only(name)
     }
 
     /// Rejects new values for security settings that are locked to their startup value. Deleting a

@@ -66,9 +66,13 @@ impl Configs {
             .into();
         dynamic.insert(owner.into(), overrides.clone());
 
-        let dynamic = [(Resource::Broker, dynamic)].into();
-        let (fixed, is_test_cluster) = (self.fixed.clone(), self.is_test_cluster);
-        Self { fixed, dynamic, only_node: node.into(), is_test_cluster, ..Self::default() }
+        Self {
+            fixed: self.fixed.clone(),
+            dynamic: [(Resource::Broker, dynamic)].into(),
+            only_node: node.into(),
+            emulates_kafka: self.emulates_kafka,
+            ..Self::default()
+        }
     }
 
     /// Checks that the numeric config `name` may change from its value in `before` to its value in
