@@ -90,7 +90,6 @@ pub use choices::Choices;
 pub use client::{Client, Resource};
 pub use config::{GroupConfig, GroupOverrides};
 pub use guard::Guard;
-pub use offsets::offset_fetch_error;
 #[cfg(feature = "server")]
 pub use service::{GroupHost, GroupService, Waiter};
 pub use summary::{GroupState, Summary};

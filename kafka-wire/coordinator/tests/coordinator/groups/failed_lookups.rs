@@ -1,6 +1,6 @@
 //! Which partitions an OffsetFetch response lists if the whole lookup fails.
 
-use kafka_coordinator::groups::{Client, Resource, offset_fetch_error};
+use kafka_coordinator::groups::{Client, Resource};
 use kafka_wire::ErrorCode as E;
 use kafka_wire::messages::offset_fetch::{
     OffsetFetchRequestGroup, OffsetFetchRequestTopic, OffsetFetchRequestTopics,
@@ -83,17 +83,4 @@ fn failed_lookup_of_all_topics_or_of_several_groups_lists_no_partitions() {
     let request = OffsetFetchRequest { groups, ..Default::default() };
     let group = rejected(code, 8, request).groups.remove(0);
     assert_eq!((group.error_code, group.topics), (code, vec![]));
-}
-
-#[test]
-fn offset_fetch_error_equals_the_coordinators_response_in_every_version() {
-    let group = |id: &str| OffsetFetchRequestGroup { group_id: id.into(), ..Default::default() };
-    let several = OffsetFetchRequest { groups: vec![group("g"), group("h")], ..Default::default() };
-    for version in 1..=10 {
-        let request = if version < 8 { lookup() } else { several.clone() };
-        for code in [E::COORDINATOR_LOAD_IN_PROGRESS, E::GROUP_AUTHORIZATION_FAILED] {
-            let response = offset_fetch_error(request.clone(), version, code);
-            assert_eq!(response, rejected(code, version, request.clone()), "{version}");
-        }
-    }
 }

@@ -266,23 +266,6 @@ async fn run_until_resigned(service: &GroupService) -> std::io::Error {
     }
 }
 
-use kafka_coordinator::groups::offset_fetch_error;
-use kafka_wire::messages::offset_fetch::*;
-
-/// Serves OffsetFetch while there is no group coordinator.
-struct Loading;
-
-impl Handle<OffsetFetchRequest> for Loading {
-    async fn handle(
-        &self,
-        request: OffsetFetchRequest,
-        context: &Context,
-    ) -> Reply<OffsetFetchResponse> {
-        let code = ErrorCode::COORDINATOR_LOAD_IN_PROGRESS;
-        Ok(Answer::now(offset_fetch_error(request, context.version(), code)))
-    }
-}
-
 // The rest stands in for `examples/small_broker`, with the lines that the guide inserts into it.
 
 #[derive(KafkaMessage)]

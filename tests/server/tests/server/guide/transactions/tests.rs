@@ -1,6 +1,7 @@
 //! Commits records and offsets on the server of `docs/coordinators.md`.
 
 use kafka_wire::messages::offset_commit::*;
+use kafka_wire::messages::offset_fetch::*;
 use kafka_wire::records::{BatchOptions, RecordBatchBuilder};
 use kafka_wire::tokio::Client;
 use tokio::io::DuplexStream;
@@ -171,6 +172,12 @@ async fn offset_fetch_before_the_first_load_lists_each_partition() {
     #[kafka(requests)]
     enum LoadingApi {
         OffsetFetch(OffsetFetchRequest),
+    }
+    struct Loading;
+    impl Handle<OffsetFetchRequest> for Loading {
+        async fn handle(&self, _: OffsetFetchRequest, _: &Context) -> Reply<OffsetFetchResponse> {
+            Err(ErrorCode::COORDINATOR_LOAD_IN_PROGRESS.into())
+        }
     }
     let mut client = Client::new(stream(&Server::new::<LoadingApi, _>(Loading)).0, None);
 
