@@ -156,12 +156,14 @@ fn user_of_untagged_pair(batch: &RecordBatch<'_>) -> Option<KafkaString> {
                 _ => None,
             }
         });
-    let (first, second) = (names.next()??, names.next()??);
+    let first = names.next()??;
+    let second = names.next()??;
     (first == second).then_some(first)
 }
 
 fn has_password(hash: ScramHash, stored: &ScramCredential, password: &str) -> bool {
-    let (salt, iterations) = (stored.salt.expose(), stored.iterations);
+    let salt = stored.salt.expose();
+    let iterations = stored.iterations;
     let salted = hash.salted_password(password, salt, iterations);
     let derived = ScramCredential::from_salted_password(hash, &salted, salt, iterations);
     derived.stored_key.expose() == stored.stored_key.expose()

@@ -151,7 +151,8 @@ impl OpenBlock {
 }
 
 fn reused_sequence(batch: &ValidatedBatch) -> Error {
-    let (id, sequence) = (batch.producer_id(), batch.base_sequence());
+    let id = batch.producer_id();
+    let sequence = batch.base_sequence();
     let text = format!("producer {id} reused sequence number {sequence}");
     Error::new(ErrorKind::Refused(REUSED_SEQUENCE), text)
 }
