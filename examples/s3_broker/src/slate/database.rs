@@ -31,8 +31,8 @@ const WAL_FOLDER: &str = "slatedb/wal";
 const RETRIES: Option<u32> = Some(2);
 const BLOCK_SIZE: SstBlockSize = SstBlockSize::Block32Kib;
 /// Writes stall if a segment has this many unmerged tables, so keep it well above the merge
-/// threshold. A store from 0.1.15 can have 96 in an extent that cannot be merged, and needs room
-/// for a few more to replay its write-ahead log.
+/// threshold. A store from 0.1.15 can have 96 in an extent that cannot be merged, and replaying
+/// its write-ahead log adds a few more.
 const MAX_UNMERGED_TABLES: usize = 128;
 /// How long opening the database may take before the compactor starts anyway.
 const COMPACTOR_DELAY: Duration = Duration::from_secs(10);

@@ -46,7 +46,7 @@ impl Partition {
         self.client = Client::of(&self.broker.server());
     }
 
-    /// A batch whose timestamp is `later` milliseconds after that of `ROWS`.
+    /// A batch with a timestamp `later` milliseconds after the timestamp in `ROWS`.
     fn request(&self, sequence: i32, later: i64, rows: Rows<'_>) -> ProduceRequest {
         produce_keyed(PLACE, Writer { id: 7, epoch: 0, sequence }, None, self.time + later, rows)
     }

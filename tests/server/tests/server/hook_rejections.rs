@@ -1,4 +1,5 @@
-//! Tests the rejections that also close the connection: a login, and a Produce that will be retried.
+//! Tests the rejections that also close the connection: an authentication, and a Produce that will
+//! be retried.
 
 use std::time::Duration;
 
@@ -13,7 +14,7 @@ use crate::built_in::{auth_frames, secured};
 use crate::support::{connect, frame, server, work};
 
 const FAILED: ErrorCode = ErrorCode::SASL_AUTHENTICATION_FAILED;
-const LOGIN: &str = "\0alice\0secret";
+const TOKEN: &str = "\0alice\0secret";
 
 /// Runs the requests of one API, and then replaces their outcome.
 struct Replace(ApiKey, fn(Outcome) -> Outcome);
@@ -39,7 +40,7 @@ impl Hook for Reject {
 }
 
 #[tokio::test(start_paused = true)]
-async fn login_that_a_hook_rejects_after_it_ran_closes_the_connection() {
+async fn authentication_that_a_hook_rejects_after_it_ran_closes_the_connection() {
     let replacements: [fn(Outcome) -> Outcome; 3] = [
         |_| Outcome::refuse(FAILED),
         |_| Outcome::refuse(ErrorCode::ILLEGAL_SASL_STATE),
@@ -52,7 +53,7 @@ async fn login_that_a_hook_rejects_after_it_ran_closes_the_connection() {
         let server = secured().with_hook(Replace(ApiKey::SASL_AUTHENTICATE, replace));
         let (mut client, served) = connect(&server);
         let start = Instant::now();
-        client.write(&[auth_frames(LOGIN), frame(2, &work("", 0), 1)].concat()).await;
+        client.write(&[auth_frames(TOKEN), frame(2, &work("", 0), 1)].concat()).await;
         assert_eq!(client.ids().await, [0, 1]);
         assert_eq!(start.elapsed(), Duration::from_millis(100));
         assert!(served.result().await.unwrap_err().contains("a hook rejected the client"));
@@ -60,12 +61,12 @@ async fn login_that_a_hook_rejects_after_it_ran_closes_the_connection() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn hook_decides_a_login_with_raw_tokens() {
+async fn hook_decides_an_authentication_with_raw_tokens() {
     let handshake = frame(0, &SaslHandshakeRequest { mechanism: "PLAIN".into() }, 0);
     let allow: fn(Outcome) -> Outcome = |outcome| outcome;
     let reject: fn(Outcome) -> Outcome = |_| Outcome::refuse(FAILED);
     for (replace, token, is_admitted) in
-        [(allow, LOGIN, true), (allow, "\0alice\0public", false), (reject, LOGIN, false)]
+        [(allow, TOKEN, true), (allow, "\0alice\0public", false), (reject, TOKEN, false)]
     {
         let server = secured().with_hook(Replace(ApiKey::SASL_AUTHENTICATE, replace));
         let (mut client, _) = connect(&server);
@@ -82,10 +83,10 @@ async fn hook_decides_a_login_with_raw_tokens() {
 async fn rejected_handshake_admits_no_token() {
     let server = secured().with_hook(Replace(ApiKey::SASL_HANDSHAKE, |_| Outcome::refuse(FAILED)));
     let handshake = frame(0, &SaslHandshakeRequest { mechanism: "PLAIN".into() }, 0);
-    let raw = [&handshake[..], b"\0\0\0\x0d", LOGIN.as_bytes()].concat();
-    for login in [auth_frames(LOGIN), raw] {
+    let raw = [&handshake[..], b"\0\0\0\x0d", TOKEN.as_bytes()].concat();
+    for frames in [auth_frames(TOKEN), raw] {
         let (mut client, _) = connect(&server);
-        client.write(&[login, frame(2, &work("", 0), 1)].concat()).await;
+        client.write(&[frames, frame(2, &work("", 0), 1)].concat()).await;
         assert_eq!(client.ids().await, [0]);
     }
 }
@@ -94,14 +95,14 @@ async fn rejected_handshake_admits_no_token() {
 async fn rejected_reauthentication_ends_the_session() {
     let (mut client, _) = connect(&secured().with_hook(Reject(2, FAILED)));
     let handshake = frame(2, &SaslHandshakeRequest { mechanism: "PLAIN".into() }, 1);
-    client.write(&[auth_frames(LOGIN), handshake, frame(3, &work("", 0), 1)].concat()).await;
+    client.write(&[auth_frames(TOKEN), handshake, frame(3, &work("", 0), 1)].concat()).await;
     assert_eq!(client.ids().await, [0, 1, 2]);
 }
 
 #[tokio::test(start_paused = true)]
 async fn session_survives_a_reauthentication_that_comes_too_soon() {
     let (mut client, _) = connect(&secured().with_hook(Reject(-1, FAILED)));
-    client.write(&[auth_frames(LOGIN).repeat(3), frame(2, &work("", 0), 1)].concat()).await;
+    client.write(&[auth_frames(TOKEN).repeat(3), frame(2, &work("", 0), 1)].concat()).await;
     assert_eq!(client.finish().await.ids().await, [0, 1, 0, 1, 0, 1, 2]);
 }
 
