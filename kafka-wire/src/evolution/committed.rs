@@ -55,7 +55,7 @@ pub fn check_committed(
         Ok(value) => return Err(format!("{VARIABLE} is {value:?}; expected `write` or `add`")),
         Err(_) => Mode::Check,
     };
-    Committed { folder: directory.as_ref(), schemas, level }.run(mode)
+    Committed { directory: directory.as_ref(), schemas, level }.run(mode)
 }
 
 /// What to save if no change breaks compatibility.
@@ -70,7 +70,7 @@ enum Mode {
 }
 
 struct Committed<'c> {
-    folder: &'c Path,
+    directory: &'c Path,
     schemas: &'c [&'static MessageSchema],
     level: Level,
 }
@@ -100,11 +100,11 @@ impl Committed<'_> {
                 let path = path.display();
                 return Err(format!("{path} {problem}, run: {VARIABLE}=add cargo test"));
             }
-            let saved = fs::create_dir_all(self.folder).and_then(|()| fs::write(&path, json));
+            let saved = fs::create_dir_all(self.directory).and_then(|()| fs::write(&path, json));
             saved.map_err(|error| format!("{}: {error}", path.display()))?;
         }
         if let Some(line) = accepted.unused(&differences).next() {
-            let path = self.folder.join(ACCEPTED);
+            let path = self.directory.join(ACCEPTED);
             let path = path.display();
             return Err(format!("{path}: `{line}` matches no change; remove the line"));
         }
@@ -124,10 +124,10 @@ impl Committed<'_> {
     }
 
     fn committed(&self) -> Result<Vec<OwnedMessage>, String> {
-        if !self.folder.exists() {
+        if !self.directory.exists() {
             return Ok(Vec::new());
         }
-        let schemas = Schemas::read_each(self.folder).map_err(|error| error.to_string())?;
+        let schemas = Schemas::read_each(self.directory).map_err(|error| error.to_string())?;
         match schemas.errors() {
             [] => Ok(schemas.messages()),
             errors => Err(lines("", errors.iter().map(ToString::to_string))),
@@ -135,7 +135,7 @@ impl Committed<'_> {
     }
 
     fn accepted(&self) -> Result<Accepted, String> {
-        let path = self.folder.join(ACCEPTED);
+        let path = self.directory.join(ACCEPTED);
         if !path.exists() {
             return Ok(Accepted::default());
         }
@@ -144,8 +144,8 @@ impl Committed<'_> {
     }
 
     fn violations(&self, open: &[&Difference]) -> String {
-        let directory = self.folder.display();
-        let accepted = self.folder.join(ACCEPTED);
+        let directory = self.directory.display();
+        let accepted = self.directory.join(ACCEPTED);
         let accepted = accepted.display();
         let count = match open.len() {
             1 => String::from("1 change breaks"),
@@ -164,7 +164,7 @@ impl Committed<'_> {
 
     /// Writes the current schemas, and removes the files of messages that no longer exist.
     fn write(&self, old: &[OwnedMessage]) -> std::io::Result<()> {
-        fs::create_dir_all(self.folder)?;
+        fs::create_dir_all(self.directory)?;
         for schema in self.schemas {
             fs::write(self.path(schema.name()), schema_json(schema))?;
         }
@@ -180,7 +180,7 @@ impl Committed<'_> {
     }
 
     fn path(&self, name: &str) -> PathBuf {
-        self.folder.join(format!("{name}.json"))
+        self.directory.join(format!("{name}.json"))
     }
 }
 
@@ -259,7 +259,7 @@ mod tests {
     }
 
     fn run(directory: &Path, schema: &'static MessageSchema, write: bool) -> Result<(), String> {
-        Committed { folder: directory, schemas: &[schema], level: Level::Wire }.run(if write {
+        Committed { directory, schemas: &[schema], level: Level::Wire }.run(if write {
             Mode::Write
         } else {
             Mode::Check
@@ -267,7 +267,7 @@ mod tests {
     }
 
     fn accept(directory: &Path, line: &str) {
-        fs::write(directory.join(ACCEPTED), line).expect("the folder is there");
+        fs::write(directory.join(ACCEPTED), line).expect("the directory is there");
     }
 
     #[test]
@@ -286,7 +286,7 @@ mod tests {
         assert_eq!(run(&directory, released::Point::SCHEMA, false), Ok(()));
         assert_eq!(run(&directory, next::Point::SCHEMA, false), Ok(()));
         assert_eq!(fs::read_to_string(&path).ok(), Some(written), "what passes is not written");
-        fs::remove_dir_all(directory).expect("the folder is there");
+        fs::remove_dir_all(directory).expect("the directory is there");
     }
 
     #[test]
@@ -310,14 +310,14 @@ mod tests {
         let left =
             run(&directory, broken::Point::SCHEMA, false).expect_err("the line is left over");
         assert!(left.ends_with("`Point.X type 0-1` matches no change; remove the line"));
-        fs::remove_dir_all(directory).expect("the folder is there");
+        fs::remove_dir_all(directory).expect("the directory is there");
     }
 
     #[test]
     fn committed_schema_file_of_a_deleted_message_is_a_breaking_change() {
         let directory = temp_directory("gone");
         assert_eq!(run(&directory, released::Point::SCHEMA, true), Ok(()));
-        let none = Committed { folder: &directory, schemas: &[], level: Level::Wire };
+        let none = Committed { directory: &directory, schemas: &[], level: Level::Wire };
         let text = none.run(Mode::Check).expect_err("peers still send it");
         assert!(
             text.contains("Point, versions 0-1: was removed; breaks programs with the new schema")
@@ -325,7 +325,7 @@ mod tests {
         accept(&directory, "Point message-gone 0-1: never released\n");
         assert_eq!(none.run(Mode::Write), Ok(()));
         assert!(!directory.join("Point.json").exists());
-        fs::remove_dir_all(directory).expect("the folder is there");
+        fs::remove_dir_all(directory).expect("the directory is there");
     }
 
     #[test]
@@ -337,13 +337,13 @@ mod tests {
         let directory = temp_directory("add");
         assert_eq!(run(&directory, released::Point::SCHEMA, true), Ok(()));
         let schemas = [next::Point::SCHEMA, Line::SCHEMA];
-        let both = Committed { folder: &directory, schemas: &schemas, level: Level::Wire };
+        let both = Committed { directory: &directory, schemas: &schemas, level: Level::Wire };
         assert!(both.run(Mode::Check).is_err_and(|text| text.ends_with("=add cargo test")));
         assert_eq!(both.run(Mode::Add), Ok(()));
         assert_eq!(both.run(Mode::Check), Ok(()));
         let point = fs::read_to_string(directory.join("Point.json")).ok();
         assert_eq!(point, Some(schema_json(released::Point::SCHEMA)));
-        fs::remove_dir_all(directory).expect("the folder is there");
+        fs::remove_dir_all(directory).expect("the directory is there");
     }
 
     #[test]
@@ -359,8 +359,11 @@ mod tests {
         let directory = temp_directory("enums");
         assert_eq!(run(&directory, point("0", ""), true), Ok(()));
 
-        let next =
-            Committed { folder: &directory, schemas: &[point("0-1", numbers)], level: Level::Wire };
+        let next = Committed {
+            directory: &directory,
+            schemas: &[point("0-1", numbers)],
+            level: Level::Wire,
+        };
         assert!(next.run(Mode::Check).is_err_and(|text| text.contains("numbers of its enums")));
         assert_eq!(next.run(Mode::Add), Ok(()));
         assert_eq!(next.run(Mode::Check), Ok(()));
@@ -369,7 +372,7 @@ mod tests {
 
         let swapped = point("0", "Enum values: Delete = 0, Keep = 1.");
         assert!(run(&directory, swapped, false).is_err_and(|text| text.contains("[enum-number]")));
-        fs::remove_dir_all(directory).expect("the folder is there");
+        fs::remove_dir_all(directory).expect("the directory is there");
     }
 
     #[test]
@@ -385,18 +388,19 @@ mod tests {
         assert_eq!(run(&directory, grant("0", ""), true), Ok(()));
 
         let schemas = [grant("0-1", "Holds a secret.")];
-        let next = Committed { folder: &directory, schemas: &schemas, level: Level::Wire };
+        let next = Committed { directory: &directory, schemas: &schemas, level: Level::Wire };
         assert_eq!(next.run(Mode::Check), Ok(()));
         assert_eq!(next.run(Mode::Add), Ok(()));
         let saved = fs::read_to_string(directory.join("Grant.json")).ok();
         assert_eq!(saved, Some(schema_json(grant("0", "Holds a secret."))));
-        fs::remove_dir_all(directory).expect("the folder is there");
+        fs::remove_dir_all(directory).expect("the directory is there");
     }
 
     #[test]
     fn check_fails_if_two_schemas_have_the_same_name() {
         let schemas = [released::Point::SCHEMA, next::Point::SCHEMA];
-        let both = Committed { folder: Path::new("none"), schemas: &schemas, level: Level::Wire };
+        let both =
+            Committed { directory: Path::new("none"), schemas: &schemas, level: Level::Wire };
         let text = String::from("two schemas are called Point; put them in separate directories");
         assert_eq!(both.run(Mode::Check), Err(text));
     }

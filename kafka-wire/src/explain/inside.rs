@@ -92,7 +92,7 @@ impl Context {
         self
     }
 
-    /// Sets the limits on decompressed data. They default to those of [`RecordsOptions`]. If the
+    /// Sets the limits on decompressed data. The default is [`RecordsOptions::default`]. If the
     /// total limit is `usize::MAX`, its default, the batch limit also applies to all batches together.
     #[must_use]
     pub fn with_records_options(mut self, records: RecordsOptions) -> Self {

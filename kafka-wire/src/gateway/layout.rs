@@ -1,4 +1,4 @@
-//! Compares the wire layout of a custom struct with that of a built-in one, whatever their names.
+//! Compares the wire layouts of a custom struct and a built-in struct, whatever their names.
 
 use alloc::vec::Vec;
 

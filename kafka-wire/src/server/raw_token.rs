@@ -1,5 +1,5 @@
 //! Shows a raw SASL token to the hooks as a SaslAuthenticate request. Otherwise, a client could
-//! bypass a hook that rejects logins, by using SaslHandshake version 0.
+//! bypass a hook that rejects authentication, by using SaslHandshake version 0.
 
 use std::any::Any;
 use std::io;

@@ -27,7 +27,7 @@ pub(super) struct RevocationWatch {
 }
 
 impl Revocations {
-    /// Closes each open connection that has authenticated, or goes on to authenticate, as one of
+    /// Closes each open connection that has authenticated, or authenticates later, as one of
     /// `principals`. Requests in flight still get their responses.
     pub fn revoke(&self, principals: BTreeSet<KafkaString>) {
         let principals = Arc::new(principals);

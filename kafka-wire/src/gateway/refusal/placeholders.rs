@@ -1,7 +1,7 @@
 //! Makes an error response decodable by a client that has the same struct.
 //!
 //! An error response fills most fields with their defaults. If a field's adapter rejects its
-//! default, as that of an IP address rejects the empty string, the placeholder is sent instead.
+//! default, the placeholder is sent instead. For example, an IP address cannot be an empty string.
 
 use alloc::vec::Vec;
 use core::ops::Range;

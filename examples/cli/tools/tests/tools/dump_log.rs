@@ -302,7 +302,7 @@ fn usage_errors_exit_with_2() {
 #[test]
 fn verify_accepts_negative_timestamps() {
     let mut bytes = batch(0, &[b"value".to_vec()]);
-    // The builder refuses such a time, so this overwrites the first and the maximum timestamp.
+    // The builder rejects such a time, so this overwrites the first and the maximum timestamp.
     bytes.splice(27..43, (-5000_i64).to_be_bytes().repeat(2));
     let crc = crc32c::crc32c(bytes.get(21..).expect("a batch"));
     bytes.splice(17..21, crc.to_be_bytes());
