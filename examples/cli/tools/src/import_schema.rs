@@ -22,6 +22,7 @@ mod group;
 mod index;
 pub(crate) mod logs;
 mod names;
+mod narrow;
 pub mod output;
 mod owner;
 mod tables;
@@ -141,10 +142,14 @@ impl Schemas {
     }
 
     /// Returns notes about schema content that was ignored, or that was missing and got a default.
-    /// None of that content affects the wire format.
     #[must_use]
-    pub(crate) fn notes(&self) -> &[Error] {
-        self.own.notes()
+    pub(crate) fn notes(&self) -> Vec<Error> {
+        let mut notes = self.own.notes().to_vec();
+        for group in group::all(self.active()) {
+            let narrowed = group.messages.iter().filter_map(|it| narrow::narrowed(it, &group));
+            notes.extend(narrowed.map(|narrowed| narrowed.note));
+        }
+        notes
     }
 
     /// Whether there are no schemas.

@@ -9,6 +9,7 @@ use kafka_wire::{MessageKind, VersionRange};
 use crate::import_schema::docs::{self, Docs};
 use crate::import_schema::group::Group;
 use crate::import_schema::names;
+use crate::import_schema::narrow::narrowed;
 use crate::import_schema::schema::{Field, Message, Range};
 use structs::{Item, Structs};
 use types::Types;
@@ -38,6 +39,12 @@ pub(crate) struct Style {
 
 /// Generates the Rust source for one message file, keeping the existing file's doc comments.
 pub(crate) fn file(group: &Group<'_>, style: &Style, docs: &Docs) -> String {
+    let as_generated = |message: &&Message| {
+        narrowed(message, group).map_or_else(|| (*message).clone(), |narrowed| narrowed.request)
+    };
+    let messages: Vec<Message> = group.messages.iter().map(as_generated).collect();
+    let group = &Group { module: group.module.clone(), messages: messages.iter().collect() };
+
     let structs = Structs::of(&group.messages);
     let mut types = Types::new(style, &structs);
     let mut body = String::new();
@@ -101,16 +108,10 @@ fn write_struct(
     if let Some(path) = types.path_attribute() {
         out.push_str(&format!("#[kafka(crate = {path})]\n"));
     }
-    let mut newest = None;
     match item.message {
         Some(message) => {
-            let response = group.response_to(message);
-            let valid = attribute::valid_versions(message, response);
-            newest = valid.and_then(|valid| valid.value).map(|valid| valid.max());
-            let name = response.map(|response| types.response(response));
-            for keys in
-                attribute::of_message(message, &item.rust_name, response.zip(name.as_deref()))
-            {
+            let response = group.response_to(message).map(|response| types.response(response));
+            for keys in attribute::of_message(message, &item.rust_name, response.as_deref()) {
                 attribute::lines(out, "", &keys);
             }
         }
@@ -131,7 +132,7 @@ fn write_struct(
     out.push_str(" {\n");
     let names = names::of_fields(item.fields);
     for (field, name) in item.fields.iter().zip(&names) {
-        write_field(out, field, name, item, newest, types, docs);
+        write_field(out, field, name, item, types, docs);
     }
     if item.flexible {
         let name = names::of_unknown_tagged_fields(&names);
@@ -149,7 +150,6 @@ fn write_field(
     field: &Field,
     name: &str,
     item: &Item<'_>,
-    newest: Option<i16>,
     types: &mut Types<'_>,
     docs: &Docs,
 ) {
@@ -168,6 +168,7 @@ fn write_field(
     }
 
     let versions = item.versions.versions();
+    let newest = item.message.and_then(Message::valid).map(|valid| valid.max());
     let keys = attribute::of_field(field, name, versions, newest);
     attribute::lines(out, "    ", &keys);
     let name = names::ident(name);

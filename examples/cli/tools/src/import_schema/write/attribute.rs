@@ -39,13 +39,12 @@ pub(super) fn lines(out: &mut String, indent: &str, keys: &[String]) {
 pub(super) fn of_message(
     message: &Message,
     rust_name: &str,
-    response: Option<(&Message, &str)>,
+    response: Option<&str>,
 ) -> [Vec<String>; 2] {
     let mut first = vec![message.kind.text.replace('-', "_")];
     first.extend(message.api_key.map(|key| format!("api_key = {key}")));
     first.retain(|kind| !kind.is_empty());
-    let versions = valid_versions(message, response.map(|(response, _)| response));
-    first.extend(versions.map(|versions| range("versions", &versions)));
+    first.extend(message.versions.as_ref().map(|versions| range("versions", versions)));
     first.extend(message.flexible.as_ref().map(|versions| range("flexible", versions)));
     first.extend(logs::of(message).map(|topic| format!("log = {topic:?}")));
     if rust_name != message.name {
@@ -59,19 +58,9 @@ pub(super) fn of_message(
         second.push(String::from("latest_version_unstable"));
     }
     second.extend(message.header_versions.as_ref().map(header_versions));
-    second.extend(response.map(|(_, response)| format!("response = {response}")));
+    second.extend(response.map(|response| format!("response = {response}")));
     second.extend(message.place.unknown.iter().cloned());
     [first, second]
-}
-
-/// The message's versions. The derive rejects a request version that the `response` lacks, and no
-/// peer can use one.
-pub(super) fn valid_versions(message: &Message, response: Option<&Message>) -> Option<Range> {
-    let shared = message.valid().zip(response.and_then(Message::valid));
-    match shared.map(|(own, response)| own.intersect(response)) {
-        Some(shared) if !shared.is_empty() => Some(Range::of(shared)),
-        _ => message.versions.clone(),
-    }
 }
 
 pub(super) fn of_struct(item: &Item<'_>) -> Vec<String> {

@@ -36,6 +36,42 @@ fn imports_a_request_with_a_version_and_an_ignorable_field_that_no_peer_can_use(
 }
 
 #[test]
+fn narrowed_request_compiles_and_keeps_its_stable_version_stable() {
+    let (dir, project) = (TestDir::new("narrowed_request"), Project::new("narrowed_request"));
+    let id = json!({"name": "Id", "type": "int8", "versions": "0+"});
+    let late = |name: &str| json!({"name": name, "type": name, "versions": "1+", "fields": [id]});
+    let request = json!({
+        "apiKey": 900, "type": "request", "name": "PingRequest", "validVersions": "0-1",
+        "flexibleVersions": "1+", "latestVersionUnstable": true,
+        "headerVersions": {"0": "1", "1+": "2"},
+        "fields": [
+            late("Top"),
+            {"name": "Rows", "type": "[]Row", "versions": "0+", "fields": [id, late("Inner")]},
+            {"name": "Shared", "type": "Shared", "versions": "0+"},
+        ],
+        "commonStructs": [
+            {"name": "Shared", "versions": "0+", "fields": [id, {"name": "Leaf", "type": "Leaf", "versions": "1+"}]},
+            {"name": "Leaf", "versions": "1+", "fields": [id]},
+        ],
+    });
+    let response = json!({
+        "apiKey": 900, "type": "response", "name": "PingResponse", "validVersions": "0",
+        "flexibleVersions": "1+", "fields": [id],
+    });
+    dir.write("schemas/PingRequest.json", &request.to_string());
+    dir.write("schemas/PingResponse.json", &response.to_string());
+
+    let output = run(&[&dir.path.join("schemas"), "--out".as_ref(), &project.src.join("ping")]);
+    assert!(output.status.success(), "{output:?}");
+    for text in ["generating only 0,", "without PingRequest.Top", "PingRequest.Rows.Inner"] {
+        assert!(stderr(&output).contains(text), "{output:?}");
+    }
+    let rust = std::fs::read_to_string(project.src.join("ping/ping.rs")).expect("the file");
+    assert!(rust.contains("pub rows:") && !rust.contains("latest_version_unstable"), "{rust}");
+    project.compiles("pub mod ping;");
+}
+
+#[test]
 fn unknown_listener_or_entity_type_only_warns_unless_strict() {
     let dir = TestDir::new("old");
     dir.write("schemas/OldRequest.json", REQUEST);
