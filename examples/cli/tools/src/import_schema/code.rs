@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use kafka_wire::VersionRange;
+
 use crate::import_schema::docs::{after, is_codegen_attribute, statements};
 use crate::import_schema::write::DERIVES;
 
@@ -35,6 +37,13 @@ struct Declaration {
     ty: String,
     /// The contents of its `#[kafka(…)]` attributes, such as `versions="1+"`.
     attributes: Vec<String>,
+}
+
+impl Declaration {
+    fn versions(&self) -> Option<VersionRange> {
+        let text = self.attributes.iter().find_map(|it| it.strip_prefix("versions="))?;
+        text.trim_matches('"').parse().ok()
+    }
 }
 
 impl Code {
@@ -83,12 +92,22 @@ impl Code {
     }
 
     /// Returns something that the message file `next` removes or changes, other than what a new
-    /// schema version changes: version ranges and nullability.
+    /// schema version changes: version ranges, nullability, and the `ignorable` of a field that is
+    /// newer than its message.
     pub(crate) fn lost_in(&self, next: &Self) -> Option<String> {
         let new = next.declarations();
+        let is_never_sent = |name: &str| {
+            let versions = |name: &str| new.get(name)?.versions();
+            let within = name.split_once('.').and_then(|(within, _)| versions(within));
+            versions(name).zip(within).is_some_and(|(field, within)| field.min() > within.max())
+        };
         let is_kept = |name: &String, old: &Declaration| {
             new.get(name).is_some_and(|new| {
-                let has = |it: &String| new.attributes.contains(it) || VERSIONED.contains(&key(it));
+                let has = |it: &String| {
+                    new.attributes.contains(it)
+                        || VERSIONED.contains(&key(it))
+                        || it == "ignorable" && is_never_sent(name)
+                };
                 (new.ty == old.ty || new.ty == format!("Option<{}>", old.ty))
                     && old.attributes.iter().all(has)
             })

@@ -87,6 +87,20 @@ fn a_file_without_a_checksum_gains_versions_and_fields() {
 }
 
 #[test]
+fn a_file_without_a_checksum_loses_an_ignorable_that_does_not_compile() {
+    let dir = imported("ignorable", false);
+    let field = r#"{ "name": "Id", "type": "int8", "versions": "3+", "ignorable": true },"#;
+    let rack = r#"{ "name": "Rack""#;
+    dir.write("schemas/DiskReport.json", &DISK.replace(rack, &format!("{field} {rack}")));
+    let with_field = |keys: &str| {
+        DISK_IN_RUST.replace(FIELD, &format!("{FIELD}    #[kafka({keys})]\n    pub id: i8,\n"))
+    };
+    dir.write(FILE, &with_field(r#"versions = "3+", ignorable"#));
+    assert!(dir.import(&[]).status.success());
+    assert_eq!(dir.read(FILE), with_field(r#"versions = "3+""#));
+}
+
+#[test]
 fn prune_keeps_an_edited_file() {
     for has_checksums in [true, false] {
         let dir = imported("pruned", has_checksums);
