@@ -196,7 +196,8 @@ fn unsaved(
     };
     let mut completed = old.clone();
     let mut added = Added::default();
-    complete(&mut completed.root, &new.root, old.versions.intersect(new.versions), &mut added);
+    let versions = old.versions.intersect(new.versions);
+    complete(&mut completed.root, &new.root, versions, versions, &mut added);
     // A missing secret marker hides no incompatibility, so it does not fail the check.
     let has_added = added.variants || added.secrets && mode == Mode::Add;
     let problem = "does not list the numbers of its enums, so they are unchecked; if they are still the released numbers";
@@ -373,6 +374,29 @@ mod tests {
         let swapped = point("0", "Enum values: Delete = 0, Keep = 1.");
         assert!(run(&directory, swapped, false).is_err_and(|text| text.contains("[enum-number]")));
         fs::remove_dir_all(directory).expect("the directory is there");
+    }
+
+    #[test]
+    fn add_keeps_a_struct_shared_by_fields_with_different_versions() {
+        let table = |about: &str| {
+            let json = format!(
+                r#"{{"type": "data", "name": "Table", "validVersions": "0-1", "flexibleVersions": "none",
+                "fields": [{{"name": "A", "type": "[]Row", "versions": "0"}}, {{"name": "B", "type": "[]Row", "versions": "1+"}}],
+                "commonStructs": [{{"name": "Row", "versions": "0+", "fields": [
+                    {{"name": "Id", "type": "int8", "versions": "0+", "about": "As in C:\\\\users."}},
+                    {{"name": "Kind", "type": "int8", "versions": "1+", "about": "{about}"}}]}}]}}"#
+            );
+            OwnedMessage::parse(&json).expect("a schema").leak()
+        };
+        let directory = temp_directory("shared");
+        assert_eq!(run(&directory, table(""), true), Ok(()));
+
+        let new = table("Enum values: Keep = 0.");
+        let next = Committed { folder: &directory, schemas: &[new], level: Level::Source };
+        assert_eq!(next.run(Mode::Add), Ok(()));
+        assert_eq!(next.run(Mode::Check), Ok(()));
+        assert_eq!(fs::read_to_string(directory.join("Table.json")).ok(), Some(schema_json(new)));
+        fs::remove_dir_all(directory).expect("the folder is there");
     }
 
     #[test]

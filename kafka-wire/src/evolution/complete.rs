@@ -1,5 +1,6 @@
 //! Adds the enum numbers and secret markers that a saved schema lacks.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::pairs::pairs;
@@ -14,24 +15,33 @@ pub(super) struct Added {
     pub(super) secrets: bool,
 }
 
-/// Completes each field of `old` that shares one of `versions` with a field of `new`.
+/// Completes each field of `old` that has a counterpart in `new`. `message` is the versions that both
+/// messages have, and `here` is those in which the struct occurs at this place.
 pub(super) fn complete(
     old: &mut Arc<OwnedStruct>,
     new: &OwnedStruct,
-    versions: VersionRange,
+    message: VersionRange,
+    here: VersionRange,
     added: &mut Added,
 ) {
-    let paired: Vec<_> = pairs(old, new, versions).iter().map(|pair| pair.numbers).collect();
+    // The copies of a shared struct must stay equal, so fields that are absent here are completed
+    // too. Pairing within `here` comes last and wins, because it finds more renamed fields.
+    let mut paired = BTreeMap::new();
+    for versions in [message, here] {
+        for pair in pairs(old, new, versions) {
+            if !versions.intersect(pair.old.versions).intersect(pair.new.versions).is_empty() {
+                paired.insert(pair.numbers.0, pair.numbers.1);
+            }
+        }
+    }
+
     for (in_old, in_new) in paired {
         let Some((old, new)) =
             Arc::make_mut(old).fields.get_mut(in_old).zip(new.fields.get(in_new))
         else {
             continue;
         };
-        let both = versions.intersect(old.versions).intersect(new.versions);
-        if both.is_empty() {
-            continue;
-        }
+        let both = here.intersect(old.versions).intersect(new.versions);
         let listed = variants(&new.docs);
         if !listed.is_empty() && variants(&old.docs).is_empty() {
             old.docs = with_variants(&old.docs, &listed);
@@ -42,7 +52,7 @@ pub(super) fn complete(
             added.secrets = true;
         }
         if let Some((old, new)) = nested_mut(&mut old.ty).zip(new.ty.nested()) {
-            complete(old, new, both, added);
+            complete(old, new, message, both, added);
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Converts a file's schema into an [`OwnedMessage`].
 
 use alloc::boxed::Box;
-use alloc::string::{String, ToString};
+use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use std::collections::HashMap;
@@ -63,7 +63,8 @@ impl<'m> Structs<'m> {
             ignorable: field.ignorable,
             map_key: field.map_key,
             entity_type: field.entity_type.as_deref().and_then(EntityType::named),
-            docs: field.about.as_deref().unwrap_or_default().trim().to_string(),
+            // Kafka's generator pastes the text into a Java string, so backslashes are doubled.
+            docs: field.about.as_deref().unwrap_or_default().trim().replace(r"\\", r"\"),
         })
     }
 
