@@ -26,8 +26,8 @@ const ACCEPTED: &str = "accepted.txt";
 /// The schema files are rewritten only if every breaking change has been accepted.
 ///
 /// Between releases, `KAFKA_SCHEMAS=add cargo test` saves only what the directory lacks: new
-/// messages, the numbers of enums, and the markers of `SecretBytes` fields. Unreleased versions of
-/// the other messages can then still change.
+/// messages, the numbers of enums, and the markers of `SecretBytes` and tagged `optional` fields.
+/// Unreleased versions of the other messages can then still change.
 ///
 /// # Panics
 /// If a change breaks wire compatibility, or if a schema or an enum's numbers are not committed.
@@ -198,8 +198,8 @@ fn unsaved(
     let mut added = Added::default();
     let versions = old.versions.intersect(new.versions);
     complete(&mut completed.root, &new.root, versions, versions, &mut added);
-    // A missing secret marker hides no incompatibility, so it does not fail the check.
-    let has_added = added.variants || added.secrets && mode == Mode::Add;
+    // A missing marker hides no incompatibility, so it does not fail the check.
+    let has_added = added.variants || added.markers && mode == Mode::Add;
     let problem = "does not list the numbers of its enums, so they are unchecked; if they are still the released numbers";
     has_added.then(|| (problem, schema_json(completed.leak())))
 }
@@ -418,6 +418,31 @@ mod tests {
         let saved = fs::read_to_string(directory.join("Grant.json")).ok();
         assert_eq!(saved, Some(schema_json(grant("0", "Holds a secret."))));
         fs::remove_dir_all(directory).expect("the directory is there");
+    }
+
+    #[test]
+    fn add_marks_the_optional_fields_of_a_saved_schema() {
+        #[derive(KafkaMessage)]
+        #[kafka(data, versions = "0", flexible = "0+")]
+        struct Grant {
+            /// The token.
+            #[kafka(optional, tagged = 0)]
+            token: Option<crate::SecretBytes>,
+        }
+
+        let directory = temp_directory("optional");
+        assert_eq!(run(&directory, Grant::SCHEMA, true), Ok(()));
+        let (path, marked) = (directory.join("Grant.json"), schema_json(Grant::SCHEMA));
+        let unmarked = marked.replace("An absent tag differs from the default. ", "");
+        assert!(unmarked.contains(r#""The token. Holds a secret.""#), "{marked}");
+        fs::write(&path, unmarked).expect("the folder is there");
+
+        let same =
+            Committed { folder: &directory, schemas: &[Grant::SCHEMA], level: Level::Source };
+        assert_eq!(same.run(Mode::Check), Ok(()));
+        assert_eq!(same.run(Mode::Add), Ok(()));
+        assert_eq!(fs::read_to_string(path).ok(), Some(marked));
+        fs::remove_dir_all(directory).expect("the folder is there");
     }
 
     #[test]

@@ -1,10 +1,12 @@
-//! Adds the enum numbers and secret markers that a saved schema lacks.
+//! Adds the enum numbers and markers that a saved schema lacks.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::pairs::pairs;
-use crate::schema::about::{marks_secret, variants, with_secret_marker, with_variants};
+use crate::schema::about::{
+    marks_optional, marks_secret, variants, with_optional_marker, with_secret_marker, with_variants,
+};
 use crate::schemas::{OwnedStruct, OwnedType};
 use crate::version::VersionRange;
 
@@ -12,7 +14,7 @@ use crate::version::VersionRange;
 #[derive(Default)]
 pub(super) struct Added {
     pub(super) variants: bool,
-    pub(super) secrets: bool,
+    pub(super) markers: bool,
 }
 
 /// Completes each field of `old` that has a counterpart in `new`. `message` is the versions that both
@@ -49,7 +51,11 @@ pub(super) fn complete(
         }
         if marks_secret(&new.docs) && !marks_secret(&old.docs) {
             old.docs = with_secret_marker(&old.docs);
-            added.secrets = true;
+            added.markers = true;
+        }
+        if marks_optional(&new.docs) && !marks_optional(&old.docs) {
+            old.docs = with_optional_marker(&old.docs);
+            added.markers = true;
         }
         if let Some((old, new)) = nested_mut(&mut old.ty).zip(new.ty.nested()) {
             complete(old, new, message, both, added);

@@ -20,7 +20,8 @@ const COLUMNS: usize = 100;
 /// versions outside its parent's range. A struct that several fields share goes in `commonStructs`.
 /// If different structs have the same name, for example in different modules or with different type
 /// parameters, the later ones are numbered: `Row`, `Row2`. Field docs become `about`, which also
-/// lists the variants of an integer enum, and ends with "Holds a secret." for `SecretBytes`.
+/// lists the variants of an integer enum, ends with "Holds a secret." for `SecretBytes`, and says
+/// "An absent tag differs from the default." for a tagged `optional` field.
 ///
 /// Importing the exported schema produces the same Rust code as importing the original schema. The
 /// export loses three details that Kafka's files can express:

@@ -1,5 +1,6 @@
-//! The `about` text of a field in Kafka's JSON. It ends with the numbers of an enum, or with the
-//! marker of a secret, because Kafka's generator rejects unknown keys.
+//! The `about` text of a field in Kafka's JSON. Kafka's generator rejects unknown keys, so the text
+//! ends with the marker of a tagged `optional` field, and then the numbers of an enum or the marker
+//! of a secret.
 
 use alloc::format;
 use alloc::string::String;
@@ -11,22 +12,43 @@ use super::{FieldSchema, Marks};
 /// The last sentence of a `SecretBytes` field.
 const SECRET: &str = "Holds a secret.";
 
+/// The sentence that marks a tagged `optional` field.
+const OPTIONAL: &str = "An absent tag differs from the default.";
+
 /// The words before the list of variants, as in `Enum values: Keep = 1, Delete = 2.`
-#[cfg(feature = "inspect")]
 const ENUM_VALUES: &str = "Enum values: ";
 
 impl FieldSchema {
-    /// The field's docs, followed by its enum's variants or the marker of a secret.
+    /// The field's docs, followed by its markers and its enum's variants.
     pub(crate) fn about(&self) -> String {
+        let docs = match self.optional && self.tag.is_some() {
+            true => with_optional_marker(self.docs),
+            false => self.docs.into(),
+        };
         #[cfg(feature = "inspect")]
         if !self.rust.variants.is_empty() {
-            return with_variants(self.docs, self.rust.variants);
+            return with_variants(&docs, self.rust.variants);
         }
         match self.marks.has(Marks::SECRET) {
-            true => with_secret_marker(self.docs),
-            false => self.docs.into(),
+            true => with_secret_marker(&docs),
+            false => docs,
         }
     }
+}
+
+/// Whether a field's `about` text marks it as `optional`.
+pub(crate) fn marks_optional(about: &str) -> bool {
+    about.contains(OPTIONAL)
+}
+
+/// Inserts the marker before the variants or the marker of a secret, which must stay last.
+pub(crate) fn with_optional_marker(docs: &str) -> String {
+    if marks_optional(docs) {
+        return docs.into();
+    }
+    let secret = || docs.trim_end().strip_suffix(SECRET).map(str::len);
+    let (text, last) = docs.split_at(docs.rfind(ENUM_VALUES).or_else(secret).unwrap_or(docs.len()));
+    format!("{} {OPTIONAL} {last}", text.trim_end()).trim().into()
 }
 
 /// Whether a field's `about` text marks it as a secret.

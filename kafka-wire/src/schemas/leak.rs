@@ -7,7 +7,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::owned::{OwnedDefault, OwnedField, OwnedMessage, OwnedStruct};
-use crate::schema::about::marks_secret;
+use crate::schema::about::{marks_optional, marks_secret};
 use crate::schema::{DefaultValue, FieldSchema, Marks, MessageSchema, StructSchema};
 
 impl OwnedMessage {
@@ -71,6 +71,7 @@ impl Structs {
                 OwnedDefault::Empty => DefaultValue::Empty,
             },
             marks: if marks_secret(&field.docs) { Marks::SECRET } else { Marks::NONE },
+            optional: field.tag.is_some() && marks_optional(&field.docs),
             ignorable: field.ignorable,
             map_key: field.map_key,
             entity_type: field.entity_type,

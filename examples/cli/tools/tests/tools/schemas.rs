@@ -184,6 +184,44 @@ fn private_records_are_decoded_in_any_topic_and_other_data_stays_raw() {
     assert!(dump_log(&[&flag, "--topic", "__cluster_metadata"], &[&file]).1.contains(shelf_line));
 }
 
+/// The markers in `about` are a stored format.
+#[test]
+fn convert_keeps_a_tagged_optional_field_that_holds_its_default() {
+    #[derive(KafkaMessage)]
+    #[repr(i8)]
+    enum Tier {
+        Hot = 0,
+        #[kafka(fallback)]
+        Other(i8),
+    }
+
+    #[derive(KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "0+")]
+    struct Quota {
+        #[kafka(optional, tagged = 0)]
+        limit: Option<i32>,
+        /// Where.
+        #[kafka(optional, tagged = 1)]
+        tier: Option<Tier>,
+    }
+
+    let about = r#""Where. An absent tag differs from the default. Enum values: Hot = 0.""#;
+    assert!(schema_json(Quota::SCHEMA).contains(about));
+    let flag = export("optional", &[Quota::SCHEMA]);
+    for (quota, json) in [
+        (Quota { limit: Some(0), tier: Some(Tier::Hot) }, json!({"limit": 0, "tier": 0})),
+        (Quota { limit: None, tier: None }, json!({})),
+    ] {
+        let bytes = json!(hex(&quota.to_bytes(0).unwrap()));
+        for (key, value) in [("hex", &bytes), ("json", &json)] {
+            let line = json!({"message": "Quota", "version": 0, key: value});
+            let output = convert::run(&[&flag], line.to_string());
+            let line: Value = serde_json::from_slice(&output.stdout).unwrap();
+            assert_eq!((&line["hex"], &line["json"]), (&bytes, &json));
+        }
+    }
+}
+
 #[test]
 fn a_replacement_with_other_field_names_reveals_no_secret() {
     let flag = export("replaced", &[LoginRequest::SCHEMA, SettingRecord::SCHEMA]);
