@@ -17,7 +17,7 @@ use crate::hints;
 use crate::keys::{Key, Place};
 use crate::model::{self, Absence, Assertion, DefaultLiteral, FieldDefault, Versions};
 use crate::parse::{Attrs, Entry, Field, Item};
-use crate::types::{Kind, classify};
+use crate::types::{Kind, classify, mentions};
 
 /// Validates a field and returns its model, or `None` on error. `name` is the field's schema name,
 /// or `None` if the name is invalid.
@@ -55,7 +55,9 @@ pub(super) fn check(
     // An invalid type hides whether `optional` is right at all.
     if has_layers && attrs.is_well_formed {
         errors.if_none(|errors| {
-            check_optional(attrs, &facts, parent, errors);
+            if !has_no_common_default(item, &inner, &facts) {
+                check_optional(attrs, &facts, parent, errors);
+            }
             check_ignorable(attrs, &facts, parent, errors);
         })?;
     }
@@ -185,6 +187,12 @@ fn check_optional(
                 "add `default = <value>` with the value to send, which decodes as `Some`",
             ));
     }
+}
+
+/// Whether a type argument decides the kind of the wire type, so that no `default` fits every use.
+fn has_no_common_default(item: &Item<'_>, inner: &Type, facts: &facts::Field<'_>) -> bool {
+    let params: Vec<_> = item.syntax.generics.type_params().map(|it| it.ident.clone()).collect();
+    !facts.is_nullable && facts.ty.outer().is_none() && mentions(inner, &params)
 }
 
 /// Rejects an `ignorable` field that is newer than its message, because it would always be dropped.

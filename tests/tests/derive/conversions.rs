@@ -70,6 +70,27 @@ fn json_round_trip_keeps_a_tagged_some_equal_to_the_default() {
 }
 
 #[test]
+fn an_optional_type_parameter_needs_no_default() {
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    struct Since1<T> {
+        #[kafka(versions = "1+", optional)]
+        value: Option<T>,
+    }
+
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    #[kafka(data, versions = "0-1", flexible = "none")]
+    struct Both {
+        number: Since1<i8>,
+        text: Since1<String>,
+    }
+
+    assert_eq!(Both::from_slice(b"", 0).unwrap(), Both::default());
+    assert_eq!(Both::default().to_bytes(1).unwrap(), &b"\0\0\0"[..]);
+    let both = Both::from_slice(b"\x07\0\x01a", 1).unwrap();
+    assert_eq!((both.number.value, both.text.value), (Some(7), Some("a".to_owned())));
+}
+
+#[test]
 fn encoding_omits_a_tagged_struct_whose_field_is_some_of_its_default() {
     #[derive(KafkaMessage)]
     #[kafka(std_traits, inline)]
