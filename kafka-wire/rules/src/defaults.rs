@@ -190,7 +190,7 @@ pub const fn example(ty: Primitive, syntax: Syntax) -> &'static str {
         (Bool, Syntax::Json) => "\"true\" or \"false\"",
         (Float64, Syntax::Attribute) => "`default = <number>` with the schema's default",
         (Float64, Syntax::Json) => "a number, \"NaN\" or \"Infinity\"",
-        (Uuid, _) => "16 bytes in Kafka's base64, or remove `default` for zeros",
+        (Uuid, _) => "16 bytes in Kafka's base64, or \"AAAAAAAAAAAAAAAAAAAAAA\" for zeros",
         (String, Syntax::Attribute) => "`default = <text>` with the schema's default in quotes",
         (String, Syntax::Json) => "text",
         (Bytes | Records | Array | Struct, Syntax::Attribute) => {

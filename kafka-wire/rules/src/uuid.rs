@@ -24,9 +24,9 @@ pub(crate) const fn misspelled(text: &str, syntax: Syntax) -> Option<Text> {
             syntax,
         )
     } else {
-        let text =
-            Text::new("a UUID is 16 bytes in URL-safe base64").fix("write its 22 characters");
-        text.or("remove ").removed(syntax, Key::Default).push(" for zeros")
+        Text::new("a UUID is 16 bytes in URL-safe base64")
+            .fix("write its 22 characters")
+            .or("write \"AAAAAAAAAAAAAAAAAAAAAA\" for zeros")
     })
 }
 
