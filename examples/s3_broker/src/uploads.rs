@@ -13,17 +13,27 @@ use tokio::time::Instant;
 /// The size of SlateDB's largest table upload, which is one part of a multipart upload.
 pub const PART_BYTES: usize = 10 << 20;
 
+/// The number of moderately fast uploads after which a higher limit is tried.
+const PROBE_INTERVAL: usize = 8;
+
 #[derive(Debug)]
 pub struct Uploads {
     request_timeout: Duration,
     permits: Semaphore,
     /// The number of permits, including those in use. At least 1.
     limit: AtomicUsize,
+    /// Counts the moderately fast uploads.
+    moderate: AtomicUsize,
 }
 
 impl Uploads {
     pub fn new(request_timeout: Duration) -> Self {
-        Self { request_timeout, permits: Semaphore::new(1), limit: AtomicUsize::new(1) }
+        Self {
+            request_timeout,
+            permits: Semaphore::new(1),
+            limit: AtomicUsize::new(1),
+            moderate: AtomicUsize::new(0),
+        }
     }
 
     /// Waits for a permit, and then runs `upload`, whose timeout must start when it is first polled.
@@ -37,16 +47,29 @@ impl Uploads {
         let result = upload.await;
         let used = began.elapsed().div_duration_f64(self.request_timeout);
 
-        // If every upload raises the limit, it doubles, and so does the time of an upload. A limit
-        // that has not been reached is untested, so it does not grow.
-        let is_fast = used < 0.25 * bytes as f64 / PART_BYTES as f64;
-        if is_fast && result.is_ok() && self.permits.available_permits() == 0 {
+        // A limit that has not been reached is untested, so it does not grow.
+        let is_reached = self.permits.available_permits() == 0;
+        if result.is_ok()
+            && is_reached
+            && self.should_raise(used * PART_BYTES as f64 / bytes as f64)
+        {
             self.limit.fetch_add(1, SeqCst);
             self.permits.add_permits(1);
         } else if used > 0.5 && self.lower_limit() {
             permit.forget();
         }
         result
+    }
+
+    /// `used` is the share of the timeout that a whole part takes.
+    fn should_raise(&self, used: f64) -> bool {
+        // If every upload raises the limit, it doubles, and so does the time of an upload.
+        if used < 0.25 {
+            return true;
+        }
+        // Either the link or each connection is slow, and only another upload tells which. On a
+        // slow link it at most doubles the time, so it finishes, and lowers the limit again.
+        used < 0.45 && (self.moderate.fetch_add(1, SeqCst) + 1).is_multiple_of(PROBE_INTERVAL)
     }
 
     #[allow(deprecated, reason = "`try_update` needs Rust 1.95")]

@@ -53,7 +53,7 @@ async fn upload(parts: usize, put: impl AsyncFn() -> Result<(), ()>) -> (usize, 
 
 #[tokio::test(start_paused = true)]
 async fn no_part_times_out_on_a_slow_link() {
-    for (mbit, timeout) in [(8.0, 30), (16.0, 30), (40.0, 5), (80.0, 5), (400.0, 5)] {
+    for (mbit, timeout) in [(8.0, 30), (16.0, 30), (40.0, 5), (60.0, 5), (80.0, 5), (400.0, 5)] {
         let link = Link::new(mbit, timeout);
         let uploads = Uploads::new(link.timeout);
         assert_eq!(upload(32, async || link.put().await).await.0, 32, "{mbit} Mbit/s");
@@ -73,4 +73,22 @@ async fn limit_rises_on_a_fast_link_and_falls_when_the_link_slows_down() {
     let slow = Link::new(80.0, 5);
     upload(64, async || limited(&slow).await).await;
     assert_eq!(upload(40, async || limited(&slow).await).await.0, 0);
+}
+
+#[tokio::test(start_paused = true)]
+async fn limit_rises_on_a_fast_link_with_slow_connections() {
+    for connection_mbit in [40.0, 64.0] {
+        let link = Link { connection_mbit, ..Link::new(25_000.0, 5) };
+        let uploads = Uploads::new(link.timeout);
+        let limited = async || uploads.run(PART_BYTES, link.put()).await;
+
+        // After 72 parts, the eight parts of a table are uploaded at once.
+        upload(72, limited).await;
+        let table = upload(8, async || link.put().await).await;
+        assert_eq!(upload(8, limited).await, table, "{connection_mbit} Mbit/s");
+
+        upload(1024, limited).await;
+        let unlimited = upload(64, async || link.put().await).await;
+        assert_eq!(upload(64, limited).await, unlimited, "{connection_mbit} Mbit/s");
+    }
 }
