@@ -7,6 +7,7 @@ use std::collections::HashMap;
 use std::time::Duration;
 
 use bytes::Bytes;
+use slatedb::VersionedManifest;
 use slatedb::compactor::{Compaction, CompactionSpec, CompactionStatus, SourceId};
 use tokio::time::Instant;
 
@@ -30,6 +31,8 @@ pub struct Failures {
 struct Failure {
     /// The oldest input of the merge. Only newer inputs may be merged during the backoff.
     oldest: SourceId,
+    /// The tables of `oldest`. A successful merge replaces them, but reuses a sorted run's id.
+    tables: Vec<SourceId>,
     at: Instant,
     backoff: Duration,
 }
@@ -45,7 +48,7 @@ impl Failures {
     }
 
     /// Records which of the `active` jobs have failed, and returns whether any has.
-    pub fn detect(&mut self, active: &[&Compaction]) -> bool {
+    pub fn detect(&mut self, active: &[&Compaction], manifest: &VersionedManifest) -> bool {
         self.queued_at
             .retain(|segment, _| active.iter().any(|job| job.spec().segment() == segment));
 
@@ -54,16 +57,18 @@ impl Failures {
             // The job may have been left by a previous compactor.
             let queued_at = self.queued_at.entry(job.spec().segment().clone());
             if queued_at.or_insert_with(Instant::now).elapsed() >= CLAIM_TIMEOUT {
-                self.record(job.spec());
+                self.record(job.spec(), manifest);
                 has_failed = true;
             }
         }
         has_failed
     }
 
-    /// Forgets the failures whose oldest input no longer `exists` in its segment.
-    pub fn retain(&mut self, exists: impl Fn(&[u8], &SourceId) -> bool) {
-        self.latest.retain(|segment, failure| exists(segment, &failure.oldest));
+    /// Forgets the failures whose oldest input has been merged or dropped.
+    pub fn forget_resolved(&mut self, manifest: &VersionedManifest) {
+        self.latest.retain(|segment, failure| {
+            tables(manifest, segment, failure.oldest).is_some_and(|tables| tables == failure.tables)
+        });
     }
 
     /// Returns the input of `segment` that must not be merged yet.
@@ -76,7 +81,7 @@ impl Failures {
         self.latest.keys().any(|segment| extent_of(segment) == Some(extent))
     }
 
-    fn record(&mut self, job: &CompactionSpec) {
+    fn record(&mut self, job: &CompactionSpec, manifest: &VersionedManifest) {
         let Some(&oldest) = job.sources().last() else { return };
         let extent = extent_of(job.segment());
 
@@ -95,6 +100,22 @@ impl Failures {
                 "merging the metadata tables failed; if this continues, writes may stop"
             ),
         }
-        self.latest.insert(job.segment().clone(), Failure { oldest, at: Instant::now(), backoff });
+        let tables = tables(manifest, job.segment(), oldest).unwrap_or_default();
+        let failure = Failure { oldest, tables, at: Instant::now(), backoff };
+        self.latest.insert(job.segment().clone(), failure);
+    }
+}
+
+/// Returns the tables of `source`, or `None` if `segment` no longer has it.
+fn tables(manifest: &VersionedManifest, segment: &[u8], source: SourceId) -> Option<Vec<SourceId>> {
+    let segment = manifest.segment(segment)?;
+    match source {
+        SourceId::SstView(id) => {
+            segment.l0().iter().any(|table| table.id == id).then(|| vec![source])
+        }
+        SourceId::SortedRun(id) => {
+            let run = segment.compacted().iter().find(|run| run.id == id)?;
+            Some(run.sst_views().iter().map(|table| SourceId::SstView(table.id)).collect())
+        }
     }
 }

@@ -56,11 +56,8 @@ impl CompactionScheduler for Scheduler {
         let jobs = state.compactions().into_iter().flat_map(|all| all.recent_compactions());
         let active: Vec<_> = jobs.filter(|job| job.active()).collect();
         let mut failures = self.failures();
-        failures.retain(|prefix, source| {
-            let segment = state.manifest().segment(prefix);
-            segment.is_some_and(|segment| all_sources(segment).contains(source))
-        });
-        if failures.detect(&active) {
+        failures.forget_resolved(state.manifest());
+        if failures.detect(&active, state.manifest()) {
             self.merge_failed.notify_one();
             return Vec::new();
         }
@@ -132,14 +129,9 @@ fn merge(segment: &Segment, mut destination: u32, postponed: Option<SourceId>) -
 }
 
 fn drop_all(segment: &Segment) -> Option<CompactionSpec> {
-    let sources = all_sources(segment);
-    (!sources.is_empty()).then(|| CompactionSpec::drain_segment(segment.prefix().clone(), sources))
-}
-
-fn all_sources(segment: &Segment) -> Vec<SourceId> {
     let mut sources = new_tables(segment);
     sources.extend(segment.compacted().iter().map(|run| SourceId::SortedRun(run.id)));
-    sources
+    (!sources.is_empty()).then(|| CompactionSpec::drain_segment(segment.prefix().clone(), sources))
 }
 
 fn new_tables(segment: &Segment) -> Vec<SourceId> {

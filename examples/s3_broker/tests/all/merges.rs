@@ -179,6 +179,32 @@ async fn new_metadata_tables_are_merged_although_an_older_one_is_corrupt() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn successful_merge_resets_the_backoff() {
+    let network = Arc::<Network>::default();
+    let store = network.slate(scaled_down()).await;
+    let mut log = Tracked::open(&store, "log", 1).await;
+    let mut runs_after_merge = async || {
+        for _ in 0..4 {
+            add_table(&mut log).await;
+        }
+        sleep(2 * MINUTE).await;
+        log.assert_intact().await;
+        segments(&network).await.pop().unwrap().compacted().len()
+    };
+    assert_eq!(runs_after_merge().await, 1);
+
+    // A fourth failure in a row would postpone the oldest run by 16 minutes.
+    for failures in [3, 1] {
+        let originals = network.corrupt("log\0").await;
+        for _ in 0..failures {
+            assert_eq!(runs_after_merge().await, 2);
+        }
+        network.restore(originals).await;
+        assert_eq!(runs_after_merge().await, 1, "after {failures} failures");
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn unreadable_block_keeps_only_its_own_extent() {
     let network = Arc::<Network>::default();
     let store = network.slate(scaled_down()).await;
