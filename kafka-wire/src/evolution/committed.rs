@@ -392,11 +392,11 @@ mod tests {
         assert_eq!(run(&directory, table(""), true), Ok(()));
 
         let new = table("Enum values: Keep = 0.");
-        let next = Committed { folder: &directory, schemas: &[new], level: Level::Source };
+        let next = Committed { directory: &directory, schemas: &[new], level: Level::Source };
         assert_eq!(next.run(Mode::Add), Ok(()));
         assert_eq!(next.run(Mode::Check), Ok(()));
         assert_eq!(fs::read_to_string(directory.join("Table.json")).ok(), Some(schema_json(new)));
-        fs::remove_dir_all(directory).expect("the folder is there");
+        fs::remove_dir_all(directory).expect("the directory is there");
     }
 
     #[test]
@@ -435,14 +435,14 @@ mod tests {
         let (path, marked) = (directory.join("Grant.json"), schema_json(Grant::SCHEMA));
         let unmarked = marked.replace("An absent tag differs from the default. ", "");
         assert!(unmarked.contains(r#""The token. Holds a secret.""#), "{marked}");
-        fs::write(&path, unmarked).expect("the folder is there");
+        fs::write(&path, unmarked).expect("the directory is there");
 
         let same =
-            Committed { folder: &directory, schemas: &[Grant::SCHEMA], level: Level::Source };
+            Committed { directory: &directory, schemas: &[Grant::SCHEMA], level: Level::Source };
         assert_eq!(same.run(Mode::Check), Ok(()));
         assert_eq!(same.run(Mode::Add), Ok(()));
         assert_eq!(fs::read_to_string(path).ok(), Some(marked));
-        fs::remove_dir_all(directory).expect("the folder is there");
+        fs::remove_dir_all(directory).expect("the directory is there");
     }
 
     #[test]
