@@ -29,7 +29,7 @@ const MAX_CATCH_UP: Duration = Duration::from_secs(4);
 /// The same limit for clients that may be KafkaJS. The error makes KafkaJS rejoin its group and
 /// forget its position, which can skip records. Its request timeout is 30 seconds.
 const MAX_KAFKAJS_CATCH_UP: Duration = Duration::from_secs(25);
-/// The newest Fetch version that KafkaJS supports. Java has used later ones since 2.7.
+/// The Fetch version that KafkaJS uses. By default, Java and sarama use other versions.
 const KAFKAJS_VERSION: ApiVersion = 11;
 
 /// A Fetch request that reads in rounds until it can respond.
@@ -121,7 +121,7 @@ impl<'a> LongPoll<'a> {
         let since = self.reads.pending_since().unwrap_or_else(Instant::now);
         // KafkaJS fetches on a separate connection. sarama does not, so its session would expire.
         let may_be_kafkajs =
-            self.context.version() <= KAFKAJS_VERSION && !carries_heartbeats(self.context);
+            self.context.version() == KAFKAJS_VERSION && !carries_heartbeats(self.context);
         let limit = if may_be_kafkajs { MAX_KAFKAJS_CATCH_UP } else { MAX_CATCH_UP };
         let end = self.reads.end(0).max(since + limit);
         while !self.is_over(end) {

@@ -238,14 +238,19 @@ async fn fetch_in_the_version_of_kafkajs_waits_25_seconds_for_a_slow_store() {
 
 #[tokio::test(start_paused = true)]
 async fn slow_fetch_delays_the_heartbeats_on_its_connection_by_only_four_seconds() {
-    let (remote, broker) = compacted(&[vec![(0..1, &[0])]], Compression::NONE).await;
-    let mut client = Client::of(&broker.server());
-    client.send(&HeartbeatRequest::default(), 0).await;
-    remote.set_delay(|method, _| if method == "read" { 20 * SECOND } else { TRIP });
+    // After a reconnect, sarama's first request can be a Fetch, by default in version 10 or 12.
+    for (version, has_sent_heartbeat) in [(10, false), (11, true), (12, false)] {
+        let (remote, broker) = compacted(&[vec![(0..1, &[0])]], Compression::NONE).await;
+        let mut client = Client::of(&broker.server());
+        if has_sent_heartbeat {
+            client.send(&HeartbeatRequest::default(), 0).await;
+        }
+        remote.set_delay(|method, _| if method == "read" { 20 * SECOND } else { TRIP });
 
-    let began = Instant::now();
-    let data = fetched(client.send(&fetch(FIRST, 0, false), 11).await);
-    assert_eq!((data.error_code, began.elapsed().as_secs()), (E::NOT_LEADER_OR_FOLLOWER, 4));
+        let began = Instant::now();
+        let data = fetched(client.send(&fetch(FIRST, 0, false), version).await);
+        assert_eq!((data.error_code, began.elapsed().as_secs()), (E::NOT_LEADER_OR_FOLLOWER, 4));
+    }
 }
 
 #[tokio::test(start_paused = true)]
