@@ -86,7 +86,10 @@ fn of_value(
 
 /// Inserts each unknown tagged field into the struct that its path names.
 pub(super) fn put(fields: &[UnknownTaggedField], value: &mut StructValue) -> Result<(), Error> {
-    for UnknownTaggedField { path, tag, value: bytes } in fields {
+    // In any other order, each insertion would shift the struct's earlier fields.
+    let mut ascending: Vec<_> = fields.iter().collect();
+    ascending.sort_by_key(|field| field.tag);
+    for UnknownTaggedField { path, tag, value: bytes } in ascending {
         let Some(place) = at(value, path) else {
             let found = format!("{path:?} with tag {tag}");
             return Err(Error::unexpected(

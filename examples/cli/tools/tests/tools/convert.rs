@@ -77,6 +77,22 @@ fn converts_unknown_tagged_fields_in_both_directions() {
     );
 }
 
+/// Any other order takes quadratic time.
+#[test]
+fn inserts_unknown_tagged_fields_in_ascending_order() {
+    let line = |rest: &str| {
+        format!(
+            r#"{{"message":"ApiVersionsRequest","version":3,"json":{{"clientSoftwareName":"","clientSoftwareVersion":""}},{rest}}}"#
+        )
+    };
+    let tags = r#""tags":[[8,"08"],[9,"09"],[7,"07"]]"#;
+    assert_converts(&line(tags), &line(&format!(r#"{tags},"hex":"010103070107080108090109""#)));
+    assert_fails(
+        &line(r#""tags":[[9,""],[9,""],[7,""],[7,""]]"#),
+        r#"ApiVersionsRequest: expected each tag once, found tag 7 twice at "" (version 3)"#,
+    );
+}
+
 #[test]
 fn conversion_replaces_or_drops_json_keys_left_by_an_earlier_run() {
     let line = |rest: &str| format!(r#"{{"message":"EndQuorumEpochResponse","version":1,{rest}}}"#);
