@@ -1,5 +1,7 @@
 //! Converts JSON into a value.
 
+use alloc::vec::Vec;
+
 use serde_json::Value as Json;
 
 use super::scalar::{expected, found, found_text, is_key, keys, scalar};
@@ -42,6 +44,7 @@ fn structure(
         return Err(Error::unexpected(expected(&FieldType::Struct(schema), false), found(json)));
     };
     let mut value = StructValue::new(schema);
+    let mut missing = schema.fields.iter().filter(|field| field.is_positional(version)).count();
     for (name, json) in object {
         let Some((field, place)) = value.fields_mut().find(|(field, _)| is_key(field, name)) else {
             return Err(Error::unexpected(keys(schema.fields), found_text(name)));
@@ -51,6 +54,10 @@ fn structure(
         if field.optional && field.is_tagged(version) {
             value.keep_present(field.schema_name);
         }
+        missing -= usize::from(field.is_positional(version));
+    }
+    if missing == 0 {
+        return Ok(value);
     }
     let is_present = |field: &FieldSchema| object.keys().any(|name| is_key(field, name));
     match schema.fields.iter().find(|field| field.is_positional(version) && !is_present(field)) {
@@ -74,11 +81,12 @@ fn value(ty: &FieldType, json: &Json, version: ApiVersion, nullable: bool) -> Re
             structure(schema, json, version).map(Value::Struct)
         }
         (FieldType::Array(element), Json::Array(elements)) => {
-            let elements = elements.iter().enumerate().map(|(index, json)| {
-                value(element, json, version, false)
-                    .map_err(|error| error.inside(PathSegment::Index(index)))
-            });
-            Ok(Value::Array(elements.collect::<Result<_, _>>()?))
+            let mut array = Vec::with_capacity(elements.len());
+            for (index, json) in elements.iter().enumerate() {
+                let value = value(element, json, version, false);
+                array.push(value.map_err(|error| error.inside(PathSegment::Index(index)))?);
+            }
+            Ok(Value::Array(array))
         }
         _ => scalar(ty, json).ok_or_else(|| Error::unexpected(expected(ty, nullable), found(json))),
     }

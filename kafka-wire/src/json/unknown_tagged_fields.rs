@@ -1,7 +1,7 @@
 //! Unknown tagged fields, which are stored separately from the JSON.
 
 use alloc::format;
-use alloc::string::String;
+use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::fmt;
 
@@ -11,6 +11,7 @@ use super::Error;
 use super::scalar::{is_key, key};
 use crate::debug::Brief;
 use crate::inspect::{StructValue, Value};
+use crate::schema::FieldSchema;
 use crate::version::ApiVersion;
 
 /// A tagged field that is not declared in the schema.
@@ -39,48 +40,59 @@ impl fmt::Debug for UnknownTaggedField {
 /// exist in `version`.
 pub(super) fn collect(value: &StructValue, version: ApiVersion) -> Vec<UnknownTaggedField> {
     let mut found = Vec::new();
-    of_struct(value, version, &mut String::new(), &mut found);
+    of_struct(value, version, Path::Message, &mut found);
     found
 }
 
 fn of_struct(
     value: &StructValue,
     version: ApiVersion,
-    path: &mut String,
+    path: Path<'_>,
     found: &mut Vec<UnknownTaggedField>,
 ) {
     found.extend(value.unknown_tagged_fields.iter().map(|(tag, value)| UnknownTaggedField {
-        path: path.clone(),
+        path: path.to_string(),
         tag,
         value: value.clone(),
     }));
     for (field, value) in value.fields().filter(|(field, _)| field.versions.contains(version)) {
-        let length = path.len();
-        let name = key(field);
-        path.push_str(if length == 0 { "" } else { "." });
-        path.push_str(&name);
-        of_value(value, version, path, found);
-        path.truncate(length);
+        of_value(value, version, Path::Field(&path, field), found);
     }
 }
 
 fn of_value(
     value: &Value,
     version: ApiVersion,
-    path: &mut String,
+    path: Path<'_>,
     found: &mut Vec<UnknownTaggedField>,
 ) {
     match value {
         Value::Struct(value) => of_struct(value, version, path, found),
         Value::Array(elements) => {
             for (index, element) in elements.iter().enumerate() {
-                let length = path.len();
-                path.push_str(&format!("[{index}]"));
-                of_value(element, version, path, found);
-                path.truncate(length);
+                of_value(element, version, Path::Element(&path, index), found);
             }
         }
         _ => {}
+    }
+}
+
+/// The JSON path of a value. Few values have unknown tags, so it is formatted only on demand.
+#[derive(Clone, Copy)]
+enum Path<'p> {
+    Message,
+    Field(&'p Self, &'static FieldSchema),
+    Element(&'p Self, usize),
+}
+
+impl fmt::Display for Path<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Message => Ok(()),
+            Self::Field(Self::Message, field) => f.write_str(&key(field)),
+            Self::Field(parent, field) => write!(f, "{parent}.{}", key(field)),
+            Self::Element(parent, index) => write!(f, "{parent}[{index}]"),
+        }
     }
 }
 

@@ -51,7 +51,8 @@ fn structure(
     if !core::ptr::eq(value.schema(), schema) && value.schema() != schema {
         return Err(mismatch());
     }
-    let mut object = Map::new();
+    let untagged = schema.fields.iter().filter(|field| field.is_positional(version));
+    let mut object = Map::with_capacity(untagged.count());
     let keeps_tag = |index| value.keeps_tag(index, version);
     for (index, (field, value)) in value.fields().enumerate() {
         let inside = |error: Error| error.inside(PathSegment::Field(field));
