@@ -31,7 +31,7 @@ fn escape<'t>(text: &'t str, kept: &[char]) -> Cow<'t, str> {
         );
         (c.is_control() || is_layout) && !kept.contains(&c)
     };
-    if !text.contains(needs_escape) {
+    if !skip_printable_ascii(text).contains(needs_escape) {
         return Cow::Borrowed(text);
     }
     let mut escaped = String::with_capacity(text.len());
@@ -42,6 +42,16 @@ fn escape<'t>(text: &'t str, kept: &[char]) -> Cow<'t, str> {
         }
     }
     Cow::Owned(escaped)
+}
+
+/// Skips the leading blocks of `text` that contain only printable ASCII.
+fn skip_printable_ascii(text: &str) -> &str {
+    const BLOCK: usize = 32;
+    // Unlike `all`, `fold` has no early exit, so LLVM vectorizes it.
+    let is_printable =
+        |block: &&[u8]| block.iter().fold(true, |all, byte| all & (b' '..=b'~').contains(byte));
+    let blocks = text.as_bytes().chunks_exact(BLOCK).take_while(is_printable).count();
+    text.get(blocks * BLOCK..).unwrap_or(text)
 }
 
 #[cfg(test)]
@@ -56,5 +66,16 @@ mod tests {
         );
         assert_eq!(lines("a\r\n\u{2066}b"), "a\\u000d\n\\u2066b");
         assert_eq!(json("{\r\n\t\"a\": \"\u{200f}\\n\"}"), "{\r\n\t\"a\": \"\\u200f\\n\"}");
+    }
+
+    #[test]
+    fn escapes_at_every_position_of_a_long_line() {
+        for at in 0..100 {
+            let (before, after) = ("~".repeat(at), " ".repeat(100 - at));
+            for (c, escaped) in [('\x1f', "001f"), ('\x7f', "007f"), ('\u{202e}', "202e")] {
+                let text = format!("{before}{c}{after}");
+                assert_eq!(line(&text), format!("{before}\\u{escaped}{after}"));
+            }
+        }
     }
 }

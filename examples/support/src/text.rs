@@ -90,7 +90,11 @@ impl<R: BufRead> Lines<R> {
 
         let mut line = String::new();
         while !line.ends_with(['\n', '\r']) {
-            let Some(part) = self.fill()?.split_inclusive(['\n', '\r']).next() else { break };
+            // A search for one character uses `memchr`, so two of them beat one search for both.
+            let to_lf = self.fill()?.split_inclusive('\n').next();
+            let Some(part) = to_lf.and_then(|text| text.split_inclusive('\r').next()) else {
+                break;
+            };
             line.push_str(part);
             self.start += part.len();
         }
