@@ -13,6 +13,7 @@
 mod input;
 mod line;
 mod object;
+mod strict;
 mod tags;
 
 use std::io::{self, BufReader, ErrorKind, IsTerminal as _, Write as _};

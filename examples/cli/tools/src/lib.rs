@@ -5,6 +5,7 @@ mod convert;
 mod dump_log;
 mod evolution;
 mod explain;
+mod hex_digits;
 pub mod import_schema;
 pub mod schemas;
 

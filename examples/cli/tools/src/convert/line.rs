@@ -11,8 +11,9 @@ use serde::de::DeserializeOwned;
 use serde_json::value::RawValue;
 
 use crate::convert::input::Text;
-use crate::convert::object::{Object, hex_bytes, strict, without_position};
-use crate::convert::tags;
+use crate::convert::object::{Object, without_position};
+use crate::convert::{strict, tags};
+use crate::hex_digits;
 use crate::schemas::unknown_message;
 
 type Result<T> = std::result::Result<T, Box<dyn Error>>;
@@ -55,8 +56,11 @@ pub(crate) fn convert_object(catalogue: Catalogue, text: &Text) -> Output {
     }
 
     // Values that pass through still have their line breaks. A JSON string cannot contain one.
-    let line = serde_json::to_string(&line).unwrap_or_default();
-    Output { line: line.lines().map(str::trim_ascii).collect(), error }
+    let mut line = serde_json::to_string(&line).unwrap_or_default();
+    if line.contains('\n') {
+        line = line.lines().map(str::trim_ascii).collect();
+    }
+    Output { line, error }
 }
 
 /// Builds an output line with only an "error" key, for input that is not a JSON object.
@@ -85,14 +89,14 @@ fn convert(catalogue: Catalogue, line: &mut Line) -> Result<()> {
     let message = Message { schema, derived: codec(&name).filter(|_| !catalogue.is_added(schema)) };
     if let Some(json) = line.get("json") {
         let json = Json {
-            value: strict(json).map_err(|error| format!("json{error}"))?,
+            value: strict::parse(json).map_err(|error| format!("json{error}"))?,
             unknown_tagged_fields: match line.get("tags") {
                 Some(tags) => tags::read(tags)?,
                 None => Vec::new(),
             },
         };
         let bytes = encode(message, version, &json)?;
-        set(line, "hex", hex::encode(bytes));
+        set(line, "hex", hex_digits::encode(&bytes));
         line.remove("again");
         return Ok(());
     }
@@ -100,14 +104,14 @@ fn convert(catalogue: Catalogue, line: &mut Line) -> Result<()> {
         return Err("missing key \"hex\" or \"json\"".into());
     }
     let hex: String = value(line, "hex")?;
-    let bytes = hex_bytes(&hex).map_err(|error| format!("hex: {error}"))?;
+    let bytes = hex_digits::decode(&hex).map_err(|error| format!("hex: {error}"))?;
     let (json, reencoded) = decode(message, version, &bytes.into())?;
     set(line, "json", json.value);
     line.remove("tags");
     if !json.unknown_tagged_fields.is_empty() {
         set(line, "tags", tags::write(&json.unknown_tagged_fields));
     }
-    set(line, "again", hex::encode(reencoded));
+    set(line, "again", hex_digits::encode(&reencoded));
     Ok(())
 }
 
@@ -160,8 +164,8 @@ fn check_codecs_agree(by_schema: &[u8], derived: &[u8]) -> Result<()> {
     if by_schema == derived {
         return Ok(());
     }
-    let by_schema = hex::encode(by_schema);
-    let derived = hex::encode(derived);
+    let by_schema = hex_digits::encode(by_schema);
+    let derived = hex_digits::encode(derived);
     Err(format!("codec mismatch: schema-driven: {by_schema}; derived: {derived}").into())
 }
 

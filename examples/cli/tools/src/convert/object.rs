@@ -1,4 +1,4 @@
-//! JSON parsing that preserves key order and detects duplicate keys.
+//! A JSON object that preserves key order and detects duplicate keys.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -6,11 +6,6 @@ use std::marker::PhantomData;
 
 use serde::de::{Deserialize, Deserializer, MapAccess, Visitor};
 use serde::ser::{Serialize, Serializer};
-use serde_json::Value;
-use serde_json::value::RawValue;
-
-/// The nesting limit of `serde_json`.
-const DEPTH: usize = 128;
 
 /// A JSON object with its keys in input order.
 pub(crate) struct Object<V>(Vec<(String, V)>);
@@ -39,7 +34,7 @@ impl<V> Object<V> {
         let mut seen = BTreeSet::new();
         match self.0.iter().find(|(name, _)| !seen.insert(name)) {
             None => Ok(()),
-            Some((name, _)) => Err(format!("duplicate key {name:?}")),
+            Some((name, _)) => Err(duplicate_key(name)),
         }
     }
 
@@ -78,40 +73,8 @@ impl<'de, V: Deserialize<'de>> Visitor<'de> for Entries<V> {
     }
 }
 
-/// Parses JSON and rejects duplicate keys, which `serde_json` would accept. Error messages start
-/// with the JSON path of the invalid value.
-pub(crate) fn strict(raw: &RawValue) -> Result<Value, String> {
-    parse_with_depth(raw.get(), DEPTH)
-}
-
-fn parse_with_depth(text: &str, depth: usize) -> Result<Value, String> {
-    let describe_error = |error: serde_json::Error| format!(": {}", without_position(&error));
-    let depth = depth.checked_sub(1).ok_or(": nested too deeply")?;
-    match text.as_bytes().first() {
-        Some(b'{') => {
-            let object: Object<&RawValue> = serde_json::from_str(text).map_err(describe_error)?;
-            object.check_unique_keys().map_err(|error| format!(": {error}"))?;
-            let values = object.0.into_iter().map(|(name, raw)| {
-                let value =
-                    parse_with_depth(raw.get(), depth).map_err(|error| format!(".{name}{error}"));
-                Ok((name, value?))
-            });
-            Ok(Value::Object(values.collect::<Result<_, String>>()?))
-        }
-        Some(b'[') => {
-            let elements: Vec<&RawValue> = serde_json::from_str(text).map_err(describe_error)?;
-            let values = elements.into_iter().enumerate().map(|(index, raw)| {
-                parse_with_depth(raw.get(), depth).map_err(|error| format!("[{index}]{error}"))
-            });
-            Ok(Value::Array(values.collect::<Result<_, _>>()?))
-        }
-        _ => serde_json::from_str(text).map_err(describe_error),
-    }
-}
-
-/// Parses hex digits, ignoring whitespace.
-pub(crate) fn hex_bytes(hex: &str) -> Result<Vec<u8>, hex::FromHexError> {
-    hex::decode(hex.split_whitespace().collect::<String>())
+pub(crate) fn duplicate_key(name: &str) -> String {
+    format!("duplicate key {name:?}")
 }
 
 /// Returns the message of a `serde_json` error without its "at line … column …" suffix. That

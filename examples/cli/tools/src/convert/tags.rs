@@ -5,7 +5,8 @@ use kafka_wire::json::UnknownTaggedField;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
 
-use crate::convert::object::{hex_bytes, without_position};
+use crate::convert::object::without_position;
+use crate::hex_digits;
 
 pub(crate) fn read(raw: &RawValue) -> Result<Vec<UnknownTaggedField>, String> {
     let tags: Vec<Value> = serde_json::from_str(raw.get())
@@ -25,13 +26,13 @@ fn field(tag: &Value) -> Option<UnknownTaggedField> {
     Some(UnknownTaggedField {
         path: path.into(),
         tag: tag.as_u64()?.try_into().ok()?,
-        value: hex_bytes(value.as_str()?).ok()?.into(),
+        value: hex_digits::decode(value.as_str()?).ok()?.into(),
     })
 }
 
 pub(crate) fn write(fields: &[UnknownTaggedField]) -> Value {
     let tags = fields.iter().map(|UnknownTaggedField { path, tag, value }| {
-        let hex = hex::encode(value);
+        let hex = hex_digits::encode(value);
         if path.is_empty() { json!([tag, hex]) } else { json!([tag, hex, path]) }
     });
     tags.collect()

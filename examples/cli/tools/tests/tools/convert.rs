@@ -197,6 +197,10 @@ fn invalid_lines_get_a_specific_error_message() {
         r#"{"message":"ApiVersionsRequest","version":0,"json":{},"tags":[[1,""]]}"#,
         "ApiVersionsRequest.tagged_fields (tag 1): cannot encode tag 1 in a version without tagged fields (version 0)",
     );
+    assert_fails(
+        r#"{"message":"ApiVersionsRequest","version":0,"json":{"a":[0,{"b":1e999}]}}"#,
+        "json.a[1].b: number out of range",
+    );
     let deep = format!("{}{}", "[".repeat(200), "]".repeat(200));
     assert_fails(
         &format!(r#"{{"message":"ApiVersionsRequest","version":0,"json":{deep}}}"#),
