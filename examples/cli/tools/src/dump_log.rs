@@ -118,7 +118,7 @@ pub(crate) fn run(args: Args) -> ExitCode {
         }
     };
 
-    let mut out = Printer::new(&args, BufWriter::new(io::stdout().lock()));
+    let mut out = Printer::new(&args, BufWriter::with_capacity(1 << 16, io::stdout().lock()));
     let result = all_files(&args, catalogue, &mut out).and_then(|()| out.flush());
     match written(result) {
         Ok(()) => ExitCode::from(out.status()),

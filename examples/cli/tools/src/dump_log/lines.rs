@@ -1,16 +1,17 @@
 //! Formats batches and records as text or JSON.
 
-use std::borrow::Cow;
+use std::fmt::{self, Debug, Display, Formatter};
 use std::time::{Duration, UNIX_EPOCH};
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use kafka_wire::explain::Secrets;
-use kafka_wire::json::LogRecordJson;
-use kafka_wire::records::{Record, RecordBatch};
-use serde_json::{Map, Value, json};
+use kafka_wire::json::{Json, LogRecordJson};
+use kafka_wire::records::{Record, RecordBatch, RecordHeader};
+use serde::ser::{Serialize, SerializeMap, Serializer};
 
 use crate::dump_log::content::{Content, Decoded};
+use crate::hex_digits;
 
 /// Maximum number of key or value bytes shown in text output.
 const SHOWN: usize = 80;
@@ -47,126 +48,166 @@ pub(crate) fn batch_text(position: u64, batch: &RecordBatch<'_>) -> String {
     text
 }
 
-pub(crate) fn batch_json(position: u64, batch: &RecordBatch<'_>, is_damaged: bool) -> Value {
-    json!({
-        "position": position,
-        "baseOffset": batch.base_offset(),
-        "lastOffset": batch.last_offset(),
-        "count": batch.records_count(),
-        "size": batch.size(),
-        "magic": batch.magic(),
-        "compression": batch.compression().to_string(),
-        "timestampType": batch.timestamp_type().map(|kind| kind.as_str()),
-        "maxTimestamp": batch.max_timestamp(),
-        "deleteHorizon": batch.delete_horizon(),
-        "partitionLeaderEpoch": batch.partition_leader_epoch(),
-        "producerId": batch.producer_id(),
-        "producerEpoch": batch.producer_epoch(),
-        "baseSequence": batch.base_sequence(),
-        "transactional": batch.is_transactional(),
-        "control": batch.is_control(),
-        "isValid": !is_damaged,
-    })
+/// The JSON object for a batch.
+pub(crate) struct BatchJson<'a> {
+    pub(crate) position: u64,
+    pub(crate) batch: &'a RecordBatch<'a>,
+    pub(crate) is_damaged: bool,
 }
 
-pub(crate) fn record_text(record: &Record<'_>, content: &Content) -> String {
-    let mut text = format!("{:>8}  {}  ", record.offset, time(record.timestamp));
-    match &content.decoded {
-        Decoded::Message(message) => text += &message_text(message, content.marker),
-        Decoded::Plain | Decoded::Unknown | Decoded::Broken(_) => {
-            let value =
-                if content.is_secret { Secrets::HIDDEN.into() } else { shown(record.value) };
-            text += &format!("{} = {value}", shown(record.key));
+impl Serialize for BatchJson<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let Self { position, batch, is_damaged } = *self;
+        let mut map = serializer.serialize_map(None)?;
+        map.serialize_entry("position", &position)?;
+        map.serialize_entry("baseOffset", &batch.base_offset())?;
+        map.serialize_entry("lastOffset", &batch.last_offset())?;
+        map.serialize_entry("count", &batch.records_count())?;
+        map.serialize_entry("size", &batch.size())?;
+        map.serialize_entry("magic", &batch.magic())?;
+        map.serialize_entry("compression", &batch.compression().to_string())?;
+        map.serialize_entry("timestampType", &batch.timestamp_type().map(|kind| kind.as_str()))?;
+        map.serialize_entry("maxTimestamp", &batch.max_timestamp())?;
+        map.serialize_entry("deleteHorizon", &batch.delete_horizon())?;
+        map.serialize_entry("partitionLeaderEpoch", &batch.partition_leader_epoch())?;
+        map.serialize_entry("producerId", &batch.producer_id())?;
+        map.serialize_entry("producerEpoch", &batch.producer_epoch())?;
+        map.serialize_entry("baseSequence", &batch.base_sequence())?;
+        map.serialize_entry("transactional", &batch.is_transactional())?;
+        map.serialize_entry("control", &batch.is_control())?;
+        map.serialize_entry("isValid", &!is_damaged)?;
+        map.end()
+    }
+}
+
+/// A record and its decoded content. It displays as a line of text, and serializes as an object.
+pub(crate) struct RecordLine<'a> {
+    pub(crate) record: &'a Record<'a>,
+    pub(crate) content: &'a Content,
+}
+
+impl Display for RecordLine<'_> {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let Self { record, content } = *self;
+        write!(f, "  {:>8}  {}  ", record.offset, time(record.timestamp))?;
+        match &content.decoded {
+            Decoded::Message(message) => write_message(f, message, content.marker)?,
+            _ if content.is_secret => write!(f, "{} = {}", Shown(record.key), Secrets::HIDDEN)?,
+            _ => write!(f, "{} = {}", Shown(record.key), Shown(record.value))?,
+        }
+        for header in record.headers {
+            let key = String::from_utf8_lossy(header.key);
+            write!(f, "  {}: {}", key.escape_debug(), Shown(header.value))?;
+        }
+        match &content.decoded {
+            Decoded::Unknown => f.write_str("  (unknown type or version)"),
+            Decoded::Broken(error) => write!(f, "  (cannot be decoded: {error})"),
+            _ => Ok(()),
         }
     }
-    for header in record.headers {
-        let key = String::from_utf8_lossy(header.key);
-        text += &format!("  {}: {}", key.escape_debug(), shown(header.value));
-    }
-    match &content.decoded {
-        Decoded::Unknown => text += "  (unknown type or version)",
-        Decoded::Broken(error) => text += &format!("  (cannot be decoded: {error})"),
-        _ => {}
-    }
-    text
 }
 
-fn message_text(message: &LogRecordJson, marker: Option<&str>) -> String {
-    let version = message.version.map(|version| format!(" v{version}")).unwrap_or_default();
-    let key = message.key.as_ref().map(|key| format!("  {} =", key.value)).unwrap_or_default();
-    let marker = marker.map(|marker| format!("  {marker}")).unwrap_or_default();
+fn write_message(
+    f: &mut Formatter<'_>,
+    message: &LogRecordJson,
+    marker: Option<&str>,
+) -> fmt::Result {
+    // This is faster than `Value`'s `Display`, which passes each token through the formatter.
+    let text = |json: &Json| serde_json::to_string(&json.value).map_err(|_| fmt::Error);
+    f.write_str(message.name)?;
+    if let Some(version) = message.version {
+        write!(f, " v{version}")?;
+    }
+    if let (Some(marker), Some(_)) = (marker, &message.value) {
+        write!(f, "  {marker}")?;
+    }
+    if let Some(key) = &message.key {
+        write!(f, "  {} =", text(key)?)?;
+    }
     match &message.value {
-        Some(value) => format!("{}{version}{marker}{key}  {}", message.name, value.value),
-        None => format!("{}{version}{key}  deleted", message.name),
+        Some(value) => write!(f, "  {}", text(value)?),
+        None => f.write_str("  deleted"),
     }
 }
 
-pub(crate) fn record_json(record: &Record<'_>, content: &Content) -> Value {
-    let mut object = Map::new();
-    object.insert("offset".into(), record.offset.into());
-    object.insert("timestamp".into(), record.timestamp.into());
-    match &content.decoded {
-        Decoded::Message(message) => {
-            object.insert("type".into(), message.name.into());
-            object.insert("version".into(), message.version.into());
-            object.extend(content.marker.map(|marker| ("endTxnMarker".into(), marker.into())));
-            if let Some(key) = &message.key {
-                object.insert("key".into(), key.value.clone());
+impl Serialize for RecordLine<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let Self { record, content } = *self;
+        let mut map = serializer.serialize_map(None)?;
+        map.serialize_entry("offset", &record.offset)?;
+        map.serialize_entry("timestamp", &record.timestamp)?;
+        match &content.decoded {
+            Decoded::Message(message) => {
+                map.serialize_entry("type", message.name)?;
+                map.serialize_entry("version", &message.version)?;
+                if let Some(marker) = content.marker {
+                    map.serialize_entry("endTxnMarker", marker)?;
+                }
+                if let Some(key) = &message.key {
+                    map.serialize_entry("key", &key.value)?;
+                }
+                map.serialize_entry("value", &message.value.as_ref().map(|json| &json.value))?;
             }
-            object.insert(
-                "value".into(),
-                message.value.as_ref().map(|json| json.value.clone()).into(),
-            );
+            Decoded::Plain | Decoded::Unknown | Decoded::Broken(_) => {
+                bytes_entry(&mut map, "key", record.key)?;
+                let hidden = content.is_secret.then_some(Secrets::HIDDEN.as_bytes());
+                bytes_entry(&mut map, "value", hidden.or(record.value))?;
+            }
         }
-        Decoded::Plain | Decoded::Unknown | Decoded::Broken(_) => {
-            insert_bytes(&mut object, "key", record.key);
-            let hidden = content.is_secret.then_some(Secrets::HIDDEN.as_bytes());
-            insert_bytes(&mut object, "value", hidden.or(record.value));
+        match &content.decoded {
+            Decoded::Unknown => map.serialize_entry("unknown", &true)?,
+            Decoded::Broken(error) => map.serialize_entry("error", error)?,
+            _ => {}
         }
+        if !record.headers.is_empty() {
+            let headers: Vec<_> = record.headers.iter().map(HeaderJson).collect();
+            map.serialize_entry("headers", &headers)?;
+        }
+        map.end()
     }
-    match &content.decoded {
-        Decoded::Unknown => _ = object.insert("unknown".into(), true.into()),
-        Decoded::Broken(error) => _ = object.insert("error".into(), error.as_str().into()),
-        _ => {}
-    }
-    if !record.headers.is_empty() {
-        let headers = record.headers.iter().map(|header| {
-            let mut object = Map::new();
-            insert_bytes(&mut object, "key", Some(header.key));
-            insert_bytes(&mut object, "value", header.value);
-            Value::Object(object)
-        });
-        object.insert("headers".into(), headers.collect());
-    }
-    Value::Object(object)
 }
 
-/// Inserts `bytes` as text under `key` if they are valid UTF-8. Other data is base64-encoded, and
+struct HeaderJson<'a>(RecordHeader<'a>);
+
+impl Serialize for HeaderJson<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let mut map = serializer.serialize_map(None)?;
+        bytes_entry(&mut map, "key", Some(self.0.key))?;
+        bytes_entry(&mut map, "value", self.0.value)?;
+        map.end()
+    }
+}
+
+/// Adds `bytes` as text under `key` if they are valid UTF-8. Other data is base64-encoded, and
 /// the key gets a suffix, as in `valueBase64`.
-fn insert_bytes(object: &mut Map<String, Value>, key: &str, bytes: Option<&[u8]>) {
-    match bytes.map(|bytes| str::from_utf8(bytes).map_err(|_| bytes)) {
-        None => object.insert(key.into(), Value::Null),
-        Some(Ok(text)) => object.insert(key.into(), text.into()),
-        Some(Err(bytes)) => {
-            object.insert(format!("{key}Base64"), BASE64_STANDARD.encode(bytes).into())
-        }
-    };
+fn bytes_entry<M: SerializeMap>(
+    map: &mut M,
+    key: &str,
+    bytes: Option<&[u8]>,
+) -> Result<(), M::Error> {
+    match bytes.map(|bytes| str::from_utf8(bytes).map_err(|_| bytes)).transpose() {
+        Ok(text) => map.serialize_entry(key, &text),
+        Err(bytes) => map.serialize_entry(&format!("{key}Base64"), &BASE64_STANDARD.encode(bytes)),
+    }
 }
 
-/// Formats the start of a key or value for display. UTF-8 text is quoted and escaped, and other
-/// data is shown in hex.
-fn shown(bytes: Option<&[u8]>) -> String {
-    let Some(bytes) = bytes else { return "null".to_owned() };
-    let head = bytes.get(..SHOWN).unwrap_or(bytes);
-    let more: Cow<'_, str> = match bytes.len() {
-        length if length > SHOWN => format!("… ({length} bytes)").into(),
-        _ => "".into(),
-    };
-    match str::from_utf8(bytes) {
-        Ok(_) => format!("{:?}{more}", String::from_utf8_lossy(head).trim_end_matches('\u{fffd}')),
-        Err(_) => {
-            let hex: String = head.iter().map(|byte| format!("{byte:02x}")).collect();
-            format!("0x{hex}{more}")
+/// Displays the start of a key or value. UTF-8 text is quoted and escaped, and other data is shown
+/// in hex.
+struct Shown<'a>(Option<&'a [u8]>);
+
+impl Display for Shown<'_> {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let Some(bytes) = self.0 else { return f.write_str("null") };
+        match str::from_utf8(bytes) {
+            Ok(text) => {
+                let head = (0..=SHOWN.min(text.len())).rev().find_map(|end| text.get(..end));
+                Debug::fmt(head.unwrap_or_default().trim_end_matches('\u{fffd}'), f)?;
+            }
+            Err(_) => write!(f, "0x{}", hex_digits::encode(bytes.get(..SHOWN).unwrap_or(bytes)))?,
+        }
+        match bytes.len() {
+            length if length > SHOWN => write!(f, "… ({length} bytes)"),
+            _ => Ok(()),
         }
     }
 }

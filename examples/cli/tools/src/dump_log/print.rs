@@ -1,6 +1,6 @@
 //! Filters and writes the output, and reports errors.
 
-use std::fmt;
+use std::fmt::{self, Write as _};
 use std::io::{self, Write};
 use std::path::Path;
 
@@ -9,17 +9,20 @@ use examples_support::program::complain;
 use kafka_wire::json;
 use kafka_wire::messages::ProducerSnapshot;
 use kafka_wire::records::{Record, RecordBatch};
+use serde::Serialize;
 use serde_json::{Value, json};
 
 use crate::dump_log::Args;
 use crate::dump_log::content::Content;
 use crate::dump_log::index::Entry;
-use crate::dump_log::lines::{batch_json, batch_text, record_json, record_text, time};
+use crate::dump_log::lines::{BatchJson, RecordLine, batch_text, time};
 
 /// Writes output in the requested format, and reports errors.
 #[derive(Debug)]
 pub(crate) struct Printer<W> {
     out: W,
+    /// A reused buffer for a line of text.
+    line: String,
     form: Form,
     records: bool,
     from_offset: i64,
@@ -47,6 +50,7 @@ impl<W: Write> Printer<W> {
         };
         Self {
             out,
+            line: String::new(),
             form,
             records: !args.batches,
             from_offset: args.from_offset.unwrap_or(i64::MIN),
@@ -99,8 +103,8 @@ impl<W: Write> Printer<W> {
     pub(crate) fn file(&mut self, path: &Path, topic: Option<&str>) -> io::Result<()> {
         (self.file, self.is_file_broken) = (path.display().to_string(), false);
         match (self.form, topic) {
-            (Form::Text, Some(topic)) => self.text(&format!("== {}, topic {topic}", self.file)),
-            (Form::Text, None) => self.text(&format!("== {}", self.file)),
+            (Form::Text, Some(topic)) => self.text(format!("== {}, topic {topic}", self.file)),
+            (Form::Text, None) => self.text(format!("== {}", self.file)),
             (Form::Json, topic) => self.json(&json!({"file": self.file, "topic": topic})),
             (Form::Summary, _) => Ok(()),
         }
@@ -116,9 +120,9 @@ impl<W: Write> Printer<W> {
         match self.form {
             Form::Text => {
                 let mark = if is_damaged { ", WRONG CHECKSUM" } else { "" };
-                self.text(&(batch_text(position, batch) + mark))
+                self.text(batch_text(position, batch) + mark)
             }
-            Form::Json => self.json(&batch_json(position, batch, is_damaged)),
+            Form::Json => self.json(&BatchJson { position, batch, is_damaged }),
             Form::Summary => Ok(()),
         }
     }
@@ -127,9 +131,10 @@ impl<W: Write> Printer<W> {
         if !self.records || !self.takes(record.offset) {
             return Ok(());
         }
+        let line = RecordLine { record, content };
         match self.form {
-            Form::Text => self.text(&format!("  {}", record_text(record, content))),
-            Form::Json => self.json(&record_json(record, content)),
+            Form::Text => self.text(line),
+            Form::Json => self.json(&line),
             Form::Summary => Ok(()),
         }
     }
@@ -144,9 +149,9 @@ impl<W: Write> Printer<W> {
             Form::Text => {
                 let fields: Vec<_> =
                     fields.map(|(name, value)| format!("{name}: {value}")).collect();
-                self.text(&fields.join(" "))
+                self.text(fields.join(" "))
             }
-            Form::Json => self.json(&fields.collect()),
+            Form::Json => self.json(&fields.collect::<Value>()),
             Form::Summary => Ok(()),
         }
     }
@@ -162,7 +167,7 @@ impl<W: Write> Printer<W> {
     /// Prints the `--verify` summary for a file that was read completely.
     pub(crate) fn summary(&mut self, counts: fmt::Arguments<'_>) -> io::Result<()> {
         match self.form {
-            Form::Summary if !self.is_file_broken => self.text(&format!("{}: {counts}", self.file)),
+            Form::Summary if !self.is_file_broken => self.text(format!("{}: {counts}", self.file)),
             _ => Ok(()),
         }
     }
@@ -174,18 +179,20 @@ impl<W: Write> Printer<W> {
         for (entry, row) in entries.iter().zip(rows.into_iter().flatten()) {
             match (self.takes(entry.last_offset), self.form) {
                 (true, Form::Json) => self.json(row)?,
-                (true, Form::Text) => self.text(&format!("  {}  {row}", time(entry.timestamp)))?,
+                (true, Form::Text) => self.text(format!("  {}  {row}", time(entry.timestamp)))?,
                 _ => {}
             }
         }
         self.summary(format_args!("{} producers", entries.len()))
     }
 
-    fn text(&mut self, line: &str) -> io::Result<()> {
-        writeln!(self.out, "{}", escape::line(line))
+    fn text(&mut self, line: impl fmt::Display) -> io::Result<()> {
+        self.line.clear();
+        write!(self.line, "{line}").map_err(io::Error::other)?;
+        writeln!(self.out, "{}", escape::line(&self.line))
     }
 
-    fn json(&mut self, value: &Value) -> io::Result<()> {
-        writeln!(self.out, "{}", escape::json(&value.to_string()))
+    fn json(&mut self, value: &impl Serialize) -> io::Result<()> {
+        writeln!(self.out, "{}", escape::json(&serde_json::to_string(value)?))
     }
 }
