@@ -3,22 +3,24 @@
 mod shown;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::io;
-use std::sync::mpsc::{RecvTimeoutError, TryRecvError};
+use std::sync::mpsc::{TryRecvError, sync_channel};
 use std::time::{Duration, Instant};
+use std::{io, thread};
 
 use kafka_wire::ApiKey;
 use kafka_wire::inspect::{Content, Role, Tree};
 
 use self::shown::Shown;
-use crate::explain::capture::{Capture, Event, EventKind, Frame, Meaning, Protocol};
-use crate::explain::input::Packets;
+use crate::explain::capture::{Capture, Event, EventKind, Frame, Link, Meaning, Packet, Protocol};
+use crate::explain::input::{Ending, Packets, ReadPackets};
 use crate::explain::output::Output;
 use crate::explain::view::Scope;
 use crate::schemas::HINT;
 
 /// How often to check queued frames while no packets arrive.
 const TICK: Duration = Duration::from_millis(100);
+/// Maximum number of packets to read ahead from a pipe.
+const AHEAD: usize = 64;
 const LINKS: &str = "use Ethernet, raw IP, loopback, Linux cooked, PKTAP or NFLOG";
 
 /// Which parts of a capture to show.
@@ -32,10 +34,13 @@ pub(crate) struct CaptureOptions {
 
 /// Prints capture events and accumulates the summary.
 struct Report<'r> {
+    capture: Capture,
     capture_options: &'r CaptureOptions,
     scope: Scope,
     out: &'r mut Output,
     connections: BTreeMap<Protocol, usize>,
+    /// The unsupported link types that have been reported.
+    unread_links: BTreeSet<Link>,
     has_frames: bool,
     is_whole: bool,
 }
@@ -48,36 +53,23 @@ pub(crate) fn show(
     scope: Scope,
     out: &mut Output,
 ) -> io::Result<bool> {
-    let connections = BTreeMap::new();
-    let mut capture = Capture::new(scope.catalogue);
-    let mut report =
-        Report { capture_options, scope, out, connections, has_frames: false, is_whole: true };
-    let mut unread_links = BTreeSet::new();
-    loop {
-        let packet = match packets.receiver.try_recv() {
-            Ok(packet) => Ok(packet),
-            Err(TryRecvError::Disconnected) => break,
-            Err(TryRecvError::Empty) if packets.is_live => {
-                report.out.flush()?;
-                let since = Instant::now();
-                let packet = packets.receiver.recv_timeout(TICK);
-                capture.wait(since.elapsed());
-                packet
-            }
-            Err(TryRecvError::Empty) => packets.receiver.recv().map_err(RecvTimeoutError::from),
-        };
-        if let Ok(packet) = packet {
-            capture.push(&packet);
-            if !packet.link.is_read() && unread_links.insert(packet.link) {
-                let text = format!("{} is not supported; {LINKS}", packet.link);
-                report.out.error(&format!("packet {}", capture.packets), &text)?;
-            }
-        }
-        report.events(&mut capture)?;
-    }
-    capture.end();
-    report.events(&mut capture)?;
-    let Report { out, connections, has_frames, is_whole, .. } = report;
+    let mut report = Report {
+        capture: Capture::new(scope.catalogue),
+        capture_options,
+        scope,
+        out,
+        connections: BTreeMap::new(),
+        unread_links: BTreeSet::new(),
+        has_frames: false,
+        is_whole: true,
+    };
+    let ending = match packets.is_live {
+        true => report.follow(packets.read)?,
+        false => report.read_file(packets.read)?,
+    };
+    report.capture.end();
+    report.events()?;
+    let Report { capture, out, connections, unread_links, has_frames, is_whole, .. } = report;
     if capture_options.list {
         out.line("")?;
     }
@@ -85,14 +77,58 @@ pub(crate) fn show(
     if !has_frames && unread_links.is_empty() {
         out.error("", &format!("the packets contain no Kafka frames; {HINT}"))?;
     }
-    let error = packets.finish()?;
+    let error = ending?;
     error.iter().try_for_each(|error| out.error("", error))?;
     Ok(is_whole && has_frames && error.is_none())
 }
 
 impl Report<'_> {
-    fn events(&mut self, capture: &mut Capture) -> io::Result<()> {
-        while let Some(Event { from, to, kind }) = capture.next() {
+    /// Shows the packets of a file. Handing them over from a thread would cost more than reading.
+    fn read_file(&mut self, read: ReadPackets) -> io::Result<Ending> {
+        let mut shown = Ok(());
+        let ending = read(&mut |packet| {
+            shown = self.packet(&packet);
+            shown.is_ok()
+        });
+        shown.map(|()| ending)
+    }
+
+    /// Shows the packets of a pipe. A thread reads them, so that a wait can time out.
+    fn follow(&mut self, read: ReadPackets) -> io::Result<Ending> {
+        let (sender, receiver) = sync_channel(AHEAD);
+        let thread = thread::Builder::new()
+            .spawn(move || read(&mut |packet| sender.send(packet).is_ok()))?;
+        loop {
+            let packet = match receiver.try_recv() {
+                Ok(packet) => Some(packet),
+                Err(TryRecvError::Disconnected) => break,
+                Err(TryRecvError::Empty) => {
+                    self.out.flush()?;
+                    let since = Instant::now();
+                    let packet = receiver.recv_timeout(TICK);
+                    self.capture.wait(since.elapsed());
+                    packet.ok()
+                }
+            };
+            match packet {
+                Some(packet) => self.packet(&packet)?,
+                None => self.events()?,
+            }
+        }
+        Ok(thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
+    }
+
+    fn packet(&mut self, packet: &Packet) -> io::Result<()> {
+        self.capture.push(packet);
+        if !packet.link.is_read() && self.unread_links.insert(packet.link) {
+            let text = format!("{} is not supported; {LINKS}", packet.link);
+            self.out.error(&format!("packet {}", self.capture.packets), &text)?;
+        }
+        self.events()
+    }
+
+    fn events(&mut self) -> io::Result<()> {
+        while let Some(Event { from, to, kind }) = self.capture.next() {
             match kind {
                 EventKind::Frame(frame) => {
                     self.has_frames = true;

@@ -3,8 +3,6 @@
 use std::fs::{self, File};
 use std::io::{self, BufReader, Cursor, ErrorKind, Read};
 use std::path::{Path, PathBuf};
-use std::sync::mpsc::{Receiver, sync_channel};
-use std::thread::{self, JoinHandle};
 
 use examples_support::program::about;
 use examples_support::progress::ProgressBar;
@@ -15,8 +13,6 @@ use crate::explain::text::{self, Text};
 
 /// Minimum number of bytes for format detection; the shortest request has 14.
 const SNIFFED: usize = 12;
-/// Maximum number of packets to read ahead.
-const AHEAD: usize = 64;
 
 pub(crate) type Reader = Box<dyn Read + Send>;
 
@@ -36,15 +32,18 @@ pub(crate) enum Input {
     Packets(Packets),
 }
 
-/// A stream of captured packets. A background thread reads them, so that the receiver can wait with
-/// a timeout.
-#[derive(Debug)]
+/// A stream of captured packets.
 pub(crate) struct Packets {
-    pub(crate) receiver: Receiver<Packet>,
     /// Whether the packets come from a pipe, which may be a live capture.
     pub(crate) is_live: bool,
-    thread: JoinHandle<io::Result<Option<String>>>,
+    pub(crate) read: ReadPackets,
 }
+
+/// Passes each packet to its callback until the callback returns `false`.
+pub(crate) type ReadPackets = Box<dyn FnOnce(&mut dyn FnMut(Packet) -> bool) -> Ending + Send>;
+
+/// How reading ended. If the capture could not be read to its end, the string is the reason.
+pub(crate) type Ending = io::Result<Option<String>>;
 
 impl Source {
     /// Opens the input: a file, standard input, or text passed directly as arguments.
@@ -86,10 +85,9 @@ impl Source {
             match text::read(reader).map_err(&named)? {
                 Text::Packets(dump) => {
                     let name = name.clone();
-                    let read = move |emit: &mut dyn FnMut(Packet) -> bool| {
-                        dump.read(emit).map(|()| None).map_err(about(&name))
-                    };
-                    return Ok((Input::Packets(Packets::new(is_live, read)?), None));
+                    let read: ReadPackets =
+                        Box::new(move |emit| dump.read(emit).map(|()| None).map_err(about(&name)));
+                    return Ok((Input::Packets(Packets { is_live, read }), None));
                 }
                 Text::Bytes(pasted) => {
                     note = pasted.note;
@@ -100,30 +98,12 @@ impl Source {
         }
         let input = match file::is_capture(&head) {
             true => {
-                Input::Packets(Packets::new(is_live, |emit| Ok(file::read(reader, emit).err()))?)
+                let read: ReadPackets = Box::new(|emit| Ok(file::read(reader, emit).err()));
+                Input::Packets(Packets { is_live, read })
             }
             false => Input::Bytes(Box::new(BufReader::new(Named(reader, name.clone())))),
         };
         Ok((input, note))
-    }
-}
-
-impl Packets {
-    /// Spawns a thread that runs `read` to produce the packets. `read` must pass each packet to its
-    /// callback until the callback returns `false`. If the capture ends early, `read` returns the
-    /// reason.
-    fn new(
-        is_live: bool,
-        read: impl FnOnce(&mut dyn FnMut(Packet) -> bool) -> io::Result<Option<String>> + Send + 'static,
-    ) -> io::Result<Self> {
-        let (sender, receiver) = sync_channel(AHEAD);
-        let read = move || read(&mut |packet| sender.send(packet).is_ok());
-        Ok(Self { receiver, is_live, thread: thread::Builder::new().spawn(read)? })
-    }
-
-    /// Joins the reader thread. Returns the reason if the capture could not be read to its end.
-    pub(crate) fn finish(self) -> io::Result<Option<String>> {
-        self.thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
     }
 }
 
