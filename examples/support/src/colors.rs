@@ -1,6 +1,7 @@
 //! Terminal colors for hex dumps and field trees.
 
 use std::env;
+use std::fmt::Write as _;
 use std::io::IsTerminal;
 
 use anstyle::{AnsiColor, Style};
@@ -49,4 +50,15 @@ impl Colors {
     fn style(self, style: Style) -> Style {
         if self.shown { style } else { Style::new() }
     }
+}
+
+/// Appends to `line` whatever `push` adds, in `style`. A plain style skips the formatter, which
+/// would cost more than a short text.
+pub fn styled(line: &mut String, style: Style, push: impl FnOnce(&mut String)) {
+    if style == Style::new() {
+        return push(line);
+    }
+    _ = write!(line, "{style}");
+    push(line);
+    _ = write!(line, "{style:#}");
 }

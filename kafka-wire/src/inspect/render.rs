@@ -260,7 +260,7 @@ fn describe_field(field: &FieldSchema) -> String {
 /// The first sentence of a doc comment, on one line, without its period.
 fn first_sentence(docs: &'static str) -> Cow<'static, str> {
     let paragraph = docs.trim().split("\n\n").next().unwrap_or_default();
-    let mut text = String::new();
+    let mut text = String::with_capacity(paragraph.len());
     for word in paragraph.split_whitespace() {
         if !text.is_empty() {
             text.push(' ');

@@ -34,8 +34,9 @@ impl Document {
         let content = match &subject.content {
             Content::Tree(_, view) => tree(view, subject.unknown.saturating_sub(subject.prefix())),
             Content::Opaque { error, .. } => {
-                let hex: Vec<String> =
-                    (0..subject.bytes.len()).map(|at| subject.digits(at)).collect();
+                let hex: Vec<String> = (0..subject.bytes.len())
+                    .map(|at| String::from_iter(subject.digits(at)))
+                    .collect();
                 let rows: Vec<String> = hex.chunks(ROW).map(|row| row.join(" ")).collect();
                 html! {
                     @if let Some(error) = error { p { "error: " (error) } }

@@ -6,11 +6,13 @@ use examples_support::escape;
 use kafka_wire::explain::Guess;
 use kafka_wire::inspect::{self, Role};
 use kafka_wire::{MessageKind, json};
+use serde::Serialize;
 use serde_json::{Map, Value, json};
 
 use crate::explain::arguments::form_name;
 use crate::explain::subject::{Content, Shape, Subject};
 use crate::explain::view::{Inner, Row, View, error_text};
+use crate::hex_digits;
 
 /// Writes a frame or other decoded input as one JSON line, with its description, header, body,
 /// field tree and error.
@@ -40,7 +42,7 @@ pub(crate) fn subject(out: &mut impl Write, subject: &Subject<'_>) -> io::Result
         }
         Content::Opaque { error, .. } => {
             object.extend(error.as_ref().map(|text| ("error".into(), json!({ "text": text }))));
-            write(out, &object.into())?;
+            write(out, &object)?;
         }
     }
     writeln!(out)
@@ -82,7 +84,7 @@ fn body(view: &View<'_>, shape: &Shape) -> Option<Value> {
 /// Writes `object` as JSON, adding a `tree` array and, if decoding failed, an `error` key. `object`
 /// must not be empty.
 fn with_tree(out: &mut impl Write, object: Value, view: &View<'_>) -> io::Result<()> {
-    let mut keys = object.to_string();
+    let mut keys = serde_json::to_string(&object)?;
     drop(object);
     keys.pop();
     write!(out, "{},\"tree\":[", escape::json(&keys))?;
@@ -106,13 +108,13 @@ fn row(out: &mut impl Write, row: Row<'_>, view: &View<'_>) -> io::Result<()> {
     text(out, "name", Some(&node.name()))?;
     text(out, "type", node.type_name().as_deref())?;
     match (row.is_secret, node.content()) {
-        (true, _) => key(out, "secret", &true.into())?,
+        (true, _) => key(out, "secret", &true)?,
         (false, inspect::Content::Bytes(bytes)) => {
             out.write_all(b",\"value\":\"")?;
-            let digit = |half: u8| if half < 10 { b'0' + half } else { b'a' + half - 10 };
-            bytes
-                .iter()
-                .try_for_each(|byte| out.write_all(&[digit(byte >> 4), digit(byte & 15)]))?;
+            // Chunks bound the memory for a large value.
+            for chunk in bytes.chunks(1 << 16) {
+                out.write_all(hex_digits::encode(chunk).as_bytes())?;
+            }
             out.write_all(b"\"")?;
         }
         (false, _) => value(row).map_or(Ok(()), |value| key(out, "value", &value))?,
@@ -157,15 +159,15 @@ fn value(row: Row<'_>) -> Option<Value> {
 
 /// Appends `"key":"text"` to the JSON object being written, unless `text` is `None`.
 fn text(out: &mut impl Write, name: &str, text: Option<&str>) -> io::Result<()> {
-    text.map_or(Ok(()), |text| key(out, name, &text.into()))
+    text.map_or(Ok(()), |text| key(out, name, &text))
 }
 
 /// Appends a key and its value to the JSON object being written.
-fn key(out: &mut impl Write, key: &str, value: &Value) -> io::Result<()> {
-    write!(out, ",\"{key}\":")?;
+fn key(out: &mut impl Write, key: &str, value: &impl Serialize) -> io::Result<()> {
+    [",\"", key, "\":"].iter().try_for_each(|part| out.write_all(part.as_bytes()))?;
     write(out, value)
 }
 
-fn write(out: &mut impl Write, value: &Value) -> io::Result<()> {
-    out.write_all(escape::json(&value.to_string()).as_bytes())
+fn write(out: &mut impl Write, value: &impl Serialize) -> io::Result<()> {
+    out.write_all(escape::json(&serde_json::to_string(value)?).as_bytes())
 }

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::io::{self, Write};
 
-use examples_support::colors::Colors;
+use examples_support::colors::{Colors, styled};
 use examples_support::escape;
 use kafka_wire::inspect::Part;
 
@@ -12,6 +12,8 @@ use crate::explain::view::{Inner, View, error_text};
 
 /// Number of bytes per hex dump row.
 const ROW: usize = 16;
+/// The column headings of a hex dump.
+const COLUMNS: &str = "  0  1  2  3  4  5  6  7  8  9  A  B  C  D  E  F";
 /// Number of leading hex rows shown without `--all-bytes`.
 const SHOWN_ROWS: usize = 64;
 /// Number of hex dump rows shown before and after an error.
@@ -89,10 +91,10 @@ impl<W: Write> Page<W> {
         };
         if length > 0 {
             let width = format!("{:#06x}", subject.start).len();
-            let heads: String = (0..ROW).map(|column| format!("{column:3X}")).collect();
-            writeln!(self.out, "{:width$} {heads}", "")?;
+            writeln!(self.out, "{:width$} {COLUMNS}", "")?;
         }
         let mut end = 0;
+        let mut line = String::new();
         for row in 0..length.div_ceil(ROW) {
             let is_near = offending.is_some_and(|at| (at / ROW).abs_diff(row) <= ROWS_AROUND);
             if !self.all_bytes && row >= SHOWN_ROWS && !is_near {
@@ -102,17 +104,18 @@ impl<W: Write> Page<W> {
                 writeln!(self.out, "…")?;
             }
             end = length.min((row + 1) * ROW);
-            write!(self.out, "{:#06x} ", subject.start + row * ROW)?;
+            line.clear();
             for at in row * ROW..end {
+                line.push(match offending {
+                    Some(bad) if bad == at => '[',
+                    Some(bad) if bad + 1 == at && at % ROW != 0 => ']',
+                    _ => ' ',
+                });
                 let style = self.colors.part(part_at(at));
-                let before = match offending {
-                    Some(bad) if bad == at => "[",
-                    Some(bad) if bad + 1 == at && at % ROW != 0 => "]",
-                    _ => " ",
-                };
-                write!(self.out, "{before}{style}{}{style:#}", subject.digits(at))?;
+                styled(&mut line, style, |line| line.extend(subject.digits(at)));
             }
-            writeln!(self.out, "{}", if offending == Some(end - 1) { "]" } else { "" })?;
+            line.extend((offending == Some(end - 1)).then_some(']'));
+            writeln!(self.out, "{:#06x} {line}", subject.start + row * ROW)?;
         }
         if end < length {
             writeln!(self.out, "… {} bytes more; --all-bytes shows them", length - end)?;
@@ -197,12 +200,13 @@ impl<W: Write> Page<W> {
                 Tone::Error => self.colors.error(),
             };
             row.clear();
-            row.extend([spaces(2 * line.depth), &line.text]);
-            write!(self.out, "{style}{row}{style:#}")?;
-            row.clear();
+            styled(&mut row, style, |row| row.extend([spaces(2 * line.depth), &line.text]));
+            let styled_end = row.len();
             row.extend([spaces(widest.saturating_sub(width(&line)) + 2), &line.place]);
             row.extend([spaces(13_usize.saturating_sub(line.place.len()) + 2), &line.note]);
-            writeln!(self.out, "{}", row.trim_end())?;
+            row.truncate(row.trim_end().len().max(styled_end));
+            row.push('\n');
+            self.out.write_all(row.as_bytes())?;
         }
         Ok(())
     }

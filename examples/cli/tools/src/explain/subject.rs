@@ -6,6 +6,7 @@ use kafka_wire::{ApiVersion, DecodeOptions, MessageSchema};
 use serde_json::{Map, Value};
 
 use crate::explain::view::View;
+use crate::hex_digits;
 
 /// One item of output: a frame, a message, record batches or unrecognized bytes, with its heading
 /// and decoded content.
@@ -84,13 +85,13 @@ impl<'a> Subject<'a> {
     }
 
     /// The byte at `at` in hex, or dots if it is secret.
-    pub(crate) fn digits(&self, at: usize) -> String {
+    pub(crate) fn digits(&self, at: usize) -> [char; 2] {
         let in_tree = self.view().zip(at.checked_sub(self.prefix()));
         let is_secret =
             at >= self.unknown || in_tree.is_some_and(|(view, at)| view.secrets.contains(at));
         match self.bytes.get(at).filter(|_| !is_secret) {
-            Some(byte) => format!("{byte:02x}"),
-            None => "··".into(),
+            Some(byte) => hex_digits::of(*byte).map(char::from),
+            None => ['·'; 2],
         }
     }
 }
