@@ -46,12 +46,13 @@ fn escape<'t>(text: &'t str, kept: &[char]) -> Cow<'t, str> {
 
 /// Skips the leading blocks of `text` that contain only printable ASCII.
 fn skip_printable_ascii(text: &str) -> &str {
-    const BLOCK: usize = 32;
+    const BLOCK: usize = 64;
     // Unlike `all`, `fold` has no early exit, so LLVM vectorizes it.
     let is_printable =
         |block: &&[u8]| block.iter().fold(true, |all, byte| all & (b' '..=b'~').contains(byte));
-    let blocks = text.as_bytes().chunks_exact(BLOCK).take_while(is_printable).count();
-    text.get(blocks * BLOCK..).unwrap_or(text)
+    let skipped: usize =
+        text.as_bytes().chunks(BLOCK).take_while(is_printable).map(<[u8]>::len).sum();
+    text.get(skipped..).unwrap_or(text)
 }
 
 #[cfg(test)]
