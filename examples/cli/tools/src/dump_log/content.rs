@@ -45,17 +45,18 @@ pub(crate) struct Origin<'a> {
     pub(crate) is_control: bool,
     /// Whether the batch's checksum is wrong.
     pub(crate) is_damaged: bool,
-    pub(crate) show_secrets: bool,
+    /// Whether to search the records for secrets, and redact them.
+    pub(crate) redacts: bool,
 }
 
 impl Content {
     /// Decodes `record` if it is a control record, belongs to one of Kafka's internal topics, or
     /// has a type from `--schemas`. Other records stay raw.
     pub(crate) fn read(record: &Record<'_>, origin: Origin<'_>) -> Self {
-        let Origin { catalogue, topic, is_control, is_damaged, show_secrets } = origin;
+        let Origin { catalogue, topic, is_control, is_damaged, redacts } = origin;
         let key = record.key;
         let value = record.value.unwrap_or_default();
-        let is_secret = !show_secrets
+        let is_secret = redacts
             && match is_damaged {
                 true => !catalogue.secrets_in_damaged_record(topic, key, value).is_empty(),
                 false => !is_control && !catalogue.secrets_in_record(topic, key, value).is_empty(),

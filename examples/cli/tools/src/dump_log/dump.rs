@@ -79,8 +79,9 @@ pub(crate) fn batches(
         }
         let is_control = batch.is_control();
         let is_damaged = checked.is_err();
-        let origin =
-            Origin { catalogue, topic, is_control, is_damaged, show_secrets: args.show_secrets };
+        // In a damaged batch, the search also decides which records are decoded.
+        let redacts = !args.show_secrets && (out.prints_records() || is_damaged);
+        let origin = Origin { catalogue, topic, is_control, is_damaged, redacts };
         out.batch(position, &batch, is_damaged).map_err(DumpError::Write)?;
         let read = records(&batch, origin, &mut decompressor, &mut counts, out);
         match (checked, read.map_err(DumpError::Write)?) {

@@ -71,6 +71,11 @@ impl<W: Write> Printer<W> {
         self.left == 0
     }
 
+    /// Whether the output includes records.
+    pub(crate) fn prints_records(&self) -> bool {
+        self.records && self.form != Form::Summary
+    }
+
     /// Whether `--from-offset` leaves out this offset.
     pub(crate) fn skips(&self, offset: i64) -> bool {
         offset < self.from_offset
@@ -128,7 +133,7 @@ impl<W: Write> Printer<W> {
     }
 
     pub(crate) fn record(&mut self, record: &Record<'_>, content: &Content) -> io::Result<()> {
-        if !self.records || !self.takes(record.offset) {
+        if !self.prints_records() || !self.takes(record.offset) {
             return Ok(());
         }
         let line = RecordLine { record, content };
