@@ -141,7 +141,7 @@ CASES: list[Case] = [
     ("{} records of 100 bytes, 100 per batch", 1_000_000, lambda n: segment(n, 100, b"key", TEXT), RECORDS | CHECKS),
     ("{} batches of one record", 300_000, lambda n: segment(n, 1, b"key", TEXT), RECORDS | CHECKS),
     ("100 records of {} bytes", 1_000_000, lambda n: segment(100, 1, None, TEXT * (n // len(TEXT))), RECORDS),
-    ("100 records with {} headers", 20_000, lambda n: segment(100, 1, None, TEXT, n), RECORDS),
+    ("300 records with {} headers", 20_000, lambda n: segment(300, 1, None, TEXT, n), RECORDS),
     (
         "{} offset commits",
         300_000,
@@ -156,7 +156,7 @@ CASES: list[Case] = [
     ),
     (
         "a capture of {} Produce requests",
-        10_000,
+        20_000,
         lambda n: capture(n, PRODUCE, PRODUCED),
         TREES | {"explain --list": "tshark"},
     ),
