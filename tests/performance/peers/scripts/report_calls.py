@@ -5,7 +5,7 @@
 from statistics import mean, median
 
 from document import line, size, table
-from results import lines, read
+from results import read
 
 Row = dict[str, str]
 
@@ -41,13 +41,12 @@ def summary(call: str, inputs: dict[str, list[Row]]) -> list[str]:
 
 
 def calls() -> None:
-    machine = lines("calls-machine.txt")
     line(
-        "Our time divided by that of the fastest yardstick on the same input: `kafka-wire-codec` 0.7,"
-        " `kafka-protocol` 0.19 or, for adapters, the same conversions written out. Each input has four sizes."
-        " *Growth* is the median and the largest factor in our time for ten times the input; it exceeds 10 where the"
-        " input outgrows a cache. A client's time is its thread's, including loopback TCP."
-        f" Measured with {machine[1][0]} and {' '.join(machine[3][0].split()[:2])}."
+        "Our time divided by that of the fastest yardstick on the same input: `kafka-wire-codec` 0.7 or"
+        " `kafka-protocol` 0.19. Adapters are compared with the same conversions written out, and JSON with a copy of"
+        " the same `serde_json::Value`. Each input has four sizes. *Growth* is the median and the largest factor in our"
+        " time for ten times the input; it exceeds 10 where the input outgrows a cache. A client's time is its"
+        " thread's, including loopback TCP."
     )
     line()
     measured = against_fastest()

@@ -8,6 +8,7 @@ mod batches;
 mod clients;
 mod frames;
 mod inputs;
+mod json;
 mod messages;
 mod row;
 
@@ -16,6 +17,7 @@ fn main() {
     messages::time();
     frames::time();
     adapters::time();
+    json::time();
     batches::time();
     clients::time();
 }
