@@ -5,10 +5,8 @@ use core::marker::PhantomData;
 use core::ops::ControlFlow;
 use core::time::Duration;
 
-use bytes::Buf;
-
 use super::ClientError;
-use super::scan::{Found, Input, scan};
+use super::scan::{Found, Input, scan, signed};
 use crate::codec::Codec;
 use crate::frame::ResponseFrame;
 use crate::message::{KafkaMessage, Request};
@@ -93,8 +91,8 @@ fn throttle_time(schema: &'static MessageSchema, version: ApiVersion, message: &
     let mut ms = 0;
     // If the message is malformed, decoding reports that.
     let _ = scan(schema, version, Input::whole(message), |_, found| match found {
-        Found::Fixed(field, mut bytes) if field.schema_name == "ThrottleTimeMs" => {
-            ms = bytes.try_get_int(bytes.len().min(size_of::<i64>())).unwrap_or(0);
+        Found::Fixed(field, bytes) if field.schema_name == "ThrottleTimeMs" => {
+            ms = signed(bytes);
             ControlFlow::Break(())
         }
         _ => ControlFlow::Continue(()),

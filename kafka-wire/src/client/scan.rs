@@ -6,7 +6,7 @@ mod input;
 
 use core::ops::ControlFlow;
 
-pub(super) use input::Input;
+pub(super) use input::{Input, signed};
 
 use crate::schema::{FieldSchema, FieldType, MessageSchema, StructSchema};
 use crate::version::ApiVersion;

@@ -2,7 +2,7 @@
 
 use core::slice;
 
-use bytes::{Buf, Bytes};
+use bytes::Bytes;
 
 /// The unread part of the segments.
 pub(in crate::client) struct Input<'a> {
@@ -51,7 +51,7 @@ impl<'a> Input<'a> {
     }
 
     pub(super) fn int(&mut self, width: usize) -> Option<i64> {
-        self.take(width)?.try_get_int(width).ok()
+        self.take(width).map(signed)
     }
 
     #[inline(always)]
@@ -66,4 +66,12 @@ impl<'a> Input<'a> {
         }
         None
     }
+}
+
+/// Reads a big-endian integer of up to eight bytes. `Buf::try_get_int` ignores the sign in some
+/// supported versions of `bytes`.
+#[inline]
+pub(in crate::client) fn signed(bytes: &[u8]) -> i64 {
+    let sign = bytes.first().map_or(0, |first| i64::from(first.cast_signed() >> 7));
+    bytes.iter().fold(sign, |number, byte| number << 8 | i64::from(*byte))
 }
