@@ -1,6 +1,7 @@
 //! Zero-copy segments, interleaved with the writer's buffer.
 
 use alloc::vec::Vec;
+use core::mem;
 
 use bytes::Bytes;
 
@@ -39,7 +40,7 @@ impl Segments {
         let mut rest = buf;
         let mut segments = Vec::with_capacity(2 * self.shared.len() + 1);
         let mut split = 0;
-        for (at, shared) in self.shared.drain(..) {
+        for (at, shared) in mem::take(&mut self.shared) {
             if at > split {
                 segments.push(rest.split_to(at - split));
                 split = at;

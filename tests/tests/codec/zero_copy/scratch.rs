@@ -70,6 +70,9 @@ fn thread_and_result_hold_little_memory() {
             let bytes = message.to_bytes(1).unwrap();
             assert!(BytesMut::from(bytes).capacity() <= 2 * encoded(message).len());
         }
+        for message in &messages {
+            message.to_segments(1).unwrap();
+        }
     });
     assert!(used.held <= KEPT, "{used:?}");
     assert!(messages.iter().flat_map(|message| &message.chunks).all(Bytes::is_unique));
