@@ -31,7 +31,7 @@ def summary(call: str, inputs: dict[str, list[Row]]) -> list[str]:
     worst = max(rows, key=ratio)
     growth = [float(sizes[-1]["ns"]) / float(sizes[-2]["ns"]) for sizes in inputs.values() if len(sizes) > 1]
     return [
-        call,
+        f"`{call}`" if " " not in call else call,
         f"{mean(map(ratio, rows)):.2f}×",
         f"{ratio(worst):.2f}×",
         f"{worst['input']}, {size(int(worst['bytes']))}",
