@@ -67,7 +67,7 @@ impl Uploads {
         if used < 0.25 {
             return true;
         }
-        // Either the link or each connection is slow, and only another upload tells which. On a
+        // Either the link or each connection is slow, so probe with one more upload. On a
         // slow link it at most doubles the time, so it finishes, and lowers the limit again.
         used < 0.45 && (self.moderate.fetch_add(1, SeqCst) + 1).is_multiple_of(PROBE_INTERVAL)
     }

@@ -61,8 +61,8 @@ pub(super) fn encoded(
     written.ok().map(|()| bytes)
 }
 
-/// Whether two values of `ty` have the same bytes in every version. They must be encodable in the
-/// newest one.
+/// Whether two values of `ty` have the same bytes in the newest version, and in each version in
+/// which a field starts. They must be encodable in the newest one.
 pub(super) fn have_same_bytes<W>(
     ty: FieldType,
     encode: fn(&W, &mut Writer) -> Result<(), EncodeError>,
@@ -99,10 +99,10 @@ pub(super) fn is_built_by_hand<'de, T: Codec<'de>>(default: DefaultValue) -> boo
         let built = encoded(0, false, |writer| T::from_default(default).encode(writer));
         built.is_none() || built == encoded(0, false, |writer| put(T::TYPE, default, writer))
     };
-    // A custom encoding has other bytes, but its `is_default` can still tell defaults apart.
-    let reads_its_argument = || !T::default().is_default(another(default));
+    // A custom encoding has other bytes, so trust an `is_default` that depends on its argument.
+    let rejects_other_defaults = || !T::default().is_default(another(default));
     T::from_default(default).is_default(default)
-        && (!T::default().is_default(default) || is_same_on_the_wire() || reads_its_argument())
+        && (!T::default().is_default(default) || is_same_on_the_wire() || rejects_other_defaults())
 }
 
 /// A different default of the same kind, if there is one.

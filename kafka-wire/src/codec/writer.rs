@@ -29,7 +29,7 @@ const LONG: usize = 1024;
 
 /// The minimum spare capacity after the buffer grows, in bytes. It keeps the few fields after a
 /// large value from doubling the buffer.
-const SPARE_ROOM: usize = 128;
+const SPARE_CAPACITY: usize = 128;
 
 /// The size of a counting writer's scratch buffer. When the buffer is full, its length is added to
 /// the count, and the buffer is cleared and reused.

@@ -1,6 +1,6 @@
 //! Slow paths, which inlined code calls through [`Writer::with_moved`].
 
-use super::{SPARE_ROOM, Target, Writer};
+use super::{SPARE_CAPACITY, Target, Writer};
 use crate::codec::varint::uvarint_bytes;
 use crate::error::{EncodeError, EncodeErrorKind};
 
@@ -15,10 +15,10 @@ pub(super) fn grow(writer: &mut Writer, length: usize) {
             writer.buf.truncate(0);
             length
         }
-        Target::Buffer => length.saturating_add(SPARE_ROOM),
+        Target::Buffer => length.saturating_add(SPARE_CAPACITY),
         Target::Segments(segments) => {
             let rest = segments.expected.saturating_sub(writer.buf.len());
-            length.max(rest).saturating_add(SPARE_ROOM)
+            length.max(rest).saturating_add(SPARE_CAPACITY)
         }
     };
     writer.buf.with_vec(|buf| buf.reserve(needed));

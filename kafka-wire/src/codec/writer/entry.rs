@@ -82,7 +82,7 @@ impl Writer {
     }
 }
 
-/// Operations that [`SendBuffer`](crate::frame::SendBuffer) uses between frames.
+/// Operations on a writer that is reused, such as the one in a `SendBuffer`.
 impl Writer {
     /// The zero-copy segments, if any were written.
     #[inline(always)]

@@ -10,7 +10,7 @@ use bytes::{Bytes, BytesMut};
 use super::{LONG, Writer, scratch};
 use crate::error::EncodeError;
 
-/// For contiguous output, copying a shorter value twice is cheaper than counting a reference to it.
+/// For contiguous output, copying a shorter value twice is cheaper than cloning and dropping it.
 const COPIED_BELOW: usize = 4096;
 
 impl Writer {
@@ -51,7 +51,8 @@ impl Writer {
     }
 
     /// Writes segments for a vectored write. `Bytes`, `Records` and unknown tagged fields of at
-    /// least 1024 bytes become separate, zero-copy segments.
+    /// least 1024 bytes become separate, zero-copy segments. It uses the same scratch space as
+    /// [`to_bytes`](crate::KafkaMessage::to_bytes).
     ///
     /// # Errors
     /// Returns any error from `write`.

@@ -79,7 +79,7 @@ pub(crate) fn batches(
         }
         let is_control = batch.is_control();
         let is_damaged = checked.is_err();
-        // In a damaged batch, the search also decides which records are decoded.
+        // In a corrupt batch, the search also decides which records are decoded.
         let redacts = !args.show_secrets && (out.prints_records() || is_damaged);
         let origin = Origin { catalogue, topic, is_control, is_damaged, redacts };
         out.batch(position, &batch, is_damaged).map_err(DumpError::Write)?;
