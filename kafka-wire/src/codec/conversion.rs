@@ -215,7 +215,9 @@ impl<W, S: Step<W>> Conversion<W, S> {
         if let Some(written) = self.put_rejected(value, writer) {
             return written.map_err(|error| error.in_field(schema, index));
         }
-        self.step.lend(value, &self.default, |wire| encode(wire, writer)).unwrap_or_else(|reason| {
+        let encode =
+            |writer: &mut Writer| self.step.lend(value, &self.default, |wire| encode(wire, writer));
+        writer.guarded(encode).unwrap_or_else(|reason| {
             Err(EncodeError::new(EncodeErrorKind::Conversion(reason)).in_field(schema, index))
         })
     }

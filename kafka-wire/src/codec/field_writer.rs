@@ -3,7 +3,7 @@
 //! Works like [`FieldReader`](super::FieldReader), in the other direction.
 
 use super::Writer;
-use super::writer::put_any_length;
+use super::writer::{free_on_panic, put_any_length};
 use crate::error::EncodeError;
 use crate::schema::StructSchema;
 
@@ -33,6 +33,12 @@ impl FieldWriter {
     #[inline(always)]
     pub(super) fn new(writer: Writer) -> Self {
         Self { writer, failed: None }
+    }
+
+    /// Calls `write`, and frees the writer if that panics.
+    #[inline(always)]
+    fn guarded(&mut self, write: impl FnOnce(&mut Self)) {
+        free_on_panic(self, |fields| &mut fields.writer, write);
     }
 
     /// The version being written.

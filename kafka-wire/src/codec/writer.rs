@@ -14,11 +14,13 @@ mod macro_support;
 mod output;
 mod scratch;
 mod segments;
+mod unwind;
 
 pub(crate) use segments::Segments;
 
 use cold::grow;
 pub(in crate::codec) use cold::put_any_length;
+pub(in crate::codec) use unwind::free_on_panic;
 
 use super::BlockMut;
 use crate::debug::Length;
@@ -256,7 +258,7 @@ impl Writer {
     pub(super) fn keeping_version<R>(&mut self, write: impl FnOnce(&mut Self) -> R) -> R {
         let version = self.version;
         let flexible = self.flexible;
-        let result = write(self);
+        let result = self.guarded(write);
         self.set_version(version, flexible);
         result
     }

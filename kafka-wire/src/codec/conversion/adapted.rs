@@ -73,7 +73,7 @@ impl<W, T> Conversion<W, With<W, T>> {
         if !self.has_usable_default() {
             return Err(EncodeError::new(EncodeErrorKind::Other(UNUSABLE)));
         }
-        match (self.step.to_wire)(value) {
+        match writer.guarded(|_| (self.step.to_wire)(value)) {
             Ok(wire) => encode(&wire, writer),
             Err(reason) => Err(EncodeError::new(EncodeErrorKind::Conversion(reason))),
         }

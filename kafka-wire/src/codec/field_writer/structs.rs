@@ -39,7 +39,7 @@ pub(in crate::codec) fn write_root(
     writer: &mut Writer,
 ) -> Result<(), EncodeError> {
     let mut fields = FieldWriter::new(writer.take());
-    value.write_fields(&mut fields);
+    fields.guarded(|fields| value.write_fields(fields));
     let (rest, result) = fields.finish(schema);
     writer.restore(rest);
     result
@@ -134,7 +134,7 @@ pub(in crate::codec) fn write_walked_elements<'de, T: Codec<'de>>(
     writer: &mut Writer,
 ) -> Result<(), EncodeError> {
     let mut fields = FieldWriter::new(writer.take());
-    write_elements(elements, &mut fields, NO_FIELD);
+    fields.guarded(|fields| write_elements(elements, fields, NO_FIELD));
     writer.restore(fields.writer);
     match fields.failed {
         None => Ok(()),

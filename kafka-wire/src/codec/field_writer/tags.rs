@@ -195,6 +195,6 @@ impl Writer {
 #[inline(never)]
 fn write_tags<'de, T: Struct<'de>>(value: &T, writer: Writer) -> (Writer, Result<(), EncodeError>) {
     let mut fields = FieldWriter::new(writer);
-    value.write_tags(&mut fields);
+    fields.guarded(|fields| value.write_tags(fields));
     fields.finish(const { struct_of::<T>() })
 }

@@ -56,6 +56,7 @@ impl Writer {
     }
 
     /// Frees the buffer and the segments, leaving an empty writer.
+    #[inline(never)]
     pub(crate) fn free(&mut self) {
         let Self { buf, target, .. } = mem::replace(self, Self::empty());
         drop(buf.into_vec());

@@ -111,6 +111,53 @@ fn error_or_panic_leaves_nothing_for_the_next_call() {
 }
 
 #[test]
+fn panic_in_an_adapter_releases_shared_values() {
+    struct PanicsAtOne;
+
+    impl Adapter<i8> for PanicsAtOne {
+        type Wire = i8;
+
+        fn to_wire(value: &i8) -> Result<i8, &'static str> {
+            assert_ne!(*value, 1);
+            Ok(*value)
+        }
+        fn from_wire(wire: i8) -> Result<i8, &'static str> {
+            Ok(wire)
+        }
+        fn placeholder() -> i8 {
+            0
+        }
+    }
+
+    #[derive(KafkaMessage)]
+    #[kafka(optimize_for = speed)]
+    struct Row {
+        #[kafka(with = PanicsAtOne)]
+        value: i8,
+    }
+
+    #[derive(KafkaMessage)]
+    #[kafka(data, versions = "0-1", flexible = "1+", optimize_for = speed)]
+    struct Table {
+        payload: Bytes,
+        rows: Vec<Row>,
+        #[kafka(versions = "1+", tagged = 0)]
+        later: Vec<Row>,
+    }
+
+    let payload = Bytes::from(vec![7; 5000]);
+    for (version, value, later) in [(0, 1, 0), (1, 1, 0), (1, 0, 1)] {
+        let table = Table {
+            payload: payload.clone(),
+            rows: vec![Row { value }],
+            later: (0..later).map(|_| Row { value: 1 }).collect(),
+        };
+        catch_unwind(move || table.to_bytes(version)).unwrap_err();
+        assert!(payload.is_unique(), "version {version}");
+    }
+}
+
+#[test]
 fn adapter_can_call_to_bytes() {
     struct Embedded;
 

@@ -1,0 +1,39 @@
+//! Frees a writer after a panic. It has no destructor, and may have been moved out of its owner.
+
+use core::mem;
+
+use super::Writer;
+
+impl Writer {
+    /// Calls `write`, which runs an adapter or a custom codec, and frees this writer if it panics.
+    #[inline(always)]
+    pub(in crate::codec) fn guarded<R>(&mut self, write: impl FnOnce(&mut Self) -> R) -> R {
+        free_on_panic(self, |writer| writer, write)
+    }
+}
+
+/// Calls `write`, and frees the writer in `cursor` if that panics.
+#[inline(always)]
+pub(in crate::codec) fn free_on_panic<C, R>(
+    cursor: &mut C,
+    writer: fn(&mut C) -> &mut Writer,
+    write: impl FnOnce(&mut C) -> R,
+) -> R {
+    let guard = Guard { cursor, writer };
+    let result = write(guard.cursor);
+    mem::forget(guard);
+    result
+}
+
+struct Guard<'c, C> {
+    cursor: &'c mut C,
+    writer: fn(&mut C) -> &mut Writer,
+}
+
+impl<C> Drop for Guard<'_, C> {
+    #[inline(always)]
+    fn drop(&mut self) {
+        // Freeing a copy lets the writer stay in registers.
+        (self.writer)(self.cursor).take().free();
+    }
+}
