@@ -88,7 +88,8 @@ pub(super) fn conversion(planned: &FieldPlan<'_>) -> Option<TokenStream> {
             quote!(.bypassing(#layout, #ty, #default))
         });
         let placeholder = planned.has_placeholder().then(|| {
-            let [encode, ty] = ["encode_value", "TYPE"].map(|name| planned.item(name));
+            let encode = planned.item("encode_value");
+            let ty = planned.item("TYPE");
             quote!(.or_placeholder(#encode, #ty))
         });
         quote!(__kafka::Conversion::<#wire>::new(|| #make, |__wire| #test) #bypass #adapter #placeholder #absence)
