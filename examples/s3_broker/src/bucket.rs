@@ -55,7 +55,9 @@ impl Bucket {
             ("file", None) => {
                 (Arc::new(LocalFileSystem::new().with_fsync(true)), Listing::Unsorted)
             }
-            _ => return Err(StoreError::failed("expected s3://bucket/prefix or file:///folder")),
+            _ => {
+                return Err(StoreError::failed("expected s3://bucket/prefix or file:///directory"));
+            }
         };
         Ok((Self { objects, prefix: Path::from_url_path(url.path())? }, listing))
     }

@@ -66,7 +66,7 @@ async fn rejects_object_store_without_conditional_writes() {
 async fn rejects_unsupported_store_urls() {
     for url in ["file://relative/folder", "s3:///prefix", "memory:///"] {
         let error = S3Store::connect(&url.parse().unwrap()).await.unwrap_err();
-        assert_eq!(error.to_string(), "expected s3://bucket/prefix or file:///folder");
+        assert_eq!(error.to_string(), "expected s3://bucket/prefix or file:///directory");
     }
 }
 
