@@ -126,8 +126,8 @@ pub trait KafkaMessage: Sized {
 
     /// Encodes the message.
     ///
-    /// The result's allocation is at most about twice its length. With `std`, each thread that calls
-    /// this keeps up to 16 KiB of scratch space.
+    /// The result's allocation is at most about twice its length. With `std`, each thread that
+    /// calls this keeps up to 16 KiB of scratch space.
     ///
     /// # Errors
     /// If the message does not have `version`, or if a value cannot be encoded in it.

@@ -232,7 +232,7 @@ impl Writer {
         }
     }
 
-    /// Writes `bytes`. A counting writer counts them without copying it.
+    /// Writes `bytes`. A counting writer counts them without copying.
     #[inline(always)]
     pub(crate) fn put_bytes(&mut self, bytes: &[u8]) {
         match &mut self.target {

@@ -17,8 +17,8 @@ pub(super) struct Added {
     pub(super) markers: bool,
 }
 
-/// Completes each field of `old` that has a counterpart in `new`. `message` is the versions that both
-/// messages have, and `here` is those in which the struct occurs at this place.
+/// Completes each field of `old` that has a counterpart in `new`. `message` is the versions that
+/// both messages have, and `here` is those in which the struct occurs at this place.
 pub(super) fn complete(
     old: &mut Arc<OwnedStruct>,
     new: &OwnedStruct,

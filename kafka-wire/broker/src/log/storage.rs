@@ -129,8 +129,8 @@ pub(crate) struct Tuning {
     /// Whether compaction, and reads of compacted batches, run on the calling thread instead of a
     /// background thread. This is needed if the caller blocks the async runtime.
     pub(crate) compacts_inline: bool,
-    /// Whether the broker serves a test cluster, which keeps Kafka's behavior where a real broker is
-    /// safer. An application's tests must reveal the records that it would lose on Kafka.
+    /// Whether the broker serves a test cluster, which keeps Kafka's behavior where a real broker
+    /// is safer. An application's tests must reveal the records that it would lose on Kafka.
     pub(crate) emulates_kafka: bool,
 }
 

@@ -91,8 +91,8 @@ pub struct With<W, T> {
     pub(super) to_wire: fn(&T) -> Result<W, Refusal>,
     pub(super) placeholder: fn() -> T,
     pub(super) memory: fn(&W) -> usize,
-    /// The encoder and schema of `W`. Set only if the field has no explicit default, so that the placeholder
-    /// may stand in for the implicit one.
+    /// The encoder and schema of `W`. Set only if the field has no explicit default, so that the
+    /// placeholder may stand in for the implicit one.
     pub(super) codec: Option<(Encode<W>, FieldType)>,
 }
 
