@@ -422,10 +422,11 @@ mod tests {
 
     #[test]
     fn add_marks_the_optional_fields_of_a_saved_schema() {
+        // Inside this crate, the derive does not mark secrets, so the doc comment has the marker.
         #[derive(KafkaMessage)]
         #[kafka(data, versions = "0", flexible = "0+")]
         struct Grant {
-            /// The token.
+            /// The token. Holds a secret.
             #[kafka(optional, tagged = 0)]
             token: Option<crate::SecretBytes>,
         }
