@@ -1,9 +1,8 @@
 //! Tests that the store detects the manual's restore, and nothing else.
 
-use std::fs;
 use std::path::Path;
 
-use kafka_broker::{Block, Log, LogName, Store, StoreError};
+use kafka_broker::Store;
 use rusqlite::Connection;
 use sqlite_broker::SqliteStore;
 use tempfile::tempdir;
@@ -38,6 +37,10 @@ async fn identity_changes_with_each_restore_but_not_with_maintenance() {
 #[cfg(unix)]
 #[test]
 fn restore_under_an_open_store_fences_it_and_leaves_the_file_intact() {
+    use std::fs;
+
+    use kafka_broker::{Block, Log, LogName, StoreError};
+
     let directory = tempdir().unwrap();
     let path = |name: &str| directory.path().join(name);
     let name = LogName::new("log").unwrap();

@@ -6,7 +6,7 @@ mod selection;
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output};
+use std::process::Output;
 
 use kafka_wire::coordinator_record::encode_key;
 use kafka_wire::messages::{
@@ -242,7 +242,7 @@ fn accepts_valid_and_rejects_corrupt_producer_snapshot() {
 #[test]
 fn verify_streams_a_segment_larger_than_its_memory_limit() {
     use std::io::Write as _;
-    use std::process::Stdio;
+    use std::process::{Command, Stdio};
 
     const BATCHES: i64 = 80;
     let value = vec![7; 1 << 20];
