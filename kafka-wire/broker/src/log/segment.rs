@@ -193,7 +193,12 @@ impl PartitionLog {
         match self.measure(from..end, |batch| segment.add(batch, append_time)).await? {
             Some(()) => {}
             None if end < clean.offset => segment.end.offset = segment.end.offset.max(end),
-            None => (segment.end, segment.is_rolled) = (clean, true),
+            None => {
+                // The scan finds no batch if an unfinished compaction has removed them all.
+                segment.begin(-1, append_time);
+                segment.end = clean;
+                segment.is_rolled = true;
+            }
         }
         Ok(())
     }

@@ -132,6 +132,37 @@ async fn retention_ignores_stale_sizes_after_a_crash_during_compaction() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn range_emptied_by_an_unfinished_compaction_does_not_expire_early() {
+    let (probe, clock) = (Probe::default(), Clock::new());
+    probe.dials().can_replace = true;
+    let first = open(&probe, clock, 1).await;
+    let configs = [("cleanup.policy", "compact,delete"), ("retention.ms", "3600000"), COMPACTED[1]];
+    first.create_topic("table", 1, &configs).await.unwrap();
+    fill(&first, [0; 21]).await;
+    sleep(MINUTE).await;
+    assert_eq!(offsets(&first).await, [19, 20]);
+
+    // The second pass removes the first pass's only record, and the process then dies.
+    fill(&first, [0; 10]).await;
+    let mut has_replaced = false;
+    probe.fail(move |method, _| {
+        has_replaced |= method == "replace";
+        has_replaced && method != "replace"
+    });
+    sleep(20 * SECOND).await;
+    drop(first);
+
+    // A later log start would reset a consumer at offset 0, by default to the log end.
+    let second = open(&probe.for_other_process(), clock, 2).await;
+    sleep(10 * MINUTE).await;
+    assert_eq!(offsets(&second).await, [29, 30]);
+    assert_eq!(second.offsets("table", 0).await.unwrap(), 0..31);
+
+    sleep(HOUR).await;
+    assert_eq!(second.offsets("table", 0).await.unwrap(), 31..31);
+}
+
+#[tokio::test(start_paused = true)]
 async fn compaction_completes_despite_failed_reads_and_replaces() {
     let (probe, clock) = (Probe::default(), Clock::new());
     probe.dials().can_replace = true;
