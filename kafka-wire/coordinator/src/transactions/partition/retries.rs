@@ -78,11 +78,9 @@ impl Retries {
         let Some(failure) = failure else { return checked };
 
         let sequence = batch.sequences.0;
-        // Sequence numbers wrap from `i32::MAX` to 0.
-        let distance = sequence.wrapping_sub(failure.sequence) & i32::MAX;
-        let is_early = match checked {
-            Err(ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER) => true,
-            Ok(()) if distance <= i32::MAX / 2 => distance > 0,
+        let is_early = match (checked, failure.distance_to(sequence)) {
+            (Err(ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER), _) => true,
+            (Ok(()), Some(distance)) => distance > 0,
             // The failed batch is still due, because this one precedes it or is invalid.
             _ => return checked,
         };
@@ -90,7 +88,18 @@ impl Retries {
             failure.held.entry(sequence).or_default().push(connection);
             return Err(HELD);
         }
-        self.by_id.remove(&id);
+
+        match failure.next_held_elsewhere(connection) {
+            // This retry may be a delayed copy on an abandoned connection. The producer can then
+            // still have batches in flight behind the held one, which takes the failed one's place.
+            Some(next) if !is_early => {
+                failure.held.remove(&next);
+                failure.sequence = next;
+            }
+            _ => {
+                self.by_id.remove(&id);
+            }
+        }
         checked
     }
 
@@ -101,6 +110,24 @@ impl Retries {
 }
 
 impl Failure {
+    /// How far `sequence` is ahead of the failed batch, or `None` if it precedes that batch.
+    fn distance_to(&self, sequence: i32) -> Option<i32> {
+        // Sequence numbers wrap from `i32::MAX` to 0.
+        let distance = sequence.wrapping_sub(self.sequence) & i32::MAX;
+        (distance <= i32::MAX / 2).then_some(distance)
+    }
+
+    /// The base sequence of the first later batch that was held on another connection.
+    fn next_held_elsewhere(&self, connection: ConnectionId) -> Option<i32> {
+        self.held
+            .iter()
+            .filter(|(_, copies)| copies.iter().any(|copy| *copy != connection))
+            .filter_map(|(sequence, _)| Some((self.distance_to(*sequence)?, *sequence)))
+            .filter(|(distance, _)| *distance > 0)
+            .min()
+            .map(|(_, sequence)| sequence)
+    }
+
     fn may_hold(&self, sequence: i32, connection: ConnectionId) -> bool {
         match self.held.get(&sequence) {
             // The producer has not seen the error if it went to an abandoned connection.

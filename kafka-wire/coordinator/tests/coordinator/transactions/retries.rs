@@ -1,6 +1,7 @@
 //! Tests the batches that are in flight behind a failed batch.
 
 use kafka_coordinator::Producer;
+use kafka_coordinator::internal::{ConnectionId, check_from};
 use kafka_coordinator::transactions::PartitionProducers;
 use kafka_wire::ErrorCode as E;
 
@@ -31,6 +32,16 @@ impl Partition {
             E::of(&self.producers.append(&batch(by, sequence, false), self.end, None))
         })
     }
+
+    fn send_on<const N: usize>(&mut self, connection: ConnectionId, sequences: [i32; N]) -> [E; N] {
+        sequences.map(|sequence| {
+            self.end += 1;
+            let batch = batch(A, sequence, false);
+            let checked = check_from(&mut self.producers, connection, &batch, self.end, None);
+            self.producers.commit(self.end + 1);
+            E::of(&checked)
+        })
+    }
 }
 
 #[test]
@@ -52,6 +63,18 @@ fn batches_are_held_where_sequence_numbers_wrap() {
 fn retry_of_an_earlier_batch_does_not_release_the_later_ones() {
     let mut partition = Partition::new(0, 2);
     assert_eq!(partition.send(A, [1, 3, 2, 3]), [OK, HELD, OK, OK]);
+}
+
+#[test]
+fn delayed_copy_of_the_failed_batch_does_not_release_the_later_ones() {
+    const ABANDONED: ConnectionId = 1;
+    const LIVE: ConnectionId = 2;
+
+    let mut partition = Partition::new(0, 1);
+    assert_eq!(partition.send_on(LIVE, [2]), [HELD]);
+    assert_eq!(partition.send_on(ABANDONED, [1]), [OK]);
+    assert_eq!(partition.send_on(LIVE, [3, 4, 5]), [HELD; 3]);
+    assert_eq!(partition.send_on(LIVE, [1, 2, 3, 9]), [OK, OK, OK, GAP]);
 }
 
 #[test]
