@@ -97,7 +97,7 @@ impl Verified {
         };
         let what = if secrets.is_empty() { "body" } else { "body (secrets zeroed)" };
         // Print hex, which `explain` accepts as input.
-        let hex: String = secrets.mask(body).iter().map(|byte| format!("{byte:02x}")).collect();
+        let hex = hex::encode(secrets.mask(body));
         say(format_args!("{} version {version} differs: {reason}; {what}: {hex}", schema.name()));
         body.clone()
     }

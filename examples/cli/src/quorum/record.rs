@@ -39,7 +39,7 @@ impl Entry {
         let unknown = |reason: &str| {
             let hex = match is_secret {
                 true => Secrets::HIDDEN.to_owned(),
-                false => value.iter().map(|byte| format!("{byte:02x}")).collect(),
+                false => hex::encode(value),
             };
             ("unknown record", None, json!({"error": reason, "hex": hex}))
         };
