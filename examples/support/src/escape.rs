@@ -72,7 +72,8 @@ mod tests {
     #[test]
     fn escapes_at_every_position_of_a_long_line() {
         for at in 0..100 {
-            let (before, after) = ("~".repeat(at), " ".repeat(100 - at));
+            let before = "~".repeat(at);
+            let after = " ".repeat(100 - at);
             for (c, escaped) in [('\x1f', "001f"), ('\x7f', "007f"), ('\u{202e}', "202e")] {
                 let text = format!("{before}{c}{after}");
                 assert_eq!(line(&text), format!("{before}\\u{escaped}{after}"));

@@ -433,7 +433,8 @@ mod tests {
 
         let directory = temp_directory("optional");
         assert_eq!(run(&directory, Grant::SCHEMA, true), Ok(()));
-        let (path, marked) = (directory.join("Grant.json"), schema_json(Grant::SCHEMA));
+        let path = directory.join("Grant.json");
+        let marked = schema_json(Grant::SCHEMA);
         let unmarked = marked.replace("An absent tag differs from the default. ", "");
         assert!(unmarked.contains(r#""The token. Holds a secret.""#), "{marked}");
         fs::write(&path, unmarked).expect("the directory is there");
