@@ -3,7 +3,7 @@
 
 Usage: commands.py PATH/TO/kafka-wire [ROUNDS]. Needs an optimized build, tshark, and what tests/interop/setup installs.
 
-Each case runs on an input and on one ten times as large, in turn with its yardstick, and the fastest round counts.
+Each case runs on an input and on one ten times as large, in turn with its baseline, and the fastest round counts.
 The ratio compares the time that the larger input adds, which leaves out startup and most of the JVM's warm-up.
 """
 
@@ -27,7 +27,7 @@ FILE = "00000000000000000000.log"
 JAVA = ["java", "-XX:+UseSerialGC", "-Xms1g", "-cp", f"{CACHE}/classes:{CACHE}/lib/*"]
 DUMP = [*JAVA, "org.apache.kafka.tools.DumpLogSegments", "--files", FILE]
 TSHARK = ["tshark", "-n", "-r", FILE]
-YARDSTICKS = {
+BASELINES = {
     "Kafka's JSON converters": [*JAVA, "Messages"],
     "DumpLogSegments": DUMP,
     "DumpLogSegments --deep-iteration": [*DUMP, "--deep-iteration"],
@@ -108,7 +108,7 @@ PRODUCE = frame(
 )
 PRODUCED = body("ProduceResponse", 7, Responses=[{"Name": "orders", "PartitionResponses": [{}]}])
 
-# A description, the larger size, a function from a size to the input, and the calls with their yardsticks.
+# A description, the larger size, a function from a size to the input, and the calls with their baselines.
 Case = tuple[str, int, Callable[[int], bytes], dict[str, str]]
 
 
@@ -179,22 +179,22 @@ def seconds(command: Sequence[str], directory: pathlib.Path) -> float:
 
 
 def main(program: str, rounds: int) -> None:
-    print("call", "input", "yardstick", "ratio", "growth for ten times the input", sep="\t")
+    print("call", "input", "baseline", "ratio", "growth for ten times the input", sep="\t")
     with tempfile.TemporaryDirectory() as one, tempfile.TemporaryDirectory() as other:
         directories = pathlib.Path(one), pathlib.Path(other)
         for description, size, generate, calls in CASES:
             for directory, n in zip(directories, (size // 10, size), strict=True):
                 (directory / FILE).write_bytes(generate(n))
             commands = {call: [program, *call.split(), *[FILE] * (call != "convert")] for call in calls}
-            commands |= {name: YARDSTICKS[name] for name in calls.values()}
+            commands |= {name: BASELINES[name] for name in calls.values()}
             runs = [(name, directory) for directory in directories for name in commands] * rounds
             best = dict.fromkeys(runs, float("inf"))
             for name, directory in runs:
                 best[name, directory] = min(best[name, directory], seconds(commands[name], directory))
-            for call, yardstick in calls.items():
-                small, large, peer_small, peer_large = (best[n, d] for n in (call, yardstick) for d in directories)
+            for call, baseline in calls.items():
+                small, large, peer_small, peer_large = (best[n, d] for n in (call, baseline) for d in directories)
                 ratio = (large - small) / (peer_large - peer_small)
-                row = call, description.format(f"{size:,}"), yardstick, f"{ratio:.2f}", f"{large / small:.1f}"
+                row = call, description.format(f"{size:,}"), baseline, f"{ratio:.2f}", f"{large / small:.1f}"
                 print(*row, sep="\t", flush=True)
 
 

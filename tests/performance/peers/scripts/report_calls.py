@@ -11,7 +11,7 @@ Row = dict[str, str]
 
 
 def against_fastest() -> dict[str, dict[str, list[Row]]]:
-    """Returns the rows by call and input, smallest first, with only the fastest yardstick of each."""
+    """Returns the rows by call and input, smallest first, with only the fastest baseline of each."""
     rows = sorted(read("calls.tsv"), key=ratio)
     fastest = {(row["call"], row["input"], row["scale"]): row for row in rows}
 
@@ -35,14 +35,14 @@ def summary(call: str, inputs: dict[str, list[Row]]) -> list[str]:
         f"{mean(map(ratio, rows)):.2f}×",
         f"{ratio(worst):.2f}×",
         f"{worst['input']}, {size(int(worst['bytes']))}",
-        worst["yardstick"],
+        worst["baseline"],
         f"{median(growth):.0f}× / {max(growth):.0f}×" if growth else "–",
     ]
 
 
 def calls() -> None:
     line(
-        "Our time divided by that of the fastest yardstick on the same input: `kafka-wire-codec` 0.7 or"
+        "Our time divided by the fastest baseline's time on the same input: `kafka-wire-codec` 0.7 or"
         " `kafka-protocol` 0.19. Adapters are compared with the same conversions written out, and JSON with a copy of"
         " the same `serde_json::Value`. Each input has four sizes. *Growth* is the median and the largest factor in our"
         " time for ten times the input; it exceeds 10 where the input outgrows a cache. A client's time is its"
@@ -50,7 +50,7 @@ def calls() -> None:
     )
     line()
     measured = against_fastest()
-    head = ["call", "mean", "worst", "worst input", "its yardstick", "growth"]
+    head = ["call", "mean", "worst", "worst input", "its baseline", "growth"]
     table(head, [summary(call, inputs) for call, inputs in measured.items()])
 
     line("`to_bytes` for each input:")

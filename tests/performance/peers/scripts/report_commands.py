@@ -16,7 +16,7 @@ def commands() -> None:
     )
     line()
     rows = [
-        [f"`{call}`", text, yardstick, f"{ratio}×", f"{float(growth):.0f}×"]
-        for call, text, yardstick, ratio, growth in lines("commands.tsv")[1:]
+        [f"`{call}`", text, baseline, f"{ratio}×", f"{float(growth):.0f}×"]
+        for call, text, baseline, ratio, growth in lines("commands.tsv")[1:]
     ]
-    table(["command", "input", "yardstick", "ratio", "growth"], rows)
+    table(["command", "input", "baseline", "ratio", "growth"], rows)

@@ -1,5 +1,5 @@
 //! Times the library calls that the manual teaches, each against other libraries or against its
-//! parts. Prints one row for each call, input and yardstick.
+//! parts. Prints one row for each call, input and baseline.
 //!
 //! usage: calls [SUBSTRING]     only the rows whose "CALL INPUT" contains SUBSTRING
 
@@ -13,7 +13,7 @@ mod messages;
 mod row;
 
 fn main() {
-    println!("call\tinput\tscale\tbytes\tns\tyardstick\tratio");
+    println!("call\tinput\tscale\tbytes\tns\tbaseline\tratio");
     messages::time();
     frames::time();
     adapters::time();

@@ -1,4 +1,4 @@
-//! Times one call on one input, interleaved with its yardsticks.
+//! Times one call on one input, interleaved with its baselines.
 
 use std::hint::black_box;
 
@@ -35,7 +35,7 @@ impl<'a> Row<'a> {
         Self { call, input, operations: Vec::new() }.against("ours", ours)
     }
 
-    /// Adds a yardstick. Its time includes dropping the result.
+    /// Adds a baseline. Its time includes dropping the result.
     pub fn against<T>(mut self, name: &'static str, mut operation: impl FnMut() -> T + 'a) -> Self {
         let repeat = move |iters| {
             for _ in 0..iters {
@@ -55,9 +55,9 @@ impl<'a> Row<'a> {
 
         let times = run(operations.len(), ROUNDS, BATCH_NS, |at, iters| operations[at].1(iters));
         let ns = median(&mut times[0].samples.clone());
-        for ((yardstick, _), theirs) in operations.iter().zip(&times).skip(1) {
+        for ((baseline, _), theirs) in operations.iter().zip(&times).skip(1) {
             let ratio = times[0].ratio_to(theirs);
-            println!("{call}\t{name}\t{scale}\t{bytes}\t{ns:.1}\t{yardstick}\t{ratio:.3}");
+            println!("{call}\t{name}\t{scale}\t{bytes}\t{ns:.1}\t{baseline}\t{ratio:.3}");
         }
     }
 }
