@@ -22,6 +22,9 @@ ISOLATED = ["unshare", "--user", "--map-root-user", "--net"]
 SETTINGS = {"KGO_TEST_RF": "1", "KGO_TEST_RECORDS": "2000", "KGO_TEST_MAX_TOPIC_PARTS": "7"}
 QUICK = "^Test(TxnEtl|ConsumeRegex|848RegexBrokerResolves|AddRemovePartitions|ShareGroup(OffsetsAdmin)?)$"
 
+# franz-go's CI gives Kafka the same limit. TestShareGroupETL can release a record five times, and still expects it.
+DELIVERY_LIMIT = "--config=group.share.delivery.count.limit=10"
+
 # This test stops at any two topics, and also reads __consumer_offsets. So it fails if another node answers first.
 RACY = ("Test848RegexBrokerResolves", 3)
 
@@ -30,7 +33,7 @@ def inside(program: str, test: str, nodes: str) -> None:
     with socket.socket() as any_socket:
         # SIOCSIFFLAGS with IFF_UP.
         fcntl.ioctl(any_socket, 0x8914, struct.pack("16sH22x", b"lo", 1))
-    with Nodes(program, int(nodes)) as cluster:
+    with Nodes(program, int(nodes), DELIVERY_LIMIT) as cluster:
         os.environ.update(SETTINGS, KGO_SEEDS=cluster.address)
         sys.exit(subprocess.run([SUITE, "-test.v", "-test.timeout=5m", f"-test.run=^{test}$"], check=False).returncode)
 

@@ -24,8 +24,8 @@ COPIES = {
 class Nodes(Example):
     """The example broker with several nodes. They need consecutive ports, which the system does not give out."""
 
-    def __init__(self, program: str, count: int) -> None:
-        super().__init__(program, ["--nodes", str(count)])
+    def __init__(self, program: str, count: int, *options: str) -> None:
+        super().__init__(program, ["--nodes", str(count), *options])
         self.port = random.randrange(10_000, 30_000)
         while not all(map(can_hold, range(self.port, self.port + count))):
             self.port += count
