@@ -22,6 +22,7 @@ from crashes import ask, committed, create, kill, take_over_from_frozen
 from database import Postgres, install_postgres
 from durable import QUICK, Part, behaves_like_kafka, report
 from programs import HERE, JAVA, PYTHON, ROOT, cargo, check, ending, results, run, settled
+from stored_features import FEATURES, CopierPosition, Features
 from stores import Brokers
 from tools import Tools
 
@@ -59,16 +60,20 @@ def fixtures(postgres: Postgres, given: argparse.Namespace) -> str:
     def command(database: str) -> list[str]:
         return [cargo("postgres_broker"), f"--url={postgres.create(database)}", *stored.OPTIONS]
 
+    def features(database: str) -> Features:
+        return FEATURES | {CopierPosition(postgres, database): 9}
+
     if given.write_fixtures:
         writer = stored.released(command("written")) if given.released else command("written")
         with Brokers(*writer) as brokers:
             fixture = stored.FIXTURES / f"postgres-{given.write_fixtures}.tar.xz"
-            stored.write(brokers, fixture, partial(postgres.dump, "written"))
+            stored.write(brokers, fixture, partial(postgres.dump, "written"), features("written"))
 
     lines = []
     for fixture in sorted(stored.FIXTURES.glob("postgres-*.tar.xz")):
         with Brokers(*command(fixture.name)) as brokers:
-            lines.append(stored.opens_whole(brokers, fixture, partial(postgres.load, fixture.name)))
+            load = partial(postgres.load, fixture.name)
+            lines.append(stored.opens_whole(brokers, fixture, load, features(fixture.name)))
     check(lines, "no fixture of PostgreSQL")
 
     with Brokers(*command("new")) as brokers:

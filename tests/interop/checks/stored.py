@@ -9,7 +9,7 @@ from collections.abc import Callable
 from crashes import ask, committed, create, values
 from programs import PYTHON, ROOT, Failed, check, run, settled
 from raw import Message, batch
-from stored_features import FEATURES, SETTINGS
+from stored_features import FEATURES, SETTINGS, Features
 from stores import Brokers
 
 FIXTURES = ROOT / "tests/data/brokers"
@@ -58,7 +58,7 @@ def restore_sqlite(database: pathlib.Path) -> None:
     backup.replace(database)
 
 
-def write(brokers: Brokers, fixture: pathlib.Path, dump: Transfer = in_place) -> None:
+def write(brokers: Brokers, fixture: pathlib.Path, dump: Transfer = in_place, features: Features = FEATURES) -> None:
     address = brokers.start().address
     create(address, "deleted", 1)
     produce(address, "deleted", "gone")
@@ -87,7 +87,7 @@ def write(brokers: Brokers, fixture: pathlib.Path, dump: Transfer = in_place) ->
     address = brokers.start().address
     user = {"Name": "alice", "Mechanism": 1, "Iterations": 4096, "Salt": b"salt", "SaltedPassword": bytes(32)}
     ask(address, "AlterUserScramCredentials", 0, Upsertions=[user])
-    for feature in FEATURES:
+    for feature in features:
         feature.write(address)
     brokers.newest.stop()
 
@@ -98,12 +98,12 @@ def write(brokers: Brokers, fixture: pathlib.Path, dump: Transfer = in_place) ->
     shutil.make_archive(str(fixture).removesuffix(".tar.xz"), "xztar", brokers.folder, "data")
 
 
-def opens_whole(brokers: Brokers, fixture: pathlib.Path, load: Transfer = in_place) -> str:
+def opens_whole(brokers: Brokers, fixture: pathlib.Path, load: Transfer = in_place, known: Features = FEATURES) -> str:
     shutil.unpack_archive(fixture, brokers.folder)
     load(brokers.folder / "data")
     address = brokers.start().address
     fixture_number = int(fixture.name.removesuffix(".tar.xz").rpartition("-")[2])
-    features = [feature for feature, since in FEATURES.items() if since <= fixture_number]
+    features = [feature for feature, since in known.items() if since <= fixture_number]
 
     def same(what: str, found: object, expected: object) -> None:
         check(found == expected, f"{fixture.name}: {what}: {str(found)[:200]}")

@@ -3,8 +3,10 @@
 import contextlib
 import json
 import time
+from typing import Protocol
 
 from crashes import ask, committed, create
+from database import Postgres
 from programs import check, run, settled
 from raw import Connection, Message, batch
 
@@ -261,8 +263,46 @@ class TaggedEpochStart:
         check((found["LeaderEpoch"], found["EndOffset"]) == (epoch, 2), f"the end of epoch {epoch} is {found}")
 
 
+class CopierPosition:
+    """In PostgreSQL, only `kafka.positions` shows that a record was copied, because its row and the group are deleted."""
+
+    TOPICS = ("copied",)
+
+    def __init__(self, postgres: Postgres, database: str) -> None:
+        self.postgres = postgres
+        self.database = database
+
+    def write(self, address: str) -> None:
+        create(address, "copied", 1, retention_ms="-1", sql_json="true")
+        self.copy(address)
+        deleted = ask(address, "DeleteGroups", 2, GroupsNames=["sql-copier"])["Results"][0]
+        check(deleted["ErrorCode"] == 0, f"DeleteGroups: {deleted}")
+        self.postgres.query(self.database, "TRUNCATE kafka.records")
+
+    def compare(self, address: str) -> None:
+        self.copy(address)
+        found = self.postgres.query(self.database, "SELECT record_offset FROM kafka.records")
+        check(found == ["1"], f"the table has the offsets {found}")
+
+    def copy(self, address: str) -> None:
+        """Produces a record, and waits until it is copied."""
+        end = append(address, "copied", batch(-1, -1, -1, False, IN_2023, [b"{}"])) + 1
+        found = settled(lambda: committed(address, "sql-copier", "copied", [0]), lambda found: found == [end])
+        check(found == [end], f"the copier's group has committed {found}")
+
+
+class Feature(Protocol):
+    @property
+    def TOPICS(self) -> tuple[str, ...]: ...
+
+    def write(self, address: str) -> None: ...
+
+    def compare(self, address: str) -> None: ...
+
+
 # Each feature, with the number of the first fixture that has it.
-FEATURES = {
+Features = dict[Feature, int]
+FEATURES: Features = {
     CompactedTopic(): 2,
     ShareGroup(): 2,
     OpenTransaction(): 2,

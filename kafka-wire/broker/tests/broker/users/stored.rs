@@ -1,12 +1,14 @@
 //! Tests the users in the fixtures of each stored format.
 
 use kafka_broker::Broker;
+use kafka_wire::sasl::Credentials;
 use kafka_wire::sasl::ScramHash::{Sha256, Sha512};
 
 use super::{BOTH, alter, deletion, hashes, open, set, snapshot_and_shut_down};
 use crate::events::lines;
 use crate::format::{dump, fixture};
 use crate::probe::Probe;
+use crate::support::shut_down;
 
 /// The logs of a `sqlite_broker` 0.1.15. The users `snapshot-*` are in the metadata snapshot, and
 /// the users `log-*` after it:
@@ -17,6 +19,7 @@ const UNTAGGED: &str =
     concat!(env!("CARGO_MANIFEST_DIR"), "/tests/broker/store-1-users-untagged.bin");
 const TAGGED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/broker/store-1-users.bin");
 const DELETED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/broker/store-1-no-users.bin");
+const DECOY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/broker/store-1-decoy.bin");
 
 #[tokio::test(start_paused = true)]
 #[ignore = "writes the fixtures, which must stay as they are once they are released"]
@@ -34,6 +37,14 @@ async fn regenerate_the_user_fixtures() {
         snapshot_and_shut_down(broker).await;
         dump(&probe, path).await;
     }
+}
+
+#[tokio::test(start_paused = true)]
+#[ignore = "writes the fixture, which must stay as it is once it is released"]
+async fn regenerate_the_decoy_fixture() {
+    let probe = Probe::default();
+    shut_down(open(probe.clone(), 1).await).await;
+    dump(&probe, DECOY).await;
 }
 
 #[track_caller]
@@ -57,6 +68,13 @@ async fn fixtures_keep_credential_origins_and_deleted_users() {
     let broker = open(fixture(DELETED).await, 2).await;
     broker.create_first_user("derived", "old").await.unwrap();
     assert!(!broker.has_users());
+}
+
+/// If an upgrade changed only the salts of unknown users, it would reveal which users exist.
+#[tokio::test(start_paused = true)]
+async fn fixture_keeps_its_decoy_secret() {
+    let broker = open(fixture(DECOY).await, 2).await;
+    assert_eq!(&broker.decoy_secret().expose()[..], b"\x80\0\0\0\0\0\0\x01\0\0\0\0\0\0\0\x01");
 }
 
 #[tokio::test(start_paused = true)]
