@@ -13,8 +13,8 @@ import breaks
 
 HERE = Path(__file__).resolve().parent
 # The paths are the release's.
-SUPPORT = "examples/src/lib.rs"
-SUPPORT_CRATE = "examples"
+SUPPORT = "examples/support/src/lib.rs"
+SUPPORT_CRATE = "examples_support"
 SUPPORT_FEATURES = ("arguments", "colors", "service")
 EXAMPLES = (
     "examples/end_quorum_epoch/main.rs",

@@ -1,4 +1,4 @@
-//! Tests that Rust which the released importer wrote compiles, and still means the same.
+//! Tests that the Rust and the schemas that a release wrote still mean the same.
 
 #[path = "../../released/files/imported/mod.rs"]
 #[allow(missing_docs, unreachable_pub)]
@@ -7,8 +7,8 @@ mod imported;
 
 use imported::stock::Shelf;
 use imported::{StockRequest, StockResponse};
-use kafka_wire::KafkaMessage;
 use kafka_wire::evolution::assert_compatible;
+use kafka_wire::{KafkaMessage, SecretBytes};
 
 #[test]
 fn imported_structs_are_compatible_with_their_source_json_schemas() {
@@ -23,4 +23,28 @@ fn structs_from_the_released_importer_encode_the_same_bytes() {
     let bytes = b"\x02\x02a\0\0\xff\xff\xff\xff\x01\0\x02\x02r";
     assert_eq!(request.to_bytes(1).expect("version 1 has all fields"), &bytes[..]);
     assert_eq!(StockRequest::from_slice(bytes, 1), Ok(request));
+}
+
+#[test]
+fn released_export_with_enum_numbers_and_markers_matches_its_struct() {
+    #[derive(KafkaMessage)]
+    #[repr(i8)]
+    enum Access {
+        Read = 1,
+        Write = 2,
+        #[kafka(fallback)]
+        Other(i8),
+    }
+
+    #[derive(KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "0+")]
+    struct Grant {
+        access: Access,
+        token: SecretBytes,
+        #[kafka(optional, tagged = 0)]
+        uses: Option<i32>,
+    }
+
+    let directory = concat!(env!("CARGO_MANIFEST_DIR"), "/released/files/marked");
+    assert_compatible(directory, &[Grant::SCHEMA]);
 }
