@@ -81,11 +81,13 @@ def current_libraries():
             if file.endswith(".rlib"):
                 built.setdefault(message["target"]["name"], []).append(Path(file))
 
-    options = set()
+    # Cargo gives each package a directory of its own, and rustc also needs the indirect dependencies.
+    libraries = (Path(file) for message in messages for file in message.get("filenames", []))
+    options = {f"-Ldependency={file.parent}" for file in libraries if file.name.startswith("lib")}
     for name in OURS + OTHERS:
         if len(built.get(name, [])) != 1:
             sys.exit(f"expected the workspace to build {name} once, found {built.get(name, [])}")
-        options |= {f"--extern={name}={built[name][0]}", f"-Ldependency={built[name][0].parent}"}
+        options.add(f"--extern={name}={built[name][0]}")
     return sorted(options | {f"-L{path}" for message in messages for path in message.get("linked_paths", [])})
 
 
