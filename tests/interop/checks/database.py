@@ -36,7 +36,7 @@ class Postgres:
     """A new server, which ends with the `with` block. `url` lacks only the name of a database.
     With `primary`, it is a replica of that server."""
 
-    def __init__(self, programs: pathlib.Path, primary: "Postgres | None" = None) -> None:
+    def __init__(self, programs: pathlib.Path, primary: Postgres | None = None) -> None:
         self.primary = primary
         self.programs, self.port = programs, free_ports(1)[0]
         self.url = f"postgres://kafka@127.0.0.1:{self.port}"

@@ -57,7 +57,7 @@ class Host:
             )
 
     @contextlib.contextmanager
-    def running(self, command: Sequence[str], variables: dict[str, str] | None = None) -> Iterator["Host"]:
+    def running(self, command: Sequence[str], variables: dict[str, str] | None = None) -> Iterator[Host]:
         self.start(command, variables or {})
         try:
             yield self

@@ -63,7 +63,7 @@ def main() -> None:
         print("skipped: this system does not let us make a network namespace")
         return
     program = os.path.abspath(given.program or cargo("kafka-wire"))
-    os.environ.update(PATH=f"{CACHE}/go/bin:{os.environ['PATH']}", GOTOOLCHAIN="local")
+    os.environ["GOTOOLCHAIN"] = "local"
     go = ["go", "-C", str(HERE / "clients/franz-go")]
     run([*go, "test", "-c", "-vet=off", "-o", str(SUITE), PACKAGE], seconds=900)
     # A test reads the package's sources.

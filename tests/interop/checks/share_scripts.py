@@ -62,7 +62,7 @@ class Member:
 class Play:
     """One script on one broker. Its choices depend on the seed and on the broker's answers."""
 
-    def __init__(self, seed: str, pause: float = 0, model: "Play | None" = None) -> None:
+    def __init__(self, seed: str, pause: float = 0, model: Play | None = None) -> None:
         """The broker gets `pause` seconds for what it does after an answer, and time for the records of `model`."""
         self.seed, self.random, self.pause, self.model = seed, random.Random(seed), pause, model
         self.name = f"shares-{seed}-{next(PLAYS)}"

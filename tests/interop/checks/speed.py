@@ -35,7 +35,7 @@ class Server:
         self.connection.ask("Metadata", 9, Topics=[])
         self.topic, self.end = "", 0
 
-    def measure(self, work: Callable[["Server"], None]) -> float:
+    def measure(self, work: Callable[[Server], None]) -> float:
         """Returns the server's seconds of CPU for `work` on a new topic."""
         self.topic = f"speed-{os.urandom(8).hex()}"
         self.connection.ask("Metadata", 9, Topics=[{"Name": self.topic}], AllowAutoTopicCreation=True)

@@ -79,7 +79,7 @@ class Load:
             self.commands = [[PYTHON, str(HERE / "clients/confluent_steady.py"), bootstrap, client, RATE, *settings]]
 
     @contextlib.contextmanager
-    def running(self) -> Iterator["Load"]:
+    def running(self) -> Iterator[Load]:
         with self.output.open("ab") as output, contextlib.ExitStack() as stack:
             for command in self.commands:
                 process = stack.enter_context(subprocess.Popen(command, stdout=output, stderr=output))

@@ -46,7 +46,7 @@ public class Generated {
         List<String> generators = List.of("MessageDataGenerator", "JsonConverterGenerator");
         MessageGenerator.processDirectories("generated", output, directory.resolveSibling("schemas").toString(), List.of(), generators);
 
-        // The generator is from Kafka 4.2, and ByteUtils has moved since then.
+        // The generator is from Kafka 4.3, and ByteUtils has moved since then.
         Path source = directory.resolve(name + ".java");
         Files.writeString(source, Files.readString(source).replace("utils.ByteUtils", "utils.internals.ByteUtils"));
 

@@ -1,10 +1,10 @@
-// The steps of ../README.md with KafkaJS; its codecs come from other packages.
+// The steps of ../README.md with KafkaJS; its codecs come from Node.js and from other packages.
 'use strict'
 
 const readline = require('node:readline')
+const zlib = require('node:zlib')
 const { Kafka, CompressionTypes, CompressionCodecs, logLevel } = require('kafkajs')
 const lz4 = require('lz4-napi')
-const zstd = require('@mongodb-js/zstd')
 
 CompressionCodecs[CompressionTypes.Snappy] = require('kafkajs-snappy')
 CompressionCodecs[CompressionTypes.LZ4] = () => ({
@@ -12,8 +12,8 @@ CompressionCodecs[CompressionTypes.LZ4] = () => ({
   decompress: async (bytes) => lz4.decompressFrame(bytes),
 })
 CompressionCodecs[CompressionTypes.ZSTD] = () => ({
-  compress: async (encoder) => zstd.compress(encoder.buffer),
-  decompress: async (bytes) => zstd.decompress(bytes),
+  compress: async (encoder) => zlib.zstdCompressSync(encoder.buffer),
+  decompress: async (bytes) => zlib.zstdDecompressSync(bytes),
 })
 const CODECS = { none: 'None', gzip: 'GZIP', snappy: 'Snappy', lz4: 'LZ4', zstd: 'ZSTD' }
 
