@@ -15,6 +15,19 @@ jobs:
         with: { fetch-depth: 0 } # with the released commit
       - uses: mamba-org/setup-micromamba@v3 # for SeaweedFS, PostgreSQL and cargo-deny
         with: { init-shell: none }
+      - uses: actions/setup-python@v7
+        with: { python-version-file: .python-version }
+      - uses: actions/setup-go@v7
+        with: { go-version-file: tests/interop/clients/franz-go/go.mod, cache: false }
+      - uses: actions/setup-node@v7
+        with: { node-version: 26 }
+      - uses: actions/setup-java@v6
+        with: { distribution: temurin, java-version: 25 }
+      - name: Install Maven
+        env: { MAVEN: 3.10.3 }
+        run: |
+          curl -fsSL "https://repo.maven.apache.org/maven2/org/apache/maven/apache-maven/$MAVEN/apache-maven-$MAVEN-bin.tar.gz" | tar -xzC "$RUNNER_TEMP"
+          echo "$RUNNER_TEMP/apache-maven-$MAVEN/bin" >>"$GITHUB_PATH"
       # `.ci/instructions` is skipped with any other compiler than the one that its counts name.
       - run: rustup default "$(sed -n '1s/^# rustc \([^ ]*\).*/\1/p' tests/performance/instructions/expected.tsv)"
       - run: .ci/run
@@ -25,6 +38,7 @@ jobs:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v7
+      - run: rustup update stable
       - run: cargo test-codec --locked --no-fail-fast
   readme:
     strategy:
@@ -35,21 +49,16 @@ jobs:
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
+      - run: rustup update stable
       - run: cargo run --locked -p examples --example end_quorum_epoch
       - run: cargo test --locked --no-fail-fast
   compilers:
     strategy:
       matrix:
-        rust: ["1.88.0", "1.89.0", stable, nightly]
+        rust: ["1.100.0", stable, nightly]
         os: [ubuntu-latest, macos-latest, windows-latest]
     runs-on: ${{ matrix.os }}
     steps:
       - uses: actions/checkout@v7
       - run: rustup toolchain install ${{ matrix.rust }} --profile minimal
-      - if: matrix.rust != '1.88.0'
-        run: cargo +${{ matrix.rust }} build --locked -p kafka-wire --all-features
-      - if: matrix.rust == '1.88.0' # all features but crc-fast and gzip, which need 1.89
-        shell: bash
-        run: |
-          features=$(sed -n '/^default = /,/^\[dependencies\]/s/^\([a-z0-9-]*\) = .*/\1/p' kafka-wire/Cargo.toml | grep -vx -e crc-fast -e gzip | xargs)
-          cargo +1.88.0 build --locked -p kafka-wire --features "$features"
+      - run: cargo +${{ matrix.rust }} build --locked -p kafka-wire --all-features

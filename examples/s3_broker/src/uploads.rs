@@ -72,8 +72,7 @@ impl Uploads {
         used < 0.45 && (self.moderate.fetch_add(1, SeqCst) + 1).is_multiple_of(PROBE_INTERVAL)
     }
 
-    #[allow(deprecated, reason = "`try_update` needs Rust 1.95")]
     fn lower_limit(&self) -> bool {
-        self.limit.fetch_update(SeqCst, SeqCst, |limit| (limit > 1).then(|| limit - 1)).is_ok()
+        self.limit.try_update(SeqCst, SeqCst, |limit| (limit > 1).then(|| limit - 1)).is_ok()
     }
 }

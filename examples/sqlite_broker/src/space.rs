@@ -97,8 +97,7 @@ impl Space {
     pub(crate) fn admits(&self, db: &Connection, id: i64, bytes: usize) -> rusqlite::Result<bool> {
         // Each byte goes to the write-ahead log first, and then to the database.
         let take = |budget: u64| budget.checked_sub(2 * bytes as u64);
-        #[allow(deprecated, reason = "`try_update` needs Rust 1.95")]
-        if self.room.fetch_update(Relaxed, Relaxed, take).is_ok() {
+        if self.room.try_update(Relaxed, Relaxed, take).is_ok() {
             return Ok(true);
         }
 

@@ -111,7 +111,7 @@ impl<'a, T: IntElement> IntArray<'a, T> {
 
     /// Iterates over the elements.
     #[inline]
-    #[allow(unknown_lints, clippy::chunks_exact_to_as_chunks, reason = "the size is generic")]
+    #[allow(clippy::chunks_exact_to_as_chunks, reason = "the size is generic")]
     pub fn iter(self) -> impl DoubleEndedIterator<Item = T> + ExactSizeIterator + 'a
     where
         T: 'a,

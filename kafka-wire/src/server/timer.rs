@@ -4,8 +4,7 @@ use std::pin::{Pin, pin};
 use std::task::{Context, Poll, Waker, ready};
 use std::time::Duration;
 
-#[allow(deprecated, reason = "its new path needs tokio 1.44")]
-use ::tokio::task::unconstrained;
+use ::tokio::task::coop::unconstrained;
 use ::tokio::time::{Instant, Sleep, sleep_until};
 
 /// A timer whose deadline is cheap to extend. Moving the deadline earlier resets the underlying
@@ -50,6 +49,6 @@ impl Timer {
 
 /// Returns `start + time`, capping `time` at ten years so that `Duration::MAX` cannot overflow.
 pub(super) fn after(start: Instant, time: Duration) -> Instant {
-    const DECADE: Duration = Duration::from_secs(10 * 365 * 24 * 60 * 60);
+    const DECADE: Duration = Duration::from_hours(10 * 365 * 24);
     start + time.min(DECADE)
 }

@@ -8,7 +8,7 @@ use std::{env, fs};
 use trybuild::TestCases;
 
 /// The compiler version whose texts are in `ui_rustc` and `example`.
-const PINNED: &str = "rustc 1.95.";
+const PINNED: &str = "rustc 1.100.";
 
 /// Each file of `ui` has the mistakes of one subject, and the derive writes all their errors.
 #[test]

@@ -35,10 +35,9 @@ impl Clock {
         self.read(system_time)
     }
 
-    #[allow(deprecated, reason = "`try_update` needs Rust 1.95")]
     pub(crate) fn advance(&self, time: Duration) {
         let later = |ahead: i64| Some(ahead.saturating_add(milliseconds(time)));
-        let _ = self.ahead.fetch_update(Relaxed, Relaxed, later);
+        let _ = self.ahead.try_update(Relaxed, Relaxed, later);
     }
 
     pub(crate) fn new_id(&self) -> Uuid {

@@ -6,6 +6,7 @@ use std::path::Path;
 use std::rc::Rc;
 
 use jsonc_parser::ast::{Object as Ast, Value};
+use jsonc_parser::common::Ranged;
 use jsonc_parser::errors::ParseErrorKind;
 use jsonc_parser::{CollectOptions, ParseOptions};
 
@@ -51,7 +52,7 @@ pub fn parse_line<T>(
         None
     };
     // Skip the byte order mark that some editors write.
-    let text = text.strip_prefix('\u{feff}').unwrap_or(text);
+    let text = text.trim_prefix('\u{feff}');
     match jsonc_parser::parse_to_ast(text, &CollectOptions::default(), &OPTIONS) {
         // Before 3.0, Kafka's generator ignored what follows the object, and some schemas had extra
         // brackets there. A quote indicates content that would be lost.
@@ -153,7 +154,7 @@ impl<'s> Object<'s> {
     pub fn at(&self, key: &str) -> At {
         let property = self.ast.properties.iter().rfind(|property| property.name.as_str() == key);
         match property {
-            Some(property) => self.source.at(property.range.start, &self.place),
+            Some(property) => self.source.at(property.start(), &self.place),
             None => self.here(),
         }
     }

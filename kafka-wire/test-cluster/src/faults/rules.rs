@@ -108,10 +108,9 @@ impl Rules {
         let mut firings = Vec::new();
         for rule in active.iter() {
             let State { request_filter, left, .. } = &*rule.state;
-            #[allow(deprecated, reason = "`try_update` needs Rust 1.95")]
             if request_filter.selects(call.api().api_key, node(context), || &names)
                 && rule.conditions.iter().all(|condition| condition(call, context))
-                && left.fetch_update(Relaxed, Relaxed, |left| left.checked_sub(1)).is_ok()
+                && left.try_update(Relaxed, Relaxed, |left| left.checked_sub(1)).is_ok()
             {
                 let action = (rule.action)(call);
                 let state = Arc::clone(&rule.state);

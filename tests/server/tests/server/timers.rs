@@ -6,8 +6,7 @@ use std::task::{Context, Poll, Waker};
 
 use kafka_wire::server::{Frames, Gate, Limits};
 use tokio::io::{AsyncWriteExt, DuplexStream, duplex};
-#[allow(deprecated, reason = "its new path needs tokio 1.44")]
-use tokio::task::consume_budget;
+use tokio::task::coop::consume_budget;
 use tokio::time::{Instant, timeout};
 
 /// A reader that has buffered the start of a frame, its stream, and the peer's stream.
