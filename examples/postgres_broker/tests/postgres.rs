@@ -1,6 +1,7 @@
 //! Tests the store against a PostgreSQL server. `tests/interop/run postgres` starts one, and runs these tests.
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 use std::future::pending;
 use std::sync::Arc;
@@ -167,10 +168,10 @@ async fn replacing_the_tables_stops_writes_until_the_new_identity_is_read() {
         INSERT INTO kafka.copy OVERRIDING SYSTEM VALUE TABLE kafka.logs;
         DROP TABLE kafka.logs CASCADE; ALTER TABLE kafka.copy RENAME TO logs";
     client.batch_execute(sql).await.unwrap();
-    assert!(matches!(log.append(&[block(1, 1)]).await, Err(StoreError::Restored)));
-    assert!(matches!(log.offsets().await, Err(StoreError::Restored)));
+    assert_matches!(log.append(&[block(1, 1)]).await, Err(StoreError::Restored));
+    assert_matches!(log.offsets().await, Err(StoreError::Restored));
     let reopened = store.open(&LogName::new("log").unwrap(), 1).await;
-    assert!(matches!(reopened, Err(StoreError::Restored)));
+    assert_matches!(reopened, Err(StoreError::Restored));
 
     assert_ne!(store.identity().await.unwrap(), original);
     assert_eq!(open(&store, "log").await.offsets().await.unwrap(), 0..1);
@@ -383,7 +384,7 @@ async fn failed_append_does_not_fail_other_logs_in_its_batch() {
     logs[2].append(&[block(0, 2)]).await.unwrap();
     store.open(&LogName::new("log-3").unwrap(), 2).await.unwrap();
     assert_eq!(append_to_all(&logs, 0, 1).await, [1, 2, 3]);
-    assert!(matches!(logs[3].append(&[block(0, 1)]).await, Err(StoreError::Fenced)));
+    assert_matches!(logs[3].append(&[block(0, 1)]).await, Err(StoreError::Fenced));
 
     // A stray row makes the server fail the whole statement.
     let sql = "INSERT INTO kafka.blocks SELECT id, 1, 2, '' FROM kafka.logs WHERE name = 'log-4'";

@@ -1,6 +1,7 @@
 //! Decodes the records of Kafka's logs as enums. `logs.jsonl` holds records of a cluster's own
 //! logs, and of Kafka's serializer for the remote log metadata.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 
@@ -142,10 +143,10 @@ enum Offsets {
 fn unknown_record_type_or_version_uses_the_fallback_variant_or_fails() {
     let topic = line_of("Topic");
     let value = hex(&topic["value"]);
-    assert!(matches!(
+    assert_matches!(
         Topics::from_slices(None, Some(&value)),
         Ok(LogRecord { record: Topics::Topic(_), version: 0 })
-    ));
+    );
     for (first, text) in [
         (&b"\x01\x63\0"[..], "record_type: unexpected api key 99 (offset 1)"),
         (b"\x01\x02\x07", "TopicRecord: unsupported version; supported: 0 (offset 0, version 7)"),

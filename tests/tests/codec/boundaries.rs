@@ -1,5 +1,7 @@
 //! Tests the sizes and counts at which the codec leaves a short path, for both goals of `optimize_for`.
 
+use std::assert_matches;
+
 use bytes::Bytes;
 use kafka_wire::{
     DecodeErrorKind, DecodeOptions, EncodeErrorKind, KafkaMessage, KafkaString, VersionRange,
@@ -93,7 +95,7 @@ macro_rules! tests {
                         let memory = count * size_of::<Element>();
                         decode(memory).expect("enough memory");
                         let error = decode(memory - 1).expect_err("one byte less");
-                        assert!(matches!(error.kind(), DecodeErrorKind::MemoryLimit { .. }));
+                        assert_matches!(error.kind(), DecodeErrorKind::MemoryLimit { .. });
                     }
                 }
             }
@@ -110,10 +112,8 @@ macro_rules! tests {
                         let error = structs.encode_into(version, buf).expect_err("null");
                         assert_eq!(error.path().to_string(), format!("Array.elements[{at}].name"));
                         let nullable = VersionRange::new(2, i16::MAX);
-                        assert!(matches!(
-                            error.kind(),
-                            EncodeErrorKind::UnexpectedNull { versions, .. } if versions == nullable
-                        ));
+                        assert_matches!(error.kind(),
+                            EncodeErrorKind::UnexpectedNull { versions, .. } if versions == nullable);
                         let error = strings.encode_into(version, buf).expect_err("too long");
                         assert_eq!(error.path().to_string(), format!("Array.elements[{at}]"));
                         assert!(buf.is_empty());

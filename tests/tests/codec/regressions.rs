@@ -1,5 +1,6 @@
 //! Past bugs, each with the smallest message that shows it.
 
+use std::assert_matches;
 use std::fmt::Debug;
 
 use bytes::{Buf, Bytes};
@@ -203,7 +204,7 @@ fn lazy_array_of_zero_byte_elements_hits_the_memory_limit() {
     bytes.extend(i32::try_from(4 * rows).expect("small").to_be_bytes());
     bytes.resize(length, 0);
     let over_limit = |error: DecodeError| {
-        assert!(matches!(error.kind(), DecodeErrorKind::MemoryLimit { .. }), "{error}");
+        assert_matches!(error.kind(), DecodeErrorKind::MemoryLimit { .. }, "{error}");
     };
     over_limit(Rows::from_slice(&bytes, 0).expect_err("far too many"));
     over_limit(LazyRows::from_slice(&bytes, 0).expect_err("far too many"));

@@ -1,6 +1,8 @@
 //! Tests the sans-I/O client: versions, correlation ids, and matching responses to requests.
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
 
+use std::assert_matches;
+
 use bytes::{Buf, Bytes};
 use kafka_wire::client::{Client, ClientError};
 use kafka_wire::frame::{RequestFrame, SendBuffer};
@@ -75,7 +77,7 @@ fn enqueues_nothing_without_a_common_version() {
     let newer = [(ApiKey::FETCH, VersionRange::new(100, 101))].into_iter().collect();
     client.set_supported(newer);
     let error = client.enqueue(&FetchRequest::default(), &mut out).unwrap_err();
-    assert!(matches!(error, ClientError::NotSupported { server, .. } if server.max() == 101));
+    assert_matches!(error, ClientError::NotSupported { server, .. } if server.max() == 101);
     assert_eq!(
         error.to_string(),
         "the server supports Fetch versions 100-101, but this client supports 4-18"
@@ -101,10 +103,10 @@ fn response_must_have_the_correlation_id_of_the_oldest_in_flight_request() {
     );
     let frame = client.handle_frame(&response(0, &metadata(0), 9)).unwrap();
     assert!(first.is_answered_by(&frame) && !second.is_answered_by(&frame));
-    assert!(matches!(
+    assert_matches!(
         second.decode(&frame),
         Err(ClientError::CorrelationId { expected: 1, received: 0 })
-    ));
+    );
     assert_eq!(first.decode(&frame).unwrap().controller_id, 0);
     let frame = client.handle_frame(&response(1, &metadata(1), 9)).unwrap();
     assert_eq!(frame.message::<MetadataResponse>().unwrap().controller_id, 1);
@@ -230,7 +232,7 @@ fn rejects_a_response_over_the_frame_limit() {
     let mut client = client().with_options(options);
     let call = client.enqueue(&MetadataRequest::default(), &mut SendBuffer::new()).unwrap();
     let response_bytes = response(call.correlation_id(), &MetadataResponse::default(), 9);
-    assert!(matches!(client.handle_frame(&response_bytes), Err(ClientError::Decode(_))));
+    assert_matches!(client.handle_frame(&response_bytes), Err(ClientError::Decode(_)));
 }
 
 #[test]
@@ -276,7 +278,7 @@ fn handle_paired_exposes_the_response_inside_an_envelope() {
     // The request inside is broken: nothing is enqueued, and nothing is in flight.
     let request =
         EnvelopeRequest { request_data: malformed_inner_request().into(), ..Default::default() };
-    assert!(matches!(client.enqueue(&request, &mut out), Err(ClientError::Decode(_))));
+    assert_matches!(client.enqueue(&request, &mut out), Err(ClientError::Decode(_)));
     assert_eq!((out.remaining(), client.in_flight()), (0, 0));
 }
 

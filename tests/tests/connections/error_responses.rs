@@ -1,6 +1,7 @@
 //! Tests error answers to any request.
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
 
+use std::assert_matches;
 use std::fs;
 
 use bytes::{Buf, Bytes};
@@ -384,7 +385,7 @@ fn fails_if_the_response_exceeds_the_frame_limit() {
     let options = OPTIONS.with_frame_limit(1 << 20);
     let error = refusal.answer(request, response, 6, &body, &options).unwrap_err();
     let GatewayError::Encode(error) = error else { panic!("{error}") };
-    assert!(matches!(error.kind(), EncodeErrorKind::TooLarge { .. }), "{error}");
+    assert_matches!(error.kind(), EncodeErrorKind::TooLarge { .. }, "{error}");
     let text = "x".repeat(40_000);
     let error = Refusal::new(DENIED, Some(&text)).answer(request, response, 6, &body, &OPTIONS);
     let Err(GatewayError::Encode(error)) = error else { panic!("{error:?}") };

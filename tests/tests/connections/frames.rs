@@ -1,6 +1,8 @@
 //! Cuts frames out of a stream, parses them, and encodes them again.
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
 
+use std::assert_matches;
+
 use bytes::{BufMut, Bytes, BytesMut};
 use kafka_wire::frame::{
     RequestFrame, ResponseFrame, Split, decode_request, decode_response, encode_request,
@@ -101,8 +103,8 @@ fn split_rejects_http_and_tls_bytes_with_a_not_kafka_error() {
     {
         assert_eq!(kind(tls), DecodeErrorKind::NotKafka(Protocol::Tls));
     }
-    assert!(matches!(kind(b"SSH-2.0"), DecodeErrorKind::FrameTooLarge { .. }));
-    assert!(matches!(kind(b"\x16\x02\0\0"), DecodeErrorKind::FrameTooLarge { .. }));
+    assert_matches!(kind(b"SSH-2.0"), DecodeErrorKind::FrameTooLarge { .. });
+    assert_matches!(kind(b"\x16\x02\0\0"), DecodeErrorKind::FrameTooLarge { .. });
 }
 
 #[test]
@@ -325,7 +327,7 @@ fn a_failed_encode_leaves_the_buffer_as_it_was() {
     };
     let mut buf = b"before".to_vec();
     let error = encode_request(&header, &message, &mut buf).unwrap_err();
-    assert!(matches!(error.kind(), EncodeErrorKind::UnsupportedVersion { .. }));
+    assert_matches!(error.kind(), EncodeErrorKind::UnsupportedVersion { .. });
     assert_eq!(buf, b"before");
 
     header.request_api_key = ApiKey::VOTE;

@@ -4,6 +4,7 @@
 mod envelopes;
 mod properties;
 
+use std::assert_matches;
 use std::fs;
 
 use bytes::{Buf, Bytes};
@@ -141,7 +142,7 @@ fn rejects_unsolicited_out_of_order_and_truncated_responses() {
         "unexpected response: no request in flight has correlation id 2; the oldest has 0"
     );
     let short = Bytes::from_static(b"\0\0\0\x03\0\0\0");
-    assert!(matches!(pairing.response(&short), Err(PairingError::Decode(_))));
+    assert_matches!(pairing.response(&short), Err(PairingError::Decode(_)));
     // None of these errors removed a request.
     assert_eq!(pairing.len(), 2);
     assert_eq!(pairing.response(&metadata(0)).unwrap().value, 0);

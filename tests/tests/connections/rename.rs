@@ -1,6 +1,8 @@
 //! Reads and changes names, ids and addresses in frames.
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
 
+use std::assert_matches;
+
 use bytes::{Buf, Bytes};
 use kafka_wire::frame::{RequestFrame, ResponseFrame, SendBuffer};
 use kafka_wire::gateway::{GatewayError, NameValue, Named, rename, rename_message};
@@ -240,7 +242,7 @@ fn rejects_nested_envelopes() {
         inner = frame(&EnvelopeRequest { request_data, ..Default::default() }, 0);
     }
     let error = inner.rename(&mut change).unwrap_err();
-    assert!(matches!(error, GatewayError::Decode(_)), "{error}");
+    assert_matches!(error, GatewayError::Decode(_), "{error}");
 }
 
 #[derive(Debug, Clone, PartialEq, KafkaMessage)]
@@ -290,7 +292,7 @@ fn rejects_a_truncated_message() {
     let body = response.to_bytes(12).unwrap();
     for end in 0..body.len() {
         let error = rename(MetadataResponse::SCHEMA, 12, &body[..end], &OPTIONS, &mut change);
-        assert!(matches!(error, Err(GatewayError::Decode(_))), "{end}");
+        assert_matches!(error, Err(GatewayError::Decode(_)), "{end}");
     }
 }
 

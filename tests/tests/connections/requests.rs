@@ -1,6 +1,8 @@
 //! Tests enums of requests: frames are decoded into variants, and responses match their requests.
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
 
+use std::assert_matches;
+
 use bytes::{Buf, Bytes};
 use kafka_wire::frame::{RequestFrame, SendBuffer, decode_response, encode_request};
 use kafka_wire::messages::api_versions::ApiVersion;
@@ -149,7 +151,7 @@ fn fallback_variant_keeps_unsupported_apis_and_versions_as_undecoded_frames() {
         assert_eq!(written(out), bytes);
     }
     let newest = frame(&OwnRequest { payload: Bytes::from_static(b"x") }, 2);
-    assert!(matches!(Seen::from_frame(&newest).unwrap().request, Seen::Own(_)));
+    assert_matches!(Seen::from_frame(&newest).unwrap().request, Seen::Own(_));
 }
 
 #[test]
@@ -184,7 +186,7 @@ fn decodes_present_and_null_client_ids() {
         let frame = Bytes::from_static(bytes);
         let received = Request::from_frame(&frame).unwrap();
         assert_eq!(received.header.client_id.as_deref(), client_id);
-        assert!(matches!(received.request, Request::Metadata(_)));
+        assert_matches!(received.request, Request::Metadata(_));
     }
 }
 
@@ -262,7 +264,7 @@ fn decode_errors_include_field_path_and_offset() {
         error.to_string(),
         "MetadataRequest.topics: needed 4 bytes, 2 remain (offset 14, version 1)"
     );
-    assert!(matches!(error.kind(), RequestErrorKind::Broken(_)));
+    assert_matches!(error.kind(), RequestErrorKind::Broken(_));
     assert_eq!(error.header().unwrap().request_api_key, ApiKey::METADATA);
     assert!(!error.answer(&mut SendBuffer::new()));
 
@@ -310,7 +312,7 @@ fn rejects_every_truncation_of_a_frame() {
             let size = i32::try_from(length - 4).unwrap();
             cut[..4].copy_from_slice(&size.to_be_bytes());
             let error = Request::from_frame(&cut.into()).unwrap_err();
-            assert!(matches!(error.kind(), RequestErrorKind::Broken(_)), "{error}");
+            assert_matches!(error.kind(), RequestErrorKind::Broken(_), "{error}");
         }
     }
 }
@@ -352,7 +354,7 @@ fn rejects_a_request_over_the_frame_limit() {
     let options = DecodeOptions::new().with_frame_limit(4);
     let error = Request::from_frame_with(&bytes, &options).unwrap_err();
     let RequestErrorKind::Broken(error) = error.kind() else { panic!("another error") };
-    assert!(matches!(error.kind(), DecodeErrorKind::FrameTooLarge { limit: 4, .. }));
+    assert_matches!(error.kind(), DecodeErrorKind::FrameTooLarge { limit: 4, .. });
 }
 
 #[test]

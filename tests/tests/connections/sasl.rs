@@ -6,6 +6,8 @@ mod passwords;
 mod properties;
 mod sessions;
 
+use std::assert_matches;
+
 use bytes::{Buf, Bytes};
 use kafka_wire::frame::{RequestFrame, SendBuffer};
 use kafka_wire::messages::{
@@ -187,7 +189,7 @@ fn rejects_ordinary_requests_before_authentication() {
         assert!(!out.has_remaining());
         // After an error, the server refuses every frame.
         let again = server.handle_frame(&handshake("ONE", 1), 0, &mut out).unwrap_err();
-        assert!(matches!(again, SaslError::Failed), "{again}");
+        assert_matches!(again, SaslError::Failed, "{again}");
 
         // The same request is refused in the middle of an exchange, where ApiVersions and
         // SaslHandshake are refused too.
@@ -196,7 +198,7 @@ fn rejects_ordinary_requests_before_authentication() {
             server.handle_frame(&handshake("ONE", 1), 0, &mut out).unwrap();
             out.advance(out.remaining());
             let error = server.handle_frame(&frame, 0, &mut out).unwrap_err();
-            assert!(matches!(error, SaslError::UnexpectedRequest(key) if key == api_key));
+            assert_matches!(error, SaslError::UnexpectedRequest(key) if key == api_key);
             assert!(!out.has_remaining());
         }
     }
@@ -225,7 +227,7 @@ fn failed_authentication_response_includes_the_reason() {
         server.handle_frame(&handshake("ONE", 1), 0, &mut out).unwrap();
         out.advance(out.remaining());
         let error = server.handle_frame(&token(b"eve", version), 0, &mut out).unwrap_err();
-        assert!(matches!(error, SaslError::Rejected(_)));
+        assert_matches!(error, SaslError::Rejected(_));
         let response: SaslAuthenticateResponse = take_response(&mut out, version);
         assert_eq!(response.error_code, ErrorCode::SASL_AUTHENTICATION_FAILED);
         assert_eq!(response.error_message.as_deref(), Some("nobody"));
@@ -240,7 +242,7 @@ fn failed_authentication_response_includes_the_reason() {
         0,
         None,
     );
-    assert!(matches!(error, Err(SaslError::Rejected(_))));
+    assert_matches!(error, Err(SaslError::Rejected(_)));
 }
 
 #[test]
@@ -272,10 +274,7 @@ fn rejects_an_oversized_frame_before_authentication() {
     );
     let mut server = Server::new(Listener);
     server.handle_frame(&handshake("ONE", 0), 0, &mut out).unwrap();
-    assert!(matches!(
-        server.handle_frame(&large, 0, &mut out),
-        Err(SaslError::FrameTooLarge { .. })
-    ));
+    assert_matches!(server.handle_frame(&large, 0, &mut out), Err(SaslError::FrameTooLarge { .. }));
     assert_eq!(alice().handle_frame(&large, 0, &mut out).unwrap(), ServerEvent::Request);
 }
 
@@ -310,7 +309,7 @@ fn client_rejects_out_of_order_sasl_steps() {
         error.to_string(),
         "the server rejected authentication: UNSUPPORTED_SASL_MECHANISM (33)"
     );
-    assert!(matches!(client.start(&mut requests, &mut out), Err(SaslError::Failed)));
+    assert_matches!(client.start(&mut requests, &mut out), Err(SaslError::Failed));
     assert!(!client.is_authenticated());
 }
 

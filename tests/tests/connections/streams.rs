@@ -1,6 +1,7 @@
 //! Tests servers and clients over tokio's streams, in memory.
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
 
+use std::assert_matches;
 use std::io::{self, IoSlice};
 use std::pin::{Pin, pin};
 use std::task::{Context, Poll};
@@ -178,7 +179,7 @@ async fn send_fails_when_the_server_disconnects() {
     drop(theirs);
     let mut client = Client::new(ours, None);
     let error = client.send_at(&MetadataRequest::default(), 9).await.unwrap_err();
-    assert!(matches!(error, ClientError::Io(_)), "{error}");
+    assert_matches!(error, ClientError::Io(_), "{error}");
 
     let (ours, mut theirs) = duplex(1024);
     let mut client = Client::new(ours, None);

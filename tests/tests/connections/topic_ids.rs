@@ -1,6 +1,8 @@
 //! Tests that the client never drops the name or id of a topic.
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
 
+use std::assert_matches;
+
 use bytes::{Buf, Bytes};
 use kafka_wire::client::{Client, ClientError};
 use kafka_wire::frame::{RequestFrame, SendBuffer};
@@ -35,7 +37,7 @@ fn picked<M: Request + for<'de> Codec<'de>>(request: &M, server: &str) -> Option
     match client.enqueue(request, &mut out) {
         Ok(call) => Some(call.version()),
         Err(error) => {
-            assert!(matches!(error, ClientError::TopicsLost { .. }), "{error}");
+            assert_matches!(error, ClientError::TopicsLost { .. }, "{error}");
             assert_eq!((out.remaining(), client.in_flight()), (0, 0));
             None
         }

@@ -1,6 +1,7 @@
 //! Tests the keys `optional` and `with`.
 #![allow(clippy::unwrap_used, reason = "tests fail by panicking")]
 
+use std::assert_matches;
 use std::marker::PhantomData;
 use std::time::Duration;
 
@@ -175,7 +176,7 @@ fn conversion_error_includes_the_field_path() {
 
     let error =
         Settings::from_slice(b"\x02\0\0\0\0\xff\xff\xff\xff\xff\xff\xff\xfe\0\0", 1).unwrap_err();
-    assert!(matches!(error.kind(), DecodeErrorKind::Conversion(_)));
+    assert_matches!(error.kind(), DecodeErrorKind::Conversion(_));
     assert_eq!(
         error.to_string(),
         "Settings.groups[0].retention: duration is negative (offset 5, version 1)"

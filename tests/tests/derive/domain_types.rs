@@ -1,6 +1,7 @@
 //! Tests the ready adapters.
 #![allow(clippy::unwrap_used, reason = "tests fail by panicking")]
 
+use std::assert_matches;
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::fmt::Debug;
 use std::net::{IpAddr, SocketAddr};
@@ -171,7 +172,7 @@ fn assert_charged<M: KafkaMessageOwned + Debug>(message: &M, least: usize, most:
     let bytes = message.to_bytes(0).unwrap();
     let decode =
         |limit| M::from_bytes_with(&bytes, 0, &DecodeOptions::new().with_memory_limit(limit));
-    assert!(matches!(decode(least).unwrap_err().kind(), DecodeErrorKind::MemoryLimit { .. }));
+    assert_matches!(decode(least).unwrap_err().kind(), DecodeErrorKind::MemoryLimit { .. });
     decode(most).unwrap();
 }
 

@@ -1,5 +1,6 @@
 //! Tests that a generic record enum is checked even if a program only encodes it.
 
+use std::assert_matches;
 use std::path::Path;
 
 use kafka_wire::KafkaMessage;
@@ -24,7 +25,7 @@ fn mismatched_key_and_value_do_not_compile() {
         }";
     let found = diagnose_program("generic_records", Path::new("."), program, &[]);
     let errors = Vec::from_iter(found.iter().filter(|it| it.is_error).map(|it| &it.message));
-    assert!(matches!(errors[..], [only] if only.contains("record type mismatch")), "{errors:?}");
+    assert_matches!(errors[..], [only] if only.contains("record type mismatch"));
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Tests `none` and `nullable = empty`.
 #![allow(clippy::unwrap_used, reason = "tests fail by panicking")]
 
+use std::assert_matches;
 use std::time::Duration;
 
 use kafka_wire::values::{assert_round_trip, assert_round_trip_keeps};
@@ -50,7 +51,7 @@ fn encoding_some_of_the_sentinel_fails_with_the_field_path() {
         (Partition { epoch: Some(-1), ..Default::default() }, "Partition.epoch (tag 0): "),
     ] {
         let error = partition.to_bytes(1).unwrap_err();
-        assert!(matches!(error.kind(), EncodeErrorKind::Conversion(_)), "{error}");
+        assert_matches!(error.kind(), EncodeErrorKind::Conversion(_), "{error}");
         assert!(error.to_string().starts_with(path), "{error}");
     }
 }

@@ -1,5 +1,6 @@
 //! Tests primitives that are spelled with their module, as macros and code generators write them.
 
+use std::assert_matches;
 use std::borrow::Cow;
 
 use kafka_wire::{FieldType, KafkaMessage};
@@ -40,7 +41,7 @@ fn a_custom_type_named_u8_is_not_a_byte() {
         values: Vec<primitive::u8>,
     }
 
-    assert!(matches!(Custom::SCHEMA.root.fields[0].ty, FieldType::Array(_)));
+    assert_matches!(Custom::SCHEMA.root.fields[0].ty, FieldType::Array(_));
     let custom = Custom { values: vec![primitive::u8(7)] };
     assert_eq!(custom.to_bytes(0).unwrap(), &b"\0\0\0\x01\0\x07"[..]);
 }

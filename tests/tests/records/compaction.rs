@@ -1,6 +1,8 @@
 //! Tests the methods with which a custom broker compacts and serves stored batches.
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
 
+use std::assert_matches;
+
 use kafka_wire::records::{
     BatchOptions, BuildErrorKind, Compression, Decompressor, RecordBatch, RecordBatchBuilder,
 };
@@ -85,7 +87,7 @@ fn legacy_messages_are_rejected() {
         let emptied = RecordBatch::from_slice(&bytes).unwrap().without_records();
         for error in [emptied.unwrap_err(), retain(&bytes, None, &[11]).unwrap_err()] {
             let kind = error.kind();
-            assert!(matches!(kind, EncodeErrorKind::Records(BuildErrorKind::NotInMagic { .. })));
+            assert_matches!(kind, EncodeErrorKind::Records(BuildErrorKind::NotInMagic { .. }));
         }
     }
 }

@@ -1,5 +1,6 @@
 //! Tests that the tree of a message includes its records, whatever they are.
 
+use std::assert_matches;
 use std::fs;
 
 use kafka_wire::inspect::{Content, EMPTY_BATCH, Node, Tree, sample};
@@ -213,7 +214,7 @@ fn shows_records_over_the_memory_limit_as_one_node() {
     assert_eq!(tree.error(), None);
     assert_leaves_cover_bytes(&tree);
     let last = tree.nodes().iter().rev().nth(1).expect("a row");
-    assert!(matches!(last.content(), Content::Bytes(rest) if rest.len() > 600_000), "{last}");
+    assert_matches!(last.content(), Content::Bytes(rest) if rest.len() > 600_000, "{last}");
     let note = last.note().expect("it says why");
     assert!(note.ends_with("remain of the memory limit of 1048576 bytes"), "{note}");
 }

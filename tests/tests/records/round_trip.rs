@@ -1,5 +1,7 @@
 //! Tests that batches survive decoding and encoding, and that those that do not are reported.
 
+use std::assert_matches;
+
 use kafka_wire::records::{
     BatchOptions, Batches, Compression, ControlRecord, Decompressor, Record, RecordBatch,
     RecordBatchBuilder, RecordBatchMut, RoundTripError, TimestampType,
@@ -74,11 +76,11 @@ fn verify_round_trip_reports_the_first_differing_byte() {
         // The maximum timestamp matches no record.
         batch.set_max_timestamp(TimestampType::CreateTime, 999_999);
         let error = verify(&bytes).expect_err("another batch");
-        assert!(matches!(error, RoundTripError::Differs { .. }), "{error}");
+        assert_matches!(error, RoundTripError::Differs { .. }, "{error}");
         let expected = format!("the rebuilt batch differs from the original at byte {offset}");
         assert!(error.to_string().starts_with(&expected), "{error}");
     }
     let mut bytes = two_records(BatchOptions::new());
     *bytes.last_mut().expect("bytes") ^= 1;
-    assert!(matches!(verify(&bytes), Err(RoundTripError::Decode(_))));
+    assert_matches!(verify(&bytes), Err(RoundTripError::Decode(_)));
 }

@@ -1,5 +1,7 @@
 //! Tests that errors in tag sections name the field and its tag, in decoding, encoding and JSON.
 
+use std::assert_matches;
+
 use kafka_wire::inspect::{self, Value, read, sample_value, write};
 use kafka_wire::{
     DecodeErrorKind, DecodeOptions, EncodeErrorKind, KafkaMessage, KafkaString, PathSegment,
@@ -95,7 +97,7 @@ fn decode_error_paths_include_the_tag_numbers_of_tagged_fields() {
 fn error_path_exposes_segments_and_formats_with_schema_names() {
     let error = Route::from_slice(b"\x01\x01\x01\x06\x02\x01\x01\x00\x01\x00", 3)
         .expect_err("the minutes are cut short");
-    assert!(matches!(error.kind(), DecodeErrorKind::UnexpectedEnd { .. }));
+    assert_matches!(error.kind(), DecodeErrorKind::UnexpectedEnd { .. });
     assert_eq!(format!("{:#}", error.path()), "Route.Stops (tag 1)[0].Minutes (tag 0)");
     let segments: Vec<PathSegment> = error.path().segments().collect();
     let [PathSegment::TaggedField(stops), PathSegment::Index(0), PathSegment::TaggedField(minutes)] =
@@ -106,7 +108,7 @@ fn error_path_exposes_segments_and_formats_with_schema_names() {
     assert_eq!((stops.name, stops.tag, minutes.tag), ("stops", Some(1), Some(0)));
 
     let error = Route::from_slice(b"\x01\x01\x07\x05\0", 3).expect_err("cut short");
-    assert!(matches!(error.path().segments().next(), Some(PathSegment::UnknownTag(7))));
+    assert_matches!(error.path().segments().next(), Some(PathSegment::UnknownTag(7)));
 }
 
 /// Returns the error of encoding this route, after checking that the value's writer returns the
@@ -178,7 +180,7 @@ fn encode_error_paths_include_the_tag_numbers_of_tagged_fields() {
     // Version 1 lacks the field, so it is not a tagged field there.
     let route = Route { weight: 1, ..Route::default() };
     let error = route.to_bytes(1).expect_err("only 2+ has it");
-    assert!(matches!(error.kind(), EncodeErrorKind::FieldNotInVersion { .. }));
+    assert_matches!(error.kind(), EncodeErrorKind::FieldNotInVersion { .. });
     assert_eq!(error.path().to_string(), "Route.weight");
 }
 

@@ -1,6 +1,8 @@
 //! Tests that the tree of truncated bytes shows the complete fields, and then the error at its
 //! place.
 
+use std::assert_matches;
+
 use bytes::Bytes;
 use kafka_wire::inspect::{Role, Tree, sample_frame};
 use kafka_wire::messages::metadata::MetadataResponseTopic;
@@ -43,7 +45,7 @@ fn tree_shows_the_complete_elements_of_a_truncated_array() {
     let tree = Tree::body(MetadataResponse::SCHEMA, cut, 12, &options);
     let error = MetadataResponse::from_slice(cut, 12).expect_err("cut short");
     assert_eq!(tree.error(), Some(&error));
-    assert!(matches!(error.kind(), DecodeErrorKind::CountTooLarge { count: 4, .. }), "{error}");
+    assert_matches!(error.kind(), DecodeErrorKind::CountTooLarge { count: 4, .. }, "{error}");
     assert_eq!(
         rows(&tree, "Topics").collect::<Vec<_>>(),
         ["Topics: []MetadataResponseTopic = 4 elements"]
@@ -108,7 +110,7 @@ fn tree_shows_the_complete_tags_of_a_truncated_tag_section() {
     let schema = kafka_wire::messages::EndQuorumEpochResponse::SCHEMA;
     let tree = Tree::body(schema, bytes, 1, &DecodeOptions::new());
     let error = tree.error().expect("cut short");
-    assert!(matches!(error.kind(), DecodeErrorKind::CountTooLarge { count: 3, .. }), "{error}");
+    assert_matches!(error.kind(), DecodeErrorKind::CountTooLarge { count: 3, .. }, "{error}");
     assert_eq!(rows(&tree, "value: bytes = 1 byte aa").count(), 1);
 }
 

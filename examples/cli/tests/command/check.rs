@@ -1,5 +1,6 @@
 //! Runs the checks on the test cluster, on unusual brokers and on broken brokers.
 
+use std::assert_matches;
 use std::io::{Read, Write};
 use std::net::TcpListener;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -108,7 +109,7 @@ fn setup_sends_init_producer_id_to_each_node_before_checks() {
     let requests = cluster.requests::<InitProducerIdRequest>();
     let clients = requests.iter().map(|each| (each.node, each.client_id.as_deref()));
     let first: Vec<_> = clients.take_while(|(_, id)| *id == Some("kafka-check-setup")).collect();
-    assert!(matches!(first[..], [(1, _), (2, _)] | [(2, _), (1, _)]), "{first:?}");
+    assert_matches!(first[..], [(1, _), (2, _)] | [(2, _), (1, _)]);
 }
 
 #[test]

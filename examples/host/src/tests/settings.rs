@@ -1,5 +1,7 @@
 //! Settings that the broker accepts or rejects at startup.
 
+use std::assert_matches;
+
 use super::*;
 
 const PLAIN: &str = "--listen=127.0.0.1:0";
@@ -172,5 +174,5 @@ async fn logs_each_controller_listener_that_it_does_not_serve() {
     logs::capture_logs();
     assert_eq!(process(flags, &CancellationToken::new()).await.unwrap().listeners.len(), 1);
     let lines = logs::logged("WARN not serving the controller listener");
-    assert!(matches!(&lines[..], [a, b] if a.contains("CONTROLLER") && b.contains("RAFT")));
+    assert_matches!(&lines[..], [a, b] if a.contains("CONTROLLER") && b.contains("RAFT"));
 }

@@ -1,5 +1,6 @@
 //! Tests that a merge that keeps failing affects only its own data.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -80,7 +81,7 @@ async fn two_corrupt_extents_affect_no_other_log_and_lose_no_readable_block() {
     assert_frees_space(&network, &store).await;
     for tracked in [&one, &two] {
         let log = store.open(&tracked.name, 1).await.unwrap();
-        assert!(matches!(log.read(0, 1).await, Err(StoreError::Damaged(_))));
+        assert_matches!(log.read(0, 1).await, Err(StoreError::Damaged(_)));
         // A scan for the second block starts in the first one.
         for block in &tracked.blocks[2..] {
             assert_eq!(log.read(block.offsets.start, 1).await.unwrap()[0], *block);

@@ -1,5 +1,6 @@
 //! Tests ownership of a SlateDB store when PUT requests fail and processes compete.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -22,9 +23,9 @@ async fn owner() -> (Arc<Network>, SlateStore, SlateLog) {
 async fn rejected_puts_fail_all_store_calls_until_puts_succeed_again() {
     let (network, store, log) = owner().await;
     network.set_rule(Some(Rule::RejectPuts));
-    assert!(matches!(log.append(&[block(2..3)]).await, Err(StoreError::Failed(_))));
-    assert!(matches!(log.offsets().await, Err(StoreError::Failed(_))));
-    assert!(matches!(store.open(&name(), 5).await, Err(StoreError::Failed(_))));
+    assert_matches!(log.append(&[block(2..3)]).await, Err(StoreError::Failed(_)));
+    assert_matches!(log.offsets().await, Err(StoreError::Failed(_)));
+    assert_matches!(store.open(&name(), 5).await, Err(StoreError::Failed(_)));
 
     network.set_rule(None);
     let log = filled(&store, 5, [2..4, 4..5]).await;
@@ -39,8 +40,8 @@ async fn failed_owner_cannot_reopen_store_after_failover() {
     network.set_rule(None);
 
     let newer = filled(&network.other_client().slate(scaled_down()).await, 6, []).await;
-    assert!(matches!(store.open(&name(), 5).await, Err(StoreError::Fenced)));
-    assert!(matches!(store.delete(&name()).await, Err(StoreError::Fenced)));
+    assert_matches!(store.open(&name(), 5).await, Err(StoreError::Fenced));
+    assert_matches!(store.delete(&name()).await, Err(StoreError::Fenced));
     newer.append(&[block(2..4)]).await.unwrap();
     assert_eq!(newer.offsets().await.unwrap(), 0..4);
 }
@@ -67,7 +68,7 @@ async fn open_with_delayed_puts_does_not_fence_a_newer_owner() {
 
         let newest = filled(&network.slate(scaled_down()).await, 7, [2..3, 3..4]).await;
         drop(release);
-        assert!(matches!(open.await.unwrap(), Err(StoreError::Fenced)), "after {passed_puts} puts");
+        assert_matches!(open.await.unwrap(), Err(StoreError::Fenced), "after {passed_puts} puts");
         sleep(Duration::from_secs(20)).await;
         newest.append(&[block(4..5)]).await.unwrap();
         assert_eq!(newest.offsets().await.unwrap(), 0..5);
@@ -87,7 +88,7 @@ async fn lease_check_detects_fencing_without_waiting_for_stalled_write() {
     let newer = other_network.slate(scaled_down()).await;
     other_network.fail_next_put(Fault::Conflict);
     let _log = filled(&newer, 6, []).await;
-    assert!(matches!(check().await, Err(StoreError::Fenced)));
+    assert_matches!(check().await, Err(StoreError::Fenced));
 }
 
 #[tokio::test(start_paused = true)]

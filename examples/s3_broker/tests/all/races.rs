@@ -1,5 +1,6 @@
 //! Tests PUT requests that are delayed, duplicated, or lose their response.
 
+use std::assert_matches;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -37,9 +38,9 @@ async fn old_writer_stays_fenced_after_whole_log_is_trimmed() {
     new.trim(7).await.unwrap();
     assert_eq!(network.keys().await.len(), 4, "three fences, and the object of the last trim");
 
-    assert!(matches!(old.offsets().await, Err(StoreError::Fenced)));
-    assert!(matches!(old.append(&[block(2..9)]).await, Err(StoreError::Fenced)));
-    assert!(matches!(old.trim(2).await, Err(StoreError::Fenced)));
+    assert_matches!(old.offsets().await, Err(StoreError::Fenced));
+    assert_matches!(old.append(&[block(2..9)]).await, Err(StoreError::Fenced));
+    assert_matches!(old.trim(2).await, Err(StoreError::Fenced));
     filled(&store, 2, [7..8, 8..9]).await;
     assert_has(&store, [7..8, 8..9]).await;
 }
@@ -69,7 +70,7 @@ async fn put_retried_after_trim_does_not_resurrect_records() {
     drop(release);
     let (appended, old) = append.await.unwrap();
     appended.expect("the new owner has seen this append");
-    assert!(matches!(old.append(&[block(1..5)]).await, Err(StoreError::Fenced)));
+    assert_matches!(old.append(&[block(1..5)]).await, Err(StoreError::Fenced));
     assert_has(&store, [2..3, 3..4]).await;
 }
 
@@ -97,7 +98,7 @@ async fn reopen_includes_a_failed_append_only_if_its_put_was_stored() {
         let (network, store) = setup().await;
         let log = filled(&store, 1, []).await;
         network.fail_next_put(fault);
-        assert!(matches!(log.append(&[block(0..1)]).await, Err(StoreError::Failed(_))));
+        assert_matches!(log.append(&[block(0..1)]).await, Err(StoreError::Failed(_)));
         assert_eq!(filled(&store, 1, []).await.offsets().await.unwrap(), 0..end);
     }
 }

@@ -1,6 +1,7 @@
 //! Runs the store conformance tests, and covers what they miss: long logs, group commit, and
 //! rejected files.
 
+use std::assert_matches;
 use std::fs;
 use std::path::Path;
 
@@ -34,7 +35,7 @@ async fn trim_and_delete_remove_all_affected_blocks_of_long_log() {
     // Recreating the log does not revive the old handle.
     store.delete(&name).await.unwrap();
     store.open(&name, 1).await.unwrap();
-    assert!(matches!(log.append(&[block(1000)]).await, Err(StoreError::Fenced)));
+    assert_matches!(log.append(&[block(1000)]).await, Err(StoreError::Fenced));
     let db = Connection::open(path).unwrap();
     assert_eq!(db.query_row("SELECT count(*) FROM blocks", [], |row| row.get(0)), Ok(0));
 }
@@ -51,7 +52,7 @@ async fn fenced_append_does_not_fail_others_in_its_group_commit() {
 
     // On one thread, both are in the queue before the commit starts.
     let results = tokio::join!(old.append(&stale), new.append(&fresh));
-    assert!(matches!(results, (Err(StoreError::Fenced), Ok(()))));
+    assert_matches!(results, (Err(StoreError::Fenced), Ok(())));
     assert_eq!(new.read(0, 100).await.unwrap(), fresh);
 }
 
@@ -69,7 +70,7 @@ async fn an_append_must_start_at_the_end_of_its_log() {
 
     log.trim(3).await.unwrap();
     for offsets in [0..4, 2..4, 4..5] {
-        assert!(matches!(append(offsets).await, Err(StoreError::Failed(_))));
+        assert_matches!(append(offsets).await, Err(StoreError::Failed(_)));
     }
     append(3..4).await.unwrap();
     assert_eq!(log.offsets().await.unwrap(), 3..4);

@@ -1,5 +1,6 @@
 //! Calls return even if a runtime drops the tasks that they share, or if the broker stops.
 
+use std::assert_matches;
 use std::future::pending;
 use std::pin::pin;
 use std::task::{Context, Poll, Waker};
@@ -249,5 +250,5 @@ async fn ready_call_completes_without_a_cooperative_budget() {
     let mut cx = Context::from_waker(Waker::noop());
     let permits = tokio::sync::Semaphore::new(1);
     assert!((0..10_000).any(|_| pin!(permits.acquire()).poll(&mut cx).is_pending()));
-    assert!(matches!(pin!(broker.topic("orders")).poll(&mut cx), Poll::Ready(Ok(_))));
+    assert_matches!(pin!(broker.topic("orders")).poll(&mut cx), Poll::Ready(Ok(_)));
 }

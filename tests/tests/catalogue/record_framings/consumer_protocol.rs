@@ -1,5 +1,7 @@
 //! Messages that the members of a consumer group exchange.
 
+use std::assert_matches;
+
 use bytes::Bytes;
 use kafka_wire::messages::{ConsumerProtocolAssignment, ConsumerProtocolSubscription};
 use kafka_wire::version_prefixed::{VersionPrefixed, encode};
@@ -41,7 +43,7 @@ fn future_subscription_version_decodes_with_the_latest_known_schema() {
     assert_eq!(prefixed.version, 300);
     assert_eq!(prefixed.to_bytes(), newer);
     let error = prefixed.message::<ConsumerProtocolSubscription>().expect_err("not strictly");
-    assert!(matches!(error.kind(), DecodeErrorKind::UnsupportedVersion { .. }));
+    assert_matches!(error.kind(), DecodeErrorKind::UnsupportedVersion { .. });
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! The principal of a forwarded request.
 
+use std::assert_matches;
+
 use bytes::Bytes;
 use kafka_wire::DecodeErrorKind;
 use kafka_wire::messages::DefaultPrincipalData;
@@ -24,6 +26,6 @@ fn round_trips_version_0_and_rejects_other_versions() {
     assert_eq!(read(&bytes), Ok(principal));
     for version in [b"\0\x01", b"\xff\xff"] {
         let error = read(&[version, &bytes[2..]].concat()).expect_err("another version");
-        assert!(matches!(error.kind(), DecodeErrorKind::UnsupportedVersion { .. }));
+        assert_matches!(error.kind(), DecodeErrorKind::UnsupportedVersion { .. });
     }
 }

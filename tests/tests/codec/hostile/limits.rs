@@ -1,6 +1,8 @@
 //! Checks that all of a value's memory counts: peak memory is at most the limit, whatever the
 //! value.
 
+use std::assert_matches;
+
 use super::*;
 
 /// Decodes with limits from 0 until one suffices, and checks that each run stays within its limit.
@@ -30,7 +32,7 @@ fn assert_respects_memory_limit<'de, M: KafkaMessage + Codec<'de>>(
                 break;
             }
             Err(error) => {
-                assert!(matches!(error.kind(), DecodeErrorKind::MemoryLimit { .. }), "{error}");
+                assert_matches!(error.kind(), DecodeErrorKind::MemoryLimit { .. }, "{error}");
                 assert!(usage.peak <= limit + ERROR, "{usage:?} of {limit}: {error}");
                 rejected += 1;
             }

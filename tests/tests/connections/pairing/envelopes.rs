@@ -1,5 +1,7 @@
 //! Tests pairing the request inside an Envelope with the response inside its response.
 
+use std::assert_matches;
+
 use bytes::Bytes;
 use kafka_wire::messages::{EnvelopeRequest, EnvelopeResponse, MetadataRequest, MetadataResponse};
 use kafka_wire::pairing::{Paired, Pairing, PairingError};
@@ -45,7 +47,7 @@ fn pairs_the_inner_request_and_response_of_an_envelope() {
     let error = pair_response(Some(without_size(&metadata(6)))).enveloped_response().unwrap_err();
     assert_eq!(error, PairingError::UnknownCorrelationId { expected: 5, received: 6 });
     let error = pair_response(Some(Bytes::from_static(b"\0\0"))).enveloped_response().unwrap_err();
-    assert!(matches!(error, PairingError::Decode(_)));
+    assert_matches!(error, PairingError::Decode(_));
 
     // A request outside an envelope has no enveloped response.
     let mut pairing = Pairing::new();
@@ -59,7 +61,7 @@ fn rejects_a_malformed_request_inside_an_envelope() {
         let envelope = EnvelopeRequest { request_data: data.into(), ..Default::default() };
         let mut pairing = Pairing::new();
         let error = pairing.request(&request(&envelope, 0, 1), ()).unwrap_err();
-        assert!(matches!(error, PairingError::Decode(_)), "{error}");
+        assert_matches!(error, PairingError::Decode(_), "{error}");
         assert!(pairing.is_empty());
     }
 }

@@ -1,5 +1,7 @@
 //! Tests how long a session lasts, and what renews it.
 
+use std::assert_matches;
+
 use bytes::Buf;
 use kafka_wire::frame::SendBuffer;
 use kafka_wire::messages::{MetadataRequest, SaslAuthenticateResponse};
@@ -77,10 +79,10 @@ fn reauthentication_cannot_change_mechanism_or_principal() {
     let mut server = alice();
     server.handle_frame(&handshake("ONE", 1), 1, &mut out).unwrap();
     let metadata = request(&MetadataRequest::default(), 12);
-    assert!(matches!(
+    assert_matches!(
         server.handle_frame(&metadata, 1, &mut out),
         Err(SaslError::UnexpectedRequest(ApiKey::METADATA))
-    ));
+    );
 
     // A session without a lifetime cannot be renewed: the handshake is a request like any other,
     // which a broker answers with ILLEGAL_SASL_STATE.

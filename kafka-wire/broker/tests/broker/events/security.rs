@@ -1,5 +1,6 @@
 //! Tests the audit log, and that the reported security settings are in effect.
 
+use std::assert_matches;
 use std::future::pending;
 use std::net::SocketAddr;
 
@@ -70,7 +71,7 @@ async fn denial_logging_is_rate_limited_per_client() {
     assert_logged(&[r#"INFO denied a request principal="User:bob"… skipped=30"#]);
     sleep(MINUTE).await;
     eve.send(&metadata(&"x".repeat(5000)), 12).await;
-    assert!(matches!(&lines()[..], [line] if line.len() < 500));
+    assert_matches!(&lines()[..], [line] if line.len() < 500);
 }
 
 #[tokio::test(start_paused = true)]

@@ -1,5 +1,6 @@
 //! Simulated operators that create and delete topics, and delete records.
 
+use std::assert_matches;
 use std::sync::Arc;
 
 use kafka_broker::Broker;
@@ -92,7 +93,7 @@ pub(super) async fn topics(world: Arc<World>) {
         let request = DeleteTopicsRequest { topics, ..Default::default() };
         let gone =
             link.send_with_retries(&request, 6, |it| result(it.responses[0].error_code, ())).await;
-        assert!(matches!(gone, Ok(()) | Err(ErrorCode::UNKNOWN_TOPIC_ID)), "{gone:?}");
+        assert_matches!(gone, Ok(()) | Err(ErrorCode::UNKNOWN_TOPIC_ID));
         deleted.push(id);
         world.pause(0..1000).await;
     }
@@ -114,7 +115,7 @@ async fn create(link: &mut Link, name: &str, segment_ms: u32) {
     let request = CreateTopicsRequest { topics: vec![topic], ..Default::default() };
     let created =
         link.send_with_retries(&request, 7, |it| result(it.topics[0].error_code, ())).await;
-    assert!(matches!(created, Ok(()) | Err(ErrorCode::TOPIC_ALREADY_EXISTS)), "{created:?}");
+    assert_matches!(created, Ok(()) | Err(ErrorCode::TOPIC_ALREADY_EXISTS));
 }
 
 pub(super) async fn id_of(reader: &mut Link, topic: &str) -> Uuid {

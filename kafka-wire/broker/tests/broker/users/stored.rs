@@ -1,5 +1,7 @@
 //! Tests the users in the fixtures of each stored format.
 
+use std::assert_matches;
+
 use kafka_broker::Broker;
 use kafka_wire::sasl::Credentials;
 use kafka_wire::sasl::ScramHash::{Sha256, Sha512};
@@ -50,7 +52,7 @@ async fn regenerate_the_decoy_fixture() {
 #[track_caller]
 fn assert_warned_of(name: &str) {
     let warnings = Vec::from_iter(lines().into_iter().filter(|it| it.contains("credential")));
-    assert!(matches!(&warnings[..], [only] if only.contains(name)), "{warnings:#?}");
+    assert_matches!(&warnings[..], [only] if only.contains(name));
 }
 
 async fn assert_after_change(broker: &Broker, name: &str, keeps_other: bool) {

@@ -1,5 +1,7 @@
 //! Tests durability: pending writes, failed writes and restarts.
 
+use std::assert_matches;
+
 use bytes::Bytes;
 use kafka_coordinator::transactions::Protocol::{V1, V2};
 use kafka_coordinator::transactions::{
@@ -102,8 +104,8 @@ fn markers_and_response_wait_for_the_commit_to_be_stored() {
     let (mut c, producer) = Coordinator::ongoing();
     let mark = commit(&mut c, producer);
     c.inner.stored(mark);
-    assert!(matches!(c.inner.poll(), Some(Output::WriteMarkers(_))));
-    assert!(matches!(c.inner.poll(), Some(Output::Answer { .. })));
+    assert_matches!(c.inner.poll(), Some(Output::WriteMarkers(_)));
+    assert_matches!(c.inner.poll(), Some(Output::Answer { .. }));
 }
 
 #[test]

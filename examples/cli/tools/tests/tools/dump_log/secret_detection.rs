@@ -1,5 +1,7 @@
 //! Tests the library's secret detection, which all tools share.
 
+use std::assert_matches;
+
 use bytes::Bytes;
 use kafka_wire::explain::{Secrets, carries_secrets};
 use kafka_wire::frame::encode_request;
@@ -208,7 +210,7 @@ fn hides_secrets_in_complete_truncated_and_compressed_batches() {
             let bytes = batch(Compression::GZIP, name);
             let tree = Tree::batches(&bytes, &OPTIONS);
             let payload = tree.nodes().last().expect("rows");
-            assert!(matches!(payload.role(), Role::CompressedRecords(_)));
+            assert_matches!(payload.role(), Role::CompressedRecords(_));
             assert_eq!(Secrets::in_tree(&tree, log, None).hides(payload), is_hidden);
         }
     }
