@@ -176,8 +176,7 @@ impl Diagnostics {
 
     fn push(&mut self, at: TokenStream, problem: String, origin: Origin) -> &mut Diagnostic {
         let at = at.into_iter().map(without_invisible_group).collect();
-        self.0.push(Diagnostic { at, problem, fixes: Vec::new(), origin });
-        self.0.last_mut().expect("a diagnostic was just pushed")
+        self.0.push_mut(Diagnostic { at, problem, fixes: Vec::new(), origin })
     }
 
     pub(crate) fn all(&self) -> &[Diagnostic] {

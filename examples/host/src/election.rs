@@ -3,7 +3,6 @@
 //! This is a heuristic, not consensus. The store enforces ownership through fencing, so a wrong
 //! decision costs only an unnecessary failover.
 
-use std::convert::Infallible;
 use std::io;
 use std::time::Duration;
 
@@ -97,7 +96,7 @@ impl<A: AsyncFn() -> io::Result<Report>> Election<A> {
 
     /// Keeps polling the peer while this process owns the store. This detects a peer that is
     /// mistakenly configured with a different store.
-    pub(crate) async fn watch(&mut self, state: &State) -> Infallible {
+    pub(crate) async fn watch(&mut self, state: &State) -> ! {
         loop {
             sleep(OWNER_POLL_INTERVAL).await;
             let _ = self.poll_peer(state).await;

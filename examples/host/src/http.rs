@@ -1,7 +1,6 @@
 //! The `--http` server for health probes and metrics. Also contains the HTTP client with which a
 //! standby polls its peer's server.
 
-use std::convert::Infallible;
 use std::fmt::Display;
 use std::future::pending;
 use std::io;
@@ -88,7 +87,7 @@ impl Routes {
         Ok(())
     }
 
-    async fn respond<B>(&self, request: Request<B>) -> Result<Response<Body>, Infallible> {
+    async fn respond<B>(&self, request: Request<B>) -> Result<Response<Body>, !> {
         let report = self.state.report();
         let (status, body) = match request.uri().path() {
             _ if ![Method::GET, Method::HEAD].contains(request.method()) => {

@@ -27,8 +27,7 @@ fn edit_distance(from: &str, to: &str) -> usize {
     for (index, a) in from.chars().enumerate() {
         let mut last = index + 1;
         let mut below = vec![last];
-        for (b, pair) in to.chars().zip(row.windows(2)) {
-            let &[diagonal, above] = pair else { break };
+        for (b, &[diagonal, above]) in to.chars().zip(row.array_windows()) {
             last = (diagonal + usize::from(a != b)).min(above + 1).min(last + 1);
             below.push(last);
         }

@@ -106,7 +106,7 @@ fn docs(attributes: &[Attribute]) -> String {
             return None;
         };
         let line = line.value();
-        Some(line.strip_prefix(' ').unwrap_or(&line).to_owned())
+        Some(line.trim_prefix(' ').to_owned())
     });
     lines.collect::<Vec<_>>().join("\n").trim().to_owned()
 }

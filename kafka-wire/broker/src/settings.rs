@@ -38,7 +38,7 @@ const DEFAULTS: [(&str, &str); 4] = [
 
 /// The default lease period.
 const DEFAULT_LEASE: Duration = Duration::from_secs(5);
-const LEASE_RANGE: RangeInclusive<Duration> = Duration::from_millis(10)..=Duration::from_secs(3600);
+const LEASE_RANGE: RangeInclusive<Duration> = Duration::from_millis(10)..=Duration::from_hours(1);
 
 pub(crate) const RACK_SELECTOR: &str = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
 

@@ -85,7 +85,7 @@ impl Options {
     /// most an hour. If a request allows the broker to delay its response, for example through a
     /// rebalance timeout, that delay is added to this timeout.
     pub fn timeout(mut self, timeout: Duration) -> Self {
-        self.timeout = timeout.clamp(Duration::from_millis(1), Duration::from_secs(3600));
+        self.timeout = timeout.clamp(Duration::from_millis(1), Duration::from_hours(1));
         self
     }
 

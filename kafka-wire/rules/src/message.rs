@@ -87,7 +87,7 @@ pub fn a_request_is_called_so(message: &Message<'_>) -> Option<Verdict> {
 pub fn api_name(request: &str) -> &str {
     match request.rsplit_once("Request") {
         Some((stem, rest)) if !stem.is_empty() || rest.is_empty() => stem,
-        _ => request.strip_suffix("Req").unwrap_or(request),
+        _ => request.trim_suffix("Req"),
     }
 }
 

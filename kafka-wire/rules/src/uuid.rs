@@ -102,8 +102,7 @@ const fn from_hex(text: &str) -> Option<u128> {
 #[must_use]
 #[inline]
 pub fn from_base64(text: &str) -> Option<u128> {
-    let digits: &[u8; LENGTH] =
-        text.strip_suffix("==").unwrap_or(text).as_bytes().try_into().ok()?;
+    let digits: &[u8; LENGTH] = text.trim_suffix("==").as_bytes().try_into().ok()?;
     let [whole @ .., last] = digits;
     let value = |digit| DIGITS.iter().position(|known| known == digit).map(|at| at as u128);
     let bits = whole.iter().try_fold(0, |bits, digit| Some(bits << 6 | value(digit)?))?;

@@ -148,7 +148,7 @@ fn distinct<A: Adapter<T, Wire: PartialEq>, T>(
     sorted: Vec<&T>,
 ) -> Result<Vec<A::Wire>, &'static str> {
     let wire: Vec<_> = sorted.into_iter().map(A::to_wire).collect::<Result<_, _>>()?;
-    match wire.windows(2).any(|pair| pair.first() == pair.last()) {
+    match wire.array_windows().any(|[a, b]| a == b) {
         true => Err(DUPLICATE_ELEMENT),
         false => Ok(wire),
     }

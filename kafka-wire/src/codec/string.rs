@@ -121,7 +121,7 @@ impl From<String> for KafkaString {
 }
 
 impl core::str::FromStr for KafkaString {
-    type Err = core::convert::Infallible;
+    type Err = !;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         Ok(text.into())

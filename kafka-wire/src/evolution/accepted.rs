@@ -52,7 +52,7 @@ impl Accepted {
     /// # Errors
     /// If a line is malformed or has no reason.
     pub fn parse(text: &str) -> Result<Self, AcceptedError> {
-        let text = text.strip_prefix('\u{feff}').unwrap_or(text);
+        let text = text.trim_prefix('\u{feff}');
         let lines = text.lines().enumerate().map(|(index, line)| (index + 1, line.trim()));
         let lines = lines.filter(|(_, line)| !line.is_empty() && !line.starts_with('#'));
         let read = |(line, text)| read(text).map_err(|reason| AcceptedError { line, reason });

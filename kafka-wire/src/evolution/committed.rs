@@ -114,9 +114,8 @@ impl Committed<'_> {
     fn distinct(&self) -> Result<(), String> {
         let mut names: Vec<&str> = self.schemas.iter().map(|schema| schema.name()).collect();
         names.sort_unstable();
-        let twice = names.windows(2).find(|pair| pair.first() == pair.last());
-        match twice.and_then(|pair| pair.first()) {
-            Some(name) => {
+        match names.array_windows().find(|[a, b]| a == b) {
+            Some([name, _]) => {
                 Err(format!("two schemas are called {name}; put them in separate directories"))
             }
             None => Ok(()),

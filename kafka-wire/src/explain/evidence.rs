@@ -127,7 +127,7 @@ impl Evidence {
     }
 
     fn number(&mut self, bits: i64, number: i64) {
-        let used = i64::from(64 - number.unsigned_abs().leading_zeros());
+        let used = i64::from(number.unsigned_abs().bit_width());
         self.points += match number {
             0 | -1 => bits * 3 / 4,
             ..-1 => -6,

@@ -92,7 +92,7 @@ impl Default for Limits {
             max_connections: 10_000,
             max_connections_per_ip: 1_000,
             max_connections_per_ip_overrides: BTreeMap::new(),
-            connections_max_idle: Duration::from_secs(10 * 60),
+            connections_max_idle: Duration::from_mins(10),
             socket_request_max_bytes: 100 << 20,
             sasl_server_max_receive_size: UNAUTHENTICATED_FRAME_LIMIT,
             queued_max_request_bytes: 512 << 20,

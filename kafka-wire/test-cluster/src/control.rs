@@ -1,6 +1,5 @@
 //! The control server: a JSON-over-HTTP API for tests in any language, and a dashboard.
 
-use std::convert::Infallible;
 use std::future::pending;
 use std::net::{SocketAddr, ToSocketAddrs};
 use std::sync::Arc;
@@ -138,10 +137,7 @@ impl Server {
         Ok(())
     }
 
-    async fn respond(
-        self: Arc<Self>,
-        request: Request<Incoming>,
-    ) -> Result<Response<Content>, Infallible> {
+    async fn respond(self: Arc<Self>, request: Request<Incoming>) -> Result<Response<Content>, !> {
         let reply = self.dispatch(request).await;
         Ok(reply::response(reply).await)
     }

@@ -158,7 +158,7 @@ fn compare(case: &Json, value: &StructValue) {
         if path.starts_with("header.") || path == "(more_fields)" {
             continue;
         }
-        let path = path.strip_prefix("body.").unwrap_or(path);
+        let path = path.trim_prefix("body.");
         let found = match path.strip_prefix("_tags.") {
             Some(tag) => {
                 let tag = tag.parse().expect("a tag");

@@ -138,8 +138,8 @@ fn sources() -> PathBuf {
 
 /// Extracts the name from `struct FetchRequest {` or `r#type: i16,`.
 fn identifier(definition: &str) -> String {
-    let rest = definition.strip_prefix("struct ").unwrap_or(definition);
-    let rest = rest.strip_prefix("r#").unwrap_or(rest);
+    let rest = definition.trim_prefix("struct ");
+    let rest = rest.trim_prefix("r#");
     rest.chars().take_while(|&c| c.is_alphanumeric() || c == '_').collect()
 }
 

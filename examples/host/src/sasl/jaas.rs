@@ -62,7 +62,7 @@ pub(super) fn users_from_kafka_opts(listener: &str) -> Result<Option<PlainUsers>
     // Java also accepts a URL, and a second `=` that disables its default JAAS files.
     let name = rest.split_whitespace().next().unwrap_or_default();
     let name = name.trim_start_matches('=').trim_matches(['"', '\'']);
-    let path = Path::new(name.strip_prefix("file:").unwrap_or(name));
+    let path = Path::new(name.trim_prefix("file:"));
     let text = read_text(path).map_err(|error| format!("KAFKA_OPTS: {error}"))?;
     let users = users_of_file(&text, listener);
     users.map(Some).map_err(|error| format!("{}: {error}", path.display()))

@@ -183,7 +183,7 @@ async fn failing_readiness_check_fails_ready_but_not_health_endpoint() {
     let is_warm = Arc::new(AtomicBool::new(false));
     let open = async |config| {
         let is_warm = Arc::clone(&is_warm);
-        let check = move || is_warm.load(Relaxed).then_some(()).ok_or_else(|| "is cold".into());
+        let check = move || is_warm.load(Relaxed).ok_or_else(|| "is cold".into());
         Ok(in_memory(config).await?.with_readiness(check))
     };
 
@@ -210,7 +210,7 @@ async fn ready_body_starts_with_the_role_and_has_a_second_line_only_for_a_failed
     let is_warm = Arc::new(AtomicBool::new(true));
     let open = async |config: Config| {
         let is_warm = Arc::clone(&is_warm);
-        let check = move || is_warm.load(Relaxed).then_some(()).ok_or_else(|| "is cold".into());
+        let check = move || is_warm.load(Relaxed).ok_or_else(|| "is cold".into());
         let opened = in_memory(config.with_cluster_id("east")).await?;
         Ok(opened.with_readiness(check).with_task(20 * SECOND, |_| pending()))
     };

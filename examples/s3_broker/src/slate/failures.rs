@@ -17,7 +17,7 @@ use super::rows::extent_of;
 /// within eight seconds, so a job that is in the queue after this time has failed.
 const CLAIM_TIMEOUT: Duration = Duration::from_secs(20);
 const MIN_BACKOFF: Duration = Duration::from_secs(15);
-const MAX_BACKOFF: Duration = Duration::from_secs(4 * 60 * 60);
+const MAX_BACKOFF: Duration = Duration::from_hours(4);
 /// A retry can read and upload a whole extent, so the backoff grows quickly.
 const BACKOFF_FACTOR: u32 = 4;
 

@@ -9,7 +9,7 @@ use s3_broker::{SlateLog, SlateStore};
 use crate::network::Network;
 
 /// Long enough for some sweeps, and for SlateDB's collector.
-pub const COLLECTED: Duration = Duration::from_secs(40 * 60);
+pub const COLLECTED: Duration = Duration::from_mins(40);
 
 /// A log, and the blocks that it must have.
 pub struct Tracked {

@@ -98,7 +98,7 @@ fn literals(line: &str) -> Vec<Literal<'_>> {
         match (open, char) {
             (None, '"' | '\'') => {
                 let before = line.split_at(at).0;
-                let before = before.strip_suffix(['b', 'B']).unwrap_or(before);
+                let before = before.trim_suffix(['b', 'B']);
                 open = (!before.ends_with(char::is_alphanumeric)).then_some((at, char));
             }
             (Some(_), '\\') => _ = chars.next(),

@@ -107,7 +107,7 @@ fn numbers(text: &str, words: &[Word<'_>], bracket: Option<char>) -> Result<Past
 impl<'t> Word<'t> {
     fn new(word: &'t str) -> Self {
         let sign = word.chars().next().filter(|char| matches!(char, '-' | '+'));
-        let word = word.strip_prefix(['-', '+']).unwrap_or(word);
+        let word = word.trim_prefix(['-', '+']);
         let word = ["_u8", "u8", "_i8", "i8"]
             .iter()
             .find_map(|suffix| word.strip_suffix(suffix))
@@ -146,7 +146,7 @@ fn lists(text: &str) -> Vec<Group<'_>> {
             (Some(bracket @ ('[' | '{' | '(' | '<')), _) => open = Some((bracket, at + 1)),
             (_, Some((bracket, start))) => {
                 let content = text.get(start..at).unwrap_or_default();
-                let content = content.strip_prefix("Buffer").unwrap_or(content);
+                let content = content.trim_prefix("Buffer");
                 // The list belongs to the enclosing braces, where numbers are decimal.
                 let bracket = if is_node_buffer(text, start, at) { '{' } else { bracket };
                 groups.push(Group { bracket, content });

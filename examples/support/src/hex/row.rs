@@ -29,7 +29,7 @@ impl<'l> Row<'l> {
     pub(super) fn parse(line: &'l str, may_have_text: bool) -> Option<Self> {
         let start =
             line.trim_start_matches(|char: char| char.is_whitespace() || "|>".contains(char));
-        let digits = start.strip_prefix("0x").unwrap_or(start);
+        let digits = start.trim_prefix("0x");
         let after = digits.trim_start_matches(|char: char| char.is_ascii_hexdigit());
         let offset = digits.get(..digits.len() - after.len())?;
         let marked = after.trim_start().strip_prefix([':', '|']);

@@ -38,7 +38,7 @@ fn pair(line: &str) -> Result<(String, String), String> {
 
     let (name, rest) = line.split_at(end.unwrap_or(line.len()));
     let rest = rest.trim_start_matches(WHITESPACE);
-    let value = rest.strip_prefix(['=', ':']).unwrap_or(rest);
+    let value = rest.trim_prefix(['=', ':']);
     Ok((unescape(name)?.trim().into(), unescape(value)?.trim().into()))
 }
 

@@ -107,7 +107,7 @@ fn double(rule: Rule, text: &str) -> Option<String> {
     let number: f64 = match text.trim_start_matches(['+', '-']) {
         "NaN" | "Infinity" => text.parse().ok()?,
         _ if text.contains(['n', 'N']) => return None,
-        _ => text.strip_suffix(['d', 'D', 'f', 'F']).unwrap_or(text).parse().ok()?,
+        _ => text.trim_suffix(['d', 'D', 'f', 'F']).parse().ok()?,
     };
     if matches!(rule, Rule::Between(from, to) if number < from || number > to) {
         return None;

@@ -1,7 +1,6 @@
 //! Future combinators that avoid spawning a task or creating a timer when a store call completes
 //! immediately.
 
-use std::convert::Infallible;
 use std::future::poll_fn;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::pin::{Pin, pin};
@@ -89,7 +88,7 @@ pub(crate) async fn map_concurrently<T, F: Future>(
     let all =
         run_limited(limit, items.into_iter().zip(&mut outputs), |(item, output)| async move {
             *output = Some(job(item).await);
-            Ok::<_, Infallible>(())
+            Ok::<_, !>(())
         });
     let Ok(()) = all.await;
     outputs.into_iter().flatten().collect()

@@ -29,7 +29,7 @@ use tokio::time::Instant;
 
 pub(crate) const SECOND: Duration = Duration::from_secs(1);
 pub(crate) const MINUTE: Duration = Duration::from_secs(60);
-pub(crate) const HOUR: Duration = Duration::from_secs(3600);
+pub(crate) const HOUR: Duration = Duration::from_hours(1);
 
 /// A request that a [`Client`] can send.
 pub(crate) trait Sendable:

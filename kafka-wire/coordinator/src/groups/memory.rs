@@ -31,7 +31,7 @@ impl Memory {
     /// allocation of `bytes` bytes. Always succeeds if usage does not grow.
     pub(super) fn check(&self, bytes: usize, old: Option<&Charge>) -> Result<(), ErrorCode> {
         let growth = bytes.saturating_sub(old.map_or(0, Charge::bytes));
-        self.account.fits(growth, self.limit).then_some(()).ok_or(ErrorCode::GROUP_MAX_SIZE_REACHED)
+        self.account.fits(growth, self.limit).ok_or(ErrorCode::GROUP_MAX_SIZE_REACHED)
     }
 
     pub(super) fn take(&self, bytes: usize) -> Charge {

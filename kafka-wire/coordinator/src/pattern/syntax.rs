@@ -325,7 +325,7 @@ impl<'a> Parser<'a> {
         negated: bool,
         lookup: impl Fn(&str) -> Option<ClassUnicode>,
     ) -> Option<ClassUnicode> {
-        let mut set = self.fold(lookup(name.strip_prefix('^').unwrap_or(name))?)?;
+        let mut set = self.fold(lookup(name.trim_prefix('^'))?)?;
         if negated != name.starts_with('^') {
             set.negate();
         }

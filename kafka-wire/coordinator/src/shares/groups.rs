@@ -198,7 +198,7 @@ impl ShareGroups {
 
     fn check_capacity(&self, bytes: usize) -> Result<(), ErrorCode> {
         let fits = self.account.fits(bytes, self.max_bytes);
-        fits.then_some(()).ok_or(ErrorCode::GROUP_MAX_SIZE_REACHED)
+        fits.ok_or(ErrorCode::GROUP_MAX_SIZE_REACHED)
     }
 
     /// Returns a group, creating it if needed.

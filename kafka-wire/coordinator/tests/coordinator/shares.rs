@@ -184,7 +184,7 @@ async fn slow_write_succeeds_with_the_maximum_timeout() {
     impl ShareHost for SlowHost {
         fn store(&self, _: Vec<Record>) -> Write {
             Write::later(async {
-                tokio::time::sleep(Duration::from_secs(86_400)).await;
+                tokio::time::sleep(Duration::from_hours(24)).await;
                 Ok(())
             })
         }

@@ -45,11 +45,8 @@ fn headers_begin_with_version_0(message: &Message<'_>) -> Option<Verdict> {
 }
 
 fn headers_leave_no_gap(message: &Message<'_>) -> Option<Verdict> {
-    let pairs = ranges(message)?.windows(2);
-    let mut pairs = pairs.filter_map(|pair| match pair {
-        [before, next] => Some((before.versions.max(), next.versions.min())),
-        _ => None,
-    });
+    let pairs = ranges(message)?.array_windows();
+    let mut pairs = pairs.map(|[before, next]| (before.versions.max(), next.versions.min()));
     let (end, start) = pairs.find(|(end, start)| i32::from(*start) != i32::from(*end) + 1)?;
     let text = match start > end {
         true => Text::new("every version needs a header, but version ").number(i128::from(end) + 1),
@@ -91,10 +88,7 @@ fn a_header_exists(message: &Message<'_>) -> Option<Verdict> {
 }
 
 fn headers_never_fall(message: &Message<'_>) -> Option<Verdict> {
-    let mut pairs = ranges(message)?.windows(2);
-    let [before, next] = pairs.find(|pair| matches!(pair, [a, b] if b.header < a.header))? else {
-        return None;
-    };
+    let [before, next] = ranges(message)?.array_windows().find(|[a, b]| b.header < a.header)?;
     let text = Text::new("header versions must not decrease, but version ");
     let text = text.number(next.versions.min().into()).push(" lowers the header version from ");
     let text = text.number(before.header.into()).push(" to ").number(next.header.into());

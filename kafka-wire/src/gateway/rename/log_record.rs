@@ -35,7 +35,7 @@ use crate::version_prefixed::{self, read_prefix};
 /// let renamed =
 ///     rename_log_record(logs::CLUSTER_METADATA, None, Some(&value), &options, &mut |name| {
 ///         if let (EntityType::TopicName, NameValue::Text(topic)) = (name.entity, &mut name.value) {
-///             *topic = topic.strip_prefix("tenant-7.").unwrap_or(topic).to_owned().into();
+///             *topic = topic.trim_prefix("tenant-7.").to_owned().into();
 ///         }
 ///     })?;
 /// let value = renamed.expect("the topic has a prefix").value.expect("a value");

@@ -19,7 +19,7 @@ use crate::sasl::{Mechanisms, Rejected, ServerMechanism, ServerStep};
 ///
 /// let passwords = Passwords::new(Users::new().with("alice", "secret"))
 ///     .with_mechanisms([PasswordMechanism::SCRAM_SHA_512])
-///     .with_session_lifetime(Duration::from_secs(3600));
+///     .with_session_lifetime(Duration::from_hours(1));
 /// let connection = Server::new(passwords.clone()); // one for each connection
 /// assert!(connection.session().is_none());
 /// ```

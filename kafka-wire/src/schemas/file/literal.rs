@@ -159,7 +159,7 @@ fn float(text: &str) -> Parsed {
     let value = match number.trim_start_matches(['+', '-']) {
         "NaN" | "Infinity" => number.parse().ok(),
         digits if digits.starts_with(|c: char| c.is_ascii_digit() || c == '.') => {
-            number.strip_suffix(['d', 'D', 'f', 'F']).unwrap_or(number).parse().ok()
+            number.trim_suffix(['d', 'D', 'f', 'F']).parse().ok()
         }
         _ => None,
     };

@@ -67,10 +67,7 @@ impl<'a> Pipeline<'a> {
     /// Removes the oldest request if it is done.
     #[inline]
     pub(super) fn pop_done(&mut self) -> Option<InFlight<'a>> {
-        match self.requests.front().is_some_and(InFlight::is_done) {
-            true => self.requests.pop_front(),
-            false => None,
-        }
+        self.requests.pop_front_if(|request| request.is_done())
     }
 
     /// Exempts a Produce request from `max_in_flight`, so that the connection can start another

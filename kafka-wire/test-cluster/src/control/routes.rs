@@ -80,7 +80,7 @@ fn name_in<'a>(request_line: &'a str, pattern: &str) -> Option<&'a str> {
     let Some((start, end)) = pattern.split_once('*') else {
         return (request_line == pattern).then_some("");
     };
-    let name = request_line.strip_prefix(start)?.strip_suffix(end)?;
+    let name = request_line.strip_circumfix(start, end)?;
     (!name.is_empty() && !name.contains('/')).then_some(name)
 }
 

@@ -11,7 +11,7 @@ use kafka_wire::records::{BatchOptions, Compression, Decompressor, RecordBatchBu
 use crate::support::*;
 
 const MINUTE: Duration = Duration::from_secs(60);
-const DAY: Duration = Duration::from_secs(86_400);
+const DAY: Duration = Duration::from_hours(24);
 const COMPACT: (&str, &str) = ("cleanup.policy", "compact");
 
 fn table(configs: &[(&str, &str)]) -> Cluster {

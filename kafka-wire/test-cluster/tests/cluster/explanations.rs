@@ -11,7 +11,7 @@ use kafka_wire::records::BatchOptions;
 
 use crate::support::*;
 
-const HOUR: Duration = Duration::from_secs(3600);
+const HOUR: Duration = Duration::from_hours(1);
 
 #[track_caller]
 fn assert_in_order(text: &str, parts: &[&str]) {

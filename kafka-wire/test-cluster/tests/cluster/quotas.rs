@@ -96,7 +96,7 @@ async fn most_specific_quota_applies_and_determines_who_shares_it() {
         assert_eq!(write(&cluster, id, "a").await, 10, "{entity:?}");
         assert_eq!(write(&cluster, id, "b").await == 30, is_shared, "{entity:?}");
         set_quota(&cluster, entity, PRODUCED, 0.0).await;
-        cluster.advance(Duration::from_secs(3600));
+        cluster.advance(Duration::from_hours(1));
     }
     assert_eq!(write(&cluster, id, "a").await, 0);
 }

@@ -82,7 +82,7 @@ pub(crate) async fn serve(kind: &str) {
 
 /// The baseline: the loop of `examples/broker` at commit 72343c4d, without its branch for SASL.
 async fn by_hand(stream: TcpStream) -> io::Result<()> {
-    const IDLE: Duration = Duration::from_secs(10 * 60);
+    const IDLE: Duration = Duration::from_mins(10);
     stream.set_nodelay(true)?;
     let (options, start) = (DecodeOptions::new(), Instant::now());
     let mut connection = Connection::new(stream, options);

@@ -52,7 +52,7 @@ fn committed(commit: &str, path: &Path) -> Result<Texts, String> {
     let directory =
         path.ancestors().find(|directory| directory.is_dir()).unwrap_or_else(|| Path::new("."));
     let directory = if directory.as_os_str().is_empty() { Path::new(".") } else { directory };
-    let inside = path.strip_prefix(directory).unwrap_or(path);
+    let inside = path.trim_prefix(directory);
     let inside = if inside.as_os_str().is_empty() { Path::new(".") } else { inside };
     let inside = inside.to_str().ok_or("the path is not UTF-8")?;
     let commit_id = git(

@@ -91,7 +91,7 @@ fn rust_path(text: &str) -> Result<String, &'static str> {
             && !name.is_empty()
             && name.chars().all(|c| c.is_alphanumeric() || c == '_')
     };
-    match text.strip_prefix("::").unwrap_or(text).split("::").all(is_name) {
+    match text.trim_prefix("::").split("::").all(is_name) {
         true => Ok(text.to_owned()),
         false => Err("expected a Rust path, such as crate::protocol::wire"),
     }

@@ -147,7 +147,7 @@ pub(crate) fn statements(text: &str) -> impl Iterator<Item = String> {
 }
 
 pub(crate) fn is_codegen_attribute(line: &str) -> bool {
-    let keys = line.strip_prefix("#[kafka(").and_then(|rest| rest.strip_suffix(")]"));
+    let keys = line.strip_circumfix("#[kafka(", ")]");
     keys.is_some_and(|keys| keys.split(", ").all(|key| HOW_COMPILED.contains(&key)))
 }
 
@@ -162,7 +162,7 @@ pub(crate) fn lines(indent: &str, marker: &str, docs: &[String]) -> String {
 }
 
 fn unpad(doc: &str) -> String {
-    doc.strip_prefix(' ').unwrap_or(doc).to_owned()
+    doc.trim_prefix(' ').to_owned()
 }
 
 /// Extracts the constant name from a row of the API or error code table, such as `PRODUCE` from

@@ -57,7 +57,7 @@ pub(crate) fn of(message: &Message) -> Option<&'static str> {
     }
     let directories = message.folder()?.iter().rev().filter_map(|directory| directory.to_str());
     let is_of = |directory: &str, log: &&Log| {
-        let directory = directory.strip_prefix("kafka-").unwrap_or(directory);
+        let directory = directory.trim_prefix("kafka-");
         directory
             .strip_prefix(log.module)
             .is_some_and(|rest| rest.is_empty() || rest.starts_with('-'))
@@ -107,7 +107,7 @@ pub enum {records} {{
         let Some(first) = group.messages.first() else { continue };
         let number = first.api_key.unwrap_or_default();
         let base = group::base(first);
-        let variant = names::plain(base.strip_suffix("Record").unwrap_or(base));
+        let variant = names::plain(base.trim_suffix("Record"));
         let field_types: Vec<_> = group
             .messages
             .iter()

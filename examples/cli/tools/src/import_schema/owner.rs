@@ -163,7 +163,7 @@ fn is_named_after(module: &str, first: &str) -> bool {
 
 /// Whether the file starts with `//! First.`, `//! First, api key 1.` or `//! First and Second…`.
 fn has_first_line(text: &str, first: &str) -> bool {
-    let line = text.lines().next().and_then(|line| line.strip_prefix("//! ")?.strip_suffix('.'));
+    let line = text.lines().next().and_then(|line| line.strip_circumfix("//! ", '.'));
     let names = line.and_then(|line| line.split(", api key ").next()).unwrap_or_default();
     let mut names = names.split(" and ");
     names.next().is_some_and(|name| name.eq_ignore_ascii_case(first))

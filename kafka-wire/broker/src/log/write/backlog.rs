@@ -95,9 +95,8 @@ impl Backlog {
     /// Removes batches from the front, and returns their number.
     fn remove_while(&mut self, condition: impl Fn(&KeptBatch) -> bool) -> usize {
         let before = self.batches.len();
-        while let Some(kept) = self.batches.front().filter(|kept| condition(kept)) {
+        while let Some(kept) = self.batches.pop_front_if(|kept| condition(kept)) {
             self.bytes -= kept.bytes.len();
-            self.batches.pop_front();
             if self.is_empty() {
                 self.batches.shrink_to_fit();
             }

@@ -11,7 +11,7 @@ use crate::support::*;
 
 const DAY_MS: i64 = 86_400_000;
 /// Enough for a retention check.
-const CHECK: Duration = Duration::from_secs(6 * 60);
+const CHECK: Duration = Duration::from_mins(6);
 
 /// Creates the topic `table`, which keeps its records for four hours.
 async fn create(broker: &Broker, config: (&str, &str)) {

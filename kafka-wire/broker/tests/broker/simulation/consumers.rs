@@ -1,6 +1,5 @@
 //! Consumers that tail a log or read at random offsets, and look up offsets by timestamp.
 
-use std::convert::Infallible;
 use std::future::pending;
 use std::sync::Arc;
 
@@ -83,7 +82,7 @@ pub(super) async fn run_wide(world: Arc<World>) {
 }
 
 /// The host's own reader, which gives its calls up now and then.
-pub(super) async fn follow(world: Arc<World>, broker: Broker) -> Infallible {
+pub(super) async fn follow(world: Arc<World>, broker: Broker) -> ! {
     let place = ORDERS[0];
     let Ok(topic) = broker.topic(place.0).await else {
         loop {

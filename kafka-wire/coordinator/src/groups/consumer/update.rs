@@ -67,7 +67,7 @@ impl Consumer {
         let has_capacity = self.members.contains_key(id)
             || instance_id.is_some_and(|instance_id| self.by_instance.contains_key(instance_id))
             || !is_full(self.members.len(), cx.config.group_consumer_max_size);
-        has_capacity.then_some(()).ok_or(ErrorCode::GROUP_MAX_SIZE_REACHED)
+        has_capacity.ok_or(ErrorCode::GROUP_MAX_SIZE_REACHED)
     }
 
     pub(super) fn admit_update(

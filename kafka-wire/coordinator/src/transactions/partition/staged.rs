@@ -176,19 +176,18 @@ impl PartitionProducers {
 
     /// Reports that all in-flight writes starting before `end_offset` are durable.
     pub fn commit(&mut self, end_offset: i64) {
-        while self.staged.writes.front().is_some_and(|write| write.offset() < end_offset) {
-            match self.staged.writes.pop_front() {
-                Some(Write::Batch { producer_id, batch, opening }) => {
+        while let Some(write) = self.staged.writes.pop_front_if(|it| it.offset() < end_offset) {
+            match write {
+                Write::Batch { producer_id, batch, opening } => {
                     if self.openings.get(producer_id).map(|current| current.verification) == opening
                     {
                         self.openings.remove(producer_id);
                     }
                     self.change(producer_id, |producer| producer.append(batch));
                 }
-                Some(Write::Marker { marker, offset, timestamp }) => {
+                Write::Marker { marker, offset, timestamp } => {
                     self.end(&marker, offset, timestamp);
                 }
-                None => {}
             }
         }
         self.staged.ahead.retain(|_, ahead| ahead.producer.last_offset >= end_offset);

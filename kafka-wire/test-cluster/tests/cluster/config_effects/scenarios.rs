@@ -17,7 +17,7 @@ pub(super) const TABLE: Resource = (2, "table");
 pub(super) const GROUP: Resource = (32, "group");
 
 const MINUTE: Duration = Duration::from_secs(60);
-const DAY: Duration = Duration::from_secs(86_400);
+const DAY: Duration = Duration::from_hours(24);
 const RENEW: i8 = 4;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

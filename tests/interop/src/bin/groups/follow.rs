@@ -106,7 +106,7 @@ impl<A: Assignor> Assignor for Following<A> {
             let squares = shares.iter().map(|share| share.len().pow(2));
             (squares.sum::<usize>(), moved.sum::<usize>())
         };
-        let alike = group.subscriptions.windows(2).all(|pair| pair[0] == pair[1]);
+        let alike = group.subscriptions.array_windows().all(|[a, b]| a == b);
         let is_worse = match self.name() {
             // With different subscriptions, both are heuristics, and either may win.
             "uniform" => alike && cost(&ours) > cost(&kafka),

@@ -171,7 +171,7 @@ fn of_default(field: &Field, within: VersionRange) -> Option<String> {
 /// Formats a default value that is invalid for the field's type. A single word or integer is left
 /// unquoted, so that the derive reports the invalid value rather than an unexpected string.
 fn unchecked(element: &Element, text: &str) -> String {
-    let word = text.strip_prefix('-').unwrap_or(text);
+    let word = text.trim_prefix('-');
     let bare = !word.is_empty() && word.chars().all(|c| c.is_ascii_alphanumeric());
     match bare && (*element != Element::Scalar(Primitive::Uuid) || text == "null") {
         true => text.to_owned(),
