@@ -63,11 +63,7 @@ const READ: usize = 16 << 10;
 /// The size of the checksum and length after a member.
 const TRAILER: usize = 8;
 
-/// Java's `GZIPInputStream` looks for another gzip member if at least this many bytes follow the
-/// current member's compressed data. The count includes the trailer.
-const LEAST_REST: usize = 27;
-
-/// Reproduces the output of Java's `GZIPInputStream` for malformed input. If the bytes after a
+/// Reproduces the output of Java 25's `GZIPInputStream` for malformed input. If the bytes after a
 /// complete gzip member are not a valid gzip header, the stream ends without an error.
 pub(super) fn delivered(input: &[u8], out: &mut Vec<u8>, limit: usize) -> End {
     const BROKEN: End = End::Broken("corrupt header, block or checksum");
@@ -82,9 +78,6 @@ pub(super) fn delivered(input: &[u8], out: &mut Vec<u8>, limit: usize) -> End {
             return BROKEN;
         }
         let rest = input.get(at + TRAILER..).unwrap_or_default();
-        if filled == input.len() && filled - at < LEAST_REST {
-            return End::Reached;
-        }
         let Some(size) = header_size(rest) else { return End::Reached };
         at += TRAILER + size;
         filled = filled.max(at);
