@@ -99,7 +99,7 @@ def main():
     arguments = argparse.ArgumentParser(description=__doc__)
     arguments.add_argument("--seed", type=int, default=random.SystemRandom().randrange(10**9))
     arguments.add_argument("--count", type=int, default=20000)
-    arguments.add_argument("--lines", help="judge the lines of this file instead, such as tests/data/produce.jsonl")
+    arguments.add_argument("--lines", help="judge the lines of this file instead, such as ../data/produce.jsonl")
     given = arguments.parse_args()
     program = cargo("batches")
     if given.lines:
