@@ -1,6 +1,5 @@
 //! Tests that the store detects the manual's restore, and nothing else.
 
-use std::assert_matches;
 use std::path::Path;
 
 use kafka_broker::Store;
@@ -57,9 +56,9 @@ fn restore_under_an_open_store_fences_it_and_leaves_the_file_intact() {
         fs::remove_file(path("db-wal")).unwrap();
         fs::remove_file(path("db-shm")).unwrap();
         fs::copy(path("backup"), path("db")).unwrap();
-        assert_matches!(log.offsets().await, Err(StoreError::Fenced));
-        assert_matches!(log.append(&block(1)).await, Err(StoreError::Fenced));
-        assert_matches!(store.open(&name, 1).await, Err(StoreError::Fenced));
+        std::assert_matches!(log.offsets().await, Err(StoreError::Fenced));
+        std::assert_matches!(log.append(&block(1)).await, Err(StoreError::Fenced));
+        std::assert_matches!(store.open(&name, 1).await, Err(StoreError::Fenced));
     };
     tokio::runtime::Runtime::new().unwrap().block_on(use_and_restore);
 
