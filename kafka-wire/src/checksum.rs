@@ -5,10 +5,6 @@
 //! CRC-32C uses a lookup table. The `crc-fast` feature computes CRC-32C with SIMD carry-less
 //! multiplication.
 
-// A feature cannot remove a dependency, so Cargo would report `crc` as unused with `std`.
-#[cfg(feature = "std")]
-use crc as _;
-
 /// CRC-32C (Castagnoli).
 #[cfg(feature = "std")]
 pub(crate) fn crc32c(bytes: &[u8]) -> u32 {

@@ -44,6 +44,13 @@ extern crate alloc;
 // The derive generates paths that start with `::kafka_wire`, also in this crate.
 extern crate self as kafka_wire;
 
+// Only one feature can enable each of these, although their use depends on both `std` and
+// `records`. Without these lines, Cargo would report them as unused.
+#[cfg(all(feature = "std", feature = "records"))]
+use crc as _;
+#[cfg(all(feature = "std", not(feature = "records")))]
+use crc32c as _;
+
 // With the `crate = …` attribute, the derive's generated code imports only this name.
 #[doc(hidden)]
 pub use __private as __kafka_wire;
