@@ -194,6 +194,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
     }
 
     /// Closes the connection if its lease is lost, discarding even completed responses.
+    #[inline]
     fn close_if_lease_lost(&mut self, cx: &mut Context<'_>) -> bool {
         let is_lost = self.lease.as_mut().is_some_and(|lease| lease.poll_lost(cx).is_ready());
         if is_lost {

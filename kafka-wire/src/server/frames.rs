@@ -347,6 +347,7 @@ impl Frames {
         self.buffer.extend_from_slice(&old);
     }
 
+    #[inline]
     fn take(&mut self, length: usize) -> Bytes {
         self.pace = None;
         match length == self.buffer.len() {

@@ -15,6 +15,7 @@ use ::tokio::time::{Instant, Sleep, sleep_until};
 pub(super) struct Timer(Option<(Pin<Box<Sleep>>, Waker)>);
 
 impl Timer {
+    #[inline]
     pub(super) fn poll(&mut self, deadline: Instant, cx: &mut Context<'_>) -> Poll<()> {
         match &self.0 {
             // The tokio timer already has this waker, and fires in time.
@@ -48,6 +49,7 @@ impl Timer {
 }
 
 /// Returns `start + time`, capping `time` at ten years so that `Duration::MAX` cannot overflow.
+#[inline]
 pub(super) fn after(start: Instant, time: Duration) -> Instant {
     const DECADE: Duration = Duration::from_hours(10 * 365 * 24);
     start + time.min(DECADE)
