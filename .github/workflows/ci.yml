@@ -23,10 +23,10 @@ jobs:
         with: { node-version: 26 }
       - uses: actions/setup-java@v6
         with: { distribution: temurin, java-version: 25 }
-      - name: Install Maven
+      - name: Update Maven
         env: { MAVEN: 3.10.3 }
         run: |
-          curl -fsSL "https://repo.maven.apache.org/maven2/org/apache/maven/apache-maven/$MAVEN/apache-maven-$MAVEN-bin.tar.gz" | tar -xzC "$RUNNER_TEMP"
+          mvn -q -B dependency:unpack -Dartifact="org.apache.maven:apache-maven:$MAVEN:tar.gz:bin" -DoutputDirectory="$RUNNER_TEMP"
           echo "$RUNNER_TEMP/apache-maven-$MAVEN/bin" >>"$GITHUB_PATH"
       # `.ci/instructions` is skipped with any other compiler than the one that its counts name.
       - run: rustup default "$(sed -n '1s/^# rustc \([^ ]*\).*/\1/p' tests/performance/instructions/expected.tsv)"
