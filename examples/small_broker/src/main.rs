@@ -11,11 +11,13 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, UNIX_EPOCH};
 
 use examples_support::service::{Signals, trace_to_stderr};
-use kafka_coordinator::transactions::{Checked, PartitionProducers};
+use kafka_coordinator::transactions::{
+    Arrival, Checked, PartitionProducers, Verification, is_retry,
+};
 use kafka_wire::messages::{
     fetch::*, init_producer_id::*, list_offsets::*, metadata::*, produce::*,
 };
-use kafka_wire::records::{BatchIndex, Decompressor, ValidationOptions};
+use kafka_wire::records::{BatchIndex, Decompressor, ValidatedBatch, ValidationOptions};
 use kafka_wire::server::{Answer, Context, Handle, Reply, Server};
 use kafka_wire::{ErrorCode, KafkaMessage, KafkaString};
 use tokio::net::TcpListener;
@@ -147,7 +149,7 @@ impl Handle<ProduceRequest> for Broker {
             let mut results = TopicProduceResponse { name: topic.name, ..Default::default() };
             for data in topic.partition_data {
                 let index = data.index;
-                let result = self.append(&results.name, data, context.version());
+                let result = self.append(&results.name, data, context);
                 results.partition_responses.push(PartitionProduceResponse {
                     index,
                     error_code: ErrorCode::of(&result),
@@ -164,30 +166,48 @@ impl Handle<ProduceRequest> for Broker {
 }
 
 impl Broker {
-    /// Returns the offset of the batch's first record.
-    fn append(&self, to: &str, data: PartitionProduceData, version: i16) -> Result<i64, ErrorCode> {
+    fn append(
+        &self,
+        topic: &str,
+        data: PartitionProduceData,
+        context: &Context,
+    ) -> Result<i64, ErrorCode> {
         // Validation decompresses, so do it before taking the lock.
         let records = data.records.unwrap_or_default();
-        let mut batch = ValidationOptions::kafka_defaults()
-            .validate(&records, version, now_ms(), &mut Decompressor::default())
+        let batch = ValidationOptions::kafka_defaults()
+            .validate(&records, context.version(), now_ms(), &mut Decompressor::default())
             .map_err(|invalid| invalid.code())?;
+        find(&mut self.topics(), topic, data.index)?.append(batch, None, context)
+    }
+}
 
-        let mut topics = self.topics();
-        let partition = find(&mut topics, to, data.index)?;
-        let offset = partition.end();
-
-        // Deduplicate a retried batch by returning its original offset.
-        let checked = partition.producers.check(&batch, offset, None)?;
-        if let Checked::Repeated { base_offset, .. } = checked {
-            return Ok(base_offset);
+impl Partition {
+    /// Returns the offset of the batch's first record. A retry gets its original's offset.
+    fn append(
+        &mut self,
+        mut batch: ValidatedBatch,
+        verification: Option<Verification>,
+        context: &Context,
+    ) -> Result<i64, ErrorCode> {
+        let offset = self.end();
+        let mut arrival = Arrival::new(context.peer().port());
+        while let Checked::Repeated { base_offset, needs_comparison, .. } =
+            self.producers.check(&batch, offset, verification, &arrival)?
+        {
+            // Some clients send new records under the sequence numbers of a stored batch.
+            let stored = self.bytes.get(self.index.read(base_offset, 0, true)).unwrap_or_default();
+            if !needs_comparison || is_retry(&batch, base_offset, stored, Decompressor::default) {
+                return Ok(base_offset);
+            }
+            arrival.differs_from(base_offset);
         }
 
         batch.set_base_offset(offset);
-        batch.put(&mut partition.bytes);
-        partition.index.push(&batch);
+        batch.put(&mut self.bytes);
+        self.index.push(&batch);
 
         // With persistent storage, commit once the write is durable, and call `roll_back` if it fails.
-        partition.producers.commit(partition.end());
+        self.producers.commit(self.end());
         Ok(offset)
     }
 }

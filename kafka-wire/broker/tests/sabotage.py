@@ -51,13 +51,13 @@ FAULTS = [
     ),
     (
         "new records under used sequence numbers are acknowledged as a duplicate",
-        "broker/src/log/write/repeats.rs",
+        "coordinator/src/transactions/partition/arrival.rs",
         "Some(has_same_contents || has_same_times)",
         "Some(ON || has_same_contents || has_same_times)",
     ),
     (
         "a retry with new timestamps is stored again",
-        "broker/src/log/write/repeats.rs",
+        "coordinator/src/transactions/partition/arrival.rs",
         "let mut has_same_contents = true;",
         "let mut has_same_contents = !ON;",
     ),

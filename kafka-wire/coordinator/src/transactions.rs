@@ -60,7 +60,7 @@ pub use add::Write;
 pub use config::TransactionConfig;
 pub use coordinator::{Markers, Output, ReplayError, Transactions};
 pub use marker::{Marker, Protocol};
-pub use partition::{Aborted, Checked, PartitionProducers};
+pub use partition::{Aborted, Arrival, Checked, PartitionProducers, is_retry};
 pub use requests::{TransactionRequest, TransactionResponse};
 #[cfg(feature = "server")]
 pub use service::{TransactionHost, TransactionService, Waiter};

@@ -7,6 +7,7 @@
 
 use std::time::Duration;
 
+use kafka_coordinator::transactions::Arrival;
 use kafka_wire::ErrorCode;
 use kafka_wire::messages::produce::{ProduceRequest, ProduceResponse};
 use kafka_wire::records::TimestampType;
@@ -81,7 +82,7 @@ impl Handle<ProduceRequest> for Broker {
         let version = context.version();
         let connection =
             if self.storage().tuning.emulates_kafka { 0 } else { context.peer().port() };
-        let origin = Origin { expects_response: request.acks != 0, connection };
+        let origin = Origin { expects_response: request.acks != 0 };
         let mut waiting = Vec::new();
         let mut deadline = None;
         if !origin.expects_response {
@@ -90,7 +91,15 @@ impl Handle<ProduceRequest> for Broker {
         }
         for accepted in batches {
             let position = accepted.position;
-            match enqueue(accepted, origin, request_timeout, &mut deadline).await {
+            match enqueue(
+                accepted,
+                origin,
+                Arrival::new(connection),
+                request_timeout,
+                &mut deadline,
+            )
+            .await
+            {
                 Ok(mut queued) => match queued.receipt.take() {
                     Some(result) => {
                         report(&mut response, position, result, queued.has_append_time, version)
@@ -154,6 +163,7 @@ fn authorize_transaction(
 async fn enqueue(
     accepted: AcceptedBatch,
     origin: Origin,
+    arrival: Arrival,
     request_timeout: Duration,
     deadline: &mut Option<Instant>,
 ) -> Result<QueuedBatch, ErrorCode> {
@@ -171,7 +181,7 @@ async fn enqueue(
 
     let has_append_time = batch.timestamp_type() == TimestampType::LogAppendTime;
     let is_idempotent = batch.producer_id() >= 0;
-    let produced = Produced { batch, verification, capacity, origin, differs_from: None };
+    let produced = Produced { batch, verification, capacity, origin, arrival };
     let receipt = log.push(Job::Produce(produced));
     log.drive();
     Ok(QueuedBatch { position, receipt, has_append_time, is_idempotent })

@@ -14,7 +14,7 @@ use tokio::task::spawn_blocking;
 use super::locks::Lock;
 
 /// The maximum number of bytes to process on a runtime worker thread.
-const MAX_INLINE_BYTES: usize = 1 << 20;
+pub(crate) const MAX_INLINE_BYTES: usize = 1 << 20;
 
 /// A pool for CPU-intensive work. Each client IP address can use at most half of the threads, so it
 /// cannot starve other clients.

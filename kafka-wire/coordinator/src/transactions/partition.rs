@@ -13,11 +13,13 @@ use super::marker::{Marker, Protocol};
 use super::producer::{Batch, Producer};
 use super::verification::{Openings, Verification};
 
+mod arrival;
 pub(crate) mod internal;
 mod retries;
 mod snapshot;
 mod staged;
 
+pub use arrival::{Arrival, is_retry};
 use retries::Retries;
 pub use snapshot::Aborted;
 pub use staged::Checked;
@@ -25,14 +27,14 @@ use staged::Staged;
 
 /// The state that a partition leader keeps for idempotent and transactional producers.
 ///
-/// It rejects the batches and markers that Kafka rejects, and batches that reuse the sequence numbers
-/// of an ended transaction. It detects duplicate batches, and determines what a `read_committed`
-/// fetch may see. [`check`](Self::check) each batch, write it, and then call
+/// It rejects the batches and markers that Kafka rejects, tells retries from new records that reuse
+/// sequence numbers, and determines what a `read_committed` fetch may see.
+/// [`check`](Self::check) each batch, write it, and then call
 /// [`commit`](Self::commit), or [`roll_back`](Self::roll_back) if the write failed. Several writes
 /// can be in flight.
 ///
 /// ```
-/// use kafka_coordinator::transactions::{Marker, PartitionProducers, Protocol};
+/// use kafka_coordinator::transactions::{Arrival, Marker, PartitionProducers, Protocol};
 /// use kafka_wire::records::{BatchOptions, Decompressor, RecordBatchBuilder, ValidationOptions};
 ///
 /// let options = BatchOptions::new().with_producer(7, 0, 0).with_transactional(true);
@@ -44,7 +46,8 @@ use staged::Staged;
 /// let mut producers = PartitionProducers::new(1000);
 /// let verification = producers.verification(&batch, Protocol::V2, 0)?;
 /// assert!(verification.is_some()); // so ask the coordinator, with `Transactions::verify`
-/// producers.check(&batch, 40, verification)?;
+/// let client_port = 50_000;
+/// producers.check(&batch, 40, verification, &Arrival::new(client_port))?;
 /// producers.commit(41); // when the batch is durable
 /// assert_eq!(producers.last_stable_offset(41), 40);
 ///
@@ -185,8 +188,9 @@ impl PartitionProducers {
         batch: &ValidatedBatch,
         base_offset: i64,
         verification: Option<Verification>,
+        arrival: &Arrival,
     ) -> Result<Checked, ErrorCode> {
-        let mut checked = self.check(batch, base_offset, verification)?;
+        let mut checked = self.check(batch, base_offset, verification, arrival)?;
         self.commit(i64::MAX);
         if let Checked::Repeated { is_durable, .. } = &mut checked {
             *is_durable = true;

@@ -88,11 +88,6 @@ impl Producer {
             .filter(|old| (old.epoch, old.sequences) == (batch.epoch, batch.sequences))
     }
 
-    /// Returns the original that is identical to `batch`, or else the newest one.
-    pub(super) fn repeated(&self, batch: &Batch) -> Option<&Batch> {
-        self.originals(batch).max_by_key(|original| original.is_identical(batch))
-    }
-
     /// Validates the epoch, sequence number and transaction state of a batch that is not a
     /// duplicate.
     ///

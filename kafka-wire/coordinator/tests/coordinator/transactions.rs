@@ -5,6 +5,7 @@ mod partition;
 mod read_committed;
 mod renewal;
 mod retries;
+mod reuse;
 #[cfg(feature = "server")]
 mod service;
 mod storage;

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use kafka_coordinator::internal::REUSED_SEQUENCE;
 use kafka_wire::records::{Batches, RecordBatch};
 
 use super::job::{Appended, Job, QueueEntry, Sender};
+use super::repeats::REUSED_SEQUENCE;
 use super::staging::{Held, OpenBlock};
 use crate::error::Error;
 use crate::log::{Handles, LogState, PartitionLog};
@@ -188,10 +188,10 @@ impl PartitionLog {
             if is_unacknowledged && result.is_err() {
                 self.storage.count_dropped(1);
             }
-            match held {
-                Held::Repeat(repeat) if result.is_ok() => self.resolve(*repeat, sender),
+            match (held, result) {
+                (Held::Repeat(produced), Ok(original)) => self.resolve(*produced, original, sender),
                 // The receiver may have been dropped.
-                _ => drop(sender.send(result)),
+                (_, result) => drop(sender.send(result)),
             }
         }
         stored.and(indexed)

@@ -3,8 +3,7 @@
 use std::sync::Arc;
 
 use kafka_coordinator::Timestamp;
-use kafka_coordinator::internal::ConnectionId;
-use kafka_coordinator::transactions::{Marker, Verification};
+use kafka_coordinator::transactions::{Arrival, Marker, Verification};
 use kafka_wire::records::ValidatedBatch;
 use tokio::sync::{OwnedSemaphorePermit, oneshot};
 
@@ -38,9 +37,7 @@ pub(crate) struct Produced {
     /// The queue capacity that the batch holds until it is durable.
     pub(crate) capacity: QueuePermits,
     pub(crate) origin: Origin,
-    /// If the batch has used sequence numbers but is not a retry, the offset of the newest batch
-    /// that it was compared with.
-    pub(crate) differs_from: Option<i64>,
+    pub(crate) arrival: Arrival,
 }
 
 /// What the write path needs to know about a batch's request.
@@ -48,7 +45,6 @@ pub(crate) struct Produced {
 pub(crate) struct Origin {
     /// `false` with `acks=0`.
     pub(crate) expects_response: bool,
-    pub(crate) connection: ConnectionId,
 }
 
 /// Reserved write queue capacity: a per-log permit and a broker-wide permit.

@@ -2,13 +2,12 @@
 
 use std::ops::Range;
 
-use kafka_coordinator::internal::{REUSED_SEQUENCE, check_from, check_reuse, originals_to_compare};
 use kafka_coordinator::transactions::Checked;
 use kafka_wire::ErrorCode;
 use kafka_wire::records::{RecordBatchMut, ValidatedBatch};
 
 use super::job::{Appended, Job, Produced, QueuePermits, Sender};
-use super::repeats::Repeat;
+use super::repeats::REUSED_SEQUENCE;
 use crate::error::{Error, ErrorKind};
 use crate::log::batches::{encode_error, into_exact_bytes};
 use crate::log::{LogState, PartitionLog};
@@ -23,8 +22,11 @@ pub(super) struct OpenBlock {
 /// What a job holds until the append completes.
 pub(super) enum Held {
     Nothing,
-    Capacity { _permits: QueuePermits },
-    Repeat(Box<Repeat>),
+    Capacity {
+        _permits: QueuePermits,
+    },
+    /// A batch that must be compared with its original.
+    Repeat(Box<Produced>),
 }
 
 impl PartitionLog {
@@ -90,7 +92,7 @@ impl PartitionLog {
         sender: &Sender,
         block: &mut OpenBlock,
     ) -> (Result<Appended, Error>, Held) {
-        let Produced { ref mut batch, verification, origin, differs_from, .. } = produced;
+        let Produced { ref mut batch, verification, origin, ref arrival, .. } = produced;
         // The request has timed out, so the producer sends the batch again. Without a producer id,
         // the broker would store both copies.
         if sender.is_closed() && origin.expects_response && batch.producer_id() < 0 {
@@ -99,13 +101,7 @@ impl PartitionLog {
 
         let offset = block.offsets.end;
         let producers = &mut state.producers;
-        let checked = match check_from(producers, origin.connection, batch, offset, verification) {
-            Ok(Checked::Repeated { base_offset, .. }) if differs_from == Some(base_offset) => {
-                check_reuse(producers, batch, offset, base_offset).map(|()| Checked::Next)
-            }
-            checked => checked,
-        };
-        let result = match checked {
+        let result = match producers.check(batch, offset, verification, arrival) {
             Ok(Checked::Next) => {
                 block.offsets.end = batch.set_base_offset(offset);
                 batch.set_partition_leader_epoch(state.epochs.current());
@@ -113,12 +109,11 @@ impl PartitionLog {
                 Ok(state.appended(offset, batch.max_timestamp()))
             }
             // Respond only after this append, because it may contain the original batch.
-            Ok(Checked::Repeated { base_offset, max_timestamp, .. }) => {
-                let originals = originals_to_compare(producers, batch);
+            Ok(Checked::Repeated { base_offset, max_timestamp, needs_comparison, .. }) => {
                 let appended =
                     Appended { is_duplicate: true, ..state.appended(base_offset, max_timestamp) };
-                if !originals.is_empty() {
-                    return (Ok(appended), Held::Repeat(Box::new(Repeat { produced, originals })));
+                if needs_comparison {
+                    return (Ok(appended), Held::Repeat(Box::new(produced)));
                 }
                 Ok(appended)
             }

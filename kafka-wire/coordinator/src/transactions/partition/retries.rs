@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 
 use kafka_wire::ErrorCode;
 
+use super::arrival::ConnectionId;
 use crate::Timestamp;
 use crate::transactions::producer::{Batch, IN_FLIGHT};
 
@@ -19,9 +20,6 @@ const HELD: ErrorCode = ErrorCode::NOT_LEADER_OR_FOLLOWER;
 /// The number of connections on which one batch is held. A producer that reconnects for every retry
 /// gets the real result after that many attempts.
 const MAX_COPIES: usize = 3;
-
-/// A number that distinguishes the connections of one producer, such as the client's port.
-pub type ConnectionId = u16;
 
 /// The latest failed batch of each producer, until the producer retries it.
 #[derive(Debug)]

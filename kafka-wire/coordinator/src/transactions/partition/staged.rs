@@ -6,23 +6,27 @@ use kafka_wire::ErrorCode;
 use kafka_wire::records::ValidatedBatch;
 
 use super::PartitionProducers;
-use super::retries::ConnectionId;
+use super::arrival::Arrival;
 use crate::Timestamp;
 use crate::transactions::marker::{Marker, Protocol};
-use crate::transactions::producer::{Batch, Producer};
+use crate::transactions::producer::{Batch, IN_FLIGHT, Producer};
 use crate::transactions::verification::Verification;
 
 /// The error for new records under used sequence numbers. It makes librdkafka abort and bump its
 /// epoch, whereas `OUT_OF_ORDER_SEQUENCE_NUMBER` is fatal to it.
-pub const REUSED_SEQUENCE: ErrorCode = ErrorCode::UNKNOWN_PRODUCER_ID;
+const REUSED_SEQUENCE: ErrorCode = ErrorCode::UNKNOWN_PRODUCER_ID;
+
+/// How many originals one batch is compared with: each recent batch, and one that is stored
+/// meanwhile. Without a limit, pipelined batches would each be compared with all the others.
+const MAX_COMPARISONS: usize = IN_FLIGHT + 1;
 
 /// What to do with a batch that has passed [`PartitionProducers::check`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Checked {
     /// The batch is new. Append it.
     Next,
-    /// The batch is a duplicate. Do not append it; respond with the original's offset and
-    /// timestamp.
+    /// The batch has the sequence numbers of a recent batch, its original. Do not append it. If it
+    /// is a retry, respond with the original's offset and timestamp.
     Repeated {
         /// The offset of the first record in the original batch.
         base_offset: i64,
@@ -32,6 +36,10 @@ pub enum Checked {
         /// Whether the original batch is durable. If `false`, its write is still in flight, so
         /// respond only after that write succeeds.
         is_durable: bool,
+        /// Whether the batch may contain new records, because it does not have the original's
+        /// checksum. Read the durable original, and call [`is_retry`](super::is_retry). If that
+        /// returns `false`, call [`Arrival::differs_from`], and check the batch again.
+        needs_comparison: bool,
     },
 }
 
@@ -70,24 +78,15 @@ impl PartitionProducers {
     ///   back or [postponed](Self::postpone). Return it to the producer, which retries both.
     /// - `OUT_OF_ORDER_SEQUENCE_NUMBER` if there is a sequence gap, a new epoch does not start at
     ///   sequence 0, or the producer must first retry an earlier batch.
-    /// - `UNKNOWN_PRODUCER_ID` if a transactional batch has the sequence numbers of a batch whose
-    ///   transaction has ended. After an abort, librdkafka and KafkaJS can send new records like
-    ///   this. Kafka acknowledges them as a duplicate, which loses them.
+    /// - `UNKNOWN_PRODUCER_ID` if new records reuse sequence numbers, and storing them would break
+    ///   a transaction or their order. After an abort, librdkafka and KafkaJS can send such records.
+    ///   Kafka acknowledges them as a duplicate, which loses them.
     pub fn check(
         &mut self,
         batch: &ValidatedBatch,
         base_offset: i64,
         verification: Option<Verification>,
-    ) -> Result<Checked, ErrorCode> {
-        self.check_from(0, batch, base_offset, verification)
-    }
-
-    pub(super) fn check_from(
-        &mut self,
-        connection: ConnectionId,
-        batch: &ValidatedBatch,
-        base_offset: i64,
-        verification: Option<Verification>,
+        arrival: &Arrival,
     ) -> Result<Checked, ErrorCode> {
         let producer_id = batch.producer_id();
         if producer_id < 0 {
@@ -95,18 +94,15 @@ impl PartitionProducers {
         }
         let batch = Batch::of(batch, base_offset);
         let mut producer = self.ahead(producer_id).cloned().unwrap_or_default();
-        if let Some(original) = producer.repeated(&batch) {
-            self.retries.check(producer_id, connection, &batch, Ok(()))?;
-            let is_open = producer.open_since.is_some_and(|first| first <= original.base_offset);
-            if batch.is_transactional && !is_open && !self.trusts_sequences {
-                return Err(REUSED_SEQUENCE);
+        if producer.originals(&batch).next().is_some() {
+            self.retries.check(producer_id, arrival.connection, &batch, Ok(()))?;
+            let checked = self.check_repeated(&producer, &batch, arrival)?;
+            if checked == Checked::Next {
+                producer.append(batch);
+                self.staged.ahead.insert(producer_id, Ahead { producer, used: None });
+                self.staged.writes.push_back(Write::Batch { producer_id, batch, opening: None });
             }
-            let first_in_flight = self.staged.writes.front().map_or(i64::MAX, Write::offset);
-            return Ok(Checked::Repeated {
-                base_offset: original.base_offset,
-                max_timestamp: original.timestamp,
-                is_durable: original.base_offset < first_in_flight,
-            });
+            return Ok(checked);
         }
 
         let used = self.staged.ahead.get(&producer_id).and_then(|ahead| ahead.used);
@@ -118,7 +114,7 @@ impl PartitionProducers {
         if postponed.is_some_and(|postponed| batch.sequences.0 > postponed.lowest_sequence) {
             checked = checked.and(Err(ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER));
         }
-        self.retries.check(producer_id, connection, &batch, checked)?;
+        self.retries.check(producer_id, arrival.connection, &batch, checked)?;
 
         let opening =
             opening.filter(|_| batch.is_transactional).map(|opening| opening.verification);
@@ -128,26 +124,42 @@ impl PartitionProducers {
         Ok(Checked::Next)
     }
 
-    pub(super) fn check_reuse(
-        &mut self,
-        batch: &ValidatedBatch,
-        base_offset: i64,
-        original_offset: i64,
-    ) -> Result<(), ErrorCode> {
-        let producer_id = batch.producer_id();
-        let mut producer = self.ahead(producer_id).cloned().unwrap_or_default();
-        // Inside a transaction, the original may be a delayed batch of an aborted transaction, which
-        // must not be committed. After a later batch, this one would be out of order.
-        let is_in_transaction = batch.is_transactional() || producer.open_since.is_some();
-        if is_in_transaction || producer.last_offset != original_offset {
+    /// Finds the original that `batch` may retry. If there is none, its records are new.
+    #[cold]
+    fn check_repeated(
+        &self,
+        producer: &Producer,
+        batch: &Batch,
+        arrival: &Arrival,
+    ) -> Result<Checked, ErrorCode> {
+        let different = &arrival.different_originals;
+        let candidates =
+            producer.originals(batch).filter(|it| !different.contains(&it.base_offset));
+        let Some(original) = candidates.max_by_key(|it| it.is_identical(batch)) else {
+            // Inside a transaction, the original may be a delayed batch of an aborted transaction,
+            // which must not be committed. After a later batch, this one would be out of order.
+            let is_in_transaction = batch.is_transactional || producer.open_since.is_some();
+            let is_in_order = different.contains(&producer.last_offset);
+            return if is_in_order && !is_in_transaction {
+                Ok(Checked::Next)
+            } else {
+                Err(REUSED_SEQUENCE)
+            };
+        };
+
+        let is_open = producer.open_since.is_some_and(|first| first <= original.base_offset);
+        let has_ended = batch.is_transactional && !is_open && !self.trusts_sequences;
+        let needs_comparison = !original.is_identical(batch) && !self.trusts_sequences;
+        if has_ended || (needs_comparison && different.len() >= MAX_COMPARISONS) {
             return Err(REUSED_SEQUENCE);
         }
-
-        let batch = Batch::of(batch, base_offset);
-        producer.append(batch);
-        self.staged.ahead.insert(producer_id, Ahead { producer, used: None });
-        self.staged.writes.push_back(Write::Batch { producer_id, batch, opening: None });
-        Ok(())
+        let first_in_flight = self.staged.writes.front().map_or(i64::MAX, Write::offset);
+        Ok(Checked::Repeated {
+            base_offset: original.base_offset,
+            max_timestamp: original.timestamp,
+            is_durable: original.base_offset < first_in_flight,
+            needs_comparison,
+        })
     }
 
     /// Same as [`check`](Self::check), for a marker. [`Marker::to_batch`] encodes it.

@@ -1,5 +1,7 @@
 //! Tests a partition's producer validation, last stable offset and aborted transactions.
 
+use std::assert_matches;
+
 use kafka_coordinator::Producer;
 use kafka_coordinator::transactions::Checked::Next;
 use kafka_coordinator::transactions::Protocol::{V1, V2};
@@ -9,7 +11,7 @@ use kafka_coordinator::transactions::{
 use kafka_wire::ErrorCode as E;
 use kafka_wire::messages::producer_snapshot::{ProducerEntry, ProducerSnapshot};
 
-use super::support::{START, batch, bumped};
+use super::support::{ARRIVAL, START, batch, bumped};
 
 const A: Producer = Producer { id: 1, epoch: 3 };
 const B: Producer = Producer { id: 2, epoch: 0 };
@@ -34,7 +36,7 @@ impl Partition {
     ) -> Result<Checked, E> {
         let batch = batch(by, sequence, protocol.is_some());
         let verification = self.producers.verification(&batch, protocol.unwrap_or(V1), START)?;
-        let appended = self.producers.append(&batch, self.end, verification)?;
+        let appended = self.producers.append(&batch, self.end, verification, ARRIVAL)?;
         self.end += i64::from(appended == Next);
         Ok(appended)
     }
@@ -62,7 +64,12 @@ impl Partition {
 }
 
 fn repeated(base_offset: i64) -> Checked {
-    Checked::Repeated { base_offset, max_timestamp: START, is_durable: true }
+    Checked::Repeated {
+        base_offset,
+        max_timestamp: START,
+        is_durable: true,
+        needs_comparison: false,
+    }
 }
 
 fn marker(of: Producer, committed: bool) -> Marker {
@@ -111,12 +118,12 @@ fn rejects_the_sequence_numbers_of_a_transaction_as_soon_as_its_marker_is_in_fli
 fn opening_a_transaction_needs_verification_since_the_last_marker() {
     let mut p = Partition::new(10);
     let late = batch(A, 0, true);
-    assert_eq!(p.producers.append(&late, 0, None), Err(E::INVALID_TXN_STATE));
+    assert_eq!(p.producers.append(&late, 0, None, ARRIVAL), Err(E::INVALID_TXN_STATE));
     let of_other = p.start_verification(B, 0, V1);
-    assert_eq!(p.producers.append(&late, 0, of_other), Err(E::INVALID_TXN_STATE));
+    assert_eq!(p.producers.append(&late, 0, of_other, ARRIVAL), Err(E::INVALID_TXN_STATE));
     let verification = p.start_verification(A, 0, V1);
     p.mark(marker(A, false)).unwrap();
-    assert_eq!(p.producers.append(&late, 1, verification), Err(E::INVALID_TXN_STATE));
+    assert_eq!(p.producers.append(&late, 1, verification, ARRIVAL), Err(E::INVALID_TXN_STATE));
 
     assert_eq!(p.send(A, 0, Some(V1)), Ok(Next));
     assert_eq!(p.start_verification(A, 1, V1), None);
@@ -159,7 +166,7 @@ fn txn_protocol_v2_verification_survives_the_previous_end_marker() {
     p.send(A, 0, Some(V2)).unwrap();
     let verification = p.start_verification(next, 0, V2);
     p.mark(Marker { protocol: V2, ..marker(next, true) }).unwrap();
-    assert_eq!(p.producers.append(&batch(next, 0, true), 2, verification), Ok(Next));
+    assert_eq!(p.producers.append(&batch(next, 0, true), 2, verification, ARRIVAL), Ok(Next));
 }
 
 #[test]
@@ -170,7 +177,10 @@ fn pending_verifications_are_evicted_at_the_limit_and_expire() {
         p.start_verification(Producer { id, epoch: 0 }, 0, V1);
     }
     assert_eq!((p.producers.len(), p.producers.describe()), (2, vec![]));
-    assert_eq!(p.producers.append(&batch(A, 0, true), 0, oldest), Err(E::INVALID_TXN_STATE));
+    assert_eq!(
+        p.producers.append(&batch(A, 0, true), 0, oldest, ARRIVAL),
+        Err(E::INVALID_TXN_STATE)
+    );
     p.producers.expire(START - 1);
     assert_eq!(p.send(B, 1, Some(V1)), OUT_OF_ORDER);
     p.producers.expire(START);
@@ -240,15 +250,15 @@ fn only_producers_without_an_open_transaction_are_evicted() {
 fn rolled_back_batches_can_be_retried_in_order() {
     let mut producers = PartitionProducers::new(10);
     let [first, second] = [0, 1].map(|sequence| batch(A, sequence, false));
-    assert_eq!(producers.check(&first, 0, None), Ok(Next));
-    assert_eq!(producers.check(&second, 1, None), Ok(Next));
+    assert_eq!(producers.check(&first, 0, None, ARRIVAL), Ok(Next));
+    assert_eq!(producers.check(&second, 1, None, ARRIVAL), Ok(Next));
     producers.roll_back(START);
 
     // The partition does not know the producer, and yet the second batch cannot overtake the first.
-    assert_eq!(producers.check(&second, 0, None), Err(E::NOT_LEADER_OR_FOLLOWER));
-    assert_eq!(producers.check(&second, 0, None), Err(E::OUT_OF_ORDER_SEQUENCE_NUMBER));
-    assert_eq!(producers.check(&first, 0, None), Ok(Next));
-    assert_eq!(producers.check(&second, 1, None), Ok(Next));
+    assert_eq!(producers.check(&second, 0, None, ARRIVAL), Err(E::NOT_LEADER_OR_FOLLOWER));
+    assert_eq!(producers.check(&second, 0, None, ARRIVAL), Err(E::OUT_OF_ORDER_SEQUENCE_NUMBER));
+    assert_eq!(producers.check(&first, 0, None, ARRIVAL), Ok(Next));
+    assert_eq!(producers.check(&second, 1, None, ARRIVAL), Ok(Next));
 }
 
 #[test]
@@ -256,14 +266,15 @@ fn duplicate_batch_reports_whether_the_original_is_durable() {
     let mut producers = PartitionProducers::new(10);
     let batches = [0, 1].map(|sequence| batch(A, sequence, false));
     for (offset, batch) in (40..).zip(&batches) {
-        producers.check(batch, offset, None).unwrap();
+        producers.check(batch, offset, None, ARRIVAL).unwrap();
     }
     producers.commit(41);
 
     for (batch, base_offset, is_durable) in [(&batches[0], 40, true), (&batches[1], 41, false)] {
         let max_timestamp = batch.max_timestamp();
-        let repeated = Checked::Repeated { base_offset, max_timestamp, is_durable };
-        assert_eq!(producers.check(batch, 42, None), Ok(repeated));
+        let repeated =
+            Checked::Repeated { base_offset, max_timestamp, is_durable, needs_comparison: false };
+        assert_eq!(producers.check(batch, 42, None, ARRIVAL), Ok(repeated));
     }
 }
 
@@ -275,7 +286,7 @@ fn a_marker_ends_its_transaction_only_when_it_is_durable() {
     assert_eq!(p.producers.last_stable_offset(1), 0);
 
     // A batch after the marker in flight would open the next transaction.
-    assert_eq!(p.producers.check(&batch(A, 1, true), 2, None), Err(E::INVALID_TXN_STATE));
+    assert_eq!(p.producers.check(&batch(A, 1, true), 2, None, ARRIVAL), Err(E::INVALID_TXN_STATE));
     p.producers.roll_back(START);
     assert_eq!((p.producers.last_stable_offset(1), p.aborted(0, 1)), (0, vec![]));
 
@@ -298,7 +309,11 @@ fn a_snapshot_keeps_open_transactions_and_all_recent_batches() {
     loaded.producers.restore(&p.producers.snapshot());
     assert_eq!(loaded.producers.describe(), p.producers.describe());
     assert_eq!(loaded.producers.last_stable_offset(5), 0);
-    assert_eq!(loaded.send(A, i32::MAX, Some(V1)), Ok(repeated(0)));
+    // A snapshot has no checksums.
+    assert_matches!(
+        loaded.send(A, i32::MAX, Some(V1)),
+        Ok(Checked::Repeated { base_offset: 0, needs_comparison: true, .. })
+    );
     assert_eq!(loaded.send(B, 0, Some(V1)), Err(E::UNKNOWN_PRODUCER_ID));
     assert_eq!(loaded.send(A, 2, Some(V1)), Ok(Next));
 }

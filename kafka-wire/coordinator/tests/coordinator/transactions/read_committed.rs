@@ -8,7 +8,7 @@ use kafka_coordinator::Producer;
 use kafka_coordinator::transactions::{Checked, PartitionProducers, Protocol};
 use kafka_wire::records::{Decompressor, ReadCommitted, RecordBatch};
 
-use super::support::{Coordinator, START, TIMEOUT_MS, batch};
+use super::support::{ARRIVAL, Coordinator, START, TIMEOUT_MS, batch};
 use crate::seeded::Random;
 
 const IDS: [&str; 2] = ["a", "b"];
@@ -92,7 +92,7 @@ impl World {
             self.write_markers(usize::MAX);
         }
         let (offset, log) = (self.logs[at].end(), &mut self.logs[at]);
-        if log.producers.append(&batch, offset, verification).ok()? == Checked::Next {
+        if log.producers.append(&batch, offset, verification, ARRIVAL).ok()? == Checked::Next {
             batch.set_base_offset(offset);
             log.batches.push(batch.to_bytes());
             client.sequences[at] += 1;

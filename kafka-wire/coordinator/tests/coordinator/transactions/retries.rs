@@ -1,8 +1,7 @@
 //! Tests the batches that are in flight behind a failed batch.
 
 use kafka_coordinator::Producer;
-use kafka_coordinator::internal::{ConnectionId, check_from};
-use kafka_coordinator::transactions::PartitionProducers;
+use kafka_coordinator::transactions::{Arrival, PartitionProducers};
 use kafka_wire::ErrorCode as E;
 
 use super::support::{START, batch};
@@ -27,19 +26,18 @@ impl Partition {
     }
 
     fn send<const N: usize>(&mut self, by: Producer, sequences: [i32; N]) -> [E; N] {
-        sequences.map(|sequence| {
-            self.end += 1;
-            E::of(&self.producers.append(&batch(by, sequence, false), self.end, None))
-        })
+        self.send_as(by, 0, sequences)
     }
 
-    fn send_on<const N: usize>(&mut self, connection: ConnectionId, sequences: [i32; N]) -> [E; N] {
+    fn send_on<const N: usize>(&mut self, connection: u16, sequences: [i32; N]) -> [E; N] {
+        self.send_as(A, connection, sequences)
+    }
+
+    fn send_as<const N: usize>(&mut self, by: Producer, port: u16, sequences: [i32; N]) -> [E; N] {
         sequences.map(|sequence| {
             self.end += 1;
-            let batch = batch(A, sequence, false);
-            let checked = check_from(&mut self.producers, connection, &batch, self.end, None);
-            self.producers.commit(self.end + 1);
-            E::of(&checked)
+            let batch = batch(by, sequence, false);
+            E::of(&self.producers.append(&batch, self.end, None, &Arrival::new(port)))
         })
     }
 }
@@ -67,8 +65,8 @@ fn retry_of_an_earlier_batch_does_not_release_the_later_ones() {
 
 #[test]
 fn delayed_copy_of_the_failed_batch_does_not_release_the_later_ones() {
-    const ABANDONED: ConnectionId = 1;
-    const LIVE: ConnectionId = 2;
+    const ABANDONED: u16 = 1;
+    const LIVE: u16 = 2;
 
     let mut partition = Partition::new(0, 1);
     assert_eq!(partition.send_on(LIVE, [2]), [HELD]);

@@ -1,8 +1,8 @@
 //! A coordinator with an in-memory log, and builders for requests and batches.
 
 use kafka_coordinator::transactions::{
-    Marker, Markers, Output, Protocol, TransactionConfig, TransactionRequest, TransactionResponse,
-    Transactions, Write,
+    Arrival, Marker, Markers, Output, Protocol, TransactionConfig, TransactionRequest,
+    TransactionResponse, Transactions, Write,
 };
 use kafka_coordinator::{Producer, Record, Timestamp};
 use kafka_wire::ErrorCode;
@@ -16,6 +16,7 @@ use kafka_wire::records::{
 pub(super) const ID: &str = "copy";
 pub(super) const TOPIC: &str = "t";
 pub(super) const TIMEOUT_MS: i32 = 60_000;
+pub(super) const ARRIVAL: &Arrival = &Arrival::new(0);
 pub(super) const START: Timestamp = 1_700_000_000_000;
 
 /// Stores each record at once. Markers wait for [`Self::write_markers`].

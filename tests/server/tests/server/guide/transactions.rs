@@ -5,9 +5,11 @@ use std::net::SocketAddr;
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::sync::{Mutex, MutexGuard};
 
-use kafka_coordinator::transactions::{Checked, PartitionProducers};
+use kafka_coordinator::transactions::{
+    Arrival, Checked, PartitionProducers, Verification, is_retry,
+};
 use kafka_wire::messages::{InitProducerIdRequest, fetch::*, list_offsets::*, produce::*};
-use kafka_wire::records::{BatchIndex, Decompressor, ValidationOptions};
+use kafka_wire::records::{BatchIndex, Decompressor, ValidatedBatch, ValidationOptions};
 use kafka_wire::server::{Answer, Context, Handle, Reply, Server};
 use kafka_wire::{ErrorCode, KafkaMessage, KafkaString};
 use tokio::net::TcpListener;
@@ -139,7 +141,7 @@ impl Handle<ProduceRequest> for Node {
             let mut results = TopicProduceResponse { name: topic.name, ..Default::default() };
             for data in topic.partition_data {
                 let index = data.index;
-                let result = self.produce(&id, &results.name, data, context.version()).await;
+                let result = self.produce(&id, &results.name, data, context).await;
                 results.partition_responses.push(PartitionProduceResponse {
                     index,
                     error_code: ErrorCode::of(&result),
@@ -162,10 +164,11 @@ impl Node {
         transactional_id: &str,
         topic: &str,
         data: PartitionProduceData,
-        version: i16,
+        context: &Context,
     ) -> Result<i64, ErrorCode> {
+        let version = context.version();
         let records = data.records.unwrap_or_default();
-        let mut batch = ValidationOptions::kafka_defaults()
+        let batch = ValidationOptions::kafka_defaults()
             .validate(&records, version, now_ms(), &mut Decompressor::default())
             .map_err(|invalid| invalid.code())?;
 
@@ -182,19 +185,7 @@ impl Node {
             verified.map_err(|code| transactions::produce_error(code, version))?;
         }
 
-        let mut topics = self.broker.topics();
-        let partition = find(&mut topics, topic, data.index)?;
-        let offset = partition.end();
-        let checked = partition.producers.check(&batch, offset, verification)?;
-        if let Checked::Repeated { base_offset, .. } = checked {
-            return Ok(base_offset);
-        }
-
-        batch.set_base_offset(offset);
-        batch.put(&mut partition.bytes);
-        partition.index.push(&batch);
-        partition.producers.commit(partition.end());
-        Ok(offset)
+        find(&mut self.broker.topics(), topic, data.index)?.append(batch, verification, context)
     }
 }
 
@@ -362,6 +353,37 @@ impl Partition {
     fn read(&self, requested: &FetchPartition, max_bytes: usize, used: usize) -> PartitionData {
         let range = self.index.read(requested.fetch_offset, max_bytes, used == 0);
         PartitionData { records: Some(self.bytes[range].to_vec().into()), ..Default::default() }
+    }
+}
+
+impl Partition {
+    /// Returns the offset of the batch's first record. A retry gets its original's offset.
+    fn append(
+        &mut self,
+        mut batch: ValidatedBatch,
+        verification: Option<Verification>,
+        context: &Context,
+    ) -> Result<i64, ErrorCode> {
+        let offset = self.end();
+        let mut arrival = Arrival::new(context.peer().port());
+        while let Checked::Repeated { base_offset, needs_comparison, .. } =
+            self.producers.check(&batch, offset, verification, &arrival)?
+        {
+            // Some clients send new records under the sequence numbers of a stored batch.
+            let stored = self.bytes.get(self.index.read(base_offset, 0, true)).unwrap_or_default();
+            if !needs_comparison || is_retry(&batch, base_offset, stored, Decompressor::default) {
+                return Ok(base_offset);
+            }
+            arrival.differs_from(base_offset);
+        }
+
+        batch.set_base_offset(offset);
+        batch.put(&mut self.bytes);
+        self.index.push(&batch);
+
+        // With persistent storage, commit once the write is durable, and call `roll_back` if it fails.
+        self.producers.commit(self.end());
+        Ok(offset)
     }
 }
 
