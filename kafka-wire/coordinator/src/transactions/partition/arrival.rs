@@ -33,7 +33,8 @@ impl Arrival {
 /// batch as it is stored now; only the records that compaction has left are compared.
 ///
 /// A retry has the original's keys and value lengths. It may change its timestamps, as KafkaJS
-/// does, or its values, as an encrypting proxy does, but not both.
+/// does, or its values, as an encrypting proxy does, but not both. Headers are ignored, except that
+/// they stand for the value of a record that has no key and no value.
 ///
 /// If either batch cannot be decoded, the result is `true`, because Kafka trusts sequence numbers.
 /// Pass an empty `original` if it has been deleted.
@@ -70,7 +71,11 @@ fn has_same_records(stored: &[u8], sent: &[u8], decompressors: [Decompressor; 2]
         if new.key != old.key || new.value.map(<[u8]>::len) != old.value.map(<[u8]>::len) {
             return Some(false);
         }
-        has_same_contents &= new.value == old.value && new.headers == old.headers;
+        // sarama runs its interceptors again on a retry, and they may add headers.
+        let has_only_headers =
+            [old.key, old.value].iter().all(|it| it.is_none_or(<[u8]>::is_empty));
+        has_same_contents &=
+            new.value == old.value && (!has_only_headers || new.headers == old.headers);
         has_same_times &= match has_append_time {
             true => sent.base_timestamp() == stored.base_timestamp(),
             false => new.timestamp == old.timestamp,

@@ -3,7 +3,7 @@
 use kafka_coordinator::transactions::{Arrival, Checked, PartitionProducers, is_retry};
 use kafka_wire::ErrorCode as E;
 use kafka_wire::records::{
-    BatchOptions, Decompressor, RecordBatchBuilder, ValidatedBatch, ValidationOptions,
+    BatchOptions, Decompressor, RecordBatchBuilder, RecordHeader, ValidatedBatch, ValidationOptions,
 };
 
 use super::support::START;
@@ -42,9 +42,14 @@ impl Partition {
 
 /// A batch with a timestamp `later` milliseconds after `START`.
 fn batch(sequence: i32, later: i64, value: &str) -> ValidatedBatch {
+    with_header(sequence, later, Some(value), "none")
+}
+
+fn with_header(sequence: i32, later: i64, value: Option<&str>, header: &str) -> ValidatedBatch {
     let options = BatchOptions::new().with_producer(7, 0, sequence);
     let mut builder = RecordBatchBuilder::new(options).unwrap();
-    builder.append(START + later, None, Some(value.as_bytes()), &[]).unwrap();
+    let headers = [RecordHeader::new("trace", Some(header.as_bytes()))];
+    builder.append(START + later, None, value.map(str::as_bytes), &headers).unwrap();
     let records = builder.build().unwrap().into();
     ValidationOptions::new().validate(&records, 12, START, &mut Decompressor::default()).unwrap()
 }
@@ -86,4 +91,14 @@ fn batch_is_rejected_if_its_originals_keep_changing() {
 #[test]
 fn any_batch_is_a_retry_of_a_deleted_original() {
     assert!(is_retry(&batch(0, 0, "a"), 0, &[], Decompressor::default));
+}
+
+#[test]
+fn headers_distinguish_only_records_without_a_key_and_a_value() {
+    for (value, offset) in [(Some("order"), 0), (Some(""), 1), (None, 1)] {
+        let mut partition = Partition::new();
+        assert_eq!(partition.send(with_header(0, 0, value, "first")), Ok(0));
+        assert_eq!(partition.send(with_header(0, 5, value, "first")), Ok(0));
+        assert_eq!(partition.send(with_header(0, 5, value, "second")), Ok(offset), "{value:?}");
+    }
 }
