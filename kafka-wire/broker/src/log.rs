@@ -90,6 +90,8 @@ pub(crate) struct PartitionLog {
     pub(crate) name: LogName,
     /// Write queue capacity, with one permit per byte.
     queue_capacity: Arc<Semaphore>,
+    /// Limits the concurrent comparisons of repeated batches.
+    comparisons: Semaphore,
     state: Lock<LogState>,
     /// A lock that is held while the log is being compacted or checked for retention.
     pub(crate) cleaning: AsyncLock,
@@ -194,6 +196,7 @@ impl PartitionLog {
             storage: Arc::clone(storage),
             name,
             queue_capacity: Arc::new(Semaphore::new(queue_capacity)),
+            comparisons: Semaphore::new(write::MAX_COMPARISONS_PER_LOG),
             state: Lock::new(Rank::Log, state),
             cleaning: AsyncLock::default(),
             trimming: AsyncLock::default(),

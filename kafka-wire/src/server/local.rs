@@ -1,5 +1,6 @@
 //! Calls a handler in the process, without a request frame from a connection.
 
+use std::fmt;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 use std::time::Duration;
@@ -23,14 +24,7 @@ pub fn local_context(server: &Server) -> Context {
     let peer = Peer::new((Ipv4Addr::LOCALHOST, 0).into());
     let options = config.gate.limits().decode_options();
     let responses = Arc::clone(config.gate.responses());
-    Context {
-        header: RequestHeader::default(),
-        frame: Bytes::new(),
-        expects_response: true,
-        is_edited: false,
-        principal: None,
-        session: Arc::new(Session::new(node, None, peer, options, responses)),
-    }
+    ConnectionHandle(Arc::new(Session::new(node, None, peer, options, responses))).to_context()
 }
 
 /// Whether `context` belongs to the connection of a [`local_context`].
@@ -47,6 +41,39 @@ pub fn context_for(context: &Context, api: ApiKey, version: ApiVersion, body: By
     context.header.request_api_key = api;
     context.header.request_api_version = version;
     context
+}
+
+/// The connection of a request, for work that outlives the request. Unlike a [`Context`], it does
+/// not keep the request's frame in memory.
+#[derive(Clone)]
+pub struct ConnectionHandle(Arc<Session>);
+
+impl ConnectionHandle {
+    /// Returns the connection of `context`.
+    #[must_use]
+    #[inline]
+    pub fn of(context: &Context) -> Self {
+        Self(Arc::clone(&context.session))
+    }
+
+    /// Creates a context for this connection, without a request and its principal.
+    #[must_use]
+    pub fn to_context(&self) -> Context {
+        Context {
+            header: RequestHeader::default(),
+            frame: Bytes::new(),
+            expects_response: true,
+            is_edited: false,
+            principal: None,
+            session: Arc::clone(&self.0),
+        }
+    }
+}
+
+impl fmt::Debug for ConnectionHandle {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_tuple("ConnectionHandle").field(&self.0.peer).finish()
+    }
 }
 
 /// Waits for the response of `answer`, and returns it with its throttle time.

@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use kafka_coordinator::transactions::Arrival;
 use kafka_wire::ErrorCode;
+use kafka_wire::internal::ConnectionHandle;
 use kafka_wire::messages::produce::{ProduceRequest, ProduceResponse};
 use kafka_wire::records::TimestampType;
 use kafka_wire::server::{Answer, Context, Handle, Reply};
@@ -80,26 +81,19 @@ impl Handle<ProduceRequest> for Broker {
         }
 
         let version = context.version();
-        let connection =
-            if self.storage().tuning.emulates_kafka { 0 } else { context.peer().port() };
-        let origin = Origin { expects_response: request.acks != 0 };
+        let port = if self.storage().tuning.emulates_kafka { 0 } else { context.peer().port() };
+        let expects_response = request.acks != 0;
         let mut waiting = Vec::new();
         let mut deadline = None;
-        if !origin.expects_response {
+        if !expects_response {
             let sent: usize = request.topic_data.iter().map(|it| it.partition_data.len()).sum();
             self.storage().count_dropped(sent - batches.len());
         }
         for accepted in batches {
             let position = accepted.position;
-            match enqueue(
-                accepted,
-                origin,
-                Arrival::new(connection),
-                request_timeout,
-                &mut deadline,
-            )
-            .await
-            {
+            let connection = ConnectionHandle::of(context);
+            let origin = Origin { expects_response, timeout: request_timeout, connection };
+            match enqueue(accepted, origin, Arrival::new(port), &mut deadline).await {
                 Ok(mut queued) => match queued.receipt.take() {
                     Some(result) => {
                         report(&mut response, position, result, queued.has_append_time, version)
@@ -107,7 +101,7 @@ impl Handle<ProduceRequest> for Broker {
                     None => waiting.push(queued),
                 },
                 Err(code) => {
-                    self.storage().count_dropped((!origin.expects_response).into());
+                    self.storage().count_dropped((!expects_response).into());
                     report(&mut response, position, Err(code.into()), false, version);
                 }
             }
@@ -120,7 +114,7 @@ impl Handle<ProduceRequest> for Broker {
         let answer = Answer::later(async move {
             for QueuedBatch { position, mut receipt, has_append_time, is_idempotent } in waiting {
                 let mut result = receipt.wait_until(deadline).await;
-                if result.is_none() && !origin.expects_response {
+                if result.is_none() && !expects_response {
                     // An error would close the connection and lose its later requests. Waiting
                     // longer would hold their request memory, which other topics need.
                     continue;
@@ -164,7 +158,6 @@ async fn enqueue(
     accepted: AcceptedBatch,
     origin: Origin,
     arrival: Arrival,
-    request_timeout: Duration,
     deadline: &mut Option<Instant>,
 ) -> Result<QueuedBatch, ErrorCode> {
     let AcceptedBatch { position, log, batch, size, memory, verified, .. } = accepted;
@@ -173,7 +166,7 @@ async fn enqueue(
     let mut capacity = log.try_reserve_queue(size);
     if capacity.is_none() {
         let left =
-            *deadline.get_or_insert_with(|| Instant::now() + request_timeout) - Instant::now();
+            *deadline.get_or_insert_with(|| Instant::now() + origin.timeout) - Instant::now();
         capacity = with_timeout(left, Box::pin(log.reserve_queue(size))).await.flatten();
     }
     let capacity = capacity.ok_or_else(|| postpone(&log, &batch))?;

@@ -35,6 +35,8 @@ const MAX_CONCURRENT_LOADS: usize = 96;
 /// The record bytes that the searches of all requests may read at a time. More would fill a slow
 /// link or a store's connection pool, and so delay writes.
 pub(super) const MAX_SEARCH_BYTES: u32 = 8 << 20;
+/// The memory for the originals that repeated batches are compared with, in bytes.
+pub(super) const MAX_COMPARED_BYTES: u32 = 64 << 20;
 /// The maximum number of attempts for each step of a long-running job, such as a log scan. With
 /// backoff, the attempts take about two seconds in total.
 const MAX_ATTEMPTS: u32 = 8;
@@ -68,6 +70,9 @@ pub(crate) struct Storage {
     pub(crate) rebuilt_capacity: Arc<Semaphore>,
     /// The budget for `acks=0` batches that are kept after a failure, with one permit per byte.
     pub(super) backlog_capacity: Arc<Semaphore>,
+    /// The budget for the originals that repeated batches are compared with, with one permit per
+    /// byte.
+    pub(super) compared_bytes: Semaphore,
     /// The number of `acks=0` batches that were rejected or discarded.
     pub(crate) dropped_batches: AtomicUsize,
     pub(crate) cache: Lock<Cache>,
@@ -183,6 +188,7 @@ impl Storage {
             queue_capacity: Arc::new(Semaphore::new(waiting_bytes)),
             rebuilt_capacity: Arc::new(Semaphore::new(waiting_bytes)),
             backlog_capacity: Arc::new(Semaphore::new(waiting_bytes)),
+            compared_bytes: Semaphore::new(MAX_COMPARED_BYTES as usize),
             dropped_batches: AtomicUsize::new(0),
             cache: Lock::new(Rank::Cache, Cache::new(limits.max_cached_bytes)),
             read_work: Work::new(),

@@ -10,6 +10,7 @@ use super::PartitionLog;
 use crate::error::Error;
 
 mod backlog;
+mod comparison_limit;
 mod driver;
 mod group_commit;
 mod job;
@@ -17,6 +18,7 @@ mod repeats;
 mod staging;
 
 pub(super) use backlog::Backlog;
+pub(super) use comparison_limit::MAX_COMPARISONS_PER_LOG;
 pub(super) use job::QueueEntry;
 pub(crate) use job::{Appended, Job, Origin, Produced};
 use job::{Maintenance, QueuePermits, Sender};

@@ -1,9 +1,11 @@
 //! The broker compares a batch with the stored batch whose sequence numbers it repeats.
 
+use std::time::Duration;
+
 use kafka_broker::{Broker, Limits};
 use kafka_wire::ErrorCode as E;
 use kafka_wire::messages::ProduceRequest;
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout};
 
 use crate::corruption::{FLIP, corrupt_block};
 use crate::probe::Probe;
@@ -182,4 +184,93 @@ async fn a_slow_comparison_delays_no_other_write() {
         began.elapsed()
     };
     assert_eq!(tokio::join!(partition.send(0, 5, ROWS), other), (Ok(0), SECOND));
+}
+
+impl Partition {
+    /// Sends `count` different batches that repeat the sequence numbers of `ROWS`.
+    async fn flood(&mut self, count: i64) {
+        for number in 1..=count {
+            let request = self.request(0, number, &[ROWS[0], (&number.to_string(), None)]);
+            self.client.queue(&request, 12);
+        }
+        // This sends the requests, and does not wait for a slow response.
+        let _ = timeout(Duration::ZERO, self.client.receive::<ProduceRequest>(12)).await;
+    }
+
+    fn reads(&self) -> u64 {
+        self.broker.status().store["read"].calls
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn pipelined_repeats_take_a_limited_number_of_reads_each() {
+    let mut partition = Partition::new(&[]).await;
+    partition.probe.dials().delay = SECOND / 100;
+    partition.probe.dials().read_delays = [SECOND / 1000; 2000].into();
+    let before = partition.reads();
+    partition.flood(200).await;
+    sleep(MINUTE).await;
+    assert!((200..=6 * 200).contains(&(partition.reads() - before)), "{}", partition.reads());
+}
+
+#[tokio::test(start_paused = true)]
+async fn comparisons_end_when_their_client_leaves_and_delay_no_other_producer() {
+    let mut partition = Partition::new(&[]).await;
+    let other = Writer { id: 8, epoch: 0, sequence: 0 };
+    let [first, retry] = [0, 5].map(|later| produce_keyed(PLACE, other, None, later, ROWS));
+    let mut bystander = Client::of(&partition.broker.server());
+    assert_eq!(bystander.produce(&first).await.base_offset, 2);
+
+    partition.probe.dials().read_delays = [SECOND; 500].into();
+    let before = partition.reads();
+    partition.flood(400).await;
+    sleep(SECOND / 10).await;
+    partition.client = Client::of(&partition.broker.server());
+
+    let began = Instant::now();
+    assert_eq!((bystander.produce(&retry).await.base_offset, began.elapsed()), (2, SECOND));
+    sleep(MINUTE).await;
+    assert!(partition.reads() - before < 60, "{}", partition.reads() - before);
+    assert_eq!(partition.broker.status().waiting_bytes, 0);
+}
+
+#[tokio::test(start_paused = true)]
+async fn comparisons_of_all_partitions_and_connections_share_one_budget() {
+    const PARTITIONS: i32 = 20;
+    let probe = Probe::default();
+    let mut limits = Limits::default();
+    (limits.max_cached_bytes, limits.max_store_reads) = (0, 1000);
+    let broker = Broker::open(probe.clone(), config().with_limits(limits)).await.unwrap();
+    broker.create_topic("wide", PARTITIONS.try_into().unwrap(), &[]).await.unwrap();
+    let writer = Writer { id: 7, epoch: 0, sequence: 0 };
+    let mut clients = Vec::from_iter((0..PARTITIONS).map(|_| Client::of(&broker.server())));
+    for (index, client) in (0..).zip(&mut clients) {
+        client.produce(&produce(("wide", index), writer, None, 0, &["original"])).await;
+    }
+
+    probe.dials().read_delays = [SECOND; 1000].into();
+    for (index, client) in (0..).zip(&mut clients) {
+        (1..=8).for_each(|time| {
+            client.queue(&produce(("wide", index), writer, None, time, &["original"]), 12)
+        });
+        let _ = timeout(Duration::ZERO, client.receive::<ProduceRequest>(12)).await;
+    }
+    sleep(SECOND / 2).await;
+    assert_eq!(1000 - probe.dials().read_delays.len(), 64);
+
+    for client in &mut clients {
+        for _ in 0..8 {
+            let response = produced(client.receive::<ProduceRequest>(12).await.unwrap());
+            assert_eq!((response.error_code, response.base_offset), (E::NONE, 0));
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn original_larger_than_the_usual_reservation_is_compared() {
+    let mut partition = Partition::new(&[("max.message.bytes", "3000000")]).await;
+    let [large, other] = ["x", "y"].map(|letter| letter.repeat(2 << 20));
+    assert_eq!(partition.send(2, 0, &[("a", Some(&large))]).await, Ok(2));
+    assert_eq!(partition.send(2, 5, &[("a", Some(&large))]).await, Ok(2));
+    assert_eq!(partition.send(2, 5, &[("a", Some(&other))]).await, Ok(3));
 }

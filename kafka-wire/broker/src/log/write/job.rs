@@ -1,9 +1,11 @@
 //! The entries of a log's write queue, and their results.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use kafka_coordinator::Timestamp;
 use kafka_coordinator::transactions::{Arrival, Marker, Verification};
+use kafka_wire::internal::ConnectionHandle;
 use kafka_wire::records::ValidatedBatch;
 use tokio::sync::{OwnedSemaphorePermit, oneshot};
 
@@ -41,10 +43,12 @@ pub(crate) struct Produced {
 }
 
 /// What the write path needs to know about a batch's request.
-#[derive(Clone, Copy)]
+#[derive(Clone)]
 pub(crate) struct Origin {
     /// `false` with `acks=0`.
     pub(crate) expects_response: bool,
+    pub(crate) timeout: Duration,
+    pub(crate) connection: ConnectionHandle,
 }
 
 /// Reserved write queue capacity: a per-log permit and a broker-wide permit.

@@ -3,18 +3,20 @@
 //!
 //! The comparison runs outside the driver, so a slow read delays no other producer.
 
-use std::net::Ipv4Addr;
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use bytes::Bytes;
 use kafka_coordinator::transactions::is_retry;
 use kafka_wire::ErrorCode;
-use kafka_wire::records::{Compression, ValidatedBatch};
+use kafka_wire::records::Compression;
+use tokio::sync::SemaphorePermit;
 
+use super::comparison_limit::{Requester, USUAL_ORIGINAL_BYTES};
 use super::job::{Appended, Job, Produced, QueueEntry, Sender};
 use crate::error::Error;
 use crate::log::PartitionLog;
+use crate::log::storage::MAX_COMPARED_BYTES;
 use crate::runtime::work::{MAX_INLINE_BYTES, is_light};
 
 /// The error for new records under used sequence numbers that cannot be stored.
@@ -31,7 +33,7 @@ impl PartitionLog {
     ) {
         let log = Arc::clone(self);
         self.storage.start("a batch comparison", async move {
-            match log.compare(&produced.batch, original.offset).await {
+            match log.compare(&produced, original.offset).await {
                 Ok(true) => drop(sender.send(Ok(original))),
                 Ok(false) => {
                     produced.arrival.differs_from(original.offset);
@@ -46,17 +48,45 @@ impl PartitionLog {
         });
     }
 
-    /// Whether `batch` retries the batch at `offset`. An original that is deleted or corrupt matches
-    /// any batch.
-    async fn compare(&self, batch: &ValidatedBatch, offset: i64) -> Result<bool, Error> {
-        let Some(original) = self.batch_at(offset).await? else { return Ok(true) };
+    /// Whether `produced` retries the batch at `offset`. An original that is deleted or corrupt
+    /// matches any batch.
+    async fn compare(&self, produced: &Produced, offset: i64) -> Result<bool, Error> {
+        let requester = Requester::new(&produced.origin);
+        let _connection_turn = requester.acquire(&requester.turns.comparing, 1).await?;
+        let _log_turn = requester.acquire(&self.comparisons, 1).await?;
+        let (original, _memory) = self.read_original(&requester, offset).await?;
 
+        let batch = produced.batch.clone();
         let light = is_light(&original)
             && batch.compression() == Compression::NONE
             && batch.size() <= MAX_INLINE_BYTES;
-        let (batch, storage) = (batch.clone(), Arc::clone(&self.storage));
+        let mut _thread_turn = None;
+        if !light {
+            _thread_turn = Some(requester.acquire(&requester.turns.decompressing, 1).await?);
+        }
+
+        let storage = Arc::clone(&self.storage);
         let compare = move || is_retry(&batch, offset, &original, || storage.limits.decompressor());
-        Ok(self.storage.read_work.run(Ipv4Addr::UNSPECIFIED.into(), light, compare).await?)
+        Ok(self.storage.read_work.run(requester.context.peer().ip(), light, compare).await?)
+    }
+
+    /// Reads the batch at `offset` within the memory budget. It is empty if it has been deleted.
+    async fn read_original(
+        &self,
+        requester: &Requester,
+        offset: i64,
+    ) -> Result<(Bytes, SemaphorePermit<'_>), Error> {
+        let mut reserved = USUAL_ORIGINAL_BYTES;
+        loop {
+            let memory = requester.acquire(&self.storage.compared_bytes, reserved).await?;
+            let original = self.batch_at(offset).await?.unwrap_or_default();
+            let size = u32::try_from(original.len()).unwrap_or(u32::MAX).min(MAX_COMPARED_BYTES);
+            if size <= reserved {
+                return Ok((original, memory));
+            }
+            // Read it again, because waiting for more memory while holding some could deadlock.
+            reserved = size;
+        }
     }
 
     /// Reads the batch that contains `offset`, unless it has been deleted.
