@@ -56,6 +56,12 @@ FAULTS = [
         "Some(ON || has_same_contents || has_same_times)",
     ),
     (
+        "a batch is discarded if its handler drops the response",
+        "broker/src/log/write/staging.rs",
+        "if is_abandoned {",
+        "if is_abandoned || ON && sender.is_closed() {",
+    ),
+    (
         "a retry with new timestamps is stored again",
         "coordinator/src/transactions/partition/arrival.rs",
         "let mut has_same_contents = true;",

@@ -174,7 +174,7 @@ async fn enqueue(
 
     let has_append_time = batch.timestamp_type() == TimestampType::LogAppendTime;
     let is_idempotent = batch.producer_id() >= 0;
-    let produced = Produced { batch, verification, capacity, origin, arrival };
+    let produced = Produced { batch, verification, capacity, origin, arrival, is_abandoned: false };
     let receipt = log.push(Job::Produce(produced));
     log.drive();
     Ok(QueuedBatch { position, receipt, has_append_time, is_idempotent })

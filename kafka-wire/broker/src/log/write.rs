@@ -124,18 +124,23 @@ impl Receipt {
         Some(result.unwrap_or_else(|_| Err(self.driver_error())))
     }
 
-    /// If the job is still queued, stops waiting for it and returns `true`. The driver then
-    /// discards a batch that a retry would duplicate.
-    pub(crate) fn abandon_if_queued(&mut self) -> bool {
-        let state = self.log.state();
-        // Maintenance at the front may have skipped the queue, and then has no number.
-        let is_maintenance = |entry: &&QueueEntry| matches!(entry, QueueEntry::Maintenance(..));
-        let numbered = state.queue.len() - state.queue.iter().take_while(is_maintenance).count();
-        let is_queued = state.enqueued - self.number < numbered as u64;
-        if is_queued {
-            self.result.close();
-        }
-        is_queued
+    /// If the batch is still queued, tells the driver to discard it, and returns `true`.
+    pub(crate) fn abandon_if_queued(&self) -> bool {
+        self.if_queued(|produced| produced.is_abandoned = true)
+    }
+
+    /// Calls `change` if the job is a batch that is still queued, and returns whether it is.
+    fn if_queued(&self, change: impl FnOnce(&mut Produced)) -> bool {
+        let mut state = self.log.state();
+        // Count from the back, because maintenance at the front may have skipped the queue.
+        let later = usize::try_from(state.enqueued - self.number).unwrap_or(usize::MAX);
+        let Some(QueueEntry::Append(Job::Produce(produced), _)) =
+            state.queue.iter_mut().nth_back(later)
+        else {
+            return false;
+        };
+        change(produced);
+        true
     }
 
     /// The error for an operation whose driver panicked or was dropped.

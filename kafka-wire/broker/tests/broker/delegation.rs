@@ -15,6 +15,7 @@ use crate::support::*;
 
 mod every_api;
 mod private_api;
+mod produce;
 
 use private_api::delegate;
 

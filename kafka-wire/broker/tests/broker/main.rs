@@ -21,6 +21,7 @@ mod delegation;
 mod embedding;
 mod events;
 mod failures;
+mod forgetful;
 mod format;
 mod growth;
 mod guide;

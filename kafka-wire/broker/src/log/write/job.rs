@@ -40,6 +40,9 @@ pub(crate) struct Produced {
     pub(crate) capacity: QueuePermits,
     pub(crate) origin: Origin,
     pub(crate) arrival: Arrival,
+    /// Whether the request has timed out, and the producer's retry would duplicate the batch. A
+    /// dropped receipt does not imply that: a handler may delegate a request and ignore the result.
+    pub(crate) is_abandoned: bool,
 }
 
 /// What the write path needs to know about a batch's request.

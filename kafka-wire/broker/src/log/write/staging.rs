@@ -92,10 +92,8 @@ impl PartitionLog {
         sender: &Sender,
         block: &mut OpenBlock,
     ) -> (Result<Appended, Error>, Held) {
-        let Produced { ref mut batch, verification, ref origin, ref arrival, .. } = produced;
-        // The request has timed out, so the producer sends the batch again. Without a producer id,
-        // the broker would store both copies.
-        if sender.is_closed() && origin.expects_response && batch.producer_id() < 0 {
+        let Produced { ref mut batch, verification, ref arrival, is_abandoned, .. } = produced;
+        if is_abandoned {
             return (Err(ErrorCode::REQUEST_TIMED_OUT.into()), Held::Nothing);
         }
 
