@@ -26,7 +26,8 @@ impl Broker {
     /// Runs a Kafka request in `version` with the permissions of `caller`, without a connection.
     ///
     /// Set the request's fields as a client would for that version. **Check the error codes in the
-    /// response**, because most APIs report errors, including denials, per topic or partition.
+    /// response**, because most APIs report errors, including denials, per topic or partition. A
+    /// Produce request waits for the store and returns its real result, even with `acks = 0`.
     ///
     /// ```
     /// use kafka_broker::kafka_wire::ErrorCode;

@@ -66,7 +66,7 @@ use single_flight::Readers;
 use span::Spans;
 pub(crate) use timestamp_search::TimestampSearch;
 pub(crate) use trim::trim_in_background;
-pub(crate) use write::{Appended, Job, Origin, Produced, Receipt};
+pub(crate) use write::{Acks, Appended, Job, Origin, Produced, Receipt};
 
 /// A counter that increases each time a log fails. State that was loaded from the log in an earlier
 /// generation may be stale.

@@ -19,7 +19,7 @@ use super::delegation::quota_size;
 use crate::access::authorizer::{Operation, Target};
 use crate::access::quotas::PRODUCER_BYTE_RATE;
 use crate::broker::Broker;
-use crate::log::{Job, Origin, Produced, Receipt};
+use crate::log::{Acks, Job, Origin, Produced, Receipt};
 use crate::runtime::clock::duration;
 use crate::runtime::distinct::keep_last;
 use crate::runtime::sync::with_timeout;
@@ -82,17 +82,21 @@ impl Handle<ProduceRequest> for Broker {
 
         let version = context.version();
         let port = if self.storage().tuning.emulates_kafka { 0 } else { context.peer().port() };
-        let expects_response = request.acks != 0;
+        let acks = match request.acks {
+            0 if context.expects_response() => Acks::IfAwaited,
+            0 => Acks::None,
+            _ => Acks::Required,
+        };
         let mut waiting = Vec::new();
         let mut deadline = None;
-        if !expects_response {
+        if acks != Acks::Required {
             let sent: usize = request.topic_data.iter().map(|it| it.partition_data.len()).sum();
             self.storage().count_dropped(sent - batches.len());
         }
         for accepted in batches {
             let position = accepted.position;
             let connection = ConnectionHandle::of(context);
-            let origin = Origin { expects_response, timeout: request_timeout, connection };
+            let origin = Origin { acks, timeout: request_timeout, connection };
             match enqueue(accepted, origin, Arrival::new(port), &mut deadline).await {
                 Ok(mut queued) => match queued.receipt.take() {
                     Some(result) => {
@@ -101,7 +105,7 @@ impl Handle<ProduceRequest> for Broker {
                     None => waiting.push(queued),
                 },
                 Err(code) => {
-                    self.storage().count_dropped((!expects_response).into());
+                    self.storage().count_dropped((acks != Acks::Required).into());
                     report(&mut response, position, Err(code.into()), false, version);
                 }
             }
@@ -114,7 +118,7 @@ impl Handle<ProduceRequest> for Broker {
         let answer = Answer::later(async move {
             for QueuedBatch { position, mut receipt, has_append_time, is_idempotent } in waiting {
                 let mut result = receipt.wait_until(deadline).await;
-                if result.is_none() && !expects_response {
+                if result.is_none() && acks == Acks::None {
                     // An error would close the connection and lose its later requests. Waiting
                     // longer would hold their request memory, which other topics need.
                     continue;

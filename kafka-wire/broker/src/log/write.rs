@@ -20,7 +20,7 @@ mod staging;
 pub(super) use backlog::Backlog;
 pub(super) use comparison_limit::MAX_COMPARISONS_PER_LOG;
 pub(super) use job::QueueEntry;
-pub(crate) use job::{Appended, Job, Origin, Produced};
+pub(crate) use job::{Acks, Appended, Job, Origin, Produced};
 use job::{Maintenance, QueuePermits, Sender};
 
 /// A handle for awaiting the result of a queued operation.

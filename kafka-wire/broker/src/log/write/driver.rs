@@ -176,12 +176,13 @@ impl LogState {
         self.producers.roll_back(now);
         self.backlog.drop_expired(storage);
         for entry in std::mem::take(&mut self.queue) {
-            match entry {
-                QueueEntry::Append(Job::Produce(produced), sender) if produced.needs_backlog() => {
-                    self.backlog.keep(storage, produced.batch.to_bytes().into(), None);
-                    let _ = sender.send(Ok(self.appended(-1, -1)));
-                }
-                entry => self.fail_entry(storage, entry, error, now),
+            if let QueueEntry::Append(job @ Job::Produce(produced), sender) = &entry
+                && job.backlog_acks().needs_backlog(sender)
+            {
+                self.backlog.keep(storage, produced.batch.to_bytes().into(), None);
+                entry.complete(Ok(self.appended(-1, -1)));
+            } else {
+                self.fail_entry(storage, entry, error, now);
             }
         }
 
@@ -204,7 +205,6 @@ impl LogState {
             self.postpone(job, now);
             storage.count_dropped(job.is_unacknowledged().into());
         }
-        let (QueueEntry::Append(_, sender) | QueueEntry::Maintenance(_, sender)) = entry;
-        let _ = sender.send(Err(error.clone()));
+        entry.complete(Err(error.clone()));
     }
 }

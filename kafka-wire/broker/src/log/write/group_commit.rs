@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use kafka_wire::records::{Batches, RecordBatch};
 
-use super::job::{Appended, Job, QueueEntry, Sender};
+use super::job::{Acks, Appended, QueueEntry, Sender};
 use super::repeats::REUSED_SEQUENCE;
 use super::staging::{Held, OpenBlock};
 use crate::error::Error;
@@ -38,7 +38,7 @@ struct Answer {
     result: Result<Appended, Error>,
     held: Held,
     is_unacknowledged: bool,
-    needs_backlog: bool,
+    backlog_acks: Acks,
 }
 
 impl PartitionLog {
@@ -77,16 +77,10 @@ impl PartitionLog {
                 block.bytes.reserve_exact(state.next_block_size(job.size(), max_block));
             }
             let is_unacknowledged = job.is_unacknowledged();
-            let needs_backlog = matches!(&job, Job::Produce(produced) if produced.needs_backlog());
+            let backlog_acks = job.backlog_acks();
             let (result, held) =
                 self.stage(state, job, &sender, &mut block, &mut gathered.unchecked);
-            gathered.answers.push(Answer {
-                sender,
-                result,
-                held,
-                is_unacknowledged,
-                needs_backlog,
-            });
+            gathered.answers.push(Answer { sender, result, held, is_unacknowledged, backlog_acks });
         }
         gathered.blocks.extend(block.finish());
 
@@ -133,7 +127,7 @@ impl PartitionLog {
         handles: &Handles,
         gathered: GroupCommit,
     ) -> Result<(), Error> {
-        let GroupCommit { blocks, entries, unchecked, answers } = gathered;
+        let GroupCommit { blocks, entries, unchecked, mut answers } = gathered;
         let (stored, indexed) = match entries.is_empty() {
             true => (handles.records.append(&blocks).await, Ok(())),
             false => {
@@ -171,9 +165,9 @@ impl PartitionLog {
         drop(state);
 
         if stored.is_err() {
-            self.keep_unacknowledged(&blocks, &answers);
+            self.keep_unacknowledged(&blocks, &mut answers);
         }
-        for Answer { sender, result, held, is_unacknowledged, needs_backlog } in answers {
+        for Answer { sender, result, held, is_unacknowledged, .. } in answers {
             if let Err(error) = &result {
                 self.report_rejection(error);
             }
@@ -181,8 +175,6 @@ impl PartitionLog {
                 // The retry of a durable batch succeeds even if this append has failed. It was not
                 // staged, so a failure would not hold back the producer's later batches.
                 Ok(batch) if batch.is_duplicate && batch.offset < durable_end => Ok(batch),
-                // An error would close the connection, which loses its later requests.
-                Ok(batch) if needs_backlog => Ok(batch),
                 result => stored.clone().and(result),
             };
             if is_unacknowledged && result.is_err() {
@@ -197,17 +189,21 @@ impl PartitionLog {
         stored.and(indexed)
     }
 
-    /// Copies the `acks=0` batches of a failed append to the backlog.
+    /// Moves the `acks=0` batches of a failed append to the backlog. Their requests succeed, because
+    /// an error would close the connection, which loses its later requests.
     #[cold]
-    fn keep_unacknowledged(&self, blocks: &[Block], answers: &[Answer]) {
+    fn keep_unacknowledged(&self, blocks: &[Block], answers: &mut Vec<Answer>) {
         let mut state = self.state();
         let mut batches = blocks.iter().flat_map(|block| Batches::new(&block.bytes).flatten());
-        for answer in answers.iter().filter(|answer| answer.needs_backlog) {
-            if let Ok(Appended { offset, .. }) = answer.result
+        let is_kept =
+            |it: &mut Answer| it.result.is_ok() && it.backlog_acks.needs_backlog(&it.sender);
+        for Answer { sender, result, .. } in answers.extract_if(.., is_kept) {
+            if let Ok(Appended { offset, .. }) = result
                 && let Some(batch) = batches.find(|batch| batch.base_offset() == offset)
             {
                 state.backlog.keep(&self.storage, batch.as_bytes().to_vec(), Some(offset));
             }
+            let _ = sender.send(Ok(state.appended(-1, -1)));
         }
     }
 

@@ -48,10 +48,21 @@ pub(crate) struct Produced {
 /// What the write path needs to know about a batch's request.
 #[derive(Clone)]
 pub(crate) struct Origin {
-    /// `false` with `acks=0`.
-    pub(crate) expects_response: bool,
+    pub(crate) acks: Acks,
     pub(crate) timeout: Duration,
     pub(crate) connection: ConnectionHandle,
+}
+
+/// Who learns a batch's result.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Acks {
+    /// The producer, which retries after a failure.
+    Required,
+    /// Nobody, because the client has set `acks=0`.
+    None,
+    /// The application, unless it drops the response. It has set `acks=0`, which is the default of
+    /// `ProduceRequest`, in a request that does get a response.
+    IfAwaited,
 }
 
 /// Reserved write queue capacity: a per-log permit and a broker-wide permit.
@@ -90,7 +101,20 @@ impl Job {
 
     /// Whether this is a batch with `acks=0`.
     pub(super) fn is_unacknowledged(&self) -> bool {
-        matches!(self, Self::Produce(produced) if !produced.origin.expects_response)
+        matches!(self, Self::Produce(produced) if produced.origin.acks != Acks::Required)
+    }
+
+    /// The job's `acks`, or `Required` if the backlog cannot keep it. Clients do not combine
+    /// idempotence with `acks=0`, so the backlog does not check sequence numbers.
+    pub(super) fn backlog_acks(&self) -> Acks {
+        match self {
+            Self::Produce(produced)
+                if produced.batch.producer_id() < 0 && !produced.is_abandoned =>
+            {
+                produced.origin.acks
+            }
+            _ => Acks::Required,
+        }
     }
 
     pub(super) fn size(&self) -> usize {
@@ -103,11 +127,17 @@ impl Job {
     }
 }
 
-impl Produced {
-    /// Whether the log must retry this batch after a failure. Clients do not combine idempotence
-    /// with `acks=0`, so the backlog does not check sequence numbers.
-    pub(super) fn needs_backlog(&self) -> bool {
-        !self.origin.expects_response && self.batch.producer_id() < 0
+impl QueueEntry {
+    pub(super) fn complete(self, result: Result<Appended, Error>) {
+        let (Self::Append(_, sender) | Self::Maintenance(_, sender)) = self;
+        let _ = sender.send(result);
+    }
+}
+
+impl Acks {
+    /// Whether nobody would see a failure, so that the log must keep the batch and retry it.
+    pub(super) fn needs_backlog(self, sender: &Sender) -> bool {
+        self == Self::None || (self == Self::IfAwaited && sender.is_closed())
     }
 }
 
