@@ -127,7 +127,7 @@ fn write_store(text: &mut Text, status: &Status) {
 
     let levels = [
         ("failing_logs", "Logs that have failed in the last minute.", status.failing_logs.len()),
-        ("waiting_bytes", "Produced bytes queued for writing to the store.", status.waiting_bytes),
+        ("waiting_bytes", "Bytes held by batches that wait for the store.", status.waiting_bytes),
         ("cached_bytes", "Bytes in the block cache.", status.cached_bytes),
         ("request_bytes", "Bytes held by large in-flight requests.", status.request_bytes),
         ("response_bytes", "Bytes held by large unsent responses.", status.response_bytes),

@@ -25,10 +25,11 @@ pub struct Limits {
     pub max_groups: usize,
     /// The memory limit for all groups, including share group members. Defaults to 256 MiB.
     pub max_group_bytes: usize,
-    /// The maximum number of produced bytes queued for one log. When the queue is full, a request
-    /// waits until there is space or it times out. Defaults to 16 MiB.
+    /// The memory for the batches queued for one log, including about 600 bytes of overhead each.
+    /// When the queue is full, a request waits until there is space or it times out. Defaults to
+    /// 16 MiB.
     pub max_waiting_bytes_per_log: usize,
-    /// The maximum number of produced bytes queued across all logs. Defaults to 256 MiB.
+    /// The memory for the batches queued across all logs. Defaults to 256 MiB.
     ///
     /// A separate budget of the same size limits the decompressed bytes waiting for a
     /// [`Validator`](crate::Validator). An additional 25% is available for topics on which the

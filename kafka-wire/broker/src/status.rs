@@ -59,7 +59,7 @@ pub struct Status {
     /// Store call statistics by method: `open`, `delete`, `offsets`, `append`, `read`, `trim` and
     /// `replace`.
     pub store: BTreeMap<&'static str, CallStatus>,
-    /// The number of produced bytes queued for writing; see
+    /// The memory held by the batches that wait to be written; see
     /// [`max_waiting_bytes`](crate::Limits::max_waiting_bytes).
     pub waiting_bytes: usize,
     /// The number of batches with `acks=0` that the broker has rejected or discarded. Their

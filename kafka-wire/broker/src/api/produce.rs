@@ -50,6 +50,12 @@ struct QueuedBatch {
     is_idempotent: bool,
 }
 
+impl Drop for QueuedBatch {
+    fn drop(&mut self) {
+        self.receipt.detach_if_queued();
+    }
+}
+
 impl Handle<ProduceRequest> for Broker {
     async fn handle(
         &self,
@@ -116,7 +122,9 @@ impl Handle<ProduceRequest> for Broker {
 
         let deadline = deadline.unwrap_or_else(|| Instant::now() + request_timeout);
         let answer = Answer::later(async move {
-            for QueuedBatch { position, mut receipt, has_append_time, is_idempotent } in waiting {
+            for mut queued in waiting {
+                let QueuedBatch { position, ref mut receipt, has_append_time, is_idempotent } =
+                    queued;
                 let mut result = receipt.wait_until(deadline).await;
                 if result.is_none() && acks == Acks::None {
                     // An error would close the connection and lose its later requests. Waiting

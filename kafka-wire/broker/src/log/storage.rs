@@ -265,7 +265,7 @@ impl Storage {
         self.call("delete", name, self.store.delete(name)).await
     }
 
-    /// The number of produced bytes admitted to the write queues and backlogs of all logs.
+    /// The memory held by the batches in the write queues and backlogs of all logs.
     pub(crate) fn waiting_bytes(&self) -> usize {
         let limit = self.limits.max_waiting_bytes.min(Semaphore::MAX_PERMITS);
         let used = |capacity: &Semaphore| limit - capacity.available_permits();

@@ -23,6 +23,10 @@ pub(super) use job::QueueEntry;
 pub(crate) use job::{Acks, Appended, Job, Origin, Produced};
 use job::{Maintenance, QueuePermits, Sender};
 
+/// The memory that a queued batch uses besides its own bytes: its entry, the queue's spare capacity,
+/// and its result channel.
+const BATCH_OVERHEAD: usize = 2 * size_of::<QueueEntry>() + 128;
+
 /// A handle for awaiting the result of a queued operation.
 pub(crate) struct Receipt {
     pub(crate) log: Arc<PartitionLog>,
@@ -32,7 +36,7 @@ pub(crate) struct Receipt {
 }
 
 impl PartitionLog {
-    /// Reserves queue capacity for `size` bytes if it is available immediately.
+    /// Reserves queue capacity for a batch of `size` bytes if it is available immediately.
     pub(crate) fn try_reserve_queue(&self, size: usize) -> Option<QueuePermits> {
         let [(per_log, log_permits), (global, global_permits)] = self.permits(size);
         Some([
@@ -41,7 +45,7 @@ impl PartitionLog {
         ])
     }
 
-    /// Reserves queue capacity for `size` bytes, waiting if necessary.
+    /// Reserves queue capacity for a batch of `size` bytes, waiting if necessary.
     pub(crate) async fn reserve_queue(&self, size: usize) -> Option<QueuePermits> {
         let [(per_log, log_permits), (global, global_permits)] = self.permits(size);
         Some([
@@ -51,6 +55,7 @@ impl PartitionLog {
     }
 
     fn permits(&self, size: usize) -> [(Arc<Semaphore>, u32); 2] {
+        let size = size.saturating_add(BATCH_OVERHEAD);
         let limits = &self.storage.limits;
         let bounds = [
             (&self.queue_capacity, limits.max_waiting_bytes_per_log),
@@ -127,6 +132,14 @@ impl Receipt {
     /// If the batch is still queued, tells the driver to discard it, and returns `true`.
     pub(crate) fn abandon_if_queued(&self) -> bool {
         self.if_queued(|produced| produced.is_abandoned = true)
+    }
+
+    /// If the batch is still queued, copies it out of its request. Call this when the request ends,
+    /// because the queue's budget covers only the batch.
+    pub(crate) fn detach_if_queued(&self) {
+        if !self.result.is_terminated() {
+            self.if_queued(|produced| produced.batch.detach());
+        }
     }
 
     /// Calls `change` if the job is a batch that is still queued, and returns whether it is.

@@ -79,7 +79,7 @@ async fn create_topic_succeeds_when_a_snapshot_trims_metadata_mid_read() {
 #[tokio::test(start_paused = true)]
 async fn produce_to_a_slow_store_times_out_and_queues_only_up_to_the_byte_limit() {
     let (probe, mut limits) = (Probe::default(), Limits::default());
-    limits.max_waiting_bytes_per_log = 2500;
+    limits.max_waiting_bytes_per_log = 4000;
     let broker = with_orders(probe.clone(), config().with_limits(limits)).await;
     probe.dials().delay = Duration::from_secs(12);
 

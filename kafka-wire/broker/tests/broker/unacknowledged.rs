@@ -7,6 +7,8 @@ use kafka_wire::ErrorCode as E;
 use kafka_wire::messages::ProduceRequest;
 use tokio::time::{Instant, sleep};
 
+use crate::counting::held;
+use crate::forgetful::forgetful_server;
 use crate::probe::{Broken, Probe};
 use crate::support::*;
 
@@ -81,12 +83,11 @@ async fn batches_are_dropped_after_two_minutes() {
 
 #[tokio::test(start_paused = true)]
 async fn a_failing_log_keeps_a_limited_backlog_and_delays_no_other_log() {
-    let size = request(FIRST, "a").topic_data[0].partition_data[0]
-        .records
-        .as_ref()
-        .unwrap()
-        .as_bytes()
-        .len();
+    let (probe, broker, mut client) = start(Limits::default()).await;
+    probe.dials().broken = Some(("-0", Broken::Fails));
+    send(&mut client, &["a"]).await;
+    let size = broker.status().waiting_bytes;
+
     for (per_log, total) in [(2, 100), (100, 2)] {
         let mut limits = Limits::default();
         (limits.max_waiting_bytes_per_log, limits.max_waiting_bytes) =
@@ -155,4 +156,45 @@ async fn rejected_batches_count_as_dropped_only_with_acks_0() {
     client.queue(&missing, 12);
     assert!(client.receive::<ProduceRequest>(12).await.is_none());
     assert_eq!(broker.status().dropped_batches, 1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn queued_batch_does_not_keep_its_request_in_memory() {
+    for is_forgotten in [false, true] {
+        let (probe, broker, mut client) = start(Limits::default()).await;
+        if is_forgotten {
+            client = Client::of(&forgetful_server(&broker, -1));
+        }
+        probe.dials().broken = Some(("-0", Broken::Hangs));
+        // The padding is an unknown tagged field.
+        let mut padded = ProduceRequest { timeout_ms: 1000, ..request(FIRST, "a") };
+        padded.unknown_tagged_fields.insert(99, vec![0; 500_000]);
+
+        let before = held();
+        (0..20).for_each(|_| client.queue(&padded, 12));
+        client.send(&metadata("orders"), 12).await;
+        drop(client);
+        sleep(5 * SECOND).await;
+        assert!(broker.status().waiting_bytes > 0);
+        assert!(held().saturating_sub(before) < 500_000, "{}", held() - before);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn tiny_batches_use_no_more_memory_than_they_are_charged() {
+    for broken in [Broken::Hangs, Broken::Fails] {
+        let (probe, broker, mut client) = start(Limits::default()).await;
+        send(&mut client, &["opens the log"]).await;
+        probe.dials().broken = Some(("-0", broken));
+
+        let before = held();
+        // One more than a power of two leaves the most spare capacity in a queue.
+        let tiny = ProduceRequest { timeout_ms: 1000, ..request(FIRST, "a") };
+        (0..2050).for_each(|_| client.queue(&tiny, 12));
+        client.send(&metadata("orders"), 12).await;
+        drop(client);
+        sleep(5 * SECOND).await;
+        let [used, charged] = [held() - before, broker.status().waiting_bytes];
+        assert!((charged / 2..=charged).contains(&used), "{used} bytes for {charged}");
+    }
 }

@@ -88,6 +88,14 @@ impl ValidatedBatch {
         bytes.freeze()
     }
 
+    /// Copies the records out of the request's buffer. Call this if the batch outlives its request,
+    /// because it would keep the whole request in memory.
+    pub fn detach(&mut self) {
+        if !self.rebuilt {
+            self.records = Bytes::copy_from_slice(&self.records);
+        }
+    }
+
     /// Whether the records were re-encoded, either with the topic's codec or to repair malformed
     /// data or irregular offsets that Kafka accepts.
     #[must_use]

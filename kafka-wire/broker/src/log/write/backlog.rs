@@ -17,6 +17,10 @@ use crate::log::storage::Storage;
 /// How long a batch is kept while its log fails. This is Java's default `delivery.timeout.ms`.
 const MAX_AGE: Duration = Duration::from_secs(120);
 
+/// The memory that a kept batch uses besides its own bytes: its entry, the spare capacity of the
+/// backlog, and the allocator's bookkeeping.
+const BATCH_OVERHEAD: usize = 2 * size_of::<KeptBatch>() + 16;
+
 #[derive(Default)]
 pub(in crate::log) struct Backlog {
     batches: VecDeque<KeptBatch>,
@@ -41,11 +45,12 @@ impl Backlog {
     /// in a failed append, which may still have been stored.
     pub(super) fn keep(&mut self, storage: &Storage, bytes: Vec<u8>, offset: Option<i64>) {
         let limits = &storage.limits;
-        let fits = self.is_empty() || self.bytes + bytes.len() <= limits.max_waiting_bytes_per_log;
-        let permits = bytes.len().min(limits.max_waiting_bytes).try_into().unwrap_or(u32::MAX);
+        let memory = bytes.len() + BATCH_OVERHEAD;
+        let fits = self.is_empty() || self.bytes + memory <= limits.max_waiting_bytes_per_log;
+        let permits = memory.min(limits.max_waiting_bytes).try_into().unwrap_or(u32::MAX);
         match Arc::clone(&storage.backlog_capacity).try_acquire_many_owned(permits) {
             Ok(_capacity) if fits => {
-                self.bytes += bytes.len();
+                self.bytes += memory;
                 let kept_at = Instant::now();
                 self.batches.push_back(KeptBatch { bytes, offset, kept_at, _capacity });
             }
@@ -96,7 +101,7 @@ impl Backlog {
     fn remove_while(&mut self, condition: impl Fn(&KeptBatch) -> bool) -> usize {
         let before = self.batches.len();
         while let Some(kept) = self.batches.pop_front_if(|kept| condition(kept)) {
-            self.bytes -= kept.bytes.len();
+            self.bytes -= kept.bytes.len() + BATCH_OVERHEAD;
             if self.is_empty() {
                 self.batches.shrink_to_fit();
             }

@@ -14,6 +14,9 @@ use crate::log::storage::Storage;
 use crate::log::{Handles, Health, LogState, PartitionLog};
 use crate::runtime::sync::{back_off, catch_panic_async};
 
+/// The number of entries that an idle log's queue keeps space for.
+const IDLE_QUEUE_CAPACITY: usize = 16;
+
 /// Fails the log, as a store timeout does, if a runtime shuts down and the home runtime cannot adopt
 /// the log's driver.
 struct DriverGuard<'a> {
@@ -112,6 +115,10 @@ impl PartitionLog {
             _ => None,
         };
         state.is_driven = step.is_some();
+        if step.is_none() {
+            // No budget covers the capacity that a burst has left behind.
+            state.queue.shrink_to(IDLE_QUEUE_CAPACITY);
+        }
         step
     }
 

@@ -31,6 +31,8 @@ impl PartitionLog {
         original: Appended,
         sender: Sender,
     ) {
+        // The comparison may outlast the request.
+        produced.batch.detach();
         let log = Arc::clone(self);
         self.storage.start("a batch comparison", async move {
             match log.compare(&produced, original.offset).await {

@@ -66,10 +66,10 @@ impl World {
         let size = |values| usize::try_from(choose(values)).unwrap();
         let mut limits = Limits::default();
         limits.max_cached_bytes = size([0, 2000, 1 << 20]);
-        limits.max_waiting_bytes_per_log = size([200, 1 << 20, 1 << 20]);
+        limits.max_waiting_bytes_per_log = size([1400, 1 << 20, 1 << 20]);
         limits.store_timeout = Duration::from_secs(choose([1, 8, 8]));
         limits.max_store_reads = size([1, 2, 64]);
-        limits.max_waiting_bytes = size([300, 10_000, 1 << 20]);
+        limits.max_waiting_bytes = size([300, 30_000, 1 << 20]);
         limits.server.queued_max_response_bytes = size([1, 2 << 20, 256 << 20]);
         limits.start_timeout = Duration::from_secs(600);
 
