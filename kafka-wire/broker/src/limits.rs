@@ -48,7 +48,8 @@ pub struct Limits {
     /// A separate budget of the same size limits the combined read-ahead buffers of all
     /// [cursors](crate::Cursor).
     pub max_cached_bytes: usize,
-    /// The maximum number of concurrent store reads, excluding metadata reads. Defaults to 64.
+    /// The maximum number of concurrent store reads, excluding metadata reads. The consumers of one
+    /// log get at most half of them. Defaults to 64.
     pub max_store_reads: usize,
     /// The timeout for each store call. Defaults to 30 seconds.
     pub store_timeout: Duration,

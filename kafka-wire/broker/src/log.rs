@@ -38,6 +38,7 @@ mod epochs;
 pub(crate) mod handle;
 pub(crate) mod journal;
 pub(crate) mod monitor;
+mod read_limit;
 mod read_request;
 mod rebuild;
 mod recover;

@@ -8,6 +8,7 @@ use kafka_wire::records::Batches;
 
 use super::batches::into_exact_bytes;
 use super::cache::LogId;
+use super::read_limit::{ReadPermit, ReadShare};
 use super::storage::Storage;
 use crate::error::{Error, escape_control_chars};
 use crate::runtime::locks::Lock;
@@ -31,6 +32,7 @@ pub(crate) struct OpenLog {
     log: Arc<dyn AnyLog>,
     id: LogId,
     reads: Lock<ReadState>,
+    share: ReadShare,
 }
 
 /// State that store reads use for cache invalidation and read sizing.
@@ -68,7 +70,8 @@ impl Handle {
         let (log, offsets) = storage.open(&name).await?;
         let id = storage.cache.lock().new_number();
         let storage = Arc::clone(storage);
-        let open = Arc::new(OpenLog { storage, name, log, id, reads: Lock::default() });
+        let share = ReadShare::default();
+        let open = Arc::new(OpenLog { storage, name, log, id, reads: Lock::default(), share });
         Ok((Self { open, is_low_priority: false }, offsets))
     }
 
@@ -172,7 +175,7 @@ impl Handle {
         offsets: Range<i64>,
         max_bytes: usize,
     ) -> Result<ReadOutcome, Error> {
-        let _turn = self.storage.acquire_read_permits(&self.name, self.is_low_priority).await;
+        let _turn = self.read_permit().await;
         let mut read = self.call_read(offsets.start, max_bytes).await?;
         if read.is_err() {
             // The corruption may be in a later block, so retry with only the first.
@@ -214,6 +217,15 @@ impl Handle {
             }
         }
         Ok(ReadOutcome::Blocks(blocks))
+    }
+
+    /// Waits for a turn to read. The metadata logs need none, because the lease depends on them.
+    async fn read_permit(&self) -> Option<ReadPermit<'_>> {
+        match (self.name.is_metadata(), self.is_low_priority) {
+            (true, _) => None,
+            (_, true) => Some(self.storage.reads.acquire_low_priority(&self.share).await),
+            (_, false) => Some(self.storage.reads.acquire().await),
+        }
     }
 
     async fn call_read(&self, offset: i64, max_bytes: usize) -> Result<Read, Error> {

@@ -10,12 +10,13 @@ use std::sync::{Arc, OnceLock};
 use std::task::Poll;
 use std::time::Duration;
 
-use tokio::sync::{Notify, Semaphore, SemaphorePermit};
+use tokio::sync::{Notify, Semaphore};
 use tokio::time::{Instant, sleep};
 use tracing::error;
 
 use super::cache::Cache;
 use super::monitor::Monitor;
+use super::read_limit::ReadLimit;
 use crate::error::{Error, ErrorKind};
 use crate::limits::Limits;
 use crate::runtime::clock::Clock;
@@ -88,10 +89,7 @@ pub(crate) struct Storage {
     pub(crate) snapshot_taken: Notify,
     openings: Semaphore,
     pub(super) loads: Arc<Semaphore>,
-    reads: Semaphore,
-    /// Limits concurrent low-priority reads. They acquire a permit here before queuing for `reads`,
-    /// so that they cannot crowd out other reads.
-    low_priority_reads: Semaphore,
+    pub(super) reads: ReadLimit,
     /// The searches and the bytes that all [`SearchLimit`](super::SearchLimit)s share. The searches
     /// are three quarters of `reads`, so that fetches get the rest.
     pub(super) searches: Semaphore,
@@ -199,8 +197,7 @@ impl Storage {
             snapshot_taken: Notify::new(),
             openings: Semaphore::new(MAX_CONCURRENT_OPENS),
             loads: Arc::new(Semaphore::new(MAX_CONCURRENT_LOADS)),
-            reads: Semaphore::new(reads),
-            low_priority_reads: Semaphore::new(reads),
+            reads: ReadLimit::new(reads),
             searches: Semaphore::new(reads - reads.div_ceil(4)),
             search_bytes: Semaphore::new(MAX_SEARCH_BYTES as usize),
             trims: Semaphore::new(MAX_CONCURRENT_JOBS),
@@ -240,21 +237,6 @@ impl Storage {
         let log = log?;
         let offsets = self.call("offsets", name, log.offsets()).await?;
         Ok((log, offsets))
-    }
-
-    /// Acquires the permits that limit the number of concurrent store reads. Reads of the metadata
-    /// logs need no permit.
-    pub(super) async fn acquire_read_permits(
-        &self,
-        name: &LogName,
-        is_low_priority: bool,
-    ) -> [Option<SemaphorePermit<'_>>; 2] {
-        if name.is_metadata() {
-            return [None, None];
-        }
-        let first =
-            if is_low_priority { self.low_priority_reads.acquire().await.ok() } else { None };
-        [first, self.reads.acquire().await.ok()]
     }
 
     pub(crate) async fn identity(&self) -> Result<String, Error> {

@@ -33,6 +33,7 @@ mod markers;
 mod memory;
 mod probe;
 mod quotas;
+mod read_shares;
 mod reading;
 mod recompression;
 mod remote;
