@@ -15,6 +15,7 @@ use super::mechanisms::AnyMechanisms;
 use super::peer::Peer;
 use super::responses::{Pool, Reservation};
 use super::sync::{Signal, lock};
+use crate::api_key::ApiKey;
 use crate::codec::KafkaString;
 use crate::header::RequestHeader;
 use crate::messages::ApiVersionsResponse;
@@ -60,6 +61,8 @@ pub(super) struct Session {
     /// Whether the newest request has deferred its response, which lets the next request start.
     /// Only the connection's task uses this flag.
     is_deferred: AtomicBool,
+    /// Whether the connection has carried a request other than Fetch and SASL.
+    has_other_apis: AtomicBool,
     states: Mutex<Vec<Arc<dyn Any + Send + Sync>>>,
 }
 
@@ -80,12 +83,16 @@ impl Session {
             closed: Signal::default(),
             lease: AssertUnwindSafe(OnceLock::new()),
             is_deferred: AtomicBool::new(false),
+            has_other_apis: AtomicBool::new(false),
             states: Mutex::default(),
         }
     }
 
-    pub(super) fn begin_request(&self) {
+    pub(super) fn begin_request(&self, api: ApiKey) {
         self.is_deferred.store(false, Ordering::Relaxed);
+        if !matches!(api, ApiKey::FETCH | ApiKey::SASL_HANDSHAKE | ApiKey::SASL_AUTHENTICATE) {
+            self.has_other_apis.store(true, Ordering::Relaxed);
+        }
     }
 
     pub(super) fn defer(&self) {
@@ -190,6 +197,12 @@ impl Context {
 /// reservation to [`hold_reservation`](crate::internal::hold_reservation).
 pub async fn reserve_response(context: &Context, wanted: usize) -> (usize, Reservation) {
     context.session.responses.reserve(wanted).await
+}
+
+/// Whether `context` belongs to a client's connection that has carried only Fetch and SASL requests.
+#[must_use]
+pub fn carries_only_fetches(context: &Context) -> bool {
+    !context.session.node.is_local && !context.session.has_other_apis.load(Ordering::Relaxed)
 }
 
 /// Makes the connection of `context` send responses only while `lease` is valid. Does nothing if a

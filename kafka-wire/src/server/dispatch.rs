@@ -104,7 +104,7 @@ impl<'a> InFlight<'a> {
             session: Arc::clone(session),
         };
 
-        session.begin_request();
+        session.begin_request(api_key);
         // Trailing bytes are ignored, as in Kafka.
         let memory = reader.memory();
         let started = match &config.hook {
@@ -156,7 +156,7 @@ impl<'a> InFlight<'a> {
             frame,
         };
 
-        session.begin_request();
+        session.begin_request(ApiKey::SASL_HANDSHAKE);
         let future = raw_token::exchange(config, session, authentication, token)?;
         let progress = Progress::Running(with_authentication_timeout(config, future));
         Ok(Self::new(meta, progress, 0))

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use super::Server;
-pub use super::context::{reserve_response, set_lease};
+pub use super::context::{carries_only_fetches, reserve_response, set_lease};
 pub use super::drain::Linger;
 pub use super::gate::set_small_buffers;
 pub use super::handle::hold_reservation;

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use kafka_wire::internal::carries_only_fetches;
 use kafka_wire::messages::fetch::{FetchRequest, FetchResponse};
 use kafka_wire::server::{Answer, Context, Handle, Reply};
 use kafka_wire::{ApiVersion, ErrorCode};
@@ -12,7 +13,6 @@ use tokio::time::Instant;
 use self::attempt::{FetchAttempt, size};
 use super::delegation::quota_size;
 use super::fetch_reads::FetchReads;
-use super::groups::carries_heartbeats;
 use super::response_budget::ResponseBudget;
 use crate::access::quotas::CONSUMER_BYTE_RATE;
 use crate::broker::Broker;
@@ -29,7 +29,7 @@ const MAX_CATCH_UP: Duration = Duration::from_secs(4);
 /// The same limit for clients that may be KafkaJS. The error makes KafkaJS rejoin its group and
 /// forget its position, which can skip records. Its request timeout is 30 seconds.
 const MAX_KAFKAJS_CATCH_UP: Duration = Duration::from_secs(25);
-/// The Fetch version that KafkaJS uses. By default, Java and sarama use other versions.
+/// The Fetch version that KafkaJS uses.
 const KAFKAJS_VERSION: ApiVersion = 11;
 
 /// A Fetch request that reads in rounds until it can respond.
@@ -119,9 +119,10 @@ impl<'a> LongPoll<'a> {
         // Count from the start of a pending read, so that each retry of a hung read does not block
         // the connection again.
         let since = self.reads.pending_since().unwrap_or_else(Instant::now);
-        // KafkaJS fetches on a separate connection. sarama does not, so its session would expire.
+        // KafkaJS has a connection for nothing but fetches. aiokafka and sarama also use its version,
+        // but their other requests would wait behind this one.
         let may_be_kafkajs =
-            self.context.version() == KAFKAJS_VERSION && !carries_heartbeats(self.context);
+            self.context.version() == KAFKAJS_VERSION && carries_only_fetches(self.context);
         let limit = if may_be_kafkajs { MAX_KAFKAJS_CATCH_UP } else { MAX_CATCH_UP };
         let end = self.reads.end(0).max(since + limit);
         while !self.is_over(end) {

@@ -1,7 +1,6 @@
 //! Routes group requests to the coordinator that owns the group.
 
 use std::mem::take;
-use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
 use kafka_coordinator::Producer;
 use kafka_coordinator::groups::{GroupRequest, GroupResponse};
@@ -42,15 +41,6 @@ for_one!(
     OffsetDeleteRequest
 );
 
-/// Whether a classic group member uses a connection to reach its coordinator.
-#[derive(Default)]
-struct CarriesHeartbeats(AtomicBool);
-
-/// Whether a slow request on this connection would delay a group member's heartbeats.
-pub(super) fn carries_heartbeats(context: &Context) -> bool {
-    context.state::<CarriesHeartbeats>().0.load(Relaxed)
-}
-
 /// Implements a handler that responds with `$code` while the coordinator is loading, which it does
 /// after every failed write. `COORDINATOR_LOAD_IN_PROGRESS` would end the member's consumer.
 macro_rules! for_member {
@@ -58,7 +48,6 @@ macro_rules! for_member {
         impl Handle<$request> for Broker {
             async fn handle(&self, request: $request, context: &Context) -> Reply<$response> {
                 self.respond_under_lease(context);
-                context.state::<CarriesHeartbeats>().0.store(true, Relaxed);
                 match self.0.groups.of(&request.group_id).await {
                     Err(ErrorCode::COORDINATOR_LOAD_IN_PROGRESS) => {
                         Ok($response { error_code: ErrorCode::$code, ..Default::default() }.into())

@@ -237,13 +237,18 @@ async fn fetch_in_the_version_of_kafkajs_waits_25_seconds_for_a_slow_store() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn slow_fetch_delays_the_heartbeats_on_its_connection_by_only_four_seconds() {
+async fn slow_fetch_delays_the_other_requests_on_its_connection_by_only_four_seconds() {
     // After a reconnect, sarama's first request can be a Fetch, by default in version 10 or 12.
-    for (version, has_sent_heartbeat) in [(10, false), (11, true), (12, false)] {
+    for (version, earlier) in
+        [(10, ""), (12, ""), (11, "Heartbeat"), (11, "Metadata"), (11, "ApiVersions")]
+    {
         let (remote, broker) = compacted(&[vec![(0..1, &[0])]], Compression::NONE).await;
         let mut client = Client::of(&broker.server());
-        if has_sent_heartbeat {
-            client.send(&HeartbeatRequest::default(), 0).await;
+        match earlier {
+            "Heartbeat" => drop(client.send(&HeartbeatRequest::default(), 0).await),
+            "Metadata" => drop(client.send(&metadata(FIRST.0), 12).await),
+            "ApiVersions" => drop(client.send(&ApiVersionsRequest::default(), 0).await),
+            _ => {}
         }
         remote.set_delay(|method, _| if method == "read" { 20 * SECOND } else { TRIP });
 
