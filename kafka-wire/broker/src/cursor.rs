@@ -62,16 +62,6 @@ impl Broker {
     ) -> Cursor {
         Cursor { broker: self.clone(), topic_id: topic.id, partition, position, buffer_id: None }
     }
-
-    /// Like [`cursor_at`](Self::cursor_at), but takes an offset without a leader epoch.
-    ///
-    /// Without an epoch, the cursor cannot always detect a restore. If a restore truncated the log
-    /// below `offset` and the log has since grown past `offset` again, the cursor silently skips
-    /// records.
-    #[must_use]
-    pub fn cursor(&self, topic: &TopicInfo, partition: i32, offset: Option<i64>) -> Cursor {
-        self.cursor_at(topic, partition, offset.map(Position::without_epoch))
-    }
 }
 
 impl Cursor {

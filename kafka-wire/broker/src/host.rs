@@ -219,7 +219,7 @@ impl Broker {
     /// records from aborted and open transactions, and is empty only at the end of the log.
     ///
     /// This method reads whole batches until their stored, compressed size reaches `max_bytes`, so
-    /// the result can be much larger. To limit its decompressed size, use a [`cursor`](Self::cursor).
+    /// the result can be much larger. To limit its decompressed size, use a [cursor](Self::cursor_at).
     ///
     /// # Errors
     /// Returns `Refused(OFFSET_OUT_OF_RANGE)` if `offset` is outside the log. Also fails if the
@@ -236,7 +236,7 @@ impl Broker {
     }
 
     /// Like [`read`](Self::read), but with `read_committed` isolation. To tail a partition, use a
-    /// [`cursor`](Self::cursor), which waits for new records and scans aborted records only once.
+    /// [cursor](Self::cursor_at), which waits for new records and scans aborted records only once.
     ///
     /// # Errors
     /// Same as `read`.

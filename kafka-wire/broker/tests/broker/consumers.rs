@@ -151,7 +151,8 @@ async fn share_groups_cursors_and_the_host_read_a_compacted_log_to_its_end() {
     assert_eq!(offsets(&broker.read("orders", 0, 5, 1).await.unwrap()), [9, 12]);
     assert_eq!(offsets(&broker.read("orders", 0, 21, 1).await.unwrap()), [0; 0]);
 
-    let mut cursor = broker.cursor(&broker.topic("orders").await.unwrap(), 0, Some(5));
+    let mut cursor =
+        broker.cursor_at(&broker.topic("orders").await.unwrap(), 0, Some(at_offset(5)));
     let mut records = Vec::new();
     let mut next = 0;
     while next < 24 {

@@ -20,7 +20,7 @@ mod truncation;
 const FIRST: (&str, i32) = ("orders", 0);
 
 async fn cursor(broker: &Broker, offset: Option<i64>) -> Cursor {
-    broker.cursor(&broker.topic("orders").await.unwrap(), 0, offset)
+    broker.cursor_at(&broker.topic("orders").await.unwrap(), 0, offset.map(at_offset))
 }
 
 /// The values and the next offset; `None` if the cursor still waits after a minute.
@@ -126,7 +126,7 @@ async fn cursor_survives_store_failures_and_cancelled_reads() {
 async fn cursor_ends_on_topic_deletion_and_ignores_a_recreated_topic() {
     let broker = with_orders(MemoryStore::new(), config()).await;
     let old = broker.topic("orders").await.unwrap();
-    let mut waiting = broker.cursor(&old, 0, None);
+    let mut waiting = broker.cursor_at(&old, 0, None);
     let waiting = tokio::spawn(async move { waiting.next(100).await });
     sleep(SECOND).await;
 
@@ -135,7 +135,7 @@ async fn cursor_ends_on_topic_deletion_and_ignores_a_recreated_topic() {
 
     broker.create_topic("orders", 1, &[]).await.unwrap();
     broker.append("orders", 0, &[value("new")]).await.unwrap();
-    assert_eq!(broker.cursor(&old, 0, None).next(100).await.unwrap(), None);
+    assert_eq!(broker.cursor_at(&old, 0, None).next(100).await.unwrap(), None);
     assert_eq!(rejection_code(broker.commit_offset("g", &old, 0, 1).await), E::UNKNOWN_TOPIC_ID);
     assert_eq!(rejection_code(broker.committed_offset("g", &old, 0).await), E::UNKNOWN_TOPIC_ID);
 }
@@ -155,7 +155,7 @@ async fn cursor_reports_a_gap_for_deleted_or_out_of_range_offsets() {
     }
     assert_eq!(next(&mut cursor(&broker, None).await, 9).await, Some(("c".into(), 3)));
 
-    let mut beyond = broker.cursor(&broker.topic("orders").await.unwrap(), 2, None);
+    let mut beyond = broker.cursor_at(&broker.topic("orders").await.unwrap(), 2, None);
     assert_eq!(rejection_code(beyond.next(9).await), E::UNKNOWN_TOPIC_OR_PARTITION);
 }
 

@@ -183,7 +183,7 @@ fn a_dropped_read_blocks_no_reader() {
     assert_eq!(texts(&run(&home, broker.read_committed("orders", 0, 0, 1000)).unwrap()), ["a"]);
 
     let other = abandon_read(1);
-    let mut cursor = broker.cursor(&orders, 1, None);
+    let mut cursor = broker.cursor_at(&orders, 1, None);
     let joined = spawn_waiting(&home, async move { cursor.next(1000).await });
     drop(other);
     assert_eq!(texts(&run(&home, joined).unwrap().unwrap().unwrap().records), ["a"]);

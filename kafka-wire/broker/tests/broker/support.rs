@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use kafka_broker::__testing::simulate;
-use kafka_broker::{Broker, Config, Record, Store};
+use kafka_broker::{Broker, Config, Position, Record, Store};
 use kafka_wire::frame::decode_response;
 use kafka_wire::messages::fetch::{FetchPartition, FetchTopic, PartitionData};
 use kafka_wire::messages::incremental_alter_configs::{AlterConfigsResource, AlterableConfig};
@@ -95,6 +95,11 @@ pub(crate) fn value(text: &str) -> Record {
 
 pub(crate) fn texts(records: &[Record]) -> Vec<String> {
     records.iter().map(|it| String::from_utf8(it.value.clone().unwrap().into()).unwrap()).collect()
+}
+
+/// A position without a leader epoch.
+pub(crate) fn at_offset(offset: i64) -> Position {
+    Position { offset, leader_epoch: -1 }
 }
 
 pub(crate) fn peer() -> Peer {

@@ -89,7 +89,7 @@ pub(super) async fn follow(world: Arc<World>, broker: Broker) -> ! {
             pending::<()>().await;
         }
     };
-    let mut cursor = broker.cursor(&topic, place.1, Some(0));
+    let mut cursor = broker.cursor_at(&topic, place.1, Some(crate::support::at_offset(0)));
     let mut from = 0;
     while world.stage() != Stage::Calm {
         let next = timeout(world.time(100..3000), cursor.next(world.one_of(&[1, 30, 5000])));
