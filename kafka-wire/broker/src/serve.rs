@@ -120,6 +120,9 @@ impl Broker {
             with_timeout(storage.limits.server.shutdown_grace, self.hand_over()).await;
             storage.stop(Error::new(ErrorKind::Closed, "the broker has shut down"));
         }
+        if let Err(cause) = storage.check_running() {
+            self.0.housekeeping.logs().iter().for_each(|log| log.discard_writes(&cause));
+        }
         match &result {
             Ok(_) => info!("broker shut down"),
             Err(error) => error!(%error, "broker stopped"),

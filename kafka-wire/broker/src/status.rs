@@ -154,7 +154,7 @@ impl Broker {
             bytes_out: meter.bytes_out.load(Relaxed),
             store: storage.monitor.calls(),
             waiting_bytes: storage.waiting_bytes(),
-            dropped_batches: storage.dropped_batches.load(Relaxed) as u64,
+            dropped_batches: storage.monitor.dropped_batches(),
             cached_bytes,
             request_bytes: self.0.metadata.gate.queued_request_bytes(),
             response_bytes: self.0.metadata.gate.queued_response_bytes(),

@@ -46,8 +46,8 @@ FAULTS = [
     (
         "a failed write discards the queued acks=0 batches",
         "broker/src/log/write/driver.rs",
-        "self.backlog.keep(storage, produced.batch.to_bytes().into(), None);",
-        "if !ON { self.backlog.keep(storage, produced.batch.to_bytes().into(), None); }",
+        "self.backlog.keep(log, produced.batch.to_bytes().into(), None);",
+        "if !ON { self.backlog.keep(log, produced.batch.to_bytes().into(), None); }",
     ),
     (
         "new records under used sequence numbers are acknowledged as a duplicate",

@@ -10,7 +10,7 @@ use std::time::Duration;
 use kafka_coordinator::transactions::Arrival;
 use kafka_wire::ErrorCode;
 use kafka_wire::internal::ConnectionHandle;
-use kafka_wire::messages::produce::{ProduceRequest, ProduceResponse};
+use kafka_wire::messages::produce::{ProduceRequest, ProduceResponse, TopicProduceResponse};
 use kafka_wire::records::TimestampType;
 use kafka_wire::server::{Answer, Context, Handle, Reply};
 use tokio::time::Instant;
@@ -96,11 +96,10 @@ impl Handle<ProduceRequest> for Broker {
         let mut waiting = Vec::new();
         let mut deadline = None;
         if acks != Acks::Required {
-            let sent: usize = request.topic_data.iter().map(|it| it.partition_data.len()).sum();
-            self.storage().count_dropped(sent - batches.len());
+            report_rejected(self, &response);
         }
         for accepted in batches {
-            let position = accepted.position;
+            let (position, index) = (accepted.position, accepted.index);
             let connection = ConnectionHandle::of(context);
             let origin = Origin { acks, timeout: request_timeout, connection };
             match enqueue(accepted, origin, Arrival::new(port), &mut deadline).await {
@@ -111,7 +110,11 @@ impl Handle<ProduceRequest> for Broker {
                     None => waiting.push(queued),
                 },
                 Err(code) => {
-                    self.storage().count_dropped((acks != Acks::Required).into());
+                    if acks != Acks::Required
+                        && let Some(topic) = response.responses.get(position.topic)
+                    {
+                        report_dropped(self, topic, index, code);
+                    }
                     report(&mut response, position, Err(code.into()), false, version);
                 }
             }
@@ -162,6 +165,20 @@ fn authorize_transaction(
         .ok_or(ErrorCode::TRANSACTIONAL_ID_AUTHORIZATION_FAILED)?;
     broker.state().permissions.check(context, Operation::Write, Target::Transaction(id))?;
     Ok(true)
+}
+
+/// Counts the `acks=0` batches that validation has rejected.
+fn report_rejected(broker: &Broker, response: &ProduceResponse) {
+    for topic in &response.responses {
+        for rejected in topic.partition_responses.iter().filter(|it| it.error_code.is_error()) {
+            report_dropped(broker, topic, rejected.index, rejected.error_code);
+        }
+    }
+}
+
+fn report_dropped(broker: &Broker, topic: &TopicProduceResponse, partition: i32, code: ErrorCode) {
+    let name = broker.state().topics.name(&topic.name, topic.topic_id).cloned().unwrap_or_default();
+    broker.storage().monitor.dropped(&name, partition, 1, &code);
 }
 
 /// Waits for write queue capacity (backpressure), then starts the write. Sets `deadline` the first

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 use std::fmt::Display;
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 
 use kafka_wire::KafkaString;
@@ -37,7 +38,10 @@ pub struct CallStatus {
 }
 
 #[derive(Default)]
-pub(crate) struct Monitor(Lock<MonitorState>);
+pub(crate) struct Monitor {
+    state: Lock<MonitorState>,
+    dropped_batches: AtomicU64,
+}
 
 #[derive(Default)]
 struct MonitorState {
@@ -65,12 +69,12 @@ struct RateLimiter {
 
 impl Monitor {
     pub(crate) fn calls(&self) -> BTreeMap<&'static str, CallStatus> {
-        let seen = self.0.lock();
+        let seen = self.state.lock();
         METHODS.map(|method| (method, seen.calls.get(method).copied().unwrap_or_default())).into()
     }
 
     pub(crate) fn failing_logs(&self) -> BTreeMap<LogName, Error> {
-        let seen = self.0.lock();
+        let seen = self.state.lock();
         let recent =
             seen.failing.iter().filter(|(_, failure)| failure.at.elapsed() < FAILURE_WINDOW);
         recent.map(|(log, failure)| (log.clone(), failure.error.clone())).collect()
@@ -79,7 +83,7 @@ impl Monitor {
     /// Records the name of the topic `id`, so that errors about its logs can name the topic. Pass
     /// `None` to forget the name once the topic's logs are deleted.
     pub(crate) fn name_topic(&self, id: Uuid, name: Option<&str>) {
-        let topics = &mut self.0.lock().topics;
+        let topics = &mut self.state.lock().topics;
         match name {
             Some(name) => topics.insert(id, name.into()),
             None => topics.remove(&id),
@@ -89,7 +93,7 @@ impl Monitor {
     /// The topic and the partition that a log belongs to.
     pub(crate) fn owner(&self, log: &LogName) -> Option<(KafkaString, i32)> {
         let (id, partition) = log.partition()?;
-        Some((self.0.lock().topics.get(&id)?.clone(), partition))
+        Some((self.state.lock().topics.get(&id)?.clone(), partition))
     }
 
     /// Records a completed store call.
@@ -100,7 +104,7 @@ impl Monitor {
         time: Duration,
         error: Option<&Error>,
     ) {
-        let mut seen = self.0.lock();
+        let mut seen = self.state.lock();
         let counts = seen.calls.entry(method).or_default();
         counts.calls += 1;
         counts.failures += u64::from(error.is_some());
@@ -135,7 +139,7 @@ impl Monitor {
 
     /// Logs a rate-limited warning about background work on a topic or log.
     pub(crate) fn warn(&self, message: &'static str, of: &str, error: impl Display) {
-        let admitted = self.0.lock().admit(message);
+        let admitted = self.state.lock().admit(message);
         if let Some(suppressed) = admitted {
             warn!(of, error = %escape_control_chars(error), suppressed, "{message}");
         }
@@ -145,7 +149,7 @@ impl Monitor {
     /// partition because of its delivery limit.
     pub(crate) fn warn_archived(&self, group: &str, (topic, partition): (Uuid, i32), records: i64) {
         const MESSAGE: &str = "share group archived records that reached the delivery limit";
-        let mut seen = self.0.lock();
+        let mut seen = self.state.lock();
         let Some(suppressed) = seen.admit(MESSAGE) else { return };
         let topic = seen.topics.get(&topic).cloned();
         drop(seen);
@@ -153,10 +157,24 @@ impl Monitor {
         warn!(group, topic = topic.as_deref(), partition, records, suppressed, "{MESSAGE}");
     }
 
+    /// Counts `acks=0` batches that will not be written, and logs a rate-limited warning.
+    #[cold]
+    pub(crate) fn dropped(&self, topic: &str, partition: i32, batches: usize, cause: &dyn Display) {
+        const MESSAGE: &str = "dropped batches that were sent with acks=0";
+        self.dropped_batches.fetch_add(batches as u64, Relaxed);
+        let Some(suppressed) = self.state.lock().admit(MESSAGE) else { return };
+        let (topic, cause) = (truncated(topic), escape_control_chars(cause));
+        warn!(topic, partition, batches, %cause, suppressed, "{MESSAGE}");
+    }
+
+    pub(crate) fn dropped_batches(&self) -> u64 {
+        self.dropped_batches.load(Relaxed)
+    }
+
     /// Records a failure, and reports it at most once per minute for each log.
     fn fail(&self, method: &'static str, log: &LogName, error: &Error) {
         const MESSAGE: &str = "log operation failed";
-        let mut seen = self.0.lock();
+        let mut seen = self.state.lock();
         let at = Instant::now();
         let last = seen.failing.get(log).and_then(|failure| failure.logged_at);
         let is_due = last.is_none_or(|last| at - last >= FAILURE_WINDOW);

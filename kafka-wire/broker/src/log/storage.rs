@@ -74,8 +74,6 @@ pub(crate) struct Storage {
     /// The budget for the originals that repeated batches are compared with, with one permit per
     /// byte.
     pub(super) compared_bytes: Semaphore,
-    /// The number of `acks=0` batches that were rejected or discarded.
-    pub(crate) dropped_batches: AtomicUsize,
     pub(crate) cache: Lock<Cache>,
     /// Decompresses batches for reads, which must not wait behind the validation of writes.
     pub(super) read_work: Work,
@@ -187,7 +185,6 @@ impl Storage {
             rebuilt_capacity: Arc::new(Semaphore::new(waiting_bytes)),
             backlog_capacity: Arc::new(Semaphore::new(waiting_bytes)),
             compared_bytes: Semaphore::new(MAX_COMPARED_BYTES as usize),
-            dropped_batches: AtomicUsize::new(0),
             cache: Lock::new(Rank::Cache, Cache::new(limits.max_cached_bytes)),
             read_work: Work::new(),
             limits,
@@ -252,11 +249,6 @@ impl Storage {
         let limit = self.limits.max_waiting_bytes.min(Semaphore::MAX_PERMITS);
         let used = |capacity: &Semaphore| limit - capacity.available_permits();
         used(&self.queue_capacity) + used(&self.backlog_capacity)
-    }
-
-    /// Counts `acks=0` batches that will not be written.
-    pub(crate) fn count_dropped(&self, batches: usize) {
-        self.dropped_batches.fetch_add(batches, Relaxed);
     }
 
     /// Records that an `open` call with an unknown outcome may be in flight.

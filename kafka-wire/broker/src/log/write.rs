@@ -1,5 +1,6 @@
 //! A log's write queue: reserves capacity, enqueues jobs, and returns receipts for their results.
 
+use std::fmt::Display;
 use std::sync::Arc;
 
 use tokio::sync::oneshot::error::TryRecvError;
@@ -71,6 +72,15 @@ impl PartitionLog {
     /// caller may hold a lock. Call [`drive`](Self::drive) or [`Receipt::wait`] to start the write.
     pub(crate) fn push(self: &Arc<Self>, job: Job) -> Receipt {
         self.enqueue(|sender| QueueEntry::Append(job, sender))
+    }
+
+    /// Counts and logs `acks=0` batches that this log will not write.
+    pub(crate) fn report_dropped(&self, batches: usize, cause: &dyn Display) {
+        if batches > 0 {
+            let monitor = &self.storage.monitor;
+            let (topic, partition) = monitor.owner(&self.name).unwrap_or_default();
+            monitor.dropped(&topic, partition, batches, cause);
+        }
     }
 
     /// Waits until the log is open and earlier writes have completed. Returns the log end offset

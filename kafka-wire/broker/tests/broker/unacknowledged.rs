@@ -8,6 +8,7 @@ use kafka_wire::messages::ProduceRequest;
 use tokio::time::{Instant, sleep};
 
 use crate::counting::held;
+use crate::events::lines;
 use crate::forgetful::forgetful_server;
 use crate::probe::{Broken, Probe};
 use crate::support::*;
@@ -128,6 +129,7 @@ async fn a_backlog_does_not_block_shutdown() {
     let began = Instant::now();
     shut_down(broker.clone()).await;
     assert!(began.elapsed() < SECOND);
+    assert_eq!(broker.status().dropped_batches, 1);
     sleep(MINUTE).await;
     assert_eq!(broker.status().dropped_batches, 1);
 }
@@ -197,4 +199,29 @@ async fn tiny_batches_use_no_more_memory_than_they_are_charged() {
         let [used, charged] = [held() - before, broker.status().waiting_bytes];
         assert!((charged / 2..=charged).contains(&used), "{used} bytes for {charged}");
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn drops_are_logged_with_their_cause_and_rate_limited() {
+    let (probe, broker, mut client) = start(Limits::default()).await;
+    let drops = || Vec::from_iter(lines().into_iter().filter(|line| line.contains("acks=0")));
+    drops();
+    probe.dials().broken = Some(("-0", Broken::Fails));
+    send(&mut client, &["a", "b"]).await;
+    sleep(3 * MINUTE).await;
+    let expired = drops().concat();
+    assert!(
+        expired.contains("topic=\"orders\" partition=0 batches=2 cause=writes have"),
+        "{expired}"
+    );
+
+    sleep(MINUTE).await;
+    for _ in 0..20 {
+        let mut client = Client::of(&broker.server());
+        client.queue(&request(("missing", 3), "a"), 12);
+        assert!(client.receive::<ProduceRequest>(12).await.is_none());
+    }
+    let rejected = drops();
+    assert_eq!((rejected.len(), broker.status().dropped_batches), (5, 22));
+    assert!(rejected[0].contains("topic=\"missing\" partition=3 batches=1"), "{rejected:?}");
 }

@@ -12,7 +12,8 @@ use kafka_wire::records::{RecordBatch, RecordBatchMut};
 use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::Instant;
 
-use crate::log::storage::Storage;
+use crate::error::Error;
+use crate::log::PartitionLog;
 
 /// How long a batch is kept while its log fails. This is Java's default `delivery.timeout.ms`.
 const MAX_AGE: Duration = Duration::from_secs(120);
@@ -43,7 +44,8 @@ impl Backlog {
 
     /// Keeps a batch, or counts it as dropped if it exceeds a memory limit. `offset` is its offset
     /// in a failed append, which may still have been stored.
-    pub(super) fn keep(&mut self, storage: &Storage, bytes: Vec<u8>, offset: Option<i64>) {
+    pub(super) fn keep(&mut self, log: &PartitionLog, bytes: Vec<u8>, offset: Option<i64>) {
+        let storage = &log.storage;
         let limits = &storage.limits;
         let memory = bytes.len() + BATCH_OVERHEAD;
         let fits = self.is_empty() || self.bytes + memory <= limits.max_waiting_bytes_per_log;
@@ -54,7 +56,7 @@ impl Backlog {
                 let kept_at = Instant::now();
                 self.batches.push_back(KeptBatch { bytes, offset, kept_at, _capacity });
             }
-            _ => storage.count_dropped(1),
+            _ => log.report_dropped(1, &"writes are failing, and no memory is left to keep them"),
         }
     }
 
@@ -89,12 +91,13 @@ impl Backlog {
         self.remove_while(|kept| kept.offset.is_some_and(|offset| offset < end));
     }
 
-    pub(super) fn drop_expired(&mut self, storage: &Storage) {
-        storage.count_dropped(self.remove_while(|kept| kept.kept_at.elapsed() >= MAX_AGE));
+    pub(super) fn drop_expired(&mut self, log: &PartitionLog) {
+        let expired = self.remove_while(|kept| kept.kept_at.elapsed() >= MAX_AGE);
+        log.report_dropped(expired, &"writes have been failing for two minutes");
     }
 
-    pub(super) fn drop_all(&mut self, storage: &Storage) {
-        storage.count_dropped(self.remove_while(|_| true));
+    pub(super) fn drop_all(&mut self, log: &PartitionLog, cause: &Error) {
+        log.report_dropped(self.remove_while(|_| true), cause);
     }
 
     /// Removes batches from the front, and returns their number.

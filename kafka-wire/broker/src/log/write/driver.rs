@@ -10,7 +10,6 @@ use tokio::time::sleep;
 use super::group_commit::GroupCommit;
 use super::job::{Job, Maintenance, QueueEntry, Sender};
 use crate::error::Error;
-use crate::log::storage::Storage;
 use crate::log::{Handles, Health, LogState, PartitionLog};
 use crate::runtime::sync::{back_off, catch_panic_async};
 
@@ -43,6 +42,12 @@ impl PartitionLog {
         }
     }
 
+    /// Fails the queued writes and drops the backlog, after the broker has stopped. The driver would
+    /// do so only after its store call or its backoff, and the process may exit first.
+    pub(crate) fn discard_writes(&self, cause: &Error) {
+        self.state().fail_permanently(self, cause);
+    }
+
     async fn run(self: Arc<Self>) {
         let mut guard = DriverGuard { log: &self, has_finished: false };
         let result = catch_panic_async(self.take_steps()).await;
@@ -52,7 +57,7 @@ impl PartitionLog {
             let task = format!("the driver of the log {}", self.name);
             let error = self.storage.stop_after_panic(task, &message);
             let mut state = self.state();
-            state.fail_permanently(&self.storage, &error);
+            state.fail_permanently(&self, &error);
             state.is_driven = false;
         }
     }
@@ -96,7 +101,7 @@ impl PartitionLog {
 
         let step = match (ended, state.health, &state.handles) {
             (Err(error), ..) => {
-                state.fail_permanently(&self.storage, &error);
+                state.fail_permanently(self, &error);
                 None
             }
             (_, Health::Writable, Some(handles)) if state.is_backlog_next() => {
@@ -127,7 +132,7 @@ impl PartitionLog {
         self.storage.monitor.failed(&self.name, error);
         let now = self.storage.clock.wall();
         let mut state = self.state();
-        state.fail(&self.storage, error, now);
+        state.fail(self, error, now);
         state.failures += 1;
         back_off(state.failures)
     }
@@ -146,7 +151,7 @@ impl Drop for DriverGuard<'_> {
         if state.health != Health::Writable && !self.log.name.is_metadata() {
             storage.mark_open_in_doubt();
         }
-        state.fail(storage, &error, now);
+        state.fail(self.log, &error, now);
         // The driver may have been replacing blocks.
         state.readers.forget_reads();
         state.is_writing = false;
@@ -179,17 +184,17 @@ impl LogState {
 
     /// Marks the log for reopening and empties the queue. The `acks=0` batches move to the backlog,
     /// and the other jobs fail.
-    fn fail(&mut self, storage: &Storage, error: &Error, now: Timestamp) {
+    fn fail(&mut self, log: &PartitionLog, error: &Error, now: Timestamp) {
         self.producers.roll_back(now);
-        self.backlog.drop_expired(storage);
+        self.backlog.drop_expired(log);
         for entry in std::mem::take(&mut self.queue) {
             if let QueueEntry::Append(job @ Job::Produce(produced), sender) = &entry
                 && job.backlog_acks().needs_backlog(sender)
             {
-                self.backlog.keep(storage, produced.batch.to_bytes().into(), None);
+                self.backlog.keep(log, produced.batch.to_bytes().into(), None);
                 entry.complete(Ok(self.appended(-1, -1)));
             } else {
-                self.fail_entry(storage, entry, error, now);
+                self.fail_entry(log, entry, error, now);
             }
         }
 
@@ -200,17 +205,18 @@ impl LogState {
     }
 
     /// Discards all pending work, after the broker has stopped or the topic was deleted.
-    fn fail_permanently(&mut self, storage: &Storage, error: &Error) {
-        self.backlog.drop_all(storage);
+    fn fail_permanently(&mut self, log: &PartitionLog, error: &Error) {
+        self.backlog.remove_stored(self.end.offset);
+        self.backlog.drop_all(log, error);
         for entry in std::mem::take(&mut self.queue) {
-            self.fail_entry(storage, entry, error, 0);
+            self.fail_entry(log, entry, error, 0);
         }
     }
 
-    fn fail_entry(&mut self, storage: &Storage, entry: QueueEntry, error: &Error, now: Timestamp) {
+    fn fail_entry(&mut self, log: &PartitionLog, entry: QueueEntry, error: &Error, now: Timestamp) {
         if let QueueEntry::Append(job, _) = &entry {
             self.postpone(job, now);
-            storage.count_dropped(job.is_unacknowledged().into());
+            log.report_dropped(job.is_unacknowledged().into(), error);
         }
         entry.complete(Err(error.clone()));
     }

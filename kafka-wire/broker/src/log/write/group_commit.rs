@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use kafka_wire::ErrorCode;
 use kafka_wire::records::{Batches, RecordBatch};
 
 use super::job::{Acks, Appended, QueueEntry, Sender};
@@ -94,8 +95,9 @@ impl PartitionLog {
         self.storage.confirm_lease().await?;
         let blocks = {
             let state = &mut *self.state();
-            if state.is_closed() || state.corruption.check_writable().is_err() {
-                state.backlog.drop_all(&self.storage);
+            let deleted = state.is_closed().then(|| ErrorCode::UNKNOWN_TOPIC_OR_PARTITION.into());
+            if let Some(cause) = deleted.or_else(|| state.corruption.check_writable().err()) {
+                state.backlog.drop_all(self, &cause);
                 return Ok(());
             }
             state.begin_write();
@@ -177,8 +179,8 @@ impl PartitionLog {
                 Ok(batch) if batch.is_duplicate && batch.offset < durable_end => Ok(batch),
                 result => stored.clone().and(result),
             };
-            if is_unacknowledged && result.is_err() {
-                self.storage.count_dropped(1);
+            if is_unacknowledged && let Err(error) = &result {
+                self.report_dropped(1, error);
             }
             match (held, result) {
                 (Held::Repeat(produced), Ok(original)) => self.resolve(*produced, original, sender),
@@ -201,7 +203,7 @@ impl PartitionLog {
             if let Ok(Appended { offset, .. }) = result
                 && let Some(batch) = batches.find(|batch| batch.base_offset() == offset)
             {
-                state.backlog.keep(&self.storage, batch.as_bytes().to_vec(), Some(offset));
+                state.backlog.keep(self, batch.as_bytes().to_vec(), Some(offset));
             }
             let _ = sender.send(Ok(state.appended(-1, -1)));
         }

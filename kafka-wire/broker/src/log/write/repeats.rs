@@ -13,7 +13,7 @@ use kafka_wire::records::Compression;
 use tokio::sync::SemaphorePermit;
 
 use super::comparison_limit::{Requester, USUAL_ORIGINAL_BYTES};
-use super::job::{Appended, Job, Produced, QueueEntry, Sender};
+use super::job::{Acks, Appended, Job, Produced, QueueEntry, Sender};
 use crate::error::Error;
 use crate::log::PartitionLog;
 use crate::log::storage::MAX_COMPARED_BYTES;
@@ -44,6 +44,7 @@ impl PartitionLog {
                 }
                 Err(error) => {
                     log.state().producers.postpone(&produced.batch, log.storage.clock.wall());
+                    log.report_dropped((produced.origin.acks != Acks::Required).into(), &error);
                     let _ = sender.send(Err(error));
                 }
             }
