@@ -13,7 +13,7 @@
 //! - `rewrite`, `shrink`: compaction replaces old blocks, then merges their index entries.
 
 use std::collections::VecDeque;
-use std::sync::atomic::Ordering::Relaxed;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, Weak};
 
 use kafka_coordinator::Timestamp;
@@ -30,6 +30,7 @@ use crate::runtime::locks::{Lock, Locked, Rank};
 use crate::runtime::sync::{AsyncLock, start};
 use crate::store::{Block, LogName};
 
+mod background;
 pub(crate) mod batches;
 mod block_reads;
 mod cache;
@@ -56,6 +57,7 @@ mod trim;
 mod unclean;
 mod write;
 
+pub(crate) use background::{load_in_background, trim_in_background};
 use corruption::CorruptionState;
 use epochs::LeaderEpochCache;
 pub(crate) use read_request::{ReadBatches, ReadRequest, detached_slice};
@@ -66,7 +68,6 @@ pub(crate) use shrink::BlockSizes;
 use single_flight::Readers;
 use span::Spans;
 pub(crate) use timestamp_search::TimestampSearch;
-pub(crate) use trim::trim_in_background;
 pub(crate) use write::{Acks, Appended, Job, Origin, Produced, Receipt};
 
 /// A counter that increases each time a log fails. State that was loaded from the log in an earlier
@@ -96,8 +97,9 @@ pub(crate) struct PartitionLog {
     state: Lock<LogState>,
     /// A lock that is held while the log is being compacted or checked for retention.
     pub(crate) cleaning: AsyncLock,
-    /// A lock that is held while a background trim waits for its permit or runs.
-    trimming: AsyncLock,
+    /// Whether a request has started to open or to trim the log in the background.
+    has_pending_load: AtomicBool,
+    has_pending_trim: AtomicBool,
     this: Weak<Self>,
 }
 
@@ -200,7 +202,8 @@ impl PartitionLog {
             comparisons: Semaphore::new(write::MAX_COMPARISONS_PER_LOG),
             state: Lock::new(Rank::Log, state),
             cleaning: AsyncLock::default(),
-            trimming: AsyncLock::default(),
+            has_pending_load: AtomicBool::new(false),
+            has_pending_trim: AtomicBool::new(false),
             this: Weak::clone(this),
         })
     }

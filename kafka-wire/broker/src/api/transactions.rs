@@ -18,9 +18,9 @@ use super::delegation::check_form;
 use super::fan_out::by_partition;
 use crate::access::authorizer::{Operation, Target};
 use crate::broker::Broker;
+use crate::log::load_in_background;
 use crate::metadata::state::State;
 use crate::metadata::topics::{TRANSACTIONS_TOPIC, is_internal};
-use crate::runtime::sync::{run_concurrently, start};
 
 /// The first AddPartitionsToTxn version that only brokers may send. From this version on, a request
 /// can carry several transactions.
@@ -167,11 +167,7 @@ fn open_added_logs(broker: &Broker, response: &AddPartitionsToTxnResponse, conte
             }
         }
     }
-    // Only a few logs queue at a time, because readers of other unopened logs wait in that queue.
-    start(run_concurrently(logs, |log| async move {
-        drop(log.load().await);
-        log.storage.check_running()
-    }));
+    load_in_background(logs);
 }
 
 /// Returns an error response if the request names a topic that the client may not write to. In that

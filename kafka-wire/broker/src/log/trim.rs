@@ -6,24 +6,12 @@ use std::sync::Arc;
 use super::handle::{Handle, ReadOutcome};
 use super::{Handles, LogOffset, LogState, PartitionLog};
 use crate::error::Error;
-use crate::runtime::sync::{run_concurrently, start};
 
 /// The maximum number of spans (ranges covered by one index entry) to trim in one step. This limits
 /// both the bytes and the number of appends that a step removes.
 const SPANS_PER_STEP: usize = 16;
 /// The number of index bytes read per step.
 const INDEX_READ_BYTES: usize = SPANS_PER_STEP << 10;
-
-/// Starts trimming each log up to its start offset. Retention repeats any trim that fails or that a
-/// shutdown interrupts.
-pub(crate) fn trim_in_background(logs: Vec<Arc<PartitionLog>>) {
-    // Only a few logs queue for a permit at a time, so a later call does not wait for all of them.
-    start(run_concurrently(logs, |log| async move {
-        // A pending trim also covers the new start offset. A hung log therefore holds one permit.
-        log.trimming.try_run(log.trim_with_permit()).await;
-        log.storage.check_running()
-    }));
-}
 
 impl PartitionLog {
     /// Hides the records before `start`. The caller must have persisted the new start.
@@ -57,7 +45,7 @@ impl PartitionLog {
         }
     }
 
-    async fn trim_with_permit(self: &Arc<Self>) -> Result<(), Error> {
+    pub(super) async fn trim_with_permit(self: &Arc<Self>) -> Result<(), Error> {
         let _permit = self.storage.trims.acquire().await;
         if self.state().is_trimmed() { Ok(()) } else { self.trim().await }
     }

@@ -3,6 +3,7 @@
 
 mod acls;
 mod age;
+mod background;
 #[allow(unreachable_pub, reason = "other tests share this file")]
 #[path = "../../../../tests/support/batch_checksum.rs"]
 mod batch_checksum;
