@@ -15,7 +15,7 @@ use crate::broker::Broker;
 use crate::configs::{ConfigOverrides, Resource};
 use crate::error::Error;
 use crate::log::batches::encode_error;
-use crate::log::{Job, PartitionLog, ReadRequest};
+use crate::log::{PartitionLog, ReadRequest};
 use crate::metadata::draft::ReplicaPlacement;
 use crate::metadata::info::TopicInfo;
 use crate::metadata::topics::is_internal;
@@ -184,7 +184,7 @@ impl Broker {
                 .map_err(encode_error)?;
         }
         let batch = builder.build().map_err(encode_error)?;
-        Ok(log.push(Job::of_built(batch, None)).wait().await?.offset)
+        Ok(log.append(batch).await?.offset)
     }
 
     /// Rejects a record that compaction would drop. A test can still seed one.

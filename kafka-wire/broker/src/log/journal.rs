@@ -74,7 +74,7 @@ impl Journal {
         generation: Generation,
     ) -> Result<Receipt, Error> {
         let batch = encode_batch(0, self.log.storage.clock.wall(), producer, records)?;
-        Ok(self.log.push(Job::of_built(batch, Some(generation))))
+        Ok(self.log.push(Job::of_built(batch, generation)))
     }
 
     /// Starts a background snapshot of the records before `offset`, if a snapshot is due. It is due

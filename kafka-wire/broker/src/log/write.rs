@@ -74,6 +74,19 @@ impl PartitionLog {
         self.enqueue(|sender| QueueEntry::Append(job, sender))
     }
 
+    /// Waits for queue capacity, and then writes a batch of the application's records. An empty
+    /// `batch` only waits for the earlier writes.
+    pub(crate) async fn append(self: &Arc<Self>, batch: Vec<u8>) -> Result<Appended, Error> {
+        if batch.is_empty() {
+            return self.push(Job::Barrier { unless_failed_since: None }).wait().await;
+        }
+        let mut capacity = self.try_reserve_queue(batch.len());
+        if capacity.is_none() {
+            capacity = self.reserve_queue(batch.len()).await;
+        }
+        self.push(Job::Append { batch, unless_failed_since: None, capacity }).wait().await
+    }
+
     /// Counts and logs `acks=0` batches that this log will not write.
     pub(crate) fn report_dropped(&self, batches: usize, cause: &dyn Display) {
         if batches > 0 {

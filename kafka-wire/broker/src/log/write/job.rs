@@ -25,6 +25,8 @@ pub(crate) enum Job {
     Append {
         batch: Vec<u8>,
         unless_failed_since: Option<Generation>,
+        /// The queue capacity of the application's records. Journals have their own limits.
+        capacity: Option<QueuePermits>,
     },
     /// Writes nothing, and completes once all earlier jobs are durable.
     Barrier {
@@ -91,11 +93,12 @@ pub(crate) struct Appended {
 }
 
 impl Job {
-    /// Creates a job from a batch builder's output. Empty output becomes a barrier.
-    pub(crate) fn of_built(batch: Vec<u8>, unless_failed_since: Option<Generation>) -> Self {
+    /// Creates a journal's job from a batch builder's output. Empty output becomes a barrier.
+    pub(crate) fn of_built(batch: Vec<u8>, generation: Generation) -> Self {
+        let unless_failed_since = Some(generation);
         match batch.is_empty() {
             true => Self::Barrier { unless_failed_since },
-            false => Self::Append { batch, unless_failed_since },
+            false => Self::Append { batch, unless_failed_since, capacity: None },
         }
     }
 

@@ -66,7 +66,7 @@ impl PartitionLog {
                 let error = Error::new(ErrorKind::Store, "an earlier write to this log failed");
                 (Err(error), Held::Nothing)
             }
-            Job::Append { batch: mut bytes, .. } => {
+            Job::Append { batch: mut bytes, capacity, .. } => {
                 let Ok(mut batch) = RecordBatchMut::from_slice(&mut bytes) else {
                     return (Err(ErrorCode::CORRUPT_MESSAGE.into()), Held::Nothing);
                 };
@@ -79,7 +79,8 @@ impl PartitionLog {
                 if batch.is_transactional() {
                     unchecked.push(bytes);
                 }
-                (Ok(state.appended(offset, -1)), Held::Nothing)
+                let held = capacity.map_or(Held::Nothing, |_permits| Held::Capacity { _permits });
+                (Ok(state.appended(offset, -1)), held)
             }
             Job::Barrier { .. } => (Ok(state.appended(offset, -1)), Held::Nothing),
         }
