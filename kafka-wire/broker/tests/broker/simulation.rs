@@ -16,6 +16,7 @@ use tokio::time::timeout;
 use crate::support::HOUR;
 
 mod admin;
+mod bounds;
 mod checker;
 mod consumers;
 mod corruption;
@@ -137,6 +138,7 @@ async fn run(world: Arc<World>) -> History {
         0,
         "the broker has broken the store's contract"
     );
+    assert_eq!(world.excess_reads.load(Relaxed), 0, "the broker has exceeded `max_store_reads`");
     std::mem::take(&mut *world.history())
 }
 
@@ -154,6 +156,7 @@ fn start_clients(world: &Arc<World>) -> JoinSet<()> {
     }
     clients.spawn(consumers::run_wide(shared_world()));
     clients.spawn(unacknowledged::run(shared_world()));
+    clients.spawn(bounds::flood(shared_world()));
     clients.spawn(tables::read(shared_world()));
     clients.spawn(admin::topics(shared_world()));
     clients.spawn(admin::records(shared_world()));
@@ -219,6 +222,7 @@ async fn verify_final_state(world: &Arc<World>, processes: &mut Processes) {
         processes.supervise().await;
         world.pause(70_000..71_000).await;
         world.until_idle().await;
+        bounds::check_idle(world);
         state::check_logs(world).await;
         retention::check(world).await;
     }

@@ -89,7 +89,7 @@ pub(super) async fn run(world: Arc<World>, number: usize) {
 }
 
 /// Sends a batch until it is acknowledged, and returns its offset.
-async fn send(
+pub(super) async fn send(
     link: &mut Link,
     place: Place,
     writer: Writer,

@@ -7,6 +7,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use kafka_broker::{Block, Log, LogName, Store, StoreError};
+use tokio::sync::Semaphore;
 use tokio::time::sleep;
 
 use super::disk::{Disk, Handle};
@@ -19,6 +20,8 @@ pub(super) struct Faulty {
     lag: Arc<Mutex<Option<Lag>>>,
     /// How often the storage has dropped all connections. A handle does not outlive its connection.
     resets: Arc<AtomicU64>,
+    /// One permit for each read that `max_store_reads` allows.
+    reads: Arc<Semaphore>,
 }
 
 pub(super) struct FaultyLog {
@@ -67,6 +70,7 @@ impl Faulty {
             outage: Arc::default(),
             lag: Arc::default(),
             resets: Arc::default(),
+            reads: Arc::new(Semaphore::new(world.limits.max_store_reads)),
         }
     }
 
@@ -212,6 +216,10 @@ impl Log for FaultyLog {
     }
 
     async fn read(&self, offset: i64, max_bytes: usize) -> Result<Vec<Block>, StoreError> {
+        let is_limited = !self.handle.name.as_str().starts_with("metadata");
+        let permit = is_limited.then(|| self.store.reads.try_acquire());
+        self.store.world.excess_reads.fetch_add(matches!(permit, Some(Err(_))).into(), Relaxed);
+
         let max_bytes = self.store.world.one_of(&[1, max_bytes, max_bytes, max_bytes * 3]);
         self.call("read", move |disk, handle| disk.read(handle, offset, max_bytes)).await
     }

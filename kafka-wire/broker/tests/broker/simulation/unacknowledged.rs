@@ -1,4 +1,5 @@
-//! A producer with `acks=0`, which never retries.
+//! A producer with `acks=0`, which never retries. It is a client, or a handler that drops the
+//! responses unread.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -9,6 +10,7 @@ use tokio::time::timeout;
 
 use super::history::{History, ORDERS, Place, Unacknowledged};
 use super::world::World;
+use crate::forgetful::forgetful_server;
 use crate::support::{Client, NO_PRODUCER_ID, SECOND, metadata, produce, value};
 
 pub(super) const PLACE: Place = ORDERS[1];
@@ -30,10 +32,15 @@ pub(super) async fn run(world: Arc<World>) {
 
 /// Sends a batch for each value. Returns `Some` if each has been stored or counted as dropped.
 async fn send(world: &World, broker: &Broker, values: &[String]) -> Option<()> {
-    let mut client = Client::of(&broker.server());
+    let is_delegated = world.once_in(3);
+    let server = if is_delegated { forgetful_server(broker, 0) } else { broker.server() };
+    let mut client = Client::of(&server);
     for value in values {
         let request = produce(PLACE, NO_PRODUCER_ID, None, world.now(), &[value]);
-        client.queue(&ProduceRequest { acks: 0, ..request }, 12);
+        client.queue(&ProduceRequest { acks: is_delegated.into(), ..request }, 12);
+    }
+    for _ in values.iter().filter(|_| is_delegated) {
+        client.receive::<ProduceRequest>(12).await?;
     }
     // This response shows that the broker has handled the batches.
     client.queue(&metadata(PLACE.0), 12);

@@ -28,13 +28,15 @@ pub(super) struct World {
     pub(super) is_paused: bool,
     disk: Mutex<Disk>,
     pub(super) broken_contracts: AtomicU64,
+    /// How often a process has started a read beyond `max_store_reads`.
+    pub(super) excess_reads: AtomicU64,
     /// The calls of the store so far, without the checks of the lease.
     pub(super) calls: AtomicU64,
     /// Of a thousand calls of the store, how many fail; and the longest usual delay, in milliseconds.
     pub(super) failures: u64,
     pub(super) latency: u64,
     span_bytes: usize,
-    limits: Limits,
+    pub(super) limits: Limits,
     stage: Mutex<Stage>,
     /// The listeners of the processes that have not crashed, the newest last.
     pub(super) listeners: Mutex<Vec<mpsc::UnboundedSender<DuplexStream>>>,
@@ -85,6 +87,7 @@ impl World {
             is_paused,
             disk: Mutex::new(disk),
             broken_contracts: AtomicU64::new(0),
+            excess_reads: AtomicU64::new(0),
             calls: AtomicU64::new(0),
             stage: Mutex::new(Stage::Calm),
             listeners: Mutex::default(),
