@@ -361,8 +361,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
     /// accepts any first sequence number, and would then take the retry for a duplicate or a gap.
     #[cold]
     fn end_for_retry(&mut self, code: ErrorCode) {
-        let text =
-            format!("a hook rejected Produce with {code}; the producer must resend in order");
+        let text = format!("Produce was rejected with {code}; the producer must resend in order");
         self.stop_reading(Some(io::Error::other(text)));
     }
 

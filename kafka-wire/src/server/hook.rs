@@ -41,8 +41,8 @@ use crate::requests::RequestApi;
 /// without a client id. The hook does not see a frame that the server cannot decode.
 ///
 /// # Rejecting Produce
-/// After a hook [rejects](Outcome::refuse) Produce with a retriable error, the server sends
-/// the error and closes the connection. The producer then resends its batches in order, so that no
+/// After a hook or a handler [rejects](Outcome::refuse) Produce with a retriable error, the server
+/// sends the error and closes the connection. The producer then resends its batches in order, so that no
 /// later batch overtakes the rejected one. To inject an error and keep the connection, as a test
 /// does, build the response and return it with [`Outcome::respond`].
 ///

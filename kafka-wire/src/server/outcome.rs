@@ -32,8 +32,6 @@ use crate::version::ApiVersion;
 pub struct Outcome {
     kind: Kind,
     pub(super) throttle_time_ms: i32,
-    /// Whether a hook rejected the request, as opposed to the handler.
-    is_refused_by_hook: bool,
     /// Keeps the response's memory reserved until the response moves to the send buffer.
     reservation: Option<Box<Reservation>>,
 }
@@ -80,11 +78,7 @@ impl Outcome {
     /// Rejects the request with an [`ErrorCode`] or a [`Refused`]. A retriable error for Produce
     /// [also closes the connection](super::Hook#rejecting-produce).
     pub fn refuse(refused: impl Into<Refused>) -> Self {
-        Self { is_refused_by_hook: true, ..Self::of_handler_error(refused.into()) }
-    }
-
-    pub(super) fn of_handler_error(refused: Refused) -> Self {
-        Self::new(Kind::Refused(refused))
+        Self::new(Kind::Refused(refused.into()))
     }
 
     /// Closes the connection without responding to this request. Responses to earlier requests are
@@ -122,10 +116,10 @@ impl Outcome {
         matches!(self.kind, Kind::Close(_))
     }
 
-    /// The error code, if a hook rejected a Produce request and the producer will retry it.
+    /// The error code, if a Produce request was rejected and the producer will retry it.
     #[inline]
     pub(super) fn produce_retry(&self, meta: &RequestMeta<'_>) -> Option<ErrorCode> {
-        let code = self.refused().filter(|_| self.is_refused_by_hook)?.code;
+        let code = self.refused()?.code;
         let is_produce = meta.api.api_key == ApiKey::PRODUCE && meta.expects_response;
         (is_produce && code.is_retriable()).then_some(code)
     }
@@ -144,7 +138,7 @@ impl Outcome {
 
     #[inline]
     fn new(kind: Kind) -> Self {
-        Self { kind, throttle_time_ms: 0, is_refused_by_hook: false, reservation: None }
+        Self { kind, throttle_time_ms: 0, reservation: None }
     }
 
     #[inline]

@@ -6,8 +6,8 @@ use std::time::Duration;
 use kafka_wire::messages::{
     ProduceRequest, ProduceResponse, SaslAuthenticateResponse, SaslHandshakeRequest,
 };
-use kafka_wire::server::{Call, Context, Hook, Outcome};
-use kafka_wire::{ApiKey, ErrorCode};
+use kafka_wire::server::{Call, Context, Handle, Hook, Outcome, Reply, Server};
+use kafka_wire::{ApiKey, ErrorCode, KafkaMessage};
 use tokio::time::{Instant, sleep};
 
 use crate::built_in::{auth_frames, secured};
@@ -141,5 +141,36 @@ async fn denied_produce_and_injected_errors_keep_the_connection() {
         client.write(&[produce(0), produce(1)].concat()).await;
         sleep(Duration::from_secs(1)).await;
         assert_eq!(client.finish().await.ids().await, [0, 1]);
+    }
+}
+
+#[derive(KafkaMessage)]
+#[kafka(requests)]
+enum OnlyProduce {
+    Produce(ProduceRequest),
+}
+
+/// Rejects the first request with this code.
+struct FailsOnce(ErrorCode);
+
+impl Handle<ProduceRequest> for FailsOnce {
+    async fn handle(&self, _: ProduceRequest, context: &Context) -> Reply<ProduceResponse> {
+        sleep(Duration::from_millis(300)).await;
+        match context.header().correlation_id {
+            0 => Err(self.0.into()),
+            _ => Ok(ProduceResponse::default().into()),
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn no_batch_overtakes_a_produce_that_its_handler_fails_retriably() {
+    for (code, ids) in
+        [(ErrorCode::NOT_ENOUGH_REPLICAS, &[0][..]), (ErrorCode::INVALID_RECORD, &[0, 1])]
+    {
+        let (mut client, _) = connect(&Server::new::<OnlyProduce, _>(FailsOnce(code)));
+        client.write(&[produce(0), produce(1)].concat()).await;
+        sleep(Duration::from_secs(1)).await;
+        assert_eq!(client.finish().await.ids().await, ids);
     }
 }

@@ -61,7 +61,7 @@ impl Handle<ProduceRequest> for Planned {
             (plan.is_finished, plan.waker) = (plan.may_finish, Some(cx.waker().clone()));
             match (plan.is_finished, plan.is_refused) {
                 (false, _) => Poll::Pending,
-                (true, true) => Poll::Ready(Err(Refused::from(ErrorCode::KAFKA_STORAGE_ERROR))),
+                (true, true) => Poll::Ready(Err(Refused::from(ErrorCode::INVALID_RECORD))),
                 (true, false) => Poll::Ready(Ok(ProduceResponse::default())),
             }
         });
