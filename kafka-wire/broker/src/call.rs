@@ -1,8 +1,7 @@
 //! Runs a Kafka request in the process.
 
-use kafka_wire::internal::{context_for, into_response, local_context};
-use kafka_wire::requests::Requests;
-use kafka_wire::server::{Context, Handle, Refused};
+use kafka_wire::internal::{call_handler, context_for, local_context};
+use kafka_wire::server::{Context, Refused};
 use kafka_wire::{ApiKey, ApiVersion, ErrorCode, RequestOwned};
 
 use crate::api::Api;
@@ -46,6 +45,9 @@ impl Broker {
     /// # }
     /// ```
     ///
+    /// `M` can also be your own struct for one of Kafka's APIs, if it has Kafka's layout in `version`.
+    /// The broker ignores its private tags.
+    ///
     /// The request goes to the built-in handler, so it skips the server's hooks, replaced APIs and
     /// request metrics. A [`Validator`](crate::Validator) still applies. If a client exceeds its
     /// quota, this method waits for the throttle time before it returns. If you drop the future,
@@ -53,22 +55,25 @@ impl Broker {
     ///
     /// # Errors
     /// Returns [`Refused`](crate::ErrorKind::Refused) if the whole request is rejected. The code is
-    /// `UNSUPPORTED_VERSION` if the broker does not serve `version`, `INVALID_REQUEST` if the request
-    /// cannot be encoded in it, and `ILLEGAL_SASL_STATE` for a SASL request. Also fails whenever
+    /// `UNSUPPORTED_VERSION` if the broker does not serve the API or `version`, `INVALID_REQUEST` if the
+    /// request cannot be encoded in it or has another layout, and `ILLEGAL_SASL_STATE` for a SASL request. Also fails whenever
     /// [`topics`](Self::topics) does.
-    pub async fn call<M: RequestOwned>(
+    pub async fn call<M: RequestOwned + 'static>(
         &self,
         caller: Caller<'_>,
         request: M,
         version: ApiVersion,
-    ) -> Result<M::Response, Error>
-    where
-        Self: Handle<M>,
-    {
-        check_api(M::API_KEY, version)?;
-        let body = request
-            .to_bytes(version)
-            .map_err(|error| Refused::new(ErrorCode::INVALID_REQUEST, error.to_string()))?;
+    ) -> Result<M::Response, Error> {
+        if matches!(M::API_KEY, ApiKey::SASL_HANDSHAKE | ApiKey::SASL_AUTHENTICATE) {
+            let text = "only a connection can authenticate";
+            return Err(Refused::new(ErrorCode::ILLEGAL_SASL_STATE, text).into());
+        }
+        let code = match M::SCHEMA.versions.contains(version) {
+            true => ErrorCode::INVALID_REQUEST,
+            false => ErrorCode::UNSUPPORTED_VERSION,
+        };
+        let body =
+            request.to_bytes(version).map_err(|error| Refused::new(code, error.to_string()))?;
         let connection = match caller {
             Caller::Host => self.0.host.get_or_init(|| local_context(&self.server())),
             Caller::Client(context) => context,
@@ -76,8 +81,8 @@ impl Broker {
         let context = context_for(connection, M::API_KEY, version, body);
 
         let respond = async {
-            let answer = self.handle(request, &context).await?;
-            let (response, throttle_time) = into_response(answer).await?;
+            let call = call_handler::<Api, _, M>(self.clone(), request, &context);
+            let (response, throttle_time) = call.await?;
             if !throttle_time.is_zero() {
                 with_timeout(throttle_time, context.closed()).await;
             }
@@ -85,20 +90,5 @@ impl Broker {
         };
         // Boxed, because a handler's future can be large.
         self.under_lease(Box::pin(respond)).await
-    }
-}
-
-fn check_api(key: ApiKey, version: ApiVersion) -> Result<(), Refused> {
-    if matches!(key, ApiKey::SASL_HANDSHAKE | ApiKey::SASL_AUTHENTICATE) {
-        let text = "only a connection can authenticate";
-        return Err(Refused::new(ErrorCode::ILLEGAL_SASL_STATE, text));
-    }
-    // The server adds ApiVersions, in every version that can be encoded.
-    match Api::APIS.iter().find(|api| api.api_key == key).map(|api| api.versions) {
-        Some(versions) if !versions.contains(version) => {
-            let text = format!("the broker serves {key} in versions {versions}, not {version}");
-            Err(Refused::new(ErrorCode::UNSUPPORTED_VERSION, text))
-        }
-        _ => Ok(()),
     }
 }

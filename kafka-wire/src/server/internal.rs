@@ -10,7 +10,7 @@ pub use super::gate::set_small_buffers;
 pub use super::handle::hold_reservation;
 pub use super::hook::served_request;
 pub use super::lease::Lease;
-pub use super::local::{ConnectionHandle, context_for, into_response, is_local, local_context};
+pub use super::local::{ConnectionHandle, call_handler, context_for, is_local, local_context};
 pub use super::log_limit::{LogLimit, truncated};
 pub use super::meter::Meter;
 pub use super::responses::Reservation;

@@ -9,11 +9,23 @@ use bytes::Bytes;
 
 use super::Server;
 use super::context::{Context, Node, Session};
-use super::handle::{Answer, Refused, When};
+use super::handle::Refused;
 use super::peer::Peer;
+use super::routes::{Decoded, Route, ServedBy};
 use crate::api_key::ApiKey;
+use crate::codec::Reader;
+use crate::error_code::ErrorCode;
+use crate::gateway::counterpart::has_layout_of;
 use crate::header::RequestHeader;
+use crate::message::RequestOwned;
+use crate::messages::ApiVersionsRequest;
+use crate::options::DecodeOptions;
+use crate::requests::RequestApi;
+use crate::schema::MessageSchema;
 use crate::version::ApiVersion;
+
+/// The application has built these messages itself, so their size needs no limit.
+const UNLIMITED: DecodeOptions = DecodeOptions::new().with_memory_limit(usize::MAX);
 
 /// Creates the context of a connection to `server` that stands for the application itself. It has
 /// no principal, and never closes.
@@ -76,14 +88,66 @@ impl fmt::Debug for ConnectionHandle {
     }
 }
 
-/// Waits for the response of `answer`, and returns it with its throttle time.
+/// Runs `request` with the handler of its API in the enum `A`, and returns the response with its
+/// throttle time. `context` comes from [`context_for`].
+///
+/// If `M` is not the handler's own struct, the request and the response are converted through their
+/// bytes.
 ///
 /// # Errors
-/// If a deferred response fails.
-pub async fn into_response<R>(answer: Answer<R>) -> Result<(R, Duration), Refused> {
-    let response = match answer.when {
-        When::Now(response) => response,
-        When::Later(future) => future.await?,
+/// If `A` does not have the API or the version, if a conversion fails, or if the handler does.
+pub async fn call_handler<A: ServedBy<H>, H, M: RequestOwned + 'static>(
+    handler: H,
+    request: M,
+    context: &Context,
+) -> Result<(M::Response, Duration), Refused> {
+    let route = find_route(A::routes(Arc::new(handler)), M::SCHEMA, context)?;
+    let outcome = {
+        let mut decoded = decode(&route, context)?;
+        // The handler's own struct keeps even the fields that the version does not have.
+        if let Some(same) = decoded.request_mut().downcast_mut() {
+            *same = request;
+        }
+        decoded.run(context.clone())
     };
-    Ok((response, Duration::from_millis(answer.throttle_time_ms.try_into().unwrap_or(0))))
+    let outcome = outcome.await;
+    let throttle_time = Duration::from_millis(outcome.throttle_time_ms.try_into().unwrap_or(0));
+    Ok((outcome.into_response(context.version(), &UNLIMITED)?, throttle_time))
+}
+
+/// Finds the route that can serve a request with this `schema`.
+fn find_route(
+    mut routes: Vec<Route>,
+    schema: &MessageSchema,
+    context: &Context,
+) -> Result<Route, Refused> {
+    let (key, version) = (context.header.request_api_key, context.version());
+    routes.push(Route::new::<ApiVersionsRequest, ()>(Arc::new(Arc::new(()))));
+    let unsupported = |text| Err(Refused::new(ErrorCode::UNSUPPORTED_VERSION, text));
+    let Some(route) = routes.into_iter().find(|route| route.api.api_key == key) else {
+        return unsupported(format!("the broker does not serve {key}"));
+    };
+
+    let RequestApi { versions, schema: served, .. } = route.api;
+    if !versions.contains(version) {
+        return unsupported(format!(
+            "the broker serves {key} in versions {versions}, not {version}"
+        ));
+    }
+    if !schema.is_built_in() && !has_layout_of(schema, served, version) {
+        let text = format!(
+            "{} does not have the layout of Kafka's {} in version {version}; make its additional \
+             fields tagged",
+            schema.name(),
+            served.name()
+        );
+        return Err(Refused::new(ErrorCode::INVALID_REQUEST, text));
+    }
+    Ok(route)
+}
+
+fn decode<'a>(route: &'a Route, context: &Context) -> Result<Box<dyn Decoded<'a> + 'a>, Refused> {
+    let decoded =
+        route.endpoint.decode(&mut Reader::shared(&context.frame, &UNLIMITED), context.version());
+    decoded.map_err(|error| Refused::new(ErrorCode::INVALID_REQUEST, error.to_string()))
 }

@@ -19,7 +19,7 @@ use crate::gateway::Refusal;
 use crate::gateway::counterpart::Counterpart;
 use crate::gateway::walk::Fields;
 use crate::header::ResponseHeader;
-use crate::message::{KafkaMessage, Response};
+use crate::message::{KafkaMessage, KafkaMessageOwned, Response};
 use crate::messages::ProduceResponse;
 use crate::options::DecodeOptions;
 use crate::requests::RequestApi;
@@ -210,6 +210,33 @@ impl Outcome {
             self.kind = Kind::Encoded(body.clone());
         }
         Some(body)
+    }
+
+    /// Takes the response as an `R`. Another struct is converted through its bytes in `version`.
+    pub(super) fn into_response<R: KafkaMessageOwned + 'static>(
+        self,
+        version: ApiVersion,
+        options: &DecodeOptions,
+    ) -> Result<R, Refused> {
+        let failed = |error: &dyn fmt::Display| {
+            Refused::new(
+                ErrorCode::UNKNOWN_SERVER_ERROR,
+                format!("cannot convert the response: {error}"),
+            )
+        };
+        let mut keyed = match self.kind {
+            Kind::Response(keyed) => keyed,
+            Kind::Refused(refused) => return Err(refused),
+            _ => return Err(ErrorCode::UNKNOWN_SERVER_ERROR.into()),
+        };
+        if let Some(same) = <dyn Any>::downcast_mut::<R>(&mut keyed.response) {
+            return Ok(std::mem::take(same));
+        }
+        if let Some(code) = keyed.response.omitted_error(version) {
+            return Err(code.into());
+        }
+        let body = keyed.response.body(version).map_err(|error| failed(&error))?;
+        R::from_bytes_with(&body, version, options).map_err(|error| failed(&error))
     }
 
     /// Appends the response, if one is expected. An error means that the connection must close.

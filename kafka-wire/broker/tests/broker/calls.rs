@@ -151,3 +151,45 @@ async fn rejects_a_request_that_a_connection_could_not_send() {
     let error = broker.call(Caller::Host, metadata("orders"), 12).await.unwrap_err();
     assert_eq!(error.kind(), ErrorKind::Closed);
 }
+
+/// A fork's Heartbeat, with other names and a private tag.
+#[derive(Debug, KafkaMessage)]
+#[kafka(request, api_key = 12, versions = "4", flexible = "4+", response = BeatResponse)]
+#[kafka(private_tags)]
+struct BeatRequest {
+    group: String,
+    generation: i32,
+    member: String,
+    instance: Option<String>,
+    #[kafka(versions = "4+", tagged = 10_000)]
+    zone: String,
+}
+
+#[derive(Debug, KafkaMessage)]
+#[kafka(response, api_key = 12, versions = "4", flexible = "4+")]
+struct BeatResponse {
+    throttle: i32,
+    outcome: E,
+}
+
+#[derive(Debug, KafkaMessage)]
+#[kafka(request, api_key = 12, versions = "4", flexible = "4+", response = BeatResponse)]
+struct ShortBeatRequest {
+    group: String,
+}
+
+#[tokio::test(start_paused = true)]
+async fn accepts_a_custom_struct_with_kafkas_layout() {
+    let broker = with_orders(MemoryStore::new(), config()).await;
+    let beat =
+        |group: &str| BeatRequest { group: group.into(), zone: "a".into(), ..Default::default() };
+    for (group, code) in [("billing", E::UNKNOWN_MEMBER_ID), ("", E::INVALID_GROUP_ID)] {
+        assert_eq!(broker.call(Caller::Host, beat(group), 4).await.unwrap().outcome, code);
+    }
+
+    let error = broker.call(Caller::Host, ShortBeatRequest::default(), 4).await.unwrap_err();
+    assert_eq!(error.kind(), ErrorKind::Refused(E::INVALID_REQUEST));
+    assert!(error.to_string().contains("the layout of Kafka's HeartbeatRequest"), "{error}");
+    let error = broker.call(Caller::Host, ActRequest::default(), 0).await.unwrap_err();
+    assert_eq!(error.kind(), ErrorKind::Refused(E::UNSUPPORTED_VERSION));
+}
