@@ -212,6 +212,18 @@ impl From<Refused> for Error {
     }
 }
 
+/// Lets a handler use `?`. The client gets only a code, because the message can name logs, internal
+/// topics and the store's own errors:
+///
+/// - [`Refused`](ErrorKind::Refused) keeps its code.
+/// - A broker that has stopped returns `NOT_LEADER_OR_FOLLOWER`, so that the client looks for another.
+/// - Any other failure is the retriable `KAFKA_STORAGE_ERROR`.
+impl From<Error> for Refused {
+    fn from(error: Error) -> Self {
+        error.code().into()
+    }
+}
+
 impl Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.details {

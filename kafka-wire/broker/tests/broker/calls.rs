@@ -4,11 +4,12 @@ use std::sync::Arc;
 
 use kafka_broker::{Authorizer, Broker, Caller, ErrorKind, MemoryStore, Operation, Target};
 use kafka_wire::messages::*;
-use kafka_wire::server::{Answer, Context, Handle, Reply};
+use kafka_wire::server::{Answer, Context, Handle, Refused, Reply};
 use kafka_wire::{ErrorCode as E, KafkaMessage};
 use tokio::time::Instant;
 
 use crate::events::{assert_logged, lines};
+use crate::probe::{Broken, Probe};
 use crate::quotas::with_quota;
 use crate::support::*;
 
@@ -192,4 +193,17 @@ async fn accepts_a_custom_struct_with_kafkas_layout() {
     assert!(error.to_string().contains("the layout of Kafka's HeartbeatRequest"), "{error}");
     let error = broker.call(Caller::Host, ActRequest::default(), 0).await.unwrap_err();
     assert_eq!(error.kind(), ErrorKind::Refused(E::UNSUPPORTED_VERSION));
+}
+
+#[tokio::test(start_paused = true)]
+async fn handlers_error_conversion_keeps_only_the_code() {
+    let probe = Probe::default();
+    let broker = with_orders(probe.clone(), config()).await;
+    let append = async |topic| Ok::<_, Refused>(broker.append(topic, 0, &[value("a")]).await?);
+
+    assert_eq!(append("audit").await, Err(E::UNKNOWN_TOPIC_OR_PARTITION.into()));
+    probe.dials().broken = Some(("-0", Broken::Fails));
+    assert_eq!(append("orders").await, Err(E::KAFKA_STORAGE_ERROR.into()));
+    shut_down(broker.clone()).await;
+    assert_eq!(append("orders").await, Err(E::NOT_LEADER_OR_FOLLOWER.into()));
 }
