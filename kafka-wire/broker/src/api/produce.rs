@@ -35,9 +35,9 @@ use validation::Validation;
 use verification::verify_all;
 
 /// The lower bound on a Produce request's timeout. Shorter timeouts are raised to this value.
-const MIN_TIMEOUT: Duration = Duration::from_secs(1);
+const MIN_TIMEOUT_MS: i32 = 1000;
 /// Longer Produce timeouts are lowered to this value.
-const MAX_TIMEOUT: Duration = Duration::from_secs(120);
+const MAX_TIMEOUT_MS: i32 = 120_000;
 /// How long a request outlasts its timeout while a batch without a producer id is being written.
 /// An error would make the producer store that batch twice.
 const WRITE_GRACE: Duration = Duration::from_secs(5);
@@ -76,7 +76,8 @@ impl Handle<ProduceRequest> for Broker {
             );
         }
 
-        let request_timeout = duration(request.timeout_ms).clamp(MIN_TIMEOUT, MAX_TIMEOUT);
+        let timeout_ms = request.timeout_ms.clamp(MIN_TIMEOUT_MS, MAX_TIMEOUT_MS);
+        let request_timeout = duration(timeout_ms);
         let validation = Validation { broker: self, request: &request, context, request_timeout };
         let (mut response, mut batches) = validation.run().await;
         response.throttle_time_ms = throttle_time_ms;
@@ -101,7 +102,7 @@ impl Handle<ProduceRequest> for Broker {
         for accepted in batches {
             let (position, index) = (accepted.position, accepted.index);
             let connection = ConnectionHandle::of(context);
-            let origin = Origin { acks, timeout: request_timeout, connection };
+            let origin = Origin { acks, timeout_ms, connection };
             match enqueue(accepted, origin, Arrival::new(port), &mut deadline).await {
                 Ok(mut queued) => match queued.receipt.take() {
                     Some(result) => {
@@ -194,8 +195,8 @@ async fn enqueue(
 
     let mut capacity = log.try_reserve_queue(size);
     if capacity.is_none() {
-        let left =
-            *deadline.get_or_insert_with(|| Instant::now() + origin.timeout) - Instant::now();
+        let left = *deadline.get_or_insert_with(|| Instant::now() + duration(origin.timeout_ms))
+            - Instant::now();
         capacity = with_timeout(left, Box::pin(log.reserve_queue(size))).await.flatten();
     }
     let capacity = capacity.ok_or_else(|| postpone(&log, &batch))?;

@@ -15,6 +15,7 @@ use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::time::{Instant, sleep_until};
 
 use super::job::Origin;
+use crate::runtime::clock::duration;
 
 /// The memory that a comparison reserves before it knows the size of its original, in bytes.
 pub(super) const USUAL_ORIGINAL_BYTES: u32 = 1 << 20;
@@ -51,7 +52,8 @@ impl Default for ConnectionTurns {
 impl Requester {
     pub(super) fn new(origin: &Origin) -> Self {
         let context = origin.connection.to_context();
-        Self { turns: context.state(), context, began: Instant::now(), timeout: origin.timeout }
+        let timeout = duration(origin.timeout_ms);
+        Self { turns: context.state(), context, began: Instant::now(), timeout }
     }
 
     /// Acquires `count` permits, unless the request times out or its client leaves first. Only

@@ -95,8 +95,10 @@ impl PartitionLog {
             Health::Closed => Err(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION.into()),
             _ => self.storage.check_running(),
         };
-        let end = state.end.offset;
-        state.backlog.remove_stored(end);
+        if !state.backlog.is_empty() {
+            let end = state.end.offset;
+            state.backlog.remove_stored(end);
+        }
         let has_work = !state.queue.is_empty() || !state.unwritten_entries().is_empty();
 
         let step = match (ended, state.health, &state.handles) {
@@ -120,7 +122,7 @@ impl PartitionLog {
             _ => None,
         };
         state.is_driven = step.is_some();
-        if step.is_none() {
+        if step.is_none() && state.queue.capacity() > IDLE_QUEUE_CAPACITY {
             // No budget covers the capacity that a burst has left behind.
             state.queue.shrink_to(IDLE_QUEUE_CAPACITY);
         }

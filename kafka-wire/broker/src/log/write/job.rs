@@ -1,7 +1,6 @@
 //! The entries of a log's write queue, and their results.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use kafka_coordinator::Timestamp;
 use kafka_coordinator::transactions::{Arrival, Marker, Verification};
@@ -51,7 +50,8 @@ pub(crate) struct Produced {
 #[derive(Clone)]
 pub(crate) struct Origin {
     pub(crate) acks: Acks,
-    pub(crate) timeout: Duration,
+    /// The request's timeout. A `Duration` would enlarge every queue entry.
+    pub(crate) timeout_ms: i32,
     pub(crate) connection: ConnectionHandle,
 }
 
