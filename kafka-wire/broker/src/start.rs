@@ -171,6 +171,7 @@ impl Broker {
         metadata.check_cluster(config.cluster_id.as_deref(), config.creates_cluster)?;
         metadata.state().configs.warn_undeclared();
         metadata.state().configs.warn_locked();
+        metadata.state().configs.warn_dead_letter_topics();
         metadata.state().permissions.warn_unenforced();
         if metadata.state().start.starts > 0 {
             storage.mark_open_in_doubt();

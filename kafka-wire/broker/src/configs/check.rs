@@ -98,6 +98,7 @@ impl Configs {
     }
 
     fn check_group(&self, name: &str, Entry { written, used }: &Entry) -> Result<(), Refused> {
+        self.check_dead_letter_topic(name, used)?;
         let is_legal = match name {
             "errors.deadletterqueue.topic.name" => !used.starts_with("__"),
             "streams.assignor.name" => {

@@ -1,8 +1,17 @@
-//! Rejects startup settings that have no effect here, if ignoring them could expose or lose data.
-//! Any other setting without an effect only causes a warning.
+//! Rejects settings that have no effect here, if ignoring them could expose or lose data. Any other
+//! setting without an effect only causes a warning.
+
+use kafka_wire::internal::truncated;
+use kafka_wire::server::Refused;
+use tracing::warn;
 
 use super::Configs;
-use super::table::without_listener;
+use super::overrides::invalid;
+use super::table::{Resource, without_listener};
+
+/// The group config that enables a dead-letter queue (KIP-1191). The other
+/// `errors.deadletterqueue.*` configs do nothing without it, even in Kafka.
+const DEAD_LETTER_TOPIC: &str = "errors.deadletterqueue.topic.name";
 
 /// Name prefixes of the security settings that can be ignored without weakening security.
 const HARMLESS: [&str; 17] = [
@@ -90,6 +99,30 @@ impl Configs {
         AUTHORIZER_SETTINGS.into_iter().find(restricts).map_or(Ok(()), |name| {
             Err(format!("{name} would have no effect; set authorizer.class.name, or remove it"))
         })
+    }
+
+    /// Rejects the group config `name` if it enables a dead-letter queue.
+    pub(super) fn check_dead_letter_topic(&self, name: &str, value: &str) -> Result<(), Refused> {
+        if name != DEAD_LETTER_TOPIC || value.is_empty() || self.emulates_kafka {
+            return Ok(());
+        }
+        Err(invalid(format!(
+            "{name} would have no effect, because the broker does not support dead-letter queues; \
+             make the consumer produce a record to that topic before rejecting it"
+        )))
+    }
+
+    /// Warns about the dead-letter topics that an earlier release accepted.
+    pub(crate) fn warn_dead_letter_topics(&self) {
+        for group in self.names(Resource::Group) {
+            if !self.of_group(group, DEAD_LETTER_TOPIC).is_empty() {
+                warn!(
+                    group = truncated(group),
+                    "ignoring the stored {DEAD_LETTER_TOPIC}; rejected records are not copied to \
+                     that topic"
+                );
+            }
+        }
     }
 }
 

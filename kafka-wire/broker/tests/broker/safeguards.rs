@@ -1,7 +1,8 @@
-//! Tests that `Config::set` rejects the settings that would be unsafe to ignore.
+//! Tests that the broker rejects the settings that would be unsafe to ignore.
 
 use kafka_broker::__testing::add_node;
-use kafka_broker::ErrorKind;
+use kafka_broker::{Broker, ErrorKind, MemoryStore};
+use kafka_wire::ErrorCode as E;
 
 use crate::support::*;
 
@@ -83,4 +84,25 @@ fn described_value_cannot_replace_a_setting_that_takes_effect() {
         let error = config().set(name, value).with_described(name, value).check().unwrap_err();
         assert!(error.to_string().contains("the broker applies"), "{name}: {error}");
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn rejects_a_dead_letter_topic_but_starts_with_a_stored_one() {
+    const TOPIC: &str = "errors.deadletterqueue.topic.name";
+    async fn set(broker: &Broker, name: &str, value: &str) -> E {
+        let request = set_config((32, "workers"), name, value);
+        Client::of(&broker.server()).send(&request, 1).await.responses[0].error_code
+    }
+
+    let store = MemoryStore::new();
+    let mut test_cluster = config();
+    add_node(&mut test_cluster, "localhost", 9092, Vec::new());
+    let broker = Broker::open(store.clone(), test_cluster).await.unwrap();
+    assert_eq!(set(&broker, TOPIC, "dlq.jobs").await, E::NONE);
+    shut_down(broker).await;
+
+    let broker = Broker::open(store, config()).await.unwrap();
+    assert_eq!(set(&broker, "share.auto.offset.reset", "earliest").await, E::NONE);
+    assert_eq!(set(&broker, TOPIC, "dlq.other").await, E::INVALID_CONFIG);
+    assert_eq!(set(&broker, TOPIC, "").await, E::NONE);
 }
