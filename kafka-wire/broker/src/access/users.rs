@@ -56,10 +56,15 @@ impl Users {
         self.origins.get(&(name.into(), hash.number())).copied()
     }
 
+    /// Whether the credential exists, and the broker derived it from a password.
+    pub(crate) fn is_derived(&self, name: &str, hash: ScramHash) -> bool {
+        self.origin(name, hash).is_some_and(|origin| origin != Origin::Client)
+    }
+
     /// Returns the hash of the user's credential that still has a replaced password: the broker
     /// derived it, and a client has since set the other one.
     pub(crate) fn superseded(&self, name: &str) -> Option<ScramHash> {
-        let is_derived = |hash| self.origin(name, hash).is_some_and(|it| it != Origin::Client);
+        let is_derived = |hash| self.is_derived(name, hash);
         let is_replaced = |hash| self.credential(name, hash).is_some() && !is_derived(hash);
         let has_changed = HASHES.into_iter().any(is_replaced);
         HASHES.into_iter().find(|hash| has_changed && is_derived(*hash))

@@ -70,7 +70,7 @@ fn alter(
     let results = distinct(&changes, |(name, ..)| name).map(|&(name, mechanism, upsertion)| {
         let Refused { code: error_code, message: error_message } = match repeated.contains(name) {
             true => duplicate_user(),
-            false => error_of(change(state, name, mechanism, upsertion)),
+            false => error_of(change(state, context, name, mechanism, upsertion)),
         };
         AlterUserScramCredentialsResult {
             user: name.clone(),
@@ -85,6 +85,7 @@ fn alter(
 /// Stores a credential, or deletes it if there is no `upsertion`.
 fn change(
     state: &mut Draft<'_>,
+    context: &Context,
     name: &str,
     mechanism: i8,
     upsertion: Option<&ScramCredentialUpsertion>,
@@ -96,7 +97,12 @@ fn change(
     let hash = ScramHash::from_number(mechanism).ok_or(ErrorCode::UNSUPPORTED_SASL_MECHANISM)?;
     let Some(new) = upsertion else {
         state.users.credential(name, hash).ok_or_else(not_found)?;
-        state.remove_scram(name, hash);
+        // Users who drop one of their own mechanisms must not be locked out.
+        if context.principal() == Some(name) {
+            state.remove_scram(name, hash);
+        } else {
+            state.revoke_password(name, hash);
+        }
         return Ok(());
     };
 

@@ -43,6 +43,15 @@ impl Draft<'_> {
         Ok(())
     }
 
+    /// Deletes a credential, and the other one if the broker derived both from one password.
+    pub(crate) fn revoke_password(&mut self, name: &str, hash: ScramHash) {
+        if HASHES.into_iter().all(|hash| self.users.is_derived(name, hash)) {
+            HASHES.into_iter().for_each(|hash| self.remove_scram(name, hash));
+        } else {
+            self.remove_scram(name, hash);
+        }
+    }
+
     pub(crate) fn remove_scram(&mut self, name: &str, hash: ScramHash) {
         self.write_removal(name, hash);
         self.remember_bootstrap();

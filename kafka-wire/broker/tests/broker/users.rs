@@ -93,13 +93,19 @@ async fn password_change_deletes_the_other_derived_credential_but_not_a_clients(
 }
 
 #[tokio::test(start_paused = true)]
-async fn deletion_keeps_the_other_credential_until_the_password_changes() {
-    let broker = open(MemoryStore::new(), 1).await;
-    broker.set_user("admin", "old").await.unwrap();
-    alter(&broker, deletion("admin", Sha512)).await;
-    assert_eq!(hashes(&broker, "admin"), [Sha256]);
-    set(&broker, "admin", Sha512).await;
-    assert_eq!(hashes(&broker, "admin"), [Sha512]);
+async fn deletion_removes_the_other_derived_credential_but_not_a_clients() {
+    for (deleted, other) in [(Sha256, Sha512), (Sha512, Sha256)] {
+        let broker = open(MemoryStore::new(), 1).await;
+        broker.set_user("admin", "old").await.unwrap();
+        alter(&broker, deletion("admin", deleted)).await;
+        assert_eq!(hashes(&broker, "admin"), []);
+
+        for hash in BOTH {
+            set(&broker, "admin", hash).await;
+        }
+        alter(&broker, deletion("admin", deleted)).await;
+        assert_eq!(hashes(&broker, "admin"), [other]);
+    }
 }
 
 #[tokio::test(start_paused = true)]
@@ -109,8 +115,8 @@ async fn deleted_first_user_stays_deleted_even_as_the_last_user() {
     // An application may add its own users first.
     set(&broker, "service", Sha256).await;
     broker.create_first_user("admin", "first").await.unwrap();
-    for (name, hash) in [("service", Sha256), ("admin", Sha256), ("admin", Sha512)] {
-        alter(&broker, deletion(name, hash)).await;
+    for name in ["service", "admin"] {
+        alter(&broker, deletion(name, Sha256)).await;
     }
     snapshot_and_shut_down(broker).await;
 

@@ -8,7 +8,7 @@ use kafka_wire::sasl::ScramHash::{Sha256, Sha512};
 use kafka_wire::sasl::{ClientMechanism, Login, PasswordMechanism, Passwords};
 use tokio::time::{sleep, timeout};
 
-use super::{alter, deletion, set};
+use super::{alter, deletion, hashes, set};
 use crate::support::*;
 
 async fn with_users(config: Config, names: &[&str]) -> Broker {
@@ -50,8 +50,10 @@ async fn deleting_the_last_credential_closes_idle_and_polling_connections() {
     let (mut idle, mut polling) =
         (log_in(&broker, "leaver").await, log_in(&broker, "leaver").await);
     let mut other = log_in(&broker, "other").await;
+    for (name, hash) in [("leaver", Sha256), ("leaver", Sha512), ("other", Sha512)] {
+        set(&broker, name, hash).await;
+    }
     alter(&broker, deletion("leaver", Sha256)).await;
-    set(&broker, "other", Sha512).await;
     assert!(is_served(&mut idle).await);
 
     let poll = FetchRequest { max_wait_ms: 30_000, min_bytes: 1, ..fetch(("orders", 0), 0, false) };
@@ -75,19 +77,28 @@ async fn deleting_the_last_credential_closes_idle_and_polling_connections() {
 async fn user_who_deletes_itself_gets_the_response() {
     let broker = with_users(config(), &["admin"]).await;
     let mut client = log_in(&broker, "admin").await;
-    for hash in [Sha256, Sha512] {
+    for hash in [Sha512, Sha256] {
         assert_eq!(client.send(&deletion("admin", hash), 0).await.results[0].error_code, E::NONE);
     }
     assert!(!is_served(&mut client).await);
 }
 
 #[tokio::test(start_paused = true)]
+async fn user_who_drops_an_unused_mechanism_keeps_the_other_until_the_password_changes() {
+    let broker = with_users(config(), &["admin"]).await;
+    let mut client = log_in(&broker, "admin").await;
+    assert_eq!(client.send(&deletion("admin", Sha512), 0).await.results[0].error_code, E::NONE);
+    assert!(is_served(&mut client).await && is_served(&mut log_in(&broker, "admin").await).await);
+
+    set(&broker, "admin", Sha512).await;
+    assert_eq!(hashes(&broker, "admin"), [Sha512]);
+}
+
+#[tokio::test(start_paused = true)]
 async fn exchange_that_spans_the_deletion_gives_no_access() {
     let broker = with_users(config(), &["leaver"]).await;
     let (mut client, proof) = begin_login(&broker, "leaver").await;
-    for hash in [Sha256, Sha512] {
-        alter(&broker, deletion("leaver", hash)).await;
-    }
+    alter(&broker, deletion("leaver", Sha512)).await;
     client.queue(&proof, 2);
     client.queue(&metadata("orders"), 12);
     client.receive::<SaslAuthenticateRequest>(2).await;
@@ -100,8 +111,6 @@ async fn test_cluster_keeps_a_deleted_users_connections_as_kafka_does() {
     add_node(&mut config, "localhost", 9092, Vec::new());
     let broker = with_users(config, &["leaver"]).await;
     let mut client = log_in(&broker, "leaver").await;
-    for hash in [Sha256, Sha512] {
-        alter(&broker, deletion("leaver", hash)).await;
-    }
+    alter(&broker, deletion("leaver", Sha256)).await;
     assert!(is_served(&mut client).await);
 }

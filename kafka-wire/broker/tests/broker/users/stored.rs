@@ -30,11 +30,12 @@ async fn regenerate_the_user_fixtures() {
         let probe = Probe::default();
         let broker = open(probe.clone(), 1).await;
         broker.set_user("derived", "old").await.unwrap();
-        for hash in BOTH {
-            match path {
-                TAGGED => set(&broker, "client", hash).await,
-                _ => alter(&broker, deletion("derived", hash)).await,
+        if path == TAGGED {
+            for hash in BOTH {
+                set(&broker, "client", hash).await;
             }
+        } else {
+            alter(&broker, deletion("derived", Sha256)).await;
         }
         snapshot_and_shut_down(broker).await;
         dump(&probe, path).await;
