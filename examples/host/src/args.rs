@@ -52,8 +52,8 @@ pub struct Args {
     #[arg(long)]
     pub(crate) skip_damaged: bool,
     /// Use after a restore that the broker cannot detect, such as a disk snapshot. Before it first
-    /// serves clients, the broker aborts open transactions and fences all transactional producers.
-    /// If the store is empty, the process exits with an error.
+    /// serves clients, the broker aborts open transactions, fences all transactional producers and
+    /// makes group members rejoin. If the store is empty, the process exits with an error.
     #[arg(long)]
     pub(crate) restored: bool,
 }

@@ -209,7 +209,7 @@ impl Broker {
             let repair = start(Arc::clone(storage).supervise("the corruption scan", repair));
             with_timeout(storage.limits.start_timeout, repair.finish()).await;
         }
-        restore::fence_producers(parts).await?;
+        restore::fence_clients(parts).await?;
         retry_startup_step(storage, || storage.confirm_lease()).await?;
         storage.check_running()?;
 

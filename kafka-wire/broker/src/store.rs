@@ -72,10 +72,10 @@ pub trait Store: Send + Sync + 'static {
     /// replica, but not at a restart or a broker failover. It is logged, so it must not be secret.
     ///
     /// The broker calls this at startup, before it opens any log. If the text has changed since
-    /// the previous startup, the broker fences all transactional producers, as with
-    /// [`with_restored`](crate::Config::with_restored). If the identity changes afterwards, `open`,
-    /// `offsets` and `append` should return [`Restored`](StoreError::Restored) until this method
-    /// is called again.
+    /// the previous startup, the broker fences all transactional producers and group members, as
+    /// with [`with_restored`](crate::Config::with_restored). If the identity changes afterwards,
+    /// `open`, `offsets` and `append` should return [`Restored`](StoreError::Restored) until this
+    /// method is called again.
     ///
     /// This method is optional. The default is an empty text, which detects nothing. A store that
     /// wraps another must forward the call.

@@ -292,6 +292,22 @@ impl<T> Groups<T> {
         self.resigned
     }
 
+    /// Removes the members of all groups, and keeps the offsets. Call this after restoring the log
+    /// from a backup and before handling any request. A running member may have read past the
+    /// backup, so it must lose its partitions and fetch the committed offsets again.
+    ///
+    /// Process the outputs and call this method again until it returns `true`, which means that the
+    /// removal is durable.
+    pub fn fence_all(&mut self, now: Timestamp) -> bool {
+        self.advance(now);
+        for id in self.coordinator.sorted_ids() {
+            let (group, cx) = self.coordinator.get_or_create(&id);
+            group.fence_members(cx);
+            self.flush();
+        }
+        !self.resigned && self.outbox.has_stored_all()
+    }
+
     /// Creates a guard that detects whether a transaction ends while its TxnOffsetCommit request is
     /// being verified. Call this before verifying the request with the transaction coordinator.
     #[must_use]

@@ -2,6 +2,7 @@
 
 use std::io;
 use std::sync::{Arc, Weak};
+use std::time::Duration;
 
 use kafka_coordinator::groups::{
     GroupConfig, GroupHost, GroupOverrides, GroupService, Groups, Resource,
@@ -54,6 +55,13 @@ impl GroupCoordinators {
                 }
             });
         }
+    }
+
+    /// Removes all group members after a restore. Fails if a coordinator cannot store that within
+    /// `stall_timeout`.
+    pub(crate) async fn fence_all(&self, stall_timeout: Duration) -> Result<(), Error> {
+        let step = |service: &GroupService| usize::from(!service.with(Groups::fence_all));
+        self.repeat_until_done("remove the restored group members", stall_timeout, step).await
     }
 
     /// Writes a transaction marker that a client has sent. `log` must be the log of partition `index`

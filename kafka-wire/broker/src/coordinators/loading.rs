@@ -9,9 +9,9 @@ use std::time::Duration;
 use kafka_coordinator::{Producer, Record, Write};
 use kafka_wire::ErrorCode;
 use kafka_wire::records::RecordBatch;
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep};
 
-use crate::error::{BatchReadError, Error};
+use crate::error::{BatchReadError, Error, ErrorKind};
 use crate::log::journal::Journal;
 use crate::metadata::Metadata;
 use crate::runtime::locks::{Lock, Rank};
@@ -19,6 +19,8 @@ use crate::runtime::sync::{AsyncLock, back_off, start, with_timeout};
 
 /// How long a request waits for its coordinator before failing with a retriable error.
 const LOAD_TIMEOUT: Duration = Duration::from_secs(5);
+/// The pause between the steps of [`Coordinators::repeat_until_done`].
+const STEP_INTERVAL: Duration = Duration::from_millis(20);
 
 /// A kind of coordinator (group, transaction or share), with its settings.
 pub(crate) trait CoordinatorKind: Send + Sync + Sized + 'static {
@@ -175,6 +177,33 @@ impl<K: CoordinatorKind> Coordinators<K> {
     /// The services of all coordinators, including those that are not loaded.
     pub(crate) fn services(&self) -> Vec<K::Service> {
         self.slots.lock().values().map(|slot| slot.service.clone()).collect()
+    }
+
+    /// Calls `step` for each coordinator until it returns 0, the amount of work left. Fails if that
+    /// amount does not fall for `stall_timeout`. `task` describes the work for the error message.
+    pub(super) async fn repeat_until_done(
+        &self,
+        task: &str,
+        stall_timeout: Duration,
+        step: impl Fn(&K::Service) -> usize,
+    ) -> Result<(), Error> {
+        for service in self.services() {
+            let mut fewest = usize::MAX;
+            let mut progressed = Instant::now();
+            // A failed coordinator is reloaded into the same service.
+            while let left @ 1.. = step(&service) {
+                if left < fewest {
+                    fewest = left;
+                    progressed = Instant::now();
+                } else if progressed.elapsed() > stall_timeout {
+                    let text = format!("cannot {task} because a log is not writable");
+                    return Err(Error::new(ErrorKind::Store, text));
+                }
+                sleep(STEP_INTERVAL).await;
+                self.metadata.storage.check_running()?;
+            }
+        }
+        Ok(())
     }
 
     /// Forces the next request to reload a partition's coordinator.

@@ -12,7 +12,6 @@ use kafka_coordinator::transactions::{
 use kafka_coordinator::{Record, Timestamp, Usage, Write};
 use kafka_wire::ErrorCode;
 use kafka_wire::records::Decompressor;
-use tokio::time::{Instant, sleep};
 
 use super::groups::GroupCoordinators;
 use super::loading::{CoordinatorKind, Coordinators, StateLog};
@@ -24,8 +23,6 @@ use crate::metadata::topics::TRANSACTIONS_TOPIC;
 
 /// The number of producer ids that a coordinator allocates at a time.
 const PRODUCER_ID_BLOCK: i64 = 1000;
-/// The polling interval while fencing producers after a restore.
-const FENCE_POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 pub(crate) type TransactionCoordinators = Coordinators<TransactionKind>;
 
@@ -60,27 +57,8 @@ impl TransactionCoordinators {
     /// Fences all producers after a restore. Fails if a coordinator makes no progress for
     /// `stall_timeout`.
     pub(crate) async fn fence_all(&self, stall_timeout: Duration) -> Result<(), Error> {
-        for service in self.services() {
-            let mut fewest = usize::MAX;
-            let mut progressed = Instant::now();
-            loop {
-                // A failed coordinator is reloaded into the same service.
-                let left = service.with(|transactions, now| transactions.fence_all(now));
-                if left == 0 {
-                    break;
-                } else if left < fewest {
-                    fewest = left;
-                    progressed = Instant::now();
-                } else if progressed.elapsed() > stall_timeout {
-                    let text =
-                        "cannot complete the restored transactions because a log is not writable";
-                    return Err(Error::new(ErrorKind::Store, text));
-                }
-                sleep(FENCE_POLL_INTERVAL).await;
-                self.metadata.storage.check_running()?;
-            }
-        }
-        Ok(())
+        let step = |service: &TransactionService| service.with(Transactions::fence_all);
+        self.repeat_until_done("complete the restored transactions", stall_timeout, step).await
     }
 }
 

@@ -65,7 +65,7 @@ pub(crate) struct StartRecord {
     /// Release 0.1.15 ignores this field and the later ones, and does not preserve them.
     #[kafka(versions = "1+", tagged = 1)]
     pub(crate) store_identity: KafkaString,
-    /// Whether the store was restored, and its transactional producers are not all fenced yet.
+    /// Whether the store was restored, and its producers and group members are not all fenced yet.
     #[kafka(versions = "1+", tagged = 2)]
     pub(crate) is_restored: bool,
     /// The secret for the SCRAM salts of unknown users.

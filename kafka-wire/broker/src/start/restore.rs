@@ -1,4 +1,5 @@
-//! Detects a restore at startup, and fences the transactional producers from before it.
+//! Detects a restore at startup, and fences the transactional producers and group members from
+//! before it.
 
 use tracing::{info, warn};
 
@@ -34,14 +35,17 @@ pub(super) async fn detect(
     .await
 }
 
-/// If the store is marked as restored, fences all transactional producers and clears the mark.
-pub(super) async fn fence_producers(broker: &BrokerInner) -> Result<(), Error> {
+/// If the store is marked as restored, fences all transactional producers and group members, and
+/// clears the mark. Share groups keep their members, because the broker tracks their positions.
+pub(super) async fn fence_clients(broker: &BrokerInner) -> Result<(), Error> {
     let metadata = &broker.metadata;
     let is_restored = metadata.state().start.is_restored;
     if is_restored {
-        broker.transactions.fence_all(metadata.storage.limits.start_timeout).await?;
+        let stall_timeout = metadata.storage.limits.start_timeout;
+        broker.transactions.fence_all(stall_timeout).await?;
+        broker.groups.fence_all(stall_timeout).await?;
         update(metadata, |start| start.is_restored = false).await?;
-        info!("fenced the transactional producers from before the restore");
+        info!("fenced the transactional producers and group members from before the restore");
     }
     Ok(())
 }

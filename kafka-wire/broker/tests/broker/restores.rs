@@ -1,8 +1,10 @@
-//! Transactional producers that outlive a restart or a restore.
+//! Transactional producers and group members that outlive a restart or a restore.
 
 use kafka_broker::{Broker, ErrorKind};
 use kafka_wire::ErrorCode as E;
-use kafka_wire::messages::{InitProducerIdRequest, ListTransactionsRequest};
+use kafka_wire::messages::{
+    ConsumerGroupHeartbeatRequest, InitProducerIdRequest, ListTransactionsRequest,
+};
 use tokio::time::sleep;
 
 use crate::corruption::consume;
@@ -236,4 +238,26 @@ async fn broker_stops_at_the_first_call_that_reports_a_restore() {
     site.broker.append("orders", 0, &[value("a")]).await.unwrap_err();
     let error = site.broker.run(async {}).await.unwrap_err();
     assert_eq!(error.kind(), ErrorKind::WentBack, "{error}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn restore_removes_group_members_for_good_but_a_restart_does_not() {
+    let mut site = Site::new().await;
+    let join = consumer_join("group", "member", "orders");
+    let member_epoch = site.client.send(&join, 1).await.member_epoch;
+    let heartbeat = ConsumerGroupHeartbeatRequest { member_epoch, ..join };
+    site.start(false).await;
+    assert_eq!(site.client.send(&heartbeat, 1).await.error_code, E::NONE);
+
+    // A startup that cannot store the removal does not serve, and the next one repeats it.
+    site.probe.fail(|method, name| method == "append" && !name.starts_with("metadata"));
+    let config = site.clock.config(100, 1 << 20).with_restored(true);
+    let error = Broker::open(site.probe.clone(), config).await.unwrap_err();
+    assert_eq!(error.kind(), ErrorKind::Store, "{error}");
+    site.probe.dials().fails = None;
+
+    for _ in 0..2 {
+        site.start(false).await;
+        assert_eq!(site.client.send(&heartbeat, 1).await.error_code, E::UNKNOWN_MEMBER_ID);
+    }
 }

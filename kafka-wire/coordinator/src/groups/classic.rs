@@ -56,6 +56,8 @@ pub(super) struct Classic {
     newcomer: bool,
     /// How many more milliseconds the initial rebalance delay may be extended by.
     delay_left_ms: i32,
+    /// How many members a restore has removed, while the join phase waits for them. Otherwise 0.
+    awaited: usize,
     /// The topics that the members subscribe to. `None` if the members are not consumers, or if a
     /// member's subscription cannot be decoded.
     topics: Option<(BTreeSet<KafkaString>, Charge)>,

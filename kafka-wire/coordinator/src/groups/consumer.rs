@@ -229,6 +229,12 @@ impl Consumer {
         None
     }
 
+    /// Removes all members after a restore.
+    pub(super) fn fence_members(&mut self, cx: &mut Context) {
+        let successor = self.fence(cx, &self.members.keys().cloned().collect());
+        debug_assert!(successor.is_none(), "an empty group is never downgraded");
+    }
+
     /// Returns the hash of the subscribed topics.
     fn rehash_topics(&mut self, cx: &Context) -> i64 {
         let hash = self.subscribed.hash(&cx.topics);

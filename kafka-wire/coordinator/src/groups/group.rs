@@ -60,6 +60,14 @@ impl Group {
         }
     }
 
+    /// Removes all members after a restore.
+    pub(super) fn fence_members(&mut self, cx: &mut Context) {
+        match &mut self.kind {
+            Kind::Classic(group) => group.fence_members(cx),
+            Kind::Consumer(group) => group.fence_members(cx),
+        }
+    }
+
     /// Deletes the records and timers of an empty group, but not its offsets.
     pub(super) fn erase(&self, cx: &mut Context) {
         match &self.kind {

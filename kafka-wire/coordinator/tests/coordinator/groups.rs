@@ -9,6 +9,7 @@ mod migration;
 mod ownership;
 #[cfg(feature = "regex")]
 mod patterns;
+mod restores;
 #[cfg(feature = "server")]
 mod service;
 mod static_members;

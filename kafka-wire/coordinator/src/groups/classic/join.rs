@@ -168,6 +168,10 @@ impl Classic {
         self.protocol_type = protocol_type.clone();
         self.type_charge = Some(cx.memory.take(protocol_type.len()));
         self.newcomer |= self.state == GroupState::PreparingRebalance && self.from_empty;
+        // Some of the members in a backup may be long gone, so wait only briefly for the next one.
+        if self.awaited > 0 {
+            cx.wait(&self.id, GroupTimer::Join, cx.config.group_initial_rebalance_delay_ms);
+        }
 
         let mut member = Member::new(cx, id.clone(), profile);
         member.is_new = true;
