@@ -17,12 +17,14 @@ use tokio::task::spawn_blocking;
 mod orphan;
 mod paths;
 mod private;
+mod progress;
 mod restore;
 mod space;
 mod writer;
 
 use orphan::keep_orphaned_wal;
-use restore::{Database, count_restores, record_restore};
+use progress::{Mark, Progress};
+use restore::{Database, count_restores, record_creation_time, record_restore};
 use space::{Space, WAL_BYTES};
 use writer::Writer;
 
@@ -30,6 +32,8 @@ use writer::Writer;
 const APPLICATION_ID: i32 = 0x6b66_6b62;
 /// The schema version.
 const FORMAT: i32 = 1;
+/// `FULL` syncs the WAL on every commit, and `fullfsync` makes that sync durable on macOS.
+const FULL_SYNC: &str = "PRAGMA synchronous = FULL; PRAGMA fullfsync = ON";
 
 /// The database schema. `opening` counts how often a log was opened, and `AUTOINCREMENT` prevents
 /// the reuse of log ids.
@@ -76,27 +80,33 @@ pub struct SqliteLog {
 #[derive(Debug, Clone, Copy)]
 struct Handle {
     id: i64,
+    epoch: i64,
     opening: i64,
 }
 
 impl SqliteStore {
     /// Opens the database, or creates it if the file is missing or empty. In that case, a leftover
     /// write-ahead log is renamed from `FILE-wal` to `FILE-wal.orphan-N`, with a warning. On
-    /// Unix, only its owner can access a new database.
+    /// Unix, only its owner can access a new database. The store also writes `FILE.progress`, with
+    /// which it detects a restore.
     ///
     /// # Errors
-    /// Fails if the file is not a database created by this store. The file is left unchanged.
+    /// Fails if `path` is not a regular file, or not a database created by this store. The file is
+    /// left unchanged.
     pub async fn new(path: impl AsRef<Path>) -> Result<Self, StoreError> {
         let path = path.as_ref().to_owned();
+        if path.metadata().is_ok_and(|file| !file.is_file()) {
+            return Err(StoreError::failed("not a regular file; give the path of a database file"));
+        }
         let space = Arc::new(Space::new(&path));
         space.release_if_full();
-        let [writer, reader, checker] =
-            spawn_blocking(move || [(); 3].map(|()| connect(&path))).await?;
-        let writer = writer?;
-        let reader = Reader(Arc::new(Mutex::new(reader?)));
-        let checker = Reader(Arc::new(Mutex::new(checker?)));
 
-        let writer = Writer::spawn(writer, Arc::clone(&space));
+        let connect = move || {
+            let (writer, progress) = connect_writer(&path)?;
+            Ok::<_, StoreError>((writer, progress, Reader::new(&path)?, Reader::new(&path)?))
+        };
+        let (writer, progress, reader, checker) = spawn_blocking(connect).await??;
+        let writer = Writer::spawn(writer, progress, Arc::clone(&space));
         Ok(Self { writer, reader, checker, space })
     }
 
@@ -112,6 +122,13 @@ impl SqliteStore {
 }
 
 impl Reader {
+    fn new(path: &Path) -> rusqlite::Result<Self> {
+        let db = private::open_or_create(path)?;
+        // The last connection to close runs a checkpoint.
+        db.execute_batch(FULL_SYNC)?;
+        Ok(Self(Arc::new(Mutex::new(Database::new(db, path)?))))
+    }
+
     /// Runs `work` on one snapshot of the database.
     async fn read<T: Send + 'static>(
         &self,
@@ -136,12 +153,14 @@ impl Store for SqliteStore {
         let sql = "INSERT INTO logs (name, epoch) VALUES (?1, ?2)
             ON CONFLICT (name) DO UPDATE SET epoch = ?2, opening = opening + 1 WHERE epoch <= ?2
             RETURNING id, opening";
-        let values = (name.to_string(), i64::try_from(epoch)?);
+        let epoch = i64::try_from(epoch)?;
+        let values = (name.to_string(), epoch);
         let row =
             self.writer.write(move |db| db.query_row(sql, values, |row| row.try_into()).optional());
 
         let (id, opening) = row.await?.ok_or(StoreError::Fenced)?;
-        Ok(SqliteLog { store: self.clone(), handle: Handle { id, opening }, kind: name.kind() })
+        let handle = Handle { id, epoch, opening };
+        Ok(SqliteLog { store: self.clone(), handle, kind: name.kind() })
     }
 
     async fn delete(&self, name: &LogName) -> Result<(), StoreError> {
@@ -188,7 +207,7 @@ impl Log for SqliteLog {
         let space = Arc::clone(&self.store.space);
         // Cloning a block does not copy its bytes.
         let blocks = blocks.to_vec();
-        self.store.writer.write(move |db| handle.append(db, &space, &blocks)).await?
+        self.store.writer.append(move |db| handle.append(db, &space, &blocks)).await
     }
 
     async fn read(&self, offset: i64, max_bytes: usize) -> Result<Vec<Block>, StoreError> {
@@ -267,9 +286,12 @@ impl Handle {
         db: &Connection,
         space: &Space,
         blocks: &[Block],
-    ) -> rusqlite::Result<Result<(), StoreError>> {
+    ) -> rusqlite::Result<Result<Mark, StoreError>> {
         let Some(end) = self.end_if_newest(db)? else { return Ok(Err(StoreError::Fenced)) };
-        let (Some(first), Some(last)) = (blocks.first(), blocks.last()) else { return Ok(Ok(())) };
+        let mark = |end_offset| Ok(Mark { log: self.id, epoch: self.epoch, end_offset });
+        let (Some(first), Some(last)) = (blocks.first(), blocks.last()) else {
+            return Ok(mark(end));
+        };
 
         // After a restore, the log may be shorter than the broker expects.
         if first.offsets.start != end {
@@ -283,7 +305,8 @@ impl Handle {
 
         let sql = "UPDATE logs SET end_offset = ? WHERE id = ?";
         db.prepare_cached(sql)?.execute([last.offsets.end, self.id])?;
-        self.insert(db, blocks).map(Ok)
+        self.insert(db, blocks)?;
+        Ok(mark(last.offsets.end))
     }
 
     fn insert(self, db: &Connection, blocks: &[Block]) -> rusqlite::Result<()> {
@@ -295,7 +318,8 @@ impl Handle {
     }
 }
 
-fn connect(path: &Path) -> Result<Database, StoreError> {
+/// Checks or creates the database, and records whether it was restored.
+fn connect_writer(path: &Path) -> Result<(Database, Progress), StoreError> {
     let mut db = private::open_or_create(path)?;
     keep_orphaned_wal(path)?;
     // Closing a connection can checkpoint. Disable that until we know that the file is ours.
@@ -304,10 +328,13 @@ fn connect(path: &Path) -> Result<Database, StoreError> {
     let application: i32 = db.query_row("PRAGMA application_id", [], |row| row.get(0))?;
     let format: i32 = db.query_row("PRAGMA user_version", [], |row| row.get(0))?;
 
+    let mut progress = Progress::new(path);
     let bytes = path.metadata()?.len();
     if bytes == 0 || (bytes == 16384 && is_unfinished(&db)?) {
         private::restrict(path);
         create_tables(&mut db)?;
+        progress.record(Mark::default());
+        record_creation_time(&db, path)?;
     } else if application != APPLICATION_ID {
         return Err(StoreError::failed("the file is not a database created by this broker"));
     } else if format != FORMAT {
@@ -316,17 +343,15 @@ fn connect(path: &Path) -> Result<Database, StoreError> {
         );
         return Err(StoreError::failed(text));
     } else {
-        record_restore(&db)?;
+        db.execute_batch(FULL_SYNC)?;
+        record_restore(&db, path, &mut progress)?;
     }
 
-    // WAL mode lets reads run concurrently with a write. `FULL` syncs the WAL on every commit, and
-    // `fullfsync` makes that sync durable on macOS.
+    // WAL mode lets reads run concurrently with a write.
     db.set_db_config(SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, false)?;
-    db.execute_batch(
-        "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON",
-    )?;
+    db.execute_batch(&format!("PRAGMA journal_mode = WAL; {FULL_SYNC}"))?;
     db.pragma_update(None, "journal_size_limit", WAL_BYTES)?;
-    Ok(Database::new(db, path)?)
+    Ok((Database::new(db, path)?, progress))
 }
 
 /// Whether a crash has interrupted [`create_tables`]. Setting `auto_vacuum` commits the first page,

@@ -1,7 +1,7 @@
 //! Keeps a new database private to its owner, because it holds all records and SCRAM keys. SQLite
 //! gives the write-ahead log the same mode.
 
-use std::fs::File;
+use std::fs::OpenOptions;
 use std::path::Path;
 
 use rusqlite::{Connection, OpenFlags};
@@ -15,14 +15,20 @@ pub(crate) fn open_or_create(path: &Path) -> rusqlite::Result<Connection> {
     // Never open an existing file here, because closing it would release SQLite's locks.
     Connection::open_with_flags(path, flags).or_else(|_| {
         if !path.exists() {
-            let mut options = File::options();
-            #[cfg(unix)]
-            std::os::unix::fs::OpenOptionsExt::mode(&mut options, MODE);
             // The second open reports any failure.
-            let _ = options.append(true).create(true).open(path);
+            let _ = creating().open(path);
         }
         Connection::open_with_flags(path, flags)
     })
+}
+
+/// Returns options that open a file for writing, and create a private one if it is missing.
+pub(crate) fn creating() -> OpenOptions {
+    let mut options = OpenOptions::new();
+    options.write(true).create(true).truncate(false);
+    #[cfg(unix)]
+    std::os::unix::fs::OpenOptionsExt::mode(&mut options, MODE);
+    options
 }
 
 /// Restricts a file that already existed but is about to become a new database.

@@ -3,11 +3,17 @@
 use std::fs::File;
 use std::ops::{Deref, DerefMut};
 use std::path::Path;
+use std::time::UNIX_EPOCH;
 
+use kafka_broker::StoreError;
 use rusqlite::Connection;
 use rusqlite::config::DbConfig::SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE;
 
 use crate::paths::wal_path;
+use crate::progress::{Mark, Progress};
+
+/// The creation time on a file system that does not report one.
+const UNKNOWN_TIME: i64 = 0;
 
 /// A connection that notices if its write-ahead log (WAL) is deleted, which is the first step of
 /// a restore. A later checkpoint would copy old pages into the restored file and corrupt it.
@@ -56,29 +62,69 @@ impl Drop for Database {
     }
 }
 
-/// Adds a row to the table `restores` if the database is a copy from `VACUUM INTO`. Such a copy is
-/// not in WAL mode, so call this before enabling that mode.
-///
-/// The file's inode would not do, because `cp` keeps it. Nor would the schema version, because
-/// `ANALYZE` changes it.
-pub(crate) fn record_restore(db: &Connection) -> rusqlite::Result<()> {
-    if db.query_row("PRAGMA journal_mode", [], |row| row.get::<_, String>(0))? == "wal" {
-        return Ok(());
+/// Adds a row to the table `restores` if the database is a backup. Call this before enabling WAL
+/// mode. Until the first append, each call can record the same restore again.
+pub(crate) fn record_restore(
+    db: &Connection,
+    path: &Path,
+    progress: &mut Progress,
+) -> Result<(), StoreError> {
+    // Read the mark first, because the database of a running broker only advances.
+    let mark = progress.read();
+    let was_rewound = match mark {
+        Some(mark) => mark.is_ahead_of(db)?,
+        // A copy in a new place has no progress file. Nor has a renamed database, but that keeps
+        // its creation time.
+        None => stored_creation_time(db)?
+            .is_some_and(|stored| stored == UNKNOWN_TIME || stored != creation_time(path)),
+    };
+    // A copy from `VACUUM INTO` is not in WAL mode.
+    let mode: String = db.query_row("PRAGMA journal_mode", [], |row| row.get(0))?;
+
+    if was_rewound || mode != "wal" {
+        db.execute_batch(
+            "CREATE TABLE IF NOT EXISTS restores (time TEXT NOT NULL);
+            INSERT INTO restores VALUES (datetime())",
+        )?;
+    } else if mark.is_none() {
+        progress.record(Mark::default());
     }
-    db.execute_batch(
-        "PRAGMA fullfsync = ON;
-        CREATE TABLE IF NOT EXISTS restores (time TEXT NOT NULL);
-        INSERT INTO restores VALUES (datetime())",
-    )
+    Ok(record_creation_time(db, path)?)
+}
+
+/// Stores the database file's creation time in the table `file`, which a copy inherits. The inode
+/// would not do, because a copy often reuses that of the file that it replaces.
+pub(crate) fn record_creation_time(db: &Connection, path: &Path) -> rusqlite::Result<()> {
+    let created = creation_time(path);
+    if stored_creation_time(db)? != Some(created) {
+        db.execute("CREATE TABLE IF NOT EXISTS file (created_ns INTEGER NOT NULL)", [])?;
+        db.execute("REPLACE INTO file (rowid, created_ns) VALUES (1, ?)", [created])?;
+    }
+    Ok(())
 }
 
 /// Returns how often the database and its ancestors were restored.
 pub(crate) fn count_restores(db: &Connection) -> rusqlite::Result<i64> {
-    let sql = "SELECT count(*) FROM sqlite_schema WHERE name = 'restores'";
-    if !db.query_row(sql, [], |row| row.get::<_, bool>(0))? {
-        return Ok(0);
+    Ok(select_from(db, "restores", "count(*)")?.unwrap_or(0))
+}
+
+/// Returns `None` if only releases without a progress file have opened the database.
+fn stored_creation_time(db: &Connection) -> rusqlite::Result<Option<i64>> {
+    select_from(db, "file", "max(created_ns)")
+}
+
+fn creation_time(path: &Path) -> i64 {
+    let created = path.metadata().and_then(|file| file.created()).ok();
+    let nanos = created.and_then(|time| time.duration_since(UNIX_EPOCH).ok());
+    nanos.and_then(|it| it.as_nanos().try_into().ok()).unwrap_or(UNKNOWN_TIME)
+}
+
+/// Computes an `aggregate` over a `table` that may not exist.
+fn select_from(db: &Connection, table: &str, aggregate: &str) -> rusqlite::Result<Option<i64>> {
+    if !db.table_exists(None, table)? {
+        return Ok(None);
     }
-    db.query_row("SELECT count(*) FROM restores", [], |row| row.get(0))
+    db.query_row(&format!("SELECT {aggregate} FROM {table}"), [], |row| row.get(0))
 }
 
 #[cfg(unix)]

@@ -10,6 +10,7 @@ use tokio::task::{JoinError, spawn_blocking};
 use tokio::time::{Instant, timeout_at};
 use tracing::error;
 
+use crate::progress::{Mark, Progress};
 use crate::restore::Database;
 use crate::space::Space;
 
@@ -23,15 +24,16 @@ const TIDY_DELAY: Duration = Duration::from_millis(100);
 #[derive(Debug, Clone)]
 pub(crate) struct Writer(mpsc::UnboundedSender<(Write, CommitSender)>);
 
-type Write = Box<dyn FnOnce(&Connection) -> rusqlite::Result<()> + Send + Sync>;
+/// Returns a mark if it has appended to a log.
+type Write = Box<dyn FnOnce(&Connection) -> rusqlite::Result<Option<Mark>> + Send + Sync>;
 /// Sends the commit result to the caller of [`Writer::write`].
 type CommitSender = oneshot::Sender<Result<(), StoreError>>;
 
 impl Writer {
     /// Starts the task that owns `db`. The task ends when the last clone of the writer is dropped.
-    pub(crate) fn spawn(db: Database, space: Arc<Space>) -> Self {
+    pub(crate) fn spawn(db: Database, progress: Progress, space: Arc<Space>) -> Self {
         let (writes, queue) = mpsc::unbounded_channel();
-        tokio::spawn(run(db, space, queue));
+        tokio::spawn(run(db, progress, space, queue));
         Self(writes)
     }
 
@@ -44,9 +46,33 @@ impl Writer {
         &self,
         work: impl FnOnce(&Connection) -> rusqlite::Result<T> + Send + Sync + 'static,
     ) -> Result<T, StoreError> {
+        self.submit(work, |_| None).await
+    }
+
+    /// Like [`write`](Self::write), but also records the append in the progress file.
+    pub(crate) async fn append(
+        &self,
+        work: impl FnOnce(&Connection) -> rusqlite::Result<Result<Mark, StoreError>>
+        + Send
+        + Sync
+        + 'static,
+    ) -> Result<(), StoreError> {
+        self.submit(work, |appended| appended.as_ref().ok().copied()).await?.map(drop)
+    }
+
+    async fn submit<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&Connection) -> rusqlite::Result<T> + Send + Sync + 'static,
+        mark_of: fn(&T) -> Option<Mark>,
+    ) -> Result<T, StoreError> {
         let (result, worked) = oneshot::channel();
         let (commit_sender, committed) = oneshot::channel();
-        let write: Write = Box::new(|db| work(db).map(|value| drop(result.send(value))));
+        let write: Write = Box::new(move |db| {
+            let value = work(db)?;
+            let mark = mark_of(&value);
+            let _ = result.send(value);
+            Ok(mark)
+        });
         self.0.send((write, commit_sender))?;
 
         committed.await??;
@@ -57,6 +83,7 @@ impl Writer {
 /// Commits the queued writes. Between commits, this shrinks the files incrementally.
 async fn run(
     mut db: Database,
+    mut progress: Progress,
     space: Arc<Space>,
     mut queue: mpsc::UnboundedReceiver<(Write, CommitSender)>,
 ) -> Result<(), JoinError> {
@@ -80,7 +107,7 @@ async fn run(
 
         let is_idle = waiting.is_empty();
         if !is_idle {
-            db = group_commit(db, Arc::clone(&space), waiting).await?;
+            (db, progress) = group_commit(db, progress, Arc::clone(&space), waiting).await?;
         }
 
         let due = *tidy_at.get_or_insert_with(|| Instant::now() + TIDY_DELAY);
@@ -110,11 +137,13 @@ async fn reject_all(
 /// Commits on a blocking thread, and reports the result to each caller.
 async fn group_commit(
     mut db: Database,
+    mut progress: Progress,
     space: Arc<Space>,
     waiting: Vec<(Write, CommitSender)>,
-) -> Result<Database, JoinError> {
+) -> Result<(Database, Progress), JoinError> {
     let (writes, callers): (Vec<Write>, Vec<CommitSender>) = waiting.into_iter().unzip();
-    let (committed, db) = spawn_blocking(move || (commit(&mut db, &space, writes), db)).await?;
+    let work = move || (commit(&mut db, &mut progress, &space, writes), db, progress);
+    let (committed, db, progress) = spawn_blocking(work).await?;
 
     // Waking the callers from this task is cheaper than waking them from the blocking thread.
     let committed = committed.map_err(|error| error.to_string());
@@ -122,13 +151,26 @@ async fn group_commit(
         // The broker may have stopped waiting.
         let _ = caller.send(committed.clone().map_err(StoreError::failed));
     }
-    Ok(db)
+    Ok((db, progress))
 }
 
 /// Runs `writes` in one transaction, which takes the write lock up front.
-fn commit(db: &mut Connection, space: &Space, writes: Vec<Write>) -> Result<(), StoreError> {
+fn commit(
+    db: &mut Connection,
+    progress: &mut Progress,
+    space: &Space,
+    writes: Vec<Write>,
+) -> Result<(), StoreError> {
     let transaction = db.transaction_with_behavior(TransactionBehavior::Immediate)?;
     space.measure(&transaction)?;
-    writes.into_iter().try_for_each(|write| write(&transaction))?;
-    Ok(transaction.commit()?)
+    let mut last = None;
+    for write in writes {
+        last = write(&transaction)?.or(last);
+    }
+    transaction.commit()?;
+
+    if let Some(mark) = last {
+        progress.record(mark);
+    }
+    Ok(())
 }

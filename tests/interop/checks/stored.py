@@ -4,6 +4,7 @@ import contextlib
 import pathlib
 import shutil
 import sqlite3
+import tarfile
 from collections.abc import Callable
 
 from crashes import ask, committed, create, values
@@ -95,7 +96,9 @@ def write(brokers: Brokers, fixture: pathlib.Path, dump: Transfer = in_place, fe
     check(not (brokers.folder / "data-wal").exists(), "a clean stop has left SQLite's write-ahead log")
     dump(brokers.folder / "data")
     fixture.parent.mkdir(exist_ok=True)
-    shutil.make_archive(str(fixture).removesuffix(".tar.xz"), "xztar", brokers.folder, "data")
+    with tarfile.open(fixture, "w:xz") as archive:
+        for path in (brokers.folder / "data", *brokers.folder.glob("data.progress")):
+            archive.add(path, path.name)
 
 
 def opens_whole(brokers: Brokers, fixture: pathlib.Path, load: Transfer = in_place, known: Features = FEATURES) -> str:
@@ -127,7 +130,8 @@ def opens_whole(brokers: Brokers, fixture: pathlib.Path, load: Transfer = in_pla
         feature.compare(address)
 
     brokers.newest.stop()
-    # Unpacking changes the identity of every store but SQLite. Earlier fixtures have no stored identity.
+    # Unpacking changes the identity of every store but SQLite, whose progress file is unpacked too. Earlier fixtures
+    # have no stored identity.
     is_restored = fixture_number >= 8 and not fixture.name.startswith("sqlite")
     same("fenced", "fenced the transactional producers" in brokers.newest.output.read_text(), is_restored)
     return f"{fixture.name} opens whole, and {after_a_rollback(brokers, ['first', 'second', 'third'])}"

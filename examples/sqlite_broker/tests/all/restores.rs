@@ -1,14 +1,36 @@
-//! Tests that the store detects the manual's restore, and nothing else.
+//! Tests that the store detects a restore, and nothing else.
 
-use std::path::Path;
+use std::fs;
+use std::path::{Path, PathBuf};
 
-use kafka_broker::Store;
+use kafka_broker::{Block, Log, LogName, Store};
 use rusqlite::Connection;
 use sqlite_broker::SqliteStore;
-use tempfile::tempdir;
+use tempfile::{TempDir, tempdir};
+use tokio::runtime::Runtime;
 
-async fn identity(path: &Path) -> String {
-    SqliteStore::new(path).await.unwrap().identity().await.unwrap()
+/// Opens the store, and returns its identity. Its connections are closed when this returns.
+fn with_store(path: &Path, work: impl AsyncFnOnce(&SqliteStore)) -> String {
+    Runtime::new().unwrap().block_on(async {
+        let store = SqliteStore::new(path).await.unwrap();
+        work(&store).await;
+        store.identity().await.unwrap()
+    })
+}
+
+async fn append(store: &SqliteStore, name: &str, epoch: u64) {
+    let log = store.open(&LogName::new(name).unwrap(), epoch).await.unwrap();
+    let end = log.offsets().await.unwrap().end;
+    log.append(&[Block { offsets: end..end + 1, bytes: "x".into() }]).await.unwrap();
+}
+
+/// Appends to the log `first`, as each broker startup does to the metadata log.
+fn start(path: &Path, epoch: u64) -> String {
+    with_store(path, async |store| append(store, "first", epoch).await)
+}
+
+fn paths<const N: usize>(directory: &TempDir, names: [&str; N]) -> [PathBuf; N] {
+    names.map(|name| directory.path().join(name))
 }
 
 fn back_up(database: &Path, backup: &Path) {
@@ -16,30 +38,115 @@ fn back_up(database: &Path, backup: &Path) {
     db.execute("VACUUM INTO ?", [backup.to_str().unwrap()]).unwrap();
 }
 
-#[tokio::test]
-async fn identity_changes_with_each_restore_but_not_with_maintenance() {
+#[test]
+fn identity_changes_with_each_restore_but_not_with_maintenance() {
     let directory = tempdir().unwrap();
-    let [first, second, third] = ["1", "2", "3"].map(|name| directory.path().join(name));
-    let original = identity(&first).await;
+    let [first, second, third] = paths(&directory, ["1", "2", "3"]);
+    let original = start(&first, 1);
     let maintenance = "ANALYZE; VACUUM; CREATE TABLE notes (text)";
     Connection::open(&first).unwrap().execute_batch(maintenance).unwrap();
-    assert_eq!(identity(&first).await, original);
+    assert_eq!(start(&first, 2), original);
 
     back_up(&first, &second);
-    let restored = identity(&second).await;
+    let restored = start(&second, 3);
     assert_ne!(restored, original);
-    assert_eq!(identity(&second).await, restored);
+    assert_eq!(start(&second, 4), restored);
 
     back_up(&second, &third);
-    assert_ne!(identity(&third).await, restored);
+    assert_ne!(start(&third, 5), restored);
+}
+
+#[test]
+fn plain_copy_that_is_missing_one_append_is_detected_each_time() {
+    for lost in ["first", "new"] {
+        let directory = tempdir().unwrap();
+        let [db, backup] = paths(&directory, ["db", "backup"]);
+        let original = start(&db, 1);
+        fs::copy(&db, &backup).unwrap();
+        with_store(&db, async |store| append(store, lost, 1).await);
+
+        for epoch in [2, 4] {
+            fs::copy(&backup, &db).unwrap();
+            // A startup that ends before its first append must not hide the next restore.
+            with_store(&db, async |_| {});
+            fs::copy(&backup, &db).unwrap();
+            let restored = start(&db, epoch);
+            assert_ne!(restored, original, "{lost}");
+            assert_eq!(start(&db, epoch + 1), restored, "{lost}");
+        }
+    }
+}
+
+#[test]
+fn newer_backup_after_an_older_one_is_detected() {
+    let directory = tempdir().unwrap();
+    let [db, older, newer] = paths(&directory, ["db", "older", "newer"]);
+    let original = start(&db, 1);
+    fs::copy(&db, &older).unwrap();
+    (2..6).for_each(|epoch| drop(start(&db, epoch)));
+    fs::copy(&db, &newer).unwrap();
+
+    for (backup, epoch) in [(older, 6), (newer, 7)] {
+        fs::copy(backup, &db).unwrap();
+        assert_ne!(start(&db, epoch), original);
+    }
+}
+
+#[test]
+fn plain_copy_in_a_new_place_is_detected_but_a_renamed_database_is_not() {
+    let directory = tempdir().unwrap();
+    let [db, copy, renamed] = paths(&directory, ["db", "copy", "renamed"]);
+    let original = start(&db, 1);
+    // File times are coarse, so the copy can get the creation time of the original.
+    let created = |path: &Path| path.metadata().unwrap().created().ok();
+    while !copy.exists() || created(&copy).is_some() && created(&copy) == created(&db) {
+        let _ = fs::remove_file(&copy);
+        fs::copy(&db, &copy).unwrap();
+    }
+    let restored = start(&copy, 2);
+    assert_ne!(restored, original);
+    assert_eq!(start(&copy, 3), restored);
+
+    fs::rename(&db, &renamed).unwrap();
+    assert_eq!(start(&renamed, 2) == original, created(&renamed).is_some());
+}
+
+#[test]
+fn stale_or_torn_progress_file_is_no_restore() {
+    let directory = tempdir().unwrap();
+    let [db, progress] = paths(&directory, ["db", "db.progress"]);
+    let original = with_store(&db, async |store| append(store, "deleted", 1).await);
+    let stale = fs::read(&progress).unwrap();
+    let name = LogName::new("deleted").unwrap();
+    with_store(&db, async |store| store.delete(&name).await.unwrap());
+    assert_eq!(start(&db, 2), original);
+
+    let mut torn = fs::read(&progress).unwrap();
+    torn[16] = 1;
+    // Without a creation time, an invalid file is indistinguishable from a copy.
+    let cases = if db.metadata().unwrap().created().is_ok() { 4 } else { 1 };
+    for bytes in &[stale, torn, vec![0; 32], Vec::new()][..cases] {
+        fs::write(&progress, bytes).unwrap();
+        assert_eq!(start(&db, 3), original, "{bytes:?}");
+    }
+}
+
+#[test]
+fn database_of_an_earlier_release_is_no_restore() {
+    let directory = tempdir().unwrap();
+    let [db, copy] = paths(&directory, ["db", "copy"]);
+    let original = start(&db, 1);
+    Connection::open(&db).unwrap().execute_batch("DROP TABLE file").unwrap();
+    fs::copy(&db, &copy).unwrap();
+    for _ in 0..2 {
+        assert_eq!(with_store(&copy, async |_| {}), original);
+    }
 }
 
 #[cfg(unix)]
 #[test]
 fn restore_under_an_open_store_fences_it_and_leaves_the_file_intact() {
-    use std::fs;
-
-    use kafka_broker::{Block, Log, LogName, StoreError};
+    use kafka_broker::StoreError;
 
     let directory = tempdir().unwrap();
     let path = |name: &str| directory.path().join(name);
@@ -60,7 +167,7 @@ fn restore_under_an_open_store_fences_it_and_leaves_the_file_intact() {
         std::assert_matches!(log.append(&block(1)).await, Err(StoreError::Fenced));
         std::assert_matches!(store.open(&name, 1).await, Err(StoreError::Fenced));
     };
-    tokio::runtime::Runtime::new().unwrap().block_on(use_and_restore);
+    Runtime::new().unwrap().block_on(use_and_restore);
 
     assert!(fs::read(path("db")).unwrap() == fs::read(path("backup")).unwrap());
 }

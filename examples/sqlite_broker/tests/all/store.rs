@@ -127,12 +127,33 @@ async fn new_database_is_private_and_an_existing_one_keeps_its_mode() {
 
     for (name, file) in [("missing", "missing"), ("empty", "empty"), ("link", "target")] {
         let _store = SqliteStore::new(path(name)).await.unwrap();
-        assert_eq!(["", "-wal", "-shm"].map(|end| mode(&format!("{file}{end}"))), [0o600; 3]);
+        assert_eq!(
+            ["", "-wal", "-shm", ".progress"].map(|end| mode(&format!("{file}{end}"))),
+            [0o600; 4]
+        );
     }
 
     fs::set_permissions(path("empty"), PermissionsExt::from_mode(0o640)).unwrap();
     SqliteStore::new(path("empty")).await.unwrap();
     assert_eq!(mode("empty"), 0o640);
+}
+
+#[cfg(unix)]
+#[tokio::test]
+async fn rejects_anything_but_a_regular_file_and_keeps_its_mode() {
+    let directory = tempdir().unwrap();
+    let [fifo, link] = ["fifo", "link"].map(|name| directory.path().join(name));
+    assert!(
+        std::process::Command::new("mkfifo").arg("-m666").arg(&fifo).status().unwrap().success()
+    );
+    std::os::unix::fs::symlink(&fifo, &link).unwrap();
+
+    for path in [&fifo, &link, directory.path()] {
+        let before = path.metadata().unwrap().permissions();
+        let error = SqliteStore::new(path).await.unwrap_err().to_string();
+        assert!(error.starts_with("not a regular file"), "{error}");
+        assert_eq!(path.metadata().unwrap().permissions(), before);
+    }
 }
 
 #[tokio::test]
