@@ -300,6 +300,8 @@ impl<T> Groups<T> {
     /// removal is durable.
     pub fn fence_all(&mut self, now: Timestamp) -> bool {
         self.advance(now);
+        let longest_session = self.coordinator.cx.config.group_max_session_timeout_ms;
+        self.coordinator.restored_until = now.saturating_add(longest_session.into());
         for id in self.coordinator.sorted_ids() {
             let (group, cx) = self.coordinator.get_or_create(&id);
             group.fence_members(cx);

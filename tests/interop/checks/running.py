@@ -16,6 +16,7 @@ import tempfile
 from collections.abc import Callable
 from functools import partial
 
+import restored_groups
 import security
 import standby
 from broker import free_ports
@@ -157,6 +158,7 @@ def failover(command: standby.Command, port: int, faults: list[str], is_full: bo
 
 def sqlite_parts(program: str, is_full: bool) -> dict[str, Part]:
     command = [program, "--data=broker.db"]
+    backups = ["before", "after"] if is_full else []
     security_parts = security.PARTS + (security.SLOW_PARTS if is_full else [])
     return {
         "sqlite, standby": failover(lambda _: (command, {}), 0, ["kill", "stop"], is_full),
@@ -166,6 +168,7 @@ def sqlite_parts(program: str, is_full: bool) -> dict[str, Part]:
         **{f"sqlite, security, {part.__name__}": partial(part, command) for part in security_parts},
         "sqlite, metrics": partial(metrics, command),
         "sqlite, backup": partial(restores, command, command, recipe("(umask 077 && sqlite3"), recipe("rm -f"), []),
+        **{f"sqlite, restored groups, {it}": partial(restored_groups.skip_nothing, command, it) for it in backups},
     }
 
 

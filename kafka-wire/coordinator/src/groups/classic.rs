@@ -20,6 +20,7 @@ mod members;
 mod migration;
 mod rebalance;
 mod requests;
+mod restore;
 
 pub(super) use errors::{join_error, sync_error};
 pub(super) use join::{ID_REQUIRED, profile};
@@ -56,7 +57,7 @@ pub(super) struct Classic {
     newcomer: bool,
     /// How many more milliseconds the initial rebalance delay may be extended by.
     delay_left_ms: i32,
-    /// How many members a restore has removed, while the join phase waits for them. Otherwise 0.
+    /// How many members the join phase waits for after a restore. Otherwise 0.
     awaited: usize,
     /// The topics that the members subscribe to. `None` if the members are not consumers, or if a
     /// member's subscription cannot be decoded.

@@ -35,6 +35,8 @@ pub(super) struct Coordinator {
     pub(super) markers: RecentMarkers,
     pub(super) cx: Context,
     resumed: bool,
+    /// Until when members from before a restore can appear. Their groups may be missing or empty.
+    pub(super) restored_until: Timestamp,
 }
 
 impl Coordinator {
@@ -46,6 +48,7 @@ impl Coordinator {
             markers: RecentMarkers::new(),
             cx,
             resumed: false,
+            restored_until: Timestamp::MIN,
         }
     }
 
@@ -167,6 +170,18 @@ impl Coordinator {
         self.cx.respond(ticket, response);
     }
 
+    /// After a restore, lets an empty or missing group wait for the sender of a request to rejoin.
+    /// Only a member has a positive `generation`.
+    pub(super) fn await_unlisted_member(&mut self, id: &KafkaString, generation: i32) {
+        if self.cx.now < self.restored_until
+            && generation > 0
+            && self.check_capacity(id, ENTRY_BYTES).is_ok()
+            && let (Group { kind: Kind::Classic(group), .. }, cx) = self.get_or_create(id)
+        {
+            group.await_unlisted_members(cx);
+        }
+    }
+
     /// Looks up the group for a classic member's request.
     fn of_member(&mut self, id: &str) -> Result<(&mut Kind, &mut Context), ErrorCode> {
         let group = self.groups.get_mut(id).ok_or(ErrorCode::UNKNOWN_MEMBER_ID)?;
@@ -259,6 +274,7 @@ impl Coordinator {
         request: &HeartbeatRequest,
     ) -> Result<(), ErrorCode> {
         client.admit_named(&request.group_id)?;
+        self.await_unlisted_member(&request.group_id, request.generation_id);
         match self.of_member(&request.group_id)? {
             (Kind::Classic(group), cx) => group.heartbeat(cx, request),
             (Kind::Consumer(group), cx) => group.classic_heartbeat(cx, request),
@@ -322,6 +338,8 @@ impl Coordinator {
                 Ok(group.heartbeat(cx, client, admitted))
             }
             _ if member_epoch == JOIN => self.start_consumer_group(client, request),
+            // The member joined after the backup. `GROUP_ID_NOT_FOUND` would be fatal to it.
+            _ if cx.now < self.restored_until => Err(ErrorCode::UNKNOWN_MEMBER_ID.into()),
             // Only a joining member can upgrade a classic group.
             Some(Kind::Classic(_)) => {
                 Err(HeartbeatError(ErrorCode::GROUP_ID_NOT_FOUND, Some(consumer::IS_CLASSIC)))
@@ -340,7 +358,9 @@ impl Coordinator {
         let id = &request.group_id;
         self.check_capacity(id, ENTRY_BYTES)?;
         let upgraded = match self.groups.get(id) {
-            Some(group @ Group { kind: Kind::Classic(old), .. }) if !group.is_empty() => {
+            Some(group @ Group { kind: Kind::Classic(old), .. })
+                if !group.is_empty() && !old.is_vacated() =>
+            {
                 Some(Consumer::upgrade(&self.cx, id, old)?)
             }
             _ => None,

@@ -148,9 +148,9 @@ impl Classic {
     }
 
     fn supports(&self, request: &JoinGroupRequest) -> bool {
-        let same_type = match self.state {
-            GroupState::Empty => !request.protocol_type.is_empty(),
-            _ => request.protocol_type == self.protocol_type,
+        let same_type = match self.state == GroupState::Empty || self.is_vacated() {
+            true => !request.protocol_type.is_empty(),
+            false => request.protocol_type == self.protocol_type,
         };
         same_type
             && request.protocols.iter().any(|protocol| self.members.all_support(&protocol.name))

@@ -52,23 +52,6 @@ impl Classic {
         self.rebalance(cx, reason);
     }
 
-    /// Removes all members after a restore. An ordinary rebalance is not enough, because members
-    /// commit their positions before they rejoin, and cooperative members keep their partitions.
-    ///
-    /// The group then stays in the join phase for up to a session timeout. An empty group would
-    /// accept commits without a member id, and aiokafka sends one when it learns of its removal.
-    pub(in crate::groups) fn fence_members(&mut self, cx: &mut Context) {
-        let sessions = self.members.iter().map(|member| member.profile.session_timeout_ms);
-        let Some(timeout) = sessions.max() else { return };
-        self.awaited = self.members.len();
-        self.start_rebalance(cx, "the log was restored");
-        for id in self.members.ids() {
-            self.members.remove(cx, &self.id, &id, ErrorCode::UNKNOWN_MEMBER_ID);
-        }
-        cx.wait(&self.id, GroupTimer::Join, timeout);
-        self.store(cx);
-    }
-
     fn end_join_if_ready(&mut self, cx: &mut Context) {
         let expected = self.members.len().max(self.awaited);
         let all_joined = self.members.joining() == expected && self.pending.is_empty();

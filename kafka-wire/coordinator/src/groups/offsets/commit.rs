@@ -191,6 +191,7 @@ impl Coordinator {
             return Err(ErrorCode::INVALID_COMMIT_OFFSET_SIZE);
         }
 
+        self.await_unlisted_member(id, committer.epoch);
         match self.groups.get(id).map(|group| &group.kind) {
             Some(Kind::Classic(group)) => group.admit_commit(&mut self.cx, committer),
             Some(Kind::Consumer(group)) => {

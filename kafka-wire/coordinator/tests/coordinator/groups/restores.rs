@@ -101,8 +101,8 @@ fn classic_group_is_empty_after_a_session_timeout_or_a_reload() {
             broker.wait(10_000)
         }
         assert_eq!(state(&broker), (GroupState::Empty, 0));
-        assert_eq!(broker.commit(old), E::UNKNOWN_MEMBER_ID);
         assert_eq!(broker.commit(commit("g", 0, 5, "")), E::NONE);
+        assert_eq!(broker.commit(old), E::UNKNOWN_MEMBER_ID);
     }
 }
 
@@ -122,5 +122,51 @@ fn static_member_of_a_consumer_group_rejoins_even_with_a_newer_id() {
         let assignment = broker.send(1, member(id, 0)).assignment.unwrap();
         assert_eq!(assignment.topic_partitions[0].partitions, [0, 1]);
         assert_eq!(broker.groups.committed("g", "t0", 0), Some(20));
+    }
+}
+
+#[test]
+fn member_of_a_group_that_is_not_in_the_backup_rejoins_without_committing() {
+    for (first_request, is_classic) in
+        [("heartbeat", true), ("commit", true), ("heartbeat", false), ("commit", false)]
+    {
+        let mut broker = Broker::new(config(), &[topic(0, 2)]);
+        assert!(broker.groups.fence_all(broker.now));
+
+        let code = match (first_request, is_classic) {
+            ("commit", _) => broker.commit(OffsetCommitRequest {
+                member_id: "old".into(),
+                generation_id_or_member_epoch: 1,
+                ..commit("g", 0, 40, "")
+            }),
+            (_, true) => {
+                let (group_id, member_id) = ("g".into(), "old".into());
+                broker
+                    .send(
+                        3,
+                        HeartbeatRequest {
+                            group_id,
+                            member_id,
+                            generation_id: 1,
+                            ..Default::default()
+                        },
+                    )
+                    .error_code
+            }
+            (_, false) => {
+                let request =
+                    ConsumerGroupHeartbeatRequest { member_epoch: 1, ..consumer_join("g", "old") };
+                broker.send(1, request).error_code
+            }
+        };
+        assert_eq!(code, E::UNKNOWN_MEMBER_ID);
+
+        if is_classic {
+            assert_eq!(broker.commit(commit("g", 0, 40, "")), E::UNKNOWN_MEMBER_ID);
+            assert_eq!(broker.send(3, join("g", 0)).error_code, E::NONE);
+        } else {
+            assert_eq!(broker.send(1, consumer_join("g", "old")).error_code, E::NONE);
+        }
+        assert_eq!(broker.commit(commit("without members", 0, 5, "")), E::NONE);
     }
 }
