@@ -100,10 +100,13 @@ impl Checkout {
         Ok(self.source.expected.set(origin, row.await?.get(0)))
     }
 
-    /// Returns the client, unless it is connected to a different database than at startup.
+    /// Returns the client, unless its server is outdated or its database is not the one from startup.
     fn client(&self) -> Result<&ClientWrapper, StoreError> {
         let Connection { client, origin, era } = self.connection();
-        self.source.expected.check_origin(origin).inspect_err(|_| self.source.end_era(*era))?;
+        let Source { servers, expected, .. } = &self.source;
+        let checked = servers.check_primary(origin).map_err(StoreError::failed);
+        let checked = checked.and_then(|()| expected.check_origin(origin));
+        checked.inspect_err(|_| self.source.end_era(*era))?;
         Ok(client)
     }
 

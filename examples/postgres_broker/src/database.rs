@@ -2,10 +2,12 @@
 
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::time::Duration;
 
 use deadpool::managed::Pool;
 use kafka_broker::StoreError;
 use tokio::sync::OnceCell;
+use tokio::time::sleep;
 use tokio_postgres::types::ToSql;
 use tokio_postgres::{Row, SimpleQueryMessage};
 
@@ -16,6 +18,8 @@ use crate::{Failure, with_causes};
 
 /// The maximum number of statements pipelined on one connection.
 const MAX_PIPELINED: usize = 16;
+/// The pause between two rounds of [`Database::watch`].
+const WATCH_INTERVAL: Duration = Duration::from_secs(5);
 
 /// A connection pool for a database that contains the broker's tables.
 #[derive(Debug, Clone)]
@@ -33,11 +37,15 @@ impl Database {
     /// If `url` omits the password or TLS settings, they are read from libpq's environment
     /// variables.
     ///
+    /// An old primary is skipped if this process has seen a higher timeline on any server in `url`.
+    /// Also spawn [`watch`](Self::watch), which looks for one while the broker runs.
+    ///
     /// # Errors
     /// Fails if [`check_url`](Self::check_url) fails, no writable server is reachable, or the
     /// database belongs to another application. The database is left unchanged.
     pub async fn connect(url: &str) -> Result<Self, StoreError> {
         let servers = Arc::new(servers(url)?);
+        servers.prepare().await;
         let source = Source { servers, era: Arc::default(), expected: Arc::default(), options: "" };
         let database = Self::new(source, 15);
 
@@ -54,6 +62,20 @@ impl Database {
     /// a different database or requires an unsupported security feature.
     pub fn check_url(url: &str) -> Result<(), StoreError> {
         servers(url).map(drop)
+    }
+
+    /// Reads the timeline of each server in `url` every few seconds. Spawn this when the process
+    /// starts. The owner then leaves a primary that has been replaced, and a standby does not take
+    /// over on one.
+    ///
+    /// # Errors
+    /// Returns only if [`check_url`](Self::check_url) fails.
+    pub async fn watch(url: String) -> Result<!, StoreError> {
+        let servers = Arc::new(servers(&url)?);
+        loop {
+            servers.survey().await;
+            sleep(WATCH_INTERVAL).await;
+        }
     }
 
     /// Creates a separate pool of `size` connections to the same database. Statements on the new

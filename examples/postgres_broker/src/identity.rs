@@ -7,14 +7,22 @@ use kafka_broker::StoreError;
 use tokio_postgres::error::SqlState;
 use tokio_postgres::{Client, SimpleQueryMessage};
 
-use crate::with_causes;
+use crate::timelines::History;
+use crate::{Failure, with_causes};
 
-/// The PostgreSQL cluster and its timeline, which each promotion or point-in-time recovery changes.
-/// The control file has a timeline too, but it lags behind until the next checkpoint.
-const HISTORY: &str = "'system ' || (pg_control_system()).system_identifier
-    || ', timeline ' || left(pg_walfile_name(pg_current_wal_lsn()), 8)";
+const SYSTEM: &str = "(pg_control_system()).system_identifier";
+/// A primary's timeline in hexadecimal. Each promotion or point-in-time recovery raises it. The
+/// control file has a timeline too, but it lags behind until the next checkpoint.
+const TIMELINE: &str =
+    "CASE WHEN NOT pg_is_in_recovery() THEN left(pg_walfile_name(pg_current_wal_lsn()), 8) END";
+/// A timeline that a replica has reached. It may have followed a newer one since.
+const REPLICA_TIMELINE: &str = "to_hex(greatest(
+    (pg_control_checkpoint()).timeline_id, (pg_control_recovery()).min_recovery_end_timeline))";
 
-/// The errors of a server that hides the functions in [`HISTORY`], as a managed service may.
+/// The expressions for the system identifier and the timeline, in order of preference.
+const ATTEMPTS: [(&str, &str); 3] = [(SYSTEM, TIMELINE), (SYSTEM, "NULL"), ("NULL", TIMELINE)];
+
+/// The errors of a server that hides one of these functions, as a managed service may.
 const UNAVAILABLE: [SqlState; 4] = [
     SqlState::FEATURE_NOT_SUPPORTED,
     SqlState::INSUFFICIENT_PRIVILEGE,
@@ -22,9 +30,11 @@ const UNAVAILABLE: [SqlState; 4] = [
     SqlState::UNDEFINED_FUNCTION,
 ];
 
-/// The writable database that a connection has reached.
+/// The database that a connection has reached.
 #[derive(Debug)]
 pub(crate) struct Origin {
+    pub(crate) history: History,
+    pub(crate) is_writable: bool,
     name: String,
     had_tables: bool,
 }
@@ -41,39 +51,65 @@ struct Identity {
 }
 
 impl Origin {
-    /// Asks the server in one round trip. Fails if the server is read-only.
+    /// Asks the server. A primary that hides nothing takes one round trip.
     pub(crate) async fn of(client: &Client) -> Result<Self, String> {
-        let mut result = Self::query(client, HISTORY).await;
-        if let Err(error) = &result
-            && error.code().is_some_and(|code| UNAVAILABLE.contains(code))
-        {
+        let mut origin = Self::query_visible(client).await.map_err(|error| with_causes(&*error))?;
+        if origin.history.timeline.is_some() {
+            return Ok(origin);
+        }
+
+        if origin.is_writable {
             static WARN: Once = Once::new();
             WARN.call_once(|| {
                 tracing::warn!(
-                    cause = with_causes(error),
-                    "cannot read PostgreSQL's timeline; after promoting a replica, restart the \
-                     broker with --restored"
+                    "cannot read PostgreSQL's timeline with pg_walfile_name; after promoting a \
+                     replica, keep the old primary stopped, and restart the broker with --restored"
                 );
             });
-            result = Self::query(client, "'unknown system'").await;
+        } else if let Ok(replica) = Self::query(client, "NULL", REPLICA_TIMELINE).await {
+            origin.history.timeline = replica.history.timeline;
         }
-        let origin = result.map_err(|error| with_causes(&error))?;
-        origin.ok_or_else(|| "the database does not allow writes".into())
+        Ok(origin)
     }
 
-    async fn query(client: &Client, history: &str) -> Result<Option<Self>, tokio_postgres::Error> {
-        let sql = format!(
-            "SELECT {history} || ', database ' || oid,
-                EXISTS (SELECT FROM pg_tables WHERE schemaname = 'kafka' AND tablename = 'logs')
-            FROM pg_database
-            WHERE datname = current_database() AND NOT current_setting('transaction_read_only')::bool"
-        );
-        Ok(client.simple_query(&sql).await?.iter().find_map(|message| match message {
-            SimpleQueryMessage::Row(row) => {
-                Some(Self { name: row.get(0)?.into(), had_tables: row.get(1)? == "t" })
+    async fn query_visible(client: &Client) -> Result<Self, Failure> {
+        let is_hidden = |error: &tokio_postgres::Error| {
+            error.code().is_some_and(|code| UNAVAILABLE.contains(code))
+        };
+        for (system, timeline) in ATTEMPTS {
+            match Self::query(client, system, timeline).await {
+                Err(error) if error.downcast_ref().is_some_and(is_hidden) => {}
+                result => return result,
             }
+        }
+        Self::query(client, "NULL", "NULL").await
+    }
+
+    async fn query(client: &Client, system: &str, timeline: &str) -> Result<Self, Failure> {
+        let sql = format!(
+            "SELECT {system}, {timeline}, oid, current_setting('transaction_read_only')::bool,
+                EXISTS (SELECT FROM pg_tables WHERE schemaname = 'kafka' AND tablename = 'logs')
+            FROM pg_database WHERE datname = current_database()"
+        );
+        let messages = client.simple_query(&sql).await?;
+        let row = messages.iter().find_map(|message| match message {
+            SimpleQueryMessage::Row(row) => Some(row),
             _ => None,
-        }))
+        });
+        let row = row.ok_or("the database is not in pg_database")?;
+
+        // The store records this name, so any change to its format counts as a restore.
+        let system = row.get(0).map_or("unknown system".into(), |id| format!("system {id}"));
+        let timeline = row.get(1).map(|hex| format!(", timeline {hex}")).unwrap_or_default();
+        Ok(Self {
+            history: History {
+                system: row.get(0).map(str::parse).transpose()?,
+                timeline: row.get(1).map(|hex| u32::from_str_radix(hex, 16)).transpose()?,
+            },
+            is_writable: row.get(3) == Some("f"),
+            name: format!("{system}{timeline}, database {}", row.get(2).unwrap_or_default()),
+            had_tables: row.get(4) == Some("t"),
+        })
     }
 }
 

@@ -31,6 +31,7 @@ async fn main() -> ExitCode {
     if let Err(error) = Database::check_url(&args.url) {
         return program::exit_code("postgres_broker", Err(error));
     }
+    tokio::spawn(Database::watch(args.url.clone()));
 
     let open = async |config| {
         let database = Database::connect(&args.url).await?;

@@ -1,43 +1,48 @@
-//! Finds the writable primary among the hosts in the URL, and connects to it.
+//! Finds the current primary among the hosts in the URL, and connects to it.
 
-use std::error::Error as _;
-use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+use std::collections::BTreeMap;
+use std::fmt;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
-use std::{fmt, io};
 
 use deadpool_postgres::ClientWrapper;
+use tokio::task::JoinSet;
 use tokio::time::timeout;
-use tokio_postgres::Config;
-use tokio_postgres::config::{Host, SslMode, TargetSessionAttrs};
+use tokio_postgres::config::TargetSessionAttrs;
 
 use crate::identity::Origin;
 use crate::parameters::Parameters;
+use crate::server::Server;
+use crate::timelines::Timelines;
 use crate::tls::Tls;
 use crate::{Failure, with_causes};
 
-/// The settings for every PostgreSQL session.
-///
-/// Synchronous commit makes each commit durable before it returns. `read committed` lets a write
-/// see the latest version of a log's row after waiting for its lock, where stricter isolation
-/// levels would fail. The statement timeout equals the broker's default store timeout, and ends a
-/// statement if the request to cancel it is lost.
-const OPTIONS: &str = r"-c synchronous_commit=on -c default_transaction_isolation=read\ committed -c statement_timeout=30s";
 /// The default `connect_timeout`. It applies per server, and includes TLS and authentication.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long reopening the store waits for the servers' timelines. It is short because a dead server
+/// must not prolong a failover.
+const REOPEN_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// What this process has learned about each list of servers. It is global because it must outlive
+/// the `Database`, which is created anew each time the broker reopens its store.
+static KNOWN: Mutex<BTreeMap<Vec<String>, Arc<Known>>> = Mutex::new(BTreeMap::new());
 
 pub(crate) struct Servers {
     servers: Vec<Server>,
-    /// The index of the server that accepted the last connection. That server is tried first, so a
-    /// dead server delays only one connection attempt.
-    current: AtomicUsize,
+    known: Arc<Known>,
     timeout: Duration,
     pub(crate) tls: Tls,
 }
 
-struct Server {
-    name: String,
-    config: Config,
-    attempts: &'static [SslMode],
+#[derive(Default)]
+struct Known {
+    /// The index of the server that accepted the last connection. That server is tried first, so a
+    /// dead server delays only one connection attempt.
+    current: AtomicUsize,
+    timelines: Timelines,
+    /// Whether each server has had the full timeout to report its timeline.
+    is_surveyed: AtomicBool,
 }
 
 impl Servers {
@@ -48,29 +53,29 @@ impl Servers {
 
         let mut common = parameters.common()?;
         let timeout = common.get_connect_timeout().copied().unwrap_or(CONNECT_TIMEOUT);
-        // `Origin::of` rejects a read-only server, which saves the driver's round trip.
+        // `Origin::of` finds a read-only server, which saves the driver's round trip.
         common.target_session_attrs(TargetSessionAttrs::Any);
         // The driver's timeout covers only the TCP connect. Halving it leaves time to try a host's
         // second address.
         common.connect_timeout(timeout / 2);
 
         let servers = Server::list(&parameters.explicit, &common, &tls)?;
-        Ok(Self { servers, current: AtomicUsize::new(0), timeout, tls })
+        let names = servers.iter().map(|server| server.name.clone()).collect();
+        let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
+        let known = Arc::clone(known.entry(names).or_default());
+        Ok(Self { servers, known, timeout, tls })
     }
 
     /// Connects with the additional session settings in `options`. The error lists each server's
     /// failure.
     pub(crate) async fn connect(&self, options: &str) -> Result<(ClientWrapper, Origin), String> {
-        let in_turn = self.servers.iter().enumerate().cycle().skip(self.current.load(Relaxed));
+        let current = &self.known.current;
+        let in_turn = self.servers.iter().enumerate().cycle().skip(current.load(Relaxed));
         let mut errors = Vec::new();
         for (index, server) in in_turn.take(self.servers.len()) {
-            let connect = async {
-                let client = server.connect(&self.tls, options).await?;
-                Origin::of(&client).await.map(|origin| (client, origin))
-            };
-            let error = match timeout(self.timeout, connect).await {
+            let error = match timeout(self.timeout, self.connect_to(server, options)).await {
                 Ok(Ok(connected)) => {
-                    self.current.store(index, Relaxed);
+                    current.store(index, Relaxed);
                     return Ok(connected);
                 }
                 Ok(Err(error)) => error,
@@ -80,95 +85,75 @@ impl Servers {
         }
         Err(errors.join("; "))
     }
-}
 
-impl Server {
-    /// Creates a separate `Server` for each host in the connection string, so that each host gets
-    /// its own timeout. If the driver were given all hosts, it would wait forever for an
-    /// unresponsive host.
-    fn list(explicit: &Config, common: &Config, tls: &Tls) -> Result<Vec<Self>, &'static str> {
-        let addresses = explicit.get_hostaddrs();
-        let hosts = match explicit.get_hosts() {
-            // TLS requires a server name.
-            [] => addresses.iter().map(|address| Host::Tcp(address.to_string())).collect(),
-            hosts => hosts.to_vec(),
-        };
-        let ports = match explicit.get_ports() {
-            [] => vec![5432; hosts.len()],
-            [port] => vec![*port; hosts.len()],
-            ports => ports.to_vec(),
-        };
-        if hosts.is_empty() {
-            return Err("the URL has no host; write postgres://USER@HOST:PORT/DATABASE");
+    /// Fails unless `origin` is writable, and no server is known to have a higher timeline.
+    pub(crate) fn check_primary(&self, origin: &Origin) -> Result<(), String> {
+        if !origin.is_writable {
+            return Err("the database does not allow writes".into());
         }
-        if ports.len() != hosts.len() || ![0, hosts.len()].contains(&addresses.len()) {
-            return Err("the URL must list the same number of hosts, ports and addresses");
-        }
-
-        let server = |(index, (host, port)): (usize, (Host, u16))| {
-            let mut config = common.clone();
-            config.port(port);
-            if let Some(address) = addresses.get(index) {
-                config.hostaddr(*address);
-            }
-            let (name, attempts) = match host {
-                Host::Tcp(host) => {
-                    config.host(&host);
-                    (format!("{host}:{port}"), tls.attempts)
-                }
-                #[cfg(unix)]
-                Host::Unix(directory) => {
-                    config.host_path(&directory);
-                    // Unix sockets never use TLS, regardless of `sslmode`.
-                    let attempts =
-                        if addresses.is_empty() { &[SslMode::Disable] } else { tls.attempts };
-                    (directory.display().to_string(), attempts)
-                }
-            };
-            Self { name, config, attempts }
-        };
-        Ok(hosts.into_iter().zip(ports).enumerate().map(server).collect())
+        self.known.timelines.check(origin.history)
     }
 
-    async fn connect(&self, tls: &Tls, options: &str) -> Result<ClientWrapper, String> {
-        let mut config = self.config.clone();
-        config.options(format!("{OPTIONS} {options} {}", config.get_options().unwrap_or_default()));
-
-        let connector = tls.connector().await.map_err(|error| with_causes(&*error))?;
-        let mut errors = Vec::new();
-        for mode in self.attempts {
-            match config.ssl_mode(*mode).connect(connector.clone()).await {
-                Ok((client, connection)) => {
-                    let task = tokio::spawn(async {
-                        if let Err(error) = connection.await {
-                            tracing::warn!("PostgreSQL connection lost: {}", with_causes(&error));
-                        }
-                    });
-                    return Ok(ClientWrapper::new(client, task));
-                }
-                Err(error) => errors.push(error),
-            }
+    /// Compares the servers before the first connection, because an old primary may be listed first.
+    pub(crate) async fn prepare(self: &Arc<Self>) {
+        if self.servers.len() == 1 {
+            return;
         }
-        let mut causes = Vec::from_iter(errors.iter().map(|error| with_causes(error)));
-        causes.dedup();
-        let hint = errors.last().filter(|_| self.attempts == [SslMode::Prefer]).and_then(tls_hint);
-        Err(causes.join(", and then ") + hint.unwrap_or_default())
+        if self.known.is_surveyed.load(Relaxed) {
+            let _ = timeout(REOPEN_TIMEOUT, self.survey()).await;
+        } else if let Some(primary) = self.survey().await {
+            self.known.current.store(primary, Relaxed);
+        }
     }
-}
 
-/// Explains the errors with `sslmode=prefer` after which `psql` would still connect.
-fn tls_hint(error: &tokio_postgres::Error) -> Option<&'static str> {
-    let io_error = error.source().and_then(|source| source.downcast_ref::<io::Error>());
-    if io_error.and_then(io::Error::get_ref).is_some_and(|inner| inner.is::<rustls::Error>()) {
-        Some(
-            "; give the server an X.509 version 3 certificate with CA:FALSE and an RSA, P-256, P-384 \
-             or Ed25519 key, signed by a CA in sslrootcert if that is set, or set sslmode=disable to \
-             accept plaintext",
-        )
-    } else if error.as_db_error().is_some_and(|error| error.message().contains("pg_hba.conf")) {
-        Some("; if pg_hba.conf allows only hostnossl connections, set sslmode=disable")
-    } else {
-        None
+    /// Records the timeline of every server that responds. Returns the index of the first one that
+    /// the broker may use.
+    pub(crate) async fn survey(self: &Arc<Self>) -> Option<usize> {
+        let ask = |index| {
+            let servers = Arc::clone(self);
+            async move {
+                let origin = servers.origin_of(servers.servers.get(index)?);
+                Some((index, timeout(servers.timeout, origin).await.ok()??))
+            }
+        };
+        let origins = JoinSet::from_iter((0..self.servers.len()).map(ask)).join_all().await;
+        self.known.is_surveyed.store(true, Relaxed);
+
+        let origins = origins.into_iter().flatten();
+        origins
+            .filter(|(_, origin)| self.check_primary(origin).is_ok())
+            .map(|(index, _)| index)
+            .min()
+    }
+
+    async fn connect_to(
+        &self,
+        server: &Server,
+        options: &str,
+    ) -> Result<(ClientWrapper, Origin), String> {
+        let (client, connection) = server.connect(&self.tls, options).await?;
+        let task = tokio::spawn(async {
+            if let Err(error) = connection.await {
+                tracing::warn!("PostgreSQL connection lost: {}", with_causes(&error));
+            }
+        });
+        let client = ClientWrapper::new(client, task);
+
+        let origin = Origin::of(&client).await?;
+        self.known.timelines.record(origin.history, &server.name);
+        self.check_primary(&origin)?;
+        Ok((client, origin))
+    }
+
+    /// Asks `server` on a connection that then closes cleanly, so that the server logs no error.
+    async fn origin_of(&self, server: &Server) -> Option<Origin> {
+        let (client, connection) = server.connect(&self.tls, "").await.ok()?;
+        let ask = async move {
+            let origin = Origin::of(&client).await.ok()?;
+            self.known.timelines.record(origin.history, &server.name);
+            Some(origin)
+        };
+        tokio::join!(ask, connection).0
     }
 }
 

@@ -179,13 +179,26 @@ async fn replacing_the_tables_stops_writes_until_the_new_identity_is_read() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL"]
-async fn store_opens_on_a_server_that_hides_its_timeline() {
+async fn identity_has_the_parts_that_the_server_does_not_hide() {
     let (url, client) = create("managed", "").await;
-    let sql = "CREATE ROLE tenant LOGIN; GRANT CREATE ON DATABASE managed TO tenant;
-        REVOKE EXECUTE ON FUNCTION pg_current_wal_lsn FROM PUBLIC";
+    let sql = "CREATE ROLE tenant LOGIN; GRANT CREATE ON DATABASE managed TO tenant";
     client.batch_execute(sql).await.unwrap();
-    let store = store(&url.replacen("kafka@", "tenant@", 1)).await;
-    assert!(store.identity().await.unwrap().starts_with("unknown system, database "));
+    let system = number(&client, "SELECT system_identifier FROM pg_control_system()").await;
+
+    for (hidden, expected) in [
+        ("pg_control_checkpoint", format!("system {system}, timeline 00000001")),
+        ("pg_walfile_name", format!("system {system}")),
+        ("pg_control_system", "unknown system, timeline 00000001".into()),
+        ("pg_control_system, pg_current_wal_lsn", "unknown system".into()),
+    ] {
+        let sql = format!(
+            "GRANT EXECUTE ON FUNCTION pg_control_system, pg_walfile_name TO PUBLIC;
+            REVOKE EXECUTE ON FUNCTION {hidden} FROM PUBLIC"
+        );
+        client.batch_execute(&sql).await.unwrap();
+        let identity = store(&url.replacen("kafka@", "tenant@", 1)).await.identity().await.unwrap();
+        assert!(identity.starts_with(&format!("{expected}, database ")), "{identity}");
+    }
 }
 
 #[tokio::test]

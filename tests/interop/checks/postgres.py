@@ -14,6 +14,7 @@ from functools import partial
 
 import crashes
 import postgres_connections
+import postgres_promotions
 import postgres_recovery
 import postgres_retries
 import stored
@@ -226,7 +227,7 @@ def main() -> None:
     parser.add_argument("--only", default="", help="the parts whose name contains this")
     parser.add_argument("--write-fixtures", metavar="NUMBER", help="writes the fixture with this number first")
     parser.add_argument("--released", action="store_true", help="the newest release's program writes that fixture")
-    parser.add_argument("--full", action="store_true", help="also tests a failed restore and corrupt pages")
+    parser.add_argument("--full", action="store_true", help="also tests promotions, a failed restore and corrupt pages")
     given = parser.parse_args()
     print(f"seed {given.seed}", flush=True)
 
@@ -248,6 +249,9 @@ def main() -> None:
         parts["connections, replica"] = partial(postgres_connections.only_the_primary, programs)
         parts["contract"] = partial(contract, postgres)
         if given.full:
+            parts["promotion, old primary"] = partial(postgres_promotions.never_returns_to_the_old_primary, programs)
+            parts["promotion, standby"] = partial(postgres_promotions.standby_avoids_the_old_primary, programs)
+            parts["promotion, clients"] = partial(postgres_promotions.clients_continue_through_a_switchover, programs)
             parts["recovery, restore"] = partial(postgres_recovery.second_restore, programs)
             parts["recovery, heap"] = partial(postgres_recovery.corrupt_page, programs, is_toast=False)
             parts["recovery, toast"] = partial(postgres_recovery.corrupt_page, programs, is_toast=True)

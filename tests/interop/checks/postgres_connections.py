@@ -84,6 +84,7 @@ def like_libpq(programs: pathlib.Path) -> str:
         heeds_or_refuses_variables(clients)
         verifies_certificates(clients)
         rejects_invalid_signer(clients)
+        explains_an_unsupported_group(clients)
         follows_ca_rotation(clients)
         for kind in ("hostssl", "hostnossl"):
             clients.serve("signed", kind)
@@ -149,6 +150,14 @@ def rejects_invalid_signer(clients: Clients) -> None:
     clients.serve("leaf")
     for root in ("ca", "middle"):
         clients.compare(clients.url(f"sslmode=verify-ca&sslrootcert={root}.crt"))
+
+
+def explains_an_unsupported_group(clients: Clients) -> None:
+    """PostgreSQL 18 renamed the setting to `ssl_groups`, and still accepts this name."""
+    clients.serve("signed")
+    clients.postgres.configure(ssl_ecdh_curve="secp521r1")
+    clients.expect("ssl_groups or ssl_ecdh_curve", clients.url("sslmode=require"))
+    clients.postgres.configure(ssl_ecdh_curve="prime256v1")
 
 
 def follows_ca_rotation(clients: Clients) -> None:
