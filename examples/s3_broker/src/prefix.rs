@@ -1,12 +1,15 @@
 //! Startup checks of the prefix and the bucket, which run before any log is opened.
 
+use std::error::Error;
 use std::hash::{BuildHasher, RandomState};
+use std::iter::successors;
 
 use bytes::Bytes;
 use futures_util::{StreamExt, TryStreamExt};
+use http::StatusCode;
 use kafka_broker::StoreError;
 use object_store::Error::{NotImplemented, Precondition};
-use object_store::{ObjectStoreExt, PutMode, UpdateVersion};
+use object_store::{ObjectStoreExt, PutMode, RetryError, UpdateVersion};
 use url::Url;
 
 use crate::bucket::Bucket;
@@ -154,8 +157,15 @@ async fn try_puts(bucket: &Bucket, name: &str) -> Result<bool, StoreError> {
     match bucket.objects.put_opts(&key, "probe".into(), PutMode::Update(stale).into()).await {
         Err(Precondition { .. }) => Ok(true),
         Ok(_) | Err(NotImplemented { .. }) => Ok(false),
+        Err(error) if status_of(&error) == Some(StatusCode::NOT_IMPLEMENTED) => Ok(false),
         Err(error) => Err(error.into()),
     }
+}
+
+/// Returns the HTTP status of the response that caused `error`.
+fn status_of(error: &(dyn Error + 'static)) -> Option<StatusCode> {
+    let mut causes = successors(Some(error), |&error| error.source());
+    causes.find_map(|cause| cause.downcast_ref::<RetryError>())?.status()
 }
 
 /// Reads the format marker. Returns `None` only if no broker has used the prefix.

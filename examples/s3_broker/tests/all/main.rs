@@ -1,6 +1,7 @@
 //! Tests the store and the program. `tests/interop` runs both on an S3 server.
 
 mod aged;
+mod conditions;
 mod contract;
 mod cost;
 mod links;
