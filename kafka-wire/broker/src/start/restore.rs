@@ -43,6 +43,10 @@ pub(super) async fn fence_clients(broker: &BrokerInner) -> Result<(), Error> {
     if is_restored {
         let stall_timeout = metadata.storage.limits.start_timeout;
         broker.transactions.fence_all(stall_timeout).await?;
+        // Even if the backup has no groups, a coordinator must expect the members that joined later.
+        if broker.groups.ensure_topic().await.is_ok() {
+            retry_startup_step(&metadata.storage, || broker.groups.load_all()).await?;
+        }
         broker.groups.fence_all(stall_timeout).await?;
         update(metadata, |start| start.is_restored = false).await?;
         info!("fenced the transactional producers and group members from before the restore");

@@ -261,3 +261,16 @@ async fn restore_removes_group_members_for_good_but_a_restart_does_not() {
         assert_eq!(site.client.send(&heartbeat, 1).await.error_code, E::UNKNOWN_MEMBER_ID);
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn member_rejoins_after_the_restore_of_a_backup_without_groups() {
+    let mut site = Site::new().await;
+    let backup = site.back_up();
+    let join = consumer_join("group", "member", "orders");
+    let member_epoch = site.client.send(&join, 1).await.member_epoch;
+
+    site.restore(backup, true).await;
+    let heartbeat = ConsumerGroupHeartbeatRequest { member_epoch, ..join.clone() };
+    assert_eq!(site.client.send(&heartbeat, 1).await.error_code, E::UNKNOWN_MEMBER_ID);
+    assert_eq!(site.client.send(&join, 1).await.error_code, E::NONE);
+}
