@@ -99,7 +99,8 @@ impl Origin {
         let row = row.ok_or("the database is not in pg_database")?;
 
         // The store records this name, so any change to its format counts as a restore.
-        let system = row.get(0).map_or("unknown system".into(), |id| format!("system {id}"));
+        let system =
+            row.get(0).map_or_else(|| "unknown system".into(), |id| format!("system {id}"));
         let timeline = row.get(1).map(|hex| format!(", timeline {hex}")).unwrap_or_default();
         Ok(Self {
             history: History {
