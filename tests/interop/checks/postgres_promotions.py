@@ -114,7 +114,8 @@ def clients_continue_through_a_switchover(programs: pathlib.Path) -> str:
     ):
         group.produce(range(20))
         group.expect(range(20), 20)
-        streams = pool.submit(run, [*JAVA, "Streams", host.address, "app", "100", "processing.guarantee=exactly_once_v2"])
+        exactly_once = "processing.guarantee=exactly_once_v2"
+        streams = pool.submit(run, [*JAVA, "Streams", host.address, "app", "100", exactly_once])
         check(settled(has_counts, bool, 180) and not streams.done(), "Kafka Streams is not running")
 
         shut_down(old)
