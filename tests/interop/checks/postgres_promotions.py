@@ -6,7 +6,7 @@ import pathlib
 import signal
 import subprocess
 
-from crashes import ask, values
+from crashes import committed, values
 from database import Postgres
 from hosts import Host, serving, write
 from programs import JAVA, cargo, check, run, settled
@@ -100,10 +100,7 @@ def standby_avoids_the_old_primary(programs: pathlib.Path) -> str:
 
 def clients_continue_through_a_switchover(programs: pathlib.Path) -> str:
     def has_counts() -> bool:
-        topics = ask(host.address, "Metadata", 12, Topics=None)["Topics"]
-        return any(it["Name"] == "app-counts" for it in topics) and any(
-            values(host.address, "app-counts", partition) for partition in (0, 1)
-        )
+        return max(committed(host.address, "app", "app-words", [0, 1])) > 0
 
     with (
         Postgres(programs) as old,
