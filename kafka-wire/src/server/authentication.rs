@@ -55,6 +55,10 @@ impl Authentication {
         lock(&self.state).server.session().map(|session| session.principal.clone())
     }
 
+    pub(super) fn mechanism(&self) -> Option<KafkaString> {
+        lock(&self.state).server.session().map(|session| session.mechanism.clone())
+    }
+
     /// Whether a handshake has started an exchange that has not ended yet.
     pub(super) fn is_exchanging(&self) -> bool {
         lock(&self.state).server.mechanism().is_some()

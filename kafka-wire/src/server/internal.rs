@@ -33,3 +33,9 @@ pub fn with_meter(server: Server, meter: Arc<Meter>) -> Server {
 pub fn with_revocations(server: Server, revocations: Arc<Revocations>) -> Server {
     server.with(|config| config.revocations = Some(revocations))
 }
+
+/// Returns the name of the SASL mechanism that the client of `context` authenticated with.
+#[must_use]
+pub fn sasl_mechanism(context: &super::Context) -> Option<crate::KafkaString> {
+    context.session.authentication.as_ref()?.mechanism()
+}

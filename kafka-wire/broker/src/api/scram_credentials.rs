@@ -1,7 +1,8 @@
 //! DescribeUserScramCredentials and AlterUserScramCredentials.
 
+use kafka_wire::internal::sasl_mechanism;
 use kafka_wire::messages::{alter_user_scram_credentials::*, describe_user_scram_credentials::*};
-use kafka_wire::sasl::{ScramCredential, ScramHash};
+use kafka_wire::sasl::{PasswordMechanism, ScramCredential, ScramHash};
 use kafka_wire::server::{Context, Refused};
 use kafka_wire::{ErrorCode, KafkaString};
 
@@ -97,8 +98,10 @@ fn change(
     let hash = ScramHash::from_number(mechanism).ok_or(ErrorCode::UNSUPPORTED_SASL_MECHANISM)?;
     let Some(new) = upsertion else {
         state.users.credential(name, hash).ok_or_else(not_found)?;
-        // Users who drop one of their own mechanisms must not be locked out.
-        if context.principal() == Some(name) {
+        // Users who drop a mechanism that they do not use must not be locked out.
+        let is_used =
+            sasl_mechanism(context).is_some_and(|it| it == PasswordMechanism::Scram(hash).name());
+        if context.principal() == Some(name) && !is_used {
             state.remove_scram(name, hash);
         } else {
             state.revoke_password(name, hash);

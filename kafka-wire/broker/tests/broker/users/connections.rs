@@ -77,9 +77,8 @@ async fn deleting_the_last_credential_closes_idle_and_polling_connections() {
 async fn user_who_deletes_itself_gets_the_response() {
     let broker = with_users(config(), &["admin"]).await;
     let mut client = log_in(&broker, "admin").await;
-    for hash in [Sha512, Sha256] {
-        assert_eq!(client.send(&deletion("admin", hash), 0).await.results[0].error_code, E::NONE);
-    }
+    assert_eq!(client.send(&deletion("admin", Sha256), 0).await.results[0].error_code, E::NONE);
+    assert_eq!(hashes(&broker, "admin"), []);
     assert!(!is_served(&mut client).await);
 }
 
