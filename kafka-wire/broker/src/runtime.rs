@@ -5,5 +5,6 @@ pub(crate) mod distinct;
 pub(crate) mod home;
 pub(crate) mod lease;
 pub(crate) mod locks;
+pub(crate) mod predecessor;
 pub(crate) mod sync;
 pub(crate) mod work;

@@ -22,6 +22,7 @@ use crate::limits::Limits;
 use crate::log::storage::{Progress, StorageSettings, Tuning};
 use crate::metadata::nodes::{Endpoint, Node, Nodes};
 use crate::runtime::clock::Simulated;
+use crate::runtime::predecessor::Predecessor;
 use crate::store::memory::MemoryStore;
 use crate::validator::Validator;
 use crate::validator::calls::AnyValidator;
@@ -61,6 +62,7 @@ pub struct Config {
     lease: Duration,
     skips_damage: bool,
     pub(crate) is_restored: bool,
+    pub(crate) predecessor: Predecessor,
     pub(crate) cluster_id: Option<String>,
     pub(crate) creates_cluster: bool,
     pub(crate) cluster_check: Option<ClusterCheck>,
@@ -135,6 +137,7 @@ impl Config {
             lease: DEFAULT_LEASE,
             skips_damage: false,
             is_restored: false,
+            predecessor: Predecessor::default(),
             cluster_id: None,
             creates_cluster: true,
             cluster_check: None,
@@ -258,7 +261,7 @@ impl Config {
     ///
     /// Before serving clients, the broker completes decided transactions, aborts the others, and
     /// assigns a new producer id to every transactional id. This fences all running transactional
-    /// producers, so enable it for one startup only.
+    /// producers. Group members must rejoin too, so enable it for one startup only.
     ///
     /// If the store is empty, startup fails with [`ErrorKind::NoCluster`].
     pub fn with_restored(self, is_restored: bool) -> Self {

@@ -28,6 +28,7 @@ use crate::metadata::topics::{TRANSACTIONS_TOPIC, is_internal};
 use crate::metadata::{Metadata, TopicEvent};
 use crate::runtime::clock::Clock;
 use crate::runtime::locks::{Lock, Rank};
+use crate::runtime::predecessor::{Owner, Predecessor};
 use crate::runtime::sync::{BoxFuture, start, with_timeout};
 use crate::runtime::work::Work;
 use crate::settings::{Config, ResolvedConfig};
@@ -51,7 +52,8 @@ impl Broker {
     ///
     /// Startup loads the metadata and coordinators, and resumes completing decided transactions.
     /// Partition logs are opened lazily. Unless the previous broker shut down cleanly, this waits
-    /// for its [lease](Config::with_lease) to expire.
+    /// for its [lease](Config::with_lease) to expire. It does not wait for a broker that was opened
+    /// with a clone of `config` and stopped with [`WentBack`](ErrorKind::WentBack).
     ///
     /// The broker's background tasks run on the tokio runtime that calls this method. That runtime
     /// must have timers enabled, and must keep running for as long as you use the broker. If it
@@ -177,6 +179,7 @@ impl Broker {
             storage.mark_open_in_doubt();
         }
 
+        let has_no_owner = config.predecessor.is(&last_owner(&metadata));
         let claim = || metadata.claim(config.cluster_id.clone(), testing.has_small_producer_ids);
         let claim = retry_startup_step(storage, claim).await?;
         retry_startup_step(storage, || metadata.renew_lease()).await?;
@@ -201,7 +204,9 @@ impl Broker {
         )?;
         parts.housekeeping.fire_timers();
 
-        wait_for_previous_lease(&parts.metadata, fenced, claim.earlier_lease).await;
+        let earlier_lease = if has_no_owner { Duration::ZERO } else { claim.earlier_lease };
+        wait_for_previous_lease(&parts.metadata, fenced, earlier_lease).await;
+        note_if_store_goes_back(&parts.metadata, config.predecessor.clone());
         if storage.skips_damage {
             // On a large store, the scan continues in the background while the broker serves
             // clients.
@@ -353,4 +358,22 @@ async fn wait_for_previous_lease(metadata: &Metadata, fenced: Instant, lease: Du
         // If this fails, the next startup merely waits longer than necessary.
         let _ = metadata.record_lease(own_lease).await;
     }
+}
+
+/// Records this broker as the `predecessor` if it stops because its store went back.
+fn note_if_store_goes_back(metadata: &Metadata, predecessor: Predecessor) {
+    let owner = last_owner(metadata);
+    let storage = Arc::clone(&metadata.storage);
+    tokio::spawn(async move {
+        if storage.until_stopped().await.kind() == ErrorKind::WentBack {
+            // `stop` ends the lease too, but may not have got that far on another thread.
+            storage.lease.end();
+            predecessor.set(owner);
+        }
+    });
+}
+
+fn last_owner(metadata: &Metadata) -> Owner {
+    let start = &metadata.state().start;
+    (start.cluster_id.clone(), start.epoch)
 }

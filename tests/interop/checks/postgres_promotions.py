@@ -123,4 +123,5 @@ def clients_continue_through_a_switchover(programs: pathlib.Path) -> str:
         group.expect(range(20, 40), 40)
         counts = json.loads(streams.result())
         check(counts == {"a": 400, "b": 200, "c": 100}, f"Kafka Streams has counted {counts}")
+        check("waiting for its lease" not in host.output.read_text(), "the broker has waited for its own lease")
     return f"{len(group.processes)} consumers continue, and Kafka Streams counts each word once"

@@ -215,3 +215,29 @@ fn broker_works_on_another_runtime_until_its_lease_ends() {
         );
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn reopening_a_restored_store_skips_only_the_lease_of_the_stopped_broker() {
+    for (history, waits) in [("nothing", false), ("failover", true), ("lost failover", true)] {
+        let (probe, own) = (Probe::default(), config());
+        let first = with_orders(probe.clone(), own.clone()).await;
+        let backup = probe.dials().appended.len();
+        if history != "lost failover" {
+            probe.dials().is_restored = true;
+            first.append("orders", 0, &[value("a")]).await.unwrap_err();
+            probe.dials().is_restored = false;
+        }
+        if history != "nothing" {
+            timed(&probe, 5 * SECOND).await;
+        }
+        first.run(pending::<()>()).await.unwrap_err();
+        if history == "lost failover" {
+            probe.roll_back(backup).await;
+        }
+        sleep(SECOND).await;
+
+        let began = Instant::now();
+        Broker::open(probe.for_other_process(), own.with_restored(true)).await.unwrap();
+        assert_eq!(began.elapsed() >= 5 * SECOND, waits, "{history}");
+    }
+}
