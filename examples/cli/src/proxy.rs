@@ -6,9 +6,9 @@
 //! ```
 //!
 //! `cluster.rs` runs one listener per broker. `connection.rs` forwards frames in both directions,
-//! and `raw_tokens.rs` detects raw SASL tokens among them. `rewrite.rs` rejects and rewrites
-//! messages, and `topics.rs` renames topics. `verify.rs` round-trips the messages, and
-//! `request_log.rs` prints them.
+//! and `raw_tokens.rs` detects raw SASL tokens among them. `apis.rs` has their schemas. `rewrite.rs`
+//! rejects and rewrites messages, and `topics.rs` renames topics. `verify.rs` round-trips the
+//! messages, and `request_log.rs` prints them.
 
 use std::fmt::Display;
 use std::io;
@@ -19,18 +19,22 @@ use std::time::Duration;
 
 use clap::{Parser, ValueEnum};
 use examples_support::address::HostPort;
-use examples_support::escape;
 use examples_support::service::{Log, Signals, trace_to_stderr};
+use examples_support::{escape, program};
+use kafka_wire::explain::Catalogue;
 use kafka_wire::server::Limits;
 use kafka_wire::{ApiKey, ErrorCode};
+use kafka_wire_tools::schemas::{HINT, SchemaDirs};
 use tokio::net::TcpListener;
 
+use apis::Apis;
 use cluster::{Cluster, Upstream};
 use request_log::RequestLog;
 use rewrite::Rules;
 use topics::Topics;
 use verify::Verified;
 
+mod apis;
 mod cluster;
 mod connection;
 mod raw_tokens;
@@ -67,8 +71,8 @@ Limits:
   is dropped after 30 seconds without a response. While 1 MiB of log output is unread, further lines
   are dropped and counted. Addresses in config values are not rewritten.
 
-Exit status: 0 after a signal; 1 if --verify found a difference; 2 usage error, the proxy cannot
-listen, or its output cannot be written.";
+Exit status: 0 after a signal; 1 if --verify found a difference; 2 usage error, invalid schema,
+the proxy cannot listen, or its output cannot be written.";
 
 /// Proxies a Kafka cluster. Broker addresses are rewritten in every response, so that clients reach
 /// every broker through the proxy.
@@ -91,6 +95,8 @@ pub(crate) struct Args {
     /// Host to advertise to clients, if it differs from the --listen host.
     #[arg(long, value_name = "HOST")]
     advertise: Option<String>,
+    #[command(flatten)]
+    schemas: SchemaDirs,
     /// Also advertise APIs and versions unknown to the proxy, and forward them without decoding.
     #[arg(long)]
     pass_unknown: bool,
@@ -115,7 +121,7 @@ pub(crate) struct Args {
     /// Reject an API's requests with this error code instead of forwarding them, even inside an
     /// Envelope. Can be repeated.
     #[arg(long, value_name = "API=CODE", value_parser = refused_api)]
-    refuse: Vec<(ApiKey, ErrorCode)>,
+    refuse: Vec<(String, ErrorCode)>,
     /// Maximum number of client connections.
     #[arg(long, value_name = "NUMBER", default_value = "10000")]
     max_connections: NonZeroUsize,
@@ -156,28 +162,33 @@ fn renamed_topic(text: &str) -> Result<(String, String), String> {
     }
 }
 
-fn refused_api(text: &str) -> Result<(ApiKey, ErrorCode), String> {
+fn refused_api(text: &str) -> Result<(String, ErrorCode), String> {
     let (api, code) = text
         .split_once('=')
         .ok_or("expected API=CODE, such as CreateTopics=44 or CreateTopics=POLICY_VIOLATION")?;
-    let key = ApiKey::ALL.iter().copied().find(|key| {
-        key.name().is_some_and(|name| name.eq_ignore_ascii_case(api)) || key.0.to_string() == api
-    });
-    let key =
-        key.ok_or_else(|| format!("{api:?} is not an API; use a name such as CreateTopics"))?;
     let named = ErrorCode::ALL.iter().copied().find(|known| known.name() == Some(code));
     match named.or_else(|| code.parse().ok().map(ErrorCode)) {
-        Some(error) if error.is_error() => Ok((key, error)),
+        Some(error) if error.is_error() => Ok((api.to_owned(), error)),
         _ => Err(format!(
             "{code:?} is not an error code; use a name such as POLICY_VIOLATION or its number"
         )),
     }
 }
 
+fn refused_key(apis: &Apis, api: &str) -> Result<ApiKey, String> {
+    apis.find(api).ok_or_else(|| {
+        format!("--refuse: {api:?} is not an API; use a name such as CreateTopics; {HINT}")
+    })
+}
+
 /// Serves until a signal, and returns the exit status.
 pub(crate) fn run(args: Args) -> ExitCode {
+    let catalogue = match args.schemas.load() {
+        Ok(catalogue) => catalogue,
+        Err(error) => return program::exit_code("proxy", Err::<bool, _>(error)),
+    };
     let result = tokio::runtime::Runtime::new().map_err(Into::into).and_then(|runtime| {
-        let result = runtime.block_on(serve(args));
+        let result = runtime.block_on(serve(args, catalogue));
         // Do not wait for DNS lookups, which cannot be cancelled.
         runtime.shutdown_background();
         result
@@ -192,9 +203,12 @@ pub(crate) fn run(args: Args) -> ExitCode {
 }
 
 /// Runs until a signal arrives. Returns `false` if `--verify` found a difference.
-async fn serve(args: Args) -> Result<bool> {
+async fn serve(args: Args, catalogue: Catalogue) -> Result<bool> {
     let limits = args.limits();
     let topics = Topics::new(args.rename_topic)?;
+    let apis = Arc::new(Apis::new(catalogue)?);
+    let refused = args.refuse.iter().map(|(api, code)| Ok((refused_key(&apis, api)?, *code)));
+    let refused = refused.collect::<Result<_>>()?;
     let mut signals =
         Signals::new().map_err(|error| format!("cannot install signal handlers: {error}"))?;
 
@@ -221,9 +235,15 @@ async fn serve(args: Args) -> Result<bool> {
         pass_unknown: args.pass_unknown,
         no_controllers: args.no_controllers,
         topics,
-        refused: args.refuse,
-        verified: args.verify.then(|| Verified::new(show_secrets)),
-        log: args.log.map(|form| RequestLog { form, show_secrets, out: out.clone() }),
+        refused,
+        verified: args.verify.then(|| Verified::new(Arc::clone(&apis), show_secrets)),
+        log: args.log.map(|form| RequestLog {
+            apis: Arc::clone(&apis),
+            form,
+            show_secrets,
+            out: out.clone(),
+        }),
+        apis,
     };
     let cluster = Arc::new(Cluster::new(listen, host, rules, limits));
     cluster.serve(listener, Upstream::new(args.upstream.to_string(), false));

@@ -7,7 +7,7 @@ use kafka_wire::ApiKey;
 use kafka_wire::frame::{RequestFrame, ResponseFrame};
 use kafka_wire::pairing::RequestInfo;
 
-use crate::proxy::rewrite::{Rules, is_known};
+use crate::proxy::rewrite::Rules;
 
 /// A connection's state in the raw token exchange.
 #[derive(Debug, Default)]
@@ -67,7 +67,7 @@ impl RawTokens {
         }
         let int16 = |at| frame.get(at..)?.first_chunk().copied().map(i16::from_be_bytes);
         let is_request = match (int16(4).map(ApiKey), int16(6), int16(12)) {
-            (Some(key), Some(version), _) if is_known(key, version) => true,
+            (Some(key), Some(version), _) if rules.apis.get(key, version).is_some() => true,
             (Some(key @ ApiKey(0..256)), _, Some(length)) => {
                 usize::try_from(length).map_or(true, |length| 14 + length <= frame.len())
                     && (self.phase == Phase::LaterTokens || rules.guards(key))

@@ -2,24 +2,29 @@
 
 use std::fmt::Write as _;
 use std::net::SocketAddr;
+use std::sync::Arc;
 use std::time::Instant;
 
-use bytes::Bytes;
 use examples_support::escape;
 use examples_support::service::Log;
-use kafka_wire::explain::{Secrets, carries_secrets};
+use kafka_wire::explain::carries_secrets;
 use kafka_wire::frame::{RequestFrame, ResponseFrame};
 use kafka_wire::inspect::Tree;
-use kafka_wire::messages::{request_schema, response_schema};
+use kafka_wire::internal::{request_message, response_message};
 use kafka_wire::pairing::{Exchange, Handling, Paired, error_codes};
-use kafka_wire::{ApiKey, ApiVersion, DecodeOptions, ErrorCode, MessageSchema, json};
+use kafka_wire::{
+    ApiKey, ApiVersion, DecodeOptions, ErrorCode, FieldType, MessageSchema, Reader, StructSchema,
+    json,
+};
 use serde_json::{Map, Value, json};
 
 use crate::proxy::LogForm;
+use crate::proxy::apis::Apis;
 
 /// Prints requests with their responses.
 #[derive(Debug)]
 pub(crate) struct RequestLog {
+    pub(crate) apis: Arc<Apis>,
     pub(crate) form: LogForm,
     pub(crate) show_secrets: bool,
     pub(crate) out: Log,
@@ -31,8 +36,8 @@ pub(crate) struct Logged {
     peer: SocketAddr,
     client_id: Option<String>,
     exchange: Exchange<Instant>,
-    /// The request body, kept only for JSON output.
-    body: Option<Bytes>,
+    /// The request, kept only for JSON output.
+    frame: Option<RequestFrame>,
     /// If the request is an Envelope, the API key and version of the request inside it. Set when
     /// the broker responds.
     enveloped: Option<(ApiKey, ApiVersion)>,
@@ -48,9 +53,9 @@ impl Logged {
         let is_json = log.is_some_and(|log| log.form == LogForm::Json);
         Self {
             peer,
-            client_id: log.and(frame.header.client_id.as_deref()).map(str::to_owned),
+            client_id: log.and_then(|log| log.client_id(frame)).map(str::to_owned),
             exchange: Exchange::start(&frame.header, size, Instant::now()),
-            body: is_json.then(|| frame.body.clone()),
+            frame: is_json.then(|| frame.clone()),
             enveloped: None,
         }
     }
@@ -79,26 +84,42 @@ impl RequestLog {
         self.write(logged, None, "");
     }
 
+    /// Reads the client id, which a private API's frame has at the start of its body.
+    fn client_id<'f>(&self, frame: &'f RequestFrame) -> Option<&'f str> {
+        let (key, version) = (frame.header.request_api_key, frame.header.request_api_version);
+        if key.request_header_version(version).is_some() {
+            return frame.header.client_id.as_deref();
+        }
+        self.apis
+            .get(key, version)?
+            .request
+            .header_version(version)
+            .filter(|header| *header > 0)?;
+        Reader::new(&frame.body, &DecodeOptions::new()).nullable_str().ok()?
+    }
+
     fn write(&self, logged: &Logged, response: Option<&ResponseFrame>, suffix: &str) {
         let known = response.and_then(|response| {
-            let schema = response_schema(response.api_key)?;
-            schema.versions.contains(response.version).then_some((response, schema))
+            Some((response, self.apis.get(response.api_key, response.version)?.response))
         });
         let errors = known
             .and_then(|(response, schema)| error_codes(response, schema).ok())
             .unwrap_or_default();
+        let (key, version) = (logged.exchange.request.api_key, logged.exchange.request.version);
         if self.form == LogForm::Text {
-            return self.out.line(escape::line(&(text(logged, &errors) + suffix)));
+            let line = text(logged, &self.apis.label(key), &errors) + suffix;
+            return self.out.line(escape::line(&line));
         }
-        let request_info = &logged.exchange.request;
-        let schema = request_schema(request_info.api_key)
-            .filter(|schema| schema.versions.contains(request_info.version));
-        let request = schema.zip(logged.body.as_ref());
-        let request =
-            request.map(|(schema, body)| self.body(logged, schema, request_info.version, body));
-        let response = known
-            .map(|(response, schema)| self.body(logged, schema, response.version, &response.body));
-        self.out.line(escape::json(&object(logged, &errors, request, response).to_string()));
+
+        let request = self.apis.get(key, version).zip(logged.frame.as_ref());
+        let request = request.and_then(|(api, frame)| {
+            Some(self.body(logged, api.request, version, &request_message(frame, api.request)?))
+        });
+        let response = known.and_then(|(frame, schema)| {
+            Some(self.body(logged, schema, frame.version, &response_message(frame, schema)?))
+        });
+        let entry = object(logged, self.apis.name(key), &errors, request, response);
+        self.out.line(escape::json(&entry.to_string()));
     }
 
     /// Renders a message as Kafka's JSON, without secrets and records.
@@ -111,15 +132,17 @@ impl RequestLog {
     ) -> Value {
         let options = DecodeOptions::new();
         let mut json = match json::decode(schema, bytes, version, &options) {
-            Ok(json) => without_records(json.value),
+            Ok(json) => without_records(&schema.root, json.value),
             Err(error) => return json!({"error": error.to_string()}),
         };
-        if !self.show_secrets && carries_secrets(schema) {
+        // A replacement for one of Kafka's messages can have secrets that no field reveals.
+        let catalogue = self.apis.catalogue;
+        if !self.show_secrets && (carries_secrets(schema) || catalogue.is_added(schema)) {
             let tree = Tree::body(schema, bytes, version, &options);
             if let Some(error) = tree.error() {
                 return json!({"error": error.to_string()});
             }
-            Secrets::in_tree(&tree, None, logged.enveloped).hide_json(&tree, &mut json);
+            catalogue.secrets_in_tree(&tree, None, logged.enveloped).hide_json(&tree, &mut json);
         }
         json
     }
@@ -130,12 +153,12 @@ fn millis(exchange: &Exchange<Instant>) -> f64 {
     elapsed.unwrap_or_default().as_secs_f64() * 1000.0
 }
 
-fn text(logged: &Logged, errors: &[ErrorCode]) -> String {
+fn text(logged: &Logged, api: &str, errors: &[ErrorCode]) -> String {
     let Logged { peer, client_id, exchange, .. } = logged;
     let request = &exchange.request;
     let mut line = format!(
-        "{peer} {} v{} #{} {} bytes",
-        request.api_key, request.version, request.correlation_id, exchange.request_size
+        "{peer} {api} v{} #{} {} bytes",
+        request.version, request.correlation_id, exchange.request_size
     );
     if let Some(size) = exchange.response_size {
         _ = write!(line, ", {size} back in {:.1} ms", millis(exchange));
@@ -152,6 +175,7 @@ fn text(logged: &Logged, errors: &[ErrorCode]) -> String {
 /// Builds an entry with the keys of Kafka's request log.
 fn object(
     logged: &Logged,
+    api: Option<&str>,
     errors: &[ErrorCode],
     sent: Option<Value>,
     response: Option<Value>,
@@ -163,7 +187,7 @@ fn object(
             "requestApiKey": request.api_key.0,
             "requestApiVersion": request.version,
             "correlationId": request.correlation_id,
-            "requestApiKeyName": kafka_name(request.api_key),
+            "requestApiKeyName": api.map_or_else(|| "UNKNOWN".to_owned(), kafka_name),
         },
         "request": sent,
         "response": response,
@@ -176,9 +200,9 @@ fn object(
 }
 
 /// Kafka's name of an API, such as `DESCRIBE_QUORUM` for `DescribeQuorum`.
-fn kafka_name(key: ApiKey) -> String {
+fn kafka_name(api: &str) -> String {
     let mut name = String::new();
-    for letter in key.name().unwrap_or("UNKNOWN").chars() {
+    for letter in api.chars() {
         if letter.is_ascii_uppercase() && !name.is_empty() {
             name.push('_');
         }
@@ -188,18 +212,25 @@ fn kafka_name(key: ApiKey) -> String {
 }
 
 /// Replaces records by their size, as Kafka's request log does.
-fn without_records(value: Value) -> Value {
+fn without_records(schema: &StructSchema, value: Value) -> Value {
     match value {
         Value::Object(object) => {
-            let cleaned = object.into_iter().map(|(key, value)| match key.as_str() {
-                "records" | "unalignedRecords" => {
-                    (format!("{key}SizeInBytes"), decoded_len(&value).into())
+            let cleaned = object.into_iter().map(|(key, value)| {
+                let mut fields = schema.fields.iter();
+                let field = fields.find(|field| field.schema_name.eq_ignore_ascii_case(&key));
+                match field.map(|field| (&field.ty, field.ty.nested())) {
+                    Some((FieldType::Records | FieldType::Array(FieldType::Records), _)) => {
+                        (format!("{key}SizeInBytes"), decoded_len(&value).into())
+                    }
+                    Some((_, Some(nested))) => (key, without_records(nested, value)),
+                    _ => (key, value),
                 }
-                _ => (key, without_records(value)),
             });
             Value::Object(cleaned.collect::<Map<_, _>>())
         }
-        Value::Array(array) => array.into_iter().map(without_records).collect(),
+        Value::Array(array) => {
+            array.into_iter().map(|element| without_records(schema, element)).collect()
+        }
         value => value,
     }
 }

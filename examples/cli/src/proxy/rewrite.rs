@@ -7,14 +7,15 @@ use std::sync::Arc;
 use examples_support::address::HostPort;
 use kafka_wire::frame::{RequestFrame, ResponseFrame, SIZE_LENGTH};
 use kafka_wire::gateway::{GatewayError, NameValue, Named};
+use kafka_wire::internal::{request_message, response_message};
 use kafka_wire::messages::{
     DescribeClusterResponse, DescribeQuorumResponse, EnvelopeRequest, EnvelopeResponse,
-    request_schema, response_schema,
 };
 use kafka_wire::pairing::Paired;
 use kafka_wire::{ApiKey, ApiVersion, DecodeOptions, EntityType, ErrorCode, KafkaMessage, Reader};
 
 use crate::proxy::Result;
+use crate::proxy::apis::{Api, Apis, replace_message};
 use crate::proxy::cluster::{Cluster, Name};
 use crate::proxy::request_log::{Logged, RequestLog};
 use crate::proxy::topics::Topics;
@@ -23,9 +24,12 @@ use crate::proxy::verify::Verified;
 /// The `endpoint_type` of controllers in DescribeCluster (KIP-919).
 const CONTROLLERS: i8 = 2;
 
+const MALFORMED_HEADER: &str = "the header of a frame is malformed";
+
 /// The proxy's filtering, rewriting and logging settings, from the command line.
 #[derive(Debug)]
 pub(crate) struct Rules {
+    pub(crate) apis: Arc<Apis>,
     pub(crate) pass_unknown: bool,
     pub(crate) no_controllers: bool,
     pub(crate) topics: Topics,
@@ -67,19 +71,15 @@ pub(crate) enum Passed {
     Unanswerable(GatewayError),
 }
 
-/// Whether the proxy can decode this version of the API.
-pub(crate) fn is_known(key: ApiKey, version: ApiVersion) -> bool {
-    key.versions().contains(version)
-}
-
 impl Rewriter {
     pub(crate) fn request(&self, frame: &mut RequestFrame) -> Result<Passed> {
         let rules = &self.cluster.rules;
         let key = frame.header.request_api_key;
         let version = frame.header.request_api_version;
         if let Some(error) = rules.rejection_code(key) {
-            return Ok(frame
-                .refuse(error, None)
+            return Ok(rules
+                .apis
+                .reject(frame, error, None)
                 .map_or_else(Passed::Unanswerable, Passed::Refused));
         }
         if key == ApiKey::ENVELOPE
@@ -88,7 +88,7 @@ impl Rewriter {
         {
             return Ok(Passed::Refused(Some(response)));
         }
-        if !is_known(key, version) {
+        let Some(api) = rules.apis.get(key, version) else {
             return match key {
                 _ if rules.pass_unknown => Ok(Passed::On),
                 // Do not forward it: the proxy could not decode the response to remove the versions
@@ -97,19 +97,23 @@ impl Rewriter {
                 ApiKey::API_VERSIONS => {
                     Ok(Passed::Refused(frame.refuse(ErrorCode::UNSUPPORTED_VERSION, None)?))
                 }
-                _ => Err(format!("unknown request: {key} version {version}").into()),
+                _ => {
+                    let name = rules.apis.label(key);
+                    Err(format!("unknown request: {name} version {version}").into())
+                }
             };
-        }
-        if let Some(verified) = &rules.verified
-            && let Some(schema) = request_schema(key)
-        {
-            frame.body = verified.reencode(key, schema, version, &frame.body);
+        };
+        if let Some(verified) = &rules.verified {
+            let message = request_message(frame, api.request).ok_or(MALFORMED_HEADER)?;
+            let reencoded = verified.reencode(key, api.request, version, &message);
+            replace_message(&mut frame.body, message.len(), reencoded);
         }
         if !rules.topics.is_empty() {
             if let Some(response) = rules.topics.reject_pattern(frame)? {
                 return Ok(Passed::Refused(Some(response)));
             }
-            frame.rename(&mut |named| rules.topics.to_cluster(named))?;
+            let schemas = rules.apis.catalogue.schemas();
+            frame.rename_by(schemas, &mut |named| rules.topics.to_cluster(named))?;
         }
         Ok(Passed::On)
     }
@@ -126,7 +130,8 @@ impl Rewriter {
         };
         let Some(error) = error else { return Ok(None) };
         let mut response = frame.refuse(error, None)?;
-        if let (Some(envelope), Some(inside)) = (&mut response, inside.refuse(error, None)?) {
+        let inside = self.cluster.rules.apis.reject(&inside, error, None)?;
+        if let (Some(envelope), Some(inside)) = (&mut response, inside) {
             wrap(&inside, EnvelopeResponse::default(), envelope)?;
         }
         Ok(response)
@@ -136,36 +141,37 @@ impl Rewriter {
         let response = &mut paired.response;
         let key = response.api_key;
         let version = response.version;
-        if !is_known(key, version) {
-            return Ok(());
+        let rules = &self.cluster.rules;
+        let Some(api) = rules.apis.get(key, version) else { return Ok(()) };
+        if let Some(verified) = &rules.verified {
+            let message = response_message(response, api.response).ok_or(MALFORMED_HEADER)?;
+            let reencoded = verified.reencode(key, api.response, version, &message);
+            replace_message(&mut response.body, message.len(), reencoded);
         }
-        if let Some(verified) = &self.cluster.rules.verified
-            && let Some(schema) = response_schema(key)
-        {
-            response.body = verified.reencode(key, schema, version, &response.body);
-        }
-        match paired.enveloped_response()? {
-            None => self.rewrite(&mut paired.response),
-            Some(inside)
-                if self.cluster.rules.pass_unknown && !is_known(inside.api_key, inside.version) =>
-            {
-                Ok(())
+
+        let Some(mut inside) = paired.enveloped_response()? else {
+            return self.rewrite(api, &mut paired.response);
+        };
+        match rules.apis.get(inside.api_key, inside.version) {
+            Some(api) => self.rewrite(api, &mut inside)?,
+            None if rules.pass_unknown => return Ok(()),
+            None => {
+                let (name, version) = (rules.apis.label(inside.api_key), inside.version);
+                let error = format!("unknown response in an Envelope: {name} version {version}");
+                return Err(error.into());
             }
-            Some(mut inside) => {
-                self.rewrite(&mut inside)?;
-                wrap(&inside, paired.response.message()?, &mut paired.response)
-            }
         }
+        wrap(&inside, paired.response.message()?, &mut paired.response)
     }
 
-    fn rewrite(&self, response: &mut ResponseFrame) -> Result<()> {
+    fn rewrite(&self, api: Api, response: &mut ResponseFrame) -> Result<()> {
         let rules = &self.cluster.rules;
         let key = response.api_key;
         let version = response.version;
         let controllers = match key {
             ApiKey::API_VERSIONS if rules.pass_unknown => return Ok(()),
             ApiKey::API_VERSIONS => {
-                return Ok(response.narrow_versions(ApiKey::versions).map(drop)?);
+                return Ok(response.narrow_versions(|key| rules.apis.versions(key)).map(drop)?);
             }
             ApiKey::DESCRIBE_QUORUM => true,
             ApiKey::DESCRIBE_CLUSTER => {
@@ -181,14 +187,14 @@ impl Rewriter {
         let mut addresses =
             Addresses { cluster, key, version, controllers, host: None, error: None };
         let mut has_hidden = false;
-        response.rename(None, &mut |named| {
+        response.rename_by(&[api.response], None, &mut |named| {
             addresses.rewrite(named);
             has_hidden |= rules.topics.to_client(named);
         })?;
         match addresses.error {
             // There is no valid address to advertise, so the client must retry.
             Some(error) => Err(error.into()),
-            None if has_hidden => rules.topics.hide(response),
+            None if has_hidden => rules.topics.hide(api.response, response),
             None => Ok(()),
         }
     }

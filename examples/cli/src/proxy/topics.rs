@@ -12,12 +12,14 @@ use kafka_coordinator::internal::select;
 use kafka_wire::frame::{RequestFrame, ResponseFrame};
 use kafka_wire::gateway::{NameValue, Named};
 use kafka_wire::inspect::{self, StructValue, Value};
-use kafka_wire::messages::{
-    ConsumerGroupHeartbeatRequest, StreamsGroupHeartbeatRequest, response_schema,
+use kafka_wire::internal::response_message;
+use kafka_wire::messages::{ConsumerGroupHeartbeatRequest, StreamsGroupHeartbeatRequest};
+use kafka_wire::{
+    ApiKey, DecodeOptions, EntityType, ErrorCode, FieldSchema, KafkaString, MessageSchema,
 };
-use kafka_wire::{ApiKey, DecodeOptions, EntityType, ErrorCode, FieldSchema, KafkaString};
 
 use crate::proxy::Result;
+use crate::proxy::apis::replace_message;
 
 /// The suffix that marks a topic name as hidden. Its `#` sorts before every legal character in a
 /// topic name, so a pagination cursor at a hidden topic resumes right after that topic.
@@ -137,17 +139,22 @@ impl Topics {
 
     /// Hides topics in a response that has already been renamed. For a mapping `A=B`, removes the
     /// cluster's own topic A, and reports a request for B as an unknown topic.
-    pub(crate) fn hide(&self, response: &mut ResponseFrame) -> Result<()> {
-        let Some(schema) = response_schema(response.api_key) else { return Ok(()) };
+    pub(crate) fn hide(
+        &self,
+        schema: &'static MessageSchema,
+        response: &mut ResponseFrame,
+    ) -> Result<()> {
+        let bytes = response_message(response, schema).ok_or("the response header is malformed")?;
         let options = DecodeOptions::new().with_memory_limit(usize::MAX);
-        let mut message = inspect::read(schema, &response.body, response.version, &options)?;
+        let mut message = inspect::read(schema, &bytes, response.version, &options)?;
         // "Unknown topic" makes no sense for CreateTopics, so report an invalid name.
         let error = match response.api_key {
             ApiKey::CREATE_TOPICS => ErrorCode::INVALID_TOPIC_EXCEPTION,
             _ => ErrorCode::UNKNOWN_TOPIC_OR_PARTITION,
         };
         self.hide_in(&mut message, error, false);
-        response.body = inspect::write(schema, &message, response.version)?.into();
+        let edited = inspect::write(schema, &message, response.version)?;
+        replace_message(&mut response.body, bytes.len(), edited.into());
         Ok(())
     }
 
@@ -190,10 +197,12 @@ fn topic_name<'n, 'a>(named: &'n mut Named<'a>) -> Option<&'n mut Cow<'a, str>> 
 
 /// The string fields of a struct that may contain a topic name.
 fn names(value: &StructValue) -> impl Iterator<Item = &str> {
-    value.fields().filter_map(|(field, value)| match (field.name, value) {
-        ("name" | "topic" | "topic_name" | "resource_name", Value::Text(name)) => {
-            Some(name.as_str())
-        }
+    let is_name = |field: &FieldSchema| {
+        field.entity_type == Some(EntityType::TopicName)
+            || matches!(field.name, "name" | "topic" | "topic_name" | "resource_name")
+    };
+    value.fields().filter_map(move |(field, value)| match value {
+        Value::Text(name) if is_name(field) => Some(name.as_str()),
         _ => None,
     })
 }

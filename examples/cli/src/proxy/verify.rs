@@ -3,23 +3,29 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::error::Error;
 use std::fmt::Write as _;
+use std::mem;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Mutex, MutexGuard};
+use std::sync::{Arc, Mutex, MutexGuard};
 
 use bytes::Bytes;
 use kafka_wire::any_message::{self, AnyMessage, MessageCodec};
 use kafka_wire::explain::Secrets;
-use kafka_wire::inspect::Tree;
+use kafka_wire::inspect::{self, Tree, Value};
 use kafka_wire::messages::{FetchResponse, ProduceRequest, ShareFetchResponse};
 use kafka_wire::records::Decompressor;
-use kafka_wire::{ApiKey, ApiVersion, DecodeOptions, MessageKind, MessageSchema, Reader, Records};
+use kafka_wire::{
+    ApiKey, ApiVersion, DecodeErrorKind, DecodeOptions, FieldType, MessageKind, MessageSchema,
+    Reader, Records,
+};
 
+use crate::proxy::apis::Apis;
 use crate::proxy::{lock, say};
 
 /// Statistics for `--verify`: how many messages were forwarded, and how many changed when they were
 /// decoded and re-encoded.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub(crate) struct Verified {
+    apis: Arc<Apis>,
     passed: Mutex<BTreeMap<(ApiKey, ApiVersion), Counts>>,
     different: AtomicU64,
     show_secrets: bool,
@@ -37,8 +43,8 @@ struct Counts {
 }
 
 impl Verified {
-    pub(crate) fn new(show_secrets: bool) -> Self {
-        Self { show_secrets, ..Self::default() }
+    pub(crate) fn new(apis: Arc<Apis>, show_secrets: bool) -> Self {
+        Self { apis, passed: Mutex::default(), different: AtomicU64::new(0), show_secrets }
     }
 
     /// Decodes and re-encodes a message body, and returns the bytes to forward. If the result
@@ -51,9 +57,10 @@ impl Verified {
         version: ApiVersion,
         body: &Bytes,
     ) -> Bytes {
-        let result = match any_message::codec(schema.name()) {
+        let codec = any_message::codec(schema.name());
+        let result = match codec.filter(|_| !self.apis.catalogue.is_added(schema)) {
             Some(codec) => round_trip(codec, body, version),
-            None => Err("the proxy has no schema for this message".into()),
+            None => round_trip_by_schema(schema, body, version),
         };
         let mut passed = self.lock();
         let counts = passed.entry((key, version)).or_default();
@@ -89,7 +96,7 @@ impl Verified {
         self.different.fetch_add(1, Ordering::Relaxed);
         let secrets = match self.show_secrets {
             true => Secrets::default(),
-            false => Secrets::in_tree(
+            false => self.apis.catalogue.secrets_in_tree(
                 &Tree::body(schema, body, version, &DecodeOptions::new()),
                 None,
                 None,
@@ -126,9 +133,10 @@ impl Verified {
         let mut apis = BTreeSet::new();
         for ((key, version), counts) in passed.iter() {
             let Counts { requests, responses, batches: checked, addresses } = counts;
+            let name = self.apis.label(*key);
             _ = writeln!(
                 text,
-                "{requests:>9} {responses:>9} {checked:>9} {addresses:>9}  {key} version {version}"
+                "{requests:>9} {responses:>9} {checked:>9} {addresses:>9}  {name} version {version}"
             );
             messages += requests + responses;
             batches += checked;
@@ -152,13 +160,50 @@ fn round_trip(codec: &MessageCodec, body: &Bytes, version: ApiVersion) -> Again 
     let mut reader = Reader::shared(body, &DecodeOptions::new());
     let message = codec.read(&mut reader, version)?;
     let batches = verify_batches(&*message)?;
-    let encoded = message.encode(version)?;
-    // librdkafka appends extra bytes to some requests, and Kafka ignores them.
-    let encoded = match body.slice(reader.offset()..) {
-        rest if rest.is_empty() => encoded,
-        rest => [encoded, rest].concat().into(),
+    Ok((with_rest(message.encode(version)?, body.slice(reader.offset()..)), batches))
+}
+
+/// Same as [`round_trip`], for a message from `--schemas`, which has no struct.
+fn round_trip_by_schema(
+    schema: &'static MessageSchema,
+    body: &Bytes,
+    version: ApiVersion,
+) -> Again {
+    let read =
+        |length| inspect::read(schema, &body.slice(..length), version, &DecodeOptions::new());
+    let (message, length) = match read(body.len()) {
+        Err(error) if matches!(error.kind(), DecodeErrorKind::TrailingBytes { .. }) => {
+            (read(error.offset())?, error.offset())
+        }
+        message => (message?, body.len()),
     };
-    Ok((encoded, batches))
+    let encoded = inspect::write(schema, &message, version)?;
+
+    let mut fields = Vec::new();
+    take_records(&FieldType::Struct(&schema.root), &mut Value::Struct(message), &mut fields);
+    Ok((with_rest(encoded.into(), body.slice(length..)), verify_records(&fields)?))
+}
+
+/// Appends the bytes that followed a message. librdkafka sends extra bytes after some requests, and
+/// Kafka ignores them.
+fn with_rest(message: Bytes, rest: Bytes) -> Bytes {
+    if rest.is_empty() { message } else { [message, rest].concat().into() }
+}
+
+/// Moves the `records` fields inside `value` to `found`.
+fn take_records(ty: &FieldType, value: &mut Value, found: &mut Vec<Records>) {
+    match (ty, value) {
+        (FieldType::Records, Value::Bytes(bytes)) => found.push(mem::take(bytes).into()),
+        (FieldType::Array(ty), Value::Array(elements)) => {
+            elements.iter_mut().for_each(|element| take_records(ty, element, found));
+        }
+        (_, Value::Struct(value)) => {
+            // A chunk of a snapshot can start in the middle of a batch.
+            let fields = value.fields_mut().filter(|(field, _)| field.name != "unaligned_records");
+            fields.for_each(|(field, value)| take_records(&field.ty, value, found));
+        }
+        _ => {}
+    }
 }
 
 /// Decodes and rebuilds the batches in a message. Returns the batch count.
@@ -175,9 +220,15 @@ fn verify_batches(message: &dyn AnyMessage) -> Result<u64, Box<dyn Error>> {
     } else {
         return Ok(0);
     };
+    verify_records(fields)
+}
+
+fn verify_records<'r>(
+    fields: impl IntoIterator<Item = &'r Records>,
+) -> Result<u64, Box<dyn Error>> {
     let mut decompressor = Decompressor::default();
     let mut count = 0;
-    for batch in fields.iter().flat_map(|records| records.batches()) {
+    for batch in fields.into_iter().flat_map(|records| records.batches()) {
         batch?.verify_round_trip(&mut decompressor)?;
         count += 1;
     }

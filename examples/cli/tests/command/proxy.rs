@@ -7,6 +7,7 @@ mod enforcement;
 mod flow_control;
 mod limits;
 mod log;
+mod schemas;
 
 use std::fs;
 use std::io;

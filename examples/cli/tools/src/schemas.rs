@@ -12,7 +12,7 @@ use kafka_wire::{MessageKind, MessageSchema, messages};
 use crate::import_schema::logs;
 
 /// Ends every error about an unknown message or API.
-pub(crate) const HINT: &str = "for custom messages, pass --schemas DIR";
+pub const HINT: &str = "for custom messages, pass --schemas DIR";
 
 /// The directories with additional schemas.
 #[derive(Debug, clap::Args)]

@@ -38,7 +38,7 @@ impl End {
         self.0.next_frame().await.ok().flatten()
     }
 
-    async fn response<M: Response + for<'de> Codec<'de>>(&mut self, version: i16) -> M {
+    pub(crate) async fn response<M: Response + for<'de> Codec<'de>>(&mut self, version: i16) -> M {
         let frame = self.next().await.expect("a response");
         let frame = ResponseFrame::from_bytes(&frame, M::API_KEY, version).expect("a header");
         frame.message().expect("a message")
@@ -72,14 +72,19 @@ pub(crate) fn response<M: Response + for<'de> Codec<'de>>(message: &M, version: 
 }
 
 /// Passes a request to the broker and its answer back. Returns the request as it arrived.
-async fn exchange(client: &mut End, broker: &mut End, request: &[u8], reply: &[u8]) -> Bytes {
+pub(crate) async fn exchange(
+    client: &mut End,
+    broker: &mut End,
+    request: &[u8],
+    reply: &[u8],
+) -> Bytes {
     client.send(request).await;
     let arrived = broker.next().await.expect("a request");
     broker.send(reply).await;
     arrived
 }
 
-async fn shake_hands(client: &mut End, broker: &mut End, error_code: ErrorCode) {
+pub(crate) async fn shake_hands(client: &mut End, broker: &mut End, error_code: ErrorCode) {
     let reply = response(&SaslHandshakeResponse { error_code, mechanisms: Vec::new() }, 0);
     exchange(client, broker, &request(&SaslHandshakeRequest::default(), 0), &reply).await;
     client.next().await.expect("a response");
