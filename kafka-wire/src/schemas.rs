@@ -7,7 +7,8 @@
 //! a derived schema with a schema file. Tools that work on bytes need a `&'static MessageSchema`,
 //! because their errors refer to the schema; [`OwnedMessage::leak`] creates one.
 //!
-//! Files are limited to 16 MiB, and struct nesting to 63 levels.
+//! Files are limited to 16 MiB, and struct nesting to 63 levels. A message can have 100,000 fields,
+//! counting a common struct at each use.
 //!
 //! ```
 //! use kafka_wire::schemas::OwnedMessage;

@@ -13,7 +13,7 @@ Examples:
   kafka-wire evolution --against v1.2 schemas/ --format github
   kafka-wire evolution released/ --crate . --schemas my_crate::SCHEMAS
 
-Limits: files over 16 MiB and messages nested more than 63 structs deep are rejected. A
+Limits: 16 MiB per file, 63 levels of nesting, and 100,000 fields per expanded message. A
 change in a shared struct is reported at the first field that holds it.
 
 Exit status: 0 no breaking changes, or all are accepted; 1 breaking changes;

@@ -16,8 +16,8 @@ Examples:
   kafka-wire import-schema fork/ --base kafka-4.4/ --out src/fork
 
 Limits: each subdirectory holds one Kafka module (jar), within which API keys must be unique.
-Files over 16 MiB and messages nested more than 63 structs deep are rejected. With --base-module,
---base must contain the schemas of that module.
+A file can have 16 MiB, and its expanded message 63 levels of nesting and 100,000 fields. With
+--base-module, --base must contain the schemas of that module.
 
 Exit status: 0 success; 1 something was rejected or differs; 2 usage error, unreadable input, or a
 file cannot be written";

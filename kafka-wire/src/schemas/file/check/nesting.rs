@@ -1,4 +1,4 @@
-//! Checks that no struct contains itself, and that structs do not nest too deeply.
+//! Checks that no struct contains itself, and that structs do not nest too deeply or expand too far.
 
 use std::collections::{HashMap, HashSet};
 
@@ -9,15 +9,30 @@ use super::super::written::{Common, Field, Message, Struct};
 /// a schema. Kafka's own schemas are four deep.
 const DEEPEST: usize = 63;
 
+/// Maximum number of fields in a message, counting a common struct at each use. Code that walks a
+/// schema visits that many fields, which can be exponential in the file's size.
+const MOST_FIELDS: usize = 100_000;
+
 pub(super) fn check(message: &Message, errors: &Errors) {
     let common = message.common_by_name();
-    let mut walk = Walk { common, heights: HashMap::new(), circular: HashSet::new() };
-    let checked = walk.height(&message.fields, 0).and_then(|_| {
-        message.common.iter().try_for_each(|common| walk.of_common(common, 1).map(drop))
+    let mut walk = Walk { common, extents: HashMap::new(), circular: HashSet::new() };
+    let checked = walk.extent(&message.fields, 0).and_then(|extent| {
+        message.common.iter().try_for_each(|common| walk.of_common(common, 1).map(drop))?;
+        Ok(extent)
     });
-    if let Err(at) = checked {
-        let reason = format!("structs can be nested at most {DEEPEST} deep; flatten the message");
-        errors.at(at, reason);
+    match checked {
+        Err(at) => {
+            let reason =
+                format!("structs can be nested at most {DEEPEST} deep; flatten the message");
+            errors.at(at, reason);
+        }
+        Ok(extent) if extent.fields > MOST_FIELDS && walk.circular.is_empty() => {
+            let reason = format!(
+                "the message has more than {MOST_FIELDS} fields, counting a common struct at each use; split the message"
+            );
+            errors.at(&message.place.at, reason);
+        }
+        Ok(_) => {}
     }
     for common in
         message.common.iter().filter(|common| walk.circular.contains(common.name.as_str()))
@@ -26,44 +41,52 @@ pub(super) fn check(message: &Message, errors: &Errors) {
     }
 }
 
+/// The size of a struct with all of its nested structs.
+#[derive(Clone, Copy, Default)]
+struct Extent {
+    /// The number of struct levels nested inside the struct.
+    height: usize,
+    fields: usize,
+}
+
 struct Walk<'m> {
     common: Common<'m>,
-    /// The nesting depth inside each common struct; `None` while it is being visited.
-    heights: HashMap<&'m str, Option<usize>>,
+    /// The extent of each common struct; `None` while it is being visited.
+    extents: HashMap<&'m str, Option<Extent>>,
     circular: HashSet<&'m str>,
 }
 
 impl<'m> Walk<'m> {
-    /// Returns the number of struct levels nested inside `fields`, which belong to a struct at
-    /// `depth`. If the nesting is too deep, the error is the location of the field that exceeds the
-    /// limit.
-    fn height(&mut self, fields: &'m [Field], depth: usize) -> Result<usize, &'m At> {
-        let mut height = 0;
+    /// Measures `fields`, which belong to a struct at `depth`. If the nesting is too deep, the error
+    /// is the location of the field that exceeds the limit.
+    fn extent(&mut self, fields: &'m [Field], depth: usize) -> Result<Extent, &'m At> {
+        let mut extent = Extent { height: 0, fields: fields.len() };
         for field in fields {
             let Some(name) = field.ty.nested() else { continue };
             let inside = match (&field.fields, self.common.get(name).copied()) {
                 _ if depth == DEEPEST => return Err(&field.place.at),
-                (Some(fields), _) => self.height(fields, depth + 1)?,
+                (Some(fields), _) => self.extent(fields, depth + 1)?,
                 (None, Some(common)) => self.of_common(common, depth + 1)?,
-                (None, None) => 0,
+                (None, None) => Extent::default(),
             };
-            if depth + 1 + inside > DEEPEST {
+            if depth + 1 + inside.height > DEEPEST {
                 return Err(&field.place.at);
             }
-            height = height.max(1 + inside);
+            extent.height = extent.height.max(1 + inside.height);
+            extent.fields = extent.fields.saturating_add(inside.fields);
         }
-        Ok(height)
+        Ok(extent)
     }
 
-    fn of_common(&mut self, common: &'m Struct, depth: usize) -> Result<usize, &'m At> {
+    fn of_common(&mut self, common: &'m Struct, depth: usize) -> Result<Extent, &'m At> {
         let name = common.name.as_str();
-        if let Some(&known) = self.heights.get(name) {
+        if let Some(&known) = self.extents.get(name) {
             self.circular.extend(known.is_none().then_some(name));
-            return Ok(known.unwrap_or(0));
+            return Ok(known.unwrap_or_default());
         }
-        self.heights.insert(name, None);
-        let height = self.height(&common.fields, depth)?;
-        self.heights.insert(name, Some(height));
-        Ok(height)
+        self.extents.insert(name, None);
+        let extent = self.extent(&common.fields, depth)?;
+        self.extents.insert(name, Some(extent));
+        Ok(extent)
     }
 }

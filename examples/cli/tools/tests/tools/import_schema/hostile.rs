@@ -118,9 +118,21 @@ fn cyclic_or_repeatedly_nested_common_structs_cause_no_exponential_blowup() {
         "m.json:1: Report.S0: the struct contains itself, which is not supported"
     );
 
-    // Each struct contains the next one twice, so there are 2^39 paths to the last.
-    let last = |i: usize| if i + 1 == size { json!([]) } else { held(&[name(i + 1), name(i + 1)]) };
-    let lattice = with((0..size).map(|i| common(i, last(i))).collect());
+    // Each struct contains the next one twice, so the message expands to 2^size - 1 fields.
+    let lattice = |size: usize| {
+        let next = |i| if i + 1 == size { json!([]) } else { held(&[name(i + 1), name(i + 1)]) };
+        with((0..size).map(|i| common(i, next(i))).collect())
+    };
+    for size in [17, 40, 63] {
+        assert_eq!(
+            errors(&lattice(size)),
+            [
+                "m.json:1: Report: the message has more than 100000 fields, counting a common struct at each use; split the message"
+            ]
+        );
+    }
+    let size = 16;
+    let lattice = lattice(size);
     assert_eq!(errors(&lattice), [""; 0]);
     let written = Schemas::parse([(Path::new("m.json"), lattice.as_str())]);
     let files = written.files(&Options { borrowed: true, ..dry_run_options() }).unwrap();
