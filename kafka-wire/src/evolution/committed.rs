@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use super::accepted::Accepted;
-use super::complete::{Added, complete};
+use super::complete::{Added, complete, secrets};
 use super::difference::{Difference, Level};
 use super::set::compare_all;
 use crate::inspect::{exported_names, schema_json};
@@ -26,12 +26,13 @@ const ACCEPTED: &str = "accepted.txt";
 /// The schema files are rewritten only if every breaking change has been accepted.
 ///
 /// Between releases, `KAFKA_SCHEMAS=add cargo test` saves only what the directory lacks: new
-/// messages, the numbers of enums, and the markers of `SecretBytes` and tagged `optional` fields.
-/// Unreleased versions of the other messages can then still change.
+/// messages, the numbers of enums, entity types, and the markers of `SecretBytes` and tagged
+/// `optional` fields. A message with a new `SecretBytes` field is saved in full. Unreleased versions
+/// of the other messages can then still change.
 ///
 /// # Panics
-/// If a change breaks wire compatibility, or if a schema or an enum's numbers are not committed.
-/// The message explains how to proceed.
+/// If a change breaks wire compatibility, or if `add` has something to save. The message explains
+/// how to proceed.
 #[track_caller]
 pub fn assert_compatible(directory: impl AsRef<Path>, schemas: &[&'static MessageSchema]) {
     if let Err(text) = check_committed(directory, schemas, Level::Wire) {
@@ -94,7 +95,7 @@ impl Committed<'_> {
             return self.write(&old).map_err(|error| error.to_string());
         }
         for (schema, new) in self.schemas.iter().zip(&new) {
-            let Some((problem, json)) = unsaved(schema, new, &old, mode) else { continue };
+            let Some((problem, json)) = unsaved(schema, new, &old) else { continue };
             let path = self.path(schema.name());
             if mode == Mode::Check {
                 let path = path.display();
@@ -188,7 +189,6 @@ fn unsaved(
     schema: &MessageSchema,
     new: &OwnedMessage,
     saved: &[OwnedMessage],
-    mode: Mode,
 ) -> Option<(&'static str, String)> {
     let Some(old) = saved.iter().find(|old| old.name() == new.name()) else {
         return Some(("is missing; to create it", schema_json(schema)));
@@ -197,10 +197,25 @@ fn unsaved(
     let mut added = Added::default();
     let versions = old.versions.intersect(new.versions);
     complete(&mut completed.root, &new.root, versions, versions, &mut added);
-    // A missing marker hides no incompatibility, so it does not fail the check.
-    let has_added = added.variants || added.markers && mode == Mode::Add;
-    let problem = "does not list the numbers of its enums, so they are unchecked; if they are still the released numbers";
-    has_added.then(|| (problem, schema_json(completed.leak())))
+    // The commands print an unknown tag or version, so they need the new field itself.
+    if secrets(&new.root) > secrets(&completed.root) {
+        let problem =
+            "lacks a new `SecretBytes` field, so `--schemas` would print it; to save the message";
+        return Some((problem, schema_json(schema)));
+    }
+    let problem = match added {
+        Added { variants: true, .. } => {
+            "does not list the numbers of its enums, so they are unchecked; if they are still the released numbers"
+        }
+        Added { secrets: true, .. } => {
+            "does not mark a `SecretBytes` field, so `--schemas` would print it; to add the marker"
+        }
+        Added { others: true, .. } => {
+            "does not mark an `optional` field or an `entity`, so `--schemas` would ignore it; to add the marker"
+        }
+        _ => return None,
+    };
+    Some((problem, schema_json(completed.leak())))
 }
 
 fn lines(indent: &str, lines: impl Iterator<Item = String>) -> String {
@@ -264,6 +279,15 @@ mod tests {
         } else {
             Mode::Check
         })
+    }
+
+    /// Asserts that the check fails with `problem` until `add` has run.
+    #[track_caller]
+    fn assert_needs_add(committed: &Committed<'_>, problem: &str) {
+        let text = committed.run(Mode::Check).expect_err("something is unsaved");
+        assert!(text.contains(problem) && text.ends_with("KAFKA_SCHEMAS=add cargo test"), "{text}");
+        assert_eq!(committed.run(Mode::Add), Ok(()));
+        assert_eq!(committed.run(Mode::Check), Ok(()));
     }
 
     fn accept(directory: &Path, line: &str) {
@@ -412,8 +436,7 @@ mod tests {
 
         let schemas = [grant("0-1", "Holds a secret.")];
         let next = Committed { directory: &directory, schemas: &schemas, level: Level::Wire };
-        assert_eq!(next.run(Mode::Check), Ok(()));
-        assert_eq!(next.run(Mode::Add), Ok(()));
+        assert_needs_add(&next, "does not mark a `SecretBytes` field");
         let saved = fs::read_to_string(directory.join("Grant.json")).ok();
         assert_eq!(saved, Some(schema_json(grant("0", "Holds a secret."))));
         fs::remove_dir_all(directory).expect("the directory is there");
@@ -440,10 +463,35 @@ mod tests {
 
         let same =
             Committed { directory: &directory, schemas: &[Grant::SCHEMA], level: Level::Source };
-        assert_eq!(same.run(Mode::Check), Ok(()));
-        assert_eq!(same.run(Mode::Add), Ok(()));
+        assert_needs_add(&same, "does not mark an `optional` field");
         assert_eq!(fs::read_to_string(path).ok(), Some(marked));
         fs::remove_dir_all(directory).expect("the directory is there");
+    }
+
+    #[test]
+    fn saved_schema_without_an_entity_or_a_new_secret_fails_until_it_is_added() {
+        let grant = |versions: &str, keys: &str| {
+            let json = format!(
+                r#"{{"type": "data", "name": "Grant", "validVersions": "{versions}", "flexibleVersions": "0+",
+                "fields": [{{"name": "Topic", "type": "string", "versions": "0+" {keys}}}]}}"#
+            );
+            OwnedMessage::parse(&json).expect("a schema").leak()
+        };
+        let token = r#"}, {"name": "Token", "type": "bytes", "about": "Holds a secret.""#;
+        let tagged = format!(r#"{token}, "versions": "0+", "taggedVersions": "0+", "tag": 0"#);
+        for (new, problem) in [
+            (grant("0", r#", "entityType": "topicName""#), "or an `entity`"),
+            (grant("0", &tagged), "lacks a new `SecretBytes` field"),
+            (grant("0-1", &format!(r#"{token}, "versions": "1+""#)), "lacks a new `SecretBytes`"),
+        ] {
+            let directory = temp_directory("unsaved");
+            assert_eq!(run(&directory, grant("0", ""), true), Ok(()));
+            let next = Committed { directory: &directory, schemas: &[new], level: Level::Wire };
+            assert_needs_add(&next, problem);
+            let saved = fs::read_to_string(directory.join("Grant.json")).ok();
+            assert_eq!(saved, Some(schema_json(new)));
+            fs::remove_dir_all(directory).expect("the directory is there");
+        }
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Adds the enum numbers and markers that a saved schema lacks.
+//! Adds the enum numbers, markers and entity types that a saved schema lacks.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -7,14 +7,16 @@ use super::pairs::pairs;
 use crate::schema::about::{
     marks_optional, marks_secret, variants, with_optional_marker, with_secret_marker, with_variants,
 };
-use crate::schemas::{OwnedStruct, OwnedType};
+use crate::schemas::{OwnedField, OwnedStruct, OwnedType};
 use crate::version::VersionRange;
 
 /// What was added to a saved schema.
 #[derive(Default)]
 pub(super) struct Added {
     pub(super) variants: bool,
-    pub(super) markers: bool,
+    pub(super) secrets: bool,
+    /// The markers of `optional` fields, and entity types.
+    pub(super) others: bool,
 }
 
 /// Completes each field of `old` that has a counterpart in `new`. `message` is the versions that
@@ -51,16 +53,30 @@ pub(super) fn complete(
         }
         if marks_secret(&new.docs) && !marks_secret(&old.docs) {
             old.docs = with_secret_marker(&old.docs);
-            added.markers = true;
+            added.secrets = true;
         }
         if marks_optional(&new.docs) && !marks_optional(&old.docs) {
             old.docs = with_optional_marker(&old.docs);
-            added.markers = true;
+            added.others = true;
+        }
+        // An export has only Kafka's entity types.
+        let entity = new.entity_type.filter(|entity| entity.is_kafkas());
+        if entity.is_some() && old.entity_type.is_none() && old.ty == new.ty {
+            old.entity_type = entity;
+            added.others = true;
         }
         if let Some((old, new)) = nested_mut(&mut old.ty).zip(new.ty.nested()) {
             complete(old, new, message, both, added);
         }
     }
+}
+
+/// Counts the fields inside a struct that are marked as secrets.
+pub(super) fn secrets(schema: &OwnedStruct) -> usize {
+    let count = |field: &OwnedField| {
+        usize::from(marks_secret(&field.docs)) + field.ty.nested().map_or(0, |it| secrets(it))
+    };
+    schema.fields.iter().map(count).sum()
 }
 
 fn nested_mut(ty: &mut OwnedType) -> Option<&mut Arc<OwnedStruct>> {

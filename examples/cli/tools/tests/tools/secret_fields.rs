@@ -92,9 +92,10 @@ fn importing_an_exported_schema_restores_secret_bytes() {
 }
 
 #[test]
-fn schema_saved_without_markers_is_compatible() {
+fn schema_saved_without_markers_fails_the_check() {
     let directory = directory("unmarked");
     let json = schema_json(Grant::SCHEMA).replace("Holds a secret.", "");
     fs::write(directory.join("Grant.json"), json).unwrap();
-    assert_eq!(check_committed(directory, &[Grant::SCHEMA], Level::Source), Ok(()));
+    let error = check_committed(directory, &[Grant::SCHEMA], Level::Source).unwrap_err();
+    assert!(error.ends_with("to add the marker, run: KAFKA_SCHEMAS=add cargo test"), "{error}");
 }
