@@ -1,6 +1,7 @@
 //! The set of messages that can be identified: Kafka's, and any that were loaded at run time.
 
 use alloc::boxed::Box;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 use core::{fmt, ptr};
 
@@ -18,7 +19,10 @@ use crate::schema::{MessageKind, MessageSchema};
 pub struct Catalogue {
     /// All schemas, starting with the added ones.
     schemas: &'static [&'static MessageSchema],
+    /// Every schema that was added, the latest first.
     added: &'static [&'static MessageSchema],
+    /// The schemas that `logs` is built from. Only a record replaces a record here.
+    records: &'static [&'static MessageSchema],
     logs: &'static [Log],
 }
 
@@ -36,6 +40,7 @@ impl Catalogue {
     pub const KAFKA: Self = Self {
         schemas: SCHEMAS,
         added: &[],
+        records: SCHEMAS,
         logs: &[
             Log::of::<ClusterMetadataRecord>(CLUSTER_METADATA),
             Log::of::<RemoteLogMetadataRecord>(REMOTE_LOG_METADATA),
@@ -49,17 +54,22 @@ impl Catalogue {
 
     /// Adds `new`, and removes the messages with the same name, or with the same kind and API key.
     /// A record schema with a `log` applies to that topic only; one without applies to every topic.
+    /// A topic keeps a record type whose replacement is not a record.
     ///
     /// The lookup tables are leaked, like the schemas themselves.
     #[must_use]
     pub fn with(self, new: &[&'static MessageSchema]) -> Self {
-        let merged = |old: &[&'static MessageSchema]| -> &'static [&'static MessageSchema] {
-            let kept = old.iter().filter(|old| !new.iter().any(|new| replaces(new, old)));
-            new.iter().chain(kept).copied().collect::<Vec<_>>().leak()
-        };
-        let schemas = merged(self.schemas);
-        let logs = self.logs.iter().map(|log| Log { types: log.types_in(schemas), ..*log });
-        Self { schemas, added: merged(self.added), logs: Box::leak(logs.collect()) }
+        Self { schemas: merged(new, self.schemas), ..self.with_records(new) }
+    }
+
+    /// Same as [`with`](Self::with), but changes only how the records of topics are decoded.
+    #[must_use]
+    pub fn with_records(self, new: &[&'static MessageSchema]) -> Self {
+        let records: Vec<_> = new.iter().copied().filter(|new| new.kind.is_record()).collect();
+        let records = merged(&records, self.records);
+        let logs = self.logs.iter().map(|log| Log { types: log.types_in(records), ..*log });
+        let added = [new, self.added].concat().leak();
+        Self { added, records, logs: Box::leak(logs.collect()), ..self }
     }
 
     /// The schemas of all messages.
@@ -144,34 +154,57 @@ impl Log {
 
     /// Collects this log's record types. A type that several schemas claim is left out, because
     /// the wrong one could decode a record by chance.
-    fn types_in(self, schemas: &[&'static MessageSchema]) -> &'static [RecordType] {
-        let of_log = || {
-            schemas
-                .iter()
-                .copied()
-                .filter(|schema| schema.log.is_none() || schema.log == self.topic)
-        };
-        let only = |kind, api_key| {
-            let mut found = of_log().filter(|it| it.kind == kind && it.api_key == api_key);
-            found.next().filter(|_| found.next().is_none())
-        };
-        let row = |schema: &'static MessageSchema| match (self.framing, schema.kind) {
-            (Framing::Metadata, MessageKind::Metadata) => {
-                only(schema.kind, schema.api_key).map(RecordType::alone)
+    fn types_in(self, records: &[&'static MessageSchema]) -> &'static [RecordType] {
+        let of_kind = |kind| {
+            let is_of_log = |log: Option<&str>| log.is_none() || log == self.topic;
+            let mut only = BTreeMap::new();
+            for schema in records.iter().filter(|it| it.kind == kind && is_of_log(it.log)) {
+                only.entry(schema.api_key).and_modify(|it| *it = None).or_insert(Some(*schema));
             }
-            (Framing::Coordinator, MessageKind::CoordinatorKey) => Some(RecordType::pair(
-                only(schema.kind, schema.api_key)?,
-                only(MessageKind::CoordinatorValue, schema.api_key)?,
-            )),
-            _ => None,
+            only
         };
-        of_log().filter_map(row).collect::<Vec<_>>().leak()
+        let types: Vec<_> = match self.framing {
+            Framing::Metadata => of_kind(MessageKind::Metadata)
+                .into_values()
+                .flatten()
+                .map(RecordType::alone)
+                .collect(),
+            Framing::Coordinator => {
+                let values = of_kind(MessageKind::CoordinatorValue);
+                let pair = |key: &'static MessageSchema| {
+                    Some(RecordType::pair(key, (*values.get(&key.api_key)?)?))
+                };
+                of_kind(MessageKind::CoordinatorKey)
+                    .into_values()
+                    .flatten()
+                    .filter_map(pair)
+                    .collect()
+            }
+        };
+        types.leak()
     }
 }
 
-fn replaces(new: &MessageSchema, old: &MessageSchema) -> bool {
-    let has_key = !matches!(new.kind, MessageKind::Data | MessageKind::Header);
-    let shares_log = new.log.is_none() || old.log.is_none() || new.log == old.log;
-    new.name() == old.name()
-        || has_key && shares_log && (new.kind, new.api_key) == (old.kind, old.api_key)
+/// Returns `new`, followed by the schemas of `old` that it does not replace.
+fn merged(
+    new: &[&'static MessageSchema],
+    old: &[&'static MessageSchema],
+) -> &'static [&'static MessageSchema] {
+    let names: BTreeSet<&str> = new.iter().map(|schema| schema.name()).collect();
+    let mut logs_by_key: BTreeMap<_, BTreeSet<Option<&str>>> = BTreeMap::new();
+    for schema in
+        new.iter().filter(|it| !matches!(it.kind, MessageKind::Data | MessageKind::Header))
+    {
+        logs_by_key.entry((schema.kind.as_str(), schema.api_key)).or_default().insert(schema.log);
+    }
+
+    let is_replaced = |old: &MessageSchema| {
+        let shares_log = |logs: &BTreeSet<_>| {
+            old.log.is_none() || logs.contains(&None) || logs.contains(&old.log)
+        };
+        names.contains(old.name())
+            || logs_by_key.get(&(old.kind.as_str(), old.api_key)).is_some_and(shares_log)
+    };
+    let kept = old.iter().filter(|old| !is_replaced(old));
+    new.iter().chain(kept).copied().collect::<Vec<_>>().leak()
 }

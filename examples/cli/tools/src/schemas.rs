@@ -6,10 +6,13 @@ use std::path::{Path, PathBuf};
 use examples_support::program::complain;
 use examples_support::{nearest, text};
 use kafka_wire::explain::Catalogue;
-use kafka_wire::schemas::{Schemas, disk};
+use kafka_wire::schemas::file::written::Message;
+use kafka_wire::schemas::{OwnedMessage, Schemas, disk};
 use kafka_wire::{MessageKind, MessageSchema, messages};
 
 use crate::import_schema::logs;
+
+mod old_records;
 
 /// Ends every error about an unknown message or API.
 pub const HINT: &str = "for custom messages, pass --schemas DIR";
@@ -31,8 +34,7 @@ impl SchemaDirs {
     /// If a directory cannot be read or has no schemas, or if a schema is invalid. The error names
     /// the file and line of each mistake.
     pub fn load(&self) -> Result<Catalogue, String> {
-        let mut directories = self.directories.iter();
-        directories.try_fold(Catalogue::KAFKA, |known, directory| Ok(known.with(&read(directory)?)))
+        self.directories.iter().try_fold(Catalogue::KAFKA, |known, directory| add(known, directory))
     }
 }
 
@@ -42,7 +44,7 @@ pub fn unknown_message(catalogue: Catalogue, name: &str) -> String {
     format!("{}; {HINT}", nearest::unknown("message", name, names))
 }
 
-fn read(directory: &Path) -> Result<Vec<&'static MessageSchema>, String> {
+fn add(known: Catalogue, directory: &Path) -> Result<Catalogue, String> {
     let texts = disk::texts(directory, text::read).map_err(|error| error.to_string())?;
     let schemas =
         Schemas::parse_each(texts.iter().map(|(path, text)| (path.as_path(), text.as_str())));
@@ -60,16 +62,21 @@ fn read(directory: &Path) -> Result<Vec<&'static MessageSchema>, String> {
     let current = messages.iter().filter(|message| !message.versions.is_empty());
     let resolved: HashMap<_, _> = current.map(|message| (message.name(), message)).collect();
     let files = schemas.files().iter().filter(|file| !file.is_gone());
-    let leaked = files.map(|file| {
-        let message = resolved.get(file.name.as_str());
-        let unresolved = || format!("{}: cannot resolve the schema", file.place.at.file.display());
-        let mut schema = *message.ok_or_else(unresolved)?.leak();
-        // Each log numbers its record types separately, but a schema does not name its log.
-        let kafka = messages::schema(&file.name).filter(|kafka| kafka.kind == schema.kind);
-        schema.log = kafka.and_then(|kafka| kafka.log).or_else(|| logs::of(file));
-        Ok(&*Box::leak(Box::new(schema)))
+    let pairs = files.map(|file| match resolved.get(file.name.as_str()) {
+        Some(message) => Ok((file, *message)),
+        None => Err(format!("{}: cannot resolve the schema", file.place.at.file.display())),
     });
-    leaked.collect()
+    let pairs = pairs.collect::<Result<Vec<_>, _>>()?;
+    let leaked: Vec<_> = pairs.iter().map(|(file, message)| leak(file, message)).collect();
+    Ok(known.with(&leaked).with_records(&old_records::convert(&pairs)?))
+}
+
+fn leak(file: &Message, message: &OwnedMessage) -> &'static MessageSchema {
+    let mut schema = *message.leak();
+    // Each log numbers its record types separately, but a schema does not name its log.
+    let kafka = messages::schema(&file.name).filter(|kafka| kafka.kind == schema.kind);
+    schema.log = kafka.and_then(|kafka| kafka.log).or_else(|| logs::of(file));
+    Box::leak(Box::new(schema))
 }
 
 /// Reports the schemas that repeat a name, or the API key of a request or response. Record types

@@ -1,6 +1,8 @@
 //! Maps each Kafka module to the internal topic that stores its records, because the schemas do not
 //! contain this information. Also generates an enum of each topic's record types.
 
+use std::path::Path;
+
 use kafka_wire::{MessageKind, logs};
 
 use crate::import_schema::group::{self, Group};
@@ -10,6 +12,8 @@ use crate::import_schema::schema::Message;
 /// One of Kafka's internal topics, and the Kafka module that contains its record schemas.
 struct Log {
     module: &'static str,
+    /// The directory of the schemas within the module's jar.
+    resources: &'static str,
     topic: &'static str,
     constant: &'static str,
     records: &'static str,
@@ -18,53 +22,74 @@ struct Log {
 const LOGS: &[Log] = &[
     Log {
         module: "metadata",
+        resources: "common/metadata",
         topic: logs::CLUSTER_METADATA,
         constant: "CLUSTER_METADATA",
         records: "ClusterMetadataRecord",
     },
     Log {
         module: "group-coordinator",
+        resources: "common/message",
         topic: logs::CONSUMER_OFFSETS,
         constant: "CONSUMER_OFFSETS",
         records: "ConsumerOffsetsRecord",
     },
     Log {
         module: "transaction-coordinator",
+        resources: "common/message",
         topic: logs::TRANSACTION_STATE,
         constant: "TRANSACTION_STATE",
         records: "TransactionStateRecord",
     },
     Log {
         module: "share-coordinator",
+        resources: "common/message",
         topic: logs::SHARE_GROUP_STATE,
         constant: "SHARE_GROUP_STATE",
         records: "ShareGroupStateRecord",
     },
     Log {
         module: "storage",
+        resources: "message",
         topic: logs::REMOTE_LOG_METADATA,
         constant: "REMOTE_LOG_METADATA",
         records: "RemoteLogMetadataRecord",
     },
 ];
 
-/// Returns the internal topic that stores records of this message type, if any. The topic is
-/// inferred from the schema's directory, which is named after a Kafka module (`metadata`) or its
-/// jar (`kafka-metadata-4.4.0`).
+/// Returns the internal topic that stores records of this message type, if any.
 pub(crate) fn of(message: &Message) -> Option<&'static str> {
-    if !message.kind.value.is_some_and(MessageKind::is_record) {
-        return None;
+    message.kind.value.filter(|kind| kind.is_record()).and_then(|_| of_directory(message))
+}
+
+/// Returns the topic of the Kafka module whose directory holds the schema, if any.
+pub(crate) fn of_directory(message: &Message) -> Option<&'static str> {
+    // Resolve `.`, `..` and symlinks, so that every spelling of the path gives the same result.
+    let typed = Path::new(".").join(message.folder()?);
+    let directory = typed.canonicalize().unwrap_or(typed);
+    LOGS.iter().find(|log| log.has_schemas_in(&directory)).map(|log| log.topic)
+}
+
+impl Log {
+    /// Whether `directory` is named after the module or its jar, or is the module's schema directory
+    /// in Kafka's sources or in the unpacked jar. No other parent directory counts, because a
+    /// user's project can have any name.
+    fn has_schemas_in(&self, directory: &Path) -> bool {
+        let is_jar = |path: &Path| {
+            let name = path.file_name().and_then(|name| name.to_str());
+            let rest = name.and_then(|name| name.strip_prefix("kafka-")?.strip_prefix(self.module));
+            let is_version = |text: &str| text.starts_with(|c: char| c.is_ascii_digit());
+            rest.is_some_and(|rest| {
+                rest.is_empty() || rest.strip_prefix('-').is_some_and(is_version)
+            })
+        };
+        let in_sources = Path::new(self.module).join("src/main/resources").join(self.resources);
+        let jar = directory.ancestors().nth(Path::new(self.resources).iter().count());
+        directory.ends_with(self.module)
+            || is_jar(directory)
+            || directory.ends_with(in_sources)
+            || directory.ends_with(self.resources) && jar.is_some_and(is_jar)
     }
-    let directories = message.folder()?.iter().rev().filter_map(|directory| directory.to_str());
-    let is_of = |directory: &str, log: &&Log| {
-        let directory = directory.trim_prefix("kafka-");
-        directory
-            .strip_prefix(log.module)
-            .is_some_and(|rest| rest.is_empty() || rest.starts_with('-'))
-    };
-    let mut found =
-        directories.filter_map(|directory| LOGS.iter().find(|log| is_of(directory, log)));
-    found.next().map(|log| log.topic)
 }
 
 /// Generates kafka-wire's `logs/records.rs`, which has an enum of record types for each internal

@@ -4,6 +4,7 @@ mod convert;
 mod dump_log;
 mod evolution;
 mod explain;
+mod fork_records;
 mod import_schema;
 mod schemas;
 mod secret_fields;
