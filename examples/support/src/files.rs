@@ -4,14 +4,19 @@
 //! modifies an input file. Unless `force` is set, it also refuses to change a file that the tool
 //! did not generate.
 
-use std::collections::HashSet;
+use std::collections::hash_map::Entry;
+use std::collections::{HashMap, HashSet};
 use std::fs::{self, File};
 use std::io::{self, BufWriter, ErrorKind, Read as _, Write};
 use std::path::{Path, PathBuf};
 
-use tempfile::{NamedTempFile, TempPath};
+use tempfile::TempPath;
 
 use crate::program::about;
+use staging::Staging;
+pub use staging::remove_leftovers;
+
+mod staging;
 
 /// How much of an existing file is read to decide whether the tool generated it.
 const HEAD: u64 = 1 << 20;
@@ -26,6 +31,8 @@ pub struct Changes {
     inputs: HashSet<PathBuf>,
     written: Vec<(TempPath, PathBuf)>,
     removed: Vec<PathBuf>,
+    /// The place for the temporary files of each directory.
+    staging: HashMap<PathBuf, Staging>,
     /// The directories created so far, parents first.
     folders: Vec<PathBuf>,
 }
@@ -117,7 +124,7 @@ impl Changes {
             return write(&File::options().write(true).open(path)?);
         }
         let path = fs::canonicalize(path).or_else(|_| std::path::absolute(path))?;
-        let (file, temporary) = self.sibling_temp_file(&path)?.into_parts();
+        let (file, temporary) = self.staging_for(&path)?.file()?.into_parts();
         if let Some(existing) = &existing {
             file.set_permissions(existing.permissions())?;
         }
@@ -137,19 +144,22 @@ impl Changes {
     pub fn remove(&mut self, path: &Path, is_ours: impl FnOnce(&[u8]) -> bool) -> io::Result<()> {
         self.check(path, is_ours)?;
         // Fail early if the directory is not writable.
-        self.sibling_temp_file(&std::path::absolute(path)?).map_err(about(path))?;
+        self.staging_for(&std::path::absolute(path)?).map_err(about(path))?;
         self.removed.push(path.into());
         Ok(())
     }
 
-    fn sibling_temp_file(&mut self, path: &Path) -> io::Result<NamedTempFile> {
+    fn staging_for(&mut self, path: &Path) -> io::Result<&Staging> {
         let directory = path.parent().ok_or(ErrorKind::IsADirectory)?;
+        let vacant = match self.staging.entry(directory.into()) {
+            Entry::Occupied(staging) => return Ok(staging.into_mut()),
+            Entry::Vacant(vacant) => vacant,
+        };
         let missing: Vec<&Path> =
             directory.ancestors().take_while(|ancestor| !ancestor.exists()).collect();
         self.folders.extend(missing.into_iter().rev().map(PathBuf::from));
         fs::create_dir_all(directory)?;
-        // Use default permissions instead of tempfile's restrictive ones.
-        tempfile::Builder::new().make_in(directory, |path| File::create_new(path))
+        Ok(vacant.insert(Staging::new(directory)?))
     }
 
     /// Renames the staged files into place and applies the removals.
@@ -169,6 +179,7 @@ impl Changes {
 impl Drop for Changes {
     fn drop(&mut self) {
         self.written.clear();
+        self.staging.clear();
         for directory in self.folders.iter().rev() {
             let _ = fs::remove_dir(directory);
         }
@@ -260,6 +271,17 @@ mod tests {
         changes.remove(&at("theirs"), ours).unwrap();
         changes.commit().unwrap();
         assert_eq!(contents(directory.path()), ["ours, new"]);
+    }
+
+    #[test]
+    fn concurrent_changes_keep_each_others_staged_files() {
+        let directory = fixture();
+        let [mut first, mut second] = [Changes::new(false), Changes::new(false)];
+        first.write(&directory.path().join("a"), "a", ours).unwrap();
+        second.write(&directory.path().join("b"), "b", ours).unwrap();
+        second.commit().unwrap();
+        first.commit().unwrap();
+        assert_eq!(contents(directory.path()), ["a", "b", "ours", "theirs"]);
     }
 
     #[cfg(unix)]

@@ -4,7 +4,7 @@ use std::collections::HashSet;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
-use examples_support::files::Changes;
+use examples_support::files::{Changes, remove_leftovers};
 use examples_support::program::about;
 use examples_support::progress;
 use similar::Algorithm;
@@ -87,6 +87,7 @@ pub(crate) fn prepare(files: &[File], changes: &mut Changes) -> io::Result<usize
         let Some(directory) = siblings.first().and_then(|file| file.path.parent()) else {
             continue;
         };
+        remove_leftovers(directory);
         let mut index = Index::of(directory)?;
         for file in siblings.iter().filter(|file| file.differs()) {
             let edit = index.edit(file)?;

@@ -9,6 +9,7 @@ mod forks;
 mod generator_conformance;
 mod header_versions;
 mod hostile;
+mod interrupted;
 mod program;
 mod release;
 mod round_trip;
