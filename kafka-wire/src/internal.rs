@@ -7,7 +7,6 @@ pub use crate::inspect::error_codes::error_codes_in;
 pub use crate::records::validate::{PlainRecords, discard_records};
 #[cfg(feature = "schemas")]
 pub use crate::schema::about::marks_secret;
-#[cfg(any(feature = "messages", feature = "inspect"))]
 pub use crate::secret::is_secret_config;
 #[cfg(feature = "server")]
 pub use crate::server::internal::*;

@@ -116,7 +116,6 @@ pub mod sasl;
 mod schema;
 #[cfg(feature = "schemas")]
 pub mod schemas;
-#[cfg(any(feature = "messages", feature = "inspect"))]
 mod secret;
 #[cfg(feature = "serde")]
 mod serde;

@@ -126,10 +126,13 @@ fn root(context: &Context<'_>) -> TokenStream {
     quote!(__kafka::StructSchema::new(#name, #fields) #versions #skips #config #docs)
 }
 
-/// Whether this is a built-in struct with a string `value`, which is always a config's value.
+/// Whether this struct has the strings of a config entry, and a `Debug` that can hide the value.
 fn is_config_entry(context: &Context<'_>) -> bool {
-    let mut values = context.shape.fields.iter().filter(|field| field.ident == "value");
-    values.any(|field| matches!(classify(&field.inner), types::Kind::Str)) && is_this_runtime()
+    let has = |name: &str| {
+        let mut named = context.shape.fields.iter().filter(|field| field.ident == name);
+        named.any(|field| matches!(classify(&field.inner), types::Kind::Str))
+    };
+    context.model.std_traits && has("value") && (has("name") || has("key"))
 }
 
 /// Generates a `static` for the struct's schema where possible, so that the schema is not

@@ -49,7 +49,6 @@ impl FieldPairs<'_> {
     /// Prints the fields of a config entry that `list` visits, with a placeholder for a secret value.
     /// The config's name comes before its value. The fields are available only as `Debug` text, in
     /// which a name that needs escaping counts as unknown.
-    #[cfg(feature = "messages")]
     pub(super) fn hide_config(
         &mut self,
         schema: &StructSchema,

@@ -78,7 +78,6 @@ pub trait Struct<'de>: Codec<'de> {
         let (schema, list) =
             (struct_of::<Self>(), &|pairs: &mut FieldPairs<'_>| self.pair(self, pairs));
         // The condition is a constant, so that only a config entry links the list of config names.
-        #[cfg(feature = "messages")]
         if const { struct_of::<Self>().marks.has(schema::Marks::CONFIG_ENTRY) } {
             return FieldPairs::print(f.debug_struct(name), schema, others, &|pairs| {
                 pairs.hide_config(schema, list);
