@@ -1,9 +1,10 @@
 //! Imports the schemas of a release on top of an earlier base release. The generated module defines
 //! the messages that changed, and re-exports the rest from the base.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 
-use kafka_wire::schemas::OwnedMessage;
+use kafka_wire::schemas::file::markers;
+use kafka_wire::schemas::{OwnedMessage, OwnedStruct};
 use kafka_wire::{MessageKind, evolution, messages};
 
 use crate::import_schema::group::Group;
@@ -46,27 +47,24 @@ impl Base {
             let built_in = messages::schema(message.name()).map(OwnedMessage::from);
             from != of_runtime
                 || message.kind == MessageKind::Header
-                || built_in
-                    .is_some_and(|built_in| evolution::compare(&built_in, message).is_empty())
+                || built_in.is_some_and(|built_in| is_same(&built_in, message))
         };
         let is_unchanged = |(before, now): (&&Message, &&Message)| {
             let pair = old.get(&before.name).zip(new.get(&now.name));
             logs::of(before) == logs::of(now)
-                && pair.is_some_and(|(old, new)| {
-                    evolution::compare(old, new).is_empty() && is_exported(new)
-                })
+                && pair.is_some_and(|(old, new)| is_same(old, new) && is_exported(new))
         };
         let base = super::group::all(self.schemas.active());
         let base: HashMap<&str, _> =
             base.iter().map(|group| (group.module.as_str(), &group.messages)).collect();
-        let is_same = |group: &mut Group<'_>| {
+        let is_inherited = |group: &mut Group<'_>| {
             base.get(group.module.as_str()).is_some_and(|before| {
                 before.len() == group.messages.len()
                     && before.iter().zip(&group.messages).all(is_unchanged)
             })
         };
 
-        let mut same: Vec<_> = groups.extract_if(.., is_same).collect();
+        let mut same: Vec<_> = groups.extract_if(.., is_inherited).collect();
         if from.starts_with(&of_runtime) {
             // kafka-wire has the headers at its root.
             same.retain(|group| {
@@ -82,6 +80,22 @@ impl Base {
         let names = self.schemas.active().map(|message| message.name.as_str());
         names.filter(|name| !kept.contains(name)).collect()
     }
+}
+
+/// Whether two schemas have the same meaning, including that of an export's markers.
+fn is_same(old: &OwnedMessage, new: &OwnedMessage) -> bool {
+    evolution::compare(old, new).is_empty() && marked(&old.root) == marked(&new.root)
+}
+
+/// Lists each marker inside a struct, with the names of its struct and field.
+fn marked(schema: &OwnedStruct) -> BTreeSet<[&str; 3]> {
+    let mut found = BTreeSet::new();
+    for field in &schema.fields {
+        let (_, markers) = markers::split(&field.docs);
+        found.extend(markers.into_iter().map(|it| [&*schema.name, &*field.schema_name, it]));
+        found.extend(field.ty.nested().into_iter().flat_map(|nested| marked(nested)));
+    }
+    found
 }
 
 /// Resolves the valid messages and indexes them by name.

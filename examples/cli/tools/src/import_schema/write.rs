@@ -47,11 +47,12 @@ pub(crate) fn file(group: &Group<'_>, style: &Style, docs: &Docs) -> String {
 
     let structs = Structs::of(&group.messages);
     let mut types = Types::new(style, &structs);
+    let how_compiled = how_compiled(&structs, style, docs);
     let mut body = String::new();
     for message in &group.messages {
         for item in structs.items_of(message) {
             body.push('\n');
-            write_struct(&mut body, item, group, &mut types, docs);
+            write_struct(&mut body, item, group, how_compiled.as_deref(), &mut types, docs);
         }
     }
     let mut out = docs.module_or(&first_line(group));
@@ -60,6 +61,19 @@ pub(crate) fn file(group: &Group<'_>, style: &Style, docs: &Docs) -> String {
         out.push_str(&block);
     }
     out + &body
+}
+
+/// The code generation attribute that all structs of a file share. A config entry needs
+/// `std_traits`, whose `Debug` hides a password.
+fn how_compiled(structs: &Structs<'_>, style: &Style, docs: &Docs) -> Option<String> {
+    let kept = docs.how_compiled_or(style.catalogue.then_some(docs::RARE));
+    match (kept, structs.items.iter().any(Item::is_config_entry)) {
+        (Some(kept), true) if !kept.contains("std_traits") => {
+            Some(kept.replace(")]", ", std_traits)]"))
+        }
+        (None, true) => Some(String::from("#[kafka(std_traits)]")),
+        _ => kept.map(str::to_owned),
+    }
 }
 
 fn first_line(group: &Group<'_>) -> String {
@@ -89,6 +103,7 @@ fn write_struct(
     out: &mut String,
     item: &Item<'_>,
     group: &Group<'_>,
+    how_compiled: Option<&str>,
     types: &mut Types<'_>,
     docs: &Docs,
 ) {
@@ -96,7 +111,6 @@ fn write_struct(
         [] if types.is_catalogue() => out.push_str(&format!("/// {TO_DO}\n")),
         lines => out.push_str(&docs::lines("", "///", lines)),
     }
-    let how_compiled = docs.how_compiled_or(types.style.catalogue.then_some(docs::RARE));
     let [usual, with_std_traits] = DERIVES;
     let has_std_traits = how_compiled.is_some_and(|attribute| attribute.contains("std_traits"));
     out.push_str(if has_std_traits { with_std_traits } else { usual });
@@ -138,7 +152,7 @@ fn write_struct(
         let name = names::of_unknown_tagged_fields(&names);
         match docs.of(&item.documented(&name)) {
             [] if types.is_catalogue() => out.push_str(UNKNOWN_TAGGED_FIELDS),
-            _ => field_docs(out, docs, item, &name),
+            lines => out.push_str(&docs::lines("    ", "///", lines)),
         }
         out.push_str(&format!("    pub {name}: {},\n", types.unknown_tagged_fields()));
     }
@@ -161,7 +175,10 @@ fn write_field(
             out.push_str(&docs::lines("    ", "///", &about::lines(about)));
         }
         ([], _) if types.is_catalogue() => out.push_str(&format!("    /// {TO_DO}\n")),
-        _ => field_docs(out, docs, item, name),
+        (lines, about) => {
+            let lines = about::with_current_markers(lines, about.as_deref().unwrap_or_default());
+            out.push_str(&docs::lines("    ", "///", &lines));
+        }
     }
     if types.is_catalogue() {
         out.extend(versions_note(field, item));
@@ -196,10 +213,6 @@ fn versions_note(field: &Field, item: &Item<'_>) -> Option<String> {
         _ => format!("Only in versions {here}."),
     };
     Some(format!("    {VERSIONS_NOTE}{note:?})]\n"))
-}
-
-fn field_docs(out: &mut String, docs: &Docs, item: &Item<'_>, name: &str) {
-    out.push_str(&docs::lines("    ", "///", docs.of(&item.documented(name))));
 }
 
 /// Generates the groups of `use` statements, sorted as rustfmt sorts them.

@@ -10,6 +10,7 @@ mod generator_conformance;
 mod header_versions;
 mod hostile;
 mod interrupted;
+mod markers;
 mod program;
 mod release;
 mod round_trip;

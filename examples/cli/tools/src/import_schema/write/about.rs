@@ -2,12 +2,29 @@
 //! rustdoc does not interpret any of it as code, HTML, a link or other markup.
 
 use examples_support::escape;
+use kafka_wire::schemas::file::markers;
 
 use super::attribute::COLUMNS;
 
-/// Escapes `about` and wraps it into doc comment lines.
+/// Escapes `about` and wraps it into doc comment lines. An export's markers each get one line, so
+/// that the next export recognizes them.
 pub(super) fn lines(about: &str) -> Vec<String> {
-    wrapped(about.split_whitespace().map(escape_markdown)).into_iter().map(without_block).collect()
+    let (text, markers) = markers::split(about);
+    let text = wrapped(text.split_whitespace().map(escape_markdown)).into_iter().map(without_block);
+    text.chain(markers.into_iter().map(str::to_owned)).collect()
+}
+
+/// Returns the existing `docs` of a field. If they end with markers that differ from those in
+/// `about`, replaces the markers, because the next export would repeat the outdated ones.
+pub(super) fn with_current_markers(docs: &[String], about: &str) -> Vec<String> {
+    let joined = docs.join(" ");
+    let ((text, old), (_, new)) = (markers::split(&joined), markers::split(about));
+    if old.is_empty() || new.is_empty() || old == new {
+        return docs.into();
+    }
+    let with_breaks = docs.join("\n");
+    let kept = with_breaks.get(..text.len()).unwrap_or(text);
+    kept.lines().chain(new).map(str::to_owned).collect()
 }
 
 /// Whether `docs` is an unescaped copy of `about` that would run as a doctest, render as HTML or

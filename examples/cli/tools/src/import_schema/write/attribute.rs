@@ -1,6 +1,7 @@
 //! Formats `#[kafka(…)]` attributes, wrapped at 100 columns.
 
 use kafka_rules::Primitive;
+use kafka_wire::schemas::file::markers;
 use kafka_wire::{HeaderVersion, VersionRange};
 
 use super::structs::Item;
@@ -100,7 +101,15 @@ pub(super) fn of_field(
     if is_nullable(field) && (never_present || !always_nullable(field, within)) {
         keys.push(range("nullable", &field.nullable_versions));
     }
-    keys.extend(of_default(field, within).map(|default| format!("default = {default}")));
+    let mut default = of_default(field, within);
+    if markers::is_optional(field) {
+        keys.push(String::from("optional"));
+        // The derive requires a default to send for `None` in the untagged versions.
+        if sometimes_tagged {
+            default.get_or_insert_with(|| implicit_default(field).to_owned());
+        }
+    }
+    keys.extend(default.map(|default| format!("default = {default}")));
     // The derive rejects an ignorable field that is newer than its message, because it is never sent.
     if field.ignorable && newest.is_none_or(|newest| field.versions.versions().min() <= newest) {
         keys.push(String::from("ignorable"));
@@ -165,6 +174,18 @@ fn of_default(field: &Field, within: VersionRange) -> Option<String> {
         }
         Default::Float(value) => Some(format!("{value:?}")),
         Default::Text(text) => Some(format!("{text:?}")),
+    }
+}
+
+/// Spells out the default that a field has without a `default` attribute.
+fn implicit_default(field: &Field) -> &'static str {
+    match field.ty.element {
+        _ if field.ty.is_array() => "empty",
+        Element::Scalar(Primitive::Bool) => "false",
+        Element::Scalar(Primitive::Float64) => "0.0",
+        Element::Scalar(Primitive::Uuid) => "\"AAAAAAAAAAAAAAAAAAAAAA\"",
+        Element::Scalar(number) if number.range().is_some() => "0",
+        _ => "empty",
     }
 }
 

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
+use kafka_rules::Primitive;
 use kafka_wire::VersionRange;
 
 use super::{all, prefix};
@@ -25,6 +26,15 @@ pub(super) struct Item<'m> {
 }
 
 impl Item<'_> {
+    /// Whether the struct has the strings `value` and `name` or `key`.
+    pub(super) fn is_config_entry(&self) -> bool {
+        let has = |name: &str| {
+            let is_named = |field: &&Field| names::snake_case(&field.name) == name;
+            self.fields.iter().filter(is_named).any(|field| field.ty.is(Primitive::String))
+        };
+        has("value") && (has("name") || has("key"))
+    }
+
     /// Returns the doc comment lookup key for `field`, or for the struct if `field` is empty.
     pub(super) fn documented(&self, field: &str) -> docs::Item {
         docs::Item {

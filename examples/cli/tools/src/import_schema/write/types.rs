@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use kafka_rules::Primitive;
 use kafka_wire::internal::marks_secret;
+use kafka_wire::schemas::file::markers;
 
 use super::Style;
 use super::structs::{Item, Structs};
@@ -72,6 +73,9 @@ impl<'s> Types<'s> {
             false => self.element(field, item),
         };
         if is_nullable(field) {
+            ty = format!("Option<{ty}>");
+        }
+        if markers::is_optional(field) {
             ty = format!("Option<{ty}>");
         }
         ty
