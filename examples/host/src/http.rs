@@ -125,8 +125,7 @@ impl Routes {
     async fn scrape(&self, has_partitions: bool) -> Body {
         let turn = Arc::clone(&self.turns).acquire_owned().await;
         let (text, parts) = Text::new();
-        let role = self.state.report().role;
-        let written = metrics::write(text, role, self.state.served(), has_partitions);
+        let written = metrics::write(text, self.state.clone(), has_partitions);
         tokio::spawn(async move {
             let _turn = turn;
             let _ = timeout(SCRAPE_TIMEOUT, written).await;

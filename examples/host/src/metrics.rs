@@ -7,7 +7,7 @@ use kafka_broker::{GroupOffset, Status};
 use tokio::task::spawn_blocking;
 
 use crate::VERSION;
-use crate::state::{Role, Served};
+use crate::state::{Role, Served, State};
 use crate::traffic::{BOUNDS, Traffic};
 
 mod text;
@@ -15,15 +15,14 @@ mod text;
 use text::Abandoned;
 pub(crate) use text::{Part, Text};
 
-/// Writes all metrics. The broker owns the counters, so no state is kept between scrapes.
+/// Writes all metrics. No state is kept between scrapes.
 pub(crate) async fn write(
     mut text: Text,
-    role: Role,
-    served: Option<Arc<Served>>,
+    state: State,
     has_partitions: bool,
 ) -> Result<(), Abandoned> {
-    write_process(&mut text, role);
-    let Some(served) = served else { return text.finish().await };
+    write_process(&mut text, &state);
+    let Some(served) = state.served() else { return text.finish().await };
 
     // Collecting many offsets is slow, so use a blocking thread to avoid delaying clients and
     // probes.
@@ -50,7 +49,8 @@ pub(crate) async fn write(
     text.finish().await
 }
 
-fn write_process(text: &mut Text, role: Role) {
+fn write_process(text: &mut Text, state: &State) {
+    let role = state.report().role;
     text.gauge("kafka_broker_build_info", "Always 1, labeled with the broker version.");
     text.add(&[("version", &VERSION)], 1);
 
@@ -58,6 +58,11 @@ fn write_process(text: &mut Text, role: Role) {
     for each in Role::ALL {
         text.add(&[("role", &each.name())], u8::from(each == role));
     }
+
+    // A standby reports this too, because a broker drops batches when it is fenced.
+    let help = "Batches with acks=0 that were rejected or discarded.";
+    text.counter("kafka_broker_dropped_batches_total", help);
+    text.add(&[], state.counters.dropped_batches());
 
     if let Some(bytes) = resident_bytes() {
         let help = "Resident memory size in bytes.";
@@ -120,10 +125,6 @@ fn write_store(text: &mut Text, status: &Status) {
     for (method, call) in &status.store {
         text.add(&[("method", method)], call.time.as_secs_f64());
     }
-
-    let help = "Batches with acks=0 that were rejected or discarded.";
-    text.counter("kafka_broker_dropped_batches_total", help);
-    text.add(&[], status.dropped_batches);
 
     let levels = [
         ("failing_logs", "Logs that have failed in the last minute.", status.failing_logs.len()),

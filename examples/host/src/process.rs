@@ -6,6 +6,7 @@ use std::sync::Arc;
 use examples_support::secrets::check_no_pem;
 use examples_support::settings::Errors;
 use futures_util::future::join_all;
+use kafka_broker::internal::with_counters;
 use kafka_broker::kafka_wire::server::Server;
 use kafka_broker::{Config, ErrorKind};
 use tokio::net::TcpListener;
@@ -32,7 +33,8 @@ pub(crate) struct Process {
     config: Config,
     pub(crate) listeners: Vec<Listener>,
     first_user: Option<FirstUser>,
-    has_metrics: bool,
+    /// Request latency and per-topic byte counters; `None` without `--http`.
+    traffic: Option<Traffic>,
     /// Whether `--restored` was given and no startup has succeeded yet.
     is_restored: bool,
     /// Whether the store went back under the last broker, and no process has reopened it since.
@@ -90,13 +92,14 @@ impl Process {
         errors.report()?;
 
         let state = State::new(args.lease());
+        let config = with_counters(config, &state.counters);
         Ok(Self {
             state,
             settings,
             config,
             listeners,
             first_user,
-            has_metrics: args.http.is_some(),
+            traffic: args.http.is_some().then(Traffic::default),
             is_restored: args.restored,
             has_gone_back: false,
             cluster_id: None,
@@ -230,7 +233,7 @@ impl Process {
         }
 
         // `Traffic` is the outermost hook, so its latencies include the application's hooks.
-        let traffic = self.has_metrics.then(Traffic::default);
+        let traffic = self.traffic.clone();
         let server = traffic.iter().cloned().fold(server, Server::with_outer_hook);
         let expiries = self.listeners.iter().filter_map(Listener::expiry).collect();
         let served = Arc::new(Served { broker: broker.clone(), traffic, expiries, probes });

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use kafka_broker::Broker;
+use kafka_broker::internal::Counters;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until};
 
@@ -65,6 +66,9 @@ pub(crate) struct State {
     /// lower id takes over the store.
     pub(crate) id: u64,
     pub(crate) startup_timeout: Duration,
+    /// The counters of all brokers of this process. A broker drops batches when it stops, so its own
+    /// counter would never be scraped.
+    pub(crate) counters: Arc<Counters>,
     now: watch::Sender<Now>,
 }
 
@@ -108,7 +112,12 @@ impl State {
         let startup_timeout = MIN_STARTUP_TIMEOUT.max(lease);
         let now =
             Now { role: Role::Standby, served: None, cluster_id: None, progressed: Instant::now() };
-        Self { id: fastrand::u64(..), startup_timeout, now: watch::Sender::new(now) }
+        Self {
+            id: fastrand::u64(..),
+            startup_timeout,
+            counters: Arc::default(),
+            now: watch::Sender::new(now),
+        }
     }
 
     pub(crate) fn set(&self, role: Role, served: Option<&Arc<Served>>) {

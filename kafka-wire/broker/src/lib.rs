@@ -34,6 +34,16 @@ pub mod __testing;
 #[doc(hidden)]
 pub mod internal {
     pub use crate::configs::safeguards::is_harmless;
+    pub use crate::log::counters::Counters;
+
+    /// Makes each broker that is opened with `config` continue `counters`.
+    pub fn with_counters(
+        mut config: crate::Config,
+        counters: &std::sync::Arc<Counters>,
+    ) -> crate::Config {
+        config.counters = Some(counters.clone());
+        config
+    }
 }
 
 pub use access::authorizer::{Authorizer, Operation, Target};
@@ -45,7 +55,7 @@ pub use error::{Error, ErrorKind};
 /// API.
 pub use kafka_wire;
 pub use limits::Limits;
-pub use log::monitor::CallStatus;
+pub use log::counters::CallStatus;
 pub use metadata::info::TopicInfo;
 pub use position::{Gap, Position};
 pub use record::Record;

@@ -35,6 +35,7 @@ pub(crate) mod batches;
 mod block_reads;
 mod cache;
 mod corruption;
+pub(crate) mod counters;
 mod epochs;
 pub(crate) mod handle;
 pub(crate) mod journal;

@@ -66,7 +66,7 @@ impl Broker {
             .with_features(supported.into(), finalized.collect(), 1)
             .with_gate(self.0.metadata.gate.clone())
             .with_identity(state.start.cluster_id.clone(), state.nodes.controller());
-        let mut server = with_meter(server, Arc::clone(&self.0.meter));
+        let mut server = with_meter(server, Arc::clone(&state.storage.monitor.counters.meter));
         // In Kafka, a deleted user's connections stay open.
         if !state.configs.emulates_kafka {
             server = with_revocations(server, Arc::clone(&self.0.metadata.revocations));

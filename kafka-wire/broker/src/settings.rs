@@ -19,6 +19,7 @@ use crate::configs::safeguards::check_ignorable;
 use crate::configs::{self, Configs, CustomTopicConfig, has_effect, set_limit};
 use crate::error::{Error, ErrorKind};
 use crate::limits::Limits;
+use crate::log::counters::Counters;
 use crate::log::storage::{Progress, StorageSettings, Tuning};
 use crate::metadata::nodes::{Endpoint, Node, Nodes};
 use crate::runtime::clock::Simulated;
@@ -67,6 +68,8 @@ pub struct Config {
     pub(crate) creates_cluster: bool,
     pub(crate) cluster_check: Option<ClusterCheck>,
     progress: Option<Progress>,
+    /// The counters to continue; `None` starts at 0.
+    pub(crate) counters: Option<Arc<Counters>>,
     pub(crate) testing: TestSettings,
 }
 
@@ -142,6 +145,7 @@ impl Config {
             creates_cluster: true,
             cluster_check: None,
             progress: None,
+            counters: None,
             testing: TestSettings::default(),
         }
     }
@@ -405,7 +409,8 @@ impl Config {
         let lease = self.lease;
         let skips_damage = self.skips_damage;
         let progress = self.progress.clone();
-        let storage = StorageSettings { limits, tuning, lease, skips_damage, progress };
+        let counters = self.counters.clone().unwrap_or_default();
+        let storage = StorageSettings { limits, tuning, lease, skips_damage, progress, counters };
         let ineffective = ineffective.into_keys().map(String::from).collect();
         Ok(ResolvedConfig {
             nodes,

@@ -270,7 +270,6 @@ impl Broker {
             validator,
             read_ahead: Lock::new(Rank::Leaf, ReadAhead::new(config.limits.max_cached_bytes)),
             meters: QuotaBuckets::default(),
-            meter: Arc::default(),
             host: Default::default(),
             has_late_topics: config.testing.has_late_topics,
             may_append_to_internal_topics: config.testing.may_append_to_internal_topics,

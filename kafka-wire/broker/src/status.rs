@@ -10,13 +10,14 @@ use kafka_wire::{ApiKey, ErrorCode, KafkaString};
 
 use crate::broker::Broker;
 use crate::error::Error;
-use crate::log::monitor::CallStatus;
+use crate::log::counters::CallStatus;
 use crate::metadata::partition::Partition;
 use crate::runtime::clock::duration;
 use crate::runtime::locks::lock;
 use crate::store::LogName;
 
-/// A snapshot of a broker's health and metrics. Counters start at 0 when the broker opens.
+/// A snapshot of a broker's health and metrics. Counters start at 0 when the broker opens. The `host`
+/// library continues them when it reopens the store.
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Status {
@@ -135,7 +136,8 @@ impl Broker {
     #[must_use]
     pub fn status(&self) -> Status {
         let storage = self.storage();
-        let meter = &self.0.meter;
+        let counters = &storage.monitor.counters;
+        let meter = &counters.meter;
         let cached_bytes = storage.cache.lock().bytes();
         Status {
             has_lease: self.has_lease(),
@@ -152,9 +154,9 @@ impl Broker {
             apis: self.apis(),
             bytes_in: meter.bytes_in.load(Relaxed),
             bytes_out: meter.bytes_out.load(Relaxed),
-            store: storage.monitor.calls(),
+            store: counters.calls(),
             waiting_bytes: storage.waiting_bytes(),
-            dropped_batches: storage.monitor.dropped_batches(),
+            dropped_batches: counters.dropped_batches(),
             cached_bytes,
             request_bytes: self.0.metadata.gate.queued_request_bytes(),
             response_bytes: self.0.metadata.gate.queued_response_bytes(),
@@ -189,7 +191,9 @@ impl Broker {
 
     fn apis(&self) -> BTreeMap<ApiKey, ApiStatus> {
         let mut apis = BTreeMap::<_, ApiStatus>::new();
-        for (&(api_key, code), &count) in lock(&self.0.meter.requests).iter() {
+        for (&(api_key, code), &count) in
+            lock(&self.storage().monitor.counters.meter.requests).iter()
+        {
             let api = apis.entry(api_key).or_default();
             api.requests += count;
             api.errors.extend(code.is_error().then_some((code, count)));

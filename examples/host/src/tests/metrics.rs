@@ -4,6 +4,7 @@ use std::future::pending;
 use std::sync::Arc;
 use std::time::Duration;
 
+use kafka_broker::internal::with_counters;
 use kafka_broker::kafka_wire::messages::delete_topics::DeleteTopicState;
 use kafka_broker::kafka_wire::messages::fetch::{FetchPartition, FetchTopic};
 use kafka_broker::kafka_wire::messages::produce::{PartitionProduceData, TopicProduceData};
@@ -13,7 +14,7 @@ use kafka_broker::kafka_wire::server::{Context, Peer};
 use kafka_broker::kafka_wire::tokio::Client;
 use kafka_broker::kafka_wire::{ErrorCode, Records};
 use kafka_broker::{
-    BatchError, Broker, Config, MemoryStore, ProducedBatch, Record, TopicInfo, Validator,
+    BatchError, Broker, Caller, Config, MemoryStore, ProducedBatch, Record, TopicInfo, Validator,
 };
 use tokio::io::{AsyncReadExt, AsyncWriteExt, DuplexStream, duplex};
 use tokio::time::{Instant, sleep};
@@ -223,4 +224,25 @@ async fn stalled_scrape_times_out_with_truncated_body_and_frees_its_slot() {
     assert!(scrape().await.ends_with(LAST_CHUNK));
     assert_eq!(began.elapsed().as_secs(), 30);
     assert!(!read(first).await.ends_with(LAST_CHUNK));
+}
+
+#[tokio::test(start_paused = true)]
+async fn counters_continue_on_standby_and_after_reopening() {
+    let (state, store) = (State::new(5 * SECOND), MemoryStore::new());
+    let config = with_counters(Config::new("localhost:9092"), &state.counters);
+    let bench = Bench { routes: Routes::new(state), ..Bench::new().await };
+
+    let mut appends = 0;
+    for dropped in [" 1", " 2"] {
+        let broker = Broker::open(store.clone(), config.clone()).await.unwrap();
+        assert!(std::mem::replace(&mut appends, broker.status().store["append"].calls) < appends);
+
+        // The default is `acks=0`, and the topic does not exist.
+        let partition_data = vec![PartitionProduceData::default()];
+        let topic_data = vec![TopicProduceData { partition_data, ..Default::default() }];
+        let request = ProduceRequest { topic_data, ..Default::default() };
+        broker.call(Caller::Host, request, 12).await.unwrap();
+        broker.run(async {}).await.unwrap();
+        assert_eq!(bench.series("/metrics", "dropped_batches_total").await, [dropped]);
+    }
 }

@@ -1,8 +1,8 @@
-//! Store call metrics, tracking of failing logs, and rate-limited failure logging.
+//! Tracks failing logs, and logs failures at a limited rate.
 
 use std::collections::{BTreeMap, HashMap};
 use std::fmt::Display;
-use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::Arc;
 use std::time::Duration;
 
 use kafka_wire::KafkaString;
@@ -11,6 +11,7 @@ use tokio::time::Instant;
 use tracing::{error, info, warn};
 use uuid::Uuid;
 
+use super::counters::Counters;
 use crate::error::{Error, ErrorKind, escape_control_chars};
 use crate::runtime::locks::Lock;
 use crate::store::LogName;
@@ -20,32 +21,17 @@ use crate::store::LogName;
 const FAILURE_WINDOW: Duration = Duration::from_secs(60);
 const BURST: u32 = 5;
 
-const METHODS: [&str; 7] = ["open", "delete", "offsets", "append", "read", "trim", "replace"];
 /// The placeholder method name for a failure that did not come from a store call, such as corrupt
 /// data.
 const NO_METHOD: &str = "";
 
-/// Call statistics for one store method.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct CallStatus {
-    /// The number of completed calls.
-    pub calls: u64,
-    /// The number of calls that failed, panicked or timed out.
-    pub failures: u64,
-    /// The total duration of all completed calls.
-    pub time: Duration,
-}
-
-#[derive(Default)]
 pub(crate) struct Monitor {
     state: Lock<MonitorState>,
-    dropped_batches: AtomicU64,
+    pub(crate) counters: Arc<Counters>,
 }
 
 #[derive(Default)]
 struct MonitorState {
-    calls: BTreeMap<&'static str, CallStatus>,
     failing: BTreeMap<LogName, Failure>,
     /// The names of the topics that have logs.
     topics: HashMap<Uuid, KafkaString>,
@@ -68,9 +54,8 @@ struct RateLimiter {
 }
 
 impl Monitor {
-    pub(crate) fn calls(&self) -> BTreeMap<&'static str, CallStatus> {
-        let seen = self.state.lock();
-        METHODS.map(|method| (method, seen.calls.get(method).copied().unwrap_or_default())).into()
+    pub(super) fn new(counters: Arc<Counters>) -> Self {
+        Self { state: Lock::default(), counters }
     }
 
     pub(crate) fn failing_logs(&self) -> BTreeMap<LogName, Error> {
@@ -104,11 +89,8 @@ impl Monitor {
         time: Duration,
         error: Option<&Error>,
     ) {
+        self.counters.count_call(method, time, error.is_some());
         let mut seen = self.state.lock();
-        let counts = seen.calls.entry(method).or_default();
-        counts.calls += 1;
-        counts.failures += u64::from(error.is_some());
-        counts.time += time;
 
         let is_recovered = |failure: &Failure| failure.method == method || method == "delete";
         if let Some(error) = error {
@@ -161,14 +143,10 @@ impl Monitor {
     #[cold]
     pub(crate) fn dropped(&self, topic: &str, partition: i32, batches: usize, cause: &dyn Display) {
         const MESSAGE: &str = "dropped batches that were sent with acks=0";
-        self.dropped_batches.fetch_add(batches as u64, Relaxed);
+        self.counters.count_dropped(batches);
         let Some(suppressed) = self.state.lock().admit(MESSAGE) else { return };
         let (topic, cause) = (truncated(topic), escape_control_chars(cause));
         warn!(topic, partition, batches, %cause, suppressed, "{MESSAGE}");
-    }
-
-    pub(crate) fn dropped_batches(&self) -> u64 {
-        self.dropped_batches.load(Relaxed)
     }
 
     /// Records a failure, and reports it at most once per minute for each log.

@@ -15,6 +15,7 @@ use tokio::time::{Instant, sleep};
 use tracing::error;
 
 use super::cache::Cache;
+use super::counters::Counters;
 use super::monitor::Monitor;
 use super::read_limit::ReadLimit;
 use crate::error::{Error, ErrorKind};
@@ -110,6 +111,7 @@ pub(crate) struct StorageSettings {
     pub(crate) lease: Duration,
     pub(crate) skips_damage: bool,
     pub(crate) progress: Option<Progress>,
+    pub(crate) counters: Arc<Counters>,
 }
 
 /// Internal log parameters. Only tests override the defaults.
@@ -168,7 +170,7 @@ impl Storage {
         clock: Arc<Clock>,
         settings: StorageSettings,
     ) -> Self {
-        let StorageSettings { limits, tuning, lease, skips_damage, progress } = settings;
+        let StorageSettings { limits, tuning, lease, skips_damage, progress, counters } = settings;
         let waiting_bytes = limits.max_waiting_bytes.min(Semaphore::MAX_PERMITS);
         let reads = limits.max_store_reads.clamp(1, Semaphore::MAX_PERMITS);
         Self {
@@ -177,7 +179,7 @@ impl Storage {
             epoch,
             lease: Arc::new(OwnerLease::new(lease, Arc::clone(&clock))),
             clock,
-            monitor: Monitor::default(),
+            monitor: Monitor::new(counters),
             progress,
             tuning,
             skips_damage,
