@@ -101,8 +101,8 @@ impl Broker {
     /// password. Only salted hashes are stored. Deriving them blocks the calling thread for several
     /// milliseconds.
     ///
-    /// If a client later sets one of the two credentials, the broker deletes the other, so that the
-    /// old password stops working.
+    /// If a client later sets or deletes one of the two credentials, the broker deletes the other, so
+    /// that the old password stops working. Users can still drop a mechanism that they do not use.
     ///
     /// # Errors
     /// Fails if the name or the password is empty, the name is longer than 1,000 bytes, the limit
