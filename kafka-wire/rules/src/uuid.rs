@@ -4,6 +4,18 @@ use crate::{Key, Syntax, Text};
 
 const DIGITS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
+/// The value of each byte as a digit, or `u8::MAX` if it is not a digit.
+#[allow(clippy::indexing_slicing, reason = "evaluated at compile time")]
+const VALUES: [u8; 256] = {
+    let mut values = [u8::MAX; 256];
+    let mut value = 0;
+    while value < 64 {
+        values[DIGITS[value as usize] as usize] = value;
+        value += 1;
+    }
+    values
+};
+
 /// The length of a UUID in base64, without padding.
 const LENGTH: usize = 22;
 
@@ -104,7 +116,9 @@ const fn from_hex(text: &str) -> Option<u128> {
 pub fn from_base64(text: &str) -> Option<u128> {
     let digits: &[u8; LENGTH] = text.trim_suffix("==").as_bytes().try_into().ok()?;
     let [whole @ .., last] = digits;
-    let value = |digit| DIGITS.iter().position(|known| known == digit).map(|at| at as u128);
+    let value = |digit: &u8| {
+        VALUES.get(usize::from(*digit)).filter(|value| **value < 64).map(|value| u128::from(*value))
+    };
     let bits = whole.iter().try_fold(0, |bits, digit| Some(bits << 6 | value(digit)?))?;
     Some(bits << 2 | value(last)? >> 4)
 }
@@ -112,23 +126,13 @@ pub fn from_base64(text: &str) -> Option<u128> {
 /// Encodes a UUID as URL-safe base64. The 22 digits hold 132 bits, the last four of which are 0.
 #[must_use]
 #[inline]
-pub const fn to_base64(bytes: u128) -> [u8; LENGTH] {
+#[allow(clippy::indexing_slicing, reason = "`get` is not const, and six bits are below 64")]
+pub const fn to_base64(mut bytes: u128) -> [u8; LENGTH] {
     let mut digits = [b'A'; LENGTH];
     let mut to: &mut [u8] = &mut digits;
-    let mut shift = 122_i32;
     while let [digit, next @ ..] = to {
-        let value = if shift >= 0 { bytes >> shift } else { bytes << -shift };
-        let mut rest: &[u8] = DIGITS;
-        let mut skip = value & 63;
-        while let [first, others @ ..] = rest {
-            if skip == 0 {
-                *digit = *first;
-                break;
-            }
-            skip -= 1;
-            rest = others;
-        }
-        shift -= 6;
+        *digit = DIGITS[(bytes >> 122) as usize];
+        bytes <<= 6;
         to = next;
     }
     digits
