@@ -42,18 +42,15 @@ mod sample;
 mod schema_json;
 mod summary;
 mod tree;
+mod tree_value;
 mod value;
 mod walk;
 mod write;
 
-#[cfg(feature = "json")]
-pub(crate) use cost::Made;
 pub use frame::header_version;
 pub use hex_rows::{HexRow, HexSpan};
 pub use node::{Content, Node, Part, Role};
 pub use read::read;
-#[cfg(feature = "json")]
-pub(crate) use read::read_for;
 pub use sample::{EMPTY_BATCH, sample, sample_frame, sample_value};
 #[cfg(feature = "evolution")]
 pub(crate) use schema_json::exported_names;
@@ -61,3 +58,5 @@ pub use schema_json::schema_json;
 pub use tree::Tree;
 pub use value::{StructValue, Value};
 pub use write::write;
+#[cfg(feature = "json")]
+pub(crate) use write::write_tag_section;

@@ -5,6 +5,15 @@
 //! `data_version` key. A message is a JSON object. Each field's key is its schema name with a
 //! lower-case first letter.
 //!
+//! | | to JSON | from JSON |
+//! |---|---|---|
+//! | a message, as text | [`to_string`] | [`from_str`] |
+//! | a message, as a `serde_json::Value` | [`to_json`] | [`from_json`] |
+//! | bytes, as text | [`View`] | [`encode_str`] |
+//! | bytes, as a `serde_json::Value` | [`decode`] | [`encode`] |
+//!
+//! The text functions are several times faster, because they build no `Value`.
+//!
 //! | type | JSON |
 //! |---|---|
 //! | bool | `true`, `false` |
@@ -16,9 +25,9 @@
 //! | struct, array, null | an object, an array, `null` |
 //!
 //! The object contains every field of the version, except tagged fields that hold their default.
-//! When parsing, a missing untagged field or an unknown key is an error. Parsing accepts a field
-//! from another version. If that field has a non-default value, encoding then fails, or drops the
-//! value if the field is `ignorable`.
+//! When parsing, keys can be in any order, but a missing untagged field, an unknown key or a
+//! duplicate key is an error. Parsing accepts a field from another version. If that field has a
+//! non-default value, encoding then fails, or drops the value if the field is `ignorable`.
 //!
 //! A tagged `optional` field has a key unless it is `None`, so `Some(0)` survives a round trip.
 //!
@@ -53,19 +62,25 @@
 //! # Ok::<(), json::Error>(())
 //! ```
 //!
-//! Enable `serde_json`'s `preserve_order` feature to get keys in schema order, and its
-//! `float_roundtrip` feature to round-trip float64 values through text exactly. NaN payloads are
-//! lost.
+//! Text has its keys in schema order. A `Value` keeps that order only with `serde_json`'s
+//! `preserve_order` feature. NaN payloads are lost.
 
+mod check;
 mod cost;
 mod error;
+mod index_set;
 #[cfg(feature = "messages")]
 mod log_record;
-mod read;
+mod parse;
 mod scalar;
+mod serialize;
+mod tagged_fields;
+mod to_bytes;
+mod to_value;
 mod unknown_tagged_fields;
-mod write;
+mod view;
 
+use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use bytes::Bytes;
@@ -73,19 +88,23 @@ use bytes::Bytes;
 pub use error::{Error, ErrorKind};
 #[cfg(feature = "messages")]
 pub use log_record::{LogRecordJson, control_record, log_record};
-pub use read::read;
 #[cfg(feature = "explain")]
 pub(crate) use scalar::key;
+#[cfg(feature = "explain")]
+pub(crate) use serialize::Redaction;
 pub use unknown_tagged_fields::UnknownTaggedField;
-pub use write::write;
+pub use view::View;
 
 use crate::codec::Codec;
-use crate::error::DecodeErrorKind;
-use crate::inspect;
+use crate::error::{DecodeErrorKind, EncodeError};
+use crate::inspect::{self, StructValue};
 use crate::message::KafkaMessage;
 use crate::options::DecodeOptions;
 use crate::schema::MessageSchema;
 use crate::version::ApiVersion;
+use check::Purpose;
+use parse::Input;
+use to_bytes::to_bytes;
 
 /// A message in Kafka's JSON format, plus the data that the format cannot represent.
 #[derive(Debug, Clone, PartialEq)]
@@ -102,18 +121,68 @@ impl From<serde_json::Value> for Json {
     }
 }
 
+/// Converts a message into JSON text. Like Kafka, it omits unknown tagged fields; [`to_json`] and
+/// [`View`] return them. Secrets are not hidden.
+///
+/// ```
+/// use kafka_wire::messages::EndQuorumEpochResponse;
+/// use kafka_wire::{ErrorCode, json};
+///
+/// let response =
+///     EndQuorumEpochResponse { error_code: ErrorCode::FENCED_LEADER_EPOCH, ..Default::default() };
+/// let text = json::to_string(&response, 1)?;
+/// assert_eq!(text, r#"{"errorCode":74,"topics":[]}"#);
+/// assert_eq!(json::from_str::<EndQuorumEpochResponse>(&text, 1)?, response);
+/// # Ok::<(), json::Error>(())
+/// ```
+///
+/// # Errors
+/// Same as [`to_bytes`](KafkaMessage::to_bytes).
+pub fn to_string<'de, M: KafkaMessage + Codec<'de>>(
+    message: &M,
+    version: ApiVersion,
+) -> Result<String, Error> {
+    text_of_encoded(M::SCHEMA, &message.to_bytes(version)?, version)
+}
+
+/// Converts JSON text into a message of type `M`.
+///
+/// # Errors
+/// Same as [`encode_str`].
+pub fn from_str<M: KafkaMessage + for<'de> Codec<'de>>(
+    text: &str,
+    version: ApiVersion,
+) -> Result<M, Error> {
+    message_of_encoded(encode_str(M::SCHEMA, text, &[], version)?, version)
+}
+
+/// Encodes JSON text and `unknown_tagged_fields` into bytes, using only the schema.
+///
+/// # Errors
+/// If `text` is not valid JSON, and otherwise the same as [`encode`].
+pub fn encode_str(
+    schema: &'static MessageSchema,
+    text: &str,
+    unknown_tagged_fields: &[UnknownTaggedField],
+    version: ApiVersion,
+) -> Result<Vec<u8>, Error> {
+    to_bytes(schema, Input::Text(text), unknown_tagged_fields, version)
+}
+
 /// Decodes all of `bytes` into JSON, using only the schema.
 ///
 /// # Errors
-/// Same as [`from_slice_with`](KafkaMessage::from_slice_with). Intermediate values and the JSON
-/// count against [`DecodeOptions::memory_limit`].
+/// Same as [`from_slice_with`](KafkaMessage::from_slice_with). The JSON counts against
+/// [`DecodeOptions::memory_limit`].
 pub fn decode(
     schema: &'static MessageSchema,
     bytes: &[u8],
     version: ApiVersion,
     options: &DecodeOptions,
 ) -> Result<Json, Error> {
-    write(schema, &inspect::read_for(cost::cost, schema, bytes, version, options)?, version)
+    let view = View::checked(schema, bytes, version, options, Purpose::Value)?;
+    let value = serde_json::to_value(&view).map_err(serializer_error)?;
+    Ok(Json { value, unknown_tagged_fields: view.unknown_tagged_fields })
 }
 
 /// Encodes JSON into bytes, using only the schema.
@@ -125,7 +194,7 @@ pub fn encode(
     json: &Json,
     version: ApiVersion,
 ) -> Result<Vec<u8>, Error> {
-    Ok(inspect::write(schema, &read(schema, json, version)?, version)?)
+    to_bytes(schema, Input::Value(&json.value), &json.unknown_tagged_fields, version)
 }
 
 /// Converts a message into JSON.
@@ -160,8 +229,77 @@ pub fn from_json<M: KafkaMessage + for<'de> Codec<'de>>(
     json: &Json,
     version: ApiVersion,
 ) -> Result<M, Error> {
-    let bytes = Bytes::from(encode(M::SCHEMA, json, version)?);
-    M::from_bytes_with(&bytes, version, &unlimited()).map_err(|error| read_back_error(error.into()))
+    message_of_encoded(encode(M::SCHEMA, json, version)?, version)
+}
+
+/// Converts a dynamic message value to JSON for `version`.
+///
+/// ```
+/// use kafka_wire::inspect::sample_value;
+/// use kafka_wire::messages::EndQuorumEpochResponse;
+/// use kafka_wire::{json, KafkaMessage};
+///
+/// let schema = EndQuorumEpochResponse::SCHEMA;
+/// let json = json::write(schema, &sample_value(schema, 0), 0)?;
+/// assert_eq!(json.value["topics"][0]["partitions"][0]["leaderEpoch"], 0);
+/// # Ok::<(), json::Error>(())
+/// ```
+///
+/// # Errors
+/// Same as [`inspect::write`].
+pub fn write(
+    schema: &'static MessageSchema,
+    value: &StructValue,
+    version: ApiVersion,
+) -> Result<Json, Error> {
+    if !core::ptr::eq(value.schema(), &schema.root) && *value.schema() != schema.root {
+        return Err(EncodeError::wrong_type().in_message(schema, version).into());
+    }
+    let bytes = inspect::write(schema, value, version)?;
+    let options = unlimited().with_misplaced_tags_kept(true);
+    decode(schema, &bytes, version, &options).map_err(read_back_error)
+}
+
+/// Converts JSON into the value of a message in `version`, including unknown tagged fields.
+///
+/// The JSON may omit only tagged fields and fields that do not exist in `version`. Omitted fields
+/// get their defaults.
+///
+/// # Errors
+/// If the message does not have `version`, or if `json` does not match the schema.
+pub fn read(
+    schema: &'static MessageSchema,
+    json: &Json,
+    version: ApiVersion,
+) -> Result<StructValue, Error> {
+    to_value::to_value(schema, Input::Value(&json.value), &json.unknown_tagged_fields, version)
+}
+
+/// Converts bytes that this module has just encoded into text. They are checked only after a
+/// failure, to find the error's path.
+fn text_of_encoded(
+    schema: &'static MessageSchema,
+    bytes: &[u8],
+    version: ApiVersion,
+) -> Result<String, Error> {
+    serde_json::to_string(&View::unchecked(schema, bytes, version)).map_err(|error| {
+        let checked = View::new(schema, bytes, version, &unlimited());
+        checked.map_or_else(read_back_error, |_| serializer_error(error))
+    })
+}
+
+/// Decodes bytes that this module has just encoded.
+fn message_of_encoded<M: KafkaMessage + for<'de> Codec<'de>>(
+    bytes: Vec<u8>,
+    version: ApiVersion,
+) -> Result<M, Error> {
+    let message = M::from_bytes_with(&Bytes::from(bytes), version, &unlimited());
+    message.map_err(|error| read_back_error(error.into()))
+}
+
+/// Converts an error of `serde_json`'s serializers, which do not fail for a checked message.
+fn serializer_error(error: serde_json::Error) -> Error {
+    Error::unexpected("a message that JSON can represent", error.to_string())
 }
 
 /// Converts an error from decoding bytes that this module has just encoded.

@@ -52,8 +52,7 @@ impl DecodeOptions {
     ///
     /// `inspect::read` and `json::decode` need more memory than derived code, so their default
     /// limit is six times higher. An explicit limit is not scaled, so these functions may reach it
-    /// sooner than derived code. The limit covers everything that they build: tree rows, dynamic
-    /// values and JSON.
+    /// sooner than derived code. The limit covers everything that they build.
     #[must_use]
     pub const fn memory_limit(&self, length: usize) -> usize {
         match self.memory_limit {
@@ -63,12 +62,12 @@ impl DecodeOptions {
         }
     }
 
-    /// The memory limit for `inspect` trees and the values built from them.
+    /// The options for decoding `length` bytes into a tree, a dynamic value or JSON.
     #[cfg(feature = "inspect")]
-    pub(crate) const fn memory_limit_of_rows(&self, length: usize) -> usize {
+    pub(crate) const fn by_schema(&self, length: usize) -> Self {
         match self.memory_limit {
-            Some(limit) => limit,
-            None => self.memory_limit(length).saturating_mul(6),
+            Some(_) => *self,
+            None => self.with_memory_limit(self.memory_limit(length).saturating_mul(6)),
         }
     }
 

@@ -3,8 +3,8 @@
 use alloc::vec;
 use alloc::vec::Vec;
 
-use crate::codec::by_schema::Scalar;
-use crate::codec::{Known, Null, Reader};
+use crate::codec::by_schema::{Member, Scalar};
+use crate::codec::{Null, Reader};
 use crate::error::{DecodeError, DecodeErrorKind};
 use crate::schema::{FieldSchema, FieldType, StructSchema};
 
@@ -31,10 +31,13 @@ impl<'a> Fields<'a> {
         schema: &'static StructSchema,
     ) -> Result<Self, DecodeError> {
         let mut starts = vec![None; schema.fields.len()];
-        walk_struct(reader, schema, &mut |index, start| {
-            if let Some(place) = starts.get_mut(usize::from(index)) {
-                *place = Some(start.clone());
+        reader.for_each_member(schema, |reader, member| {
+            if let Member::Field(index, _) = member
+                && let Some(place) = starts.get_mut(usize::from(index))
+            {
+                *place = Some(reader.clone());
             }
+            reader.skip_member(member)
         })?;
         Ok(Self { schema, starts })
     }
@@ -48,11 +51,8 @@ impl<'a> Fields<'a> {
     /// Iterates over the fields that are present in the encoded struct.
     pub(super) fn iter(&self) -> impl Iterator<Item = (&'static FieldSchema, Encoded<'a>)> {
         self.schema.fields.iter().zip(&self.starts).filter_map(|(field, start)| {
-            let mut reader = start.clone()?;
-            let version = reader.version();
-            let flexible = reader.is_flexible();
-            reader.set_version(version, field.is_compact(version, flexible));
-            Some((field, Encoded { ty: field.ty, null: field.null(version), reader }))
+            let reader = start.clone()?;
+            Some((field, Encoded { ty: field.ty, null: field.null(reader.version()), reader }))
         })
     }
 }
@@ -74,7 +74,7 @@ impl<'a> Encoded<'a> {
         let count = self.reader.count_of(element, self.null)?;
         for index in 0..count.unwrap_or_default() {
             each(Self { ty: *element, null: Null::Never, reader: self.reader.clone() })?;
-            skip(&mut self.reader, element, Null::Never).map_err(|error| error.at_index(index))?;
+            self.reader.skip(element, Null::Never).map_err(|error| error.at_index(index))?;
         }
         Ok(())
     }
@@ -112,67 +112,6 @@ fn first_error_in(mut value: Encoded<'_>) -> Option<crate::ErrorCode> {
             Some(crate::ErrorCode(code)).filter(|code| code.is_error())
         }
     }
-}
-
-/// Skips a value.
-pub(super) fn skip(reader: &mut Reader<'_>, ty: &FieldType, null: Null) -> Result<(), DecodeError> {
-    match ty {
-        FieldType::Struct(schema) => match reader.is_present(null)? {
-            true => walk_struct(reader, schema, &mut |_, _| {}),
-            false => Ok(()),
-        },
-        FieldType::Array(element) => {
-            let count = reader.count_of(element, null)?.unwrap_or_default();
-            if element.width() > 0 {
-                return reader.take(count.saturating_mul(element.width())).map(drop);
-            }
-            (0..count).try_for_each(|index| {
-                skip(reader, element, Null::Never).map_err(|error| error.at_index(index))
-            })
-        }
-        scalar => match scalar.width() {
-            0 => reader.scalar(scalar, null).map(drop),
-            width => reader.take(width).map(drop),
-        },
-    }
-}
-
-/// Skips a struct, calling `field` with each known field's index and a cursor at its start.
-fn walk_struct<'a>(
-    reader: &mut Reader<'a>,
-    schema: &'static StructSchema,
-    field: &mut dyn FnMut(u16, &Reader<'a>),
-) -> Result<(), DecodeError> {
-    let version = reader.version();
-    for (index, known) in (0..).zip(schema.fields) {
-        if known.is_positional(version) {
-            field(index, reader);
-            skip_field(reader, known).map_err(|error| error.in_field(schema, index))?;
-        }
-    }
-    if reader.is_flexible() {
-        let mut tags = reader.tags()?;
-        while let Some(tag) = reader.next_tag(&mut tags, schema)? {
-            match tag.known {
-                Known::Field(index, known) => {
-                    let mut value = reader.part(tag.value);
-                    field(index, &value);
-                    skip_field(&mut value, known)
-                        .and_then(|()| reader.rejoin(&value))
-                        .map_err(|error| error.in_field(schema, index))?;
-                }
-                Known::Misplaced(offset) => return Err(tag.misplaced(offset)),
-                Known::Unknown => {}
-            }
-        }
-    }
-    Ok(())
-}
-
-fn skip_field(reader: &mut Reader<'_>, field: &FieldSchema) -> Result<(), DecodeError> {
-    reader.with_length_encoding_of(field, |reader| {
-        skip(reader, &field.ty, field.null(reader.version()))
-    })
 }
 
 /// Returns an `UnsupportedVersion` error unless `schema` supports `version`.

@@ -1,29 +1,9 @@
-//! Estimates the memory of values built from tree rows.
+//! Estimates the memory of dynamic values.
 
-use super::node::Content;
 use super::value::Value;
+use crate::codec::by_schema::Scalar;
 use crate::schema::{DefaultValue, FieldSchema, FieldType, StructSchema};
 use crate::tagged::TaggedFields;
-
-/// A function that estimates the extra memory, in bytes, needed to convert a value to another form,
-/// such as JSON.
-pub(crate) type Cost = fn(Made<'_>) -> usize;
-
-/// The part of a decoded value whose memory cost is being estimated.
-#[derive(Debug, Clone, Copy)]
-#[cfg_attr(not(feature = "json"), allow(dead_code, reason = "only JSON is made of values"))]
-pub(crate) enum Made<'a> {
-    /// A struct, with its schema and the message version.
-    Struct(&'static StructSchema, i16),
-    /// An array with this many elements.
-    Array(usize),
-    /// A scalar, with its type and content.
-    Scalar(FieldType, Content<'a>),
-    /// A tagged field, without its value.
-    TaggedField(&'static FieldSchema),
-    /// An unknown tagged field, with the total length of the enclosing fields' names in bytes.
-    UnknownTag(usize),
-}
 
 /// Estimates the memory that a struct value uses, in bytes, excluding the [`Value`] that holds it.
 /// A nested struct is counted even if it is nullable, because a Rust struct would store it inline.
@@ -49,10 +29,10 @@ pub(super) fn element(ty: &FieldType) -> usize {
 }
 
 /// The heap memory that a string or byte string uses; 0 for other scalars.
-pub(super) fn scalar(content: Content<'_>) -> usize {
-    match content {
-        Content::Text(text) => text.len(),
-        Content::Bytes(bytes) => bytes.len(),
+pub(super) fn scalar(scalar: Scalar<'_>) -> usize {
+    match scalar {
+        Scalar::Text(text) => text.len(),
+        Scalar::Bytes(bytes) => bytes.len(),
         _ => 0,
     }
 }

@@ -1,13 +1,13 @@
-//! Reads values from the rows of a tree.
+//! Decodes values, using only the schema.
 
 use alloc::vec::Vec;
 
-#[cfg(feature = "json")]
-use super::cost::Cost;
-use super::node::{Content, Node, Role};
-use super::row_builder::Purpose;
-use super::tree::Tree;
+use bytes::Bytes;
+
+use super::cost;
 use super::value::{StructValue, Value};
+use crate::codec::by_schema::Member;
+use crate::codec::{Null, Reader};
 use crate::error::DecodeError;
 use crate::options::DecodeOptions;
 use crate::schema::{FieldType, MessageSchema};
@@ -36,108 +36,77 @@ pub fn read(
     version: ApiVersion,
     options: &DecodeOptions,
 ) -> Result<StructValue, DecodeError> {
-    Tree::body_for(Purpose::Value, schema, bytes, version, options).to_value()
-}
-
-/// Same as [`read`], but also counts the memory for a later conversion of the value, as estimated
-/// by `cost`, against the memory limit.
-#[cfg(feature = "json")]
-pub(crate) fn read_for(
-    cost: Cost,
-    schema: &'static MessageSchema,
-    bytes: &[u8],
-    version: ApiVersion,
-    options: &DecodeOptions,
-) -> Result<StructValue, DecodeError> {
-    Tree::body_for(Purpose::Other(cost), schema, bytes, version, options).to_value()
-}
-
-impl Tree<'_> {
-    /// Returns the value of the message, without its header.
-    ///
-    /// # Errors
-    /// Returns the decode error if the tree has one.
-    pub fn to_value(&self) -> Result<StructValue, DecodeError> {
-        if let Some(error) = self.error() {
-            return Err(error.clone());
-        }
-        let is_body = |node: &Node<'_>| matches!(node.role, Role::Body(_));
-        let body = self.nodes().iter().position(is_body).unwrap_or_default();
-        let mut nodes = self.nodes().get(body..).unwrap_or_default();
-        let depth = next(&mut nodes).map_or(0, |row| row.depth);
-        let mut value = StructValue::new(&self.schema().root);
-        value.fill(depth, &mut nodes);
+    Reader::new(bytes, &options.by_schema(bytes.len())).whole_message(schema, version, |reader| {
+        reader.reserve(cost::struct_value(&schema.root))?;
+        let mut value = StructValue::new(&schema.root);
+        read_struct(reader, &mut value)?;
         Ok(value)
-    }
+    })
 }
 
-impl StructValue {
-    /// Fills the fields from the children of the row at `depth`.
-    fn fill(&mut self, depth: u16, nodes: &mut &[Node<'_>]) {
-        let mut section_tag = None;
-        while let Some(row) = nodes.first().filter(|row| row.depth > depth) {
-            match (row.role, row.content) {
-                (Role::Field(field), _) => {
-                    let value = Value::of(&field.ty, nodes);
-                    if let Some(place) = self.get_mut(field.schema_name) {
-                        *place = value;
-                    }
-                    if field.optional && section_tag.is_some() {
-                        self.keep_present(field.schema_name);
-                    }
-                    continue;
+/// Decodes in place; `value` already holds its defaults.
+fn read_struct(reader: &mut Reader<'_>, value: &mut StructValue) -> Result<(), DecodeError> {
+    let version = reader.version();
+    reader.for_each_member(value.schema(), |reader, member| {
+        match member {
+            Member::Field(index, field) => {
+                let Some(place) = value.at_mut(index.into()) else { return Ok(()) };
+                read_value(reader, &field.ty, field.null(version), place)?;
+                if field.optional && field.is_tagged(version) {
+                    reader.reserve(size_of::<Value>())?;
+                    value.keep_present(index.into());
                 }
-                (Role::TaggedField(tag), _) => section_tag = Some(tag),
-                (Role::UnknownValue, Content::Bytes(bytes)) => {
-                    self.unknown_tagged_fields
-                        .insert(section_tag.unwrap_or_default(), bytes.to_vec());
-                }
-                _ => {}
             }
-            next(nodes);
+            Member::Unknown(tag, bytes) => {
+                reader.reserve(cost::UNKNOWN_TAG + bytes.len())?;
+                value.unknown_tagged_fields.push_last(tag, Bytes::copy_from_slice(bytes));
+            }
         }
-    }
+        Ok(())
+    })
 }
 
-impl Value {
-    /// Builds a value from the first row in `nodes`, consuming that row and its descendants.
-    fn of(ty: &FieldType, nodes: &mut &[Node<'_>]) -> Self {
-        let Some(row) = next(nodes) else {
-            return Self::Null;
-        };
-        let value = match (row.content, ty) {
-            (Content::Bool(value), _) => Self::Bool(value),
-            (Content::Int(value), _) => Self::Int(value),
-            (Content::Float(value), _) => Self::Float(value),
-            (Content::Uuid(value), _) => Self::Uuid(value),
-            (Content::Text(value), _) => Self::Text(value.into()),
-            (Content::Bytes(value), _) => Self::Bytes(value.into()),
-            (Content::Array(count), FieldType::Array(element)) => {
-                let mut elements = Vec::with_capacity(count);
-                while let Some(below) = nodes.first().filter(|below| below.depth > row.depth) {
-                    match below.role {
-                        Role::Element(..) => elements.push(Self::of(element, nodes)),
-                        _ => _ = next(nodes),
-                    }
-                }
-                Self::Array(elements)
+/// Decodes over `place`, which holds null or the field's default.
+#[inline(always)]
+fn read_value(
+    reader: &mut Reader<'_>,
+    ty: &FieldType,
+    null: Null,
+    place: &mut Value,
+) -> Result<(), DecodeError> {
+    *place = match ty {
+        FieldType::Struct(_) if !reader.is_present(null)? => Value::Null,
+        FieldType::Struct(schema) => {
+            if let Value::Struct(default) = place {
+                return read_struct(reader, default);
             }
-            (Content::Struct, FieldType::Struct(schema)) => {
-                let mut value = StructValue::new(schema);
-                value.fill(row.depth, nodes);
-                Self::Struct(value)
-            }
-            _ => Self::Null,
-        };
-        while nodes.first().is_some_and(|below| below.depth > row.depth) {
-            next(nodes);
+            let mut value = StructValue::new(schema);
+            read_struct(reader, &mut value)?;
+            Value::Struct(value)
         }
-        value
-    }
+        FieldType::Array(element) => match reader.count_of(element, null)? {
+            Some(count) => Value::Array(read_elements(reader, element, count)?),
+            None => Value::Null,
+        },
+        _ => {
+            let scalar = reader.scalar(ty, null)?;
+            reader.reserve(cost::scalar(scalar))?;
+            Value::from_scalar(scalar)
+        }
+    };
+    Ok(())
 }
 
-fn next<'n, 'a>(nodes: &mut &'n [Node<'a>]) -> Option<&'n Node<'a>> {
-    let (first, rest) = nodes.split_first()?;
-    *nodes = rest;
-    Some(first)
+fn read_elements(
+    reader: &mut Reader<'_>,
+    ty: &FieldType,
+    count: usize,
+) -> Result<Vec<Value>, DecodeError> {
+    reader.reserve(count.saturating_mul(cost::element(ty)))?;
+    let mut elements = Vec::with_capacity(count);
+    for index in 0..count {
+        let place = elements.push_mut(Value::Null);
+        read_value(reader, ty, Null::Never, place).map_err(|error| error.at_index(index))?;
+    }
+    Ok(elements)
 }

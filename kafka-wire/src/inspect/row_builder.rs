@@ -2,7 +2,6 @@
 
 use alloc::vec::Vec;
 
-use super::cost::Cost;
 use super::node::{Content, Node, Part, Role};
 use crate::codec::Reader;
 use crate::error::DecodeError;
@@ -22,53 +21,11 @@ pub(super) struct Walker<'a> {
     pub(super) header_of: Option<&'static MessageSchema>,
     /// The input offset at which the last complete row ends.
     pub(super) read: usize,
-    /// What the rows will be used for.
-    pub(super) purpose: Purpose,
-}
-
-/// What the tree rows will be used for. This determines how detailed the rows are, and how much
-/// memory counts against the limit.
-#[derive(Debug, Clone, Copy)]
-#[cfg_attr(not(feature = "json"), allow(dead_code, reason = "only JSON is made of values"))]
-pub(super) enum Purpose {
-    /// The rows are for display. Record batches and the readable part of a truncated value get rows
-    /// too.
-    Tree,
-    /// The rows are used to build dynamic values.
-    Value,
-    /// The rows are used to build dynamic values that are then converted to another form, such as
-    /// JSON. The conversion needs additional memory.
-    Other(Cost),
 }
 
 impl<'a> Walker<'a> {
-    pub(super) fn new(purpose: Purpose) -> Self {
-        Self {
-            nodes: Vec::new(),
-            open: Vec::new(),
-            part: Part::Body,
-            header_of: None,
-            read: 0,
-            purpose,
-        }
-    }
-
-    /// An upper bound on the length of the current field path as text, in bytes.
-    pub(super) fn names_in_path(&self) -> usize {
-        let roles = self.open.iter().filter_map(|&at| self.nodes.get(at)).map(|node| node.role);
-        roles
-            .map(|role| match role {
-                Role::Field(field) => field.schema_name.len() + 1,
-                // A 64-bit number has up to 20 digits.
-                Role::Element(..) => 22,
-                _ => 0,
-            })
-            .sum()
-    }
-
-    /// Whether the rows are for display, in which case records and truncated values get rows too.
-    pub(super) fn is_tree(&self) -> bool {
-        matches!(self.purpose, Purpose::Tree)
+    pub(super) fn new() -> Self {
+        Self { nodes: Vec::new(), open: Vec::new(), part: Part::Body, header_of: None, read: 0 }
     }
 
     /// The number of additional rows that fit within the memory limit.

@@ -5,7 +5,7 @@ use core::fmt;
 
 use super::frame;
 use super::node::{Content, Node, Part, Role};
-use super::row_builder::{Purpose, Walker};
+use super::row_builder::Walker;
 use crate::KafkaMessage;
 use crate::codec::Reader;
 use crate::debug::Length;
@@ -25,7 +25,7 @@ use crate::version::ApiVersion;
 /// The tree's rows count against [`DecodeOptions::memory_limit`], and so does the dynamic value
 /// that can be built from them. The rows of each records field use at most half of the remaining
 /// memory; records that do not fit are reported in a single row. A message with many records fields
-/// can therefore still exceed the limit. [`read`](super::read) builds no rows for records.
+/// can therefore still exceed the limit. [`read`](super::read) builds no rows.
 #[derive(Clone)]
 pub struct Tree<'a> {
     schema: &'static MessageSchema,
@@ -58,17 +58,7 @@ impl<'a> Tree<'a> {
         version: ApiVersion,
         options: &DecodeOptions,
     ) -> Self {
-        Self::body_for(Purpose::Tree, schema, bytes, version, options)
-    }
-
-    pub(super) fn body_for(
-        purpose: Purpose,
-        schema: &'static MessageSchema,
-        bytes: &'a [u8],
-        version: ApiVersion,
-        options: &DecodeOptions,
-    ) -> Self {
-        Self::walk(purpose, schema, Some(version), bytes, options, |walker, reader| {
+        Self::walk(schema, Some(version), bytes, options, |walker, reader| {
             body(walker, reader, schema, version)
         })
     }
@@ -120,7 +110,7 @@ impl<'a> Tree<'a> {
     #[must_use]
     pub fn batches(bytes: &'a [u8], options: &DecodeOptions) -> Self {
         let schema = RecordBatches::SCHEMA;
-        Self::walk(Purpose::Tree, schema, Some(0), bytes, options, |walker, reader| {
+        Self::walk(schema, Some(0), bytes, options, |walker, reader| {
             walker.group(reader, Role::Body(schema), Content::Struct, |walker, reader| {
                 walker.batches(reader, bytes)
             })
@@ -208,16 +198,14 @@ impl<'a> Tree<'a> {
 
     /// Builds a tree by running `rows` over `bytes`. Any error is stored in the tree.
     fn walk(
-        purpose: Purpose,
         schema: &'static MessageSchema,
         version: Option<ApiVersion>,
         bytes: &'a [u8],
         options: &DecodeOptions,
         rows: impl FnOnce(&mut Walker<'a>, &mut Reader<'a>) -> Result<(), DecodeError>,
     ) -> Self {
-        let memory = options.memory_limit_of_rows(bytes.len());
-        let mut reader = Reader::new(bytes, &options.with_memory_limit(memory));
-        let mut walker = Walker::new(purpose);
+        let mut reader = Reader::new(bytes, &options.by_schema(bytes.len()));
+        let mut walker = Walker::new();
         let result = rows(&mut walker, &mut reader);
         let error = result.err().map(|error| (error, walker.depth()));
         walker.close_to(0);
@@ -233,7 +221,7 @@ impl<'a> Tree<'a> {
         options: &DecodeOptions,
         check: impl FnOnce(ApiVersion) -> Result<(), DecodeError>,
     ) -> Self {
-        Self::walk(Purpose::Tree, schema, version, bytes, options, |walker, reader| {
+        Self::walk(schema, version, bytes, options, |walker, reader| {
             let role = Role::Message(schema, version);
             walker.group(reader, role, Content::Rows, |walker, reader| {
                 header_and_body(walker, reader, schema, version, check)
@@ -250,7 +238,7 @@ impl<'a> Tree<'a> {
         options: &DecodeOptions,
         check: impl FnOnce(ApiVersion) -> Result<(), DecodeError>,
     ) -> Self {
-        Self::walk(Purpose::Tree, schema, version, bytes, options, |walker, reader| {
+        Self::walk(schema, version, bytes, options, |walker, reader| {
             let role = Role::Message(schema, version);
             walker.group(reader, role, Content::Rows, |walker, reader| {
                 let size = size_prefix(walker, reader)?;
@@ -357,14 +345,10 @@ fn body<'a>(
     schema: &'static MessageSchema,
     version: ApiVersion,
 ) -> Result<(), DecodeError> {
-    if !schema.versions.contains(version) {
-        let kind = DecodeErrorKind::UnsupportedVersion { versions: schema.versions };
-        return Err(reader.error(kind).in_message(schema, version));
-    }
-    reader.set_version(version, schema.is_flexible(version));
-    walker.part = Part::Body;
-    walker.group(reader, Role::Body(schema), Content::Struct, |walker, reader| {
-        walker.message(reader, schema, None)
-    })?;
-    reader.finish().map_err(|error| error.in_message(schema, version))
+    reader.whole_message(schema, version, |reader| {
+        walker.part = Part::Body;
+        walker.group(reader, Role::Body(schema), Content::Struct, |walker, reader| {
+            walker.message(reader, schema, None)
+        })
+    })
 }

@@ -7,6 +7,7 @@ use core::fmt;
 use uuid::Uuid;
 
 use crate::codec::Codec;
+use crate::codec::by_schema::Scalar;
 use crate::debug::Brief;
 use crate::schema::{DefaultValue, FieldSchema, FieldType, StructSchema};
 use crate::secret::fields::{CONFIG_NAME, CONFIG_VALUE, is_config, is_named, is_secret};
@@ -89,10 +90,14 @@ impl StructValue {
         self.fields.get_mut(place)
     }
 
-    /// Records that the field `name` was found in a tag section. An `optional` field then keeps its
+    /// The value of field `index`.
+    pub(crate) fn at_mut(&mut self, index: usize) -> Option<&mut Value> {
+        self.fields.get_mut(index)
+    }
+
+    /// Records that field `index` was found in a tag section. An `optional` field then keeps its
     /// tag even if it holds its default, because it is not `None`.
-    pub(crate) fn keep_present(&mut self, name: &str) {
-        let Some(index) = self.place(name) else { return };
+    pub(crate) fn keep_present(&mut self, index: usize) {
         let is_marked =
             |(field, value): (&FieldSchema, &Value)| field.optional && value.is_default_of(field);
         if self.fields().nth(index).is_some_and(is_marked) && !self.is_kept(index) {
@@ -114,7 +119,7 @@ impl StructValue {
             .is_some_and(|marks| marks.contains(&mark(index)))
     }
 
-    fn place(&self, name: &str) -> Option<usize> {
+    pub(super) fn place(&self, name: &str) -> Option<usize> {
         let fields = self.schema.fields;
         let by_schema = fields.iter().position(|field| field.schema_name == name);
         by_schema.or_else(|| fields.iter().position(|field| field.name == name))
@@ -200,6 +205,33 @@ impl Value {
             FieldType::Struct(schema) => Self::Struct(StructValue::new(schema)),
             _integer => Self::Int(0),
         }
+    }
+
+    #[inline]
+    pub(crate) fn from_scalar(scalar: Scalar<'_>) -> Self {
+        match scalar {
+            Scalar::Null => Self::Null,
+            Scalar::Bool(value) => Self::Bool(value),
+            Scalar::Int(value) => Self::Int(value),
+            Scalar::Float(value) => Self::Float(value),
+            Scalar::Uuid(value) => Self::Uuid(value),
+            Scalar::Text(text) => Self::Text(text.into()),
+            Scalar::Bytes(bytes) => Self::Bytes(bytes.into()),
+        }
+    }
+
+    /// Returns `None` for a struct or an array.
+    pub(super) fn as_scalar(&self) -> Option<Scalar<'_>> {
+        Some(match self {
+            Self::Null => Scalar::Null,
+            Self::Bool(value) => Scalar::Bool(*value),
+            Self::Int(value) => Scalar::Int(*value),
+            Self::Float(value) => Scalar::Float(*value),
+            Self::Uuid(value) => Scalar::Uuid(*value),
+            Self::Text(text) => Scalar::Text(text),
+            Self::Bytes(bytes) => Scalar::Bytes(bytes),
+            Self::Array(_) | Self::Struct(_) => return None,
+        })
     }
 
     /// Whether this value equals the field's default. As in Kafka, a NaN value does not equal a NaN

@@ -1,9 +1,9 @@
 //! Decodes a message using its schema, and builds a byte tree with one row per value.
 
-use super::cost::{self, Made};
+use super::cost;
 use super::min_rows::min_element_rows;
 use super::node::{Content, Part, Role};
-use super::row_builder::{Purpose, Walker};
+use super::row_builder::Walker;
 use crate::codec::by_schema::Scalar;
 use crate::codec::{Known, Null, Reader, Tags};
 use crate::error::{DecodeError, DecodeErrorKind, PathSegment};
@@ -28,15 +28,6 @@ impl<'a> Walker<'a> {
             .map_err(|error| error.in_message(message, version))
     }
 
-    /// Counts the memory for the caller's later conversion of a decoded value, for example to JSON,
-    /// against the memory limit.
-    fn reserve(&self, reader: &mut Reader<'a>, made: Made<'a>) -> Result<(), DecodeError> {
-        match self.purpose {
-            Purpose::Other(cost) => reader.reserve(cost(made)),
-            Purpose::Tree | Purpose::Value => Ok(()),
-        }
-    }
-
     /// Decodes a scalar and adds its row.
     fn scalar(
         &mut self,
@@ -45,14 +36,10 @@ impl<'a> Walker<'a> {
         ty: &FieldType,
         null: Null,
     ) -> Result<(), DecodeError> {
-        let purpose = self.purpose;
         self.leaf(reader, role, |reader| {
-            let content = Content::from(reader.scalar(ty, null)?);
-            reader.reserve(cost::scalar(content))?;
-            if let Purpose::Other(cost) = purpose {
-                reader.reserve(cost(Made::Scalar(*ty, content)))?;
-            }
-            Ok(content)
+            let scalar = reader.scalar(ty, null)?;
+            reader.reserve(cost::scalar(scalar))?;
+            Ok(scalar.into())
         })
         .map(drop)
     }
@@ -62,7 +49,6 @@ impl<'a> Walker<'a> {
         reader: &mut Reader<'a>,
         schema: &'static StructSchema,
     ) -> Result<(), DecodeError> {
-        self.reserve(reader, Made::Struct(schema, reader.version()))?;
         for (index, field) in (0..).zip(schema.fields) {
             if field.is_positional(reader.version()) {
                 self.field(reader, field).map_err(|error| error.in_field(schema, index))?;
@@ -130,7 +116,7 @@ impl<'a> Walker<'a> {
         })
     }
 
-    /// Adds a row for a records field. In a tree for display, also adds rows for its batches.
+    /// Adds a row for a records field, and rows for its batches.
     fn records_field(
         &mut self,
         reader: &mut Reader<'a>,
@@ -139,7 +125,6 @@ impl<'a> Walker<'a> {
     ) -> Result<(), DecodeError> {
         let mut ahead = reader.clone();
         let (bytes, cut) = match ahead.scalar(&FieldType::Records, null) {
-            _ if !self.is_tree() => (&[][..], None),
             Ok(Scalar::Bytes(bytes)) => (bytes, None),
             Ok(_) => (&[][..], None),
             // The length prefix is complete, but the records are truncated.
@@ -184,18 +169,17 @@ impl<'a> Walker<'a> {
         element: &'static FieldType,
         null: Null,
     ) -> Result<(), DecodeError> {
-        let is_tree = self.is_tree();
         self.group(reader, role, Content::Rows, |walker, reader| {
             let mut count = None;
             let mut cut = None;
             walker.leaf(reader, Role::Length, |reader| {
                 count = match reader.count_of(element, null) {
-                    Err(error) if is_tree => {
+                    Err(error) => {
                         let claimed = claimed(&error);
                         cut = Some(error);
                         claimed
                     }
-                    read => read?,
+                    Ok(count) => count,
                 };
                 if let Some(error) = cut.take_if(|_| count.is_none()) {
                     return Err(error);
@@ -211,7 +195,6 @@ impl<'a> Walker<'a> {
                 return walker.cut_array(reader, element, count, error);
             }
             reader.reserve(count.saturating_mul(cost::element(element)))?;
-            walker.reserve(reader, Made::Array(count))?;
             let rows = min_element_rows(element, reader.version(), reader.is_flexible());
             walker.reserve_rows(reader, count.saturating_mul(rows))?;
             for index in 0..count {
@@ -262,8 +245,8 @@ impl<'a> Walker<'a> {
         let (mut tags, cut) = match reader.clone().tags() {
             Ok(tags) => (tags, None),
             Err(error) => match claimed(&error).and_then(|count| u32::try_from(count).ok()) {
-                Some(count) if self.is_tree() => (Tags::new(count), Some(error)),
-                _ => return Err(error),
+                Some(count) => (Tags::new(count), Some(error)),
+                None => return Err(error),
             },
         };
         let count = tags.left();
@@ -298,7 +281,6 @@ impl<'a> Walker<'a> {
         tags: &mut Tags,
     ) -> Result<bool, DecodeError> {
         let Some(tag) = reader.clone().next_tag(tags, schema)? else { return Ok(false) };
-        let names = self.names_in_path();
         // `next_tag` already validated the tag and size, so rereading them cannot fail.
         let uvarint = |reader: &mut Reader<'a>| Ok(Content::Int(reader.uvarint()?.into()));
         self.group(reader, Role::TaggedField(tag.tag), Content::Rows, |walker, reader| {
@@ -307,8 +289,7 @@ impl<'a> Walker<'a> {
             let mut value = reader.sub(tag.value.len())?;
             match tag.known {
                 Known::Field(index, field) => walker
-                    .reserve(&mut value, Made::TaggedField(field))
-                    .and_then(|()| walker.field(&mut value, field))
+                    .field(&mut value, field)
                     .and_then(|()| reader.rejoin(&value))
                     .map_err(|error| error.in_field(schema, index)),
                 Known::Misplaced(offset) => Err(tag.misplaced(offset)),
@@ -316,7 +297,6 @@ impl<'a> Walker<'a> {
                     let memory = cost::UNKNOWN_TAG + tag.value.len();
                     value
                         .reserve(memory)
-                        .and_then(|()| walker.reserve(&mut value, Made::UnknownTag(names)))
                         .map_err(|error| error.inside(PathSegment::UnknownTag(tag.tag)))?;
                     walker.leaf(&mut value, Role::UnknownValue, |value| {
                         value.take(value.remaining()).map(Content::Bytes)

@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use super::value::{StructValue, Value};
 use crate::codec::{FieldWriter, NO_FIELD, Null, WriteFields, entry};
-use crate::error::{EncodeError, EncodeErrorKind};
+use crate::error::EncodeError;
 use crate::schema::{FieldSchema, FieldType, MessageSchema, StructSchema};
 use crate::version::ApiVersion;
 
@@ -22,28 +22,43 @@ pub fn write(
     version: ApiVersion,
 ) -> Result<Vec<u8>, EncodeError> {
     let mut bytes = Vec::new();
-    entry::append(schema, &Struct { schema: &schema.root, value }, version, &mut bytes)?;
+    let root = Struct { schema: &schema.root, value, writes_inline_fields: true };
+    entry::append(schema, &root, version, &mut bytes)?;
     Ok(bytes)
+}
+
+/// Ends a struct whose inline fields are already written: checks the fields of `value` that the
+/// version does not have, and writes its tag section.
+#[cfg(feature = "json")]
+pub(crate) fn write_tag_section(
+    writer: &mut crate::codec::Writer,
+    value: &StructValue,
+) -> Result<(), EncodeError> {
+    let schema = value.schema();
+    writer.put_struct(schema, &Struct { schema, value, writes_inline_fields: false })
 }
 
 /// Adapts a dynamic struct value to the encoder interface that derived structs use.
 struct Struct<'v> {
     schema: &'static StructSchema,
     value: &'v StructValue,
+    writes_inline_fields: bool,
 }
 
 impl WriteFields<'_> for Struct<'_> {
     fn write_fields(&self, fields: &mut FieldWriter) {
-        let Self { schema, value } = *self;
+        let Self { schema, value, writes_inline_fields } = *self;
         if value.schema().fields.len() != schema.fields.len() {
-            return fields.fail(mismatch(), NO_FIELD);
+            return fields.fail(EncodeError::wrong_type(), NO_FIELD);
         }
         let version = fields.version();
         let mut tagged = Vec::new();
         let keeps_tag = |index: u16| value.keeps_tag(index.into(), version);
         for (index, (field, (_, value))) in (0..).zip(schema.fields.iter().zip(value.fields())) {
             if field.is_positional(version) {
-                write_field(fields, field, value, index, Null::Here);
+                if writes_inline_fields {
+                    write_field(fields, field, value, index, Null::Here);
+                }
             } else if !value.is_default_of(field) || keeps_tag(index) {
                 match field.tag {
                     Some(tag) if field.is_tagged(version) => {
@@ -94,10 +109,8 @@ fn write_value(fields: &mut FieldWriter, ty: &FieldType, value: &Value, index: u
     }
     match (ty, value) {
         (FieldType::Struct(schema), Value::Struct(value)) => {
-            if null != Null::Never {
-                fields.writer.put_array([1]);
-            }
-            Struct { schema, value }.write_fields(fields);
+            fields.writer.put_presence(null);
+            Struct { schema, value, writes_inline_fields: true }.write_fields(fields);
             fields.fail_in_struct(schema, index);
         }
         (FieldType::Array(element), Value::Array(elements)) => {
@@ -113,41 +126,11 @@ fn write_value(fields: &mut FieldWriter, ty: &FieldType, value: &Value, index: u
                 }
             }
         }
-        (_, Value::Null) if null == Null::Never => {
-            fields.fail_null(index);
-        }
-        (ty, Value::Null) => fields.writer.put_null_of(ty, null),
         (ty, value) => {
-            if let Err(error) = write_scalar(fields, ty, value) {
+            let scalar = value.as_scalar().ok_or_else(EncodeError::wrong_type);
+            if let Err(error) = scalar.and_then(|value| fields.writer.put_scalar(ty, null, value)) {
                 fields.fail(error, index);
             }
         }
     }
-}
-
-/// Writes a value other than a struct, an array or null.
-fn write_scalar(
-    fields: &mut FieldWriter,
-    ty: &FieldType,
-    value: &Value,
-) -> Result<(), EncodeError> {
-    let writer = &mut fields.writer;
-    match (ty, value) {
-        (FieldType::Bool, Value::Bool(value)) => writer.put_array([u8::from(*value)]),
-        (FieldType::Float64, Value::Float(value)) => writer.put_array(value.to_be_bytes()),
-        (FieldType::Uuid, Value::Uuid(value)) => writer.put_array(value.into_bytes()),
-        (FieldType::String, Value::Text(text)) => writer.put_str(text)?,
-        (FieldType::Bytes | FieldType::Records, Value::Bytes(bytes)) => {
-            writer.put_length(bytes.len())?;
-            writer.put_bytes(bytes);
-        }
-        (integer, Value::Int(value)) if writer.put_int(integer, *value) => {}
-        _ => return Err(mismatch()),
-    }
-    Ok(())
-}
-
-#[cold]
-fn mismatch() -> EncodeError {
-    EncodeError::new(EncodeErrorKind::Other("the value does not have the field's type"))
 }

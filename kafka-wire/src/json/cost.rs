@@ -1,37 +1,21 @@
-//! Estimates the memory usage of a JSON value before building it.
+//! Estimates the heap memory of a `serde_json::Value` before it is built.
 
 use alloc::string::String;
 
 use serde_json::Value as Json;
 
-use super::UnknownTaggedField;
-use crate::inspect::{Content, Made};
-use crate::schema::{FieldSchema, FieldType};
+use crate::codec::by_schema::Scalar;
+use crate::schema::{FieldSchema, StructSchema};
 
 /// The estimated size in bytes of a `BTreeMap` node, which holds up to eleven keys.
 const NODE: usize = 12 * (size_of::<String>() + size_of::<Json>()) + 64;
 
-/// Estimates the heap memory that a decoded value needs once converted to JSON. The estimate
-/// excludes the inline size of the [`Json`] value.
-pub(super) fn cost(made: Made<'_>) -> usize {
-    match made {
-        Made::Struct(schema, version) => {
-            let fields = schema.fields.iter().filter(|field| field.is_positional(version));
-            let (keys, names) = fields.fold((0usize, 0), |(keys, names), field| {
-                (keys + 1, names + field.schema_name.len())
-            });
-            nodes(keys) * NODE + names
-        }
-        Made::TaggedField(field) => tagged_field(field),
-        Made::Array(count) => count.saturating_mul(size_of::<Json>()),
-        Made::Scalar(FieldType::Uuid, _) => 22,
-        Made::Scalar(_, Content::Text(text)) => text.len(),
-        Made::Scalar(_, Content::Bytes(bytes)) => bytes.len().div_ceil(3).saturating_mul(4),
-        Made::Scalar(_, Content::Float(value)) if !value.is_finite() => "-Infinity".len(),
-        Made::Scalar(..) => 0,
-        // Allow for the `Vec` doubling its capacity.
-        Made::UnknownTag(path) => 4 * size_of::<UnknownTaggedField>() + path,
-    }
+/// The memory of an object with the struct's inline fields, excluding their values.
+pub(super) fn object(schema: &StructSchema, version: i16) -> usize {
+    let fields = schema.fields.iter().filter(|field| field.is_positional(version));
+    let (keys, names) = fields
+        .fold((0usize, 0), |(keys, names), field| (keys + 1, names + field.schema_name.len()));
+    nodes(keys) * NODE + names
 }
 
 /// The maximum number of `BTreeMap` nodes needed for `keys` keys. Nodes may be only half full.
@@ -41,6 +25,21 @@ fn nodes(keys: usize) -> usize {
 
 /// The worst-case memory cost of adding a tagged field to a JSON object: its key and a new map
 /// node.
-fn tagged_field(field: &FieldSchema) -> usize {
+pub(super) fn tagged_field(field: &FieldSchema) -> usize {
     NODE + field.schema_name.len()
+}
+
+pub(super) fn array(count: usize) -> usize {
+    count.saturating_mul(size_of::<Json>())
+}
+
+pub(super) fn scalar(scalar: Scalar<'_>) -> usize {
+    match scalar {
+        Scalar::Uuid(_) => 22,
+        Scalar::Text(text) => text.len(),
+        // The base64 text exists twice while the serializer copies it.
+        Scalar::Bytes(bytes) => bytes.len().div_ceil(3).saturating_mul(2 * 4),
+        Scalar::Float(value) if !value.is_finite() => "-Infinity".len(),
+        Scalar::Null | Scalar::Bool(_) | Scalar::Int(_) | Scalar::Float(_) => 0,
+    }
 }

@@ -38,15 +38,21 @@ pub enum ErrorKind {
     Encode(EncodeErrorKind),
     /// The bytes could not be decoded.
     Decode(DecodeError),
+    /// Text that is not valid JSON. Holds the parser's message, which ends with the line and column.
+    Syntax(String),
 }
 
 impl Error {
     #[cold]
+    pub(super) fn new(kind: ErrorKind, path: Path) -> Self {
+        Self(Box::new(Inner { kind, path, version: None }))
+    }
+
+    #[cold]
     pub(super) fn unexpected(expected: impl Into<String>, found: impl Into<String>) -> Self {
         let expected = expected.into();
         let found = found.into();
-        let kind = ErrorKind::Unexpected { expected, found };
-        Self(Box::new(Inner { kind, path: Path::default(), version: None }))
+        Self::new(ErrorKind::Unexpected { expected, found }, Path::default())
     }
 
     /// Creates the error for an array with too many zero-size elements, using the path and version
@@ -76,13 +82,6 @@ impl Error {
     #[must_use]
     pub fn version(&self) -> Option<ApiVersion> {
         self.0.version
-    }
-
-    /// Prepends the enclosing `segment` to the error's path.
-    #[cold]
-    pub(super) fn inside(mut self, segment: PathSegment) -> Self {
-        self.0.path.push_outer(segment);
-        self
     }
 
     #[cold]
@@ -145,6 +144,7 @@ impl fmt::Display for Error {
                 write!(f, "expected {expected}, found {found}")?;
             }
             ErrorKind::Encode(kind) => kind.fmt(f)?,
+            ErrorKind::Syntax(message) => f.write_str(message)?,
             ErrorKind::Decode(_) => {}
         }
         match version {

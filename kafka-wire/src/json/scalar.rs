@@ -1,16 +1,16 @@
 //! The JSON form of keys and values.
 
 use alloc::format;
-use alloc::string::{String, ToString};
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use base64::engine::Engine;
 use base64::engine::general_purpose::STANDARD;
-use serde_json::Value as Json;
-use uuid::Uuid;
+use kafka_rules::uuid::to_base64;
+use serde::ser::{Error, Serializer};
 
 use crate::base64_uuid::Base64Uuid;
-use crate::inspect::Value;
+use crate::codec::by_schema::Scalar;
 use crate::schema::{FieldSchema, FieldType};
 
 /// How many characters of a value an error shows.
@@ -18,14 +18,25 @@ const SHOWN: usize = 40;
 
 /// A field's JSON key: its schema name with a lower-case first letter.
 pub(crate) fn key(field: &FieldSchema) -> String {
-    let mut key = String::from(field.schema_name);
-    if let Some(first) = key.get_mut(..1) {
-        first.make_ascii_lowercase();
-    }
+    let mut key = String::with_capacity(field.schema_name.len());
+    write_key(field, &mut key);
     key
 }
 
+/// Appends the field's JSON key to `out`.
+#[inline(always)]
+pub(super) fn write_key(field: &FieldSchema, out: &mut String) {
+    match (field.schema_name.as_bytes().first(), field.schema_name.get(1..)) {
+        (Some(first @ b'A'..=b'Z'), Some(rest)) => {
+            out.push(char::from(first.to_ascii_lowercase()));
+            out.push_str(rest);
+        }
+        _ => out.push_str(field.schema_name),
+    }
+}
+
 /// Whether `name` is the field's JSON key.
+#[inline(always)]
 pub(super) fn is_key(field: &FieldSchema, name: &str) -> bool {
     match (field.schema_name.as_bytes(), name.as_bytes()) {
         ([a, schema @ ..], [b, name @ ..]) => a.to_ascii_lowercase() == *b && schema == name,
@@ -33,48 +44,50 @@ pub(super) fn is_key(field: &FieldSchema, name: &str) -> bool {
     }
 }
 
-/// Converts bytes or records to a padded base64 string.
-pub(super) fn bytes(value: &[u8]) -> Json {
-    STANDARD.encode(value).into()
-}
-
-pub(super) fn uuid(value: Uuid) -> Json {
-    Base64Uuid(value).to_string().into()
-}
-
-pub(super) fn float(value: f64) -> Json {
+#[inline(always)]
+pub(super) fn serialize_scalar<S: Serializer>(
+    value: Scalar<'_>,
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
     match value {
-        value if value.is_nan() => "NaN".into(),
-        f64::INFINITY => "Infinity".into(),
-        f64::NEG_INFINITY => "-Infinity".into(),
-        value => value.into(),
+        Scalar::Null => serializer.serialize_none(),
+        Scalar::Bool(value) => serializer.serialize_bool(value),
+        Scalar::Int(value) => serializer.serialize_i64(value),
+        Scalar::Float(value) if value.is_nan() => serializer.serialize_str("NaN"),
+        Scalar::Float(f64::INFINITY) => serializer.serialize_str("Infinity"),
+        Scalar::Float(f64::NEG_INFINITY) => serializer.serialize_str("-Infinity"),
+        Scalar::Float(value) => serializer.serialize_f64(value),
+        Scalar::Uuid(value) => {
+            let digits = to_base64(value.as_u128());
+            serializer.serialize_str(str::from_utf8(&digits).map_err(Error::custom)?)
+        }
+        Scalar::Text(text) => serializer.serialize_str(text),
+        Scalar::Bytes(bytes) => serializer.serialize_str(&STANDARD.encode(bytes)),
     }
 }
 
-/// Parses `json` as a scalar of type `ty`. Returns `None` if it does not match.
-pub(super) fn scalar(ty: &FieldType, json: &Json) -> Option<Value> {
-    Some(match (ty, json) {
-        (FieldType::Bool, Json::Bool(value)) => Value::Bool(*value),
-        (FieldType::Float64, Json::Number(number)) if number.is_f64() => {
-            Value::Float(number.as_f64()?)
+/// Parses the JSON string of a UUID, bytes, records or a float that is not finite. Returns `None` if
+/// it does not match `ty`. Bytes are decoded into `buffer`, which must be empty.
+pub(super) fn parse_text<'a>(
+    ty: &FieldType,
+    text: &str,
+    buffer: &'a mut Vec<u8>,
+) -> Option<Scalar<'a>> {
+    Some(match (ty, text) {
+        (FieldType::Uuid, _) => Scalar::Uuid(text.parse::<Base64Uuid>().ok()?.0),
+        (FieldType::Bytes | FieldType::Records, _) => {
+            STANDARD.decode_vec(text, buffer).ok()?;
+            Scalar::Bytes(buffer)
         }
-        (FieldType::Float64, Json::String(text)) => Value::Float(match text.as_str() {
-            "NaN" => f64::NAN,
-            "Infinity" => f64::INFINITY,
-            "-Infinity" => f64::NEG_INFINITY,
-            _ => return None,
-        }),
-        (FieldType::Uuid, Json::String(text)) => Value::Uuid(text.parse::<Base64Uuid>().ok()?.0),
-        (FieldType::String, Json::String(text)) => Value::Text(text.clone()),
-        (FieldType::Bytes | FieldType::Records, Json::String(text)) => {
-            Value::Bytes(STANDARD.decode(text).ok()?)
-        }
-        (ty, Json::Number(number)) => Value::Int(number.as_i64().filter(|value| fits(ty, *value))?),
+        (FieldType::Float64, "NaN") => Scalar::Float(f64::NAN),
+        (FieldType::Float64, "Infinity") => Scalar::Float(f64::INFINITY),
+        (FieldType::Float64, "-Infinity") => Scalar::Float(f64::NEG_INFINITY),
         _ => return None,
     })
 }
 
 /// Whether the number fits this integer type.
+#[inline(always)]
 pub(super) fn fits(ty: &FieldType, value: i64) -> bool {
     ty.primitive().range().is_some_and(|(min, max)| (min..=max).contains(&value))
 }
@@ -100,16 +113,6 @@ pub(super) fn expected(ty: &FieldType, nullable: bool) -> String {
         }
     };
     if nullable { words + ", or null" } else { words }
-}
-
-/// Summarizes a JSON value for an error message.
-pub(super) fn found(json: &Json) -> String {
-    match json {
-        Json::Array(elements) => format!("an array of length {}", elements.len()),
-        Json::Object(_) => "an object".into(),
-        Json::String(text) => found_text(text),
-        number => number.to_string(),
-    }
 }
 
 /// Quotes `text` for an error message, truncating it if it is long. Control characters are escaped

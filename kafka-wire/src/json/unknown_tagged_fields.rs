@@ -1,7 +1,7 @@
 //! Unknown tagged fields, which are stored separately from the JSON.
 
 use alloc::format;
-use alloc::string::{String, ToString};
+use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
@@ -12,7 +12,6 @@ use super::scalar::{is_key, key};
 use crate::debug::Brief;
 use crate::inspect::{StructValue, Value};
 use crate::schema::FieldSchema;
-use crate::version::ApiVersion;
 
 /// A tagged field that is not declared in the schema.
 #[derive(Clone, PartialEq, Eq)]
@@ -36,50 +35,9 @@ impl fmt::Debug for UnknownTaggedField {
     }
 }
 
-/// Recursively collects the unknown tagged fields of `value`, skipping nested structs that do not
-/// exist in `version`.
-pub(super) fn collect(value: &StructValue, version: ApiVersion) -> Vec<UnknownTaggedField> {
-    let mut found = Vec::new();
-    of_struct(value, version, Path::Message, &mut found);
-    found
-}
-
-fn of_struct(
-    value: &StructValue,
-    version: ApiVersion,
-    path: Path<'_>,
-    found: &mut Vec<UnknownTaggedField>,
-) {
-    found.extend(value.unknown_tagged_fields.iter().map(|(tag, value)| UnknownTaggedField {
-        path: path.to_string(),
-        tag,
-        value: value.clone(),
-    }));
-    for (field, value) in value.fields().filter(|(field, _)| field.versions.contains(version)) {
-        of_value(value, version, Path::Field(&path, field), found);
-    }
-}
-
-fn of_value(
-    value: &Value,
-    version: ApiVersion,
-    path: Path<'_>,
-    found: &mut Vec<UnknownTaggedField>,
-) {
-    match value {
-        Value::Struct(value) => of_struct(value, version, path, found),
-        Value::Array(elements) => {
-            for (index, element) in elements.iter().enumerate() {
-                of_value(element, version, Path::Element(&path, index), found);
-            }
-        }
-        _ => {}
-    }
-}
-
 /// The JSON path of a value. Few values have unknown tags, so it is formatted only on demand.
 #[derive(Clone, Copy)]
-enum Path<'p> {
+pub(super) enum Path<'p> {
     Message,
     Field(&'p Self, &'static FieldSchema),
     Element(&'p Self, usize),

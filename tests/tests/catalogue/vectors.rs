@@ -42,6 +42,16 @@ fn every_test_vector_round_trips_as_bytes_and_as_json() {
         assert_eq!(decoded, json, "{}", place());
         assert_eq!(order(&decoded.value), order(&json.value), "{}", place());
         assert_eq!(json::encode(message.schema, &json, version).expect(name), bytes, "{}", place());
+        let text = json.value.to_string();
+        let view = json::View::new(message.schema, &bytes, version, &options).expect(name);
+        assert_eq!(serde_json::to_string(&view).expect(name), text, "{}", place());
+        let mut sorted = json.value.clone();
+        sorted.sort_all_objects();
+        for text in [text, sorted.to_string()] {
+            let tags = view.unknown_tagged_fields();
+            let encoded = json::encode_str(message.schema, &text, tags, version);
+            assert_eq!(encoded.expect(name), bytes, "{}", place());
+        }
         assert_eq!(value.to_json(version).expect(name), json, "{}", place());
         let read = (message.from_json)(&json, version).expect(name);
         assert!(value.is(&*read), "{}", place());

@@ -15,6 +15,7 @@ use crate::everything::{BorrowedData, EverythingRequest, Level, Owner, OwnerId};
 use crate::random::Random;
 
 mod invalid_input;
+mod text;
 
 const EVERYTHING: &MessageSchema = EverythingRequest::SCHEMA;
 
@@ -100,8 +101,12 @@ fn with(key: &str, value: serde_json::Value) -> Json {
     json.into()
 }
 
+/// The error for `with(key, value)`, which must be the same from a `Value` and from text.
 fn from_json_error(key: &str, value: serde_json::Value) -> String {
-    from_json::<Types>(&with(key, value), 0).expect_err("it is not a message's").to_string()
+    let json = with(key, value);
+    let error = from_json::<Types>(&json, 0).expect_err("it is not a message's");
+    assert_eq!(json::from_str::<Types>(&json.value.to_string(), 0), Err(error.clone()));
+    error.to_string()
 }
 
 #[test]

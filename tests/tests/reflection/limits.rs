@@ -61,8 +61,8 @@ fn all_decoders_hit_the_memory_limit_on_a_million_empty_strings() {
         let (tree, tree_usage) = usage(|| Tree::body(schema, &bytes, 5, &options));
         let (value, value_usage) = usage(|| read(schema, &bytes, 5, &options));
         let (json, json_usage) = usage(|| decode_json(schema, &bytes, 5, &options));
-        // On a 32-bit target, the rows fit their default limit, which is six times higher.
-        if cfg!(target_pointer_width = "32") && options == DecodeOptions::new() {
+        // Their default limit is six times higher, so a value can fit where the struct does not.
+        if options == DecodeOptions::new() {
             let peak = tree_usage.peak.max(value_usage.peak).max(json_usage.peak);
             assert!(peak <= 6 * options.memory_limit(bytes.len()), "{peak}");
             continue;

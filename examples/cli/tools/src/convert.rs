@@ -13,7 +13,6 @@
 mod input;
 mod line;
 mod object;
-mod strict;
 mod tags;
 
 use std::io::{self, BufReader, ErrorKind, IsTerminal as _, Write as _};
@@ -40,8 +39,7 @@ Examples:
   kafka-wire convert --strict --schemas schemas < indented.json
 
 Limits: the bytes are a message's body, without size and header. The messages are those of
-Kafka 4.4 and of --schemas. One object at a time is in memory, and its JSON can nest 128 deep.
-Secrets are not hidden.
+Kafka 4.4 and of --schemas. One object at a time is in memory. Secrets are not hidden.
 
 Exit status: 0 success; 1 an object cannot be converted, or reading or writing failed; 2 usage error
 or invalid --schemas"#;

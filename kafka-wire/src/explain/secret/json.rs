@@ -3,16 +3,37 @@
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::ops::Range;
 
 use serde_json::Value;
 
 use super::{Secrets, search};
 use crate::explain::catalogue::Catalogue;
 use crate::inspect::{Role, Tree};
-use crate::json::LogRecordJson;
+use crate::json::{Error, LogRecordJson, Redaction, View};
 use crate::options::DecodeOptions;
 
+impl Redaction for Secrets {
+    fn hides_any(&self, range: Range<usize>) -> bool {
+        self.overlaps(range)
+    }
+}
+
 impl Secrets {
+    /// Returns the message in `tree` as JSON, with [`HIDDEN`](Self::HIDDEN) in place of every value
+    /// that contains a secret, and without its unknown tagged fields.
+    ///
+    /// # Errors
+    /// Returns the decode error if the tree has one.
+    pub fn json<'a>(&'a self, tree: &Tree<'a>) -> Result<View<'a>, Error> {
+        if let Some(error) = tree.error() {
+            return Err(error.clone().into());
+        }
+        let body = tree.nodes().iter().find(|node| matches!(node.role(), Role::Body(_)));
+        let body = body.map_or(0..0, |node| node.offset()..node.offset() + node.size());
+        View::redacted(tree.schema(), tree.bytes(), body, tree.version().unwrap_or_default(), self)
+    }
+
     /// Replaces every value that contains a secret with [`HIDDEN`](Self::HIDDEN). `json` must be
     /// the JSON form of the message in `tree`.
     pub fn hide_json(&self, tree: &Tree<'_>, json: &mut Value) {

@@ -11,7 +11,7 @@ use crate::codec::by_schema::Scalar;
 use crate::codec::{Known, Null, Reader, Tags, Writer};
 use crate::error::{DecodeError, EncodeError, EncodeErrorKind};
 use crate::gateway::GatewayError;
-use crate::gateway::walk::{Fields, skip};
+use crate::gateway::walk::Fields;
 use crate::options::DecodeOptions;
 use crate::schema::{EntityType, FieldSchema, FieldType, MessageSchema, StructSchema};
 
@@ -121,7 +121,7 @@ impl Visit<'_> {
         reader.with_length_encoding_of(field, |reader| {
             // Most fields hold no name, so they skip the call.
             if class == Class::Nothing && field.ty.nested().is_none() {
-                return Ok(skip(reader, &field.ty, null)?);
+                return Ok(reader.skip(&field.ty, null)?);
             }
             let site = Site { field: shown, class, start, structure };
             self.value(reader, &field.ty, null, site, copy)

@@ -5,14 +5,15 @@ use std::error::Error;
 use bytes::Bytes;
 use kafka_wire::any_message::{MessageCodec, codec};
 use kafka_wire::explain::Catalogue;
-use kafka_wire::json::{self, Json};
+use kafka_wire::json::{self, ErrorKind, View};
 use kafka_wire::{ApiVersion, DecodeOptions, MessageSchema, inspect};
+use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::value::RawValue;
 
 use crate::convert::input::Text;
 use crate::convert::object::{Object, without_position};
-use crate::convert::{strict, tags};
+use crate::convert::tags;
 use crate::hex_digits;
 use crate::schemas::unknown_message;
 
@@ -51,7 +52,7 @@ pub(crate) fn convert_object(catalogue: Catalogue, text: &Text) -> Output {
                 line.remove("tags");
             }
             line.remove("again");
-            set(&mut line, "error", error.as_str());
+            set(&mut line, "error", error);
         }
     }
 
@@ -88,15 +89,13 @@ fn convert(catalogue: Catalogue, line: &mut Line) -> Result<()> {
     let schema = catalogue.named(&name).ok_or_else(|| unknown_message(catalogue, &name))?;
     let message = Message { schema, derived: codec(&name).filter(|_| !catalogue.is_added(schema)) };
     if let Some(json) = line.get("json") {
-        let json = Json {
-            value: strict::parse(json).map_err(|error| format!("json{error}"))?,
-            unknown_tagged_fields: match line.get("tags") {
-                Some(tags) => tags::read(tags)?,
-                None => Vec::new(),
-            },
-        };
-        let bytes = encode(message, version, &json)?;
-        set(line, "hex", hex_digits::encode(&bytes));
+        let tags = line.get("tags").map(|tags| tags::read(tags)).transpose()?.unwrap_or_default();
+        let bytes = json::encode_str(schema, json.get(), &tags, version).map_err(json_error)?;
+        let bytes = Bytes::from(bytes);
+        if let Some(derived) = message.derived {
+            check_codecs_agree(&bytes, &reencode(derived, version, &bytes)?)?;
+        }
+        set(line, "hex", &hex_digits::encode(&bytes));
         line.remove("again");
         return Ok(());
     }
@@ -104,32 +103,42 @@ fn convert(catalogue: Catalogue, line: &mut Line) -> Result<()> {
         return Err("missing key \"hex\" or \"json\"".into());
     }
     let hex: String = value(line, "hex")?;
-    let bytes = hex_digits::decode(&hex).map_err(|error| format!("hex: {error}"))?;
-    let (json, reencoded) = decode(message, version, &bytes.into())?;
-    set(line, "json", json.value);
+    let bytes = Bytes::from(hex_digits::decode(&hex).map_err(|error| format!("hex: {error}"))?);
+    let (json, reencoded) = decode(message, version, &bytes)?;
+    set(line, "json", &json);
     line.remove("tags");
-    if !json.unknown_tagged_fields.is_empty() {
-        set(line, "tags", tags::write(&json.unknown_tagged_fields));
+    if !json.unknown_tagged_fields().is_empty() {
+        set(line, "tags", &tags::write(json.unknown_tagged_fields()));
     }
-    set(line, "again", hex_digits::encode(&reencoded));
+    set(line, "again", &hex_digits::encode(&reencoded));
     Ok(())
 }
 
-/// Decodes bytes into JSON with the schema-driven codec, and re-encodes them with the derived
-/// codec if there is one.
-fn decode(message: Message, version: ApiVersion, bytes: &Bytes) -> Result<(Json, Bytes)> {
-    let options = unlimited();
-    let by_schema = inspect::read(message.schema, bytes, version, &options);
-    let Some(derived) = message.derived else {
-        let value = by_schema?;
-        let reencoded = inspect::write(message.schema, &value, version)?;
-        return Ok((json::write(message.schema, &value, version)?, reencoded.into()));
+/// Formats an error in the value of "json". The position of a syntax error is left out, because it
+/// is relative to that value and not to the input.
+fn json_error(error: json::Error) -> String {
+    let text = error.to_string();
+    let ErrorKind::Syntax(message) = error.kind() else { return text };
+    let reason = message.rsplit_once(" at line ").map_or(message.as_str(), |(reason, _)| reason);
+    text.replace(message, reason)
+}
+
+/// Checks bytes with the schema-driven codec, and re-encodes them with the derived codec if there is
+/// one.
+fn decode(message: Message, version: ApiVersion, bytes: &Bytes) -> Result<(View<'_>, Bytes)> {
+    let Message { schema, derived } = message;
+    let json = View::new(schema, bytes, version, &unlimited());
+    let reencode_by_schema = || -> Result<Vec<u8>> {
+        Ok(inspect::write(schema, &inspect::read(schema, bytes, version, &unlimited())?, version)?)
     };
-    let derived = reencode(derived, version, bytes);
-    match (by_schema, derived) {
-        (Ok(value), Ok(reencoded)) => {
-            check_codecs_agree(&inspect::write(message.schema, &value, version)?, &reencoded)?;
-            Ok((json::write(message.schema, &value, version)?, reencoded))
+    let Some(derived) = derived else { return Ok((json?, reencode_by_schema()?.into())) };
+    match (json, reencode(derived, version, bytes)) {
+        (Ok(json), Ok(reencoded)) => {
+            // Unchanged bytes need no second opinion.
+            if reencoded != bytes {
+                check_codecs_agree(&reencode_by_schema()?, &reencoded)?;
+            }
+            Ok((json, reencoded))
         }
         (Err(by_schema), Err(derived)) if by_schema.to_string() == derived.to_string() => {
             Err(derived)
@@ -144,15 +153,6 @@ fn decode(message: Message, version: ApiVersion, bytes: &Bytes) -> Result<(Json,
             Err(format!("codec mismatch: schema-driven: {by_schema}; derived: {derived}").into())
         }
     }
-}
-
-/// Encodes JSON with the schema-driven codec, and checks that the derived codec agrees.
-fn encode(message: Message, version: ApiVersion, json: &Json) -> Result<Bytes> {
-    let bytes = Bytes::from(json::encode(message.schema, json, version)?);
-    if let Some(derived) = message.derived {
-        check_codecs_agree(&bytes, &reencode(derived, version, &bytes)?)?;
-    }
-    Ok(bytes)
 }
 
 /// Decodes and encodes with the derived codec.
@@ -181,8 +181,8 @@ fn value<T: DeserializeOwned>(line: &Line, key: &str) -> Result<T> {
         .map_err(|error| format!("{key}: {}", without_position(&error)).into())
 }
 
-fn set(line: &mut Line, key: &str, value: impl Into<serde_json::Value>) {
-    if let Ok(raw) = serde_json::value::to_raw_value(&value.into()) {
+fn set(line: &mut Line, key: &str, value: &impl Serialize) {
+    if let Ok(raw) = serde_json::value::to_raw_value(value) {
         line.set(key, raw);
     }
 }

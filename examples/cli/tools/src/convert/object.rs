@@ -34,7 +34,7 @@ impl<V> Object<V> {
         let mut seen = BTreeSet::new();
         match self.0.iter().find(|(name, _)| !seen.insert(name)) {
             None => Ok(()),
-            Some((name, _)) => Err(duplicate_key(name)),
+            Some((name, _)) => Err(format!("duplicate key {name:?}")),
         }
     }
 
@@ -71,10 +71,6 @@ impl<'de, V: Deserialize<'de>> Visitor<'de> for Entries<V> {
         }
         Ok(object)
     }
-}
-
-pub(crate) fn duplicate_key(name: &str) -> String {
-    format!("duplicate key {name:?}")
 }
 
 /// Returns the message of a `serde_json` error without its "at line … column …" suffix. That

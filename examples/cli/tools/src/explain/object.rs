@@ -3,9 +3,9 @@
 use std::io::{self, Write};
 
 use examples_support::escape;
+use kafka_wire::MessageKind;
 use kafka_wire::explain::Guess;
 use kafka_wire::inspect::{self, Role};
-use kafka_wire::{MessageKind, json};
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 
@@ -37,8 +37,11 @@ pub(crate) fn subject(out: &mut impl Write, subject: &Subject<'_>) -> io::Result
         Content::Tree(shape, view) => {
             let header = header(view);
             object.extend((!header.is_empty()).then(|| ("header".into(), header.into())));
-            object.extend(body(view, shape).map(|body| ("body".into(), body)));
-            with_tree(out, object.into(), view)?;
+            begin(out, &object)?;
+            if let (Shape::Message { .. }, Ok(body)) = (shape, view.secrets.json(&view.tree)) {
+                key(out, "body", &body)?;
+            }
+            end_with_tree(out, view)?;
         }
         Content::Opaque { error, .. } => {
             object.extend(error.as_ref().map(|text| ("error".into(), json!({ "text": text }))));
@@ -72,23 +75,16 @@ fn header(view: &View<'_>) -> Map<String, Value> {
     fields.collect()
 }
 
-/// Returns the message as Kafka's JSON.
-fn body(view: &View<'_>, shape: &Shape) -> Option<Value> {
-    let Shape::Message { schema, version, .. } = shape else { return None };
-    let version = view.tree.version().unwrap_or(*version);
-    let mut json = json::write(schema, &view.tree.to_value().ok()?, version).ok()?.value;
-    view.secrets.hide_json(&view.tree, &mut json);
-    Some(json)
+/// Writes `object`, which must not be empty, without its closing brace.
+fn begin(out: &mut impl Write, object: &impl Serialize) -> io::Result<()> {
+    let mut keys = serde_json::to_string(object)?;
+    keys.pop();
+    out.write_all(escape::json(&keys).as_bytes())
 }
 
-/// Writes `object` as JSON, adding a `tree` array and, if decoding failed, an `error` key. `object`
-/// must not be empty.
-fn with_tree(out: &mut impl Write, object: Value, view: &View<'_>) -> io::Result<()> {
-    let mut keys = serde_json::to_string(&object)?;
-    drop(object);
-    keys.pop();
-    write!(out, "{},\"tree\":[", escape::json(&keys))?;
-    drop(keys);
+/// Ends an object with a `tree` array and, if decoding failed, an `error` key.
+fn end_with_tree(out: &mut impl Write, view: &View<'_>) -> io::Result<()> {
+    out.write_all(b",\"tree\":[")?;
     for (index, row) in view.rows().enumerate() {
         out.write_all(if index == 0 { b"" } else { b"," })?;
         self::row(out, row, view)?;
@@ -129,10 +125,12 @@ fn row(out: &mut impl Write, row: Row<'_>, view: &View<'_>) -> io::Result<()> {
                 let name = message.schema.name();
                 let form = form_name(message.form);
                 let object = json!({ "message": name, "version": message.version, "form": form });
-                with_tree(out, object, &view)?;
+                begin(out, &object)?;
+                end_with_tree(out, &view)?;
             }
             Inner::Records(view) => {
-                with_tree(out, json!({ "decompressed": view.tree.bytes().len() }), &view)?;
+                begin(out, &json!({ "decompressed": view.tree.bytes().len() }))?;
+                end_with_tree(out, &view)?;
             }
             Inner::Undecompressed(error) => {
                 write(out, &json!({ "error": { "text": error.to_string() } }))?;

@@ -187,7 +187,7 @@ fn invalid_lines_get_a_specific_error_message() {
     );
     assert_fails(
         &topics(r#"{"name":"t","name":"u","topicId":"AAAAAAAAAAAAAAAAAAAAAA"}"#),
-        "json.topics[0]: duplicate key \"name\"",
+        "DeleteTopicsRequest.topics[0]: expected each key once, found the duplicate key \"name\" (version 6)",
     );
     assert_fails(
         r#"{"message":"ApiVersionsRequest","version":0,"json":{},"tags":[[1]]}"#,
@@ -198,13 +198,13 @@ fn invalid_lines_get_a_specific_error_message() {
         "ApiVersionsRequest.tagged_fields (tag 1): cannot encode tag 1 in a version without tagged fields (version 0)",
     );
     assert_fails(
-        r#"{"message":"ApiVersionsRequest","version":0,"json":{"a":[0,{"b":1e999}]}}"#,
-        "json.a[1].b: number out of range",
+        &topics(r#"{"name":1e999}"#),
+        "DeleteTopicsRequest.topics[0].name: number out of range (version 6)",
     );
-    let deep = format!("{}{}", "[".repeat(200), "]".repeat(200));
+    let deep = format!("{}{}", "[".repeat(100_000), "]".repeat(100_000));
     assert_fails(
         &format!(r#"{{"message":"ApiVersionsRequest","version":0,"json":{deep}}}"#),
-        &format!("json{}: nested too deeply", "[0]".repeat(128)),
+        "ApiVersionsRequest: expected an object of type ApiVersionsRequest, found an array of length 1 (version 0)",
     );
 }
 

@@ -79,7 +79,10 @@ fn create_topics() -> CreateTopicsRequest {
 fn hidden_json(tree: &Tree<'_>) -> Value {
     let (value, version) = (tree.to_value().expect("a value"), tree.version().expect("a version"));
     let mut json = json::write(tree.schema(), &value, version).expect("JSON").value;
-    Secrets::in_tree(tree, None, None).hide_json(tree, &mut json);
+    let secrets = Secrets::in_tree(tree, None, None);
+    secrets.hide_json(tree, &mut json);
+    let streamed = serde_json::to_string(&secrets.json(tree).expect("a message"));
+    assert_eq!(streamed.expect("JSON"), json.to_string());
     json
 }
 

@@ -1,0 +1,76 @@
+//! Builds dynamic values from parsed JSON.
+
+use alloc::vec::Vec;
+
+use serde::de::{MapAccess, SeqAccess};
+
+use super::error::Error;
+use super::parse::{Elements, Entries, Entry, Input, Target, parse};
+use super::unknown_tagged_fields::{self, UnknownTaggedField};
+use crate::codec::by_schema::Scalar;
+use crate::inspect::{StructValue, Value};
+use crate::schema::{FieldType, MessageSchema};
+use crate::version::ApiVersion;
+
+/// Parses a message into a value, and adds the `unknown` tagged fields to it.
+pub(super) fn to_value(
+    schema: &'static MessageSchema,
+    input: Input<'_>,
+    unknown: &[UnknownTaggedField],
+    version: ApiVersion,
+) -> Result<StructValue, Error> {
+    let Value::Struct(mut value) = parse(schema, input, version, ToValue)? else {
+        unreachable!("the parser accepts only an object as a message")
+    };
+    unknown_tagged_fields::put(unknown, &mut value)
+        .map_err(|error| error.in_message(schema, version))?;
+    Ok(value)
+}
+
+/// Reads the value of the key just read into its field of `parent`.
+pub(super) fn read_field<'de, A: MapAccess<'de>>(
+    entries: &mut Entries<'_, A>,
+    Entry { field, index, .. }: Entry,
+    parent: &mut StructValue,
+) -> Result<(), A::Error> {
+    let value = entries.value(field, ToValue)?;
+    if let Some(place) = parent.at_mut(index) {
+        *place = value;
+    }
+    if field.optional && field.is_tagged(entries.version()) {
+        parent.keep_present(index);
+    }
+    Ok(())
+}
+
+struct ToValue;
+
+impl Target for ToValue {
+    type Output = Value;
+
+    fn scalar(self, _: &FieldType, value: Scalar<'_>) -> Value {
+        Value::from_scalar(value)
+    }
+
+    fn array<'de, A: SeqAccess<'de>>(
+        self,
+        mut elements: Elements<'_, A>,
+    ) -> Result<Value, A::Error> {
+        let mut array = Vec::new();
+        while let Some(element) = elements.next(Self)? {
+            array.push(element);
+        }
+        Ok(Value::Array(array))
+    }
+
+    fn object<'de, A: MapAccess<'de>>(
+        self,
+        mut entries: Entries<'_, A>,
+    ) -> Result<Value, A::Error> {
+        let mut value = StructValue::new(entries.schema);
+        while let Some(entry) = entries.next_key()? {
+            read_field(&mut entries, entry, &mut value)?;
+        }
+        Ok(Value::Struct(value))
+    }
+}
