@@ -1,5 +1,6 @@
 //! Prints a line for each request.
 
+use std::error::Error;
 use std::fmt::Write as _;
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -11,12 +12,10 @@ use kafka_wire::explain::carries_secrets;
 use kafka_wire::frame::{RequestFrame, ResponseFrame};
 use kafka_wire::inspect::Tree;
 use kafka_wire::internal::{request_message, response_message};
+use kafka_wire::json::View;
 use kafka_wire::pairing::{Exchange, Handling, Paired, error_codes};
-use kafka_wire::{
-    ApiKey, ApiVersion, DecodeOptions, ErrorCode, FieldType, MessageSchema, Reader, StructSchema,
-    json,
-};
-use serde_json::{Map, Value, json};
+use kafka_wire::{ApiKey, ApiVersion, DecodeOptions, ErrorCode, MessageSchema, Reader};
+use serde_json::json;
 
 use crate::proxy::LogForm;
 use crate::proxy::apis::Apis;
@@ -119,32 +118,32 @@ impl RequestLog {
             Some(self.body(logged, schema, frame.version, &response_message(frame, schema)?))
         });
         let entry = object(logged, self.apis.name(key), &errors, request, response);
-        self.out.line(escape::json(&entry.to_string()));
+        self.out.line(escape::json(&entry));
     }
 
-    /// Renders a message as Kafka's JSON, without secrets and records.
+    /// Renders a message as Kafka's JSON, without secrets and records, or as an object with the
+    /// decode error.
     fn body(
         &self,
         logged: &Logged,
         schema: &'static MessageSchema,
         version: ApiVersion,
         bytes: &[u8],
-    ) -> Value {
+    ) -> String {
         let options = DecodeOptions::new();
-        let mut json = match json::decode(schema, bytes, version, &options) {
-            Ok(json) => without_records(&schema.root, json.value),
-            Err(error) => return json!({"error": error.to_string()}),
+        let text = |view: Result<View<'_>, _>| -> Result<String, Box<dyn Error>> {
+            Ok(serde_json::to_string(&view?.with_records_as_sizes())?)
         };
         // A replacement for one of Kafka's messages can have secrets that no field reveals.
         let catalogue = self.apis.catalogue;
-        if !self.show_secrets && (carries_secrets(schema) || catalogue.is_added(schema)) {
+        let text = if !self.show_secrets && (carries_secrets(schema) || catalogue.is_added(schema))
+        {
             let tree = Tree::body(schema, bytes, version, &options);
-            if let Some(error) = tree.error() {
-                return json!({"error": error.to_string()});
-            }
-            catalogue.secrets_in_tree(&tree, None, logged.enveloped).hide_json(&tree, &mut json);
-        }
-        json
+            text(catalogue.secrets_in_tree(&tree, None, logged.enveloped).json(&tree))
+        } else {
+            text(View::new(schema, bytes, version, &options))
+        };
+        text.unwrap_or_else(|error| json!({"error": error.to_string()}).to_string())
     }
 }
 
@@ -172,31 +171,33 @@ fn text(logged: &Logged, api: &str, errors: &[ErrorCode]) -> String {
     line
 }
 
-/// Builds an entry with the keys of Kafka's request log.
+/// Formats an entry with the keys of Kafka's request log. `sent` and `response` are JSON text.
 fn object(
     logged: &Logged,
     api: Option<&str>,
     errors: &[ErrorCode],
-    sent: Option<Value>,
-    response: Option<Value>,
-) -> Value {
+    sent: Option<String>,
+    response: Option<String>,
+) -> String {
     let Exchange { request, request_size, response_size, .. } = &logged.exchange;
-    json!({
-        "requestHeader": {
-            "clientId": logged.client_id,
-            "requestApiKey": request.api_key.0,
-            "requestApiVersion": request.version,
-            "correlationId": request.correlation_id,
-            "requestApiKeyName": api.map_or_else(|| "UNKNOWN".to_owned(), kafka_name),
-        },
-        "request": sent,
-        "response": response,
+    let header = json!({
+        "clientId": logged.client_id,
+        "requestApiKey": request.api_key.0,
+        "requestApiVersion": request.version,
+        "correlationId": request.correlation_id,
+        "requestApiKeyName": api.map_or_else(|| "UNKNOWN".to_owned(), kafka_name),
+    });
+    let [sent, response] = [&sent, &response].map(|json| json.as_deref().unwrap_or("null"));
+    let rest = json!({
         "connection": logged.peer.to_string(),
         "requestSizeInBytes": request_size,
         "responseSizeInBytes": response_size,
         "totalTimeMs": millis(&logged.exchange),
         "errors": errors.iter().map(ToString::to_string).collect::<Vec<_>>(),
-    })
+    });
+    let rest = rest.to_string();
+    let rest = rest.trim_start_matches('{');
+    format!(r#"{{"requestHeader":{header},"request":{sent},"response":{response},{rest}"#)
 }
 
 /// Kafka's name of an API, such as `DESCRIBE_QUORUM` for `DescribeQuorum`.
@@ -209,34 +210,4 @@ fn kafka_name(api: &str) -> String {
         name.push(letter.to_ascii_uppercase());
     }
     name
-}
-
-/// Replaces records by their size, as Kafka's request log does.
-fn without_records(schema: &StructSchema, value: Value) -> Value {
-    match value {
-        Value::Object(object) => {
-            let cleaned = object.into_iter().map(|(key, value)| {
-                let mut fields = schema.fields.iter();
-                let field = fields.find(|field| field.schema_name.eq_ignore_ascii_case(&key));
-                match field.map(|field| (&field.ty, field.ty.nested())) {
-                    Some((FieldType::Records | FieldType::Array(FieldType::Records), _)) => {
-                        (format!("{key}SizeInBytes"), decoded_len(&value).into())
-                    }
-                    Some((_, Some(nested))) => (key, without_records(nested, value)),
-                    _ => (key, value),
-                }
-            });
-            Value::Object(cleaned.collect::<Map<_, _>>())
-        }
-        Value::Array(array) => {
-            array.into_iter().map(|element| without_records(schema, element)).collect()
-        }
-        value => value,
-    }
-}
-
-/// The decoded length of a padded base64 text.
-fn decoded_len(value: &Value) -> Option<usize> {
-    let text = value.as_str()?;
-    Some(text.len() / 4 * 3 - text.bytes().rev().take_while(|byte| *byte == b'=').count())
 }
