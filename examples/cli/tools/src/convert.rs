@@ -15,10 +15,9 @@ mod line;
 mod object;
 mod tags;
 
-use std::io::{self, BufReader, ErrorKind, IsTerminal as _, Write as _};
+use std::io::{self, BufReader, BufWriter, ErrorKind, IsTerminal as _, Write as _};
 use std::process::ExitCode;
 
-use examples_support::escape;
 use examples_support::program::{about, complain, written};
 use examples_support::progress::{self, ProgressBar};
 use kafka_wire::explain::Catalogue;
@@ -71,12 +70,14 @@ pub(crate) fn run(args: Args) -> ExitCode {
 fn convert(catalogue: Catalogue, strict: bool) -> io::Result<Option<String>> {
     let input = io::stdin().lock();
     let bar = if input.is_terminal() { ProgressBar::hidden() } else { progress::bytes(None) };
-    let mut out = io::stdout().lock();
+    let mut out = BufWriter::with_capacity(1 << 16, io::stdout().lock());
     let mut failed = 0;
     let mut first = None;
-    for (text, number) in Objects::new(BufReader::new(bar.wrap_read(input))).zip(1_u64..) {
+    for (text, number) in
+        Objects::new(BufReader::with_capacity(1 << 16, bar.wrap_read(input))).zip(1_u64..)
+    {
         let output = match text {
-            Ok(text) => line::convert_object(catalogue, &text),
+            Ok(ref text) => line::convert_object(catalogue, text),
             Err(error) if error.kind() == ErrorKind::InvalidData => {
                 line::only_error(error.to_string())
             }
@@ -86,7 +87,7 @@ fn convert(catalogue: Catalogue, strict: bool) -> io::Result<Option<String>> {
             failed += 1_u64;
             first.get_or_insert_with(|| format!("object {number}: {error}"));
         }
-        if let Err(error) = writeln!(out, "{}", escape::json(&output.line)) {
+        if let Err(error) = output.line.write_line(&mut out).and_then(|()| out.flush()) {
             written(Err(error))?;
             break;
         }

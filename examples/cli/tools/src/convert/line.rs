@@ -1,5 +1,6 @@
 //! Converts one input object to its output line.
 
+use std::borrow::Cow;
 use std::error::Error;
 
 use bytes::Bytes;
@@ -7,18 +8,15 @@ use kafka_wire::any_message::{MessageCodec, codec};
 use kafka_wire::explain::Catalogue;
 use kafka_wire::json::{self, ErrorKind, View};
 use kafka_wire::{ApiVersion, DecodeOptions, MessageSchema, inspect};
-use serde::Serialize;
-use serde::de::DeserializeOwned;
-use serde_json::value::RawValue;
+use serde::{Deserialize, Serialize};
 
 use crate::convert::input::Text;
-use crate::convert::object::{Object, without_position};
+use crate::convert::object::{Object, Value, without_position};
 use crate::convert::tags;
 use crate::hex_digits;
 use crate::schemas::unknown_message;
 
 type Result<T> = std::result::Result<T, Box<dyn Error>>;
-type Line = Object<Box<RawValue>>;
 
 /// The codecs of a message.
 #[derive(Clone, Copy)]
@@ -29,15 +27,15 @@ struct Message {
 }
 
 /// The result for one input object.
-pub(crate) struct Output {
-    pub(crate) line: String,
+pub(crate) struct Output<'a> {
+    pub(crate) line: Object<'a>,
     /// The line's "error" value, if the conversion failed.
     pub(crate) error: Option<String>,
 }
 
 /// Converts an input object.
-pub(crate) fn convert_object(catalogue: Catalogue, text: &Text) -> Output {
-    let mut line: Line = match serde_json::from_str(text.json.trim_ascii_end()) {
+pub(crate) fn convert_object(catalogue: Catalogue, text: &Text) -> Output<'_> {
+    let mut line: Object<'_> = match serde_json::from_str(text.json.trim_ascii_end()) {
         Ok(line) => line,
         Err(error) => return only_error(not_an_object_error(text, &error)),
     };
@@ -55,18 +53,14 @@ pub(crate) fn convert_object(catalogue: Catalogue, text: &Text) -> Output {
             set(&mut line, "error", error);
         }
     }
-
-    // Values that pass through still have their line breaks. A JSON string cannot contain one.
-    let mut line = serde_json::to_string(&line).unwrap_or_default();
-    if line.contains('\n') {
-        line = line.lines().map(str::trim_ascii).collect();
-    }
     Output { line, error }
 }
 
 /// Builds an output line with only an "error" key, for input that is not a JSON object.
-pub(crate) fn only_error(error: String) -> Output {
-    Output { line: serde_json::json!({ "error": error }).to_string(), error: Some(error) }
+pub(crate) fn only_error(error: String) -> Output<'static> {
+    let mut line = Object::default();
+    set(&mut line, "error", &error);
+    Output { line, error: Some(error) }
 }
 
 fn not_an_object_error(text: &Text, error: &serde_json::Error) -> String {
@@ -82,27 +76,28 @@ fn not_an_object_error(text: &Text, error: &serde_json::Error) -> String {
     format!("{}, in line {line}, column {}{hint}", without_position(error), error.column())
 }
 
-fn convert(catalogue: Catalogue, line: &mut Line) -> Result<()> {
+fn convert(catalogue: Catalogue, line: &mut Object<'_>) -> Result<()> {
     line.check_unique_keys()?;
     let name: String = value(line, "message")?;
     let version: ApiVersion = value(line, "version")?;
     let schema = catalogue.named(&name).ok_or_else(|| unknown_message(catalogue, &name))?;
     let message = Message { schema, derived: codec(&name).filter(|_| !catalogue.is_added(schema)) };
     if let Some(json) = line.get("json") {
-        let tags = line.get("tags").map(|tags| tags::read(tags)).transpose()?.unwrap_or_default();
-        let bytes = json::encode_str(schema, json.get(), &tags, version).map_err(json_error)?;
+        let tags = line.get("tags").map(tags::read).transpose()?.unwrap_or_default();
+        let bytes = json::encode_str(schema, json, &tags, version).map_err(json_error)?;
         let bytes = Bytes::from(bytes);
         if let Some(derived) = message.derived {
             check_codecs_agree(&bytes, &reencode(derived, version, &bytes)?)?;
         }
-        set(line, "hex", &hex_digits::encode(&bytes));
+        line.set("hex", Value::Hex(bytes));
         line.remove("again");
         return Ok(());
     }
     if line.get("hex").is_none() {
         return Err("missing key \"hex\" or \"json\"".into());
     }
-    let hex: String = value(line, "hex")?;
+    // A string with escapes cannot be borrowed.
+    let hex = value::<&str>(line, "hex").map(Cow::Borrowed).or_else(|_| value(line, "hex"))?;
     let bytes = Bytes::from(hex_digits::decode(&hex).map_err(|error| format!("hex: {error}"))?);
     let (json, reencoded) = decode(message, version, &bytes)?;
     set(line, "json", &json);
@@ -110,7 +105,7 @@ fn convert(catalogue: Catalogue, line: &mut Line) -> Result<()> {
     if !json.unknown_tagged_fields().is_empty() {
         set(line, "tags", &tags::write(json.unknown_tagged_fields()));
     }
-    set(line, "again", &hex_digits::encode(&reencoded));
+    line.set("again", Value::Hex(reencoded));
     Ok(())
 }
 
@@ -175,14 +170,13 @@ fn unlimited() -> DecodeOptions {
     DecodeOptions::new().with_memory_limit(usize::MAX)
 }
 
-fn value<T: DeserializeOwned>(line: &Line, key: &str) -> Result<T> {
+fn value<'a, T: Deserialize<'a>>(line: &'a Object<'_>, key: &str) -> Result<T> {
     let raw = line.get(key).ok_or_else(|| format!("missing key {key:?}"))?;
-    serde_json::from_str(raw.get())
-        .map_err(|error| format!("{key}: {}", without_position(&error)).into())
+    serde_json::from_str(raw).map_err(|error| format!("{key}: {}", without_position(&error)).into())
 }
 
-fn set(line: &mut Line, key: &str, value: &impl Serialize) {
-    if let Ok(raw) = serde_json::value::to_raw_value(value) {
-        line.set(key, raw);
+fn set(line: &mut Object<'_>, key: &str, value: &impl Serialize) {
+    if let Ok(json) = serde_json::to_string(value) {
+        line.set(key, Value::Json(json.into()));
     }
 }

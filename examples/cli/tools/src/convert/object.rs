@@ -1,28 +1,40 @@
 //! A JSON object that preserves key order and detects duplicate keys.
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::fmt;
-use std::marker::PhantomData;
+use std::io::{self, Write};
 
+use bytes::Bytes;
+use examples_support::escape;
 use serde::de::{Deserialize, Deserializer, MapAccess, Visitor};
-use serde::ser::{Serialize, Serializer};
+use serde_json::value::RawValue;
 
-/// A JSON object with its keys in input order.
-pub(crate) struct Object<V>(Vec<(String, V)>);
+use crate::hex_digits;
 
-impl<V> Default for Object<V> {
-    fn default() -> Self {
-        Self(Vec::new())
-    }
+/// A JSON object with its keys in input order. Values from the input are borrowed, because they can
+/// be large.
+#[derive(Default)]
+pub(crate) struct Object<'a>(Vec<(String, Value<'a>)>);
+
+pub(crate) enum Value<'a> {
+    /// JSON text.
+    Json(Cow<'a, str>),
+    /// A string of hex digits.
+    Hex(Bytes),
 }
 
-impl<V> Object<V> {
-    pub(crate) fn get(&self, key: &str) -> Option<&V> {
-        self.0.iter().find(|(name, _)| name == key).map(|(_, value)| value)
+impl<'a> Object<'a> {
+    /// The JSON text of `key`.
+    pub(crate) fn get(&self, key: &str) -> Option<&str> {
+        match self.0.iter().find(|(name, _)| name == key)? {
+            (_, Value::Json(json)) => Some(json),
+            (_, Value::Hex(_)) => None,
+        }
     }
 
     /// Replaces the value of `key`, or appends a new entry if the key is absent.
-    pub(crate) fn set(&mut self, key: &str, value: V) {
+    pub(crate) fn set(&mut self, key: &str, value: Value<'a>) {
         match self.0.iter_mut().find(|(name, _)| name == key) {
             Some((_, place)) => *place = value,
             None => self.0.push((key.into(), value)),
@@ -41,24 +53,38 @@ impl<V> Object<V> {
     pub(crate) fn remove(&mut self, key: &str) {
         self.0.retain(|(name, _)| name != key);
     }
+
+    /// Writes the object as one line that is safe to print to a terminal.
+    pub(crate) fn write_line(&self, out: &mut impl Write) -> io::Result<()> {
+        out.write_all(b"{")?;
+        for (index, (key, value)) in self.0.iter().enumerate() {
+            out.write_all(if index == 0 { b"" } else { b"," })?;
+            out.write_all(escape::json(&serde_json::to_string(key)?).as_bytes())?;
+            out.write_all(b":")?;
+            match value {
+                // Values that pass through still have their line breaks. A JSON string cannot
+                // contain one.
+                Value::Json(Cow::Borrowed(json)) => json.lines().try_for_each(|line| {
+                    out.write_all(escape::json(line.trim_ascii()).as_bytes())
+                })?,
+                Value::Json(json) => out.write_all(escape::json(json).as_bytes())?,
+                Value::Hex(bytes) => hex_digits::write_quoted(out, bytes)?,
+            }
+        }
+        out.write_all(b"}\n")
+    }
 }
 
-impl<'de, V: Deserialize<'de>> Deserialize<'de> for Object<V> {
+impl<'de> Deserialize<'de> for Object<'de> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_map(Entries(PhantomData))
+        deserializer.deserialize_map(Entries)
     }
 }
 
-impl<V: Serialize> Serialize for Object<V> {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_map(self.0.iter().map(|(name, value)| (name, value)))
-    }
-}
+struct Entries;
 
-struct Entries<V>(PhantomData<V>);
-
-impl<'de, V: Deserialize<'de>> Visitor<'de> for Entries<V> {
-    type Value = Object<V>;
+impl<'de> Visitor<'de> for Entries {
+    type Value = Object<'de>;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("an object")
@@ -66,8 +92,8 @@ impl<'de, V: Deserialize<'de>> Visitor<'de> for Entries<V> {
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Self::Value, A::Error> {
         let mut object = Object::default();
-        while let Some(entry) = map.next_entry()? {
-            object.0.push(entry);
+        while let Some((key, value)) = map.next_entry::<String, &RawValue>()? {
+            object.0.push((key, Value::Json(value.get().into())));
         }
         Ok(object)
     }

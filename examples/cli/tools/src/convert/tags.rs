@@ -2,14 +2,13 @@
 //! `[tag, "hex", "topics[0]"]` for a field of a nested struct.
 
 use kafka_wire::json::UnknownTaggedField;
-use serde_json::value::RawValue;
 use serde_json::{Value, json};
 
 use crate::convert::object::without_position;
 use crate::hex_digits;
 
-pub(crate) fn read(raw: &RawValue) -> Result<Vec<UnknownTaggedField>, String> {
-    let tags: Vec<Value> = serde_json::from_str(raw.get())
+pub(crate) fn read(json: &str) -> Result<Vec<UnknownTaggedField>, String> {
+    let tags: Vec<Value> = serde_json::from_str(json)
         .map_err(|error| format!("tags: {}", without_position(&error)))?;
     let fields = tags.iter().map(|tag| {
         field(tag).ok_or_else(|| format!("tags: expected [tag, \"hex\", \"path\"], found {tag}"))

@@ -106,12 +106,8 @@ fn row(out: &mut impl Write, row: Row<'_>, view: &View<'_>) -> io::Result<()> {
     match (row.is_secret, node.content()) {
         (true, _) => key(out, "secret", &true)?,
         (false, inspect::Content::Bytes(bytes)) => {
-            out.write_all(b",\"value\":\"")?;
-            // Chunks bound the memory for a large value.
-            for chunk in bytes.chunks(1 << 16) {
-                out.write_all(hex_digits::encode(chunk).as_bytes())?;
-            }
-            out.write_all(b"\"")?;
+            out.write_all(b",\"value\":")?;
+            hex_digits::write_quoted(out, bytes)?;
         }
         (false, _) => value(row).map_or(Ok(()), |value| key(out, "value", &value))?,
     }
