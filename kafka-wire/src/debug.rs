@@ -13,9 +13,10 @@ impl fmt::Display for Brief<'_> {
         Length(self.0.len()).fmt(f)?;
         let (shown, more) = self.0.split_at_checked(SHOWN).unwrap_or((self.0, &[]));
         if !shown.is_empty() {
-            f.write_str(" ")?;
+            // One number is several times faster to format than each byte.
+            let number = shown.iter().fold(0, |number, byte| number << 8 | u128::from(*byte));
+            write!(f, " {number:0width$x}", width = 2 * shown.len())?;
         }
-        shown.iter().try_for_each(|byte| write!(f, "{byte:02x}"))?;
         f.write_str(if more.is_empty() { "" } else { "…" })
     }
 }

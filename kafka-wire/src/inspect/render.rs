@@ -4,7 +4,7 @@ use alloc::borrow::Cow;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
-use core::fmt;
+use core::fmt::{self, NumBuffer, Write as _};
 
 use super::node::{Content, Node, Role};
 use crate::debug::Brief;
@@ -36,11 +36,11 @@ impl Node<'_> {
             Role::BatchAttributes { .. } => "Attributes",
             Role::CompressedRecords(_) => "Records",
             Role::UnreadRecords(_) => "Unread",
-            Role::RecordBatch(index) => return Cow::Owned(format!("RecordBatch[{index}]")),
-            Role::Record { index, .. } => return Cow::Owned(format!("Record[{index}]")),
-            Role::RecordHeader(index) => return Cow::Owned(format!("Header[{index}]")),
+            Role::RecordBatch(index) => return indexed("RecordBatch", index),
+            Role::Record { index, .. } => return indexed("Record", index),
+            Role::RecordHeader(index) => return indexed("Header", index),
             Role::TaggedField(tag) => return Cow::Owned(format!("tag {tag}")),
-            Role::Element(ty, index) => return Cow::Owned(format!("{ty}[{index}]")),
+            Role::Element(ty, index) => return indexed(&type_name(ty), index),
         })
     }
 
@@ -53,10 +53,10 @@ impl Node<'_> {
             Role::Header(_, version) => return Some(format!("v{version}").into()),
             Role::HeaderField(field, _) => match field.ty {
                 FieldType::String if !field.nullable_versions.is_empty() => "nullable_string",
-                ty => return Some(ty.to_string().into()),
+                ty => return Some(type_name(&ty)),
             },
-            Role::Field(field) => return Some(field.ty.to_string().into()),
-            Role::Element(ty, _) => return Some(ty.to_string().into()),
+            Role::Field(field) => return Some(type_name(&field.ty)),
+            Role::Element(ty, _) => return Some(type_name(ty)),
             Role::Body(_) => "struct",
             Role::FrameSize => "int32",
             Role::Length | Role::Presence if self.compact => "uvarint",
@@ -95,7 +95,9 @@ impl Node<'_> {
             ) => hex(bytes),
             (Content::Int(length), Role::Length) => match (self.compact, length) {
                 (true, -1) => String::from("0 (compact, null)"),
-                (true, length) => format!("{} (compact, n+1)", length + 1),
+                (true, length) => {
+                    [(length + 1).format_into(&mut NumBuffer::new()), " (compact, n+1)"].concat()
+                }
                 (false, -1) => String::from("-1 (null)"),
                 (false, length) => length.to_string(),
             },
@@ -192,13 +194,29 @@ impl fmt::Display for Node<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.name())?;
         if let Some(ty) = self.type_name() {
-            write!(f, ": {ty}")?;
+            f.write_str(": ")?;
+            f.write_str(&ty)?;
         }
         if let Some(value) = self.value() {
-            write!(f, " = {value}")?;
+            f.write_str(" = ")?;
+            f.write_str(&value)?;
         }
         Ok(())
     }
+}
+
+/// The type as its `Display` writes it. Most rows need no allocation for it.
+fn type_name(ty: &FieldType) -> Cow<'static, str> {
+    match ty {
+        FieldType::Struct(schema) => schema.name.into(),
+        FieldType::Array(element) => ["[]", &type_name(element)].concat().into(),
+        other => other.primitive().name().into(),
+    }
+}
+
+/// Formats `name[index]`, several times faster than `format!`.
+fn indexed(name: &str, index: usize) -> Cow<'static, str> {
+    [name, "[", index.format_into(&mut NumBuffer::new()), "]"].concat().into()
 }
 
 /// The API name, such as `EndQuorumEpoch` for EndQuorumEpochRequest.
@@ -278,10 +296,13 @@ fn first_sentence(docs: &'static str) -> Cow<'static, str> {
 
 /// Formats bytes like `3 bytes 01ab02`, truncating long values.
 fn hex(bytes: &[u8]) -> String {
-    Brief(bytes).to_string()
+    let mut text = String::with_capacity(80);
+    _ = write!(text, "{}", Brief(bytes));
+    text
 }
 
 /// Formats a count with a singular or plural noun: `1 element`, `2 elements`.
 pub(super) fn counted(count: usize, word: &str) -> String {
-    format!("{count} {word}{}", if count == 1 { "" } else { "s" })
+    let plural = if count == 1 { "" } else { "s" };
+    [count.format_into(&mut NumBuffer::new()), " ", word, plural].concat()
 }

@@ -18,6 +18,7 @@ mod output;
 mod page;
 mod raw_input;
 mod subject;
+mod table;
 mod text;
 mod view;
 

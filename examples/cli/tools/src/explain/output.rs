@@ -16,6 +16,7 @@ use crate::explain::input::Source;
 use crate::explain::object;
 use crate::explain::page::Page;
 use crate::explain::subject::Subject;
+use crate::explain::table::Table;
 
 /// Writes to standard output, standard error and the HTML file.
 #[derive(Debug)]
@@ -27,7 +28,7 @@ pub(crate) struct Output {
 
 #[derive(Debug)]
 enum Format {
-    Text { colors: Colors, all_bytes: bool },
+    Text { colors: Colors, all_bytes: bool, table: Table },
     Json,
     Html { document: Document, path: PathBuf, changes: Box<Changes> },
 }
@@ -45,9 +46,11 @@ impl Output {
                 Format::Html { document: Document::default(), path: path.clone(), changes }
             }
             (None, true) => Format::Json,
-            (None, false) => {
-                Format::Text { colors: Colors::of(&stdout), all_bytes: args.all_bytes }
-            }
+            (None, false) => Format::Text {
+                colors: Colors::of(&stdout),
+                all_bytes: args.all_bytes,
+                table: Table::default(),
+            },
         };
         let progress = match (&source.path, source.size.filter(|_| args.html.is_some())) {
             (None, _) => ProgressBar::hidden(),
@@ -65,8 +68,9 @@ impl Output {
 
     pub(crate) fn subject(&mut self, subject: &Subject<'_>) -> io::Result<()> {
         named(match &mut self.format {
-            Format::Text { colors, all_bytes } => {
-                Page::new(&mut self.out, *colors, *all_bytes).subject(subject)
+            Format::Text { colors, all_bytes, table } => {
+                Page { out: &mut self.out, colors: *colors, all_bytes: *all_bytes, table }
+                    .subject(subject)
             }
             Format::Json => object::subject(&mut self.out, subject),
             Format::Html { document, .. } => {

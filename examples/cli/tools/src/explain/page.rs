@@ -1,6 +1,6 @@
 //! Renders decoded input as text.
 
-use std::borrow::Cow;
+use std::fmt::Display;
 use std::io::{self, Write};
 
 use examples_support::colors::{Colors, styled};
@@ -8,7 +8,9 @@ use examples_support::escape;
 use kafka_wire::inspect::Part;
 
 use crate::explain::subject::{Content, Subject};
+use crate::explain::table::{Table, Tone};
 use crate::explain::view::{Inner, View, error_text};
+use crate::hex_digits;
 
 /// Number of bytes per hex dump row.
 const ROW: usize = 16;
@@ -18,44 +20,17 @@ const COLUMNS: &str = "  0  1  2  3  4  5  6  7  8  9  A  B  C  D  E  F";
 const SHOWN_ROWS: usize = 64;
 /// Number of hex dump rows shown before and after an error.
 const ROWS_AROUND: usize = 4;
-/// Maximum width to which the column with a tree node's name and value is padded.
-const WIDEST: usize = 84;
-/// Maximum number of lines buffered for column alignment.
-const ALIGNED: usize = 10_000;
 
 /// Renders decoded input as text: a hex dump and a field tree.
 #[derive(Debug)]
-pub(crate) struct Page<W> {
-    out: W,
-    colors: Colors,
-    all_bytes: bool,
-    lines: Vec<Line>,
+pub(crate) struct Page<'t, W> {
+    pub(crate) out: W,
+    pub(crate) colors: Colors,
+    pub(crate) all_bytes: bool,
+    pub(crate) table: &'t mut Table,
 }
 
-/// A line of a tree.
-#[derive(Debug)]
-struct Line {
-    depth: usize,
-    tone: Tone,
-    text: String,
-    /// The offset and size of the line's tree node, formatted for display.
-    place: String,
-    note: Cow<'static, str>,
-}
-
-#[derive(Debug, Clone, Copy)]
-enum Tone {
-    Part(Part),
-    /// A line that introduces data embedded in a field: a message or decompressed records.
-    Inside,
-    Error,
-}
-
-impl<W: Write> Page<W> {
-    pub(crate) fn new(out: W, colors: Colors, all_bytes: bool) -> Self {
-        Self { out, colors, all_bytes, lines: Vec::new() }
-    }
-
+impl<W: Write> Page<'_, W> {
     pub(crate) fn subject(mut self, subject: &Subject<'_>) -> io::Result<()> {
         let heading = self.colors.heading();
         writeln!(self.out, "{heading}{}{heading:#}", escape::line(&subject.heading))?;
@@ -70,7 +45,7 @@ impl<W: Write> Page<W> {
                 self.remark(0, Tone::Error, format!("error: {error}"))?;
             }
         }
-        self.write_lines()?;
+        self.table.write(&mut self.out, self.colors)?;
         writeln!(self.out)
     }
 
@@ -93,6 +68,9 @@ impl<W: Write> Page<W> {
             let width = format!("{:#06x}", subject.start).len();
             writeln!(self.out, "{:width$} {COLUMNS}", "")?;
         }
+        // Most dumps have no colors, brackets or dots, so no byte needs a lookup.
+        let is_plain =
+            self.colors.error().is_plain() && offending.is_none() && !subject.has_secrets();
         let mut end = 0;
         let mut line = String::new();
         for row in 0..length.div_ceil(ROW) {
@@ -105,6 +83,17 @@ impl<W: Write> Page<W> {
             }
             end = length.min((row + 1) * ROW);
             line.clear();
+            hex_digits::push_number(&mut line, subject.start + row * ROW, 4);
+            line.push(' ');
+            if is_plain {
+                self.out.write_all(line.as_bytes())?;
+                for byte in subject.bytes.get(row * ROW..end).unwrap_or_default() {
+                    let [high, low] = hex_digits::of(*byte);
+                    self.out.write_all(&[b' ', high, low])?;
+                }
+                self.out.write_all(b"\n")?;
+                continue;
+            }
             for at in row * ROW..end {
                 line.push(match offending {
                     Some(bad) if bad == at => '[',
@@ -115,7 +104,7 @@ impl<W: Write> Page<W> {
                 styled(&mut line, style, |line| line.extend(subject.digits(at)));
             }
             line.extend((offending == Some(end - 1)).then_some(']'));
-            writeln!(self.out, "{:#06x} {line}", subject.start + row * ROW)?;
+            writeln!(self.out, "{line}")?;
         }
         if end < length {
             writeln!(self.out, "… {} bytes more; --all-bytes shows them", length - end)?;
@@ -136,19 +125,9 @@ impl<W: Write> Page<W> {
     /// `base` levels.
     fn tree(&mut self, view: &View<'_>, base: usize) -> io::Result<()> {
         for row in view.rows() {
-            let node = row.node;
             let depth = base + row.depth;
-            let (text, note) = match row.is_secret {
-                true => {
-                    let ty = node.type_name().unwrap_or_default();
-                    let text = format!("{}: {ty} = {} bytes", node.name(), row.value_size());
-                    (text, "hidden; --show-secrets shows it".into())
-                }
-                false => (node.to_string(), row.note().unwrap_or_default()),
-            };
-            let sign = if view.is_in_input { "" } else { "+" };
-            let place = format!("[{sign}0x{:02x}, {}B]", view.start + node.offset(), node.size());
-            self.add(Line { depth, tone: Tone::Part(node.part()), text, place, note })?;
+            self.table.add_row(depth, row, view);
+            self.write_if_full()?;
             let (text, inner) = match view.enter(row) {
                 Some(Inner::Message(message, inner)) => (
                     format!("in these bytes: {} v{}", message.schema.name(), message.version),
@@ -158,7 +137,7 @@ impl<W: Write> Page<W> {
                     (format!("decompressed: {} bytes", inner.tree.bytes().len()), inner)
                 }
                 Some(Inner::Undecompressed(error)) => {
-                    self.remark(depth + 1, Tone::Error, error.to_string())?;
+                    self.remark(depth + 1, Tone::Error, error)?;
                     continue;
                 }
                 None => continue,
@@ -174,50 +153,15 @@ impl<W: Write> Page<W> {
         }
     }
 
-    fn remark(&mut self, depth: usize, tone: Tone, text: String) -> io::Result<()> {
-        self.add(Line { depth, tone, text, place: String::new(), note: "".into() })
+    fn remark(&mut self, depth: usize, tone: Tone, text: impl Display) -> io::Result<()> {
+        self.table.add_remark(depth, tone, text);
+        self.write_if_full()
     }
 
-    fn add(&mut self, mut line: Line) -> io::Result<()> {
-        if let Cow::Owned(escaped) = escape::line(&line.text) {
-            line.text = escaped;
+    fn write_if_full(&mut self) -> io::Result<()> {
+        match self.table.is_full() {
+            true => self.table.write(&mut self.out, self.colors),
+            false => Ok(()),
         }
-        if let Cow::Owned(escaped) = escape::line(&line.note) {
-            line.note = escaped.into();
-        }
-        self.lines.push(line);
-        if self.lines.len() < ALIGNED { Ok(()) } else { self.write_lines() }
     }
-
-    fn write_lines(&mut self) -> io::Result<()> {
-        let width = |line: &Line| 2 * line.depth + line.text.chars().count();
-        let widest = self.lines.iter().map(width).max().unwrap_or(0).min(WIDEST);
-        let mut row = String::new();
-        for line in self.lines.drain(..) {
-            let style = match line.tone {
-                Tone::Part(part) => self.colors.part(Some(part)),
-                Tone::Inside => self.colors.heading(),
-                Tone::Error => self.colors.error(),
-            };
-            row.clear();
-            styled(&mut row, style, |row| row.extend([spaces(2 * line.depth), &line.text]));
-            let styled_end = row.len();
-            row.extend([spaces(widest.saturating_sub(width(&line)) + 2), &line.place]);
-            row.extend([spaces(13_usize.saturating_sub(line.place.len()) + 2), &line.note]);
-            row.truncate(row.trim_end().len().max(styled_end));
-            row.push('\n');
-            self.out.write_all(row.as_bytes())?;
-        }
-        Ok(())
-    }
-}
-
-/// Returns `count` spaces, up to 256. This is faster than formatter padding, which writes one space
-/// at a time.
-fn spaces(count: usize) -> &'static str {
-    const SPACES: &str = match str::from_utf8(&[b' '; 256]) {
-        Ok(spaces) => spaces,
-        Err(_) => "",
-    };
-    SPACES.get(..count).unwrap_or(SPACES)
 }

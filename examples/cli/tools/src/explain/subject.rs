@@ -84,6 +84,10 @@ impl<'a> Subject<'a> {
         self.view().map_or(0, |view| view.start - self.start)
     }
 
+    pub(crate) fn has_secrets(&self) -> bool {
+        self.unknown < self.bytes.len() || self.view().is_some_and(|view| !view.secrets.is_empty())
+    }
+
     /// The byte at `at` in hex, or dots if it is secret.
     pub(crate) fn digits(&self, at: usize) -> [char; 2] {
         let in_tree = self.view().zip(at.checked_sub(self.prefix()));
