@@ -5,6 +5,7 @@
 
 mod borrowed;
 mod codecs;
+mod json;
 mod messages;
 mod pairing;
 mod proxy;
@@ -133,7 +134,8 @@ fn main() {
 }
 
 fn all() -> impl Iterator<Item = &'static Workload> {
-    WORKLOADS.iter().chain(&server::WORKLOADS).chain(&pairing::WORKLOADS).chain(&proxy::WORKLOADS)
+    let others = server::WORKLOADS.iter().chain(&pairing::WORKLOADS).chain(&proxy::WORKLOADS);
+    WORKLOADS.iter().chain(others).chain(&json::WORKLOADS)
 }
 
 /// The function that callgrind counts. `inline(never)` keeps it a function of its own.
