@@ -43,10 +43,10 @@ def summary(call: str, inputs: dict[str, list[Row]]) -> list[str]:
 def calls() -> None:
     line(
         "Our time divided by the fastest baseline's time on the same input: `kafka-wire-codec` 0.7 or"
-        " `kafka-protocol` 0.19. Adapters are compared with the same conversions written out, and JSON with a copy of"
-        " the same `serde_json::Value`. Each input has four sizes. *Growth* is the median and the largest factor in our"
-        " time for ten times the input; it exceeds 10 where the input outgrows a cache. A client's time is its"
-        " thread's, including loopback TCP."
+        " `kafka-protocol` 0.19. Adapters are compared with the same conversions written out, JSON text with Kafka"
+        " 4.4's Java converters and Jackson in a warm JVM, and a `serde_json::Value` with a copy of it. Each input has"
+        " four sizes. *Growth* is the median and the largest factor in our time for ten times the input; it exceeds 10"
+        " where the input outgrows a cache. A client's time is its thread's, including loopback TCP."
     )
     line()
     measured = against_fastest()

@@ -8,6 +8,7 @@ mod batches;
 mod clients;
 mod frames;
 mod inputs;
+mod java;
 mod json;
 mod messages;
 mod row;
