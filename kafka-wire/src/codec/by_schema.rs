@@ -119,43 +119,6 @@ impl<'de> Reader<'de> {
         Ok(())
     }
 
-    /// Skips a value of type `ty`, and checks that it is well-formed.
-    #[inline]
-    pub(crate) fn skip(&mut self, ty: &FieldType, null: Null) -> Result<(), DecodeError> {
-        match ty.width() {
-            0 => self.skip_variable_width(ty, null),
-            width => self.take(width).map(drop),
-        }
-    }
-
-    fn skip_variable_width(&mut self, ty: &FieldType, null: Null) -> Result<(), DecodeError> {
-        match ty {
-            FieldType::Struct(schema) => match self.is_present(null)? {
-                true => self.for_each_member(schema, Self::skip_member),
-                false => Ok(()),
-            },
-            FieldType::Array(element) => {
-                let count = self.count_of(element, null)?.unwrap_or_default();
-                if element.width() > 0 {
-                    return self.take(count.saturating_mul(element.width())).map(drop);
-                }
-                (0..count).try_for_each(|index| {
-                    self.skip(element, Null::Never).map_err(|error| error.at_index(index))
-                })
-            }
-            scalar => self.scalar(scalar, null).map(drop),
-        }
-    }
-
-    /// Skips a member, for [`for_each_member`](Self::for_each_member).
-    #[inline]
-    pub(crate) fn skip_member(&mut self, member: Member<'de>) -> Result<(), DecodeError> {
-        match member {
-            Member::Field(_, field) => self.skip(&field.ty, field.null(self.version())),
-            Member::Unknown(..) => Ok(()),
-        }
-    }
-
     /// Calls `read` with the length encoding (compact or not) that `field` uses. A field can
     /// override its message's flexible versions.
     #[inline(always)]
@@ -193,7 +156,7 @@ impl<'de> Reader<'de> {
     }
 
     /// Reads a value of type `ty`, which must not be a struct or an array.
-    // Without debug assertions, callers get their own copy, whose `match` LLVM merges with theirs.
+    // Inlined, so that LLVM merges this `match` with the caller's.
     #[cfg_attr(not(debug_assertions), inline(always))]
     pub(crate) fn scalar(
         &mut self,
@@ -237,6 +200,46 @@ impl<'de> Reader<'de> {
             _ => 0,
         };
         Ok(bytes.iter().fold(sign, |value, byte| value << 8 | i64::from(*byte)))
+    }
+}
+
+#[cfg(any(feature = "gateway", feature = "json"))]
+impl<'de> Reader<'de> {
+    /// Skips a value of type `ty`, and checks that it is well-formed.
+    #[inline]
+    pub(crate) fn skip(&mut self, ty: &FieldType, null: Null) -> Result<(), DecodeError> {
+        match ty.width() {
+            0 => self.skip_variable_width(ty, null),
+            width => self.take(width).map(drop),
+        }
+    }
+
+    fn skip_variable_width(&mut self, ty: &FieldType, null: Null) -> Result<(), DecodeError> {
+        match ty {
+            FieldType::Struct(schema) => match self.is_present(null)? {
+                true => self.for_each_member(schema, Self::skip_member),
+                false => Ok(()),
+            },
+            FieldType::Array(element) => {
+                let count = self.count_of(element, null)?.unwrap_or_default();
+                if element.width() > 0 {
+                    return self.take(count.saturating_mul(element.width())).map(drop);
+                }
+                (0..count).try_for_each(|index| {
+                    self.skip(element, Null::Never).map_err(|error| error.at_index(index))
+                })
+            }
+            scalar => self.scalar(scalar, null).map(drop),
+        }
+    }
+
+    /// Skips a member, for [`for_each_member`](Self::for_each_member).
+    #[inline]
+    pub(crate) fn skip_member(&mut self, member: Member<'de>) -> Result<(), DecodeError> {
+        match member {
+            Member::Field(_, field) => self.skip(&field.ty, field.null(self.version())),
+            Member::Unknown(..) => Ok(()),
+        }
     }
 }
 

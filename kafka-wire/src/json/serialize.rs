@@ -146,12 +146,10 @@ impl Pass<'_> {
         let mut key = self.key.borrow_mut();
         key.clear();
         write_key(field, &mut key);
-        if self.style.records_as_sizes
-            && matches!(field.ty, FieldType::Records | FieldType::Array(FieldType::Records))
-        {
+        if self.style.records_as_sizes && matches!(field.ty, FieldType::Records) {
             key.push_str("SizeInBytes");
-            let size = records_size(reader, &field.ty, null).map_err(malformed)?;
-            return map.serialize_entry(key.as_str(), &size);
+            let records = reader.nullable_bytes().map_err(malformed)?;
+            return map.serialize_entry(key.as_str(), &records.map(<[u8]>::len));
         }
         map.serialize_key(key.as_str())?;
         drop(key);
@@ -220,19 +218,6 @@ impl Pass<'_> {
         }
         Ok(())
     }
-}
-
-/// Reads records or an array of them, and returns their total size, or `None` for null.
-fn records_size(
-    reader: &mut Reader<'_>,
-    ty: &FieldType,
-    null: Null,
-) -> Result<Option<usize>, DecodeError> {
-    let FieldType::Array(element) = ty else {
-        return Ok(reader.nullable_bytes()?.map(<[u8]>::len));
-    };
-    let count = reader.count_of(element, null)?;
-    count.map(|count| (0..count).map(|_| reader.bytes().map(<[u8]>::len)).sum()).transpose()
 }
 
 #[cold]

@@ -1,5 +1,6 @@
 //! Encodes JSON while it is parsed.
 
+use alloc::borrow::ToOwned;
 use alloc::vec::Vec;
 use core::ops::Range;
 

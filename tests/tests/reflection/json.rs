@@ -224,6 +224,11 @@ fn rejects_null_that_only_another_version_allows() {
             .to_string(),
         "Types.later: cannot be null; nullable in versions 2+ (version 1)"
     );
+    let value = json::read(Types::SCHEMA, &json, 2).expect("null in version 2");
+    assert_eq!(
+        json::write(Types::SCHEMA, &value, 1).expect_err("not in version 1").to_string(),
+        "Types.later: cannot be null; nullable in versions 2+ (version 1)"
+    );
 }
 
 #[test]

@@ -2,6 +2,7 @@
 
 use kafka_wire::json::{View, encode_str, from_str, to_string};
 use kafka_wire::messages::fetch::{FetchRequest, ReplicaState};
+use kafka_wire::schemas::OwnedMessage;
 
 use super::*;
 use crate::counting::usage;
@@ -106,6 +107,31 @@ fn rejects_duplicate_keys() {
         error(&text.replace("null", r#"{"number":1,"number":1}"#)),
         "Types.maybe: expected each key once, found the duplicate key \"number\" (version 1)"
     );
+}
+
+#[test]
+fn a_struct_with_many_fields_accepts_each_key_exactly_once() {
+    let fields =
+        (0..100).map(|n| json!({"name": format!("F{n}"), "type": "int8", "versions": "0+"}));
+    let schema = json!({
+        "name": "Wide",
+        "type": "data",
+        "validVersions": "0",
+        "flexibleVersions": "none",
+        "fields": fields.collect::<Vec<_>>(),
+    });
+    let schema = OwnedMessage::parse(&schema.to_string()).expect("a schema").leak();
+    let encode = |keys: Vec<u8>| {
+        let entries: Vec<_> = keys.iter().map(|n| format!("\"f{n}\":{n}")).collect();
+        encode_str(schema, &format!("{{{}}}", entries.join(",")), &[], 0).map_err(|e| e.to_string())
+    };
+    assert_eq!(encode((0..100).rev().collect()), Ok((0..100).collect()));
+    for n in [0, 63, 64, 99] {
+        let twice = encode((0..100).rev().chain([n]).collect()).expect_err("a key twice");
+        assert!(twice.contains(&format!("duplicate key \"f{n}\"")), "{twice}");
+        let missing = encode((0..100).rev().filter(|key| *key != n).collect()).expect_err("no key");
+        assert!(missing.starts_with(&format!("Wide.f{n}: ")), "{missing}");
+    }
 }
 
 #[test]
