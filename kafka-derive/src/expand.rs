@@ -28,6 +28,7 @@ mod generics;
 #[cfg(test)]
 mod golden;
 mod layout;
+mod map_entry;
 mod message;
 mod newtype;
 mod presence;

@@ -203,7 +203,7 @@ fn attribute_and_type_errors_suggest_the_corrected_key_value_or_type() {
         (r#"#[kafka(default = "0x7f")] a: i8"#, vec![set(Key::Default, "0x7f")]),
         (r#"#[kafka(default = "NaN")] a: f64"#, vec![set(Key::Default, "NaN")]),
         ("#[kafka(default = 010)] a: i32", vec![set(Key::Default, "8"), set(Key::Default, "10")]),
-        ("a: [u8; 16]", vec![change("kafka_wire::uuid::Uuid"), change("kafka_wire::bytes::Bytes")]),
+        ("a: [u8; 16]", vec![change("kafka_wire::uuid::Uuid")]),
         ("a: Vec<u64>", vec![change("i64")]),
         ("a: Option<i32>", vec![set(Key::Optional, ""), change("i32")]),
         (

@@ -2,6 +2,9 @@
 
 use core::ops::RangeInclusive;
 
+use crate::codec::AdapterMethods;
+
+pub(crate) mod bytes;
 pub(crate) mod collections;
 pub(crate) mod numbers;
 pub(crate) mod text;
@@ -15,41 +18,43 @@ pub(crate) mod time;
 /// called with the `Option` itself or with the `none` sentinel.
 ///
 /// ```
-/// use std::net::{IpAddr, Ipv4Addr};
-/// use kafka_wire::{Adapter, KafkaMessage, KafkaString};
+/// use std::net::Ipv4Addr;
+/// use kafka_wire::{Adapter, KafkaMessage};
 ///
-/// struct AsText;
+/// struct AsUnicast;
 ///
-/// impl Adapter<IpAddr> for AsText {
-///     type Wire = KafkaString;
+/// impl Adapter<Ipv4Addr> for AsUnicast {
+///     type Wire = u32;
 ///
-///     fn to_wire(address: &IpAddr) -> Result<KafkaString, &'static str> {
-///         Ok(address.to_string().into())
+///     fn to_wire(address: &Ipv4Addr) -> Result<u32, &'static str> {
+///         Self::from_wire(address.to_bits()).map(Ipv4Addr::to_bits)
 ///     }
-///     fn from_wire(text: KafkaString) -> Result<IpAddr, &'static str> {
-///         text.parse().map_err(|_| "not an IP address")
+///     fn from_wire(bits: u32) -> Result<Ipv4Addr, &'static str> {
+///         let address = Ipv4Addr::from_bits(bits);
+///         if address.is_multicast() { Err("a multicast address") } else { Ok(address) }
 ///     }
-///     fn placeholder() -> IpAddr {
-///         Ipv4Addr::UNSPECIFIED.into()
+///     fn placeholder() -> Ipv4Addr {
+///         Ipv4Addr::UNSPECIFIED
 ///     }
 /// }
 ///
 /// #[derive(Debug, KafkaMessage)]
 /// #[kafka(data, versions = "0", flexible = "none")]
 /// struct Node {
-///     #[kafka(with = AsText)]
-///     host: IpAddr,
+///     #[kafka(with = AsUnicast)]
+///     host: Ipv4Addr,
 /// }
 ///
-/// assert!(Node::from_slice(b"\0\x03::1", 0)?.host.is_loopback());
-/// let error = Node::from_slice(b"\0\x02me", 0).unwrap_err();
-/// assert_eq!(error.to_string(), "Node.host: not an IP address (offset 0, version 0)");
+/// assert!(Node::from_slice(&[127, 0, 0, 1], 0)?.host.is_loopback());
+/// let error = Node::from_slice(&[224, 0, 0, 1], 0).unwrap_err();
+/// assert_eq!(error.to_string(), "Node.host: a multicast address (offset 0, version 0)");
 /// # Ok::<(), kafka_wire::DecodeError>(())
 /// ```
 #[diagnostic::on_unimplemented(
-    message = "`{Self}` is not an adapter for `{T}`; implement `kafka_wire::Adapter<{T}>` for it, or name another adapter in `with` (for a `Vec`, `kafka_wire::Each<{Self}>` converts each element)",
+    message = "`{Self}` is not an adapter for `{T}`; name another adapter in `with`, or write your own: a type that implements `kafka_wire::Adapter<{T}>`",
     label = "no matching adapter",
-    note = "an adapter converts the type inside the field's `Option`s; for the elements of a `Vec`, write `with = kafka_wire::Each<…>`; on a newtype, `with` on the struct converts the struct, and `with` on its field converts the field"
+    note = "an adapter converts the type inside the field's `Option`s; for the elements of a `Vec`, write `with = kafka_wire::Each<…>`; on a newtype, `with` on the struct converts the struct, and `with` on its field converts the field",
+    note = "`AsInt` converts integers and `NonZero`, `Millis` a `Duration`, `EpochMillis` a `SystemTime`, `AsString` addresses and shared strings, `AsBytes` a `[u8; N]`, `AsSet` a set of `Ord + Clone` elements, and `AsMap` a map"
 )]
 pub trait Adapter<T> {
     /// The type on the wire: any type that a field can have, except an `Option`.
@@ -72,8 +77,8 @@ pub trait Adapter<T> {
     fn from_wire(wire: Self::Wire) -> Result<T, &'static str>;
 
     /// Returns the value of an absent field that has no `default`, if [`from_wire`](Self::from_wire)
-    /// rejects zero or empty. This value then counts as the field's default: it needs no tag, a
-    /// version without the field drops it, and a server sends it in error responses.
+    /// rejects zero or empty. A version without the field drops this value, a server sends it in
+    /// error responses, and the exported schema states it. A tagged field is sent even with this value.
     fn placeholder() -> T;
 
     /// The bytes that [`from_wire`](Self::from_wire) allocates for `wire`. Decoding charges them
@@ -82,5 +87,29 @@ pub trait Adapter<T> {
     fn memory(wire: &Self::Wire) -> usize {
         let _ = wire;
         0
+    }
+
+    /// The functions that generated code calls.
+    #[doc(hidden)]
+    const METHODS: AdapterMethods<T, Self::Wire> = general_methods::<Self, T>();
+}
+
+/// A ready adapter that does better if `T` has more than [`Adapter`] requires. For example, it keeps
+/// the reason for a rejection if the error implements `Display`. Generated code finds this impl
+/// through `Known`, where the types are concrete.
+pub trait Specialized<'de, T>: Adapter<T> {
+    const SPECIALIZED: AdapterMethods<T, Self::Wire>;
+}
+
+/// The table of an adapter's documented functions.
+const fn general_methods<A: Adapter<T> + ?Sized, T>() -> AdapterMethods<T, A::Wire> {
+    AdapterMethods {
+        from_wire: |wire| Ok(A::from_wire(wire)?),
+        to_wire: |value| Ok(A::to_wire(value)?),
+        placeholder: A::placeholder,
+        memory: A::memory,
+        is_exact: false,
+        borrow: None,
+        collection: None,
     }
 }

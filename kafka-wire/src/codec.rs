@@ -22,7 +22,6 @@ mod int_array;
 mod kafka_bytes;
 mod layout;
 mod lazy_array;
-mod made_default;
 mod methods;
 mod misplaced;
 mod nullable;
@@ -36,12 +35,14 @@ mod structs;
 mod tag_section;
 mod unusable_default;
 pub(crate) mod varint;
+mod verdict;
 pub(crate) mod wire_default;
 mod writer;
 
 pub use block::{Block, BlockMut};
 pub use by_version::{decode_struct, encode_struct};
 pub use conversion::Conversion;
+pub(crate) use conversion::{AdapterMethods, Collection, Encode};
 pub use field::{Field, OptionalField};
 pub use field_pairs::FieldPairs;
 #[cfg(feature = "inspect")]
@@ -51,12 +52,11 @@ pub use field_writer::FieldWriter;
 use field_writer::OpenSection;
 #[cfg(feature = "inspect")]
 pub(crate) use field_writer::WriteFields;
+pub(crate) use field_writer::write_each;
 pub use int_array::{DebugElement, IntArray, IntElement};
 pub use kafka_bytes::{KafkaBytes, SecretBytes};
 pub use layout::WireLayout;
 pub use lazy_array::{LazyArray, LazyElement};
-#[cfg(feature = "values")]
-pub(crate) use made_default::bytes_of_default;
 pub use methods::Methods;
 pub(crate) use methods::MethodsOf;
 pub use misplaced::{

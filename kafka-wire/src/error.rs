@@ -4,7 +4,9 @@ mod decode;
 mod encode;
 mod located;
 mod path;
+mod rejection;
 
 pub use decode::{DecodeError, DecodeErrorKind, Protocol};
 pub use encode::{EncodeError, EncodeErrorKind};
 pub use path::{Path, PathSegment};
+pub(crate) use rejection::Rejection;

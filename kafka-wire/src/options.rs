@@ -14,7 +14,27 @@
 pub struct DecodeOptions {
     frame_limit: usize,
     memory_limit: Option<usize>,
-    keep_misplaced_tags: bool,
+    pub(crate) flags: Flags,
+}
+
+/// The options that a reader keeps. They share one byte, so that a reader has no padding.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Flags(u8);
+
+impl Flags {
+    pub(crate) const KEEP_MISPLACED_TAGS: Self = Self(1);
+    /// The memory limit is the default, which a message can raise.
+    pub(crate) const DEFAULT_LIMIT: Self = Self(1 << 1);
+
+    #[inline(always)]
+    pub(crate) const fn has(self, flag: Self) -> bool {
+        self.0 & flag.0 != 0
+    }
+
+    #[inline(always)]
+    pub(crate) const fn with(self, flag: Self, is_set: bool) -> Self {
+        Self(if is_set { self.0 | flag.0 } else { self.0 & !flag.0 })
+    }
 }
 
 impl Default for DecodeOptions {
@@ -29,7 +49,7 @@ impl DecodeOptions {
     /// tagged.
     #[must_use]
     pub const fn new() -> Self {
-        Self { frame_limit: 100 << 20, memory_limit: None, keep_misplaced_tags: false }
+        Self { frame_limit: 100 << 20, memory_limit: None, flags: Flags::DEFAULT_LIMIT }
     }
 
     /// The largest frame in bytes, without its size prefix. The default is 104857600, like Kafka's
@@ -49,6 +69,9 @@ impl DecodeOptions {
     /// times the length, and at least 1 MiB. Values that share or borrow the input do not count.
     /// An array element is charged for each `Box` field that can be absent, because an absent field
     /// still allocates its default.
+    ///
+    /// For a message that contains a set or a map, the default is eight times this value: 128 times
+    /// the length. A map of one entry allocates room for eleven.
     ///
     /// `inspect::read` and `json::decode` need more memory than derived code, so their default
     /// limit is six times higher. An explicit limit is not scaled, so these functions may reach it
@@ -74,7 +97,7 @@ impl DecodeOptions {
     /// Sets [`memory_limit`](Self::memory_limit) for inputs of any length.
     #[must_use]
     pub const fn with_memory_limit(self, bytes: usize) -> Self {
-        Self { memory_limit: Some(bytes), ..self }
+        Self { memory_limit: Some(bytes), flags: self.flags.with(Flags::DEFAULT_LIMIT, false), ..self }
     }
 
     /// Whether to keep a misplaced tag as an unknown tagged field. A tag is misplaced if the struct
@@ -83,12 +106,12 @@ impl DecodeOptions {
     /// fields.
     #[must_use]
     pub const fn keep_misplaced_tags(&self) -> bool {
-        self.keep_misplaced_tags
+        self.flags.has(Flags::KEEP_MISPLACED_TAGS)
     }
 
     /// Sets [`keep_misplaced_tags`](Self::keep_misplaced_tags).
     #[must_use]
     pub const fn with_misplaced_tags_kept(self, keep: bool) -> Self {
-        Self { keep_misplaced_tags: keep, ..self }
+        Self { flags: self.flags.with(Flags::KEEP_MISPLACED_TAGS, keep), ..self }
     }
 }

@@ -5,6 +5,7 @@ use alloc::boxed::Box;
 use alloc::vec::Vec;
 use core::marker::PhantomData;
 
+pub use crate::adapter::collections::maps::MapEntry;
 pub use crate::codec::{
     Block, BlockMut, Conversion, Field, FieldPairs, FieldReader, FieldWriter, Methods, Misplaced,
     Null, NumberInOption, OptionalField, Struct, TagSection, WireLayout, decode_struct,
@@ -34,7 +35,8 @@ pub use crate::{
     Nullable, Reader, Request, RequestHeader, Response, StructSchema, VersionRange, Writer,
 };
 
-use crate::codec::LazyArray;
+use crate::adapter::Specialized;
+use crate::codec::{AdapterMethods, LazyArray};
 use crate::schema::{FloatConstant, IntegerConstant};
 use crate::tagged::TaggedFields;
 
@@ -76,6 +78,10 @@ impl<T: Derived> Known<T> {
     pub const IS_DERIVED: bool = true;
 }
 
+impl<'de, A: Specialized<'de, T>, T> Known<(A, T)> {
+    pub const METHODS: AdapterMethods<T, A::Wire> = A::SPECIALIZED;
+}
+
 impl<T> Known<(T, T)> {
     pub const __HOLDS: bool = true;
 }
@@ -98,6 +104,8 @@ pub trait Unknown {
     const TYPE: FieldType = FieldType::Struct(&StructSchema::new("", &[]));
     /// The wire layout. Falls back to one that declares nothing.
     const LAYOUT: WireLayout = WireLayout::VALUE;
+    /// For a pair of an adapter and its type, the specialized functions. Falls back to none.
+    const METHODS: () = ();
     /// Whether the type is `Option` or `TaggedFields`. Misuse of these two types is already
     /// reported on the field, so other checks skip them.
     const IS_PLACED: bool = false;

@@ -21,6 +21,7 @@ mod display;
 mod lookup;
 mod marks;
 mod origin;
+mod placeholder;
 mod rust_field;
 mod size;
 
@@ -28,10 +29,13 @@ pub use check::{
     check_api_key, check_default, check_field, check_option, check_pair, check_record, check_served,
 };
 pub(crate) use constant::{FloatConstant, IntegerConstant};
-pub(crate) use declared::{Declared, EncodePlaceholder, Placeholder, Variants};
+pub(crate) use declared::{Declared, Variants};
 pub(crate) use lookup::struct_of;
 pub(crate) use marks::Marks;
 pub(crate) use origin::Origin;
+#[cfg(any(feature = "inspect", feature = "schemas"))]
+pub(crate) use placeholder::Stated;
+pub(crate) use placeholder::{EncodePlaceholder, Placeholder};
 pub(crate) use size::{largest_min_size, min_size};
 
 /// A message's schema: kind, versions and fields.
@@ -103,7 +107,7 @@ pub struct FieldSchema {
     /// them.
     #[cfg(feature = "inspect")]
     pub(crate) rust: rust_field::RustField,
-    #[cfg(feature = "gateway")]
+    #[cfg(any(feature = "gateway", feature = "inspect", feature = "schemas"))]
     pub(crate) placeholder: Placeholder,
     /// The versions in which the field can be null. They may extend beyond `versions`.
     pub nullable_versions: VersionRange,

@@ -30,6 +30,7 @@
 //! # Ok::<(), kafka_wire::DecodeError>(())
 //! ```
 
+mod adapted;
 #[cfg(feature = "arbitrary")]
 mod arbitrary;
 mod defaults;

@@ -61,8 +61,8 @@ impl<'p, 'm> Run<'p, 'm> {
     pub(super) fn walk(&self, method: &str, reference: &TokenStream) -> TokenStream {
         let calls = self.fields.len().div_ceil(MOST_IN_CALL);
         let call = |fields: &[&FieldPlan<'_>]| {
-            let idents = fields.iter().map(|planned| &planned.field.ident);
-            let places = quote!(#(#reference self.#idents),*);
+            let places = fields.iter().map(|planned| &planned.place);
+            let places = quote!(#(#reference #places),*);
             if let [field] = fields {
                 return field.walk(method, places, quote!(), Form::Walk);
             }

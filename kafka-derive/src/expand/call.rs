@@ -1,10 +1,10 @@
 //! Generates the runtime call that reads or writes one field, including any value conversion.
 
 use proc_macro2::TokenStream;
-use quote::quote;
+use quote::{format_ident, quote};
 
 use super::context::{FieldPlan, Form};
-use super::default::conversion;
+use super::default::conversion_on_the_wire as conversion;
 use super::presence::Presence;
 
 impl FieldPlan<'_> {
@@ -35,9 +35,10 @@ impl FieldPlan<'_> {
         let call = match conversion(self) {
             None => plain(place),
             Some(conversion) => {
-                let method = if method == "read" { quote!(read) } else { quote!(write) };
+                let method = format_ident!("{method}");
+                let section = (!tag.is_empty()).then(|| quote!(__section,));
                 let plain = plain(quote!(__wire));
-                quote!(#conversion.#method(#place, __cursor, #index, |__wire, __cursor| #plain))
+                quote!(#conversion.#method(#place, #tag __cursor, #index, |__wire, #section __cursor| #plain))
             }
         };
         match self.own_lengths.map(Presence::test) {
@@ -86,11 +87,11 @@ impl FieldPlan<'_> {
         let encode = self.item("encode");
         let arguments = self.arguments(Form::Straight);
         let index = self.number();
-        let ident = &self.field.ident;
+        let place = &self.place;
         match conversion(self) {
-            None => quote!(#encode(&self.#ident, #arguments)),
+            None => quote!(#encode(&#place, #arguments)),
             Some(conversion) => quote! {
-                #conversion.encode(&self.#ident, __cursor, __schema, #index, |__wire, __cursor| #encode(__wire, #arguments))
+                #conversion.encode(&#place, __cursor, __schema, #index, |__wire, __cursor| #encode(__wire, #arguments))
             },
         }
     }

@@ -16,6 +16,10 @@ pub(super) struct Context<'m> {
     pub(super) shape: &'m Struct,
     pub(super) impls: Impl,
     pub(super) fields: Vec<FieldPlan<'m>>,
+    /// The expression for the struct's schema, inside its impls.
+    pub(super) schema: TokenStream,
+    /// Whether the fields are references in locals, instead of parts of `self`.
+    pub(super) is_in_parts: bool,
     section: Qualified,
 }
 
@@ -35,6 +39,8 @@ pub(super) enum Form {
 pub(super) struct FieldPlan<'m> {
     pub(super) index: usize,
     pub(super) field: &'m Field,
+    /// The place expression of the field's value, such as `self.id`.
+    pub(super) place: TokenStream,
     qualified: Qualified,
     /// The path `<T as OptionalField>::`, set only for a field with `nullable = empty`. Such a
     /// field is decoded as an `Option`, and null is then replaced with an empty value.
@@ -74,12 +80,29 @@ impl<'m> Context<'m> {
     pub(super) fn new(model: &'m Model, shape: &'m Struct) -> Self {
         let types = shape.fields.iter().map(|field| &field.inner);
         let types = types.chain(shape.skipped.iter().map(|(_, ty)| ty));
-        let impls = Impl::new(&model.ident, &model.generics, types);
+        Self::with_impls(model, shape, Impl::new(&model.ident, &model.generics, types))
+    }
+
+    /// Makes the generated code find each field behind a reference in its [local](FieldPlan::local),
+    /// and the unknown tagged fields behind `__kept`.
+    pub(super) fn in_parts(mut self) -> Self {
+        for planned in &mut self.fields {
+            let local = planned.local();
+            planned.place = quote!((*#local));
+        }
+        Self { is_in_parts: true, ..self }
+    }
+
+    pub(super) fn with_impls(model: &'m Model, shape: &'m Struct, impls: Impl) -> Self {
         let plain = quote!(__kafka::Field<'_>);
         let optional = quote!(__kafka::OptionalField<'_>);
         let plan = |(index, field): (usize, &'m Field)| FieldPlan {
             index,
             field,
+            place: {
+                let ident = &field.ident;
+                quote!(self.#ident)
+            },
             qualified: impls
                 .through(&field.inner, if field.is_nullable { &optional } else { &plain }),
             or_null: field.null_as_empty.then(|| impls.through(&field.inner, &optional)),
@@ -109,7 +132,8 @@ impl<'m> Context<'m> {
             Some((_, ty)) => impls.through(ty, &section),
             None => impls.through(&parse_quote!(()), &section),
         };
-        Self { model, shape, impls, fields, section }
+        let schema = quote!(__kafka::struct_of::<Self>());
+        Self { model, shape, impls, fields, schema, is_in_parts: false, section }
     }
 
     /// Whether to generate the straight-line code for this struct.
@@ -169,7 +193,11 @@ impl<'m> Context<'m> {
     /// The expression for the unknown tagged fields of `self`, or `()` if the struct does not keep
     /// them.
     pub(super) fn kept_place(&self) -> TokenStream {
-        self.kept().map_or_else(|| quote!(()), |ident| quote!(self.#ident))
+        match self.kept() {
+            None => quote!(()),
+            Some(_) if self.is_in_parts => quote!((*__kept)),
+            Some(ident) => quote!(self.#ident),
+        }
     }
 
     /// Generates a `Self { … }` expression, calling `value` for each field. `kept` is the
@@ -337,13 +365,19 @@ impl FieldPlan<'_> {
             && !field.is_nullable
     }
 
-    /// Generates the paths of the adapter's functions as an argument list.
-    pub(super) fn adapter_functions(&self) -> Option<TokenStream> {
+    /// Generates the table of the adapter's functions, specialized where the types allow it.
+    pub(super) fn adapter_methods(&self) -> Option<TokenStream> {
         let (by, of) = self.adapter.as_ref()?;
-        let [from, to, placeholder, memory] = ["from_wire", "to_wire", "placeholder", "memory"]
-            .map(|name| types::adapter_item(by, of, name));
-        let placeholder = self.own_placeholder.as_ref().unwrap_or(&placeholder);
-        Some(quote!(#from, #to, #placeholder, #memory))
+        let general = types::adapter_item(by, of, "METHODS");
+        let placeholder = self.own_placeholder.iter();
+        Some(quote!(#general.or(__kafka::Known::<(#by, #of)>::METHODS) #(.with_placeholder(#placeholder))*))
+    }
+
+    /// Generates the builder call that marks a set or map, if the field has an adapter.
+    pub(super) fn collection(&self) -> Option<TokenStream> {
+        let (by, of) = self.adapter.as_ref()?;
+        let methods = types::adapter_item(by, of, "METHODS");
+        Some(quote!(.collection(#methods.is_collection())))
     }
 
     /// Whether the field is a number or a bool. For these, the generated code uses literals instead

@@ -5,14 +5,23 @@ use quote::{ToTokens, quote};
 
 use super::block::{Run, from_block};
 use super::context::{Context, FieldPlan, Form};
-use super::default;
 use super::presence::Presence;
+use super::{default, tags};
 
 /// Generates `read`, which decodes any version in place. It makes one runtime call per field or run
 /// of fields, behind a version check.
 pub(super) fn walk(context: &Context<'_>) -> TokenStream {
     let de = &context.impls.de;
     let inline = context.inline();
+    let body = walk_body(context);
+    quote! {
+        #inline
+        fn read(&mut self, __cursor: &mut __kafka::FieldReader<#de>) { #body }
+    }
+}
+
+/// Generates the statements that decode the fields in place.
+pub(super) fn walk_body(context: &Context<'_>) -> TokenStream {
     let locals = context.locals(Form::Walk);
     let reference = quote!(&mut);
     let runs = Run::all(context, Form::Walk).into_iter();
@@ -20,16 +29,12 @@ pub(super) fn walk(context: &Context<'_>) -> TokenStream {
     let read = context.section("read");
     let kept = context.kept_place();
     let tags = match context.knows_tags() {
+        true if context.is_in_parts => tags::read_section(context),
         true => quote!(__cursor.tagged_fields(self);),
         false => quote!(#read(&mut #kept, __cursor);),
     };
     let required = default::requirements(context, Form::Walk);
-    quote! {
-        #inline
-        fn read(&mut self, __cursor: &mut __kafka::FieldReader<#de>) {
-            #locals #required #(#runs)* #tags
-        }
-    }
+    quote!(#locals #required #(#runs)* #tags)
 }
 
 /// Generates `decode`, the straight-line code for flexible versions. It returns the struct by value

@@ -74,29 +74,52 @@ pub(super) fn conversion(planned: &FieldPlan<'_>) -> Option<TokenStream> {
         let wire = if field.is_nullable { quote!(__kafka::Option<#inner>) } else { quote!(#inner) };
         let make = wire_value(planned);
         let test = wire_test(planned, &quote!((*__wire)));
-        let adapter = planned.adapter_functions().map(|functions| match field.is_nullable {
-            true => quote!(.with_nullable(#functions)),
-            false => quote!(.with(#functions)),
+        let adapter = planned.adapter_methods().map(|methods| match field.is_nullable {
+            true => {
+                let encode = planned.item("encode_nullable");
+                quote!(.with_nullable(#methods, |__wire, __writer| #encode(__kafka::Some(__wire), __writer)))
+            }
+            false => {
+                let encode = planned.item("encode_value");
+                quote!(.with(#methods, #encode))
+            }
         });
         let absence = field.absence.map(|absence| match absence {
             Absence::Optional => quote!(.optional()),
             Absence::Sentinel => quote!(.sentinel()),
         });
-        let bypass = (field.absence.is_some() && planned.has_tested_default()).then(|| {
-            let [layout, ty] = ["LAYOUT", "TYPE"].map(|name| planned.item(name));
-            let default = in_schema(planned);
-            quote!(.bypassing(#layout, #ty, #default))
-        });
-        let placeholder = planned.has_placeholder().then(|| {
-            let encode = planned.item("encode_value");
-            let ty = planned.item("TYPE");
-            quote!(.or_placeholder(#encode, #ty))
-        });
-        quote!(__kafka::Conversion::<#wire>::new(|| #make, |__wire| #test) #bypass #adapter #placeholder #absence)
+        quote!(__kafka::Conversion::<#wire>::new(|| #make, |__wire| #test) #adapter #absence)
     })
 }
 
-/// Generates the builder call that gives error responses the adapter's placeholder.
+/// Same as [`conversion`], for reading and writing. A `None` may have to bypass a newtype there.
+pub(super) fn conversion_on_the_wire(planned: &FieldPlan<'_>) -> Option<TokenStream> {
+    let conversion = conversion(planned)?;
+    let may_bypass = planned.field.absence.is_some() && planned.has_tested_default();
+    let bypass = may_bypass.then(|| {
+        let [layout, ty] = ["LAYOUT", "TYPE"].map(|name| planned.item(name));
+        let default = in_schema(planned);
+        let allows = checked_once(&quote!(#layout.allows(#default)));
+        quote!(.bypassing(#layout.is_adapted && !#allows, #ty, #default))
+    });
+    Some(quote!(#conversion #bypass))
+}
+
+/// Generates a reference to a `static` that remembers the result of a check.
+fn verdict() -> TokenStream {
+    quote!({
+        static __VERDICT: ::core::sync::atomic::AtomicUsize = ::core::sync::atomic::AtomicUsize::new(0);
+        &__VERDICT
+    })
+}
+
+/// Generates an expression for the result of `check`, which runs only once.
+fn checked_once(check: &TokenStream) -> TokenStream {
+    let verdict = verdict();
+    quote!(__kafka::WireLayout::checked_once(#verdict, || #check))
+}
+
+/// Generates the builder call that gives the schema the adapter's placeholder.
 pub(super) fn placeholder(planned: &FieldPlan<'_>) -> Option<TokenStream> {
     let conversion = conversion(planned).filter(|_| planned.has_placeholder())?;
     Some(
@@ -106,17 +129,29 @@ pub(super) fn placeholder(planned: &FieldPlan<'_>) -> Option<TokenStream> {
 
 /// Generates the statements that fail if a field's type cannot hold the field's explicit default.
 pub(super) fn requirements(context: &Context<'_>, form: Form) -> TokenStream {
+    let schema = &context.schema;
     let require = |planned: &FieldPlan<'_>| {
-        let (index, layout, default) =
-            (planned.number(), planned.item("LAYOUT"), in_schema(planned));
-        let stands_for_none = planned.field.absence.is_some();
-        let accepted = conversion(planned).filter(|_| planned.needs_accepted_default()).into_iter();
-        let is_usable =
-            quote!(#layout.allows(#default, #stands_for_none) #(&& #accepted.accepts_default())*);
+        let (index, is_usable) = (planned.number(), is_usable(planned)?);
         let propagate = (form == Form::Straight).then(|| quote!(?));
-        quote!(__kafka::struct_of::<Self>().require_default(#index, #is_usable, __cursor) #propagate;)
+        Some(quote!(#schema.require_default(#index, #is_usable, __cursor) #propagate;))
     };
-    context.fields.iter().filter(|planned| planned.has_tested_default()).map(require).collect()
+    context.fields.iter().filter_map(require).collect()
+}
+
+/// Generates the check that the field's type can hold its explicit default, unless it always can.
+pub(super) fn is_usable(planned: &FieldPlan<'_>) -> Option<TokenStream> {
+    if !planned.has_tested_default() {
+        return None;
+    }
+    let (layout, default) = (planned.item("LAYOUT"), in_schema(planned));
+    let allows = quote!(#layout.allows(#default));
+    Some(match conversion(planned).filter(|_| planned.needs_accepted_default()) {
+        Some(conversion) => checked_once(&quote!(#allows && #conversion.accepts_default())),
+        None => {
+            let (stands_for_none, allows) = (planned.field.absence.is_some(), checked_once(&allows));
+            quote!((!#layout.may_reject(#stands_for_none) || #allows))
+        }
+    })
 }
 
 /// Generates a closure that checks whether the field's Rust type can represent a given schema
@@ -137,6 +172,10 @@ pub(super) fn value(planned: &FieldPlan<'_>) -> TokenStream {
     match conversion(planned) {
         None => wire_value(planned),
         Some(_) if planned.field.absence.is_some() => quote!(__kafka::None),
+        Some(conversion) if planned.has_placeholder() => {
+            let verdict = verdict();
+            quote!(#conversion.absent_or_placeholder(#verdict))
+        }
         Some(conversion) => quote!(#conversion.absent()),
     }
 }
@@ -174,33 +213,81 @@ fn is_std_or_known(ty: &Type) -> bool {
     types::is_known(ty) || matches!(classify(ty), Kind::Array(_)) && ends_in(ty, "Vec")
 }
 
-/// Generates the check that a field encodes to the same bytes as its default [`value`].
+/// Generates the check that a field has its default in the schema, so that it needs no tag.
 pub(super) fn test(planned: &FieldPlan<'_>) -> TokenStream {
-    let ident = &planned.field.ident;
+    let place = &planned.place;
     match planned.field.absence {
         // Only a tagged field encodes `Some(default)` differently from `None`.
-        Some(_) if planned.field.tag.is_some() => quote!(self.#ident.is_none()),
+        Some(_) if planned.field.tag.is_some() => quote!(#place.is_none()),
         _ => test_on_the_wire(planned),
+    }
+}
+
+/// Same as [`test`], but the generated check fails instead of running an expensive conversion.
+pub(super) fn quick_test(planned: &FieldPlan<'_>) -> TokenStream {
+    let field = planned.field;
+    match conversion(planned).filter(|_| field.absence.is_none() && !is_null(planned)) {
+        None => test(planned),
+        Some(conversion) => {
+            let (place, layout) = (&planned.place, planned.item("LAYOUT"));
+            quote!(#conversion.is_plainly_default(&#place, #layout.width))
+        }
     }
 }
 
 /// Generates the check that a field's wire value equals its default. Unlike [`test`], it also
 /// treats `Some(default)` in a tagged `optional` field as the default.
-pub(super) fn test_on_the_wire(planned: &FieldPlan<'_>) -> TokenStream {
-    let ident = &planned.field.ident;
+fn test_on_the_wire(planned: &FieldPlan<'_>) -> TokenStream {
+    let place = &planned.place;
     match conversion(planned) {
-        None => wire_test(planned, &quote!(self.#ident)),
         // NaN does not equal itself, so `None` needs a separate check.
         Some(conversion) if planned.field.absence.is_some() => {
-            quote!((self.#ident.is_none() || #conversion.is_default(&self.#ident)))
+            quote!((#place.is_none() || #conversion.is_default(&#place)))
         }
-        Some(conversion) => quote!(#conversion.is_default(&self.#ident)),
+        Some(conversion) if !is_null(planned) => quote!(#conversion.is_default(&#place)),
+        _ => wire_test(planned, place),
     }
+}
+
+/// Generates the check that a version without the field loses nothing: the field has its default,
+/// or the placeholder that it would decode to.
+pub(super) fn test_if_absent(planned: &FieldPlan<'_>) -> TokenStream {
+    let field = planned.field;
+    let (place, is_default) = (&planned.place, test_on_the_wire(planned));
+    let is_custom = matches!(classify(&field.inner), Kind::Other | Kind::Box(_));
+    if !is_custom
+        || !planned.may_be_custom()
+        || planned.has_default_value()
+        || field.absence.is_some()
+        || is_null(planned)
+    {
+        return is_default;
+    }
+    let [layout, ty] = ["LAYOUT", "TYPE"].map(|name| planned.item(name));
+    let default = value(planned);
+    let is_placeholder = match conversion(planned) {
+        Some(_) if field.is_nullable => return is_default,
+        Some(conversion) => quote!(#conversion.encodes_like(&#place, #default, #ty)),
+        None if field.is_nullable => {
+            let encode = planned.item("encode_nullable");
+            quote!(#layout.is_placeholder(&#place, || #default, #ty, |__value, __writer| #encode(__value.as_ref(), __writer)))
+        }
+        None => {
+            let encode = planned.item("encode_value");
+            quote!(#layout.is_placeholder(&#place, || #default, #ty, #encode))
+        }
+    };
+    quote!((#is_default || #is_placeholder))
+}
+
+/// Whether the field's default is null.
+fn is_null(planned: &FieldPlan<'_>) -> bool {
+    planned.field.is_nullable && !is_some(planned)
 }
 
 /// Generates the check that the wire value at `place` equals the schema default.
 fn wire_test(planned: &FieldPlan<'_>, place: &TokenStream) -> TokenStream {
-    if planned.field.is_nullable && !is_some(planned) {
+    if is_null(planned) {
         return quote!(#place.is_none());
     }
     if let Some(literal) = literal(planned) {
@@ -222,10 +309,8 @@ fn wire_test(planned: &FieldPlan<'_>, place: &TokenStream) -> TokenStream {
     }
 }
 
-/// Generates the check that all `fields` have their defaults and there are no unknown tagged
-/// fields.
-pub(super) fn test_all(context: &Context<'_>, fields: Vec<&FieldPlan<'_>>) -> TokenStream {
-    let tests = fields.into_iter().map(test);
+/// Generates the check that all `tests` pass and there are no unknown tagged fields.
+pub(super) fn test_all(context: &Context<'_>, tests: impl Iterator<Item = TokenStream>) -> TokenStream {
     let is_default = context.section("is_default");
     let kept = context.kept_place();
     quote!(#(#tests &&)* #is_default(&#kept))
@@ -240,7 +325,7 @@ pub(super) fn is_default(context: &Context<'_>) -> TokenStream {
         // Emit one call instead of a branch per field. The generated method is rarely called, but
         // it ends up in the metadata of every library that uses the struct.
         true => quote!(__kafka::Struct::is_default(self)),
-        false => test_all(context, context.fields.iter().collect()),
+        false => test_all(context, context.fields.iter().map(test)),
     }
 }
 

@@ -5,8 +5,8 @@ use quote::quote;
 
 use super::block::{Run, to_block};
 use super::context::{Context, FieldPlan, Form};
-use super::default;
 use super::presence::Presence;
+use super::{default, tags};
 
 /// Generates `write`, which encodes any version. It makes one runtime call per field or run of
 /// fields, behind a version check.
@@ -32,7 +32,8 @@ pub(super) fn straight(context: &Context<'_>) -> TokenStream {
     }
 }
 
-fn body(context: &Context<'_>, form: Form, method: &str) -> TokenStream {
+/// Generates the statements that encode the fields. `method` is that of the tag section.
+pub(super) fn body(context: &Context<'_>, form: Form, method: &str) -> TokenStream {
     let locals = context.locals(form);
     let tagged = context.fields.iter().filter(|planned| planned.positional == Presence::Never);
     let tagged = tagged.map(|planned| absent(planned, form));
@@ -40,6 +41,7 @@ fn body(context: &Context<'_>, form: Form, method: &str) -> TokenStream {
     let method = context.section(method);
     let kept = context.kept_place();
     let tags = match context.knows_tags() {
+        true if context.is_in_parts => tags::write_section(context),
         true => quote!(__cursor.tagged_fields(self)),
         false => quote!(#method(&#kept, __cursor)),
     };
@@ -85,7 +87,7 @@ fn absent(planned: &FieldPlan<'_>, form: Form) -> TokenStream {
     if planned.field.ignorable || planned.existing == Presence::Always {
         return TokenStream::new();
     }
-    let test = default::test_on_the_wire(planned);
+    let test = default::test_if_absent(planned);
     let index = planned.number();
     let absent = match form {
         Form::Straight => quote!(__cursor.absent(#test, __schema, #index)?;),

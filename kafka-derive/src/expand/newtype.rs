@@ -32,6 +32,7 @@ pub(super) fn expand(model: &Model, newtype: &Newtype) -> TokenStream {
             default.as_ref().map(|value| quote!(.default(#value))),
             schema::entity(planned),
             default::placeholder(planned),
+            planned.collection(),
         ];
         let calls = quote!(#(#calls)*);
         match default::conversion(planned) {
@@ -71,14 +72,14 @@ fn adapted(
         true => (quote!(::core::convert::identity), quote!(self)),
         false => (quote!(Self), quote!(&self.0)),
     };
-    let [ty, layout, decode, encode, from_default, is_default] =
-        ["TYPE", "LAYOUT", "decode_value", "encode_value", "from_default", "is_default"]
-            .map(|name| planned.item(name));
+    let [ty, layout, decode, from_default, is_default] =
+        ["TYPE", "LAYOUT", "decode_value", "from_default", "is_default"].map(|name| planned.item(name));
+    let is_usable = default::is_usable(planned).unwrap_or_else(|| quote!(true));
     let codec = Codec {
         ty,
         inline: quote!(#[inline]),
-        decode: quote!(#conversion.decode_newtype(reader, #decode).map(#wrap)),
-        encode: quote!(#conversion.encode_newtype(#value, writer, #encode)),
+        decode: quote!(#conversion.decode_newtype(#is_usable, reader, #decode).map(#wrap)),
+        encode: quote!(#conversion.encode_newtype(#is_usable, #value, writer)),
         is_default: (
             quote!(default),
             quote! {
@@ -93,7 +94,7 @@ fn adapted(
     let more = quote! {
         const METHODS: __kafka::Methods<#de, Self> = __kafka::Methods::adapted(
             #layout,
-            |default| #layout.allows(default, false) && #conversion.accepts(#from_default(default)),
+            |default| #layout.allows(default) && #conversion.accepts(#from_default(default)),
         ) #calls;
         #[inline]
         fn from_default(default: __kafka::DefaultValue) -> Self {
@@ -104,7 +105,8 @@ fn adapted(
         }
     };
     let codec = codec.expand(impls, &[], more);
-    let default = codec::default(impls, &[], &quote!(#wrap(#conversion.absent())));
+    let absent = default::value(planned);
+    let default = codec::default(impls, &[], &quote!(#wrap(#absent)));
     let wire = impls.with_lifetime(&planned.inner, "'__any");
     // With the adapter's span, rustc reports a wrong adapter only once.
     let bound = quote_spanned!(wire.span()=> for<'__any> #wire: __kafka::Nullable<'__any>);

@@ -45,11 +45,14 @@ fn field(context: &Context<'_>, planned: &FieldPlan<'_>) -> TokenStream {
         let value = default::in_schema(planned);
         quote!(.default(#value))
     });
-    let make_default = (planned.has_default_value() && !types::is_known(&field.inner)).then(|| {
-        let inner = &planned.inner;
-        quote!(.made_by::<#inner>())
-    });
-    let holds = default::holds(planned).map(|holds| quote!(.holds(#holds)));
+    let holds = match default::holds(planned) {
+        Some(holds) => Some(quote!(.holds(#holds))),
+        None => (planned.has_default_value() && !types::is_known(&field.inner)).then(|| {
+            let inner = &planned.inner;
+            quote!(.holding::<#inner>())
+        }),
+    };
+    let collection = planned.collection();
     let absence = field.absence.map(|absence| match absence {
         Absence::Optional => quote!(.optional()),
         Absence::Sentinel => quote!(.sentinel()),
@@ -75,7 +78,7 @@ fn field(context: &Context<'_>, planned: &FieldPlan<'_>) -> TokenStream {
     };
     quote! {
         __kafka::FieldSchema::new(#name, #schema_name, #ty)
-            #versions #tagged #repeats_versions #nullable #flexible #default #make_default #holds #absence
+            #versions #tagged #repeats_versions #nullable #flexible #default #holds #collection #absence
             #null_as_empty #private #ignorable #map_key #entity #inherits #placeholder #docs
     }
 }

@@ -6,7 +6,7 @@ use quote::quote;
 use super::codec::Codec;
 use super::context::{Context, FieldPlan};
 use super::presence::Presence;
-use super::{acyclic, decode, default, docs, encode, layout, message, schema, std_traits, tags};
+use super::{acyclic, decode, default, docs, encode, layout, map_entry, message, schema, std_traits, tags};
 use crate::model::{Model, Struct};
 use crate::types::{Kind, classify};
 
@@ -34,7 +34,7 @@ pub(super) fn expand(model: &Model, shape: &Struct) -> TokenStream {
     let types = shape.fields.iter().map(|field| &field.inner);
     let acyclic = acyclic::expand(impls, shape.message.is_some(), types);
     let schema = schema::item(context);
-    let map_entry = map_entry(context);
+    let map_entry = map_entry::expand(context, bounds);
     quote!(#schema #default #codec #nullable #fields #std_traits #message #docs #acyclic #map_entry)
 }
 
@@ -49,9 +49,11 @@ fn codec(context: &Context<'_>, bounds: &[TokenStream]) -> TokenStream {
         is_default: (quote!(_), default::is_default(context)),
     };
     let boxes = context.fields.iter().filter_map(|planned| boxes(context, planned));
+    let has_placeholder = context.fields.iter().any(FieldPlan::has_placeholder);
+    let placeholder = has_placeholder.then(|| quote!(.with_placeholder()));
     let skipped = skipped(context);
     let methods = quote! {
-        const METHODS: __kafka::Methods<#de, Self> = __kafka::Methods::STRUCT #(#boxes)* #skipped;
+        const METHODS: __kafka::Methods<#de, Self> = __kafka::Methods::STRUCT #(#boxes)* #placeholder #skipped;
     };
     codec.expand(&context.impls, bounds, methods)
 }
@@ -78,27 +80,6 @@ fn skipped(context: &Context<'_>) -> Option<TokenStream> {
             .skipping(|__value: &mut Self, __other: &mut Self| {
                 #(::core::mem::swap(&mut __value.#fields, &mut __other.#fields);)*
             })
-        }
-    })
-}
-
-/// Generates the conversions between a struct with `map_entry` and `(key, value)`.
-fn map_entry(context: &Context<'_>) -> Option<TokenStream> {
-    let [(key, key_type), (value, value_type)] = context.shape.map_entry.as_ref()?;
-    let impls = &context.impls;
-    let (entry, key_type, value_type) = (&impls.ty, impls.ty(key_type), impls.ty(value_type));
-    let pair = quote!((#key_type, #value_type));
-    let (params, predicates) = (&impls.params, &impls.predicates);
-    let de = impls.has_lifetimes().then_some(&impls.de).into_iter();
-    let params = quote!(<#(#de,)* #params>);
-    Some(quote! {
-        #[automatically_derived]
-        impl #params ::core::convert::From<#pair> for #entry where #predicates {
-            fn from(__pair: #pair) -> Self { Self { #key: __pair.0, #value: __pair.1 } }
-        }
-        #[automatically_derived]
-        impl #params ::core::convert::From<#entry> for #pair where #predicates {
-            fn from(__entry: #entry) -> Self { (__entry.#key, __entry.#value) }
         }
     })
 }

@@ -13,15 +13,10 @@ pub(super) fn expand(context: &Context<'_>) -> TokenStream {
 }
 
 fn has_tagged_fields(context: &Context<'_>) -> TokenStream {
-    // Recognizing a placeholder takes two conversions, so only `write_tags` does it.
-    let adapted = context.tagged().into_iter().filter(|planned| planned.has_placeholder());
-    let conversions = adapted.filter_map(default::conversion);
-    let defaults = default::test_all(context, context.tagged());
+    let defaults = default::test_all(context, context.tagged().into_iter().map(default::quick_test));
     quote! {
         #[inline(always)]
-        fn has_tagged_fields(&self) -> ::core::primitive::bool {
-            #(!#conversions.accepts_default() ||)* !(#defaults)
-        }
+        fn has_tagged_fields(&self) -> ::core::primitive::bool { !(#defaults) }
     }
 }
 
@@ -29,14 +24,23 @@ fn read_tags(context: &Context<'_>) -> TokenStream {
     let de = &context.impls.de;
     let inline = context.inline();
     let locals = context.locals(Form::Tagged);
+    let section = read_section(context);
+    quote! {
+        #[cold]
+        #inline
+        fn read_tags(&mut self, __cursor: &mut __kafka::FieldReader<#de>) { #locals #section }
+    }
+}
+
+/// Generates the statements that read the tag section.
+pub(super) fn read_section(context: &Context<'_>) -> TokenStream {
     let read_tags = context.section("read_tags");
-    let kept = context.kept_place();
+    let (schema, kept) = (&context.schema, context.kept_place());
     let tagged = context.tagged();
     // Borrows each field by itself: before edition 2021, a closure captures all of `self`.
     let places = tagged.iter().map(|planned| {
-        let ident = &planned.field.ident;
-        let local = planned.local();
-        quote!(let #local = &mut self.#ident;)
+        let (local, place) = (planned.local(), &planned.place);
+        quote!(let #local = &mut #place;)
     });
     let arms = tagged.iter().map(|planned| {
         let number = planned.number();
@@ -45,37 +49,40 @@ fn read_tags(context: &Context<'_>) -> TokenStream {
         quote!(#number => { #read })
     });
     quote! {
-        #[cold]
-        #inline
-        fn read_tags(&mut self, __cursor: &mut __kafka::FieldReader<#de>) {
-            #locals #(#places)*
-            #read_tags(&mut #kept, __cursor, __kafka::struct_of::<Self>(), &mut |__index, __cursor| {
-                match __index { #(#arms)* _ => {} }
-            });
-        }
+        #(#places)*
+        #read_tags(&mut #kept, __cursor, #schema, &mut |__index, __cursor| {
+            match __index { #(#arms)* _ => {} }
+        });
     }
 }
 
 fn write_tags(context: &Context<'_>) -> TokenStream {
     let inline = context.inline();
     let locals = context.locals(Form::Tagged);
-    let write_tags = context.section("write_tags");
-    let kept = context.kept_place();
-    let fields = context.tagged().into_iter().map(|planned| {
-        let ident = &planned.field.ident;
-        let tag = planned.field.tag;
-        let test = default::test(planned);
-        let write =
-            planned.walk("write_tag", quote!(&self.#ident), quote!(__section, #tag,), Form::Tagged);
-        planned.tagged.if_else(quote!(if !#test { #write }), quote!())
-    });
+    let section = write_section(context);
     quote! {
         #inline
-        fn write_tags(&self, __cursor: &mut __kafka::FieldWriter) {
-            #locals
-            #write_tags(&#kept, __cursor, __kafka::struct_of::<Self>(), |__section, __cursor| {
-                #(#fields)*
-            });
+        fn write_tags(&self, __cursor: &mut __kafka::FieldWriter) { #locals #section }
+    }
+}
+
+/// Generates the statement that writes the tag section.
+pub(super) fn write_section(context: &Context<'_>) -> TokenStream {
+    let write_tags = context.section("write_tags");
+    let (schema, kept) = (&context.schema, context.kept_place());
+    let fields = context.tagged().into_iter().map(|planned| {
+        let (place, tag) = (&planned.place, planned.field.tag);
+        let mut write = planned.walk("write_tag", quote!(&#place), quote!(__section, #tag,), Form::Tagged);
+        // A conversion tests the wire value that it would write.
+        if !planned.field.is_converted() {
+            let test = default::test(planned);
+            write = quote!(if !#test { #write });
         }
+        planned.tagged.if_else(write, quote!())
+    });
+    quote! {
+        #write_tags(&#kept, __cursor, #schema, |__section, __cursor| {
+            #(#fields)*
+        });
     }
 }

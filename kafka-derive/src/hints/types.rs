@@ -29,6 +29,7 @@ const FROM_SCHEMA: Instead = Advice(
     "use the type from the schema, or convert to it with `with = <adapter>`, or add `skip` if the field is not on the wire",
 );
 const AS_INT: &str = "`with = kafka_wire::AsInt<…>` with the schema's integer type";
+const AS_SET: &str = "`with = kafka_wire::AsSet`";
 const AS_STRING: &str = "`with = kafka_wire::AsString`";
 const STRING: &str = "kafka_wire::KafkaString";
 const BYTES: &str = "kafka_wire::bytes::Bytes";
@@ -48,14 +49,15 @@ const TYPES: &[Row] = &[
     (&["RequestFrame"], 0..=0, "is only valid in the fallback variant of a request enum", Types(&[BYTES])),
     (&["HashMap", "BTreeMap"], 2..=3, IS_AN_ARRAY,
         Adapter("`with = kafka_wire::AsMap<…>` with a struct that has `map_entry`", &[])),
-    (&["HashSet", "BTreeSet"], 1..=2, IS_AN_ARRAY, Adapter("`with = kafka_wire::AsSet`", &["Vec<T>"])),
+    (&["HashSet", "BTreeSet"], 1..=2, IS_AN_ARRAY, Adapter(AS_SET, &["Vec<T>"])),
     (&["IndexMap"], 2..=3, IS_AN_ARRAY,
-        Advice("write a `Vec` of structs, and mark the key field with `map_key`")),
+        Adapter("`with = kafka_wire::AsOrderedMap<…>` with a struct that has `map_entry`", &[])),
     (&["IndexSet", "VecDeque", "LinkedList", "BinaryHeap"], 1..=2, IS_AN_ARRAY,
         Types(&["Vec<T>"])),
     (&["Arc", "Rc", "Cow", "Cell", "RefCell", "Mutex", "RwLock", "OnceCell", "OnceLock"], 1..=1, NOT_ON_THE_WIRE,
         Types(&["T"])),
-    (&["NonZero", "Wrapping", "Saturating", "Reverse"], 1..=1, NOT_ON_THE_WIRE, Types(&["T"])),
+    (&["NonZero"], 1..=1, NOT_ON_THE_WIRE, Adapter(AS_INT, &["T"])),
+    (&["Wrapping", "Saturating", "Reverse"], 1..=1, NOT_ON_THE_WIRE, Types(&["T"])),
     (&["PhantomData"], 1..=1, NOT_ON_THE_WIRE,
         Advice("add `#[kafka(skip)]`")),
     (&["Result"], 1..=2, NOT_ON_THE_WIRE, Advice("write separate fields for the `Ok` and `Err` values")),
@@ -70,20 +72,33 @@ const WIDTHS: &[&str] = &[
 /// Returns the error message and fixes for a type that [`classify`](crate::types::classify) does
 /// not recognize. Returns `None` if `ty` may be a user-defined type.
 pub(crate) fn unsupported_type(ty: &Type) -> Option<(&'static str, Vec<Fix>)> {
+    unsupported(ty, "")
+}
+
+/// Same as [`unsupported_type`], for an array element.
+pub(crate) fn unsupported_element(ty: &Type) -> Option<(&'static str, Vec<Fix>)> {
+    unsupported(ty, " (on a `Vec`, wrap the adapter in `kafka_wire::Each<…>`)")
+}
+
+/// `note` follows the suggestion of an adapter.
+fn unsupported(ty: &Type, note: &str) -> Option<(&'static str, Vec<Fix>)> {
     let vec_or_bytes = |element| match is_primitive(element, "u8") {
         true => BYTES.to_owned(),
         false => format!("Vec<{}>", spelled(element)),
     };
     let fix = match bare(ty) {
-        Type::Path(path) if path.qself.is_none() => return by_name(library_type(&path.path)?, ""),
+        Type::Path(path) if path.qself.is_none() => return by_name(library_type(&path.path)?, note),
         Type::Path(_) | Type::Macro(_) | Type::Verbatim(_) => return None,
         Type::Slice(slice) => Fix::change_type(vec_or_bytes(&slice.elem)),
         Type::Array(array) => {
             let is_uuid =
                 is_primitive(&array.elem, "u8") && array.len.to_token_stream().to_string() == "16";
             let uuid = is_uuid.then(|| Fix::change_type(UUID.to_owned()));
-            let prefixed = Fix::change_type(vec_or_bytes(&array.elem))
-                .when("if it has a length prefix on the wire");
+            let prefixed = match is_primitive(&array.elem, "u8") {
+                true => Fix::manual(format!("add `with = kafka_wire::AsBytes`{note}")),
+                false => Fix::change_type(vec_or_bytes(&array.elem)),
+            };
+            let prefixed = prefixed.when("if it has a length prefix on the wire");
             let fields = Fix::manual("write one field per element if it does not");
             return Some((NOT_ON_THE_WIRE, uuid.into_iter().chain([prefixed, fields]).collect()));
         }
@@ -93,17 +108,6 @@ pub(crate) fn unsupported_type(ty: &Type) -> Option<(&'static str, Vec<Fix>)> {
         _ => Fix::manual("write a struct that derives `KafkaMessage`"),
     };
     Some((NOT_ON_THE_WIRE, vec![fix]))
-}
-
-/// Same as [`unsupported_type`], for an array element.
-pub(crate) fn unsupported_element(ty: &Type) -> Option<(&'static str, Vec<Fix>)> {
-    match bare(ty) {
-        Type::Path(path) if path.qself.is_none() => by_name(
-            library_type(&path.path)?,
-            " (on a `Vec`, wrap the adapter in `kafka_wire::Each<…>`)",
-        ),
-        _ => unsupported_type(ty),
-    }
 }
 
 /// Returns the last segment of `path` if it may name a library type, which means that the path is
@@ -140,10 +144,12 @@ fn by_name(segment: &PathSegment, note: &str) -> Option<(&'static str, Vec<Fix>)
             }
             Types(replacements) => replacements.iter().map(replace).collect(),
             Advice(suggestion) => vec![Fix::manual(*suggestion)],
-            Adapter(adapter, replacements) => [Fix::manual(format!("add {adapter}{note}"))]
-                .into_iter()
-                .chain(replacements.iter().map(replace))
-                .collect(),
+            Adapter(adapter, replacements) => {
+                let of_elements = types.first().filter(|_| *adapter == AS_SET).and_then(|ty| element_adapter(ty));
+                let adapter = of_elements.map_or_else(|| (*adapter).to_owned(), |inner| format!("`with = kafka_wire::AsSet<{inner}"));
+                let add = Fix::manual(format!("add {adapter}{note}"));
+                [add].into_iter().chain(replacements.iter().map(replace)).collect()
+            }
         };
         return Some((problem, fixes));
     }
@@ -156,6 +162,17 @@ fn by_name(segment: &PathSegment, note: &str) -> Option<(&'static str, Vec<Fix>)
             vec![change(ty.word(Syntax::Attribute))],
         ));
     }
-    let width = name.strip_prefix("NonZero").or_else(|| name.strip_prefix("Atomic"))?;
-    WIDTHS.contains(&width).then(|| (NOT_ON_THE_WIRE, vec![change(&width.to_lowercase())]))
+    let non_zero = name.strip_prefix("NonZero");
+    let width = non_zero.or_else(|| name.strip_prefix("Atomic"))?;
+    let adapter = non_zero.map(|_| Fix::manual(format!("add {AS_INT}{note}")));
+    let fixes = adapter.into_iter().chain([change(&width.to_lowercase())]);
+    WIDTHS.contains(&width).then(|| (NOT_ON_THE_WIRE, fixes.collect()))
+}
+
+/// The rest of the suggestion `with = AsSet<`, if the elements need a ready adapter too.
+fn element_adapter(element: &Type) -> Option<String> {
+    let (_, fixes) = unsupported_type(element)?;
+    let suggestion = fixes.iter().map(Fix::to_string).find(|fix| fix.starts_with("add `with = "))?;
+    let (adapter, rest) = suggestion.strip_prefix("add `with = ")?.split_once('`')?;
+    Some(format!("{adapter}>`{rest}"))
 }

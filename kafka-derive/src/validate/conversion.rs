@@ -1,15 +1,13 @@
 //! Determines a field's wire type. This removes the `Option` that belongs to a `none` or `optional`
 //! attribute, and then applies the `with` adapter, if there is one.
 
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, SocketAddrV4, SocketAddrV6};
-
 use syn::Type;
 
 use crate::diagnostic::{Diagnostics, Fix};
 use crate::keys::Key;
 use crate::model::{Adapter, DefaultLiteral};
-use crate::parse::{Attrs, Field};
-use crate::types::{Kind, adapter_item, classify, ends_in, has_custom_path, spelled};
+use crate::parse::Field;
+use crate::types::{Kind, adapter_item, classify, ends_in, spelled};
 
 /// A field's Rust type, unwrapped step by step down to its wire type.
 pub(super) struct Layers<'t> {
@@ -67,37 +65,11 @@ pub(super) fn layers<'t>(
             )
             .fix(Fix::manual("write the constant's wire value"));
     }
-    check_address(attrs, by, value, errors);
     let wire = Type::Verbatim(adapter_item(by, value, "Wire"));
     Layers {
         present,
         is_nullable,
         wire,
         adapter: Some(Adapter { by: by.clone(), of: value.clone() }),
-    }
-}
-
-/// Checks the default of an address with the adapter `AsString`. Const evaluation cannot parse one.
-fn check_address(attrs: &Attrs, by: &Type, ty: &Type, errors: &mut Diagnostics) {
-    let (entry, text) = match attrs.declared_default() {
-        Some((entry, DefaultLiteral::Text(text))) => (entry, text.as_str()),
-        Some((entry, DefaultLiteral::Empty)) => (entry, ""),
-        _ => return,
-    };
-    let parsed = [
-        ("IpAddr", text.parse::<IpAddr>().is_ok()),
-        ("Ipv4Addr", text.parse::<Ipv4Addr>().is_ok()),
-        ("Ipv6Addr", text.parse::<Ipv6Addr>().is_ok()),
-        ("SocketAddr", text.parse::<SocketAddr>().is_ok()),
-        ("SocketAddrV4", text.parse::<SocketAddrV4>().is_ok()),
-        ("SocketAddrV6", text.parse::<SocketAddrV6>().is_ok()),
-    ];
-    let is_ours = ends_in(by, "AsString") && !has_custom_path(by) && !has_custom_path(ty);
-    let is_rejected = parsed.iter().any(|(name, is_valid)| ends_in(ty, name) && !is_valid);
-    if is_ours && is_rejected && attrs.absence().is_none() {
-        errors
-            .report(&entry.value, format!("the default {text:?} is not a valid `{}`", spelled(ty)))
-            .fix(Fix::manual("write `none` on an `Option` field in place of `default` if that value means `None`"))
-            .fix(Fix::manual("write an address"));
     }
 }

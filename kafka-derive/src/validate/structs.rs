@@ -89,6 +89,14 @@ fn check_map_entry(
 ) -> Option<[(Ident, Type); 2]> {
     let entry = item.attrs.entry(Key::MapEntry)?;
     if let ([key, value], 2) = (item.fields.as_slice(), on_the_wire) {
+        if let Some(map_key) = value.attrs.entry(Key::MapKey) {
+            errors
+                .report(&map_key.ident, "the second field of a map entry is its value, not its key")
+                .fix(Fix::manual("move the key first if the order on the wire is yours to choose"))
+                .fix(Fix::manual(
+                    "replace `map_entry` with `From` in both directions between this struct and `(key, value)`",
+                ));
+        }
         return Some([
             (key.ident?.clone(), key.ty.clone()),
             (value.ident?.clone(), value.ty.clone()),

@@ -20,7 +20,8 @@ pub(super) fn check(item: &Item<'_>, syntax: &FieldsUnnamed, errors: &mut Diagno
     for field in &item.fields {
         // The field of an adapted newtype can have any type, but is not itself a nullable field.
         let is_adapted = adapts_itself || field.attrs.has(Key::With);
-        if !is_adapted || matches!(classify(field.ty), Kind::Option(_)) {
+        let is_nullable = matches!(classify(field.ty), Kind::Option(_));
+        if (!is_adapted || is_nullable) && !field.attrs.has(Key::Skip) {
             check_type(field.ty, item, errors);
         }
     }

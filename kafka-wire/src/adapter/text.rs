@@ -8,8 +8,11 @@ use core::fmt::Display;
 use core::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, SocketAddrV4, SocketAddrV6};
 use core::str::FromStr;
 
-use super::Adapter;
-use crate::codec::KafkaString;
+use super::{Adapter, Specialized};
+use crate::codec::{AdapterMethods, KafkaString};
+use crate::error::Rejection;
+
+const NOT_VALID: &str = "text is not valid for the field's type";
 
 /// The [`Adapter`] for the standard library's addresses and strings: [`IpAddr`], [`SocketAddr`],
 /// their V4 and V6 forms, `Arc<str>`, `Rc<str>` and `Box<str>`. For your own types, use [`Parsed`].
@@ -20,6 +23,7 @@ pub struct AsString;
 
 macro_rules! addresses {
     ($($address:ty: $what:literal, $unspecified:expr;)+) => {$(
+        #[diagnostic::do_not_recommend]
         impl Adapter<$address> for AsString {
             type Wire = KafkaString;
 
@@ -49,6 +53,7 @@ addresses! {
 
 macro_rules! strings {
     ($($string:ty)+) => {$(
+        #[diagnostic::do_not_recommend]
         impl Adapter<$string> for AsString {
             type Wire = KafkaString;
 
@@ -75,7 +80,8 @@ macro_rules! strings {
 strings! { Arc<str> Rc<str> Box<str> }
 
 /// The [`Adapter`] for a type that is a string on the wire, through its [`Display`] and [`FromStr`].
-/// The type's `Default` is the placeholder.
+/// The type's `Default` is the placeholder. If the parse error implements `Display`, the field's
+/// error includes that text.
 #[derive(Debug)]
 pub struct Parsed;
 
@@ -87,7 +93,7 @@ impl<T: Display + FromStr + Default> Adapter<T> for Parsed {
     }
 
     fn from_wire(text: KafkaString) -> Result<T, &'static str> {
-        text.parse().map_err(|_| "text is not valid for the field's type")
+        text.parse().map_err(|_| NOT_VALID)
     }
 
     fn placeholder() -> T {
@@ -98,4 +104,11 @@ impl<T: Display + FromStr + Default> Adapter<T> for Parsed {
     fn memory(text: &KafkaString) -> usize {
         text.len()
     }
+}
+
+impl<T: Display + FromStr<Err: Display> + Default> Specialized<'_, T> for Parsed {
+    const SPECIALIZED: AdapterMethods<T, KafkaString> = AdapterMethods {
+        from_wire: |text| text.parse().map_err(|reason| Rejection::because(NOT_VALID, &reason)),
+        ..Self::METHODS
+    };
 }

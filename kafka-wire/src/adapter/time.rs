@@ -36,6 +36,7 @@ use super::Adapter;
 #[derive(Debug)]
 pub struct Millis<Integer = i32>(PhantomData<Integer>);
 
+#[diagnostic::do_not_recommend]
 impl<Integer: TryFrom<u128> + TryInto<u64>> Adapter<Duration> for Millis<Integer> {
     type Wire = Integer;
 
@@ -66,6 +67,7 @@ impl<Integer: TryFrom<u128> + TryInto<u64>> Adapter<Duration> for Millis<Integer
 pub struct EpochMillis;
 
 #[cfg(feature = "std")]
+#[diagnostic::do_not_recommend]
 impl Adapter<SystemTime> for EpochMillis {
     type Wire = i64;
 

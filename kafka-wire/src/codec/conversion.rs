@@ -3,14 +3,16 @@
 //! These fields have different Rust and wire types. Generated code passes closures that read or
 //! write the wire type, and this module converts between the two.
 
-use super::{FieldReader, FieldWriter, Reader, WireLayout, Writer, wire_default};
-use crate::error::{DecodeError, DecodeErrorKind, EncodeError, EncodeErrorKind};
+use super::{FieldReader, FieldWriter, OpenSection, Reader, Writer, wire_default};
+use crate::error::{DecodeError, EncodeError};
 use crate::schema::{DefaultValue, FieldType, StructSchema};
 
 mod adapted;
+mod methods;
 mod steps;
 
-use steps::{Optional, Refusal, Same, Sentinel, Step, WireDefault, With, WithNullable};
+pub(crate) use methods::{AdapterMethods, Collection, Encode};
+use steps::{Optional, Same, Sentinel, Step, WireDefault, With, WithNullable};
 
 /// Converts a field between its wire type `W` and its Rust type, using the steps in `S`.
 #[derive(Debug)]
@@ -26,30 +28,14 @@ impl<W> Conversion<W> {
         Self { default: WireDefault { make, test, rejected: None }, step: Same }
     }
 
-    /// Prepares for a default that stands for `None`, on a type with this `layout`. A newtype with an
-    /// adapter may reject that value, which is then read and written without the type.
-    #[inline(always)]
-    #[must_use]
-    pub fn bypassing(mut self, layout: WireLayout, ty: FieldType, default: DefaultValue) -> Self {
-        if layout.is_adapted && !layout.allows(default, false) {
-            self.default.rejected = Some((ty, default));
-        }
-        self
-    }
-
-    /// Adds a step that converts with an adapter's functions. The functions are passed as values
-    /// instead of through a trait bound. With a bound, rustc would repeat the error for a wrong
-    /// adapter at every later call.
+    /// Adds a step that converts with an adapter. `encode` is the encoder of the wire type.
     #[inline(always)]
     pub fn with<T>(
         self,
-        from_wire: fn(W) -> Result<T, Refusal>,
-        to_wire: fn(&T) -> Result<W, Refusal>,
-        placeholder: fn() -> T,
-        memory: fn(&W) -> usize,
+        adapter: AdapterMethods<T, W>,
+        encode: Encode<W>,
     ) -> Conversion<W, With<W, T>> {
-        let step = With { from_wire, to_wire, placeholder, memory, codec: None };
-        Conversion { default: self.default, step }
+        Conversion { default: self.default, step: With { adapter, encode } }
     }
 }
 
@@ -58,13 +44,10 @@ impl<W> Conversion<Option<W>> {
     #[inline(always)]
     pub fn with_nullable<T>(
         self,
-        from_wire: fn(W) -> Result<T, Refusal>,
-        to_wire: fn(&T) -> Result<W, Refusal>,
-        placeholder: fn() -> T,
-        memory: fn(&W) -> usize,
+        adapter: AdapterMethods<T, W>,
+        encode: Encode<W>,
     ) -> Conversion<Option<W>, WithNullable<W, T>> {
-        let step = WithNullable(With { from_wire, to_wire, placeholder, memory, codec: None });
-        Conversion { default: self.default, step }
+        Conversion { default: self.default, step: WithNullable(With { adapter, encode }) }
     }
 }
 
@@ -81,12 +64,21 @@ impl<W, S: Step<W>> Conversion<W, S> {
         Conversion { default: self.default, step: Sentinel(self.step) }
     }
 
+    /// Prepares for a default that stands for `None`. If a newtype's adapter `is_rejecting` it, the
+    /// default is read and written without the newtype.
+    #[inline(always)]
+    #[must_use]
+    pub fn bypassing(mut self, is_rejecting: bool, ty: FieldType, default: DefaultValue) -> Self {
+        self.default.rejected = is_rejecting.then_some((ty, default));
+        self
+    }
+
     /// Whether `wire` survives a round trip to the Rust type and back. Both conversions must
     /// succeed, and `test` must return the same result for the round-tripped value as for `wire`.
     pub fn holds(self, wire: W, test: impl Fn(&W) -> bool) -> bool {
         let before = test(&wire);
         let Ok(value) = self.step.take(wire, &self.default) else { return false };
-        self.step.lend(&value, &self.default, test) == Ok(before)
+        self.step.lend(&value, &self.default, test).is_ok_and(|after| after == before)
     }
 
     /// Returns the Rust value for a field that is absent from the encoded message.
@@ -101,13 +93,18 @@ impl<W, S: Step<W>> Conversion<W, S> {
         self.step.take((self.default.make)(), &self.default).is_ok()
     }
 
-    /// Whether `value` converts to the field's default wire value, or is what an absent field
-    /// decodes to.
+    /// Whether `value` converts to the field's default wire value.
     #[inline(always)]
     pub fn is_default(self, value: &S::Value) -> bool {
-        let test =
-            |wire: &W| (self.default.test)(wire) || self.step.is_placeholder(wire, &self.default);
-        self.step.lend(value, &self.default, test).unwrap_or(false)
+        !self.step.has_elements(value)
+            && self.step.lend(value, &self.default, self.default.test).unwrap_or(false)
+    }
+
+    /// Same as [`is_default`](Self::is_default), but returns `false` instead of running a conversion
+    /// that may be expensive. `width` is that of the wire type.
+    #[inline(always)]
+    pub fn is_plainly_default(self, value: &S::Value, width: usize) -> bool {
+        (width > 0 || self.step.is_collection()) && self.is_default(value)
     }
 
     /// Converts a decoded value, which started at `offset`, within the memory limit.
@@ -119,8 +116,7 @@ impl<W, S: Step<W>> Conversion<W, S> {
         offset: usize,
     ) -> Result<S::Value, DecodeError> {
         reader.reserve(self.step.memory(&wire))?;
-        let value = self.step.take(wire, &self.default);
-        value.map_err(|reason| DecodeError::new(DecodeErrorKind::Conversion(reason), offset))
+        self.step.take(wire, &self.default).map_err(|reason| DecodeError::rejected(reason, offset))
     }
 
     /// Consumes the next value if it is a default that `W` rejects. Returns whether it was.
@@ -129,13 +125,16 @@ impl<W, S: Step<W>> Conversion<W, S> {
         self.default.rejected.is_some_and(|(ty, default)| wire_default::take(ty, default, reader))
     }
 
-    /// Writes `value` if it is a `None` whose encoding `W` rejects.
+    /// Writes `value` if it needs no `W`: a set or map with elements, or a `None` that `W` rejects.
     #[inline(always)]
-    fn put_rejected(
+    fn put_directly(
         &self,
         value: &S::Value,
         writer: &mut Writer,
     ) -> Option<Result<(), EncodeError>> {
+        if self.step.has_elements(value) {
+            return Some(self.step.write_elements(value, writer));
+        }
         let (ty, default) = self.default.rejected.filter(|_| S::is_none(value))?;
         Some(wire_default::put(ty, default, writer))
     }
@@ -175,11 +174,43 @@ impl<W, S: Step<W>> Conversion<W, S> {
         index: u16,
         write: impl FnOnce(&W, &mut FieldWriter),
     ) {
-        if let Some(written) = self.put_rejected(value, &mut fields.writer) {
+        if let Some(written) = self.put_directly(value, &mut fields.writer) {
             return written.unwrap_or_else(|error| fields.fail(error, index));
         }
         if let Err(reason) = self.step.lend(value, &self.default, |wire| write(wire, fields)) {
-            fields.fail(EncodeError::new(EncodeErrorKind::Conversion(reason)), index);
+            fields.fail(EncodeError::rejected(reason), index);
+        }
+    }
+
+    /// Same as [`write`](Self::write) for a tagged field, which is omitted if it has its default.
+    /// The value is converted only once.
+    #[inline(always)]
+    pub fn write_tag<'s>(
+        self,
+        value: &S::Value,
+        section: &mut OpenSection<'s>,
+        tag: u32,
+        fields: &mut FieldWriter,
+        index: u16,
+        write: impl FnOnce(&W, &mut OpenSection<'s>, &mut FieldWriter),
+    ) {
+        if self.step.has_elements(value) {
+            let size = fields.begin_tag(section, tag);
+            if let Err(error) = self.step.write_elements(value, &mut fields.writer) {
+                return fields.fail(error, index);
+            }
+            return fields.end_tag(size, index);
+        }
+        if S::is_none(value) {
+            return;
+        }
+        let write = |wire: &W| {
+            if S::HAS_NONE || !(self.default.test)(wire) {
+                write(wire, section, fields);
+            }
+        };
+        if let Err(reason) = self.step.lend(value, &self.default, write) {
+            fields.fail(EncodeError::rejected(reason), index);
         }
     }
 
@@ -212,13 +243,12 @@ impl<W, S: Step<W>> Conversion<W, S> {
         index: u16,
         encode: impl FnOnce(&W, &mut Writer) -> Result<(), EncodeError>,
     ) -> Result<(), EncodeError> {
-        if let Some(written) = self.put_rejected(value, writer) {
+        if let Some(written) = self.put_directly(value, writer) {
             return written.map_err(|error| error.in_field(schema, index));
         }
         let encode =
             |writer: &mut Writer| self.step.lend(value, &self.default, |wire| encode(wire, writer));
-        writer.guarded(encode).unwrap_or_else(|reason| {
-            Err(EncodeError::new(EncodeErrorKind::Conversion(reason)).in_field(schema, index))
-        })
+        let written = writer.guarded(encode);
+        written.unwrap_or_else(|reason| Err(EncodeError::rejected(reason).in_field(schema, index)))
     }
 }

@@ -10,7 +10,7 @@ use kafka_text::lend;
 use super::by_version::{decode_inline, encode_inline};
 use super::field_reader::{ReadFields, read_root};
 use super::field_writer::{WriteFields, write_root};
-use super::{Codec, FieldReader, FieldWriter, MethodsOf, Reader, Writer};
+use super::{Codec, FieldReader, FieldWriter, MethodsOf, Reader, Writer, one_of};
 use crate::error::{DecodeError, DecodeErrorKind, EncodeError, EncodeErrorKind};
 use crate::message::{KafkaMessage, whole};
 use crate::options::DecodeOptions;
@@ -54,6 +54,16 @@ pub(crate) fn read<'de, M: KafkaMessage + Codec<'de>>(
     result
 }
 
+/// Same as [`KafkaMessage::read`], for a message whose values are much larger than their bytes.
+#[inline(always)]
+pub(crate) fn read_with_raised_limit<'de, M: KafkaMessage + Codec<'de>>(
+    reader: &mut Reader<'de>,
+    version: i16,
+) -> Result<M, DecodeError> {
+    let read = one_of!(M::STRAIGHT, straight_read::<M>, read::<M>);
+    reader.with_raised_limit(8, |reader| read(reader, version))
+}
+
 /// Same as [`KafkaMessage::write`].
 #[inline(always)]
 pub(crate) fn write<'de, M: KafkaMessage + Codec<'de>>(
@@ -89,7 +99,7 @@ pub(crate) fn encode_into<'de, M: KafkaMessage + Codec<'de>>(
     )
 }
 
-/// Same as [`from_bytes`], for a message with straight-line code.
+/// Same as [`from_bytes`], for a message with straight-line code or a raised memory limit.
 #[inline(always)]
 pub(crate) fn straight_from_bytes<'de, M: KafkaMessage + Codec<'de>>(
     bytes: &'de [u8],

@@ -12,7 +12,7 @@ mod structs;
 mod tags;
 mod values;
 
-pub(crate) use structs::WriteFields;
+pub(crate) use structs::{WriteFields, write_each};
 pub(super) use structs::{
     walk, write_array, write_nullable_array, write_nullable_struct, write_root, write_struct,
     write_walked_elements,

@@ -1,6 +1,6 @@
 //! Compile-time information about a type's wire layout.
 
-use crate::schema::{Declared, DefaultValue};
+use crate::schema::{Declared, DefaultValue, FieldType};
 
 /// Maximum element size for the fixed-size array fast path, in bytes, excluding the tag count.
 /// `runs.rs` has a function for each size.
@@ -32,7 +32,9 @@ pub struct WireLayout {
     /// afterwards.
     pub(super) by_hand: bool,
     /// Whether this is a newtype with an adapter, which rejects some wire values.
-    pub(super) is_adapted: bool,
+    pub is_adapted: bool,
+    /// Whether the type's default value may be, or contain, an adapter's placeholder.
+    pub has_placeholder: bool,
     /// Tests whether the type can build and recognize a default. `None` if it always can.
     pub(super) builds: Option<fn(DefaultValue) -> bool>,
     /// The bytes that the type's default value allocates for boxes.
@@ -56,6 +58,7 @@ impl WireLayout {
         nested: false,
         by_hand: false,
         is_adapted: false,
+        has_placeholder: false,
         builds: None,
         default_memory: 0,
         absent_memory: 0,
@@ -124,11 +127,25 @@ impl WireLayout {
         self
     }
 
-    /// Whether a field of this type can have `default`. If the default `stands_for_none`, an adapter
-    /// does not have to accept it.
+    /// Whether a default must be tested with [`allows`](Self::allows). If it `stands_for_none`, an
+    /// adapter does not have to accept it.
     #[must_use]
     #[inline(always)]
-    pub fn allows(self, default: DefaultValue, stands_for_none: bool) -> bool {
-        self.is_adapted && stands_for_none || self.builds.is_none_or(|builds| builds(default))
+    pub fn may_reject(self, stands_for_none: bool) -> bool {
+        self.builds.is_some() && !(self.is_adapted && stands_for_none)
+    }
+
+    /// Whether the type can build and recognize `default`.
+    #[must_use]
+    #[inline(always)]
+    pub fn allows(self, default: DefaultValue) -> bool {
+        self.builds.is_none_or(|builds| builds(default))
+    }
+
+    /// Whether different values of this type, whose schema is `ty`, always have different bytes. An
+    /// integer enum's fallback can hold the number of another variant.
+    pub(crate) const fn is_exact(self, ty: FieldType) -> bool {
+        let is_scalar = !matches!(ty, FieldType::Struct(_) | FieldType::Array(_));
+        is_scalar && !self.by_hand && !self.is_adapted && self.declared.variants.is_empty()
     }
 }

@@ -18,7 +18,7 @@ type Encode<T> = fn(&T, &mut Writer) -> Result<(), EncodeError>;
 /// The layout of `T`, and the functions that the runtime calls for it.
 #[derive(Debug)]
 pub struct Methods<'de, T> {
-    pub(super) layout: WireLayout,
+    pub(crate) layout: WireLayout,
     /// Decodes a struct field in place; the value already holds the field's default. The `u16`
     /// argument is the field's index, used in errors.
     pub(super) read_field: fn(&mut T, &mut FieldReader<'de>, u16),
@@ -120,6 +120,22 @@ impl<T> Methods<'_, T> {
     #[must_use]
     pub const fn placeholder(mut self, encode: EncodePlaceholder) -> Self {
         self.layout.declared.placeholder = Placeholder(Some(encode));
+        self.with_placeholder()
+    }
+
+    /// Records that the type's default value may contain an adapter's placeholder.
+    #[must_use]
+    pub const fn with_placeholder(mut self) -> Self {
+        self.layout.has_placeholder = true;
+        self
+    }
+
+    /// Marks a newtype whose adapter `is_collection`.
+    #[must_use]
+    pub const fn collection(mut self, is_collection: bool) -> Self {
+        if is_collection {
+            self.layout.declared.marks = self.layout.declared.marks.with(Marks::COLLECTION);
+        }
         self
     }
 
@@ -148,12 +164,13 @@ impl<T> Methods<'_, T> {
         self
     }
 
-    /// Counts the boxes of a struct's `field`. The field `is_built` unless its default is `None`,
-    /// and `is_inline` if every version decodes it.
+    /// Counts the boxes and placeholders of a struct's `field`. The field `is_built` unless its
+    /// default is `None`, and `is_inline` if every version decodes it.
     #[must_use]
     pub const fn holding(mut self, field: WireLayout, is_built: bool, is_inline: bool) -> Self {
         let default = if is_built { field.default_memory } else { 0 };
         let keeps_default = !is_inline && default > field.absent_memory;
+        self.layout.has_placeholder |= is_built && field.has_placeholder;
         self.layout.default_memory += default;
         self.layout.absent_memory += if keeps_default { default } else { field.absent_memory };
         self

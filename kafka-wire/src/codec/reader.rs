@@ -5,7 +5,7 @@ use core::fmt;
 
 use crate::debug::Length;
 use crate::error::{DecodeError, DecodeErrorKind};
-use crate::options::DecodeOptions;
+use crate::options::{DecodeOptions, Flags};
 
 mod errors;
 mod lengths;
@@ -35,7 +35,7 @@ pub struct Reader<'de> {
     limit: u32,
     version: i16,
     flexible: bool,
-    keep_misplaced_tags: bool,
+    flags: Flags,
 }
 
 /// The `Debug` output omits the bytes, which may contain a secret.
@@ -64,7 +64,7 @@ impl<'de> Reader<'de> {
             limit: memory.try_into().unwrap_or(u32::MAX),
             version: 0,
             flexible: false,
-            keep_misplaced_tags: options.keep_misplaced_tags(),
+            flags: options.flags,
         }
     }
 
@@ -107,7 +107,7 @@ impl<'de> Reader<'de> {
     #[must_use]
     #[inline]
     pub fn keeps_misplaced_tags(&self) -> bool {
-        self.keep_misplaced_tags
+        self.flags.has(Flags::KEEP_MISPLACED_TAGS)
     }
 
     /// The number of remaining bytes.
@@ -280,6 +280,25 @@ impl<'de> Reader<'de> {
         let Some(memory) = self.memory.checked_sub(bytes) else { return false };
         self.memory = memory;
         true
+    }
+
+    /// Calls `read` with `factor` times the remaining memory, unless the limit is explicit.
+    /// Afterwards, what `read` has used counts against the original limit.
+    #[inline(always)]
+    pub(super) fn with_raised_limit<R>(
+        &mut self,
+        factor: u32,
+        read: impl FnOnce(&mut Self) -> R,
+    ) -> R {
+        let (memory, limit, flags) = (self.memory, self.limit, self.flags);
+        let factor = if flags.has(Flags::DEFAULT_LIMIT) { factor } else { 1 };
+        let raised = memory.saturating_mul(factor as usize);
+        self.flags = flags.with(Flags::DEFAULT_LIMIT, false);
+        (self.memory, self.limit) = (raised, limit.saturating_mul(factor));
+        let result = read(self);
+        let used = raised.saturating_sub(self.memory);
+        (self.memory, self.limit, self.flags) = (memory.saturating_sub(used), limit, flags);
+        result
     }
 
     /// The backing buffer, if the input is shared.

@@ -4,9 +4,9 @@ use alloc::vec::Vec;
 
 use uuid::Uuid;
 
-use super::{Codec, Reader, Writer};
+use super::{Codec, MethodsOf, Reader, WireLayout, Writer};
 use crate::error::{EncodeError, EncodeErrorKind};
-use crate::schema::{DefaultValue, FieldType};
+use crate::schema::{DefaultValue, FieldSchema, FieldType};
 
 /// Writes `default` as a value of `ty`.
 pub(super) fn put(
@@ -70,21 +70,41 @@ pub(super) fn have_same_bytes<W>(
 ) -> bool {
     let bytes = |value, version| encoded(version, true, |writer| encode(value, writer));
     let are_same = |version| bytes(first, version) == bytes(second, version);
+    let mut versions = Vec::new();
+    ty.first_versions(0, &mut versions);
     bytes(first, i16::MAX).is_some_and(|newest| Some(newest) == bytes(second, i16::MAX))
-        && holds_where_fields_start(ty, 0, &are_same)
+        && versions.into_iter().all(are_same)
 }
 
-/// Whether `test` holds in the first version of each field in `ty`, which exists from version
-/// `first` on.
-fn holds_where_fields_start(ty: FieldType, first: i16, test: &dyn Fn(i16) -> bool) -> bool {
-    match ty {
-        FieldType::Array(element) => holds_where_fields_start(*element, first, test),
-        FieldType::Struct(schema) => schema.fields.iter().all(|field| {
-            let first = first.max(field.versions.min());
-            test(first) && holds_where_fields_start(field.ty, first, test)
-        }),
-        _ => true,
+impl WireLayout {
+    /// Whether `value`, of the type `ty`, has the bytes of a default that contains a placeholder.
+    #[inline(always)]
+    pub fn is_placeholder<T>(
+        self,
+        value: &T,
+        default: fn() -> T,
+        ty: FieldType,
+        encode: fn(&T, &mut Writer) -> Result<(), EncodeError>,
+    ) -> bool {
+        self.has_placeholder && have_same_bytes(ty, encode, [value, &default()])
     }
+}
+
+#[doc(hidden)]
+impl FieldSchema {
+    /// Lets the test assertions check which defaults the custom type `T` can build.
+    #[must_use]
+    #[inline]
+    pub const fn holding<'de, T: Codec<'de>>(self) -> Self {
+        if T::BY_HAND && !T::METHODS.layout.is_adapted { self.holds(has_the_bytes_of::<T>) } else { self }
+    }
+}
+
+/// Whether the `T` that is built from `default` has the bytes of that default.
+fn has_the_bytes_of<'de, T: Codec<'de>>(default: DefaultValue) -> bool {
+    let built = || encoded(0, false, |writer| T::from_default(default).encode(writer));
+    matches!(default, DefaultValue::Unset | DefaultValue::Null)
+        || built() == encoded(0, false, |writer| put(T::TYPE, default, writer))
 }
 
 /// Whether a hand-written codec builds and recognizes `default`, which both of its methods may ignore.

@@ -5,6 +5,7 @@ use core::fmt;
 
 use super::located::{Located, located};
 use super::path::{Path, PathSegment};
+use super::rejection::Rejection;
 #[cfg(feature = "records")]
 use crate::records::RecordsErrorKind;
 use crate::schema::{MessageSchema, StructSchema};
@@ -158,6 +159,14 @@ impl DecodeError {
         Self(Box::new(Located::new(kind, Some(offset))))
     }
 
+    /// Creates a `Conversion` error.
+    #[cold]
+    pub(crate) fn rejected(Rejection { problem, reason }: Rejection, offset: usize) -> Self {
+        let mut error = Self::new(DecodeErrorKind::Conversion(problem), offset);
+        error.0.reason = reason;
+        error
+    }
+
     /// The offset at which the invalid value starts, relative to the start of the input.
     #[must_use]
     pub fn offset(&self) -> usize {
@@ -219,10 +228,10 @@ impl fmt::Display for DecodeErrorKind {
             Self::MemoryLimit { needed, remaining, limit } => {
                 let needed = Bytes(needed);
                 write!(f, "cannot allocate {needed}: only {remaining} remain of the memory limit")?;
-                match limit {
-                    Some(limit) => write!(f, " of {}", Bytes(limit as usize)),
-                    None => Ok(()),
+                if let Some(limit) = limit {
+                    write!(f, " of {}", Bytes(limit as usize))?;
                 }
+                f.write_str("; raise it with `DecodeOptions::with_memory_limit`")
             }
             Self::FrameTooLarge { size, limit } => {
                 write!(f, "a frame of {} exceeds the frame limit of {limit}", Bytes(size))

@@ -5,6 +5,7 @@ use core::fmt;
 
 use super::located::{Located, located};
 use super::path::{Path, PathSegment};
+use super::rejection::Rejection;
 #[cfg(feature = "records")]
 use crate::records::BuildErrorKind;
 use crate::schema::{MessageSchema, StructSchema};
@@ -88,6 +89,14 @@ impl EncodeError {
     #[must_use]
     pub fn new(kind: EncodeErrorKind) -> Self {
         Self(Box::new(Located::new(kind, None)))
+    }
+
+    /// Creates a `Conversion` error.
+    #[cold]
+    pub(crate) fn rejected(Rejection { problem, reason }: Rejection) -> Self {
+        let mut error = Self::new(EncodeErrorKind::Conversion(problem));
+        error.0.reason = reason;
+        error
     }
 
     /// Creates an error whose path points to the tagged field with `tag`.

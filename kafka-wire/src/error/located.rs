@@ -1,5 +1,6 @@
 //! The location of an error, shared by decoding and encoding errors.
 
+use alloc::boxed::Box;
 use core::fmt;
 
 use super::path::Path;
@@ -9,6 +10,8 @@ use crate::version::ApiVersion;
 #[derive(Clone, PartialEq)]
 pub(super) struct Located<K> {
     pub(super) kind: K,
+    /// The text of the error from a custom `FromStr` or `TryFrom`.
+    pub(super) reason: Option<Box<str>>,
     /// Byte offset in the input; `None` for encoding errors.
     pub(super) offset: Option<usize>,
     pub(super) version: Option<ApiVersion>,
@@ -17,17 +20,20 @@ pub(super) struct Located<K> {
 
 impl<K> Located<K> {
     pub(super) fn new(kind: K, offset: Option<usize>) -> Self {
-        Self { kind, offset, version: None, path: Path::default() }
+        Self { kind, reason: None, offset, version: None, path: Path::default() }
     }
 }
 
 impl<K: fmt::Display> fmt::Display for Located<K> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { kind, offset, version, path } = self;
+        let Self { kind, reason, offset, version, path } = self;
         if !path.is_empty() {
             write!(f, "{path}: ")?;
         }
         kind.fmt(f)?;
+        if let Some(reason) = reason {
+            write!(f, ": {reason}")?;
+        }
         match (offset, version) {
             (Some(offset), Some(version)) => write!(f, " (offset {offset}, version {version})"),
             (Some(offset), None) => write!(f, " (offset {offset})"),
@@ -40,7 +46,11 @@ impl<K: fmt::Display> fmt::Display for Located<K> {
 impl<K: fmt::Debug> Located<K> {
     pub(super) fn debug(&self, name: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut debug = f.debug_struct(name);
-        debug.field("kind", &self.kind).field("path", &self.path);
+        debug.field("kind", &self.kind);
+        if let Some(reason) = &self.reason {
+            debug.field("reason", reason);
+        }
+        debug.field("path", &self.path);
         if let Some(offset) = &self.offset {
             debug.field("offset", offset);
         }

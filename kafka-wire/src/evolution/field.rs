@@ -6,6 +6,7 @@ use super::difference::{Affected, Level, Rule};
 use super::message::{Comparison, Within};
 use super::pairs::{same_name, same_type};
 use super::range::{symmetric_difference, without};
+use crate::schema::about::{marks_placeholder, placeholder_bytes};
 use crate::schemas::{OwnedDefault, OwnedField, OwnedType};
 use crate::version::VersionRange;
 
@@ -35,7 +36,10 @@ impl Comparison<'_> {
         }
         self.nullability(old, new, both, place);
         self.length(old, new, both, place);
-        self.default(old, new, versions, place);
+        let may_be_absent = within.may_be_absent
+            || !new.versions.contains_range(versions)
+            || !new.tagged_versions.intersect(versions).is_empty();
+        self.default(old, new, Within { may_be_absent, ..within }, place);
         self.variants(old, new, both, place);
         self.notes(old, new, both, place);
         if let (Some(old_struct), Some(new_struct)) = (old.ty.nested(), new.ty.nested()) {
@@ -45,7 +49,11 @@ impl Comparison<'_> {
                 self.push(Some(Level::Source), Rule::StructRenamed, place, new.versions, text);
             }
             let newer = within.newer.intersect(new.versions);
-            self.structs(old_struct, new_struct, Within { both, newer }, place);
+            // Only an absent struct is made of its fields' defaults, not an absent array or a null.
+            let may_be_absent = may_be_absent
+                && matches!(new.ty, OwnedType::Struct(_))
+                && Meaning::of(new) != Meaning::Null;
+            self.structs(old_struct, new_struct, Within { both, newer, may_be_absent }, place);
         }
     }
 
@@ -168,10 +176,21 @@ impl Comparison<'_> {
         }
     }
 
-    fn default(&mut self, old: &OwnedField, new: &OwnedField, versions: VersionRange, place: &str) {
+    fn default(&mut self, old: &OwnedField, new: &OwnedField, within: Within, place: &str) {
+        let versions = within.both;
         let old_meaning = Meaning::of(old);
         let new_meaning = Meaning::of(new);
-        if old_meaning == new_meaning || versions.is_empty() {
+        if versions.is_empty() {
+            return;
+        }
+        if old_meaning == Meaning::Zero && !marks_placeholder(&old.docs) && marks_placeholder(&new.docs) {
+            return self.new_placeholder(within, place);
+        }
+        if has_other_placeholder_bytes(old, new) {
+            let text = "placeholder changed, so an absent field decodes to another value";
+            return self.wire(Rule::Default, place, versions, Affected::Both, text.into());
+        }
+        if old_meaning == new_meaning {
             return;
         }
         let text = |default: Meaning<'_>| match default {
@@ -187,11 +206,9 @@ impl Comparison<'_> {
             Meaning::Float(bits) => f64::from_bits(bits).to_string(),
             Meaning::Text(text) => format!("{text:?}"),
         };
-        let always = new.versions.contains_range(versions)
-            && new.tagged_versions.intersect(versions).is_empty();
-        let reason = match always {
-            true => "senders that leave it unset now send a different value",
-            false => "when the field is absent, each side uses its own default",
+        let reason = match within.may_be_absent {
+            true => "when the field is absent, each side uses its own default",
+            false => "senders that leave it unset now send a different value",
         };
         let text = format!(
             "default changed from {} to {}: {reason}",
@@ -199,6 +216,18 @@ impl Comparison<'_> {
             text(new_meaning)
         );
         self.wire(Rule::Default, place, versions, Affected::Both, text);
+    }
+
+    /// Reports a placeholder where the old schema has no default. Either the field's type changed, or
+    /// the old schema was exported by a release that did not state placeholders.
+    fn new_placeholder(&mut self, within: Within, place: &str) {
+        if !within.may_be_absent {
+            let text = "has a placeholder now, but is never absent";
+            return self.record_compatible(Rule::Default, place, within.both, text.into());
+        }
+        let text = "an absent field decodes to a placeholder that the old schema does not state; \
+                    if the type and its placeholder are still the released ones, accept this change";
+        self.wire(Rule::Default, place, within.both, Affected::Both, text.into());
     }
 
     fn notes(&mut self, old: &OwnedField, new: &OwnedField, both: VersionRange, place: &str) {
@@ -222,6 +251,16 @@ impl Comparison<'_> {
             self.record_compatible(Rule::EntityType, place, both, text);
         }
     }
+}
+
+/// Whether the old field lists the bytes of a placeholder, and the new field has none or others. A
+/// version that only one of them lists belongs to an added or removed field.
+fn has_other_placeholder_bytes(old: &OwnedField, new: &OwnedField) -> bool {
+    let (old, new) = (placeholder_bytes(&old.docs), placeholder_bytes(&new.docs));
+    let differs = |(version, bytes): &(&str, &str)| {
+        new.is_empty() || new.iter().any(|new| new.0 == *version && new.1 != *bytes)
+    };
+    old.iter().any(differs)
 }
 
 /// A normalized default, so that equivalent spellings compare equal.

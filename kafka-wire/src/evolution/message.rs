@@ -16,6 +16,8 @@ pub(super) struct Within {
     pub(super) both: VersionRange,
     /// The versions that are newer than any version of the old message.
     pub(super) newer: VersionRange,
+    /// Whether the value can be absent, so that readers use its defaults.
+    pub(super) may_be_absent: bool,
 }
 
 /// The messages to compare, and the differences so far.
@@ -106,7 +108,7 @@ impl Comparison<'_> {
             Some(next) => VersionRange::new(next, new.versions.max()),
             None => VersionRange::NONE,
         };
-        let within = Within { both: common, newer };
+        let within = Within { both: common, newer, may_be_absent: false };
         self.structs(&old.root, &new.root, within, "");
     }
 

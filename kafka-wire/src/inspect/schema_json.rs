@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use core::iter;
 
 use crate::schema::{
-    DefaultValue, FieldSchema, FieldType, HeaderVersion, MessageSchema, StructSchema,
+    DefaultValue, FieldSchema, FieldType, HeaderVersion, MessageSchema, Stated, StructSchema,
 };
 use crate::version::VersionRange;
 
@@ -21,7 +21,8 @@ const COLUMNS: usize = 100;
 /// If different structs have the same name, for example in different modules or with different type
 /// parameters, the later ones are numbered: `Row`, `Row2`. Field docs become `about`, which also
 /// lists the variants of an integer enum, ends with "Holds a secret." for `SecretBytes`, and says
-/// "An absent tag differs from the default." for a tagged `optional` field.
+/// "An absent tag differs from the default." for a tagged `optional` field. An adapter's placeholder
+/// becomes the `default`, or is listed in `about` if the type cannot have one.
 ///
 /// Importing the exported schema produces the same Rust code as importing the original schema. The
 /// export loses three details that Kafka's files can express:
@@ -164,7 +165,14 @@ fn narrowed(versions: VersionRange, within: VersionRange) -> VersionRange {
 /// The value of the field's `default` key; `None` if the type's default applies.
 fn default(field: &FieldSchema) -> Option<String> {
     let nullable = !field.nullable_versions.is_empty();
-    match field.default {
+    let default = match field.stated_placeholder() {
+        Some(Stated::Text(text)) => return (!text.is_empty()).then(|| escape_for_java(&text)),
+        Some(Stated::Bool(value)) => DefaultValue::Bool(value),
+        Some(Stated::Int(value)) => DefaultValue::Int(value),
+        Some(Stated::Float(value)) => DefaultValue::Float(value),
+        None => field.default,
+    };
+    match default {
         // Records are null by default.
         _ if field.ty == FieldType::Records => None,
         DefaultValue::Null => Some(String::from("null")),

@@ -1,10 +1,9 @@
 //! The `about` text of a field in Kafka's JSON. Kafka's generator rejects unknown keys, so the text
-//! ends with the marker of a tagged `optional` field, and then the numbers of an enum or the marker
-//! of a secret.
+//! ends with markers: that of a placeholder or of a tagged `optional` field, and then the numbers of an
+//! enum or the marker of a secret.
 
 use alloc::format;
 use alloc::string::String;
-#[cfg(feature = "inspect")]
 use alloc::vec::Vec;
 
 use super::{FieldSchema, Marks};
@@ -15,16 +14,25 @@ const SECRET: &str = "Holds a secret.";
 /// The sentence that marks a tagged `optional` field.
 const OPTIONAL: &str = "An absent tag differs from the default.";
 
+/// The sentence that marks a `default` as an adapter's placeholder.
+const PLACEHOLDER: &str = "The default is a placeholder.";
+
+/// The words before a placeholder that cannot be a `default`, as in `… by version: 0 = 020700.`
+const PLACEHOLDER_BYTES: &str = "Placeholder bytes by version: ";
+
 /// The words before the list of variants, as in `Enum values: Keep = 1, Delete = 2.`
 const ENUM_VALUES: &str = "Enum values: ";
 
 impl FieldSchema {
     /// The field's docs, followed by its markers and its enum's variants.
     pub(crate) fn about(&self) -> String {
-        let docs = match self.optional && self.tag.is_some() {
-            true => with_optional_marker(self.docs),
-            false => self.docs.into(),
-        };
+        let mut docs = String::from(self.docs);
+        if let Some(marker) = self.placeholder_marker() {
+            docs = format!("{docs} {marker}").trim_start().into();
+        }
+        if self.optional && self.tag.is_some() {
+            docs = with_optional_marker(&docs);
+        }
         #[cfg(feature = "inspect")]
         if !self.rust.variants.is_empty() {
             return with_variants(&docs, self.rust.variants);
@@ -34,6 +42,31 @@ impl FieldSchema {
             false => docs,
         }
     }
+
+    fn placeholder_marker(&self) -> Option<String> {
+        if self.stated_placeholder().is_some() {
+            return Some(PLACEHOLDER.into());
+        }
+        let entry = |(version, bytes): (i16, Vec<u8>)| {
+            let hex: Vec<_> = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
+            format!("{version} = {}", hex.concat())
+        };
+        let entries: Vec<_> = self.placeholder_by_version().into_iter().map(entry).collect();
+        (!entries.is_empty()).then(|| format!("{PLACEHOLDER_BYTES}{}.", entries.join(", ")))
+    }
+}
+
+/// Whether a field's `about` text says that an absent field decodes to a placeholder.
+#[cfg(feature = "evolution")]
+pub(crate) fn marks_placeholder(about: &str) -> bool {
+    about.contains(PLACEHOLDER) || about.contains(PLACEHOLDER_BYTES)
+}
+
+/// Each version and the placeholder's bytes in hex, if `about` lists them.
+#[cfg(feature = "evolution")]
+pub(crate) fn placeholder_bytes(about: &str) -> Vec<(&str, &str)> {
+    let list = about.rsplit_once(PLACEHOLDER_BYTES).and_then(|(_, rest)| rest.split('.').next());
+    list.into_iter().flat_map(|list| list.split(", ")).filter_map(|it| it.split_once(" = ")).collect()
 }
 
 /// Whether a field's `about` text marks it as `optional`.

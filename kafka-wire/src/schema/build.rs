@@ -124,7 +124,7 @@ impl FieldSchema {
             null_as_empty: false,
             #[cfg(feature = "inspect")]
             rust: super::rust_field::RustField::PLAIN,
-            #[cfg(feature = "gateway")]
+            #[cfg(any(feature = "gateway", feature = "inspect", feature = "schemas"))]
             placeholder: super::Placeholder(None),
             nullable_versions: VersionRange::NONE,
             flexible_versions: None,

@@ -4,18 +4,10 @@
     allow(dead_code, unused_mut, unused_variables, reason = "each feature reads a part")
 )]
 
-use alloc::vec::Vec;
-use core::fmt;
-
-use super::{DefaultValue, EntityType, FieldSchema, Marks};
-use crate::version::ApiVersion;
+use super::{DefaultValue, EntityType, FieldSchema, Marks, Placeholder};
 
 /// The name and number of each variant of an integer enum.
 pub(crate) type Variants = &'static [(&'static str, i64)];
-
-/// Encodes an adapter's placeholder in a version, which may be flexible. Returns `None` if the
-/// adapter accepts the field's default.
-pub(crate) type EncodePlaceholder = fn(ApiVersion, bool) -> Option<Vec<u8>>;
 
 /// The attributes of a type.
 #[derive(Debug, Clone, Copy)]
@@ -39,23 +31,6 @@ impl Declared {
     /// The part that also applies to an array of the type.
     pub(crate) const fn for_array(self) -> Self {
         Self { entity: self.entity, variants: self.variants, marks: self.marks, ..Self::NOTHING }
-    }
-}
-
-/// What an error response sends instead of a default that the field's adapter rejects.
-#[derive(Clone, Copy)]
-pub(crate) struct Placeholder(pub(crate) Option<EncodePlaceholder>);
-
-/// Always equal, because a placeholder is not part of the wire schema.
-impl PartialEq for Placeholder {
-    fn eq(&self, _: &Self) -> bool {
-        true
-    }
-}
-
-impl fmt::Debug for Placeholder {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("..")
     }
 }
 
@@ -94,12 +69,12 @@ impl FieldSchema {
         self
     }
 
+    /// Marks a field whose adapter `is_collection`.
     #[must_use]
     #[inline]
-    pub const fn placeholder(mut self, encode: EncodePlaceholder) -> Self {
-        #[cfg(feature = "gateway")]
-        {
-            self.placeholder = Placeholder(Some(encode));
+    pub const fn collection(mut self, is_collection: bool) -> Self {
+        if is_collection {
+            self.marks = self.marks.with(Marks::COLLECTION);
         }
         self
     }

@@ -5,7 +5,7 @@
     allow(dead_code, reason = "each feature reads a part")
 )]
 
-use super::{FieldSchema, FieldType, StructSchema};
+use super::{FieldSchema, FieldType, MessageSchema, StructSchema};
 
 /// A set of marks.
 #[derive(Debug, Clone, Copy)]
@@ -25,6 +25,8 @@ impl Marks {
     pub(crate) const SKIPS: Self = Self(1 << 3);
     /// The struct is a built-in config entry, whose `Debug` output hides a secret value.
     pub(crate) const CONFIG_ENTRY: Self = Self(1 << 4);
+    /// The field is a set or a map, so its array has no duplicate keys and may be reordered.
+    pub(crate) const COLLECTION: Self = Self(1 << 5);
 
     pub(crate) const fn with(self, other: Self) -> Self {
         Self(self.0 | other.0)
@@ -50,7 +52,27 @@ impl FieldSchema {
     }
 }
 
+impl MessageSchema {
+    /// Whether the message contains a type that can be much larger in memory than on the wire.
+    pub(crate) const fn has_large_values(&self) -> bool {
+        !self.is_built_in() && self.root.has_large_values()
+    }
+}
+
 impl StructSchema {
+    const fn has_large_values(&self) -> bool {
+        let mut fields = self.fields;
+        while let [field, rest @ ..] = fields {
+            if field.marks.has(Marks::COLLECTION)
+                || matches!(field.ty.nested(), Some(nested) if nested.has_large_values())
+            {
+                return true;
+            }
+            fields = rest;
+        }
+        false
+    }
+
     /// Whether this struct or one inside it has a `skip` field.
     pub(crate) fn has_skipped(&self) -> bool {
         self.marks.has(Marks::SKIPS) || self.has_nested_skipped()

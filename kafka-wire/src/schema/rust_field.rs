@@ -5,24 +5,14 @@
     allow(dead_code, unused_mut, unused_variables, reason = "each feature reads a part")
 )]
 
-use alloc::vec::Vec;
 use core::fmt;
 
 use super::{DefaultValue, FieldSchema};
-use crate::version::ApiVersion;
-
-/// Converts a schema default to the field's Rust type, and returns its non-flexible encoding.
-/// Returns `None` if either step fails.
-type MakeDefault = fn(DefaultValue, ApiVersion) -> Option<Vec<u8>>;
 
 #[derive(Clone, Copy)]
 pub(crate) struct RustField {
-    /// Builds and encodes the field's default. This is set only for a wire type that has its own
-    /// conversion from a schema default.
-    #[cfg(any(feature = "values", feature = "evolution"))]
-    pub(crate) make_default: Option<MakeDefault>,
-    /// For a field with an adapter, a function that tests whether a default value survives a round
-    /// trip through the adapter.
+    /// For a field with an adapter or a hand-written codec, a function that tests whether the Rust
+    /// type can hold a default.
     #[cfg(any(feature = "values", feature = "evolution"))]
     pub(crate) holds: Option<fn(DefaultValue) -> bool>,
     /// Whether the field has `none = …`, so that its wire default decodes to `None`.
@@ -35,8 +25,6 @@ pub(crate) struct RustField {
 
 impl RustField {
     pub(super) const PLAIN: Self = Self {
-        #[cfg(any(feature = "values", feature = "evolution"))]
-        make_default: None,
         #[cfg(any(feature = "values", feature = "evolution"))]
         holds: None,
         has_sentinel: false,
@@ -66,16 +54,6 @@ impl fmt::Debug for RustField {
 
 #[doc(hidden)]
 impl FieldSchema {
-    #[must_use]
-    #[inline]
-    pub(crate) const fn made_as(mut self, make: MakeDefault) -> Self {
-        #[cfg(any(feature = "values", feature = "evolution"))]
-        {
-            self.rust.make_default = Some(make);
-        }
-        self
-    }
-
     #[must_use]
     #[inline]
     pub const fn holds(mut self, holds: fn(DefaultValue) -> bool) -> Self {

@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::sync::Arc;
 
 use super::owned::{OwnedDefault, OwnedField, OwnedMessage, OwnedStruct, OwnedType};
-use crate::schema::{DefaultValue, FieldSchema, MessageSchema, StructSchema};
+use crate::schema::{DefaultValue, FieldSchema, MessageSchema, Stated, StructSchema};
 
 impl From<&MessageSchema> for OwnedMessage {
     fn from(schema: &MessageSchema) -> Self {
@@ -70,19 +70,25 @@ impl Structs<'_> {
             tagged_versions: field.tagged_versions,
             nullable_versions: field.nullable_versions,
             flexible_versions: field.flexible_versions,
-            default: match field.default {
-                DefaultValue::Unset => OwnedDefault::Unset,
-                DefaultValue::Bool(value) => OwnedDefault::Bool(value),
-                DefaultValue::Int(value) => OwnedDefault::Int(value),
-                DefaultValue::Float(value) => OwnedDefault::Float(value),
-                DefaultValue::Text(value) => OwnedDefault::Text(value.into()),
-                DefaultValue::Null => OwnedDefault::Null,
-                DefaultValue::Empty => OwnedDefault::Empty,
-            },
+            default: default(field),
             ignorable: field.ignorable,
             map_key: field.map_key,
             entity_type: field.entity_type,
             docs: field.about(),
         }
+    }
+}
+
+/// The field's default, which may be its adapter's placeholder.
+fn default(field: &FieldSchema) -> OwnedDefault {
+    match (field.stated_placeholder(), field.default) {
+        (Some(Stated::Bool(value)), _) | (None, DefaultValue::Bool(value)) => OwnedDefault::Bool(value),
+        (Some(Stated::Int(value)), _) | (None, DefaultValue::Int(value)) => OwnedDefault::Int(value),
+        (Some(Stated::Float(value)), _) | (None, DefaultValue::Float(value)) => OwnedDefault::Float(value),
+        (Some(Stated::Text(value)), _) => OwnedDefault::Text(value),
+        (None, DefaultValue::Text(value)) => OwnedDefault::Text(value.into()),
+        (None, DefaultValue::Unset) => OwnedDefault::Unset,
+        (None, DefaultValue::Null) => OwnedDefault::Null,
+        (None, DefaultValue::Empty) => OwnedDefault::Empty,
     }
 }

@@ -5,23 +5,23 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt::Debug;
 
+use super::adapted::Adjuster;
 use super::{Values, defaults, printed};
 use crate::codec::Codec;
-use crate::error::DecodeErrorKind;
+use crate::error::{DecodeError, DecodeErrorKind};
+use crate::inspect::write;
 use crate::message::KafkaMessage;
 use crate::schema::MessageSchema;
 use crate::version::ApiVersion;
 
 /// The number of values that are tested in each version.
 const CASES: usize = 64;
-/// Maximum number of values to generate per version, including those that an adapter rejects.
-const ATTEMPTS: usize = 16 * CASES;
 
 /// Asserts that generated values of `M` survive a round trip, in every version.
 ///
 /// The assertion generates encoded values from the schema, decodes them as `M`, encodes them again
 /// and compares the bytes. `M` therefore needs no `PartialEq`, and can hold NaN. The values are the
-/// same in each run, and have no unknown tagged fields.
+/// same in each run, and have no unknown tagged fields. A set or map may reorder its elements.
 ///
 /// The values come from the schema of `M` itself, so **this assertion cannot detect a wrong
 /// annotation**. It passes even if a field has the wrong versions, type or default. To compare
@@ -47,8 +47,8 @@ const ATTEMPTS: usize = 16 * CASES;
 /// # Panics
 /// If a value is rejected or changed, or if a field's type cannot represent its `default`. If a
 /// hand-written [`Codec`] rejects or changes values on purpose, use [`assert_round_trip_keeps`]
-/// instead. Values rejected by an [`Adapter`](crate::Adapter) are skipped, but the assertion fails
-/// if the adapter rejects every value generated for a version.
+/// instead. If an [`Adapter`](crate::Adapter) rejects a generated value, the field gets its default
+/// or placeholder.
 #[track_caller]
 pub fn assert_round_trip<M: KafkaMessage + Codec<'static>>() {
     assert_defaults(M::SCHEMA);
@@ -165,17 +165,21 @@ fn generated_round_trips<M: KafkaMessage + Codec<'static>>(
     values: &mut Values,
     version: ApiVersion,
 ) -> Result<(), String> {
+    let adjuster = Adjuster { schema: M::SCHEMA, version };
     let mut passed = 0;
     let mut last_error = String::new();
-    for _ in 0..ATTEMPTS {
-        let bytes = values.bytes(M::SCHEMA, version);
-        let bytes = bytes.map_err(|error| format!("schema-driven encoding failed: {error}"))?;
-        match round_trip::<M>(bytes, version) {
-            Ok(_) => passed += 1,
-            Err(Failure::NotConverted(text)) => last_error = text,
-            Err(Failure::Wrong(text)) => return Err(text),
-        }
-        if passed == CASES {
+    for _ in 0..CASES {
+        let mut value = values.value(M::SCHEMA, version);
+        adjuster.insert_placeholders(&mut value);
+        loop {
+            let bytes = write(M::SCHEMA, &value, version);
+            let bytes = bytes.map_err(|error| format!("schema-driven encoding failed: {error}"))?;
+            match round_trip::<M>(bytes, version) {
+                Ok(_) => passed += 1,
+                Err(Failure::Rejected(error)) if adjuster.reset_rejected(&mut value, &error) => continue,
+                Err(rejected @ Failure::Rejected(_)) => last_error = rejected.into_text(),
+                Err(Failure::Wrong(text)) => return Err(text),
+            }
             break;
         }
     }
@@ -185,14 +189,16 @@ fn generated_round_trips<M: KafkaMessage + Codec<'static>>(
 /// Why a round trip failed.
 enum Failure {
     /// An adapter rejected a value.
-    NotConverted(String),
+    Rejected(DecodeError),
     Wrong(String),
 }
 
 impl Failure {
     fn into_text(self) -> String {
-        let (Self::NotConverted(text) | Self::Wrong(text)) = self;
-        text
+        match self {
+            Self::Rejected(error) => format!("decoding failed: {error}"),
+            Self::Wrong(text) => text,
+        }
     }
 }
 
@@ -202,16 +208,15 @@ fn round_trip<M: KafkaMessage + Codec<'static>>(
     version: ApiVersion,
 ) -> Result<M, Failure> {
     let bytes: &'static [u8] = bytes.leak();
-    let value = M::from_slice(bytes, version).map_err(|error| {
-        let text = format!("decoding failed: {error}");
-        match error.kind() {
-            DecodeErrorKind::Conversion(_) => Failure::NotConverted(text),
-            _ => Failure::Wrong(text),
-        }
+    let value = M::from_slice(bytes, version).map_err(|error| match error.kind() {
+        DecodeErrorKind::Conversion(_) => Failure::Rejected(error),
+        _ => Failure::Wrong(format!("decoding failed: {error}")),
     })?;
     let again = value.to_bytes(version);
     let again = again.map_err(|error| Failure::Wrong(format!("encoding failed: {error}")))?;
-    if again == bytes {
+    let sorted = |bytes| Adjuster { schema: M::SCHEMA, version }.sorted(bytes);
+    let is_reordered = || again.len() == bytes.len() && sorted(bytes).is_some_and(|it| Some(it) == sorted(&again));
+    if again == bytes || M::SCHEMA.has_large_values() && is_reordered() {
         return Ok(value);
     }
 

@@ -1,13 +1,9 @@
 //! The steps of a conversion, one for each attribute.
 
-use crate::codec::{Writer, wire_default};
-use crate::error::EncodeError;
+use super::methods::{AdapterMethods, Encode};
+use crate::codec::Writer;
+use crate::error::{EncodeError, Rejection};
 use crate::schema::{DefaultValue, FieldType};
-
-/// Why an adapter rejected a value.
-pub(super) type Refusal = &'static str;
-
-pub(super) type Encode<W> = fn(&W, &mut Writer) -> Result<(), EncodeError>;
 
 /// Functions that build and recognize a field's default wire value.
 #[derive(Debug)]
@@ -23,11 +19,14 @@ pub trait Step<W> {
     /// The Rust type that this step produces.
     type Value;
 
+    /// Whether the Rust type is the `Option` of an `optional` or `none` attribute.
+    const HAS_NONE: bool = false;
+
     /// Returns the Rust value for a field that is absent from the encoded message.
     fn absent(&self, default: &WireDefault<W>) -> Self::Value;
 
     /// Converts a decoded value.
-    fn take(&self, wire: W, default: &WireDefault<W>) -> Result<Self::Value, Refusal>;
+    fn take(&self, wire: W, default: &WireDefault<W>) -> Result<Self::Value, Rejection>;
 
     /// Converts `value` to its wire value and passes that to the callback `to`.
     fn lend<R>(
@@ -35,7 +34,7 @@ pub trait Step<W> {
         value: &Self::Value,
         default: &WireDefault<W>,
         to: impl FnOnce(&W) -> R,
-    ) -> Result<R, Refusal>;
+    ) -> Result<R, Rejection>;
 
     /// The bytes that [`take`](Self::take) allocates for `wire`.
     #[inline(always)]
@@ -43,10 +42,22 @@ pub trait Step<W> {
         0
     }
 
-    /// Whether `wire` stands in for a default that the adapter rejects.
+    /// Whether the Rust type is a set or a map.
     #[inline(always)]
-    fn is_placeholder(&self, _: &W, _: &WireDefault<W>) -> bool {
+    fn is_collection(&self) -> bool {
         false
+    }
+
+    /// Whether `value` is a set or map that is not empty.
+    #[inline(always)]
+    fn has_elements(&self, _: &Self::Value) -> bool {
+        false
+    }
+
+    /// Writes a value that [has elements](Self::has_elements).
+    #[inline(always)]
+    fn write_elements(&self, _: &Self::Value, _: &mut Writer) -> Result<(), EncodeError> {
+        Ok(())
     }
 
     /// Whether `value` is the `None` of an `optional` or `none` attribute.
@@ -54,6 +65,21 @@ pub trait Step<W> {
     fn is_none(_: &Self::Value) -> bool {
         false
     }
+}
+
+/// Implements the methods for sets and maps of a step that puts another one into an `Option`.
+macro_rules! elements_in_option {
+    () => {
+        #[inline(always)]
+        fn has_elements(&self, value: &Self::Value) -> bool {
+            value.as_ref().is_some_and(|value| self.0.has_elements(value))
+        }
+
+        #[inline(always)]
+        fn write_elements(&self, value: &Self::Value, to: &mut Writer) -> Result<(), EncodeError> {
+            value.as_ref().map_or(Ok(()), |value| self.0.write_elements(value, to))
+        }
+    };
 }
 
 /// The identity step: the Rust type is the wire type.
@@ -69,7 +95,7 @@ impl<W> Step<W> for Same {
     }
 
     #[inline(always)]
-    fn take(&self, wire: W, _: &WireDefault<W>) -> Result<W, Refusal> {
+    fn take(&self, wire: W, _: &WireDefault<W>) -> Result<W, Rejection> {
         Ok(wire)
     }
 
@@ -79,7 +105,7 @@ impl<W> Step<W> for Same {
         value: &W,
         _: &WireDefault<W>,
         to: impl FnOnce(&W) -> R,
-    ) -> Result<R, Refusal> {
+    ) -> Result<R, Rejection> {
         Ok(to(value))
     }
 }
@@ -87,29 +113,14 @@ impl<W> Step<W> for Same {
 /// The step for the `with` attribute: converts between `W` and `T` using an adapter's functions.
 #[derive(Debug)]
 pub struct With<W, T> {
-    pub(super) from_wire: fn(W) -> Result<T, Refusal>,
-    pub(super) to_wire: fn(&T) -> Result<W, Refusal>,
-    pub(super) placeholder: fn() -> T,
-    pub(super) memory: fn(&W) -> usize,
-    /// The encoder and schema of `W`. Set only if the field has no explicit default, so that the
-    /// placeholder may stand in for the implicit one.
-    pub(super) codec: Option<(Encode<W>, FieldType)>,
+    pub(super) adapter: AdapterMethods<T, W>,
+    pub(super) encode: Encode<W>,
 }
 
 impl<W, T> With<W, T> {
     #[inline(always)]
     pub(super) fn or_placeholder(&self, default: W) -> T {
-        (self.from_wire)(default).unwrap_or_else(|_| (self.placeholder)())
-    }
-
-    /// Whether the placeholder stands in for the default.
-    #[inline(always)]
-    pub(super) fn needs_placeholder(&self, default: &WireDefault<W>) -> bool {
-        self.codec.is_some() && (self.from_wire)((default.make)()).is_err()
-    }
-
-    pub(super) fn placeholder_on_the_wire(&self) -> Option<W> {
-        (self.to_wire)(&(self.placeholder)()).ok()
+        (self.adapter.from_wire)(default).unwrap_or_else(|_| (self.adapter.placeholder)())
     }
 }
 
@@ -122,8 +133,8 @@ impl<W, T> Step<W> for With<W, T> {
     }
 
     #[inline(always)]
-    fn take(&self, wire: W, _: &WireDefault<W>) -> Result<T, Refusal> {
-        (self.from_wire)(wire)
+    fn take(&self, wire: W, _: &WireDefault<W>) -> Result<T, Rejection> {
+        (self.adapter.from_wire)(wire)
     }
 
     #[inline(always)]
@@ -132,24 +143,29 @@ impl<W, T> Step<W> for With<W, T> {
         value: &T,
         _: &WireDefault<W>,
         to: impl FnOnce(&W) -> R,
-    ) -> Result<R, Refusal> {
-        Ok(to(&(self.to_wire)(value)?))
+    ) -> Result<R, Rejection> {
+        Ok(to(&(self.adapter.to_wire)(value)?))
     }
 
     #[inline(always)]
     fn memory(&self, wire: &W) -> usize {
-        (self.memory)(wire)
+        (self.adapter.memory)(wire)
     }
 
-    /// Compares encodings, because neither type has to implement `PartialEq`.
     #[inline(always)]
-    fn is_placeholder(&self, wire: &W, default: &WireDefault<W>) -> bool {
-        self.needs_placeholder(default)
-            && self.codec.zip(self.placeholder_on_the_wire()).is_some_and(
-                |((encode, ty), placeholder)| {
-                    wire_default::have_same_bytes(ty, encode, [wire, &placeholder])
-                },
-            )
+    fn is_collection(&self) -> bool {
+        self.adapter.is_collection()
+    }
+
+    #[inline(always)]
+    fn has_elements(&self, value: &T) -> bool {
+        self.adapter.collection.as_ref().is_some_and(|collection| !(collection.is_empty)(value))
+    }
+
+    #[inline(always)]
+    fn write_elements(&self, value: &T, writer: &mut Writer) -> Result<(), EncodeError> {
+        let Some(collection) = &self.adapter.collection else { return Ok(()) };
+        writer.with_moved(|own| own.guarded(|own| (collection.write)(value, self.encode, own)))
     }
 }
 
@@ -160,14 +176,16 @@ pub struct WithNullable<W, T>(pub(super) With<W, T>);
 impl<W, T> Step<Option<W>> for WithNullable<W, T> {
     type Value = Option<T>;
 
+    elements_in_option!();
+
     #[inline(always)]
     fn absent(&self, default: &WireDefault<Option<W>>) -> Option<T> {
         (default.make)().map(|wire| self.0.or_placeholder(wire))
     }
 
     #[inline(always)]
-    fn take(&self, wire: Option<W>, _: &WireDefault<Option<W>>) -> Result<Option<T>, Refusal> {
-        wire.map(self.0.from_wire).transpose()
+    fn take(&self, wire: Option<W>, _: &WireDefault<Option<W>>) -> Result<Option<T>, Rejection> {
+        wire.map(self.0.adapter.from_wire).transpose()
     }
 
     #[inline(always)]
@@ -176,13 +194,13 @@ impl<W, T> Step<Option<W>> for WithNullable<W, T> {
         value: &Option<T>,
         _: &WireDefault<Option<W>>,
         to: impl FnOnce(&Option<W>) -> R,
-    ) -> Result<R, Refusal> {
-        Ok(to(&value.as_ref().map(self.0.to_wire).transpose()?))
+    ) -> Result<R, Rejection> {
+        Ok(to(&value.as_ref().map(self.0.adapter.to_wire).transpose()?))
     }
 
     #[inline(always)]
     fn memory(&self, wire: &Option<W>) -> usize {
-        wire.as_ref().map_or(0, self.0.memory)
+        wire.as_ref().map_or(0, self.0.adapter.memory)
     }
 }
 
@@ -192,6 +210,10 @@ pub struct Optional<S>(pub(super) S);
 
 impl<W, S: Step<W>> Step<W> for Optional<S> {
     type Value = Option<S::Value>;
+
+    const HAS_NONE: bool = true;
+
+    elements_in_option!();
 
     #[inline(always)]
     fn memory(&self, wire: &W) -> usize {
@@ -209,7 +231,7 @@ impl<W, S: Step<W>> Step<W> for Optional<S> {
     }
 
     #[inline(always)]
-    fn take(&self, wire: W, default: &WireDefault<W>) -> Result<Self::Value, Refusal> {
+    fn take(&self, wire: W, default: &WireDefault<W>) -> Result<Self::Value, Rejection> {
         let is_default = (default.test)(&wire);
         match self.0.take(wire, default) {
             // `None` is written as the default, so the default must decode even if the adapter
@@ -225,7 +247,7 @@ impl<W, S: Step<W>> Step<W> for Optional<S> {
         value: &Self::Value,
         default: &WireDefault<W>,
         to: impl FnOnce(&W) -> R,
-    ) -> Result<R, Refusal> {
+    ) -> Result<R, Rejection> {
         match value {
             Some(value) => self.0.lend(value, default, to),
             None => Ok(to(&(default.make)())),
@@ -240,6 +262,10 @@ pub struct Sentinel<S>(pub(super) S);
 
 impl<W, S: Step<W>> Step<W> for Sentinel<S> {
     type Value = Option<S::Value>;
+
+    const HAS_NONE: bool = true;
+
+    elements_in_option!();
 
     #[inline(always)]
     fn memory(&self, wire: &W) -> usize {
@@ -257,7 +283,7 @@ impl<W, S: Step<W>> Step<W> for Sentinel<S> {
     }
 
     #[inline(always)]
-    fn take(&self, wire: W, default: &WireDefault<W>) -> Result<Self::Value, Refusal> {
+    fn take(&self, wire: W, default: &WireDefault<W>) -> Result<Self::Value, Rejection> {
         match (default.test)(&wire) {
             true => Ok(None),
             false => self.0.take(wire, default).map(Some),
@@ -270,10 +296,10 @@ impl<W, S: Step<W>> Step<W> for Sentinel<S> {
         value: &Self::Value,
         default: &WireDefault<W>,
         to: impl FnOnce(&W) -> R,
-    ) -> Result<R, Refusal> {
+    ) -> Result<R, Rejection> {
         let Some(value) = value else { return Ok(to(&(default.make)())) };
         self.0.lend(value, default, |wire| match (default.test)(wire) {
-            true => Err("`Some` contains the value reserved for `None`"),
+            true => Err("`Some` contains the value reserved for `None`".into()),
             false => Ok(to(wire)),
         })?
     }

@@ -141,3 +141,25 @@ pub(in crate::codec) fn write_walked_elements<'de, T: Codec<'de>>(
         Some((error, _)) => Err(error),
     }
 }
+
+/// Writes an array of structs that `write` takes apart, such as the entries of a map.
+#[inline(always)]
+pub(crate) fn write_each<T>(
+    elements: impl ExactSizeIterator<Item = T>,
+    schema: &'static StructSchema,
+    writer: &mut Writer,
+    write: impl Fn(T, &mut FieldWriter),
+) -> Result<(), EncodeError> {
+    writer.put_length(elements.len())?;
+    let mut fields = FieldWriter::new(writer.take());
+    fields.guarded(|fields| {
+        for (at, element) in elements.enumerate() {
+            write(element, fields);
+            if fields.failed.is_some() {
+                return fields.fail_in_element(schema, at, NO_FIELD);
+            }
+        }
+    });
+    writer.restore(fields.writer);
+    fields.failed.map_or(Ok(()), |(error, _)| Err(error))
+}

@@ -31,7 +31,7 @@ use super::{
     message = "`{T}` is not a Kafka type; use the type from the schema, or convert to it with `#[kafka(with = <adapter>)]`",
     label = "not a Kafka type",
     note = "Kafka's numbers are i8, i16, i32, i64, u16, u32 and f64; an array is a `Vec`, and a string is a `String` or `kafka_wire::KafkaString`",
-    note = "bytes with a length prefix are `kafka_wire::bytes::Bytes`, and 16 bytes without one are `kafka_wire::uuid::Uuid`"
+    note = "bytes with a length prefix are `kafka_wire::bytes::Bytes`, or a `[u8; N]` with `kafka_wire::AsBytes`, and 16 bytes without one are `kafka_wire::uuid::Uuid`"
 )]
 pub trait OnTheWire<T> {}
 
@@ -40,7 +40,7 @@ pub trait OnTheWire<T> {}
 #[diagnostic::on_unimplemented(
     message = "`{T}` is not a Kafka type; use the type from the schema, or add `#[kafka(with = <adapter>)]` with an adapter from the note",
     label = "needs an adapter",
-    note = "`kafka_wire::AsInt<…>` converts an integer to the schema's integer type, `kafka_wire::AsSet` a set to an array, and `kafka_wire::AsString` an `Arc<str>` or `Rc<str>` to a string"
+    note = "`kafka_wire::AsInt<…>` converts an integer to the schema's integer type, `kafka_wire::AsSet` a set to an array (for a set of such integers, write `AsSet<AsInt<…>>`), and `kafka_wire::AsString` an `Arc<str>` or `Rc<str>` to a string"
 )]
 pub trait NeedsAdapter<T> {}
 

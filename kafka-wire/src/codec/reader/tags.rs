@@ -91,7 +91,7 @@ impl<'de> Reader<'de> {
                 tags.next = usize::from(index) + 1;
                 Known::Field(index, field)
             }
-            Some(_) if !self.keep_misplaced_tags => Known::Misplaced(offset),
+            Some(_) if !self.keeps_misplaced_tags() => Known::Misplaced(offset),
             _ => Known::Unknown,
         };
         Ok(Some(Tag { tag, value, known }))

@@ -4,7 +4,7 @@ use super::pairs::Placement;
 use super::words::{self, versions};
 use crate::evolution::range::{symmetric_difference, without};
 use crate::inspect::Value;
-use crate::schema::{FieldSchema, FieldType};
+use crate::schema::{FieldSchema, FieldType, Marks};
 use crate::version::VersionRange;
 
 /// Reports a field that has no counterpart in Kafka's message. `may_be_private` says whether
@@ -139,6 +139,19 @@ pub(super) fn length(
         "has a different length prefix from Kafka's {} in {wrong}; {suggestion}",
         kafka.schema_name
     ))
+}
+
+/// Reports a set or map where Kafka's array has no key, so that its order and repeats can matter.
+/// For example, Java's consumer repeats a topic in Fetch, and EndQuorumEpoch ranks its successors.
+pub(super) fn collection(own: &FieldSchema, kafka: &FieldSchema) -> Option<String> {
+    let has_key = kafka.ty.nested().is_some_and(|entry| entry.fields.iter().any(|it| it.map_key));
+    (own.marks.has(Marks::COLLECTION) && !has_key).then(|| {
+        format!(
+            "is a set or map, but Kafka's {} has no `mapKey`, so peers may repeat an element or rely \
+             on the order; write a `Vec`",
+            kafka.schema_name
+        )
+    })
 }
 
 /// Whether the field's default must match Kafka's, which is the case if the field can be absent in

@@ -127,6 +127,7 @@ impl Comparison {
                 false => field::default(own, kafka, versions).filter(|_| default_counts),
             });
         self.report(scope, own, of_value);
+        self.report(scope, own, field::collection(own, kafka));
         self.report(scope, own, field::length(own, kafka, versions, self.flexible));
 
         if own.ty.nested().is_some() || kafka.ty.nested().is_some() {

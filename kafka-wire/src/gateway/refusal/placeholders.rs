@@ -8,11 +8,12 @@ use core::ops::Range;
 
 use bytes::Bytes;
 
+use crate::codec::by_schema::Scalar;
 use crate::codec::{Reader, wire_default};
 use crate::error::DecodeError;
 use crate::gateway::walk::{Encoded, Fields};
 use crate::options::DecodeOptions;
-use crate::schema::{FieldType, MessageSchema, StructSchema};
+use crate::schema::{FieldSchema, FieldType, MessageSchema, StructSchema};
 use crate::version::ApiVersion;
 
 /// The position of a rejected default in the body, and the bytes that replace it.
@@ -60,9 +61,8 @@ fn in_struct(
     let fields = Fields::read(&mut reader, schema)?;
     for (field, mut value) in fields.iter().filter(|(field, _)| field.is_positional(version)) {
         let start = value.reader.offset();
-        if let Some(encode) = field.placeholder.0
-            && let Some(placeholder) = encode(version, value.reader.is_flexible())
-            && wire_default::take(field.ty, field.default, &mut value.reader)
+        if let Some(placeholder) = field.encoded_placeholder(version, value.reader.is_flexible())
+            && take_default(field, &mut value)?
         {
             found.push((start..value.reader.offset(), placeholder));
         } else if field.ty.nested().is_some() {
@@ -70,6 +70,38 @@ fn in_struct(
         }
     }
     Ok(())
+}
+
+/// Consumes the value of `field` unless it comes from the request. Returns whether it did.
+fn take_default(field: &FieldSchema, value: &mut Encoded<'_>) -> Result<bool, DecodeError> {
+    match field.ty {
+        FieldType::Struct(schema) if is_blank(field, value.clone())? => {
+            Fields::read(&mut value.reader, schema).map(|_| true)
+        }
+        FieldType::Struct(_) => Ok(false),
+        ty => Ok(wire_default::take(ty, field.default, &mut value.reader)),
+    }
+}
+
+/// Whether a value inside a struct says nothing. A response with Kafka's layout has Kafka's values
+/// for that, such as -1 for a node, which need not be the defaults of the custom struct.
+fn is_blank(field: &FieldSchema, mut value: Encoded<'_>) -> Result<bool, DecodeError> {
+    let reader = &mut value.reader;
+    Ok(match value.ty {
+        FieldType::Struct(_) if !reader.is_present(value.null)? => true,
+        FieldType::Struct(schema) => {
+            let fields = Fields::read(reader, schema)?;
+            fields.iter().try_fold(true, |all, (field, value)| Ok(all && is_blank(field, value)?))?
+        }
+        FieldType::Array(element) => reader.count_of(element, value.null)?.unwrap_or(0) == 0,
+        ty => {
+            wire_default::take(ty, field.default, reader)
+                || matches!(
+                    reader.scalar(&ty, value.null)?,
+                    Scalar::Null | Scalar::Int(-1 | 0) | Scalar::Text("") | Scalar::Bytes([])
+                )
+        }
+    })
 }
 
 fn in_value(mut value: Encoded<'_>, found: &mut Vec<Replacement>) -> Result<(), DecodeError> {

@@ -1,0 +1,121 @@
+//! Adjusts generated values to what adapters accept and write.
+
+use alloc::boxed::Box;
+use alloc::vec::Vec;
+
+use crate::error::{DecodeError, PathSegment};
+use crate::inspect::{StructValue, Value, read, write};
+use crate::options::DecodeOptions;
+use crate::schema::{FieldSchema, FieldType, Marks, MessageKind, MessageSchema, StructSchema};
+use crate::version::{ApiVersion, VersionRange};
+
+/// The message version that a value is adjusted for.
+#[derive(Clone, Copy)]
+pub(super) struct Adjuster {
+    pub(super) schema: &'static MessageSchema,
+    pub(super) version: ApiVersion,
+}
+
+impl Adjuster {
+    /// Replaces each default that an adapter rejects with the adapter's placeholder.
+    pub(super) fn insert_placeholders(self, value: &mut StructValue) {
+        self.for_each_field(value, &mut |field, place| {
+            if place.is_default_of(field)
+                && let Some(placeholder) = self.placeholder(field)
+            {
+                *place = placeholder;
+            }
+        });
+    }
+
+    /// Resets the field that `error` rejects to its default, in all array elements. Returns whether
+    /// the value has changed.
+    pub(super) fn reset_rejected(self, value: &mut StructValue, error: &DecodeError) -> bool {
+        let rejected = error.path().segments().rev().find_map(|segment| match segment {
+            PathSegment::Field(field) | PathSegment::TaggedField(field) => Some(field),
+            _ => None,
+        });
+        let before = write(self.schema, value, self.version);
+        self.for_each_field(value, &mut |field, place| {
+            // A generic struct's schema has no fixed address.
+            let is_rejected = rejected.is_some_and(|rejected| {
+                rejected.name == field.name && rejected.ty.primitive() == field.ty.primitive()
+            });
+            if is_rejected && *place != Value::Null {
+                *place = match Value::default_of(field) {
+                    Value::Null if !field.is_nullable(self.version) => Value::zero(&field.ty),
+                    default => default,
+                };
+            }
+        });
+        self.insert_placeholders(value);
+        write(self.schema, value, self.version) != before
+    }
+
+    /// Encodes the message in `bytes` again, with the elements of its sets and maps in a fixed order.
+    pub(super) fn sorted(self, bytes: &[u8]) -> Option<Vec<u8>> {
+        let mut value = read(self.schema, bytes, self.version, &unlimited()).ok()?;
+        self.for_each_field(&mut value, &mut |field, place| {
+            if let (FieldType::Array(element), Value::Array(elements)) = (field.ty, place)
+                && field.marks.has(Marks::COLLECTION)
+            {
+                let holder = self.holder_of(*element);
+                elements.sort_by_cached_key(|element| {
+                    let mut value = StructValue::new(&holder.root);
+                    value.fields_mut().for_each(|(_, place)| place.clone_from(element));
+                    write(holder, &value, self.version).ok()
+                });
+            }
+        });
+        write(self.schema, &value, self.version).ok()
+    }
+
+    /// Visits the fields that the version has, innermost first.
+    fn for_each_field(
+        self,
+        value: &mut StructValue,
+        visit: &mut dyn FnMut(&'static FieldSchema, &mut Value),
+    ) {
+        for (field, place) in value.fields_mut() {
+            if !field.versions.contains(self.version) {
+                continue;
+            }
+            // A default struct may stand for an absent tag or for a placeholder, as a whole.
+            let is_whole = place.is_default_of(field)
+                && (field.optional && field.is_tagged(self.version)
+                    || field.encoded_placeholder(self.version, true).is_some());
+            let inside = match &mut *place {
+                _ if is_whole => &mut [],
+                Value::Array(elements) => elements.as_mut_slice(),
+                other => core::slice::from_mut(other),
+            };
+            for value in inside {
+                if let Value::Struct(value) = value {
+                    self.for_each_field(value, visit);
+                }
+            }
+            visit(field, place);
+        }
+    }
+
+    fn placeholder(self, field: &FieldSchema) -> Option<Value> {
+        let is_flexible = self.schema.is_flexible(self.version);
+        let mut bytes = field.encoded_placeholder(self.version, is_flexible)?;
+        // The holder's empty tag section.
+        bytes.extend(is_flexible.then_some(0));
+        let holder = read(self.holder_of(field.ty), &bytes, self.version, &unlimited()).ok()?;
+        holder.fields().next().map(|(_, value)| value.clone())
+    }
+
+    /// A message whose only field has the type `ty`. It is leaked, like the assertion's bytes.
+    fn holder_of(self, ty: FieldType) -> &'static MessageSchema {
+        let fields = Box::leak(Box::new([FieldSchema::new("value", "Value", ty)]));
+        let root = StructSchema::new("Holder", fields);
+        let holder = MessageSchema::new(MessageKind::Data, VersionRange::ALL, root);
+        Box::leak(Box::new(holder.flexible(self.schema.flexible)))
+    }
+}
+
+fn unlimited() -> DecodeOptions {
+    DecodeOptions::new().with_memory_limit(usize::MAX)
+}
