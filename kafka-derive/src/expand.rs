@@ -18,6 +18,7 @@ mod call;
 mod codec;
 mod const_checks;
 mod context;
+mod data_enum;
 mod decode;
 mod default;
 mod docs;
@@ -64,6 +65,7 @@ fn impls(model: &Model) -> TokenStream {
         Shape::Struct(shape) => structs::expand(model, shape),
         Shape::Newtype(shape) => newtype::expand(model, shape),
         Shape::Enum(shape) => enums::expand(model, shape),
+        Shape::DataEnum(shape) => data_enum::expand(model, shape),
         Shape::Requests(shape) => requests::expand(&model.ident, &model.generics, shape),
         Shape::Records(shape) => records::expand(&model.ident, &model.generics, shape),
     }

@@ -11,6 +11,7 @@ pub(crate) enum Place {
     Struct,
     Newtype,
     Enum,
+    DataEnum,
     Field,
     /// The field that keeps unknown tagged fields.
     TagSection,
@@ -20,13 +21,14 @@ pub(crate) enum Place {
     /// The field of a variant.
     InnerField,
     NumberVariant,
+    DataVariant,
     RequestVariant,
     RecordVariant,
 }
 
 use Place::{
-    Enum, Field, InnerField, Newtype, NewtypeField, NumberVariant, RecordVariant, RequestVariant,
-    Skipped, Struct, TagSection,
+    DataEnum, DataVariant, Enum, Field, InnerField, Newtype, NewtypeField, NumberVariant,
+    RecordVariant, RequestVariant, Skipped, Struct, TagSection,
 };
 
 impl fmt::Display for Place {
@@ -35,6 +37,8 @@ impl fmt::Display for Place {
             Struct => "a struct with named fields",
             Newtype => "a tuple struct",
             Enum => "an enum",
+            DataEnum => "an enum with data",
+            DataVariant => "a variant of an enum with data",
             Field => "a field",
             TagSection => "the field for unknown tagged fields",
             Skipped => "a field that is not on the wire",
@@ -117,6 +121,7 @@ keys! {
         [Struct], "\"0-1\"", "message", "the valid versions";
         [Struct], "\"1+\"", "nested struct", "the versions in which it exists";
         [Field], "\"1+\"", "field", "the versions that have the field";
+        [DataVariant], "\"1+\"", "variant of an enum with data", "the versions that have the variant";
         [RequestVariant], "\"3-9\"", "variant that holds a request",
             "the versions that the server decodes and advertises";
     }
@@ -143,20 +148,21 @@ keys! {
             "the topic that contains these records; all records in an enum must name the same topic";
     }
     Name "name" {
-        [Struct, Field], "\"TopicData\"", "struct, field",
+        [Struct, Field, DataEnum, DataVariant], "\"TopicData\"", "struct, field, enum with data, variant",
             "the name in the schema, if not the Rust name in PascalCase";
     }
     Crate "crate" {
-        [Struct, Newtype, Enum], "path::to::wire", "any type", "the path of a re-exported runtime";
+        [Struct, Newtype, Enum, DataEnum], "path::to::wire", "any type", "the path of a re-exported runtime";
     }
     Tagged "tagged" {
         [Field], "0", "field", "the field's tag";
+        [DataVariant], "0", "variant of an enum with data", "the variant's tag";
     }
     TaggedVersions "tagged_versions" {
         [Field], "\"3+\"", "field", "the versions in which it is tagged, if not all of its versions";
     }
     PrivateTags "private_tags" {
-        [Struct], "", "struct", "allows gaps between tags, as in a fork of Kafka";
+        [Struct, DataEnum], "", "struct, enum with data", "allows gaps between tags, as in a fork of Kafka";
     }
     Nullable "nullable" {
         [Field], "\"2+\"", "`Option` field", "the versions in which it can be null, if not all of its versions";
@@ -176,6 +182,7 @@ keys! {
     Default "default" {
         [Field], "-1", "field", "the value if the bytes do not contain the field";
         [Newtype], "-1", "newtype", "the default of each field of this type";
+        [DataVariant], "", "variant of an enum with data", "the unit variant that has no tag";
     }
     Skip "skip" {
         [Field, Skipped], "", "field", "the field is not on the wire, and decodes to its type's `Default`";
@@ -220,8 +227,8 @@ keys! {
             "overrides the same API in an included enum";
     }
     Fallback "fallback" {
-        [NumberVariant, RequestVariant, RecordVariant], "", "variant",
-            "keeps what no other variant matches: a number, a frame or a record";
+        [NumberVariant, DataVariant, RequestVariant, RecordVariant], "", "variant",
+            "keeps what no other variant matches: a number, a tag, a frame or a record";
     }
 }
 

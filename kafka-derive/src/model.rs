@@ -105,11 +105,12 @@ pub(crate) enum Goal {
     SpeedInRelease,
 }
 
-#[expect(clippy::large_enum_variant, reason = "only one instance exists per derive")]
+#[allow(clippy::large_enum_variant, reason = "only one instance exists per derive")]
 pub(crate) enum Shape {
     Struct(Struct),
     Newtype(Newtype),
     Enum(Enum),
+    DataEnum(DataEnum),
     Requests(Requests),
     Records(Records),
 }
@@ -267,6 +268,24 @@ pub(crate) struct Enum {
     pub(crate) repr: Ident,
     pub(crate) variants: Vec<(Ident, i128)>,
     pub(crate) fallback: Ident,
+}
+
+/// An enum with data, lowered to a struct with one tagged field for each variant.
+pub(crate) struct DataEnum {
+    /// The struct in which each tagged variant is a bool.
+    pub(crate) tags: Struct,
+    /// The fields of each tagged variant, in the same order; `None` for a unit variant.
+    pub(crate) payloads: Vec<Option<Payload>>,
+    /// The variant without a tag, and its name in the schema.
+    pub(crate) default: (Ident, String),
+    pub(crate) fallback: Option<Ident>,
+}
+
+/// The fields of a variant.
+pub(crate) struct Payload {
+    pub(crate) shape: Struct,
+    /// Whether the variant has one unnamed field, which `shape` calls `value`.
+    pub(crate) is_tuple: bool,
 }
 
 /// A `#[kafka(requests)]` enum, with variants such as `Fetch(FetchRequest)`.

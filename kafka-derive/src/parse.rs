@@ -29,6 +29,8 @@ pub(crate) struct Item<'a> {
     pub(crate) fields: Vec<Field<'a>>,
     /// The variants of an enum.
     pub(crate) variants: Vec<Variant<'a>>,
+    /// Whether this is an enum with data, judging by the attributes of its variants.
+    pub(crate) is_data_enum: bool,
 }
 
 pub(crate) struct Field<'a> {
@@ -60,12 +62,19 @@ impl<'a> Variant<'a> {
 pub(crate) fn item<'a>(syntax: &'a DeriveInput, errors: &mut Diagnostics) -> Item<'a> {
     let place = if matches!(syntax.data, Data::Enum(_)) { Place::Enum } else { Place::Struct };
     let attrs = attrs::parse(&syntax.attrs, place, errors);
+    let repr = repr_words(&syntax.attrs);
+    let is_list = attrs.has(Key::Requests) || attrs.has(Key::Records);
+    // An invalid attribute may be a misspelled `requests` or `records`.
+    let is_data_enum = !is_list
+        && (attrs.is_complete && has_variant_with(Key::Tagged, &syntax.data)
+            || repr.is_empty() && has_variant_with(Key::Default, &syntax.data));
     let (fields, variants) = match &syntax.data {
         Data::Struct(data) => (fields(&data.fields, errors), Vec::new()),
         Data::Enum(data) => {
             let place = match (attrs.has(Key::Requests), attrs.has(Key::Records)) {
                 (true, _) => Place::RequestVariant,
                 (_, true) => Place::RecordVariant,
+                _ if is_data_enum => Place::DataVariant,
                 _ => Place::NumberVariant,
             };
             (
@@ -78,7 +87,14 @@ pub(crate) fn item<'a>(syntax: &'a DeriveInput, errors: &mut Diagnostics) -> Ite
         }
         Data::Union(_) => (Vec::new(), Vec::new()),
     };
-    Item { syntax, attrs, repr: repr_words(&syntax.attrs), fields, variants }
+    Item { syntax, attrs, repr, fields, variants, is_data_enum }
+}
+
+fn has_variant_with(key: Key, data: &Data) -> bool {
+    let Data::Enum(data) = data else { return false };
+    data.variants.iter().any(|variant| {
+        attrs::parse(&variant.attrs, Place::DataVariant, &mut Diagnostics::default()).has(key)
+    })
 }
 
 fn fields<'a>(fields: &'a Fields, errors: &mut Diagnostics) -> Vec<Field<'a>> {

@@ -88,7 +88,7 @@ impl Random {
     }
 
     fn item(&mut self) -> String {
-        match self.pick(&["struct", "struct", "tuple", "requests", "records", "numbers"]) {
+        match self.pick(&["struct", "struct", "tuple", "requests", "records", "numbers", "data"]) {
             "struct" => {
                 let keys = self.pick(STRUCT_KEYS);
                 format!("#[kafka({keys})] struct ARequest<'a> {{ {} }}", self.members("N: T"))
@@ -96,6 +96,13 @@ impl Random {
             "tuple" => format!("struct A<'a>({});", self.ty()),
             "numbers" => {
                 format!("#[repr(i8)] enum A {{ {} #[kafka(fallback)] Z(i8) }}", self.members("N"))
+            }
+            "data" => {
+                let (fields, ty) = (self.members("N: T"), self.ty());
+                format!(
+                    "enum A<'a> {{ #[kafka(default)] X, #[kafka(tagged = 0)] Y {{ {fields} }}, \
+                     #[kafka(tagged = 1)] Z({ty}) }}"
+                )
             }
             list => format!("#[kafka({list})] enum A<'a> {{ {} }}", self.members("N(T)")),
         }
@@ -123,6 +130,7 @@ fn is_accepted(source: &str) -> bool {
         }
         Shape::Newtype(_) => 1,
         Shape::Enum(it) => it.variants.len() + 1,
+        Shape::DataEnum(it) => it.payloads.len() + 1 + it.fallback.iter().len(),
         Shape::Requests(it) => it.variants.len() + it.fallback.iter().len(),
         Shape::Records(it) => it.variants.len() + it.fallback.iter().len(),
     };

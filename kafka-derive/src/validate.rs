@@ -14,6 +14,7 @@ use crate::types;
 
 mod body;
 mod conversion;
+mod data_enum;
 mod field;
 mod field_type;
 mod lists;
@@ -88,17 +89,17 @@ fn check_body(item: &Item<'_>, assertions: &mut Vec<Assertion>, errors: &mut Dia
             Fields::Unnamed(fields) => tuple::check(item, fields, errors),
             Fields::Named(_) | Fields::Unit => structs::check(item, assertions, errors),
         },
-        Data::Enum(_) => check_enum(item, errors),
+        Data::Enum(_) => check_enum(item, assertions, errors),
         Data::Union(data) => {
             errors
                 .report(data.union_token, "Kafka has no unions")
-                .fix(Fix::manual("write a struct"));
+                .fix(Fix::manual("write a struct or an enum"));
             Body::unknown(Role::AnyMessage)
         }
     }
 }
 
-fn check_enum(item: &Item<'_>, errors: &mut Diagnostics) -> Body {
+fn check_enum(item: &Item<'_>, assertions: &mut Vec<Assertion>, errors: &mut Diagnostics) -> Body {
     let attrs = &item.attrs;
     let has_message_keys = attrs.entries.iter().any(|entry| entry.key.is_for_messages());
     if let Some((_, kind)) = attrs.kinds().next().filter(|_| has_message_keys) {
@@ -106,6 +107,9 @@ fn check_enum(item: &Item<'_>, errors: &mut Diagnostics) -> Body {
             .report(&kind.ident, "a message must be a struct, not an enum")
             .fix(Fix::manual("write a struct with named fields"));
         return Body::unknown(Role::AnyMessage);
+    }
+    if item.is_data_enum {
+        return data_enum::check(item, assertions, errors);
     }
     let is_placed = check_places(attrs, Place::Enum, errors);
     match (attrs.has(Key::Requests), attrs.entry(Key::Records)) {

@@ -62,7 +62,11 @@ pub trait KafkaMessage: Sized {
     where
         Self: Codec<'de>,
     {
-        let read = one_of!(Self::STRAIGHT || Self::SCHEMA.has_large_values(), entry::straight_from_bytes, entry::from_bytes);
+        let read = one_of!(
+            Self::STRAIGHT || Self::SCHEMA.has_large_values(),
+            entry::straight_from_bytes,
+            entry::from_bytes
+        );
         read(bytes, Some(bytes), version, options)
     }
 
@@ -91,7 +95,11 @@ pub trait KafkaMessage: Sized {
     where
         Self: Codec<'de>,
     {
-        let read = one_of!(Self::STRAIGHT || Self::SCHEMA.has_large_values(), entry::straight_from_bytes, entry::from_bytes);
+        let read = one_of!(
+            Self::STRAIGHT || Self::SCHEMA.has_large_values(),
+            entry::straight_from_bytes,
+            entry::from_bytes
+        );
         read(bytes, None, version, options)
     }
 
@@ -104,7 +112,11 @@ pub trait KafkaMessage: Sized {
     where
         Self: Codec<'de>,
     {
-        let read = one_of!(Self::SCHEMA.has_large_values(), entry::read_with_raised_limit, one_of!(Self::STRAIGHT, entry::straight_read, entry::read));
+        let read = one_of!(
+            Self::SCHEMA.has_large_values(),
+            entry::read_with_raised_limit,
+            one_of!(Self::STRAIGHT, entry::straight_read, entry::read)
+        );
         read(reader, version)
     }
 

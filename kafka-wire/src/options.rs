@@ -70,8 +70,8 @@ impl DecodeOptions {
     /// An array element is charged for each `Box` field that can be absent, because an absent field
     /// still allocates its default.
     ///
-    /// For a message that contains a set or a map, the default is eight times this value: 128 times
-    /// the length. A map of one entry allocates room for eleven.
+    /// For a message that contains a set, a map or an enum with data, the default is eight times this
+    /// value: 128 times the length. For example, a map of one entry allocates slots for eleven.
     ///
     /// `inspect::read` and `json::decode` need more memory than derived code, so their default
     /// limit is six times higher. An explicit limit is not scaled, so these functions may reach it
@@ -97,7 +97,11 @@ impl DecodeOptions {
     /// Sets [`memory_limit`](Self::memory_limit) for inputs of any length.
     #[must_use]
     pub const fn with_memory_limit(self, bytes: usize) -> Self {
-        Self { memory_limit: Some(bytes), flags: self.flags.with(Flags::DEFAULT_LIMIT, false), ..self }
+        Self {
+            memory_limit: Some(bytes),
+            flags: self.flags.with(Flags::DEFAULT_LIMIT, false),
+            ..self
+        }
     }
 
     /// Whether to keep a misplaced tag as an unknown tagged field. A tag is misplaced if the struct

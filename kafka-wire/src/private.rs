@@ -7,9 +7,9 @@ use core::marker::PhantomData;
 
 pub use crate::adapter::collections::maps::MapEntry;
 pub use crate::codec::{
-    Block, BlockMut, Conversion, Field, FieldPairs, FieldReader, FieldWriter, Methods, Misplaced,
-    Null, NumberInOption, OptionalField, Struct, TagSection, WireLayout, decode_struct,
-    encode_struct, struct_of,
+    Block, BlockMut, Conversion, Field, FieldPairs, FieldReader, FieldWriter, Methods, Null,
+    NumberInOption, OptionalField, Struct, TagSection, WireLayout, decode_struct, encode_struct,
+    struct_of,
 };
 pub use crate::logs::record_codec::{RecordCodec, RecordParts};
 pub use crate::requests::{Included, RequestCodec};

@@ -24,6 +24,7 @@ mod origin;
 mod placeholder;
 mod rust_field;
 mod size;
+mod variants;
 
 pub use check::{
     check_api_key, check_default, check_field, check_option, check_pair, check_record, check_served,
@@ -79,6 +80,9 @@ pub struct StructSchema {
     /// The struct's doc comment; empty without the `inspect` feature.
     pub docs: &'static str,
     pub(crate) marks: Marks,
+    /// For an enum with data, the name of the variant that has no tag.
+    #[cfg(any(feature = "inspect", feature = "schemas"))]
+    pub(crate) default_variant: &'static str,
 }
 
 /// A field's schema.

@@ -165,6 +165,9 @@ impl Values {
     }
 
     fn structure(&mut self, schema: &'static StructSchema, at: At) -> StructValue {
+        if schema.is_enum() {
+            return self.variant(schema, at);
+        }
         let mut value = StructValue::new(schema);
         for (field, place) in value.fields_mut() {
             let is_present = field.versions.contains(at.version);
@@ -177,6 +180,21 @@ impl Values {
         }
         if self.has_unknown_tags && at.flexible && self.random.below(4) == 3 {
             value.unknown_tagged_fields = self.unknown_tagged_fields(schema);
+        }
+        value
+    }
+
+    /// Generates an enum with data: its default, or one variant that the version has.
+    fn variant(&mut self, schema: &'static StructSchema, at: At) -> StructValue {
+        let mut value = StructValue::new(schema);
+        let mut variants: Vec<_> =
+            value.fields_mut().filter(|(field, _)| field.is_tagged(at.version)).collect();
+        let chosen = self.random.below(variants.len() + 1).checked_sub(1);
+        if let Some((field, place)) = chosen.and_then(|index| variants.get_mut(index)) {
+            **place = match field.ty {
+                FieldType::Bool => Value::Bool(true),
+                ty => self.of_type(&ty, at),
+            };
         }
         value
     }

@@ -59,7 +59,7 @@ impl Codec {
 /// that names the type.
 pub(super) fn never_null(impls: &Impl, span: Span) -> TokenStream {
     let Impl { ty, de, .. } = impls;
-    let bound = quote!(__kafka::Misplaced<#de, #ty>: __kafka::NumberInOption<#ty>);
+    let bound = quote!(__kafka::Known<(&#de (), #ty)>: __kafka::NumberInOption<#ty>);
     // A qualified path with the user's span would trigger `unused_qualifications`, so use an alias.
     let nullable = as_written(impls.with_de(quote!(__Nullable), &[bound], quote!()), span);
     quote!(use __kafka::Nullable as __Nullable; #nullable)

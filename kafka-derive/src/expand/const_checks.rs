@@ -62,7 +62,7 @@ pub(super) fn default_checks(context: &Context<'_>) -> TokenStream {
         return TokenStream::new();
     }
     let self_type = context.impls.with_static_lifetimes(&context.impls.ty);
-    let schema = quote!(__kafka::struct_of::<#self_type>());
+    let schema = context.schema_in(&self_type);
     let boxes = context.fields.iter().filter_map(|planned| {
         let index = planned.index;
         box_check(&planned.field.inner, &quote!(#schema.fields[#index].ty))

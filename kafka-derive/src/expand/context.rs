@@ -16,11 +16,20 @@ pub(super) struct Context<'m> {
     pub(super) shape: &'m Struct,
     pub(super) impls: Impl,
     pub(super) fields: Vec<FieldPlan<'m>>,
-    /// The expression for the struct's schema, inside its impls.
-    pub(super) schema: TokenStream,
+    /// Set if the struct stands for the fields of a variant.
+    pub(super) variant: Option<Variant<'m>>,
     /// Whether the fields are references in locals, instead of parts of `self`.
     pub(super) is_in_parts: bool,
     section: Qualified,
+}
+
+/// A variant with fields, of an enum with data.
+#[derive(Clone, Copy)]
+pub(super) struct Variant<'m> {
+    pub(super) ident: &'m Ident,
+    /// The variant's index among the fields of the enum's schema.
+    pub(super) index: usize,
+    pub(super) is_tuple: bool,
 }
 
 /// The kind of generated function that a statement belongs to.
@@ -132,8 +141,31 @@ impl<'m> Context<'m> {
             Some((_, ty)) => impls.through(ty, &section),
             None => impls.through(&parse_quote!(()), &section),
         };
-        let schema = quote!(__kafka::struct_of::<Self>());
-        Self { model, shape, impls, fields, schema, is_in_parts: false, section }
+        Self { model, shape, impls, fields, variant: None, is_in_parts: false, section }
+    }
+
+    /// Generates the expression for this struct's schema, given the derived type `ty`.
+    pub(super) fn schema_in(&self, ty: &TokenStream) -> TokenStream {
+        match self.variant {
+            None => quote!(__kafka::struct_of::<#ty>()),
+            Some(Variant { index, .. }) => {
+                quote!((const { __kafka::struct_of::<#ty>().payload(#index) }))
+            }
+        }
+    }
+
+    /// The path that constructs or matches the struct.
+    pub(super) fn path(&self) -> TokenStream {
+        let variant = self.variant.iter().map(|variant| variant.ident);
+        quote!(Self #(::#variant)*)
+    }
+
+    /// How a constructor or pattern names the field `ident`.
+    pub(super) fn member(&self, ident: &Ident) -> TokenStream {
+        match self.variant {
+            Some(Variant { is_tuple: true, .. }) => quote!(0),
+            _ => quote!(#ident),
+        }
     }
 
     /// Whether to generate the straight-line code for this struct.
@@ -207,18 +239,20 @@ impl<'m> Context<'m> {
         value: impl Fn(&FieldPlan<'_>) -> TokenStream,
         kept: Option<TokenStream>,
     ) -> TokenStream {
-        let idents = self.fields.iter().map(|planned| &planned.field.ident);
+        let idents = self.fields.iter().map(|planned| self.member(&planned.field.ident));
         let values = self.fields.iter().map(value);
         let kept = self.kept().map(|ident| {
-            let default = self.section("default");
+            let (ident, default) = (self.member(ident), self.section("default"));
             kept.map_or_else(|| quote!(#ident: #default()), |kept| quote!(#ident: #kept))
         });
         // With this span, rustc reports a type without a default at the field.
         let skipped = self.shape.skipped.iter().map(|(ident, ty)| {
             let default = self.impls.through(ty, &quote!(::core::default::Default)).item("default");
+            let ident = self.member(ident);
             quote!(#ident: #default())
         });
-        quote!(Self { #(#idents: #values,)* #(#skipped,)* #kept })
+        let path = self.path();
+        quote!(#path { #(#idents: #values,)* #(#skipped,)* #kept })
     }
 
     /// Generates bounds that require each generic `skip` field to implement the trait `trait_path`.
@@ -285,9 +319,15 @@ impl<'m> Context<'m> {
     /// Generates the `where` bounds that a generic struct's codec impls need. `de` is the lifetime
     /// of the input buffer.
     pub(super) fn bounds(&self, de: &Lifetime) -> Vec<TokenStream> {
-        let generic: Vec<_> =
-            self.fields.iter().filter(|p| self.impls.is_generic(&p.field.inner)).collect();
-        let mut bounds = self.skipped_bounds(&quote!(::core::default::Default));
+        self.bounds_for(std::slice::from_ref(self), de)
+    }
+
+    /// Same as [`bounds`](Self::bounds), for the fields of all `structs`.
+    pub(super) fn bounds_for(&self, structs: &[Self], de: &Lifetime) -> Vec<TokenStream> {
+        let fields = structs.iter().flat_map(|context| &context.fields);
+        let generic: Vec<_> = fields.filter(|p| self.impls.is_generic(&p.field.inner)).collect();
+        let skipped = |context: &Self| context.skipped_bounds(&quote!(::core::default::Default));
+        let mut bounds: Vec<_> = structs.iter().flat_map(skipped).collect();
         if self.model.std_traits {
             bounds
                 .extend(self.skipped_bounds(&quote!(::core::fmt::Debug + ::core::cmp::PartialEq)));
@@ -370,7 +410,9 @@ impl FieldPlan<'_> {
         let (by, of) = self.adapter.as_ref()?;
         let general = types::adapter_item(by, of, "METHODS");
         let placeholder = self.own_placeholder.iter();
-        Some(quote!(#general.or(__kafka::Known::<(#by, #of)>::METHODS) #(.with_placeholder(#placeholder))*))
+        Some(
+            quote!(#general.or(__kafka::Known::<(#by, #of)>::METHODS) #(.with_placeholder(#placeholder))*),
+        )
     }
 
     /// Generates the builder call that marks a set or map, if the field has an adapter.

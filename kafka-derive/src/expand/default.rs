@@ -108,7 +108,8 @@ pub(super) fn conversion_on_the_wire(planned: &FieldPlan<'_>) -> Option<TokenStr
 /// Generates a reference to a `static` that remembers the result of a check.
 fn verdict() -> TokenStream {
     quote!({
-        static __VERDICT: ::core::sync::atomic::AtomicUsize = ::core::sync::atomic::AtomicUsize::new(0);
+        static __VERDICT: ::core::sync::atomic::AtomicUsize =
+            ::core::sync::atomic::AtomicUsize::new(0);
         &__VERDICT
     })
 }
@@ -129,7 +130,7 @@ pub(super) fn placeholder(planned: &FieldPlan<'_>) -> Option<TokenStream> {
 
 /// Generates the statements that fail if a field's type cannot hold the field's explicit default.
 pub(super) fn requirements(context: &Context<'_>, form: Form) -> TokenStream {
-    let schema = &context.schema;
+    let schema = context.schema_in(&quote!(Self));
     let require = |planned: &FieldPlan<'_>| {
         let (index, is_usable) = (planned.number(), is_usable(planned)?);
         let propagate = (form == Form::Straight).then(|| quote!(?));
@@ -148,7 +149,8 @@ pub(super) fn is_usable(planned: &FieldPlan<'_>) -> Option<TokenStream> {
     Some(match conversion(planned).filter(|_| planned.needs_accepted_default()) {
         Some(conversion) => checked_once(&quote!(#allows && #conversion.accepts_default())),
         None => {
-            let (stands_for_none, allows) = (planned.field.absence.is_some(), checked_once(&allows));
+            let (stands_for_none, allows) =
+                (planned.field.absence.is_some(), checked_once(&allows));
             quote!((!#layout.may_reject(#stands_for_none) || #allows))
         }
     })
@@ -310,7 +312,10 @@ fn wire_test(planned: &FieldPlan<'_>, place: &TokenStream) -> TokenStream {
 }
 
 /// Generates the check that all `tests` pass and there are no unknown tagged fields.
-pub(super) fn test_all(context: &Context<'_>, tests: impl Iterator<Item = TokenStream>) -> TokenStream {
+pub(super) fn test_all(
+    context: &Context<'_>,
+    tests: impl Iterator<Item = TokenStream>,
+) -> TokenStream {
     let is_default = context.section("is_default");
     let kept = context.kept_place();
     quote!(#(#tests &&)* #is_default(&#kept))

@@ -9,7 +9,7 @@ use super::const_checks::{checks, default_checks};
 use super::context::Context;
 use super::generics::Impl;
 use super::message::Traits;
-use super::{acyclic, enums, schema, std_traits};
+use super::{acyclic, enums, map_entry, schema, std_traits};
 use crate::model::{Kind, Role, Shape, Stubs};
 use crate::types;
 
@@ -24,6 +24,7 @@ pub(super) fn expand(input: &DeriveInput, stubs: &Stubs) -> TokenStream {
         known.iter().flat_map(|variant| &variant.fields).map(|planned| &planned.field.inner);
     let impls = &Impl::new(ident, &input.generics, types);
     let asserted = known.as_ref().map(asserted);
+    let pairs = known.as_ref().and_then(map_entry::conversions);
     // Skip generic structs, whose schemas need `Codec` bounds that the stubs do not have.
     let known = known.as_ref().filter(|_| impls.is_one_type());
     let root =
@@ -62,7 +63,7 @@ pub(super) fn expand(input: &DeriveInput, stubs: &Stubs) -> TokenStream {
     let message = message(stubs, known, &root).map(|traits| traits.expand(impls, &[]));
     let schema = known.and_then(schema::item);
     let checks = known.map(between_types);
-    quote!(#schema #default #codec #nullable #message #std_traits #named_defaults #conversions #checks)
+    quote!(#schema #default #codec #nullable #message #std_traits #named_defaults #conversions #pairs #checks)
 }
 
 /// Builds stub message traits from the attributes that are valid. `root` is an expression for the

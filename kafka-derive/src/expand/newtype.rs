@@ -73,7 +73,8 @@ fn adapted(
         false => (quote!(Self), quote!(&self.0)),
     };
     let [ty, layout, decode, from_default, is_default] =
-        ["TYPE", "LAYOUT", "decode_value", "from_default", "is_default"].map(|name| planned.item(name));
+        ["TYPE", "LAYOUT", "decode_value", "from_default", "is_default"]
+            .map(|name| planned.item(name));
     let is_usable = default::is_usable(planned).unwrap_or_else(|| quote!(true));
     let codec = Codec {
         ty,

@@ -21,11 +21,11 @@ fn fields(context: &Context<'_>) -> TokenStream {
 
 /// Whether the schema can be stored in a `static`. Borrowing structs are excluded: a static cannot
 /// name their lifetime, and substituting `'static` would make rustc report each type error twice.
-fn is_static(context: &Context<'_>) -> bool {
+pub(super) fn is_static(context: &Context<'_>) -> bool {
     context.impls.is_one_type() && !context.impls.has_lifetimes()
 }
 
-fn field(context: &Context<'_>, planned: &FieldPlan<'_>) -> TokenStream {
+pub(super) fn field(context: &Context<'_>, planned: &FieldPlan<'_>) -> TokenStream {
     let field = planned.field;
     let name = field.ident.unraw().to_string();
     let schema_name = &field.name;
@@ -118,11 +118,11 @@ fn primitive(ty: &Type) -> TokenStream {
 }
 
 /// Generates the `StructSchema::new(…)` expression.
-fn root(context: &Context<'_>) -> TokenStream {
+pub(super) fn root(context: &Context<'_>) -> TokenStream {
     let name = &context.shape.name;
     let versions = (context.shape.versions != Versions::ALL)
         .then(|| with_range(quote!(versions), context.shape.versions));
-    let docs = docs(&context.model.docs);
+    let docs = docs(&context.model.docs).filter(|_| context.variant.is_none());
     let fields = fields(context);
     let skips = (!context.shape.skipped.is_empty()).then(|| quote!(.skips()));
     let config = is_config_entry(context).then(|| quote!(.config_entry()));
@@ -150,8 +150,15 @@ pub(super) fn of_struct(context: &Context<'_>) -> TokenStream {
     if is_static(context) {
         return quote!(&__STRUCT);
     }
-    let schema = root(context);
-    let checks = defaults_of(context, &quote!(&__schema));
+    checked(context, &root(context), &defaults_of(context, &quote!(&__schema)))
+}
+
+/// Generates a reference to `schema`, after the `checks` of it as `__schema`.
+pub(super) fn checked(
+    context: &Context<'_>,
+    schema: &TokenStream,
+    checks: &[TokenStream],
+) -> TokenStream {
     // A non-generic type has these checks in separate constants instead.
     match context.impls.is_one_type() || checks.is_empty() {
         true => quote!(&#schema),
@@ -191,7 +198,7 @@ pub(super) fn of_message(context: &Context<'_>, message: &Message) -> TokenStrea
     }
 }
 
-fn docs(docs: &str) -> Option<TokenStream> {
+pub(super) fn docs(docs: &str) -> Option<TokenStream> {
     (!docs.is_empty()).then(|| quote!(.docs(#docs)))
 }
 

@@ -6,7 +6,9 @@ use quote::quote;
 use super::codec::Codec;
 use super::context::{Context, FieldPlan};
 use super::presence::Presence;
-use super::{acyclic, decode, default, docs, encode, layout, map_entry, message, schema, std_traits, tags};
+use super::{
+    acyclic, decode, default, docs, encode, layout, map_entry, message, schema, std_traits, tags,
+};
 use crate::model::{Model, Struct};
 use crate::types::{Kind, classify};
 
@@ -59,7 +61,7 @@ fn codec(context: &Context<'_>, bounds: &[TokenStream]) -> TokenStream {
 }
 
 /// Generates the builder call that counts the boxes that a field allocates even if it is absent.
-fn boxes(context: &Context<'_>, planned: &FieldPlan<'_>) -> Option<TokenStream> {
+pub(super) fn boxes(context: &Context<'_>, planned: &FieldPlan<'_>) -> Option<TokenStream> {
     let field = planned.field;
     (planned.may_be_custom() && matches!(classify(&field.inner), Kind::Box(_) | Kind::Other)).then(
         || {

@@ -13,7 +13,8 @@ pub(super) fn expand(context: &Context<'_>) -> TokenStream {
 }
 
 fn has_tagged_fields(context: &Context<'_>) -> TokenStream {
-    let defaults = default::test_all(context, context.tagged().into_iter().map(default::quick_test));
+    let defaults =
+        default::test_all(context, context.tagged().into_iter().map(default::quick_test));
     quote! {
         #[inline(always)]
         fn has_tagged_fields(&self) -> ::core::primitive::bool { !(#defaults) }
@@ -35,7 +36,7 @@ fn read_tags(context: &Context<'_>) -> TokenStream {
 /// Generates the statements that read the tag section.
 pub(super) fn read_section(context: &Context<'_>) -> TokenStream {
     let read_tags = context.section("read_tags");
-    let (schema, kept) = (&context.schema, context.kept_place());
+    let (schema, kept) = (context.schema_in(&quote!(Self)), context.kept_place());
     let tagged = context.tagged();
     // Borrows each field by itself: before edition 2021, a closure captures all of `self`.
     let places = tagged.iter().map(|planned| {
@@ -69,10 +70,11 @@ fn write_tags(context: &Context<'_>) -> TokenStream {
 /// Generates the statement that writes the tag section.
 pub(super) fn write_section(context: &Context<'_>) -> TokenStream {
     let write_tags = context.section("write_tags");
-    let (schema, kept) = (&context.schema, context.kept_place());
+    let (schema, kept) = (context.schema_in(&quote!(Self)), context.kept_place());
     let fields = context.tagged().into_iter().map(|planned| {
         let (place, tag) = (&planned.place, planned.field.tag);
-        let mut write = planned.walk("write_tag", quote!(&#place), quote!(__section, #tag,), Form::Tagged);
+        let mut write =
+            planned.walk("write_tag", quote!(&#place), quote!(__section, #tag,), Form::Tagged);
         // A conversion tests the wire value that it would write.
         if !planned.field.is_converted() {
             let test = default::test(planned);

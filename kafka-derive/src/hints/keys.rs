@@ -182,9 +182,13 @@ pub(crate) fn misplaced_key(key: Key, place: Place) -> Vec<Fix> {
     let suggestion = match place {
         Place::Enum if key == Key::Kind(Kind::Request) => return vec![Fix::Rename(Key::Requests)],
         Place::Field if key.belongs_on(Place::Struct) => "move it to the struct",
-        Place::Struct if key.belongs_on(Place::Field) => "move it to a field",
+        Place::Struct | Place::DataVariant if key.belongs_on(Place::Field) => "move it to a field",
         Place::NewtypeField if key.belongs_on(Place::Newtype) => "move it to the struct",
-        Place::Newtype | Place::NewtypeField | Place::InnerField | Place::Enum
+        Place::Newtype
+        | Place::NewtypeField
+        | Place::InnerField
+        | Place::Enum
+        | Place::DataEnum
             if key.belongs_on(Place::Field) =>
         {
             "move it to each field that holds this type"

@@ -87,7 +87,9 @@ fn unsupported(ty: &Type, note: &str) -> Option<(&'static str, Vec<Fix>)> {
         false => format!("Vec<{}>", spelled(element)),
     };
     let fix = match bare(ty) {
-        Type::Path(path) if path.qself.is_none() => return by_name(library_type(&path.path)?, note),
+        Type::Path(path) if path.qself.is_none() => {
+            return by_name(library_type(&path.path)?, note);
+        }
         Type::Path(_) | Type::Macro(_) | Type::Verbatim(_) => return None,
         Type::Slice(slice) => Fix::change_type(vec_or_bytes(&slice.elem)),
         Type::Array(array) => {
@@ -145,8 +147,12 @@ fn by_name(segment: &PathSegment, note: &str) -> Option<(&'static str, Vec<Fix>)
             Types(replacements) => replacements.iter().map(replace).collect(),
             Advice(suggestion) => vec![Fix::manual(*suggestion)],
             Adapter(adapter, replacements) => {
-                let of_elements = types.first().filter(|_| *adapter == AS_SET).and_then(|ty| element_adapter(ty));
-                let adapter = of_elements.map_or_else(|| (*adapter).to_owned(), |inner| format!("`with = kafka_wire::AsSet<{inner}"));
+                let of_elements =
+                    types.first().filter(|_| *adapter == AS_SET).and_then(|ty| element_adapter(ty));
+                let adapter = of_elements.map_or_else(
+                    || (*adapter).to_owned(),
+                    |inner| format!("`with = kafka_wire::AsSet<{inner}"),
+                );
                 let add = Fix::manual(format!("add {adapter}{note}"));
                 [add].into_iter().chain(replacements.iter().map(replace)).collect()
             }
@@ -172,7 +178,8 @@ fn by_name(segment: &PathSegment, note: &str) -> Option<(&'static str, Vec<Fix>)
 /// The rest of the suggestion `with = AsSet<`, if the elements need a ready adapter too.
 fn element_adapter(element: &Type) -> Option<String> {
     let (_, fixes) = unsupported_type(element)?;
-    let suggestion = fixes.iter().map(Fix::to_string).find(|fix| fix.starts_with("add `with = "))?;
+    let suggestion =
+        fixes.iter().map(Fix::to_string).find(|fix| fix.starts_with("add `with = "))?;
     let (adapter, rest) = suggestion.strip_prefix("add `with = ")?.split_once('`')?;
     Some(format!("{adapter}>`{rest}"))
 }

@@ -58,7 +58,7 @@ pub(crate) fn parse(attributes: &[Attribute], place: Place, errors: &mut Diagnos
     };
     let mut entries = Entries::default();
     let is_split = errors.if_none(|errors| {
-        attributes.iter().for_each(|attribute| split(attribute, &mut entries, errors));
+        attributes.iter().for_each(|attribute| split(attribute, place, &mut entries, errors));
         entries.report_unknown(place, errors);
     });
     attrs.is_complete = is_split.is_some();
@@ -69,7 +69,7 @@ pub(crate) fn parse(attributes: &[Attribute], place: Place, errors: &mut Diagnos
     attrs
 }
 
-fn split(attribute: &Attribute, entries: &mut Entries, errors: &mut Diagnostics) {
+fn split(attribute: &Attribute, place: Place, entries: &mut Entries, errors: &mut Diagnostics) {
     match &attribute.meta {
         Meta::List(list) if list.path.is_ident("kafka") => {
             entries::split(list.tokens.clone(), entries, errors);
@@ -80,9 +80,10 @@ fn split(attribute: &Attribute, entries: &mut Entries, errors: &mut Diagnostics)
         // The derive registers `#[default]` only to report this error. Otherwise rustc would
         // suggest `#[derive(Default)]`, which conflicts with the generated impl.
         meta if meta.path().is_ident("default") => {
-            errors.report(meta, "this derive does not read `#[default]`").fix(Fix::manual(
-                "remove it, and write `#[kafka(default = …)]` on each field whose default is not zero or empty",
-            ));
+            errors.report(meta, "this derive does not read `#[default]`").fix(Fix::manual(match place {
+                Place::DataVariant => "write `#[kafka(default)]`",
+                _ => "remove it, and write `#[kafka(default = …)]` on each field whose default is not zero or empty",
+            }));
         }
         _ => {}
     }
@@ -124,7 +125,8 @@ impl Attrs {
         match form {
             // Validation reports a bare `tagged`, because it can name the next unused tag.
             Form::Flag if key.is_flag() || *key == Key::Tagged => {}
-            _ if key.is_flag() => {
+            Form::Flag if *key == Key::Default && place == Place::DataVariant => {}
+            _ if key.is_flag() || *key == Key::Default && place == Place::DataVariant => {
                 let fixes = hints::flag_with_value(*key, &literal::unquoted(value));
                 errors.report(entry.value_or_key(), format!("`{key}` takes no value")).fixes(fixes);
                 self.is_complete = false;

@@ -8,23 +8,34 @@ use super::places::check_variant_places;
 use crate::diagnostic::{Diagnostics, Fix};
 use crate::keys::{Key, Place};
 use crate::model::{Enum, Role, Shape};
-use crate::parse::{Item, Variant};
-use crate::types::{Int, Kind, classify, ends_in};
+use crate::parse::{Field, Item, Variant};
+use crate::types::{Int, Kind, classify, ends_in, spelled};
 
 pub(super) fn check(item: &Item<'_>, errors: &mut Diagnostics) -> Body {
     let ident = &item.syntax.ident;
-    let mut fields = item.variants.iter().flat_map(|variant| &variant.fields);
-    if item.repr.is_empty() && fields.any(|field| !matches!(classify(field.ty), Kind::Int(_))) {
+    // An integer enum has one variant that holds a number, which may lack its `fallback`.
+    let mut fields = item.variants.iter().flat_map(|variant| &variant.fields).enumerate();
+    let is_data = |(index, field): (usize, &Field<'_>)| {
+        index > 0 || field.ident.is_some() || !matches!(classify(field.ty), Kind::Int(_))
+    };
+    if item.repr.is_empty() && fields.any(is_data) {
         let add = |key| {
             Fix::Sentence(
                 format!("add `#[kafka({key})]` to list {key}"),
                 vec![Fix::Set(key, String::new())],
             )
         };
+        let tag = Fix::manual(
+            "add `#[kafka(default)]` to one unit variant and `#[kafka(tagged = <tag>)]`, from 0, to each other variant",
+        );
+        let mut fixes = [tag, add(Key::Requests), add(Key::Records)];
+        let mut types = item.variants.iter().flat_map(Variant::tuple).map(spelled);
+        if types.any(|ty| ["Request", "Record", "Key"].iter().any(|word| ty.contains(word))) {
+            fixes.rotate_left(1);
+        }
         errors
-            .report(ident, format!("the variants of `{ident}` hold data, but Kafka has no unions"))
-            .fixes([add(Key::Requests), add(Key::Records)])
-            .fix(Fix::manual("write a struct with a field for each variant"));
+            .report(ident, format!("the variants of `{ident}` hold data, but have no tags"))
+            .fixes(fixes);
         return Body::unknown(Role::AnyEnum);
     }
     let repr = check_repr(item, errors);

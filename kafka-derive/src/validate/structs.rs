@@ -17,7 +17,7 @@ use crate::types::{
 };
 
 /// A field with its name.
-type Named<'a> = (&'a Ident, &'a Field<'a>);
+pub(super) type Named<'a> = (&'a Ident, &'a Field<'a>);
 
 pub(super) fn check(
     item: &Item<'_>,
@@ -28,9 +28,47 @@ pub(super) fn check(
     let name = names::check_struct_name(item, errors);
     let head = message::check(item, name.as_deref(), errors);
 
-    let named = item.fields.iter().filter_map(|field| Some((field.ident?, field)));
+    let parent = facts::Parent {
+        is_message: head.message.is_some(),
+        versions: head.versions,
+        flexible: head.flexible,
+        is_never_flexible: item.attrs.has(Key::Kind(Kind::CoordinatorKey)),
+        first_tagged: first_tagged_version(item),
+        ..NESTED
+    };
+    let named: Vec<_> =
+        item.fields.iter().filter_map(|field| Some((field.ident?, field))).collect();
+    let name = name.unwrap_or_else(|| item.syntax.ident.to_string());
+    let shape = Struct {
+        message: head.message,
+        ..check_fields(item, name, &named, &parent, assertions, errors)
+    };
+    Body { role: head.role, shape: (head.role != Role::AnyMessage).then_some(Shape::Struct(shape)) }
+}
+
+/// What the fields of a nested struct know about it.
+pub(super) const NESTED: facts::Parent<'static> = facts::Parent {
+    syntax: Syntax::Attribute,
+    is_message: false,
+    versions: Some(Versions::ALL),
+    flexible: None,
+    is_never_flexible: false,
+    first_tagged: None,
+    next_tag: 0,
+    place: None,
+};
+
+/// Checks the fields of a struct or a variant, and returns them as the nested struct `name`.
+pub(super) fn check_fields(
+    item: &Item<'_>,
+    name: String,
+    named: &[Named<'_>],
+    parent: &facts::Parent<'_>,
+    assertions: &mut Vec<Assertion>,
+    errors: &mut Diagnostics,
+) -> Struct {
     let (skipped, wire_fields): (Vec<Named<'_>>, Vec<Named<'_>>) =
-        named.partition(|(_, field)| field.attrs.has(Key::Skip));
+        named.iter().partition(|(_, field)| field.attrs.has(Key::Skip));
     for (_, field) in &skipped {
         check_places(&field.attrs, Place::Skipped, errors);
     }
@@ -38,16 +76,6 @@ pub(super) fn check(
     let (sections, fields): (Vec<Named<'_>>, Vec<Named<'_>>) =
         wire_fields.iter().partition(|field| keeps_unknown_tags(field, &wire_fields));
     let unknown_tagged_fields = check_tag_sections(&sections, errors);
-    let parent = facts::Parent {
-        syntax: Syntax::Attribute,
-        is_message: head.message.is_some(),
-        versions: head.versions,
-        flexible: head.flexible,
-        is_never_flexible: item.attrs.has(Key::Kind(Kind::CoordinatorKey)),
-        first_tagged: first_tagged_version(item),
-        next_tag: 0,
-        place: None,
-    };
     let attrs: Vec<_> = fields.iter().map(|(ident, field)| (*ident, &field.attrs)).collect();
     let names = names::check_field_names(&attrs, errors);
 
@@ -56,19 +84,17 @@ pub(super) fn check(
     let check_field = |((ident, field), name): (&Named<'_>, Option<String>)| {
         let needs_tag = is_tagged(&field.attrs) && valid_tag(&field.attrs).is_none();
         let next_tag = needs_tag.then(|| free.next()).flatten().unwrap_or_default();
-        let parent = facts::Parent { next_tag, ..parent };
+        let parent = facts::Parent { next_tag, ..*parent };
         field::check(item, ident, field, name, &parent, assertions, errors)
     };
     let valid_fields = fields.iter().zip(names).filter_map(check_field).collect();
     check_tag_numbers(&fields, item, free, errors);
 
-    let map_entry = check_map_entry(item, fields.len(), errors);
-
-    let shape = Struct {
-        name: name.unwrap_or_else(|| item.syntax.ident.to_string()),
-        versions: head.versions.unwrap_or(Versions::ALL),
-        has_versions: head.versions.is_some(),
-        message: head.message,
+    Struct {
+        name,
+        versions: parent.versions.unwrap_or(Versions::ALL),
+        has_versions: parent.versions.is_some(),
+        message: None,
         fields: valid_fields,
         skipped: skipped
             .iter()
@@ -76,9 +102,8 @@ pub(super) fn check(
             .collect(),
         private_tags: item.attrs.has(Key::PrivateTags),
         unknown_tagged_fields,
-        map_entry,
-    };
-    Body { role: head.role, shape: (head.role != Role::AnyMessage).then_some(Shape::Struct(shape)) }
+        map_entry: check_map_entry(item, fields.len(), errors),
+    }
 }
 
 /// Returns the key and the value of a struct with `map_entry`. A map could not keep any other field.
@@ -87,7 +112,7 @@ fn check_map_entry(
     on_the_wire: usize,
     errors: &mut Diagnostics,
 ) -> Option<[(Ident, Type); 2]> {
-    let entry = item.attrs.entry(Key::MapEntry)?;
+    let entry = item.attrs.entry(Key::MapEntry).filter(|_| !item.is_data_enum)?;
     if let ([key, value], 2) = (item.fields.as_slice(), on_the_wire) {
         if let Some(map_key) = value.attrs.entry(Key::MapKey) {
             errors

@@ -1,16 +1,16 @@
 //! Validates tuple structs. A tuple struct must be a newtype: it has exactly one field, and is
 //! encoded as that field.
 
-use kafka_rules::{Syntax, facts};
 use syn::{FieldsUnnamed, Type, parse_quote};
 
 use super::body::Body;
 use super::field;
 use super::field_type::check_type;
 use super::places::check_places;
+use super::structs::NESTED;
 use crate::diagnostic::{Diagnostics, Fix};
 use crate::keys::{Key, Place};
-use crate::model::{DefaultLiteral, Newtype, Role, Shape, Struct, Versions};
+use crate::model::{DefaultLiteral, Newtype, Role, Shape, Struct};
 use crate::parse::{self, Field, Item};
 use crate::types::{Kind, classify};
 
@@ -102,17 +102,7 @@ fn declared(
             parse_quote!(#ident #arguments)
         }
     };
-    let parent = facts::Parent {
-        syntax: Syntax::Attribute,
-        is_message: false,
-        versions: Some(Versions::ALL),
-        flexible: None,
-        is_never_flexible: false,
-        first_tagged: None,
-        next_tag: 0,
-        place: None,
-    };
     let field = Field { vis: inner.vis, ident: Some(ident), ty: &ty, attrs };
     let name = Some(ident.to_string());
-    field::check(item, ident, &field, name, &parent, &mut Vec::new(), errors).map(Struct::of)
+    field::check(item, ident, &field, name, &NESTED, &mut Vec::new(), errors).map(Struct::of)
 }

@@ -2,6 +2,7 @@
 
 use alloc::vec::Vec;
 use core::marker::PhantomData;
+use core::ops::Deref;
 
 use super::{Adapter, Specialized};
 use crate::codec::AdapterMethods;
@@ -13,8 +14,10 @@ mod sets;
 
 pub use maps::AsMap;
 pub use sets::AsSet;
+use sets::Unchanged;
 
-/// The [`Adapter`] for a `Vec` that converts each element with the adapter `A`.
+/// The [`Adapter`] for a `Vec` that converts each element with the adapter `A`. It also serves a type
+/// like a `Vec`, such as `SmallVec`; omit `A` if the elements need no adapter.
 ///
 /// If an element fails to convert, the error names the field but not the element's index.
 ///
@@ -34,21 +37,21 @@ pub use sets::AsSet;
 /// # Ok::<(), kafka_wire::DecodeError>(())
 /// ```
 #[derive(Debug)]
-pub struct Each<A>(PhantomData<A>);
+pub struct Each<A = Unchanged>(PhantomData<A>);
 
-impl<A: Adapter<T>, T> Adapter<Vec<T>> for Each<A> {
+impl<A: Adapter<T>, T, List: Deref<Target = [T]> + From<Vec<T>>> Adapter<List> for Each<A> {
     type Wire = Vec<A::Wire>;
 
-    fn to_wire(values: &Vec<T>) -> Result<Self::Wire, &'static str> {
+    fn to_wire(values: &List) -> Result<Self::Wire, &'static str> {
         values.iter().map(A::to_wire).collect()
     }
 
-    fn from_wire(wire: Self::Wire) -> Result<Vec<T>, &'static str> {
-        wire.into_iter().map(A::from_wire).collect()
+    fn from_wire(wire: Self::Wire) -> Result<List, &'static str> {
+        collect(wire, A::from_wire)
     }
 
-    fn placeholder() -> Vec<T> {
-        Vec::new()
+    fn placeholder() -> List {
+        Vec::new().into()
     }
 
     fn memory(wire: &Self::Wire) -> usize {
@@ -56,10 +59,21 @@ impl<A: Adapter<T>, T> Adapter<Vec<T>> for Each<A> {
     }
 }
 
-impl<'de, A: Specialized<'de, T>, T> Specialized<'de, Vec<T>> for Each<A> {
-    const SPECIALIZED: AdapterMethods<Vec<T>, Self::Wire> = AdapterMethods {
-        from_wire: |wire| wire.into_iter().map(A::SPECIALIZED.from_wire).collect(),
+impl<'de, A, T, List> Specialized<'de, List> for Each<A>
+where
+    A: Specialized<'de, T>,
+    List: Deref<Target = [T]> + From<Vec<T>>,
+{
+    const SPECIALIZED: AdapterMethods<List, Self::Wire> = AdapterMethods {
+        from_wire: |wire| collect(wire, A::SPECIALIZED.from_wire),
         to_wire: |values| values.iter().map(A::SPECIALIZED.to_wire).collect(),
         ..Self::METHODS
     };
+}
+
+fn collect<W, T, List: From<Vec<T>>, E>(
+    wire: Vec<W>,
+    convert: impl Fn(W) -> Result<T, E>,
+) -> Result<List, E> {
+    wire.into_iter().map(convert).collect::<Result<Vec<T>, E>>().map(List::from)
 }

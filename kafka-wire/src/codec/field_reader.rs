@@ -14,6 +14,7 @@ mod runs;
 mod structs;
 mod tags;
 mod values;
+mod variants;
 
 pub(super) use arrays::{read_array, read_nullable_array, read_reserved_elements};
 pub(super) use structs::{ReadFields, read_nullable_struct, read_root, read_struct, walk};

@@ -11,6 +11,7 @@ mod runs;
 mod structs;
 mod tags;
 mod values;
+mod variants;
 
 pub(crate) use structs::{WriteFields, write_each};
 pub(super) use structs::{

@@ -10,7 +10,9 @@ use super::{
 };
 use crate::codec::field_reader::NO_FIELD;
 use crate::error::{DecodeError, EncodeError};
-use crate::schema::{DefaultValue, EncodePlaceholder, EntityType, Marks, Placeholder, Variants};
+use crate::schema::{
+    DefaultValue, EncodePlaceholder, EntityType, FieldSchema, Marks, Placeholder, Variants,
+};
 
 type Decode<'de, T> = fn(&mut Reader<'de>) -> Result<T, DecodeError>;
 type Encode<T> = fn(&T, &mut Writer) -> Result<(), EncodeError>;
@@ -157,6 +159,13 @@ impl<T> Methods<'_, T> {
         self
     }
 
+    /// Ends the [`holding`](Self::holding) calls of an enum, whose default holds none of its fields.
+    #[must_use]
+    pub const fn in_variants(mut self) -> Self {
+        (self.layout.default_memory, self.layout.has_placeholder) = (0, false);
+        self
+    }
+
     /// Sets the function that swaps the `skip` fields of two messages.
     #[must_use]
     pub const fn skipping(mut self, swap: fn(&mut T, &mut T)) -> Self {
@@ -255,3 +264,17 @@ pub(crate) trait MethodsOf<'de>: Codec<'de> {
 }
 
 impl<'de, T: Codec<'de>> MethodsOf<'de> for T {}
+
+#[doc(hidden)]
+impl FieldSchema {
+    /// Lets the test assertions check which defaults the custom type `T` can build.
+    #[must_use]
+    #[inline]
+    pub const fn holding<'de, T: Codec<'de>>(self) -> Self {
+        if T::BY_HAND && !T::METHODS.layout.is_adapted {
+            self.holds(wire_default::has_the_bytes_of::<T>)
+        } else {
+            self
+        }
+    }
+}

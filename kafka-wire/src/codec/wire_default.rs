@@ -4,9 +4,9 @@ use alloc::vec::Vec;
 
 use uuid::Uuid;
 
-use super::{Codec, MethodsOf, Reader, WireLayout, Writer};
+use super::{Codec, Reader, WireLayout, Writer};
 use crate::error::{EncodeError, EncodeErrorKind};
-use crate::schema::{DefaultValue, FieldSchema, FieldType};
+use crate::schema::{DefaultValue, FieldType};
 
 /// Writes `default` as a value of `ty`.
 pub(super) fn put(
@@ -90,18 +90,8 @@ impl WireLayout {
     }
 }
 
-#[doc(hidden)]
-impl FieldSchema {
-    /// Lets the test assertions check which defaults the custom type `T` can build.
-    #[must_use]
-    #[inline]
-    pub const fn holding<'de, T: Codec<'de>>(self) -> Self {
-        if T::BY_HAND && !T::METHODS.layout.is_adapted { self.holds(has_the_bytes_of::<T>) } else { self }
-    }
-}
-
 /// Whether the `T` that is built from `default` has the bytes of that default.
-fn has_the_bytes_of<'de, T: Codec<'de>>(default: DefaultValue) -> bool {
+pub(super) fn has_the_bytes_of<'de, T: Codec<'de>>(default: DefaultValue) -> bool {
     let built = || encoded(0, false, |writer| T::from_default(default).encode(writer));
     matches!(default, DefaultValue::Unset | DefaultValue::Null)
         || built() == encoded(0, false, |writer| put(T::TYPE, default, writer))

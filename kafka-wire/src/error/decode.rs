@@ -137,7 +137,7 @@ pub enum DecodeErrorKind {
     Records(RecordsErrorKind),
     /// An error from a hand-written codec.
     Other(&'static str),
-    /// A value rejected by the field's [`Adapter`](crate::Adapter), with the reason.
+    /// A value rejected by the field's [`Adapter`](crate::Adapter) or enum, with the reason.
     Conversion(&'static str),
 }
 

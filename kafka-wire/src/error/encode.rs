@@ -79,7 +79,7 @@ pub enum EncodeErrorKind {
     Records(BuildErrorKind),
     /// An error from a hand-written codec.
     Other(&'static str),
-    /// A value rejected by the field's [`Adapter`](crate::Adapter), with the reason.
+    /// A value rejected by the field's [`Adapter`](crate::Adapter) or enum, with the reason.
     Conversion(&'static str),
 }
 

@@ -150,7 +150,7 @@ rules! {
     EntityType = "entity-type",
     /// A variant of an integer enum was removed, or its number changed.
     EnumNumber = "enum-number",
-    /// A variant was added to an integer enum.
+    /// A variant was added to an enum.
     VariantNew = "variant-new",
     /// Only one of the schemas lists the variants of a field's enum.
     EnumUnchecked = "enum-unchecked",

@@ -1,14 +1,45 @@
-//! Compares the variants of integer enums, which a schema lists in a field's `about` text.
+//! Compares the variants of enums, as far as a schema describes them in a field's `about` text.
 
 use std::collections::HashMap;
 
 use super::difference::{Affected, Level, Rule};
 use super::message::Comparison;
-use crate::schema::about::variants;
+use crate::schema::about::{data_enum, variants};
 use crate::schemas::OwnedField;
 use crate::version::VersionRange;
 
 impl Comparison<'_> {
+    /// Compares what the fields of an enum with data do not show: that it is an enum, and its default.
+    pub(super) fn data_enum(
+        &mut self,
+        old: &OwnedField,
+        new: &OwnedField,
+        both: VersionRange,
+        place: &str,
+    ) {
+        let (rule, affected, text) = match (data_enum(&old.docs), data_enum(&new.docs)) {
+            _ if both.is_empty() => return,
+            (Some((old, _)), Some((new, _))) if old != new => {
+                let text = format!(
+                    "default variant changed from {old} to {new}; if it was only renamed, accept this change"
+                );
+                (Rule::Default, Affected::Both, text)
+            }
+            (None, Some(_)) => (
+                Rule::Type,
+                Affected::New,
+                "is an enum now, which rejects several fields at once".into(),
+            ),
+            (Some(_), None) => (
+                Rule::Type,
+                Affected::Old,
+                "is no longer an enum, so it can hold several fields at once".into(),
+            ),
+            _ => return,
+        };
+        self.wire(rule, place, both, affected, text);
+    }
+
     /// Compares the variants of a field that exists in the versions `both`.
     pub(super) fn variants(
         &mut self,

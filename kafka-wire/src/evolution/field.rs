@@ -6,7 +6,7 @@ use super::difference::{Affected, Level, Rule};
 use super::message::{Comparison, Within};
 use super::pairs::{same_name, same_type};
 use super::range::{symmetric_difference, without};
-use crate::schema::about::{marks_placeholder, placeholder_bytes};
+use crate::schema::about::{data_enum, marks_placeholder, placeholder_bytes};
 use crate::schemas::{OwnedDefault, OwnedField, OwnedType};
 use crate::version::VersionRange;
 
@@ -53,7 +53,11 @@ impl Comparison<'_> {
             let may_be_absent = may_be_absent
                 && matches!(new.ty, OwnedType::Struct(_))
                 && Meaning::of(new) != Meaning::Null;
-            self.structs(old_struct, new_struct, Within { both, newer, may_be_absent }, place);
+            let rejects_new_tags =
+                data_enum(&old.docs).is_some_and(|(_, has_fallback)| !has_fallback);
+            let within = Within { both, newer, may_be_absent, rejects_new_tags };
+            self.data_enum(old, new, both, place);
+            self.structs(old_struct, new_struct, within, place);
         }
     }
 
@@ -183,7 +187,10 @@ impl Comparison<'_> {
         if versions.is_empty() {
             return;
         }
-        if old_meaning == Meaning::Zero && !marks_placeholder(&old.docs) && marks_placeholder(&new.docs) {
+        if old_meaning == Meaning::Zero
+            && !marks_placeholder(&old.docs)
+            && marks_placeholder(&new.docs)
+        {
             return self.new_placeholder(within, place);
         }
         if has_other_placeholder_bytes(old, new) {

@@ -18,6 +18,8 @@ pub(super) struct Within {
     pub(super) newer: VersionRange,
     /// Whether the value can be absent, so that readers use its defaults.
     pub(super) may_be_absent: bool,
+    /// Whether the old struct is an enum with data that has no fallback.
+    pub(super) rejects_new_tags: bool,
 }
 
 /// The messages to compare, and the differences so far.
@@ -108,7 +110,7 @@ impl Comparison<'_> {
             Some(next) => VersionRange::new(next, new.versions.max()),
             None => VersionRange::NONE,
         };
-        let within = Within { both: common, newer, may_be_absent: false };
+        let within = Within { both: common, newer, may_be_absent: false, rejects_new_tags: false };
         self.structs(&old.root, &new.root, within, "");
     }
 

@@ -47,7 +47,7 @@ impl Comparison<'_> {
             let partner = partners.get(&number);
             match partner {
                 Some(old) => self.field(old, field, within, &at(&old.schema_name)),
-                None => self.added(field, versions, &name),
+                None => self.added(field, within, &name),
             }
             if let Some(owner) = find_with_same_tag(field, &old_tags, versions)
                 && !(partner.is_some() && same_name(&owner.schema_name, &field.schema_name))
@@ -83,7 +83,8 @@ impl Comparison<'_> {
         }
     }
 
-    fn added(&mut self, field: &OwnedField, versions: VersionRange, place: &str) {
+    fn added(&mut self, field: &OwnedField, within: Within, place: &str) {
+        let versions = within.both;
         let here = field.versions.intersect(versions);
         let tagged = field.tagged_versions.intersect(versions);
         let mut is_compatible = true;
@@ -92,7 +93,10 @@ impl Comparison<'_> {
             let text = String::from("was added to an existing version");
             self.wire(Rule::FieldNew, place, run, Affected::Both, text);
         }
-        if is_compatible {
+        if within.rejects_new_tags && !tagged.is_empty() {
+            let text = "is a new variant in an existing version, and the old enum has no fallback";
+            self.wire(Rule::VariantNew, place, tagged, Affected::Old, text.into());
+        } else if is_compatible {
             let text = match tagged.is_empty() {
                 true => String::from("is new"),
                 false => String::from("is new and tagged; readers that do not know it skip it"),

@@ -1,6 +1,6 @@
 //! The `about` text of a field in Kafka's JSON. Kafka's generator rejects unknown keys, so the text
-//! ends with markers: that of a placeholder or of a tagged `optional` field, and then the numbers of an
-//! enum or the marker of a secret.
+//! ends with markers: those of a placeholder, an enum with data and a tagged `optional` field, and then
+//! the numbers of an integer enum or the marker of a secret.
 
 use alloc::format;
 use alloc::string::String;
@@ -20,6 +20,12 @@ const PLACEHOLDER: &str = "The default is a placeholder.";
 /// The words before a placeholder that cannot be a `default`, as in `… by version: 0 = 020700.`
 const PLACEHOLDER_BYTES: &str = "Placeholder bytes by version: ";
 
+/// The words before the default variant of an enum with data, as in `… by default Nowhere.`
+const ONE_VARIANT: &str = "Holds one variant, by default ";
+
+/// The sentence that marks an enum with data that has a fallback.
+const FALLBACK: &str = "Keeps unknown variants.";
+
 /// The words before the list of variants, as in `Enum values: Keep = 1, Delete = 2.`
 const ENUM_VALUES: &str = "Enum values: ";
 
@@ -29,6 +35,14 @@ impl FieldSchema {
         let mut docs = String::from(self.docs);
         if let Some(marker) = self.placeholder_marker() {
             docs = format!("{docs} {marker}").trim_start().into();
+        }
+        // A loaded schema has the marker in its docs.
+        if let Some(nested) =
+            self.ty.nested().filter(|it| it.is_enum() && !docs.contains(ONE_VARIANT))
+        {
+            let fallback = if nested.marks.has(Marks::FALLBACK) { FALLBACK } else { "" };
+            docs =
+                format!("{docs} {ONE_VARIANT}{}. {fallback}", nested.default_variant).trim().into();
         }
         if self.optional && self.tag.is_some() {
             docs = with_optional_marker(&docs);
@@ -56,6 +70,13 @@ impl FieldSchema {
     }
 }
 
+/// If `about` marks an enum with data, returns its default variant and whether it has a fallback.
+#[cfg(feature = "schemas")]
+pub(crate) fn data_enum(about: &str) -> Option<(&str, bool)> {
+    let (default, rest) = about.rsplit_once(ONE_VARIANT)?.1.split_once('.')?;
+    Some((default, rest.contains(FALLBACK)))
+}
+
 /// Whether a field's `about` text says that an absent field decodes to a placeholder.
 #[cfg(feature = "evolution")]
 pub(crate) fn marks_placeholder(about: &str) -> bool {
@@ -66,7 +87,10 @@ pub(crate) fn marks_placeholder(about: &str) -> bool {
 #[cfg(feature = "evolution")]
 pub(crate) fn placeholder_bytes(about: &str) -> Vec<(&str, &str)> {
     let list = about.rsplit_once(PLACEHOLDER_BYTES).and_then(|(_, rest)| rest.split('.').next());
-    list.into_iter().flat_map(|list| list.split(", ")).filter_map(|it| it.split_once(" = ")).collect()
+    list.into_iter()
+        .flat_map(|list| list.split(", "))
+        .filter_map(|it| it.split_once(" = "))
+        .collect()
 }
 
 /// Whether a field's `about` text marks it as `optional`.

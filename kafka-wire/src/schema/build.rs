@@ -75,7 +75,15 @@ impl StructSchema {
     #[must_use]
     #[inline]
     pub const fn new(name: &'static str, fields: &'static [FieldSchema]) -> Self {
-        Self { name, versions: VersionRange::ALL, fields, docs: "", marks: Marks::NONE }
+        Self {
+            name,
+            versions: VersionRange::ALL,
+            fields,
+            docs: "",
+            marks: Marks::NONE,
+            #[cfg(any(feature = "inspect", feature = "schemas"))]
+            default_variant: "",
+        }
     }
 
     #[must_use]

@@ -6,7 +6,7 @@
 
 use kafka_rules::between::{Use, unanswered_versions};
 use kafka_rules::facts::{Fact, Field, Parent, Place};
-use kafka_rules::{Key, Syntax, Text, Type, Verdict, field, tags};
+use kafka_rules::{At, Change, Key, Syntax, Text, Type, Verdict, field, tags};
 
 use super::{FieldSchema, FieldType, MessageKind, MessageSchema, StructSchema};
 use crate::message::{KafkaMessage, Request};
@@ -188,7 +188,15 @@ const fn check_struct(
     // separately.
     context.report(nested.name, usage.check(), walk);
     // The versions that remain after applying the suggested fix.
-    let here = usage.here().intersect(nested.versions);
+    let mut here = usage.here().intersect(nested.versions);
+    let flexible = context.message.flexible;
+    if nested.is_enum() && !flexible.contains_range(here) {
+        // The same mistake in a tagged field is reported for its tag.
+        if field.tag.is_none() || field.is_positional(here.min()) {
+            context.report("enum", Some(enum_is_not_flexible(context, nested, here)), walk);
+        }
+        here = here.intersect(flexible);
+    }
     if here.is_empty() {
         return;
     }
@@ -199,6 +207,26 @@ const fn check_struct(
         check(inside, inner, here, walk);
         fields = rest;
     }
+}
+
+/// The error for an enum with data in the versions `here`, of which some have no tag sections.
+#[inline]
+const fn enum_is_not_flexible(
+    context: Context<'_>,
+    nested: &StructSchema,
+    here: VersionRange,
+) -> Verdict {
+    let flexible = context.message.flexible;
+    let text = Text::new("`")
+        .push(nested.name)
+        .push("` is an enum with data, which needs tagged fields, but version ");
+    let text = text.number(here.min() as i128).push(" is not flexible; write ");
+    let later = VersionRange::from(flexible.min());
+    let text = match here.intersect(flexible).is_empty() {
+        true => text.setting(Syntax::Attribute, Key::Flexible, VersionRange::from(here.min())).push(" on the message if that version is unreleased, or add the field in a new, flexible version"),
+        false => text.setting(Syntax::Attribute, Key::Versions, later).push(" on the field"),
+    };
+    Verdict { at: At::Key(Key::Versions), text, change: Change::Other }
 }
 
 /// Converts a field schema into input for `kafka-rules`, clipping its ranges to the parent's

@@ -27,6 +27,10 @@ impl Marks {
     pub(crate) const CONFIG_ENTRY: Self = Self(1 << 4);
     /// The field is a set or a map, so its array has no duplicate keys and may be reordered.
     pub(crate) const COLLECTION: Self = Self(1 << 5);
+    /// The struct is an enum with data.
+    pub(crate) const ENUM: Self = Self(1 << 6);
+    /// The struct is an enum that keeps unknown variants.
+    pub(crate) const FALLBACK: Self = Self(1 << 7);
 
     pub(crate) const fn with(self, other: Self) -> Self {
         Self(self.0 | other.0)
@@ -37,10 +41,12 @@ impl Marks {
     }
 }
 
-/// Compares only the mark that an exported schema has.
+/// Compares only the marks that an exported schema has.
 impl PartialEq for Marks {
     fn eq(&self, other: &Self) -> bool {
-        self.has(Self::SECRET) == other.has(Self::SECRET)
+        [Self::SECRET, Self::ENUM, Self::FALLBACK]
+            .iter()
+            .all(|mark| self.has(*mark) == other.has(*mark))
     }
 }
 
@@ -70,7 +76,7 @@ impl StructSchema {
             }
             fields = rest;
         }
-        false
+        self.marks.has(Marks::ENUM)
     }
 
     /// Whether this struct or one inside it has a `skip` field.

@@ -57,7 +57,11 @@ impl FieldSchema {
 #[cfg(any(feature = "gateway", feature = "inspect", feature = "schemas"))]
 impl FieldSchema {
     /// The bytes of the placeholder, if the field needs one.
-    pub(crate) fn encoded_placeholder(&self, version: ApiVersion, flexible: bool) -> Option<Vec<u8>> {
+    pub(crate) fn encoded_placeholder(
+        &self,
+        version: ApiVersion,
+        flexible: bool,
+    ) -> Option<Vec<u8>> {
         self.placeholder.0?(version, flexible)
     }
 

@@ -82,9 +82,15 @@ impl Structs<'_> {
 /// The field's default, which may be its adapter's placeholder.
 fn default(field: &FieldSchema) -> OwnedDefault {
     match (field.stated_placeholder(), field.default) {
-        (Some(Stated::Bool(value)), _) | (None, DefaultValue::Bool(value)) => OwnedDefault::Bool(value),
-        (Some(Stated::Int(value)), _) | (None, DefaultValue::Int(value)) => OwnedDefault::Int(value),
-        (Some(Stated::Float(value)), _) | (None, DefaultValue::Float(value)) => OwnedDefault::Float(value),
+        (Some(Stated::Bool(value)), _) | (None, DefaultValue::Bool(value)) => {
+            OwnedDefault::Bool(value)
+        }
+        (Some(Stated::Int(value)), _) | (None, DefaultValue::Int(value)) => {
+            OwnedDefault::Int(value)
+        }
+        (Some(Stated::Float(value)), _) | (None, DefaultValue::Float(value)) => {
+            OwnedDefault::Float(value)
+        }
         (Some(Stated::Text(value)), _) => OwnedDefault::Text(value),
         (None, DefaultValue::Text(value)) => OwnedDefault::Text(value.into()),
         (None, DefaultValue::Unset) => OwnedDefault::Unset,

@@ -7,7 +7,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::owned::{OwnedDefault, OwnedField, OwnedMessage, OwnedStruct};
-use crate::schema::about::{marks_optional, marks_secret};
+use crate::schema::about::{data_enum, marks_optional, marks_secret};
 use crate::schema::{DefaultValue, FieldSchema, Marks, MessageSchema, StructSchema};
 
 impl OwnedMessage {
@@ -35,12 +35,17 @@ impl OwnedMessage {
 struct Structs(BTreeMap<usize, &'static StructSchema>);
 
 impl Structs {
-    fn shared(&mut self, schema: &Arc<OwnedStruct>) -> &'static StructSchema {
+    /// Leaks a nested struct. `about` is the text of a field that holds it, which may mark an enum.
+    fn shared(&mut self, schema: &Arc<OwnedStruct>, about: &str) -> &'static StructSchema {
         let address = Arc::as_ptr(schema).addr();
         if let Some(known) = self.0.get(&address) {
             return known;
         }
-        let leaked = Box::leak(Box::new(self.of(schema)));
+        let mut leaked = self.of(schema);
+        if let Some((default, has_fallback)) = data_enum(about) {
+            leaked = leaked.of_variants(text(default), has_fallback);
+        }
+        let leaked = Box::leak(Box::new(leaked));
         self.0.insert(address, leaked);
         leaked
     }
@@ -54,7 +59,7 @@ impl Structs {
     }
 
     fn field(&mut self, field: &OwnedField) -> FieldSchema {
-        let ty = field.ty.leak(&mut |schema| self.shared(schema));
+        let ty = field.ty.leak(&mut |schema| self.shared(schema, &field.docs));
         FieldSchema {
             versions: field.versions,
             tag: field.tag,

@@ -20,7 +20,10 @@ pub(super) fn check(
             continue;
         }
 
-        let has_value = !matches!(field.default, DefaultValue::Unset | DefaultValue::Null | DefaultValue::Empty);
+        let has_value = !matches!(
+            field.default,
+            DefaultValue::Unset | DefaultValue::Null | DefaultValue::Empty
+        );
         if has_value && !field.optional && !field.rust.can_hold(field.default) {
             return Err(format!(
                 "the type of {place} cannot build its default, {:?}; implement `Codec::from_default`, \

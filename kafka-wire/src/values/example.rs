@@ -11,7 +11,7 @@ use crate::schema::{EntityType, FieldSchema, FieldType, MessageSchema, StructSch
 use crate::version::ApiVersion;
 
 /// Returns a human-readable value, for example for documentation. Every field of `version` is set,
-/// including tagged fields. Numbers are sequential, so each is easy to find in the encoded bytes,
+/// including tagged fields. An enum with data has its first tagged variant. Numbers are sequential, so each is easy to find in the encoded bytes,
 /// and strings are descriptive.
 ///
 /// ```
@@ -45,6 +45,9 @@ impl Example {
         for (field, place) in value.fields_mut() {
             if field.versions.contains(self.version) {
                 *place = self.of_type(&field.ty, field);
+                if schema.is_enum() {
+                    break;
+                }
             }
         }
         value

@@ -83,8 +83,25 @@ fn change_in(
             _ => {
                 let nested =
                     field.map_or(schema, |field| field.ty.nested().unwrap_or(&StructSchema::EMPTY));
+                let nested = payload(nested, before.line).unwrap_or(nested);
                 change_in(&before.children, &after.children, nested, version, &place)
             }
         }
     })
+}
+
+/// The fields of the variant that `line` opens, if `schema` is an enum with data.
+fn payload(schema: &StructSchema, line: &str) -> Option<&'static StructSchema> {
+    let name = line.strip_suffix(['{', '('])?.split_whitespace().next_back()?;
+    let payload = schema
+        .fields
+        .iter()
+        .find(|variant| schema.is_enum() && variant.name == name)?
+        .ty
+        .nested()?;
+    match payload.fields {
+        // An unnamed field has no line of its own.
+        [unnamed] if line.ends_with('(') => unnamed.ty.nested(),
+        _ => Some(payload),
+    }
 }

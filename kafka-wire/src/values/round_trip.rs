@@ -176,7 +176,9 @@ fn generated_round_trips<M: KafkaMessage + Codec<'static>>(
             let bytes = bytes.map_err(|error| format!("schema-driven encoding failed: {error}"))?;
             match round_trip::<M>(bytes, version) {
                 Ok(_) => passed += 1,
-                Err(Failure::Rejected(error)) if adjuster.reset_rejected(&mut value, &error) => continue,
+                Err(Failure::Rejected(error)) if adjuster.reset_rejected(&mut value, &error) => {
+                    continue;
+                }
                 Err(rejected @ Failure::Rejected(_)) => last_error = rejected.into_text(),
                 Err(Failure::Wrong(text)) => return Err(text),
             }
@@ -215,7 +217,8 @@ fn round_trip<M: KafkaMessage + Codec<'static>>(
     let again = value.to_bytes(version);
     let again = again.map_err(|error| Failure::Wrong(format!("encoding failed: {error}")))?;
     let sorted = |bytes| Adjuster { schema: M::SCHEMA, version }.sorted(bytes);
-    let is_reordered = || again.len() == bytes.len() && sorted(bytes).is_some_and(|it| Some(it) == sorted(&again));
+    let is_reordered =
+        || again.len() == bytes.len() && sorted(bytes).is_some_and(|it| Some(it) == sorted(&again));
     if again == bytes || M::SCHEMA.has_large_values() && is_reordered() {
         return Ok(value);
     }

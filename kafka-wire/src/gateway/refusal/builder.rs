@@ -208,6 +208,16 @@ impl BodyBuilder<'_> {
         value: Option<Encoded<'_>>,
     ) -> Result<(), GatewayError> {
         match (field.ty, value) {
+            // An enum has only tagged fields, which `structure` would omit.
+            (FieldType::Struct(schema), Some(Encoded { ty, mut reader, .. }))
+                if schema.is_enum() && ty == field.ty =>
+            {
+                let bytes = reader.peek();
+                Fields::read(&mut reader, schema)?;
+                self.writer
+                    .put_slice(bytes.get(..bytes.len() - reader.remaining()).unwrap_or_default());
+                Ok(())
+            }
             (
                 FieldType::Struct(schema),
                 Some(Encoded { ty: FieldType::Struct(asked), mut reader, .. }),

@@ -91,7 +91,9 @@ fn is_blank(field: &FieldSchema, mut value: Encoded<'_>) -> Result<bool, DecodeE
         FieldType::Struct(_) if !reader.is_present(value.null)? => true,
         FieldType::Struct(schema) => {
             let fields = Fields::read(reader, schema)?;
-            fields.iter().try_fold(true, |all, (field, value)| Ok(all && is_blank(field, value)?))?
+            fields
+                .iter()
+                .try_fold(true, |all, (field, value)| Ok(all && is_blank(field, value)?))?
         }
         FieldType::Array(element) => reader.count_of(element, value.null)?.unwrap_or(0) == 0,
         ty => {
