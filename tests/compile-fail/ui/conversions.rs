@@ -168,14 +168,6 @@ mod inline_optional_without_a_default {
     }
 }
 
-mod default_that_is_not_an_address {
-    #[derive(kafka_wire::KafkaMessage)]
-    struct Node {
-        #[kafka(with = kafka_wire::AsString, default = "localhost")]
-        host: std::net::IpAddr,
-    }
-}
-
 mod types_that_have_an_adapter {
     #[derive(kafka_wire::KafkaMessage)]
     struct Node {
@@ -186,6 +178,30 @@ mod types_that_have_an_adapter {
         started: std::time::SystemTime,
         voters: std::collections::BTreeSet<i32>,
         epochs: std::collections::HashMap<i32, i32>,
+        segments: std::collections::BTreeSet<u64>,
+        hash: [u8; 32],
+        parts: std::num::NonZeroU32,
+    }
+}
+
+mod typed_id_with_a_skipped_marker {
+    #[derive(kafka_wire::KafkaMessage)]
+    struct Id<T>(uuid::Uuid, #[kafka(skip)] std::marker::PhantomData<T>);
+}
+
+mod map_key_on_the_value_of_a_map_entry {
+    #[derive(kafka_wire::KafkaMessage)]
+    #[kafka(map_entry)]
+    struct Entry {
+        value: i8,
+        #[kafka(map_key)]
+        node: i8,
+    }
+
+    #[derive(kafka_wire::KafkaMessage)]
+    struct Stored {
+        #[kafka(with = kafka_wire::AsMap<Entry>)]
+        items: std::collections::BTreeMap<i8, i8>,
     }
 }
 

@@ -1,4 +1,4 @@
-"""Kafka's generator reads the exported schema of a struct with every adapter, and its classes agree on the bytes."""
+"""Kafka's generator reads exported schemas with adapters and enums, and its classes agree on the bytes and values."""
 
 import argparse
 import json
@@ -11,19 +11,29 @@ from programs import JAVA, ROOT, check, ending, run
 DATA = ROOT / "tests/data/domain_types"
 
 
-def main() -> None:
-    argparse.ArgumentParser(description=__doc__).parse_args()
-    lines = (DATA / "cases.jsonl").read_bytes()
+def compare(schema: pathlib.Path) -> int:
+    """Compares the cases next to `schema` with what Kafka's classes print, and returns their number."""
+    lines = schema.with_suffix(".jsonl").read_bytes()
     with tempfile.TemporaryDirectory() as directory:
         schemas = pathlib.Path(directory) / "schemas"
         schemas.mkdir()
-        shutil.copy(DATA / "Controller.json", schemas)
-        printed = run([*JAVA, "Generated", directory, "Controller"], input=lines)
+        shutil.copy(schema, schemas)
+        printed = run([*JAVA, "Generated", directory, schema.stem], input=lines)
 
     ours = [json.loads(line) for line in lines.splitlines()]
     kafkas = [json.loads(line) for line in printed.splitlines() if line.startswith(b"{")]
-    check(ours and kafkas == ours, f"Kafka's classes give other bytes or values:\n{printed.decode()}")
-    print(f"generator: Kafka's classes agree on {len(ours)} values with adapted fields")
+    # We send a tagged placeholder and Kafka omits it, so only the values of such a case must agree.
+    for case in ours + kafkas:
+        if "values" in case:
+            del case["hex"]
+    check(ours and kafkas == ours, f"{schema.stem}: Kafka's classes give other bytes or values:\n{printed.decode()}")
+    return len(ours)
+
+
+def main() -> None:
+    argparse.ArgumentParser(description=__doc__).parse_args()
+    count = sum(compare(schema) for schema in sorted(DATA.glob("*.json")))
+    print(f"generator: Kafka's classes agree on {count} values with adapters and enums")
 
 
 if __name__ == "__main__":

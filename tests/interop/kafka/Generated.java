@@ -20,6 +20,7 @@ import org.apache.kafka.message.MessageGenerator;
 /**
  * Generates and compiles the classes of the data schema NAME in DIRECTORY/schemas. For each line {"version", "json", "hex"},
  * prints the same keys: the JSON of the decoded hex, and the hex of the encoded JSON.
+ * If the line has "values", also prints the decoded value of each field that it names.
  * usage: java Generated DIRECTORY NAME < lines
  */
 public class Generated {
@@ -66,6 +67,9 @@ public class Generated {
 
         ObjectNode result = JSON.createObjectNode().put("version", version);
         result.set("json", (JsonNode) converter.getMethod("write", type, short.class).invoke(null, decoded, version));
+        for (var field : given.path("values").properties()) {
+            result.withObjectProperty("values").put(field.getKey(), String.valueOf(type.getMethod(field.getKey()).invoke(decoded)));
+        }
         return result.put("hex", HexFormat.of().formatHex(MessageUtil.byteBufferToArray(encoded)));
     }
 }

@@ -204,8 +204,8 @@ fn names_the_exceeded_memory_or_frame_limit() {
     assert_eq!(
         Report::from_slice_with(&bytes, 2, &options).expect_err("over the limit").to_string(),
         format!(
-            "Report.rows: cannot allocate {size} bytes: only 10 remain of the memory limit of 10 bytes \
-             (offset 2, version 2)"
+            "Report.rows: cannot allocate {size} bytes: only 10 remain of the memory limit of 10 bytes; \
+             raise it with `DecodeOptions::with_memory_limit` (offset 2, version 2)"
         )
     );
     assert_eq!(

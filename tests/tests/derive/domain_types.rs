@@ -18,6 +18,7 @@ use proptest::collection::{btree_map, btree_set, hash_map, hash_set};
 use proptest::prelude::{Strategy, any};
 use proptest::test_runner::{Config, RngSeed, TestRunner};
 
+use crate::interop_data::assert_committed;
 use crate::newtype_attributes::{NodeId, Policy, TopicName};
 
 #[derive(Debug, KafkaMessage)]
@@ -254,10 +255,7 @@ struct Controller {
 /// The interop check `generator` gives both files to Kafka's generator.
 #[test]
 fn exported_schema_and_bytes_equal_those_that_kafka_checks() {
-    assert_eq!(
-        schema_json(Controller::SCHEMA),
-        include_str!("../../data/domain_types/Controller.json")
-    );
+    assert_committed("Controller.json", &schema_json(Controller::SCHEMA));
 
     let full = |leader| Controller {
         id: NodeId(1),
@@ -284,5 +282,5 @@ fn exported_schema_and_bytes_equal_those_that_kafka_checks() {
         let json = json::to_json(&value, version).unwrap().value;
         format!("{}\n", serde_json::json!({"version": version, "json": json, "hex": bytes}))
     });
-    assert_eq!(cases.concat(), include_str!("../../data/domain_types/cases.jsonl"));
+    assert_committed("Controller.jsonl", &cases.concat());
 }

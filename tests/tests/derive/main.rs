@@ -4,8 +4,10 @@
 
 mod bounds;
 mod captured;
+mod collections;
 mod conversions;
 mod custom_codecs;
+mod data_enums;
 mod domain_types;
 #[path = "../../support/encoding_checks.rs"]
 mod encoding_checks;
@@ -14,6 +16,8 @@ mod generic_records;
 mod hygiene;
 pub mod hygiene_pedantic;
 mod int_enums;
+mod interop_data;
+mod matrix;
 #[path = "../../support/message.rs"]
 mod message;
 mod model;
@@ -21,6 +25,7 @@ mod named_defaults;
 mod names_of_borrowing_types;
 mod newtype_attributes;
 mod none_and_empty;
+mod placeholders;
 mod ported_client;
 mod private_tags;
 mod qualified_primitives;

@@ -98,7 +98,7 @@ fn codec_with_a_custom_encoding_can_build_its_own_default() {
 }
 
 #[test]
-fn value_that_differs_from_the_placeholder_only_in_an_old_version_is_sent() {
+fn value_that_differs_from_the_placeholder_only_in_an_old_version_is_not_dropped() {
     #[derive(KafkaMessage)]
     struct Endpoint {
         host: String,
@@ -125,13 +125,12 @@ fn value_that_differs_from_the_placeholder_only_in_an_old_version_is_sent() {
     #[derive(Debug, PartialEq, KafkaMessage)]
     #[kafka(data, versions = "0-1", flexible = "0+")]
     struct Listener {
-        #[kafka(tagged = 0, with = AsEndpoint)]
+        #[kafka(versions = "1+", with = AsEndpoint)]
         bind: SocketAddr,
     }
 
     assert_wire_bytes(&Listener::default(), 0, "00");
-    let listener = Listener { bind: ([0; 4], 9092).into() };
-    assert_wire_bytes(&listener, 0, "01 00 0b 08302e302e302e30 2384 00");
+    assert!(Listener { bind: ([0; 4], 9092).into() }.to_bytes(0).is_err());
 }
 
 #[test]

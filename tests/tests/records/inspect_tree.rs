@@ -216,5 +216,5 @@ fn shows_records_over_the_memory_limit_as_one_node() {
     let last = tree.nodes().iter().rev().nth(1).expect("a row");
     assert_matches!(last.content(), Content::Bytes(rest) if rest.len() > 600_000, "{last}");
     let note = last.note().expect("it says why");
-    assert!(note.ends_with("remain of the memory limit of 1048576 bytes"), "{note}");
+    assert!(note.contains("remain of the memory limit of 1048576 bytes;"), "{note}");
 }

@@ -188,8 +188,8 @@ fn all_elements_count_against_the_memory_limit() {
     assert_eq!(
         error.to_string(),
         format!(
-            "Report.rows: cannot allocate {} bytes: only {1} remain of the memory limit of {1} bytes \
-             (offset 7, version 1)",
+            "Report.rows: cannot allocate {} bytes: only {1} remain of the memory limit of {1} bytes; \
+             raise it with `DecodeOptions::with_memory_limit` (offset 7, version 1)",
             100 * row,
             100 * row - 1
         )

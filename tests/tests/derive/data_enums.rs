@@ -1,0 +1,389 @@
+//! Tests enums with data.
+#![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
+
+use std::assert_matches;
+use std::collections::HashSet;
+use std::mem::discriminant;
+use std::time::Duration;
+
+use kafka_wire::gateway::{NameValue, Refusal, rename_message};
+use kafka_wire::inspect::{self, schema_json};
+use kafka_wire::schemas::OwnedMessage;
+use kafka_wire::values::{Values, assert_round_trip, assert_round_trip_keeps, example};
+use kafka_wire::{
+    DecodeOptions, EncodeErrorKind, ErrorCode, KafkaMessage, KafkaString, Millis, SecretBytes,
+    TaggedFields, json,
+};
+
+use crate::encoding_checks::{assert_wire_bytes, encode_checked};
+use crate::interop_data::assert_committed;
+use crate::placeholders::breaks;
+use crate::random::Random;
+
+#[derive(Debug, Clone, PartialEq, KafkaMessage)]
+pub(crate) enum Place {
+    #[kafka(default)]
+    Nowhere,
+    #[kafka(tagged = 0)]
+    Memory,
+    #[kafka(tagged = 1)]
+    Local(i32),
+    #[kafka(tagged = 2, versions = "1+")]
+    Remote { bucket: KafkaString },
+}
+
+/// An earlier `Place`.
+#[derive(Debug, PartialEq, KafkaMessage)]
+#[kafka(name = "Place")]
+enum OpenPlace {
+    #[kafka(default)]
+    Nowhere,
+    #[kafka(tagged = 0)]
+    Memory,
+    #[kafka(fallback)]
+    Other(TaggedFields),
+}
+
+#[derive(Debug, PartialEq, KafkaMessage)]
+#[kafka(data, versions = "0-1", flexible = "0+", optimize_for = speed)]
+struct One<T> {
+    value: T,
+}
+
+#[derive(Debug, PartialEq, KafkaMessage)]
+#[kafka(data, versions = "0-1", flexible = "0+", optimize_for = code_size, name = "One")]
+struct Walked<T> {
+    value: T,
+}
+
+/// Decodes the enum in `hex` through both code paths, which must agree.
+fn decode<T: for<'de> kafka_wire::Codec<'de> + PartialEq>(
+    hex: &str,
+    version: i16,
+) -> Result<T, String> {
+    let bytes = hex::decode(hex.replace(' ', "") + "00").unwrap();
+    let value =
+        One::from_slice(&bytes, version).map(|one| one.value).map_err(|error| error.to_string());
+    let walked =
+        Walked::from_slice(&bytes, version).map(|one| one.value).map_err(|error| error.to_string());
+    assert!(value == walked);
+    value
+}
+
+#[test]
+fn each_variant_is_one_tagged_field() {
+    for (value, bytes) in [
+        (Place::Nowhere, "00"),
+        (Place::Memory, "01 00 01 01"),
+        (Place::Local(0), "01 01 06 01 00000000 00"),
+        (Place::Remote { bucket: "".into() }, "01 02 03 01 01 00"),
+    ] {
+        assert_wire_bytes(&Walked { value: value.clone() }, 1, &format!("{bytes} 00"));
+        assert_wire_bytes(&One { value }, 1, &format!("{bytes} 00"));
+    }
+}
+
+#[test]
+fn tagged_field_with_its_default_is_no_variant() {
+    assert_eq!(decode("02 00 01 00 01 01 00", 1), Ok(Place::Nowhere));
+    assert_eq!(decode("02 00 01 00 01 06 01 00000007 00", 1), Ok(Place::Local(7)));
+}
+
+#[test]
+fn unknown_variant_is_an_error_unless_a_fallback_keeps_it() {
+    let error = "One.value: unknown variant: tag 9 (offset 0, version 1)";
+    assert_eq!(decode::<Place>("01 09 01 01", 1).unwrap_err(), error);
+
+    let value: OpenPlace = decode("01 01 06 01 00000007 00", 1).unwrap();
+    assert_matches!(value, OpenPlace::Other(_));
+    let kept = One { value };
+    assert_wire_bytes(&kept, 1, "01 01 06 01 00000007 00 00");
+    assert_eq!(One::from_bytes(&kept.to_bytes(1).unwrap(), 1), Ok(One { value: Place::Local(7) }));
+}
+
+#[test]
+fn fallback_must_hold_one_unknown_tag() {
+    for tags in [&[][..], &[0], &[8, 9]] {
+        let value = OpenPlace::Other(tags.iter().map(|tag| (*tag, &b"\x01"[..])).collect());
+        assert!(One { value }.to_bytes(1).is_err(), "{tags:?}");
+    }
+}
+
+#[test]
+fn two_variants_are_an_error() {
+    let error =
+        |tags| format!("One.value: more than one variant: tags {tags} (offset 0, version 1)");
+    assert_eq!(decode::<Place>("02 00 01 01 02 03 01 01 00", 1).unwrap_err(), error("0 and 2"));
+    assert_eq!(decode::<OpenPlace>("02 00 01 01 09 00", 1).unwrap_err(), error("0 and 9"));
+    assert_eq!(decode::<OpenPlace>("02 08 00 09 00", 1).unwrap_err(), error("8 and 9"));
+}
+
+#[test]
+fn variant_outside_its_versions_is_an_error() {
+    let error = One { value: Place::Remote { bucket: "b".into() } }.to_bytes(0).unwrap_err();
+    assert_matches!(error.kind(), EncodeErrorKind::FieldNotInVersion { .. });
+    assert!(
+        error.to_string().starts_with("One.value.Remote: the field exists only in versions 1+"),
+        "{error}"
+    );
+    assert!(decode::<Place>("01 02 03 01 01 00", 0).is_err());
+}
+
+#[test]
+fn error_in_a_variant_has_the_path_of_its_field() {
+    let error = decode::<Place>("01 02 04 01 02 ff 00", 1).unwrap_err();
+    assert!(error.starts_with("One.value.Remote (tag 2).bucket: invalid UTF-8"), "{error}");
+    let error =
+        One { value: Place::Remote { bucket: "a".repeat(40_000).into() } }.to_bytes(1).unwrap_err();
+    assert_eq!(error.path().to_string(), "One.value.Remote (tag 2).bucket");
+}
+
+/// Not `Clone`, generic and borrowing, with every kind of field attribute.
+#[derive(Debug, PartialEq, KafkaMessage)]
+#[kafka(private_tags)]
+enum Command<'a, T> {
+    #[kafka(tagged = 7)]
+    Put {
+        #[kafka(entity = "topicName")]
+        key: &'a str,
+        value: T,
+        #[kafka(versions = "1+", default = -1, ignorable)]
+        epoch: i8,
+        #[kafka(tagged = 0, with = Millis, none = -1)]
+        expiry: Option<Duration>,
+        #[kafka(skip)]
+        attempts: usize,
+        unknown_tagged_fields: TaggedFields,
+    },
+    #[kafka(default)]
+    Nothing,
+    #[kafka(tagged = 1, name = "Sleep")]
+    Wait(#[kafka(with = Millis, default = 500)] Duration),
+    #[kafka(tagged = 2)]
+    Move(Box<Place>),
+}
+
+#[derive(Debug, PartialEq, KafkaMessage)]
+#[kafka(data, versions = "0-1", flexible = "0+")]
+struct Borrowing<'a> {
+    value: Command<'a, i8>,
+}
+
+fn put<'a>(epoch: i8) -> Command<'a, i8> {
+    Command::Put {
+        key: "k",
+        value: 5_i8,
+        epoch,
+        expiry: Some(Duration::from_millis(3)),
+        attempts: 0,
+        unknown_tagged_fields: [(4, &b"x"[..])].into_iter().collect(),
+    }
+}
+
+#[test]
+fn fields_of_a_variant_take_attributes_and_can_borrow() {
+    let bytes = encode_checked(&One { value: put(9) }, 1);
+    assert_eq!(hex::encode(&bytes), "01070f01026b05090200040000000304017800");
+    assert_eq!(Borrowing::from_slice(&bytes, 1).unwrap().value, put(9));
+    let old = One { value: put(9) }.to_bytes(0).unwrap();
+    assert_eq!(Borrowing::from_slice(&old, 0).unwrap().value, put(-1));
+
+    assert_round_trip::<One<Command<'_, String>>>();
+    let others = [Command::Wait(Duration::ZERO), Command::Move(Box::new(Place::Local(1))), put(9)];
+    assert_round_trip_keeps(others.map(|value| One { value }));
+}
+
+#[test]
+fn many_default_variants_decode_within_the_default_memory_limit() {
+    let places = One { value: vec![Place::Nowhere; 100_000] };
+    assert!(One::from_bytes(&places.to_bytes(1).unwrap(), 1).unwrap() == places);
+}
+
+#[test]
+fn generated_values_have_at_most_one_variant() {
+    let exported = OwnedMessage::parse(&schema_json(One::<Place>::SCHEMA)).unwrap().leak();
+    for schema in [One::<Place>::SCHEMA, exported] {
+        let mut values = Values::new(1);
+        let mut seen = HashSet::new();
+        for _ in 0..100 {
+            let bytes = values.bytes(schema, 1).unwrap();
+            seen.insert(discriminant(&One::<Place>::from_slice(&bytes, 1).unwrap().value));
+        }
+        assert_eq!(seen.len(), 4);
+        let bytes = inspect::write(schema, &example(schema, 1), 1).unwrap();
+        assert_eq!(One::from_slice(&bytes, 1), Ok(One { value: Place::Memory }));
+    }
+}
+
+#[test]
+fn secret_in_a_variant_stays_hidden_with_the_export() {
+    #[derive(KafkaMessage)]
+    enum Login {
+        #[kafka(default)]
+        Anonymous,
+        #[kafka(tagged = 0)]
+        Bearer(SecretBytes),
+    }
+
+    let bytes = One { value: Login::Bearer("tiger".into()) }.to_bytes(0).unwrap();
+    let exported = OwnedMessage::parse(&schema_json(One::<Login>::SCHEMA)).unwrap().leak();
+    for schema in [One::<Login>::SCHEMA, exported] {
+        let printed =
+            format!("{:?}", inspect::read(schema, &bytes, 0, &DecodeOptions::new()).unwrap());
+        assert!(printed.contains("LoginBearer") && !printed.contains("7469"), "{printed}");
+    }
+}
+
+#[test]
+fn renaming_reaches_a_variant_and_an_error_response_echoes_it() {
+    #[derive(Debug, Clone, PartialEq, KafkaMessage)]
+    enum Target {
+        #[kafka(default)]
+        Cluster,
+        #[kafka(tagged = 0)]
+        Topic(#[kafka(entity = "topicName")] String),
+    }
+    #[derive(KafkaMessage)]
+    struct Wanted {
+        target: Target,
+    }
+    #[derive(KafkaMessage)]
+    struct Outcome {
+        target: Target,
+        error_code: ErrorCode,
+    }
+    #[derive(KafkaMessage)]
+    #[kafka(request, api_key = 900, versions = "0", flexible = "0+", response = LockResponse)]
+    struct LockRequest {
+        locks: Vec<Wanted>,
+    }
+    #[derive(KafkaMessage)]
+    #[kafka(response, api_key = 900, versions = "0", flexible = "0+")]
+    struct LockResponse {
+        locks: Vec<Outcome>,
+    }
+
+    let mut request = LockRequest { locks: vec![Wanted { target: Target::Topic("a".into()) }] };
+    rename_message(&mut request, 0, &mut |name| name.value = NameValue::Text("p.a".into()))
+        .unwrap();
+    let body =
+        Refusal::new(ErrorCode::NOT_CONTROLLER, None).answer_message(&request, 0).unwrap().unwrap();
+    let Outcome { target, error_code } =
+        LockResponse::from_bytes(&body, 0).unwrap().locks.remove(0);
+    assert_eq!((target, error_code), (Target::Topic("p.a".into()), ErrorCode::NOT_CONTROLLER));
+}
+
+#[test]
+fn evolution_check_reports_changed_variants() {
+    /// The breaks from an enum with the first variants to one with the second.
+    macro_rules! breaks {
+        ({ $($old:tt)+ } => { $($new:tt)+ }) => {{
+            #[derive(KafkaMessage)]
+            #[kafka(name = "Place")]
+            enum Old { $($old)+ }
+            #[derive(KafkaMessage)]
+            #[kafka(name = "Place")]
+            enum New { $($new)+ }
+            #[derive(KafkaMessage)]
+            #[kafka(data, versions = "0", flexible = "0+")]
+            struct One { value: Vec<Old> }
+            #[derive(KafkaMessage)]
+            #[kafka(data, versions = "0-1", flexible = "0+", name = "One")]
+            struct Next { value: Vec<New> }
+            breaks(One::SCHEMA, Next::SCHEMA).join(", ").replace("One.Value", "")
+        }};
+    }
+
+    let removed =
+        breaks!({ #[kafka(default)] A, #[kafka(tagged = 0)] B } => { #[kafka(default)] A });
+    assert_eq!(removed, ".B field-gone 0");
+    let renumbered = breaks!(
+        { #[kafka(default)] A, #[kafka(tagged = 0)] B, #[kafka(tagged = 1)] C }
+        => { #[kafka(default)] A, #[kafka(tagged = 1)] B, #[kafka(tagged = 0)] C }
+    );
+    assert!(renumbered.contains(".B tag 0") && renumbered.contains(".C tag 0"), "{renumbered}");
+    let retyped = breaks!(
+        { #[kafka(default)] A, #[kafka(tagged = 0)] B(i32), #[kafka(tagged = 1)] C }
+        => { #[kafka(default)] A, #[kafka(tagged = 0)] B(i64), #[kafka(tagged = 1)] C(i8) }
+    );
+    assert_eq!(retyped, ".B.Value type 0, .C type 0");
+    let added = breaks!(
+        { #[kafka(default)] A }
+        => { #[kafka(default)] A, #[kafka(tagged = 0)] B, #[kafka(tagged = 1, versions = "1+")] C }
+    );
+    assert_eq!(added, ".B variant-new 0");
+    let with_fallback = breaks!(
+        { #[kafka(default)] A, #[kafka(fallback)] Other(TaggedFields) }
+        => { #[kafka(tagged = 0)] A, #[kafka(default)] B }
+    );
+    assert_eq!(with_fallback, " default 0");
+    assert_eq!(breaks(One::<OpenPlace>::SCHEMA, One::<Place>::SCHEMA), [""; 0]);
+}
+
+/// Has a variant with the same name as one of `Place`.
+#[derive(Debug, PartialEq, KafkaMessage)]
+enum Source {
+    #[kafka(default)]
+    Unknown,
+    #[kafka(tagged = 0)]
+    Local {
+        path: String,
+        #[kafka(tagged = 0, default = -1)]
+        size: i64,
+    },
+    #[kafka(tagged = 1)]
+    Moved(Place),
+}
+
+#[derive(Debug, PartialEq, KafkaMessage)]
+#[kafka(data, versions = "0-1", flexible = "0+")]
+struct Segments {
+    inline: Place,
+    sources: Vec<Source>,
+    nullable: Option<Place>,
+    #[kafka(tagged = 0)]
+    tagged: Place,
+}
+
+fn place(random: &mut Random, version: i16) -> Place {
+    match random.below(if version == 0 { 3 } else { 4 }) {
+        0 => Place::Nowhere,
+        1 => Place::Memory,
+        2 => Place::Local(random.pick(&[0, -1, i32::MAX])),
+        _ => Place::Remote { bucket: random.pick(&["", "é"]).into() },
+    }
+}
+
+fn source(random: &mut Random, version: i16) -> Source {
+    match random.below(3) {
+        0 => Source::Unknown,
+        1 => Source::Local { path: random.pick(&["", "/a"]).into(), size: random.pick(&[0, -1]) },
+        _ => Source::Moved(place(random, version)),
+    }
+}
+
+/// The interop check `generator` gives both files to Kafka's generator.
+#[test]
+fn random_enums_have_the_bytes_that_kafka_checks() {
+    let schema = schema_json(Segments::SCHEMA);
+    assert_committed("Segments.json", &schema);
+    let exported = OwnedMessage::parse(&schema).unwrap().leak();
+    let random = &mut Random(1);
+    let cases = [0, 1].repeat(20).into_iter().map(|version| {
+        let segments = Segments {
+            inline: place(random, version),
+            sources: (0..random.below(3)).map(|_| source(random, version)).collect(),
+            nullable: random.one_in(2).then(|| place(random, version)),
+            tagged: place(random, version),
+        };
+        let bytes = segments.to_bytes(version).unwrap();
+        assert_eq!(Segments::from_bytes(&bytes, version).unwrap(), segments);
+        let json = json::to_json(&segments, version).unwrap();
+        assert_eq!(json::encode(exported, &json, version).unwrap(), bytes);
+        format!(
+            "{}\n",
+            serde_json::json!({"version": version, "json": json.value, "hex": hex::encode(bytes)})
+        )
+    });
+    assert_committed("Segments.jsonl", &cases.collect::<String>());
+}

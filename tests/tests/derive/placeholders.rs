@@ -1,0 +1,341 @@
+//! Tests fields whose adapter rejects zero or empty, so that they have a placeholder.
+#![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
+
+use std::cell::Cell;
+use std::fmt;
+use std::net::{IpAddr, SocketAddr};
+use std::num::NonZero;
+use std::str::FromStr;
+
+use kafka_wire::evolution::{Level, compare};
+use kafka_wire::gateway::Refusal;
+use kafka_wire::inspect::schema_json;
+use kafka_wire::schemas::OwnedMessage;
+use kafka_wire::{
+    Adapter, AsInt, AsString, Converted, DecodeOptions, Each, ErrorCode, KafkaMessage,
+    MessageSchema, Parsed, json,
+};
+
+use crate::encoding_checks::assert_wire_bytes;
+use crate::interop_data::assert_committed;
+
+/// A positive number, whose `Default` is `USUAL`.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(crate) struct Replicas<const USUAL: i16>(pub(crate) i16);
+
+impl<const USUAL: i16> Default for Replicas<USUAL> {
+    fn default() -> Self {
+        Self(USUAL)
+    }
+}
+
+impl<const USUAL: i16> From<Replicas<USUAL>> for i16 {
+    fn from(replicas: Replicas<USUAL>) -> Self {
+        replicas.0
+    }
+}
+
+impl<const USUAL: i16> TryFrom<i16> for Replicas<USUAL> {
+    type Error = String;
+
+    fn try_from(count: i16) -> Result<Self, String> {
+        if count > 0 { Ok(Self(count)) } else { Err(format!("{count} is not positive")) }
+    }
+}
+
+thread_local!(static PARSED: Cell<usize> = const { Cell::new(0) });
+
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
+pub(crate) enum Retention {
+    #[default]
+    Keep,
+    Delete,
+}
+
+impl fmt::Display for Retention {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        fmt::Debug::fmt(self, f)
+    }
+}
+
+impl FromStr for Retention {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        PARSED.set(PARSED.get() + 1);
+        match text {
+            "Keep" => Ok(Self::Keep),
+            "Delete" => Ok(Self::Delete),
+            _ => Err(format!("no retention is called '{text}'")),
+        }
+    }
+}
+
+#[derive(Debug, PartialEq, KafkaMessage)]
+pub(crate) struct Host(#[kafka(with = AsString)] pub(crate) IpAddr);
+
+#[derive(KafkaMessage)]
+pub(crate) struct Endpoint {
+    host: String,
+    port: i32,
+}
+
+/// The placeholder has the port `PORT`.
+pub(crate) struct AsEndpoint<const PORT: u16 = 0>;
+
+impl<const PORT: u16> Adapter<SocketAddr> for AsEndpoint<PORT> {
+    type Wire = Endpoint;
+
+    fn to_wire(address: &SocketAddr) -> Result<Endpoint, &'static str> {
+        Ok(Endpoint { host: address.ip().to_string(), port: address.port().into() })
+    }
+    fn from_wire(Endpoint { host, port }: Endpoint) -> Result<SocketAddr, &'static str> {
+        let port = port.try_into().map_err(|_| "not a port")?;
+        Ok(SocketAddr::new(host.parse().map_err(|_| "not an address")?, port))
+    }
+    fn placeholder() -> SocketAddr {
+        ([0; 4], PORT).into()
+    }
+}
+
+/// Declares the message `$name`, which is called `Stored` in its schema.
+macro_rules! stored {
+    ($name:ident { $($field:tt)+ }) => {
+        #[derive(Debug, PartialEq, KafkaMessage)]
+        #[kafka(data, versions = "0-1", flexible = "0+", name = "Stored")]
+        struct $name { $($field)+ }
+    };
+}
+
+/// The changes from the export of `old` to `new` that break the wire format.
+pub(crate) fn breaks(old: &MessageSchema, new: &MessageSchema) -> Vec<String> {
+    let found = compare(&OwnedMessage::parse(&schema_json(old)).unwrap(), &new.into());
+    found.iter().filter(|it| it.is_violation(Level::Wire)).map(|it| it.key()).collect()
+}
+
+#[test]
+fn tagged_placeholder_is_sent_and_an_absent_tag_still_decodes_to_it() {
+    stored!(Old { #[kafka(tagged = 0, with = Converted<i16>)] replicas: Replicas<3> });
+    stored!(New { #[kafka(tagged = 0, with = Converted<i16>)] replicas: Replicas<5> });
+
+    assert_wire_bytes(&Old::default(), 0, "01 00 02 0003");
+    assert_eq!(New::from_bytes(&Old::default().to_bytes(0).unwrap(), 0).unwrap().replicas.0, 3);
+    assert_eq!(Old::from_slice(b"\0", 0).unwrap().replicas.0, 3);
+}
+
+#[test]
+fn struct_of_placeholders_is_sent_as_a_tag_but_dropped_by_an_old_version() {
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    struct Inner {
+        #[kafka(with = AsInt<i8>)]
+        parts: NonZero<u8>,
+    }
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    struct Outer {
+        inner: Box<Inner>,
+    }
+    stored!(Nested {
+        #[kafka(versions = "1+", tagged = 0)] outer: Outer,
+        #[kafka(versions = "1+", default = empty)] nullable: Option<Inner>,
+    });
+
+    assert_wire_bytes(&Nested::default(), 0, "00");
+    assert_wire_bytes(&Nested::default(), 1, "01 0100 01 00 03 010000");
+    let mut other = Nested::default();
+    other.outer.inner.parts = NonZero::<u8>::MAX;
+    assert!(other.to_bytes(0).is_err());
+}
+
+#[test]
+fn evolution_check_reports_a_changed_placeholder() {
+    stored!(Three { #[kafka(tagged = 0, with = Converted<i16>)] value: Replicas<3> });
+    stored!(Five { #[kafka(tagged = 0, with = Converted<i16>)] value: Replicas<5> });
+    stored!(Stated { #[kafka(tagged = 0, with = Converted<i16>, default = 3)] value: Replicas<5> });
+    stored!(Plain {
+        #[kafka(tagged = 0)]
+        value: i16
+    });
+    stored!(Port0 {
+        #[kafka(versions = "1+", with = AsEndpoint<0>)]
+        value: SocketAddr
+    });
+    stored!(Port1 {
+        #[kafka(versions = "1+", with = AsEndpoint<1>)]
+        value: SocketAddr
+    });
+
+    let changed = ["Stored.Value default 0-1"];
+    assert_eq!(breaks(Three::SCHEMA, Five::SCHEMA), changed);
+    assert_eq!(breaks(Three::SCHEMA, Plain::SCHEMA), changed);
+    assert_eq!(breaks(Plain::SCHEMA, Three::SCHEMA), changed);
+    assert_eq!(breaks(Port0::SCHEMA, Port1::SCHEMA), changed);
+    assert_eq!(breaks(Three::SCHEMA, Stated::SCHEMA), [""; 0]);
+}
+
+#[test]
+fn export_without_the_placeholder_is_compatible_if_the_field_is_never_absent() {
+    stored!(Unstated { value: String });
+    stored!(Stated { value: Host });
+    assert_eq!(breaks(Unstated::SCHEMA, Stated::SCHEMA), [""; 0]);
+}
+
+#[test]
+fn error_response_in_kafkas_layout_has_the_placeholder_of_a_struct() {
+    #[derive(Debug, KafkaMessage)]
+    #[kafka(response, api_key = 10, versions = "0", flexible = "3+")]
+    struct Found {
+        error_code: ErrorCode,
+        node_id: i32,
+        #[kafka(with = AsEndpoint)]
+        address: SocketAddr,
+    }
+    #[derive(KafkaMessage)]
+    #[kafka(request, api_key = 10, versions = "0", flexible = "3+", response = Found)]
+    struct FindRequest {
+        key: String,
+    }
+
+    let refusal = Refusal::new(ErrorCode::COORDINATOR_NOT_AVAILABLE, None);
+    let body = refusal.answer_message(&FindRequest::default(), 0).unwrap().unwrap();
+    let found = Found::from_bytes(&body, 0).unwrap();
+    assert_eq!((found.error_code, found.node_id), (ErrorCode::COORDINATOR_NOT_AVAILABLE, -1));
+}
+
+#[test]
+fn default_is_checked_once_and_not_for_every_value() {
+    #[derive(Debug, Clone, PartialEq, KafkaMessage)]
+    #[kafka(default = "Keep")]
+    struct Policy(#[kafka(with = Parsed)] Retention);
+    #[derive(Debug, Clone, PartialEq, KafkaMessage)]
+    struct Row {
+        #[kafka(with = Parsed, default = "Keep")]
+        stated: Retention,
+        #[kafka(with = Parsed, versions = "1+")]
+        absent: Retention,
+        #[kafka(none = empty)]
+        none: Option<Policy>,
+    }
+    stored!(Table { policies: Vec<Policy>, rows: Vec<Row> });
+
+    let table = Table { policies: vec![Policy::default(); 1000], rows: vec![Row::default(); 1000] };
+    PARSED.set(0);
+    let bytes = table.to_bytes(0).unwrap();
+    assert!(PARSED.replace(0) < 10);
+    assert_eq!(Table::from_bytes(&bytes, 0).unwrap(), table);
+    assert!((2000..2010).contains(&PARSED.get()), "{}", PARSED.get());
+}
+
+#[test]
+fn each_instantiation_has_its_own_verdict_on_a_default() {
+    struct AtLeast<const MIN: i8>;
+
+    impl<const MIN: i8> Adapter<i8> for AtLeast<MIN> {
+        type Wire = i8;
+
+        fn to_wire(number: &i8) -> Result<i8, &'static str> {
+            Ok(*number)
+        }
+        fn from_wire(number: i8) -> Result<i8, &'static str> {
+            if number < MIN { Err("too small") } else { Ok(number) }
+        }
+        fn placeholder() -> i8 {
+            MIN
+        }
+    }
+
+    #[derive(KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "none")]
+    struct Limit<const MIN: i8> {
+        #[kafka(with = AtLeast<{ MIN }>, default = 1)]
+        value: i8,
+    }
+
+    for _ in 0..2 {
+        assert!(Limit::<1>::default().to_bytes(0).is_ok());
+        assert!(Limit::<2>::default().to_bytes(0).is_err());
+    }
+}
+
+#[test]
+fn error_keeps_the_reason_as_one_short_line() {
+    stored!(Checked {
+        #[kafka(with = Converted<i16>)] replicas: Replicas<3>,
+        #[kafka(with = Each<Parsed>)] policies: Vec<Retention>,
+    });
+    stored!(Unchecked { replicas: i16, policies: Vec<String> });
+    let error = |replicas, policy: &str| {
+        let bytes = Unchecked { replicas, policies: vec![policy.to_owned()] }.to_bytes(0).unwrap();
+        Checked::from_bytes(&bytes, 0).unwrap_err().to_string()
+    };
+
+    assert_eq!(
+        error(-2, ""),
+        "Stored.replicas: value is not valid for the field's type: -2 is not positive (offset 0, version 0)"
+    );
+    let escaped = error(1, "a\n\x1b[2J\u{202e}é");
+    assert!(escaped.contains(r"is called 'a\n\u{1b}[2J\u{202e}é' (offset"), "{escaped}");
+    let long = error(1, &"é".repeat(10_000));
+    assert!(long.len() < 400 && long.contains("é… (offset"), "{long}");
+}
+
+#[test]
+fn custom_adapter_may_have_the_name_of_a_ready_one() {
+    struct AsString;
+
+    impl Adapter<IpAddr> for AsString {
+        type Wire = String;
+
+        fn to_wire(address: &IpAddr) -> Result<String, &'static str> {
+            Ok(if address.is_loopback() { "localhost".to_owned() } else { address.to_string() })
+        }
+        fn from_wire(text: String) -> Result<IpAddr, &'static str> {
+            text.replace("localhost", "127.0.0.1").parse().map_err(|_| "not an address")
+        }
+        fn placeholder() -> IpAddr {
+            [0; 4].into()
+        }
+    }
+    stored!(Node {
+        #[kafka(with = AsString, default = "localhost")]
+        host: IpAddr
+    });
+
+    assert!(Node::default().host.is_loopback());
+    assert_wire_bytes(&Node::default(), 0, "0a 6c6f63616c686f7374 00");
+}
+
+/// The interop check `generator` has Kafka's classes read the `values` from the bytes.
+#[test]
+fn absent_fields_have_the_values_that_kafka_checks() {
+    #[derive(Debug, KafkaMessage)]
+    #[kafka(data, versions = "0-1", flexible = "1+")]
+    struct Placeholders {
+        #[kafka(versions = "1+", with = AsInt<i32>)]
+        parts: NonZero<u32>,
+        #[kafka(versions = "1+")]
+        host: Host,
+        #[kafka(versions = "1+", tagged = 0, with = Converted<i16>)]
+        replicas: Replicas<3>,
+        #[kafka(versions = "1+", tagged = 1, with = Parsed)]
+        retention: Retention,
+    }
+
+    let schema = schema_json(Placeholders::SCHEMA);
+    assert_committed("Placeholders.json", &schema);
+    let exported = OwnedMessage::parse(&schema).unwrap().leak();
+    let sent = Placeholders::default().to_bytes(1).unwrap();
+    let without_tags = b"\0\0\0\x02\x04::1\0";
+    let cases = [(0, &b""[..]), (1, &sent), (1, without_tags)].map(|(version, bytes)| {
+        let read = Placeholders::from_slice(bytes, version).unwrap();
+        let values = serde_json::json!({
+            "parts": read.parts.to_string(),
+            "host": read.host.0.to_string(),
+            "replicas": read.replicas.0.to_string(),
+            "retention": read.retention.to_string(),
+        });
+        let json = json::decode(exported, bytes, version, &DecodeOptions::new()).unwrap().value;
+        let case = serde_json::json!({"version": version, "json": json, "hex": hex::encode(bytes), "values": values});
+        format!("{case}\n")
+    });
+    assert_committed("Placeholders.jsonl", &cases.concat());
+}
