@@ -136,6 +136,8 @@ pub use bytes;
 pub use uuid;
 
 pub use adapter::Adapter;
+pub use adapter::bytes::AsBytes;
+pub use adapter::collections::maps::AsOrderedMap;
 pub use adapter::collections::{AsMap, AsSet, Each};
 pub use adapter::numbers::{AsInt, Converted};
 pub use adapter::text::{AsString, Parsed};

@@ -118,6 +118,7 @@ rows! {
     epoch_millis: SystemTime, [with = EpochMillis], [none = -1], SystemTime::UNIX_EPOCH + Duration::from_secs(7);
     as_string_address: SocketAddr, [with = AsString], [], ([10, 0, 0, 1], 9092).into();
     as_string_shared: Arc<str>, [with = AsString], [], "a".into();
+    as_bytes: [u8; 40], [with = kafka_wire::AsBytes], [], [7; 40];
     parsed: Retention, [with = Parsed], [none = empty], Retention::Delete;
     converted: Replicas<3>, [with = Converted<i16>], [none = 0], Replicas(7);
     each: Vec<Duration>, [with = Each<Millis>], [], vec![Duration::from_secs(7)];
@@ -126,6 +127,7 @@ rows! {
     as_set_hash: HashSet<u64>, [with = AsSet<AsInt<i64>>], [none = empty], [7, 8].into();
     as_map_tree: BTreeMap<String, String>, [with = AsMap<Label>], [], label();
     as_map_hash: HashMap<String, String>, [with = AsMap<Label>], [], label();
+    as_ordered_map: BTreeMap<String, String>, [with = kafka_wire::AsOrderedMap<Label>], [], label();
     validated_newtype: TopicName, [], [none = empty], "a".parse().unwrap();
     newtype_with_a_placeholder: Host, [], [], Host([10, 0, 0, 1].into());
     adapter_for_a_struct: SocketAddr, [with = AsEndpoint], [], ([10, 0, 0, 1], 9092).into();
