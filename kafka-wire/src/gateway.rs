@@ -16,13 +16,11 @@
 mod any_request;
 #[cfg(feature = "any-response")]
 mod any_response;
-pub(crate) mod counterpart;
 mod error;
-mod layout;
 mod named_versions;
 #[cfg(feature = "messages")]
 mod narrow_versions;
-pub(crate) mod refusal;
+mod refusal;
 mod rename;
 mod topics;
 pub(crate) mod walk;

@@ -111,6 +111,7 @@ pub mod producer_snapshot;
 #[cfg(feature = "records")]
 pub mod records;
 pub mod requests;
+mod roles;
 #[cfg(feature = "messages")]
 pub mod sasl;
 mod schema;

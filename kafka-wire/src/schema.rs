@@ -26,6 +26,7 @@ mod rust_field;
 mod size;
 mod variants;
 
+pub(crate) use check::is_same_name;
 pub use check::{
     check_api_key, check_default, check_field, check_option, check_pair, check_record, check_served,
 };

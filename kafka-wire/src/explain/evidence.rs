@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 
 use crate::error_code::ErrorCode;
 use crate::inspect::{Content, Node, Role, Tree};
+use crate::roles;
 
 /// The maximum number of decoded strings to quote when explaining a guess.
 const QUOTED: usize = 3;
@@ -193,7 +194,7 @@ impl Evidence {
 }
 
 fn is_error_code(node: &Node<'_>) -> bool {
-    node.field().is_some_and(|field| field.holds_error_codes())
+    node.field().and_then(roles::Role::of).is_some_and(roles::Role::is_error_code)
 }
 
 fn counted(count: usize, one: &str, many: &str) -> String {

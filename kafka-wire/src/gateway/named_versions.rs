@@ -1,8 +1,8 @@
 //! Finds the API versions that identify topics by name.
 
-use super::rename::{Twin, entity, has_table};
 use crate::api_key::ApiKey;
 use crate::messages;
+use crate::roles::Roles;
 use crate::schema::{EntityType, MessageSchema, StructSchema};
 use crate::version::VersionRange;
 
@@ -37,10 +37,8 @@ pub fn versions_with_topic_names_by(
 ) -> VersionRange {
     let versions = request.versions.intersect(response.versions);
     let named = |version: &i16| {
-        [request, response].into_iter().all(|message| {
-            let message = Twin::of(message, *version).map_or(message, |twin| twin.kafka);
-            has_names(message, &message.root, *version)
-        })
+        let messages = [request, response];
+        messages.iter().all(|it| has_names(&Roles::new(it, *version), &it.root, *version))
     };
     match (versions.min()..=versions.max()).take_while(named).last() {
         Some(last) if !versions.is_empty() => VersionRange::new(versions.min(), last),
@@ -49,12 +47,10 @@ pub fn versions_with_topic_names_by(
 }
 
 /// Whether every struct that has a topic id in `version` also has a topic name.
-fn has_names(message: &MessageSchema, structure: &StructSchema, version: i16) -> bool {
+fn has_names(roles: &Roles<'_>, structure: &StructSchema, version: i16) -> bool {
     let fields = || structure.fields.iter().filter(|field| field.versions.contains(version));
-    let has_table = has_table(message);
-    let has_entity =
-        |wanted| fields().any(|field| entity(message, has_table, structure, field) == Some(wanted));
+    let has_entity = |wanted| fields().any(|field| roles.entity(structure, field) == Some(wanted));
     let nested = || fields().filter_map(|field| field.ty.nested());
     (!has_entity(EntityType::TopicId) || has_entity(EntityType::TopicName))
-        && nested().all(|nested| has_names(message, nested, version))
+        && nested().all(|nested| has_names(roles, nested, version))
 }

@@ -11,17 +11,17 @@ use crate::message::{KafkaMessage, Request};
 use crate::messages;
 use crate::options::DecodeOptions;
 use crate::requests::ResponseTo;
+use crate::roles::Counterpart;
 use crate::schema::MessageSchema;
 use crate::version::ApiVersion;
 
 use super::GatewayError;
-use super::counterpart::Counterpart;
 
 mod all_topics;
 mod asked;
 mod builder;
 mod encode;
-pub(crate) mod error_fields;
+mod error_fields;
 mod identifiers;
 mod placeholders;
 mod rules;

@@ -13,27 +13,24 @@ use crate::frame::{RequestFrame, ResponseFrame};
 use crate::message::KafkaMessage;
 use crate::options::DecodeOptions;
 use crate::pairing::RequestInfo;
+use crate::roles::any_counterpart;
+use crate::roles::entities::{Class, class, has_table};
+use crate::roles::twin::Twin;
 use crate::schema::{EntityType, FieldSchema, MessageSchema, StructSchema};
 use crate::version::ApiVersion;
 
-mod catalogue;
 mod copy;
 mod embedded;
 mod keys;
 mod log_record;
 mod lookup;
-mod twin;
 mod visit;
 
-use catalogue::Class;
-pub(super) use catalogue::has_table;
 use copy::Copy;
 #[cfg(feature = "messages")]
 pub use log_record::rename_log_record;
 pub use log_record::rename_record;
 use lookup::Lookup;
-pub(super) use twin::Twin;
-use twin::built_in_for;
 use visit::Visit;
 
 /// A name, id or address that identifies a topic, group, node or host in a message.
@@ -129,7 +126,7 @@ fn rename_body(
     check_version(&reader, schema, version)?;
     reader.set_version(version, schema.is_flexible(version));
     let mut copy = Copy::new(body, 0);
-    let twin = Twin::of(schema, version);
+    let twin = twin_of(schema, version);
     let message = twin.as_ref().map_or(schema, |twin| twin.kafka);
     let has_table = has_table(message);
     let mut visit = Visit {
@@ -156,30 +153,21 @@ fn rename_body(
 pub fn is_renamed(message: &MessageSchema, structure: &StructSchema, field: &FieldSchema) -> bool {
     let has_table = has_table(message);
     let is_renamed_by_twin = |version| {
-        Twin::of(message, version).is_some_and(|twin| {
-            twin.in_place_of(structure.name, field).any(|kafka| {
-                catalogue::class(twin.kafka, true, kafka.owner, kafka.field) != Class::Nothing
-            })
+        twin_of(message, version).is_some_and(|twin| {
+            twin.in_place_of_named(structure.name, field)
+                .any(|kafka| class(twin.kafka, true, kafka.owner, kafka.field) != Class::Nothing)
         })
     };
-    catalogue::class(message, has_table, structure, field) != Class::Nothing
-        || built_in_for(message).is_some_and(|kafka| {
+    class(message, has_table, structure, field) != Class::Nothing
+        || any_counterpart(message).is_some_and(|kafka| {
             let versions = kafka.versions.intersect(message.versions);
             (versions.min()..=versions.max()).any(is_renamed_by_twin)
         })
 }
 
-/// Returns a field's entity type, or `None` if it has none or the type depends on another field.
-pub(super) fn entity(
-    message: &MessageSchema,
-    has_table: bool,
-    structure: &StructSchema,
-    field: &FieldSchema,
-) -> Option<EntityType> {
-    match catalogue::class(message, has_table, structure, field) {
-        Class::Entity(entity) => Some(entity),
-        _ => None,
-    }
+/// The built-in message whose schema can walk the bytes of a custom `message`, including its tags.
+fn twin_of(message: &MessageSchema, version: ApiVersion) -> Option<Twin<'_>> {
+    Twin::new(message, any_counterpart(message)?, version).filter(|twin| twin.has_kafkas_tags)
 }
 
 /// Same as [`rename`] for a decoded message: encodes it in `version`, renames, and decodes again.

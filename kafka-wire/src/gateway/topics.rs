@@ -6,15 +6,14 @@ use uuid::Uuid;
 
 use super::GatewayError;
 use super::NameValue;
-use super::rename::{Twin, entity, has_table, rename};
+use super::rename::rename;
 use super::walk::{Encoded, Fields, check_version};
 use crate::codec::{KafkaString, Null, Reader};
 use crate::error::DecodeError;
 use crate::error_code::ErrorCode;
 use crate::options::DecodeOptions;
-use crate::schema::{
-    EntityType, FieldSchema, FieldType, Marks, MessageKind, MessageSchema, StructSchema,
-};
+use crate::roles::{Role, Roles};
+use crate::schema::{EntityType, FieldType, MessageKind, MessageSchema, StructSchema};
 use crate::version::ApiVersion;
 
 /// A table of topic names and ids.
@@ -208,11 +207,10 @@ impl TopicNames {
         let mut reader = Reader::new(body, &DecodeOptions::new());
         check_version(&reader, schema, version)?;
         reader.set_version(version, schema.is_flexible(version));
-        let schema = Twin::of(schema, version).map_or(schema, |twin| twin.kafka);
+        let roles = Roles::new(schema, version);
         // In these two messages, a topic without an error has been deleted.
-        let deletes = matches!(schema.name(), "DeleteTopicsResponse" | "RemoveTopicRecord");
-        let has_table = has_table(schema);
-        let mut observed = Observed { topics: self, schema, has_table, deletes };
+        let deletes = matches!(roles.message_name(), "DeleteTopicsResponse" | "RemoveTopicRecord");
+        let mut observed = Observed { topics: self, roles, deletes };
         let result = observed.structure(&mut reader, &schema.root, None);
         result.map_err(|error: DecodeError| error.in_message(schema, version).into())
     }
@@ -248,8 +246,7 @@ impl Default for TopicNames {
 
 struct Observed<'t> {
     topics: &'t mut TopicNames,
-    schema: &'static MessageSchema,
-    has_table: bool,
+    roles: Roles<'static>,
     deletes: bool,
 }
 
@@ -265,14 +262,12 @@ impl Observed<'_> {
         let mut id = None;
         let mut name = None;
         let mut code = ErrorCode::NONE;
-        let is_named = |field: &FieldSchema| field.schema_name == "ErrorCode";
-        let has_named = structure.fields.iter().any(is_named);
-        let is_code = |field: &FieldSchema| {
-            is_named(field) || !has_named && field.marks.has(Marks::ERROR_CODE)
-        };
+        let has_outcome =
+            structure.fields.iter().any(|it| self.roles.of(it) == Some(Role::Outcome));
+        let role_of_code = if has_outcome { Role::Outcome } else { Role::ErrorCode };
         for (field, mut value) in fields.iter() {
             let reader = &mut value.reader;
-            match (entity(self.schema, self.has_table, structure, field), value.ty) {
+            match (self.roles.entity(structure, field), value.ty) {
                 (Some(EntityType::TopicId), FieldType::Uuid) => {
                     id = Some(Uuid::from_bytes(reader.take_array()?));
                 }
@@ -282,7 +277,7 @@ impl Observed<'_> {
                         Null::Here | Null::Tagged => reader.nullable_str()?,
                     };
                 }
-                (_, FieldType::Int16) if is_code(field) => {
+                (_, FieldType::Int16) if self.roles.of(field) == Some(role_of_code) => {
                     code = ErrorCode(i16::from_be_bytes(reader.take_array()?));
                 }
                 _ => {}

@@ -19,8 +19,8 @@ pub(crate) struct Fields<'a> {
 /// An encoded value, with a cursor at its start.
 #[derive(Debug, Clone)]
 pub(crate) struct Encoded<'a> {
-    pub(super) ty: FieldType,
-    pub(super) null: Null,
+    pub(crate) ty: FieldType,
+    pub(crate) null: Null,
     pub(crate) reader: Reader<'a>,
 }
 
@@ -49,7 +49,7 @@ impl<'a> Fields<'a> {
     }
 
     /// Iterates over the fields that are present in the encoded struct.
-    pub(super) fn iter(&self) -> impl Iterator<Item = (&'static FieldSchema, Encoded<'a>)> {
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (&'static FieldSchema, Encoded<'a>)> {
         self.schema.fields.iter().zip(&self.starts).filter_map(|(field, start)| {
             let reader = start.clone()?;
             Some((field, Encoded { ty: field.ty, null: field.null(reader.version()), reader }))
@@ -66,7 +66,7 @@ impl<'a> Encoded<'a> {
     }
 
     /// Calls `each` for every array element. Does nothing for null or a value that is not an array.
-    pub(super) fn elements<E: From<DecodeError>>(
+    pub(crate) fn elements<E: From<DecodeError>>(
         mut self,
         mut each: impl FnMut(Self) -> Result<(), E>,
     ) -> Result<(), E> {
@@ -77,40 +77,6 @@ impl<'a> Encoded<'a> {
             self.reader.skip(element, Null::Never).map_err(|error| error.at_index(index))?;
         }
         Ok(())
-    }
-}
-
-/// Returns the first nonzero error code in an encoded struct, at any depth.
-#[cfg(feature = "server")]
-pub(crate) fn first_error(
-    mut reader: Reader<'_>,
-    schema: &'static StructSchema,
-) -> Option<crate::ErrorCode> {
-    let fields = Fields::read(&mut reader, schema).ok()?;
-    let may_have_code =
-        |(field, _): &(&FieldSchema, _)| field.holds_error_codes() || field.ty.nested().is_some();
-    fields.iter().filter(may_have_code).find_map(|(_, value)| first_error_in(value))
-}
-
-/// Same as [`first_error`], for an error code, a struct, or an array of either.
-#[cfg(feature = "server")]
-fn first_error_in(mut value: Encoded<'_>) -> Option<crate::ErrorCode> {
-    match value.ty {
-        FieldType::Struct(schema) => {
-            value.reader.is_present(value.null).ok()?.then(|| first_error(value.reader, schema))?
-        }
-        FieldType::Array(_) => {
-            let mut found = None;
-            let search = value.elements::<DecodeError>(|value| {
-                found = found.or_else(|| first_error_in(value));
-                Ok(())
-            });
-            search.ok().and(found)
-        }
-        _ => {
-            let code = i16::from_be_bytes(value.reader.take_array().ok()?);
-            Some(crate::ErrorCode(code)).filter(|code| code.is_error())
-        }
     }
 }
 

@@ -9,6 +9,7 @@ use core::fmt::{self, NumBuffer, Write as _};
 use super::node::{Content, Node, Role};
 use crate::debug::Brief;
 use crate::error_code::ErrorCode;
+use crate::roles;
 use crate::schema::{DefaultValue, FieldSchema, FieldType, MessageSchema};
 use crate::version::VersionRange;
 
@@ -165,7 +166,7 @@ impl Node<'_> {
             return None;
         };
         let code = ErrorCode(code.try_into().ok()?);
-        match field.holds_error_codes() && code.is_error() {
+        match roles::Role::of(field).is_some_and(roles::Role::is_error_code) && code.is_error() {
             true => code.name(),
             false => None,
         }

@@ -13,6 +13,7 @@ use crate::{
     frame::ResponseFrame,
     inspect::{Tree, error_codes::error_codes_in},
     options::DecodeOptions,
+    roles::Roles,
     schema::MessageSchema,
 };
 
@@ -137,5 +138,5 @@ pub fn error_codes(
     if let Some(error) = tree.error() {
         return Err(error.clone());
     }
-    Ok(error_codes_in(&tree).collect())
+    Ok(error_codes_in(&tree, &Roles::new(schema, response.version)).collect())
 }

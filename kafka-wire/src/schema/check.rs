@@ -405,7 +405,7 @@ const fn is_already_reported(message: &MessageSchema, walk: &Walk<'_>, mistake: 
 }
 
 #[inline]
-const fn is_same_name(one: &str, other: &str) -> bool {
+pub(crate) const fn is_same_name(one: &str, other: &str) -> bool {
     let mut one = one.as_bytes();
     let mut other = other.as_bytes();
     loop {

@@ -5,7 +5,7 @@
     allow(dead_code, reason = "each feature reads a part")
 )]
 
-use super::{FieldSchema, FieldType, MessageSchema, StructSchema};
+use super::{MessageSchema, StructSchema};
 
 /// A set of marks.
 #[derive(Debug, Clone, Copy)]
@@ -47,14 +47,6 @@ impl PartialEq for Marks {
         [Self::SECRET, Self::ENUM, Self::FALLBACK]
             .iter()
             .all(|mark| self.has(*mark) == other.has(*mark))
-    }
-}
-
-impl FieldSchema {
-    /// Whether the field holds one or more error codes, judging by its Rust type or its name.
-    pub(crate) fn holds_error_codes(&self) -> bool {
-        self.marks.has(Marks::ERROR_CODE)
-            || self.ty == FieldType::Int16 && self.schema_name.ends_with("ErrorCode")
     }
 }
 

@@ -12,9 +12,9 @@ use super::handle::BoxFuture;
 use super::outcome::Outcome;
 use super::routes::Decoded;
 use crate::codec::{Codec, Reader};
-use crate::gateway::counterpart::has_layout_of;
 use crate::message::Request;
 use crate::requests::RequestApi;
+use crate::roles::twin::Twin;
 
 /// Middleware that wraps every request, for authorization, metrics, quotas or fault injection.
 /// Write `around` as an `async fn`.
@@ -156,7 +156,7 @@ impl<'a> Call<'a> {
         M: Request + for<'de> Codec<'de> + Send + 'static,
     {
         let version = self.context.version();
-        if self.context.is_edited || !has_layout_of(self.api.schema, M::SCHEMA, version) {
+        if self.context.is_edited || Twin::new(self.api.schema, M::SCHEMA, version).is_none() {
             return None;
         }
         if self.copy.get().is_none() {

@@ -15,12 +15,12 @@ use super::routes::{Decoded, Route, ServedBy};
 use crate::api_key::ApiKey;
 use crate::codec::Reader;
 use crate::error_code::ErrorCode;
-use crate::gateway::counterpart::has_layout_of;
 use crate::header::RequestHeader;
 use crate::message::RequestOwned;
 use crate::messages::ApiVersionsRequest;
 use crate::options::DecodeOptions;
 use crate::requests::RequestApi;
+use crate::roles::twin::Twin;
 use crate::schema::MessageSchema;
 use crate::version::ApiVersion;
 
@@ -134,7 +134,7 @@ fn find_route(
             "the broker serves {key} in versions {versions}, not {version}"
         ));
     }
-    if !schema.is_built_in() && !has_layout_of(schema, served, version) {
+    if !schema.is_built_in() && Twin::new(schema, served, version).is_none() {
         let text = format!(
             "{} does not have the layout of Kafka's {} in version {version}; make its additional \
              fields tagged",

@@ -4,14 +4,15 @@ use std::collections::BTreeMap;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
+use super::error_codes::Codes;
 use super::outcome::{Outcome, RequestMeta};
 use super::sync::lock;
 use crate::api_key::ApiKey;
 use crate::codec::Reader;
 use crate::error_code::ErrorCode;
-use crate::gateway::walk::first_error;
 use crate::messages::{FetchResponse, ProduceResponse, ShareFetchResponse};
 use crate::options::DecodeOptions;
+use crate::roles::Roles;
 
 /// Request and byte counters, shared by one or more servers.
 #[derive(Debug, Default)]
@@ -67,6 +68,7 @@ fn error_of(meta: &RequestMeta<'_>, outcome: &mut Outcome) -> Option<ErrorCode> 
         };
         let options = DecodeOptions::new();
         let reader = Reader::new(&body, &options).at_version(version, schema.is_flexible(version));
-        first_error(reader, &schema.root)
+        let roles = &Roles::with_counterpart(schema, meta.counterpart.response, version);
+        Codes { roles, wanted: ErrorCode::is_error }.first(reader, &schema.root)
     }
 }

@@ -7,17 +7,18 @@ use std::any::Any;
 
 use bytes::Bytes;
 
+use super::error_codes::Codes;
 use crate::codec::{Codec, Reader};
 use crate::error_code::ErrorCode;
-use crate::gateway::refusal::error_fields::{is_error_code, typed_error_code};
-use crate::gateway::walk::{Fields, first_error};
+use crate::gateway::walk::Fields;
 use crate::message::Response;
 use crate::messages::{
     AddPartitionsToTxnResponse, DescribeLogDirsResponse, FetchResponse, MetadataResponse,
     OffsetFetchResponse,
 };
 use crate::options::DecodeOptions;
-use crate::schema::{FieldType, MessageSchema};
+use crate::roles::{Role, Roles, counterpart, typed_outcome};
+use crate::schema::{FieldSchema, FieldType, MessageSchema};
 use crate::version::ApiVersion;
 
 /// Whether [`find`] can succeed for a response with this schema.
@@ -39,7 +40,10 @@ where
 {
     match built_in_code(response) {
         Some(ErrorCode::NONE) => None,
-        code => by_schema(R::SCHEMA, code, version, &|version| response.to_bytes(version).ok()),
+        code => {
+            let schemas = (R::SCHEMA, const { counterpart(R::SCHEMA) });
+            by_schema(schemas, code, version, &|version| response.to_bytes(version).ok())
+        }
     }
 }
 
@@ -65,19 +69,24 @@ fn built_in_code(response: &dyn Any) -> Option<ErrorCode> {
 
 /// Same as [`find`]. If `code` is unknown, it is read from the nearest version that has the field.
 fn by_schema(
-    schema: &'static MessageSchema,
+    (schema, kafka): (&'static MessageSchema, Option<&'static MessageSchema>),
     code: Option<ErrorCode>,
     version: ApiVersion,
     encode: &dyn Fn(ApiVersion) -> Option<Bytes>,
 ) -> Option<ErrorCode> {
+    let roles = |version| Roles::with_counterpart(schema, kafka, version);
+    let nearest = |field: &FieldSchema| {
+        let versions = field.versions.intersect(schema.versions);
+        version.max(versions.min()).min(versions.max())
+    };
+    let is_outcome = |field| roles(nearest(field)).of(field) == Some(Role::Outcome);
     let fields = schema.root.fields.iter();
     let mut omitted = fields.filter(|field| field.ignorable && !field.versions.contains(version));
-    let field = omitted
-        .find(|field| is_error_code(field) || typed_error_code(schema, version) == Some(field))?;
+    let field =
+        omitted.find(|field| is_outcome(field) || typed_outcome(schema, version) == Some(field))?;
 
     let encoded_code = || {
-        let versions = field.versions.intersect(schema.versions);
-        let nearest = version.max(versions.min()).min(versions.max());
+        let nearest = nearest(field);
         let body = encode(nearest)?;
         let fields = Fields::read(&mut reader(&body, schema, nearest), &schema.root).ok()?;
         let bytes = fields.get(field.schema_name)?.reader.take(2).ok()?;
@@ -87,7 +96,8 @@ fn by_schema(
 
     // The handler may have set the code on the response's entries too.
     let body = encode(version)?;
-    (first_error(reader(&body, schema, version), &schema.root) != Some(code)).then_some(code)
+    let codes = Codes { roles: &roles(version), wanted: ErrorCode::is_error };
+    (codes.first(reader(&body, schema, version), &schema.root) != Some(code)).then_some(code)
 }
 
 fn reader<'a>(body: &'a [u8], schema: &MessageSchema, version: ApiVersion) -> Reader<'a> {

@@ -16,14 +16,14 @@ use crate::error::EncodeError;
 use crate::error_code::ErrorCode;
 use crate::frame::{RequestFrame, ResponseFrame, SendBuffer};
 use crate::gateway::Refusal;
-use crate::gateway::counterpart::Counterpart;
 use crate::gateway::walk::Fields;
 use crate::header::ResponseHeader;
 use crate::message::{KafkaMessage, KafkaMessageOwned, Response};
 use crate::messages::ProduceResponse;
 use crate::options::DecodeOptions;
 use crate::requests::RequestApi;
-use crate::schema::{FieldType, MessageSchema};
+use crate::roles::{Counterpart, Role, Roles};
+use crate::schema::{FieldType, MessageSchema, StructSchema};
 use crate::version::ApiVersion;
 
 /// The outcome of a request, as returned by a [`Hook`](super::Hook): a response, an error response,
@@ -330,12 +330,14 @@ fn unencodable(error: EncodeError) -> io::Error {
     error.into()
 }
 
-/// Overwrites `ThrottleTimeMs` in an encoded response, if this version has it.
+/// Overwrites the throttle time in an encoded response, if this version has it.
 fn with_throttle_time(body: Bytes, meta: &RequestMeta<'_>, time_ms: i32) -> Bytes {
     let &RequestMeta { api, counterpart, version, .. } = meta;
-    let offset = throttle_time_offset(&body, api.response, version).or_else(|| {
-        throttle_time_offset(&body, counterpart.response(api.response, version)?, version)
-    });
+    let roles = Roles::with_counterpart(api.response, counterpart.response, version);
+    let options = DecodeOptions::new();
+    let reader =
+        Reader::new(&body, &options).at_version(version, api.response.is_flexible(version));
+    let offset = throttle_time_offset(reader, &api.response.root, &roles);
     let Some(offset) = offset else { return body };
 
     let mut body = Vec::from(body);
@@ -345,17 +347,22 @@ fn with_throttle_time(body: Bytes, meta: &RequestMeta<'_>, time_ms: i32) -> Byte
     body.into()
 }
 
+/// Finds the throttle time in an encoded struct, or in one that it contains outside any array.
 fn throttle_time_offset(
-    body: &[u8],
-    schema: &'static MessageSchema,
-    version: ApiVersion,
+    mut reader: Reader<'_>,
+    schema: &'static StructSchema,
+    roles: &Roles<'_>,
 ) -> Option<usize> {
-    let options = DecodeOptions::new();
-    let mut reader = Reader::new(body, &options).at_version(version, schema.is_flexible(version));
-    let mut fields = schema.root.fields.iter();
-    let field = fields
-        .find(|field| field.schema_name == "ThrottleTimeMs" && field.ty == FieldType::Int32)?;
-    Some(Fields::read(&mut reader, &schema.root).ok()?.get(field.schema_name)?.reader.offset())
+    let fields = Fields::read(&mut reader, schema).ok()?;
+    fields.iter().find_map(|(field, mut value)| match field.ty {
+        FieldType::Int32 if roles.of(field) == Some(Role::ThrottleTime) => {
+            Some(value.reader.offset())
+        }
+        FieldType::Struct(nested) if value.reader.is_present(value.null).ok()? => {
+            throttle_time_offset(value.reader, nested, roles)
+        }
+        _ => None,
+    })
 }
 
 /// A type-erased response.

@@ -8,12 +8,12 @@ use super::handle::{Answer, BoxFuture, When};
 use super::{Context, Handle, Include, Outcome};
 use crate::codec::{Codec, Reader};
 use crate::error::DecodeError;
-use crate::gateway::counterpart::Counterpart;
 use crate::message::{KafkaMessage, Request};
 use crate::requests::variant::Single;
 use crate::requests::{
     FallbackVisitor, Included, RequestApi, RequestCodec, Requests, Variant, VisitVariants, Visitor,
 };
+use crate::roles::Counterpart;
 use crate::version::ApiVersion;
 
 /// A request enum whose requests can all be served by the handler `H`. This trait is implemented

@@ -5,7 +5,7 @@
 
 use kafka_broker::__testing::Controls;
 use kafka_wire::inspect::Tree;
-use kafka_wire::internal::{error_codes_in, served_request};
+use kafka_wire::internal::{Roles, error_codes_in, served_request};
 use kafka_wire::messages::{
     FetchRequest, FetchResponse, MetadataResponse, ProduceRequest, ProduceResponse,
 };
@@ -87,7 +87,8 @@ pub(crate) fn errors(
     } else {
         let body = outcome.body(version)?;
         let start = body.slice(..body.len().min(MOST_BYTES));
-        error_codes_in(&Tree::body(schema, &start, version, &DecodeOptions::new())).for_each(add);
+        let tree = Tree::body(schema, &start, version, &DecodeOptions::new());
+        error_codes_in(&tree, &Roles::new(schema, version)).for_each(add);
     }
     Some(codes)
 }

@@ -30,7 +30,7 @@ fn fields(
 #[test]
 fn every_field_is_renamable_or_listed_as_holding_no_resource_name() {
     // Fields that name no topic, group, transaction, producer, node, host, principal or cluster.
-    // Add a new field to this list, or to the table in `gateway/rename/catalogue.rs`.
+    // Add a new field to this list, or to the table in `roles/entities.rs`.
     let path = format!("{}/data/nameless_fields.txt", env!("CARGO_MANIFEST_DIR"));
     let text = fs::read_to_string(path).unwrap();
     let nameless: BTreeSet<_> = text.lines().collect();

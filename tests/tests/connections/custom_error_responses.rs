@@ -20,7 +20,7 @@ const DENIED: ErrorCode = ErrorCode::TOPIC_AUTHORIZATION_FAILED;
 const REFUSAL: Refusal<'_> = Refusal::new(DENIED, Some("no")).with_throttle_time_ms(50);
 
 /// A copy of `schema` in which every struct and field has a new, unique name.
-fn renamed(schema: &MessageSchema) -> &'static MessageSchema {
+pub(crate) fn renamed(schema: &MessageSchema) -> &'static MessageSchema {
     fn rename(schema: &mut Arc<OwnedStruct>, name: &str) {
         let schema = Arc::make_mut(schema);
         schema.name = name.into();

@@ -20,6 +20,7 @@ mod pairing;
 mod rename;
 mod rename_custom;
 mod requests;
+mod roles;
 mod sasl;
 #[path = "../../support/seeded.rs"]
 mod seeded;

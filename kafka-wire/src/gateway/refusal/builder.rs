@@ -5,9 +5,7 @@ use alloc::vec::Vec;
 use uuid::Uuid;
 
 use super::asked::{Asked, NullArray, has_elements};
-use super::error_fields::{
-    has_default, has_null_default, is_error, is_error_code, is_error_message, needs_error_code,
-};
+use super::error_fields::{has_default, has_null_default, is_error, is_outcome, needs_error_code};
 use super::identifiers::{self, Echo, is_partition};
 use super::rules::{Rule, Source, rule};
 use super::{Refusal, all_topics};
@@ -17,6 +15,7 @@ use crate::codec::{Codec, Null, Reader, Writer};
 use crate::error::{EncodeError, EncodeErrorKind};
 use crate::gateway::GatewayError;
 use crate::gateway::walk::{Encoded, Fields};
+use crate::roles::Role;
 use crate::schema::{DefaultValue, FieldSchema, FieldType, MessageSchema, StructSchema};
 use crate::version::VersionRange;
 
@@ -92,7 +91,7 @@ impl BodyBuilder<'_> {
     }
 
     fn gets_code(&self, field: &FieldSchema) -> bool {
-        is_error_code(field) || self.typed_code.is_some_and(|typed| core::ptr::eq(typed, field))
+        is_outcome(field) || self.typed_code.is_some_and(|typed| core::ptr::eq(typed, field))
     }
 
     fn structure(
@@ -103,7 +102,7 @@ impl BodyBuilder<'_> {
         let is_root = matches!(request, Asked::Request { .. });
         // A tagged code does not count, because a client that does not know the tag skips it.
         let mut inline = schema.fields.iter().filter(|field| field.is_positional(self.version));
-        let reports_error = inline.any(is_error_code);
+        let reports_error = inline.any(is_outcome);
         let version = self.version;
         // A number or string from the request goes into a partition index, or else into the first
         // field that can hold it.
@@ -120,6 +119,7 @@ impl BodyBuilder<'_> {
                 let rule = rule(builder.rules, schema.name, field.schema_name, version);
                 let echo = echoes.iter().find(|echo| core::ptr::eq(echo.to, field));
                 let echoed = echo.map(|echo| echo.from.schema_name);
+                let role = Role::of(field);
                 match (rule, &field.ty) {
                     (Some(Source::Int(value)), ty) => builder.int(ty, value)?,
                     (Some(Source::Text(text)), _) => builder.text(text)?,
@@ -141,10 +141,8 @@ impl BodyBuilder<'_> {
                         builder.placement = CodePlacement::Written;
                         builder.int(&field.ty, builder.refusal.code.0.into())?;
                     }
-                    (None, _) if is_error_message(field) => builder.message_text(field)?,
-                    (None, FieldType::Int32)
-                        if is_root && field.schema_name == "ThrottleTimeMs" =>
-                    {
+                    (None, _) if role == Some(Role::ErrorMessage) => builder.message_text(field)?,
+                    (None, FieldType::Int32) if is_root && role == Some(Role::ThrottleTime) => {
                         builder.int(&field.ty, builder.refusal.throttle_time_ms.into())?;
                     }
                     (None, FieldType::Array(element))
@@ -235,7 +233,8 @@ impl BodyBuilder<'_> {
             .filter(|field| field.is_tagged(self.version))
             .filter(|field| {
                 (self.gets_code(field) && self.refusal.code.0 != 0)
-                    || (is_error_message(field) && self.refusal.message.is_some())
+                    || (Role::of(field) == Some(Role::ErrorMessage)
+                        && self.refusal.message.is_some())
             })
             .collect();
         tagged.sort_by_key(|field| field.tag);

@@ -4,7 +4,7 @@ use bytes::Bytes;
 
 use super::Refusal;
 use super::builder::{BodyBuilder, CodePlacement};
-use super::error_fields::{has_tagged_error, typed_error_code};
+use super::error_fields::has_tagged_error;
 use super::placeholders;
 use super::rules::{self, Rule};
 use crate::api_key::ApiKey;
@@ -12,9 +12,10 @@ use crate::codec::{Reader, Writer};
 use crate::error_code::ErrorCode;
 use crate::frame::expects_response;
 use crate::gateway::GatewayError;
-use crate::gateway::counterpart::Counterpart;
 use crate::gateway::walk::check_version;
 use crate::options::DecodeOptions;
+use crate::roles::twin::Twin;
+use crate::roles::{Counterpart, typed_outcome};
 use crate::schema::MessageSchema;
 use crate::version::{ApiVersion, VersionRange};
 
@@ -98,8 +99,13 @@ impl Layout {
         counterpart: &Counterpart,
         version: ApiVersion,
     ) -> Option<Self> {
-        let kafka =
-            (counterpart.request(request, version)?, counterpart.response(response, version)?);
+        // The custom response must be able to decode a null in Kafka's error response.
+        let kafka = (
+            Twin::new(request, counterpart.request?, version)?.kafka,
+            Twin::new(response, counterpart.response?, version)
+                .filter(|twin| twin.allows_kafkas_nulls)?
+                .kafka,
+        );
         (!has_tagged_error(&response.root, version)).then_some(Self::Kafka(kafka))
     }
 }
@@ -146,7 +152,7 @@ impl Encoder<'_> {
             version,
             versions: self.versions,
             limit: self.limit,
-            typed_code: typed_error_code(response, version),
+            typed_code: typed_outcome(response, version),
             needs_code,
             placement: CodePlacement::NoField,
         };

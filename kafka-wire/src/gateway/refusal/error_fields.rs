@@ -1,6 +1,7 @@
-//! Recognizes error code and error message fields in response schemas.
+//! Finds the structs and arrays of a response that have a place for an error.
 
-use crate::schema::{DefaultValue, FieldSchema, FieldType, Marks, MessageSchema, StructSchema};
+use crate::roles::Role;
+use crate::schema::{DefaultValue, FieldSchema, FieldType, StructSchema};
 
 /// Whether response elements of type `element` can echo the entries of the request array
 /// `request_field`.
@@ -25,16 +26,12 @@ pub(super) fn can_echo(request_field: &FieldSchema, element: &FieldType, version
     }
 }
 
-pub(crate) fn is_error_code(field: &FieldSchema) -> bool {
-    field.ty == FieldType::Int16 && matches!(field.schema_name, "ErrorCode" | "PartitionErrorCode")
-}
-
-pub(super) fn is_error_message(field: &FieldSchema) -> bool {
-    field.ty == FieldType::String && field.schema_name == "ErrorMessage"
+pub(super) fn is_outcome(field: &FieldSchema) -> bool {
+    Role::of(field) == Some(Role::Outcome)
 }
 
 pub(super) fn is_error(field: &FieldSchema) -> bool {
-    is_error_code(field) || is_error_message(field)
+    matches!(Role::of(field), Some(Role::Outcome | Role::ErrorMessage))
 }
 
 pub(super) fn has_default(field: &FieldSchema) -> bool {
@@ -51,7 +48,7 @@ pub(super) fn has_null_default(field: &FieldSchema) -> bool {
 
 /// Whether a struct itself has an error code.
 fn has_error_code(schema: &StructSchema, version: i16) -> bool {
-    schema.fields.iter().any(|field| is_error_code(field) && field.versions.contains(version))
+    schema.fields.iter().any(|field| is_outcome(field) && field.versions.contains(version))
 }
 
 /// Whether an element has an error code, directly or in a nested value.
@@ -71,15 +68,4 @@ pub(super) fn has_tagged_error(schema: &StructSchema, version: i16) -> bool {
         Some(nested) => field.is_positional(version) && has_tagged_error(nested, version),
         None => is_error(field) && field.is_tagged(version),
     })
-}
-
-/// The only top-level field of the Rust type `ErrorCode`, unless a top-level field has that name.
-pub(crate) fn typed_error_code(
-    response: &MessageSchema,
-    version: i16,
-) -> Option<&'static FieldSchema> {
-    let is_typed =
-        |field: &&FieldSchema| field.ty == FieldType::Int16 && field.marks.has(Marks::ERROR_CODE);
-    let mut typed = response.root.fields.iter().filter(is_typed);
-    typed.next().filter(|_| typed.next().is_none() && !has_error_code(&response.root, version))
 }

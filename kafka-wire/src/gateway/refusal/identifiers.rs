@@ -3,7 +3,8 @@
 
 use alloc::vec::Vec;
 
-use super::error_fields::{has_default, is_error, is_error_code};
+use super::error_fields::{has_default, is_error, is_outcome};
+use crate::roles::Role;
 use crate::schema::{FieldSchema, FieldType, StructSchema};
 use crate::version::ApiVersion;
 
@@ -63,7 +64,7 @@ pub(super) fn echoes(
 }
 
 pub(super) fn is_partition(field: &FieldSchema) -> bool {
-    matches!(field.schema_name, "Partition" | "PartitionIndex" | "PartitionId" | "Index")
+    Role::of(field) == Some(Role::Partition)
 }
 
 /// The inline fields that hold one value of the element: no errors, arrays or nullable structs.
@@ -79,7 +80,7 @@ fn values(schema: &StructSchema, version: ApiVersion) -> Vec<Field> {
 
 /// Whether a field of `response` looks like an identifier rather than a result.
 fn may_identify(field: &FieldSchema, response: &StructSchema) -> bool {
-    let mut before_code = response.fields.iter().take_while(|field| !is_error_code(field));
+    let mut before_code = response.fields.iter().take_while(|field| !is_outcome(field));
     let has_suffix = |suffix: &&str| field.schema_name.ends_with(suffix);
     let is_likely = before_code.any(|other| other == field)
         || ["Id", "Index", "Key", "Name"].iter().any(has_suffix);

@@ -5,7 +5,6 @@ use alloc::vec::Vec;
 
 use bytes::Bytes;
 
-use super::catalogue::Class;
 use super::visit::Visit;
 use super::{NameValue, rename_body};
 use crate::api_key::ApiKey;
@@ -14,6 +13,7 @@ use crate::error::{DecodeError, DecodeErrorKind};
 use crate::frame::{RequestFrame, ResponseFrame};
 use crate::gateway::GatewayError;
 use crate::messages;
+use crate::roles::entities::Class;
 use crate::schema::FieldType;
 
 impl Visit<'_> {

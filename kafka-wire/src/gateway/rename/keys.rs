@@ -6,10 +6,10 @@ use alloc::format;
 use alloc::string::ToString;
 
 use super::NameValue;
-use super::catalogue::Class;
 use super::visit::{Site, Visit};
 use crate::base64_uuid::Base64Uuid;
 use crate::gateway::GatewayError;
+use crate::roles::entities::Class;
 use crate::schema::{EntityType, FieldSchema};
 
 impl Visit<'_> {

@@ -2,10 +2,8 @@
 
 use alloc::borrow::Cow;
 
-use super::catalogue::{Class, class};
 use super::copy::Copy;
 use super::lookup::Lookup;
-use super::twin::Twin;
 use super::{NameValue, Named};
 use crate::codec::by_schema::Scalar;
 use crate::codec::{Known, Null, Reader, Tags, Writer};
@@ -13,6 +11,8 @@ use crate::error::{DecodeError, EncodeError, EncodeErrorKind};
 use crate::gateway::GatewayError;
 use crate::gateway::walk::Fields;
 use crate::options::DecodeOptions;
+use crate::roles::entities::{Class, class};
+use crate::roles::twin::Twin;
 use crate::schema::{EntityType, FieldSchema, FieldType, MessageSchema, StructSchema};
 
 pub(super) struct Visit<'v> {
@@ -115,7 +115,12 @@ impl Visit<'_> {
         let class = class(self.message, self.has_table, structure, field);
         let null = field.null(reader.version());
         let (shown, class, null) = match &self.twin {
-            Some(twin) => twin.apply(field, class, null),
+            // The custom field's attributes take precedence.
+            Some(twin) => {
+                let (custom, allows_null) = twin.custom_field(field);
+                let null = if null == Null::Never && allows_null { Null::Here } else { null };
+                (custom, custom.entity_type.map_or(class, Class::Entity), null)
+            }
             None => (field, class, null),
         };
         reader.with_length_encoding_of(field, |reader| {

@@ -1,12 +1,13 @@
-//! Classifies the fields of the built-in messages that contain names, ids or addresses but have no
-//! `entityType` in Kafka's schemas.
+//! Finds the fields that contain names, ids or addresses. Many of Kafka's have no `entityType`, so
+//! tables list their names.
 
+use super::Roles;
 use crate::messages;
 use crate::schema::{EntityType, FieldSchema, FieldType, MessageSchema, StructSchema};
 
 /// What a field contains, for renaming.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Class {
+pub(crate) enum Class {
     /// No name, id or address.
     Nothing,
     /// A name, id or address with a fixed entity type.
@@ -36,6 +37,32 @@ use EntityType::{
     BrokerId, ClientHost, ClientPort, ClusterId, GroupId, NodeHost, NodePort, PrincipalName,
     ProducerId, TopicId, TopicName, TopicPattern, TransactionalId, TransactionalIdPattern,
 };
+
+impl Roles<'_> {
+    /// The kind of name, id or address in a `field` of `owner`. If another field decides the kind,
+    /// this is the general `ResourceName` or `CoordinatorKey`.
+    #[must_use]
+    pub fn entity(&self, owner: &StructSchema, field: &FieldSchema) -> Option<EntityType> {
+        let in_place = self.twin.as_ref().and_then(|twin| Some((twin, twin.in_place_of(field)?)));
+        let class = match in_place {
+            Some((twin, kafka)) if field.entity_type.is_none() => {
+                class(twin.kafka, true, kafka.owner, kafka.field)
+            }
+            _ => class(
+                self.message,
+                *self.has_table.get_or_init(|| has_table(self.message)),
+                owner,
+                field,
+            ),
+        };
+        match class {
+            Entity(entity) => Some(entity),
+            AclResource(_) | ConfigResource(_) => Some(EntityType::ResourceName),
+            Class::CoordinatorKey => Some(EntityType::CoordinatorKey),
+            _ => None,
+        }
+    }
+}
 
 /// Per-struct overrides for field names whose meaning depends on the struct that contains them.
 const IN_ONE_STRUCT: &[(&str, &str, Class)] = &[
@@ -175,7 +202,7 @@ const fn names(element: &FieldType) -> Names {
 
 /// Whether the built-in tables apply to `message`. They do if its name, kind and API key match one
 /// of the built-in messages.
-pub(in crate::gateway) fn has_table(message: &MessageSchema) -> bool {
+pub(crate) fn has_table(message: &MessageSchema) -> bool {
     message.is_built_in()
         || messages::schema(message.name())
             .is_some_and(|known| known.kind == message.kind && known.api_key == message.api_key)
@@ -183,7 +210,7 @@ pub(in crate::gateway) fn has_table(message: &MessageSchema) -> bool {
 
 /// Classifies a field of `structure`. Messages that the table does not cover rely on the `entity`
 /// attribute alone.
-pub(super) fn class(
+pub(crate) fn class(
     message: &MessageSchema,
     has_table: bool,
     structure: &StructSchema,
