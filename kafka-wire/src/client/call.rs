@@ -11,7 +11,8 @@ use crate::codec::Codec;
 use crate::frame::ResponseFrame;
 use crate::message::{KafkaMessage, Request};
 use crate::options::DecodeOptions;
-use crate::schema::MessageSchema;
+use crate::roles::{Place, Role};
+use crate::schema::{FieldSchema, MessageSchema, StructSchema};
 use crate::version::ApiVersion;
 
 /// A handle to an in-flight request of type `M`, used to decode its response.
@@ -48,12 +49,14 @@ impl<M: Request> Call<M> {
     /// The response's `throttle_time_ms`: how long to wait before the next request because a quota
     /// was exceeded (KIP-219). Zero if `frame` has no such field or belongs to another call.
     ///
-    /// If a custom response calls the field something else, add `name = "ThrottleTimeMs"` to it.
+    /// In a custom response with Kafka's layout, the field can have any name. Otherwise, its schema
+    /// name must be `ThrottleTimeMs`.
     #[must_use]
     pub fn throttle_time(&self, frame: &ResponseFrame) -> Duration {
         let schema = <M::Response>::SCHEMA;
         let message = frame.message_bytes(schema).filter(|_| self.is_answered_by(frame));
-        message.map_or(Duration::ZERO, |message| throttle_time(schema, frame.version, message))
+        let place = const { Place::of_throttle_time(<M::Response>::SCHEMA) };
+        message.map_or_default(|message| throttle_time(schema, place, frame.version, message))
     }
 
     /// Decodes the response.
@@ -87,11 +90,21 @@ impl<M: Request> Call<M> {
     }
 }
 
-fn throttle_time(schema: &'static MessageSchema, version: ApiVersion, message: &[u8]) -> Duration {
+fn throttle_time(
+    schema: &'static MessageSchema,
+    place: Place,
+    version: ApiVersion,
+    message: &[u8],
+) -> Duration {
+    let in_place = place.in_version(version);
+    let is_throttle_time = |owner: &StructSchema, field: &FieldSchema| match in_place {
+        Some(names) => names == (owner.name, field.name),
+        None => Role::of(field) == Some(Role::ThrottleTime),
+    };
     let mut ms = 0;
     // If the message is malformed, decoding reports that.
-    let _ = scan(schema, version, Input::whole(message), |_, found| match found {
-        Found::Fixed(field, bytes) if field.schema_name == "ThrottleTimeMs" => {
+    let _ = scan(schema, version, Input::whole(message), |owner, found| match found {
+        Found::Fixed(field, bytes) if is_throttle_time(owner, field) => {
             ms = signed(bytes);
             ControlFlow::Break(())
         }

@@ -77,6 +77,26 @@ fn finds_the_throttle_time_in_a_custom_api() {
     }
 }
 
+#[test]
+fn finds_a_renamed_throttle_time_in_the_versions_with_kafkas_layout() {
+    #[derive(KafkaMessage)]
+    #[kafka(request, api_key = 12, versions = "1-5", flexible = "4+", response = BeatResponse)]
+    struct BeatRequest;
+    #[derive(KafkaMessage)]
+    #[kafka(response, api_key = 12, versions = "1-5", flexible = "4+")]
+    struct BeatResponse {
+        throttle: i32,
+        code: i16,
+        #[kafka(versions = "2")]
+        extra: i32,
+    }
+
+    let response = BeatResponse { throttle: 1000, code: 0, extra: 0 };
+    let seconds = (1..=5).map(|version| throttle_time(&BeatRequest, &response, version).as_secs());
+    // Kafka has no version 5.
+    assert_eq!(Vec::from_iter(seconds), [1, 0, 1, 1, 0]);
+}
+
 /// The clock is paused: it advances only to the next timer.
 #[tokio::test(start_paused = true)]
 async fn tokio_client_waits_out_the_throttle_only_if_enabled() {
