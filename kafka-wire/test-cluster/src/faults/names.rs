@@ -1,11 +1,15 @@
 //! Uses a request's schema to extract its topics, partitions, groups and transactional ids.
 
+use std::ptr;
+
 use kafka_broker::__testing::Controls;
 use kafka_wire::inspect::{Content, Role, Tree};
-use kafka_wire::internal::served_request;
+use kafka_wire::internal::{self, Roles, served_request};
 use kafka_wire::messages::FindCoordinatorRequest;
 use kafka_wire::server::Call;
-use kafka_wire::{ApiVersion, DecodeOptions, EntityType, FieldSchema, KafkaString, StructSchema};
+use kafka_wire::{
+    ApiVersion, DecodeOptions, EntityType, FieldSchema, KafkaString, MessageSchema, StructSchema,
+};
 
 /// The `KeyType` of a transactional id in FindCoordinator.
 const TRANSACTION: i8 = 1;
@@ -31,28 +35,44 @@ pub(super) enum Kind {
     Key,
 }
 
-impl Kind {
-    fn of(field: &FieldSchema) -> Option<Self> {
-        Some(match (field.entity_type, field.schema_name) {
-            (Some(EntityType::TopicName | EntityType::TopicId), _)
-            | (_, "ResourceName" | "TopicId") => Self::Topic,
-            (Some(EntityType::GroupId), _) => Self::Group,
-            (Some(EntityType::TransactionalId), _) => Self::TransactionalId,
-            (_, "Key" | "CoordinatorKeys") => Self::Key,
-            (_, "Index" | "Partition" | "PartitionIndex" | "PartitionIndexes" | "Partitions") => {
-                Self::Partition
-            }
-            _ => return None,
-        })
+/// The fields of a request that refer to a resource.
+pub(super) struct Fields(Vec<(&'static FieldSchema, Kind)>);
+
+impl Fields {
+    pub(super) fn of(request: &MessageSchema, version: ApiVersion) -> Self {
+        let mut fields = Self(Vec::new());
+        fields.add(&Roles::new(request, version), &request.root);
+        fields
     }
 
-    /// Whether `schema` has a field of this kind at any depth.
-    pub(super) fn is_in(self, schema: &StructSchema) -> bool {
-        schema.fields.iter().any(|field| match (field.ty.nested(), Self::of(field)) {
-            (Some(nested), _) => self.is_in(nested),
-            (None, Some(Self::Key)) => matches!(self, Self::Group | Self::TransactionalId),
-            (None, kind) => kind == Some(self),
-        })
+    /// Whether a field of this kind exists at any depth.
+    pub(super) fn have(&self, kind: Kind) -> bool {
+        let is_key = matches!(kind, Kind::Group | Kind::TransactionalId);
+        self.0.iter().any(|(_, other)| *other == kind || (is_key && *other == Kind::Key))
+    }
+
+    fn add(&mut self, roles: &Roles<'_>, schema: &StructSchema) {
+        for field in schema.fields {
+            let kind = match roles.entity(schema, field) {
+                Some(EntityType::TopicName | EntityType::TopicId | EntityType::ResourceName) => {
+                    Some(Kind::Topic)
+                }
+                Some(EntityType::GroupId) => Some(Kind::Group),
+                Some(EntityType::TransactionalId) => Some(Kind::TransactionalId),
+                Some(EntityType::CoordinatorKey) => Some(Kind::Key),
+                _ => {
+                    (roles.of(field) == Some(internal::Role::Partition)).then_some(Kind::Partition)
+                }
+            };
+            match field.ty.nested() {
+                Some(nested) => self.add(roles, nested),
+                None => self.0.extend(kind.map(|kind| (field, kind))),
+            }
+        }
+    }
+
+    fn kind_of(&self, field: &FieldSchema) -> Option<Kind> {
+        self.0.iter().find(|(other, _)| ptr::eq(*other, field)).map(|(_, kind)| *kind)
     }
 }
 
@@ -66,11 +86,12 @@ impl Names {
 
         let body = call.body();
         let tree = Tree::body(call.api().schema, &body, version, &DecodeOptions::new());
+        let fields = Fields::of(call.api().schema, version);
         let mut names = Self::default();
         let mut kind = None;
         for node in tree.nodes() {
             match node.role() {
-                Role::Field(field) => kind = Kind::of(field),
+                Role::Field(field) => kind = fields.kind_of(field),
                 // The elements of an array of scalars follow their field.
                 Role::Element(..) => {}
                 _ => continue,

@@ -4,7 +4,7 @@ use std::fmt;
 
 use kafka_wire::{ApiKey, KafkaString};
 
-use super::names::{Kind, Names};
+use super::names::{Fields, Kind, Names};
 use crate::cluster_state::ClusterState;
 use crate::transcript::api_name;
 
@@ -57,8 +57,11 @@ impl RequestFilter {
             (self.group.is_some(), Kind::Group, "group"),
             (self.transactional_id.is_some(), Kind::TransactionalId, "transactional id"),
         ];
-        let is_missing =
-            |(is_set, kind, _): &(bool, Kind, &str)| *is_set && !kind.is_in(&api.schema.root);
+        let versions = api.versions.min()..=api.versions.max();
+        let fields = Vec::from_iter(versions.map(|version| Fields::of(api.schema, version)));
+        let is_missing = |(is_set, kind, _): &(bool, Kind, &str)| {
+            *is_set && !fields.iter().any(|fields| fields.have(*kind))
+        };
         let (.., name) = selectors.into_iter().find(is_missing)?;
         Some(format!("a {} request names no {name}", api_name(key)))
     }
