@@ -12,7 +12,7 @@ use kafka_coordinator::internal::select;
 use kafka_wire::frame::{RequestFrame, ResponseFrame};
 use kafka_wire::gateway::{NameValue, Named};
 use kafka_wire::inspect::{self, StructValue, Value};
-use kafka_wire::internal::response_message;
+use kafka_wire::internal::{Role, Roles, response_message};
 use kafka_wire::messages::{ConsumerGroupHeartbeatRequest, StreamsGroupHeartbeatRequest};
 use kafka_wire::{
     ApiKey, DecodeOptions, EntityType, ErrorCode, FieldSchema, KafkaString, MessageSchema,
@@ -152,33 +152,39 @@ impl Topics {
             ApiKey::CREATE_TOPICS => ErrorCode::INVALID_TOPIC_EXCEPTION,
             _ => ErrorCode::UNKNOWN_TOPIC_OR_PARTITION,
         };
-        self.hide_in(&mut message, error, false);
+        self.hide_in(&mut message, &Roles::new(schema, response.version), error, false);
         let edited = inspect::write(schema, &message, response.version)?;
         replace_message(&mut response.body, bytes.len(), edited.into());
         Ok(())
     }
 
-    fn hide_in(&self, value: &mut StructValue, error: ErrorCode, in_moved: bool) {
-        let is_moved = in_moved || names(value).any(|name| self.is_moved(name));
+    fn hide_in(
+        &self,
+        value: &mut StructValue,
+        roles: &Roles<'_>,
+        error: ErrorCode,
+        in_moved: bool,
+    ) {
+        let is_moved = in_moved || names(value, roles).any(|name| self.is_moved(name));
         let is_marked =
             |name: &str| name.strip_suffix(HIDDEN).is_some_and(|name| self.is_shadowed(name));
         let is_invalid = |field: &FieldSchema, code| {
             is_moved
-                && field.schema_name.ends_with("ErrorCode")
+                && roles.is_error_code(field)
                 && code == i64::from(ErrorCode::INVALID_TOPIC_EXCEPTION.0)
         };
         for (field, value) in value.fields_mut() {
             match value {
                 Value::Int(code) if is_invalid(field, *code) => *code = error.0.into(),
-                Value::Text(text) if is_moved && field.schema_name == "ErrorMessage" => {
+                Value::Text(text) if is_moved && roles.of(field) == Some(Role::ErrorMessage) => {
                     *text = "this topic name is reserved by the proxy".to_owned();
                 }
-                Value::Struct(inner) => self.hide_in(inner, error, is_moved),
+                Value::Struct(inner) => self.hide_in(inner, roles, error, is_moved),
                 Value::Array(elements) => elements.retain_mut(|element| match element {
                     Value::Text(name) => !is_marked(name),
                     Value::Struct(inner) => {
-                        self.hide_in(inner, error, is_moved);
-                        !names(inner).any(is_marked)
+                        self.hide_in(inner, roles, error, is_moved);
+                        !names(inner, roles).any(is_marked)
                     }
                     _ => true,
                 }),
@@ -196,10 +202,10 @@ fn topic_name<'n, 'a>(named: &'n mut Named<'a>) -> Option<&'n mut Cow<'a, str>> 
 }
 
 /// The string fields of a struct that may contain a topic name.
-fn names(value: &StructValue) -> impl Iterator<Item = &str> {
-    let is_name = |field: &FieldSchema| {
-        field.entity_type == Some(EntityType::TopicName)
-            || matches!(field.name, "name" | "topic" | "topic_name" | "resource_name")
+fn names<'v>(value: &'v StructValue, roles: &Roles<'_>) -> impl Iterator<Item = &'v str> {
+    let is_name = move |field: &FieldSchema| {
+        let entity = roles.entity(value.schema(), field);
+        matches!(entity, Some(EntityType::TopicName | EntityType::ResourceName))
     };
     value.fields().filter_map(move |(field, value)| match value {
         Value::Text(name) if is_name(field) => Some(name.as_str()),

@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 
 use kafka_rules::Primitive;
-use kafka_wire::internal::marks_secret;
+use kafka_wire::FieldType;
+use kafka_wire::internal::{Role, marks_secret};
 use kafka_wire::schemas::file::markers;
 
 use super::Style;
@@ -170,7 +171,8 @@ fn is_integer(element: &Element) -> bool {
 
 /// Whether an int16 field holds an error code, judging by a name that ends with `ErrorCode`.
 fn is_error_code(field: &Field) -> bool {
-    !field.ty.is_array() && (field.name.ends_with("ErrorCode") || field.name == "errorCode")
+    !field.ty.is_array()
+        && Role::named(&field.name, &FieldType::Int16).is_some_and(Role::is_error_code)
 }
 
 /// Whether a bytes field holds a secret, based on an export's marker or Kafka's name for SASL
