@@ -22,7 +22,9 @@ pub(super) type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 /// Produce request, [after the response](super::Hook#rejecting-produce).
 ///
 /// If a response has a top-level error, and the request's version has no field for it, the server
-/// sends the API's error response instead, as if the handler had returned the code.
+/// sends the API's error response instead, as if the handler had returned the code. A field that has
+/// only the type `ErrorCode`, and neither Kafka's position nor its name, counts only if the response
+/// contains no other code.
 ///
 /// The library implements this trait for ApiVersions, SaslHandshake and SaslAuthenticate.
 ///

@@ -94,10 +94,17 @@ fn by_schema(
     };
     let code = code.or_else(encoded_code).filter(|code| code.is_error())?;
 
-    // The handler may have set the code on the response's entries too.
     let body = encode(version)?;
-    let codes = Codes { roles: &roles(version), wanted: ErrorCode::is_error };
-    (codes.first(reader(&body, schema, version), &schema.root) != Some(code)).then_some(code)
+    let first = |wanted| {
+        Codes { roles: &roles(version), wanted }.first(reader(&body, schema, version), &schema.root)
+    };
+    let is_hidden = match is_outcome(field) {
+        // The handler may have set the code on the response's entries too.
+        true => first(ErrorCode::is_error) != Some(code),
+        // Another code is only information, unless the response has no result without it.
+        false => first(|_| true).is_none(),
+    };
+    is_hidden.then_some(code)
 }
 
 fn reader<'a>(body: &'a [u8], schema: &MessageSchema, version: ApiVersion) -> Reader<'a> {

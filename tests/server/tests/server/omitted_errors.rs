@@ -113,6 +113,22 @@ async fn error_that_the_version_omits_is_set_on_the_requested_entries() {
 }
 
 #[tokio::test]
+async fn results_arrive_although_the_version_omits_another_code() {
+    struct Succeed;
+
+    impl Hook for Succeed {
+        async fn around(&self, _: Call<'_>, _: &Context) -> Outcome {
+            let locks = vec![Locked { name: "a".into(), error_code: ErrorCode::NONE }];
+            Outcome::respond(LockResponse { locks, failure: CODE })
+        }
+    }
+
+    let request = LockRequest { locks: vec!["a".into()] };
+    let response = ask(&server(CODE).with_hook(Succeed), &request, 0).await;
+    assert_eq!(response.locks, [Locked { name: "a".into(), error_code: ErrorCode::NONE }]);
+}
+
+#[tokio::test]
 async fn response_is_unchanged_in_a_version_with_the_field() {
     let response = ask(&server(CODE), &metadata(), 13).await;
     assert_eq!(response, MetadataResponse { error_code: CODE, ..Default::default() });
