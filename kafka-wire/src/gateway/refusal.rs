@@ -86,7 +86,8 @@ use encode::Schemas;
 /// - A request element is identified by its first field, and by its `Partition`, `PartitionIndex`,
 ///   `PartitionId` or `Index`. These are copied even to a field with a `default`. If the names
 ///   differ, they go to the only field of their type that can be an identifier: one that precedes
-///   the error code, or is named like a partition, or ends in `Id`, `Index`, `Key` or `Name`.
+///   the error code, or is named like a partition, or ends in `Id`, `Index`, `Key` or `Name`. A field
+///   whose `entity` or name describes something else, such as `LeaderId` or `Epoch`, keeps its default.
 /// - Any other nested struct outside an array keeps its defaults.
 ///
 /// If these rules leave no place for the code, the methods return an error, because the response

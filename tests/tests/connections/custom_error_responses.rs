@@ -368,3 +368,43 @@ fn results_that_are_matched_by_position_keep_their_defaults() {
     let reply = refuse(Ask { moves: vec![Move { from: 3, to: 4 }] });
     assert_eq!(reply, Ok(Reply { moves: vec![Moved { error_code: DENIED, records: 0 }] }));
 }
+
+#[test]
+fn partition_is_echoed_only_into_a_field_that_can_identify_it() {
+    #[derive(KafkaMessage)]
+    #[kafka(request, api_key = 900, versions = "0-3", flexible = "none", response = FindResponse)]
+    struct FindRequest {
+        places: Vec<Place>,
+    }
+    #[derive(KafkaMessage)]
+    struct Place {
+        topic: String,
+        partition: i32,
+    }
+    #[derive(KafkaMessage)]
+    #[kafka(response, api_key = 900, versions = "0-3", flexible = "none")]
+    struct FindResponse {
+        places: Vec<Found>,
+    }
+    #[derive(KafkaMessage)]
+    struct Found {
+        topic: String,
+        #[kafka(versions = "0")]
+        leader_id: i32,
+        #[kafka(versions = "1")]
+        epoch: i32,
+        #[kafka(versions = "2", entity = "brokerId")]
+        owner: i32,
+        #[kafka(versions = "3")]
+        shard_id: i32,
+        error_code: ErrorCode,
+    }
+
+    let request = FindRequest { places: vec![Place { topic: "orders".into(), partition: 5 }] };
+    for (version, echoed) in [(0, 0), (1, 0), (2, 0), (3, 5)] {
+        let body = REFUSAL.answer_message(&request, version).unwrap().unwrap();
+        let found = FindResponse::from_bytes(&body, version).unwrap().places.remove(0);
+        assert_eq!((&*found.topic, found.error_code), ("orders", DENIED));
+        assert_eq!([found.leader_id, found.epoch, found.owner, found.shard_id], [0, 0, 0, echoed]);
+    }
+}

@@ -50,6 +50,7 @@ pub(super) fn echoes(
         }
         match (&candidates(&targets, identifier)[..], &candidates(&sources, identifier)[..]) {
             ([], _) | (_, []) => {}
+            (&[to], &[from]) if is_unrelated(to, from) => {}
             (&[to], &[from]) => {
                 targets.retain(|field| *field != to);
                 sources.retain(|field| *field != from);
@@ -94,4 +95,26 @@ fn candidates(fields: &[Field], identifier: &FieldSchema) -> Vec<Field> {
         found.retain(|field| is_partition(field));
     }
     found
+}
+
+/// Whether a response field describes something else than a request field, as `LeaderId` does for
+/// `Partition`. A client would take the echoed value for that other thing.
+fn is_unrelated(to: &FieldSchema, from: &FieldSchema) -> bool {
+    const NODES: [&str; 7] =
+        ["Broker", "Controller", "Coordinator", "Leader", "Node", "Replica", "Voter"];
+    const RESULTS: [&str; 7] = ["Count", "Epoch", "Host", "Offset", "Port", "Rack", "Version"];
+    let mentions = |field: &FieldSchema, words: &[&str]| {
+        words.iter().any(|word| field.schema_name.contains(word))
+    };
+    match (to.entity_type, from.entity_type) {
+        (Some(to), Some(from)) => to != from,
+        _ if is_partition(to) => false,
+        (Some(_), None) if is_partition(from) => true,
+        _ => {
+            // A bare `Id` may be a node's, but a partition or a name is not.
+            let is_specific = is_partition(from) || from.ty == FieldType::String;
+            let is_new = |words| mentions(to, words) && !mentions(from, words);
+            is_new(&RESULTS) || (is_specific && is_new(&NODES))
+        }
+    }
 }
