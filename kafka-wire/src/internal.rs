@@ -6,8 +6,8 @@ pub use crate::inspect::error_codes::error_codes_in;
 #[cfg(feature = "records")]
 pub use crate::records::validate::{PlainRecords, discard_records};
 pub use crate::roles::{Role, Roles};
-#[cfg(feature = "schemas")]
-pub use crate::schema::about::marks_secret;
+#[cfg(feature = "evolution")]
+pub use crate::schema::about::Markers;
 pub use crate::secret::is_secret_config;
 #[cfg(feature = "server")]
 pub use crate::server::internal::*;

@@ -211,7 +211,7 @@ fn unsaved(
             "does not mark a `SecretBytes` field, so `--schemas` would print it; to add the marker"
         }
         Added { others: true, .. } => {
-            "does not mark an `optional` field or an `entity`, so `--schemas` would ignore it; to add the marker"
+            "does not mark an `optional` field, an `entity` or an `ErrorCode`, so `--schemas` would ignore it; to add the marker"
         }
         _ => return None,
     };

@@ -4,9 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::pairs::pairs;
-use crate::schema::about::{
-    marks_optional, marks_secret, variants, with_optional_marker, with_secret_marker, with_variants,
-};
+use crate::schema::about::Markers;
 use crate::schemas::{OwnedField, OwnedStruct, OwnedType};
 use crate::version::VersionRange;
 
@@ -15,7 +13,7 @@ use crate::version::VersionRange;
 pub(super) struct Added {
     pub(super) variants: bool,
     pub(super) secrets: bool,
-    /// The markers of `optional` fields, and entity types.
+    /// The markers of `optional` fields and error codes, and entity types.
     pub(super) others: bool,
 }
 
@@ -46,19 +44,7 @@ pub(super) fn complete(
             continue;
         };
         let both = here.intersect(old.versions).intersect(new.versions);
-        let listed = variants(&new.docs);
-        if !listed.is_empty() && variants(&old.docs).is_empty() {
-            old.docs = with_variants(&old.docs, &listed);
-            added.variants = true;
-        }
-        if marks_secret(&new.docs) && !marks_secret(&old.docs) {
-            old.docs = with_secret_marker(&old.docs);
-            added.secrets = true;
-        }
-        if marks_optional(&new.docs) && !marks_optional(&old.docs) {
-            old.docs = with_optional_marker(&old.docs);
-            added.others = true;
-        }
+        complete_markers(old, &new.markers, added);
         // An export has only Kafka's entity types.
         let entity = new.entity_type.filter(|entity| entity.is_kafkas());
         if entity.is_some() && old.entity_type.is_none() && old.ty == new.ty {
@@ -71,10 +57,31 @@ pub(super) fn complete(
     }
 }
 
+/// Adds no placeholder and no enum with data, because that would hide a change.
+fn complete_markers(old: &mut OwnedField, new: &Markers, added: &mut Added) {
+    let mut markers = old.markers.clone();
+    if markers.variants.is_empty() {
+        markers.variants.clone_from(&new.variants);
+    }
+    markers.is_secret |= new.is_secret;
+    markers.is_optional |= new.is_optional;
+    markers.is_error_code |= new.is_error_code;
+    if markers == old.markers {
+        return;
+    }
+
+    added.variants |= markers.variants != old.markers.variants;
+    added.secrets |= markers.is_secret != old.markers.is_secret;
+    added.others |= markers.is_optional != old.markers.is_optional
+        || markers.is_error_code != old.markers.is_error_code;
+    old.docs = markers.after(Markers::split(&old.docs).0);
+    old.markers = markers;
+}
+
 /// Counts the fields inside a struct that are marked as secrets.
 pub(super) fn secrets(schema: &OwnedStruct) -> usize {
     let count = |field: &OwnedField| {
-        usize::from(marks_secret(&field.docs)) + field.ty.nested().map_or(0, |it| secrets(it))
+        usize::from(field.markers.is_secret) + field.ty.nested().map_or(0, |it| secrets(it))
     };
     schema.fields.iter().map(count).sum()
 }

@@ -4,7 +4,6 @@ use std::collections::HashMap;
 
 use super::difference::{Affected, Level, Rule};
 use super::message::Comparison;
-use crate::schema::about::{data_enum, variants};
 use crate::schemas::OwnedField;
 use crate::version::VersionRange;
 
@@ -17,9 +16,12 @@ impl Comparison<'_> {
         both: VersionRange,
         place: &str,
     ) {
-        let (rule, affected, text) = match (data_enum(&old.docs), data_enum(&new.docs)) {
+        let (rule, affected, text) = match (
+            &old.markers.default_variant,
+            &new.markers.default_variant,
+        ) {
             _ if both.is_empty() => return,
-            (Some((old, _)), Some((new, _))) if old != new => {
+            (Some(old), Some(new)) if old != new => {
                 let text = format!(
                     "default variant changed from {old} to {new}; if it was only renamed, accept this change"
                 );
@@ -48,7 +50,7 @@ impl Comparison<'_> {
         both: VersionRange,
         place: &str,
     ) {
-        let (old, new) = (variants(&old.docs), variants(&new.docs));
+        let (old, new) = (variants(old), variants(new));
         if both.is_empty() || old == new {
             return;
         }
@@ -95,4 +97,8 @@ impl Comparison<'_> {
             );
         }
     }
+}
+
+fn variants(field: &OwnedField) -> Vec<(&str, i64)> {
+    field.markers.variants.iter().map(|(name, number)| (name.as_str(), *number)).collect()
 }

@@ -6,7 +6,6 @@ use super::difference::{Affected, Level, Rule};
 use super::message::{Comparison, Within};
 use super::pairs::{same_name, same_type};
 use super::range::{symmetric_difference, without};
-use crate::schema::about::{data_enum, marks_placeholder, placeholder_bytes};
 use crate::schemas::{OwnedDefault, OwnedField, OwnedType};
 use crate::version::VersionRange;
 
@@ -54,7 +53,7 @@ impl Comparison<'_> {
                 && matches!(new.ty, OwnedType::Struct(_))
                 && Meaning::of(new) != Meaning::Null;
             let rejects_new_tags =
-                data_enum(&old.docs).is_some_and(|(_, has_fallback)| !has_fallback);
+                old.markers.default_variant.is_some() && !old.markers.has_fallback;
             let within = Within { both, newer, may_be_absent, rejects_new_tags };
             self.data_enum(old, new, both, place);
             self.structs(old_struct, new_struct, within, place);
@@ -188,8 +187,8 @@ impl Comparison<'_> {
             return;
         }
         if old_meaning == Meaning::Zero
-            && !marks_placeholder(&old.docs)
-            && marks_placeholder(&new.docs)
+            && !old.markers.has_placeholder()
+            && new.markers.has_placeholder()
         {
             return self.new_placeholder(within, place);
         }
@@ -263,8 +262,8 @@ impl Comparison<'_> {
 /// Whether the old field lists the bytes of a placeholder, and the new field has none or others. A
 /// version that only one of them lists belongs to an added or removed field.
 fn has_other_placeholder_bytes(old: &OwnedField, new: &OwnedField) -> bool {
-    let (old, new) = (placeholder_bytes(&old.docs), placeholder_bytes(&new.docs));
-    let differs = |(version, bytes): &(&str, &str)| {
+    let (old, new) = (&old.markers.placeholder_bytes, &new.markers.placeholder_bytes);
+    let differs = |(version, bytes): &(i16, String)| {
         new.is_empty() || new.iter().any(|new| new.0 == *version && new.1 != *bytes)
     };
     old.iter().any(differs)

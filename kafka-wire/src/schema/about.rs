@@ -1,141 +1,175 @@
-//! The `about` text of a field in Kafka's JSON. Kafka's generator rejects unknown keys, so the text
-//! ends with markers: those of a placeholder, an enum with data and a tagged `optional` field, and then
-//! the numbers of an integer enum or the marker of a secret.
+//! The `about` text of a field in Kafka's JSON. Kafka's generator rejects unknown keys, so an export
+//! appends sentences, its markers, for the facts that have no key.
+#![cfg_attr(
+    not(feature = "evolution"),
+    allow(unreachable_pub, reason = "exported with `evolution`")
+)]
 
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::fmt::Display;
+use core::str::FromStr;
 
 use super::{FieldSchema, Marks};
+use crate::roles::Role;
+use crate::version::ApiVersion;
 
-/// The last sentence of a `SecretBytes` field.
+const PLACEHOLDER: &str = "The default is a placeholder.";
+const PLACEHOLDER_BYTES: &str = "Placeholder bytes by version: ";
+const ONE_VARIANT: &str = "Holds one variant, by default ";
+const FALLBACK: &str = "Keeps unknown variants.";
+const ERROR_CODE: &str = "Holds an error code.";
+const OPTIONAL: &str = "An absent tag differs from the default.";
+const ENUM_VALUES: &str = "Enum values: ";
 const SECRET: &str = "Holds a secret.";
 
-/// The sentence that marks a tagged `optional` field.
-const OPTIONAL: &str = "An absent tag differs from the default.";
-
-/// The sentence that marks a `default` as an adapter's placeholder.
-const PLACEHOLDER: &str = "The default is a placeholder.";
-
-/// The words before a placeholder that cannot be a `default`, as in `… by version: 0 = 020700.`
-const PLACEHOLDER_BYTES: &str = "Placeholder bytes by version: ";
-
-/// The words before the default variant of an enum with data, as in `… by default Nowhere.`
-const ONE_VARIANT: &str = "Holds one variant, by default ";
-
-/// The sentence that marks an enum with data that has a fallback.
-const FALLBACK: &str = "Keeps unknown variants.";
-
-/// The words before the list of variants, as in `Enum values: Keep = 1, Delete = 2.`
-const ENUM_VALUES: &str = "Enum values: ";
+/// The facts that an export states in a field's `about` text.
+#[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Markers {
+    /// Whether the `default` is an adapter's placeholder.
+    pub(crate) states_placeholder: bool,
+    /// A placeholder that cannot be a `default`, in hex, as in `… by version: 0 = 020700.`
+    pub(crate) placeholder_bytes: Vec<(ApiVersion, String)>,
+    /// The default variant, if the field holds an enum with data.
+    pub(crate) default_variant: Option<String>,
+    /// Whether that enum keeps unknown variants.
+    pub(crate) has_fallback: bool,
+    /// Whether the field has the type `ErrorCode`, although its name is not that of an outcome.
+    pub is_error_code: bool,
+    /// Whether the field is tagged and `optional`.
+    pub is_optional: bool,
+    /// The variants of an integer enum, as in `Enum values: Keep = 1, Delete = 2.`
+    pub(crate) variants: Vec<(String, i64)>,
+    /// Whether the field has the type `SecretBytes`.
+    pub is_secret: bool,
+}
 
 impl FieldSchema {
-    /// The field's docs, followed by its markers and its enum's variants.
+    /// The field's docs, followed by its markers.
     pub(crate) fn about(&self) -> String {
-        let mut docs = String::from(self.docs);
-        if let Some(marker) = self.placeholder_marker() {
-            docs = format!("{docs} {marker}").trim_start().into();
+        // The docs of a loaded or imported schema already end with markers.
+        let (text, stated) = Markers::split(self.docs);
+        let mut markers = stated.clone();
+
+        if self.stated_placeholder().is_some() {
+            markers.states_placeholder = true;
+        } else if let placeholders @ [_, ..] = &self.placeholder_by_version()[..] {
+            let hex = |bytes: &[u8]| bytes.iter().map(|byte| format!("{byte:02x}")).collect();
+            markers.placeholder_bytes =
+                placeholders.iter().map(|(version, bytes)| (*version, hex(bytes))).collect();
         }
-        // A loaded schema has the marker in its docs.
-        if let Some(nested) =
-            self.ty.nested().filter(|it| it.is_enum() && !docs.contains(ONE_VARIANT))
-        {
-            let fallback = if nested.marks.has(Marks::FALLBACK) { FALLBACK } else { "" };
-            docs =
-                format!("{docs} {ONE_VARIANT}{}. {fallback}", nested.default_variant).trim().into();
-        }
-        if self.optional && self.tag.is_some() {
-            docs = with_optional_marker(&docs);
+        if let Some(nested) = self.ty.nested().filter(|nested| nested.is_enum()) {
+            markers.default_variant = Some(nested.default_variant.into());
+            markers.has_fallback = nested.marks.has(Marks::FALLBACK);
         }
         #[cfg(feature = "inspect")]
         if !self.rust.variants.is_empty() {
-            return with_variants(&docs, self.rust.variants);
+            markers.variants =
+                self.rust.variants.iter().map(|(name, number)| ((*name).into(), *number)).collect();
         }
-        match self.marks.has(Marks::SECRET) {
-            true => with_secret_marker(&docs),
-            false => docs,
+        markers.is_error_code |= self.marks.has(Marks::ERROR_CODE) && !is_named_outcome(self);
+        markers.is_optional |= self.optional && self.tag.is_some();
+        markers.is_secret |= self.marks.has(Marks::SECRET);
+
+        if markers == stated { self.docs.into() } else { markers.after(text) }
+    }
+}
+
+impl Markers {
+    /// Splits `about` into its description and its markers.
+    #[must_use]
+    pub fn split(about: &str) -> (&str, Self) {
+        let mut markers = Self::default();
+        let mut text = about.trim_end();
+        while let Some(before) = markers.take_last(text) {
+            text = before.trim_end();
         }
+        (text, markers)
     }
 
-    fn placeholder_marker(&self) -> Option<String> {
-        if self.stated_placeholder().is_some() {
-            return Some(PLACEHOLDER.into());
+    /// The markers as sentences, which contain no markup. Releases up to 0.2.0 need the variants or
+    /// the marker of a secret to be last.
+    #[must_use]
+    pub fn sentences(&self) -> Vec<String> {
+        let flag = |is_set: bool, sentence: &str| is_set.then(|| sentence.into());
+        let sentences = [
+            flag(self.states_placeholder, PLACEHOLDER),
+            list(PLACEHOLDER_BYTES, &self.placeholder_bytes),
+            self.default_variant.as_ref().map(|name| format!("{ONE_VARIANT}{name}.")),
+            flag(self.has_fallback, FALLBACK),
+            flag(self.is_error_code, ERROR_CODE),
+            flag(self.is_optional, OPTIONAL),
+            list(ENUM_VALUES, &self.variants),
+            flag(self.is_secret, SECRET),
+        ];
+        sentences.into_iter().flatten().collect()
+    }
+
+    /// The `about` text for this description and these markers.
+    pub(crate) fn after(&self, description: &str) -> String {
+        format!("{description} {}", self.sentences().join(" ")).trim().into()
+    }
+
+    /// Whether an absent field decodes to a placeholder.
+    #[cfg(feature = "evolution")]
+    pub(crate) fn has_placeholder(&self) -> bool {
+        self.states_placeholder || !self.placeholder_bytes.is_empty()
+    }
+
+    /// If the last sentence of `text` is a marker, records it and returns the text before it.
+    fn take_last<'t>(&mut self, text: &'t str) -> Option<&'t str> {
+        for (flag, sentence) in [
+            (&mut self.states_placeholder, PLACEHOLDER),
+            (&mut self.has_fallback, FALLBACK),
+            (&mut self.is_error_code, ERROR_CODE),
+            (&mut self.is_optional, OPTIONAL),
+            (&mut self.is_secret, SECRET),
+        ] {
+            if let Some(before) = text.strip_suffix(sentence).filter(|_| !*flag) {
+                *flag = true;
+                return Some(before);
+            }
         }
-        let entry = |(version, bytes): (i16, Vec<u8>)| {
-            let hex: Vec<_> = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
-            format!("{version} = {}", hex.concat())
-        };
-        let entries: Vec<_> = self.placeholder_by_version().into_iter().map(entry).collect();
-        (!entries.is_empty()).then(|| format!("{PLACEHOLDER_BYTES}{}.", entries.join(", ")))
+
+        let text = text.strip_suffix('.')?;
+        if self.default_variant.is_none()
+            && let Some((before, name)) = text.rsplit_once(ONE_VARIANT).filter(|it| is_word(it.1))
+        {
+            self.default_variant = Some(name.into());
+            return Some(before);
+        }
+        take_list(text, ENUM_VALUES, &mut self.variants)
+            .or_else(|| take_list(text, PLACEHOLDER_BYTES, &mut self.placeholder_bytes))
     }
 }
 
-/// If `about` marks an enum with data, returns its default variant and whether it has a fallback.
-#[cfg(feature = "schemas")]
-pub(crate) fn data_enum(about: &str) -> Option<(&str, bool)> {
-    let (default, rest) = about.rsplit_once(ONE_VARIANT)?.1.split_once('.')?;
-    Some((default, rest.contains(FALLBACK)))
+fn is_named_outcome(field: &FieldSchema) -> bool {
+    Role::named(field.schema_name, &field.ty) == Some(Role::Outcome)
 }
 
-/// Whether a field's `about` text says that an absent field decodes to a placeholder.
-#[cfg(feature = "evolution")]
-pub(crate) fn marks_placeholder(about: &str) -> bool {
-    about.contains(PLACEHOLDER) || about.contains(PLACEHOLDER_BYTES)
+fn list<K: Display, V: Display>(start: &str, entries: &[(K, V)]) -> Option<String> {
+    let entries: Vec<_> = entries.iter().map(|(key, value)| format!("{key} = {value}")).collect();
+    (!entries.is_empty()).then(|| format!("{start}{}.", entries.join(", ")))
 }
 
-/// Each version and the placeholder's bytes in hex, if `about` lists them.
-#[cfg(feature = "evolution")]
-pub(crate) fn placeholder_bytes(about: &str) -> Vec<(&str, &str)> {
-    let list = about.rsplit_once(PLACEHOLDER_BYTES).and_then(|(_, rest)| rest.split('.').next());
-    list.into_iter()
-        .flat_map(|list| list.split(", "))
-        .filter_map(|it| it.split_once(" = "))
-        .collect()
-}
-
-/// Whether a field's `about` text marks it as `optional`.
-pub(crate) fn marks_optional(about: &str) -> bool {
-    about.contains(OPTIONAL)
-}
-
-/// Inserts the marker before the variants or the marker of a secret, which must stay last.
-pub(crate) fn with_optional_marker(docs: &str) -> String {
-    if marks_optional(docs) {
-        return docs.into();
-    }
-    let secret = || docs.trim_end().strip_suffix(SECRET).map(str::len);
-    let (text, last) = docs.split_at(docs.rfind(ENUM_VALUES).or_else(secret).unwrap_or(docs.len()));
-    format!("{} {OPTIONAL} {last}", text.trim_end()).trim().into()
-}
-
-/// Whether a field's `about` text marks it as a secret.
-#[must_use]
-#[cfg_attr(not(feature = "schemas"), allow(unreachable_pub, reason = "exported with `schemas`"))]
-pub fn marks_secret(about: &str) -> bool {
-    about.trim_end().ends_with(SECRET)
-}
-
-pub(crate) fn with_secret_marker(docs: &str) -> String {
-    match marks_secret(docs) {
-        true => docs.into(),
-        false => format!("{docs} {SECRET}").trim_start().into(),
-    }
-}
-
-#[cfg(feature = "inspect")]
-pub(crate) fn with_variants(docs: &str, variants: &[(&str, i64)]) -> String {
-    let variants: Vec<_> =
-        variants.iter().map(|(name, number)| format!("{name} = {number}")).collect();
-    format!("{docs} {ENUM_VALUES}{}.", variants.join(", ")).trim_start().into()
-}
-
-/// The variants at the end of `about`; empty if it lists none.
-#[cfg(feature = "evolution")]
-pub(crate) fn variants(about: &str) -> Vec<(&str, i64)> {
-    let list = about.rsplit_once(ENUM_VALUES).and_then(|(_, list)| list.strip_suffix('.'));
-    let variants = list.into_iter().flat_map(|list| list.split(", ")).map(|variant| {
-        let (name, number) = variant.split_once(" = ")?;
-        Some((name, number.parse().ok()?))
+/// If `text` ends with a list after `start`, and `entries` is empty, stores the list there and
+/// returns the text before it.
+fn take_list<'t, K: FromStr, V: FromStr>(
+    text: &'t str,
+    start: &str,
+    entries: &mut Vec<(K, V)>,
+) -> Option<&'t str> {
+    let (before, list) = text.rsplit_once(start).filter(|_| entries.is_empty())?;
+    let parsed = list.split(", ").map(|entry| {
+        let (key, value) = entry.split_once(" = ")?;
+        let is_plain = is_word(key) && is_word(value.trim_prefix('-'));
+        is_plain.then_some((key.parse().ok()?, value.parse().ok()?))
     });
-    variants.collect::<Option<_>>().unwrap_or_default()
+    *entries = parsed.collect::<Option<_>>()?;
+    Some(before)
+}
+
+fn is_word(text: &str) -> bool {
+    text.chars().all(|c| c.is_alphanumeric() || c == '_')
 }

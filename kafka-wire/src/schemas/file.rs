@@ -6,8 +6,6 @@ pub mod default;
 pub mod error;
 pub mod json;
 mod literal;
-#[cfg(feature = "evolution")]
-pub mod markers;
 pub mod names;
 pub mod pairs;
 pub mod read;

@@ -5,6 +5,7 @@ use alloc::string::String;
 use alloc::sync::Arc;
 
 use super::owned::{OwnedDefault, OwnedField, OwnedMessage, OwnedStruct, OwnedType};
+use crate::schema::about::Markers;
 use crate::schema::{DefaultValue, FieldSchema, MessageSchema, Stated, StructSchema};
 
 impl From<&MessageSchema> for OwnedMessage {
@@ -61,6 +62,7 @@ impl Structs<'_> {
     }
 
     fn field(&mut self, field: &'static FieldSchema) -> OwnedField {
+        let docs = field.about();
         OwnedField {
             name: field.name.into(),
             schema_name: field.schema_name.into(),
@@ -74,7 +76,8 @@ impl Structs<'_> {
             ignorable: field.ignorable,
             map_key: field.map_key,
             entity_type: field.entity_type,
-            docs: field.about(),
+            markers: Markers::split(&docs).1,
+            docs,
         }
     }
 }

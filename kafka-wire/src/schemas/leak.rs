@@ -6,8 +6,8 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::owned::{OwnedDefault, OwnedField, OwnedMessage, OwnedStruct};
-use crate::schema::about::{data_enum, marks_optional, marks_secret};
+use super::owned::{OwnedDefault, OwnedField, OwnedMessage, OwnedStruct, OwnedType};
+use crate::schema::about::Markers;
 use crate::schema::{DefaultValue, FieldSchema, Marks, MessageSchema, StructSchema};
 
 impl OwnedMessage {
@@ -35,15 +35,15 @@ impl OwnedMessage {
 struct Structs(BTreeMap<usize, &'static StructSchema>);
 
 impl Structs {
-    /// Leaks a nested struct. `about` is the text of a field that holds it, which may mark an enum.
-    fn shared(&mut self, schema: &Arc<OwnedStruct>, about: &str) -> &'static StructSchema {
+    /// Leaks a nested struct. `markers` belong to a field that holds it, and may mark an enum.
+    fn shared(&mut self, schema: &Arc<OwnedStruct>, markers: &Markers) -> &'static StructSchema {
         let address = Arc::as_ptr(schema).addr();
         if let Some(known) = self.0.get(&address) {
             return known;
         }
         let mut leaked = self.of(schema);
-        if let Some((default, has_fallback)) = data_enum(about) {
-            leaked = leaked.of_variants(text(default), has_fallback);
+        if let Some(default) = &markers.default_variant {
+            leaked = leaked.of_variants(text(default), markers.has_fallback);
         }
         let leaked = Box::leak(Box::new(leaked));
         self.0.insert(address, leaked);
@@ -59,7 +59,7 @@ impl Structs {
     }
 
     fn field(&mut self, field: &OwnedField) -> FieldSchema {
-        let ty = field.ty.leak(&mut |schema| self.shared(schema, &field.docs));
+        let ty = field.ty.leak(&mut |schema| self.shared(schema, &field.markers));
         FieldSchema {
             versions: field.versions,
             tag: field.tag,
@@ -75,8 +75,8 @@ impl Structs {
                 OwnedDefault::Null => DefaultValue::Null,
                 OwnedDefault::Empty => DefaultValue::Empty,
             },
-            marks: if marks_secret(&field.docs) { Marks::SECRET } else { Marks::NONE },
-            optional: field.tag.is_some() && marks_optional(&field.docs),
+            marks: marks(field),
+            optional: field.tag.is_some() && field.markers.is_optional,
             ignorable: field.ignorable,
             map_key: field.map_key,
             entity_type: field.entity_type,
@@ -84,6 +84,17 @@ impl Structs {
         }
         .docs(text(&field.docs))
     }
+}
+
+fn marks(field: &OwnedField) -> Marks {
+    let mark = |is_set, mark| if is_set { mark } else { Marks::NONE };
+    // Features read an error code as two bytes, so the marker counts only on an int16.
+    let is_int16 = match &field.ty {
+        OwnedType::Array(element) => **element == OwnedType::Int16,
+        ty => *ty == OwnedType::Int16,
+    };
+    mark(field.markers.is_secret, Marks::SECRET)
+        .with(mark(field.markers.is_error_code && is_int16, Marks::ERROR_CODE))
 }
 
 fn text(text: &str) -> &'static str {

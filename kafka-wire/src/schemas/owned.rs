@@ -8,6 +8,7 @@ use core::fmt;
 
 use kafka_rules::{Primitive, header, kafka_types};
 
+use crate::schema::about::Markers;
 use crate::schema::{EntityType, FieldType, HeaderVersion, Listener, MessageKind, StructSchema};
 use crate::version::{ApiVersion, VersionRange};
 
@@ -80,6 +81,8 @@ pub struct OwnedField {
     pub entity_type: Option<EntityType>,
     /// The description in the schema.
     pub docs: String,
+    /// The markers at the end of `docs`, which are parsed when the field is created.
+    pub(crate) markers: Markers,
 }
 
 macro_rules! owned_type {

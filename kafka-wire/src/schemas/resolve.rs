@@ -10,6 +10,7 @@ use super::file::default::{self, Default};
 use super::file::names::snake_case;
 use super::file::written::{Common, Element, Field, Message, Type};
 use super::owned::{OwnedDefault, OwnedField, OwnedMessage, OwnedStruct, OwnedType};
+use crate::schema::about::Markers;
 use crate::schema::{EntityType, Listener};
 use crate::version::VersionRange;
 
@@ -50,6 +51,8 @@ impl<'m> Structs<'m> {
     }
 
     fn field(&mut self, field: &'m Field) -> Option<OwnedField> {
+        // Kafka's generator pastes the text into a Java string, so backslashes are doubled.
+        let docs = field.about.as_deref().unwrap_or_default().trim().replace(r"\\", r"\");
         Some(OwnedField {
             name: snake_case(&field.name),
             schema_name: field.name.clone(),
@@ -63,8 +66,8 @@ impl<'m> Structs<'m> {
             ignorable: field.ignorable,
             map_key: field.map_key,
             entity_type: field.entity_type.as_deref().and_then(EntityType::named),
-            // Kafka's generator pastes the text into a Java string, so backslashes are doubled.
-            docs: field.about.as_deref().unwrap_or_default().trim().replace(r"\\", r"\"),
+            markers: Markers::split(&docs).1,
+            docs,
         })
     }
 

@@ -3,9 +3,15 @@
 
 use std::collections::BTreeSet;
 
+use kafka_wire::gateway::Refusal;
+use kafka_wire::inspect::schema_json;
 use kafka_wire::internal::{Role, Roles};
 use kafka_wire::messages::SCHEMAS;
-use kafka_wire::{EntityType, FieldSchema, MessageKind, MessageSchema, StructSchema};
+use kafka_wire::schemas::OwnedMessage;
+use kafka_wire::{
+    DecodeOptions, EntityType, ErrorCode, FieldSchema, KafkaMessage, MessageKind, MessageSchema,
+    StructSchema,
+};
 
 use crate::custom_error_responses::renamed;
 
@@ -35,7 +41,7 @@ fn kafkas_fields_have_these_roles() {
     let all = Vec::from_iter(all);
     for (role, expected) in [
         (Role::Outcome, "ErrorCode PartitionErrorCode"),
-        (Role::ErrorCode, "AcknowledgeErrorCode TopicConfigErrorCode errorCode"),
+        (Role::ErrorCode, "AcknowledgeErrorCode TopicConfigErrorCode"),
         (Role::ErrorMessage, "ErrorMessage"),
         (Role::ThrottleTime, "ThrottleTimeMs"),
         (Role::Partition, "Index Partition PartitionId PartitionIndex PartitionIndexes Partitions"),
@@ -58,5 +64,38 @@ fn renamed_copies_have_kafkas_roles_in_every_version() {
                 assert_eq!(found, expected, "{} {version} {}", kafka.name(), field.schema_name);
             }
         }
+    }
+}
+
+#[derive(KafkaMessage)]
+#[kafka(request, api_key = 900, versions = "0", flexible = "0+", response = CheckResponse)]
+struct CheckRequest;
+
+#[derive(KafkaMessage)]
+#[kafka(response, api_key = 900, versions = "0", flexible = "0+")]
+struct CheckResponse {
+    /// The result.
+    status: ErrorCode,
+    history: Vec<ErrorCode>,
+    count: i16,
+    #[kafka(entity = "topicName")]
+    subject: String,
+}
+
+#[test]
+fn export_has_the_roles_of_the_derived_schema() {
+    let text = schema_json(CheckResponse::SCHEMA);
+    assert!(text.contains("The result. Holds an error code."), "{text}");
+    let loaded = OwnedMessage::parse(&text).unwrap().leak();
+    assert_eq!(schema_json(loaded), text);
+
+    let code = (Some(Role::ErrorCode), None);
+    let expected = [code, code, (None, None), (None, Some(EntityType::TopicName))];
+    for response in [CheckResponse::SCHEMA, loaded] {
+        assert!(verdicts(response, 0).into_iter().map(|(_, verdict)| verdict).eq(expected));
+        let refusal = Refusal::new(ErrorCode::NOT_CONTROLLER, None);
+        let body = refusal.answer(CheckRequest::SCHEMA, response, 0, &[0], &DecodeOptions::new());
+        let response = CheckResponse::from_bytes(&body.unwrap().unwrap(), 0).unwrap();
+        assert_eq!(response.status, ErrorCode::NOT_CONTROLLER);
     }
 }

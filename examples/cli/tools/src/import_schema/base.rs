@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 
-use kafka_wire::schemas::file::markers;
+use kafka_wire::internal::Markers;
 use kafka_wire::schemas::{OwnedMessage, OwnedStruct};
 use kafka_wire::{MessageKind, evolution, messages};
 
@@ -87,12 +87,14 @@ fn is_same(old: &OwnedMessage, new: &OwnedMessage) -> bool {
     evolution::compare(old, new).is_empty() && marked(&old.root) == marked(&new.root)
 }
 
-/// Lists each marker inside a struct, with the names of its struct and field.
-fn marked(schema: &OwnedStruct) -> BTreeSet<[&str; 3]> {
+/// Lists the markers inside a struct, with the names of their struct and field.
+fn marked(schema: &OwnedStruct) -> BTreeSet<(&str, &str, Markers)> {
     let mut found = BTreeSet::new();
     for field in &schema.fields {
-        let (_, markers) = markers::split(&field.docs);
-        found.extend(markers.into_iter().map(|it| [&*schema.name, &*field.schema_name, it]));
+        let (_, markers) = Markers::split(&field.docs);
+        if markers != Markers::default() {
+            found.insert((&*schema.name, &*field.schema_name, markers));
+        }
         found.extend(field.ty.nested().into_iter().flat_map(|nested| marked(nested)));
     }
     found

@@ -2,29 +2,40 @@
 //! rustdoc does not interpret any of it as code, HTML, a link or other markup.
 
 use examples_support::escape;
-use kafka_wire::schemas::file::markers;
+use kafka_wire::internal::Markers;
+use kafka_wire::schemas::file::written::Field;
 
 use super::attribute::COLUMNS;
+
+/// The markers that an export has added to a field.
+pub(super) fn markers(field: &Field) -> Markers {
+    Markers::split(field.about.as_deref().unwrap_or_default()).1
+}
+
+/// Whether the field is tagged and marked as `optional`.
+pub(super) fn is_optional(field: &Field) -> bool {
+    field.tag.is_some() && markers(field).is_optional
+}
 
 /// Escapes `about` and wraps it into doc comment lines. An export's markers each get one line, so
 /// that the next export recognizes them.
 pub(super) fn lines(about: &str) -> Vec<String> {
-    let (text, markers) = markers::split(about);
+    let (text, markers) = Markers::split(about);
     let text = wrapped(text.split_whitespace().map(escape_markdown)).into_iter().map(without_block);
-    text.chain(markers.into_iter().map(str::to_owned)).collect()
+    text.chain(markers.sentences()).collect()
 }
 
 /// Returns the existing `docs` of a field. If they end with markers that differ from those in
 /// `about`, replaces the markers, because the next export would repeat the outdated ones.
 pub(super) fn with_current_markers(docs: &[String], about: &str) -> Vec<String> {
     let joined = docs.join(" ");
-    let ((text, old), (_, new)) = (markers::split(&joined), markers::split(about));
-    if old.is_empty() || new.is_empty() || old == new {
+    let ((text, old), (_, new)) = (Markers::split(&joined), Markers::split(about));
+    if [&old, &new].contains(&&Markers::default()) || old == new {
         return docs.into();
     }
     let with_breaks = docs.join("\n");
     let kept = with_breaks.get(..text.len()).unwrap_or(text);
-    kept.lines().chain(new).map(str::to_owned).collect()
+    kept.lines().map(str::to_owned).chain(new.sentences()).collect()
 }
 
 /// Whether `docs` is an unescaped copy of `about` that would run as a doctest, render as HTML or

@@ -1,9 +1,9 @@
 //! Formats `#[kafka(…)]` attributes, wrapped at 100 columns.
 
 use kafka_rules::Primitive;
-use kafka_wire::schemas::file::markers;
 use kafka_wire::{HeaderVersion, VersionRange};
 
+use super::about;
 use super::structs::Item;
 use crate::import_schema::default::{self, Default, is_nullable};
 use crate::import_schema::schema::{Element, Field, HeaderVersions, Message, Range};
@@ -102,7 +102,7 @@ pub(super) fn of_field(
         keys.push(range("nullable", &field.nullable_versions));
     }
     let mut default = of_default(field, within);
-    if markers::is_optional(field) {
+    if about::is_optional(field) {
         keys.push(String::from("optional"));
         // The derive requires a default to send for `None` in the untagged versions.
         if sometimes_tagged {

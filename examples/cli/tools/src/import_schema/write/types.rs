@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use kafka_rules::Primitive;
 use kafka_wire::FieldType;
-use kafka_wire::internal::{Role, marks_secret};
-use kafka_wire::schemas::file::markers;
+use kafka_wire::internal::Role;
 
 use super::Style;
+use super::about;
 use super::structs::{Item, Structs};
 use crate::import_schema::default::is_nullable;
 use crate::import_schema::names;
@@ -76,7 +76,7 @@ impl<'s> Types<'s> {
         if is_nullable(field) {
             ty = format!("Option<{ty}>");
         }
-        if markers::is_optional(field) {
+        if about::is_optional(field) {
             ty = format!("Option<{ty}>");
         }
         ty
@@ -171,8 +171,8 @@ fn is_integer(element: &Element) -> bool {
 
 /// Whether an int16 field holds an error code, judging by a name that ends with `ErrorCode`.
 fn is_error_code(field: &Field) -> bool {
-    !field.ty.is_array()
-        && Role::named(&field.name, &FieldType::Int16).is_some_and(Role::is_error_code)
+    let is_named = Role::named(&field.name, &FieldType::Int16).is_some_and(Role::is_error_code);
+    !field.ty.is_array() && (is_named || about::markers(field).is_error_code)
 }
 
 /// Whether a bytes field holds a secret, based on an export's marker or Kafka's name for SASL
@@ -190,7 +190,7 @@ fn is_secret(field: &Field) -> bool {
         "StoredKey",
     ];
     NAMES.iter().any(|name| field.name.eq_ignore_ascii_case(name))
-        || field.about.as_deref().is_some_and(marks_secret)
+        || about::markers(field).is_secret
 }
 
 /// Translates a type that Kafka does not have into the closest Rust type.
