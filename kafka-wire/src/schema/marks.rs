@@ -23,7 +23,7 @@ impl Marks {
     pub(crate) const SECRET: Self = Self(1 << 2);
     /// The struct has a `skip` field.
     pub(crate) const SKIPS: Self = Self(1 << 3);
-    /// The struct is a built-in config entry, whose `Debug` output hides a secret value.
+    /// The struct is a config entry with `std_traits`, whose `Debug` output hides a secret value.
     pub(crate) const CONFIG_ENTRY: Self = Self(1 << 4);
     /// The field is a set or a map, so its array has no duplicate keys and may be reordered.
     pub(crate) const COLLECTION: Self = Self(1 << 5);

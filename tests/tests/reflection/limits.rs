@@ -91,7 +91,8 @@ fn error_reports_the_configured_memory_limit() {
     ] {
         let text = error.to_string();
         assert!(text.starts_with("DescribeGroupsRequest.groups: cannot allocate "), "{text}");
-        let end = " remain of the memory limit of 50000 bytes (offset 3, version 5)";
+        let end = " remain of the memory limit of 50000 bytes; raise it with \
+                   `DecodeOptions::with_memory_limit` (offset 3, version 5)";
         assert!(text.ends_with(end), "{text}");
         let DecodeErrorKind::MemoryLimit { remaining, limit, .. } = error.kind() else {
             panic!("{text}");
