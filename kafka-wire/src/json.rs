@@ -69,6 +69,8 @@ mod check;
 mod cost;
 mod error;
 mod index_set;
+mod key_index;
+mod layout;
 #[cfg(feature = "messages")]
 mod log_record;
 mod parse;

@@ -142,14 +142,22 @@ impl<'de> Reader<'de> {
         element: &FieldType,
         null: Null,
     ) -> Result<Option<usize>, DecodeError> {
-        let before = self.remaining();
-        let (version, flexible) = (self.version(), self.is_flexible());
         // A struct's size takes a loop over its fields, which an empty array does not need.
-        let smallest = |_: &Self, count| match count {
+        self.count_by(null, |reader, count| match count {
             0 => 1,
-            _ => element.min_size(version, flexible),
-        };
-        match self.nullable_count_by(smallest, flexible)? {
+            _ => element.min_size(reader.version(), reader.is_flexible()),
+        })
+    }
+
+    /// Reads the count of an array. Given the count, `smallest` returns an element's minimum size.
+    #[inline(always)]
+    pub(crate) fn count_by(
+        &mut self,
+        null: Null,
+        smallest: impl FnOnce(&Self, usize) -> usize,
+    ) -> Result<Option<usize>, DecodeError> {
+        let before = self.remaining();
+        match self.nullable_count_by(smallest, self.is_flexible())? {
             None if null == Null::Never => Err(self.null_since(before)),
             count => Ok(count),
         }
@@ -203,6 +211,13 @@ impl<'de> Reader<'de> {
     }
 }
 
+/// The size of the struct's inline fields in `version`, if all of them have a fixed width.
+#[cfg(any(feature = "gateway", feature = "json"))]
+pub(crate) fn inline_size(schema: &StructSchema, version: i16) -> Option<usize> {
+    let inline = schema.fields.iter().filter(|field| field.is_positional(version));
+    inline.map(|field| Some(field.ty.width()).filter(|width| *width > 0)).sum()
+}
+
 #[cfg(any(feature = "gateway", feature = "json"))]
 impl<'de> Reader<'de> {
     /// Skips a value of type `ty`, and checks that it is well-formed.
@@ -225,12 +240,30 @@ impl<'de> Reader<'de> {
                 if element.width() > 0 {
                     return self.take(count.saturating_mul(element.width())).map(drop);
                 }
+                let size = match element {
+                    FieldType::Struct(schema) if count > 2 => inline_size(schema, self.version()),
+                    _ => None,
+                };
                 (0..count).try_for_each(|index| {
+                    if size.is_some_and(|size| self.skip_untagged(size)) {
+                        return Ok(());
+                    }
                     self.skip(element, Null::Never).map_err(|error| error.at_index(index))
                 })
             }
             scalar => self.scalar(scalar, null).map(drop),
         }
+    }
+
+    /// Skips a struct whose inline fields take `size` bytes. Returns `false` and skips nothing if
+    /// the struct is truncated or has tagged fields.
+    #[inline]
+    fn skip_untagged(&mut self, size: usize) -> bool {
+        match (self.peek().get(size..), self.is_flexible()) {
+            (Some([0, rest @ ..]), true) | (Some(rest), false) => self.set_rest(rest),
+            _ => return false,
+        }
+        true
     }
 
     /// Skips a member, for [`for_each_member`](Self::for_each_member).

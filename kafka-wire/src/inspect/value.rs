@@ -100,8 +100,9 @@ impl StructValue {
     pub(crate) fn keep_present(&mut self, index: usize) {
         let is_marked =
             |(field, value): (&FieldSchema, &Value)| field.optional && value.is_default_of(field);
-        if self.fields().nth(index).is_some_and(is_marked) && !self.is_kept(index) {
-            let earlier = (0..index).filter(|other| self.is_kept(*other)).count();
+        if self.schema.fields.get(index).zip(self.fields.get(index)).is_some_and(is_marked)
+            && let Err(earlier) = self.find_mark(index)
+        {
             self.fields.reserve_exact(1);
             self.fields.insert(self.schema.fields.len() + earlier, mark(index));
         }
@@ -114,9 +115,16 @@ impl StructValue {
     }
 
     fn is_kept(&self, index: usize) -> bool {
-        self.fields
-            .get(self.schema.fields.len()..)
-            .is_some_and(|marks| marks.contains(&mark(index)))
+        self.find_mark(index).is_ok()
+    }
+
+    /// The position of `index` among the marks, or else the position at which to insert it.
+    fn find_mark(&self, index: usize) -> Result<usize, usize> {
+        let marks = self.fields.get(self.schema.fields.len()..).unwrap_or_default();
+        marks.binary_search_by_key(&Some(index), |mark| match mark {
+            Value::Int(index) => usize::try_from(*index).ok(),
+            _ => None,
+        })
     }
 
     pub(super) fn place(&self, name: &str) -> Option<usize> {

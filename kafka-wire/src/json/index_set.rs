@@ -1,13 +1,13 @@
 //! A set of field indexes.
 
-use alloc::vec::Vec;
+use alloc::collections::BTreeSet;
 
 /// A set that needs no allocation for the first 64 indexes.
 #[derive(Default)]
 pub(super) struct IndexSet {
     /// One bit for each index below 64.
     low: u64,
-    high: Vec<usize>,
+    high: Option<BTreeSet<usize>>,
 }
 
 impl IndexSet {
@@ -15,7 +15,7 @@ impl IndexSet {
     pub(super) fn insert(&mut self, index: usize) {
         match index {
             ..64 => self.low |= 1 << index,
-            _ => self.high.push(index),
+            _ => _ = self.high.get_or_insert_default().insert(index),
         }
     }
 
@@ -23,7 +23,7 @@ impl IndexSet {
     pub(super) fn contains(&self, index: usize) -> bool {
         match index {
             ..64 => self.low & 1 << index != 0,
-            _ => self.high.contains(&index),
+            _ => self.high.as_ref().is_some_and(|high| high.contains(&index)),
         }
     }
 }

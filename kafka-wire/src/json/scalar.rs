@@ -8,6 +8,7 @@ use base64::engine::Engine;
 use base64::engine::general_purpose::STANDARD;
 use kafka_rules::uuid::to_base64;
 use serde::ser::{Error, Serializer};
+use uuid::Uuid;
 
 use crate::base64_uuid::Base64Uuid;
 use crate::codec::by_schema::Scalar;
@@ -57,13 +58,22 @@ pub(super) fn serialize_scalar<S: Serializer>(
         Scalar::Float(f64::INFINITY) => serializer.serialize_str("Infinity"),
         Scalar::Float(f64::NEG_INFINITY) => serializer.serialize_str("-Infinity"),
         Scalar::Float(value) => serializer.serialize_f64(value),
-        Scalar::Uuid(value) => {
-            let digits = to_base64(value.as_u128());
-            serializer.serialize_str(str::from_utf8(&digits).map_err(Error::custom)?)
-        }
+        Scalar::Uuid(value) => serialize_uuid(value, serializer),
         Scalar::Text(text) => serializer.serialize_str(text),
         Scalar::Bytes(bytes) => serializer.serialize_str(&STANDARD.encode(bytes)),
     }
+}
+
+fn serialize_uuid<S: Serializer>(value: Uuid, serializer: S) -> Result<S::Ok, S::Error> {
+    /// `from_utf8` checks aligned blocks of 16 bytes at once, and other bytes one by one.
+    #[repr(align(16))]
+    struct Blocks([u8; 32]);
+
+    let digits = to_base64(value.as_u128());
+    let mut blocks = Blocks([0; _]);
+    blocks.0.iter_mut().zip(digits).for_each(|(byte, digit)| *byte = digit);
+    let text = str::from_utf8(&blocks.0).map_err(Error::custom)?;
+    serializer.serialize_str(text.get(..digits.len()).unwrap_or_default())
 }
 
 /// Parses the JSON string of a UUID, bytes, records or a float that is not finite. Returns `None` if

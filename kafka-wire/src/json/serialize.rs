@@ -1,13 +1,13 @@
 //! Passes an encoded message to a serializer, straight from its bytes.
 
-use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 use core::ops::Range;
 
 use serde::ser::{Error, Serialize, SerializeMap, SerializeSeq, Serializer};
 
-use super::scalar::{serialize_scalar, write_key};
+use super::layout::{Kind, Layout, Layouts};
+use super::scalar::serialize_scalar;
 use super::tagged_fields::tagged_fields;
 use crate::codec::by_schema::Scalar;
 use crate::codec::{Null, Reader};
@@ -35,87 +35,43 @@ pub(super) fn serialize<S: Serializer>(
     style: Style<'_>,
     serializer: S,
 ) -> Result<S::Ok, S::Error> {
-    let pass = Pass { style, key: RefCell::new(String::with_capacity(64)) };
-    let layout = Layout::of(schema, reader.version());
-    let output = pass.object(&mut reader, layout, serializer)?;
+    let mut layouts = Layouts::new(reader.version(), style.records_as_sizes);
+    let layout = layouts.add(schema);
+    let pass = Pass { style, layouts: RefCell::new(layouts) };
+    let output = pass.object(&mut reader, schema, layout, serializer)?;
     reader.finish().map_err(malformed)?;
     Ok(output)
 }
 
 struct Pass<'s> {
     style: Style<'s>,
-    /// A reused buffer for the current key.
-    key: RefCell<String>,
-}
-
-/// What a struct consists of in one version. An array computes it once for all elements.
-#[derive(Clone, Copy)]
-struct Layout {
-    schema: &'static StructSchema,
-    inline_fields: usize,
-    has_tagged_fields: bool,
-}
-
-impl Layout {
-    fn of(schema: &'static StructSchema, version: i16) -> Self {
-        let mut layout = Self { schema, inline_fields: 0, has_tagged_fields: false };
-        for field in schema.fields {
-            match field.is_tagged(version) {
-                true => layout.has_tagged_fields = true,
-                false => layout.inline_fields += usize::from(field.is_positional(version)),
-            }
-        }
-        layout
-    }
-}
-
-/// The type of a value that holds other values.
-#[derive(Clone, Copy)]
-enum Container {
-    Struct(Layout),
-    /// An array with this element type.
-    Array(&'static FieldType),
-}
-
-impl Container {
-    #[inline(always)]
-    fn of(ty: &FieldType, version: i16) -> Option<Self> {
-        match *ty {
-            FieldType::Struct(schema) => Some(Self::Struct(Layout::of(schema, version))),
-            FieldType::Array(element) => Some(Self::Array(element)),
-            _ => None,
-        }
-    }
-
-    fn ty(self) -> FieldType {
-        match self {
-            Self::Struct(layout) => FieldType::Struct(layout.schema),
-            Self::Array(element) => FieldType::Array(element),
-        }
-    }
+    layouts: RefCell<Layouts>,
 }
 
 impl Pass<'_> {
     fn object<S: Serializer>(
         &self,
         reader: &mut Reader<'_>,
-        Layout { schema, inline_fields, has_tagged_fields }: Layout,
+        schema: &'static StructSchema,
+        layout: Layout,
         serializer: S,
     ) -> Result<S::Ok, S::Error> {
-        let version = reader.version();
         // Keys are in schema order, so a tagged field can be needed before the inline fields.
-        let mut tagged = match has_tagged_fields {
+        let mut tagged = match layout.may_have_tags(reader.peek()) {
             true => tagged_fields(reader.clone(), schema).map_err(malformed)?,
             false => Vec::new(),
         };
-        let mut map = serializer.serialize_map(Some(inline_fields + tagged.len()))?;
-        for (index, field) in (0..).zip(schema.fields) {
-            if field.is_positional(version) && field.flexible_versions.is_none() {
-                self.entry(reader, field, &mut map)?;
-            } else if field.is_positional(version) {
-                self.rare_entry(reader, field, &mut map)?;
-            } else if let Some((_, mut value)) = tagged.pop_if(|(next, _)| *next == index) {
-                self.rare_entry(&mut value, field, &mut map)?;
+        let mut map =
+            serializer.serialize_map(Some(usize::from(layout.inline_fields) + tagged.len()))?;
+        let mut rest = layout.slots();
+        while let Some((at, field, kind)) = self.scalars(reader, &mut rest, &tagged, &mut map)? {
+            if kind == Kind::Container {
+                let null = field.null(reader.version());
+                self.nested(reader, &field.ty, null, at, |value| map.serialize_value(value))?;
+            } else if let Some((_, mut value)) = tagged.pop_if(|_| kind == Kind::Tagged) {
+                self.rare_value(&mut value, field, at, &mut map)?;
+            } else {
+                self.rare_value(reader, field, at, &mut map)?;
             }
         }
         if reader.is_flexible() && !reader.no_tagged_fields() {
@@ -124,62 +80,95 @@ impl Pass<'_> {
         map.end()
     }
 
-    /// Same as [`entry`](Self::entry), but not inlined, and for a field with any length encoding.
+    /// Writes the slots in `rest`, up to and including the key of the first one that is not an inline
+    /// scalar. The caller writes that slot's value, which may have to add to the layouts.
+    #[inline(always)]
+    fn scalars<M: SerializeMap>(
+        &self,
+        reader: &mut Reader<'_>,
+        rest: &mut Range<usize>,
+        tagged: &[(u16, Reader<'_>)],
+        map: &mut M,
+    ) -> Result<Option<(usize, &'static FieldSchema, Kind)>, M::Error> {
+        let layouts = self.layouts.borrow();
+        for (at, (slot, key)) in (rest.start..).zip(layouts.slots(rest.clone())) {
+            if slot.kind == Kind::Scalar {
+                map.serialize_key(key)?;
+                self.scalar(reader, &slot.field.ty, slot.null, map)?;
+            } else if slot.kind != Kind::Tagged
+                || tagged.last().is_some_and(|(next, _)| *next == slot.index)
+            {
+                map.serialize_key(key)?;
+                rest.start = at + 1;
+                return Ok(Some((at, slot.field, slot.kind)));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Writes the value of a slot of any kind.
     #[inline(never)]
-    fn rare_entry<M: SerializeMap>(
+    fn rare_value<M: SerializeMap>(
         &self,
         reader: &mut Reader<'_>,
         field: &FieldSchema,
+        slot: usize,
         map: &mut M,
     ) -> Result<(), M::Error> {
-        reader.with_length_encoding_of(field, |value| self.entry(value, field, map))
+        reader.with_length_encoding_of(field, |value| {
+            if self.style.records_as_sizes && matches!(field.ty, FieldType::Records) {
+                let records = value.nullable_bytes().map_err(malformed)?;
+                return map.serialize_value(&records.map(<[u8]>::len));
+            }
+            let (ty, null) = (&field.ty, field.null(value.version()));
+            match is_container(ty) {
+                true => self.nested(value, ty, null, slot, |value| map.serialize_value(value)),
+                false => self.scalar(value, ty, null, map),
+            }
+        })
     }
 
     #[inline(always)]
-    fn entry<M: SerializeMap>(
+    fn scalar<M: SerializeMap>(
         &self,
         reader: &mut Reader<'_>,
-        field: &FieldSchema,
+        ty: &FieldType,
+        null: Null,
         map: &mut M,
     ) -> Result<(), M::Error> {
-        let null = field.null(reader.version());
-        let mut key = self.key.borrow_mut();
-        key.clear();
-        write_key(field, &mut key);
-        if self.style.records_as_sizes && matches!(field.ty, FieldType::Records) {
-            key.push_str("SizeInBytes");
-            let records = reader.nullable_bytes().map_err(malformed)?;
-            return map.serialize_entry(key.as_str(), &records.map(<[u8]>::len));
-        }
-        map.serialize_key(key.as_str())?;
-        drop(key);
-        match Container::of(&field.ty, reader.version()) {
-            Some(container) => {
-                self.nested(reader, container, null, |value| map.serialize_value(value))
-            }
-            None => map.serialize_value(&self.leaf(reader, &field.ty, null).map_err(malformed)?),
+        // Matching here lets LLVM go straight from reading the common types to writing them.
+        match self.leaf(reader, ty, null).map_err(malformed)? {
+            Leaf(Scalar::Int(value)) => map.serialize_value(&value),
+            Leaf(Scalar::Bool(value)) => map.serialize_value(&value),
+            Leaf(Scalar::Text(text)) => map.serialize_value(text),
+            leaf => map.serialize_value(&leaf),
         }
     }
 
+    #[inline(always)]
     fn array<S: Serializer>(
         &self,
         reader: &mut Reader<'_>,
         element: &FieldType,
+        slot: usize,
         count: usize,
         serializer: S,
     ) -> Result<S::Ok, S::Error> {
         let mut seq = serializer.serialize_seq(Some(count))?;
-        if count == 0 {
+        if is_container(element) {
+            for _ in 0..count {
+                self.nested(reader, element, Null::Never, slot, |value| {
+                    seq.serialize_element(value)
+                })?;
+            }
             return seq.end();
         }
-        match Container::of(element, reader.version()) {
-            Some(container) => (0..count).try_for_each(|_| {
-                self.nested(reader, container, Null::Never, |value| seq.serialize_element(value))
-            }),
-            None => (0..count).try_for_each(|_| {
-                seq.serialize_element(&self.leaf(reader, element, Null::Never).map_err(malformed)?)
-            }),
-        }?;
+        for _ in 0..count {
+            match self.leaf(reader, element, Null::Never).map_err(malformed)? {
+                Leaf(Scalar::Int(value)) => seq.serialize_element(&value)?,
+                leaf => seq.serialize_element(&leaf)?,
+            }
+        }
         seq.end()
     }
 
@@ -206,18 +195,23 @@ impl Pass<'_> {
     fn nested<'de, E: Error>(
         &self,
         reader: &mut Reader<'de>,
-        container: Container,
+        ty: &FieldType,
         null: Null,
+        slot: usize,
         put: impl FnOnce(&Nested<'_, 'de>) -> Result<(), E>,
     ) -> Result<(), E> {
-        let nested = Nested { pass: self, start: reader, container, null, rest: Cell::new(None) };
+        let nested = Nested { pass: self, start: reader, ty, null, slot, rest: Cell::new(None) };
         put(&nested)?;
         match nested.rest.get() {
             Some(rest) => reader.set_rest(rest),
-            None => reader.skip(&container.ty(), null).map_err(malformed)?,
+            None => reader.skip(ty, null).map_err(malformed)?,
         }
         Ok(())
     }
+}
+
+fn is_container(ty: &FieldType) -> bool {
+    matches!(ty, FieldType::Struct(_) | FieldType::Array(_))
 }
 
 #[cold]
@@ -240,25 +234,31 @@ impl Serialize for Leaf<'_> {
 struct Nested<'p, 'de> {
     pass: &'p Pass<'p>,
     start: &'p Reader<'de>,
-    container: Container,
+    ty: &'p FieldType,
     null: Null,
+    /// The position of the field in [`Layouts`].
+    slot: usize,
     /// The input after the value, once it has been serialized.
     rest: Cell<Option<&'de [u8]>>,
 }
 
 impl Serialize for Nested<'_, '_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let Self { pass, container, null, .. } = *self;
+        let Self { pass, ty, null, slot, .. } = *self;
         let reader = &mut self.start.clone();
-        let output = match container {
-            Container::Array(element) => match reader.count_of(element, null).map_err(malformed)? {
-                Some(count) => pass.array(reader, element, count, serializer),
-                None => serializer.serialize_none(),
-            },
-            Container::Struct(layout) => match reader.is_present(null).map_err(malformed)? {
-                true => pass.object(reader, layout, serializer),
-                false => serializer.serialize_none(),
-            },
+        let output = match *ty {
+            // Nothing is allocated for the count, so one byte for each element bounds it well enough.
+            FieldType::Array(element) => {
+                match reader.count_by(null, |_, _| 1).map_err(malformed)? {
+                    Some(count) => pass.array(reader, element, slot, count, serializer),
+                    None => serializer.serialize_none(),
+                }
+            }
+            FieldType::Struct(schema) if reader.is_present(null).map_err(malformed)? => {
+                let layout = pass.layouts.borrow_mut().nested(slot, schema);
+                pass.object(reader, schema, layout, serializer)
+            }
+            _ => serializer.serialize_none(),
         }?;
         self.rest.set(Some(reader.peek()));
         Ok(output)

@@ -30,7 +30,7 @@ pub(super) fn to_bytes(
             writer.set_version(version, schema.is_flexible(version));
             let mut out =
                 Output { writer, misplaced: Vec::new(), unsorted: Vec::new(), has_failed: false };
-            let parsed = parse(schema, input, version, ToBytes(&mut out, Null::Never));
+            let parsed = parse(schema, input, version, &mut out);
             is_encoded = parsed.map(|()| !out.has_failed);
             Ok(())
         })?;
@@ -55,6 +55,30 @@ struct Output<'w> {
 }
 
 impl Output<'_> {
+    /// Reads a field in any place and with any length encoding. Tagged fields and the fields of other
+    /// versions go to `others`, because they must be compared with their defaults.
+    #[inline]
+    fn any_field<'de, A: MapAccess<'de>>(
+        &mut self,
+        entries: &mut Entries<'_, A>,
+        Entry { field, is_in_place }: Entry,
+        others: &mut Option<StructValue>,
+    ) -> Result<(), A::Error> {
+        let (version, flexible) = (self.writer.version(), self.writer.is_flexible());
+        if !field.is_positional(version) {
+            let others = others.get_or_insert_with(|| StructValue::new(entries.schema()));
+            return read_field(entries, field, others);
+        }
+        let before = self.writer.encoded();
+        self.writer.set_version(version, field.is_compact(version, flexible));
+        entries.value(field, &mut *self)?;
+        self.writer.set_version(version, flexible);
+        if !is_in_place {
+            self.misplaced.push((entries.index_of(field), before..self.writer.encoded()));
+        }
+        Ok(())
+    }
+
     /// Moves the misplaced fields from `first` on into schema order. They are the end of the
     /// output, so a byte moves at most once for each struct that encloses it.
     fn sort_fields(&mut self, first: usize) {
@@ -71,55 +95,45 @@ impl Output<'_> {
     }
 }
 
-/// Encodes one value, whose null has the given encoding.
-struct ToBytes<'o, 'w>(&'o mut Output<'w>, Null);
-
-impl Target for ToBytes<'_, '_> {
+impl Target for &mut Output<'_> {
     type Output = ();
 
     #[inline(always)]
-    fn scalar(self, ty: &FieldType, value: Scalar<'_>) {
-        let Self(out, null) = self;
-        out.has_failed |= out.writer.put_scalar(ty, null, value).is_err();
+    fn scalar(self, ty: &FieldType, null: Null, value: Scalar<'_>) {
+        if self.writer.put_scalar(ty, null, value).is_err() {
+            self.has_failed = true;
+        }
     }
 
     fn array<'de, A: SeqAccess<'de>>(self, mut elements: Elements<'_, A>) -> Result<(), A::Error> {
-        let Self(out, _) = self;
-        let start = out.writer.begin_array();
-        while elements.next(ToBytes(out, Null::Never))?.is_some() {}
-        out.has_failed |= out.writer.end_array(start, elements.count).is_err();
+        let start = self.writer.begin_array();
+        while elements.next(&mut *self)?.is_some() {}
+        self.has_failed |= self.writer.end_array(start, elements.count).is_err();
         Ok(())
     }
 
-    fn object<'de, A: MapAccess<'de>>(self, mut entries: Entries<'_, A>) -> Result<(), A::Error> {
-        let Self(out, null) = self;
-        out.writer.put_presence(null);
-        let (version, flexible) = (out.writer.version(), out.writer.is_flexible());
-        let first = out.misplaced.len();
-        // Tagged fields and the fields of other versions must be compared with their defaults.
+    fn object<'de, A: MapAccess<'de>>(
+        self,
+        null: Null,
+        mut entries: Entries<'_, A>,
+    ) -> Result<(), A::Error> {
+        self.writer.put_presence(null);
+        let first = self.misplaced.len();
         let mut others = None;
-        while let Some(entry @ Entry { field, index, is_in_place }) = entries.next_key()? {
-            if !is_in_place && !field.is_positional(version) {
-                let others = others.get_or_insert_with(|| StructValue::new(entries.schema));
-                read_field(&mut entries, entry, others)?;
-                continue;
-            }
-            let before = out.writer.encoded();
-            out.writer.set_version(version, field.is_compact(version, flexible));
-            entries.value(field, ToBytes(out, field.null(version)))?;
-            out.writer.set_version(version, flexible);
-            if !is_in_place {
-                out.misplaced.push((index, before..out.writer.encoded()));
+        while let Some(entry @ Entry { field, is_in_place }) = entries.next_key()? {
+            match is_in_place && field.flexible_versions.is_none() {
+                true => entries.value(field, &mut *self)?,
+                false => self.any_field(&mut entries, entry, &mut others)?,
             }
         }
-        if out.misplaced.len() > first {
-            out.sort_fields(first);
+        if self.misplaced.len() > first {
+            self.sort_fields(first);
         }
         match others {
             Some(others) => {
-                out.has_failed |= inspect::write_tag_section(out.writer, &others).is_err()
+                self.has_failed |= inspect::write_tag_section(self.writer, &others).is_err()
             }
-            None if flexible => out.writer.put_uvarint(0),
+            None if self.writer.is_flexible() => self.writer.put_uvarint(0),
             None => {}
         }
         Ok(())

@@ -5,11 +5,12 @@ use alloc::vec::Vec;
 use serde::de::{MapAccess, SeqAccess};
 
 use super::error::Error;
-use super::parse::{Elements, Entries, Entry, Input, Target, parse};
+use super::parse::{Elements, Entries, Input, Target, parse};
 use super::unknown_tagged_fields::{self, UnknownTaggedField};
+use crate::codec::Null;
 use crate::codec::by_schema::Scalar;
 use crate::inspect::{StructValue, Value};
-use crate::schema::{FieldType, MessageSchema};
+use crate::schema::{FieldSchema, FieldType, MessageSchema};
 use crate::version::ApiVersion;
 
 /// Parses a message into a value, and adds the `unknown` tagged fields to it.
@@ -30,9 +31,10 @@ pub(super) fn to_value(
 /// Reads the value of the key just read into its field of `parent`.
 pub(super) fn read_field<'de, A: MapAccess<'de>>(
     entries: &mut Entries<'_, A>,
-    Entry { field, index, .. }: Entry,
+    field: &'static FieldSchema,
     parent: &mut StructValue,
 ) -> Result<(), A::Error> {
+    let index = entries.index_of(field);
     let value = entries.value(field, ToValue)?;
     if let Some(place) = parent.at_mut(index) {
         *place = value;
@@ -48,7 +50,7 @@ struct ToValue;
 impl Target for ToValue {
     type Output = Value;
 
-    fn scalar(self, _: &FieldType, value: Scalar<'_>) -> Value {
+    fn scalar(self, _: &FieldType, _: Null, value: Scalar<'_>) -> Value {
         Value::from_scalar(value)
     }
 
@@ -65,11 +67,12 @@ impl Target for ToValue {
 
     fn object<'de, A: MapAccess<'de>>(
         self,
+        _: Null,
         mut entries: Entries<'_, A>,
     ) -> Result<Value, A::Error> {
-        let mut value = StructValue::new(entries.schema);
+        let mut value = StructValue::new(entries.schema());
         while let Some(entry) = entries.next_key()? {
-            read_field(&mut entries, entry, &mut value)?;
+            read_field(&mut entries, entry.field, &mut value)?;
         }
         Ok(Value::Struct(value))
     }

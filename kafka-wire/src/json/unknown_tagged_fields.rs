@@ -8,7 +8,8 @@ use core::fmt;
 use bytes::Bytes;
 
 use super::Error;
-use super::scalar::{is_key, key};
+use super::key_index::KeyIndex;
+use super::scalar::key;
 use crate::debug::Brief;
 use crate::inspect::{StructValue, Value};
 use crate::schema::FieldSchema;
@@ -59,8 +60,9 @@ pub(super) fn put(fields: &[UnknownTaggedField], value: &mut StructValue) -> Res
     // In any other order, each insertion would shift the struct's earlier fields.
     let mut ascending: Vec<_> = fields.iter().collect();
     ascending.sort_by_key(|field| field.tag);
+    let mut keys = KeyIndex::default();
     for UnknownTaggedField { path, tag, value: bytes } in ascending {
-        let Some(place) = at(value, path) else {
+        let Some(place) = at(value, path, &mut keys) else {
             let found = format!("{path:?} with tag {tag}");
             return Err(Error::unexpected(
                 "an unknown tagged field's path to name a struct",
@@ -75,14 +77,18 @@ pub(super) fn put(fields: &[UnknownTaggedField], value: &mut StructValue) -> Res
 }
 
 /// The struct at `path`.
-fn at<'v>(value: &'v mut StructValue, path: &str) -> Option<&'v mut StructValue> {
+fn at<'v>(
+    value: &'v mut StructValue,
+    path: &str,
+    keys: &mut KeyIndex,
+) -> Option<&'v mut StructValue> {
     let mut place = value;
     for step in path.split('.').filter(|_| !path.is_empty()) {
         let (name, index) = match step.strip_suffix(']').map(|step| step.split_once('[')) {
             Some(element) => element.map(|(name, index)| (name, Some(index)))?,
             None => (step, None),
         };
-        let (_, field) = place.fields_mut().find(|(field, _)| is_key(field, name))?;
+        let field = place.at_mut(keys.find(place.schema(), name)?)?;
         place = match (field, index) {
             (Value::Struct(value), None) => value,
             (Value::Array(elements), Some(index)) => {

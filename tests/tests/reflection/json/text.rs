@@ -1,7 +1,7 @@
 //! Tests the conversions between messages and JSON text.
 
 use kafka_wire::json::{View, encode_str, from_str, to_string};
-use kafka_wire::messages::fetch::{FetchRequest, ReplicaState};
+use kafka_wire::messages::fetch::{FetchPartition, FetchRequest, FetchTopic, ReplicaState};
 use kafka_wire::schemas::OwnedMessage;
 
 use super::*;
@@ -135,6 +135,50 @@ fn a_struct_with_many_fields_accepts_each_key_exactly_once() {
 }
 
 #[test]
+fn wide_structs_of_one_message_keep_their_own_keys() {
+    let wide = |name: &str, order: Vec<i16>| {
+        let field = |n| json!({"name": format!("F{n}"), "type": "int16", "versions": "0+"});
+        let fields: Vec<_> = order.into_iter().map(field).collect();
+        json!({"name": name, "type": format!("[]{name}Row"), "versions": "0+", "fields": fields})
+    };
+    let schema = json!({
+        "name": "Wide",
+        "type": "data",
+        "validVersions": "0",
+        "flexibleVersions": "none",
+        "fields": [wide("Up", (0..1000).collect()), wide("Down", (0..1000).rev().collect())],
+    });
+    let schema = OwnedMessage::parse(&schema.to_string()).expect("a schema").leak();
+    let row: serde_json::Value = (0..1000).map(|n| (format!("f{n}"), n)).collect();
+    let value = json!({"up": [row, row], "down": [row]});
+    let text = shuffled(&value, &mut Random(1)).to_string();
+
+    let up: Vec<u8> = (0..1000_i16).flat_map(i16::to_be_bytes).collect();
+    let down: Vec<u8> = (0..1000_i16).rev().flat_map(i16::to_be_bytes).collect();
+    let bytes = [&[0, 0, 0, 2], &up[..], &up, &[0, 0, 0, 1], &down].concat();
+    assert_eq!(encode_str(schema, &text, &[], 0).as_ref(), Ok(&bytes));
+    let view = View::new(schema, &bytes, 0, &options()).expect("it was encoded");
+    assert_eq!(serde_json::to_value(&view).expect("it was checked"), value);
+
+    let error = encode_str(schema, &text.replace("f999", "F999"), &[], 0).expect_err("no such key");
+    assert!(error.to_string().ends_with("found \"F999\" (version 0)"));
+}
+
+#[test]
+fn fixed_size_elements_may_differ_in_their_tagged_fields() {
+    let mut partitions = vec![FetchPartition::default(); 5];
+    partitions[2].replica_directory_id = Uuid::from_u128(1);
+    let request = FetchRequest {
+        cluster_id: Some("c".into()),
+        topics: vec![FetchTopic { partitions, ..Default::default() }],
+        ..Default::default()
+    };
+    let text = to_string(&request, 17).expect("a request");
+    assert_eq!(text.matches("replicaDirectoryId").count(), 1);
+    assert_eq!(from_str::<FetchRequest>(&text, 17), Ok(request));
+}
+
+#[test]
 fn syntax_errors_have_a_path_and_a_position() {
     let error = |text: &str| from_str::<Types>(text, 0).expect_err("not JSON");
     assert_eq!(
@@ -171,12 +215,17 @@ fn view_writes_records_as_sizes() {
 
 #[test]
 fn view_streams_in_constant_memory() {
-    let bytes = Types { isr: vec![7; 100_000], ..types() }.to_bytes(1).expect("a message");
-    let (written, usage) = usage(|| {
-        let view = View::new(Types::SCHEMA, &bytes, 1, &options().with_memory_limit(0));
-        serde_json::to_writer(std::io::sink(), &view.expect("it allocates nothing"))
+    let [small, large] = [1, 100_000].map(|length| {
+        let bytes = Types { isr: vec![7; length], ..types() }.to_bytes(1).expect("a message");
+        let (written, usage) = usage(|| {
+            let view = View::new(Types::SCHEMA, &bytes, 1, &options().with_memory_limit(0));
+            serde_json::to_writer(std::io::sink(), &view.expect("it allocates nothing"))
+        });
+        written.expect("it was checked");
+        usage.peak
     });
-    assert!(written.is_ok() && usage.peak < 1024, "{usage:?}");
+    assert_eq!(small, large);
+    assert!(large < 2048, "{large}");
 }
 
 #[test]
