@@ -254,8 +254,27 @@ fn test_on_the_wire(planned: &FieldPlan<'_>) -> TokenStream {
 /// Generates the check that a version without the field loses nothing: the field has its default,
 /// or the placeholder that it would decode to.
 pub(super) fn test_if_absent(planned: &FieldPlan<'_>) -> TokenStream {
-    let field = planned.field;
-    let (place, is_default) = (&planned.place, test_on_the_wire(planned));
+    let is_default = test_on_the_wire(planned);
+    let Some(is_placeholder) = placeholder_test(planned) else { return is_default };
+    quote!((#is_default || #is_placeholder))
+}
+
+/// Same as [`test`], but a placeholder passes too if the exported schema has it as the `default`.
+/// Every reader then gets that value if the tag of the field's struct is absent.
+fn test_in_struct(planned: &FieldPlan<'_>) -> TokenStream {
+    let is_default = test(planned);
+    let Some(is_placeholder) = placeholder_test(planned) else { return is_default };
+    let [layout, ty] = ["LAYOUT", "TYPE"].map(|name| planned.item(name));
+    let is_stated = match conversion(planned) {
+        Some(conversion) => quote!(#conversion.states_placeholder(#ty)),
+        None => quote!(#layout.states_placeholder(#ty)),
+    };
+    quote!((#is_default || #is_stated && #is_placeholder))
+}
+
+/// Generates the check that a field has its placeholder. Returns `None` if it cannot have one.
+fn placeholder_test(planned: &FieldPlan<'_>) -> Option<TokenStream> {
+    let (field, place) = (planned.field, &planned.place);
     let is_custom = matches!(classify(&field.inner), Kind::Other | Kind::Box(_));
     if !is_custom
         || !planned.may_be_custom()
@@ -263,12 +282,12 @@ pub(super) fn test_if_absent(planned: &FieldPlan<'_>) -> TokenStream {
         || field.absence.is_some()
         || is_null(planned)
     {
-        return is_default;
+        return None;
     }
     let [layout, ty] = ["LAYOUT", "TYPE"].map(|name| planned.item(name));
     let default = value(planned);
-    let is_placeholder = match conversion(planned) {
-        Some(_) if field.is_nullable => return is_default,
+    Some(match conversion(planned) {
+        Some(_) if field.is_nullable => return None,
         Some(conversion) => quote!(#conversion.encodes_like(&#place, #default, #ty)),
         None if field.is_nullable => {
             let encode = planned.item("encode_nullable");
@@ -278,8 +297,7 @@ pub(super) fn test_if_absent(planned: &FieldPlan<'_>) -> TokenStream {
             let encode = planned.item("encode_value");
             quote!(#layout.is_placeholder(&#place, || #default, #ty, #encode))
         }
-    };
-    quote!((#is_default || #is_placeholder))
+    })
 }
 
 /// Whether the field's default is null.
@@ -330,7 +348,7 @@ pub(super) fn is_default(context: &Context<'_>) -> TokenStream {
         // Emit one call instead of a branch per field. The generated method is rarely called, but
         // it ends up in the metadata of every library that uses the struct.
         true => quote!(__kafka::Struct::is_default(self)),
-        false => test_all(context, context.fields.iter().map(test)),
+        false => test_all(context, context.fields.iter().map(test_in_struct)),
     }
 }
 

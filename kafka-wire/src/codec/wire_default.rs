@@ -77,6 +77,14 @@ pub(super) fn have_same_bytes<W>(
 }
 
 impl WireLayout {
+    /// Whether this is a newtype that needs its placeholder, and a `default` of `ty` can state it.
+    #[inline(always)]
+    #[must_use]
+    pub fn states_placeholder(self, ty: FieldType) -> bool {
+        ty.can_state_default()
+            && self.declared.placeholder.0.is_some_and(|encode| encode(0, false).is_some())
+    }
+
     /// Whether `value`, of the type `ty`, has the bytes of a default that contains a placeholder.
     #[inline(always)]
     pub fn is_placeholder<T>(

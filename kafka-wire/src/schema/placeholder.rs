@@ -97,6 +97,12 @@ impl FieldSchema {
 }
 
 impl FieldType {
+    /// Whether a schema's `default` can state any value of this type.
+    #[inline(always)]
+    pub(crate) const fn can_state_default(&self) -> bool {
+        !matches!(self, Self::Bytes | Self::Records | Self::Array(_) | Self::Struct(_))
+    }
+
     /// Adds the first version of each field inside this type, which exists from version `first` on.
     pub(crate) fn first_versions(&self, first: ApiVersion, versions: &mut Vec<ApiVersion>) {
         for field in self.nested().into_iter().flat_map(|schema| schema.fields) {

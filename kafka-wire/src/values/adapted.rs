@@ -52,9 +52,11 @@ impl Adjuster {
         write(self.schema, value, self.version) != before
     }
 
-    /// Encodes the message in `bytes` again, with the elements of its sets and maps in a fixed order.
-    pub(super) fn sorted(self, bytes: &[u8]) -> Option<Vec<u8>> {
+    /// Encodes the message in `bytes` again, with the placeholders of its absent tags, and with the
+    /// elements of its sets and maps in a fixed order.
+    pub(super) fn normalized(self, bytes: &[u8]) -> Option<Vec<u8>> {
         let mut value = read(self.schema, bytes, self.version, &unlimited()).ok()?;
+        self.insert_placeholders(&mut value);
         self.for_each_field(&mut value, &mut |field, place| {
             if let (FieldType::Array(element), Value::Array(elements)) = (field.ty, place)
                 && field.marks.has(Marks::COLLECTION)

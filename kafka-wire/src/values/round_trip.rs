@@ -216,10 +216,12 @@ fn round_trip<M: KafkaMessage + Codec<'static>>(
     })?;
     let again = value.to_bytes(version);
     let again = again.map_err(|error| Failure::Wrong(format!("encoding failed: {error}")))?;
-    let sorted = |bytes| Adjuster { schema: M::SCHEMA, version }.sorted(bytes);
-    let is_reordered =
-        || again.len() == bytes.len() && sorted(bytes).is_some_and(|it| Some(it) == sorted(&again));
-    if again == bytes || M::SCHEMA.has_large_values() && is_reordered() {
+    // A set or map may change its order, and a tagged struct of placeholders is not sent.
+    let may_differ =
+        again.len() < bytes.len() || again.len() == bytes.len() && M::SCHEMA.has_large_values();
+    let normalized = |bytes| Adjuster { schema: M::SCHEMA, version }.normalized(bytes);
+    let is_equivalent = || normalized(bytes).is_some_and(|it| Some(it) == normalized(&again));
+    if again == bytes || may_differ && is_equivalent() {
         return Ok(value);
     }
 

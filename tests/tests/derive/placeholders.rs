@@ -9,8 +9,9 @@ use std::str::FromStr;
 
 use kafka_wire::evolution::{Level, compare};
 use kafka_wire::gateway::Refusal;
-use kafka_wire::inspect::schema_json;
+use kafka_wire::inspect::{self, schema_json};
 use kafka_wire::schemas::OwnedMessage;
+use kafka_wire::values::assert_round_trip;
 use kafka_wire::{
     Adapter, AsInt, AsString, Converted, DecodeOptions, Each, ErrorCode, KafkaMessage,
     MessageSchema, Parsed, json,
@@ -124,11 +125,12 @@ fn tagged_placeholder_is_sent_and_an_absent_tag_still_decodes_to_it() {
 }
 
 #[test]
-fn struct_of_placeholders_is_sent_as_a_tag_but_dropped_by_an_old_version() {
+fn tagged_struct_of_stated_placeholders_stays_absent() {
     #[derive(Debug, PartialEq, KafkaMessage)]
     struct Inner {
         #[kafka(with = AsInt<i8>)]
         parts: NonZero<u8>,
+        host: Host,
     }
     #[derive(Debug, PartialEq, KafkaMessage)]
     struct Outer {
@@ -140,10 +142,49 @@ fn struct_of_placeholders_is_sent_as_a_tag_but_dropped_by_an_old_version() {
     });
 
     assert_wire_bytes(&Nested::default(), 0, "00");
-    assert_wire_bytes(&Nested::default(), 1, "01 0100 01 00 03 010000");
+    assert_wire_bytes(&Nested::default(), 1, "01 01 08302e302e302e30 00 00");
     let mut other = Nested::default();
-    other.outer.inner.parts = NonZero::<u8>::MAX;
+    other.outer.inner.parts = NonZero::<u8>::new(2).unwrap();
     assert!(other.to_bytes(0).is_err());
+    assert_wire_bytes(&other, 1, "01 01 08302e302e302e30 00 01 00 0b 02 08302e302e302e30 00 00");
+    assert_round_trip::<Nested>();
+
+    // A reader of the export gets the same values.
+    let exported = OwnedMessage::parse(&schema_json(Nested::SCHEMA)).unwrap().leak();
+    let read = inspect::read(exported, b"\0", 0, &DecodeOptions::new()).unwrap();
+    let sent = inspect::write(exported, &read, 1).unwrap();
+    assert_eq!(sent, Nested::default().to_bytes(1).unwrap());
+}
+
+#[test]
+fn tagged_struct_is_sent_if_no_default_can_state_its_placeholder() {
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    struct Node {
+        #[kafka(with = AsEndpoint)]
+        address: SocketAddr,
+    }
+    stored!(Moved {
+        #[kafka(versions = "1+", tagged = 0)]
+        leader: Node
+    });
+
+    assert_wire_bytes(&Moved::default(), 0, "00");
+    assert_wire_bytes(&Moved::default(), 1, "01 00 0e 08302e302e302e30 00000000 00 00");
+}
+
+#[test]
+fn evolution_check_reports_a_changed_placeholder_in_a_tagged_struct() {
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    #[kafka(name = "Policy")]
+    struct Policy<const USUAL: i16> {
+        #[kafka(with = Converted<i16>)]
+        replicas: Replicas<USUAL>,
+    }
+    stored!(Three { #[kafka(tagged = 0)] policy: Policy<3> });
+    stored!(Five { #[kafka(tagged = 0)] policy: Policy<5> });
+
+    assert_wire_bytes(&Three::default(), 0, "00");
+    assert_eq!(breaks(Three::SCHEMA, Five::SCHEMA), ["Stored.Policy.Replicas default 0-1"]);
 }
 
 #[test]
