@@ -20,6 +20,8 @@ JAVA = [
     "-XX:+UseSerialGC",
     "-XX:TieredStopAtLevel=1",
     "-Xshare:auto",
+    # JDK builds differ on a broken second gzip member. This selects the rule that we follow.
+    "-Djdk.util.gzip.tryReadAheadAfterTrailer=true",
     "-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
     "-cp",
     f"{CACHE}/classes:{CACHE}/lib/*",

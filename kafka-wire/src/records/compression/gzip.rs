@@ -63,8 +63,8 @@ const READ: usize = 16 << 10;
 /// The size of the checksum and length after a member.
 const TRAILER: usize = 8;
 
-/// Reproduces the output of Java 25's `GZIPInputStream` for malformed input. If the bytes after a
-/// complete gzip member are not a valid gzip header, the stream ends without an error.
+/// Reproduces the output of `GZIPInputStream` in JDK 25.0.3 for malformed input. If the bytes after
+/// a complete gzip member are not a valid gzip header, the stream ends without an error.
 pub(super) fn delivered(input: &[u8], out: &mut Vec<u8>, limit: usize) -> End {
     const BROKEN: End = End::Broken("corrupt header, block or checksum");
     let Some(mut at) = header_size(input) else { return BROKEN };
