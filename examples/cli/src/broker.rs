@@ -3,7 +3,8 @@
 //! `kafka-wire broker --listen 127.0.0.1:9092 --nodes 3`
 //!
 //! All data is lost on exit. Replication and Streams groups are not supported.
-//! `docs/broker-reference.md` lists its APIs and how it differs from Kafka; `broker --help` lists
+//! `docs/broker-reference.md` lists its APIs, and `docs/differences.md` how it differs from Kafka;
+//! `broker --help` lists
 //! its limits.
 
 use std::process::ExitCode;
