@@ -4,8 +4,7 @@
 //!
 //! All data is lost on exit. Replication and Streams groups are not supported.
 //! `docs/broker-reference.md` lists its APIs, and `docs/differences.md` how it differs from Kafka;
-//! `broker --help` lists
-//! its limits.
+//! `broker --help` lists its limits.
 
 use std::process::ExitCode;
 
