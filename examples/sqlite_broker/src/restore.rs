@@ -71,13 +71,13 @@ pub(crate) fn record_restore(
 ) -> Result<(), StoreError> {
     // Read the mark first, because the database of a running broker only advances.
     let mark = progress.read();
-    let was_rewound = match mark {
-        Some(mark) => mark.is_ahead_of(db)?,
-        // A copy in a new place has no progress file. Nor has a renamed database, but that keeps
-        // its creation time.
-        None => stored_creation_time(db)?
-            .is_some_and(|stored| stored == UNKNOWN_TIME || stored != creation_time(path)),
-    };
+    // A copy from another place has that file's creation time, and the mark here says nothing about
+    // it. A renamed database has no progress file either, but keeps its creation time.
+    let is_foreign = stored_creation_time(db)?.is_some_and(|stored| {
+        let created = creation_time(path);
+        if [stored, created].contains(&UNKNOWN_TIME) { mark.is_none() } else { stored != created }
+    });
+    let was_rewound = is_foreign || mark.map_or(Ok(false), |mark| mark.is_ahead_of(db))?;
     // A copy from `VACUUM INTO` is not in WAL mode.
     let mode: String = db.query_row("PRAGMA journal_mode", [], |row| row.get(0))?;
 

@@ -130,9 +130,8 @@ def opens_whole(brokers: Brokers, fixture: pathlib.Path, load: Transfer = in_pla
         feature.compare(address)
 
     brokers.newest.stop()
-    # Unpacking changes the identity of every store but SQLite, whose progress file is unpacked too. Earlier fixtures
-    # have no stored identity.
-    is_restored = fixture_number >= 8 and not fixture.name.startswith("sqlite")
+    # Unpacking changes a store's identity. Earlier fixtures have no stored identity, or for SQLite no creation time.
+    is_restored = fixture_number >= (10 if fixture.name.startswith("sqlite") else 8)
     same("fenced", "fenced the transactional producers" in brokers.newest.output.read_text(), is_restored)
     return f"{fixture.name} opens whole, and {after_a_rollback(brokers, ['first', 'second', 'third'])}"
 

@@ -2,6 +2,7 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::time::SystemTime;
 
 use kafka_broker::{Block, Log, LogName, Store};
 use rusqlite::Connection;
@@ -36,6 +37,18 @@ fn paths<const N: usize>(directory: &TempDir, names: [&str; N]) -> [PathBuf; N] 
 fn back_up(database: &Path, backup: &Path) {
     let db = Connection::open(database).unwrap();
     db.execute("VACUUM INTO ?", [backup.to_str().unwrap()]).unwrap();
+}
+
+fn created(path: &Path) -> Option<SystemTime> {
+    path.metadata().unwrap().created().ok()
+}
+
+/// File times are coarse, so a single attempt can get the creation time of the original.
+fn copy_to_a_new_file(db: &Path, copy: &Path) {
+    while !copy.exists() || created(copy).is_some() && created(copy) == created(db) {
+        let _ = fs::remove_file(copy);
+        fs::copy(db, copy).unwrap();
+    }
 }
 
 #[test]
@@ -97,18 +110,26 @@ fn plain_copy_in_a_new_place_is_detected_but_a_renamed_database_is_not() {
     let directory = tempdir().unwrap();
     let [db, copy, renamed] = paths(&directory, ["db", "copy", "renamed"]);
     let original = start(&db, 1);
-    // File times are coarse, so the copy can get the creation time of the original.
-    let created = |path: &Path| path.metadata().unwrap().created().ok();
-    while !copy.exists() || created(&copy).is_some() && created(&copy) == created(&db) {
-        let _ = fs::remove_file(&copy);
-        fs::copy(&db, &copy).unwrap();
-    }
+    copy_to_a_new_file(&db, &copy);
     let restored = start(&copy, 2);
     assert_ne!(restored, original);
     assert_eq!(start(&copy, 3), restored);
 
     fs::rename(&db, &renamed).unwrap();
     assert_eq!(start(&renamed, 2) == original, created(&renamed).is_some());
+}
+
+#[test]
+fn newer_copy_is_detected_next_to_the_progress_file_of_a_drill() {
+    let directory = tempdir().unwrap();
+    let [db, drill] = paths(&directory, ["db", "drill"]);
+    let original = start(&db, 1);
+    copy_to_a_new_file(&db, &drill);
+    start(&drill, 2);
+
+    (2..6).for_each(|epoch| drop(start(&db, epoch)));
+    fs::copy(&db, &drill).unwrap();
+    assert_eq!(start(&drill, 6) != original, created(&drill).is_some());
 }
 
 #[test]
