@@ -139,7 +139,8 @@ impl From<serde_json::Value> for Json {
 /// ```
 ///
 /// # Errors
-/// Same as [`to_bytes`](KafkaMessage::to_bytes).
+/// Same as [`to_bytes`](KafkaMessage::to_bytes). Also fails if an enum with data holds an unknown
+/// variant, because the text would stand for the default variant.
 pub fn to_string<'de, M: KafkaMessage + Codec<'de>>(
     message: &M,
     version: ApiVersion,
@@ -284,7 +285,9 @@ fn text_of_encoded(
     bytes: &[u8],
     version: ApiVersion,
 ) -> Result<String, Error> {
-    serde_json::to_string(&View::unchecked(schema, bytes, version)).map_err(|error| {
+    let mut view = View::unchecked(schema, bytes, version);
+    view.style.rejects_unknown_variants = true;
+    serde_json::to_string(&view).map_err(|error| {
         let checked = View::new(schema, bytes, version, &unlimited());
         checked.map_or_else(read_back_error, |_| serializer_error(error))
     })

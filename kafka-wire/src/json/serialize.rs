@@ -21,11 +21,13 @@ pub(crate) trait Redaction: Sync {
     fn hides_any(&self, range: Range<usize>) -> bool;
 }
 
-/// Departures from the lossless form, for logs.
+/// Departures from the default form.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Style<'a> {
     pub(super) redaction: Option<&'a dyn Redaction>,
     pub(super) records_as_sizes: bool,
+    /// Whether an enum's unknown variant is an error, because the caller gets no unknown tags.
+    pub(super) rejects_unknown_variants: bool,
 }
 
 /// Serializes the struct that makes up the rest of `reader`.
@@ -61,6 +63,7 @@ impl Pass<'_> {
             true => tagged_fields(reader.clone(), schema).map_err(malformed)?,
             false => Vec::new(),
         };
+        let has_known_tags = !tagged.is_empty();
         let mut map =
             serializer.serialize_map(Some(usize::from(layout.inline_fields) + tagged.len()))?;
         let mut rest = layout.slots();
@@ -75,6 +78,9 @@ impl Pass<'_> {
             }
         }
         if reader.is_flexible() && !reader.no_tagged_fields() {
+            if self.style.rejects_unknown_variants && schema.is_enum() && !has_known_tags {
+                return Err(unknown_variant(schema));
+            }
             reader.read_unknown_tagged_fields(None).map_err(malformed)?;
         }
         map.end()
@@ -218,6 +224,11 @@ fn is_container(ty: &FieldType) -> bool {
 #[inline(never)]
 fn malformed<E: Error>(error: DecodeError) -> E {
     E::custom(error)
+}
+
+#[cold]
+fn unknown_variant<E: Error>(schema: &StructSchema) -> E {
+    E::custom(format_args!("an unknown variant of {}, which only `to_json` keeps", schema.name))
 }
 
 struct Leaf<'de>(Scalar<'de>);

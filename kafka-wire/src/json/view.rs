@@ -34,7 +34,7 @@ pub struct View<'a> {
     schema: &'static MessageSchema,
     /// A cursor at the message's first byte, without limits.
     start: Reader<'a>,
-    style: Style<'a>,
+    pub(super) style: Style<'a>,
     pub(super) unknown_tagged_fields: Vec<UnknownTaggedField>,
 }
 

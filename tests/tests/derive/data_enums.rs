@@ -102,6 +102,18 @@ fn unknown_variant_is_an_error_unless_a_fallback_keeps_it() {
 }
 
 #[test]
+fn json_never_turns_an_unknown_variant_into_the_default() {
+    let kept = One { value: decode::<OpenPlace>("01 09 01 01", 1).unwrap() };
+    let error = json::to_string(&kept, 1).unwrap_err().to_string();
+    assert!(error.contains("an unknown variant of Place"), "{error}");
+    assert_eq!(
+        json::from_json::<One<OpenPlace>>(&json::to_json(&kept, 1).unwrap(), 1).unwrap(),
+        kept
+    );
+    assert!(json::to_string(&One { value: OpenPlace::Memory }, 1).is_ok());
+}
+
+#[test]
 fn fallback_must_hold_one_unknown_tag() {
     for tags in [&[][..], &[0], &[8, 9]] {
         let value = OpenPlace::Other(tags.iter().map(|tag| (*tag, &b"\x01"[..])).collect());
