@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use super::value::{StructValue, Value};
 use crate::codec::{FieldWriter, NO_FIELD, Null, WriteFields, entry};
-use crate::error::EncodeError;
+use crate::error::{EncodeError, EncodeErrorKind};
 use crate::schema::{FieldSchema, FieldType, MessageSchema, StructSchema};
 use crate::version::ApiVersion;
 
@@ -67,6 +67,10 @@ impl WriteFields<'_> for Struct<'_> {
                     _ => fields.absent(field.ignorable, index),
                 }
             }
+        }
+        if schema.is_enum() && tagged.len() + value.unknown_tagged_fields.len() > 1 {
+            let several = EncodeErrorKind::Other("an enum has more than one variant");
+            return fields.fail(EncodeError::new(several), NO_FIELD);
         }
         tagged.sort_unstable_by_key(|(tag, ..)| *tag);
         let unknown = Some(&value.unknown_tagged_fields);

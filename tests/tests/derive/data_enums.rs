@@ -131,6 +131,15 @@ fn two_variants_are_an_error() {
 }
 
 #[test]
+fn export_does_not_encode_two_variants() {
+    let exported = OwnedMessage::parse(&schema_json(One::<Place>::SCHEMA)).unwrap().leak();
+    let encode = |text| json::encode_str(exported, text, &[], 1).map_err(|error| error.to_string());
+    assert!(encode(r#"{"value":{"memory":false,"local":{"value":1}}}"#).is_ok());
+    let error = encode(r#"{"value":{"memory":true,"local":{"value":1}}}"#).unwrap_err();
+    assert!(error.contains("more than one variant"), "{error}");
+}
+
+#[test]
 fn variant_outside_its_versions_is_an_error() {
     let error = One { value: Place::Remote { bucket: "b".into() } }.to_bytes(0).unwrap_err();
     assert_matches!(error.kind(), EncodeErrorKind::FieldNotInVersion { .. });
