@@ -61,7 +61,7 @@ pub(crate) fn read_with_raised_limit<'de, M: KafkaMessage + Codec<'de>>(
     version: i16,
 ) -> Result<M, DecodeError> {
     let read = one_of!(M::STRAIGHT, straight_read::<M>, read::<M>);
-    reader.with_raised_limit(8, |reader| read(reader, version))
+    reader.with_raised_limit(|reader| read(reader, version))
 }
 
 /// Same as [`KafkaMessage::write`].

@@ -282,19 +282,25 @@ impl<'de> Reader<'de> {
         true
     }
 
-    /// Calls `read` with `factor` times the remaining memory, unless the limit is explicit.
-    /// Afterwards, what `read` has used counts against the original limit.
+    /// Raises the memory limit for a message whose values are much larger than their bytes. Does
+    /// nothing if the limit is explicit or already raised.
+    #[inline]
+    pub(crate) fn raise_limit(&mut self) {
+        const FACTOR: u32 = 8;
+        if self.flags.has(Flags::DEFAULT_LIMIT) {
+            self.flags = self.flags.with(Flags::DEFAULT_LIMIT, false);
+            self.memory = self.memory.saturating_mul(FACTOR as usize);
+            self.limit = self.limit.saturating_mul(FACTOR);
+        }
+    }
+
+    /// Calls `read` with a [raised limit](Self::raise_limit). Afterwards, what `read` has used counts
+    /// against the original limit.
     #[inline(always)]
-    pub(super) fn with_raised_limit<R>(
-        &mut self,
-        factor: u32,
-        read: impl FnOnce(&mut Self) -> R,
-    ) -> R {
+    pub(super) fn with_raised_limit<R>(&mut self, read: impl FnOnce(&mut Self) -> R) -> R {
         let (memory, limit, flags) = (self.memory, self.limit, self.flags);
-        let factor = if flags.has(Flags::DEFAULT_LIMIT) { factor } else { 1 };
-        let raised = memory.saturating_mul(factor as usize);
-        self.flags = flags.with(Flags::DEFAULT_LIMIT, false);
-        (self.memory, self.limit) = (raised, limit.saturating_mul(factor));
+        self.raise_limit();
+        let raised = self.memory;
         let result = read(self);
         let used = raised.saturating_sub(self.memory);
         (self.memory, self.limit, self.flags) = (memory.saturating_sub(used), limit, flags);

@@ -105,6 +105,10 @@ impl<'a> InFlight<'a> {
         };
 
         session.begin_request(api_key);
+        // Decoding would raise the limit itself, but then hide what it used beyond the original one.
+        if api.schema.has_large_values() {
+            reader.raise_limit();
+        }
         // Trailing bytes are ignored, as in Kafka.
         let memory = reader.memory();
         let started = match &config.hook {

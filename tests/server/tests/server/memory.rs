@@ -2,9 +2,12 @@
 
 use std::time::Duration;
 
+use kafka_wire::KafkaMessage;
 use kafka_wire::messages::ProduceRequest;
 use kafka_wire::sasl::{Passwords, Users};
-use kafka_wire::server::{Call, Context, Gate, Hook, Limit, Limits, Outcome, Server};
+use kafka_wire::server::{
+    Call, Context, Gate, Handle, Hook, Limit, Limits, Outcome, Reply, Server,
+};
 use tokio::io::{AsyncReadExt, AsyncWriteExt, duplex};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
@@ -182,6 +185,49 @@ async fn decoded_request_size_counts_toward_the_budget() {
         assert_eq!(worker.started(), started);
     }
     assert_eq!(gate.queued_request_bytes(), 0);
+}
+
+#[tokio::test(start_paused = true)]
+async fn memory_beyond_the_ordinary_decode_limit_counts_toward_the_budget() {
+    #[derive(Clone, KafkaMessage)]
+    enum Step {
+        #[kafka(default)]
+        Wait,
+        #[kafka(tagged = 0)]
+        Copy { from: String, to: String, why: String },
+    }
+    #[derive(KafkaMessage)]
+    #[kafka(request, api_key = 20_000, versions = "0", flexible = "0+", response = PlanResponse)]
+    struct PlanRequest {
+        steps: Vec<Step>,
+    }
+    #[derive(KafkaMessage)]
+    #[kafka(response, api_key = 20_000, versions = "0", flexible = "0+")]
+    struct PlanResponse {}
+
+    #[derive(KafkaMessage)]
+    #[kafka(requests)]
+    enum Plans {
+        Plan(PlanRequest),
+    }
+
+    struct Planner;
+
+    impl Handle<PlanRequest> for Planner {
+        async fn handle(&self, _: PlanRequest, _: &Context) -> Reply<PlanResponse> {
+            Ok(PlanResponse {}.into())
+        }
+    }
+
+    let steps = vec![Step::Wait; 100_000];
+    let decoded = size_of_val(&steps[..]);
+    let bytes = frame(0, &PlanRequest { steps }, 0);
+    assert!(decoded > 32 * bytes.len());
+
+    let gate = Gate::new(Limits::default());
+    let server = Server::new::<Plans, _>(Planner);
+    let _clients = spawn_clients(&server.with_gate(gate.clone()).with_hook(Slow), 1, &bytes).await;
+    assert!(gate.queued_request_bytes() >= decoded);
 }
 
 #[tokio::test(start_paused = true)]
