@@ -38,7 +38,7 @@ impl StructValue {
                     if let Some(place) = self.get_mut(field.schema_name) {
                         *place = value;
                     }
-                    if field.optional
+                    if field.sends_default()
                         && section_tag.is_some()
                         && let Some(index) = self.place(field.schema_name)
                     {

@@ -96,10 +96,11 @@ impl StructValue {
     }
 
     /// Records that field `index` was found in a tag section. An `optional` field then keeps its
-    /// tag even if it holds its default, because it is not `None`.
+    /// tag even if it holds its default, because it is not `None`. So does a placeholder.
     pub(crate) fn keep_present(&mut self, index: usize) {
-        let is_marked =
-            |(field, value): (&FieldSchema, &Value)| field.optional && value.is_default_of(field);
+        let is_marked = |(field, value): (&FieldSchema, &Value)| {
+            field.sends_default() && value.is_default_of(field)
+        };
         if self.schema.fields.get(index).zip(self.fields.get(index)).is_some_and(is_marked)
             && let Err(earlier) = self.find_mark(index)
         {

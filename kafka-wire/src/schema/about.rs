@@ -76,6 +76,18 @@ impl FieldSchema {
     }
 }
 
+#[cfg(all(feature = "gateway", feature = "schemas"))]
+impl FieldSchema {
+    /// The bytes that a loaded export lists for the field's placeholder in a flexible `version`.
+    pub(crate) fn listed_placeholder(&self, version: ApiVersion) -> Option<Vec<u8>> {
+        let docs = self.marks.has(Marks::PLACEHOLDER).then_some(self.docs)?;
+        let listed = Markers::split(docs).1.placeholder_bytes;
+        let (_, hex) = listed.iter().rfind(|(first, _)| *first <= version)?;
+        let byte = |at| u8::from_str_radix(hex.get(at..at + 2)?, 16).ok();
+        (0..hex.len()).step_by(2).map(byte).collect()
+    }
+}
+
 impl Markers {
     /// Splits `about` into its description and its markers.
     #[must_use]
@@ -112,7 +124,7 @@ impl Markers {
     }
 
     /// Whether an absent field decodes to a placeholder.
-    #[cfg(feature = "evolution")]
+    #[cfg(feature = "schemas")]
     pub(crate) fn has_placeholder(&self) -> bool {
         self.states_placeholder || !self.placeholder_bytes.is_empty()
     }

@@ -23,6 +23,9 @@ impl Marks {
     pub(crate) const SECRET: Self = Self(1 << 2);
     /// The struct has a `skip` field.
     pub(crate) const SKIPS: Self = Self(1 << 3);
+    /// The field was loaded from an export that states its placeholder. No field has `SKIPS`, so
+    /// the two share a bit.
+    pub(crate) const PLACEHOLDER: Self = Self::SKIPS;
     /// The struct is a config entry with `std_traits`, whose `Debug` output hides a secret value.
     pub(crate) const CONFIG_ENTRY: Self = Self(1 << 4);
     /// The field is a set or a map, so its array has no duplicate keys and may be reordered.

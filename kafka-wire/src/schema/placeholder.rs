@@ -65,6 +65,11 @@ impl FieldSchema {
         self.placeholder.0?(version, flexible)
     }
 
+    /// Whether the derive sends this field's tag even if the field holds its default.
+    pub(crate) fn sends_default(&self) -> bool {
+        self.optional || self.marks.has(super::Marks::PLACEHOLDER)
+    }
+
     /// The placeholder as a default. Bytes, arrays and structs cannot have one.
     #[cfg(any(feature = "inspect", feature = "schemas"))]
     pub(crate) fn stated_placeholder(&self) -> Option<Stated> {

@@ -95,6 +95,7 @@ fn marks(field: &OwnedField) -> Marks {
     };
     mark(field.markers.is_secret, Marks::SECRET)
         .with(mark(field.markers.is_error_code && is_int16, Marks::ERROR_CODE))
+        .with(mark(field.markers.has_placeholder(), Marks::PLACEHOLDER))
 }
 
 fn text(text: &str) -> &'static str {

@@ -13,7 +13,7 @@ use kafka_wire::inspect::{self, schema_json};
 use kafka_wire::schemas::OwnedMessage;
 use kafka_wire::values::assert_round_trip;
 use kafka_wire::{
-    Adapter, AsInt, AsString, Converted, DecodeOptions, Each, ErrorCode, KafkaMessage,
+    Adapter, AsBytes, AsInt, AsString, Converted, DecodeOptions, Each, ErrorCode, KafkaMessage,
     MessageSchema, Parsed, json,
 };
 
@@ -108,6 +108,10 @@ macro_rules! stored {
     };
 }
 
+fn exported(schema: &MessageSchema) -> &'static MessageSchema {
+    OwnedMessage::parse(&schema_json(schema)).unwrap().leak()
+}
+
 /// The changes from the export of `old` to `new` that break the wire format.
 pub(crate) fn breaks(old: &MessageSchema, new: &MessageSchema) -> Vec<String> {
     let found = compare(&OwnedMessage::parse(&schema_json(old)).unwrap(), &new.into());
@@ -150,7 +154,7 @@ fn tagged_struct_of_stated_placeholders_stays_absent() {
     assert_round_trip::<Nested>();
 
     // A reader of the export gets the same values.
-    let exported = OwnedMessage::parse(&schema_json(Nested::SCHEMA)).unwrap().leak();
+    let exported = exported(Nested::SCHEMA);
     let read = inspect::read(exported, b"\0", 0, &DecodeOptions::new()).unwrap();
     let sent = inspect::write(exported, &read, 1).unwrap();
     assert_eq!(sent, Nested::default().to_bytes(1).unwrap());
@@ -240,6 +244,62 @@ fn error_response_in_kafkas_layout_has_the_placeholder_of_a_struct() {
     let body = refusal.answer_message(&FindRequest::default(), 0).unwrap().unwrap();
     let found = Found::from_bytes(&body, 0).unwrap();
     assert_eq!((found.error_code, found.node_id), (ErrorCode::COORDINATOR_NOT_AVAILABLE, -1));
+}
+
+#[test]
+fn export_gives_the_error_response_of_the_derived_schema() {
+    #[derive(KafkaMessage)]
+    struct Wanted {
+        name: String,
+        #[kafka(with = AsInt<i32>)]
+        shard: NonZero<u32>,
+    }
+    #[derive(KafkaMessage)]
+    #[kafka(request, api_key = 20_000, versions = "0", flexible = "0+", response = LockResponse)]
+    struct LockRequest {
+        locks: Vec<Wanted>,
+    }
+    #[derive(KafkaMessage)]
+    struct Granted {
+        name: String,
+        #[kafka(with = AsInt<i32>)]
+        shard: NonZero<u32>,
+        error_code: ErrorCode,
+        #[kafka(with = AsBytes)]
+        token: [u8; 4],
+        #[kafka(with = AsEndpoint)]
+        holder: SocketAddr,
+    }
+    #[derive(KafkaMessage)]
+    #[kafka(response, api_key = 20_000, versions = "0", flexible = "0+")]
+    struct LockResponse {
+        locks: Vec<Granted>,
+    }
+
+    let shard = NonZero::new(7).unwrap();
+    let request = LockRequest { locks: vec![Wanted { name: "a".to_owned(), shard }] };
+    let refusal = Refusal::new(ErrorCode::POLICY_VIOLATION, None);
+    let derived = refusal.answer_message(&request, 0).unwrap().unwrap();
+    assert_eq!(LockResponse::from_bytes(&derived, 0).unwrap().locks[0].shard, shard);
+
+    let [asked, answered] = [LockRequest::SCHEMA, LockResponse::SCHEMA].map(exported);
+    let body = request.to_bytes(0).unwrap();
+    let loaded = refusal.answer(asked, answered, 0, &body, &DecodeOptions::new());
+    assert_eq!(loaded.unwrap().unwrap(), derived);
+}
+
+#[test]
+fn export_keeps_the_tag_of_a_placeholder_present_or_absent() {
+    stored!(Kept {
+        #[kafka(tagged = 0, with = Converted<i16>)]
+        replicas: Replicas<3>
+    });
+
+    let schema = exported(Kept::SCHEMA);
+    for bytes in [Kept::default().to_bytes(0).unwrap().to_vec(), vec![0]] {
+        let read = inspect::read(schema, &bytes, 0, &DecodeOptions::new()).unwrap();
+        assert_eq!(inspect::write(schema, &read, 0).unwrap(), bytes);
+    }
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Finds the structs and arrays of a response that have a place for an error.
 
 use crate::roles::Role;
-use crate::schema::{DefaultValue, FieldSchema, FieldType, StructSchema};
+use crate::schema::{DefaultValue, FieldSchema, FieldType, Marks, StructSchema};
 
 /// Whether response elements of type `element` can echo the entries of the request array
 /// `request_field`.
@@ -36,6 +36,7 @@ pub(super) fn is_error(field: &FieldSchema) -> bool {
 
 pub(super) fn has_default(field: &FieldSchema) -> bool {
     !matches!(field.default, DefaultValue::Unset | DefaultValue::Empty)
+        && !field.marks.has(Marks::PLACEHOLDER)
 }
 
 pub(super) fn has_null_default(field: &FieldSchema) -> bool {

@@ -13,7 +13,7 @@ use crate::codec::{Reader, wire_default};
 use crate::error::DecodeError;
 use crate::gateway::walk::{Encoded, Fields};
 use crate::options::DecodeOptions;
-use crate::schema::{FieldSchema, FieldType, MessageSchema, StructSchema};
+use crate::schema::{FieldSchema, FieldType, Marks, MessageSchema, StructSchema};
 use crate::version::ApiVersion;
 
 /// The position of a rejected default in the body, and the bytes that replace it.
@@ -49,7 +49,11 @@ pub(super) fn insert(
 
 fn may_need_any(schema: &StructSchema) -> bool {
     let mut fields = schema.fields.iter();
-    fields.any(|field| field.placeholder.0.is_some() || field.ty.nested().is_some_and(may_need_any))
+    fields.any(|field| {
+        field.placeholder.0.is_some()
+            || field.marks.has(Marks::PLACEHOLDER)
+            || field.ty.nested().is_some_and(may_need_any)
+    })
 }
 
 fn in_struct(
@@ -61,7 +65,12 @@ fn in_struct(
     let fields = Fields::read(&mut reader, schema)?;
     for (field, mut value) in fields.iter().filter(|(field, _)| field.is_positional(version)) {
         let start = value.reader.offset();
-        if let Some(placeholder) = field.encoded_placeholder(version, value.reader.is_flexible())
+        let is_flexible = value.reader.is_flexible();
+        let placeholder = field.encoded_placeholder(version, is_flexible);
+        #[cfg(feature = "schemas")]
+        let placeholder =
+            placeholder.or_else(|| field.listed_placeholder(version).filter(|_| is_flexible));
+        if let Some(placeholder) = placeholder
             && take_default(field, &mut value)?
         {
             found.push((start..value.reader.offset(), placeholder));
