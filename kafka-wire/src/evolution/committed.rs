@@ -480,7 +480,7 @@ mod tests {
         let token = r#"}, {"name": "Token", "type": "bytes", "about": "Holds a secret.""#;
         let tagged = format!(r#"{token}, "versions": "0+", "taggedVersions": "0+", "tag": 0"#);
         for (new, problem) in [
-            (grant("0", r#", "entityType": "topicName""#), "or an `entity`"),
+            (grant("0", r#", "entityType": "topicName""#), "an `entity`"),
             (grant("0", &tagged), "lacks a new `SecretBytes` field"),
             (grant("0-1", &format!(r#"{token}, "versions": "1+""#)), "lacks a new `SecretBytes`"),
         ] {
