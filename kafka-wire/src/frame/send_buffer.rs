@@ -1,7 +1,7 @@
 //! A queue of outgoing frames that references large byte fields instead of copying them.
 
 use core::fmt;
-use core::mem;
+use core::mem::DropGuard;
 
 use bytes::{Buf, Bytes};
 
@@ -191,12 +191,13 @@ impl SendBuffer {
         }
         self.writer.keep_segments();
         let at = self.writer.encoded();
-        let unfinished = Unfinished(self);
-        let result = write(&mut unfinished.0.writer);
+        // If `write` panics, no partial frame may remain.
+        let mut guard = DropGuard::new(self, Self::clear);
+        let result = write(&mut guard.writer);
         if result.is_err() {
-            unfinished.0.roll_back(at);
+            guard.roll_back(at);
         }
-        mem::forget(unfinished);
+        DropGuard::dismiss(guard);
         result
     }
 
@@ -304,16 +305,6 @@ impl Default for SendBuffer {
 impl Drop for SendBuffer {
     fn drop(&mut self) {
         self.writer.free();
-    }
-}
-
-/// Drop guard that empties the buffer if `write` panics, so that no partial frame remains.
-struct Unfinished<'a>(&'a mut SendBuffer);
-
-impl Drop for Unfinished<'_> {
-    #[cold]
-    fn drop(&mut self) {
-        self.0.clear();
     }
 }
 

@@ -1,6 +1,6 @@
 //! Frees a writer after a panic. It has no destructor, and may have been moved out of its owner.
 
-use core::mem;
+use core::mem::DropGuard;
 
 use super::Writer;
 
@@ -19,21 +19,13 @@ pub(in crate::codec) fn free_on_panic<C, R>(
     writer: fn(&mut C) -> &mut Writer,
     write: impl FnOnce(&mut C) -> R,
 ) -> R {
-    let guard = Guard { cursor, writer };
-    let result = write(guard.cursor);
-    mem::forget(guard);
+    // Freeing a copy lets the writer stay in registers.
+    let mut guard = DropGuard::new(
+        cursor,
+        #[inline(always)]
+        |cursor| writer(cursor).take().free(),
+    );
+    let result = write(&mut guard);
+    DropGuard::dismiss(guard);
     result
-}
-
-struct Guard<'c, C> {
-    cursor: &'c mut C,
-    writer: fn(&mut C) -> &mut Writer,
-}
-
-impl<C> Drop for Guard<'_, C> {
-    #[inline(always)]
-    fn drop(&mut self) {
-        // Freeing a copy lets the writer stay in registers.
-        (self.writer)(self.cursor).take().free();
-    }
 }

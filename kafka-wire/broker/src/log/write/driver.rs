@@ -1,6 +1,7 @@
 //! The driver: the task that works through a log's write queue, one step at a time, and reopens the
 //! log after a failure.
 
+use std::mem::DropGuard;
 use std::sync::Arc;
 
 use kafka_coordinator::Timestamp;
@@ -15,13 +16,6 @@ use crate::runtime::sync::{back_off, catch_panic_async};
 
 /// The number of entries that an idle log's queue keeps space for.
 const IDLE_QUEUE_CAPACITY: usize = 16;
-
-/// Fails the log, as a store timeout does, if a runtime shuts down and the home runtime cannot adopt
-/// the log's driver.
-struct DriverGuard<'a> {
-    log: &'a Arc<PartitionLog>,
-    has_finished: bool,
-}
 
 enum Step {
     Recover,
@@ -49,9 +43,9 @@ impl PartitionLog {
     }
 
     async fn run(self: Arc<Self>) {
-        let mut guard = DriverGuard { log: &self, has_finished: false };
+        let guard = DropGuard::new(&self, Self::restart_driver);
         let result = catch_panic_async(self.take_steps()).await;
-        guard.has_finished = true;
+        DropGuard::dismiss(guard);
 
         if let Err(message) = result {
             let task = format!("the driver of the log {}", self.name);
@@ -138,30 +132,26 @@ impl PartitionLog {
         state.failures += 1;
         back_off(state.failures)
     }
-}
 
-impl Drop for DriverGuard<'_> {
-    fn drop(&mut self) {
-        if self.has_finished {
-            return;
-        }
-        let storage = &self.log.storage;
+    /// Fails the log, as a store timeout does, and starts another driver. This happens if a runtime
+    /// shuts down and the home runtime cannot adopt the driver.
+    fn restart_driver(self: &Arc<Self>) {
         let error = Error::task_dropped();
-        let now = storage.clock.wall();
+        let now = self.storage.clock.wall();
 
-        let mut state = self.log.state();
-        if state.health != Health::Writable && !self.log.name.is_metadata() {
-            storage.mark_open_in_doubt();
+        let mut state = self.state();
+        if state.health != Health::Writable && !self.name.is_metadata() {
+            self.storage.mark_open_in_doubt();
         }
-        state.fail(self.log, &error, now);
+        state.fail(self, &error, now);
         // The driver may have been replacing blocks.
         state.readers.forget_reads();
         state.is_writing = false;
         state.is_driven = false;
         drop(state);
 
-        let log = Arc::clone(self.log);
-        storage.restart_task(move || {
+        let log = Arc::clone(self);
+        self.storage.restart_task(move || {
             log.storage.monitor.warn("log operation interrupted", log.name.as_str(), error);
             log.drive();
         });
