@@ -85,7 +85,7 @@ impl<'a> InFlight<'a> {
         // If the input is too short to contain an API key, reading the header fails.
         let (api_key, version) = frame::peek_api(&reader).unwrap_or((ApiKey(-1), -1));
         let route = config.route(api_key);
-        let Some(Route { api, counterpart, endpoint }) =
+        let Some(Route { api, counterpart, has_large_values, endpoint }) =
             route.filter(|route| route.api.versions.contains(version))
         else {
             return Self::unsupported(route, &frame, options);
@@ -106,7 +106,7 @@ impl<'a> InFlight<'a> {
 
         session.begin_request(api_key);
         // Decoding would raise the limit itself, but then hide what it used beyond the original one.
-        if api.schema.has_large_values() {
+        if *has_large_values {
             reader.raise_limit();
         }
         // Trailing bytes are ignored, as in Kafka.

@@ -86,6 +86,8 @@ impl<M> OwnedRequest for M where
 pub struct Route {
     pub(super) api: RequestApi,
     pub(super) counterpart: &'static Counterpart,
+    /// Whether decoding the request raises the default memory limit.
+    pub(super) has_large_values: bool,
     pub(super) endpoint: Arc<dyn Endpoint>,
 }
 
@@ -93,7 +95,8 @@ impl Route {
     pub(super) fn new<M: OwnedRequest, H: Handle<M>>(handler: Shared<H>) -> Self {
         let api = RequestApi::new((M::SCHEMA, <M::Response as KafkaMessage>::SCHEMA), None);
         let endpoint = Arc::new(Typed::<M, H> { handler, request: PhantomData });
-        Self { api, counterpart: Counterpart::of::<M>(), endpoint }
+        let has_large_values = const { M::SCHEMA.has_large_values() };
+        Self { api, counterpart: Counterpart::of::<M>(), has_large_values, endpoint }
     }
 }
 
