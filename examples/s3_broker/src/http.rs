@@ -12,7 +12,7 @@ use reqwest::header::RANGE;
 use reqwest::{Method, StatusCode};
 use tokio::sync::Semaphore;
 
-use crate::uploads::{PART_BYTES, Uploads};
+use crate::uploads::{PART_BYTES, Uploads, parse_timeout};
 
 /// The maximum number of concurrent range and HEAD requests, since each needs a connection. PUT
 /// requests and the lease check are exempt.
@@ -34,7 +34,7 @@ struct Client {
 impl HttpConnector for Connector {
     fn connect(&self, options: &ClientOptions) -> object_store::Result<HttpClient> {
         let timeout = options.get_config_value(&ClientConfigKey::Timeout);
-        let timeout = timeout.and_then(|text| humantime::parse_duration(&text).ok());
+        let timeout = timeout.and_then(|text| parse_timeout(&text));
         Ok(HttpClient::new(Client {
             inner: ReqwestConnector::default().connect(options)?,
             range_reads: Semaphore::new(RANGE_READS),

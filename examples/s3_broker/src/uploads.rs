@@ -7,6 +7,7 @@
 use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
 use std::time::Duration;
 
+use jiff::fmt::friendly::SpanParser;
 use tokio::sync::Semaphore;
 use tokio::time::Instant;
 
@@ -75,4 +76,13 @@ impl Uploads {
     fn lower_limit(&self) -> bool {
         self.limit.try_update(SeqCst, SeqCst, |limit| (limit > 1).then(|| limit - 1)).is_ok()
     }
+}
+
+/// Parses a timeout that `object_store` accepts. Unlike jiff, `object_store` ignores whitespace and
+/// adds up terms in any order. Returns `None` for a timeout in days or longer units, which no upload
+/// reaches.
+pub fn parse_timeout(text: &str) -> Option<Duration> {
+    let text: String = text.split_whitespace().collect();
+    let terms = text.as_bytes().chunk_by(|a, b| !(a.is_ascii_alphabetic() && b.is_ascii_digit()));
+    terms.map(|term| SpanParser::new().parse_unsigned_duration(term).ok()).sum()
 }

@@ -8,6 +8,7 @@ mod explain;
 mod hex_digits;
 pub mod import_schema;
 pub mod schemas;
+mod utc;
 
 use std::process::ExitCode;
 

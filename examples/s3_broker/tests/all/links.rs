@@ -9,7 +9,7 @@ use std::time::Duration;
 use futures_util::{StreamExt, stream};
 use tokio::time::{Instant, sleep};
 
-use self::uploads::{PART_BYTES, Uploads};
+use self::uploads::{PART_BYTES, Uploads, parse_timeout};
 
 /// Two merges and two flushes upload eight parts each.
 const CONCURRENT_PARTS: usize = 32;
@@ -91,4 +91,25 @@ async fn limit_rises_on_a_fast_link_with_slow_connections() {
         let unlimited = upload(64, async || link.put().await).await;
         assert_eq!(upload(64, limited).await, unlimited, "{connection_mbit} Mbit/s");
     }
+}
+
+#[test]
+fn timeouts_have_the_values_that_object_store_gives_them() {
+    let cases = [
+        ("5s", 5_000),
+        (" 60 seconds\n", 60_000),
+        ("500msec", 500),
+        ("2000µs", 2),
+        ("1.5m", 90_000),
+        ("2 mins", 120_000),
+        ("1m30s", 90_000),
+        ("30s 1m", 90_000),
+        ("1.5h 30m", 7_200_000),
+        ("1 0s", 10_000),
+    ];
+    for (text, millis) in cases {
+        assert_eq!(parse_timeout(text), Some(Duration::from_millis(millis)), "{text}");
+    }
+    assert_eq!(parse_timeout("1d"), None);
+    assert_eq!(parse_timeout("1M"), None);
 }

@@ -1,7 +1,7 @@
 //! Formats batches and records as text or JSON.
 
 use std::fmt::{self, Debug, Display, Formatter};
-use std::time::{Duration, UNIX_EPOCH};
+use std::time::Duration;
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
@@ -11,12 +11,10 @@ use kafka_wire::records::{Record, RecordBatch, RecordHeader};
 use serde::ser::{Serialize, SerializeMap, Serializer};
 
 use crate::dump_log::content::{Content, Decoded};
-use crate::hex_digits;
+use crate::{hex_digits, utc};
 
 /// Maximum number of key or value bytes shown in text output.
 const SHOWN: usize = 80;
-/// The last millisecond of the year 9999. Later times are printed as numbers.
-const LAST_DATE: u64 = 253_402_300_799_999;
 
 pub(crate) fn batch_text(position: u64, batch: &RecordBatch<'_>) -> String {
     let mut text = format!(
@@ -214,10 +212,6 @@ impl Display for Shown<'_> {
 
 /// Formats a timestamp as date and time, or as a number if it is out of range.
 pub(crate) fn time(timestamp: i64) -> String {
-    match u64::try_from(timestamp) {
-        Ok(millis) if millis <= LAST_DATE => {
-            humantime::format_rfc3339_millis(UNIX_EPOCH + Duration::from_millis(millis)).to_string()
-        }
-        _ => timestamp.to_string(),
-    }
+    let date = u64::try_from(timestamp).ok().map(Duration::from_millis);
+    date.and_then(|date| utc::format(date, 3)).unwrap_or_else(|| timestamp.to_string())
 }

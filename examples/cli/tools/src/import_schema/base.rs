@@ -82,7 +82,7 @@ impl Base {
     }
 }
 
-/// Whether two schemas have the same meaning, including that of an export's markers.
+/// Whether two schemas have the same meaning, including an export's markers.
 fn is_same(old: &OwnedMessage, new: &OwnedMessage) -> bool {
     evolution::compare(old, new).is_empty() && marked(&old.root) == marked(&new.root)
 }

@@ -2,7 +2,6 @@
 
 use std::io;
 use std::net::SocketAddr;
-use std::time::{Duration, UNIX_EPOCH};
 
 use kafka_wire::explain::{Form, carries_secrets, guess};
 use kafka_wire::{ApiKey, MessageKind, MessageSchema};
@@ -13,6 +12,7 @@ use crate::explain::output::Output;
 use crate::explain::subject::{Content, Shape, Subject, first_secret};
 use crate::explain::view::{Scope, View, error_text};
 use crate::schemas::HINT;
+use crate::utc;
 
 /// A frame with its source and destination.
 pub(super) struct Shown<'f> {
@@ -166,7 +166,8 @@ impl Shown<'_> {
         let stamp = self.frame.cut.stamp;
         let from = self.from;
         let to = self.to;
-        let time = stamp.time.map(|time| time_text(time) + ", ").unwrap_or_default();
+        let time =
+            stamp.time.and_then(|time| utc::format(time, 6)).map_or_default(|time| time + ", ");
         format!("packet {}, {time}{from} → {to}: {}", stamp.packet, self.text())
     }
 
@@ -212,7 +213,12 @@ impl Shown<'_> {
         let stamp = self.frame.cut.stamp;
         let mut keys = Map::new();
         keys.insert("packet".into(), stamp.packet.into());
-        keys.extend(stamp.time.map(|time| ("time".into(), time_text(time).into())));
+        keys.extend(
+            stamp
+                .time
+                .and_then(|time| utc::format(time, 6))
+                .map(|time| ("time".into(), time.into())),
+        );
         keys.insert("from".into(), self.from.to_string().into());
         keys.insert("to".into(), self.to.to_string().into());
         let kind = match &frame.meaning {
@@ -233,8 +239,4 @@ impl Shown<'_> {
         }
         keys
     }
-}
-
-fn time_text(time: Duration) -> String {
-    humantime::format_rfc3339_micros(UNIX_EPOCH + time).to_string()
 }
