@@ -221,7 +221,7 @@ pub fn to_json<'de, M: KafkaMessage + Codec<'de>>(
     version: ApiVersion,
 ) -> Result<Json, Error> {
     let bytes = message.to_bytes(version)?;
-    decode(M::SCHEMA, &bytes, version, &unlimited()).map_err(read_back_error)
+    decode(M::SCHEMA, &bytes, version, &DecodeOptions::UNLIMITED).map_err(read_back_error)
 }
 
 /// Converts JSON into a message of type `M`, by encoding it in `version` and decoding the result.
@@ -259,7 +259,7 @@ pub fn write(
         return Err(EncodeError::wrong_type().in_message(schema, version).into());
     }
     let bytes = inspect::write(schema, value, version)?;
-    let options = unlimited().with_misplaced_tags_kept(true);
+    let options = DecodeOptions::UNLIMITED.with_misplaced_tags_kept(true);
     decode(schema, &bytes, version, &options).map_err(read_back_error)
 }
 
@@ -288,7 +288,7 @@ fn text_of_encoded(
     let mut view = View::unchecked(schema, bytes, version);
     view.style.rejects_unknown_variants = true;
     serde_json::to_string(&view).map_err(|error| {
-        let checked = View::new(schema, bytes, version, &unlimited());
+        let checked = View::new(schema, bytes, version, &DecodeOptions::UNLIMITED);
         checked.map_or_else(read_back_error, |_| serializer_error(error))
     })
 }
@@ -298,7 +298,7 @@ fn message_of_encoded<M: KafkaMessage + for<'de> Codec<'de>>(
     bytes: Vec<u8>,
     version: ApiVersion,
 ) -> Result<M, Error> {
-    let message = M::from_bytes_with(&Bytes::from(bytes), version, &unlimited());
+    let message = M::from_bytes_with(&Bytes::from(bytes), version, &DecodeOptions::UNLIMITED);
     message.map_err(|error| read_back_error(error.into()))
 }
 
@@ -319,10 +319,4 @@ fn read_back_error(error: Error) -> Error {
         },
         _ => error,
     }
-}
-
-/// Decode options with no memory limit. This is safe for bytes that this module has just encoded,
-/// because their values were already in memory.
-fn unlimited() -> DecodeOptions {
-    DecodeOptions::new().with_memory_limit(usize::MAX)
 }

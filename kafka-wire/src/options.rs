@@ -44,6 +44,9 @@ impl Default for DecodeOptions {
 }
 
 impl DecodeOptions {
+    /// No memory limit, for bytes that this process has encoded or already checked.
+    pub(crate) const UNLIMITED: Self = Self::new().with_memory_limit(usize::MAX);
+
     /// Creates the default options. The frame limit is 100 MiB as in Kafka, the memory limit
     /// depends on the input size, and a known tag is rejected in versions where its field is not
     /// tagged.

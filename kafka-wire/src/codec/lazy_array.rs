@@ -63,9 +63,7 @@ impl<T> Copy for Wire<'_, T> {}
 impl<'a, T> Wire<'a, T> {
     fn reader(&self) -> Reader<'a> {
         // The elements already passed the memory limit during validation, and none is retained.
-        let options = DecodeOptions::new()
-            .with_memory_limit(usize::MAX)
-            .with_misplaced_tags_kept(self.keep_misplaced_tags);
+        let options = DecodeOptions::UNLIMITED.with_misplaced_tags_kept(self.keep_misplaced_tags);
         Reader::new(self.bytes, &options)
             .with_shared(self.shared)
             .at_version(self.version, self.flexible)

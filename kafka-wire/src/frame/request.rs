@@ -130,8 +130,7 @@ impl RequestFrame {
         encode_request(&header, message, &mut frame)?;
 
         let frame = Bytes::from(frame);
-        let mut reader =
-            Reader::shared(&frame, &DecodeOptions::new().with_memory_limit(usize::MAX));
+        let mut reader = Reader::shared(&frame, &DecodeOptions::UNLIMITED);
         reader.take(SIZE_LENGTH).and_then(|_| Self::read(&mut reader)).map_err(|_| {
             EncodeError::new(EncodeErrorKind::Other(
                 "the request's header version differs from Kafka's for this API key",

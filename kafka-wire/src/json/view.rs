@@ -109,8 +109,7 @@ impl<'a> View<'a> {
 }
 
 /// The options for bytes that have already passed the caller's limits.
-const PERMISSIVE: DecodeOptions =
-    DecodeOptions::new().with_memory_limit(usize::MAX).with_misplaced_tags_kept(true);
+const PERMISSIVE: DecodeOptions = DecodeOptions::UNLIMITED.with_misplaced_tags_kept(true);
 
 impl Serialize for View<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {

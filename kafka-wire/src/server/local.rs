@@ -24,9 +24,6 @@ use crate::roles::twin::Twin;
 use crate::schema::MessageSchema;
 use crate::version::ApiVersion;
 
-/// The application has built these messages itself, so their size needs no limit.
-const UNLIMITED: DecodeOptions = DecodeOptions::new().with_memory_limit(usize::MAX);
-
 /// Creates the context of a connection to `server` that stands for the application itself. It has
 /// no principal, and never closes.
 #[must_use]
@@ -112,7 +109,7 @@ pub async fn call_handler<A: ServedBy<H>, H, M: RequestOwned + 'static>(
     };
     let outcome = outcome.await;
     let throttle_time = Duration::from_millis(outcome.throttle_time_ms.try_into().unwrap_or(0));
-    Ok((outcome.into_response(context.version(), &UNLIMITED)?, throttle_time))
+    Ok((outcome.into_response(context.version(), &DecodeOptions::UNLIMITED)?, throttle_time))
 }
 
 /// Finds the route that can serve a request with this `schema`.
@@ -147,7 +144,8 @@ fn find_route(
 }
 
 fn decode<'a>(route: &'a Route, context: &Context) -> Result<Box<dyn Decoded<'a> + 'a>, Refused> {
-    let decoded =
-        route.endpoint.decode(&mut Reader::shared(&context.frame, &UNLIMITED), context.version());
+    let decoded = route
+        .endpoint
+        .decode(&mut Reader::shared(&context.frame, &DecodeOptions::UNLIMITED), context.version());
     decoded.map_err(|error| Refused::new(ErrorCode::INVALID_REQUEST, error.to_string()))
 }

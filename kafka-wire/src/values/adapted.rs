@@ -55,7 +55,7 @@ impl Adjuster {
     /// Encodes the message in `bytes` again, with the placeholders of its absent tags, and with the
     /// elements of its sets and maps in a fixed order.
     pub(super) fn normalized(self, bytes: &[u8]) -> Option<Vec<u8>> {
-        let mut value = read(self.schema, bytes, self.version, &unlimited()).ok()?;
+        let mut value = read(self.schema, bytes, self.version, &DecodeOptions::UNLIMITED).ok()?;
         self.insert_placeholders(&mut value);
         self.for_each_field(&mut value, &mut |field, place| {
             if let (FieldType::Array(element), Value::Array(elements)) = (field.ty, place)
@@ -105,7 +105,8 @@ impl Adjuster {
         let mut bytes = field.encoded_placeholder(self.version, is_flexible)?;
         // The holder's empty tag section.
         bytes.extend(is_flexible.then_some(0));
-        let holder = read(self.holder_of(field.ty), &bytes, self.version, &unlimited()).ok()?;
+        let holder =
+            read(self.holder_of(field.ty), &bytes, self.version, &DecodeOptions::UNLIMITED).ok()?;
         holder.fields().next().map(|(_, value)| value.clone())
     }
 
@@ -116,8 +117,4 @@ impl Adjuster {
         let holder = MessageSchema::new(MessageKind::Data, VersionRange::ALL, root);
         Box::leak(Box::new(holder.flexible(self.schema.flexible)))
     }
-}
-
-fn unlimited() -> DecodeOptions {
-    DecodeOptions::new().with_memory_limit(usize::MAX)
 }
