@@ -93,7 +93,7 @@ pub(crate) fn record_restore(
 }
 
 /// Stores the database file's creation time in the table `file`, which a copy inherits. The inode
-/// would not do, because a copy often reuses that of the file that it replaces.
+/// would not do, because a copy often reuses the inode of the file that it replaces.
 pub(crate) fn record_creation_time(db: &Connection, path: &Path) -> rusqlite::Result<()> {
     let created = creation_time(path);
     if stored_creation_time(db)? != Some(created) {

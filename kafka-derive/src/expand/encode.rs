@@ -32,7 +32,7 @@ pub(super) fn straight(context: &Context<'_>) -> TokenStream {
     }
 }
 
-/// Generates the statements that encode the fields. `method` is that of the tag section.
+/// Generates the statements that encode the fields. `method` names the tag section's method.
 pub(super) fn body(context: &Context<'_>, form: Form, method: &str) -> TokenStream {
     let locals = context.locals(form);
     let tagged = context.fields.iter().filter(|planned| planned.positional == Presence::Never);

@@ -123,7 +123,7 @@ fn check_missing(
     }
 }
 
-/// Checks the variants' tags, versions and names as those of bool fields.
+/// Checks the variants' tags, versions and names as if they were bool fields.
 fn tags(item: &Item<'_>, name: &str, tagged: &[&Variant<'_>], errors: &mut Diagnostics) -> Struct {
     let ty: Type = parse_quote!(bool);
     let field = |variant: &&Variant<'_>| {

@@ -101,7 +101,7 @@ impl<W, S: Step<W>> Conversion<W, S> {
     }
 
     /// Same as [`is_default`](Self::is_default), but returns `false` instead of running a conversion
-    /// that may be expensive. `width` is that of the wire type.
+    /// that may be expensive. `width` is the wire type's width.
     #[inline(always)]
     pub fn is_plainly_default(self, value: &S::Value, width: usize) -> bool {
         (width > 0 || self.step.is_collection()) && self.is_default(value)

@@ -23,7 +23,7 @@ pub(super) enum Purpose {
 }
 
 /// Checks that `reader` holds exactly one message, and returns its unknown tagged fields. A
-/// struct's own come first, and then those of its fields in schema order.
+/// struct's own tags come first, and then its nested structs' tags in schema order.
 pub(super) fn check(
     schema: &'static MessageSchema,
     mut reader: Reader<'_>,

@@ -53,7 +53,7 @@ impl Format {
         Flattener { format: self, parts, count: 0 }.fields(schema, 0);
     }
 
-    /// The inline values of a struct, or only those of its `field`.
+    /// The inline values of a struct, or of its `field` alone.
     pub(super) fn parts<'s>(
         self,
         owner: &'s StructSchema,

@@ -1,4 +1,4 @@
-//! Pairs the fields of a custom message with those of the built-in message that has the same layout.
+//! Pairs the fields of a custom message and the built-in message that has the same layout.
 
 use alloc::vec::Vec;
 use core::ptr;

@@ -35,7 +35,7 @@ pub struct Markers {
     pub(crate) default_variant: Option<String>,
     /// Whether that enum keeps unknown variants.
     pub(crate) has_fallback: bool,
-    /// Whether the field has the type `ErrorCode`, although its name is not that of an outcome.
+    /// Whether the field has the type `ErrorCode`, although its name does not indicate an outcome.
     pub is_error_code: bool,
     /// Whether the field is tagged and `optional`.
     pub is_optional: bool,
