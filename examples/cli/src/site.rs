@@ -174,7 +174,7 @@ mod tests {
         assert_eq!(site(out.path(), &["--title", "<b>\u{202e}"]), ExitCode::SUCCESS);
         let index = fs::read_to_string(out.path().join("index.html")).unwrap();
         assert!(index.contains(r"<title>&lt;b&gt;\u202e</title>"), "{index}");
-        let single = pages::document("A frame", &pages::Markup::default()).into_string();
+        let single = pages::document("A frame", &pages::Html::default()).into_string();
         assert!(files::is_page(single.as_bytes()));
     }
 

@@ -1,6 +1,6 @@
 //! Self-contained HTML documents.
 
-use maud::{DOCTYPE, Markup, PreEscaped, html};
+use maud::{DOCTYPE, Html, html};
 
 /// The style sheet shared by all pages.
 pub const STYLE: &str =
@@ -12,18 +12,18 @@ pub const SCRIPT: &str = include_str!("assets/pages.js");
 
 /// Returns a page that contains its style sheet and script, so it needs no other file.
 #[must_use]
-pub fn document(title: &str, content: &Markup) -> Markup {
-    let head = html! { style { (PreEscaped(STYLE)) } };
+pub fn document(title: &str, content: &Html) -> Html {
+    let head = html! { style { (Html::from_already_escaped_const(STYLE)) } };
     let body = html! {
         h1 { (title) }
         main { (content) }
-        script { (PreEscaped(SCRIPT)) }
+        script { (Html::from_already_escaped_const(SCRIPT)) }
     };
     with_head(title, &head, &body)
 }
 
 /// Builds a complete HTML page. `head` is appended to the `<head>` elements that all pages share.
-pub(crate) fn with_head(title: &str, head: &Markup, body: &Markup) -> Markup {
+pub(crate) fn with_head(title: &str, head: &Html, body: &Html) -> Html {
     html! {
         (DOCTYPE)
         html lang="en" {

@@ -10,7 +10,7 @@ use kafka_wire::metadata_record::MetadataRecord;
 use kafka_wire::schemas::OwnedMessage;
 use kafka_wire::version_prefixed::VersionPrefixed;
 use kafka_wire::{ApiVersion, DecodeOptions, MessageKind, MessageSchema};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::bytes_and_tree;
 
@@ -18,7 +18,7 @@ use crate::bytes_and_tree;
 /// consists of NUL-separated parts: the message version, the bytes in hex, and then the candidate
 /// schemas in Kafka's JSON format, most likely first.
 #[must_use]
-pub fn explain_text(text: &str) -> Markup {
+pub fn explain_text(text: &str) -> Html {
     let mut parts = text.split('\0');
     let version = parts.next().and_then(|version| version.parse().ok()).unwrap_or_default();
     let hex_text = parts.next().unwrap_or_default();
@@ -32,7 +32,7 @@ pub fn explain_text(text: &str) -> Markup {
     }
 }
 
-fn problem(error: &str) -> Markup {
+fn problem(error: &str) -> Html {
     html! { p.problem role="alert" { (error) } }
 }
 
@@ -61,7 +61,7 @@ struct Candidate<'a> {
 /// completely. If none does, uses the schema that decodes the most bytes. `version` applies to
 /// responses and headerless messages, which do not contain their version.
 #[must_use]
-pub fn explain(schemas: &[&'static MessageSchema], version: ApiVersion, bytes: &[u8]) -> Markup {
+pub fn explain(schemas: &[&'static MessageSchema], version: ApiVersion, bytes: &[u8]) -> Html {
     let candidates: Vec<Candidate<'_>> =
         schemas.iter().flat_map(|schema| candidates(schema, version, bytes)).collect();
     let mut best: Option<(&Candidate<'_>, Tree<'_>)> = None;
@@ -151,7 +151,7 @@ impl Candidate<'_> {
     }
 }
 
-fn explained(candidate: &Candidate<'_>, tree: &Tree<'_>) -> Markup {
+fn explained(candidate: &Candidate<'_>, tree: &Tree<'_>) -> Html {
     let (form, note) = match candidate.form {
         Form::Frame => ("a frame", ""),
         Form::FrameWithoutSize => ("a frame without its size", " The size is added below."),

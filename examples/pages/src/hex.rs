@@ -1,7 +1,7 @@
 //! Renders a tree's bytes as a hex grid, 16 per row.
 
 use kafka_wire::inspect::Tree;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::parts::{Class, Classes, NAMES, UNREAD};
 
@@ -20,7 +20,7 @@ pub(crate) struct Run {
 /// Renders the hex grid. The bytes of each leaf node become one HTML element, which is split at the
 /// end of a row. The elements carry no offsets, which keeps the HTML small; the page's script
 /// computes offsets by counting bytes.
-pub(crate) fn bytes(tree: &Tree<'_>, classes: &Classes) -> Markup {
+pub(crate) fn bytes(tree: &Tree<'_>, classes: &Classes) -> Html {
     let bytes = tree.bytes();
     let runs = runs(tree, classes);
     let rows = bytes.chunks(WIDTH).enumerate().map(|(row, bytes)| {

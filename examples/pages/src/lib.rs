@@ -36,7 +36,7 @@ pub use build::build_explainer;
 pub use document::{SCRIPT, STYLE, document};
 #[cfg(feature = "explainer")]
 pub use explain::{explain, explain_text};
-pub use maud::Markup;
+pub use maud::Html;
 pub use picture::picture;
 #[cfg(feature = "site")]
 pub use site::{Progress, Site};
@@ -50,7 +50,7 @@ use maud::html;
 /// For invalid input, renders the nodes that could be decoded, followed by the error. The byte at
 /// the error's offset is marked, and the bytes after the last node are shown as unread.
 #[must_use]
-pub fn bytes_and_tree(tree: &Tree<'_>) -> Markup {
+pub fn bytes_and_tree(tree: &Tree<'_>) -> Html {
     let classes = parts::Classes::new(tree);
     html! {
         div.view {

@@ -4,13 +4,13 @@
 use std::borrow::Cow;
 
 use kafka_wire::inspect::{Node, Role, Tree};
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
 use crate::parts::Classes;
 use crate::prose::prose;
 
 /// Renders the field tree. A decode error is shown at the place in the tree where it occurred.
-pub(crate) fn tree(tree: &Tree<'_>, classes: &Classes) -> Markup {
+pub(crate) fn tree(tree: &Tree<'_>, classes: &Classes) -> Html {
     let error = tree.error().map(|error| html! { li.e { p { "error: " (error) } } });
     let (names, types) = widths(tree);
 
@@ -41,31 +41,31 @@ pub(crate) fn widths(tree: &Tree<'_>) -> (usize, usize) {
 fn list(
     nodes: &[Node<'_>],
     depth: usize,
-    error: Option<(&Markup, usize)>,
+    error: Option<(&Html, usize)>,
     classes: &Classes,
-) -> Markup {
+) -> Html {
     let mut items = String::new();
     let mut rest = nodes;
     while let Some((node, after)) = rest.split_first() {
         let below = after.iter().take_while(|other| other.depth() > depth).count();
         let (children, after) = after.split_at_checked(below).unwrap_or((after, &[]));
         let error = error.filter(|(_, at)| after.is_empty() && *at > depth);
-        items.push_str(&item(node, children, depth, error, classes).0);
+        items.push_str(&item(node, children, depth, error, classes).into_string());
         rest = after;
     }
     if let Some((error, _)) = error.filter(|(_, at)| *at <= depth) {
-        items.push_str(&error.0);
+        items.push_str(&error.clone().into_string());
     }
-    PreEscaped(items)
+    Html::from_already_escaped(items)
 }
 
 fn item(
     node: &Node<'_>,
     children: &[Node<'_>],
     depth: usize,
-    error: Option<(&Markup, usize)>,
+    error: Option<(&Html, usize)>,
     classes: &Classes,
-) -> Markup {
+) -> Html {
     html! {
         li class=(classes.of(node)) {
             p {

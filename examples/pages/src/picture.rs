@@ -1,7 +1,7 @@
 //! Draws the bytes and nodes of a tree as an SVG.
 
 use kafka_wire::inspect::{Node, Role, Tree};
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
 use crate::hex::{self, WIDTH};
 use crate::nodes::widths;
@@ -50,7 +50,7 @@ const COLORS: [(&str, &str, &str); 12] = [
 /// tree. The background follows the viewer's light or dark preference, so the picture is legible on
 /// any page.
 #[must_use]
-pub fn picture(tree: &Tree<'_>) -> Markup {
+pub fn picture(tree: &Tree<'_>) -> Html {
     let classes = Classes::new(tree);
     let (names, types) = widths(tree);
     let type_column = LEFT + names + 1;
@@ -67,7 +67,7 @@ pub fn picture(tree: &Tree<'_>) -> Markup {
         svg xmlns="http://www.w3.org/2000/svg" width=(width) height=(height)
             viewBox={ "0 0 " (width) " " (height) } role="img" {
             title { "The bytes and fields of " (tree.schema().name()) }
-            style { (PreEscaped(style())) }
+            style { (Html::from_already_escaped(style())) }
             rect x="0.5" y="0.5" width=(width - 1) height=(height - 1) rx="8" {}
             (text(LEFT, 1, "title", tree.schema().name()))
             (grid(tree, &classes))
@@ -115,7 +115,7 @@ fn style() -> String {
 }
 
 /// Draws the hex grid and the legend below it.
-fn grid(tree: &Tree<'_>, classes: &Classes) -> Markup {
+fn grid(tree: &Tree<'_>, classes: &Classes) -> Html {
     let bytes = tree.bytes();
     let runs = hex::runs(tree, classes);
     let parts = NAMES.iter().filter(|(class, _)| runs.iter().any(|run| run.class == *class));
@@ -143,7 +143,7 @@ fn grid(tree: &Tree<'_>, classes: &Classes) -> Markup {
 }
 
 /// Draws a node's name, preceded by one vertical indentation line per ancestor.
-fn name(node: &Node<'_>, line: usize, classes: &Classes) -> Markup {
+fn name(node: &Node<'_>, line: usize, classes: &Classes) -> Html {
     let x = |depth: usize| LETTER * LEFT + 3 * LETTER * depth / 2;
     let guides =
         (0..node.depth()).map(|depth| format!("M{}.5 {}v-{LINE}", x(depth) + 3, y(line) + 5));
@@ -155,7 +155,7 @@ fn name(node: &Node<'_>, line: usize, classes: &Classes) -> Markup {
     }
 }
 
-fn text(column: usize, line: usize, class: &str, text: &str) -> Markup {
+fn text(column: usize, line: usize, class: &str, text: &str) -> Html {
     html! { text class=(class) x=(LETTER * column) y=(y(line)) { (text) } }
 }
 

@@ -1,9 +1,9 @@
 //! Renders doc comments and names as HTML.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// Renders a doc comment on one line; text in backticks becomes code.
-pub(crate) fn prose(docs: &str) -> Markup {
+pub(crate) fn prose(docs: &str) -> Html {
     let words: Vec<&str> = docs.split_whitespace().collect();
     let text = words.join(" ");
     html! {
@@ -15,7 +15,7 @@ pub(crate) fn prose(docs: &str) -> Markup {
 
 /// Renders a doc comment as paragraphs.
 #[cfg(feature = "site")]
-pub(crate) fn paragraphs(docs: &str) -> Markup {
+pub(crate) fn paragraphs(docs: &str) -> Html {
     html! {
         @for paragraph in docs.split("\n\n").filter(|text| !text.trim().is_empty()) {
             p { (prose(paragraph)) }
@@ -25,7 +25,7 @@ pub(crate) fn paragraphs(docs: &str) -> Markup {
 
 /// Renders an identifier with `<wbr>` between its words, so that browsers can wrap it.
 #[cfg(feature = "site")]
-pub(crate) fn words(name: &str) -> Markup {
+pub(crate) fn words(name: &str) -> Html {
     let mut words: Vec<String> = Vec::new();
     let mut last = '_';
     for letter in name.chars() {

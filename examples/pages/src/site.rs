@@ -13,7 +13,7 @@ use std::path::Path;
 use std::{fs, io};
 
 use kafka_wire::MessageSchema;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::document::{SCRIPT, STYLE};
 use subject::subjects;
@@ -66,7 +66,7 @@ struct Shared<'a> {
 }
 
 impl Shared<'_> {
-    fn head(&self) -> Markup {
+    fn head(&self) -> Html {
         html! {
             link rel="stylesheet" href="pages.css";
             script defer src="pages.js" {}
@@ -117,7 +117,7 @@ impl Site {
         let shared = Shared { title: &self.title, has_explainer: self.explainer.is_some() };
         let subjects = subjects(&self.messages);
         let pages = subjects.len() + 1;
-        let mut write = |done, name: &str, page: Markup| {
+        let mut write = |done, name: &str, page: Html| {
             let file = format!("{name}.html");
             let page = page.into_string();
             fs::write(directory.join(&file), &page)?;

@@ -3,15 +3,12 @@
 use kafka_wire::inspect::header_version;
 use kafka_wire::{ApiVersion, MessageSchema};
 use kafka_wire::{FieldSchema, StructSchema};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::fields::occurrences;
 
 /// Lists the changes from the previous version; `None` for the first version.
-pub(super) fn since_last(
-    schema: &'static MessageSchema,
-    version: ApiVersion,
-) -> Option<Vec<Markup>> {
+pub(super) fn since_last(schema: &'static MessageSchema, version: ApiVersion) -> Option<Vec<Html>> {
     let before = version.checked_sub(1).filter(|before| schema.versions.contains(*before))?;
     let mut changes = Vec::new();
     match (schema.is_flexible(before), schema.is_flexible(version)) {
@@ -37,7 +34,7 @@ fn struct_changes(
     schema: &'static StructSchema,
     path: &str,
     versions: (ApiVersion, ApiVersion),
-    changes: &mut Vec<Markup>,
+    changes: &mut Vec<Html>,
 ) {
     for field in schema.fields {
         let path = format!("{path}{}", field.schema_name);

@@ -2,7 +2,7 @@
 
 use kafka_wire::{ApiVersion, MessageSchema, VersionRange};
 use kafka_wire::{DefaultValue, FieldSchema, StructSchema};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::subject::Subject;
 use super::switches::classes;
@@ -15,7 +15,7 @@ pub(super) fn occurrences(field: &FieldSchema, version: ApiVersion) -> bool {
 
 /// Renders the field table, with nested fields below their parent. The page hides fields that do
 /// not exist in the selected version.
-pub(super) fn table(subject: &Subject, schema: &'static MessageSchema) -> Markup {
+pub(super) fn table(subject: &Subject, schema: &'static MessageSchema) -> Html {
     let mut rows = Vec::new();
     let mut push = |field: &FieldSchema, versions, within, depth| {
         rows.push(html! {
@@ -54,12 +54,7 @@ fn collect(
     }
 }
 
-fn cells(
-    field: &FieldSchema,
-    versions: VersionRange,
-    within: VersionRange,
-    depth: usize,
-) -> Markup {
+fn cells(field: &FieldSchema, versions: VersionRange, within: VersionRange, depth: usize) -> Html {
     html! {
         th scope="row" style=[(depth > 0).then(|| format!("--depth:{depth}"))] {
             code { (words(field.schema_name)) }

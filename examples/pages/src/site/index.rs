@@ -1,7 +1,7 @@
 //! Renders the index.
 
 use kafka_wire::MessageSchema;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::Shared;
 use super::subject::Subject;
@@ -9,7 +9,7 @@ use crate::document::with_head;
 use crate::prose::words;
 
 /// Renders the index of `subjects`, which must be sorted by group.
-pub(super) fn index(subjects: &[Subject], shared: &Shared<'_>) -> Markup {
+pub(super) fn index(subjects: &[Subject], shared: &Shared<'_>) -> Html {
     let groups = subjects.chunk_by(|one, other| one.group() == other.group());
     let body = html! {
         a.skip href="#main" { "Skip to the list" }
@@ -44,7 +44,7 @@ pub(super) fn index(subjects: &[Subject], shared: &Shared<'_>) -> Markup {
     with_head(shared.title, &shared.head(), &body)
 }
 
-fn row(subject: &Subject) -> Markup {
+fn row(subject: &Subject) -> Html {
     html! {
         tr {
             td { @if let Some(key) = subject.api_key() { (key) } }

@@ -2,7 +2,7 @@
 
 use kafka_wire::inspect::schema_json;
 use kafka_wire::{ApiVersion, EncodeError, MessageSchema, VersionRange};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::subject::Subject;
 use super::switches::{self, classes, kind};
@@ -15,10 +15,10 @@ const SMALLEST: &str = "The smallest encoding that shows each untagged field: nu
                         empty, and each array has one element.";
 
 /// Renders the page of `subject`.
-pub(super) fn page(subject: &Subject, shared: &Shared<'_>) -> Result<Markup, EncodeError> {
+pub(super) fn page(subject: &Subject, shared: &Shared<'_>) -> Result<Html, EncodeError> {
     let sections =
         subject.messages.iter().enumerate().map(|(index, schema)| message(subject, index, schema));
-    let sections: Vec<Markup> = sections.collect::<Result<_, _>>()?;
+    let sections: Vec<Html> = sections.collect::<Result<_, _>>()?;
     let head = html! { (shared.head()) (switches::style(subject)) };
     let body = html! {
         a.skip href="#main" { "Skip to the message" }
@@ -41,10 +41,10 @@ fn message(
     subject: &Subject,
     index: usize,
     schema: &'static MessageSchema,
-) -> Result<Markup, EncodeError> {
+) -> Result<Html, EncodeError> {
     // Without a style sheet, the newest version comes first.
     let versions = schema.versions.iter().rev().map(|each| version(subject, schema, each));
-    let versions: Vec<Markup> = versions.collect::<Result<_, _>>()?;
+    let versions: Vec<Html> = versions.collect::<Result<_, _>>()?;
     let heading = format!("name{index}");
     Ok(html! {
         section class={ "m m" (index) } aria-labelledby=(heading) {
@@ -66,11 +66,11 @@ fn version(
     subject: &Subject,
     schema: &'static MessageSchema,
     version: ApiVersion,
-) -> Result<Markup, EncodeError> {
+) -> Result<Html, EncodeError> {
     let samples = samples::samples(schema, version)?;
     let trees = samples.iter().map(|bytes| samples::tree(schema, version, bytes));
     let trees: Vec<_> = trees.collect();
-    let facts = trees.first().map(|tree| tree.facts()).unwrap_or_default();
+    let facts = trees.first().map_or_default(|tree| tree.facts());
     // Sizes differ by sample and are shown with each.
     let facts = facts.into_iter().filter(|(name, _)| *name != "size");
     let sizes = trees.iter().map(|tree| tree.facts().into_iter().find(|(name, _)| *name == "size"));
@@ -101,7 +101,7 @@ fn version(
 }
 
 /// Renders the interactive decoder's form.
-fn paste_form(subject: &Subject) -> Markup {
+fn paste_form(subject: &Subject) -> Html {
     // A page with one version has no version selector, so pass the version to the script in an
     // attribute.
     let only_version = match subject.versions()[..] {

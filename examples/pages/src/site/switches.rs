@@ -4,7 +4,7 @@
 use std::fmt::Write as _;
 
 use kafka_wire::{MessageKind, MessageSchema, VersionRange};
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
 use super::subject::Subject;
 
@@ -23,7 +23,7 @@ pub(super) fn classes(subject: &Subject, schema: &MessageSchema, versions: Versi
 }
 
 /// Renders a page's message, version and sample selectors.
-pub(super) fn switches(subject: &Subject) -> Markup {
+pub(super) fn switches(subject: &Subject) -> Html {
     let versions = subject.versions();
     let newest = versions.last().copied();
     html! {
@@ -49,7 +49,7 @@ fn choice(
     legend: &str,
     class: &str,
     choices: impl Iterator<Item = (String, String, bool)>,
-) -> Markup {
+) -> Html {
     html! {
         fieldset {
             legend { (legend) }
@@ -72,7 +72,7 @@ pub(super) fn kind(schema: &MessageSchema) -> &'static str {
 }
 
 /// Renders the CSS rules that hide the unselected messages, versions and samples.
-pub(super) fn style(subject: &Subject) -> Markup {
+pub(super) fn style(subject: &Subject) -> Html {
     let mut rules = String::new();
     let mut rule = |class: &str, value: &str| {
         let _ = write!(
@@ -89,5 +89,5 @@ pub(super) fn style(subject: &Subject) -> Markup {
     for index in 0..SAMPLES.len() {
         rule("s", &index.to_string());
     }
-    html! { style { (PreEscaped(rules)) } }
+    html! { style { (Html::from_already_escaped(rules)) } }
 }

@@ -2,7 +2,7 @@
 
 use kafka_wire::explain::Secrets;
 use kafka_wire::inspect::Tree;
-use maud::{DOCTYPE, Markup, PreEscaped, html};
+use maud::{DOCTYPE, Html, html};
 
 use super::input::Input;
 use super::reply::{Answer, Reply};
@@ -31,7 +31,7 @@ pub(super) fn front(state: &State, _: &str, input: &Input) -> Answer {
         .events()
         .last(usize::MAX, |entry| entry.exchange().is_some_and(Exchange::has_failed));
     let requests = |title, entries: &[Entry]| {
-        table(title, &["Seconds", "Connection", "Event"], &request_rows(entries))
+        table(title, &["Seconds", "Connection", "Event"], request_rows(entries))
     };
 
     let content = html! {
@@ -41,11 +41,11 @@ pub(super) fn front(state: &State, _: &str, input: &Input) -> Answer {
             (requests("Failed requests", &failed))
         } @else {
             p.failed[!failed.is_empty()] { a href="/?failed=true" { "Failed requests: " (failed.len()) } }
-            (table("Nodes", &["Node", "Address", "State"], &node_rows(state)))
-            (table("Faults", &["Fault", "Fired", "Remaining", "Warning"], &fault_rows(state)))
-            (table("Topics", &["Topic", "Partitions", "Offsets in use"], &topic_rows(state)))
-            (table("Groups", &["Group", "State", "Members", "Lag"], &group_rows(state)))
-            (table("Share groups", &["Group", "Members", "Lag"], &share_group_rows(state)))
+            (table("Nodes", &["Node", "Address", "State"], node_rows(state)))
+            (table("Faults", &["Fault", "Fired", "Remaining", "Warning"], fault_rows(state)))
+            (table("Topics", &["Topic", "Partitions", "Offsets in use"], topic_rows(state)))
+            (table("Groups", &["Group", "State", "Members", "Lag"], group_rows(state)))
+            (table("Share groups", &["Group", "Members", "Lag"], share_group_rows(state)))
             (requests("Latest requests", &state.cluster.events().last(ENTRIES, |_| true)))
         }
     };
@@ -79,7 +79,7 @@ pub(super) fn plain_frames(title: &str, trees: &[Tree<'_>]) -> String {
     document(title, &content)
 }
 
-fn node_rows(state: &State) -> Markup {
+fn node_rows(state: &State) -> Html {
     html! {
         @for (id, address) in nodes::addresses(state) {
             tr {
@@ -90,7 +90,7 @@ fn node_rows(state: &State) -> Markup {
     }
 }
 
-fn fault_rows(state: &State) -> Markup {
+fn fault_rows(state: &State) -> Html {
     html! {
         @for fault in state.cluster.active_faults() {
             tr {
@@ -102,7 +102,7 @@ fn fault_rows(state: &State) -> Markup {
     }
 }
 
-fn topic_rows(state: &State) -> Markup {
+fn topic_rows(state: &State) -> Html {
     let used = |name: &str, count| -> i64 {
         (0..count)
             .map(|index| topics::offsets(state, name, index))
@@ -116,7 +116,7 @@ fn topic_rows(state: &State) -> Markup {
     }
 }
 
-fn group_rows(state: &State) -> Markup {
+fn group_rows(state: &State) -> Html {
     let lag = |name: &str| -> i64 {
         groups::positions(state, name).iter().map(|position| position.lag).sum()
     };
@@ -129,7 +129,7 @@ fn group_rows(state: &State) -> Markup {
     }
 }
 
-fn share_group_rows(state: &State) -> Markup {
+fn share_group_rows(state: &State) -> Html {
     let lag = |name: &str| -> i64 {
         shares::positions(state, name).iter().map(|position| position.lag).sum()
     };
@@ -141,7 +141,7 @@ fn share_group_rows(state: &State) -> Markup {
 }
 
 /// Renders the requests, newest first.
-fn request_rows(entries: &[Entry]) -> Markup {
+fn request_rows(entries: &[Entry]) -> Html {
     html! {
         @for entry in entries.iter().rev() {
             tr {
@@ -161,23 +161,24 @@ fn request_rows(entries: &[Entry]) -> Markup {
     }
 }
 
-fn table(title: &str, heads: &[&str], rows: &Markup) -> Markup {
+fn table(title: &str, heads: &[&str], rows: Html) -> Html {
+    let rows = rows.into_string();
     html! {
         section {
             h2 { (title) }
-            @if rows.0.is_empty() {
+            @if rows.is_empty() {
                 p { "None." }
             } @else {
                 table aria-label=(title) {
                     thead { tr { @for head in heads { th { (head) } } } }
-                    tbody { (rows) }
+                    tbody { (Html::from_already_escaped(rows)) }
                 }
             }
         }
     }
 }
 
-fn document(title: &str, content: &Markup) -> String {
+fn document(title: &str, content: &Html) -> String {
     let page = html! {
         (DOCTYPE)
         html lang="en" {
@@ -186,7 +187,7 @@ fn document(title: &str, content: &Markup) -> String {
                 meta name="viewport" content="width=device-width, initial-scale=1";
                 title { (title) }
                 link rel="icon" href="data:,";
-                style { (PreEscaped(STYLE)) }
+                style { (Html::from_already_escaped_const(STYLE)) }
             }
             body { h1 { (title) } main { (content) } }
         }

@@ -1,7 +1,7 @@
 //! Renders decoded input as an HTML page.
 
 use examples_support::escape;
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
 use crate::explain::subject::{Content, Subject};
 use crate::explain::view::{Inner, View};
@@ -44,7 +44,7 @@ impl Document {
                 }
             }
         };
-        self.add(&html! {
+        self.add(html! {
             section {
                 h2 { (subject.heading) }
                 @for note in &subject.notes { p { (note) } }
@@ -58,7 +58,7 @@ impl Document {
 
     pub(crate) fn line(&mut self, line: &str) {
         match self.try_reserve(1) {
-            true => self.add(&html! { p { (line) } }),
+            true => self.add(html! { p { (line) } }),
             false => self.left_out[2] += 1,
         }
     }
@@ -84,7 +84,7 @@ impl Document {
     pub(crate) fn into_string(self) -> String {
         let body = html! {
             @if let Some(omissions) = self.omissions() { p { strong { (omissions) } } }
-            (PreEscaped(&self.sections))
+            (Html::from_already_escaped(self.sections))
         };
         pages::document("Kafka's bytes, explained", &body).into_string()
     }
@@ -109,7 +109,7 @@ impl Document {
                 self.left_out[1] += 1;
                 continue;
             }
-            self.add(&html! { section { h3 { (heading) } (tree(&inner, usize::MAX)) } });
+            self.add(html! { section { h3 { (heading) } (tree(&inner, usize::MAX)) } });
             self.inside(&inner, &heading);
         }
     }
@@ -121,14 +121,14 @@ impl Document {
         fits
     }
 
-    fn add(&mut self, markup: &Markup) {
-        self.sections += &escape::lines(&markup.0);
+    fn add(&mut self, markup: Html) {
+        self.sections += &escape::lines(&markup.into_string());
     }
 }
 
 /// Renders a field tree as HTML, with secrets replaced by zeros. The bytes from offset `unknown`
 /// onward are zeroed too, because they were not decoded and may be secret.
-fn tree(view: &View<'_>, unknown: usize) -> Markup {
+fn tree(view: &View<'_>, unknown: usize) -> Html {
     let mut masked = view.secrets.mask(view.tree.bytes());
     masked.get_mut(unknown..).unwrap_or_default().fill(0);
     html! {

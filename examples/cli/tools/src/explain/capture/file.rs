@@ -16,6 +16,10 @@ use super::{Link, Packet};
 /// larger.
 const BUFFER: usize = 1 << 20;
 
+/// The first Unix time whose year has five digits.
+const YEAR_10000: u64 = 253_402_300_800;
+const CUT_SHORT: &str = "the capture is truncated";
+
 /// The magic numbers that start a capture file. pcapng has one. pcap has four: two byte orders,
 /// each with microsecond or nanosecond timestamps.
 const MAGIC: [[u8; 4]; 5] = [
@@ -56,7 +60,7 @@ impl Interface {
             u32::try_from(units % self.resolution * 1_000_000_000 / self.resolution).ok()?;
         let seconds =
             u64::try_from(units / self.resolution).ok()?.checked_add_signed(self.offset)?;
-        Some(Duration::new(seconds, nanos))
+        (seconds < YEAR_10000).then(|| Duration::new(seconds, nanos))
     }
 
     fn packet(&self, units: Option<u128>, bytes: &[u8], length: u32) -> Packet {
