@@ -64,7 +64,7 @@ fn take_entries(attrs: &mut Vec<Attribute>) -> Vec<TokenStream> {
 
 fn has_key(entry: &TokenStream, key: Key) -> bool {
     let mut tokens = entry.clone().into_iter();
-    let name = tokens.next().map(|name| name.to_string()).unwrap_or_default();
+    let name = tokens.next().map_or_default(|name| name.to_string());
     Key::named(&name, tokens.next().is_some()) == Some(key)
 }
 

@@ -116,7 +116,7 @@ fn release(text: &str) -> Result<(u32, u32), &'static str> {
 }
 
 fn options(args: &Args) -> io::Result<Options> {
-    let address = args.broker.as_ref().map(HostPort::to_string).unwrap_or_default();
+    let address = args.broker.as_ref().map_or_default(HostPort::to_string);
     let versions = match args.versions {
         Which::All => Versions::All,
         Which::Ends => Versions::Ends,

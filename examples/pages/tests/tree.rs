@@ -68,7 +68,7 @@ fn rendered_end_quorum_epoch_trees_match_the_reference_layout() {
     assert_eq!((ours.len(), layout.len()), (59, 59));
     for (ours, row) in ours.iter().zip(&layout) {
         let part = |key: &str, before: &str| {
-            row[key].as_str().map(|text| format!("{before}{text}")).unwrap_or_default()
+            row[key].as_str().map_or_default(|text| format!("{before}{text}"))
         };
         let location =
             format!(" 0x{:02x}, {}B", row["offset"].as_u64().expect("a number"), row["size"]);

@@ -101,7 +101,7 @@ impl Origin {
         // The store records this name, so any change to its format counts as a restore.
         let system =
             row.get(0).map_or_else(|| "unknown system".into(), |id| format!("system {id}"));
-        let timeline = row.get(1).map(|hex| format!(", timeline {hex}")).unwrap_or_default();
+        let timeline = row.get(1).map_or_default(|hex| format!(", timeline {hex}"));
         Ok(Self {
             history: History {
                 system: row.get(0).map(str::parse).transpose()?,

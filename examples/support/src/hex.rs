@@ -131,7 +131,7 @@ fn is_frames(mut bytes: &[u8]) -> bool {
 
 /// Returns the byte offset of the subslice `part` within `text`.
 fn offset(text: &str, part: &str) -> usize {
-    part.as_ptr().addr().wrapping_sub(text.as_ptr().addr())
+    text.substr_range(part).map_or_default(|range| range.start)
 }
 
 /// Whether a word consists of hex digits.

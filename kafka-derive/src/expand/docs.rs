@@ -174,7 +174,7 @@ fn tag(field: &Field) -> String {
 
 fn entity(field: &Field) -> String {
     let entity = field.entity;
-    entity.map_or_else(String::new, |entity| entity.as_str().to_owned())
+    entity.map_or_default(|entity| entity.as_str().to_owned())
 }
 
 /// Formats a version range for a table cell, which is blank for an empty range.

@@ -133,7 +133,7 @@ fn by_name(segment: &PathSegment, note: &str) -> Option<(&'static str, Vec<Fix>)
     let is_row =
         |(names, count, ..): &&Row| names.contains(&&*name) && count.contains(&types.len());
     if let Some((.., problem, instead)) = TYPES.iter().find(is_row) {
-        let argument = types.first().map(|ty| spelled(ty)).unwrap_or_default();
+        let argument = types.first().map_or_default(|ty| spelled(ty));
         let replace = |ty: &&str| change(&ty.replace('T', &argument));
         let fixes = match instead {
             // `Arc<str>` and `Arc<[u8]>`

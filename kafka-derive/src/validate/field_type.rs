@@ -101,7 +101,7 @@ fn check_box(outer: &Type, inner: &Type, errors: &mut Diagnostics) {
     let fixes = match classify(inner) {
         Kind::Box(inner) => return check_box(outer, inner, errors),
         Kind::Other | Kind::Option(_) if is_sized(inner) => return check_part(inner, errors),
-        Kind::Other => hints::unsupported_type(inner).map(|(_, fixes)| fixes).unwrap_or_default(),
+        Kind::Other => hints::unsupported_type(inner).map_or_default(|(_, fixes)| fixes),
         _ => vec![Fix::change_type(spelled(inner))],
     };
     errors

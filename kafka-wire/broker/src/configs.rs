@@ -102,7 +102,7 @@ impl Configs {
     /// Completes the setup after all static configs are set. This also creates a cluster-wide
     /// default for `min.insync.replicas`, as Kafka does for a new cluster.
     pub(crate) fn start(&mut self, only_node: Option<i32>) {
-        self.only_node = only_node.map(|id| id.to_string().into()).unwrap_or_default();
+        self.only_node = only_node.map_or_default(|id| id.to_string().into());
         let value = self.text(MIN_IN_SYNC).to_owned();
         self.put(Resource::Broker, "", MIN_IN_SYNC, Some(&value));
     }
@@ -139,7 +139,7 @@ impl Configs {
 
     /// The names of the resources of this type that have dynamic configs.
     pub(crate) fn names(&self, resource: Resource) -> Vec<&KafkaString> {
-        self.dynamic.get(&resource).map(|by_owner| by_owner.keys().collect()).unwrap_or_default()
+        self.dynamic.get(&resource).map_or_default(|by_owner| by_owner.keys().collect())
     }
 
     /// Returns each set of configs that applies to a node, paired with its config source. The set

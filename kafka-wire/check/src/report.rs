@@ -161,7 +161,7 @@ fn write_cause(f: &mut fmt::Formatter<'_>, cause: &Cause<'_>) -> fmt::Result {
     write!(f, "{:>4} {}", outcomes.len(), example.text)?;
 
     let Some(step) = example.setup else {
-        let first = outcomes.first().map(|outcome| outcome.rule.name()).unwrap_or_default();
+        let first = outcomes.first().map_or_default(|outcome| outcome.rule.name());
         return match outcomes.len() {
             1 => writeln!(f, " ({first})"),
             count => writeln!(f, " ({first} and {} more)", count - 1),

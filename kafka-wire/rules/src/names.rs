@@ -129,5 +129,5 @@ pub fn snake_case(name: &str) -> String {
 #[inline]
 pub fn first_lower(name: &str) -> String {
     let mut letters = name.chars();
-    letters.next().map(|first| first.to_lowercase().chain(letters).collect()).unwrap_or_default()
+    letters.next().map_or_default(|first| first.to_lowercase().chain(letters).collect())
 }

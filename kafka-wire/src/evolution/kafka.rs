@@ -223,7 +223,7 @@ fn built_in_message(own: &MessageSchema) -> Result<&'static MessageSchema, Strin
             "a {kind} message has no API key, and no Kafka message has this name; write Kafka's name in `name = \"…\"`"
         )),
         (Some(key), []) => {
-            let log = own.log.map(|log| format!(" in {log}")).unwrap_or_default();
+            let log = own.log.map_or_default(|log| format!(" in {log}"));
             Err(format!(
                 "Kafka has no {kind} with API key {key}{log}; write Kafka's number in `api_key`"
             ))

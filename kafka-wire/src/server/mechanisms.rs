@@ -79,8 +79,7 @@ impl Mechanisms for AnyMechanisms {
     type Mechanism = Exchange;
 
     fn names(&self) -> Vec<KafkaString> {
-        let mut names =
-            self.immediate.as_ref().map(|mechanisms| mechanisms.names()).unwrap_or_default();
+        let mut names = self.immediate.as_ref().map_or_default(|mechanisms| mechanisms.names());
         names.retain(|name| self.waiting(name).is_none());
         names.extend(self.waiting.iter().map(|(name, _)| name.clone()));
         names

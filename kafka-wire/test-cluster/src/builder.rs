@@ -272,7 +272,7 @@ impl Builder {
 
         let hosts: Vec<String> = listeners.iter().map(|bound| bound.host().into()).collect();
         let tls = self.tls.map(|make| make(hosts.clone())).transpose()?;
-        let bootstrap_servers = listeners.first().map(Bound::bootstrap_servers).unwrap_or_default();
+        let bootstrap_servers = listeners.first().map_or_default(Bound::bootstrap_servers);
         let mut ports = Vec::new();
         for (number, Bound { listener, sockets }) in listeners.into_iter().enumerate() {
             let server = if listener.has_sasl { &with_sasl } else { &open };

@@ -350,7 +350,7 @@ impl Fault {
     fn explain(&self) -> String {
         let summary = self.summary();
         let request_filter = &self.state.request_filter;
-        let warning = self.warning().map(|text| format!("warning: {text}\n")).unwrap_or_default();
+        let warning = self.warning().map_or_default(|text| format!("warning: {text}\n"));
 
         let matches_api = |entry: &Entry| {
             entry.exchange().is_some_and(|exchange| Some(exchange.api) == request_filter.api)

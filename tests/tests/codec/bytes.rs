@@ -38,7 +38,7 @@ fn end_quorum_epoch_test_vectors_round_trip() {
         let tags = |fields: &TaggedFields| {
             let ours: Vec<_> =
                 fields.iter().map(|(tag, v)| (u64::from(tag), hex::encode(v))).collect();
-            let theirs: Vec<_> = line["tags"].as_array().map_or_else(Vec::new, |tags| {
+            let theirs: Vec<_> = line["tags"].as_array().map_or_default(|tags| {
                 tags.iter()
                     .map(|t| {
                         (t[0].as_u64().expect("a tag"), t[1].as_str().expect("hex").to_owned())

@@ -34,7 +34,7 @@ fn visited<M: KafkaMessage + for<'de> Codec<'de>>(message: &M, version: i16) -> 
             NameValue::Uuid(id) => id.to_string(),
             other => format!("{other:?}"),
         };
-        let node = name.node_id.map(|id| format!(" of node {id}")).unwrap_or_default();
+        let node = name.node_id.map_or_default(|id| format!(" of node {id}"));
         visited.push(format!("{} {value}{node}", name.entity.as_str()));
     })
     .unwrap();

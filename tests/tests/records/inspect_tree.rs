@@ -27,7 +27,7 @@ fn rows(bytes: &[u8], version: i16) -> Vec<String> {
     assert_eq!(tree.error(), None);
     assert_leaves_cover_bytes(&tree);
     let row = |node: &Node<'_>| {
-        let note = node.note().map_or_else(String::new, |note| format!("  ({note})"));
+        let note = node.note().map_or_default(|note| format!("  ({note})"));
         let indent = "  ".repeat(node.depth() - 1);
         format!("{indent}{node} [{}, {}]{note}", node.offset(), node.size())
     };

@@ -9,7 +9,7 @@ pub(crate) fn xml(report: &Report, verbose: bool) -> String {
         format!(r#"<testsuites name="kafka-wire check" {}>"#, counts(&report.outcomes)),
     ];
     for suite in report.outcomes.chunk_by(|one, next| area(one) == area(next)) {
-        let name = suite.first().map(area).unwrap_or_default();
+        let name = suite.first().map_or_default(area);
         lines.push(format!(r#"  <testsuite name="{name}" {}>"#, counts(suite)));
         lines.extend(suite.iter().map(|outcome| case(outcome, verbose)));
         lines.push("  </testsuite>".to_owned());

@@ -105,7 +105,7 @@ impl Schemas {
     /// these schemas.
     #[must_use]
     pub(crate) fn removed(&self) -> Vec<&str> {
-        self.base.as_ref().map(|base| base.missing_in(self)).unwrap_or_default()
+        self.base.as_ref().map_or_default(|base| base.missing_in(self))
     }
 
     /// The messages that have at least one valid version.

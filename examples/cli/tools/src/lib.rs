@@ -50,5 +50,5 @@ impl Tool {
 pub fn long_about<Args: CommandFactory>() -> String {
     let command = Args::command();
     let about = command.get_long_about().or_else(|| command.get_about());
-    about.map(ToString::to_string).unwrap_or_default()
+    about.map_or_default(ToString::to_string)
 }

@@ -102,7 +102,7 @@ impl Head {
 
     pub fn value(&self, log: u64) -> Bytes {
         let [start, end] = bounds(&self.offsets);
-        let tail = self.tail.as_ref().map(Part::value).unwrap_or_default();
+        let tail = self.tail.as_ref().map_or_default(Part::value);
         [encode(&[], &[log, start, end]), tail].concat().into()
     }
 

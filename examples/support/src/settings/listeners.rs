@@ -83,7 +83,7 @@ impl Settings {
         let advertised = self.entries(self.get("advertised.listeners"), "advertise")?;
         let mut entries = self.entries(self.get("listeners"), "listen on")?;
         if entries.is_empty() {
-            let name = advertised.first().map(|entry| entry.name.clone()).unwrap_or_default();
+            let name = advertised.first().map_or_default(|entry| entry.name.clone());
             entries.push(Entry {
                 name,
                 address: HostPort { host: String::new(), port: DEFAULT_PORT },

@@ -38,7 +38,7 @@ fn respond(
             false => Err(invalid_request("the response is too large; request fewer resources")),
         };
 
-        let described = configs.as_mut().map(std::mem::take).unwrap_or_default();
+        let described = configs.as_mut().map_or_default(std::mem::take);
         if !is_bounded {
             budget = budget.saturating_sub(described.iter().map(bytes).sum());
         }

@@ -32,7 +32,7 @@ async fn respond(
     let topics = request.topics.iter().map(|topic| {
         let partitions = topic.partition_indexes.iter().map(|index| {
             let mut found = producers(state, context, &topic.name, *index);
-            let active_producers = found.as_mut().map(std::mem::take).unwrap_or_default();
+            let active_producers = found.as_mut().map_or_default(std::mem::take);
             let Refused { code: error_code, message: error_message } = error_of(found);
             PartitionResponse {
                 partition_index: *index,

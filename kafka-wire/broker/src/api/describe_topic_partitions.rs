@@ -50,14 +50,13 @@ fn respond(
                 check_name(name).map_err(|refused| refused.code)?;
                 state.topics.get(name)
             });
-            let partitions =
-                topic.map(|topic| page(state, topic, first, remaining)).unwrap_or_default();
+            let partitions = topic.map_or_default(|topic| page(state, topic, first, remaining));
             remaining -= partitions.len();
             first = partitions.last().map_or(first, |last| last.partition_index + 1);
             response.topics.push(DescribeTopicPartitionsResponseTopic {
                 error_code: ErrorCode::of(&topic),
                 name: Some(name.clone()),
-                topic_id: topic.map(|topic| topic.id).unwrap_or_default(),
+                topic_id: topic.map_or_default(|topic| topic.id),
                 is_internal: is_internal(name),
                 partitions,
                 topic_authorized_operations: state.permissions.operations(

@@ -202,7 +202,7 @@ impl Classic {
     fn metadata(&self, member: &Member) -> KafkaBytes {
         let mut protocols = member.profile.protocols.iter();
         let chosen = protocols.find(|(name, _)| Some(name) == self.protocol.as_ref());
-        chosen.map(|(_, metadata)| metadata.clone()).unwrap_or_default()
+        chosen.map_or_default(|(_, metadata)| metadata.clone())
     }
 
     fn read_subscriptions(&mut self, cx: &Context) {

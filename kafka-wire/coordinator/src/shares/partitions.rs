@@ -89,10 +89,7 @@ impl SharePartitions {
     /// Returns all partitions registered with a group, with or without a start offset.
     #[must_use]
     pub fn known_partitions(&self, group: &str) -> Vec<PartitionId> {
-        self.groups
-            .get(group)
-            .map(|partitions| partitions.keys().copied().collect())
-            .unwrap_or_default()
+        self.groups.get(group).map_or_default(|partitions| partitions.keys().copied().collect())
     }
 
     /// Registers all partitions of a topic with a group. Call this before sending an assignment to

@@ -34,7 +34,7 @@ pub(super) fn has_partition(call: &Call<'_>, code: E) -> Option<bool> {
 
 /// Responds with the error. Unless `is_after` is set, nothing is acquired or acknowledged.
 pub(super) async fn respond(mut call: Call<'_>, code: E, is_after: bool) -> Outcome {
-    let acknowledged = served_request(&call).map(acknowledged).unwrap_or_default();
+    let acknowledged = served_request(&call).map_or_default(acknowledged);
     if !is_after {
         disarm(&mut call);
     }

@@ -44,8 +44,7 @@ impl File {
         let before = disk::read_if_exists(&path)?;
         let model = models.iter().find(|model| before.is_none() && model.exists());
         let model = model.map(|model| disk::read(model)).transpose()?;
-        let docs =
-            before.as_ref().or(model.as_ref()).map(|text| Docs::read(text)).unwrap_or_default();
+        let docs = before.as_ref().or(model.as_ref()).map_or_default(|text| Docs::read(text));
         let text = write(&docs);
         Ok(Self { lost_docs: docs.lost_in(&Docs::read(&text)), path, text, before })
     }

@@ -113,11 +113,7 @@ impl Classic {
         SyncGroupResponse {
             protocol_type: Some(self.protocol_type.clone()),
             protocol_name: self.protocol.clone(),
-            assignment: self
-                .members
-                .get(id)
-                .map(|member| member.assignment.clone())
-                .unwrap_or_default(),
+            assignment: self.members.get(id).map_or_default(|member| member.assignment.clone()),
             ..Default::default()
         }
     }

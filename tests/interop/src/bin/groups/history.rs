@@ -108,7 +108,7 @@ pub fn play(line: &str, restarts: bool, counts: &mut Counts) -> Result<(), Strin
 
     for (at, step) in steps.iter().enumerate().skip(1) {
         let (theirs, mut ours) = (kafka(step), Outcome::default());
-        let uuid = step["uuid"].as_str().map(|uuid| uuid.parse().unwrap()).unwrap_or_default();
+        let uuid = step["uuid"].as_str().map_or_default(|uuid| uuid.parse().unwrap());
         let records = theirs.entries.iter().filter_map(|entry| match entry {
             Entry::Record(record, _) => Some(record),
             Entry::Marker { .. } => None,
