@@ -118,7 +118,7 @@ impl fmt::Display for Error {
         if let ErrorKind::Decode(error) = kind {
             return error.fmt(f);
         }
-        let mut place = path.message().map_or_default(|message| message.name().to_owned());
+        let mut place = path.message().map_or_default(|message| String::from(message.name()));
         for segment in path.segments() {
             match segment {
                 PathSegment::Field(field) => place.push_str(&[".", &key(field)].concat()),
