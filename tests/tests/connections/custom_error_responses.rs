@@ -408,3 +408,41 @@ fn partition_is_echoed_only_into_a_field_that_can_identify_it() {
         assert_eq!([found.leader_id, found.epoch, found.owner, found.shard_id], [0, 0, 0, echoed]);
     }
 }
+
+#[test]
+fn identifier_is_echoed_into_a_field_whose_name_only_resembles_a_result() {
+    #[derive(KafkaMessage)]
+    #[kafka(request, api_key = 900, versions = "0-3", flexible = "none", response = DropResponse)]
+    struct DropRequest {
+        items: Vec<Item>,
+    }
+    #[derive(KafkaMessage)]
+    struct Item {
+        name: String,
+    }
+    #[derive(KafkaMessage)]
+    #[kafka(response, api_key = 900, versions = "0-3", flexible = "none")]
+    struct DropResponse {
+        items: Vec<Dropped>,
+    }
+    #[derive(KafkaMessage)]
+    struct Dropped {
+        #[kafka(versions = "0")]
+        portfolio: String,
+        #[kafka(versions = "1")]
+        leaderboard_id: String,
+        #[kafka(versions = "2")]
+        host_name: String,
+        #[kafka(versions = "3")]
+        leader_host: String,
+        error_code: ErrorCode,
+    }
+
+    let request = DropRequest { items: vec![Item { name: "first".into() }] };
+    for (version, echoed) in [(0, "first"), (1, "first"), (2, "first"), (3, "")] {
+        let body = REFUSAL.answer_message(&request, version).unwrap().unwrap();
+        let item = DropResponse::from_bytes(&body, version).unwrap().items.remove(0);
+        let texts = [item.portfolio, item.leaderboard_id, item.host_name, item.leader_host];
+        assert_eq!(texts.concat(), echoed, "version {version}");
+    }
+}

@@ -103,13 +103,14 @@ fn is_unrelated(to: &FieldSchema, from: &FieldSchema) -> bool {
     const NODES: [&str; 7] =
         ["Broker", "Controller", "Coordinator", "Leader", "Node", "Replica", "Voter"];
     const RESULTS: [&str; 7] = ["Count", "Epoch", "Host", "Offset", "Port", "Rack", "Version"];
-    let mentions = |field: &FieldSchema, words: &[&str]| {
-        words.iter().any(|word| field.schema_name.contains(word))
-    };
+    let mentions =
+        |field: &FieldSchema, words: &[&str]| words.iter().any(|word| has_word(field, word));
     match (to.entity_type, from.entity_type) {
         (Some(to), Some(from)) => to != from,
         _ if is_partition(to) => false,
         (Some(_), None) if is_partition(from) => true,
+        // The response only qualifies the name, as `HostName` does for `Name`.
+        _ if to.schema_name.ends_with(from.schema_name) => false,
         _ => {
             // A bare `Id` may be a node's, but a partition or a name is not.
             let is_specific = is_partition(from) || from.ty == FieldType::String;
@@ -117,4 +118,10 @@ fn is_unrelated(to: &FieldSchema, from: &FieldSchema) -> bool {
             is_new(&RESULTS) || (is_specific && is_new(&NODES))
         }
     }
+}
+
+/// Whether `word` is one of the words of the field's PascalCase name. `Country` has no `Count`.
+fn has_word(field: &FieldSchema, word: &str) -> bool {
+    let mut after_matches = field.schema_name.split(word).skip(1);
+    after_matches.any(|rest| !rest.starts_with(char::is_lowercase))
 }
