@@ -347,17 +347,20 @@ fn with_throttle_time(body: Bytes, meta: &RequestMeta<'_>, time_ms: i32) -> Byte
     body.into()
 }
 
-/// Finds the throttle time in an encoded struct, or in one that it contains outside any array.
+/// Finds the throttle time in an encoded struct, or else in one that it contains outside any array.
 fn throttle_time_offset(
     mut reader: Reader<'_>,
     schema: &'static StructSchema,
     roles: &Roles<'_>,
 ) -> Option<usize> {
     let fields = Fields::read(&mut reader, schema).ok()?;
+    let own = fields.iter().find(|(field, _)| {
+        field.ty == FieldType::Int32 && roles.of(field) == Some(Role::ThrottleTime)
+    });
+    if let Some((_, value)) = own {
+        return Some(value.reader.offset());
+    }
     fields.iter().find_map(|(field, mut value)| match field.ty {
-        FieldType::Int32 if roles.of(field) == Some(Role::ThrottleTime) => {
-            Some(value.reader.offset())
-        }
         FieldType::Struct(nested) if value.reader.is_present(value.null).ok()? => {
             throttle_time_offset(value.reader, nested, roles)
         }

@@ -68,9 +68,10 @@ fn finds_the_throttle_time_in_a_custom_api() {
     #[derive(KafkaMessage)]
     struct Part {
         text: String,
+        throttle_time_ms: i32,
     }
 
-    let present = Some(Part { text: "text".into() });
+    let present = Some(Part { text: "text".into(), throttle_time_ms: 5000 });
     let response = OwnResponse { absent: None, present, throttle_time_ms: 30 };
     for version in 0..=1 {
         assert_eq!(throttle_time(&OwnRequest, &response, version).as_millis(), 30);

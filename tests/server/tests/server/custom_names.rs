@@ -37,10 +37,27 @@ struct Wiped {
 }
 
 #[derive(KafkaMessage)]
+#[kafka(request, api_key = 901, versions = "0", flexible = "none", response = UsageResponse)]
+struct UsageRequest {}
+
+#[derive(KafkaMessage)]
+#[kafka(response, api_key = 901, versions = "0", flexible = "none")]
+struct UsageResponse {
+    usage: Usage,
+    throttle_time_ms: i32,
+}
+
+#[derive(KafkaMessage)]
+struct Usage {
+    throttle_time_ms: i32,
+}
+
+#[derive(KafkaMessage)]
 #[kafka(requests)]
 enum Api {
     End(EndRequest),
     Wipe(WipeRequest),
+    Usage(UsageRequest),
 }
 
 struct OnlyAborts;
@@ -58,6 +75,22 @@ impl Handle<WipeRequest> for OnlyAborts {
     async fn handle(&self, _: WipeRequest, _: &Context) -> Reply<Wiped> {
         Err(DENIED.into())
     }
+}
+
+impl Handle<UsageRequest> for OnlyAborts {
+    async fn handle(&self, _: UsageRequest, _: &Context) -> Reply<UsageResponse> {
+        let usage = Usage { throttle_time_ms: 5000 };
+        let response = UsageResponse { usage, throttle_time_ms: 0 };
+        Ok(Answer::from(response).throttled(Duration::from_millis(7)))
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn top_level_throttle_time_is_preferred_to_a_nested_one() {
+    let (mut client, _served) = connect(&Server::new::<Api, _>(OnlyAborts));
+    client.write(&frame(0, &UsageRequest {}, 0)).await;
+    let (_, response) = client.read::<UsageResponse>(0).await.unwrap();
+    assert_eq!((response.usage.throttle_time_ms, response.throttle_time_ms), (5000, 7));
 }
 
 #[tokio::test(start_paused = true)]
