@@ -58,12 +58,15 @@ impl FieldPairs<'_> {
 
         let Task::Print(print) = &mut self.0 else { return };
         let mut names = schema.fields.iter().map(|field| field.name);
-        let mut is_secret = true;
+        let mut is_secret = None;
         list(&mut FieldPairs(Task::Print(&mut |value| {
             let text = || alloc::format!("{value:?}");
             match names.next() {
-                Some("name" | "key") => is_secret = is_secret_config(text().trim_matches('"')),
-                Some("value") if is_secret && text() != "None" => {
+                // If the struct has both fields, either may hold the config's name.
+                Some("name" | "key") if is_secret != Some(true) => {
+                    is_secret = Some(is_secret_config(text().trim_matches('"')));
+                }
+                Some("value") if is_secret != Some(false) && text() != "None" => {
                     return print(&format_args!("{HIDDEN}"));
                 }
                 _ => {}

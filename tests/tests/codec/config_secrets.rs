@@ -128,3 +128,21 @@ fn debug_of_values_and_trees_hides_secrets() {
         assert_eq!(text.contains("1234"), is_shown, "{text}");
     }
 }
+
+#[test]
+fn debug_hides_the_value_if_either_name_or_key_is_secret() {
+    #[derive(kafka_wire::KafkaMessage)]
+    #[kafka(std_traits)]
+    struct Entry {
+        name: String,
+        key: String,
+        value: String,
+    }
+
+    let debug = |name: &str, key: &str| {
+        format!("{:?}", Entry { name: name.into(), key: key.into(), value: "hunter2".into() })
+    };
+    assert!(!debug("ssl.key.password", "retention.ms").contains("hunter2"));
+    assert!(!debug("retention.ms", "ssl.key.password").contains("hunter2"));
+    assert!(debug("retention.ms", "segment.ms").contains("hunter2"));
+}

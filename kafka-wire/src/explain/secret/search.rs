@@ -225,16 +225,21 @@ impl Search {
             return self.add(0..value.len(), start);
         }
 
-        // Kafka's schema still applies to a file that was copied out of its log directory.
-        let message = current.filter(|_| is_in_own_log).or(kafka);
-        let Some(message) = message.filter(|message| carries_secrets(message.schema)) else {
-            return;
-        };
-        let tree = message.tree(&DecodeOptions::new());
-        // A value from another topic can start like one of Kafka's internal records by chance, so
-        // ignore it if it fails to decode.
-        if tree.error().is_none() || is_in_own_log {
-            self.tree(&tree, start + message.prefix(), None, None);
+        // A log's schemas still apply to a file that was copied out of its directory. Kafka's also
+        // applies if an added record only happens to have the same type number.
+        let name = |message: Embedded<'_>| message.schema.name();
+        let kafka = kafka.filter(|&kafka| !is_in_own_log || current.map(name) != Some(name(kafka)));
+        for (message, is_expected) in
+            [(current, is_in_own_log), (kafka, current.is_none() && is_in_own_log)]
+        {
+            let Some(message) = message.filter(|message| carries_secrets(message.schema)) else {
+                continue;
+            };
+            let tree = message.tree(&DecodeOptions::new());
+            // Another value can start like this record by chance, so ignore it if it fails to decode.
+            if tree.error().is_none() || is_expected {
+                self.tree(&tree, start + message.prefix(), None, None);
+            }
         }
     }
 }

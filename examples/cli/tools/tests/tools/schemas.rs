@@ -68,6 +68,16 @@ struct SettingRecord {
     content: String,
 }
 
+/// Has the type and layout of ConfigRecord, and a secret in another field.
+#[derive(KafkaMessage)]
+#[kafka(metadata, api_key = 4, versions = "0", flexible = "0+")]
+struct LeaseRecord {
+    kind: i8,
+    token: SecretBytes,
+    holder: String,
+    note: String,
+}
+
 const SECRET: &str = "hunter2";
 
 pub(crate) fn secret() -> SecretBytes {
@@ -240,6 +250,23 @@ fn a_replacement_with_other_field_names_reveals_no_secret() {
     assert!(out.contains("SettingRecord v0"), "{out}");
     assert_no_secret(&out);
     assert!(dump_log(&[&flag, "--show-secrets"], &[&file]).1.contains(SECRET));
+
+    let (_, out, _) = dump_log(&[&export("same_type", &[LeaseRecord::SCHEMA])], &[&file]);
+    assert!(out.contains("LeaseRecord v0"), "{out}");
+    assert_no_secret(&out);
+}
+
+#[test]
+fn a_record_of_the_metadata_log_reveals_no_secret_in_another_topic() {
+    let flag = export("other_topic/metadata", &[ShelfRecord::SCHEMA]);
+    let mut record = Vec::new();
+    metadata_record::encode(&ShelfRecord { shelf: "top".into(), salt: secret() }, 0, &mut record)
+        .unwrap();
+    let file = partition_dir("schemas_other_topic", "ledger-0").join("0.log");
+    fs::write(&file, batch(0, &[record])).unwrap();
+    assert_no_secret(&dump_log(&[&flag], &[&file]).1);
+    let shown = dump_log(&[&flag, "--show-secrets"], &[&file]).1;
+    assert!(shown.contains(SECRET) || shown.contains(&hex(SECRET.as_bytes())), "{shown}");
 }
 
 /// Kafka's logs reuse each other's record types.
