@@ -4,6 +4,7 @@
 use std::assert_matches;
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::num::NonZero;
 use std::time::{Duration, SystemTime};
 
 use kafka_wire::evolution::differences_from_kafka;
@@ -155,6 +156,58 @@ fn keys_that_a_custom_entry_or_a_fallback_merges_fail_to_encode() {
     assert_collides(&headers(["A", "B", "a"]), 0);
     assert!(headers(["a", "b", "c"]).to_bytes(0).is_ok());
     assert_collides(&Levels { value: [Level::Low, Level::Other(0)].into() }, 0);
+}
+
+#[test]
+fn a_custom_entry_may_take_its_key_from_the_value() {
+    #[derive(Debug, Clone, PartialEq, KafkaMessage)]
+    struct Topic {
+        name: String,
+        partitions: i32,
+    }
+    impl From<(String, Topic)> for Topic {
+        fn from((_, topic): (String, Topic)) -> Self {
+            topic
+        }
+    }
+    impl From<Topic> for (String, Topic) {
+        fn from(topic: Topic) -> Self {
+            (topic.name.clone(), topic)
+        }
+    }
+    one!(Topics, BTreeMap<String, Topic>, with = AsMap<Topic>);
+
+    let topics = |names: [&str; 3]| {
+        let values = names.map(|name| Topic { name: name.into(), partitions: 3 });
+        Topics { value: ["a", "b", "c"].map(Into::into).into_iter().zip(values).collect() }
+    };
+    let distinct = topics(["a", "b", "c"]);
+    assert_eq!(Topics::from_bytes(&encode_checked(&distinct, 1), 1).unwrap(), distinct);
+    assert_collides(&topics(["a", "a", "c"]), 1);
+    assert_collides(&topics(["a", "b", "b"]), 1);
+}
+
+#[test]
+fn a_custom_entry_converts_only_values_from_the_map() {
+    #[derive(KafkaMessage)]
+    struct Weight {
+        id: i32,
+        weight: i32,
+    }
+    impl From<(i32, NonZero<i32>)> for Weight {
+        fn from((id, weight): (i32, NonZero<i32>)) -> Self {
+            Self { id, weight: weight.get() }
+        }
+    }
+    impl From<Weight> for (i32, NonZero<i32>) {
+        fn from(entry: Weight) -> Self {
+            (entry.id, entry.weight.try_into().unwrap())
+        }
+    }
+    one!(Weights, HashMap<i32, NonZero<i32>>, with = AsMap<Weight>);
+
+    let weights = Weights { value: (1..4).map(|id| (id, id.try_into().unwrap())).collect() };
+    assert_eq!(Weights::from_bytes(&encode_checked(&weights, 1), 1).unwrap(), weights);
 }
 
 thread_local!(static CLONES: Cell<usize> = const { Cell::new(0) });

@@ -14,7 +14,7 @@ use crate::codec::{
     AdapterMethods, Codec, Collection, Encode, FieldWriter, WireLayout, Writer, struct_of,
     write_each,
 };
-use crate::error::EncodeError;
+use crate::error::{EncodeError, Rejection};
 
 const DUPLICATE: &str = "map has a duplicate key";
 const EQUAL_ON_THE_WIRE: &str = "two keys of the map are equal on the wire";
@@ -38,10 +38,10 @@ pub struct AsOrderedMap<Entry>(PhantomData<Entry>);
     message = "`{Self}` is not an entry for the key `{K}` and the value `{V}`; add `#[kafka(map_entry)]` to a struct with one field of each type, or implement `From` in both directions between it and `({K}, {V})`",
     label = "not an entry of this map"
 )]
-pub trait EntryOf<K, V>: Default + From<(K, V)> + Into<(K, V)> {}
+pub trait EntryOf<K, V>: From<(K, V)> + Into<(K, V)> {}
 
 #[diagnostic::do_not_recommend]
-impl<Entry: Default + From<(K, V)> + Into<(K, V)>, K, V> EntryOf<K, V> for Entry {}
+impl<Entry: From<(K, V)> + Into<(K, V)>, K, V> EntryOf<K, V> for Entry {}
 
 /// A struct with `map_entry`, which can be written without being built.
 pub trait MapEntry<'de, K, V>: Codec<'de> {
@@ -67,8 +67,10 @@ macro_rules! maps {
                 collection: Some(Collection {
                     is_empty: |map| map.into_iter().len() == 0,
                     write: |map, encode, writer| {
-                        encode(&$pairs(map).map(entry).collect(), writer)?;
-                        check_keys(map.into_iter(), encode, writer)
+                        let entries = $pairs(map).map(entry).collect();
+                        encode(&entries, writer)?;
+                        let to_map = <Self as Adapter<$map>>::from_wire;
+                        check_custom_keys(map.into_iter().collect(), entries, to_map, encode, writer)
                     },
                 }),
                 ..general_methods::<Self, $map>()
@@ -106,7 +108,10 @@ macro_rules! maps {
                         write_each($pairs(map), const { struct_of::<Entry>() }, writer, write)?;
                         match const { has_exact_key::<Entry, K, V>() } {
                             true => Ok(()),
-                            false => check_keys(map.into_iter(), encode, writer),
+                            false => {
+                                let (_, value): (K, V) = Entry::default().into();
+                                check_keys(map.into_iter(), &value, encode, writer)
+                            }
                         }
                     },
                 }),
@@ -149,17 +154,40 @@ const fn has_exact_key<'de, Entry: MapEntry<'de, K, V>, K, V>() -> bool {
     }
 }
 
-/// Compares entries that all have the default value, because any of their fields may be the key.
-fn check_keys<'m, Entry: EntryOf<K, V>, K: Clone + 'm, V: Clone + 'm>(
-    pairs: impl ExactSizeIterator<Item = (&'m K, &'m V)>,
+/// Checks the keys of `entries` with handwritten conversions. These get only values from the map,
+/// because they may panic on others.
+fn check_custom_keys<Entry: EntryOf<K, V>, K: Clone, V: Clone, M>(
+    pairs: Vec<(&K, &V)>,
+    entries: Vec<Entry>,
+    to_map: fn(Vec<Entry>) -> Result<M, &'static str>,
     encode: Encode<Vec<Entry>>,
     writer: &Writer,
 ) -> Result<(), EncodeError> {
-    let (_, value): (K, V) = Entry::default().into();
+    let [(key, first), (_, second), ..] = pairs[..] else { return Ok(()) };
+
+    // If one key gives two entries, the conversion takes the key from the value.
+    if to_map([(key, first), (key, second)].map(entry).into()).is_ok() {
+        let collision = |_| EncodeError::rejected(Rejection::from(EQUAL_ON_THE_WIRE));
+        return to_map(entries).map(drop).map_err(collision);
+    }
+
+    // The smallest value keeps the check's cost proportional to the map's size.
+    let size = |pair| keys::size(writer, |writer| encode(&Vec::from([entry(pair)]), writer));
+    let smallest = pairs.iter().min_by_key(|pair| size(**pair)).map_or(first, |(_, value)| value);
+    check_keys(pairs.into_iter(), smallest, encode, writer)
+}
+
+/// Compares entries that all have the same `value`, because any of their fields may be the key.
+fn check_keys<'m, Entry: EntryOf<K, V>, K: Clone + 'm, V: Clone + 'm>(
+    pairs: impl ExactSizeIterator<Item = (&'m K, &'m V)>,
+    value: &V,
+    encode: Encode<Vec<Entry>>,
+    writer: &Writer,
+) -> Result<(), EncodeError> {
     let mut single = Vec::new();
     keys::check_distinct(pairs, writer, EQUAL_ON_THE_WIRE, |(key, _), writer| {
         single.clear();
-        single.push(entry((key, &value)));
+        single.push(entry((key, value)));
         encode(&single, writer)
     })
 }
