@@ -77,7 +77,9 @@ impl<'de, T: Codec<'de>> Methods<'de, T> {
     /// The method table for a hand-written codec.
     pub(super) const BY_HAND: Self = {
         let builds: fn(DefaultValue) -> bool = wire_default::is_built_by_hand::<T>;
-        let layout = WireLayout { by_hand: true, builds: Some(builds), ..WireLayout::VALUE };
+        let mut layout = WireLayout { by_hand: true, builds: Some(builds), ..WireLayout::VALUE };
+        // The codec may wrap a type that has one.
+        layout.has_placeholder = true;
         Self { layout, ..Self::VALUE }
     };
 

@@ -232,7 +232,8 @@ impl Comparison<'_> {
             return self.record_compatible(Rule::Default, place, within.both, text.into());
         }
         let text = "an absent field decodes to a placeholder that the old schema does not state; \
-                    if the type and its placeholder are still the released ones, accept this change";
+                    if the type and its placeholder are still the released ones, accept this change, \
+                    and then save the schemas with KAFKA_SCHEMAS=write";
         self.wire(Rule::Default, place, within.both, Affected::Both, text.into());
     }
 

@@ -65,6 +65,12 @@ impl FieldSchema {
         self.placeholder.0?(version, flexible)
     }
 
+    /// The bytes of the placeholder, unless they differ between calls, as a random id's do.
+    fn constant_placeholder(&self, version: ApiVersion, flexible: bool) -> Option<Vec<u8>> {
+        let bytes = self.encoded_placeholder(version, flexible)?;
+        self.encoded_placeholder(version, flexible).filter(|again| *again == bytes)
+    }
+
     /// Whether the derive sends this field's tag even if the field holds its default.
     pub(crate) fn sends_default(&self) -> bool {
         self.optional || self.marks.has(super::Marks::PLACEHOLDER)
@@ -73,7 +79,7 @@ impl FieldSchema {
     /// The placeholder as a default. Bytes, arrays and structs cannot have one.
     #[cfg(any(feature = "inspect", feature = "schemas"))]
     pub(crate) fn stated_placeholder(&self) -> Option<Stated> {
-        let bytes = self.encoded_placeholder(0, false)?;
+        let bytes = self.constant_placeholder(0, false)?;
         let number = bytes.iter().fold(0, |number, byte| number << 8 | u128::from(*byte));
         let text = |bytes: &[u8]| Stated::Text(String::from_utf8_lossy(bytes).into());
         Some(match self.ty {
@@ -96,7 +102,7 @@ impl FieldSchema {
         let mut versions = Vec::from([self.versions.min()]);
         self.ty.first_versions(self.versions.min(), &mut versions);
         versions.sort_unstable();
-        let encoded = |version| Some((version, self.encoded_placeholder(version, true)?));
+        let encoded = |version| Some((version, self.constant_placeholder(version, true)?));
         versions.into_iter().filter_map(encoded).collect()
     }
 }

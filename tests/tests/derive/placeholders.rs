@@ -6,6 +6,7 @@ use std::fmt;
 use std::net::{IpAddr, SocketAddr};
 use std::num::NonZero;
 use std::str::FromStr;
+use std::sync::atomic::{AtomicI16, Ordering};
 
 use kafka_wire::evolution::{Level, compare};
 use kafka_wire::gateway::Refusal;
@@ -13,8 +14,9 @@ use kafka_wire::inspect::{self, schema_json};
 use kafka_wire::schemas::OwnedMessage;
 use kafka_wire::values::assert_round_trip;
 use kafka_wire::{
-    Adapter, AsBytes, AsInt, AsString, Converted, DecodeOptions, Each, ErrorCode, KafkaMessage,
-    MessageSchema, Parsed, json,
+    Adapter, AsBytes, AsInt, AsString, Codec, Converted, DecodeError, DecodeOptions, DefaultValue,
+    Each, EncodeError, ErrorCode, FieldType, KafkaMessage, MessageSchema, Parsed, Reader, Writer,
+    json,
 };
 
 use crate::encoding_checks::assert_wire_bytes;
@@ -439,4 +441,67 @@ fn absent_fields_have_the_values_that_kafka_checks() {
         format!("{case}\n")
     });
     assert_committed("Placeholders.jsonl", &cases.concat());
+}
+
+#[test]
+fn a_placeholder_that_differs_between_calls_is_not_exported() {
+    struct Fresh(i16);
+    impl Default for Fresh {
+        fn default() -> Self {
+            static NEXT: AtomicI16 = AtomicI16::new(1);
+            Self(NEXT.fetch_add(1, Ordering::Relaxed))
+        }
+    }
+    impl Adapter<Self> for Fresh {
+        type Wire = i16;
+
+        fn to_wire(id: &Self) -> Result<i16, &'static str> {
+            Ok(id.0)
+        }
+
+        fn from_wire(id: i16) -> Result<Self, &'static str> {
+            (id > 0).then_some(Self(id)).ok_or("not positive")
+        }
+
+        fn placeholder() -> Self {
+            Self::default()
+        }
+    }
+    #[derive(KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "none")]
+    struct Job {
+        #[kafka(with = Fresh)]
+        id: Fresh,
+    }
+
+    assert_eq!(schema_json(Job::SCHEMA), schema_json(Job::SCHEMA));
+    assert!(breaks(Job::SCHEMA, Job::SCHEMA).is_empty());
+}
+
+#[test]
+fn a_placeholder_inside_a_handwritten_codec_needs_no_field() {
+    #[derive(Debug, Default, PartialEq)]
+    struct Wrapper(Host);
+    impl<'de> Codec<'de> for Wrapper {
+        const TYPE: FieldType = FieldType::String;
+
+        fn decode(reader: &mut Reader<'de>) -> Result<Self, DecodeError> {
+            Host::decode(reader).map(Self)
+        }
+
+        fn encode(&self, writer: &mut Writer) -> Result<(), EncodeError> {
+            self.0.encode(writer)
+        }
+
+        fn is_default(&self, default: DefaultValue) -> bool {
+            self.0.is_default(default)
+        }
+    }
+    stored!(Late {
+        #[kafka(versions = "1+")]
+        host: Wrapper
+    });
+
+    assert_wire_bytes(&Late::default(), 0, "00");
+    assert!(Late { host: Wrapper(Host([10, 0, 0, 1].into())) }.to_bytes(0).is_err());
 }
