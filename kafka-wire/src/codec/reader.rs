@@ -282,15 +282,16 @@ impl<'de> Reader<'de> {
         true
     }
 
-    /// Raises the memory limit for a message whose values are much larger than their bytes. Does
-    /// nothing if the limit is explicit or already raised.
+    /// Raises the memory limit for a message whose values are much larger than their bytes, but not
+    /// beyond `most` bytes. Does nothing if the limit is explicit or already raised.
     #[inline]
-    pub(crate) fn raise_limit(&mut self) {
+    pub(crate) fn raise_limit(&mut self, most: usize) {
         const FACTOR: u32 = 8;
         if self.flags.has(Flags::DEFAULT_LIMIT) {
             self.flags = self.flags.with(Flags::DEFAULT_LIMIT, false);
-            self.memory = self.memory.saturating_mul(FACTOR as usize);
-            self.limit = self.limit.saturating_mul(FACTOR);
+            self.memory = self.memory.saturating_mul(FACTOR as usize).min(most).max(self.memory);
+            let most = most.try_into().unwrap_or(u32::MAX);
+            self.limit = self.limit.saturating_mul(FACTOR).min(most).max(self.limit);
         }
     }
 
@@ -299,7 +300,7 @@ impl<'de> Reader<'de> {
     #[inline(always)]
     pub(super) fn with_raised_limit<R>(&mut self, read: impl FnOnce(&mut Self) -> R) -> R {
         let (memory, limit, flags) = (self.memory, self.limit, self.flags);
-        self.raise_limit();
+        self.raise_limit(usize::MAX);
         let raised = self.memory;
         let result = read(self);
         let used = raised.saturating_sub(self.memory);

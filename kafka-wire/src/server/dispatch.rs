@@ -107,7 +107,7 @@ impl<'a> InFlight<'a> {
         session.begin_request(api_key);
         // Decoding would raise the limit itself, but then hide what it used beyond the original one.
         if *has_large_values {
-            reader.raise_limit();
+            reader.raise_limit(config.gate.limits().queued_max_request_bytes);
         }
         // Trailing bytes are ignored, as in Kafka.
         let memory = reader.memory();

@@ -55,7 +55,8 @@ pub struct Limits {
     /// if its peer reads more slowly than `min_frame_rate` over 5 seconds.
     pub queued_max_response_bytes: usize,
     /// Memory limit for one decoded request, excluding its frame. Default: `None`, which uses
-    /// [`DecodeOptions::memory_limit`].
+    /// [`DecodeOptions::memory_limit`]. A request with a set, a map or an enum with data gets its
+    /// higher limit only up to `queued_max_request_bytes`.
     pub request_memory: Option<usize>,
     /// Timeout for receiving the rest of a frame after its first bytes arrive. The deadline is
     /// extended by one second for every `min_frame_rate` bytes received, but the remaining time

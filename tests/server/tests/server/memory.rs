@@ -226,8 +226,17 @@ async fn memory_beyond_the_ordinary_decode_limit_counts_toward_the_budget() {
 
     let gate = Gate::new(Limits::default());
     let server = Server::new::<Plans, _>(Planner);
-    let _clients = spawn_clients(&server.with_gate(gate.clone()).with_hook(Slow), 1, &bytes).await;
+    let slow = server.clone().with_gate(gate.clone()).with_hook(Slow);
+    let _clients = spawn_clients(&slow, 1, &bytes).await;
     assert!(gate.queued_request_bytes() >= decoded);
+
+    // The higher limit does not let one request exceed the whole budget.
+    let mut limits = Limits::default();
+    limits.queued_max_request_bytes = decoded / 2;
+    let (mut client, served) = connect(&server.with_gate(Gate::new(limits)));
+    client.write(&bytes).await;
+    let error = served.result().await.unwrap_err();
+    assert!(error.contains("memory"), "{error}");
 }
 
 #[tokio::test(start_paused = true)]
