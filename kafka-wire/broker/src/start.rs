@@ -28,7 +28,7 @@ use crate::metadata::topics::{TRANSACTIONS_TOPIC, is_internal};
 use crate::metadata::{Metadata, TopicEvent};
 use crate::runtime::clock::Clock;
 use crate::runtime::locks::{Lock, Rank};
-use crate::runtime::predecessor::{Owner, Predecessor};
+use crate::runtime::predecessor::{Owner, Predecessor, Stopped};
 use crate::runtime::sync::{BoxFuture, start, with_timeout};
 use crate::runtime::work::Work;
 use crate::settings::{Config, ResolvedConfig};
@@ -179,7 +179,7 @@ impl Broker {
             storage.mark_open_in_doubt();
         }
 
-        let has_no_owner = config.predecessor.is(&last_owner(&metadata));
+        let predecessor = config.predecessor.get(&last_owner(&metadata));
         let claim = || metadata.claim(config.cluster_id.clone(), testing.has_small_producer_ids);
         let claim = retry_startup_step(storage, claim).await?;
         retry_startup_step(storage, || metadata.renew_lease()).await?;
@@ -204,9 +204,10 @@ impl Broker {
         )?;
         parts.housekeeping.fire_timers();
 
-        let earlier_lease = if has_no_owner { Duration::ZERO } else { claim.earlier_lease };
+        let earlier_lease =
+            if predecessor.is_some() { Duration::ZERO } else { claim.earlier_lease };
         wait_for_previous_lease(&parts.metadata, fenced, earlier_lease).await;
-        note_if_store_goes_back(&parts.metadata, config.predecessor.clone());
+        note_if_store_goes_back(Arc::clone(&parts.metadata), config.predecessor.clone());
         if storage.skips_damage {
             // On a large store, the scan continues in the background while the broker serves
             // clients.
@@ -214,7 +215,7 @@ impl Broker {
             let repair = start(Arc::clone(storage).supervise("the corruption scan", repair));
             with_timeout(storage.limits.start_timeout, repair.finish()).await;
         }
-        restore::fence_clients(parts).await?;
+        restore::fence_clients(parts, predecessor.and_then(|stopped| stopped.log_ends)).await?;
         retry_startup_step(storage, || storage.confirm_lease()).await?;
         storage.check_running()?;
 
@@ -360,14 +361,14 @@ async fn wait_for_previous_lease(metadata: &Metadata, fenced: Instant, lease: Du
 }
 
 /// Records this broker as the `predecessor` if it stops because its store went back.
-fn note_if_store_goes_back(metadata: &Metadata, predecessor: Predecessor) {
-    let owner = last_owner(metadata);
-    let storage = Arc::clone(&metadata.storage);
+fn note_if_store_goes_back(metadata: Arc<Metadata>, predecessor: Predecessor) {
+    let owner = last_owner(&metadata);
     tokio::spawn(async move {
+        let storage = &metadata.storage;
         if storage.until_stopped().await.kind() == ErrorKind::WentBack {
             // `stop` ends the lease too, but may not have got that far on another thread.
             storage.lease.end();
-            predecessor.set(owner);
+            predecessor.set(Stopped { owner, log_ends: restore::log_ends(&metadata) });
         }
     });
 }

@@ -1,13 +1,25 @@
-//! Lets a process reopen a restored store without waiting for its own lease to expire.
+//! What a process knows about its own previous broker when it reopens a restored store.
 
 use std::sync::Arc;
 
 use kafka_wire::KafkaString;
+use uuid::Uuid;
 
 use super::locks::Lock;
 
 /// A broker's cluster id and epoch.
 pub(crate) type Owner = (KafkaString, i64);
+
+/// The log end offset of each partition that a broker has opened, by topic id and partition index.
+pub(crate) type LogEnds = Vec<((Uuid, i32), i64)>;
+
+/// A broker that has stopped because its store went back.
+#[derive(Clone)]
+pub(crate) struct Stopped {
+    pub(crate) owner: Owner,
+    /// `None` if the broker had not yet fenced the clients from before an earlier restore.
+    pub(crate) log_ends: Option<LogEnds>,
+}
 
 /// The last broker that was opened with a clone of one `Config`, and that stopped because its store
 /// went back. It has waited out all earlier leases, and its own has ended. So if the store still
@@ -15,14 +27,15 @@ pub(crate) type Owner = (KafkaString, i64);
 ///
 /// A fenced broker is never recorded, because a restored store may not name its successor.
 #[derive(Clone, Default)]
-pub(crate) struct Predecessor(Arc<Lock<Option<Owner>>>);
+pub(crate) struct Predecessor(Arc<Lock<Option<Stopped>>>);
 
 impl Predecessor {
-    pub(crate) fn set(&self, owner: Owner) {
-        *self.0.lock() = Some(owner);
+    pub(crate) fn set(&self, stopped: Stopped) {
+        *self.0.lock() = Some(stopped);
     }
 
-    pub(crate) fn is(&self, owner: &Owner) -> bool {
-        self.0.lock().as_ref() == Some(owner)
+    /// Returns the predecessor if it is the store's last `owner`.
+    pub(crate) fn get(&self, owner: &Owner) -> Option<Stopped> {
+        self.0.lock().clone().filter(|stopped| stopped.owner == *owner)
     }
 }

@@ -274,3 +274,31 @@ async fn member_rejoins_after_the_restore_of_a_backup_without_groups() {
     assert_eq!(site.client.send(&heartbeat, 1).await.error_code, E::UNKNOWN_MEMBER_ID);
     assert_eq!(site.client.send(&join, 1).await.error_code, E::NONE);
 }
+
+#[tokio::test(start_paused = true)]
+async fn members_stay_only_if_a_reopened_store_has_every_served_record() {
+    for (is_lossless, expected) in [(true, E::NONE), (false, E::UNKNOWN_MEMBER_ID)] {
+        let (probe, own) = (Probe::default(), config());
+        let first = with_orders(probe.clone(), own.clone()).await;
+        let mut client = Client::of(&first.server());
+        let join = consumer_join("group", "member", "orders");
+        let member_epoch = client.send(&join, 1).await.member_epoch;
+        first.append("orders", 0, &[value("a")]).await.unwrap();
+        let backup = probe.dials().appended.len();
+        first.append("orders", 0, &[value("b")]).await.unwrap();
+
+        probe.dials().is_restored = true;
+        first.append("orders", 0, &[value("c")]).await.unwrap_err();
+        probe.dials().is_restored = false;
+        first.run(std::future::pending::<()>()).await.unwrap_err();
+        if !is_lossless {
+            probe.roll_back(backup).await;
+        }
+        sleep(SECOND).await;
+
+        let second = Broker::open(probe, own.with_restored(true)).await.unwrap();
+        let heartbeat = ConsumerGroupHeartbeatRequest { member_epoch, ..join };
+        let response = Client::of(&second.server()).send(&heartbeat, 1).await;
+        assert_eq!(response.error_code, expected, "lossless: {is_lossless}");
+    }
+}
