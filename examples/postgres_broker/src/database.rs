@@ -41,11 +41,12 @@ impl Database {
     /// Also spawn [`watch`](Self::watch), which looks for one while the broker runs.
     ///
     /// # Errors
-    /// Fails if [`check_url`](Self::check_url) fails, no writable server is reachable, or the
-    /// database belongs to another application. The database is left unchanged.
+    /// Fails if [`check_url`](Self::check_url) fails, no writable server is reachable, an old
+    /// primary was used more recently than the new one, or the database belongs to another
+    /// application. The database is left unchanged.
     pub async fn connect(url: &str) -> Result<Self, StoreError> {
         let servers = Arc::new(servers(url)?);
-        servers.prepare().await;
+        servers.prepare().await.map_err(StoreError::failed)?;
         let source = Source { servers, era: Arc::default(), expected: Arc::default(), options: "" };
         let database = Self::new(source, 15);
 
@@ -73,7 +74,7 @@ impl Database {
     pub async fn watch(url: String) -> Result<!, StoreError> {
         let servers = Arc::new(servers(&url)?);
         loop {
-            servers.survey().await;
+            servers.survey(Duration::MAX).await;
             sleep(WATCH_INTERVAL).await;
         }
     }

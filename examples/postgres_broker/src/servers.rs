@@ -43,6 +43,7 @@ struct Known {
     timelines: Timelines,
     /// Whether each server has had the full timeout to report its timeline.
     is_surveyed: AtomicBool,
+    has_connected: AtomicBool,
 }
 
 impl Servers {
@@ -76,6 +77,7 @@ impl Servers {
             let error = match timeout(self.timeout, self.connect_to(server, options)).await {
                 Ok(Ok(connected)) => {
                     current.store(index, Relaxed);
+                    self.known.has_connected.store(true, Relaxed);
                     return Ok(connected);
                 }
                 Ok(Err(error)) => error,
@@ -95,35 +97,71 @@ impl Servers {
     }
 
     /// Compares the servers before the first connection, because an old primary may be listed first.
-    pub(crate) async fn prepare(self: &Arc<Self>) {
+    pub(crate) async fn prepare(self: &Arc<Self>) -> Result<(), String> {
         if self.servers.len() == 1 {
-            return;
+            return Ok(());
         }
-        if self.known.is_surveyed.load(Relaxed) {
-            let _ = timeout(REOPEN_TIMEOUT, self.survey()).await;
-        } else if let Some(primary) = self.survey().await {
-            self.known.current.store(primary, Relaxed);
+        let is_surveyed = self.known.is_surveyed.load(Relaxed);
+        // With a long `connect_timeout`, a silent replica would use up the whole startup timeout.
+        let origins = self.survey(if is_surveyed { REOPEN_TIMEOUT } else { CONNECT_TIMEOUT }).await;
+        if self.known.has_connected.load(Relaxed) {
+            return Ok(());
         }
+
+        let writable = origins.iter().filter(|(_, origin)| origin.is_writable);
+        let (usable, outdated): (Vec<_>, Vec<_>) =
+            writable.partition(|(_, origin)| self.check_primary(origin).is_ok());
+        let Some(&&(primary, _)) = usable.first() else { return Ok(()) };
+        self.known.current.store(primary, Relaxed);
+        for &(old, _) in outdated {
+            self.check_not_used_since(old, primary).await?;
+        }
+        Ok(())
     }
 
-    /// Records the timeline of every server that responds. Returns the index of the first one that
-    /// the broker may use.
-    pub(crate) async fn survey(self: &Arc<Self>) -> Option<usize> {
+    /// Records the timeline of every server that responds within `limit`. Returns these servers'
+    /// indexes and origins, in the order of the URL.
+    pub(crate) async fn survey(self: &Arc<Self>, limit: Duration) -> Vec<(usize, Origin)> {
         let ask = |index| {
             let servers = Arc::clone(self);
             async move {
                 let origin = servers.origin_of(servers.servers.get(index)?);
-                Some((index, timeout(servers.timeout, origin).await.ok()??))
+                Some((index, timeout(servers.timeout.min(limit), origin).await.ok()??))
             }
         };
         let origins = JoinSet::from_iter((0..self.servers.len()).map(ask)).join_all().await;
         self.known.is_surveyed.store(true, Relaxed);
 
-        let origins = origins.into_iter().flatten();
+        let mut origins: Vec<_> = origins.into_iter().flatten().collect();
+        origins.sort_by_key(|(index, _)| *index);
         origins
-            .filter(|(_, origin)| self.check_primary(origin).is_ok())
-            .map(|(index, _)| index)
-            .min()
+    }
+
+    /// Fails if a broker has started on the `old` primary more recently than on the current one.
+    /// Each of them may then have records that the other is missing, so the operator must choose.
+    async fn check_not_used_since(&self, old: usize, primary: usize) -> Result<(), String> {
+        let Some((old, primary)) = self.servers.get(old).zip(self.servers.get(primary)) else {
+            return Ok(());
+        };
+        let epoch = async |server| timeout(self.timeout, self.last_epoch(server)).await.ok()?;
+        match tokio::join!(epoch(old), epoch(primary)) {
+            (Some(on_old), Some(on_primary)) if on_old > on_primary => Err(format!(
+                "{} has the newest timeline, but a broker has used {} more recently, so each may \
+                 have records that the other is missing; list only the server that you want to keep",
+                primary.name, old.name
+            )),
+            _ => Ok(()),
+        }
+    }
+
+    /// The epoch of the last broker that has started on `server`.
+    async fn last_epoch(&self, server: &Server) -> Option<i64> {
+        let (client, connection) = server.connect(&self.tls, "").await.ok()?;
+        let ask = async move {
+            let row = client.query_typed_one("SELECT max(epoch) FROM kafka.logs", &[]).await;
+            row.ok()?.try_get(0).ok()
+        };
+        tokio::join!(ask, connection).0
     }
 
     async fn connect_to(

@@ -66,6 +66,13 @@ def never_returns_to_the_old_primary(programs: pathlib.Path) -> str:
             new.start()
             check(settled(host.fences, bool), "the broker stays on the old primary")
             append(host, "back", ["before", "promoted", "outage", "restart"])
+
+        # If the old primary was used last, either choice would hide records.
+        with serving(old.folder, *broker(old)) as host:
+            append(host, "diverged", ["before", "restored"])
+        both = [*command, "--listen=127.0.0.1:0"]
+        failed = subprocess.run(both, capture_output=True, text=True, timeout=120, check=False)
+        check("more recently" in failed.stderr, f"startup did not fail:\n{failed.stderr}")
     return "an outage and a restart stay on the newest timeline, and a deliberate restore works"
 
 
@@ -123,5 +130,6 @@ def clients_continue_through_a_switchover(programs: pathlib.Path) -> str:
         group.expect(range(20, 40), 40)
         counts = json.loads(streams.result())
         check(counts == {"a": 400, "b": 200, "c": 100}, f"Kafka Streams has counted {counts}")
+        check("group members" not in host.output.read_text(), "the members had to rejoin")
         check("waiting for its lease" not in host.output.read_text(), "the broker has waited for its own lease")
     return f"{len(group.processes)} consumers continue, and Kafka Streams counts each word once"
