@@ -98,7 +98,8 @@ fn now_ms() -> i64 {
 
 impl Handle<MetadataRequest> for Broker {
     async fn handle(&self, request: MetadataRequest, _: &Context) -> Reply<MetadataResponse> {
-        let mut response = MetadataResponse::default();
+        // KafkaJS asks the controller for its producer id.
+        let mut response = MetadataResponse { controller_id: 0, ..Default::default() };
         response.brokers.push(MetadataResponseBroker {
             node_id: 0,
             host: self.address.ip().to_string().into(),
