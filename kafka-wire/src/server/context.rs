@@ -32,6 +32,9 @@ pub struct Context {
     pub(super) expects_response: bool,
     /// Whether a hook may have changed the request, so that `frame` is out of date.
     pub(super) is_edited: bool,
+    /// Whether the application made this request itself. Its deferred response must not let the
+    /// connection's next request start.
+    pub(super) is_nested: bool,
     /// The SASL principal at the time the request started.
     pub(super) principal: Option<KafkaString>,
     pub(super) session: Arc<Session>,

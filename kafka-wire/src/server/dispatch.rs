@@ -100,6 +100,7 @@ impl<'a> InFlight<'a> {
             frame: frame.clone(),
             expects_response,
             is_edited: false,
+            is_nested: false,
             principal,
             session: Arc::clone(session),
         };

@@ -19,7 +19,9 @@ pub(super) type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 ///
 /// A Produce request with `acks = 0` gets no response. If the handler rejects it, or reports an
 /// error for a partition, the server closes the connection. So does a retriable `Err` for any other
-/// Produce request, [after the response](super::Hook#rejecting-produce).
+/// Produce request, [after the response](super::Hook#rejecting-produce). That cannot protect an `Err`
+/// from [`Answer::later`], because later requests have already started. Keep each producer's order
+/// yourself there, as `PartitionProducers::roll_back` in `kafka-coordinator` does.
 ///
 /// If a response has a top-level error, and the request's version has no field for it, the server
 /// sends the API's error response instead, as if the handler had returned the code. A field that has

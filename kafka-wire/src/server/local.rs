@@ -46,7 +46,8 @@ pub fn is_local(context: &Context) -> bool {
 /// `body` determines [`Context::memory_limit`].
 #[must_use]
 pub fn context_for(context: &Context, api: ApiKey, version: ApiVersion, body: Bytes) -> Context {
-    let mut context = Context { frame: body, expects_response: true, ..context.clone() };
+    let mut context =
+        Context { frame: body, expects_response: true, is_nested: true, ..context.clone() };
     context.header.request_api_key = api;
     context.header.request_api_version = version;
     context
@@ -73,6 +74,7 @@ impl ConnectionHandle {
             frame: Bytes::new(),
             expects_response: true,
             is_edited: false,
+            is_nested: false,
             principal: None,
             session: Arc::clone(&self.0),
         }

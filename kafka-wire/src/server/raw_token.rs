@@ -65,6 +65,7 @@ fn context_of(request: &SaslAuthenticateRequest, session: &Arc<Session>) -> io::
         frame: frame.into(),
         expects_response: true,
         is_edited: false,
+        is_nested: false,
         principal: None,
         session: Arc::clone(session),
     })

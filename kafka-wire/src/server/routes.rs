@@ -276,7 +276,7 @@ fn run<M: OwnedRequest, H: Handle<M>>(
         };
         // A throttled response pauses the connection only once it is sent, so do not let the next
         // request start before then.
-        if throttle_time_ms == 0 {
+        if throttle_time_ms == 0 && !context.is_nested {
             context.session.defer();
         }
         let outcome = future.await.map_or_else(Outcome::refuse, Outcome::respond);

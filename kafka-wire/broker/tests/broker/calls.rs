@@ -6,6 +6,7 @@ use kafka_broker::{Authorizer, Broker, Caller, ErrorKind, MemoryStore, Operation
 use kafka_wire::messages::*;
 use kafka_wire::server::{Answer, Context, Handle, Refused, Reply};
 use kafka_wire::{ErrorCode as E, KafkaMessage};
+use tokio::sync::Mutex;
 use tokio::time::Instant;
 
 use crate::events::{assert_logged, lines};
@@ -206,4 +207,28 @@ async fn handlers_error_conversion_keeps_only_the_code() {
     assert_eq!(append("orders").await, Err(E::KAFKA_STORAGE_ERROR.into()));
     shut_down(broker.clone()).await;
     assert_eq!(append("orders").await, Err(E::NOT_LEADER_OR_FOLLOWER.into()));
+}
+
+#[tokio::test(start_paused = true)]
+async fn call_in_a_handler_does_not_let_the_next_request_start() {
+    struct Exclusive(Private, Mutex<()>);
+
+    impl Handle<ActRequest> for Exclusive {
+        async fn handle(&self, request: ActRequest, context: &Context) -> Reply<ActResponse> {
+            let _running = self.1.try_lock().map_err(|_| E::INVALID_REQUEST)?;
+            self.0.handle(request, context).await
+        }
+    }
+
+    let probe = Probe::default();
+    let broker = with_orders(probe.clone(), config()).await;
+    probe.dials().delay = SECOND / 10;
+    let handler = Exclusive(Private(broker.clone()), Mutex::new(()));
+    let mut client = Client::of(&broker.server().with_apis::<PrivateApi, _>(Arc::new(handler)));
+    for _ in 0..2 {
+        client.queue(&ActRequest { deletes: false }, 0);
+    }
+    for _ in 0..2 {
+        assert_eq!(client.receive::<ActRequest>(0).await.unwrap().error_code, E::NONE);
+    }
 }
