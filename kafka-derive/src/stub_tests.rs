@@ -98,7 +98,8 @@ impl Random {
                 format!("#[repr(i8)] enum A {{ {} #[kafka(fallback)] Z(i8) }}", self.members("N"))
             }
             "data" => {
-                let (fields, ty) = (self.members("N: T"), self.ty());
+                let fields = self.members("N: T");
+                let ty = self.ty();
                 format!(
                     "enum A<'a> {{ #[kafka(default)] X, #[kafka(tagged = 0)] Y {{ {fields} }}, \
                      #[kafka(tagged = 1)] Z({ty}) }}"

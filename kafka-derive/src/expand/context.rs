@@ -242,7 +242,8 @@ impl<'m> Context<'m> {
         let idents = self.fields.iter().map(|planned| self.member(&planned.field.ident));
         let values = self.fields.iter().map(value);
         let kept = self.kept().map(|ident| {
-            let (ident, default) = (self.member(ident), self.section("default"));
+            let ident = self.member(ident);
+            let default = self.section("default");
             kept.map_or_else(|| quote!(#ident: #default()), |kept| quote!(#ident: #kept))
         });
         // With this span, rustc reports a type without a default at the field.

@@ -59,7 +59,8 @@ impl<'m> Expansion<'_, 'm> {
 
     /// Generates the `Codec` impl, and the schema's `static` where possible.
     fn codec(&self, bounds: &[TokenStream]) -> TokenStream {
-        let (impls, default) = (&self.tags.impls, &self.shape.default.0);
+        let impls = &self.tags.impls;
+        let default = &self.shape.default.0;
         let schema = self.schema();
         let (item, schema) = match schema::is_static(self.tags) {
             true => (quote!(static __STRUCT: __kafka::StructSchema = #schema;), quote!(&__STRUCT)),
@@ -89,7 +90,8 @@ impl<'m> Expansion<'_, 'm> {
             let payload = self.payload(variant).map(schema::root).into_iter();
             quote!(#field #(.with_payload(&#payload))*)
         });
-        let (name, default) = (&self.tags.shape.name, &self.shape.default.1);
+        let name = &self.tags.shape.name;
+        let default = &self.shape.default.1;
         let has_fallback = self.shape.fallback.is_some();
         let docs = schema::docs(&self.tags.model.docs);
         quote!(__kafka::StructSchema::new(#name, &[#(#fields),*]).of_variants(#default, #has_fallback) #docs)
@@ -109,8 +111,10 @@ impl<'m> Expansion<'_, 'm> {
 
     /// Generates the items of the `Struct` impl. Both code paths share `read_tags` and `write_tags`.
     fn struct_items(&self) -> TokenStream {
-        let (de, default) = (&self.tags.impls.de, &self.shape.default.0);
-        let (read, write) = (self.read(), self.write());
+        let de = &self.tags.impls.de;
+        let default = &self.shape.default.0;
+        let read = self.read();
+        let write = self.write();
         quote! {
             const LAYOUT: __kafka::WireLayout = __kafka::WireLayout::straight(false, false);
             #[inline]
@@ -136,11 +140,13 @@ impl<'m> Expansion<'_, 'm> {
 
     fn read(&self) -> TokenStream {
         let arms = self.tags.fields.iter().map(|variant| {
-            let (index, ident) = (variant.number(), &variant.field.ident);
+            let index = variant.number();
+            let ident = &variant.field.ident;
             let Some(payload) = self.payload(variant) else {
                 return quote!(#index => *self = Self::#ident,);
             };
-            let (value, pattern) = (payload.construct(default::value, None), pattern(payload));
+            let value = payload.construct(default::value, None);
+            let pattern = pattern(payload);
             let read = decode::walk_body(payload);
             quote!(#index => { *self = #value; if let #pattern = self { #read } })
         });
@@ -163,7 +169,8 @@ impl<'m> Expansion<'_, 'm> {
             let is_in_version = variant.tagged.test();
             quote!(#pattern => __schema.write_variant(#index, #tag, #is_in_version, __cursor, |__cursor| { #write }),)
         });
-        let (default, fallback) = (&self.shape.default.0, self.shape.fallback.iter());
+        let default = &self.shape.default.0;
+        let fallback = self.shape.fallback.iter();
         let locals = self.tags.locals(Form::Straight);
         quote! {
             #locals
@@ -181,7 +188,8 @@ impl<'m> Expansion<'_, 'm> {
 fn pattern(payload: &Context<'_>) -> TokenStream {
     let path = payload.path();
     let fields = payload.fields.iter().map(|planned| {
-        let (member, local) = (payload.member(&planned.field.ident), planned.local());
+        let member = payload.member(&planned.field.ident);
+        let local = planned.local();
         quote!(#member: #local,)
     });
     let kept = payload.kept().map(|ident| payload.member(ident)).into_iter();

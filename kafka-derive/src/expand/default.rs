@@ -132,7 +132,8 @@ pub(super) fn placeholder(planned: &FieldPlan<'_>) -> Option<TokenStream> {
 pub(super) fn requirements(context: &Context<'_>, form: Form) -> TokenStream {
     let schema = context.schema_in(&quote!(Self));
     let require = |planned: &FieldPlan<'_>| {
-        let (index, is_usable) = (planned.number(), is_usable(planned)?);
+        let index = planned.number();
+        let is_usable = is_usable(planned)?;
         let propagate = (form == Form::Straight).then(|| quote!(?));
         Some(quote!(#schema.require_default(#index, #is_usable, __cursor) #propagate;))
     };
@@ -144,7 +145,8 @@ pub(super) fn is_usable(planned: &FieldPlan<'_>) -> Option<TokenStream> {
     if !planned.has_tested_default() {
         return None;
     }
-    let (layout, default) = (planned.item("LAYOUT"), in_schema(planned));
+    let layout = planned.item("LAYOUT");
+    let default = in_schema(planned);
     let allows = quote!(#layout.allows(#default));
     Some(match conversion(planned).filter(|_| planned.needs_accepted_default()) {
         Some(conversion) => checked_once(&quote!(#allows && #conversion.accepts_default())),
@@ -231,7 +233,8 @@ pub(super) fn quick_test(planned: &FieldPlan<'_>) -> TokenStream {
     match conversion(planned).filter(|_| field.absence.is_none() && !is_null(planned)) {
         None => test(planned),
         Some(conversion) => {
-            let (place, layout) = (&planned.place, planned.item("LAYOUT"));
+            let place = &planned.place;
+            let layout = planned.item("LAYOUT");
             quote!(#conversion.is_plainly_default(&#place, #layout.width))
         }
     }
@@ -274,7 +277,8 @@ fn test_in_struct(planned: &FieldPlan<'_>) -> TokenStream {
 
 /// Generates the check that a field has its placeholder. Returns `None` if it cannot have one.
 fn placeholder_test(planned: &FieldPlan<'_>) -> Option<TokenStream> {
-    let (field, place) = (planned.field, &planned.place);
+    let field = planned.field;
+    let place = &planned.place;
     let is_custom = matches!(classify(&field.inner), Kind::Other | Kind::Box(_));
     if !is_custom
         || !planned.may_be_custom()

@@ -13,7 +13,8 @@ pub(super) fn conversions(context: &Context<'_>) -> Option<TokenStream> {
     let impls = &context.impls;
     let (entry, key_type, value_type) = (&impls.ty, impls.ty(key_type), impls.ty(value_type));
     let pair = quote!((#key_type, #value_type));
-    let (params, predicates) = (&impls.params, &impls.predicates);
+    let params = &impls.params;
+    let predicates = &impls.predicates;
     let lifetime = impls.has_lifetimes().then_some(&impls.de).into_iter();
     let params = quote!(<#(#lifetime,)* #params>);
     Some(quote! {

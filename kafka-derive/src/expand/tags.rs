@@ -36,11 +36,13 @@ fn read_tags(context: &Context<'_>) -> TokenStream {
 /// Generates the statements that read the tag section.
 pub(super) fn read_section(context: &Context<'_>) -> TokenStream {
     let read_tags = context.section("read_tags");
-    let (schema, kept) = (context.schema_in(&quote!(Self)), context.kept_place());
+    let schema = context.schema_in(&quote!(Self));
+    let kept = context.kept_place();
     let tagged = context.tagged();
     // Borrows each field by itself: before edition 2021, a closure captures all of `self`.
     let places = tagged.iter().map(|planned| {
-        let (local, place) = (planned.local(), &planned.place);
+        let local = planned.local();
+        let place = &planned.place;
         quote!(let #local = &mut #place;)
     });
     let arms = tagged.iter().map(|planned| {
@@ -70,9 +72,11 @@ fn write_tags(context: &Context<'_>) -> TokenStream {
 /// Generates the statement that writes the tag section.
 pub(super) fn write_section(context: &Context<'_>) -> TokenStream {
     let write_tags = context.section("write_tags");
-    let (schema, kept) = (context.schema_in(&quote!(Self)), context.kept_place());
+    let schema = context.schema_in(&quote!(Self));
+    let kept = context.kept_place();
     let fields = context.tagged().into_iter().map(|planned| {
-        let (place, tag) = (&planned.place, planned.field.tag);
+        let place = &planned.place;
+        let tag = planned.field.tag;
         let mut write =
             planned.walk("write_tag", quote!(&#place), quote!(__section, #tag,), Form::Tagged);
         // A conversion tests the wire value that it would write.

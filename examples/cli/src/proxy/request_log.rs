@@ -85,7 +85,8 @@ impl RequestLog {
 
     /// Reads the client id, which a private API's frame has at the start of its body.
     fn client_id<'f>(&self, frame: &'f RequestFrame) -> Option<&'f str> {
-        let (key, version) = (frame.header.request_api_key, frame.header.request_api_version);
+        let key = frame.header.request_api_key;
+        let version = frame.header.request_api_version;
         if key.request_header_version(version).is_some() {
             return frame.header.client_id.as_deref();
         }
@@ -104,7 +105,8 @@ impl RequestLog {
         let errors = known
             .and_then(|(response, schema)| error_codes(response, schema).ok())
             .unwrap_or_default();
-        let (key, version) = (logged.exchange.request.api_key, logged.exchange.request.version);
+        let key = logged.exchange.request.api_key;
+        let version = logged.exchange.request.version;
         if self.form == LogForm::Text {
             let line = text(logged, &self.apis.label(key), &errors) + suffix;
             return self.out.line(escape::line(&line));

@@ -156,7 +156,8 @@ impl Rewriter {
             Some(api) => self.rewrite(api, &mut inside)?,
             None if rules.pass_unknown => return Ok(()),
             None => {
-                let (name, version) = (rules.apis.label(inside.api_key), inside.version);
+                let name = rules.apis.label(inside.api_key);
+                let version = inside.version;
                 let error = format!("unknown response in an Envelope: {name} version {version}");
                 return Err(error.into());
             }

@@ -100,7 +100,8 @@ impl Handle<ProduceRequest> for Broker {
             report_rejected(self, &response);
         }
         for accepted in batches {
-            let (position, index) = (accepted.position, accepted.index);
+            let position = accepted.position;
+            let index = accepted.index;
             let connection = ConnectionHandle::of(context);
             let origin = Origin { acks, timeout_ms, connection };
             match enqueue(accepted, origin, Arrival::new(port), &mut deadline).await {

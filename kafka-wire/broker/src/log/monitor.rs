@@ -145,7 +145,8 @@ impl Monitor {
         const MESSAGE: &str = "dropped batches that were sent with acks=0";
         self.counters.count_dropped(batches);
         let Some(suppressed) = self.state.lock().admit(MESSAGE) else { return };
-        let (topic, cause) = (truncated(topic), escape_control_chars(cause));
+        let topic = truncated(topic);
+        let cause = escape_control_chars(cause);
         warn!(topic, partition, batches, %cause, suppressed, "{MESSAGE}");
     }
 

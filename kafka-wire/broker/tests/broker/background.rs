@@ -44,7 +44,8 @@ async fn adding_a_hung_partition_to_a_transaction_again_starts_no_task() {
 
 #[tokio::test(start_paused = true)]
 async fn cancelled_appends_stay_within_the_write_queues_budget() {
-    let (probe, mut limits) = (Probe::default(), Limits::default());
+    let probe = Probe::default();
+    let mut limits = Limits::default();
     limits.max_waiting_bytes_per_log = 35_000;
     let broker = with_orders(probe.clone(), config().with_limits(limits)).await;
     probe.dials().delay = 20 * SECOND;

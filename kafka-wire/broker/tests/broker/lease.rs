@@ -219,7 +219,8 @@ fn broker_works_on_another_runtime_until_its_lease_ends() {
 #[tokio::test(start_paused = true)]
 async fn reopening_a_restored_store_skips_only_the_lease_of_the_stopped_broker() {
     for (history, waits) in [("nothing", false), ("failover", true), ("lost failover", true)] {
-        let (probe, own) = (Probe::default(), config());
+        let probe = Probe::default();
+        let own = config();
         let first = with_orders(probe.clone(), own.clone()).await;
         let backup = probe.dials().appended.len();
         if history != "lost failover" {

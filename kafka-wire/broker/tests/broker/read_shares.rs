@@ -13,7 +13,8 @@ const FETCHES: i64 = 200;
 
 #[tokio::test(start_paused = true)]
 async fn fetches_of_hung_logs_do_not_block_the_reads_of_a_healthy_one() {
-    let (probe, mut limits) = (Probe::default(), Limits::default());
+    let probe = Probe::default();
+    let mut limits = Limits::default();
     limits.max_cached_bytes = 0;
     let broker = Broker::open(probe.clone(), config().with_limits(limits)).await.unwrap();
     broker.create_topic("orders", 4, &[]).await.unwrap();

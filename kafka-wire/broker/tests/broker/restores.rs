@@ -278,7 +278,8 @@ async fn member_rejoins_after_the_restore_of_a_backup_without_groups() {
 #[tokio::test(start_paused = true)]
 async fn members_stay_only_if_a_reopened_store_has_every_served_record() {
     for (is_lossless, expected) in [(true, E::NONE), (false, E::UNKNOWN_MEMBER_ID)] {
-        let (probe, own) = (Probe::default(), config());
+        let probe = Probe::default();
+        let own = config();
         let first = with_orders(probe.clone(), own.clone()).await;
         let mut client = Client::of(&first.server());
         let join = consumer_join("group", "member", "orders");

@@ -20,11 +20,13 @@ const MAX_IDLE_TASKS: usize = 20;
 /// Pipelines different batches under the same sequence numbers, and leaves without the responses.
 pub(super) async fn flood(world: Arc<World>) {
     let mut link = Link::new(&world);
-    let (mut count, mut last_steps) = (world.history().first_number(), 0);
+    let mut count = world.history().first_number();
+    let mut last_steps = 0;
     while world.should_continue(&mut last_steps) {
         world.pause(1000..6000).await;
         count += 1;
-        let (writer, timestamp) = (new_writer(&mut link).await, world.now());
+        let writer = new_writer(&mut link).await;
+        let timestamp = world.now();
         let original = format!("f{count}");
         let offset =
             send(&mut link, PLACE, writer, timestamp, std::slice::from_ref(&original)).await;
