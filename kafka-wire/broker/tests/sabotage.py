@@ -268,8 +268,8 @@ FAULTS = [
     (
         "a start ignores that the store is restored",
         "broker/src/start/restore.rs",
-        "if is_restored {",
-        "if is_restored && !ON {",
+        "if !is_restored {",
+        "if !is_restored || ON {",
     ),
     (
         "a skip gives up offsets that it has not read",

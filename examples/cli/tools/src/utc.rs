@@ -20,10 +20,10 @@ mod tests {
 
     #[test]
     fn times_are_truncated_and_end_with_the_year_9999() {
-        assert_eq!(format(Duration::ZERO, 3).unwrap(), "1970-01-01T00:00:00.000Z");
+        assert_eq!(format(Duration::ZERO, 3).as_deref(), Some("1970-01-01T00:00:00.000Z"));
         let last = Duration::new(253_402_300_799, 999_999_999);
-        assert_eq!(format(last, 3).unwrap(), "9999-12-31T23:59:59.999Z");
-        assert_eq!(format(last, 6).unwrap(), "9999-12-31T23:59:59.999999Z");
+        assert_eq!(format(last, 3).as_deref(), Some("9999-12-31T23:59:59.999Z"));
+        assert_eq!(format(last, 6).as_deref(), Some("9999-12-31T23:59:59.999999Z"));
         assert_eq!(format(last + Duration::from_nanos(1), 3), None);
         assert_eq!(format(Duration::MAX, 3), None);
     }
