@@ -1,5 +1,6 @@
 //! Reads the frames of one connection within the limits on size, time and memory.
 
+use std::cell::Cell;
 use std::future::poll_fn;
 use std::mem::{self, MaybeUninit};
 use std::pin::Pin;
@@ -30,6 +31,11 @@ const UNCOUNTED: usize = 8 << 10;
 /// A frame buffer grows by a factor of 16 until it reaches this size, so that a typical batch is
 /// not copied repeatedly. Above this size, or when memory is scarce, the buffer doubles instead.
 const FAST_GROWTH: usize = 2 << 20;
+
+thread_local! {
+    /// A buffer of [`READ_AHEAD`] bytes. On the stack, every read would probe each of its pages.
+    static SCRATCH: Cell<Option<Box<[MaybeUninit<u8>]>>> = const { Cell::new(None) };
+}
 
 /// Reads the frames of one connection; [`Gate::frames`] creates it.
 ///
@@ -284,7 +290,7 @@ impl Frames {
     /// read-ahead limit, whichever is greater. The buffer must hold less than that.
     ///
     /// If the buffer is already large and has spare capacity, this reads directly into it.
-    /// Otherwise, it reads into a stack buffer and copies the bytes.
+    /// Otherwise, it reads into the thread's scratch buffer and copies the bytes.
     fn poll_read<S: AsyncRead + Unpin>(
         &mut self,
         stream: &mut S,
@@ -296,7 +302,13 @@ impl Frames {
                 let wanted = frame_size.max(self.read_ahead()) - self.buffer.len();
                 poll_read_buf(Pin::new(stream), cx, &mut (&mut self.buffer).limit(wanted))
             }
-            false => self.poll_copy(stream, cx),
+            false => SCRATCH.with(|cell| {
+                // The buffer is taken out, because the stream may itself read from a `Frames`.
+                let mut scratch = cell.take().unwrap_or_else(|| Box::new_uninit_slice(READ_AHEAD));
+                let read = self.poll_copy(stream, cx, &mut scratch);
+                cell.set(Some(scratch));
+                read
+            }),
         };
 
         match ready!(read) {
@@ -307,17 +319,15 @@ impl Frames {
         Poll::Ready(())
     }
 
-    /// Reads through a stack buffer, so that an idle connection holds no heap buffer.
-    // Not inlined, so that only this call pays for the large stack frame.
-    #[inline(never)]
+    /// Reads through `scratch`, so that an idle connection holds no buffer.
     fn poll_copy<S: AsyncRead + Unpin>(
         &mut self,
         stream: &mut S,
         cx: &mut Context<'_>,
+        scratch: &mut [MaybeUninit<u8>],
     ) -> Poll<io::Result<usize>> {
-        let mut stack = [const { MaybeUninit::uninit() }; READ_AHEAD];
         let limit = self.read_ahead();
-        let (spare, _) = stack.split_at_mut(limit - self.buffer.len().min(limit - 1));
+        let (spare, _) = scratch.split_at_mut(limit - self.buffer.len().min(limit - 1));
         let mut read_buf = ReadBuf::uninit(spare);
         ready!(Pin::new(stream).poll_read(cx, &mut read_buf))?;
 
