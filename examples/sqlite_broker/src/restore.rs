@@ -1,8 +1,10 @@
 //! Detects that the database was restored from a backup, before or after the store opened it.
 
 use std::fs::File;
+use std::mem::DropGuard;
 use std::ops::{Deref, DerefMut};
 use std::path::Path;
+use std::sync::Mutex;
 use std::time::UNIX_EPOCH;
 
 use kafka_broker::StoreError;
@@ -19,7 +21,7 @@ const UNKNOWN_TIME: i64 = 0;
 /// a restore. A later checkpoint would copy old pages into the restored file and corrupt it.
 #[derive(Debug)]
 pub(crate) struct Database {
-    connection: Connection,
+    connection: DropGuard<Connection, fn(Connection)>,
     /// `None` if the file system does not report deletions.
     wal: Option<File>,
 }
@@ -31,7 +33,7 @@ impl Database {
         connection.query_row("PRAGMA user_version", [], |_| Ok(()))?;
         // SQLite holds no locks on the WAL, so closing this descriptor releases none.
         let wal = File::open(wal_path(path)).ok().filter(|wal| !is_deleted(wal));
-        Ok(Self { connection, wal })
+        Ok(Self { connection: DropGuard::new(connection, close), wal })
     }
 
     /// Whether the connection must no longer be used.
@@ -60,6 +62,14 @@ impl Drop for Database {
             let _ = self.connection.set_db_config(SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, true);
         }
     }
+}
+
+/// Closes one connection at a time. Only the last one checkpoints the WAL, and two that close
+/// concurrently would each leave that to the other.
+fn close(connection: Connection) {
+    static CLOSING: Mutex<()> = Mutex::new(());
+    let _turn = CLOSING.lock();
+    drop(connection);
 }
 
 /// Adds a row to the table `restores` if the database is a backup. Call this before enabling WAL

@@ -51,6 +51,17 @@ fn copy_to_a_new_file(db: &Path, copy: &Path) {
     }
 }
 
+/// Otherwise a plain copy of a stopped broker's database would miss the last records.
+#[test]
+fn closing_leaves_no_write_ahead_log() {
+    let directory = tempdir().unwrap();
+    let [db, wal] = paths(&directory, ["db", "db-wal"]);
+    for epoch in 1..50 {
+        start(&db, epoch);
+        assert!(!wal.exists(), "{epoch}");
+    }
+}
+
 #[test]
 fn identity_changes_with_each_restore_but_not_with_maintenance() {
     let directory = tempdir().unwrap();
