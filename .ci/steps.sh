@@ -133,7 +133,11 @@ log_of() {
 }
 
 last_words() {
-    tail -n "$2" "$(log_of "$1")" | sed 's/^/    /'
+    {
+        tail -n "$2" "$(log_of "$1")"
+        # With `--no-fail-fast`, a failed test can be far from the end.
+        grep --text --max-count=3 --after-context=6 -e '^---- .* stdout ----$' "$(log_of "$1")" || true
+    } | sed 's/^/    /'
     echo "    all output is in $(log_of "$1")"
 }
 
