@@ -9,6 +9,7 @@ use std::time::Duration;
 use deadpool_postgres::ClientWrapper;
 use tokio::task::JoinSet;
 use tokio::time::timeout;
+use tokio_postgres::Client;
 use tokio_postgres::config::TargetSessionAttrs;
 
 use crate::identity::Origin;
@@ -143,7 +144,8 @@ impl Servers {
         let Some((old, primary)) = self.servers.get(old).zip(self.servers.get(primary)) else {
             return Ok(());
         };
-        let epoch = async |server| timeout(self.timeout, self.last_epoch(server)).await.ok()?;
+        let limit = self.timeout.min(CONNECT_TIMEOUT);
+        let epoch = async |server| timeout(limit, self.ask(server, last_epoch)).await.ok()?;
         match tokio::join!(epoch(old), epoch(primary)) {
             (Some(on_old), Some(on_primary)) if on_old > on_primary => Err(format!(
                 "{} has the newest timeline, but a broker has used {} more recently, so each may \
@@ -152,16 +154,6 @@ impl Servers {
             )),
             _ => Ok(()),
         }
-    }
-
-    /// The epoch of the last broker that has started on `server`.
-    async fn last_epoch(&self, server: &Server) -> Option<i64> {
-        let (client, connection) = server.connect(&self.tls, "").await.ok()?;
-        let ask = async move {
-            let row = client.query_typed_one("SELECT max(epoch) FROM kafka.logs", &[]).await;
-            row.ok()?.try_get(0).ok()
-        };
-        tokio::join!(ask, connection).0
     }
 
     async fn connect_to(
@@ -183,16 +175,30 @@ impl Servers {
         Ok((client, origin))
     }
 
-    /// Asks `server` on a connection that then closes cleanly, so that the server logs no error.
     async fn origin_of(&self, server: &Server) -> Option<Origin> {
-        let (client, connection) = server.connect(&self.tls, "").await.ok()?;
-        let ask = async move {
+        let ask = |client: Client| async move {
             let origin = Origin::of(&client).await.ok()?;
             self.known.timelines.record(origin.history, &server.name);
             Some(origin)
         };
-        tokio::join!(ask, connection).0
+        self.ask(server, ask).await
     }
+
+    /// Asks `server` on a connection that then closes cleanly, so that the server logs no error.
+    async fn ask<T, F: Future<Output = Option<T>>>(
+        &self,
+        server: &Server,
+        question: impl FnOnce(Client) -> F,
+    ) -> Option<T> {
+        let (client, connection) = server.connect(&self.tls, "").await.ok()?;
+        tokio::join!(question(client), connection).0
+    }
+}
+
+/// The epoch of the last broker that has started on the server.
+async fn last_epoch(client: Client) -> Option<i64> {
+    let row = client.query_typed_one("SELECT max(epoch) FROM kafka.logs", &[]).await;
+    row.ok()?.try_get(0).ok()
 }
 
 impl fmt::Debug for Servers {
