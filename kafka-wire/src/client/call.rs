@@ -98,8 +98,8 @@ fn throttle_time(
 ) -> Duration {
     let in_place = place.in_version(version);
     let has_role = |field: &FieldSchema| Role::of(field) == Some(Role::ThrottleTime);
-    let is_top_level =
-        schema.root.fields.iter().any(|field| field.is_positional(version) && has_role(field));
+    let is_top_level = in_place.is_none()
+        && schema.root.fields.iter().any(|field| field.is_positional(version) && has_role(field));
     let is_throttle_time = |owner: &StructSchema, field: &FieldSchema| match in_place {
         Some(names) => names == (owner.name, field.name),
         None => (!is_top_level || core::ptr::eq(owner, &raw const schema.root)) && has_role(field),
