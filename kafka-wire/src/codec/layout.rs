@@ -33,8 +33,8 @@ pub struct WireLayout {
     pub(super) by_hand: bool,
     /// Whether this is a newtype with an adapter, which rejects some wire values.
     pub is_adapted: bool,
-    /// Whether the type's default value may be, or contain, an adapter's placeholder.
-    pub has_placeholder: bool,
+    /// Tests whether the type's default value may be, or contain, a placeholder. `None` if it cannot.
+    pub(super) has_placeholder: Option<fn() -> bool>,
     /// Tests whether the type can build and recognize a default. `None` if it always can.
     pub(super) builds: Option<fn(DefaultValue) -> bool>,
     /// The bytes that the type's default value allocates for boxes.
@@ -58,7 +58,7 @@ impl WireLayout {
         nested: false,
         by_hand: false,
         is_adapted: false,
-        has_placeholder: false,
+        has_placeholder: None,
         builds: None,
         default_memory: 0,
         absent_memory: 0,

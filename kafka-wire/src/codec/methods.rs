@@ -78,8 +78,7 @@ impl<'de, T: Codec<'de>> Methods<'de, T> {
     pub(super) const BY_HAND: Self = {
         let builds: fn(DefaultValue) -> bool = wire_default::is_built_by_hand::<T>;
         let mut layout = WireLayout { by_hand: true, builds: Some(builds), ..WireLayout::VALUE };
-        // The codec may wrap a type that has one.
-        layout.has_placeholder = true;
+        layout.has_placeholder = Some(wire_default::rejects_zero::<T>);
         Self { layout, ..Self::VALUE }
     };
 
@@ -130,7 +129,7 @@ impl<T> Methods<'_, T> {
     /// Records that the type's default value may contain an adapter's placeholder.
     #[must_use]
     pub const fn with_placeholder(mut self) -> Self {
-        self.layout.has_placeholder = true;
+        self.layout.has_placeholder = Some(|| true);
         self
     }
 
@@ -164,7 +163,7 @@ impl<T> Methods<'_, T> {
     /// Ends the [`holding`](Self::holding) calls of an enum, whose default holds none of its fields.
     #[must_use]
     pub const fn in_variants(mut self) -> Self {
-        (self.layout.default_memory, self.layout.has_placeholder) = (0, false);
+        (self.layout.default_memory, self.layout.has_placeholder) = (0, None);
         self
     }
 
@@ -181,7 +180,13 @@ impl<T> Methods<'_, T> {
     pub const fn holding(mut self, field: WireLayout, is_built: bool, is_inline: bool) -> Self {
         let default = if is_built { field.default_memory } else { 0 };
         let keeps_default = !is_inline && default > field.absent_memory;
-        self.layout.has_placeholder |= is_built && field.has_placeholder;
+        if is_built && field.has_placeholder.is_some() {
+            // A constant cannot combine two tests.
+            self.layout.has_placeholder = match self.layout.has_placeholder {
+                None => field.has_placeholder,
+                Some(_) => Some(|| true),
+            };
+        }
         self.layout.default_memory += default;
         self.layout.absent_memory += if keeps_default { default } else { field.absent_memory };
         self

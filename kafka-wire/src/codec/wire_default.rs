@@ -6,6 +6,7 @@ use uuid::Uuid;
 
 use super::{Codec, Reader, WireLayout, Writer};
 use crate::error::{EncodeError, EncodeErrorKind};
+use crate::options::DecodeOptions;
 use crate::schema::{DefaultValue, FieldType};
 
 /// Writes `default` as a value of `ty`.
@@ -48,7 +49,7 @@ fn low_bytes(number: &[u8; 8], integer: FieldType) -> &[u8] {
 }
 
 /// Returns what `encode` writes in `version`, or `None` if it fails.
-pub(super) fn encoded(
+pub(crate) fn encoded(
     version: i16,
     flexible: bool,
     encode: impl FnOnce(&mut Writer) -> Result<(), EncodeError>,
@@ -94,8 +95,17 @@ impl WireLayout {
         ty: FieldType,
         encode: fn(&T, &mut Writer) -> Result<(), EncodeError>,
     ) -> bool {
-        self.has_placeholder && have_same_bytes(ty, encode, [value, &default()])
+        self.has_placeholder.is_some_and(|has| has())
+            && have_same_bytes(ty, encode, [value, &default()])
     }
+}
+
+/// Whether a hand-written codec cannot decode zero or empty, as when it wraps a type with a
+/// placeholder. Its own default is then all that an absent field can decode to.
+pub(super) fn rejects_zero<'de, T: Codec<'de>>() -> bool {
+    // In a version that is not flexible, a zero length means empty.
+    let mut zeros = Reader::new(&[0; 16], &DecodeOptions::new()).at_version(0, false);
+    matches!(T::TYPE, FieldType::Struct(_)) || T::decode(&mut zeros).is_err()
 }
 
 /// Whether the `T` that is built from `default` has the bytes of that default.

@@ -505,3 +505,46 @@ fn a_placeholder_inside_a_handwritten_codec_needs_no_field() {
     assert_wire_bytes(&Late::default(), 0, "00");
     assert!(Late { host: Wrapper(Host([10, 0, 0, 1].into())) }.to_bytes(0).is_err());
 }
+
+#[test]
+fn the_own_default_of_a_handwritten_codec_that_accepts_zero_needs_its_field() {
+    #[derive(Debug, PartialEq)]
+    struct Timeout(i32);
+    impl Default for Timeout {
+        fn default() -> Self {
+            Self(30_000)
+        }
+    }
+    impl<'de> Codec<'de> for Timeout {
+        const TYPE: FieldType = FieldType::Int32;
+
+        fn decode(reader: &mut Reader<'de>) -> Result<Self, DecodeError> {
+            i32::decode(reader).map(Self)
+        }
+
+        fn encode(&self, writer: &mut Writer) -> Result<(), EncodeError> {
+            self.0.encode(writer)
+        }
+
+        fn is_default(&self, default: DefaultValue) -> bool {
+            self.0.is_default(default)
+        }
+    }
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    struct Limits {
+        timeout: Timeout,
+    }
+    stored!(Late {
+        #[kafka(versions = "1+")]
+        timeout: Timeout,
+        #[kafka(versions = "1+")]
+        limits: Limits
+    });
+
+    // Java would read 0 instead of 30,000.
+    let late =
+        |outer, inner| Late { timeout: Timeout(outer), limits: Limits { timeout: Timeout(inner) } };
+    assert!(late(30_000, 0).to_bytes(0).is_err());
+    assert!(late(0, 30_000).to_bytes(0).is_err());
+    assert_eq!(late(0, 0).to_bytes(0).unwrap().len(), 1);
+}
