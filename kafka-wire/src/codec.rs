@@ -42,7 +42,7 @@ mod writer;
 pub use block::{Block, BlockMut};
 pub use by_version::{decode_struct, encode_struct};
 pub use conversion::Conversion;
-pub(crate) use conversion::{AdapterMethods, Collection, Encode};
+pub(crate) use conversion::{AdapterMethods, Collection, Encode, ReadBack};
 pub use field::{Field, OptionalField};
 pub use field_pairs::FieldPairs;
 #[cfg(feature = "inspect")]

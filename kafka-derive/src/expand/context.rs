@@ -57,6 +57,8 @@ pub(super) struct FieldPlan<'m> {
     has_codec: bool,
     /// Whether the type on the wire mentions a type parameter.
     pub(super) is_generic: bool,
+    /// Whether the type on the wire may borrow from the input.
+    pub(super) may_borrow: bool,
     /// The field's `with` adapter, and the Rust type that it converts. In both types, the struct's
     /// lifetimes are replaced with the lifetime of the input buffer.
     pub(super) adapter: Option<(TokenStream, TokenStream)>,
@@ -117,6 +119,7 @@ impl<'m> Context<'m> {
             or_null: field.null_as_empty.then(|| impls.through(&field.inner, &optional)),
             has_codec: has_codec(&field.inner) && !impls.is_generic(&field.inner),
             is_generic: impls.is_generic(&field.inner),
+            may_borrow: impls.has_lifetimes() || impls.is_generic(&field.inner),
             adapter: field
                 .adapter
                 .as_ref()

@@ -74,14 +74,14 @@ pub(super) fn conversion(planned: &FieldPlan<'_>) -> Option<TokenStream> {
         let wire = if field.is_nullable { quote!(__kafka::Option<#inner>) } else { quote!(#inner) };
         let make = wire_value(planned);
         let test = wire_test(planned, &quote!((*__wire)));
-        let adapter = planned.adapter_methods().map(|methods| match field.is_nullable {
-            true => {
+        let adapter = planned.adapter_methods().map(|methods| {
+            let read_back = read_back(planned);
+            if field.is_nullable {
                 let encode = planned.item("encode_nullable");
-                quote!(.with_nullable(#methods, |__wire, __writer| #encode(__kafka::Some(__wire), __writer)))
-            }
-            false => {
+                quote!(.with_nullable(#methods, |__wire, __writer| #encode(__kafka::Some(__wire), __writer), #read_back))
+            } else {
                 let encode = planned.item("encode_value");
-                quote!(.with(#methods, #encode))
+                quote!(.with(#methods, #encode, #read_back))
             }
         });
         let absence = field.absence.map(|absence| match absence {
@@ -90,6 +90,21 @@ pub(super) fn conversion(planned: &FieldPlan<'_>) -> Option<TokenStream> {
         });
         quote!(__kafka::Conversion::<#wire>::new(|| #make, |__wire| #test) #adapter #absence)
     })
+}
+
+/// Generates the decoder with which a map checks the keys that it has encoded.
+fn read_back(planned: &FieldPlan<'_>) -> TokenStream {
+    if planned.may_borrow {
+        return quote!(__kafka::None);
+    }
+    let decoded = if planned.field.is_nullable {
+        let decode = planned.item("decode_nullable");
+        quote!(#decode(__reader).ok()?)
+    } else {
+        let decode = planned.item("decode_value");
+        quote!(#decode(__reader).ok())
+    };
+    quote!(__kafka::Some(|__reader| #decoded))
 }
 
 /// Same as [`conversion`], for reading and writing. A `None` may have to bypass a newtype there.

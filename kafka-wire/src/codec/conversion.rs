@@ -11,7 +11,7 @@ mod adapted;
 mod methods;
 mod steps;
 
-pub(crate) use methods::{AdapterMethods, Collection, Encode};
+pub(crate) use methods::{AdapterMethods, Collection, Encode, ReadBack};
 use steps::{Optional, Same, Sentinel, Step, WireDefault, With, WithNullable};
 
 /// Converts a field between its wire type `W` and its Rust type, using the steps in `S`.
@@ -28,14 +28,15 @@ impl<W> Conversion<W> {
         Self { default: WireDefault { make, test, rejected: None }, step: Same }
     }
 
-    /// Adds a step that converts with an adapter. `encode` is the encoder of the wire type.
+    /// Adds a step that converts with an adapter. The functions are the wire type's codec.
     #[inline(always)]
     pub fn with<T>(
         self,
         adapter: AdapterMethods<T, W>,
         encode: Encode<W>,
+        read_back: ReadBack<W>,
     ) -> Conversion<W, With<W, T>> {
-        Conversion { default: self.default, step: With { adapter, encode } }
+        Conversion { default: self.default, step: With { adapter, encode, read_back } }
     }
 }
 
@@ -46,8 +47,12 @@ impl<W> Conversion<Option<W>> {
         self,
         adapter: AdapterMethods<T, W>,
         encode: Encode<W>,
+        read_back: ReadBack<W>,
     ) -> Conversion<Option<W>, WithNullable<W, T>> {
-        Conversion { default: self.default, step: WithNullable(With { adapter, encode }) }
+        Conversion {
+            default: self.default,
+            step: WithNullable(With { adapter, encode, read_back }),
+        }
     }
 }
 

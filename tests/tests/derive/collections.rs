@@ -188,6 +188,57 @@ fn a_custom_entry_may_take_its_key_from_the_value() {
 }
 
 #[test]
+fn keys_that_a_custom_entry_rounds_together_fail_to_encode() {
+    #[derive(KafkaMessage)]
+    struct Lease {
+        node: i32,
+        #[kafka(with = EpochMillis)]
+        expires: SystemTime,
+    }
+    impl From<(SystemTime, i32)> for Lease {
+        fn from((expires, node): (SystemTime, i32)) -> Self {
+            Self { node, expires }
+        }
+    }
+    impl From<Lease> for (SystemTime, i32) {
+        fn from(lease: Lease) -> Self {
+            (lease.expires, lease.node)
+        }
+    }
+    one!(Leases, BTreeMap<SystemTime, i32>, with = AsMap<Lease>);
+    one!(MaybeLeases, Option<BTreeMap<SystemTime, i32>>, with = AsMap<Lease>);
+
+    let value: BTreeMap<_, _> = close_times().into_iter().zip(1..).collect();
+    for version in 0..=1 {
+        assert_collides(&Leases { value: value.clone() }, version);
+        assert_collides(&MaybeLeases { value: Some(value.clone()) }, version);
+    }
+}
+
+#[test]
+fn a_custom_entry_converts_only_pairs_from_the_map() {
+    #[derive(KafkaMessage)]
+    struct Span {
+        start: u16,
+        length: u16,
+    }
+    impl From<(u16, u16)> for Span {
+        fn from((start, end): (u16, u16)) -> Self {
+            Self { start, length: end.strict_sub(start) }
+        }
+    }
+    impl From<Span> for (u16, u16) {
+        fn from(span: Span) -> Self {
+            (span.start, span.start + span.length)
+        }
+    }
+    one!(Spans, BTreeMap<u16, u16>, with = AsMap<Span>);
+
+    let spans = Spans { value: [(0, 5), (10, 12), (20, 30)].into() };
+    assert_eq!(Spans::from_bytes(&encode_checked(&spans, 1), 1).unwrap(), spans);
+}
+
+#[test]
 fn a_custom_entry_converts_only_values_from_the_map() {
     #[derive(KafkaMessage)]
     struct Weight {

@@ -40,16 +40,3 @@ pub(super) fn check_distinct<K>(
         false => Ok(()),
     }
 }
-
-/// The number of bytes that `encode` writes in the version of `writer`.
-pub(super) fn size(
-    writer: &Writer,
-    encode: impl FnOnce(&mut Writer) -> Result<(), EncodeError>,
-) -> usize {
-    let mut bytes = Vec::new();
-    let encoded = Writer::append(&mut bytes, |scratch| {
-        scratch.set_version(writer.version(), writer.is_flexible());
-        encode(scratch)
-    });
-    encoded.map_or(usize::MAX, |()| bytes.len())
-}

@@ -11,10 +11,11 @@ use std::collections::HashMap;
 use super::{keys, memory};
 use crate::adapter::{Adapter, Specialized, general_methods};
 use crate::codec::{
-    AdapterMethods, Codec, Collection, Encode, FieldWriter, WireLayout, Writer, struct_of,
-    write_each,
+    AdapterMethods, Codec, Collection, Encode, FieldWriter, ReadBack, Reader, WireLayout, Writer,
+    struct_of, wire_default, write_each,
 };
 use crate::error::{EncodeError, Rejection};
+use crate::options::DecodeOptions;
 
 const DUPLICATE: &str = "map has a duplicate key";
 const EQUAL_ON_THE_WIRE: &str = "two keys of the map are equal on the wire";
@@ -25,6 +26,10 @@ const EQUAL_ON_THE_WIRE: &str = "two keys of the map are equal on the wire";
 /// `#[kafka(map_entry)]` generates both conversions. Entries are encoded in ascending key order, so
 /// equal maps have equal bytes. Encoding fails if two keys have the same bytes. Decoding accepts any
 /// order, and rejects a duplicate key.
+///
+/// With handwritten conversions, the encoder decodes the entries to compare their keys. That is
+/// impossible in a struct with lifetime or type parameters, so there it compares the keys before
+/// the adapters of the entry's fields apply.
 #[derive(Debug)]
 pub struct AsMap<Entry>(PhantomData<Entry>);
 
@@ -66,11 +71,13 @@ macro_rules! maps {
             const METHODS: AdapterMethods<$map, Vec<Entry>> = AdapterMethods {
                 collection: Some(Collection {
                     is_empty: |map| map.into_iter().len() == 0,
-                    write: |map, encode, writer| {
+                    write: |map, encode, read_back, writer| {
                         let entries = $pairs(map).map(entry).collect();
                         encode(&entries, writer)?;
-                        let to_map = <Self as Adapter<$map>>::from_wire;
-                        check_custom_keys(map.into_iter().collect(), entries, to_map, encode, writer)
+                        // Only the conversion knows which fields are the key.
+                        let entries = as_decoded(&entries, encode, read_back, writer).unwrap_or(entries);
+                        let collision = |_| EncodeError::rejected(Rejection::from(EQUAL_ON_THE_WIRE));
+                        <Self as Adapter<$map>>::from_wire(entries).map(drop).map_err(collision)
                     },
                 }),
                 ..general_methods::<Self, $map>()
@@ -103,15 +110,12 @@ macro_rules! maps {
             const SPECIALIZED: AdapterMethods<$map, Vec<Entry>> = AdapterMethods {
                 collection: Some(Collection {
                     is_empty: |map| map.into_iter().len() == 0,
-                    write: |map, encode, writer| {
+                    write: |map, encode, _, writer| {
                         let write = |(key, value), fields: &mut _| Entry::write(key, value, fields);
                         write_each($pairs(map), const { struct_of::<Entry>() }, writer, write)?;
                         match const { has_exact_key::<Entry, K, V>() } {
                             true => Ok(()),
-                            false => {
-                                let (_, value): (K, V) = Entry::default().into();
-                                check_keys(map.into_iter(), &value, encode, writer)
-                            }
+                            false => check_keys(map.into_iter(), encode, writer),
                         }
                     },
                 }),
@@ -154,40 +158,30 @@ const fn has_exact_key<'de, Entry: MapEntry<'de, K, V>, K, V>() -> bool {
     }
 }
 
-/// Checks the keys of `entries` with handwritten conversions. These get only values from the map,
-/// because they may panic on others.
-fn check_custom_keys<Entry: EntryOf<K, V>, K: Clone, V: Clone, M>(
-    pairs: Vec<(&K, &V)>,
-    entries: Vec<Entry>,
-    to_map: fn(Vec<Entry>) -> Result<M, &'static str>,
-    encode: Encode<Vec<Entry>>,
+/// Returns `wire` as a reader gets it in the version of `writer`.
+fn as_decoded<W>(
+    wire: &W,
+    encode: Encode<W>,
+    read_back: ReadBack<W>,
     writer: &Writer,
-) -> Result<(), EncodeError> {
-    let [(key, first), (_, second), ..] = pairs[..] else { return Ok(()) };
-
-    // If one key gives two entries, the conversion takes the key from the value.
-    if to_map([(key, first), (key, second)].map(entry).into()).is_ok() {
-        let collision = |_| EncodeError::rejected(Rejection::from(EQUAL_ON_THE_WIRE));
-        return to_map(entries).map(drop).map_err(collision);
-    }
-
-    // The smallest value keeps the check's cost proportional to the map's size.
-    let size = |pair| keys::size(writer, |writer| encode(&Vec::from([entry(pair)]), writer));
-    let smallest = pairs.iter().min_by_key(|pair| size(**pair)).map_or(first, |(_, value)| value);
-    check_keys(pairs.into_iter(), smallest, encode, writer)
+) -> Option<W> {
+    let decode = read_back?;
+    let (version, flexible) = (writer.version(), writer.is_flexible());
+    let bytes = wire_default::encoded(version, flexible, |scratch| encode(wire, scratch))?;
+    decode(&mut Reader::new(&bytes, &DecodeOptions::UNLIMITED).at_version(version, flexible))
 }
 
-/// Compares entries that all have the same `value`, because any of their fields may be the key.
-fn check_keys<'m, Entry: EntryOf<K, V>, K: Clone + 'm, V: Clone + 'm>(
+/// Compares the keys of a `map_entry` struct, as entries that all have the default value.
+fn check_keys<'m, Entry: EntryOf<K, V> + Default, K: Clone + 'm, V: Clone + 'm>(
     pairs: impl ExactSizeIterator<Item = (&'m K, &'m V)>,
-    value: &V,
     encode: Encode<Vec<Entry>>,
     writer: &Writer,
 ) -> Result<(), EncodeError> {
+    let (_, value): (K, V) = Entry::default().into();
     let mut single = Vec::new();
     keys::check_distinct(pairs, writer, EQUAL_ON_THE_WIRE, |(key, _), writer| {
         single.clear();
-        single.push(entry((key, value)));
+        single.push(entry((key, &value)));
         encode(&single, writer)
     })
 }

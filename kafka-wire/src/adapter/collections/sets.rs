@@ -99,7 +99,7 @@ macro_rules! sets {
             const METHODS: AdapterMethods<$set, Self::Wire> = AdapterMethods {
                 collection: Some(Collection {
                     is_empty: <$set>::is_empty,
-                    write: |set, encode, writer| convert_and_write(set, A::METHODS, encode, writer),
+                    write: |set, encode, _, writer| convert_and_write(set, A::METHODS, encode, writer),
                 }),
                 ..general_methods::<Self, $set>()
             };
@@ -127,7 +127,10 @@ macro_rules! sets {
         {
             const SPECIALIZED: AdapterMethods<$set, Self::Wire> = AdapterMethods {
                 from_wire: |wire| collect(wire, A::SPECIALIZED.from_wire),
-                collection: Some(Collection { is_empty: <$set>::is_empty, write: write::<A, T, $set> }),
+                collection: Some(Collection {
+                    is_empty: <$set>::is_empty,
+                    write: |set, encode, _, writer| write::<A, T, $set>(set, encode, writer),
+                }),
                 ..Self::METHODS
             };
         }

@@ -46,7 +46,7 @@ impl<W, T> Conversion<W, With<W, T>> {
         if self.accepts_default() {
             return None;
         }
-        let With { adapter, encode } = self.step;
+        let With { adapter, encode, .. } = self.step;
         let placeholder = (adapter.to_wire)(&(adapter.placeholder)()).ok()?;
         wire_default::encoded(version, flexible, |writer| encode(&placeholder, writer))
     }

@@ -3,10 +3,13 @@
 //! Generated code passes the table instead of naming the adapter in a trait bound. With a bound,
 //! rustc would repeat the error for a wrong adapter at every later call.
 
-use crate::codec::Writer;
+use crate::codec::{Reader, Writer};
 use crate::error::{EncodeError, Rejection};
 
 pub(crate) type Encode<W> = fn(&W, &mut Writer) -> Result<(), EncodeError>;
+/// Decodes a `W` from a temporary buffer. `None` if `W` may borrow from its input.
+pub(crate) type ReadBack<W> = Option<fn(&mut Reader<'_>) -> Option<W>>;
+type Write<T, W> = fn(&T, Encode<W>, ReadBack<W>, &mut Writer) -> Result<(), EncodeError>;
 
 /// Converts between the Rust type `T` and the wire type `W`.
 #[derive(Debug)]
@@ -26,8 +29,8 @@ pub struct AdapterMethods<T, W> {
 #[derive(Debug)]
 pub(crate) struct Collection<T, W> {
     pub(crate) is_empty: fn(&T) -> bool,
-    /// Writes the array, given the encoder of `W`. Fails if two keys have the same bytes.
-    pub(crate) write: fn(&T, Encode<W>, &mut Writer) -> Result<(), EncodeError>,
+    /// Writes the array, given the codec of `W`. Fails if two keys have the same bytes.
+    pub(crate) write: Write<T, W>,
 }
 
 impl<T, W> AdapterMethods<T, W> {

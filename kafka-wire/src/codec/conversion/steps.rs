@@ -1,6 +1,6 @@
 //! The steps of a conversion, one for each attribute.
 
-use super::methods::{AdapterMethods, Encode};
+use super::methods::{AdapterMethods, Encode, ReadBack};
 use crate::codec::Writer;
 use crate::error::{EncodeError, Rejection};
 use crate::schema::{DefaultValue, FieldType};
@@ -115,6 +115,7 @@ impl<W> Step<W> for Same {
 pub struct With<W, T> {
     pub(super) adapter: AdapterMethods<T, W>,
     pub(super) encode: Encode<W>,
+    pub(super) read_back: ReadBack<W>,
 }
 
 impl<W, T> With<W, T> {
@@ -165,7 +166,8 @@ impl<W, T> Step<W> for With<W, T> {
     #[inline(always)]
     fn write_elements(&self, value: &T, writer: &mut Writer) -> Result<(), EncodeError> {
         let Some(collection) = &self.adapter.collection else { return Ok(()) };
-        writer.with_moved(|own| own.guarded(|own| (collection.write)(value, self.encode, own)))
+        let write = |own: &mut Writer| (collection.write)(value, self.encode, self.read_back, own);
+        writer.with_moved(|own| own.guarded(write))
     }
 }
 
