@@ -293,6 +293,11 @@ impl Writer {
         self.buf.get(start..).unwrap_or_default()
     }
 
+    /// Returns the whole output, or `None` if the writer counts bytes or produces segments.
+    pub(crate) fn as_slice(&self) -> Option<&[u8]> {
+        matches!(self.target, Target::Buffer).then(|| self.encoded_since(0))
+    }
+
     /// Overwrites already written bytes, starting at buffer position `at`.
     #[inline(always)]
     pub(crate) fn patch(&mut self, at: usize, bytes: &[u8]) {

@@ -11,7 +11,7 @@ use kafka_wire::evolution::differences_from_kafka;
 use kafka_wire::values::assert_round_trip;
 use kafka_wire::{
     Adapter, AsMap, AsSet, Codec, Converted, DecodeErrorKind, DecodeOptions, EpochMillis,
-    KafkaMessage, Reader, messages,
+    KafkaMessage, Reader, Writer, messages,
 };
 
 use crate::encoding_checks::encode_checked;
@@ -80,6 +80,9 @@ fn message_with_a_map_may_use_128_times_its_size() {
 fn assert_collides<'de, M: KafkaMessage + Codec<'de>>(message: &M, version: i16) {
     let error = message.to_bytes(version).unwrap_err();
     assert!(error.to_string().contains("are equal on the wire"), "{error}");
+    let appended =
+        Writer::append(&mut b"earlier".to_vec(), |writer| message.write(writer, version));
+    assert_eq!(appended.unwrap_err().kind(), error.kind());
     assert_eq!(message.encoded_len(version), Err(error));
 }
 
@@ -259,6 +262,91 @@ fn a_custom_entry_converts_only_values_from_the_map() {
 
     let weights = Weights { value: (1..4).map(|id| (id, id.try_into().unwrap())).collect() };
     assert_eq!(Weights::from_bytes(&encode_checked(&weights, 1), 1).unwrap(), weights);
+}
+
+#[test]
+fn nested_custom_entries_encode_each_value_once() {
+    thread_local!(static WRITES: Cell<usize> = const { Cell::new(0) });
+    struct Counting;
+    impl Adapter<i8> for Counting {
+        type Wire = i8;
+
+        fn to_wire(value: &i8) -> Result<i8, &'static str> {
+            WRITES.set(WRITES.get() + usize::from(*value == 7));
+            Ok(*value)
+        }
+
+        fn from_wire(wire: i8) -> Result<i8, &'static str> {
+            Ok(wire)
+        }
+
+        fn placeholder() -> i8 {
+            0
+        }
+    }
+    #[derive(Debug, Clone, PartialEq, KafkaMessage)]
+    struct Leaf(#[kafka(with = Counting)] i8);
+
+    #[derive(KafkaMessage)]
+    struct Inner {
+        key: i8,
+        leaf: Leaf,
+    }
+    impl From<(i8, Leaf)> for Inner {
+        fn from((key, leaf): (i8, Leaf)) -> Self {
+            Self { key, leaf }
+        }
+    }
+    impl From<Inner> for (i8, Leaf) {
+        fn from(entry: Inner) -> Self {
+            (entry.key, entry.leaf)
+        }
+    }
+    #[derive(KafkaMessage)]
+    struct Outer {
+        key: i8,
+        #[kafka(with = AsMap<Inner>)]
+        leaves: BTreeMap<i8, Leaf>,
+    }
+    impl From<(i8, BTreeMap<i8, Leaf>)> for Outer {
+        fn from((key, leaves): (i8, BTreeMap<i8, Leaf>)) -> Self {
+            Self { key, leaves }
+        }
+    }
+    impl From<Outer> for (i8, BTreeMap<i8, Leaf>) {
+        fn from(entry: Outer) -> Self {
+            (entry.key, entry.leaves)
+        }
+    }
+    one!(Tree, BTreeMap<i8, BTreeMap<i8, Leaf>>, with = AsMap<Outer>);
+
+    let leaves = BTreeMap::from([(1, Leaf(7)), (2, Leaf(7))]);
+    let tree = Tree { value: [(1, leaves.clone()), (2, leaves)].into() };
+    Writer::append(&mut Vec::new(), |writer| tree.write(writer, 1)).unwrap();
+    assert_eq!(WRITES.get(), 4);
+    assert_eq!(Tree::from_bytes(&encode_checked(&tree, 1), 1).unwrap(), tree);
+}
+
+#[test]
+fn a_single_custom_entry_is_not_converted_back() {
+    #[derive(KafkaMessage)]
+    struct OneWay {
+        key: i8,
+        value: i8,
+    }
+    impl From<(i8, i8)> for OneWay {
+        fn from((key, value): (i8, i8)) -> Self {
+            Self { key, value }
+        }
+    }
+    impl From<OneWay> for (i8, i8) {
+        fn from(_: OneWay) -> Self {
+            unreachable!("one key cannot collide")
+        }
+    }
+    one!(Single, BTreeMap<i8, i8>, with = AsMap<OneWay>);
+
+    assert_eq!(Single { value: [(5, 6)].into() }.to_bytes(0).unwrap()[..], [0, 0, 0, 1, 5, 6]);
 }
 
 thread_local!(static CLONES: Cell<usize> = const { Cell::new(0) });

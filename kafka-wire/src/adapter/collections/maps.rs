@@ -1,5 +1,6 @@
 //! The adapters for maps.
 
+use alloc::borrow::Cow;
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 #[cfg(feature = "std")]
@@ -27,9 +28,10 @@ const EQUAL_ON_THE_WIRE: &str = "two keys of the map are equal on the wire";
 /// equal maps have equal bytes. Encoding fails if two keys have the same bytes. Decoding accepts any
 /// order, and rejects a duplicate key.
 ///
-/// With handwritten conversions, the encoder decodes the entries to compare their keys. That is
-/// impossible in a struct with lifetime or type parameters, so there it compares the keys before
-/// the adapters of the entry's fields apply.
+/// With handwritten conversions, the encoder decodes the entries and converts them back to compare
+/// their keys. That conversion must accept the default of a field that the version lacks. Decoding
+/// is impossible in a struct with lifetime or type parameters, so there the encoder compares the
+/// keys before the adapters of the entry's fields apply.
 #[derive(Debug)]
 pub struct AsMap<Entry>(PhantomData<Entry>);
 
@@ -72,10 +74,15 @@ macro_rules! maps {
                 collection: Some(Collection {
                     is_empty: |map| map.into_iter().len() == 0,
                     write: |map, encode, read_back, writer| {
-                        let entries = $pairs(map).map(entry).collect();
+                        let entries: Vec<Entry> = $pairs(map).map(entry).collect();
+                        let start = writer.written();
                         encode(&entries, writer)?;
+                        if entries.len() < 2 {
+                            return Ok(());
+                        }
                         // Only the conversion knows which fields are the key.
-                        let entries = as_decoded(&entries, encode, read_back, writer).unwrap_or(entries);
+                        let decoded = as_decoded(&entries, encode, read_back, writer, start);
+                        let entries = decoded.unwrap_or(entries);
                         let collision = |_| EncodeError::rejected(Rejection::from(EQUAL_ON_THE_WIRE));
                         <Self as Adapter<$map>>::from_wire(entries).map(drop).map_err(collision)
                     },
@@ -158,16 +165,22 @@ const fn has_exact_key<'de, Entry: MapEntry<'de, K, V>, K, V>() -> bool {
     }
 }
 
-/// Returns `wire` as a reader gets it in the version of `writer`.
+/// Returns `wire` as a reader gets it. `writer` has just written it, from position `start` on.
 fn as_decoded<W>(
     wire: &W,
     encode: Encode<W>,
     read_back: ReadBack<W>,
     writer: &Writer,
+    start: usize,
 ) -> Option<W> {
     let decode = read_back?;
     let (version, flexible) = (writer.version(), writer.is_flexible());
-    let bytes = wire_default::encoded(version, flexible, |scratch| encode(wire, scratch))?;
+    let encode_again = || wire_default::encoded(version, flexible, |scratch| encode(wire, scratch));
+    // If every map encoded again, each level of nested maps would double the work.
+    let bytes = match writer.as_slice() {
+        Some(all) => Cow::Borrowed(all.get(start..)?),
+        None => Cow::Owned(encode_again()?),
+    };
     decode(&mut Reader::new(&bytes, &DecodeOptions::UNLIMITED).at_version(version, flexible))
 }
 
