@@ -88,6 +88,13 @@ impl Producer {
             .filter(|old| (old.epoch, old.sequences) == (batch.epoch, batch.sequences))
     }
 
+    /// Whether `batch` may be a delayed copy of an original that is no longer recent, because the
+    /// producer has reused its sequence numbers too often. Such a copy is never the newest batch.
+    pub(super) fn may_have_forgotten(&self, batch: &Batch) -> bool {
+        self.originals(batch).count() == IN_FLIGHT
+            && self.recent.iter().any(|stored| stored.timestamp >= batch.timestamp)
+    }
+
     /// Validates the epoch, sequence number and transaction state of a batch that is not a
     /// duplicate.
     ///

@@ -78,9 +78,9 @@ impl PartitionProducers {
     ///   back or [postponed](Self::postpone). Return it to the producer, which retries both.
     /// - `OUT_OF_ORDER_SEQUENCE_NUMBER` if there is a sequence gap, a new epoch does not start at
     ///   sequence 0, or the producer must first retry an earlier batch.
-    /// - `UNKNOWN_PRODUCER_ID` if new records reuse sequence numbers, and storing them would break
-    ///   a transaction or their order. After an abort, librdkafka and KafkaJS can send such records.
-    ///   Kafka acknowledges them as a duplicate, which loses them.
+    /// - `UNKNOWN_PRODUCER_ID` if new records reuse sequence numbers, and storing them could break
+    ///   a transaction or their order, or duplicate them. After an abort, librdkafka and KafkaJS can
+    ///   send such records. Kafka acknowledges them as a duplicate, which loses them.
     pub fn check(
         &mut self,
         batch: &ValidatedBatch,
@@ -140,7 +140,7 @@ impl PartitionProducers {
             // which must not be committed. After a later batch, this one would be out of order.
             let is_in_transaction = batch.is_transactional || producer.open_since.is_some();
             let is_in_order = different.contains(&producer.last_offset);
-            return if is_in_order && !is_in_transaction {
+            return if is_in_order && !is_in_transaction && !producer.may_have_forgotten(batch) {
                 Ok(Checked::Next)
             } else {
                 Err(REUSED_SEQUENCE)

@@ -89,6 +89,24 @@ fn batch_is_rejected_if_its_originals_keep_changing() {
 }
 
 #[test]
+fn delayed_copy_is_not_stored_after_many_reuses_of_its_sequence_numbers() {
+    let mut partition = Partition::new();
+    // Comparisons can reorder the batches, so the timestamps are not sorted.
+    let sent = [(4, "a"), (1, "b"), (0, "c"), (3, "d"), (2, "e"), (5, "f"), (6, "g")];
+    for (offset, (later, value)) in (0..).zip(sent) {
+        assert_eq!(partition.send(batch(0, later, value)), Ok(offset));
+    }
+
+    let copies = sent.map(|(later, value)| partition.send(batch(0, later, value)));
+    let rejected = Err(E::UNKNOWN_PRODUCER_ID);
+    assert_eq!(copies, [rejected, rejected, Ok(2), Ok(3), Ok(4), Ok(5), Ok(6)]);
+
+    // Only a later timestamp shows that the records are new.
+    assert_eq!(partition.send(batch(0, 6, "longer")), rejected);
+    assert_eq!(partition.send(batch(0, 7, "longer")), Ok(7));
+}
+
+#[test]
 fn any_batch_is_a_retry_of_a_deleted_original() {
     assert!(is_retry(&batch(0, 0, "a"), 0, &[], Decompressor::default));
 }
