@@ -222,7 +222,7 @@ impl Producer {
         self.open_since = Some(entry.current_txn_first_offset).filter(|offset| *offset >= 0);
     }
 
-    fn last_sequence(&self) -> Option<i32> {
+    pub(super) fn last_sequence(&self) -> Option<i32> {
         self.recent.back().map(|batch| batch.sequences.1)
     }
 

@@ -11,7 +11,7 @@ use kafka_wire::ErrorCode;
 
 use super::arrival::ConnectionId;
 use crate::Timestamp;
-use crate::transactions::producer::{Batch, IN_FLIGHT};
+use crate::transactions::producer::{Batch, IN_FLIGHT, Producer};
 
 /// The error for a held batch. Unlike most retriable codes, it does not count against librdkafka's
 /// `retries`.
@@ -20,6 +20,9 @@ const HELD: ErrorCode = ErrorCode::NOT_LEADER_OR_FOLLOWER;
 /// The number of connections on which one batch is held. A producer that reconnects for every retry
 /// gets the real result after that many attempts.
 const MAX_COPIES: usize = 3;
+
+/// The number of batches that one failure holds: stored ones, and those that may be in flight.
+const MAX_HELD: usize = 2 * IN_FLIGHT;
 
 /// The latest failed batch of each producer, until the producer retries it.
 #[derive(Debug)]
@@ -68,6 +71,7 @@ impl Retries {
     pub(super) fn check(
         &mut self,
         id: i64,
+        producer: &Producer,
         connection: ConnectionId,
         batch: &Batch,
         checked: Result<(), ErrorCode>,
@@ -76,13 +80,14 @@ impl Retries {
         let Some(failure) = failure else { return checked };
 
         let sequence = batch.sequences.0;
-        let is_early = match (checked, failure.distance_to(sequence)) {
+        let is_early = match (checked, distance(failure.sequence, sequence)) {
             (Err(ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER), _) => true,
             (Ok(()), Some(distance)) => distance > 0,
             // The failed batch is still due, because this one precedes it or is invalid.
             _ => return checked,
         };
-        if is_early && failure.may_hold(sequence, connection) {
+        let last_stored = producer.last_sequence().filter(|_| producer.epoch == batch.epoch);
+        if is_early && failure.may_hold(sequence, connection, last_stored) {
             failure.held.entry(sequence).or_default().push(connection);
             return Err(HELD);
         }
@@ -107,30 +112,36 @@ impl Retries {
     }
 }
 
-impl Failure {
-    /// How far `sequence` is ahead of the failed batch, or `None` if it precedes that batch.
-    fn distance_to(&self, sequence: i32) -> Option<i32> {
-        // Sequence numbers wrap from `i32::MAX` to 0.
-        let distance = sequence.wrapping_sub(self.sequence) & i32::MAX;
-        (distance <= i32::MAX / 2).then_some(distance)
-    }
+/// How far the sequence number `to` is ahead of `from`, or `None` if it precedes it.
+fn distance(from: i32, to: i32) -> Option<i32> {
+    // Sequence numbers wrap from `i32::MAX` to 0.
+    let distance = to.wrapping_sub(from) & i32::MAX;
+    (distance <= i32::MAX / 2).then_some(distance)
+}
 
+impl Failure {
     /// The base sequence of the first later batch that was held on another connection.
     fn next_held_elsewhere(&self, connection: ConnectionId) -> Option<i32> {
         self.held
             .iter()
             .filter(|(_, copies)| copies.iter().any(|copy| *copy != connection))
-            .filter_map(|(sequence, _)| Some((self.distance_to(*sequence)?, *sequence)))
+            .filter_map(|(sequence, _)| Some((distance(self.sequence, *sequence)?, *sequence)))
             .filter(|(distance, _)| *distance > 0)
             .min()
             .map(|(_, sequence)| sequence)
     }
 
-    fn may_hold(&self, sequence: i32, connection: ConnectionId) -> bool {
+    fn may_hold(&self, sequence: i32, connection: ConnectionId, last_stored: Option<i32>) -> bool {
         match self.held.get(&sequence) {
             // The producer has not seen the error if it went to an abandoned connection.
             Some(copies) => !copies.contains(&connection) && copies.len() < MAX_COPIES,
-            None => self.held.len() < IN_FLIGHT - 1,
+            None => {
+                // A stored batch may be a delayed copy, which the producer no longer has in flight.
+                let is_stored = |it| last_stored.is_some_and(|last| distance(it, last).is_some());
+                let batches = self.held.keys().copied().chain([self.sequence, sequence]);
+                let in_flight = batches.filter(|it| !is_stored(*it)).count();
+                in_flight <= IN_FLIGHT && self.held.len() < MAX_HELD
+            }
         }
     }
 }

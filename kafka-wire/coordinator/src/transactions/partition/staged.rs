@@ -95,7 +95,7 @@ impl PartitionProducers {
         let batch = Batch::of(batch, base_offset);
         let mut producer = self.ahead(producer_id).cloned().unwrap_or_default();
         if producer.originals(&batch).next().is_some() {
-            self.retries.check(producer_id, arrival.connection, &batch, Ok(()))?;
+            self.retries.check(producer_id, &producer, arrival.connection, &batch, Ok(()))?;
             let checked = self.check_repeated(&producer, &batch, arrival)?;
             if checked == Checked::Next {
                 producer.append(batch);
@@ -114,7 +114,7 @@ impl PartitionProducers {
         if postponed.is_some_and(|postponed| batch.sequences.0 > postponed.lowest_sequence) {
             checked = checked.and(Err(ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER));
         }
-        self.retries.check(producer_id, arrival.connection, &batch, checked)?;
+        self.retries.check(producer_id, &producer, arrival.connection, &batch, checked)?;
 
         let opening =
             opening.filter(|_| batch.is_transactional).map(|opening| opening.verification);

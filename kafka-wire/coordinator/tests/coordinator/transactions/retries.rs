@@ -10,6 +10,8 @@ const A: Producer = Producer { id: 1, epoch: 3 };
 const OK: E = E::NONE;
 const HELD: E = E::NOT_LEADER_OR_FOLLOWER;
 const GAP: E = E::OUT_OF_ORDER_SEQUENCE_NUMBER;
+const ABANDONED: u16 = 1;
+const LIVE: u16 = 2;
 
 struct Partition {
     producers: PartitionProducers,
@@ -65,14 +67,22 @@ fn retry_of_an_earlier_batch_does_not_release_the_later_ones() {
 
 #[test]
 fn delayed_copy_of_the_failed_batch_does_not_release_the_later_ones() {
-    const ABANDONED: u16 = 1;
-    const LIVE: u16 = 2;
-
     let mut partition = Partition::new(0, 1);
     assert_eq!(partition.send_on(LIVE, [2]), [HELD]);
     assert_eq!(partition.send_on(ABANDONED, [1]), [OK]);
     assert_eq!(partition.send_on(LIVE, [3, 4, 5]), [HELD; 3]);
     assert_eq!(partition.send_on(LIVE, [1, 2, 3, 9]), [OK, OK, OK, GAP]);
+}
+
+#[test]
+fn failure_of_delayed_copies_causes_no_gap_for_new_batches() {
+    let mut partition = Partition { producers: PartitionProducers::new(10), end: 0 };
+    assert_eq!(partition.send_on(LIVE, [0, 1, 2, 3, 4]), [OK; 5]);
+    partition.producers.postpone(&batch(A, 0, false), START);
+    assert_eq!(partition.send_on(ABANDONED, [1, 2, 3, 4]), [HELD; 4]);
+
+    assert_eq!(partition.send_on(LIVE, [5, 6, 7, 8, 9]), [HELD; 5]);
+    assert_eq!(partition.send_on(LIVE, [5, 6, 7, 8, 9]), [OK; 5]);
 }
 
 #[test]
@@ -87,6 +97,8 @@ fn producer_that_has_given_up_gets_the_real_result() {
     assert_eq!(Partition::new(0, 1).send(A, [2, 2, 3]), [HELD, GAP, GAP]);
     assert_eq!(Partition::new(0, 1).send(A, [2, 3, 4, 5, 6]), [HELD, HELD, HELD, HELD, GAP]);
     assert_eq!(Partition::new(0, 0).send(A, [1, 1, 2]), [HELD, OK, OK]);
+    let results = Partition::new(0, 0).send(A, [1, 2, 3, 4, 5, 6]);
+    assert_eq!(results, [HELD, HELD, HELD, HELD, HELD, GAP]);
 }
 
 #[test]
