@@ -92,7 +92,8 @@ impl Member {
                     batches.entry(place).or_default().push(self.acknowledgement(place, range));
                 }
             }
-            if batches.is_empty() && is_calm {
+            // A member that is over its quota gets an empty response without the wait.
+            if batches.is_empty() && is_calm && response.throttle_time_ms == 0 {
                 self.check_finished(&written);
                 break;
             }
