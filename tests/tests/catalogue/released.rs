@@ -5,10 +5,12 @@
 #[rustfmt::skip]
 mod imported;
 
+use std::num::NonZero;
+
 use imported::stock::Shelf;
 use imported::{StockRequest, StockResponse};
 use kafka_wire::evolution::assert_compatible;
-use kafka_wire::{KafkaMessage, SecretBytes};
+use kafka_wire::{AsInt, ErrorCode, KafkaMessage, KafkaString, SecretBytes};
 
 #[test]
 fn imported_structs_are_compatible_with_their_source_json_schemas() {
@@ -47,4 +49,31 @@ fn released_export_with_enum_numbers_and_markers_matches_its_struct() {
 
     let directory = concat!(env!("CARGO_MANIFEST_DIR"), "/released/files/marked");
     assert_compatible(directory, &[Grant::SCHEMA]);
+}
+
+#[test]
+fn released_export_with_a_placeholder_a_data_enum_and_an_error_code_matches_its_struct() {
+    #[derive(KafkaMessage)]
+    enum Place {
+        #[kafka(default)]
+        Nowhere,
+        #[kafka(tagged = 0)]
+        Memory,
+        #[kafka(tagged = 1)]
+        Local(i32),
+        #[kafka(tagged = 2)]
+        Remote { bucket: KafkaString },
+    }
+
+    #[derive(KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "0+")]
+    struct Upload {
+        outcome: ErrorCode,
+        #[kafka(with = AsInt<i32>)]
+        parts: NonZero<u32>,
+        place: Place,
+    }
+
+    let directory = concat!(env!("CARGO_MANIFEST_DIR"), "/released/files/adapted");
+    assert_compatible(directory, &[Upload::SCHEMA]);
 }
