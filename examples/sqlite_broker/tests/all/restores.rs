@@ -1,8 +1,8 @@
 //! Tests that the store detects a restore, and nothing else.
 
-use std::fs;
 use std::path::{Path, PathBuf};
-use std::time::SystemTime;
+use std::time::{Duration, SystemTime};
+use std::{fs, thread};
 
 use kafka_broker::{Block, Log, LogName, Store};
 use rusqlite::Connection;
@@ -43,12 +43,23 @@ fn created(path: &Path) -> Option<SystemTime> {
     path.metadata().unwrap().created().ok()
 }
 
+/// Copies as `cp` does. On macOS, `fs::copy` would also copy the creation time.
+fn copy_bytes(from: &Path, to: &Path) {
+    fs::write(to, fs::read(from).unwrap()).unwrap();
+}
+
 /// File times are coarse, so a single attempt can get the creation time of the original.
 fn copy_to_a_new_file(db: &Path, copy: &Path) {
-    while !copy.exists() || created(copy).is_some() && created(copy) == created(db) {
-        let _ = fs::remove_file(copy);
-        fs::copy(db, copy).unwrap();
+    for attempt in 0..300 {
+        // Windows gives a file the creation time of a recently deleted one with the same name.
+        let new = copy.with_extension(attempt.to_string());
+        copy_bytes(db, &new);
+        if created(&new).is_none() || created(&new) != created(db) {
+            return fs::rename(new, copy).unwrap();
+        }
+        thread::sleep(Duration::from_millis(10));
     }
+    panic!("every copy has the creation time of {}", db.display());
 }
 
 /// Otherwise a plain copy of a stopped broker's database would miss the last records.
@@ -86,14 +97,14 @@ fn plain_copy_that_is_missing_one_append_is_detected_each_time() {
         let directory = tempdir().unwrap();
         let [db, backup] = paths(&directory, ["db", "backup"]);
         let original = start(&db, 1);
-        fs::copy(&db, &backup).unwrap();
+        copy_bytes(&db, &backup);
         with_store(&db, async |store| append(store, lost, 1).await);
 
         for epoch in [2, 4] {
-            fs::copy(&backup, &db).unwrap();
+            copy_bytes(&backup, &db);
             // A startup that ends before its first append must not hide the next restore.
             with_store(&db, async |_| {});
-            fs::copy(&backup, &db).unwrap();
+            copy_bytes(&backup, &db);
             let restored = start(&db, epoch);
             assert_ne!(restored, original, "{lost}");
             assert_eq!(start(&db, epoch + 1), restored, "{lost}");
@@ -106,12 +117,12 @@ fn newer_backup_after_an_older_one_is_detected() {
     let directory = tempdir().unwrap();
     let [db, older, newer] = paths(&directory, ["db", "older", "newer"]);
     let original = start(&db, 1);
-    fs::copy(&db, &older).unwrap();
+    copy_bytes(&db, &older);
     (2..6).for_each(|epoch| drop(start(&db, epoch)));
-    fs::copy(&db, &newer).unwrap();
+    copy_bytes(&db, &newer);
 
     for (backup, epoch) in [(older, 6), (newer, 7)] {
-        fs::copy(backup, &db).unwrap();
+        copy_bytes(&backup, &db);
         assert_ne!(start(&db, epoch), original);
     }
 }
@@ -139,7 +150,7 @@ fn newer_copy_is_detected_next_to_the_progress_file_of_a_drill() {
     start(&drill, 2);
 
     (2..6).for_each(|epoch| drop(start(&db, epoch)));
-    fs::copy(&db, &drill).unwrap();
+    copy_bytes(&db, &drill);
     assert_eq!(start(&drill, 6) != original, created(&drill).is_some());
 }
 
@@ -169,7 +180,7 @@ fn database_of_an_earlier_release_is_no_restore() {
     let [db, copy] = paths(&directory, ["db", "copy"]);
     let original = start(&db, 1);
     Connection::open(&db).unwrap().execute_batch("DROP TABLE file").unwrap();
-    fs::copy(&db, &copy).unwrap();
+    copy_bytes(&db, &copy);
     for _ in 0..2 {
         assert_eq!(with_store(&copy, async |_| {}), original);
     }
@@ -194,7 +205,7 @@ fn restore_under_an_open_store_fences_it_and_leaves_the_file_intact() {
 
         fs::remove_file(path("db-wal")).unwrap();
         fs::remove_file(path("db-shm")).unwrap();
-        fs::copy(path("backup"), path("db")).unwrap();
+        copy_bytes(&path("backup"), &path("db"));
         std::assert_matches!(log.offsets().await, Err(StoreError::Fenced));
         std::assert_matches!(log.append(&block(1)).await, Err(StoreError::Fenced));
         std::assert_matches!(store.open(&name, 1).await, Err(StoreError::Fenced));
