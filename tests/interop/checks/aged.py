@@ -16,7 +16,7 @@ from aged_logs import SCENARIOS, Log, Record, write_aged
 from broker import Kafka
 from database import Postgres, install_postgres
 from durable import NO_LEASE, QUICK, report
-from programs import CACHE, HERE, Failed, check, ending, results, run, tail
+from programs import CACHE, Failed, check, ending, results, tail
 from records import expect
 from running import find_broker
 from stores import Brokers, install_seaweedfs, seaweedfs
@@ -95,7 +95,6 @@ def main() -> None:
     parser.add_argument("--programs", help="the directory with the broker binaries, instead of building them")
     given = parser.parse_args()
     print(f"seed {given.seed}", flush=True)
-    run([str(HERE / "setup"), "kafka-go"], seconds=1200)
 
     program = partial(find_broker, given.programs)
     with contextlib.ExitStack() as stack:

@@ -43,11 +43,12 @@ def fixtures(command: list[str], name: str, given: argparse.Namespace) -> str:
     lines = []
     for fixture in sorted(stored.FIXTURES.glob(f"{name}-*.tar.xz")):
         with Brokers(*command, *stored.OPTIONS) as brokers:
-            lines.append(stored.opens_whole(brokers, fixture))
+            lines.append(stored.opens_whole(brokers, fixture, rollback=given.rollback))
     check(lines, f"no fixture of {name}")
 
-    with Brokers(*command) as brokers:
-        lines.append(stored.of_a_new_store(brokers))
+    if given.rollback:
+        with Brokers(*command) as brokers:
+            lines.append(stored.of_a_new_store(brokers))
     return "; ".join(lines)
 
 
@@ -112,6 +113,7 @@ def main() -> None:
     parser.add_argument("--only", default="", help="the parts whose name contains this, such as sqlite or fixtures")
     parser.add_argument("--write-fixtures", metavar="NUMBER", help="writes the fixtures with this number first")
     parser.add_argument("--released", action="store_true", help="the newest release's programs write those fixtures")
+    parser.add_argument("--no-rollback", dest="rollback", action="store_false", help="builds and runs no released broker")
     parser.add_argument("--programs", help="the folder with `sqlite_broker` and `kafka-wire`, instead of building them")
     given = parser.parse_args()
     print(f"seed {given.seed}", flush=True)

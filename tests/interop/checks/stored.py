@@ -101,7 +101,9 @@ def write(brokers: Brokers, fixture: pathlib.Path, dump: Transfer = in_place, fe
             archive.add(path, path.name)
 
 
-def opens_whole(brokers: Brokers, fixture: pathlib.Path, load: Transfer = in_place, known: Features = FEATURES) -> str:
+def opens_whole(
+    brokers: Brokers, fixture: pathlib.Path, load: Transfer = in_place, known: Features = FEATURES, rollback: bool = True
+) -> str:
     shutil.unpack_archive(fixture, brokers.folder)
     load(brokers.folder / "data")
     address = brokers.start().address
@@ -133,6 +135,8 @@ def opens_whole(brokers: Brokers, fixture: pathlib.Path, load: Transfer = in_pla
     # Unpacking changes a store's identity. Earlier fixtures have no stored identity, or for SQLite no creation time.
     is_restored = fixture_number >= (10 if fixture.name.startswith("sqlite") else 8)
     same("fenced", "fenced the transactional producers" in brokers.newest.output.read_text(), is_restored)
+    if not rollback:
+        return f"{fixture.name} opens whole"
     return f"{fixture.name} opens whole, and {after_a_rollback(brokers, ['first', 'second', 'third'])}"
 
 
