@@ -1,4 +1,4 @@
-//! A full disk, files that shrink, and the recipes of `docs/running.md`.
+//! A full disk, files that shrink, and the manual's recipes.
 
 use std::future::pending;
 use std::path::Path;
@@ -33,7 +33,10 @@ fn size(path: &Path) -> u64 {
 
 /// The SQL of the manual's command that starts with these words.
 fn recipe(command: &str) -> &'static str {
-    let manual = include_str!("../../../../docs/running.md");
+    let manual = concat!(
+        include_str!("../../../../docs/running.md"),
+        include_str!("../../../../docs/upgrading-from-0.1.md"),
+    );
     manual
         .lines()
         .find_map(|line| line.strip_prefix(command))
