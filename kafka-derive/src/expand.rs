@@ -35,8 +35,6 @@ mod newtype;
 mod presence;
 mod records;
 mod requests;
-#[cfg(test)]
-mod runtime;
 mod schema;
 mod setters;
 mod spans;
