@@ -481,6 +481,7 @@ mod tests {
         let tagged = format!(r#"{token}, "versions": "0+", "taggedVersions": "0+", "tag": 0"#);
         for (new, problem) in [
             (grant("0", r#", "entityType": "topicName""#), "an `entity`"),
+            (grant("0", r#", "about": "Entity type: nodeHost.""#), "an `entity`"),
             (grant("0", &tagged), "lacks a new `SecretBytes` field"),
             (grant("0-1", &format!(r#"{token}, "versions": "1+""#)), "lacks a new `SecretBytes`"),
         ] {

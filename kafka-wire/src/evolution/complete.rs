@@ -45,10 +45,8 @@ pub(super) fn complete(
         };
         let both = here.intersect(old.versions).intersect(new.versions);
         complete_markers(old, &new.markers, added);
-        // An export has only Kafka's entity types.
-        let entity = new.entity_type.filter(|entity| entity.is_kafkas());
-        if entity.is_some() && old.entity_type.is_none() && old.ty == new.ty {
-            old.entity_type = entity;
+        if new.entity_type.is_some() && old.entity_type.is_none() && old.ty == new.ty {
+            old.entity_type = new.entity_type;
             added.others = true;
         }
         if let Some((old, new)) = nested_mut(&mut old.ty).zip(new.ty.nested()) {

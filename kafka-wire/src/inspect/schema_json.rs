@@ -22,7 +22,8 @@ const COLUMNS: usize = 100;
 /// parameters, the later ones are numbered: `Row`, `Row2`. Field docs become `about`, which also
 /// lists the variants of an integer enum, ends with "Holds a secret." for `SecretBytes`, and says
 /// "An absent tag differs from the default." for a tagged `optional` field. An adapter's placeholder
-/// becomes the `default`, or is listed in `about` if the type cannot have one.
+/// becomes the `default`, or is listed in `about` if the type cannot have one. An entity type that
+/// Kafka does not define is also in `about`, as in "Entity type: nodeHost."
 ///
 /// Importing the exported schema produces the same Rust code as importing the original schema. The
 /// export loses three details that Kafka's files can express:
@@ -120,7 +121,7 @@ fn field(field: &FieldSchema, within: VersionRange, structs: &Structs, indent: u
     if field.map_key {
         keys.push(String::from("\"mapKey\": true"));
     }
-    // Kafka's generator rejects the entity types that this crate adds.
+    // Kafka's generator rejects the entity types that this crate adds, so those go into `about`.
     let entity = field.entity_type.filter(|entity| entity.is_kafkas());
     keys.extend(entity.map(|entity| key("entityType", entity.as_str())));
     let mut line = format!("{{{}", keys.join(", "));

@@ -11,10 +11,11 @@ use alloc::vec::Vec;
 use core::fmt::Display;
 use core::str::FromStr;
 
-use super::{FieldSchema, Marks};
+use super::{EntityType, FieldSchema, Marks};
 use crate::roles::Role;
 use crate::version::ApiVersion;
 
+const ENTITY: &str = "Entity type: ";
 const PLACEHOLDER: &str = "The default is a placeholder.";
 const PLACEHOLDER_BYTES: &str = "Placeholder bytes by version: ";
 const ONE_VARIANT: &str = "Holds one variant, by default ";
@@ -27,6 +28,8 @@ const SECRET: &str = "Holds a secret.";
 /// The facts that an export states in a field's `about` text.
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Markers {
+    /// The name of an entity type that Kafka's generator does not know.
+    pub(crate) entity: Option<&'static str>,
     /// Whether the `default` is an adapter's placeholder.
     pub(crate) states_placeholder: bool,
     /// A placeholder that cannot be a `default`, in hex, as in `… by version: 0 = 020700.`
@@ -52,6 +55,7 @@ impl FieldSchema {
         let (text, stated) = Markers::split(self.docs);
         let mut markers = stated.clone();
 
+        markers.entity = self.entity_type.filter(|it| !it.is_kafkas()).map(EntityType::as_str);
         if self.stated_placeholder().is_some() {
             markers.states_placeholder = true;
         } else if let placeholders @ [_, ..] = &self.placeholder_by_version()[..] {
@@ -100,12 +104,13 @@ impl Markers {
         (text, markers)
     }
 
-    /// The markers as sentences, which contain no markup. Releases up to 0.2.0 need the variants or
-    /// the marker of a secret to be last.
+    /// The markers as sentences, which contain no markup. A release reads them from the end, up to
+    /// the first that it does not know, so a new marker must come first.
     #[must_use]
     pub fn sentences(&self) -> Vec<String> {
         let flag = |is_set: bool, sentence: &str| is_set.then(|| sentence.into());
         let sentences = [
+            self.entity.map(|name| format!("{ENTITY}{name}.")),
             flag(self.states_placeholder, PLACEHOLDER),
             list(PLACEHOLDER_BYTES, &self.placeholder_bytes),
             self.default_variant.as_ref().map(|name| format!("{ONE_VARIANT}{name}.")),
@@ -145,6 +150,13 @@ impl Markers {
         }
 
         let text = text.strip_suffix('.')?;
+        if self.entity.is_none()
+            && let Some((before, name)) = text.rsplit_once(ENTITY)
+            && let Some(entity) = EntityType::named(name).filter(|entity| !entity.is_kafkas())
+        {
+            self.entity = Some(entity.as_str());
+            return Some(before);
+        }
         if self.default_variant.is_none()
             && let Some((before, name)) = text.rsplit_once(ONE_VARIANT).filter(|it| is_word(it.1))
         {

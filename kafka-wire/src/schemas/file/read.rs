@@ -3,6 +3,7 @@
 use std::path::Path;
 use std::rc::Rc;
 
+use crate::schema::about::Markers;
 use crate::schema::{EntityType, HeaderVersion};
 use crate::version::VersionRange;
 
@@ -162,6 +163,8 @@ fn field(object: &Object<'_>) -> Option<Field> {
     let default = object.text("default").filter(|text| !text.is_empty());
     let name = name?;
     let ty = ty?;
+    let about = object.text("about").filter(|text| !text.trim().is_empty());
+    let marked_entity = about.as_deref().and_then(|about| Markers::split(about).1.entity);
     let default = default.map(|text| Written::new(text, &ty));
     Some(Field {
         name,
@@ -177,8 +180,8 @@ fn field(object: &Object<'_>) -> Option<Field> {
         ty,
         ignorable: object.flag("ignorable"),
         map_key: object.flag("mapKey"),
-        entity_type: entity(object),
-        about: object.text("about").filter(|text| !text.trim().is_empty()),
+        entity_type: entity(object).or(marked_entity.map(String::from)),
+        about,
         zero_copy: object.flag("zeroCopy"),
         fields: fields(object),
         place: place(object, FIELD_KEYS),

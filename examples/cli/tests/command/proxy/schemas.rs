@@ -155,6 +155,32 @@ async fn topics_are_renamed_and_hidden_in_a_private_api() -> io::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn broker_address_in_an_exported_api_is_rewritten() -> io::Result<()> {
+    #[derive(KafkaMessage)]
+    #[kafka(request, api_key = 10002, versions = "0", flexible = "0+", response = LocateResponse)]
+    struct LocateRequest;
+    #[derive(KafkaMessage)]
+    #[kafka(response, api_key = 10002, versions = "0", flexible = "0+")]
+    struct LocateResponse {
+        #[kafka(entity = "brokerId")]
+        node: i32,
+        #[kafka(entity = "nodeHost")]
+        machine: KafkaString,
+        #[kafka(entity = "nodePort")]
+        socket: i32,
+    }
+
+    let (_directory, flag) = exported(&[LocateRequest::SCHEMA, LocateResponse::SCHEMA])?;
+    let (_proxy, mut client, mut broker) = connect(&[&flag]).await?;
+    let real = LocateResponse { node: 1, machine: "localhost".into(), socket: 1 };
+    exchange(&mut client, &mut broker, &request(&LocateRequest, 0), &response(&real, 0)).await;
+    let seen = client.response::<LocateResponse>(0).await;
+    assert_eq!(seen.machine, "127.0.0.1");
+    assert_ne!(seen.socket, real.socket);
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn private_api_inside_an_envelope_is_renamed() -> io::Result<()> {
     let (_directory, flag) = exported(&LEASE)?;
     let (_proxy, mut client, mut broker) = connect(&[&flag, "--rename-topic=ours=theirs"]).await?;

@@ -58,12 +58,17 @@ struct Quota {
     earlier: Option<Window>,
     #[kafka(versions = "0+", tagged = 12, tagged_versions = "1+", optional, default = null)]
     rack: Option<Option<String>>,
+    /// The leader.
+    #[kafka(versions = "1+", tagged = 13, optional, entity = "nodeHost")]
+    host: Option<String>,
 }
 
 #[test]
 fn imported_code_hides_passwords_and_exports_the_same_markers() {
     let project = Project::new("markers");
     let exported = schema_json(Quota::SCHEMA);
+    assert!(exported.contains("The leader. Entity type: nodeHost. An absent tag"), "{exported}");
+    assert!(!exported.contains("entityType"), "Kafka's generator would reject it");
     let quota = Schemas::parse([("Quota.json".as_ref(), exported.as_str())]);
     let kafka = Schemas::read(&root().join("tests/data/schemas/clients"), true).unwrap();
     let configs = vec!["IncrementalAlterConfigs".to_owned()];
