@@ -152,6 +152,21 @@ impl Charge {
         is_raised
     }
 
+    /// Shrinks the reservation to at most `bytes`.
+    pub(super) fn lower(&mut self, bytes: usize) {
+        if bytes < self.bytes {
+            let mut state = lock(&self.budget.0);
+            state.capacity.give(self.share, self.bytes - bytes);
+            self.bytes = bytes;
+            state.wake();
+        }
+    }
+
+    /// The bytes that the frame and its decoded request may use.
+    pub(super) fn granted(&self) -> usize {
+        if self.overdraws { usize::MAX } else { self.bytes }
+    }
+
     pub(super) fn is_waiting(&self) -> bool {
         self.ticket.is_some()
     }

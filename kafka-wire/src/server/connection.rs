@@ -14,7 +14,7 @@ use super::authentication::Admitted;
 use super::budget::{Charge, Share};
 use super::config::Config;
 use super::context::Session;
-use super::dispatch::{InFlight, Progress};
+use super::dispatch::{InFlight, NotStarted, Progress};
 use super::drain::Linger;
 use super::frames::Frames;
 use super::lease::{LeaseLost, LeaseWatch};
@@ -41,8 +41,6 @@ const TURN: usize = 64 << 10;
 /// Bytes added to each request's size when counting towards `TURN`, so that a run of tiny requests
 /// also makes the task yield.
 const REQUEST_COST: usize = TURN / 32;
-/// A decoded request up to this size does not count against the memory budget.
-const UNCOUNTED_DECODED: usize = 64 << 10;
 /// The delay before closing, if a rejected request can get no error response. kafka-python would
 /// otherwise reconnect ten times per second.
 const REJECTION_DELAY: Duration = Duration::from_secs(1);
@@ -267,11 +265,20 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
             }
         }
 
-        let mut request = InFlight::start(self.config, self.session, frame, principal)?;
+        let started =
+            InFlight::start(self.config, self.session, frame, charge.as_deref(), principal);
+        let mut request = match started {
+            Ok(request) => request,
+            Err(NotStarted::Failed(error)) => return Err(error),
+            Err(NotStarted::Uncharged { frame, memory }) => {
+                self.decode_later(frame, charge, memory);
+                return Ok(());
+            }
+        };
         self.linger.record(request.asked.api.api_key, request.asked.expects_response);
-        request.charge = charge;
-        if request.decoded_bytes > UNCOUNTED_DECODED && !self.charge_decoded(&mut request, cx) {
-            return Ok(());
+        if let Some(mut charge) = charge {
+            charge.lower(request.bytes());
+            request.charge = Some(charge);
         }
         request.poll(cx);
         if self.pipeline.is_nearly_full() {
@@ -284,27 +291,21 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         Ok(())
     }
 
-    /// Charges the decoded request against the memory budget, and returns whether it fits. If it
-    /// does not fit, its frame is returned to the frame reader, to be decoded again once memory is
-    /// available.
+    /// Returns `frame` to the frame reader, to be decoded again once `memory` is charged too.
     #[cold]
-    fn charge_decoded(&mut self, request: &mut InFlight<'a>, cx: &Context<'_>) -> bool {
-        let frame = &request.asked.frame;
-        let bytes = request.bytes();
-        let mut charge = request.charge.take().unwrap_or_else(|| {
+    fn decode_later(&mut self, frame: Bytes, charge: Option<Box<Charge>>, memory: usize) {
+        let mut charge = charge.unwrap_or_else(|| {
             let share = match self.deadlines.authentication {
                 Some(_) => Share::Login,
-                None => self.pipeline.share_of(frame),
+                None => self.pipeline.share_of(&frame),
             };
             Box::new(self.config.gate.charge(share))
         });
-
-        if charge.poll_raise(bytes, bytes, cx).is_ready() {
-            request.charge = Some(charge);
-        } else if let Some(frames) = &mut self.frames {
-            frames.put_back(frame.clone(), charge, bytes);
+        charge.lower(frame.len());
+        let bytes = frame.len().saturating_add(memory);
+        if let Some(frames) = &mut self.frames {
+            frames.put_back(frame, charge, bytes);
         }
-        request.charge.is_some()
     }
 
     /// Moves completed responses into the send buffer, in request order.

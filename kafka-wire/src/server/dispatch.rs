@@ -36,6 +36,17 @@ use crate::version::ApiVersion;
 /// The version of ApiVersions that every client can read.
 const UNDERSTOOD_BY_ALL: ApiVersion = 0;
 
+/// Memory that a request may decode to without a charge.
+const UNCOUNTED_DECODED: usize = 64 << 10;
+
+/// Why a request has not started.
+pub(super) enum NotStarted {
+    /// The connection must close.
+    Failed(io::Error),
+    /// Decoding `frame` needs at least this much `memory`, which its charge does not cover.
+    Uncharged { frame: Bytes, memory: usize },
+}
+
 /// A request that has started but whose response is not queued yet.
 pub(super) struct InFlight<'a> {
     pub(super) asked: RequestMeta<'a>,
@@ -73,25 +84,38 @@ pub(super) enum Progress<'a> {
 }
 
 impl<'a> InFlight<'a> {
-    /// Decodes `frame` and creates the future of its hook or handler.
+    /// Decodes `frame` within the memory that `charge` covers, and creates the future of its hook or
+    /// handler.
     pub(super) fn start(
         config: &'a Config,
         session: &Arc<Session>,
         frame: Bytes,
+        charge: Option<&Charge>,
         principal: Option<KafkaString>,
-    ) -> io::Result<Self> {
+    ) -> Result<Self, NotStarted> {
         let options = &session.options;
-        let mut reader = frame::reader(&frame, options)?;
+        let mut reader = frame::reader(&frame, options).map_err(NotStarted::failed)?;
         // If the input is too short to contain an API key, reading the header fails.
         let (api_key, version) = frame::peek_api(&reader).unwrap_or((ApiKey(-1), -1));
         let route = config.route(api_key);
         let Some(Route { api, counterpart, has_large_values, endpoint }) =
             route.filter(|route| route.api.versions.contains(version))
         else {
-            return Self::unsupported(route, &frame, options);
+            return Self::unsupported(route, &frame, options).map_err(NotStarted::Failed);
         };
 
-        let header = frame::read_request_header(&mut reader, api.header_layout(version))?;
+        // Decoding would raise the limit itself, but then hide what it used beyond the original one.
+        if *has_large_values {
+            reader.raise_limit(config.gate.limits().queued_max_request_bytes);
+        }
+        let limit = reader.memory();
+        let charged = charge.map_or(0, |charge| charge.granted().saturating_sub(frame.len()));
+        let memory = charged.max(UNCOUNTED_DECODED).min(limit);
+        reader.reserve(limit - memory).map_err(NotStarted::failed)?;
+        let not_started = |error| NotStarted::after(error, &frame, memory, limit);
+
+        let header = frame::read_request_header(&mut reader, api.header_layout(version))
+            .map_err(not_started)?;
         let correlation_id = header.correlation_id;
         let body_offset = reader.offset();
         let expects_response = expects_response(api_key, version, &reader);
@@ -105,13 +129,7 @@ impl<'a> InFlight<'a> {
             session: Arc::clone(session),
         };
 
-        session.begin_request(api_key);
-        // Decoding would raise the limit itself, but then hide what it used beyond the original one.
-        if *has_large_values {
-            reader.raise_limit(config.gate.limits().queued_max_request_bytes);
-        }
         // Trailing bytes are ignored, as in Kafka.
-        let memory = reader.memory();
         let started = match &config.hook {
             Some(hook) => endpoint.decode(&mut reader, version).map(|decoded| {
                 let future = hook.around(Call::new(api, decoded, context, body_offset));
@@ -128,9 +146,11 @@ impl<'a> InFlight<'a> {
             Ok(future) => future,
             Err(error) => {
                 let body = frame.get(body_offset..).unwrap_or_default();
-                invalid_request(error, Reader::new(body, options), api.schema, version)?
+                invalid_request(error, Reader::new(body, options), api.schema, version)
+                    .map_err(not_started)?
             }
         };
+        session.begin_request(api_key);
         let decoded_bytes = memory.saturating_sub(reader.memory());
         let meta =
             RequestMeta { api, counterpart, version, correlation_id, expects_response, frame };
@@ -175,7 +195,8 @@ impl<'a> InFlight<'a> {
         frame: &Bytes,
         options: &DecodeOptions,
     ) -> io::Result<Self> {
-        let header = RequestFrame::from_bytes_with(frame, options)?.header;
+        let options = options.with_memory_limit(UNCOUNTED_DECODED);
+        let header = RequestFrame::from_bytes_with(frame, &options)?.header;
         match route.map(|route| &route.api) {
             Some(api) if api.api_key == ApiKey::API_VERSIONS => {
                 let meta = RequestMeta {
@@ -246,6 +267,26 @@ impl<'a> InFlight<'a> {
             }
         };
         self.progress = Progress::Done(outcome);
+    }
+}
+
+impl NotStarted {
+    fn failed(error: impl Into<io::Error>) -> Self {
+        Self::Failed(error.into())
+    }
+
+    /// Classifies the `error` of a decoder that had only `memory` bytes of the request's `limit`.
+    #[cold]
+    fn after(error: DecodeError, frame: &Bytes, memory: usize, limit: usize) -> Self {
+        match error.kind() {
+            DecodeErrorKind::MemoryLimit { needed, remaining, .. } if memory < limit => {
+                let needed = memory.saturating_sub(remaining).saturating_add(needed);
+                // Doubling keeps the cost of all attempts linear.
+                let memory = needed.max(memory.saturating_mul(2)).min(limit);
+                Self::Uncharged { frame: frame.clone(), memory }
+            }
+            _ => Self::failed(error),
+        }
     }
 }
 

@@ -184,7 +184,7 @@ impl Frames {
         self.charge.take()
     }
 
-    /// Puts `frame` back, to be returned again once `charge` has grown to `bytes`.
+    /// Puts `frame` back, to be returned again once `charge` has grown to at least `bytes`.
     pub(super) fn put_back(&mut self, frame: Bytes, charge: Box<Charge>, bytes: usize) {
         self.charge = Some(charge);
         self.put_back = Some(Box::new((frame, bytes)));
@@ -193,7 +193,8 @@ impl Frames {
     #[cold]
     fn poll_put_back(&mut self, cx: &Context<'_>) -> Poll<Option<Bytes>> {
         if let (Some(charge), Some((_, bytes))) = (&mut self.charge, self.put_back.as_deref()) {
-            ready!(charge.poll_raise(*bytes, *bytes, cx));
+            // `bytes` is a lower bound, so a surplus saves further attempts to decode.
+            ready!(charge.poll_raise(*bytes, bytes.saturating_mul(8), cx));
         }
         Poll::Ready(self.put_back.take().map(|put_back| put_back.0))
     }

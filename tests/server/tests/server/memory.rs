@@ -1,13 +1,14 @@
 //! Tests the request and response memory budgets that all connections share.
 
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::time::Duration;
 
-use kafka_wire::KafkaMessage;
 use kafka_wire::messages::ProduceRequest;
 use kafka_wire::sasl::{Passwords, Users};
 use kafka_wire::server::{
     Call, Context, Gate, Handle, Hook, Limit, Limits, Outcome, Reply, Server,
 };
+use kafka_wire::{Adapter, KafkaMessage};
 use tokio::io::{AsyncReadExt, AsyncWriteExt, duplex};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
@@ -237,6 +238,80 @@ async fn memory_beyond_the_ordinary_decode_limit_counts_toward_the_budget() {
     client.write(&bytes).await;
     let error = served.result().await.unwrap_err();
     assert!(error.contains("memory"), "{error}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn request_is_not_decoded_before_its_memory_is_charged() {
+    static DECODED: AtomicUsize = AtomicUsize::new(0);
+
+    struct Counted;
+
+    impl Adapter<i8> for Counted {
+        type Wire = i8;
+
+        fn to_wire(value: &i8) -> Result<i8, &'static str> {
+            Ok(*value)
+        }
+
+        fn from_wire(wire: i8) -> Result<i8, &'static str> {
+            DECODED.fetch_add(1, Relaxed);
+            Ok(wire)
+        }
+
+        fn placeholder() -> i8 {
+            0
+        }
+    }
+
+    #[derive(KafkaMessage)]
+    #[kafka(request, api_key = 20_000, versions = "0", flexible = "0+", response = ListResponse)]
+    struct ListRequest {
+        names: Vec<String>,
+        #[kafka(with = Counted)]
+        last: i8,
+    }
+    #[derive(KafkaMessage)]
+    #[kafka(response, api_key = 20_000, versions = "0", flexible = "0+")]
+    struct ListResponse {}
+
+    #[derive(KafkaMessage)]
+    #[kafka(requests)]
+    enum Lists {
+        List(ListRequest),
+    }
+
+    struct Lister;
+
+    impl Handle<ListRequest> for Lister {
+        async fn handle(&self, _: ListRequest, _: &Context) -> Reply<ListResponse> {
+            Ok(ListResponse {}.into())
+        }
+    }
+
+    let list = |count| frame(0, &ListRequest { names: vec![String::new(); count], last: 1 }, 0);
+    let (large, small) = (list(BUDGET * 2 / 3 / size_of::<String>()), list(100));
+    DECODED.store(0, Relaxed);
+    let mut limits = Limits::default();
+    limits.queued_max_request_bytes = BUDGET;
+    let server = Server::new::<Lists, _>(Lister).with_gate(Gate::new(limits)).with_hook(Slow);
+
+    // None fits into half of the budget, so they overdraw it in turn.
+    let _large = spawn_clients(&server, 4, &large).await;
+    assert_eq!(DECODED.load(Relaxed), 1);
+    let _small = spawn_clients(&server, 1, &small).await;
+    assert_eq!(DECODED.load(Relaxed), 2);
+    sleep(60 * SECOND).await;
+    assert_eq!(DECODED.load(Relaxed), 5);
+}
+
+#[tokio::test(start_paused = true)]
+async fn large_decoded_request_starts_behind_a_deferred_one() {
+    let topic_data = vec![Default::default(); 2000];
+    let large = frame(1, &ProduceRequest { acks: 1, topic_data, ..Default::default() }, 9);
+    let (server, worker) = server_with(|_| {});
+    let bytes = [frame(0, &work("later", 5000), 1), large].concat();
+    let _clients = spawn_clients(&server, 1, &bytes).await;
+    assert_eq!(worker.started(), 2);
 }
 
 #[tokio::test(start_paused = true)]
