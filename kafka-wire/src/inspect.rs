@@ -29,7 +29,6 @@
 
 mod cost;
 mod drop_absent;
-pub(crate) mod error_codes;
 mod frame;
 mod hex_rows;
 mod min_rows;

@@ -1,8 +1,6 @@
 //! Items for the other crates of this workspace, which require exactly this version. They are not
 //! public API.
 
-#[cfg(feature = "inspect")]
-pub use crate::inspect::error_codes::error_codes_in;
 #[cfg(feature = "records")]
 pub use crate::records::validate::{PlainRecords, discard_records};
 pub use crate::roles::{Role, Roles};

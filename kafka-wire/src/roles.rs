@@ -9,6 +9,8 @@
 
 #[cfg(feature = "gateway")]
 pub(crate) mod entities;
+#[cfg(any(feature = "inspect", feature = "server"))]
+mod error_codes;
 mod layout;
 pub(crate) mod twin;
 
@@ -193,18 +195,20 @@ impl Place {
 }
 
 /// The field that takes a response's outcome if no top-level field has that role in `version`: the
-/// only top-level field of the type `ErrorCode`.
+/// only top-level field of the type `ErrorCode` that never occurs next to an outcome.
 pub(crate) fn typed_outcome(
     response: &MessageSchema,
     version: ApiVersion,
 ) -> Option<&'static FieldSchema> {
     let fields = || response.root.fields.iter();
-    let is_outcome = |field: &FieldSchema| Role::of(field) == Some(Role::Outcome);
-    if fields().any(|field| is_outcome(field) && field.versions.contains(version)) {
+    let outcomes = || fields().filter(|field| Role::of(field) == Some(Role::Outcome));
+    if outcomes().any(|field| field.versions.contains(version)) {
         return None;
     }
     let mut typed = fields().filter(|field| {
-        field.ty == FieldType::Int16 && field.marks.has(Marks::ERROR_CODE) && !is_outcome(field)
+        field.ty == FieldType::Int16
+            && field.marks.has(Marks::ERROR_CODE)
+            && outcomes().all(|outcome| outcome.versions.intersect(field.versions).is_empty())
     });
     typed.next().filter(|_| typed.next().is_none())
 }

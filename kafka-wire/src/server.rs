@@ -66,7 +66,6 @@ mod connection;
 mod context;
 mod dispatch;
 mod drain;
-mod error_codes;
 mod frames;
 mod gate;
 mod handle;

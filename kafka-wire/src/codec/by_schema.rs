@@ -53,7 +53,7 @@ impl FieldSchema {
 
 impl<'de> Reader<'de> {
     /// Checks the version, calls `read` for the message's fields, and rejects trailing bytes.
-    #[cfg(feature = "inspect")]
+    #[cfg(any(feature = "inspect", feature = "server"))]
     pub(crate) fn whole_message<T>(
         &mut self,
         schema: &'static crate::schema::MessageSchema,
@@ -212,13 +212,11 @@ impl<'de> Reader<'de> {
 }
 
 /// The size of the struct's inline fields in `version`, if all of them have a fixed width.
-#[cfg(any(feature = "gateway", feature = "json"))]
 pub(crate) fn inline_size(schema: &StructSchema, version: i16) -> Option<usize> {
     let inline = schema.fields.iter().filter(|field| field.is_positional(version));
     inline.map(|field| Some(field.ty.width()).filter(|width| *width > 0)).sum()
 }
 
-#[cfg(any(feature = "gateway", feature = "json"))]
 impl<'de> Reader<'de> {
     /// Skips a value of type `ty`, and checks that it is well-formed.
     #[inline]

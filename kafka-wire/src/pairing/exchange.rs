@@ -8,12 +8,7 @@ use crate::error_code::ErrorCode;
 use crate::header::RequestHeader;
 #[cfg(feature = "inspect")]
 use crate::{
-    codec::Reader,
-    error::DecodeError,
-    frame::ResponseFrame,
-    inspect::{Tree, error_codes::error_codes_in},
-    options::DecodeOptions,
-    roles::Roles,
+    codec::Reader, error::DecodeError, frame::ResponseFrame, options::DecodeOptions, roles::Roles,
     schema::MessageSchema,
 };
 
@@ -103,7 +98,7 @@ impl<I> Exchange<I> {
 /// Returns all nonzero error codes in a response, in wire order.
 ///
 /// An error code is any value of type [`ErrorCode`], or an int16 field whose schema name ends in
-/// `ErrorCode`. This function builds a byte tree, so it is slower than decoding the response.
+/// `ErrorCode`.
 ///
 /// ```
 /// use kafka_wire::bytes::Bytes;
@@ -127,16 +122,15 @@ pub fn error_codes(
     response: &ResponseFrame,
     schema: &'static MessageSchema,
 ) -> Result<Vec<ErrorCode>, DecodeError> {
-    let options = DecodeOptions::new();
-    let mut body = Reader::new(&response.body, &options);
+    let mut body = Reader::new(&response.body, &DecodeOptions::new());
     // For an API that `ApiKey` does not know, the body starts with the header's tagged fields.
     let header_version = response.api_key.response_header_version(response.version);
     if header_version.is_none() && schema.header_version(response.version) == Some(1) {
         body.skip_tagged_fields()?;
     }
-    let tree = Tree::body(schema, body.peek(), response.version, &options);
-    if let Some(error) = tree.error() {
-        return Err(error.clone());
-    }
-    Ok(error_codes_in(&tree, &Roles::new(schema, response.version)).collect())
+    let mut codes = Vec::new();
+    let mut add = |_, code: ErrorCode| codes.extend(code.is_error().then_some(code));
+    let version = response.version;
+    Roles::new(schema, version).for_each_error_code(body.peek(), version, &mut add)?;
+    Ok(codes)
 }

@@ -4,14 +4,11 @@ use std::collections::BTreeMap;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
-use super::error_codes::Codes;
 use super::outcome::{Outcome, RequestMeta};
 use super::sync::lock;
 use crate::api_key::ApiKey;
-use crate::codec::Reader;
 use crate::error_code::ErrorCode;
 use crate::messages::{FetchResponse, ProduceResponse, ShareFetchResponse};
-use crate::options::DecodeOptions;
 use crate::roles::Roles;
 
 /// Request and byte counters, shared by one or more servers.
@@ -66,9 +63,10 @@ fn error_of(meta: &RequestMeta<'_>, outcome: &mut Outcome) -> Option<ErrorCode> 
         let Some(body) = outcome.encode(meta) else {
             return Some(ErrorCode::UNKNOWN_SERVER_ERROR);
         };
-        let options = DecodeOptions::new();
-        let reader = Reader::new(&body, &options).at_version(version, schema.is_flexible(version));
-        let roles = &Roles::with_counterpart(schema, meta.counterpart.response, version);
-        Codes { roles, wanted: ErrorCode::is_error }.first(reader, &schema.root)
+        let mut first = None;
+        let mut keep = |_, code: ErrorCode| first = first.or(code.is_error().then_some(code));
+        let roles = Roles::with_counterpart(schema, meta.counterpart.response, version);
+        _ = roles.for_each_error_code(&body, version, &mut keep);
+        first
     }
 }

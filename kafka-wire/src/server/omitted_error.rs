@@ -4,10 +4,10 @@
 //! the rest of the response for a success.
 
 use std::any::Any;
+use std::ptr;
 
 use bytes::Bytes;
 
-use super::error_codes::Codes;
 use crate::codec::{Codec, Reader};
 use crate::error_code::ErrorCode;
 use crate::gateway::walk::Fields;
@@ -25,7 +25,7 @@ use crate::version::ApiVersion;
 pub(super) const fn is_possible(schema: &MessageSchema) -> bool {
     let mut fields = schema.root.fields;
     while let [field, rest @ ..] = fields {
-        if field.ignorable && matches!(field.ty, FieldType::Int16) {
+        if may_be_omitted(field) {
             return true;
         }
         fields = rest;
@@ -79,34 +79,46 @@ fn by_schema(
         let versions = field.versions.intersect(schema.versions);
         version.max(versions.min()).min(versions.max())
     };
-    let is_outcome = |field| roles(nearest(field)).of(field) == Some(Role::Outcome);
-    let fields = schema.root.fields.iter();
-    let mut omitted = fields.filter(|field| field.ignorable && !field.versions.contains(version));
-    let field =
-        omitted.find(|field| is_outcome(field) || typed_outcome(schema, version) == Some(field))?;
-
-    let encoded_code = || {
+    let encoded_code = |field: &FieldSchema| {
         let nearest = nearest(field);
         let body = encode(nearest)?;
-        let fields = Fields::read(&mut reader(&body, schema, nearest), &schema.root).ok()?;
+        let reader = Reader::new(&body, &DecodeOptions::new());
+        let mut reader = reader.at_version(nearest, schema.is_flexible(nearest));
+        let fields = Fields::read(&mut reader, &schema.root).ok()?;
         let bytes = fields.get(field.schema_name)?.reader.take(2).ok()?;
         Some(ErrorCode(i16::from_be_bytes(*bytes.first_chunk()?)))
     };
-    let code = code.or_else(encoded_code).filter(|code| code.is_error())?;
+    let is_typed =
+        |field: &FieldSchema| typed_outcome(schema, version).is_some_and(|it| ptr::eq(it, field));
 
-    let body = encode(version)?;
-    let first = |wanted| {
-        Codes { roles: &roles(version), wanted }.first(reader(&body, schema, version), &schema.root)
-    };
-    let is_hidden = match is_outcome(field) {
-        // The handler may have set the code on the response's entries too.
-        true => first(ErrorCode::is_error) != Some(code),
-        // Another code is only information, unless the response has no result without it.
-        false => first(|_| true).is_none(),
-    };
-    is_hidden.then_some(code)
+    let omitted = |field: &&FieldSchema| may_be_omitted(field) && !field.versions.contains(version);
+    schema.root.fields.iter().filter(omitted).find_map(|field| {
+        let is_outcome = roles(nearest(field)).of(field) == Some(Role::Outcome);
+        if !is_outcome && !is_typed(field) {
+            return None;
+        }
+        let code = code.or_else(|| encoded_code(field)).filter(|code| code.is_error())?;
+
+        let roles = roles(version);
+        let (mut has_code, mut first_error) = (false, None);
+        let mut note = |field: &FieldSchema, code: ErrorCode| {
+            let is_top_level = schema.root.fields.as_ptr_range().contains(&ptr::from_ref(field));
+            let is_result =
+                !is_top_level || roles.of(field) == Some(Role::Outcome) || is_typed(field);
+            has_code = true;
+            first_error = first_error.or((is_result && code.is_error()).then_some(code));
+        };
+        _ = roles.for_each_error_code(&encode(version)?, version, &mut note);
+        let is_hidden = match is_outcome {
+            // The handler may have set the code on the response's entries too.
+            true => first_error != Some(code),
+            // Another code is only information, unless the response has no result without it.
+            false => !has_code,
+        };
+        is_hidden.then_some(code)
+    })
 }
 
-fn reader<'a>(body: &'a [u8], schema: &MessageSchema, version: ApiVersion) -> Reader<'a> {
-    Reader::new(body, &DecodeOptions::new()).at_version(version, schema.is_flexible(version))
+const fn may_be_omitted(field: &FieldSchema) -> bool {
+    field.ignorable && matches!(field.ty, FieldType::Int16)
 }

@@ -4,13 +4,12 @@
 //! other APIs are inspected through their schemas.
 
 use kafka_broker::__testing::Controls;
-use kafka_wire::inspect::Tree;
-use kafka_wire::internal::{Roles, error_codes_in, served_request};
+use kafka_wire::internal::{Roles, served_request};
 use kafka_wire::messages::{
     FetchRequest, FetchResponse, MetadataResponse, ProduceRequest, ProduceResponse,
 };
 use kafka_wire::server::{Call, Outcome};
-use kafka_wire::{ApiVersion, DecodeOptions, ErrorCode, KafkaString, MessageSchema};
+use kafka_wire::{ApiVersion, ErrorCode, KafkaString, MessageSchema};
 use uuid::Uuid;
 
 use crate::faults::Names;
@@ -86,9 +85,8 @@ pub(crate) fn errors(
         add(refused.code);
     } else {
         let body = outcome.body(version)?;
-        let start = body.slice(..body.len().min(MOST_BYTES));
-        let tree = Tree::body(schema, &start, version, &DecodeOptions::new());
-        error_codes_in(&tree, &Roles::new(schema, version)).for_each(add);
+        // A hook can respond with malformed bytes.
+        _ = Roles::new(schema, version).for_each_error_code(&body, version, &mut |_, it| add(it));
     }
     Some(codes)
 }

@@ -188,6 +188,17 @@ fn field_named_error_code_takes_precedence_over_the_type() {
 }
 
 #[test]
+fn code_next_to_a_later_error_code_does_not_get_the_error() {
+    declare!(900, "0-1", "none", {} => {
+        #[kafka(versions = "1+", ignorable)]
+        error_code: ErrorCode,
+        last_failure: ErrorCode,
+    });
+    let error = refuse(Ask {}).unwrap_err();
+    assert!(error.contains("no field can hold the error code"), "{error}");
+}
+
+#[test]
 fn fails_if_no_field_can_hold_the_code() {
     declare!(900, "0", "none", {} => { read: ErrorCode, write: ErrorCode, nested: ItemResult });
     let error = refuse(Ask {}).unwrap_err();
@@ -439,10 +450,12 @@ fn identifier_is_echoed_into_a_field_whose_name_only_resembles_a_result() {
     }
 
     let request = DropRequest { items: vec![Item { name: "first".into() }] };
-    for (version, echoed) in [(0, "first"), (1, "first"), (2, "first"), (3, "")] {
+    for (version, echoed) in [(0, "first"), (1, "first"), (2, "first")] {
         let body = REFUSAL.answer_message(&request, version).unwrap().unwrap();
         let item = DropResponse::from_bytes(&body, version).unwrap().items.remove(0);
         let texts = [item.portfolio, item.leaderboard_id, item.host_name, item.leader_host];
         assert_eq!(texts.concat(), echoed, "version {version}");
     }
+    let error = REFUSAL.answer_message(&request, 3).unwrap_err().to_string();
+    assert!(error.contains("cannot tell which field identifies"), "{error}");
 }

@@ -8,6 +8,8 @@ use kafka_wire::inspect::Tree;
 use kafka_wire::pairing::error_codes;
 use kafka_wire::{ApiKey, DecodeOptions, ErrorCode, KafkaMessage};
 
+use crate::counting::usage;
+
 type Status = ErrorCode;
 
 #[derive(KafkaMessage)]
@@ -46,6 +48,16 @@ fn error_codes_and_trees_find_typed_fields_at_any_depth() {
     let tree = Tree::body(TrimResponse::SCHEMA, &frame.body, 0, &DecodeOptions::new());
     let mut notes = tree.nodes().iter().filter_map(|node| node.note());
     assert!(notes.any(|note| note.contains("CORRUPT_MESSAGE")));
+}
+
+#[test]
+fn error_codes_allocates_nothing_for_a_large_successful_response() {
+    let response = TrimResponse { others: vec![ErrorCode::NONE; 100_000], ..Default::default() };
+    let mut bytes = Vec::new();
+    encode_response(&Default::default(), &response, 0, &mut bytes).unwrap();
+    let frame = ResponseFrame::from_bytes(&Bytes::from(bytes), ApiKey(30000), 0).unwrap();
+    let (codes, used) = usage(|| error_codes(&frame, TrimResponse::SCHEMA));
+    assert_eq!((codes, used.calls), (Ok(Vec::new()), 0));
 }
 
 #[test]

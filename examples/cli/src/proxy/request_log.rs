@@ -13,8 +13,11 @@ use kafka_wire::frame::{RequestFrame, ResponseFrame};
 use kafka_wire::inspect::Tree;
 use kafka_wire::internal::{request_message, response_message};
 use kafka_wire::json::View;
+use kafka_wire::messages::{request_schema, response_schema};
 use kafka_wire::pairing::{Exchange, Handling, Paired, error_codes};
-use kafka_wire::{ApiKey, ApiVersion, DecodeOptions, ErrorCode, MessageSchema, Reader};
+use kafka_wire::{
+    ApiKey, ApiVersion, DecodeOptions, ErrorCode, MessageKind, MessageSchema, Reader,
+};
 use serde_json::json;
 
 use crate::proxy::LogForm;
@@ -137,9 +140,14 @@ impl RequestLog {
             Ok(serde_json::to_string(&view?.with_records_as_sizes())?)
         };
         // A replacement for one of Kafka's messages can have secrets that no field reveals.
+        let replaced = schema.api_key.and_then(|key| match schema.kind {
+            MessageKind::Request => request_schema(ApiKey(key)),
+            _ => response_schema(ApiKey(key)),
+        });
         let catalogue = self.apis.catalogue;
-        let text = if !self.show_secrets && (carries_secrets(schema) || catalogue.is_added(schema))
-        {
+        let replaced = replaced.filter(|_| catalogue.is_added(schema));
+        let may_have_secrets = carries_secrets(schema) || replaced.is_some_and(carries_secrets);
+        let text = if may_have_secrets && !self.show_secrets {
             let tree = Tree::body(schema, bytes, version, &options);
             text(catalogue.secrets_in_tree(&tree, None, logged.enveloped).json(&tree))
         } else {

@@ -128,6 +128,57 @@ async fn results_arrive_although_the_version_omits_another_code() {
     assert_eq!(response.locks, [Locked { name: "a".into(), error_code: ErrorCode::NONE }]);
 }
 
+/// Serves a `RunResponse` with these top-level codes, and returns what version 0 gets for `response`.
+macro_rules! old_client_gets {
+    ({ $($codes:tt)* }, { $($field:ident: $code:expr),* }) => {{
+        #[derive(KafkaMessage)]
+        #[kafka(request, api_key = 1001, versions = "0-2", flexible = "none", response = RunResponse)]
+        struct RunRequest {
+            locks: Vec<KafkaString>,
+        }
+        #[derive(KafkaMessage)]
+        #[kafka(response, api_key = 1001, versions = "0-2", flexible = "none")]
+        struct RunResponse {
+            $($codes)*
+            locks: Vec<Locked>,
+        }
+        #[derive(KafkaMessage)]
+        #[kafka(requests)]
+        enum Runs {
+            Run(RunRequest),
+        }
+        struct Runner;
+        impl Handle<RunRequest> for Runner {
+            async fn handle(&self, _: RunRequest, _: &Context) -> Reply<RunResponse> {
+                Ok(RunResponse { $($field: $code,)* ..Default::default() }.into())
+            }
+        }
+        ask(&Server::new::<Runs, _>(Runner), &RunRequest { locks: vec!["a".into()] }, 0).await
+    }};
+}
+
+#[tokio::test]
+async fn another_top_level_code_neither_hides_nor_takes_the_error() {
+    let rejected = [Locked { name: "a".into(), error_code: CODE }];
+    let response = old_client_gets!({
+        #[kafka(versions = "1+", ignorable)] last_failure: ErrorCode,
+        #[kafka(versions = "1+", ignorable)] error_code: ErrorCode,
+    }, { error_code: CODE });
+    assert_eq!(response.locks, rejected);
+
+    let response = old_client_gets!({
+        #[kafka(versions = "1", ignorable)] last_failure: ErrorCode,
+        #[kafka(versions = "2+", ignorable)] error_code: ErrorCode,
+    }, { error_code: CODE });
+    assert_eq!(response.locks, rejected);
+
+    let response = old_client_gets!({
+        last_failure: ErrorCode,
+        #[kafka(versions = "1+", ignorable)] error_code: ErrorCode,
+    }, { last_failure: CODE, error_code: CODE });
+    assert_eq!((&response.locks[..], response.last_failure), (&rejected[..], ErrorCode::NONE));
+}
+
 #[tokio::test]
 async fn response_is_unchanged_in_a_version_with_the_field() {
     let response = ask(&server(CODE), &metadata(), 13).await;
