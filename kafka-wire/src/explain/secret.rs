@@ -8,7 +8,7 @@ use crate::api_key::ApiKey;
 use crate::frame::SIZE_LENGTH;
 use crate::inspect::{Content, Node, Tree};
 use crate::messages::{request_schema, response_schema};
-use crate::schema::{MessageSchema, StructSchema};
+use crate::schema::{FieldSchema, MessageSchema, StructSchema};
 use crate::secret::HIDDEN;
 use crate::secret::fields::{is_config, is_named, is_secret};
 use crate::version::ApiVersion;
@@ -23,15 +23,19 @@ use search::Search;
 /// config entry, an Envelope's inner message or a metadata log snapshot.
 #[must_use]
 pub fn carries_secrets(schema: &MessageSchema) -> bool {
-    fn carries(schema: &StructSchema) -> bool {
-        is_config(schema)
-            || schema.fields.iter().any(|field| {
-                is_secret(field)
-                    || is_named(field, &["request_data", "response_data", "unaligned_records"])
-                    || field.ty.nested().is_some_and(carries)
-            })
-    }
-    carries(&schema.root)
+    count_secrets(&schema.root, None) > 0
+}
+
+/// Counts the fields and config entries that can hold a secret, in `version` or in any version.
+fn count_secrets(schema: &StructSchema, version: Option<ApiVersion>) -> usize {
+    let present = |field: &&FieldSchema| version.is_none_or(|it| field.versions.contains(it));
+    let in_fields = schema.fields.iter().filter(present).map(|field| {
+        let holds_secret = is_secret(field)
+            || is_named(field, &["request_data", "response_data", "unaligned_records"]);
+        let nested = field.ty.nested().map_or(0, |nested| count_secrets(nested, version));
+        usize::from(holds_secret) + nested
+    });
+    usize::from(is_config(schema)) + in_fields.sum::<usize>()
 }
 
 /// The byte ranges of an encoded message or record that contain secrets. `Secrets::default()` has

@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 use core::ops::Range;
 
-use super::{carries_secrets, value_range};
+use super::{carries_secrets, count_secrets, value_range};
 use crate::api_key::ApiKey;
 use crate::explain::catalogue::Catalogue;
 use crate::explain::embedded::Embedded;
@@ -51,7 +51,7 @@ impl Search {
         let is_api = self.catalogue.is_added(schema) && !schema.kind.is_record();
         let key = schema.api_key.filter(|_| is_api);
         let kafka = key.and_then(|key| Catalogue::KAFKA.of_api(schema.kind, ApiKey(key)));
-        let is_opaque = loses_secrets(kafka, schema);
+        let is_opaque = loses_secrets(kafka, schema, tree.version());
         if !carries_secrets(schema) && !is_opaque {
             return self.records(tree, start, log);
         }
@@ -215,9 +215,11 @@ impl Search {
         let current = message(catalogue, log, key, value);
         let kafka = message(Catalogue::KAFKA, log, key, value);
         let is_opaque = match current {
-            Some(current) if is_in_own_log && catalogue.is_added(current.schema) => {
-                loses_secrets(kafka.map(|kafka| kafka.schema), current.schema)
-            }
+            Some(current) if is_in_own_log && catalogue.is_added(current.schema) => loses_secrets(
+                kafka.map(|kafka| kafka.schema),
+                current.schema,
+                Some(current.version),
+            ),
             Some(_) => false,
             None => log == Some(CLUSTER_METADATA),
         };
@@ -244,10 +246,17 @@ impl Search {
     }
 }
 
-/// Whether `added` replaces a Kafka message that has secrets, but has no field that is recognizable
-/// as one. The secrets could then be in any field.
-fn loses_secrets(kafka: Option<&MessageSchema>, added: &MessageSchema) -> bool {
-    kafka.is_some_and(carries_secrets) && !carries_secrets(added)
+/// Whether `added` replaces a Kafka message, but has fewer fields that are recognizable as secrets.
+/// The missing secrets could then be in any field.
+fn loses_secrets(
+    kafka: Option<&MessageSchema>,
+    added: &MessageSchema,
+    version: Option<ApiVersion>,
+) -> bool {
+    kafka.filter(|kafka| carries_secrets(kafka)).is_some_and(|kafka| {
+        !carries_secrets(added)
+            || count_secrets(&added.root, version) < count_secrets(&kafka.root, version)
+    })
 }
 
 /// Whether an added record type of `log` can contain secrets.

@@ -6,6 +6,7 @@ use std::fs;
 use kafka_wire::evolution::{Level, check_committed};
 use kafka_wire::explain::Secrets;
 use kafka_wire::inspect::{Tree, schema_json};
+use kafka_wire::messages::AlterUserScramCredentialsResponse;
 use kafka_wire::schemas::OwnedMessage;
 use kafka_wire::{DecodeOptions, KafkaMessage, SecretBytes};
 
@@ -76,6 +77,24 @@ fn explain_hides_the_marked_fields_of_an_exported_schema() {
         assert!(run.out.contains("Newtype"), "{run:?}");
         assert_no_secret(&run.out);
     }
+}
+
+#[test]
+fn a_replacement_that_renames_one_of_two_secrets_reveals_neither() {
+    #[derive(KafkaMessage)]
+    #[kafka(request, api_key = 51, versions = "0", flexible = "0+")]
+    #[kafka(response = AlterUserScramCredentialsResponse)]
+    struct SetPasswordRequest {
+        salt: Vec<u8>,
+        hash: Vec<u8>,
+    }
+
+    let flag = export("one_of_two", &[SetPasswordRequest::SCHEMA]);
+    let (salt, hash) = (secret().expose().to_vec(), secret().expose().to_vec());
+    let body = SetPasswordRequest { salt, hash }.to_bytes(0).unwrap();
+    let run = explain(&[&flag, "-m", "SetPasswordRequest", "--form", "body", "--json"], &body);
+    assert!(run.out.contains("Hash"), "{run:?}");
+    assert_no_secret(&run.out);
 }
 
 #[test]
