@@ -50,7 +50,7 @@ pub(crate) fn convert_object(catalogue: Catalogue, text: &Text) -> Output<'_> {
                 line.remove("tags");
             }
             line.remove("again");
-            set(&mut line, "error", error);
+            set_error(&mut line, error);
         }
     }
     Output { line, error }
@@ -59,7 +59,7 @@ pub(crate) fn convert_object(catalogue: Catalogue, text: &Text) -> Output<'_> {
 /// Builds an output line with only an "error" key, for input that is not a JSON object.
 pub(crate) fn only_error(error: String) -> Output<'static> {
     let mut line = Object::default();
-    set(&mut line, "error", &error);
+    set_error(&mut line, &error);
     Output { line, error: Some(error) }
 }
 
@@ -100,10 +100,10 @@ fn convert(catalogue: Catalogue, line: &mut Object<'_>) -> Result<()> {
     let hex = value::<&str>(line, "hex").map(Cow::Borrowed).or_else(|_| value(line, "hex"))?;
     let bytes = Bytes::from(hex_digits::decode(&hex).map_err(|error| format!("hex: {error}"))?);
     let (json, reencoded) = decode(message, version, &bytes)?;
-    set(line, "json", &json);
+    set(line, "json", &json)?;
     line.remove("tags");
     if !json.unknown_tagged_fields().is_empty() {
-        set(line, "tags", &tags::write(json.unknown_tagged_fields()));
+        set(line, "tags", &tags::write(json.unknown_tagged_fields()))?;
     }
     line.set("again", Value::Hex(reencoded));
     Ok(())
@@ -175,8 +175,11 @@ fn value<'a, T: Deserialize<'a>>(line: &'a Object<'_>, key: &str) -> Result<T> {
     serde_json::from_str(raw).map_err(|error| format!("{key}: {}", without_position(&error)).into())
 }
 
-fn set(line: &mut Object<'_>, key: &str, value: &impl Serialize) {
-    if let Ok(json) = serde_json::to_string(value) {
-        line.set(key, Value::Json(json.into()));
-    }
+fn set(line: &mut Object<'_>, key: &str, value: &impl Serialize) -> Result<()> {
+    line.set(key, Value::Json(serde_json::to_string(value)?.into()));
+    Ok(())
+}
+
+fn set_error(line: &mut Object<'_>, error: &str) {
+    line.set("error", Value::Json(serde_json::Value::from(error).to_string().into()));
 }

@@ -13,9 +13,12 @@ const DEEPEST: usize = 63;
 /// schema visits that many fields, which can be exponential in the file's size.
 const MOST_FIELDS: usize = 100_000;
 
+/// Maximum number of fields in one struct. A field's index is a `u16`.
+const WIDEST: usize = 65_000;
+
 pub(super) fn check(message: &Message, errors: &Errors) {
     let common = message.common_by_name();
-    let mut walk = Walk { common, extents: HashMap::new(), circular: HashSet::new() };
+    let mut walk = Walk { common, extents: HashMap::new(), circular: HashSet::new(), widest: 0 };
     let checked = walk.extent(&message.fields, 0).and_then(|extent| {
         message.common.iter().try_for_each(|common| walk.of_common(common, 1).map(drop))?;
         Ok(extent)
@@ -30,6 +33,10 @@ pub(super) fn check(message: &Message, errors: &Errors) {
             let reason = format!(
                 "the message has more than {MOST_FIELDS} fields, counting a common struct at each use; split the message"
             );
+            errors.at(&message.place.at, reason);
+        }
+        Ok(_) if walk.widest > WIDEST => {
+            let reason = format!("a struct has more than {WIDEST} fields; split the struct");
             errors.at(&message.place.at, reason);
         }
         Ok(_) => {}
@@ -54,12 +61,15 @@ struct Walk<'m> {
     /// The extent of each common struct; `None` while it is being visited.
     extents: HashMap<&'m str, Option<Extent>>,
     circular: HashSet<&'m str>,
+    /// The most fields in one struct so far.
+    widest: usize,
 }
 
 impl<'m> Walk<'m> {
     /// Measures `fields`, which belong to a struct at `depth`. If the nesting is too deep, the error
     /// is the location of the field that exceeds the limit.
     fn extent(&mut self, fields: &'m [Field], depth: usize) -> Result<Extent, &'m At> {
+        self.widest = self.widest.max(fields.len());
         let mut extent = Extent { height: 0, fields: fields.len() };
         for field in fields {
             let Some(name) = field.ty.nested() else { continue };

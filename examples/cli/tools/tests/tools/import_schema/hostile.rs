@@ -255,3 +255,13 @@ fn message_named_request_is_written_to_request_rs() {
     assert_eq!(files[0].path, dry_run_options().out.join("request.rs"));
     assert!(files[0].text.contains("response = Response)]\npub struct Request;\n"), "{files:?}");
 }
+
+#[test]
+fn a_struct_with_more_fields_than_an_index_can_hold_is_rejected() {
+    let field = |i| json!({"name": format!("F{i}"), "type": "int8", "versions": "0+"});
+    let wide = message("Report", (0..65_536).map(field).collect());
+    assert_eq!(
+        errors(&wide.to_string()),
+        ["m.json:1: Report: a struct has more than 65000 fields; split the struct"]
+    );
+}
