@@ -104,7 +104,8 @@ pub(crate) struct Args {
     #[arg(long)]
     no_controllers: bool,
     /// Decode and re-encode every message and record batch, compare the bytes, and forward the
-    /// re-encoded messages. On exit, print counts per API and version.
+    /// re-encoded messages. On exit, print counts per API and version, to standard error with
+    /// --log json.
     #[arg(long)]
     verify: bool,
     /// Print a line for each request, as text or as JSON in the form of Kafka's request log (KIP-673).
@@ -258,7 +259,8 @@ async fn serve(args: Args, catalogue: Catalogue) -> Result<bool> {
 
     let verified = cluster.rules.verified.as_ref();
     if let Some(verified) = verified {
-        out.line(verified.report());
+        let is_json = cluster.rules.log.as_ref().is_some_and(|log| log.form == LogForm::Json);
+        if is_json { ERRORS.line(verified.report()) } else { out.line(verified.report()) }
     }
     out.finish().map_err(|error| format!("cannot write: standard output: {error}"))?;
     Ok(verified.is_none_or(Verified::is_same))

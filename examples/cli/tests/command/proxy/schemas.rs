@@ -100,11 +100,13 @@ async fn private_api_is_logged_and_verified_without_its_secrets_and_records() ->
         r#""requestApiKeyName":"LEASE""#,
         r#""request":{"stream":"orders","token":"(hidden)","batchesSizeInBytes":61}"#,
         r#""grants":[{"stream":"orders","records":7,"key":"(hidden)"}]"#,
-        "        1         1         1         0  Lease version ",
     ] {
         assert_eq!(out.matches(part).count(), 2, "{part}: {out}");
     }
     assert!(!out.contains(SECRET), "{out}");
+    assert!(out.lines().all(|line| line.starts_with('{')), "{out}");
+    let counts = "        1         1         1         0  Lease version ";
+    assert_eq!(errors.matches(counts).count(), 2, "{errors}");
     Ok(())
 }
 
