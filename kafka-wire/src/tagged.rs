@@ -8,7 +8,7 @@ use core::mem::ManuallyDrop;
 
 use bytes::Bytes;
 
-use crate::debug::Brief;
+use crate::debug::Length;
 
 /// The unknown tagged fields of a struct, in ascending order of tags.
 ///
@@ -253,9 +253,10 @@ impl TaggedFields {
     }
 }
 
+/// Prints only the length of each value, because a field from a later release can be a secret.
 impl fmt::Debug for TaggedFields {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_map().entries(self.iter().map(|(tag, value)| (tag, Brief(value)))).finish()
+        f.debug_map().entries(self.iter().map(|(tag, value)| (tag, Length(value.len())))).finish()
     }
 }
 

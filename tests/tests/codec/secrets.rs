@@ -127,7 +127,7 @@ fn debug_truncates_large_byte_fields() {
     assert_eq!(format!("{:?}", Records::from(many.clone())), format!("Records({shown})"));
     assert_eq!(format!("{:?}", RecordsRef::from(&many[..])), format!("RecordsRef({shown})"));
     let fields = TaggedFields::from_iter([(3, many.clone())]);
-    assert_eq!(format!("{fields:?}"), format!("{{3: {shown}}}"));
+    assert_eq!(format!("{fields:?}"), "{3: 10485760 bytes}");
     assert_eq!(format!("{:?}", Value::Bytes(many.clone())), format!("Bytes({shown})"));
     let request = JoinGroupResponse {
         members: vec![kafka_wire::messages::join_group::JoinGroupResponseMember {
