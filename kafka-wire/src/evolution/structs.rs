@@ -53,6 +53,14 @@ impl Comparison<'_> {
                 && !(partner.is_some() && same_name(&owner.schema_name, &field.schema_name))
             {
                 self.report_tag_reuse(field, owner, versions, &name);
+                // Accepting a rename must not accept another layout.
+                if partner.is_none()
+                    && old.fields.element_offset(owner).is_some_and(|it| !old_paired.contains(&it))
+                {
+                    let renamed =
+                        OwnedField { schema_name: field.schema_name.clone(), ..owner.clone() };
+                    self.field(&renamed, field, within, &name);
+                }
             }
         }
     }
