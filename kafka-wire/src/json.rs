@@ -31,6 +31,9 @@
 //!
 //! A tagged `optional` field has a key unless it is `None`, so `Some(0)` survives a round trip.
 //!
+//! An unknown variant that an enum's fallback keeps is `{"unknownTag":2}`. Parsing rejects that key
+//! unless the variant's bytes are among the [unknown tagged fields](Json::unknown_tagged_fields).
+//!
 //! `serde_json` parses and prints the text. It rejects an escaped unpaired surrogate such as
 //! `"\ud800"`, which UTF-8 cannot represent. Java's converters accept such an escape and write `?`
 //! instead, which changes the text.
@@ -139,8 +142,7 @@ impl From<serde_json::Value> for Json {
 /// ```
 ///
 /// # Errors
-/// Same as [`to_bytes`](KafkaMessage::to_bytes). Also fails if an enum with data holds an unknown
-/// variant, because the text would stand for the default variant.
+/// Same as [`to_bytes`](KafkaMessage::to_bytes).
 pub fn to_string<'de, M: KafkaMessage + Codec<'de>>(
     message: &M,
     version: ApiVersion,
@@ -285,8 +287,7 @@ fn text_of_encoded(
     bytes: &[u8],
     version: ApiVersion,
 ) -> Result<String, Error> {
-    let mut view = View::unchecked(schema, bytes, version);
-    view.style.rejects_unknown_variants = true;
+    let view = View::unchecked(schema, bytes, version);
     serde_json::to_string(&view).map_err(|error| {
         let checked = View::new(schema, bytes, version, &DecodeOptions::UNLIMITED);
         checked.map_or_else(read_back_error, |_| serializer_error(error))

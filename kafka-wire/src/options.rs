@@ -77,23 +77,15 @@ impl DecodeOptions {
     /// value: 128 times the length. For example, a map of one entry allocates slots for eleven.
     ///
     /// `inspect::read` and `json::decode` need more memory than derived code, so their default
-    /// limit is six times higher. An explicit limit is not scaled, so these functions may reach it
-    /// sooner than derived code. The limit covers everything that they build.
+    /// limit is six times higher, and also grows with the number of an enum's variants. An explicit
+    /// limit is not scaled, so these functions may reach it sooner than derived code. The limit
+    /// covers everything that they build.
     #[must_use]
     pub const fn memory_limit(&self, length: usize) -> usize {
         match self.memory_limit {
             Some(limit) => limit,
             None if length <= 1 << 16 => 1 << 20,
             None => length.saturating_mul(16),
-        }
-    }
-
-    /// The options for decoding `length` bytes into a tree, a dynamic value or JSON.
-    #[cfg(feature = "inspect")]
-    pub(crate) const fn by_schema(&self, length: usize) -> Self {
-        match self.memory_limit {
-            Some(_) => *self,
-            None => self.with_memory_limit(self.memory_limit(length).saturating_mul(6)),
         }
     }
 

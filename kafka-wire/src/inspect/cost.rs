@@ -2,12 +2,37 @@
 
 use super::value::Value;
 use crate::codec::by_schema::Scalar;
-use crate::schema::{DefaultValue, FieldSchema, FieldType, StructSchema};
+use crate::options::{DecodeOptions, Flags};
+use crate::schema::{DefaultValue, FieldSchema, FieldType, MessageSchema, StructSchema};
 use crate::tagged::TaggedFields;
+
+impl DecodeOptions {
+    /// The options for decoding `length` bytes into a tree, a dynamic value or JSON.
+    pub(crate) fn by_schema(&self, schema: &MessageSchema, length: usize) -> Self {
+        if !self.flags.has(Flags::DEFAULT_LIMIT) {
+            return *self;
+        }
+        // An enum raises the limit of derived code eightfold. It can also be a single byte, whose
+        // dynamic value has a slot of less than 3 * 16 bytes for each variant.
+        let variants = if schema.is_built_in() { None } else { most_variants(&schema.root) };
+        let factor = variants.map_or(6, |variants| 6 * 8 + 3 * variants);
+        self.with_memory_limit(self.memory_limit(length).saturating_mul(factor))
+    }
+}
+
+/// The number of variants of the largest enum in a struct; `None` if it has no enum.
+fn most_variants(schema: &StructSchema) -> Option<usize> {
+    let nested = schema.fields.iter().filter_map(|field| most_variants(field.ty.nested()?));
+    nested.chain(schema.is_enum().then_some(schema.fields.len())).max()
+}
 
 /// Estimates the memory that a struct value uses, in bytes, excluding the [`Value`] that holds it.
 /// A nested struct is counted even if it is nullable, because a Rust struct would store it inline.
+/// An enum's variants are not, because at most one is present.
 pub(super) fn struct_value(schema: &StructSchema) -> usize {
+    if schema.is_enum() {
+        return schema.fields.len() * size_of::<Value>();
+    }
     schema.fields.iter().map(|field| size_of::<Value>() + default_value(field)).sum()
 }
 

@@ -36,18 +36,24 @@ pub fn read(
     version: ApiVersion,
     options: &DecodeOptions,
 ) -> Result<StructValue, DecodeError> {
-    Reader::new(bytes, &options.by_schema(bytes.len())).whole_message(schema, version, |reader| {
-        reader.reserve(cost::struct_value(&schema.root))?;
-        let mut value = StructValue::new(&schema.root);
-        read_struct(reader, &mut value)?;
-        Ok(value)
-    })
+    Reader::new(bytes, &options.by_schema(schema, bytes.len())).whole_message(
+        schema,
+        version,
+        |reader| {
+            reader.reserve(cost::struct_value(&schema.root))?;
+            let mut value = StructValue::new(&schema.root);
+            read_struct(reader, &mut value)?;
+            Ok(value)
+        },
+    )
 }
 
 /// Decodes in place; `value` already holds its defaults.
 fn read_struct(reader: &mut Reader<'_>, value: &mut StructValue) -> Result<(), DecodeError> {
     let version = reader.version();
-    reader.for_each_member(value.schema(), |reader, member| {
+    let schema = value.schema();
+    let variants = schema.is_enum().then(|| reader.clone());
+    reader.for_each_member(schema, |reader, member| {
         match member {
             Member::Field(index, field) => {
                 let Some(place) = value.at_mut(index.into()) else { return Ok(()) };
@@ -63,7 +69,8 @@ fn read_struct(reader: &mut Reader<'_>, value: &mut StructValue) -> Result<(), D
             }
         }
         Ok(())
-    })
+    })?;
+    variants.map_or(Ok(()), |start| schema.check_variant(start))
 }
 
 /// Decodes over `place`, which holds null or the field's default.
@@ -79,6 +86,10 @@ fn read_value(
         FieldType::Struct(schema) => {
             if let Value::Struct(default) = place {
                 return read_struct(reader, default);
+            }
+            // An enum's variants are not part of its own cost.
+            if null == Null::Tagged {
+                reader.reserve(cost::struct_value(schema))?;
             }
             let mut value = StructValue::new(schema);
             read_struct(reader, &mut value)?;

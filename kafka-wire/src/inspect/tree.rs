@@ -204,7 +204,7 @@ impl<'a> Tree<'a> {
         options: &DecodeOptions,
         rows: impl FnOnce(&mut Walker<'a>, &mut Reader<'a>) -> Result<(), DecodeError>,
     ) -> Self {
-        let mut reader = Reader::new(bytes, &options.by_schema(bytes.len()));
+        let mut reader = Reader::new(bytes, &options.by_schema(schema, bytes.len()));
         let mut walker = Walker::new();
         let result = rows(&mut walker, &mut reader);
         let error = result.err().map(|error| (error, walker.depth()));

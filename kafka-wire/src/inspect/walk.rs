@@ -56,7 +56,9 @@ impl<'a> Walker<'a> {
         }
         if reader.is_flexible() {
             let part = core::mem::replace(&mut self.part, Part::TaggedFields);
+            let variants = schema.is_enum().then(|| reader.clone());
             self.tagged_fields(reader, schema)?;
+            variants.map_or(Ok(()), |start| schema.check_variant(start))?;
             self.part = part;
         }
         Ok(())

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use bytes::Bytes;
 
 use super::cost;
-use super::unknown_tagged_fields::{Path, UnknownTaggedField};
+use super::unknown_tagged_fields::{Path, UNKNOWN_VARIANT, UnknownTaggedField};
 use crate::codec::by_schema::Member;
 use crate::codec::{Null, Reader};
 use crate::error::DecodeError;
@@ -56,6 +56,7 @@ impl Check {
         let version = reader.version();
         let first = self.unknown.len();
         self.charge(reader, || cost::object(schema, version))?;
+        let variants = schema.is_enum().then(|| reader.clone());
         reader.for_each_member(schema, |reader, member| match member {
             Member::Field(index, field) => {
                 if field.is_tagged(version) {
@@ -67,6 +68,9 @@ impl Check {
                 Ok(())
             }
             Member::Unknown(tag, value) => {
+                if schema.is_enum() {
+                    self.charge(reader, || cost::tagged_field(&UNKNOWN_VARIANT))?;
+                }
                 let path = path.to_string();
                 // Allow for the `Vec` doubling its capacity, and for sorting it.
                 reader.reserve(4 * size_of::<Found>() + path.capacity() + value.len())?;
@@ -76,7 +80,7 @@ impl Check {
             }
         })?;
         self.unknown.get_mut(first..).unwrap_or_default().sort_by_key(|found| found.0);
-        Ok(())
+        variants.map_or(Ok(()), |start| schema.check_variant(start))
     }
 
     #[inline]

@@ -15,6 +15,7 @@ use super::error::{Error, ErrorKind};
 use super::index_set::IndexSet;
 use super::key_index::KeyIndex;
 use super::scalar::{expected, fits, found_text, is_key, key, keys, parse_text};
+use super::unknown_tagged_fields::{UNKNOWN_VARIANT, UNKNOWN_VARIANT_KEY};
 use crate::codec::Null;
 use crate::codec::by_schema::Scalar;
 use crate::error::{EncodeError, EncodeErrorKind, Path, PathSegment};
@@ -46,13 +47,13 @@ pub(super) trait Target {
     ) -> Result<Self::Output, A::Error>;
 }
 
-/// Parses `input` as a message in `version`.
+/// Parses `input` as a message in `version`. Also returns the number of unknown variants in it.
 pub(super) fn parse<T: Target>(
     schema: &'static MessageSchema,
     input: Input<'_>,
     version: ApiVersion,
     target: T,
-) -> Result<T::Output, Error> {
+) -> Result<(T::Output, usize), Error> {
     if !schema.versions.contains(version) {
         let kind = EncodeErrorKind::UnsupportedVersion { versions: schema.versions };
         return Err(Error::from(EncodeError::new(kind)).in_message(schema, version));
@@ -62,6 +63,7 @@ pub(super) fn parse<T: Target>(
         ty: FieldType::Struct(&schema.root),
         field: None,
         keys: KeyIndex::default(),
+        unknown_variants: 0,
         rejected: None,
         path: Path::default(),
     };
@@ -73,7 +75,7 @@ pub(super) fn parse<T: Target>(
             seed.deserialize(&mut text).and_then(|output| text.end().map(|()| output))
         }
     };
-    output.map_err(|error| {
+    output.map(|output| (output, parser.unknown_variants)).map_err(|error| {
         let kind = parser.rejected.unwrap_or_else(|| ErrorKind::Syntax(error.to_string()));
         Error::new(kind, parser.path).in_message(schema, version)
     })
@@ -86,6 +88,7 @@ struct Parser {
     /// The field of the next value; `None` for an array element or the message.
     field: Option<&'static FieldSchema>,
     keys: KeyIndex,
+    unknown_variants: usize,
     /// Why the input was rejected, unless the deserializer did that. Its errors hold only text.
     rejected: Option<ErrorKind>,
     /// The path of the error, which grows as the error propagates.
@@ -185,9 +188,10 @@ impl<'de, A: MapAccess<'de>> Entries<'_, A> {
         self.position.schema
     }
 
-    /// The index of one of the object's fields.
+    /// The index of one of the object's fields. An unknown variant comes after all of them.
     pub(super) fn index_of(&self, field: &FieldSchema) -> usize {
-        self.schema().fields.element_offset(field).unwrap_or_default()
+        let fields = self.schema().fields;
+        fields.element_offset(field).unwrap_or(fields.len())
     }
 
     /// The index of the first inline field whose key was not in place, or the number of fields.
@@ -300,6 +304,10 @@ impl Key<'_> {
     fn search<E: de::Error>(self, name: &str) -> Result<&'static FieldSchema, E> {
         let schema = self.position.schema;
         let found = self.parser.keys.find(schema, name).and_then(|index| schema.fields.get(index));
+        if found.is_none() && schema.is_enum() && name == UNKNOWN_VARIANT_KEY {
+            self.parser.unknown_variants += 1;
+            return Ok(&UNKNOWN_VARIANT);
+        }
         found.ok_or_else(|| self.parser.reject(keys(schema.fields), found_text(name)))
     }
 }

@@ -8,7 +8,8 @@ use serde::ser::{Error, Serialize, SerializeMap, SerializeSeq, Serializer};
 
 use super::layout::{Kind, Layout, Layouts};
 use super::scalar::serialize_scalar;
-use super::tagged_fields::tagged_fields;
+use super::tagged_fields::{tagged_fields, unknown_variant};
+use super::unknown_tagged_fields::UNKNOWN_VARIANT_KEY;
 use crate::codec::by_schema::Scalar;
 use crate::codec::{Null, Reader};
 use crate::error::DecodeError;
@@ -26,8 +27,6 @@ pub(crate) trait Redaction: Sync {
 pub(super) struct Style<'a> {
     pub(super) redaction: Option<&'a dyn Redaction>,
     pub(super) records_as_sizes: bool,
-    /// Whether an enum's unknown variant is an error, because the caller gets no unknown tags.
-    pub(super) rejects_unknown_variants: bool,
 }
 
 /// Serializes the struct that makes up the rest of `reader`.
@@ -63,9 +62,16 @@ impl Pass<'_> {
             true => tagged_fields(reader.clone(), schema).map_err(malformed)?,
             false => Vec::new(),
         };
-        let has_known_tags = !tagged.is_empty();
-        let mut map =
-            serializer.serialize_map(Some(usize::from(layout.inline_fields) + tagged.len()))?;
+        let unknown = match schema.is_enum() && tagged.is_empty() {
+            true => unknown_variant(reader.clone(), schema).map_err(malformed)?,
+            false => None,
+        };
+        let keys =
+            usize::from(layout.inline_fields) + tagged.len() + usize::from(unknown.is_some());
+        let mut map = serializer.serialize_map(Some(keys))?;
+        if let Some(tag) = unknown {
+            map.serialize_entry(UNKNOWN_VARIANT_KEY, &tag)?;
+        }
         let mut rest = layout.slots();
         while let Some((at, field, kind)) = self.scalars(reader, &mut rest, &tagged, &mut map)? {
             if kind == Kind::Container {
@@ -78,9 +84,6 @@ impl Pass<'_> {
             }
         }
         if reader.is_flexible() && !reader.no_tagged_fields() {
-            if self.style.rejects_unknown_variants && schema.is_enum() && !has_known_tags {
-                return Err(unknown_variant(schema));
-            }
             reader.read_unknown_tagged_fields(None).map_err(malformed)?;
         }
         map.end()
@@ -224,11 +227,6 @@ fn is_container(ty: &FieldType) -> bool {
 #[inline(never)]
 fn malformed<E: Error>(error: DecodeError) -> E {
     E::custom(error)
-}
-
-#[cold]
-fn unknown_variant<E: Error>(schema: &StructSchema) -> E {
-    E::custom(format_args!("an unknown variant of {}, which only `to_json` keeps", schema.name))
 }
 
 struct Leaf<'de>(Scalar<'de>);

@@ -28,6 +28,21 @@ pub(super) fn tagged_fields<'de>(
     Ok(tagged)
 }
 
+/// Returns the tag of an enum's unknown variant, if it holds one.
+pub(super) fn unknown_variant(
+    mut reader: Reader<'_>,
+    schema: &'static StructSchema,
+) -> Result<Option<u32>, DecodeError> {
+    let mut unknown = None;
+    reader.for_each_member(schema, |reader, member| {
+        if let Member::Unknown(tag, _) = member {
+            unknown = Some(tag);
+        }
+        reader.skip_member(member)
+    })?;
+    Ok(unknown)
+}
+
 /// Whether an encoded field holds its default. A tagged `optional` field never does, because its
 /// tag says that it is not `None`.
 fn is_default(mut reader: Reader<'_>, field: &FieldSchema) -> Result<bool, DecodeError> {

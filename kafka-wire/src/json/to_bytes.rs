@@ -31,7 +31,8 @@ pub(super) fn to_bytes(
             let mut out =
                 Output { writer, misplaced: Vec::new(), unsorted: Vec::new(), has_failed: false };
             let parsed = parse(schema, input, version, &mut out);
-            is_encoded = parsed.map(|()| !out.has_failed);
+            is_encoded =
+                parsed.map(|((), unknown_variants)| !out.has_failed && unknown_variants == 0);
             Ok(())
         })?;
         if is_encoded? {

@@ -1,12 +1,14 @@
 //! Builds dynamic values from parsed JSON.
 
 use alloc::vec::Vec;
+use core::ptr;
 
+use bytes::Bytes;
 use serde::de::{MapAccess, SeqAccess};
 
 use super::error::Error;
 use super::parse::{Elements, Entries, Input, Target, parse};
-use super::unknown_tagged_fields::{self, UnknownTaggedField};
+use super::unknown_tagged_fields::{self, UNKNOWN_VARIANT, UnknownTaggedField};
 use crate::codec::Null;
 use crate::codec::by_schema::Scalar;
 use crate::inspect::{StructValue, Value};
@@ -20,10 +22,10 @@ pub(super) fn to_value(
     unknown: &[UnknownTaggedField],
     version: ApiVersion,
 ) -> Result<StructValue, Error> {
-    let Value::Struct(mut value) = parse(schema, input, version, ToValue)? else {
+    let (Value::Struct(mut value), variants) = parse(schema, input, version, ToValue)? else {
         unreachable!("the parser accepts only an object as a message")
     };
-    unknown_tagged_fields::put(unknown, &mut value)
+    unknown_tagged_fields::put(unknown, variants, &mut value)
         .map_err(|error| error.in_message(schema, version))?;
     Ok(value)
 }
@@ -36,6 +38,13 @@ pub(super) fn read_field<'de, A: MapAccess<'de>>(
 ) -> Result<(), A::Error> {
     let index = entries.index_of(field);
     let value = entries.value(field, ToValue)?;
+    if ptr::eq(field, &UNKNOWN_VARIANT)
+        && let Value::Int(tag) = value
+    {
+        // `to_value` replaces the empty bytes, or fails.
+        parent.unknown_tagged_fields.insert(tag.try_into().unwrap_or_default(), Bytes::new());
+        return Ok(());
+    }
     if let Some(place) = parent.at_mut(index) {
         *place = value;
     }

@@ -10,9 +10,17 @@ use bytes::Bytes;
 use super::Error;
 use super::key_index::KeyIndex;
 use super::scalar::key;
-use crate::debug::Brief;
+use crate::debug::Length;
 use crate::inspect::{StructValue, Value};
-use crate::schema::FieldSchema;
+use crate::schema::{FieldSchema, FieldType};
+use crate::version::VersionRange;
+
+/// The key that stands for an enum's unknown variant, and holds its tag.
+pub(super) const UNKNOWN_VARIANT_KEY: &str = "unknownTag";
+
+/// Describes that key to the parser.
+pub(super) static UNKNOWN_VARIANT: FieldSchema =
+    FieldSchema::new("unknown_tag", "UnknownTag", FieldType::Uint32).versions(VersionRange::NONE);
 
 /// A tagged field that is not declared in the schema.
 #[derive(Clone, PartialEq, Eq)]
@@ -31,7 +39,7 @@ impl fmt::Debug for UnknownTaggedField {
         f.debug_struct("UnknownTaggedField")
             .field("path", &self.path)
             .field("tag", &self.tag)
-            .field("value", &Brief(&self.value))
+            .field("value", &Length(self.value.len()))
             .finish()
     }
 }
@@ -55,11 +63,24 @@ impl fmt::Display for Path<'_> {
     }
 }
 
-/// Inserts each unknown tagged field into the struct that its path names.
-pub(super) fn put(fields: &[UnknownTaggedField], value: &mut StructValue) -> Result<(), Error> {
+/// Inserts each unknown tagged field into the struct that its path names. `value` has this many
+/// unknown `variants`, whose bytes must be among the `fields`.
+pub(super) fn put(
+    fields: &[UnknownTaggedField],
+    variants: usize,
+    value: &mut StructValue,
+) -> Result<(), Error> {
     // In any other order, each insertion would shift the struct's earlier fields.
     let mut ascending: Vec<_> = fields.iter().collect();
-    ascending.sort_by_key(|field| field.tag);
+    ascending.sort_by_key(|field| (field.tag, &field.path));
+    let is_repeated = |[a, b]: &&[&UnknownTaggedField; 2]| (a.tag, &a.path) == (b.tag, &b.path);
+    if let Some([UnknownTaggedField { path, tag, .. }, _]) =
+        ascending.array_windows().find(is_repeated)
+    {
+        return Err(Error::unexpected("each tag once", format!("tag {tag} twice at {path:?}")));
+    }
+
+    let mut completed = 0;
     let mut keys = KeyIndex::default();
     for UnknownTaggedField { path, tag, value: bytes } in ascending {
         let Some(place) = at(value, path, &mut keys) else {
@@ -69,9 +90,13 @@ pub(super) fn put(fields: &[UnknownTaggedField], value: &mut StructValue) -> Res
                 found,
             ));
         };
-        if place.unknown_tagged_fields.insert(*tag, bytes.clone()).is_some() {
-            return Err(Error::unexpected("each tag once", format!("tag {tag} twice at {path:?}")));
-        }
+        completed += usize::from(place.unknown_tagged_fields.insert(*tag, bytes.clone()).is_some());
+    }
+    if completed != variants {
+        return Err(Error::unexpected(
+            "the bytes of each unknown variant among the unknown tagged fields",
+            format!("them for {completed} of {variants}"),
+        ));
     }
     Ok(())
 }

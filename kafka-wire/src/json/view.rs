@@ -34,7 +34,7 @@ pub struct View<'a> {
     schema: &'static MessageSchema,
     /// A cursor at the message's first byte, without limits.
     start: Reader<'a>,
-    pub(super) style: Style<'a>,
+    style: Style<'a>,
     pub(super) unknown_tagged_fields: Vec<UnknownTaggedField>,
 }
 
@@ -73,7 +73,7 @@ impl<'a> View<'a> {
         options: &DecodeOptions,
         purpose: Purpose,
     ) -> Result<Self, Error> {
-        let reader = Reader::new(bytes, &options.by_schema(bytes.len()));
+        let reader = Reader::new(bytes, &options.by_schema(schema, bytes.len()));
         let unknown_tagged_fields = check(schema, reader, version, purpose)?;
         Ok(Self { unknown_tagged_fields, ..Self::unchecked(schema, bytes, version) })
     }
