@@ -276,8 +276,9 @@ pub(crate) struct DataEnum {
     pub(crate) tags: Struct,
     /// The fields of each tagged variant, in the same order; `None` for a unit variant.
     pub(crate) payloads: Vec<Option<Payload>>,
-    /// The variant without a tag, and its name in the schema.
-    pub(crate) default: (Ident, String),
+    /// The variant without a tag, and its name in the schema. If there is none, the default is the
+    /// fallback without tags.
+    pub(crate) default: Option<(Ident, String)>,
     pub(crate) fallback: Option<Ident>,
 }
 

@@ -9,6 +9,7 @@ use syn::{Attribute, Data, DeriveInput, Fields, Ident, Lit, Type, Visibility};
 
 use crate::diagnostic::{Diagnostics, Fix};
 use crate::keys::{Key, Place};
+use crate::types::is_tagged_fields;
 
 mod attrs;
 mod default;
@@ -67,7 +68,9 @@ pub(crate) fn item<'a>(syntax: &'a DeriveInput, errors: &mut Diagnostics) -> Ite
     // An invalid attribute may be a misspelled `requests` or `records`.
     let is_data_enum = !is_list
         && (attrs.is_complete && has_variant_with(Key::Tagged, &syntax.data)
-            || repr.is_empty() && has_variant_with(Key::Default, &syntax.data));
+            || repr.is_empty()
+                && (has_variant_with(Key::Default, &syntax.data)
+                    || resembles_data_enum(&syntax.data)));
     let (fields, variants) = match &syntax.data {
         Data::Struct(data) => (fields(&data.fields, errors), Vec::new()),
         Data::Enum(data) => {
@@ -94,6 +97,18 @@ fn has_variant_with(key: Key, data: &Data) -> bool {
     let Data::Enum(data) = data else { return false };
     data.variants.iter().any(|variant| {
         attrs::parse(&variant.attrs, Place::DataVariant, &mut Diagnostics::default()).has(key)
+    })
+}
+
+/// Whether a variant keeps unknown tags, or has prost's `tag` attribute.
+fn resembles_data_enum(data: &Data) -> bool {
+    let Data::Enum(data) = data else { return false };
+    data.variants.iter().any(|variant| {
+        let lists = variant.attrs.iter().filter_map(|attr| attr.meta.require_list().ok());
+        let mut words =
+            lists.filter(|it| it.path.is_ident("kafka")).flat_map(|it| it.tokens.clone());
+        variant.fields.iter().any(|field| is_tagged_fields(&field.ty))
+            || words.any(|word| word.to_string() == "tag")
     })
 }
 

@@ -103,9 +103,9 @@ fn check_enum(item: &Item<'_>, assertions: &mut Vec<Assertion>, errors: &mut Dia
     let attrs = &item.attrs;
     let has_message_keys = attrs.entries.iter().any(|entry| entry.key.is_for_messages());
     if let Some((_, kind)) = attrs.kinds().next().filter(|_| has_message_keys) {
-        errors
-            .report(&kind.ident, "a message must be a struct, not an enum")
-            .fix(Fix::manual("write a struct with named fields"));
+        errors.report(&kind.ident, "a message must be a struct, not an enum").fix(Fix::manual(
+            "wrap the enum in a struct with named fields, and move the message's attributes there",
+        ));
         return Body::unknown(Role::AnyMessage);
     }
     if item.is_data_enum {

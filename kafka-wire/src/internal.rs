@@ -6,7 +6,7 @@ pub use crate::records::validate::{PlainRecords, discard_records};
 pub use crate::roles::{Role, Roles};
 #[cfg(feature = "evolution")]
 pub use crate::schema::about::Markers;
-pub use crate::secret::is_secret_config;
+pub use crate::secret::{PLAIN_MAP_ENTRY, is_secret_config};
 #[cfg(feature = "server")]
 pub use crate::server::internal::*;
 

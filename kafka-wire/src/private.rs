@@ -186,3 +186,12 @@ impl<'de> Codec<'de> for NoResponse {
         true
     }
 }
+
+/// Fails the compilation of a `default` or `none` that names a variant of an enum with data.
+#[inline]
+#[track_caller]
+pub const fn variant_as_default() -> i64 {
+    panic!(
+        "a variant of an enum with data cannot be a field's `default` or `none`; remove that attribute, and mark the variant with `#[kafka(default)]`, or make the field a nullable `Option`"
+    )
+}

@@ -7,6 +7,10 @@ mod known_configs;
 /// The placeholder for a hidden value.
 pub(crate) const HIDDEN: &str = "(hidden)";
 
+/// The struct name of the entries of a plain `AsMap`, whose values are ordinary data. An export may
+/// append a number.
+pub const PLAIN_MAP_ENTRY: &str = "PlainMapEntry";
+
 /// Whether the value of the config `name` must be hidden.
 ///
 /// As in Kafka, a value is shown only if the name is known and is not a password, because a plugin's

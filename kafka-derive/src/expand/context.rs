@@ -379,7 +379,7 @@ impl FieldPlan<'_> {
     /// no default, and shadow nothing.
     pub(super) fn may_be_custom(&self) -> bool {
         let ty = &self.field.inner;
-        (!types::is_known(ty) || types::may_be_shadowed(ty)) && !is_runtime()
+        (!types::is_known(ty) || types::may_be_shadowed(ty)) && (self.is_generic || !is_runtime())
     }
 
     /// Whether the wire type may add something to the field's schema.

@@ -32,14 +32,28 @@ pub(super) fn expand(model: &Model, shape: &DataEnum) -> TokenStream {
 
     let impls = &tags.impls;
     let bounds = &tags.bounds_for(&payloads, &impls.de);
-    let default = &shape.default.0;
-    let default = codec::default(impls, &[], &quote!(Self::#default));
+    let default = codec::default(impls, &[], &expansion.default().0);
+    let named_default = rejects_named_default(impls);
     let codec = expansion.codec(bounds);
     let nullable = impls.with_de(quote!(__kafka::Nullable), bounds, quote!());
     let fields = impls.with_de(quote!(__kafka::Struct), bounds, expansion.struct_items());
     let checks = payloads.iter().map(const_checks::default_checks);
     let acyclic = acyclic::expand(impls, false, types());
-    quote!(#default #codec #nullable #fields #(#checks)* #acyclic)
+    quote!(#default #named_default #codec #nullable #fields #(#checks)* #acyclic)
+}
+
+/// Generates the function that `default = Place::Memory` calls, which fails with an explanation.
+fn rejects_named_default(impls: &Impl) -> TokenStream {
+    let Impl { ty, params, predicates, .. } = impls;
+    let lifetime = impls.has_lifetimes().then_some(&impls.de).into_iter();
+    quote! {
+        impl<#(#lifetime,)* #params> #ty where #predicates {
+            #[doc(hidden)]
+            #[inline]
+            #[track_caller]
+            pub const fn __number_of_named_default(&self) -> ::core::primitive::i64 { __kafka::variant_as_default() }
+        }
+    }
 }
 
 struct Expansion<'e, 'm> {
@@ -57,10 +71,22 @@ impl<'m> Expansion<'_, 'm> {
             .find(|context| context.variant.is_some_and(|it| it.index == variant.index))
     }
 
+    /// Generates the default value, and the pattern that matches it.
+    fn default(&self) -> (TokenStream, TokenStream) {
+        let fallback = &self.shape.fallback;
+        match &self.shape.default {
+            Some((variant, _)) => (quote!(Self::#variant), quote!(Self::#variant)),
+            None => (
+                quote!(Self::#fallback(::core::default::Default::default())),
+                quote!(Self::#fallback(__kept) if __kept.is_empty()),
+            ),
+        }
+    }
+
     /// Generates the `Codec` impl, and the schema's `static` where possible.
     fn codec(&self, bounds: &[TokenStream]) -> TokenStream {
         let impls = &self.tags.impls;
-        let default = &self.shape.default.0;
+        let (_, is_default) = self.default();
         let schema = self.schema();
         let (item, schema) = match schema::is_static(self.tags) {
             true => (quote!(static __STRUCT: __kafka::StructSchema = #schema;), quote!(&__STRUCT)),
@@ -71,7 +97,7 @@ impl<'m> Expansion<'_, 'm> {
             inline: quote!(#[inline]),
             decode: quote!(__kafka::decode_struct(reader)),
             encode: quote!(__kafka::encode_struct(self, writer)),
-            is_default: (quote!(_), quote!(match self { Self::#default => true, _ => false })),
+            is_default: (quote!(_), quote!(match self { #is_default => true, _ => false })),
         };
         let boxes = self.payloads.iter().flat_map(|context| {
             context.fields.iter().filter_map(|planned| structs::boxes(context, planned))
@@ -91,7 +117,10 @@ impl<'m> Expansion<'_, 'm> {
             quote!(#field #(.with_payload(&#payload))*)
         });
         let name = &self.tags.shape.name;
-        let default = &self.shape.default.1;
+        let default = match &self.shape.default {
+            Some((_, name)) => quote!(#name),
+            None => quote!(__kafka::StructSchema::NO_VARIANT),
+        };
         let has_fallback = self.shape.fallback.is_some();
         let docs = schema::docs(&self.tags.model.docs);
         quote!(__kafka::StructSchema::new(#name, &[#(#fields),*]).of_variants(#default, #has_fallback) #docs)
@@ -112,7 +141,7 @@ impl<'m> Expansion<'_, 'm> {
     /// Generates the items of the `Struct` impl. Both code paths share `read_tags` and `write_tags`.
     fn struct_items(&self) -> TokenStream {
         let de = &self.tags.impls.de;
-        let default = &self.shape.default.0;
+        let (default, is_default) = self.default();
         let read = self.read();
         let write = self.write();
         quote! {
@@ -123,13 +152,13 @@ impl<'m> Expansion<'_, 'm> {
             fn write(&self, __cursor: &mut __kafka::FieldWriter) { __cursor.tagged_fields(self) }
             #[inline(always)]
             fn has_tagged_fields(&self) -> ::core::primitive::bool {
-                match self { Self::#default => false, _ => true }
+                match self { #is_default => false, _ => true }
             }
             fn read_tags(&mut self, __cursor: &mut __kafka::FieldReader<#de>) { #read }
             fn write_tags(&self, __cursor: &mut __kafka::FieldWriter) { #write }
             #[inline(always)]
             fn decode(__cursor: &mut __kafka::Reader<#de>) -> __kafka::Result<Self, __kafka::DecodeError> {
-                if __cursor.no_tagged_fields() { __kafka::Ok(Self::#default) } else { __cursor.tagged_fields(Self::#default) }
+                if __cursor.no_tagged_fields() { __kafka::Ok(#default) } else { __cursor.tagged_fields(#default) }
             }
             #[inline(always)]
             fn encode(&self, __cursor: &mut __kafka::Writer) -> __kafka::Result<(), __kafka::EncodeError> {
@@ -169,14 +198,14 @@ impl<'m> Expansion<'_, 'm> {
             let is_in_version = variant.tagged.test();
             quote!(#pattern => __schema.write_variant(#index, #tag, #is_in_version, __cursor, |__cursor| { #write }),)
         });
-        let default = &self.shape.default.0;
+        let (_, is_default) = self.default();
         let fallback = self.shape.fallback.iter();
         let locals = self.tags.locals(Form::Straight);
         quote! {
             #locals
             match self {
                 // The runtime writes the empty tag section without calling this.
-                Self::#default => {}
+                #is_default => {}
                 #(#arms)*
                 #(Self::#fallback(__kept) => __schema.write_fallback(__kept, __cursor),)*
             }

@@ -47,11 +47,9 @@ const TYPES: &[Row] = &[
     (&["IpAddr", "Ipv4Addr", "Ipv6Addr", "SocketAddr", "SocketAddrV4", "SocketAddrV6"], 0..=0, NOT_ON_THE_WIRE,
         Adapter(AS_STRING, &[])),
     (&["RequestFrame"], 0..=0, "is only valid in the fallback variant of a request enum", Types(&[BYTES])),
-    (&["HashMap", "BTreeMap"], 2..=3, IS_AN_ARRAY,
-        Adapter("`with = kafka_wire::AsMap<…>` with a struct that has `map_entry`", &[])),
+    (&["HashMap", "BTreeMap"], 2..=3, IS_AN_ARRAY, Adapter("`with = kafka_wire::AsMap`", &[])),
     (&["HashSet", "BTreeSet"], 1..=2, IS_AN_ARRAY, Adapter(AS_SET, &["Vec<T>"])),
-    (&["IndexMap"], 2..=3, IS_AN_ARRAY,
-        Adapter("`with = kafka_wire::AsOrderedMap<…>` with a struct that has `map_entry`", &[])),
+    (&["IndexMap"], 2..=3, IS_AN_ARRAY, Adapter("`with = kafka_wire::AsOrderedMap`", &[])),
     (&["IndexSet", "VecDeque", "LinkedList", "BinaryHeap"], 1..=2, IS_AN_ARRAY,
         Types(&["Vec<T>"])),
     (&["Arc", "Rc", "Cow", "Cell", "RefCell", "Mutex", "RwLock", "OnceCell", "OnceLock"], 1..=1, NOT_ON_THE_WIRE,
@@ -60,7 +58,7 @@ const TYPES: &[Row] = &[
     (&["Wrapping", "Saturating", "Reverse"], 1..=1, NOT_ON_THE_WIRE, Types(&["T"])),
     (&["PhantomData"], 1..=1, NOT_ON_THE_WIRE,
         Advice("add `#[kafka(skip)]`")),
-    (&["Result"], 1..=2, NOT_ON_THE_WIRE, Advice("write separate fields for the `Ok` and `Err` values")),
+    (&["Result"], 1..=2, NOT_ON_THE_WIRE, Advice("write an enum that derives `KafkaMessage`, with a tagged variant for `Ok` and one for `Err`")),
 ];
 
 /// The suffixes of wrapper types such as `NonZeroI32` and `AtomicBool`. Lowercasing a suffix gives

@@ -33,8 +33,9 @@ pub(super) fn check(
         }
         check_untagged(&fallbacks, Key::Fallback, errors);
         check_untagged(&defaults, Key::Default, errors);
-        check_missing(item, !defaults.is_empty(), &tagged, errors);
+        check_missing(item, !defaults.is_empty() || !fallbacks.is_empty(), &tagged, errors);
     });
+    check_discriminants(item, errors);
     let is_valid = is_placed.is_some() && item.variants.iter().all(|it| it.attrs.is_well_formed);
     let tags = is_valid.then(|| tags(item, &name, &tagged, errors));
     let payloads = tagged.iter().map(|variant| payload(item, &name, variant, assertions, errors));
@@ -46,9 +47,20 @@ pub(super) fn check(
     });
     let fallback = fallbacks.first().map(|variant| variant.syntax.ident.clone());
     let shape = tags
-        .zip(default)
-        .map(|(tags, default)| Shape::DataEnum(DataEnum { tags, payloads, default, fallback }));
+        .filter(|_| default.is_some() || defaults.is_empty() && fallback.is_some())
+        .map(|tags| Shape::DataEnum(DataEnum { tags, payloads, default, fallback }));
     Body { role: Role::Field, shape }
+}
+
+fn check_discriminants(item: &Item<'_>, errors: &mut Diagnostics) {
+    if let Some((_, number)) = item.variants.iter().find_map(|it| it.syntax.discriminant.as_ref()) {
+        errors
+            .report(
+                number,
+                "an enum with tags is a struct on the wire, so it cannot have discriminants",
+            )
+            .fix(Fix::manual("remove them, or remove `tagged` and `default` to send an integer"));
+    }
 }
 
 /// Checks the variants with `key`, which is `default` or `fallback`. There may be only one, and it has
@@ -90,7 +102,8 @@ fn check_untagged(variants: &[&Variant<'_>], key: Key, errors: &mut Diagnostics)
     }
 }
 
-/// Reports a missing default variant, and each other variant that has no tag.
+/// Reports an enum with neither a default variant nor a fallback, and each other variant that has no
+/// tag.
 fn check_missing(
     item: &Item<'_>,
     has_default: bool,
@@ -104,15 +117,20 @@ fn check_missing(
     let mut bare: Vec<_> =
         tagged.iter().filter(|variant| !variant.attrs.has(Key::Tagged)).collect();
     if !has_default {
-        let problem = "the enum needs a default variant, for absent fields and error responses";
-        match bare.iter().position(|variant| matches!(variant.syntax.fields, Fields::Unit)) {
-            Some(index) => errors
-                .report(&bare.remove(index).syntax.ident, problem)
-                .fix(Fix::Set(Key::Default, String::new()).when("to this variant")),
-            None => errors
-                .report(&item.syntax.ident, problem)
-                .fix(Fix::manual("add a unit variant with `#[kafka(default)]` and no tag")),
+        let problem = "the enum needs a default value, for absent fields and error responses";
+        let unit = bare.iter().position(|variant| matches!(variant.syntax.fields, Fields::Unit));
+        let (place, default) = match unit {
+            Some(index) => (
+                &bare.remove(index).syntax.ident,
+                Fix::Set(Key::Default, String::new()).when("to this variant"),
+            ),
+            None => (
+                &item.syntax.ident,
+                Fix::manual("add a unit variant with `#[kafka(default)]` and no tag"),
+            ),
         };
+        let fallback = "add the variant `#[kafka(fallback)] Other(kafka_wire::TaggedFields)`";
+        errors.report(place, problem).fix(default).fix(Fix::manual(fallback));
     }
     let unused = (0..).filter(|tag| tagged.iter().all(|variant| variant.attrs.tag != Some(*tag)));
     for (variant, tag) in bare.into_iter().zip(unused) {

@@ -65,7 +65,7 @@ pub(super) fn check_type(ty: &Type, item: &Item<'_>, errors: &mut Diagnostics) {
                 own,
                 format!("`{owner}` contains itself, but Kafka structs cannot be recursive"),
             )
-            .fix(Fix::manual("remove the field, or use a different struct"));
+            .fix(Fix::manual("flatten it into a `Vec` of nodes that refer to each other by index, or remove the field"));
     } else if errors.if_none(|errors| check_part(ty, errors)).is_some() {
         check_lifetimes(ty, errors);
     }

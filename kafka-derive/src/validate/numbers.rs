@@ -94,14 +94,23 @@ fn check_fallback<'i>(
         item.variants.iter().filter(|variant| !variant.is_fallback() && variant.attrs.is_complete);
     let with_value: Vec<_> =
         unmarked.filter(|variant| !matches!(variant.syntax.fields, Fields::Unit)).collect();
-    for variant in &with_value {
-        errors
-            .report(
-                &variant.syntax.fields,
-                "only the fallback variant of an integer enum can have a field",
-            )
-            .fixes(first.is_none().then(|| Fix::Set(Key::Fallback, String::new())))
-            .fix(Fix::manual("remove the value"));
+    let problem = "only the fallback variant of an integer enum can have a field";
+    let holds_integer = |variant: &Variant<'_>| matches!(variant.tuple()[..], [ty] if matches!(classify(ty), Kind::Int(_)));
+    match with_value[..] {
+        [] => {}
+        [only] if first.is_none() && holds_integer(only) => {
+            errors
+                .report(&only.syntax.fields, problem)
+                .fix(Fix::Set(Key::Fallback, String::new()))
+                .fix(Fix::manual("remove the value"));
+        }
+        [variant, ..] => {
+            let tags = "give each variant a tag with `#[kafka(tagged = <tag>)]`, without `repr` and discriminants";
+            errors
+                .report(&variant.syntax.fields, problem)
+                .fix(Fix::manual(tags))
+                .fix(Fix::manual("remove the fields"));
+        }
     }
     let Some(first) = first else {
         if with_value.is_empty() && item.variants.iter().all(|variant| variant.attrs.is_complete) {

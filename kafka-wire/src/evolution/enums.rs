@@ -4,6 +4,7 @@ use std::collections::HashMap;
 
 use super::difference::{Affected, Level, Rule};
 use super::message::Comparison;
+use crate::schema::StructSchema;
 use crate::schemas::OwnedField;
 use crate::version::VersionRange;
 
@@ -16,11 +17,23 @@ impl Comparison<'_> {
         both: VersionRange,
         place: &str,
     ) {
+        let has_variant = |name: &str| {
+            new.ty.nested().is_some_and(|it| it.fields.iter().any(|it| it.schema_name == name))
+        };
         let (rule, affected, text) = match (
             &old.markers.default_variant,
             &new.markers.default_variant,
         ) {
             _ if both.is_empty() => return,
+            // The fallback takes the empty struct. If the variant got a tag instead, stored values
+            // would no longer decode to it.
+            (Some(old), Some(new))
+                if old != new && new == StructSchema::NO_VARIANT && !has_variant(old) =>
+            {
+                let text =
+                    format!("default variant {old} was removed, so it decodes to the fallback");
+                return self.push(Some(Level::Source), Rule::Default, place, both, text);
+            }
             (Some(old), Some(new)) if old != new => {
                 let text = format!(
                     "default variant changed from {old} to {new}; if it was only renamed, accept this change"

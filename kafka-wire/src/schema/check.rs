@@ -219,8 +219,12 @@ const fn enum_is_not_flexible(
     let flexible = context.message.flexible;
     let text = Text::new("`")
         .push(nested.name)
-        .push("` is an enum with data, which needs tagged fields, but version ");
-    let text = text.number(here.min() as i128).push(" is not flexible; write ");
+        .push("` is an enum with data, which needs tagged fields, but ");
+    if matches!(context.message.kind, MessageKind::CoordinatorKey) {
+        let text = text.push("a coordinator key is never flexible; write an integer enum and plain fields, or a separate key for each variant");
+        return Verdict { at: At::Key(Key::Versions), text, change: Change::Other };
+    }
+    let text = text.push("version ").number(here.min() as i128).push(" is not flexible; write ");
     let later = VersionRange::from(flexible.min());
     let text = match here.intersect(flexible).is_empty() {
         true => text.setting(Syntax::Attribute, Key::Flexible, VersionRange::from(here.min())).push(" on the message if that version is unreleased, or add the field in a new, flexible version"),

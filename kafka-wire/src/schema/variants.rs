@@ -4,6 +4,9 @@ use super::{DefaultValue, FieldSchema, FieldType, Marks, StructSchema};
 
 #[doc(hidden)]
 impl StructSchema {
+    /// Stands for the name of the default variant, if the default is the fallback without tags.
+    pub const NO_VARIANT: &'static str = "none";
+
     /// Marks the struct as an enum, given the name of its default variant.
     #[must_use]
     #[inline]

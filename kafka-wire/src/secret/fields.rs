@@ -1,5 +1,6 @@
 //! Recognizes secret fields and config entries in a schema.
 
+use super::PLAIN_MAP_ENTRY;
 use crate::schema::{FieldSchema, FieldType, Marks, StructSchema};
 
 /// The names of a config entry's field that holds the config's name.
@@ -25,7 +26,9 @@ pub(crate) fn is_config(schema: &StructSchema) -> bool {
     let has_string_field = |names: &[&str]| {
         schema.fields.iter().any(|field| field.ty == FieldType::String && is_named(field, names))
     };
-    has_string_field(CONFIG_VALUE) && has_string_field(CONFIG_NAME)
+    has_string_field(CONFIG_VALUE)
+        && has_string_field(CONFIG_NAME)
+        && !schema.name.starts_with(PLAIN_MAP_ENTRY)
 }
 
 /// Whether the field's Rust name or its schema name is one of the snake case `names`.

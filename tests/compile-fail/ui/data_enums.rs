@@ -103,4 +103,42 @@ mod field_mistakes_in_a_variant {
     }
 }
 
+mod discriminants {
+    #[derive(kafka_wire::KafkaMessage)]
+    #[repr(i8)]
+    pub enum Level {
+        #[kafka(default)]
+        Uncommitted = 0,
+        #[kafka(tagged = 0)]
+        Committed = 1,
+    }
+}
+
+mod numbered_variants_with_data {
+    #[derive(kafka_wire::KafkaMessage)]
+    #[repr(i8)]
+    pub enum Event {
+        Unset = 0,
+        Started(String) = 1,
+        Finished { code: i32 } = 2,
+    }
+}
+
+mod tag_as_in_prost {
+    #[derive(kafka_wire::KafkaMessage)]
+    pub enum Event {
+        #[kafka(tag = 0)]
+        Started(i32),
+    }
+}
+
+mod enum_as_a_record {
+    #[derive(kafka_wire::KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "0+")]
+    pub enum Event {
+        #[kafka(tagged = 0)]
+        Started(i32),
+    }
+}
+
 fn main() {}

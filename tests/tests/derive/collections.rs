@@ -378,15 +378,18 @@ fn encoding_clones_no_element_key_or_value() {
         set: BTreeSet<Counted>,
         #[kafka(with = AsMap<Entry<'a>>, tagged = 0)]
         map: BTreeMap<&'a str, Counted>,
+        #[kafka(with = AsMap)]
+        plain: BTreeMap<Counted, Counted>,
     }
 
     let both = Both {
         set: [1, 2].map(Counted).into(),
         map: [("a", Counted(0)), ("b", Counted(1))].into(),
+        plain: [(Counted(3), Counted(4)), (Counted(5), Counted(6))].into(),
     };
     let bytes = encode_checked(&both, 0);
     assert_eq!(CLONES.get(), 0);
-    assert_eq!(hex::encode(&bytes), "03010201000a03026100026201000101");
+    assert_eq!(hex::encode(&bytes), "0301020303040005060001000a03026100026201000101");
     assert_eq!(Both::from_bytes(&bytes, 0).unwrap(), both);
 }
 

@@ -7,7 +7,7 @@ use std::mem::discriminant;
 use std::time::Duration;
 
 use kafka_wire::gateway::{NameValue, Refusal, rename_message};
-use kafka_wire::inspect::{self, schema_json};
+use kafka_wire::inspect::{self, Tree, schema_json};
 use kafka_wire::schemas::OwnedMessage;
 use kafka_wire::values::{Values, assert_round_trip, assert_round_trip_keeps, example};
 use kafka_wire::{
@@ -44,6 +44,16 @@ enum OpenPlace {
     Other(TaggedFields),
 }
 
+/// `OpenPlace` without its default variant.
+#[derive(Debug, Clone, PartialEq, KafkaMessage)]
+#[kafka(name = "Place")]
+pub(crate) enum BarePlace {
+    #[kafka(tagged = 0)]
+    Memory,
+    #[kafka(fallback)]
+    Other(TaggedFields),
+}
+
 #[derive(Debug, PartialEq, KafkaMessage)]
 #[kafka(data, versions = "0-1", flexible = "0+", optimize_for = speed)]
 struct One<T> {
@@ -56,7 +66,7 @@ struct Walked<T> {
     value: T,
 }
 
-/// Decodes the enum in `hex` through both code paths, which must agree.
+/// Decodes the enum in `hex` through both code paths and by its schema, which must all agree.
 fn decode<T: for<'de> kafka_wire::Codec<'de> + PartialEq>(
     hex: &str,
     version: i16,
@@ -67,6 +77,20 @@ fn decode<T: for<'de> kafka_wire::Codec<'de> + PartialEq>(
     let walked =
         Walked::from_slice(&bytes, version).map(|one| one.value).map_err(|error| error.to_string());
     assert!(value == walked);
+
+    let (schema, options) = (One::<T>::SCHEMA, &DecodeOptions::new());
+    let exported = OwnedMessage::parse(&schema_json(schema)).unwrap().leak();
+    let errors = [schema, exported].into_iter().flat_map(|schema| {
+        [
+            inspect::read(schema, &bytes, version, options).err().map(|error| error.to_string()),
+            Tree::body(schema, &bytes, version, options).error().map(|error| error.to_string()),
+            json::View::new(schema, &bytes, version, options).err().map(|error| error.to_string()),
+        ]
+    });
+    let reason = |error: &String| error.split_once(": ").unwrap().1.to_owned();
+    for error in errors {
+        assert_eq!(error.as_ref().map(reason), value.as_ref().err().map(reason));
+    }
     value
 }
 
@@ -104,13 +128,56 @@ fn unknown_variant_is_an_error_unless_a_fallback_keeps_it() {
 #[test]
 fn json_never_turns_an_unknown_variant_into_the_default() {
     let kept = One { value: decode::<OpenPlace>("01 09 01 01", 1).unwrap() };
-    let error = json::to_string(&kept, 1).unwrap_err().to_string();
-    assert!(error.contains("an unknown variant of Place"), "{error}");
-    assert_eq!(
-        json::from_json::<One<OpenPlace>>(&json::to_json(&kept, 1).unwrap(), 1).unwrap(),
-        kept
-    );
-    assert!(json::to_string(&One { value: OpenPlace::Memory }, 1).is_ok());
+    let text = json::to_string(&kept, 1).unwrap();
+    assert_eq!(text, r#"{"value":{"unknownTag":9}}"#);
+    let error = json::from_str::<One<OpenPlace>>(&text, 1).unwrap_err().to_string();
+    assert!(error.contains("the bytes of each unknown variant"), "{error}");
+
+    let mut whole = json::to_json(&kept, 1).unwrap();
+    assert_eq!(whole.value.to_string(), text);
+    assert_eq!(json::from_json::<One<OpenPlace>>(&whole, 1).unwrap(), kept);
+    // Release 0.3.0 wrote the bytes without the key.
+    let released = json::Json { value: serde_json::json!({"value": {}}), ..whole.clone() };
+    assert_eq!(json::from_json::<One<OpenPlace>>(&released, 1).unwrap(), kept);
+    whole.unknown_tagged_fields[0].tag = 8;
+    assert!(json::from_json::<One<OpenPlace>>(&whole, 1).is_err());
+}
+
+#[test]
+fn debug_prints_only_the_length_of_an_unknown_variant() {
+    let value = decode::<OpenPlace>("01 09 02 6162", 1).unwrap();
+    assert_eq!(format!("{value:?}"), "Other({9: 2 bytes})");
+    let json = json::to_json(&One { value }, 1).unwrap();
+    assert!(!format!("{json:?}").contains("6162"));
+}
+
+#[test]
+fn fallback_without_tags_is_the_default_if_no_variant_is() {
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    #[kafka(data, versions = "0-1", flexible = "0+")]
+    struct Optional {
+        #[kafka(versions = "1+")]
+        later: BarePlace,
+        #[kafka(tagged = 0)]
+        tagged: BarePlace,
+    }
+
+    assert_eq!(BarePlace::default(), BarePlace::Other(TaggedFields::new()));
+    let unknown = BarePlace::Other([(9, &b"\x01"[..])].into_iter().collect());
+    for (value, bytes) in [
+        (BarePlace::default(), "00 00"),
+        (BarePlace::Memory, "01 00 01 01 00"),
+        (unknown.clone(), "01 09 01 01 00"),
+    ] {
+        assert_wire_bytes(&Walked { value: value.clone() }, 1, bytes);
+        assert_wire_bytes(&One { value }, 1, bytes);
+    }
+    assert_eq!(decode("01 00 01 00", 1), Ok(BarePlace::default()));
+
+    assert_wire_bytes(&Optional::default(), 0, "00");
+    assert!(Optional { later: unknown.clone(), ..Optional::default() }.to_bytes(0).is_err());
+    assert_wire_bytes(&Optional { tagged: unknown, ..Optional::default() }, 0, "01 00 04 01090101");
+    assert_round_trip::<Optional>();
 }
 
 #[test]
@@ -221,6 +288,31 @@ fn many_default_variants_decode_within_the_default_memory_limit() {
 }
 
 #[test]
+fn many_values_of_a_wide_enum_can_be_read_by_schema() {
+    macro_rules! wide {
+        ($($name:ident $tag:tt)+) => {
+            #[derive(Clone, KafkaMessage)]
+            enum Wide {
+                #[kafka(default)]
+                Nothing,
+                #[kafka(tagged = 0)]
+                Flag,
+                $(#[kafka(tagged = $tag)] $name { key: i8, old: i8, new: i8 },)+
+            }
+        };
+    }
+    wide!(A 1 B 2 C 3 D 4 E 5 F 6 G 7 H 8 I 9 J 10 K 11 L 12 M 13 N 14 O 15 P 16 Q 17 R 18 S 19 T 20);
+
+    let (schema, options) = (One::<Vec<Wide>>::SCHEMA, &DecodeOptions::new());
+    for value in [Wide::Nothing, Wide::Flag, Wide::T { key: 1, old: 2, new: 3 }] {
+        let bytes = One { value: vec![value; 70_000] }.to_bytes(0).unwrap();
+        assert_eq!(inspect::read(schema, &bytes, 0, options).err(), None);
+        assert_eq!(Tree::body(schema, &bytes, 0, options).error(), None);
+        assert!(json::decode(schema, &bytes, 0, options).is_ok());
+    }
+}
+
+#[test]
 fn generated_values_have_at_most_one_variant() {
     let exported = OwnedMessage::parse(&schema_json(One::<Place>::SCHEMA)).unwrap().leak();
     for schema in [One::<Place>::SCHEMA, exported] {
@@ -328,6 +420,16 @@ fn evolution_check_reports_changed_variants() {
         => { #[kafka(default)] A, #[kafka(tagged = 0)] B(i64), #[kafka(tagged = 1)] C(i8) }
     );
     assert_eq!(retyped, ".B.Value type 0, .C type 0");
+    let renamed = breaks!(
+        { #[kafka(default)] A, #[kafka(tagged = 0)] Cancel(i64) }
+        => { #[kafka(default)] A, #[kafka(tagged = 0)] Abort(i64) }
+    );
+    assert_eq!(renamed, ".Abort variant-new 0, .Abort tag-reused 0");
+    let renamed_and_retyped = breaks!(
+        { #[kafka(default)] A, #[kafka(tagged = 0)] Cancel(i64) }
+        => { #[kafka(default)] A, #[kafka(tagged = 0)] Abort(String) }
+    );
+    assert_eq!(renamed_and_retyped, format!("{renamed}, .Abort.Value type 0"));
     let added = breaks!(
         { #[kafka(default)] A }
         => { #[kafka(default)] A, #[kafka(tagged = 0)] B, #[kafka(tagged = 1, versions = "1+")] C }
@@ -339,6 +441,13 @@ fn evolution_check_reports_changed_variants() {
     );
     assert_eq!(with_fallback, " default 0");
     assert_eq!(breaks(One::<OpenPlace>::SCHEMA, One::<Place>::SCHEMA), [""; 0]);
+
+    assert_eq!(breaks(One::<OpenPlace>::SCHEMA, One::<BarePlace>::SCHEMA), [""; 0]);
+    let default_got_a_tag = breaks!(
+        { #[kafka(default)] A, #[kafka(fallback)] Other(TaggedFields) }
+        => { #[kafka(tagged = 0)] A, #[kafka(fallback)] Other(TaggedFields) }
+    );
+    assert_eq!(default_got_a_tag, " default 0");
 }
 
 /// Has a variant with the same name as one of `Place`.

@@ -26,6 +26,7 @@ mod names_of_borrowing_types;
 mod newtype_attributes;
 mod none_and_empty;
 mod placeholders;
+mod plain_maps;
 mod ported_client;
 mod private_tags;
 mod qualified_primitives;

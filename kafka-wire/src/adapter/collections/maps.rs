@@ -10,6 +10,7 @@ use core::marker::PhantomData;
 use std::collections::HashMap;
 
 use super::{keys, memory};
+use crate::KafkaMessage;
 use crate::adapter::{Adapter, Specialized, general_methods};
 use crate::codec::{
     AdapterMethods, Codec, Collection, Encode, FieldWriter, ReadBack, Reader, WireLayout, Writer,
@@ -21,24 +22,40 @@ use crate::options::DecodeOptions;
 const DUPLICATE: &str = "map has a duplicate key";
 const EQUAL_ON_THE_WIRE: &str = "two keys of the map are equal on the wire";
 
-/// The [`Adapter`] for a `BTreeMap` or `HashMap` as an array of the struct `Entry`.
+/// The [`Adapter`] for a `BTreeMap` or `HashMap` as an array of structs with the fields `Key` and
+/// `Value`.
 ///
-/// `Entry` converts from and into `(key, value)`. For a struct with these two fields,
-/// `#[kafka(map_entry)]` generates both conversions. Entries are encoded in ascending key order, so
-/// equal maps have equal bytes. Encoding fails if two keys have the same bytes. Decoding accepts any
-/// order, and rejects a duplicate key.
+/// Entries are encoded in ascending key order, so equal maps have equal bytes. Encoding fails if two
+/// keys have the same bytes. Decoding accepts any order, and rejects a duplicate key.
+///
+/// For other names, an `Option` or field attributes, name your own struct `Entry`, which converts
+/// from and into `(key, value)`. For a struct with these two fields, `#[kafka(map_entry)]` generates
+/// both conversions.
 ///
 /// With handwritten conversions, the encoder decodes the entries and converts them back to compare
 /// their keys. That conversion must accept the default of a field that the version lacks. Decoding
 /// is impossible in a struct with lifetime or type parameters, so there the encoder compares the
 /// keys before the adapters of the entry's fields apply.
 #[derive(Debug)]
-pub struct AsMap<Entry>(PhantomData<Entry>);
+pub struct AsMap<Entry = Plain>(PhantomData<Entry>);
 
 /// Same as [`AsMap`], for a map that keeps its insertion order, such as `IndexMap`. The array has
 /// the map's own order.
 #[derive(Debug)]
-pub struct AsOrderedMap<Entry>(PhantomData<Entry>);
+pub struct AsOrderedMap<Entry = Plain>(PhantomData<Entry>);
+
+/// Selects [`PlainMapEntry`], with the map's key and value.
+#[derive(Debug)]
+pub struct Plain;
+
+// The tools recognize this name, also in an export, and do not take the struct for a config entry.
+/// An entry of a map.
+#[derive(Debug, KafkaMessage)]
+#[kafka(map_entry)]
+pub struct PlainMapEntry<K, V> {
+    key: K,
+    value: V,
+}
 
 /// The requirements for the entry of a map.
 #[diagnostic::on_unimplemented(
@@ -128,6 +145,41 @@ macro_rules! maps {
                 }),
                 ..Self::METHODS
             };
+        }
+
+        #[diagnostic::do_not_recommend]
+        impl<K: Clone, V: Clone, $($param),*> Adapter<$map> for $adapter<Plain>
+        where
+            $($bound)+
+        {
+            type Wire = Vec<PlainMapEntry<K, V>>;
+
+            const METHODS: AdapterMethods<$map, Self::Wire> = $adapter::<PlainMapEntry<K, V>>::METHODS;
+
+            fn to_wire(map: &$map) -> Result<Self::Wire, &'static str> {
+                $adapter::<PlainMapEntry<K, V>>::to_wire(map)
+            }
+
+            fn from_wire(entries: Self::Wire) -> Result<$map, &'static str> {
+                $adapter::<PlainMapEntry<K, V>>::from_wire(entries)
+            }
+
+            fn placeholder() -> $map {
+                $adapter::<PlainMapEntry<K, V>>::placeholder()
+            }
+
+            fn memory(entries: &Self::Wire) -> usize {
+                $memory(entries.len())
+            }
+        }
+
+        impl<'de, K: Clone, V: Clone, $($param),*> Specialized<'de, $map> for $adapter<Plain>
+        where
+            PlainMapEntry<K, V>: MapEntry<'de, K, V>,
+            $($bound)+
+        {
+            const SPECIALIZED: AdapterMethods<$map, Self::Wire> =
+                <$adapter<PlainMapEntry<K, V>> as Specialized<'de, $map>>::SPECIALIZED;
         }
     )+};
 }

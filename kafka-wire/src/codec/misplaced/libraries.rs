@@ -38,7 +38,7 @@ pub trait OnTheWire<T> {}
 /// Never implemented. Reports that the type `T` has a ready adapter.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
-    message = "`{T}` is not a Kafka type; use the type from the schema, or add `#[kafka(with = <adapter>)]` with an adapter from the note",
+    message = "`{T}` is not a Kafka type; wrap it in a newtype if it is a type argument, and add `#[kafka(with = <adapter>)]` with an adapter from the note, or use the type from the schema",
     label = "needs an adapter",
     note = "`kafka_wire::AsInt<…>` converts an integer to the schema's integer type, `kafka_wire::AsSet` a set to an array (for a set of such integers, write `AsSet<AsInt<…>>`), and `kafka_wire::AsString` an `Arc<str>` or `Rc<str>` to a string"
 )]
@@ -56,7 +56,7 @@ pub trait Milliseconds {}
 /// Never implemented. Reports that a map must be written as an array of structs.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
-    message = "`{T}` is not supported, because Kafka's only collection type is the array; add `#[kafka(with = kafka_wire::AsMap<Entry>)]`, where `Entry` is a struct with `map_entry`, or use a `Vec` of structs",
+    message = "`{T}` is not supported, because Kafka's only collection type is the array; add `#[kafka(with = kafka_wire::AsMap)]`, or use a `Vec` of structs",
     label = "not a Kafka type"
 )]
 pub trait ArrayOfStructs<T> {}

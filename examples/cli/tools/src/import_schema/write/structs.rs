@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use kafka_rules::Primitive;
 use kafka_wire::VersionRange;
+use kafka_wire::internal::PLAIN_MAP_ENTRY;
 
 use super::{all, prefix};
 use crate::import_schema::schema::{Common, Field, Message, Range, Struct};
@@ -32,7 +33,7 @@ impl Item<'_> {
             let is_named = |field: &&Field| names::snake_case(&field.name) == name;
             self.fields.iter().filter(is_named).any(|field| field.ty.is(Primitive::String))
         };
-        has("value") && (has("name") || has("key"))
+        has("value") && (has("name") || has("key")) && !self.name.starts_with(PLAIN_MAP_ENTRY)
     }
 
     /// Returns the doc comment lookup key for `field`, or for the struct if `field` is empty.
