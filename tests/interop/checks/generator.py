@@ -4,9 +4,10 @@ import argparse
 import json
 import pathlib
 import shutil
+import subprocess
 import tempfile
 
-from programs import JAVA, ROOT, check, ending, run
+from programs import CACHE, JAVA, ROOT, check, ending, run
 
 DATA = ROOT / "tests/data/domain_types"
 
@@ -30,8 +31,21 @@ def compare(schema: pathlib.Path) -> int:
     return len(ours)
 
 
+def run_documented_commands() -> None:
+    """Runs the manual's commands for Java classes on the exported schemas."""
+    page = (ROOT / "kafka-wire/docs/evolution.md").read_text()
+    commands = page.partition("## Generating Java classes")[2].partition("```sh\n")[2].partition("```")[0]
+    with tempfile.TemporaryDirectory() as name:
+        directory = pathlib.Path(name)
+        (directory / "lib").symlink_to(f"{CACHE}/lib")
+        (directory / "schemas").symlink_to(DATA)
+        subprocess.run(["sh", "-ec", commands], cwd=directory, check=True, stdout=subprocess.DEVNULL)
+        check((directory / "classes/com/example/Segments.class").exists(), "the manual's commands compiled no class")
+
+
 def main() -> None:
     argparse.ArgumentParser(description=__doc__).parse_args()
+    run_documented_commands()
     count = sum(compare(schema) for schema in sorted(DATA.glob("*.json")))
     print(f"generator: Kafka's classes agree on {count} values with adapters and enums")
 
