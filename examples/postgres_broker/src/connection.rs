@@ -97,10 +97,12 @@ impl Checkout {
     pub(crate) async fn identify(&self) -> Result<String, StoreError> {
         let Connection { client, origin, .. } = self.connection();
         let row = self.track(client.query_typed_one("SELECT 'kafka.logs'::regclass::oid", &[]));
-        Ok(self.source.expected.set(origin, row.await?.get(0)))
+        let table = row.await?.get(0);
+        self.source.servers.record_startup(origin);
+        Ok(self.source.expected.set(origin, table))
     }
 
-    /// Returns the client, unless its server is outdated or its database is not the one from startup.
+    /// Returns the client, unless its server is excluded or its database is not the one from startup.
     fn client(&self) -> Result<&ClientWrapper, StoreError> {
         let Connection { client, origin, era } = self.connection();
         let Source { servers, expected, .. } = &self.source;

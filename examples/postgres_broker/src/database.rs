@@ -37,12 +37,12 @@ impl Database {
     /// If `url` omits the password or TLS settings, they are read from libpq's environment
     /// variables.
     ///
-    /// An old primary is skipped if this process has seen a higher timeline on any server in `url`.
-    /// Also spawn [`watch`](Self::watch), which looks for one while the broker runs.
+    /// An old primary is skipped if a broker has since started on a higher timeline. Also spawn
+    /// [`watch`](Self::watch), which compares the servers while the broker runs.
     ///
     /// # Errors
-    /// Fails if [`check_url`](Self::check_url) fails, no writable server is reachable, an old
-    /// primary was used more recently than the new one, or the database belongs to another
+    /// Fails if [`check_url`](Self::check_url) fails, no writable server is reachable, several are
+    /// writable and choosing one could lose records, or the database belongs to another
     /// application. The database is left unchanged.
     pub async fn connect(url: &str) -> Result<Self, StoreError> {
         let servers = Arc::new(servers(url)?);
@@ -65,16 +65,23 @@ impl Database {
         servers(url).map(drop)
     }
 
-    /// Reads the timeline of each server in `url` every few seconds. Spawn this when the process
-    /// starts. The owner then leaves a primary that has been replaced, and a standby does not take
-    /// over on one.
+    /// Compares the servers in `url` every few seconds. Spawn this when the process starts. The
+    /// owner then stops serving while a promoted replica competes with its primary, and a standby
+    /// does not take over on an old primary.
     ///
     /// # Errors
     /// Returns only if [`check_url`](Self::check_url) fails.
     pub async fn watch(url: String) -> Result<!, StoreError> {
         let servers = Arc::new(servers(&url)?);
+        let mut last = Ok(());
         loop {
-            servers.survey(Duration::MAX).await;
+            let result = servers.survey(Duration::MAX).await;
+            match &result {
+                _ if result == last => {}
+                Ok(()) => tracing::info!("the PostgreSQL servers no longer conflict"),
+                Err(conflict) => tracing::error!("not using PostgreSQL: {conflict}"),
+            }
+            last = result;
             sleep(WATCH_INTERVAL).await;
         }
     }

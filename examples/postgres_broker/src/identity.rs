@@ -1,13 +1,14 @@
 //! Identifies the server and the tables, so that no write continues on a restored copy or on a
 //! promoted replica.
 
+use std::collections::BTreeSet;
+use std::fmt;
 use std::sync::{Mutex, MutexGuard, Once, PoisonError};
 
 use kafka_broker::StoreError;
 use tokio_postgres::error::SqlState;
 use tokio_postgres::{Client, SimpleQueryMessage};
 
-use crate::timelines::History;
 use crate::{Failure, with_causes};
 
 const SYSTEM: &str = "(pg_control_system()).system_identifier";
@@ -20,7 +21,8 @@ const REPLICA_TIMELINE: &str = "to_hex(greatest(
     (pg_control_checkpoint()).timeline_id, (pg_control_recovery()).min_recovery_end_timeline))";
 
 /// The expressions for the system identifier and the timeline, in order of preference.
-const ATTEMPTS: [(&str, &str); 3] = [(SYSTEM, TIMELINE), (SYSTEM, "NULL"), ("NULL", TIMELINE)];
+const ATTEMPTS: [Attempt; 3] = [(SYSTEM, TIMELINE), (SYSTEM, "NULL"), ("NULL", TIMELINE)];
+type Attempt = (&'static str, &'static str);
 
 /// The errors of a server that hides one of these functions, as a managed service may.
 const UNAVAILABLE: [SqlState; 4] = [
@@ -33,11 +35,25 @@ const UNAVAILABLE: [SqlState; 4] = [
 /// The database that a connection has reached.
 #[derive(Debug)]
 pub(crate) struct Origin {
+    /// The server's name in the URL.
+    pub(crate) server: String,
     pub(crate) history: History,
     pub(crate) is_writable: bool,
+    pub(crate) had_tables: bool,
     name: String,
-    had_tables: bool,
 }
+
+/// A server's place in the history of its cluster. A managed service may hide either part.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct History {
+    /// The system identifier, which a primary shares with its replicas.
+    system: Option<i64>,
+    timeline: Option<u32>,
+}
+
+/// The attempts that each server has rejected. Repeating them would fill the server's log.
+#[derive(Debug, Default)]
+pub(crate) struct Hidden(Mutex<BTreeSet<(String, Attempt)>>);
 
 /// The identity that the broker read at startup. Until then, all checks pass.
 #[derive(Debug, Default)]
@@ -52,8 +68,9 @@ struct Identity {
 
 impl Origin {
     /// Asks the server. A primary that hides nothing takes one round trip.
-    pub(crate) async fn of(client: &Client) -> Result<Self, String> {
-        let mut origin = Self::query_visible(client).await.map_err(|error| with_causes(&*error))?;
+    pub(crate) async fn of(client: &Client, server: &str, hidden: &Hidden) -> Result<Self, String> {
+        let origin = Self::query_visible(client, server, hidden, &ATTEMPTS).await;
+        let mut origin = origin.map_err(|error| with_causes(&*error))?;
         if origin.history.timeline.is_some() {
             return Ok(origin);
         }
@@ -66,26 +83,39 @@ impl Origin {
                      replica, keep the old primary stopped, and restart the broker with --restored"
                 );
             });
-        } else if let Ok(replica) = Self::query(client, "NULL", REPLICA_TIMELINE).await {
+        } else if let Ok(replica) =
+            Self::query_visible(client, server, hidden, &[("NULL", REPLICA_TIMELINE)]).await
+        {
             origin.history.timeline = replica.history.timeline;
         }
         Ok(origin)
     }
 
-    async fn query_visible(client: &Client) -> Result<Self, Failure> {
+    async fn query_visible(
+        client: &Client,
+        server: &str,
+        hidden: &Hidden,
+        attempts: &[Attempt],
+    ) -> Result<Self, Failure> {
+        let hidden = || hidden.0.lock().unwrap_or_else(PoisonError::into_inner);
         let is_hidden = |error: &tokio_postgres::Error| {
             error.code().is_some_and(|code| UNAVAILABLE.contains(code))
         };
-        for (system, timeline) in ATTEMPTS {
-            match Self::query(client, system, timeline).await {
-                Err(error) if error.downcast_ref().is_some_and(is_hidden) => {}
-                result => return result,
+        for &attempt in attempts {
+            let key = (server.to_owned(), attempt);
+            if hidden().contains(&key) {
+                continue;
             }
+            match Self::query(client, server, attempt).await {
+                Err(error) if error.downcast_ref().is_some_and(is_hidden) => hidden().insert(key),
+                result => return result,
+            };
         }
-        Self::query(client, "NULL", "NULL").await
+        Self::query(client, server, ("NULL", "NULL")).await
     }
 
-    async fn query(client: &Client, system: &str, timeline: &str) -> Result<Self, Failure> {
+    async fn query(client: &Client, server: &str, attempt: Attempt) -> Result<Self, Failure> {
+        let (system, timeline) = attempt;
         let sql = format!(
             "SELECT {system}, {timeline}, oid, current_setting('transaction_read_only')::bool,
                 EXISTS (SELECT FROM pg_tables WHERE schemaname = 'kafka' AND tablename = 'logs')
@@ -103,6 +133,7 @@ impl Origin {
             row.get(0).map_or_else(|| "unknown system".into(), |id| format!("system {id}"));
         let timeline = row.get(1).map_or_default(|hex| format!(", timeline {hex}"));
         Ok(Self {
+            server: server.into(),
             history: History {
                 system: row.get(0).map(str::parse).transpose()?,
                 timeline: row.get(1).map(|hex| u32::from_str_radix(hex, 16)).transpose()?,
@@ -111,6 +142,22 @@ impl Origin {
             name: format!("{system}{timeline}, database {}", row.get(2).unwrap_or_default()),
             had_tables: row.get(4) == Some("t"),
         })
+    }
+}
+
+impl History {
+    /// Whether both timelines are known, and belong to one cluster.
+    pub(crate) fn is_comparable(self, other: Self) -> bool {
+        self.system == other.system && self.timeline.is_some() && other.timeline.is_some()
+    }
+}
+
+impl fmt::Display for History {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.timeline {
+            Some(timeline) => write!(f, "timeline {timeline}"),
+            None => f.write_str("unknown timeline"),
+        }
     }
 }
 

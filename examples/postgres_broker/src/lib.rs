@@ -11,10 +11,10 @@ mod database;
 mod identity;
 mod json;
 mod parameters;
+mod primary;
 mod server;
 mod servers;
 mod store;
-mod timelines;
 mod tls;
 
 pub use copier::copy_json_topics;

@@ -3,31 +3,30 @@
 use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use deadpool_postgres::ClientWrapper;
 use tokio::task::JoinSet;
 use tokio::time::timeout;
-use tokio_postgres::Client;
 use tokio_postgres::config::TargetSessionAttrs;
 
-use crate::identity::Origin;
+use crate::identity::{Hidden, Origin};
 use crate::parameters::Parameters;
+use crate::primary::{Choice, Report, Writes};
 use crate::server::Server;
-use crate::timelines::Timelines;
 use crate::tls::Tls;
 use crate::{Failure, with_causes};
 
 /// The default `connect_timeout`. It applies per server, and includes TLS and authentication.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
-/// How long reopening the store waits for the servers' timelines. It is short because a dead server
+/// How long reopening the store waits for the servers' reports. It is short because a dead server
 /// must not prolong a failover.
 const REOPEN_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// What this process has learned about each list of servers. It is global because it must outlive
+/// What this process has learned about the servers of each URL. It is global because it must outlive
 /// the `Database`, which is created anew each time the broker reopens its store.
-static KNOWN: Mutex<BTreeMap<Vec<String>, Arc<Known>>> = Mutex::new(BTreeMap::new());
+static KNOWN: Mutex<BTreeMap<String, Arc<Known>>> = Mutex::new(BTreeMap::new());
 
 pub(crate) struct Servers {
     servers: Vec<Server>,
@@ -41,10 +40,10 @@ struct Known {
     /// The index of the server that accepted the last connection. That server is tried first, so a
     /// dead server delays only one connection attempt.
     current: AtomicUsize,
-    timelines: Timelines,
-    /// Whether each server has had the full timeout to report its timeline.
+    choice: Mutex<Choice>,
+    hidden: Hidden,
+    /// Whether each server has had the full timeout to respond.
     is_surveyed: AtomicBool,
-    has_connected: AtomicBool,
 }
 
 impl Servers {
@@ -62,9 +61,8 @@ impl Servers {
         common.connect_timeout(timeout / 2);
 
         let servers = Server::list(&parameters.explicit, &common, &tls)?;
-        let names = servers.iter().map(|server| server.name.clone()).collect();
         let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
-        let known = Arc::clone(known.entry(names).or_default());
+        let known = Arc::clone(known.entry(url.into()).or_default());
         Ok(Self { servers, known, timeout, tls })
     }
 
@@ -78,7 +76,6 @@ impl Servers {
             let error = match timeout(self.timeout, self.connect_to(server, options)).await {
                 Ok(Ok(connected)) => {
                     current.store(index, Relaxed);
-                    self.known.has_connected.store(true, Relaxed);
                     return Ok(connected);
                 }
                 Ok(Err(error)) => error,
@@ -89,71 +86,51 @@ impl Servers {
         Err(errors.join("; "))
     }
 
-    /// Fails unless `origin` is writable, and no server is known to have a higher timeline.
+    /// Fails unless `origin` is writable, and the last survey has not excluded it.
     pub(crate) fn check_primary(&self, origin: &Origin) -> Result<(), String> {
         if !origin.is_writable {
             return Err("the database does not allow writes".into());
         }
-        self.known.timelines.check(origin.history)
+        self.choice().check_excluded(origin)
     }
 
-    /// Compares the servers before the first connection, because an old primary may be listed first.
+    /// Records that a broker of this process starts on `origin`, which rules out lower timelines.
+    pub(crate) fn record_startup(&self, origin: &Origin) {
+        self.choice().record(origin, i64::MAX);
+    }
+
+    /// Compares the servers before the store is opened, because several may be writable.
     pub(crate) async fn prepare(self: &Arc<Self>) -> Result<(), String> {
         if self.servers.len() == 1 {
             return Ok(());
         }
-        let is_surveyed = self.known.is_surveyed.load(Relaxed);
+        // A slow response must not end a conflict.
+        let is_urgent = self.known.is_surveyed.load(Relaxed) && self.choice().conflict.is_none();
         // With a long `connect_timeout`, a silent replica would use up the whole startup timeout.
-        let origins = self.survey(if is_surveyed { REOPEN_TIMEOUT } else { CONNECT_TIMEOUT }).await;
-        if self.known.has_connected.load(Relaxed) {
-            return Ok(());
-        }
-
-        let writable = origins.iter().filter(|(_, origin)| origin.is_writable);
-        let (usable, outdated): (Vec<_>, Vec<_>) =
-            writable.partition(|(_, origin)| self.check_primary(origin).is_ok());
-        let Some(&&(primary, _)) = usable.first() else { return Ok(()) };
-        self.known.current.store(primary, Relaxed);
-        for &(old, _) in outdated {
-            self.check_not_used_since(old, primary).await?;
-        }
-        Ok(())
+        self.survey(if is_urgent { REOPEN_TIMEOUT } else { CONNECT_TIMEOUT }).await
     }
 
-    /// Records the timeline of every server that responds within `limit`. Returns these servers'
-    /// indexes and origins, in the order of the URL.
-    pub(crate) async fn survey(self: &Arc<Self>, limit: Duration) -> Vec<(usize, Origin)> {
+    /// Chooses the primary among the servers that respond within `limit`. Fails if several are
+    /// writable, and none of them supersedes the others.
+    pub(crate) async fn survey(self: &Arc<Self>, limit: Duration) -> Result<(), String> {
         let ask = |index| {
             let servers = Arc::clone(self);
             async move {
-                let origin = servers.origin_of(servers.servers.get(index)?);
-                Some((index, timeout(servers.timeout.min(limit), origin).await.ok()??))
+                let report = servers.report_of(servers.servers.get(index)?);
+                timeout(servers.timeout.min(limit), report).await.ok()?
             }
         };
-        let origins = JoinSet::from_iter((0..self.servers.len()).map(ask)).join_all().await;
+        let reports = JoinSet::from_iter((0..self.servers.len()).map(ask)).join_all().await;
         self.known.is_surveyed.store(true, Relaxed);
 
-        let mut origins: Vec<_> = origins.into_iter().flatten().collect();
-        origins.sort_by_key(|(index, _)| *index);
-        origins
-    }
-
-    /// Fails if a broker has started on the `old` primary more recently than on the current one.
-    /// Each of them may then have records that the other is missing, so the operator must choose.
-    async fn check_not_used_since(&self, old: usize, primary: usize) -> Result<(), String> {
-        let Some((old, primary)) = self.servers.get(old).zip(self.servers.get(primary)) else {
-            return Ok(());
-        };
-        let limit = self.timeout.min(CONNECT_TIMEOUT);
-        let epoch = async |server| timeout(limit, self.ask(server, last_epoch)).await.ok()?;
-        match tokio::join!(epoch(old), epoch(primary)) {
-            (Some(on_old), Some(on_primary)) if on_old > on_primary => Err(format!(
-                "{} has the newest timeline, but a broker has used {} more recently, so each may \
-                 have records that the other is missing; list only the server that you want to keep",
-                primary.name, old.name
-            )),
-            _ => Ok(()),
+        let index = |it: &Report| self.servers.iter().position(|s| s.name == it.origin.server);
+        let mut reports = Vec::from_iter(reports.into_iter().flatten());
+        reports.sort_by_key(index);
+        let mut choice = self.choice();
+        if let Some(primary) = choice.update(&reports).and_then(index) {
+            self.known.current.store(primary, Relaxed);
         }
+        choice.conflict.clone().map_or(Ok(()), Err)
     }
 
     async fn connect_to(
@@ -169,36 +146,29 @@ impl Servers {
         });
         let client = ClientWrapper::new(client, task);
 
-        let origin = Origin::of(&client).await?;
-        self.known.timelines.record(origin.history, &server.name);
+        let origin = Origin::of(&client, &server.name, &self.known.hidden).await?;
         self.check_primary(&origin)?;
+        // Reading the epoch takes a round trip, and matters only if a higher timeline is known.
+        if self.choice().check_age(origin.history, 0).is_err() {
+            let writes = Writes::of(&client, &origin).await.unwrap_or_default();
+            self.choice().check_age(origin.history, writes.epoch)?;
+        }
         Ok((client, origin))
     }
 
-    async fn origin_of(&self, server: &Server) -> Option<Origin> {
-        let ask = |client: Client| async move {
-            let origin = Origin::of(&client).await.ok()?;
-            self.known.timelines.record(origin.history, &server.name);
-            Some(origin)
-        };
-        self.ask(server, ask).await
-    }
-
     /// Asks `server` on a connection that then closes cleanly, so that the server logs no error.
-    async fn ask<T, F: Future<Output = Option<T>>>(
-        &self,
-        server: &Server,
-        question: impl FnOnce(Client) -> F,
-    ) -> Option<T> {
-        let (client, connection) = server.connect(&self.tls, "").await.ok()?;
-        tokio::join!(question(client), connection).0
+    async fn report_of(&self, server: &Server) -> Option<Report> {
+        let (client, connection) = server.connect(&self.tls, "-c lock_timeout=500ms").await.ok()?;
+        let ask = async move {
+            let origin = Origin::of(&client, &server.name, &self.known.hidden).await.ok()?;
+            Some(Report::of(&client, origin).await)
+        };
+        tokio::join!(ask, connection).0
     }
-}
 
-/// The epoch of the last broker that has started on the server.
-async fn last_epoch(client: Client) -> Option<i64> {
-    let row = client.query_typed_one("SELECT max(epoch) FROM kafka.logs", &[]).await;
-    row.ok()?.try_get(0).ok()
+    fn choice(&self) -> MutexGuard<'_, Choice> {
+        self.known.choice.lock().unwrap_or_else(PoisonError::into_inner)
+    }
 }
 
 impl fmt::Debug for Servers {

@@ -250,6 +250,9 @@ def main() -> None:
         parts["contract"] = partial(contract, postgres)
         if given.full:
             parts["promotion, old primary"] = partial(postgres_promotions.never_returns_to_the_old_primary, programs)
+            parts["promotion, drill"] = partial(postgres_promotions.drill_loses_nothing, programs)
+            parts["promotion, startup"] = partial(postgres_promotions.startup_compares_writes, programs)
+            parts["promotion, hidden"] = partial(postgres_promotions.asks_once_for_a_hidden_timeline, programs)
             parts["promotion, standby"] = partial(postgres_promotions.standby_avoids_the_old_primary, programs)
             parts["promotion, clients"] = partial(postgres_promotions.clients_continue_through_a_switchover, programs)
             parts["recovery, restore"] = partial(postgres_recovery.second_restore, programs)

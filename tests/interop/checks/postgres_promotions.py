@@ -1,4 +1,4 @@
-"""Promotions of a PostgreSQL replica: an old primary that comes back, and clients during a switchover."""
+"""Promotions of a PostgreSQL replica: two writable servers, and clients during a switchover."""
 
 import concurrent.futures
 import json
@@ -13,6 +13,7 @@ from programs import JAVA, cargo, check, run, settled
 from restored_groups import members
 
 OUTDATED = "outdated primary"
+CONFLICT = "are writable at once"
 
 
 def shut_down(server: Postgres) -> None:
@@ -36,6 +37,12 @@ def logs(host: Host, text: str) -> None:
     check(text in settled(host.output.read_text, lambda log: text in log, 120), f"the log does not say {text!r}")
 
 
+def fails_to_start(reason: str, *servers: Postgres) -> None:
+    command = [*broker(*servers), "--listen=127.0.0.1:0"]
+    failed = subprocess.run(command, capture_output=True, text=True, timeout=120, check=False)
+    check(failed.returncode != 0 and reason in failed.stderr, f"startup did not fail:\n{failed.stderr}")
+
+
 def never_returns_to_the_old_primary(programs: pathlib.Path) -> str:
     with Postgres(programs) as old, Postgres(programs, old) as new:
         command = [*broker(old, new), "--lease-ms=1000"]
@@ -56,24 +63,86 @@ def never_returns_to_the_old_primary(programs: pathlib.Path) -> str:
         # A replica of the new primary reveals the timeline too.
         with Postgres(programs, new) as replica:
             shut_down(new)
-            command_with_replica = [*broker(old, replica), "--listen=127.0.0.1:0"]
-            failed = subprocess.run(command_with_replica, capture_output=True, text=True, timeout=120, check=False)
-            check(OUTDATED in failed.stderr, f"startup did not fail:\n{failed.stderr}")
+            fails_to_start(OUTDATED, old, replica)
 
-        # With the new primary stopped, this is a deliberate restore. It ends when that server is back.
+        # With the new primary stopped, this is a deliberate restore. Then either choice would hide records.
         with serving(old.folder, *command) as host:
             append(host, "restored", ["before"])
             new.start()
-            check(settled(host.fences, bool), "the broker stays on the old primary")
+            host.becomes("cut-off")
+            fails_to_start(CONFLICT, old, new)
+            shut_down(old)
             append(host, "back", ["before", "promoted", "outage", "restart"])
-
-        # If the old primary was used last, either choice would hide records.
-        with serving(old.folder, *broker(old)) as host:
-            append(host, "diverged", ["before", "restored"])
-        both = [*command, "--listen=127.0.0.1:0"]
-        failed = subprocess.run(both, capture_output=True, text=True, timeout=120, check=False)
-        check("more recently" in failed.stderr, f"startup did not fail:\n{failed.stderr}")
     return "an outage and a restart stay on the newest timeline, and a deliberate restore works"
+
+
+def drill_loses_nothing(programs: pathlib.Path) -> str:
+    """A replica is promoted, and another broker uses it, while the primary is healthy."""
+    with Postgres(programs) as primary, Postgres(programs, primary) as replica:
+        # Two hosts that lead to one server are no conflict.
+        command = [*broker(primary, replica, primary), "--lease-ms=1000"]
+        command[1] = command[1].replace("127.0.0.1", "localhost", 1)
+        with serving(primary.folder, *command) as host:
+            append(host, "before", [])
+            replica.query("postgres", "SELECT pg_promote()")
+            host.becomes("cut-off")
+            logs(host, CONFLICT)
+            with serving(replica.folder, *broker(replica)) as drill:
+                check(write(drill.address, "drill"), "the drill's broker takes no record")
+
+            # The second survey shows that the first has seen the drill's writes.
+            replica.configure(log_statement="all")
+            surveys = settled(lambda: replica.output.read_text().count("pg_postmaster_start_time"), (1).__lt__)
+            check(surveys > 1 and host.role() == "cut-off", "the broker has chosen a server")
+            shut_down(replica)
+            append(host, "after", ["before"])
+            check(not host.fences(), "the broker has left its primary")
+    return "the broker serves neither server, and then the primary"
+
+
+def startup_compares_writes(programs: pathlib.Path) -> str:
+    with Postgres(programs) as old, Postgres(programs, old) as new:
+        # The broker writes to the old primary after the promotion, but does not start again.
+        with serving(old.folder, *broker(old)) as host:
+            append(host, "before", [])
+            position = old.query("postgres", "SELECT pg_current_wal_lsn()")[0]
+            replayed = f"SELECT pg_last_wal_replay_lsn() >= '{position}'"
+            check(settled(lambda: new.query("postgres", replayed), ["t"].__eq__) == ["t"], "the replica lags")
+            new.query("postgres", "SELECT pg_promote()")
+            append(host, "tail", ["before"])
+        fails_to_start(CONFLICT, new, old)
+
+        # After a failover, that tail needs no operator.
+        shut_down(old)
+        with serving(old.folder, *broker(old, new)) as host:
+            append(host, "promoted", ["before"])
+        old.start()
+        with serving(old.folder, *broker(old, new)) as host:
+            append(host, "restart", ["before", "promoted"])
+
+        # Without a shared archive, the old primary is promoted to the same timeline.
+        shut_down(old)
+        (old.folder / "data/standby.signal").touch()
+        old.start()
+        old.query("postgres", "SELECT pg_promote()")
+        fails_to_start(CONFLICT, old, new)
+    return "startup fails if the old primary has later writes, or the same timeline"
+
+
+def asks_once_for_a_hidden_timeline(programs: pathlib.Path) -> str:
+    with Postgres(programs) as server:
+        server.query("postgres", "CREATE ROLE app LOGIN; GRANT CREATE ON DATABASE postgres TO app")
+        server.query("postgres", "REVOKE EXECUTE ON FUNCTION pg_walfile_name FROM PUBLIC")
+        server.configure(log_connections="on")
+        command = broker(server)
+        command[1] = command[1].replace("kafka@", "app@")
+        with serving(server.folder, *command) as host:
+            append(host, "first", [])
+            before = server.output.read_text()
+            connections = before.count("connection authorized") + 2
+            after = settled(server.output.read_text, lambda log: log.count("connection authorized") >= connections)
+            check(after.count("ERROR") == before.count("ERROR") > 0, f"the server logs errors:\n{after}")
+    return "later connections cause no server error"
 
 
 def standby_avoids_the_old_primary(programs: pathlib.Path) -> str:
