@@ -48,11 +48,14 @@ struct QueuedBatch {
     receipt: Receipt,
     has_append_time: bool,
     is_idempotent: bool,
+    /// Whether someone is waiting to pass the result to the producer.
+    is_awaited: bool,
 }
 
 impl Drop for QueuedBatch {
     fn drop(&mut self) {
-        self.receipt.detach_if_queued();
+        // The producer resends a batch whose response was cancelled, which would duplicate it.
+        self.receipt.detach_if_queued(self.is_awaited && !self.is_idempotent);
     }
 }
 
@@ -126,10 +129,14 @@ impl Handle<ProduceRequest> for Broker {
         }
 
         let deadline = deadline.unwrap_or_else(|| Instant::now() + request_timeout);
+        // A handler may drop the answer unread, and acknowledge the batches itself.
+        waiting.iter_mut().for_each(|queued| queued.is_awaited = false);
         let answer = Answer::later(async move {
+            waiting.iter_mut().for_each(|queued| queued.is_awaited = acks == Acks::Required);
             for mut queued in waiting {
-                let QueuedBatch { position, ref mut receipt, has_append_time, is_idempotent } =
-                    queued;
+                let QueuedBatch {
+                    position, ref mut receipt, has_append_time, is_idempotent, ..
+                } = queued;
                 let mut result = receipt.wait_until(deadline).await;
                 if result.is_none() && acks == Acks::None {
                     // An error would close the connection and lose its later requests. Waiting
@@ -205,8 +212,9 @@ async fn enqueue(
 
     let has_append_time = batch.timestamp_type() == TimestampType::LogAppendTime;
     let is_idempotent = batch.producer_id() >= 0;
+    let is_awaited = origin.acks == Acks::Required;
     let produced = Produced { batch, verification, capacity, origin, arrival, is_abandoned: false };
     let receipt = log.push(Job::Produce(produced));
     log.drive();
-    Ok(QueuedBatch { position, receipt, has_append_time, is_idempotent })
+    Ok(QueuedBatch { position, receipt, has_append_time, is_idempotent, is_awaited })
 }

@@ -157,11 +157,14 @@ impl Receipt {
         self.if_queued(|produced| produced.is_abandoned = true)
     }
 
-    /// If the batch is still queued, copies it out of its request. Call this when the request ends,
-    /// because the queue's budget covers only the batch.
-    pub(crate) fn detach_if_queued(&self) {
+    /// If the batch is still queued, copies it out of its request, and optionally abandons it. Call
+    /// this when the request ends, because the queue's budget covers only the batch.
+    pub(crate) fn detach_if_queued(&self, is_abandoned: bool) {
         if !self.result.is_terminated() {
-            self.if_queued(|produced| produced.batch.detach());
+            self.if_queued(|produced| {
+                produced.is_abandoned |= is_abandoned;
+                produced.batch.detach();
+            });
         }
     }
 

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use kafka_broker::{Broker, ErrorKind, MemoryStore};
 use kafka_wire::KafkaMessage;
-use kafka_wire::messages::{ApiVersionsRequest, FetchRequest};
+use kafka_wire::messages::{ApiVersionsRequest, FetchRequest, ProduceRequest};
 use kafka_wire::server::Server;
 use tokio::runtime::{Builder, Runtime};
 use tokio::time::{Instant, sleep};
@@ -72,6 +72,34 @@ async fn broker_disconnects_clients_while_the_store_is_unreachable() {
     sleep(5 * SECOND).await;
     assert!(responds(&mut Client::of(&broker.server())).await);
     assert_eq!(broker.append("orders", 0, &[value("a")]).await.unwrap(), 0);
+}
+
+#[tokio::test(start_paused = true)]
+async fn losing_the_lease_discards_only_the_queued_batches_that_a_retry_would_duplicate() {
+    let probe = Probe::default();
+    let broker = with_orders(probe.clone(), config()).await;
+    broker.offsets("orders", 0).await.unwrap();
+    probe.dials().delay = 15 * SECOND;
+    probe.fail(|method, name| method == "offsets" && name == "metadata");
+
+    let mut client = Client::of(&broker.server());
+    for (text, writer, acks) in [
+        ("in flight", NO_PRODUCER_ID, -1),
+        ("resent", NO_PRODUCER_ID, -1),
+        ("resent too", NO_PRODUCER_ID, 1),
+        ("idempotent", Writer { id: 7, epoch: 0, sequence: 0 }, -1),
+        ("never resent", NO_PRODUCER_ID, 0),
+    ] {
+        let request = produce(FIRST, writer, None, 1, &[text]);
+        client.queue(&ProduceRequest { acks, timeout_ms: 30_000, ..request }, 12);
+    }
+    assert!(client.receive::<ProduceRequest>(12).await.is_none());
+
+    probe.dials().fails = None;
+    probe.dials().delay = Duration::ZERO;
+    sleep(MINUTE).await;
+    let stored = broker.read("orders", 0, 0, 1000).await.unwrap();
+    assert_eq!(texts(&stored), ["in flight", "idempotent", "never resent"]);
 }
 
 #[tokio::test(start_paused = true)]

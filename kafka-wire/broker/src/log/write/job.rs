@@ -41,8 +41,8 @@ pub(crate) struct Produced {
     pub(crate) capacity: QueuePermits,
     pub(crate) origin: Origin,
     pub(crate) arrival: Arrival,
-    /// Whether the request has timed out, and the producer's retry would duplicate the batch. A
-    /// dropped receipt does not imply that: a handler may delegate a request and ignore the result.
+    /// Whether the response has timed out or was cancelled, and the producer's retry would duplicate
+    /// the batch. A dropped receipt does not imply that: a handler may ignore the result.
     pub(crate) is_abandoned: bool,
 }
 
