@@ -24,7 +24,7 @@ mod writer;
 
 use orphan::keep_orphaned_wal;
 use progress::{Mark, Progress};
-use restore::{Database, count_restores, record_creation_time, record_restore};
+use restore::{Database, count_restores, record_restore, renew_progress};
 use space::{Space, WAL_BYTES};
 use writer::Writer;
 
@@ -333,8 +333,7 @@ fn connect_writer(path: &Path) -> Result<(Database, Progress), StoreError> {
     if bytes == 0 || (bytes == 16384 && is_unfinished(&db)?) {
         private::restrict(path);
         create_tables(&mut db)?;
-        progress.record(Mark::default());
-        record_creation_time(&db, path)?;
+        renew_progress(&mut db, &mut progress, Some(Mark::default()))?;
     } else if application != APPLICATION_ID {
         return Err(StoreError::failed("the file is not a database created by this broker"));
     } else if format != FORMAT {
@@ -344,7 +343,7 @@ fn connect_writer(path: &Path) -> Result<(Database, Progress), StoreError> {
         return Err(StoreError::failed(text));
     } else {
         db.execute_batch(FULL_SYNC)?;
-        record_restore(&db, path, &mut progress)?;
+        record_restore(&mut db, path, &mut progress)?;
     }
 
     // WAL mode lets reads run concurrently with a write.

@@ -1,5 +1,5 @@
-//! The file `DATABASE.progress`, which names the last durable append. A backup of the database does
-//! not replace this file, so a database that is behind it was restored.
+//! The file `DATABASE.progress`, which names the last durable append. A database that is behind this
+//! file was restored. So was one that does not know the file's creation time.
 //!
 //! The file is written after each commit and may lag behind, so it needs no fsync per commit.
 
@@ -24,7 +24,7 @@ pub(crate) struct Mark {
 
 #[derive(Debug)]
 pub(crate) struct Progress {
-    path: PathBuf,
+    pub(crate) path: PathBuf,
     /// `None` until the first write has succeeded.
     file: Option<File>,
     has_warned: bool,
@@ -62,18 +62,32 @@ impl Progress {
         Mark::decode(&fs::read(&self.path).ok()?)
     }
 
-    /// Records an append that is already durable. A failure loses no data, so it is only logged.
+    /// Records an append that is already durable.
     pub(crate) fn record(&mut self, mark: Mark) {
-        if let Err(error) = self.write(mark.encode().as_flattened())
+        self.write_or_warn(mark.encode().as_flattened());
+    }
+
+    /// Replaces the file with a new one, and returns whether that has succeeded.
+    pub(crate) fn recreate(&mut self, mark: Option<Mark>) -> bool {
+        let _ = fs::remove_file(&self.path);
+        self.write_or_warn(mark.map(Mark::encode).as_slice().as_flattened().as_flattened())
+    }
+
+    /// A failure loses no data, so it is only logged.
+    fn write_or_warn(&mut self, bytes: &[u8]) -> bool {
+        let written = self.write(bytes);
+        if let Err(error) = &written
             && !std::mem::replace(&mut self.has_warned, true)
         {
             let path = self.path.display();
             warn!(%error, "cannot write {path}; after restoring a backup, start with --restored");
         }
+        written.is_ok()
     }
 
     fn write(&mut self, bytes: &[u8]) -> io::Result<()> {
-        if let Some(file) = &mut self.file {
+        // Another process may have recreated the file, and then failed to take over.
+        if let Some(file) = self.file.as_mut().filter(|file| !is_deleted(file)) {
             file.rewind()?;
             return file.write_all(bytes);
         }
@@ -88,4 +102,16 @@ impl Progress {
         self.file = Some(file);
         Ok(())
     }
+}
+
+#[cfg(unix)]
+pub(crate) fn is_deleted(file: &File) -> bool {
+    use std::os::unix::fs::MetadataExt;
+    file.metadata().is_ok_and(|file| file.nlink() == 0)
+}
+
+/// Windows cannot delete a file that SQLite has open.
+#[cfg(not(unix))]
+pub(crate) fn is_deleted(_: &File) -> bool {
+    false
 }

@@ -9,10 +9,11 @@ use std::time::UNIX_EPOCH;
 
 use kafka_broker::StoreError;
 use rusqlite::Connection;
+use rusqlite::TransactionBehavior::Immediate;
 use rusqlite::config::DbConfig::SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE;
 
 use crate::paths::wal_path;
-use crate::progress::{Mark, Progress};
+use crate::progress::{Mark, Progress, is_deleted};
 
 /// The creation time on a file system that does not report one.
 const UNKNOWN_TIME: i64 = 0;
@@ -72,55 +73,72 @@ fn close(connection: Connection) {
     drop(connection);
 }
 
-/// Adds a row to the table `restores` if the database is a backup. Call this before enabling WAL
-/// mode. Until the first append, each call can record the same restore again.
+/// Adds a row to the table `restores` if the database is a backup, and then renews the progress
+/// file. Call this before enabling WAL mode. Until the first append, each call can record the same
+/// restore again.
 pub(crate) fn record_restore(
-    db: &Connection,
+    db: &mut Connection,
     path: &Path,
     progress: &mut Progress,
 ) -> Result<(), StoreError> {
-    // Read the mark first, because the database of a running broker only advances.
-    let mark = progress.read();
-    // A copy from another place has that file's creation time, and the mark here says nothing about
-    // it. A renamed database has no progress file either, but keeps its creation time.
-    let is_foreign = stored_creation_time(db)?.is_some_and(|stored| {
-        let created = creation_time(path);
-        if [stored, created].contains(&UNKNOWN_TIME) { mark.is_none() } else { stored != created }
-    });
-    let was_rewound = is_foreign || mark.map_or(Ok(false), |mark| mark.is_ahead_of(db))?;
     // A copy from `VACUUM INTO` is not in WAL mode.
     let mode: String = db.query_row("PRAGMA journal_mode", [], |row| row.get(0))?;
+    // The write lock keeps another process from appending or renewing the file meanwhile.
+    let transaction = db.transaction_with_behavior(Immediate)?;
+    let mark = progress.read();
+    let is_replaced = |table, file: &Path| -> rusqlite::Result<bool> {
+        let stored = select_from(&transaction, table, "max(created_ns)")?;
+        let created = creation_time(file);
+        Ok(stored.is_some_and(|stored| {
+            if [stored, created].contains(&UNKNOWN_TIME) {
+                mark.is_none()
+            } else {
+                stored != created
+            }
+        }))
+    };
+    // Release 0.3.0 stored the creation time of the database itself, in the table `file`.
+    let is_restored = mode != "wal"
+        || is_replaced("progress", &progress.path)?
+        || is_replaced("file", path)?
+        || mark.map_or(Ok(false), |mark| mark.is_ahead_of(&transaction))?;
 
-    if was_rewound || mode != "wal" {
-        db.execute_batch(
+    if is_restored {
+        transaction.execute_batch(
             "CREATE TABLE IF NOT EXISTS restores (time TEXT NOT NULL);
             INSERT INTO restores VALUES (datetime())",
         )?;
-    } else if mark.is_none() {
-        progress.record(Mark::default());
     }
-    Ok(record_creation_time(db, path)?)
+    // Forget the old file first, so that a crash during its renewal does not look like a restore.
+    transaction.execute_batch("DROP TABLE IF EXISTS file; DROP TABLE IF EXISTS progress")?;
+    transaction.commit()?;
+
+    let mark = if is_restored { mark } else { Some(mark.unwrap_or_default()) };
+    Ok(renew_progress(db, progress, mark)?)
 }
 
-/// Stores the database file's creation time in the table `file`, which a copy inherits. The inode
-/// would not do, because a copy often reuses the inode of the file that it replaces.
-pub(crate) fn record_creation_time(db: &Connection, path: &Path) -> rusqlite::Result<()> {
-    let created = creation_time(path);
-    if stored_creation_time(db)? != Some(created) {
-        db.execute("CREATE TABLE IF NOT EXISTS file (created_ns INTEGER NOT NULL)", [])?;
-        db.execute("REPLACE INTO file (rowid, created_ns) VALUES (1, ?)", [created])?;
+/// Recreates the progress file, and stores its creation time in the table `progress`. No backup from
+/// an earlier run then matches the file, even if a restore overwrites both in place. The inode would
+/// not do, because a new file often reuses the inode of the one that it replaces.
+pub(crate) fn renew_progress(
+    db: &mut Connection,
+    progress: &mut Progress,
+    mark: Option<Mark>,
+) -> rusqlite::Result<()> {
+    let transaction = db.transaction_with_behavior(Immediate)?;
+    if progress.recreate(mark) {
+        let created = creation_time(&progress.path);
+        transaction
+            .execute("CREATE TABLE IF NOT EXISTS progress (created_ns INTEGER NOT NULL)", [])?;
+        transaction
+            .execute("REPLACE INTO progress (rowid, created_ns) VALUES (1, ?)", [created])?;
     }
-    Ok(())
+    transaction.commit()
 }
 
 /// Returns how often the database and its ancestors were restored.
 pub(crate) fn count_restores(db: &Connection) -> rusqlite::Result<i64> {
     Ok(select_from(db, "restores", "count(*)")?.unwrap_or(0))
-}
-
-/// Returns `None` if only releases without a progress file have opened the database.
-fn stored_creation_time(db: &Connection) -> rusqlite::Result<Option<i64>> {
-    select_from(db, "file", "max(created_ns)")
 }
 
 fn creation_time(path: &Path) -> i64 {
@@ -135,16 +153,4 @@ fn select_from(db: &Connection, table: &str, aggregate: &str) -> rusqlite::Resul
         return Ok(None);
     }
     db.query_row(&format!("SELECT {aggregate} FROM {table}"), [], |row| row.get(0))
-}
-
-#[cfg(unix)]
-fn is_deleted(file: &File) -> bool {
-    use std::os::unix::fs::MetadataExt;
-    file.metadata().is_ok_and(|file| file.nlink() == 0)
-}
-
-/// Windows cannot delete a file that SQLite has open.
-#[cfg(not(unix))]
-fn is_deleted(_: &File) -> bool {
-    false
 }

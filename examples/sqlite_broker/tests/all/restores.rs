@@ -1,13 +1,13 @@
 //! Tests that the store detects a restore, and nothing else.
 
 use std::path::{Path, PathBuf};
-use std::time::{Duration, SystemTime};
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use std::{fs, thread};
 
 use kafka_broker::{Block, Log, LogName, Store};
 use rusqlite::Connection;
 use sqlite_broker::SqliteStore;
-use tempfile::{TempDir, tempdir};
+use tempfile::{NamedTempFile, TempDir, tempdir};
 use tokio::runtime::Runtime;
 
 /// Opens the store, and returns its identity. Its connections are closed when this returns.
@@ -43,23 +43,18 @@ fn created(path: &Path) -> Option<SystemTime> {
     path.metadata().unwrap().created().ok()
 }
 
-/// Copies as `cp` does. On macOS, `fs::copy` would also copy the creation time.
+/// Copies as `cp` does, in place if `to` exists. On macOS, `fs::copy` would copy the creation time.
 fn copy_bytes(from: &Path, to: &Path) {
     fs::write(to, fs::read(from).unwrap()).unwrap();
 }
 
-/// File times are coarse, so a single attempt can get the creation time of the original.
-fn copy_to_a_new_file(db: &Path, copy: &Path) {
-    for attempt in 0..300 {
-        // Windows gives a file the creation time of a recently deleted one with the same name.
-        let new = copy.with_extension(attempt.to_string());
-        copy_bytes(db, &new);
-        if created(&new).is_none() || created(&new) != created(db) {
-            return fs::rename(new, copy).unwrap();
-        }
+/// Waits until new files get a later creation time than `file`, because file times are coarse.
+/// Returns `false` if the file system has no creation times.
+fn outlast(file: &Path) -> bool {
+    (0..300).any(|_| {
         thread::sleep(Duration::from_millis(10));
-    }
-    panic!("every copy has the creation time of {}", db.display());
+        created(NamedTempFile::new_in(file.parent().unwrap()).unwrap().path()) > created(file)
+    })
 }
 
 /// Otherwise a plain copy of a stopped broker's database would miss the last records.
@@ -128,30 +123,78 @@ fn newer_backup_after_an_older_one_is_detected() {
 }
 
 #[test]
-fn plain_copy_in_a_new_place_is_detected_but_a_renamed_database_is_not() {
+fn copy_in_a_new_place_is_detected_but_a_renamed_directory_is_not() {
     let directory = tempdir().unwrap();
-    let [db, copy, renamed] = paths(&directory, ["db", "copy", "renamed"]);
+    let [data, db, copy, renamed] = paths(&directory, ["data", "data/db", "copy", "renamed"]);
+    fs::create_dir(&data).unwrap();
     let original = start(&db, 1);
-    copy_to_a_new_file(&db, &copy);
+    copy_bytes(&db, &copy);
     let restored = start(&copy, 2);
     assert_ne!(restored, original);
     assert_eq!(start(&copy, 3), restored);
 
-    fs::rename(&db, &renamed).unwrap();
-    assert_eq!(start(&renamed, 2) == original, created(&renamed).is_some());
+    fs::rename(&data, &renamed).unwrap();
+    assert_eq!(start(&renamed.join("db"), 2), original);
+}
+
+/// Windows gives a new file the creation time of a recently deleted one with the same name.
+#[cfg(unix)]
+#[test]
+fn directory_that_is_restored_in_place_is_detected() {
+    let directory = tempdir().unwrap();
+    let files = paths(&directory, ["db", "db.progress"]);
+    let [db, progress] = &files;
+    let original = start(db, 1);
+    let backup = files.each_ref().map(|file| fs::read(file).unwrap());
+    let has_times = outlast(progress);
+    assert_eq!(start(db, 2), original);
+
+    files.iter().zip(backup).for_each(|(file, bytes)| fs::write(file, bytes).unwrap());
+    let restored = start(db, 3);
+    assert_eq!(restored != original, has_times);
+    assert_eq!(start(db, 4), restored);
 }
 
 #[test]
 fn newer_copy_is_detected_next_to_the_progress_file_of_a_drill() {
     let directory = tempdir().unwrap();
-    let [db, drill] = paths(&directory, ["db", "drill"]);
+    let [db, drill, progress] = paths(&directory, ["db", "drill", "drill.progress"]);
     let original = start(&db, 1);
-    copy_to_a_new_file(&db, &drill);
+    copy_bytes(&db, &drill);
     start(&drill, 2);
 
+    let has_times = outlast(&progress);
     (2..6).for_each(|epoch| drop(start(&db, epoch)));
     copy_bytes(&db, &drill);
-    assert_eq!(start(&drill, 6) != original, created(&drill).is_some());
+    assert!(start(&drill, 6) != original || !has_times || cfg!(windows));
+}
+
+#[test]
+fn crash_while_the_progress_file_is_renewed_is_no_restore() {
+    let directory = tempdir().unwrap();
+    let [db, progress] = paths(&directory, ["db", "db.progress"]);
+    let original = start(&db, 1);
+    for has_new_file in [false, true] {
+        Connection::open(&db).unwrap().execute_batch("DROP TABLE progress").unwrap();
+        fs::remove_file(&progress).unwrap();
+        if has_new_file {
+            fs::write(&progress, "").unwrap();
+        }
+        assert_eq!(start(&db, 2), original);
+    }
+}
+
+#[test]
+fn owner_records_its_progress_after_another_process_has_opened_the_store() {
+    let directory = tempdir().unwrap();
+    let [db, progress] = paths(&directory, ["db", "db.progress"]);
+    let original = with_store(&db, async |owner| {
+        SqliteStore::new(&db).await.unwrap();
+        let before = fs::read(&progress).unwrap();
+        append(owner, "first", 1).await;
+        assert!(fs::read(&progress).unwrap() != before || cfg!(windows));
+    });
+    assert_eq!(start(&db, 2), original);
 }
 
 #[test]
@@ -179,11 +222,26 @@ fn database_of_an_earlier_release_is_no_restore() {
     let directory = tempdir().unwrap();
     let [db, copy] = paths(&directory, ["db", "copy"]);
     let original = start(&db, 1);
-    Connection::open(&db).unwrap().execute_batch("DROP TABLE file").unwrap();
+    Connection::open(&db).unwrap().execute_batch("DROP TABLE progress").unwrap();
     copy_bytes(&db, &copy);
     for _ in 0..2 {
         assert_eq!(with_store(&copy, async |_| {}), original);
     }
+}
+
+#[test]
+fn database_with_its_own_creation_time_is_a_restore_only_in_another_file() {
+    let directory = tempdir().unwrap();
+    let [db, copy] = paths(&directory, ["db", "copy"]);
+    let original = start(&db, 1);
+    let time = created(&db).map_or(0, |it| it.duration_since(UNIX_EPOCH).unwrap().as_nanos());
+    let sql = format!("DROP TABLE progress; CREATE TABLE file AS SELECT {time} AS created_ns");
+    Connection::open(&db).unwrap().execute_batch(&sql).unwrap();
+
+    outlast(&db);
+    copy_bytes(&db, &copy);
+    assert_ne!(start(&copy, 2), original);
+    assert_eq!(start(&db, 2), original);
 }
 
 #[cfg(unix)]
