@@ -294,7 +294,8 @@ impl Broker {
                 match event {
                     TopicEvent::Removed(name) if name == OFFSETS_TOPIC => groups.clear(),
                     TopicEvent::Removed(name) if name == TRANSACTIONS_TOPIC => transactions.clear(),
-                    _ => {}
+                    TopicEvent::Removed(_) => transactions.kind.producer_ids.note_topic_deletion(),
+                    TopicEvent::Put(_) => {}
                 }
             }
             groups.on_topic_events(events);

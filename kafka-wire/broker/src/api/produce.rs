@@ -7,6 +7,7 @@
 
 use std::time::Duration;
 
+use kafka_coordinator::internal::with_new_producer;
 use kafka_coordinator::transactions::Arrival;
 use kafka_wire::ErrorCode;
 use kafka_wire::internal::ConnectionHandle;
@@ -91,7 +92,6 @@ impl Handle<ProduceRequest> for Broker {
         }
 
         let version = context.version();
-        let port = if self.storage().tuning.emulates_kafka { 0 } else { context.peer().port() };
         let acks = match request.acks {
             0 if context.expects_response() => Acks::IfAwaited,
             0 => Acks::None,
@@ -107,7 +107,8 @@ impl Handle<ProduceRequest> for Broker {
             let index = accepted.index;
             let connection = ConnectionHandle::of(context);
             let origin = Origin { acks, timeout_ms, connection };
-            match enqueue(accepted, origin, Arrival::new(port), &mut deadline).await {
+            let arrival = arrival(self, accepted.batch.producer_id(), context);
+            match enqueue(accepted, origin, arrival, &mut deadline).await {
                 Ok(mut queued) => match queued.receipt.take() {
                     Some(result) => {
                         report(&mut response, position, result, queued.has_append_time, version)
@@ -174,6 +175,14 @@ fn authorize_transaction(
         .ok_or(ErrorCode::TRANSACTIONAL_ID_AUTHORIZATION_FAILED)?;
     broker.state().permissions.check(context, Operation::Write, Target::Transaction(id))?;
     Ok(true)
+}
+
+fn arrival(broker: &Broker, producer_id: i64, context: &Context) -> Arrival {
+    if broker.storage().tuning.emulates_kafka {
+        return Arrival::new(0);
+    }
+    let is_new = broker.0.transactions.kind.producer_ids.is_new(producer_id);
+    with_new_producer(Arrival::new(context.peer().port()), is_new)
 }
 
 /// Counts the `acks=0` batches that validation has rejected.

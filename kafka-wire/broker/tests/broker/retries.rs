@@ -182,3 +182,60 @@ async fn batch_behind_a_failed_transaction_verification_is_held() {
     end_transaction(&mut client, "app", writer, true).await;
     assert_eq!(stored(&broker).await, "012");
 }
+
+async fn new_producer(client: &mut Client) -> Writer {
+    Writer { id: client.send(&init(None), 5).await.producer_id, epoch: 0, sequence: 0 }
+}
+
+async fn send_as(client: &mut Client, writer: Writer, sequence: i32) -> E {
+    let request = produce(FIRST, Writer { sequence, ..writer }, None, 1, &[sequence.to_string()]);
+    client.produce(&request).await.error_code
+}
+
+/// A custom handler may have rejected the first batch.
+#[tokio::test(start_paused = true)]
+async fn new_producer_must_start_at_sequence_0() {
+    let (_, broker, mut client) = start(Limits::default()).await;
+    let writer = new_producer(&mut client).await;
+    for (sequence, code) in [(1, HELD), (2, HELD), (0, E::NONE), (1, E::NONE), (2, E::NONE)] {
+        assert_eq!(send_as(&mut client, writer, sequence).await, code);
+    }
+    assert_eq!(stored(&broker).await, "0012");
+
+    let writer = new_producer(&mut client).await;
+    for code in [HELD, E::OUT_OF_ORDER_SEQUENCE_NUMBER, E::OUT_OF_ORDER_SEQUENCE_NUMBER] {
+        assert_eq!(send_as(&mut client, writer, 1).await, code);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn producer_that_may_have_been_forgotten_starts_anywhere() {
+    for cause in ["expiry", "eviction", "recreation", "restore", "another cluster"] {
+        let mut limits = Limits::default();
+        limits.max_producers = 1;
+        let (probe, clock) = (Probe::default(), Clock::new());
+        let mut broker =
+            with_orders(probe.clone(), clock.config(0, 1 << 20).with_limits(limits)).await;
+        let mut client = Client::of(&broker.server());
+        let backup = probe.dials().appended.len();
+        let mut writer = new_producer(&mut client).await;
+        assert_eq!(send_as(&mut client, writer, 0).await, E::NONE);
+
+        match cause {
+            "expiry" => sleep(HOUR).await,
+            "eviction" => assert_eq!(send(&mut client, 0..1).await, [E::NONE]),
+            "recreation" => {
+                client.send(&delete_topic("orders"), 5).await;
+                broker.create_topic("orders", 1, &[]).await.unwrap();
+            }
+            "restore" => {
+                shut_down(broker).await;
+                probe.roll_back(backup).await;
+                sleep(SECOND).await;
+                broker = Broker::open(probe, clock.config(1, 1 << 20)).await.unwrap();
+            }
+            _ => writer.id += 1 << 30,
+        }
+        assert_eq!(send_as(&mut Client::of(&broker.server()), writer, 9).await, E::NONE, "{cause}");
+    }
+}

@@ -83,6 +83,8 @@ pub struct PartitionProducers {
     /// other state here yet, and are tracked so that their later batches cannot overtake the retry.
     postponed: Openings,
     retries: Retries,
+    /// The highest producer id that has expired or was evicted, or -1.
+    highest_forgotten: i64,
     staged: Staged,
     /// Completed transactions, ordered by marker offset.
     ended: VecDeque<Ended>,
@@ -120,6 +122,7 @@ impl PartitionProducers {
             openings: Openings::new(limit),
             postponed: Openings::new(limit),
             retries: Retries::new(limit),
+            highest_forgotten: -1,
             staged: Staged::default(),
             ended: VecDeque::new(),
             log_start: 0,
@@ -309,11 +312,11 @@ impl PartitionProducers {
         self.postponed.expire(timestamp);
         self.retries.expire(timestamp);
 
-        let by_id = &mut self.by_id;
         self.idle.retain(|(_, id)| {
-            let stays = by_id.get(id).is_some_and(|known| known.last_timestamp > timestamp);
+            let stays = self.by_id.get(id).is_some_and(|known| known.last_timestamp > timestamp);
             if !stays {
-                by_id.remove(id);
+                self.by_id.remove(id);
+                self.highest_forgotten = self.highest_forgotten.max(*id);
             }
             stays
         });
@@ -355,6 +358,7 @@ impl PartitionProducers {
             && let Some((_, silent)) = self.idle.pop_first()
         {
             self.by_id.remove(&silent);
+            self.highest_forgotten = self.highest_forgotten.max(silent);
         }
     }
 }

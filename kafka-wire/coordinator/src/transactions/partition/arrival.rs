@@ -12,6 +12,8 @@ pub struct Arrival {
     pub(super) connection: ConnectionId,
     /// The base offsets of the originals that the batch does not retry.
     pub(super) different_originals: Vec<i64>,
+    /// Whether the partition has been given every batch that the producer has stored in it.
+    pub(super) is_new_producer: bool,
 }
 
 impl Arrival {
@@ -20,7 +22,7 @@ impl Arrival {
     /// on an abandoned connection.
     #[must_use]
     pub const fn new(connection: u16) -> Self {
-        Self { connection, different_originals: Vec::new() }
+        Self { connection, different_originals: Vec::new(), is_new_producer: false }
     }
 
     /// Records that the batch is [not a retry](is_retry) of the batch at `original_offset`.

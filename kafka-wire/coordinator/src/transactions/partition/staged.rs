@@ -109,19 +109,34 @@ impl PartitionProducers {
         let opening =
             self.openings.get(producer_id).filter(|opening| Some(opening.verification) != used);
         let mut checked = producer.check(&batch, opening, verification);
+        let opening =
+            opening.filter(|_| batch.is_transactional).map(|opening| opening.verification);
 
-        let postponed = self.postponed.get(producer_id).filter(|_| producer.epoch < 0);
-        if postponed.is_some_and(|postponed| batch.sequences.0 > postponed.lowest_sequence) {
-            checked = checked.and(Err(ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER));
+        if producer.epoch < 0
+            && checked.is_ok()
+            && batch.sequences.0 > self.first_sequence(producer_id, &batch, arrival)
+        {
+            checked = Err(ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER);
         }
         self.retries.check(producer_id, &producer, arrival.connection, &batch, checked)?;
 
-        let opening =
-            opening.filter(|_| batch.is_transactional).map(|opening| opening.verification);
         producer.append(batch);
         self.staged.ahead.insert(producer_id, Ahead { producer, used: opening.or(used) });
         self.staged.writes.push_back(Write::Batch { producer_id, batch, opening });
         Ok(Checked::Next)
+    }
+
+    /// The highest sequence number at which an unknown producer may start.
+    #[cold]
+    fn first_sequence(&mut self, id: i64, batch: &Batch, arrival: &Arrival) -> i32 {
+        let lowest = self.postponed.get(id).map_or(i32::MAX, |it| it.lowest_sequence);
+        let starts_at_0 = arrival.is_new_producer && id > self.highest_forgotten;
+        if starts_at_0 && lowest > 0 && batch.sequences.0 > 0 {
+            // The first batch has failed before it got here, so expect its retry.
+            self.record_postponed(id, &Batch { sequences: (0, 0), ..*batch }, batch.timestamp);
+            return 0;
+        }
+        lowest
     }
 
     /// Finds the original that `batch` may retry. If there is none, its records are new.
