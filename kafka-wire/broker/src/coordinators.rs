@@ -2,6 +2,7 @@
 
 mod groups;
 mod loading;
+pub(crate) mod rejoins;
 pub(crate) mod share_sessions;
 mod shares;
 mod transactions;

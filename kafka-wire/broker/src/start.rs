@@ -265,6 +265,7 @@ impl Broker {
             transactions,
             shares,
             share_sessions,
+            rejoins: Default::default(),
             housekeeping,
             cleaner,
             work,

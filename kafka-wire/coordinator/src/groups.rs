@@ -77,6 +77,7 @@ mod coordinator;
 mod embedded;
 mod group;
 mod guard;
+pub(crate) mod internal;
 mod memory;
 mod offsets;
 mod replay;

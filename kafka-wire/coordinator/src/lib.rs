@@ -26,6 +26,7 @@ pub use usage::Usage;
 /// API.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::groups::internal::*;
     pub use crate::pattern::select;
     pub use crate::transactions::partition::internal::*;
 }

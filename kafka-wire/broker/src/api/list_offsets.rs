@@ -116,6 +116,9 @@ impl Lookups<'_> {
             Err(code) => Err(code),
         };
         let index = requested.partition_index;
+        if let Some(rejoins) = self.broker.0.rejoins.get().filter(|_| found.is_ok()) {
+            rejoins.note_lookup(topic, index);
+        }
         let (offset, timestamp) = found.unwrap_or(NOTHING);
         let epoch = self.broker.state().log(topic, index).map(|log| log.state().epoch_at(offset));
         ListOffsetsPartitionResponse {

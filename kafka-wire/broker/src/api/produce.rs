@@ -85,6 +85,13 @@ impl Handle<ProduceRequest> for Broker {
         let validation = Validation { broker: self, request: &request, context, request_timeout };
         let (mut response, mut batches) = validation.run().await;
         response.throttle_time_ms = throttle_time_ms;
+        if let Some(rejoins) = self.0.rejoins.get() {
+            // Leave time for the write, because some clients wait no longer than their timeout.
+            let limit = Instant::now() + request_timeout * 4 / 5;
+            for batch in &mut batches {
+                Box::pin(rejoins.wait(&batch.topic, batch.index, limit)).await;
+            }
+        }
         if is_transactional {
             let id = request.transactional_id.as_deref().unwrap_or_default();
             // Boxed to keep the future small for non-transactional requests.

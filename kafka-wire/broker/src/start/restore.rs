@@ -3,10 +3,12 @@
 
 use std::sync::Arc;
 
+use kafka_coordinator::internal::uncommitted_partitions;
 use tracing::{info, warn};
 
 use super::retry_startup_step;
 use crate::broker::BrokerInner;
+use crate::coordinators::rejoins::Rejoins;
 use crate::error::Error;
 use crate::log::load_all;
 use crate::metadata::Metadata;
@@ -44,7 +46,7 @@ pub(super) async fn detect(
 /// clears the mark. Share groups keep their members, because the broker tracks their positions.
 ///
 /// Members also stay if the store has everything that the last owner `served`, as after a planned
-/// switchover. A member that rejoins would skip records in a partition without a committed offset.
+/// switchover.
 pub(super) async fn fence_clients(
     broker: &BrokerInner,
     served: Option<LogEnds>,
@@ -66,7 +68,12 @@ pub(super) async fn fence_clients(
         if broker.groups.ensure_topic().await.is_ok() {
             retry_startup_step(&metadata.storage, || broker.groups.load_all()).await?;
         }
+        let services = broker.groups.services();
+        let uncommitted =
+            services.iter().flat_map(|it| it.with(|it, _| uncommitted_partitions(it)));
+        let uncommitted = uncommitted.collect();
         broker.groups.fence_all(stall_timeout).await?;
+        broker.rejoins.get_or_init(|| Rejoins::new(uncommitted));
     }
     update(metadata, |start| start.is_restored = false).await?;
 

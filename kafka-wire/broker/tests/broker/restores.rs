@@ -3,9 +3,9 @@
 use kafka_broker::{Broker, ErrorKind};
 use kafka_wire::ErrorCode as E;
 use kafka_wire::messages::{
-    ConsumerGroupHeartbeatRequest, InitProducerIdRequest, ListTransactionsRequest,
+    ConsumerGroupHeartbeatRequest, InitProducerIdRequest, ListTransactionsRequest, ProduceRequest,
 };
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep};
 
 use crate::corruption::consume;
 use crate::probe::Probe;
@@ -302,4 +302,53 @@ async fn members_stay_only_if_a_reopened_store_has_every_served_record() {
         let response = Client::of(&second.server()).send(&heartbeat, 1).await;
         assert_eq!(response.error_code, expected, "lossless: {is_lossless}");
     }
+}
+
+/// A restored broker whose two groups had a member, and a committed offset only in partition 1.
+async fn with_removed_members() -> Site {
+    let mut site = Site::new().await;
+    for group in ["a", "b"] {
+        site.client.send(&commit(group, ("orders", 1), 0), 8).await;
+        site.client.send(&consumer_join(group, "member", "orders"), 1).await;
+    }
+    site.start(true).await;
+    site
+}
+
+/// Returns how many seconds a Produce request takes.
+async fn produce_seconds(broker: &Broker, partition: i32, timeout_ms: i32) -> u64 {
+    let began = Instant::now();
+    let request = produce(("orders", partition), NO_PRODUCER_ID, None, 1, &["new"]);
+    let request = ProduceRequest { timeout_ms, ..request };
+    assert_eq!(Client::of(&broker.server()).produce(&request).await.error_code, E::NONE);
+    began.elapsed().as_secs()
+}
+
+#[tokio::test(start_paused = true)]
+async fn batch_waits_until_each_rejoining_group_has_looked_up_the_log_end() {
+    let Site { broker, mut client, .. } = with_removed_members().await;
+    assert_eq!(produce_seconds(&broker, 1, 30_000).await, 0);
+
+    let rejoin = async {
+        // The first lookup comes from a client without a group.
+        for group in ["none", "a", "b"] {
+            sleep(SECOND).await;
+            client.send(&offset_fetch(group, FIRST), 7).await;
+            let end = client.send(&list_offsets(FIRST, -1), 7).await;
+            assert_eq!(end.topics[0].partitions[0].offset, 0);
+        }
+    };
+    assert_eq!(tokio::join!(produce_seconds(&broker, 0, 30_000), rejoin).0, 3);
+}
+
+#[tokio::test(start_paused = true)]
+async fn batches_wait_for_stopped_members_within_their_timeout_and_for_ten_seconds() {
+    let mut site = with_removed_members().await;
+    for (timeout_ms, seconds) in [(5000, 4), (30_000, 6), (30_000, 0)] {
+        assert_eq!(produce_seconds(&site.broker, 0, timeout_ms).await, seconds);
+    }
+
+    site.client.send(&consumer_join("a", "member", "orders"), 1).await;
+    site.start(false).await;
+    assert_eq!(produce_seconds(&site.broker, 0, 30_000).await, 0);
 }
