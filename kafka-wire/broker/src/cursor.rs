@@ -120,7 +120,7 @@ impl Cursor {
             }
 
             let start = log.state().start.offset;
-            let position = self.position.unwrap_or_else(|| Position::without_epoch(start));
+            let position = self.position.unwrap_or(Position { offset: start, leader_epoch: -1 });
             match read_or_wait(&log, position, max_bytes).await {
                 Ok(None) => {}
                 Ok(read) => return Ok((log, read)),

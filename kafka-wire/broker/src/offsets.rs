@@ -18,34 +18,20 @@ const TOPIC_ID_VERSION: ApiVersion = 10;
 const MAX_GROUP_ID_LEN: usize = i16::MAX as usize;
 
 impl Broker {
-    /// Commits a group's offset for a partition, and returns once the commit is durable. Kafka's
+    /// Commits a group's position in a partition, and returns once the commit is durable. Kafka's
     /// tools then show the group and its lag.
     ///
     /// The offset expires `offsets.retention.minutes` (7 days by default) after its last commit.
     /// However, if consumers with the classic protocol have used the group, that period starts when
     /// the last one left, and commits do not extend it. Use a group id that no consumer has joined.
     ///
-    /// # Errors
-    /// Returns `Refused(UNKNOWN_TOPIC_ID)` if the topic was deleted, `Refused(UNKNOWN_MEMBER_ID)`
-    /// if the group has members, or any other error that Kafka returns for an offset commit. After
-    /// a store failure, the offset may still have been committed.
-    pub async fn commit_offset(
-        &self,
-        group: &str,
-        topic: &TopicInfo,
-        partition: i32,
-        offset: i64,
-    ) -> Result<(), Error> {
-        self.commit_position(group, topic, partition, Position::without_epoch(offset)).await
-    }
-
-    /// Like [`commit_offset`](Self::commit_offset), but also commits the leader epoch.
-    ///
     /// Restoring a backup also rolls back committed offsets. If you copy records to another system,
     /// store the position in that system.
     ///
     /// # Errors
-    /// Same as `commit_offset`.
+    /// Returns `Refused(UNKNOWN_TOPIC_ID)` if the topic was deleted, `Refused(UNKNOWN_MEMBER_ID)`
+    /// if the group has members, or any other error that Kafka returns for an offset commit. After
+    /// a store failure, the offset may still have been committed.
     pub async fn commit_position(
         &self,
         group: &str,
@@ -80,25 +66,12 @@ impl Broker {
         self.under_lease(self.storage().cancel_on_stop(pin!(commit))).await
     }
 
-    /// Returns a group's committed offset for a partition, if any. Offsets in open transactions are
+    /// Returns a group's committed position in a partition, if any. Offsets in open transactions are
     /// ignored.
     ///
     /// # Errors
     /// Returns `Refused(UNKNOWN_TOPIC_ID)` if the topic was deleted. Also fails if the partition
     /// does not exist or the store fails.
-    pub async fn committed_offset(
-        &self,
-        group: &str,
-        topic: &TopicInfo,
-        partition: i32,
-    ) -> Result<Option<i64>, Error> {
-        Ok(self.committed_position(group, topic, partition).await?.map(|position| position.offset))
-    }
-
-    /// Like [`committed_offset`](Self::committed_offset), but also returns the leader epoch.
-    ///
-    /// # Errors
-    /// Same as `committed_offset`.
     pub async fn committed_position(
         &self,
         group: &str,

@@ -33,9 +33,3 @@ pub enum Gap {
     ///   offset, as ListOffsets returns it, is exempt.
     Cut(Position),
 }
-
-impl Position {
-    pub(crate) fn without_epoch(offset: i64) -> Self {
-        Self { offset, leader_epoch: -1 }
-    }
-}

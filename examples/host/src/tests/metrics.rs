@@ -14,7 +14,8 @@ use kafka_broker::kafka_wire::server::{Context, Peer};
 use kafka_broker::kafka_wire::tokio::Client;
 use kafka_broker::kafka_wire::{ErrorCode, Records};
 use kafka_broker::{
-    BatchError, Broker, Caller, Config, MemoryStore, ProducedBatch, Record, TopicInfo, Validator,
+    BatchError, Broker, Caller, Config, MemoryStore, Position, ProducedBatch, Record, TopicInfo,
+    Validator,
 };
 use tokio::io::{AsyncReadExt, AsyncWriteExt, DuplexStream, duplex};
 use tokio::time::{Instant, sleep};
@@ -80,7 +81,8 @@ impl Bench {
     async fn fall_behind(&self, group: &str, topic: &TopicInfo, partition: i32, lag: usize) {
         let records = vec![Record::new(None, None); lag];
         self.broker.append(&topic.name, partition, &records).await.unwrap();
-        self.broker.commit_offset(group, topic, partition, 0).await.unwrap();
+        let position = Position { offset: 0, leader_epoch: -1 };
+        self.broker.commit_position(group, topic, partition, position).await.unwrap();
     }
 
     /// Version 13 identifies the topic by id, and earlier versions by name.

@@ -136,8 +136,11 @@ async fn cursor_ends_on_topic_deletion_and_ignores_a_recreated_topic() {
     broker.create_topic("orders", 1, &[]).await.unwrap();
     broker.append("orders", 0, &[value("new")]).await.unwrap();
     assert_eq!(broker.cursor_at(&old, 0, None).next(100).await.unwrap(), None);
-    assert_eq!(rejection_code(broker.commit_offset("g", &old, 0, 1).await), E::UNKNOWN_TOPIC_ID);
-    assert_eq!(rejection_code(broker.committed_offset("g", &old, 0).await), E::UNKNOWN_TOPIC_ID);
+    assert_eq!(
+        rejection_code(broker.commit_position("g", &old, 0, at_offset(1)).await),
+        E::UNKNOWN_TOPIC_ID
+    );
+    assert_eq!(rejection_code(broker.committed_position("g", &old, 0).await), E::UNKNOWN_TOPIC_ID);
 }
 
 #[tokio::test(start_paused = true)]
@@ -284,7 +287,7 @@ async fn topics_changed_wakes_on_topic_partition_and_config_changes() {
     assert_eq!((orders.config("retention.ms"), orders.config("other")), (Some("3600000"), None));
 
     // Neither an internal topic nor an ACL is a change.
-    broker.commit_offset("g", orders, 0, 0).await.unwrap();
+    broker.commit_position("g", orders, 0, at_offset(0)).await.unwrap();
     client.send(&create_acl("orders"), 3).await;
     assert!(timeout(MINUTE, broker.topics_changed(&known)).await.is_err());
 
@@ -309,24 +312,24 @@ async fn embedder_and_clients_see_the_same_committed_offsets_after_a_crash() {
     let probe = Probe::default();
     let broker = with_orders(probe.clone(), config()).await;
     let orders = broker.topic("orders").await.unwrap();
-    assert_eq!(broker.committed_offset("g", &orders, 0).await.unwrap(), None);
-    broker.commit_offset("g", &orders, 0, 7).await.unwrap();
+    assert_eq!(broker.committed_position("g", &orders, 0).await.unwrap(), None);
+    broker.commit_position("g", &orders, 0, at_offset(7)).await.unwrap();
 
     probe.dials().broken = Some(("", Broken::Fails));
     assert_eq!(
-        broker.commit_offset("g", &orders, 0, 8).await.unwrap_err().kind(),
+        broker.commit_position("g", &orders, 0, at_offset(8)).await.unwrap_err().kind(),
         ErrorKind::Store
     );
     probe.dials().broken = None;
     sleep(Duration::from_secs(10)).await;
-    assert_eq!(broker.committed_offset("g", &orders, 0).await.unwrap(), Some(7));
+    assert_eq!(broker.committed_position("g", &orders, 0).await.unwrap(), Some(at_offset(7)));
 
     let broker = Broker::open(probe.for_other_process(), config()).await.unwrap();
     let mut client = Client::of(&broker.server());
     assert_eq!(fetched_offset(&client.send(&offset_fetch("g", FIRST), 7).await), Ok(7));
     assert_eq!(client.send(&ListGroupsRequest::default(), 4).await.groups[0].group_id, "g");
     client.send(&commit("g", FIRST, 3), 8).await;
-    assert_eq!(broker.committed_offset("g", &orders, 0).await.unwrap(), Some(3));
+    assert_eq!(broker.committed_position("g", &orders, 0).await.unwrap(), Some(at_offset(3)));
 
     let position = Position { offset: 4, leader_epoch: 9 };
     broker.commit_position("g", &orders, 0, position).await.unwrap();
@@ -335,7 +338,7 @@ async fn embedder_and_clients_see_the_same_committed_offsets_after_a_crash() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn commit_offset_rejects_active_groups_and_bad_ids_partitions_or_offsets() {
+async fn commit_position_rejects_active_groups_and_bad_ids_partitions_or_offsets() {
     let broker = with_orders(MemoryStore::new(), config()).await;
     let (orders, mut client) =
         (broker.topic("orders").await.unwrap(), Client::of(&broker.server()));
@@ -351,7 +354,9 @@ async fn commit_offset_rejects_active_groups_and_bad_ids_partitions_or_offsets()
         (&"g".repeat(40_000), 0, 0, E::INVALID_GROUP_ID),
     ] {
         assert_eq!(
-            rejection_code(broker.commit_offset(group, &orders, partition, offset).await),
+            rejection_code(
+                broker.commit_position(group, &orders, partition, at_offset(offset)).await
+            ),
             code
         );
     }
@@ -364,7 +369,7 @@ async fn log_name_kind_classifies_every_log_in_the_store() {
     let broker = with_orders(probe.clone(), config().set("offsets.topic.num.partitions", 1)).await;
     let orders = broker.topic("orders").await.unwrap();
     broker.append("orders", 1, &[value("a")]).await.unwrap();
-    broker.commit_offset("g", &orders, 1, 1).await.unwrap();
+    broker.commit_position("g", &orders, 1, at_offset(1)).await.unwrap();
 
     let offsets = broker.topic("__consumer_offsets").await.unwrap().id;
     let mut kinds: Vec<_> = probe.dials().names.iter().map(LogName::kind).collect();

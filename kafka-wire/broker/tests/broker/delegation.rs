@@ -24,7 +24,10 @@ const FIRST: (&str, i32) = ("orders", 0);
 /// A broker on which the group `billing` has committed offset 5.
 async fn with_offset(store: impl Store, config: Config) -> Broker {
     let broker = with_orders(store, config).await;
-    broker.commit_offset("billing", &broker.topic("orders").await.unwrap(), 0, 5).await.unwrap();
+    broker
+        .commit_position("billing", &broker.topic("orders").await.unwrap(), 0, at_offset(5))
+        .await
+        .unwrap();
     broker
 }
 

@@ -87,7 +87,10 @@ pub(crate) fn assert_logged(patterns: &[&str]) {
 async fn startup_logs_a_summary_but_not_replayed_changes() {
     let store = MemoryStore::new();
     let first = with_orders(store.clone(), config()).await;
-    first.commit_offset("g", &first.topic("orders").await.unwrap(), 0, 0).await.unwrap();
+    first
+        .commit_position("g", &first.topic("orders").await.unwrap(), 0, at_offset(0))
+        .await
+        .unwrap();
 
     lines();
     let second = Broker::open(store, config()).await.unwrap();
@@ -308,7 +311,7 @@ async fn prolonged_store_failures_do_not_flood_the_log() {
     let broker = Broker::open(probe.clone(), Clock::new().config(1, 1 << 20)).await.unwrap();
     broker.create_topic("orders", 40, &[]).await.unwrap();
     let orders = broker.topic("orders").await.unwrap();
-    broker.commit_offset("g", &orders, 0, 0).await.unwrap();
+    broker.commit_position("g", &orders, 0, at_offset(0)).await.unwrap();
     lines();
 
     // Each second, every other append succeeds.
@@ -317,7 +320,7 @@ async fn prolonged_store_failures_do_not_flood_the_log() {
         for partition in 0..40 {
             let _ = broker.append("orders", partition, &[value("a")]).await;
         }
-        let _ = broker.commit_offset("g", &orders, 0, 0).await;
+        let _ = broker.commit_position("g", &orders, 0, at_offset(0)).await;
         sleep(SECOND).await;
     }
     let lines = lines();

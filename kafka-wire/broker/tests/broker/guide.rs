@@ -97,11 +97,14 @@ async fn copier_recipe_stores_each_record_once_across_crashes() {
 
         let broker = Broker::open(probe.for_other_process(), config()).await.unwrap();
         let orders = broker.topic("orders").await.unwrap();
-        assert_eq!(broker.committed_offset("copier", &orders, 0).await.unwrap(), committed);
+        let offset = async || {
+            broker.committed_position("copier", &orders, 0).await.unwrap().map(|it| it.offset)
+        };
+        assert_eq!(offset().await, committed);
         let copier = database.copy(&broker);
         append_each(&broker, FIRST, "c").await;
         assert_eq!(database.values("orders-0").await, "abc");
-        assert_eq!(broker.committed_offset("copier", &orders, 0).await.unwrap(), Some(3));
+        assert_eq!(offset().await, Some(3));
 
         shut_down(broker).await;
         assert_eq!(copier.await.unwrap().kind(), ErrorKind::Closed);

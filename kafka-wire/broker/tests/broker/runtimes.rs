@@ -84,15 +84,16 @@ fn calls_from_temporary_runtimes_are_stored_exactly_once() {
             if home_runs {
                 run(&home, async { sleep(SECOND * 2).await });
             } else {
-                run_on_temporary(broker.commit_offset("billing", &orders, 0, offset)).unwrap();
+                run_on_temporary(broker.commit_position("billing", &orders, 0, at_offset(offset)))
+                    .unwrap();
             }
         }
 
         let broker = reopen(&home, store);
         assert_eq!(texts(&run(&home, broker.read("orders", 0, 0, 1 << 20)).unwrap()), names);
         assert_eq!(run(&home, broker.topics()).unwrap().len(), names.len() + 1);
-        let committed = run(&home, broker.committed_offset("billing", &orders, 0));
-        assert_eq!(committed.unwrap(), (!home_runs).then_some(11));
+        let committed = run(&home, broker.committed_position("billing", &orders, 0));
+        assert_eq!(committed.unwrap(), (!home_runs).then_some(at_offset(11)));
     }
 }
 
@@ -193,9 +194,10 @@ fn a_dropped_read_blocks_no_reader() {
 fn a_dropped_coordinator_task_restarts_without_another_request() {
     let Embedded { home, broker, orders, .. } = Embedded::new();
     let other = paused_runtime();
-    run(&other, broker.committed_offset("billing", &orders, 0)).unwrap();
-    let commit =
-        spawn_waiting(&home, async move { broker.commit_offset("billing", &orders, 0, 1).await });
+    run(&other, broker.committed_position("billing", &orders, 0)).unwrap();
+    let commit = spawn_waiting(&home, async move {
+        broker.commit_position("billing", &orders, 0, at_offset(1)).await
+    });
     drop(other);
     run(&home, commit).unwrap().unwrap();
 }
@@ -203,7 +205,7 @@ fn a_dropped_coordinator_task_restarts_without_another_request() {
 #[test]
 fn dropping_the_opening_runtime_logs_nothing() {
     let Embedded { home, broker, orders, .. } = Embedded::new();
-    let commit = || broker.commit_offset("billing", &orders, 0, 1);
+    let commit = || broker.commit_position("billing", &orders, 0, at_offset(1));
     run(&home, commit()).unwrap();
     run(&home, async { timeout(TRIP / 2, commit()).await }).unwrap_err();
     lines();
@@ -219,13 +221,13 @@ async fn calls_in_flight_end_when_the_broker_is_fenced() {
         let config = || config().with_lease(lease).set("offsets.commit.timeout.ms", 60_000);
         let broker = with_orders(store.clone(), config()).await;
         let orders = broker.topic("orders").await.unwrap();
-        broker.commit_offset("billing", &orders, 0, 0).await.unwrap();
+        broker.commit_position("billing", &orders, 0, at_offset(0)).await.unwrap();
         store.set_delay(|method, _| if method == "append" { HOUR } else { TRIP });
 
         let calls = async {
             let (commit, fetch) = tokio::join!(
-                broker.commit_offset("billing", &orders, 0, 1),
-                broker.committed_offset("billing", &orders, 0),
+                broker.commit_position("billing", &orders, 0, at_offset(1)),
+                broker.committed_position("billing", &orders, 0),
             );
             assert_eq!(commit.unwrap_err().kind(), ErrorKind::Fenced);
             assert_eq!(fetch.unwrap_err().kind(), ErrorKind::Fenced);

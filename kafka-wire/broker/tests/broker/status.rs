@@ -51,7 +51,10 @@ async fn offsets_and_lag_are_unknown_until_a_partition_opens() {
     let probe = Probe::default();
     let broker = with_orders(probe.clone(), config()).await;
     broker.append("orders", 0, &[value("a"), value("b"), value("c")]).await.unwrap();
-    broker.commit_offset("g", &broker.topic("orders").await.unwrap(), 0, 1).await.unwrap();
+    broker
+        .commit_position("g", &broker.topic("orders").await.unwrap(), 0, at_offset(1))
+        .await
+        .unwrap();
     shut_down(broker.clone()).await;
     assert!(!broker.status().has_lease);
 
