@@ -18,8 +18,8 @@ pub(super) type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 /// when `handle` returns. Different connections run concurrently.
 ///
 /// A Produce request with `acks = 0` gets no response. If the handler rejects it, or reports an
-/// error for a partition, the server closes the connection. So does a retriable `Err` for any other
-/// Produce request, [after the response](super::Hook#rejecting-produce). That cannot protect an `Err`
+/// error for a partition, the server closes the connection. So does a retriable `Err` for a request
+/// with a producer id, [after the response](super::Hook#rejecting-produce). That cannot protect an `Err`
 /// from [`Answer::later`], because later requests have already started. Keep each producer's order
 /// yourself there, as `PartitionProducers::roll_back` in `kafka-coordinator` does.
 ///

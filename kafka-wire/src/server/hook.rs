@@ -41,7 +41,7 @@ use crate::roles::twin::Twin;
 /// without a client id. The hook does not see a frame that the server cannot decode.
 ///
 /// # Rejecting Produce
-/// After a hook or a handler [rejects](Outcome::refuse) Produce with a retriable error, the server
+/// After a hook [rejects](Outcome::refuse) Produce with a retriable error, the server
 /// sends the error and closes the connection. The producer then resends its batches in order, so that no
 /// later batch overtakes the rejected one. To inject an error and keep the connection, as a test
 /// does, build the response and return it with [`Outcome::respond`].

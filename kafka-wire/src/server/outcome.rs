@@ -19,7 +19,7 @@ use crate::gateway::Refusal;
 use crate::gateway::walk::Fields;
 use crate::header::ResponseHeader;
 use crate::message::{KafkaMessage, KafkaMessageOwned, Response};
-use crate::messages::ProduceResponse;
+use crate::messages::{ProduceRequest, ProduceResponse};
 use crate::options::DecodeOptions;
 use crate::requests::RequestApi;
 use crate::roles::{Counterpart, Role, Roles};
@@ -32,6 +32,8 @@ use crate::version::ApiVersion;
 pub struct Outcome {
     kind: Kind,
     pub(super) throttle_time_ms: i32,
+    /// Whether the handler rejected the request, as opposed to a hook.
+    is_handler_error: bool,
     /// Keeps the response's memory reserved until the response moves to the send buffer.
     reservation: Option<Box<Reservation>>,
 }
@@ -81,6 +83,10 @@ impl Outcome {
         Self::new(Kind::Refused(refused.into()))
     }
 
+    pub(super) fn of_handler_error(refused: Refused) -> Self {
+        Self { is_handler_error: true, ..Self::refuse(refused) }
+    }
+
     /// Closes the connection without responding to this request. Responses to earlier requests are
     /// sent first. Later requests do not run, with one exception: if this request's handler
     /// [deferred](super::Answer::later) its response, they can start until the earlier responses
@@ -116,12 +122,14 @@ impl Outcome {
         matches!(self.kind, Kind::Close(_))
     }
 
-    /// The error code, if a Produce request was rejected and the producer will retry it.
+    /// The error code, if a Produce request was rejected, and no later one may overtake its retry.
     #[inline]
     pub(super) fn produce_retry(&self, meta: &RequestMeta<'_>) -> Option<ErrorCode> {
         let code = self.refused()?.code;
         let is_produce = meta.api.api_key == ApiKey::PRODUCE && meta.expects_response;
-        (is_produce && code.is_retriable()).then_some(code)
+        // Closing also stalls the producer's other topics, so a handler does it only to avoid a loss.
+        let needs_order = || !self.is_handler_error || has_producer_id(&meta.frame).unwrap_or(true);
+        (is_produce && code.is_retriable() && needs_order()).then_some(code)
     }
 
     /// Replaces the response with an error response, if the request's version omits its error.
@@ -138,7 +146,7 @@ impl Outcome {
 
     #[inline]
     fn new(kind: Kind) -> Self {
-        Self { kind, throttle_time_ms: 0, reservation: None }
+        Self { kind, throttle_time_ms: 0, is_handler_error: false, reservation: None }
     }
 
     #[inline]
@@ -321,6 +329,25 @@ impl fmt::Debug for Outcome {
             Kind::Close(error) => write!(f, "Close({error})"),
         }
     }
+}
+
+/// Whether a Produce request comes from an idempotent producer, or `None` if it cannot be decoded.
+#[cold]
+fn has_producer_id(frame: &Bytes) -> Option<bool> {
+    const MAGIC: usize = 16;
+    const PRODUCER_ID: usize = 43;
+    let options = DecodeOptions::new().with_frame_limit(usize::MAX);
+    let request = RequestFrame::from_bytes_with(frame, &options).ok()?;
+    let request: ProduceRequest = request.message_with(&options).ok()?;
+
+    let partitions = request.topic_data.iter().flat_map(|topic| &topic.partition_data);
+    let mut batches = partitions.filter_map(|data| Some(data.records.as_ref()?.as_bytes()));
+    let is_non_negative = |first_byte: &u8| first_byte.cast_signed() >= 0;
+    Some(
+        batches.any(|it| {
+            it.get(MAGIC) == Some(&2) && it.get(PRODUCER_ID).is_some_and(is_non_negative)
+        }),
+    )
 }
 
 /// Logs a response that cannot be encoded in the request's version, which is a handler bug.

@@ -272,14 +272,14 @@ fn run<M: OwnedRequest, H: Handle<M>>(
             Ok(Answer { when: When::Later(future), throttle_time_ms, .. }) => {
                 (future, throttle_time_ms)
             }
-            Err(refused) => return Outcome::refuse(refused),
+            Err(refused) => return Outcome::of_handler_error(refused),
         };
         // A throttled response pauses the connection only once it is sent, so do not let the next
         // request start before then.
         if throttle_time_ms == 0 && !context.is_nested {
             context.session.defer();
         }
-        let outcome = future.await.map_or_else(Outcome::refuse, Outcome::respond);
+        let outcome = future.await.map_or_else(Outcome::of_handler_error, Outcome::respond);
         outcome.with_throttle_time_ms(throttle_time_ms)
     })
 }

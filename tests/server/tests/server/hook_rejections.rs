@@ -3,9 +3,11 @@
 
 use std::time::Duration;
 
+use kafka_wire::messages::produce::{PartitionProduceData, TopicProduceData};
 use kafka_wire::messages::{
     ProduceRequest, ProduceResponse, SaslAuthenticateResponse, SaslHandshakeRequest,
 };
+use kafka_wire::records::{BatchOptions, RecordBatchBuilder};
 use kafka_wire::server::{Call, Context, Handle, Hook, Outcome, Reply, Server};
 use kafka_wire::{ApiKey, ErrorCode, KafkaMessage};
 use tokio::time::{Instant, sleep};
@@ -164,12 +166,22 @@ impl Handle<ProduceRequest> for FailsOnce {
 }
 
 #[tokio::test(start_paused = true)]
-async fn no_batch_overtakes_a_produce_that_its_handler_fails_retriably() {
-    for (code, ids) in
-        [(ErrorCode::NOT_ENOUGH_REPLICAS, &[0][..]), (ErrorCode::INVALID_RECORD, &[0, 1])]
-    {
+async fn retriable_handler_error_closes_the_connection_only_for_an_idempotent_producer() {
+    for (code, producer_id, ids) in [
+        (ErrorCode::NOT_ENOUGH_REPLICAS, 0, &[0][..]),
+        (ErrorCode::NOT_ENOUGH_REPLICAS, -1, &[0, 1]),
+        (ErrorCode::INVALID_RECORD, 0, &[0, 1]),
+    ] {
+        let options = BatchOptions::new().with_producer(producer_id, 0, 0);
+        let mut batch = RecordBatchBuilder::new(options).unwrap();
+        batch.append(0, None, None, &[]).unwrap();
+        let records = Some(batch.build().unwrap().into());
+        let partition_data = vec![PartitionProduceData { records, ..Default::default() }];
+        let topic_data = vec![TopicProduceData { partition_data, ..Default::default() }];
+        let first = frame(0, &ProduceRequest { acks: -1, topic_data, ..Default::default() }, 9);
+
         let (mut client, _) = connect(&Server::new::<OnlyProduce, _>(FailsOnce(code)));
-        client.write(&[produce(0), produce(1)].concat()).await;
+        client.write(&[first, produce(1)].concat()).await;
         sleep(Duration::from_secs(1)).await;
         assert_eq!(client.finish().await.ids().await, ids);
     }
