@@ -131,7 +131,7 @@ impl Server {
     /// with the same keys.
     #[must_use]
     pub fn with_apis<A: ServedBy<H>, H: Send + Sync + 'static>(self, handler: Arc<H>) -> Self {
-        self.with(|config| A::routes(handler).into_iter().for_each(|route| config.add(route)))
+        self.with(|config| A::routes(handler, None).into_iter().for_each(|route| config.add(route)))
     }
 
     /// Restricts each API added so far to the versions that `allowed` returns, for example to

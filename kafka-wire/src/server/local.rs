@@ -100,15 +100,11 @@ pub async fn call_handler<A: ServedBy<H>, H, M: RequestOwned + 'static>(
     request: M,
     context: &Context,
 ) -> Result<(M::Response, Duration), Refused> {
-    let route = find_route(A::routes(Arc::new(handler)), M::SCHEMA, context)?;
-    let outcome = {
-        let mut decoded = decode(&route, context)?;
-        // The handler's own struct keeps even the fields that the version does not have.
-        if let Some(same) = decoded.request_mut().downcast_mut() {
-            *same = request;
-        }
-        decoded.run(context.clone())
-    };
+    let routes = A::routes(Arc::new(handler), Some(context.header.request_api_key));
+    let route = find_route(routes, M::SCHEMA, context)?;
+    // The handler's own struct keeps even the fields that the version does not have.
+    let adopted = route.endpoint.adopt(&mut Some(request));
+    let outcome = adopted.map_or_else(|| decode(&route, context), Ok)?.run(context.clone());
     let outcome = outcome.await;
     let throttle_time = Duration::from_millis(outcome.throttle_time_ms.try_into().unwrap_or(0));
     Ok((outcome.into_response(context.version(), &DecodeOptions::UNLIMITED)?, throttle_time))

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use super::handle::{Answer, BoxFuture, When};
 use super::{Context, Handle, Include, Outcome};
+use crate::api_key::ApiKey;
 use crate::codec::{Codec, Reader};
 use crate::error::DecodeError;
 use crate::message::{KafkaMessage, Request};
@@ -24,8 +25,9 @@ use crate::version::ApiVersion;
     label = "not an enum of requests"
 )]
 pub trait ServedBy<H> {
+    /// Builds all routes, or `only` the route of one API.
     #[doc(hidden)]
-    fn routes(handler: Arc<H>) -> Vec<Route>;
+    fn routes(handler: Arc<H>, only: Option<ApiKey>) -> Vec<Route>;
 }
 
 impl<A, H> ServedBy<H> for A
@@ -33,8 +35,8 @@ where
     A: Requests<'static, Enum: VisitVariants<Routes<H, Outermost>>>,
     H: Send + Sync + 'static,
 {
-    fn routes(handler: Arc<H>) -> Vec<Route> {
-        let mut routes = Routes::collect::<A::Enum>(Arc::new(handler));
+    fn routes(handler: Arc<H>, only: Option<ApiKey>) -> Vec<Route> {
+        let mut routes = Routes::collect::<A::Enum>(Arc::new(handler), only);
         // Apply the version ranges declared on the enum's variants.
         for route in &mut routes {
             let declared = A::APIS.iter().find(|api| api.api_key == route.api.api_key);
@@ -107,6 +109,7 @@ type Shared<H> = Arc<dyn AsRef<H> + Send + Sync>;
 #[allow(missing_debug_implementations, reason = "other crates cannot name it")]
 pub struct Routes<H, Level> {
     handler: Shared<H>,
+    only: Option<ApiKey>,
     routes: Vec<Route>,
     /// The routes of variants with the `replaces` attribute.
     replacing: Vec<Route>,
@@ -118,9 +121,9 @@ pub struct Routes<H, Level> {
 pub enum Outermost {}
 
 impl<H, Level> Routes<H, Level> {
-    fn collect<A: VisitVariants<Self>>(handler: Shared<H>) -> Vec<Route> {
+    fn collect<A: VisitVariants<Self>>(handler: Shared<H>, only: Option<ApiKey>) -> Vec<Route> {
         let mut visitor =
-            Self { handler, routes: Vec::new(), replacing: Vec::new(), level: PhantomData };
+            Self { handler, only, routes: Vec::new(), replacing: Vec::new(), level: PhantomData };
         A::visit_variants(&mut visitor);
 
         let Self { mut routes, replacing, .. } = visitor;
@@ -132,11 +135,11 @@ impl<H, Level> Routes<H, Level> {
 
 impl<H, Level, T: Variant<'static, Kind: RoutesOf<T, H>>> Visitor<T> for Routes<H, Level> {
     fn visit(&mut self) {
-        self.routes.extend(T::Kind::routes(Arc::clone(&self.handler)));
+        self.routes.extend(T::Kind::routes(Arc::clone(&self.handler), self.only));
     }
 
     fn visit_replacing(&mut self) {
-        self.replacing.extend(T::Kind::routes(Arc::clone(&self.handler)));
+        self.replacing.extend(T::Kind::routes(Arc::clone(&self.handler), self.only));
     }
 }
 
@@ -149,7 +152,7 @@ impl<H> FallbackVisitor for Routes<H, Included> {
 /// Builds the routes for a variant that holds a `T`. Implemented for both variant kinds: a single
 /// request and an included enum.
 pub trait RoutesOf<T, H> {
-    fn routes(handler: Shared<H>) -> Vec<Route>;
+    fn routes(handler: Shared<H>, only: Option<ApiKey>) -> Vec<Route>;
 }
 
 impl<M, H> RoutesOf<M, H> for Single
@@ -158,8 +161,9 @@ where
     Self: FrameOf<M, Frame: NotBorrowed<M>>,
     H: Handle<M>,
 {
-    fn routes(handler: Shared<H>) -> Vec<Route> {
-        vec![Route::new::<M, H>(handler)]
+    fn routes(handler: Shared<H>, only: Option<ApiKey>) -> Vec<Route> {
+        let is_wanted = only.is_none_or(|key| key == M::API_KEY);
+        if is_wanted { vec![Route::new::<M, H>(handler)] } else { Vec::new() }
     }
 }
 
@@ -168,9 +172,9 @@ where
     H: Include<E>,
     E: VisitVariants<Routes<H::Handler, Self>> + 'static,
 {
-    fn routes(outer: Shared<H>) -> Vec<Route> {
+    fn routes(outer: Shared<H>, only: Option<ApiKey>) -> Vec<Route> {
         let inner = Inner::<E, H> { outer, included: PhantomData };
-        Routes::<H::Handler, Self>::collect::<E>(Arc::new(inner))
+        Routes::<H::Handler, Self>::collect::<E>(Arc::new(inner), only)
     }
 }
 
@@ -193,6 +197,9 @@ pub(super) trait Endpoint: Send + Sync {
         reader: &mut Reader<'_>,
         version: ApiVersion,
     ) -> Result<Box<dyn Decoded<'a> + 'a>, DecodeError>;
+
+    /// Takes the request out of `request`, if that is an `Option` of the handler's own struct.
+    fn adopt<'a>(&'a self, request: &mut dyn Any) -> Option<Box<dyn Decoded<'a> + 'a>>;
 
     /// Same as [`decode`](Self::decode) followed by [`Decoded::run`], without boxing the request.
     fn start<'a>(
@@ -223,6 +230,11 @@ impl<M: OwnedRequest, H: Handle<M>> Endpoint for Typed<M, H> {
     ) -> Result<Box<dyn Decoded<'a> + 'a>, DecodeError> {
         let handler: &H = (*self.handler).as_ref();
         Ok(Box::new((read::<M>(reader, version)?, handler)))
+    }
+
+    fn adopt<'a>(&'a self, request: &mut dyn Any) -> Option<Box<dyn Decoded<'a> + 'a>> {
+        let handler: &H = (*self.handler).as_ref();
+        Some(Box::new((request.downcast_mut::<Option<M>>()?.take()?, handler)))
     }
 
     fn start<'a>(
