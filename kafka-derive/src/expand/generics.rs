@@ -21,8 +21,6 @@ pub(super) struct Impl {
     lifetimes: Vec<Lifetime>,
     type_params: Vec<Ident>,
     const_params: Vec<Ident>,
-    /// Whether the user declared any bounds. See [`Self::bound`].
-    pub(super) has_bounds: bool,
 }
 
 impl Impl {
@@ -55,7 +53,6 @@ impl Impl {
             lifetimes,
             type_params: generics.type_params().map(|param| param.ident.clone()).collect(),
             const_params: generics.const_params().map(|param| param.ident.clone()).collect(),
-            has_bounds: has_bounds(generics),
         }
     }
 
@@ -166,28 +163,24 @@ impl Impl {
 
     /// Generates `T: for<'any> Codec<'any>`, or the `Nullable` equivalent, for a generic field with
     /// an explicit default. The bound is higher-ranked because the `Default` impl has no input
-    /// lifetime.
+    /// lifetime, unless the type borrows.
     pub(super) fn any_bound(&self, inner: &TokenStream, nullable: bool) -> TokenStream {
-        match nullable {
-            true => quote!(#inner: for<'__any> __kafka::Nullable<'__any>),
-            false => quote!(#inner: for<'__any> __kafka::Codec<'__any>),
+        let codec = if nullable { quote!(Nullable) } else { quote!(Codec) };
+        let de = &self.de;
+        match has_lifetime(inner.clone(), &de.ident.to_string()) {
+            true => quote!(#inner: __kafka::#codec<#de>),
+            false => quote!(#inner: for<'__any> __kafka::#codec<'__any>),
         }
     }
 
-    /// Generates the bound `T: Codec<'de>`, or `T: Nullable<'de>` if `nullable` is set.
+    /// Generates the equivalent of `T: Codec<'de>`, or of `T: Nullable<'de>` if `nullable` is set.
     ///
-    /// If the user declared any bounds, this uses the equivalent internal traits `Field` and
-    /// `OptionalField` instead. A user bound such as `KafkaMessageOwned` already implies `Codec`,
-    /// and rustc would reject a second `Codec` bound as ambiguous.
+    /// A `Codec` bound would compete with other impls: with a user's bound such as
+    /// `KafkaMessageOwned`, and as `Vec<T>: Codec` with the wire type of `Each`.
     pub(super) fn bound(&self, ty: &Type, de: &Lifetime, nullable: bool) -> TokenStream {
         let ty = self.ty(ty);
-        let field = quote!(__kafka::Field<#de> + ::core::default::Default);
-        match (self.has_bounds, nullable) {
-            (true, true) => quote!(#ty: #field + __kafka::OptionalField<#de>),
-            (true, false) => quote!(#ty: #field),
-            (false, true) => quote!(#ty: __kafka::Nullable<#de>),
-            (false, false) => quote!(#ty: __kafka::Codec<#de>),
-        }
+        let nullable = nullable.then(|| quote!(+ __kafka::OptionalField<#de>));
+        quote!(#ty: __kafka::Field<#de> + ::core::default::Default #nullable)
     }
 }
 
@@ -230,12 +223,6 @@ fn has_lifetime(tokens: TokenStream, name: &str) -> bool {
             _ => false,
         }
     })
-}
-
-/// Whether the generics have any type parameter bounds or where predicates.
-fn has_bounds(generics: &Generics) -> bool {
-    generics.type_params().any(|param| !param.bounds.is_empty())
-        || generics.where_clause.as_ref().is_some_and(|clause| !clause.predicates.is_empty())
 }
 
 /// Replaces each of `lifetimes` in `tokens` with `by`. A lifetime is two tokens: an apostrophe and

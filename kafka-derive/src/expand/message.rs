@@ -61,9 +61,8 @@ impl Traits<'_> {
                     // If the response type is too private, rustc reports the whole associated type,
                     // so span it at the response.
                     let span = response.map_or_else(Span::call_site, Type::span);
-                    // If the user declared bounds, the field bounds do not imply that the response
-                    // implements `Response`.
-                    let generic = response.filter(|ty| impls.has_bounds && impls.is_generic(ty));
+                    // The field bounds do not imply that the response implements `Response`.
+                    let generic = response.filter(|ty| impls.is_generic(ty));
                     let generic = generic.map(|ty| impls.ty(ty));
                     let of_response = generic.map(|ty| quote!(#ty: __kafka::Response));
                     let bounds: Vec<_> = bounds.iter().cloned().chain(of_response).collect();

@@ -143,7 +143,7 @@ fn nullable(impls: &Impl, ty: &Type) -> TokenStream {
         true => impls.bound(ty, de, true),
         false => quote!(for<'__any> #any: __kafka::Nullable<'__any>),
     };
-    let own = match impls.is_generic(ty) && impls.has_bounds {
+    let own = match impls.is_generic(ty) {
         true => quote!(<#inner as __kafka::OptionalField<#de>>),
         false => quote!(<#inner as __kafka::Nullable<#de>>),
     };

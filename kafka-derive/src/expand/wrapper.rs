@@ -46,7 +46,7 @@ pub(super) fn expand(
     let default = codec::default(impls, bound.as_slice(), &value);
 
     // See `Impl::bound`.
-    let (own, decode, encode) = match is_generic && impls.has_bounds {
+    let (own, decode, encode) = match is_generic {
         true => {
             (quote!(<#asserted as __kafka::Field<#de>>), quote!(decode_value), quote!(encode_value))
         }

@@ -1,8 +1,10 @@
 //! Tests type parameters whose own bounds include a codec, under any name.
 #![allow(clippy::unwrap_used, reason = "tests fail by panicking")]
 
+use std::collections::BTreeMap;
+
 use kafka_wire::messages::HeartbeatResponse;
-use kafka_wire::{Codec, KafkaMessage, KafkaMessageOwned, Request};
+use kafka_wire::{AsInt, AsMap, Codec, Each, KafkaMessage, KafkaMessageOwned, Request};
 
 use crate::encoding_checks::{assert_wire_bytes, encode_checked};
 
@@ -63,4 +65,25 @@ fn type_parameter_with_a_non_codec_bound_decodes_as_a_borrowed_str() {
 fn response_type_of_a_generic_request_with_trait_bounds_encodes() {
     let found = <FindRequest<i8> as Request>::Response::default();
     assert_eq!(encode_checked(&found, 0), "\0\0\0\0");
+}
+
+#[test]
+fn generic_fields_compile_next_to_adapters() {
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "0+")]
+    struct Page<T> {
+        items: Vec<T>,
+        #[kafka(with = Each<AsInt<i8>>)]
+        offsets: Vec<u64>,
+    }
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "0+")]
+    struct Labels<'a, V: Clone> {
+        #[kafka(with = AsMap)]
+        entries: BTreeMap<&'a str, V>,
+    }
+
+    assert_wire_bytes(&Page { items: vec![true], offsets: vec![7] }, 0, "02 01 02 07 00");
+    let labels = Labels { entries: [("a", true)].into() };
+    assert_eq!(Labels::from_slice(&encode_checked(&labels, 0), 0), Ok(labels));
 }
