@@ -21,8 +21,9 @@ const COLUMNS: usize = 100;
 /// If different structs have the same name, for example in different modules or with different type
 /// parameters, the later ones are numbered: `Row`, `Row2`. Field docs become `about`, which also
 /// lists the variants of an integer enum, ends with "Holds a secret." for `SecretBytes`, and says
-/// "An absent tag differs from the default." for a tagged `optional` field. An adapter's placeholder
-/// becomes the `default`, or is listed in `about` if the type cannot have one. An entity type that
+/// "An absent tag differs from the default." for a tagged `optional` field, or "Has no duplicates."
+/// for a set or map. An adapter's placeholder becomes the `default`, or is listed in `about` if no
+/// `default` can state it. An entity type that
 /// Kafka does not define is also in `about`, as in "Entity type: nodeHost."
 ///
 /// Importing the exported schema produces the same Rust code as importing the original schema. The
@@ -54,7 +55,7 @@ pub fn schema_json(schema: &MessageSchema) -> String {
         let entries: Vec<String> = schema.header_versions.iter().map(entry).collect();
         keys.push(format!("\"headerVersions\": {{{}}}", entries.join(", ")));
     }
-    let structs = Structs::of(&schema.root);
+    let structs = Structs::of(schema);
     keys.push(format!("\"fields\": {}", fields(&schema.root, VersionRange::ALL, &structs, 2)));
     if !structs.common.is_empty() {
         let structs = structs.common.iter().map(|schema| {
@@ -73,7 +74,7 @@ pub fn schema_json(schema: &MessageSchema) -> String {
 /// The structs nested in a message, each with its name in [`schema_json`].
 #[cfg(feature = "evolution")]
 pub(crate) fn exported_names(schema: &MessageSchema) -> Vec<(&'static StructSchema, String)> {
-    Structs::of(&schema.root).names
+    Structs::of(schema).names
 }
 
 /// Formats a struct's fields as a JSON array, with the closing bracket at column `indent`.
@@ -98,7 +99,7 @@ fn lines(items: impl Iterator<Item = String>, indent: usize) -> String {
 
 fn field(field: &FieldSchema, within: VersionRange, structs: &Structs, indent: usize) -> String {
     let nested = field.ty.nested().filter(|nested| !structs.common.contains(nested));
-    let versions = occurring(field, within);
+    let versions = occurring(field, within, structs.flexible);
     let mut keys = Vec::from([
         key("name", field.schema_name),
         key("type", structs.type_of(&field.ty)),
@@ -108,11 +109,12 @@ fn field(field: &FieldSchema, within: VersionRange, structs: &Structs, indent: u
         keys.push(key("nullableVersions", narrowed(field.nullable_versions, versions)));
     }
     if let Some(tag) = field.tag {
-        keys.push(key("taggedVersions", narrowed(field.tagged_versions, versions)));
+        let tagged = narrowed(narrowed(field.tagged_versions, versions), structs.flexible);
+        keys.push(key("taggedVersions", tagged));
         keys.push(format!("\"tag\": {tag}"));
     }
     if let Some(flexible) = field.flexible_versions {
-        keys.push(key("flexibleVersions", flexible));
+        keys.push(key("flexibleVersions", flexible.intersect(structs.flexible)));
     }
     keys.extend(default(field).map(|default| key("default", default)));
     if field.ignorable {
@@ -146,8 +148,12 @@ fn field(field: &FieldSchema, within: VersionRange, structs: &Structs, indent: u
 }
 
 /// Returns the versions in which a field is present. `within` is its parent struct's version range.
-fn occurring(field: &FieldSchema, within: VersionRange) -> VersionRange {
+fn occurring(field: &FieldSchema, within: VersionRange, flexible: VersionRange) -> VersionRange {
     let within = match field.tag {
+        // A nested struct does not know the flexible versions, and its tags occur only in those.
+        Some(_) if field.tagged_versions.contains_range(field.versions) => {
+            narrowed(VersionRange::from(within.min()), flexible)
+        }
         // Kafka requires a tagged field's version range to be open-ended.
         Some(_) => VersionRange::from(within.min()),
         None => within,
@@ -200,12 +206,15 @@ struct Structs {
     common: Vec<&'static StructSchema>,
     /// The unique exported name of each struct.
     names: Vec<(&'static StructSchema, String)>,
+    /// The message's flexible versions.
+    flexible: VersionRange,
 }
 
 impl Structs {
-    fn of(root: &StructSchema) -> Self {
-        let mut structs = Self { common: Vec::new(), names: Vec::new() };
-        structs.collect(root, root.name, false);
+    fn of(message: &MessageSchema) -> Self {
+        let mut structs =
+            Self { common: Vec::new(), names: Vec::new(), flexible: message.flexible };
+        structs.collect(&message.root, message.name(), false);
         structs
     }
 
