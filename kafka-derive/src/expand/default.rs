@@ -68,12 +68,20 @@ fn literal(planned: &FieldPlan<'_>) -> Option<TokenStream> {
 /// Generates the `Conversion` that maps between a field's Rust value and its wire value. Returns
 /// `None` unless the field has a `none`, `optional` or `with` attribute.
 pub(super) fn conversion(planned: &FieldPlan<'_>) -> Option<TokenStream> {
+    let is_sentinel = planned.field.absence == Some(Absence::Sentinel);
+    conversion_with(planned, if is_sentinel { absent_wire_test } else { wire_test })
+}
+
+/// Generates a check of the wire value at a place.
+type WireTest = fn(&FieldPlan<'_>, &TokenStream) -> TokenStream;
+
+fn conversion_with(planned: &FieldPlan<'_>, test: WireTest) -> Option<TokenStream> {
     let field = planned.field;
     let inner = &planned.inner;
     field.is_converted().then(|| {
         let wire = if field.is_nullable { quote!(__kafka::Option<#inner>) } else { quote!(#inner) };
         let make = wire_value(planned);
-        let test = wire_test(planned, &quote!((*__wire)));
+        let test = test(planned, &quote!((*__wire)));
         let adapter = planned.adapter_methods().map(|methods| {
             let read_back = read_back(planned);
             if field.is_nullable {
@@ -232,13 +240,14 @@ fn is_std_or_known(ty: &Type) -> bool {
     types::is_known(ty) || matches!(classify(ty), Kind::Array(_)) && ends_in(ty, "Vec")
 }
 
-/// Generates the check that a field has its default in the schema, so that it needs no tag.
+/// Generates the check that a field has its default in the schema, so that it needs no tag. A
+/// placeholder never passes.
 pub(super) fn test(planned: &FieldPlan<'_>) -> TokenStream {
     let place = &planned.place;
     match planned.field.absence {
         // Only a tagged field encodes `Some(default)` differently from `None`.
         Some(_) if planned.field.tag.is_some() => quote!(#place.is_none()),
-        _ => test_on_the_wire(planned),
+        _ => test_on_the_wire(planned, wire_test),
     }
 }
 
@@ -255,68 +264,45 @@ pub(super) fn quick_test(planned: &FieldPlan<'_>) -> TokenStream {
     }
 }
 
-/// Generates the check that a field's wire value equals its default. Unlike [`test`], it also
-/// treats `Some(default)` in a tagged `optional` field as the default.
-fn test_on_the_wire(planned: &FieldPlan<'_>) -> TokenStream {
+/// Generates the check that a version without the field loses nothing: the field has its default,
+/// or the placeholder that it would decode to.
+pub(super) fn test_if_absent(planned: &FieldPlan<'_>) -> TokenStream {
+    let is_default = test_on_the_wire(planned, absent_wire_test);
+    let Some(conversion) = conversion(planned).filter(|_| planned.has_placeholder()) else {
+        return is_default;
+    };
+    let (place, absent, ty) = (&planned.place, value(planned), planned.item("TYPE"));
+    quote!((#is_default || #conversion.encodes_like(&#place, #absent, #ty)))
+}
+
+/// Generates the check that the wire value of a field passes `test`.
+fn test_on_the_wire(planned: &FieldPlan<'_>, test: WireTest) -> TokenStream {
     let place = &planned.place;
-    match conversion(planned) {
+    match conversion_with(planned, test) {
         // NaN does not equal itself, so `None` needs a separate check.
         Some(conversion) if planned.field.absence.is_some() => {
             quote!((#place.is_none() || #conversion.is_default(&#place)))
         }
         Some(conversion) if !is_null(planned) => quote!(#conversion.is_default(&#place)),
-        _ => wire_test(planned, place),
+        _ => test(planned, place),
     }
 }
 
-/// Generates the check that a version without the field loses nothing: the field has its default,
-/// or the placeholder that it would decode to.
-pub(super) fn test_if_absent(planned: &FieldPlan<'_>) -> TokenStream {
-    let is_default = test_on_the_wire(planned);
-    let Some(is_placeholder) = placeholder_test(planned) else { return is_default };
-    quote!((#is_default || #is_placeholder))
-}
-
-/// Same as [`test`], but a placeholder passes too if the exported schema has it as the `default`.
-/// Every reader then gets that value if the tag of the field's struct is absent.
-fn test_in_struct(planned: &FieldPlan<'_>) -> TokenStream {
-    let is_default = test(planned);
-    let Some(is_placeholder) = placeholder_test(planned) else { return is_default };
-    let [layout, ty] = ["LAYOUT", "TYPE"].map(|name| planned.item(name));
-    let is_stated = match conversion(planned) {
-        Some(conversion) => quote!(#conversion.states_placeholder(#ty)),
-        None => quote!(#layout.states_placeholder(#ty)),
-    };
-    quote!((#is_default || #is_stated && #is_placeholder))
-}
-
-/// Generates the check that a field has its placeholder. Returns `None` if it cannot have one.
-fn placeholder_test(planned: &FieldPlan<'_>) -> Option<TokenStream> {
-    let field = planned.field;
-    let place = &planned.place;
+/// Same as [`wire_test`], but the placeholders in the wire type's own default pass too.
+fn absent_wire_test(planned: &FieldPlan<'_>, place: &TokenStream) -> TokenStream {
+    let (field, is_default) = (planned.field, wire_test(planned, place));
     let is_custom = matches!(classify(&field.inner), Kind::Other | Kind::Box(_));
-    if !is_custom
-        || !planned.may_be_custom()
-        || planned.has_default_value()
-        || field.absence.is_some()
-        || is_null(planned)
-    {
-        return None;
+    if !is_custom || !planned.may_be_custom() || planned.has_default_value() || is_null(planned) {
+        return is_default;
     }
-    let [layout, ty] = ["LAYOUT", "TYPE"].map(|name| planned.item(name));
-    let default = value(planned);
-    Some(match conversion(planned) {
-        Some(_) if field.is_nullable => return None,
-        Some(conversion) => quote!(#conversion.encodes_like(&#place, #default, #ty)),
-        None if field.is_nullable => {
-            let encode = planned.item("encode_nullable");
-            quote!(#layout.is_placeholder(&#place, || #default, #ty, |__value, __writer| #encode(__value.as_ref(), __writer)))
-        }
-        None => {
-            let encode = planned.item("encode_value");
-            quote!(#layout.is_placeholder(&#place, || #default, #ty, #encode))
-        }
-    })
+    let [layout, ty, encode] = ["LAYOUT", "TYPE", "encode_value"].map(|name| planned.item(name));
+    let encode_nullable = planned.item("encode_nullable");
+    let encode = match field.is_nullable {
+        true => quote!(|__value, __writer| #encode_nullable(__value.as_ref(), __writer)),
+        false => encode,
+    };
+    let (default, has_none) = (wire_value(planned), field.absence.is_some());
+    quote!((#is_default || #layout.is_placeholder(&#place, || #default, #has_none, #ty, #encode)))
 }
 
 /// Whether the field's default is null.
@@ -367,7 +353,7 @@ pub(super) fn is_default(context: &Context<'_>) -> TokenStream {
         // Emit one call instead of a branch per field. The generated method is rarely called, but
         // it ends up in the metadata of every library that uses the struct.
         true => quote!(__kafka::Struct::is_default(self)),
-        false => test_all(context, context.fields.iter().map(test_in_struct)),
+        false => test_all(context, context.fields.iter().map(test)),
     }
 }
 

@@ -78,24 +78,19 @@ pub(super) fn have_same_bytes<W>(
 }
 
 impl WireLayout {
-    /// Whether this is a newtype that needs its placeholder, and a `default` of `ty` can state it.
-    #[inline(always)]
-    #[must_use]
-    pub fn states_placeholder(self, ty: FieldType) -> bool {
-        ty.can_state_default()
-            && self.declared.placeholder.0.is_some_and(|encode| encode(0, false).is_some())
-    }
-
-    /// Whether `value`, of the type `ty`, has the bytes of a default that contains a placeholder.
+    /// Whether `value`, of the type `ty`, has the bytes of a default that contains a placeholder. If
+    /// the field `has_none`, that takes the place of a rejected default, so only a struct's count.
     #[inline(always)]
     pub fn is_placeholder<T>(
         self,
         value: &T,
         default: fn() -> T,
+        has_none: bool,
         ty: FieldType,
         encode: fn(&T, &mut Writer) -> Result<(), EncodeError>,
     ) -> bool {
-        self.has_placeholder.is_some_and(|has| has())
+        (!has_none || matches!(ty, FieldType::Struct(_)) && self.allows(DefaultValue::Empty))
+            && self.has_placeholder.is_some_and(|has| has())
             && have_same_bytes(ty, encode, [value, &default()])
     }
 }

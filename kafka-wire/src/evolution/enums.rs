@@ -40,6 +40,11 @@ impl Comparison<'_> {
                 );
                 (Rule::Default, Affected::Both, text)
             }
+            (Some(_), Some(_)) if old.markers.has_fallback && !new.markers.has_fallback => (
+                Rule::Type,
+                Affected::New,
+                "has no fallback now, so it rejects the unknown variants that were kept".into(),
+            ),
             (None, Some(_)) => (
                 Rule::Type,
                 Affected::New,

@@ -9,6 +9,10 @@ use super::range::{symmetric_difference, without};
 use crate::schemas::{OwnedDefault, OwnedField, OwnedType};
 use crate::version::VersionRange;
 
+/// Older releases export neither placeholders nor sets, so the type may be the same.
+const UNLESS_UNCHANGED: &str = ", but the old schema does not say so; if the type is still the released \
+                                one, accept this change, and then save the schemas with KAFKA_SCHEMAS=write";
+
 impl Comparison<'_> {
     /// Compares the old and the new definition of a field, in the versions that both enclosing
     /// structs support.
@@ -35,6 +39,7 @@ impl Comparison<'_> {
         }
         self.nullability(old, new, both, place);
         self.length(old, new, both, place);
+        self.duplicates(old, new, both, place);
         let may_be_absent = within.may_be_absent
             || !new.versions.contains_range(versions)
             || !new.tagged_versions.intersect(versions).is_empty();
@@ -190,7 +195,10 @@ impl Comparison<'_> {
             && !old.markers.has_placeholder()
             && new.markers.has_placeholder()
         {
-            return self.new_placeholder(within, place);
+            let text = format!(
+                "rejects zero or empty, and an absent field decodes to a placeholder{UNLESS_UNCHANGED}"
+            );
+            return self.wire(Rule::Default, place, versions, Affected::Both, text);
         }
         if has_other_placeholder_bytes(old, new) {
             let text = "placeholder changed, so an absent field decodes to another value";
@@ -224,17 +232,19 @@ impl Comparison<'_> {
         self.wire(Rule::Default, place, versions, Affected::Both, text);
     }
 
-    /// Reports a placeholder where the old schema has no default. Either the field's type changed, or
-    /// the old schema was exported by a release that did not state placeholders.
-    fn new_placeholder(&mut self, within: Within, place: &str) {
-        if !within.may_be_absent {
-            let text = "has a placeholder now, but is never absent";
-            return self.record_compatible(Rule::Default, place, within.both, text.into());
-        }
-        let text = "an absent field decodes to a placeholder that the old schema does not state; \
-                    if the type and its placeholder are still the released ones, accept this change, \
-                    and then save the schemas with KAFKA_SCHEMAS=write";
-        self.wire(Rule::Default, place, within.both, Affected::Both, text.into());
+    fn duplicates(&mut self, old: &OwnedField, new: &OwnedField, both: VersionRange, place: &str) {
+        let (affected, text) = match (old.markers.is_collection, new.markers.is_collection) {
+            _ if both.is_empty() => return,
+            (false, true) => (
+                Affected::New,
+                format!("is a set or map, which rejects duplicates{UNLESS_UNCHANGED}"),
+            ),
+            (true, false) => {
+                (Affected::Old, "is no longer a set or map, so it can hold duplicates".into())
+            }
+            _ => return,
+        };
+        self.wire(Rule::Type, place, both, affected, text);
     }
 
     fn notes(&mut self, old: &OwnedField, new: &OwnedField, both: VersionRange, place: &str) {

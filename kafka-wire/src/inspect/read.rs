@@ -58,7 +58,7 @@ fn read_struct(reader: &mut Reader<'_>, value: &mut StructValue) -> Result<(), D
             Member::Field(index, field) => {
                 let Some(place) = value.at_mut(index.into()) else { return Ok(()) };
                 read_value(reader, &field.ty, field.null(version), place)?;
-                if field.sends_default() && field.is_tagged(version) {
+                if field.sends_default() {
                     reader.reserve(size_of::<Value>())?;
                     value.keep_present(index.into());
                 }

@@ -39,7 +39,6 @@ impl StructValue {
                         *place = value;
                     }
                     if field.sends_default()
-                        && section_tag.is_some()
                         && let Some(index) = self.place(field.schema_name)
                     {
                         self.keep_present(index);

@@ -95,8 +95,8 @@ impl StructValue {
         self.fields.get_mut(index)
     }
 
-    /// Records that field `index` was found in a tag section. An `optional` field then keeps its
-    /// tag even if it holds its default, because it is not `None`. So does a placeholder.
+    /// Records that field `index` was in the input. An `optional` field then keeps its tag even if
+    /// it holds its default, because it is not `None`. So does a field with a placeholder.
     pub(crate) fn keep_present(&mut self, index: usize) {
         let is_marked = |(field, value): (&FieldSchema, &Value)| {
             field.sends_default() && value.is_default_of(field)

@@ -11,7 +11,7 @@ use crate::version::ApiVersion;
 /// Encodes a message, using only its schema. See [`read`](super::read).
 ///
 /// A tagged field that holds its default is omitted, unless it was present in the bytes or JSON
-/// that the value was read from, and is `optional` or an adapter's placeholder.
+/// that the value was read from, and is `optional` or holds an adapter's placeholder.
 ///
 /// # Errors
 /// Same as [`to_bytes`](crate::KafkaMessage::to_bytes). Also fails if the value does not match the

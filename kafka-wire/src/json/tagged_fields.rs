@@ -44,9 +44,9 @@ pub(super) fn unknown_variant(
 }
 
 /// Whether an encoded field holds its default. A tagged `optional` field never does, because its
-/// tag says that it is not `None`.
+/// tag says that it is not `None`. Neither does a field whose absence means a placeholder.
 fn is_default(mut reader: Reader<'_>, field: &FieldSchema) -> Result<bool, DecodeError> {
-    if field.optional && field.is_tagged(reader.version()) {
+    if field.sends_default() {
         return Ok(false);
     }
     let null = field.null(reader.version());

@@ -48,9 +48,7 @@ pub(super) fn read_field<'de, A: MapAccess<'de>>(
     if let Some(place) = parent.at_mut(index) {
         *place = value;
     }
-    if field.sends_default() && field.is_tagged(entries.version()) {
-        parent.keep_present(index);
-    }
+    parent.keep_present(index);
     Ok(())
 }
 

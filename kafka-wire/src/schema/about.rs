@@ -15,6 +15,7 @@ use super::{EntityType, FieldSchema, Marks};
 use crate::roles::Role;
 use crate::version::ApiVersion;
 
+const COLLECTION: &str = "Has no duplicates.";
 const ENTITY: &str = "Entity type: ";
 const PLACEHOLDER: &str = "The default is a placeholder.";
 const PLACEHOLDER_BYTES: &str = "Placeholder bytes by version: ";
@@ -28,6 +29,8 @@ const SECRET: &str = "Holds a secret.";
 /// The facts that an export states in a field's `about` text.
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Markers {
+    /// Whether the array is a set or a map.
+    pub(crate) is_collection: bool,
     /// The name of an entity type that Kafka's generator does not know.
     pub(crate) entity: Option<&'static str>,
     /// Whether the `default` is an adapter's placeholder.
@@ -72,6 +75,7 @@ impl FieldSchema {
             markers.variants =
                 self.rust.variants.iter().map(|(name, number)| ((*name).into(), *number)).collect();
         }
+        markers.is_collection |= self.marks.has(Marks::COLLECTION);
         markers.is_error_code |= self.marks.has(Marks::ERROR_CODE) && !is_named_outcome(self);
         markers.is_optional |= self.optional && self.tag.is_some();
         markers.is_secret |= self.marks.has(Marks::SECRET);
@@ -110,6 +114,7 @@ impl Markers {
     pub fn sentences(&self) -> Vec<String> {
         let flag = |is_set: bool, sentence: &str| is_set.then(|| sentence.into());
         let sentences = [
+            flag(self.is_collection, COLLECTION),
             self.entity.map(|name| format!("{ENTITY}{name}.")),
             flag(self.states_placeholder, PLACEHOLDER),
             list(PLACEHOLDER_BYTES, &self.placeholder_bytes),
@@ -137,6 +142,7 @@ impl Markers {
     /// If the last sentence of `text` is a marker, records it and returns the text before it.
     fn take_last<'t>(&mut self, text: &'t str) -> Option<&'t str> {
         for (flag, sentence) in [
+            (&mut self.is_collection, COLLECTION),
             (&mut self.states_placeholder, PLACEHOLDER),
             (&mut self.has_fallback, FALLBACK),
             (&mut self.is_error_code, ERROR_CODE),

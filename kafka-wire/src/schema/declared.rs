@@ -42,7 +42,8 @@ impl FieldSchema {
     pub const fn inherits(mut self, declared: Declared) -> Self {
         if matches!(self.default, DefaultValue::Unset) && self.nullable_versions.is_empty() {
             self.default = declared.default;
-            if let Some(encode) = declared.placeholder.0 {
+            // An absent `optional` field is `None`.
+            if let (Some(encode), false) = (declared.placeholder.0, self.optional) {
                 self = self.placeholder(encode);
             }
         }

@@ -6,9 +6,9 @@
 
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::fmt;
+use core::{fmt, ptr};
 
-use super::{FieldSchema, FieldType};
+use super::{DefaultValue, FieldSchema, FieldType, Marks};
 use crate::version::ApiVersion;
 
 /// Encodes the placeholder in a version, which may be flexible. Returns `None` if the adapter
@@ -19,10 +19,19 @@ pub(crate) type EncodePlaceholder = fn(ApiVersion, bool) -> Option<Vec<u8>>;
 #[derive(Clone, Copy)]
 pub(crate) struct Placeholder(pub(crate) Option<EncodePlaceholder>);
 
+impl Placeholder {
+    /// The bytes of the placeholder, unless they differ between calls, as a random id's do.
+    fn constant(self, version: ApiVersion, flexible: bool) -> Option<Vec<u8>> {
+        let bytes = self.0?(version, flexible)?;
+        self.0?(version, flexible).filter(|again| *again == bytes)
+    }
+}
+
 impl PartialEq for Placeholder {
     fn eq(&self, other: &Self) -> bool {
-        let newest = |placeholder: &Self| placeholder.0?(ApiVersion::MAX, true);
-        newest(self) == newest(other)
+        // A clock can advance between two calls, so compare the functions first.
+        self.0.zip(other.0).is_some_and(|(own, other)| ptr::fn_addr_eq(own, other))
+            || self.constant(ApiVersion::MAX, true) == other.constant(ApiVersion::MAX, true)
     }
 }
 
@@ -65,25 +74,27 @@ impl FieldSchema {
         self.placeholder.0?(version, flexible)
     }
 
-    /// The bytes of the placeholder, unless they differ between calls, as a random id's do.
-    fn constant_placeholder(&self, version: ApiVersion, flexible: bool) -> Option<Vec<u8>> {
-        let bytes = self.encoded_placeholder(version, flexible)?;
-        self.encoded_placeholder(version, flexible).filter(|again| *again == bytes)
-    }
-
-    /// Whether the derive sends this field's tag even if the field holds its default.
+    /// Whether the field has a tag that says more than its absence, even if it holds the default.
     pub(crate) fn sends_default(&self) -> bool {
-        self.optional || self.marks.has(super::Marks::PLACEHOLDER)
+        self.tag.is_some() && (self.optional || self.holds_placeholder())
     }
 
-    /// The placeholder as a default. Bytes, arrays and structs cannot have one.
+    /// Whether the value of the absent field is, or contains, a placeholder.
+    fn holds_placeholder(&self) -> bool {
+        let is_null = !self.nullable_versions.is_empty() && self.default != DefaultValue::Empty;
+        self.marks.has(Marks::PLACEHOLDER)
+            || self.encoded_placeholder(ApiVersion::MAX, true).is_some()
+            || matches!(self.ty, FieldType::Struct(schema) if !is_null && schema.fields.iter().any(Self::holds_placeholder))
+    }
+
+    /// The placeholder as a default. Bytes, arrays and structs have none, and "null" means null.
     #[cfg(any(feature = "inspect", feature = "schemas"))]
     pub(crate) fn stated_placeholder(&self) -> Option<Stated> {
-        let bytes = self.constant_placeholder(0, false)?;
+        let bytes = self.placeholder.constant(0, false)?;
         let number = bytes.iter().fold(0, |number, byte| number << 8 | u128::from(*byte));
         let text = |bytes: &[u8]| Stated::Text(String::from_utf8_lossy(bytes).into());
         Some(match self.ty {
-            FieldType::String => text(bytes.get(size_of::<i16>()..)?),
+            FieldType::String => text(bytes.get(size_of::<i16>()..).filter(|it| it != b"null")?),
             FieldType::Uuid => text(&kafka_rules::uuid::to_base64(number)),
             FieldType::Bool => Stated::Bool(number != 0),
             FieldType::Float64 => Stated::Float(f64::from_bits(number.try_into().ok()?)),
@@ -102,18 +113,12 @@ impl FieldSchema {
         let mut versions = Vec::from([self.versions.min()]);
         self.ty.first_versions(self.versions.min(), &mut versions);
         versions.sort_unstable();
-        let encoded = |version| Some((version, self.constant_placeholder(version, true)?));
+        let encoded = |version| Some((version, self.placeholder.constant(version, true)?));
         versions.into_iter().filter_map(encoded).collect()
     }
 }
 
 impl FieldType {
-    /// Whether a schema's `default` can state any value of this type.
-    #[inline(always)]
-    pub(crate) const fn can_state_default(&self) -> bool {
-        !matches!(self, Self::Bytes | Self::Records | Self::Array(_) | Self::Struct(_))
-    }
-
     /// Adds the first version of each field inside this type, which exists from version `first` on.
     pub(crate) fn first_versions(&self, first: ApiVersion, versions: &mut Vec<ApiVersion>) {
         for field in self.nested().into_iter().flat_map(|schema| schema.fields) {

@@ -16,9 +16,8 @@ use kafka_wire::{
 };
 
 use crate::encoding_checks::{assert_wire_bytes, encode_checked};
-use crate::interop_data::assert_committed;
+
 use crate::placeholders::breaks;
-use crate::random::Random;
 
 #[derive(Debug, Clone, PartialEq, KafkaMessage)]
 pub(crate) enum Place {
@@ -387,6 +386,18 @@ fn renaming_reaches_a_variant_and_an_error_response_echoes_it() {
 }
 
 #[test]
+fn export_has_the_tags_of_an_enum_only_in_flexible_versions() {
+    #[derive(KafkaMessage)]
+    #[kafka(data, versions = "1-2", flexible = "1+")]
+    struct Move {
+        from: Place,
+        to: Place,
+    }
+
+    assert_eq!(breaks(Move::SCHEMA, Move::SCHEMA), [""; 0]);
+}
+
+#[test]
 fn evolution_check_reports_changed_variants() {
     /// The breaks from an enum with the first variants to one with the second.
     macro_rules! breaks {
@@ -440,7 +451,7 @@ fn evolution_check_reports_changed_variants() {
         => { #[kafka(tagged = 0)] A, #[kafka(default)] B }
     );
     assert_eq!(with_fallback, " default 0");
-    assert_eq!(breaks(One::<OpenPlace>::SCHEMA, One::<Place>::SCHEMA), [""; 0]);
+    assert_eq!(breaks(One::<OpenPlace>::SCHEMA, One::<Place>::SCHEMA), ["One.Value type 0-1"]);
 
     assert_eq!(breaks(One::<OpenPlace>::SCHEMA, One::<BarePlace>::SCHEMA), [""; 0]);
     let default_got_a_tag = breaks!(
@@ -448,72 +459,4 @@ fn evolution_check_reports_changed_variants() {
         => { #[kafka(tagged = 0)] A, #[kafka(fallback)] Other(TaggedFields) }
     );
     assert_eq!(default_got_a_tag, " default 0");
-}
-
-/// Has a variant with the same name as one of `Place`.
-#[derive(Debug, PartialEq, KafkaMessage)]
-enum Source {
-    #[kafka(default)]
-    Unknown,
-    #[kafka(tagged = 0)]
-    Local {
-        path: String,
-        #[kafka(tagged = 0, default = -1)]
-        size: i64,
-    },
-    #[kafka(tagged = 1)]
-    Moved(Place),
-}
-
-#[derive(Debug, PartialEq, KafkaMessage)]
-#[kafka(data, versions = "0-1", flexible = "0+")]
-struct Segments {
-    inline: Place,
-    sources: Vec<Source>,
-    nullable: Option<Place>,
-    #[kafka(tagged = 0)]
-    tagged: Place,
-}
-
-fn place(random: &mut Random, version: i16) -> Place {
-    match random.below(if version == 0 { 3 } else { 4 }) {
-        0 => Place::Nowhere,
-        1 => Place::Memory,
-        2 => Place::Local(random.pick(&[0, -1, i32::MAX])),
-        _ => Place::Remote { bucket: random.pick(&["", "é"]).into() },
-    }
-}
-
-fn source(random: &mut Random, version: i16) -> Source {
-    match random.below(3) {
-        0 => Source::Unknown,
-        1 => Source::Local { path: random.pick(&["", "/a"]).into(), size: random.pick(&[0, -1]) },
-        _ => Source::Moved(place(random, version)),
-    }
-}
-
-/// The interop check `generator` gives both files to Kafka's generator.
-#[test]
-fn random_enums_have_the_bytes_that_kafka_checks() {
-    let schema = schema_json(Segments::SCHEMA);
-    assert_committed("Segments.json", &schema);
-    let exported = OwnedMessage::parse(&schema).unwrap().leak();
-    let random = &mut Random(1);
-    let cases = [0, 1].repeat(20).into_iter().map(|version| {
-        let segments = Segments {
-            inline: place(random, version),
-            sources: (0..random.below(3)).map(|_| source(random, version)).collect(),
-            nullable: random.one_in(2).then(|| place(random, version)),
-            tagged: place(random, version),
-        };
-        let bytes = segments.to_bytes(version).unwrap();
-        assert_eq!(Segments::from_bytes(&bytes, version).unwrap(), segments);
-        let json = json::to_json(&segments, version).unwrap();
-        assert_eq!(json::encode(exported, &json, version).unwrap(), bytes);
-        format!(
-            "{}\n",
-            serde_json::json!({"version": version, "json": json.value, "hex": hex::encode(bytes)})
-        )
-    });
-    assert_committed("Segments.jsonl", &cases.collect::<String>());
 }

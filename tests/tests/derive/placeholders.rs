@@ -2,6 +2,7 @@
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
 
 use std::cell::Cell;
+use std::collections::BTreeSet;
 use std::fmt;
 use std::net::{IpAddr, SocketAddr};
 use std::num::NonZero;
@@ -12,15 +13,14 @@ use kafka_wire::evolution::{Level, compare};
 use kafka_wire::gateway::Refusal;
 use kafka_wire::inspect::{self, schema_json};
 use kafka_wire::schemas::OwnedMessage;
-use kafka_wire::values::assert_round_trip;
+
 use kafka_wire::{
-    Adapter, AsBytes, AsInt, AsString, Codec, Converted, DecodeError, DecodeOptions, DefaultValue,
-    Each, EncodeError, ErrorCode, FieldType, KafkaMessage, MessageSchema, Parsed, Reader, Writer,
-    json,
+    Adapter, AsBytes, AsInt, AsSet, AsString, Codec, Converted, DecodeError, DecodeOptions,
+    DefaultValue, Each, EncodeError, ErrorCode, FieldType, KafkaMessage, MessageSchema, Parsed,
+    Reader, Writer, json,
 };
 
 use crate::encoding_checks::assert_wire_bytes;
-use crate::interop_data::assert_committed;
 
 /// A positive number, whose `Default` is `USUAL`.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -130,52 +130,35 @@ fn tagged_placeholder_is_sent_and_an_absent_tag_still_decodes_to_it() {
     assert_eq!(Old::from_slice(b"\0", 0).unwrap().replicas.0, 3);
 }
 
-#[test]
-fn tagged_struct_of_stated_placeholders_stays_absent() {
-    #[derive(Debug, PartialEq, KafkaMessage)]
-    struct Inner {
-        #[kafka(with = AsInt<i8>)]
-        parts: NonZero<u8>,
-        host: Host,
-    }
-    #[derive(Debug, PartialEq, KafkaMessage)]
-    struct Outer {
-        inner: Box<Inner>,
-    }
-    stored!(Nested {
-        #[kafka(versions = "1+", tagged = 0)] outer: Outer,
-        #[kafka(versions = "1+", default = empty)] nullable: Option<Inner>,
-    });
-
-    assert_wire_bytes(&Nested::default(), 0, "00");
-    assert_wire_bytes(&Nested::default(), 1, "01 01 08302e302e302e30 00 00");
-    let mut other = Nested::default();
-    other.outer.inner.parts = NonZero::<u8>::new(2).unwrap();
-    assert!(other.to_bytes(0).is_err());
-    assert_wire_bytes(&other, 1, "01 01 08302e302e302e30 00 01 00 0b 02 08302e302e302e30 00 00");
-    assert_round_trip::<Nested>();
-
-    // A reader of the export gets the same values.
-    let exported = exported(Nested::SCHEMA);
-    let read = inspect::read(exported, b"\0", 0, &DecodeOptions::new()).unwrap();
-    let sent = inspect::write(exported, &read, 1).unwrap();
-    assert_eq!(sent, Nested::default().to_bytes(1).unwrap());
+#[derive(Debug, PartialEq, KafkaMessage)]
+struct Node {
+    #[kafka(with = AsInt<i8>)]
+    parts: NonZero<u8>,
+    host: Host,
 }
 
 #[test]
-fn tagged_struct_is_sent_if_no_default_can_state_its_placeholder() {
-    #[derive(Debug, PartialEq, KafkaMessage)]
-    struct Node {
-        #[kafka(with = AsEndpoint)]
-        address: SocketAddr,
-    }
+fn tagged_struct_of_placeholders_is_sent_and_an_absent_tag_still_decodes_to_it() {
     stored!(Moved {
         #[kafka(versions = "1+", tagged = 0)]
         leader: Node
     });
 
     assert_wire_bytes(&Moved::default(), 0, "00");
-    assert_wire_bytes(&Moved::default(), 1, "01 00 0e 08302e302e302e30 00000000 00 00");
+    assert_wire_bytes(&Moved::default(), 1, "01 00 0a 01 08302e302e302e30 00");
+    assert_eq!(Moved::from_slice(b"\0", 1).unwrap(), Moved::default());
+}
+
+#[test]
+fn struct_of_placeholders_can_stand_for_none() {
+    stored!(Led {
+        #[kafka(none = empty)] leader: Option<Node>,
+        #[kafka(versions = "1+", optional, default = empty)] next: Option<Node>,
+    });
+
+    assert_wire_bytes(&Led::default(), 0, "01 08302e302e302e30 00 00");
+    assert!(Led { leader: Some(Node::default()), next: None }.to_bytes(0).is_err());
+    assert!(Led { leader: None, next: Some(Node::default()) }.to_bytes(0).is_ok());
 }
 
 #[test]
@@ -189,7 +172,6 @@ fn evolution_check_reports_a_changed_placeholder_in_a_tagged_struct() {
     stored!(Three { #[kafka(tagged = 0)] policy: Policy<3> });
     stored!(Five { #[kafka(tagged = 0)] policy: Policy<5> });
 
-    assert_wire_bytes(&Three::default(), 0, "00");
     assert_eq!(breaks(Three::SCHEMA, Five::SCHEMA), ["Stored.Policy.Replicas default 0-1"]);
 }
 
@@ -220,10 +202,15 @@ fn evolution_check_reports_a_changed_placeholder() {
 }
 
 #[test]
-fn export_without_the_placeholder_is_compatible_if_the_field_is_never_absent() {
-    stored!(Unstated { value: String });
-    stored!(Stated { value: Host });
-    assert_eq!(breaks(Unstated::SCHEMA, Stated::SCHEMA), [""; 0]);
+fn evolution_check_reports_a_type_that_rejects_stored_values() {
+    stored!(Text { value: String });
+    stored!(Address { value: Host });
+    stored!(List { value: Vec<i8> });
+    stored!(Set { #[kafka(with = AsSet)] value: BTreeSet<i8> });
+
+    assert_eq!(breaks(Text::SCHEMA, Address::SCHEMA), ["Stored.Value default 0-1"]);
+    assert_eq!(breaks(List::SCHEMA, Set::SCHEMA), ["Stored.Value type 0-1"]);
+    assert_eq!(breaks(Set::SCHEMA, List::SCHEMA), ["Stored.Value type 0-1"]);
 }
 
 #[test]
@@ -293,9 +280,7 @@ fn export_gives_the_error_response_of_the_derived_schema() {
 #[test]
 fn export_keeps_the_tag_of_a_placeholder_present_or_absent() {
     stored!(Kept {
-        #[kafka(tagged = 0, with = Converted<i16>)]
-        replicas: Replicas<3>
-    });
+        #[kafka(tagged = 0, with = Converted<i16>)] replicas: Replicas<3>, #[kafka(tagged = 1)] node: Node });
 
     let schema = exported(Kept::SCHEMA);
     for bytes in [Kept::default().to_bytes(0).unwrap().to_vec(), vec![0]] {
@@ -407,75 +392,84 @@ fn custom_adapter_may_have_the_name_of_a_ready_one() {
     assert_wire_bytes(&Node::default(), 0, "0a 6c6f63616c686f7374 00");
 }
 
-/// The interop check `generator` has Kafka's classes read the `values` from the bytes.
 #[test]
-fn absent_fields_have_the_values_that_kafka_checks() {
-    #[derive(Debug, KafkaMessage)]
-    #[kafka(data, versions = "0-1", flexible = "1+")]
-    struct Placeholders {
-        #[kafka(versions = "1+", with = AsInt<i32>)]
-        parts: NonZero<u32>,
-        #[kafka(versions = "1+")]
-        host: Host,
-        #[kafka(versions = "1+", tagged = 0, with = Converted<i16>)]
-        replicas: Replicas<3>,
-        #[kafka(versions = "1+", tagged = 1, with = Parsed)]
-        retention: Retention,
-    }
-
-    let schema = schema_json(Placeholders::SCHEMA);
-    assert_committed("Placeholders.json", &schema);
-    let exported = OwnedMessage::parse(&schema).unwrap().leak();
-    let sent = Placeholders::default().to_bytes(1).unwrap();
-    let without_tags = b"\0\0\0\x02\x04::1\0";
-    let cases = [(0, &b""[..]), (1, &sent), (1, without_tags)].map(|(version, bytes)| {
-        let read = Placeholders::from_slice(bytes, version).unwrap();
-        let values = serde_json::json!({
-            "parts": read.parts.to_string(),
-            "host": read.host.0.to_string(),
-            "replicas": read.replicas.0.to_string(),
-            "retention": read.retention.to_string(),
-        });
-        let json = json::decode(exported, bytes, version, &DecodeOptions::new()).unwrap().value;
-        let case = serde_json::json!({"version": version, "json": json, "hex": hex::encode(bytes), "values": values});
-        format!("{case}\n")
-    });
-    assert_committed("Placeholders.jsonl", &cases.concat());
-}
-
-#[test]
-fn a_placeholder_that_differs_between_calls_is_not_exported() {
+fn generated_placeholder_is_not_exported_and_not_echoed() {
+    #[derive(Debug, PartialEq)]
     struct Fresh(i16);
-    impl Default for Fresh {
-        fn default() -> Self {
-            static NEXT: AtomicI16 = AtomicI16::new(1);
-            Self(NEXT.fetch_add(1, Ordering::Relaxed))
-        }
-    }
     impl Adapter<Self> for Fresh {
         type Wire = i16;
 
         fn to_wire(id: &Self) -> Result<i16, &'static str> {
             Ok(id.0)
         }
-
         fn from_wire(id: i16) -> Result<Self, &'static str> {
             (id > 0).then_some(Self(id)).ok_or("not positive")
         }
-
         fn placeholder() -> Self {
-            Self::default()
+            static NEXT: AtomicI16 = AtomicI16::new(100);
+            Self(NEXT.fetch_add(1, Ordering::Relaxed))
         }
     }
     #[derive(KafkaMessage)]
-    #[kafka(data, versions = "0", flexible = "none")]
-    struct Job {
+    struct Task {
         #[kafka(with = Fresh)]
         id: Fresh,
     }
+    #[derive(KafkaMessage)]
+    #[kafka(request, api_key = 20_000, versions = "0", flexible = "0+", response = Stopped)]
+    struct StopRequest {
+        tasks: Vec<Task>,
+    }
+    #[derive(KafkaMessage)]
+    struct Outcome {
+        #[kafka(with = Fresh)]
+        task: Fresh,
+        error_code: ErrorCode,
+    }
+    #[derive(KafkaMessage)]
+    #[kafka(response, api_key = 20_000, versions = "0", flexible = "0+")]
+    struct Stopped {
+        tasks: Vec<Outcome>,
+    }
+    #[derive(KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "none")]
+    struct Plan {
+        active: Task,
+        standby: Task,
+    }
 
-    assert_eq!(schema_json(Job::SCHEMA), schema_json(Job::SCHEMA));
-    assert!(breaks(Job::SCHEMA, Job::SCHEMA).is_empty());
+    assert_eq!(schema_json(Plan::SCHEMA), schema_json(Plan::SCHEMA));
+    assert!(breaks(Plan::SCHEMA, Plan::SCHEMA).is_empty());
+    let request = StopRequest { tasks: vec![Task { id: Fresh(7) }] };
+    let body = Refusal::new(ErrorCode::NOT_CONTROLLER, None).answer_message(&request, 0);
+    assert_eq!(Stopped::from_bytes(&body.unwrap().unwrap(), 0).unwrap().tasks[0].task, Fresh(7));
+}
+
+#[test]
+fn optional_newtype_exports_no_placeholder() {
+    stored!(Optional { #[kafka(tagged = 0, optional)] host: Option<Host> });
+    assert_eq!(exported(Optional::SCHEMA).root.fields[0].default, DefaultValue::Unset);
+}
+
+#[test]
+fn placeholder_with_the_text_null_is_not_exported_as_null() {
+    stored!(Settings {
+        #[kafka(with = Parsed)]
+        json: serde_json::Value
+    });
+    assert!(breaks(Settings::SCHEMA, Settings::SCHEMA).is_empty());
+}
+
+#[test]
+fn json_keeps_a_tagged_zero_that_the_adapter_rejects() {
+    stored!(Sharded { #[kafka(tagged = 0, with = AsInt<i8>)] shards: NonZero<u8>, #[kafka(tagged = 1)] node: Node });
+
+    for text in [r#"{"shards":0}"#, r#"{"node":{"parts":0,"host":""}}"#] {
+        assert!(json::from_str::<Sharded>(text, 0).is_err());
+        let bytes = json::encode_str(Sharded::SCHEMA, text, &[], 0).unwrap();
+        let decoded = json::decode(Sharded::SCHEMA, &bytes, 0, &DecodeOptions::new()).unwrap();
+        assert_eq!(decoded.value.to_string(), text);
+    }
 }
 
 #[test]

@@ -25,12 +25,6 @@ impl<W, T> Conversion<W, With<W, T>> {
             .unwrap_or_else(adapter.placeholder)
     }
 
-    /// Whether the adapter needs its placeholder, and a `default` of `ty` can state it.
-    #[inline(always)]
-    pub fn states_placeholder(self, ty: FieldType) -> bool {
-        ty.can_state_default() && !self.accepts_default()
-    }
-
     /// Whether `value` has the bytes of `absent`, as a value of `ty`.
     pub fn encodes_like(self, value: &T, absent: T, ty: FieldType) -> bool {
         let to_wire = |value| (self.step.adapter.to_wire)(value).ok();
