@@ -58,6 +58,10 @@ impl Adjuster {
         let mut value = read(self.schema, bytes, self.version, &DecodeOptions::UNLIMITED).ok()?;
         self.insert_placeholders(&mut value);
         self.for_each_field(&mut value, &mut |field, place| {
+            // With `none = 0`, -0.0 is `None` too.
+            if field.rust.has_sentinel && place.is_default_of(field) {
+                *place = Value::default_of(field);
+            }
             if let (FieldType::Array(element), Value::Array(elements)) = (field.ty, place)
                 && field.marks.has(Marks::COLLECTION)
             {
@@ -97,6 +101,12 @@ impl Adjuster {
                 }
             }
             visit(field, place);
+        }
+        // The derive sends these tags even in a version that has none of their placeholders.
+        for (index, field) in value.schema().fields.iter().enumerate() {
+            if field.is_tagged(self.version) && !field.optional {
+                value.keep_present(index);
+            }
         }
     }
 

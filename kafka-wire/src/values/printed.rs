@@ -1,16 +1,10 @@
-//! Finds where two messages differ by comparing their `{:#?}` output.
-//!
-//! Comparing with `PartialEq` is not enough, because it does not say where two values differ, and
-//! because some differences are expected. Encoding drops the fields that a version does not have,
-//! and an inline `None` decodes as the default. `Debug` is the only trait that exposes the fields
-//! of an arbitrary type.
+//! Finds where two values differ by comparing their `{:#?}` output, because `Debug` is the only
+//! trait that exposes the fields of an arbitrary type.
 
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
-
-use crate::schema::StructSchema;
-use crate::version::ApiVersion;
+use core::fmt::Debug;
 
 /// A line of `{:#?}` output, with its indented child lines.
 struct Node<'t> {
@@ -18,17 +12,14 @@ struct Node<'t> {
     children: Vec<Self>,
 }
 
-/// Describes the first difference between `before` and `after`, ignoring those expected from a
-/// round trip in `version`.
-pub(super) fn change(
-    before: &str,
-    after: &str,
-    schema: &StructSchema,
-    version: ApiVersion,
-) -> Option<String> {
-    let before = nodes(&before.lines().collect::<Vec<_>>());
-    let after = nodes(&after.lines().collect::<Vec<_>>());
-    change_in(&before, &after, schema, version, schema.name)
+/// Describes the first difference, as in ``.time changes from `1s` to `0ns` ``. If it `allows_none`,
+/// `None` matches any `Some`.
+pub(super) fn change(before: &dyn Debug, after: &dyn Debug, allows_none: bool) -> Option<String> {
+    let texts = [before, after].map(|value| format!("{value:#?}"));
+    let [before, after] = texts
+        .each_ref()
+        .map(|text| Node { line: "", children: nodes(&text.lines().collect::<Vec<_>>()) });
+    change_in(&before, &after, allows_none)
 }
 
 fn nodes<'t>(mut lines: &[&'t str]) -> Vec<Node<'t>> {
@@ -37,71 +28,35 @@ fn nodes<'t>(mut lines: &[&'t str]) -> Vec<Node<'t>> {
     while let [line, rest @ ..] = lines {
         let (inside, later) =
             rest.split_at(rest.iter().take_while(|next| depth(next) > depth(line)).count());
-        // Closing brackets carry no information.
-        if !line.trim_start().starts_with([')', ']', '}']) {
-            nodes_here
-                .push(Node { line: line.trim().trim_end_matches(','), children: nodes(inside) });
+        let line = line.trim().trim_end_matches(',');
+        if !matches!(line, ")" | "]" | "}") {
+            nodes_here.push(Node { line, children: nodes(inside) });
         }
         lines = later;
     }
     nodes_here
 }
 
-/// Recursively finds the first unexpected difference between two node lists. `schema` is their
-/// enclosing struct, and `place` is their path.
-fn change_in(
-    before: &[Node<'_>],
-    after: &[Node<'_>],
-    schema: &StructSchema,
-    version: ApiVersion,
-    place: &str,
-) -> Option<String> {
-    if before.len() != after.len() {
-        return Some(format!(
-            "the number of fields or elements in {place} changes from {} to {}",
-            before.len(),
-            after.len()
-        ));
-    }
-    before.iter().zip(after).find_map(|(before, after)| {
-        let name = before.line.split_once(": ").map(|(name, _)| name.trim_start_matches("r#"));
-        let field = schema.fields.iter().find(|field| Some(field.name) == name);
-        let place = field.map_or_else(|| place.into(), |field| format!("{place}.{}", field.name));
-
-        match field {
-            Some(field) if !field.versions.contains(version) => None,
-            Some(field)
-                if field.optional
-                    && field.is_positional(version)
-                    && before.line.ends_with(": None") =>
-            {
-                None
-            }
-            _ if before.line != after.line => {
-                Some(format!("{place} changes from `{}` to `{}`", before.line, after.line))
-            }
-            _ => {
-                let nested =
-                    field.map_or(schema, |field| field.ty.nested().unwrap_or(&StructSchema::EMPTY));
-                let nested = payload(nested, before.line).unwrap_or(nested);
-                change_in(&before.children, &after.children, nested, version, &place)
-            }
-        }
-    })
-}
-
-/// The fields of the variant that `line` opens, if `schema` is an enum with data.
-fn payload(schema: &StructSchema, line: &str) -> Option<&'static StructSchema> {
-    let name = line.strip_suffix(['{', '('])?.split_whitespace().next_back()?;
-    let payload = schema
-        .fields
-        .iter()
-        .find(|variant| schema.is_enum() && variant.name == name)?
-        .ty
-        .nested()?;
-    match payload.fields {
-        // An unnamed field has no line of its own.
-        [unnamed] if line.ends_with('(') => unnamed.ty.nested(),
-        _ => Some(payload),
-    }
+fn change_in(before: &Node<'_>, after: &Node<'_>, allows_none: bool) -> Option<String> {
+    let (old, new) = (before.children.len(), after.children.len());
+    let is_none_of = |none: &Node<'_>, some: &Node<'_>| {
+        none.line.strip_suffix("None").is_some_and(|it| some.line.strip_suffix("Some(") == Some(it))
+    };
+    let change = if allows_none && (is_none_of(before, after) || is_none_of(after, before)) {
+        return None;
+    } else if before.line != after.line {
+        format!(" changes from `{}` to `{}`", before.line, after.line)
+    } else if old != new {
+        format!(" changes from {old} to {new} fields or elements")
+    } else {
+        // A set or map is in braces, and may have another order.
+        let has_moved = |child| {
+            before.line.ends_with('{')
+                && after.children.iter().any(|it| change_in(child, it, allows_none).is_none())
+        };
+        let mut pairs = before.children.iter().zip(&after.children);
+        pairs.find_map(|(old, new)| change_in(old, new, allows_none).filter(|_| !has_moved(old)))?
+    };
+    let name = before.line.split_once(": ").filter(|_| before.line.starts_with(char::is_lowercase));
+    Some(name.map(|(name, _)| format!(".{name}")).unwrap_or_default() + &change)
 }

@@ -11,8 +11,8 @@ use crate::codec::Codec;
 use crate::error::{DecodeError, DecodeErrorKind};
 use crate::inspect::write;
 use crate::message::KafkaMessage;
-use crate::schema::MessageSchema;
-use crate::version::ApiVersion;
+use crate::schema::{FieldSchema, MessageSchema, StructSchema};
+use crate::version::{ApiVersion, VersionRange};
 
 /// The number of values that are tested in each version.
 const CASES: usize = 64;
@@ -83,9 +83,9 @@ pub fn assert_round_trip_of<M: KafkaMessage + Codec<'static>>(values: impl IntoI
 
 /// Same as [`assert_round_trip_of`], but also asserts that each decoded value equals the original.
 ///
-/// Two changes are allowed: a field that is absent from the version is dropped, and an inline
-/// `None` in an `optional` field decodes as the default. The assertion recognizes these changes by
-/// comparing the derived `Debug` output.
+/// A value is not compared in a version that drops one of its `ignorable` fields. An untagged
+/// `optional` field may change between `None` and its default, which is recognized in the derived
+/// `Debug` output.
 ///
 /// ```should_panic
 /// use std::time::Duration;
@@ -109,17 +109,41 @@ pub fn assert_round_trip_keeps<M: KafkaMessage + Codec<'static> + PartialEq + De
     values: impl IntoIterator<Item = M>,
 ) {
     assert_each(values, |before, after, version| {
-        if before == after {
+        let has_field = |test: &dyn Fn(&FieldSchema, VersionRange) -> bool| {
+            any_field(&M::SCHEMA.root, M::SCHEMA.versions, test)
+        };
+        // A dropped value shows in a version that has its field, unless that version is an error.
+        let may_differ_in =
+            |other| before.to_bytes(other).ok().is_none_or(|it| after.to_bytes(other) != Ok(it));
+        let is_dropped = |field: &FieldSchema, versions: VersionRange| {
+            field.ignorable
+                && !versions.contains(version)
+                && (versions.is_empty() || versions.iter().any(may_differ_in))
+        };
+        if before == after || has_field(&is_dropped) {
             return Ok(());
         }
-        let old = format!("{before:#?}");
-        let new = format!("{after:#?}");
-        // A value with NaN does not equal itself.
-        if old == new && before.eq(before) {
-            return Err("the decoded value differs from the original, but their `Debug` output is identical".into());
+
+        let allows_none = has_field(&|field, _| field.optional && !field.is_tagged(version));
+        match printed::change(before, after, allows_none) {
+            Some(change) => Err(format!("{}{change}", M::SCHEMA.name())),
+            // A value with NaN does not equal itself.
+            None if allows_none || before.ne(before) => Ok(()),
+            None => Err("the decoded value differs from the original, but their `Debug` output is identical".into()),
         }
-        printed::change(&old, &new, &M::SCHEMA.root, version).map_or(Ok(()), Err)
     });
+}
+
+/// Whether a field at any depth passes `test`, which also gets the versions in which it occurs.
+fn any_field(
+    schema: &StructSchema,
+    within: VersionRange,
+    test: &dyn Fn(&FieldSchema, VersionRange) -> bool,
+) -> bool {
+    schema.fields.iter().any(|field| {
+        let versions = within.intersect(field.versions);
+        test(field, versions) || field.ty.nested().is_some_and(|it| any_field(it, versions, test))
+    })
 }
 
 #[track_caller]
@@ -216,12 +240,10 @@ fn round_trip<M: KafkaMessage + Codec<'static>>(
     })?;
     let again = value.to_bytes(version);
     let again = again.map_err(|error| Failure::Wrong(format!("encoding failed: {error}")))?;
-    // A set or map may change its order, and a tagged struct of placeholders is not sent.
-    let may_differ =
-        again.len() < bytes.len() || again.len() == bytes.len() && M::SCHEMA.has_large_values();
+    // A set or map may change its order, and an absent placeholder gains its tag.
     let normalized = |bytes| Adjuster { schema: M::SCHEMA, version }.normalized(bytes);
     let is_equivalent = || normalized(bytes).is_some_and(|it| Some(it) == normalized(&again));
-    if again == bytes || may_differ && is_equivalent() {
+    if again == bytes || is_equivalent() {
         return Ok(value);
     }
 

@@ -1,9 +1,11 @@
 //! Tests the functions that test a struct in one line.
 
+use std::collections::HashMap;
+
 use kafka_wire::values::{assert_round_trip, assert_round_trip_keeps, assert_round_trip_of};
 use kafka_wire::{
-    Codec, DecodeError, DecodeErrorKind, DefaultValue, EncodeError, FieldType, KafkaMessage,
-    Reader, Writer,
+    AsBytes, AsMap, Codec, DecodeError, DecodeErrorKind, DefaultValue, EncodeError, FieldType,
+    KafkaMessage, Reader, Writer,
 };
 
 /// A codec that refuses negative numbers if it is `STRICT`, and otherwise reads them as 0.
@@ -128,4 +130,48 @@ fn assertion_panics_on_an_unconvertible_default_even_in_an_empty_array() {
     }
 
     assert_round_trip_of([Holder::<Vec<Wait>>::default()]);
+}
+
+#[derive(Debug, Clone, PartialEq, KafkaMessage)]
+struct File {
+    #[kafka(optional, default = -1)]
+    size: Option<i64>,
+    #[kafka(versions = "1+", with = AsBytes, ignorable)]
+    hash: [u8; 2],
+    #[kafka(none = 0)]
+    rate: Option<f64>,
+}
+
+#[derive(Debug, PartialEq, KafkaMessage)]
+#[kafka(data, versions = "0-1", flexible = "0+")]
+struct Files {
+    #[kafka(with = AsMap)]
+    all: HashMap<i32, File>,
+    #[kafka(tagged = 0)]
+    newest: File,
+    timeout: Timeout,
+}
+
+fn files(seconds: u64) -> Files {
+    let file = File { size: None, hash: [1, 2], rate: None };
+    let timeout = Timeout(std::time::Duration::from_secs(seconds));
+    Files { all: (0..20).map(|key| (key, file.clone())).collect(), newest: file, timeout }
+}
+
+#[test]
+fn assertions_accept_another_order_a_dropped_field_and_an_added_tag() {
+    assert_round_trip_keeps([files(0)]);
+    #[derive(KafkaMessage)]
+    #[kafka(data, versions = "0-1", flexible = "0+")]
+    struct Newest {
+        #[kafka(tagged = 0)]
+        file: File,
+    }
+    assert_round_trip::<Newest>();
+}
+
+#[test]
+#[should_panic(expected = "in version 1: Files.timeout changes from `30s` to `0ns`")]
+fn allowed_changes_do_not_hide_a_loss() {
+    assert_round_trip_keeps([files(30)]);
 }
